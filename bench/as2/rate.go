@@ -72,7 +72,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 	b := rate.Bench{
 		Receivers:  []rate.Receiver{{Name: "edigw", URL: "http://" + g.Running.Address + "/as2", CPU: g.Site.CPU(g.Running)}},
 		Limit:      limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
-		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 3, Only: r.load, Out: r.Out,
+		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 2, Only: r.load, Out: r.Out,
 	}
 	for _, name := range []string{"phase2", "pyas2"} {
 		b.Receivers = append(b.Receivers, rate.Receiver{Name: name, URL: servers[name].address, Fresh: name == "phase2", CPU: func() (program, database time.Duration, err error) {

@@ -93,7 +93,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 			}},
 		},
 		Limit:      limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
-		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 3, Only: r.load, Out: r.Out,
+		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 8, Only: r.load, Out: r.Out,
 	}
 	var list []rate.Load
 	for _, l := range r.loads() {

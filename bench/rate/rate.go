@@ -55,7 +55,7 @@ type Bench struct {
 	Limit      limit.Program
 	Checkpoint func(context.Context) error // of edigw's database
 	Rounds     int
-	Warm       int    // number of warm-up rounds, which use the first load
+	Warm       int    // number of warm-up rounds, which use the first load even if it is not selected
 	Only       string // a regular expression that selects loads by name; "" selects all
 	Out        io.Writer
 }
@@ -69,19 +69,23 @@ func (b *Bench) Run(ctx context.Context, loads []Load) error {
 	if err != nil {
 		return fmt.Errorf("-load: %w", err)
 	}
+	first := loads[0]
 	if loads = slices.DeleteFunc(slices.Clone(loads), func(l Load) bool { return !only.MatchString(l.Name) }); len(loads) == 0 {
 		return fmt.Errorf("-load %q matches no workload", b.Only)
 	}
 	number := 1
-	for i, l := range loads {
-		r := &result{load: l, receivers: make([]measurements, len(b.Receivers))}
-		warm := 1
-		if i == 0 {
-			warm = max(1, b.Warm)
+	// A JVM needs many messages to compile its code, so the warm-up does not depend on the selection.
+	for range b.Warm {
+		fmt.Fprintln(os.Stderr, "warming up")
+		if err := b.round(ctx, first, &number, true, nil); err != nil {
+			return fmt.Errorf("warm up: %w", err)
 		}
-		for round := range warm + b.Rounds {
-			fmt.Fprintf(os.Stderr, "%s: round %d of %d\n", l.Name, round+1-warm, b.Rounds)
-			if err := b.round(ctx, l, &number, round < warm, r); err != nil {
+	}
+	for _, l := range loads {
+		r := &result{load: l, receivers: make([]measurements, len(b.Receivers))}
+		for round := range 1 + b.Rounds { // round 0 is not recorded
+			fmt.Fprintf(os.Stderr, "%s: round %d of %d\n", l.Name, round, b.Rounds)
+			if err := b.round(ctx, l, &number, round == 0, r); err != nil {
 				return fmt.Errorf("%s: %w", l.Name, err)
 			}
 		}
