@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"context"
-	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -44,6 +43,7 @@ type partnerState struct {
 	rate       admission.Rate
 	keyWaiters atomic.Int64
 	newInARow  atomic.Int64 // consecutive lookups that found no key
+	lastActive atomic.Int64 // when it last requested a CPU slot, in Unix nanoseconds
 }
 
 func (l *limiters) partner(id string) *partnerState {
@@ -156,33 +156,4 @@ func (g *Gateway) acquire(ctx context.Context, in *deliveryState, use connUse) (
 		}
 	}
 	return release, nil
-}
-
-// withCPU runs CPU-bound work for d once a CPU slot is free; only ctx bounds the wait. Queueing here is fair between
-// partners, whereas Go's scheduler favours the partner with the most goroutines. Operator actions pass limited=false.
-func (g *Gateway) withCPU(ctx context.Context, d *Delivery, limited bool, do func() error) error {
-	if !limited || d.Payload == nil {
-		return do()
-	}
-	// Two slots for each core, because some of the work waits for page faults and spool reads.
-	cores := int64(runtime.GOMAXPROCS(0))
-	limiter, limits := &g.limiters.cpu, admission.Limits{Total: 2 * cores, Share: 2 * cores}
-	if d.Payload.Size() > groupPayload { // no partner may take the last slot for large payloads
-		limiter, limits = &g.limiters.bulkCPU, admission.Limits{Total: max(2, cores), Share: max(1, cores-1)}
-	}
-	lease, err := limiter.Acquire(ctx, admission.Request{Limits: limits, Partner: d.Partner.ID, N: 1})
-	if err != nil {
-		return err
-	}
-	defer lease.Release()
-	return do()
-}
-
-// splitPayload runs split in a CPU slot.
-func (g *Gateway) splitPayload(ctx context.Context, d *Delivery) (in *deliveryState, err error) {
-	err = g.withCPU(ctx, d, true, func() error {
-		in, err = g.split(d)
-		return err
-	})
-	return in, err
 }

@@ -2,15 +2,11 @@ package gateway
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -105,33 +101,6 @@ func TestConnectionShares(t *testing.T) {
 		}
 		if want := []int64{1, 8, 1, 1, 0}; !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
-		}
-	})
-}
-
-func TestLastBulkCPUSlotIsKeptForAnotherPartner(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		g, done := &Gateway{}, make(chan struct{})
-		run := func(partner string, size int, do func() error) error {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-			defer cancel()
-			return g.withCPU(ctx, &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}, true, do)
-		}
-		for range max(2, runtime.GOMAXPROCS(0)) - 1 {
-			go run("acme", groupPayload+1, func() error { <-done; return nil })
-		}
-		synctest.Wait()
-		nothing := func() error { return nil }
-		if err := run("acme", groupPayload+1, nothing); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("one partner got every slot: %v", err)
-		}
-		if err := errors.Join(run("bolt", groupPayload+1, nothing), run("acme", 1, nothing)); err != nil {
-			t.Errorf("another partner, or a small payload: %v", err)
-		}
-		close(done)
-		if err := run("acme", groupPayload+1, nothing); err != nil {
-			t.Errorf("after release: %v", err)
 		}
 	})
 }
