@@ -16,7 +16,7 @@ import (
 func leaves(t *testing.T) []*kong.Node {
 	t.Helper()
 	a := &app{env: lookup(nil), stdout: &testkit.LogBuffer{}, stderr: &testkit.LogBuffer{}, grammar: &grammar{}}
-	parser, err := a.parser(&settings{env: a.env})
+	parser, err := a.parser(&settings{env: a.env}, "")
 	if err != nil {
 		t.Fatal(err)
 	}

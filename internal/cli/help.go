@@ -19,11 +19,14 @@ import (
 //go:embed help.md
 var commandDetails string
 
-// attachDetails adds the long descriptions to the model.
-func attachDetails(model *kong.Application) error {
+// attachDetails adds the long descriptions to the model. A partial model lacks some of the described commands.
+func attachDetails(model *kong.Application, partial bool) error {
 	for _, section := range strings.Split("\n"+commandDetails, "\n## ")[1:] {
 		path, text, _ := strings.Cut(section, "\n")
 		node, err := findCommand(model.Node, strings.Fields(path))
+		if err != nil && partial {
+			continue
+		}
 		if err != nil {
 			return err
 		}

@@ -136,7 +136,7 @@ var commandOf = map[string]string{
 func TestEveryRouteHasItsCommand(t *testing.T) {
 	t.Parallel()
 	a := &app{env: lookup(nil), stdout: os.Stdout, stderr: os.Stderr, grammar: &grammar{}}
-	parser, err := a.parser(&settings{env: a.env})
+	parser, err := a.parser(&settings{env: a.env}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
