@@ -69,8 +69,9 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	@files=$$(gofmt -l .ci *.go $$(ls -d */ | grep -vxE 'bin/|data/')); [ -z "$$files" ] || { echo "Run gofmt -w on:"; echo "$$files"; exit 1; }
 	go mod tidy -diff
 	go vet -tags integration ./...
-	go vet -tags faults ./internal/faults
-	go vet .ci/count.go
+	@# These files are named, because other tags would make go vet analyse every dependency again.
+	go vet -tags integration $$(go list -tags faults -f '{{range .GoFiles}}internal/faults/{{.}} {{end}}' ./internal/faults)
+	go vet -tags integration .ci/count.go
 	$< -tags integration ./...
 	$< -tags faults ./internal/faults
 
