@@ -3,6 +3,7 @@
 package docs_test
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -15,16 +16,23 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected-output blocks that no longer match")
 
+// partitionedServer has the monthly partitions that a gateway would create on its first start.
+var partitionedServer = pgtest.PreparedServer(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})
+
 // TestCommands runs each page in its own directory and database.
 func TestCommands(t *testing.T) {
 	t.Parallel()
-	server, _ := pgtest.Server(t) // with fsync on, which readiness requires
+	server, _ := partitionedServer(t) // with fsync on, which readiness requires
 	for _, p := range pages(t) {
 		if !slices.ContainsFunc(p.blocks, func(b *block) bool { return b.lang == "sh" && !b.has("no-run") }) {
 			continue

@@ -25,13 +25,18 @@ func copyOfCluster(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return copyCluster(ctx, kept)
+}
+
+// copyCluster copies a stopped cluster to a new directory.
+func copyCluster(ctx context.Context, from string) (string, error) {
 	dir, err := freshDir()
 	if err != nil {
 		return "", err
 	}
 	// cp keeps owners and modes, which os.CopyFS does not.
 	for _, name := range []string{"data", "password"} {
-		out, err := exec.CommandContext(ctx, "cp", "-a", filepath.Join(kept, name), dir).CombinedOutput()
+		out, err := exec.CommandContext(ctx, "cp", "-a", filepath.Join(from, name), dir).CombinedOutput()
 		if err != nil {
 			return "", fmt.Errorf("copy the cluster: %w: %s", err, out)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/pgtest"
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
 )
 
@@ -21,6 +22,26 @@ func TestNew(t *testing.T) {
 				t.Errorf("got %s with exponent %d, want 1.10 with -2", got, got.Exponent())
 			}
 		})
+	}
+}
+
+func TestPreparedServersAreIndependentCopies(t *testing.T) {
+	calls := 0
+	start := pgtest.PreparedServer(func(ctx context.Context, pool *pgxpool.Pool) error {
+		calls++
+		_, err := pool.Exec(ctx, `create table counter as select 1 as n`)
+		return err
+	})
+	for range 2 {
+		pg, _ := start(t)
+		var n int
+		err := pgtest.Pool(t, pg.URL()).QueryRow(t.Context(), `update counter set n = n + 1 returning n`).Scan(&n)
+		if err != nil || n != 2 {
+			t.Errorf("counter = %d, %v; want 2", n, err)
+		}
+	}
+	if calls != 1 {
+		t.Errorf("prepare ran %d times, want once", calls)
 	}
 }
 

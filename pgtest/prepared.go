@@ -2,26 +2,22 @@ package pgtest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"sync"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/embeddedpg"
 )
 
 // Prepared returns a function that works like URL, except that each database has been set up by the prepare function.
 // That function runs once, on a template database that is then copied. On an external server it runs for each database
 // instead, because a template would be left behind.
 func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) string {
-	on := func(url string) error {
-		pool, err := pgxpool.New(context.Background(), url)
-		if err != nil {
-			return err
-		}
-		defer pool.Close()
-		return prepare(context.Background(), pool)
-	}
+	on := func(url string) error { return withPool(url, prepare) }
 	var once sync.Once
 	var template string
 	var failed error
@@ -47,6 +43,46 @@ func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.T
 		}
 		return createDatabase(t, srv, template)
 	}
+}
+
+// PreparedServer returns a function that works like Server, except that each server's database has been set up by the
+// prepare function. That function runs once, on a cluster that is then copied.
+func PreparedServer(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) (*embeddedpg.Server, string) {
+	ctx := context.Background()
+	template := sync.OnceValues(func() (string, error) {
+		dir, err := copyOfCluster(ctx)
+		if err != nil {
+			return "", err
+		}
+		pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir})
+		if err != nil {
+			return "", err
+		}
+		return dir, errors.Join(withPool(pg.URL(), prepare), pg.Stop(ctx))
+	})
+	return func(t testing.TB) (*embeddedpg.Server, string) {
+		t.Helper()
+		from, err := template()
+		if err != nil {
+			t.Fatalf("pgtest: prepare: %v", err)
+		}
+		dir, err := copyCluster(t.Context(), from)
+		if err != nil {
+			t.Fatalf("pgtest: %v", err)
+		}
+		t.Cleanup(func() { remove(t, dir) })
+		return startServer(t, dir), dir
+	}
+}
+
+// withPool calls f with a pool on the database at url.
+func withPool(url string, f func(context.Context, *pgxpool.Pool) error) error {
+	pool, err := pgxpool.New(context.Background(), url)
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	return f(context.Background(), pool)
 }
 
 // derive creates a template from the migrated one and applies change to it.

@@ -60,6 +60,12 @@ var shared = sync.OnceValues(func() (server, error) {
 func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 	t.Helper()
 	dir = Cluster(t)
+	return startServer(t, dir), dir
+}
+
+// startServer runs the cluster in dir until t ends.
+func startServer(t testing.TB, dir string) *embeddedpg.Server {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir})
@@ -67,7 +73,7 @@ func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 		t.Fatalf("pgtest: %v", err)
 	}
 	t.Cleanup(func() { Stop(t, pg) })
-	return pg, dir
+	return pg
 }
 
 // Cluster returns a directory that contains a migrated PostgreSQL cluster. The cluster is stopped; the test must start

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -121,7 +122,7 @@ func (d *drill) during(t *testing.T, to *program, backup func()) {
 				select {
 				case <-end:
 					return
-				default:
+				case <-time.After(backgroundPause):
 				}
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // memoryBound is what the program may have had in memory at its most, in bytes, whatever
@@ -91,8 +92,8 @@ func (p partner) request(t *testing.T, to *program, body *text) *http.Request {
 	return r
 }
 
-// deliverAllTheTime delivers small interchanges one after another until it is asked: then
-// each has to have been received, and some have to have been sent.
+// deliverAllTheTime sends small interchanges in the background. The returned function stops it and checks that all of
+// them were accepted.
 func (p partner) deliverAllTheTime(t *testing.T, to *program) (unharmed func(*testing.T)) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
@@ -106,6 +107,7 @@ func (p partner) deliverAllTheTime(t *testing.T, to *program) (unharmed func(*te
 			if err != nil || a.status != http.StatusCreated {
 				wrong = append(wrong, fmt.Sprintf("delivery %d: %d %s %v", sent, a.status, a.body, err))
 			}
+			time.Sleep(backgroundPause)
 		}
 	}()
 	t.Cleanup(func() { stop(); <-done })

@@ -45,10 +45,12 @@ type aged struct {
 // filled are keys beside those that were received: three batches of a purge.
 const filled = 1200
 
+var partitionedClock = pgtest.PreparedClock(createPartitions)
+
 // newAged receives, and lets a hundred days go by.
 func newAged(t *testing.T) *aged {
 	t.Helper()
-	clock := pgtest.NewClock(t, begins)
+	clock := partitionedClock(t, begins)
 	return newAgedOn(t, &site{url: clock.URL}, clock)
 }
 
@@ -379,7 +381,7 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 	t.Parallel()
 	for n := range *runs {
 		run(t, fmt.Sprintf("its connections are cut, and none is taken for a while/%d", n+1), func(t *testing.T) {
-			a := newAgedOnItsOwn(t, newSite(t, 0))
+			a := newAgedOnItsOwn(t, newSiteWith(t, pgtest.Server, 0))
 			between, url := newProxy(t, a.site)
 			g := a.atDue(t, url, "EDIGW_FAULT=purge batch=stop:1s@3")
 			g.begin(t)
@@ -392,7 +394,7 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 			a.ended(t, g)
 		})
 		run(t, fmt.Sprintf("its server is stopped, and started again/%d", n+1), func(t *testing.T) {
-			a := newAgedOnItsOwn(t, newSite(t, 0))
+			a := newAgedOnItsOwn(t, newSiteWith(t, pgtest.Server, 0))
 			g := a.atDue(t, a.url, "EDIGW_FAULT=purge batch=stop:1s@3")
 			g.begin(t)
 			g.reached(t, "purge batch", 1)

@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -33,11 +34,22 @@ type site struct {
 	have     int64
 }
 
-// newSite starts a PostgreSQL with every setting of production and connects
-// that many partners.
+// createPartitions creates the monthly partitions that a gateway would create on its first start.
+func createPartitions(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+}
+
+var partitionedServer = pgtest.PreparedServer(createPartitions)
+
+// newSite starts a PostgreSQL server with production settings and configures that many partners.
 func newSite(t *testing.T, count int) *site {
 	t.Helper()
-	server, dir := pgtest.Server(t)
+	return newSiteWith(t, partitionedServer, count)
+}
+
+func newSiteWith(t *testing.T, startServer func(testing.TB) (*embeddedpg.Server, string), count int) *site {
+	t.Helper()
+	server, dir := startServer(t)
 	s := &site{server: server, dir: dir, url: server.URL(), pool: pgtest.Pool(t, server.URL())}
 	t.Cleanup(func() { pgtest.Stop(t, s.server) }) // the one that was started last
 	s.connect(t, count)

@@ -5,6 +5,7 @@ package sources_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -37,10 +39,15 @@ type gateway struct {
 	starts  int
 }
 
+// partitioned returns a database with the monthly partitions that a gateway would create on its first start.
+var partitioned = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})
+
 // newGateway starts a gateway. Each env is a setting such as EDIGW_FAULT=…, which applies until the next start.
 func newGateway(t *testing.T, env ...string) *gateway {
 	t.Helper()
-	url := pgtest.URL(t)
+	url := partitioned(t)
 	g := &gateway{t: t, db: pgtest.Pool(t, url), ingress: reserve(t), dir: t.TempDir()}
 	g.env = []string{
 		"PATH=" + os.Getenv("PATH"), "TMPDIR=" + os.TempDir(), "EDIGW_DATABASE_URL=" + url, "EDIGW_DATABASE_CONNECTIONS=8",
