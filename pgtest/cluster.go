@@ -19,8 +19,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// copyOfCluster returns a new directory with a stopped, migrated cluster.
-func copyOfCluster(ctx context.Context) (string, error) {
+// newMigratedCluster returns a new directory with a stopped, migrated cluster.
+func newMigratedCluster(ctx context.Context) (string, error) {
 	kept, err := keptCluster(ctx)
 	if err != nil {
 		return "", err

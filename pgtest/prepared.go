@@ -50,7 +50,7 @@ func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.T
 func PreparedServer(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) (*embeddedpg.Server, string) {
 	ctx := context.Background()
 	template := sync.OnceValues(func() (string, error) {
-		dir, err := copyOfCluster(ctx)
+		dir, err := newMigratedCluster(ctx)
 		if err != nil {
 			return "", err
 		}

@@ -34,7 +34,7 @@ var shared = sync.OnceValues(func() (server, error) {
 	if given := os.Getenv("EDIGW_TEST_DATABASE_URL"); given != "" {
 		return onExisting(ctx, given)
 	}
-	dir, err := copyOfCluster(ctx)
+	dir, err := newMigratedCluster(ctx)
 	if err != nil {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}
@@ -82,7 +82,7 @@ func Cluster(t testing.TB) (dir string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
-	dir, err := copyOfCluster(ctx)
+	dir, err := newMigratedCluster(ctx)
 	if err != nil {
 		t.Fatalf("pgtest: %v", err)
 	}

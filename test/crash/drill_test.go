@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -122,7 +121,7 @@ func (d *drill) during(t *testing.T, to *program, backup func()) {
 				select {
 				case <-end:
 					return
-				case <-time.After(backgroundPause):
+				default:
 				}
 			}
 		})

@@ -107,7 +107,7 @@ func (p partner) deliverAllTheTime(t *testing.T, to *program) (unharmed func(*te
 			if err != nil || a.status != http.StatusCreated {
 				wrong = append(wrong, fmt.Sprintf("delivery %d: %d %s %v", sent, a.status, a.body, err))
 			}
-			time.Sleep(backgroundPause)
+			time.Sleep(25 * time.Millisecond) // without a pause, this loop occupies a core
 		}
 	}()
 	t.Cleanup(func() { stop(); <-done })

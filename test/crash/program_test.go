@@ -24,9 +24,6 @@ import (
 // patience is how long anything may take that has no bound of its own.
 const patience = 30 * time.Second
 
-// backgroundPause paces the deliveries that accompany a test, which would otherwise occupy a core.
-const backgroundPause = 25 * time.Millisecond
-
 // program is one running gateway.
 type program struct {
 	path                string // of the binary

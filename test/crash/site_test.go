@@ -47,6 +47,7 @@ func newSite(t *testing.T, count int) *site {
 	return newSiteWith(t, partitionedServer, count)
 }
 
+// newSiteWith is like newSite, on the server that startServer returns.
 func newSiteWith(t *testing.T, startServer func(testing.TB) (*embeddedpg.Server, string), count int) *site {
 	t.Helper()
 	server, dir := startServer(t)
