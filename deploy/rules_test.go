@@ -26,23 +26,30 @@ const (
 type rule struct {
 	Alert       string            `yaml:"alert"`
 	Expr        string            `yaml:"expr"`
-	For         string            `yaml:"for"`
+	For         string            `yaml:"for,omitempty"`
 	Labels      map[string]string `yaml:"labels"`
 	Annotations map[string]string `yaml:"annotations"`
 }
 
-func rules(t *testing.T) (list []rule) {
+type ruleGroup struct {
+	Name  string `yaml:"name"`
+	Rules []rule `yaml:"rules"`
+}
+
+func ruleGroups(t *testing.T) []ruleGroup {
 	t.Helper()
 	var file struct {
-		Groups []struct {
-			Name  string `yaml:"name"`
-			Rules []rule `yaml:"rules"`
-		} `yaml:"groups"`
+		Groups []ruleGroup `yaml:"groups"`
 	}
 	if err := yaml.UnmarshalWithOptions([]byte(readFile(t, rulesFile)), &file, yaml.Strict()); err != nil {
 		t.Fatal(err)
 	}
-	for _, g := range file.Groups {
+	return file.Groups
+}
+
+func rules(t *testing.T) (list []rule) {
+	t.Helper()
+	for _, g := range ruleGroups(t) {
 		list = append(list, g.Rules...)
 	}
 	if len(list) == 0 {
@@ -53,7 +60,7 @@ func rules(t *testing.T) (list []rule) {
 
 func TestRules(t *testing.T) {
 	promtool := testkit.Tool(t, "prometheus", "prometheus/promtool")
-	for _, args := range [][]string{{"check", "rules", "edigw.rules.yaml"}, {"test", "rules", "edigw.test.yaml"}} {
+	for _, args := range [][]string{{"check", "rules", "edigw.rules.yaml"}, append([]string{"test", "rules"}, testsByGroup(t)...)} {
 		t.Run("promtool "+strings.Join(args[:2], " "), func(t *testing.T) {
 			t.Parallel()
 			c := exec.CommandContext(t.Context(), promtool, args...)
@@ -63,6 +70,48 @@ func TestRules(t *testing.T) {
 			}
 		})
 	}
+}
+
+// testsByGroup splits the rule tests into one file per rule group and returns the paths. At each step of a test,
+// promtool evaluates every rule that the test's file loads, so the unsplit file takes three times as long.
+func testsByGroup(t *testing.T) (paths []string) {
+	t.Helper()
+	var file map[string]any
+	if err := yaml.Unmarshal([]byte(readFile(t, testsFile)), &file); err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	write := func(name string, content any) string {
+		text, err := yaml.MarshalWithOptions(content, yaml.JSON())
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name), text, 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return filepath.Join(dir, name)
+	}
+	remaining := file["tests"].([]any)
+	for _, group := range ruleGroups(t) {
+		var tests, others []any
+		for _, test := range remaining {
+			outside := slices.ContainsFunc(test.(map[string]any)["alert_rule_test"].([]any), func(check any) bool {
+				return !slices.ContainsFunc(group.Rules, func(r rule) bool { return r.Alert == check.(map[string]any)["alertname"] })
+			})
+			if outside {
+				others = append(others, test)
+			} else {
+				tests = append(tests, test)
+			}
+		}
+		file["rule_files"] = []string{write(group.Name+".rules.yaml", map[string]any{"groups": []ruleGroup{group}})}
+		file["tests"], remaining = tests, others
+		paths = append(paths, write(group.Name+".test.yaml", file))
+	}
+	if len(remaining) > 0 {
+		t.Fatalf("each test must check existing alerts of one rule group; these do not: %v", remaining)
+	}
+	return paths
 }
 
 // TestEveryAlertIsTried holds that the tests of the rules have of each alert a series that
