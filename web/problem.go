@@ -76,7 +76,7 @@ var Titles = map[string]string{
 	"not-decided":           "The action conflicts with the current state",
 	"changed-meanwhile":     "Modified concurrently",
 	"precondition-required": "If-Match required",
-	"busy":                  "The message is locked",
+	"busy":                  "The resource is busy",
 	"not-the-next-row":      "Import rows out of order",
 	"no-longer-kept":        "The data has been purged",
 	"unavailable":           "Database timeout",
