@@ -43,7 +43,7 @@ var (
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
-		"internal/sso",
+		"internal/sso", "internal/partitions",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -80,6 +80,7 @@ var importRules = []importRule{
 	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog"}},
 	{"habits", sqlOnly, stores},
 
+	{"internal/partitions", sqlOnly, []string{"journal"}},
 	{"internal/facts", pure, []string{"compare", "documents"}},
 	{"internal/admission", pure, []string{"edi", "partners"}},
 	// The gateway receives formats and transports as values.

@@ -3,7 +3,6 @@
 package docs_test
 
 import (
-	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -16,18 +15,15 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/pgtest"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected-output blocks that no longer match")
 
 // partitionedServer has the monthly partitions that a gateway would create on its first start.
-var partitionedServer = pgtest.PreparedServer(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})
+var partitionedServer = pgtest.PreparedServer(partitions.Ensure)
 
 // TestCommands runs each page in its own directory and database.
 func TestCommands(t *testing.T) {

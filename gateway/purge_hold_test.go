@@ -11,7 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
 )
@@ -172,7 +172,7 @@ func TestTimeOfARun(t *testing.T) {
 			if point == "committed" && times < 4 {
 				times++
 				a.clock.Set(a.clock.Now().AddDate(0, 0, 2))
-				if err := journal.EnsurePartitions(context.Background(), a.Pool, wideTables...); err != nil {
+				if err := partitions.Ensure(context.Background(), a.Pool); err != nil {
 					t.Error(err)
 				}
 			}

@@ -11,9 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
@@ -30,12 +30,8 @@ type aged struct {
 	sent      int
 }
 
-var wideTables = []string{"payload", "evidence", "acknowledgement", "delivery", "outbox"}
-
 // partitionedClock returns a database with a stopped clock and the partitions of the following months.
-var partitionedClock = pgtest.PreparedClock(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, wideTables...)
-})
+var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
 
 // newAged begins on a day with partner acme, whose retention is what is given in YAML.
 func newAged(t *testing.T, at time.Time, retention string) *aged {
@@ -104,7 +100,7 @@ func (a *aged) at(t time.Time) {
 	}
 	a.clock.Set(t)
 	a.now = t
-	if err := journal.EnsurePartitions(context.Background(), a.Pool, wideTables...); err != nil {
+	if err := partitions.Ensure(context.Background(), a.Pool); err != nil {
 		a.t.Fatal(err)
 	}
 }

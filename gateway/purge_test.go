@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/purge"
 )
 
@@ -37,7 +38,7 @@ func TestWhatIsDueGoes(t *testing.T) {
 	}
 	a.days(60)
 	r = a.purge()
-	for _, table := range append([]string{"inbox", "variant", "document_key", "document"}, wideTables...) {
+	for _, table := range append([]string{"inbox", "variant", "document_key", "document"}, partitions.Tables...) {
 		if n := a.count(`select count(*) from ` + table); n != 0 {
 			t.Errorf("%d rows of %s are left after 102 days\n%+v", n, table, r.Steps)
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
@@ -236,7 +237,7 @@ func (r *rig) onlyKey() string {
 // query planning ten times faster.
 func withPartitions(t testing.TB, pool *pgxpool.Pool) *pgxpool.Pool {
 	t.Helper()
-	err := journal.EnsurePartitions(t.Context(), pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+	err := partitions.Ensure(t.Context(), pool)
 	if err != nil {
 		t.Fatal(err)
 	}

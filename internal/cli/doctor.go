@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
@@ -224,7 +225,7 @@ func (d *doctor) databaseState(db *server.Database, m keyFlags) {
 	d.privateKeys(ctx, db.Pool, m)
 	d.as2(ctx, db.Pool)
 	d.as4(ctx, db.Pool)
-	missing, err := journal.MissingPartitions(ctx, db.Pool, server.PartitionedTables...)
+	missing, err := journal.MissingPartitions(ctx, db.Pool, partitions.Tables...)
 	switch {
 	case err != nil:
 		d.fail("partitions", "try again", "%v", err)

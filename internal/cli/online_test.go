@@ -17,9 +17,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -561,9 +561,7 @@ func TestTheCommandLineOverTLS(t *testing.T) {
 }
 
 // withMonths gives a database that has the partitions of the coming months.
-var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, server.PartitionedTables...)
-})
+var withMonths = pgtest.Prepared(partitions.Ensure)
 
 func connected(t *testing.T, url string) *pgxpool.Pool {
 	t.Helper()

@@ -17,9 +17,9 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/pgconnect"
 	"github.com/edigw/edigw/internal/usage"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/web"
@@ -39,9 +39,6 @@ const openTimeout = time.Minute
 
 // poolCloseTimeout is how long Close waits for connections that are in use.
 const poolCloseTimeout = 2 * time.Second
-
-// PartitionedTables lists the tables that are partitioned by purge month.
-var PartitionedTables = []string{"payload", "evidence", "acknowledgement", "delivery", "outbox"}
 
 // Database is a connection pool for an embedded or external PostgreSQL server.
 type Database struct {
@@ -175,7 +172,7 @@ func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
 	if err := migrations.Up(ctx, db.Pool, log); err != nil {
 		return err
 	}
-	return journal.EnsurePartitions(ctx, db.Pool, PartitionedTables...)
+	return partitions.Ensure(ctx, db.Pool)
 }
 
 // CheckSchema returns an error if migrations are pending.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
@@ -99,7 +100,7 @@ func (s *Server) runDailyMaintenance(ctx context.Context) {
 	first := true
 	periodic.Run(ctx, maintenanceInterval, func() {
 		if !first { // Migrate has just created them
-			report("failed to create upcoming partitions", journal.EnsurePartitions(ctx, pool, PartitionedTables...))
+			report("failed to create upcoming partitions", partitions.Ensure(ctx, pool))
 		}
 		first = false
 		report("failed to index older partitions; queries on them may be slow", migrations.IndexPartitions(ctx, pool))

@@ -5,7 +5,6 @@
 package browser_test
 
 import (
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -23,8 +22,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -67,9 +66,7 @@ func newSite(t *testing.T, env ...string) *site {
 }
 
 // partitioned returns a database with the monthly partitions that a gateway would create on its first start.
-var partitioned = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})
+var partitioned = pgtest.Prepared(partitions.Ensure)
 
 func newSiteOn(t *testing.T, database string, env ...string) *site {
 	t.Helper()

@@ -13,9 +13,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"
 )
@@ -24,9 +23,7 @@ import (
 const fortyDays = "retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d, documents: {invoice: 30d}}\n"
 
 // partitionedClock returns a database with a stopped clock and the partitions of the following months.
-var partitionedClock = pgtest.PreparedClock(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})
+var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
 
 // stand makes a database whose clock stands.
 func (r *rig) stand(from string) {
@@ -51,7 +48,7 @@ func (r *rig) purger() *purge.Purger {
 func (r *rig) set(at time.Time) {
 	r.t.Helper()
 	r.database.Set(at)
-	if err := journal.EnsurePartitions(r.t.Context(), r.pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
+	if err := partitions.Ensure(r.t.Context(), r.pool); err != nil {
 		r.t.Fatal(err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"
@@ -45,7 +46,7 @@ type aged struct {
 // filled are keys beside those that were received: three batches of a purge.
 const filled = 1200
 
-var partitionedClock = pgtest.PreparedClock(createPartitions)
+var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
 
 // newAged receives, and lets a hundred days go by.
 func newAged(t *testing.T) *aged {

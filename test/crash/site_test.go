@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -34,12 +34,7 @@ type site struct {
 	have     int64
 }
 
-// createPartitions creates the monthly partitions that a gateway would create on its first start.
-func createPartitions(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-}
-
-var partitionedServer = pgtest.PreparedServer(createPartitions)
+var partitionedServer = pgtest.PreparedServer(partitions.Ensure)
 
 // newSite starts a PostgreSQL server with production settings and configures that many partners.
 func newSite(t *testing.T, count int) *site {

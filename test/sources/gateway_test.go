@@ -5,7 +5,6 @@ package sources_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -17,8 +16,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/partitions"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -40,9 +39,7 @@ type gateway struct {
 }
 
 // partitioned returns a database with the monthly partitions that a gateway would create on its first start.
-var partitioned = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})
+var partitioned = pgtest.Prepared(partitions.Ensure)
 
 // newGateway starts a gateway. Each env is a setting such as EDIGW_FAULT=…, which applies until the next start.
 func newGateway(t *testing.T, env ...string) *gateway {
