@@ -7,23 +7,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/edigw/edigw/internal/rabbitmq"
-	"github.com/edigw/edigw/outbox"
 )
-
-// Secrets returns the secrets that a completed spec refers to.
-func (s *Spec) Secrets() []outbox.SecretUse {
-	switch {
-	case s.Kafka != nil:
-		return (&outbox.Spec{Kafka: &s.Kafka.KafkaSpec}).Secrets()
-	case s.RabbitMQ != nil:
-		return (&outbox.Spec{RabbitMQ: &outbox.RabbitMQSpec{RabbitMQBroker: s.RabbitMQ.RabbitMQBroker}}).Secrets()
-	case s.SFTP != nil:
-		f := s.SFTP
-		return outbox.SecretUses(append([]string{"sftp", f.Host}, f.HostKeys...), "sftp.password_secret", f.PasswordSecret,
-			"sftp.private_key_secret", f.PrivateKeySecret, "sftp.passphrase_secret", f.PassphraseSecret)
-	}
-	return nil
-}
 
 // checker is a Connector that can test its settings.
 type checker interface {

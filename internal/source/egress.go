@@ -10,18 +10,11 @@ import (
 // CheckEgress returns a *SpecError if the egress policy visibly forbids an address of a completed spec. Host names are
 // checked when they are dialled.
 func (s *Spec) CheckEgress(guard *targets.Guard) error {
-	var destination outbox.Spec
-	switch {
-	case s.Kafka != nil:
-		destination.Kafka = &s.Kafka.KafkaSpec
-	case s.SFTP != nil:
-		if err := guard.RefuseServer(s.SFTP.Host); err != nil {
-			return &SpecError{s.Name, "sftp.host", err.Error()}
-		}
-	case s.RabbitMQ != nil:
-		destination.RabbitMQ = &outbox.RabbitMQSpec{RabbitMQBroker: s.RabbitMQ.RabbitMQBroker}
+	t := s.sourceType()
+	if !t.set {
+		return nil
 	}
-	if refused, ok := errors.AsType[*outbox.SpecFault](guard.RefuseSpec(&destination)); ok {
+	if refused, ok := errors.AsType[*outbox.SpecFault](t.block.checkEgress(guard)); ok {
 		return &SpecError{s.Name, refused.Key, refused.Text}
 	}
 	return nil

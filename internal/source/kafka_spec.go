@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
 )
 
 // KafkaSpec configures a source that consumes an Apache Kafka topic. It has the connection settings of a Kafka
@@ -47,6 +48,13 @@ func (k *KafkaSpec) complete(s *Spec, fault faultFunc) error {
 	}
 	return nil
 }
+
+// destination returns the broker settings in the form that subscriptions use.
+func (k *KafkaSpec) destination() *outbox.Spec { return &outbox.Spec{Kafka: &k.KafkaSpec} }
+
+func (k *KafkaSpec) secrets() []outbox.SecretUse { return k.destination().Secrets() }
+
+func (k *KafkaSpec) checkEgress(guard *targets.Guard) error { return guard.RefuseSpec(k.destination()) }
 
 func (k *KafkaSpec) traits() Traits {
 	return Traits{Address: strings.Join(k.Brokers, ",") + "/" + k.Topic, Replies: k.ReplyTopic != ""}

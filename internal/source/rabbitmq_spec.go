@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
 )
 
 // RabbitMQSpec configures a source that consumes a RabbitMQ queue. All its queues must exist.
@@ -42,6 +43,17 @@ func (q *RabbitMQSpec) complete(_ *Spec, fault faultFunc) error {
 		return fault("rabbitmq.prefetch", "must be between 1 and %d, not %d", maxPrefetch, q.Prefetch)
 	}
 	return nil
+}
+
+// destination returns the broker settings in the form that subscriptions use.
+func (q *RabbitMQSpec) destination() *outbox.Spec {
+	return &outbox.Spec{RabbitMQ: &outbox.RabbitMQSpec{RabbitMQBroker: q.RabbitMQBroker}}
+}
+
+func (q *RabbitMQSpec) secrets() []outbox.SecretUse { return q.destination().Secrets() }
+
+func (q *RabbitMQSpec) checkEgress(guard *targets.Guard) error {
+	return guard.RefuseSpec(q.destination())
 }
 
 func (q *RabbitMQSpec) traits() Traits {

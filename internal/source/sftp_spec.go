@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/source/sftp"
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
 )
 
 // SFTPSpec configures a source that polls a directory on an SFTP server. Relative paths start at the account's login
@@ -138,6 +139,18 @@ func (f *SFTPSpec) completeDirectories(fault faultFunc) error {
 }
 
 func isPlainText(s string) bool { return len(s) <= 1024 && display.Printable(s) == s }
+
+func (f *SFTPSpec) secrets() []outbox.SecretUse {
+	return outbox.SecretUses(append([]string{"sftp", f.Host}, f.HostKeys...), "sftp.password_secret", f.PasswordSecret,
+		"sftp.private_key_secret", f.PrivateKeySecret, "sftp.passphrase_secret", f.PassphraseSecret)
+}
+
+func (f *SFTPSpec) checkEgress(guard *targets.Guard) error {
+	if err := guard.RefuseServer(f.Host); err != nil {
+		return &outbox.SpecFault{Key: "sftp.host", Text: err.Error()}
+	}
+	return nil
+}
 
 func (f *SFTPSpec) traits() Traits {
 	directory := f.Directory

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edigw/edigw/outbox"
 )
 
 // Spec is the configuration of a source: where records come from and which partner they belong to.
@@ -145,6 +147,14 @@ func (s *Spec) sourceType() sourceType {
 
 // Type returns the name of the source's type, such as kafka.
 func (s *Spec) Type() string { return s.sourceType().name }
+
+// Secrets returns the secrets that a completed spec refers to.
+func (s *Spec) Secrets() []outbox.SecretUse {
+	if t := s.sourceType(); t.set {
+		return t.block.secrets()
+	}
+	return nil
+}
 
 // Traits describes a completed spec.
 func (s *Spec) Traits() Traits {

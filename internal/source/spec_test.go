@@ -2,6 +2,7 @@ package source_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/goccy/go-yaml"
@@ -49,5 +50,33 @@ func TestInvalidSpecNamesTheSetting(t *testing.T) {
 			got = invalid.Key
 		}
 		equal(t, text, key, got)
+	}
+}
+
+func TestEveryTypeReportsItsSecretsAndForbiddenAddresses(t *testing.T) {
+	t.Parallel()
+	guard, err := targets.NewGuard(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hostKey := "SHA256:" + strings.Repeat("A", 43)
+	for _, c := range []struct{ block, secretKey, addressKey string }{
+		{`kafka: {brokers: ["127.0.0.1:9092"], topic: edi, tls: true, user: u, secret: pw}`, "kafka.secret", "kafka.brokers[1]"},
+		{`rabbitmq: {brokers: ["127.0.0.1:5671"], queue: edi, tls: true, user: u, secret: pw}`, "rabbitmq.secret", "rabbitmq.brokers[1]"},
+		{`sftp: {host: 127.0.0.1, host_keys: ["` + hostKey + `"], user: u, password_secret: pw, directory: out}`, "sftp.password_secret", "sftp.host"},
+	} {
+		var spec source.Spec
+		if err := yaml.Unmarshal([]byte("{name: in, partner: a, "+c.block+"}"), &spec); err != nil {
+			t.Fatal(err)
+		}
+		if err := spec.Complete(); err != nil {
+			t.Fatal(err)
+		}
+		if uses := spec.Secrets(); len(uses) != 1 || uses[0].Name != "pw" || uses[0].Key != c.secretKey {
+			t.Errorf("%s: secrets %+v, want pw in %s", spec.Type(), uses, c.secretKey)
+		}
+		if refused, ok := errors.AsType[*source.SpecError](spec.CheckEgress(guard)); !ok || refused.Key != c.addressKey {
+			t.Errorf("%s: egress error %v, want one for %s", spec.Type(), refused, c.addressKey)
+		}
 	}
 }

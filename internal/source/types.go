@@ -4,6 +4,9 @@ import (
 	"context"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
 )
 
 // Blocks holds the type-specific settings of a source. Exactly one field is set.
@@ -37,6 +40,10 @@ type block interface {
 	complete(s *Spec, fault faultFunc) error
 	// traits describes a completed block.
 	traits() Traits
+	// secrets lists the secrets that a completed block refers to.
+	secrets() []outbox.SecretUse
+	// checkEgress returns an *outbox.SpecFault if guard forbids an address of a completed block.
+	checkEgress(guard *targets.Guard) error
 	// open creates the connector. It must not connect.
 	open(env *Env) (Connector, error)
 }
