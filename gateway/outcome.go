@@ -100,7 +100,8 @@ type Row struct {
 
 // Interchanges is the outcome table for an interchange with payload digest D that arrives under key K. The first rule
 // that matches applies. This table detects drift: rule I13 matches every unknown digest under a known key, unless an
-// earlier rule has matched. In a rule's predicate, k is nil if the key is unknown, and v is nil if D is unknown.
+// earlier rule has matched. Drift under a transport ID is detected before that, by [Transports]. In a rule's predicate,
+// k is nil if the key is unknown, and v is nil if D is unknown.
 var Interchanges = []Row{
 	{Name: "T3", id: ruleCarriedBefore, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found:  "D is unknown under K, but has arrived under the same transport ID before",

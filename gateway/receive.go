@@ -11,8 +11,8 @@ import (
 // for a duplicate, by the original delivery.
 //
 // Receive returns ErrBusy if another copy of the message is still in progress, ErrCrowded if the partner has exceeded its
-// share of the gateway's resources, and a *Rejection if the delivery was refused before any key was recorded. Any other
-// error is an internal failure, after which the partner can safely send the delivery again.
+// limits or the process is at capacity, and a *Rejection if the delivery was refused before any key was recorded. Any
+// other error is an internal failure, after which the partner can safely send the delivery again.
 //
 // Cancelling ctx does not stop the work, so that a client that disconnects cannot interrupt a commit. The work is
 // bounded by Gateway.Patience instead.
@@ -41,7 +41,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 
 	wait := g.maxWait()
 	in.waitBudget, in.cacheKey, in.cacheGeneration = &wait, key, g.recent.currentGeneration()
-	if err := g.useFormerTransportID(ctx, in); err != nil {
+	if err := g.lookUpFormerTransportID(ctx, in); err != nil {
 		return nil, err
 	}
 

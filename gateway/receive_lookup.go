@@ -14,7 +14,7 @@ import (
 )
 
 // lookUpAndAnswerDuplicate reads the delivery's keys within the partner's connection share. It returns the stored
-// receipt of an accepted duplicate, and nil for any other delivery.
+// receipt of an accepted duplicate, and nil for any other delivery. It skips the lookup if expectsNewKeys is true.
 func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	in.attempts++
 	if in.assumedNew = in.attempts == 1 && g.expectsNewKeys(in); in.assumedNew {

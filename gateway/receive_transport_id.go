@@ -10,11 +10,11 @@ import (
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// useFormerTransportID replaces the delivery's transport key with the first of its FormerTransportIDs that is stored.
+// lookUpFormerTransportID replaces the delivery's transport key with the first of its FormerTransportIDs that is stored.
 //
 // It needs no lock: this version never creates a former key other than the current one, so concurrent copies of a new
 // message all keep TransportID.
-func (g *Gateway) useFormerTransportID(ctx context.Context, in *deliveryState) error {
+func (g *Gateway) lookUpFormerTransportID(ctx context.Context, in *deliveryState) error {
 	if len(in.FormerTransportIDs) == 0 {
 		return nil
 	}
