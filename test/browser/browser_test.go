@@ -25,8 +25,10 @@ func startChromium() (stop func(), err error) {
 	// With these every page would get a new process or frame, and compile axe-core anew.
 	options = append(options, chromedp.Flag("disable-features", "Translate,BackForwardCache,ProactivelySwapBrowsingInstance,RenderDocument,SpareRendererForSitePerProcess"))
 	// Each page lives for less than a second, so optimising its scripts and compositing on a thread cost more than they save.
-	options = append(options, chromedp.Flag("disable-threaded-compositing", true), chromedp.Flag("disable-threaded-animation", true),
-		chromedp.Flag("js-flags", "--no-maglev --no-turbofan --no-flush-bytecode --min-semi-space-size=32"))
+	options = append(options, chromedp.Flag("js-flags", "--no-maglev --no-turbofan --no-flush-bytecode --min-semi-space-size=32"))
+	if *screenshots == "" { // a screenshot hangs without the compositor thread
+		options = append(options, chromedp.Flag("disable-threaded-compositing", true), chromedp.Flag("disable-threaded-animation", true))
+	}
 	// The whole browser draws tabs and toolbars even when headless, which takes as long as our pages.
 	// QUIRK: the script that Debian puts on PATH does not exec, so its Chromium would outlive us.
 	if shell, err := exec.LookPath("/usr/lib/chromium/chromium-headless-shell"); err == nil {
