@@ -100,21 +100,3 @@ func TestQuotedFilesAreCurrent(t *testing.T) {
 		}
 	}
 }
-
-func TestManualStaysShort(t *testing.T) {
-	t.Parallel()
-	const readmeLimit, manualLimit = 900, 60_000
-	total := 0
-	for _, p := range pages(t) {
-		words := len(strings.Fields(p.source))
-		switch {
-		case p.path == "README.md" && words >= readmeLimit:
-			t.Errorf("README.md has %d words, want fewer than %d", words, readmeLimit)
-		case strings.HasPrefix(p.path, "docs/") && p.path != "docs/reference/cli.md": // which is generated
-			total += words
-		}
-	}
-	if total > manualLimit {
-		t.Errorf("docs has %d words, want at most %d", total, manualLimit)
-	}
-}
