@@ -1,5 +1,7 @@
 package checks
 
+import "slices"
+
 // Codes of X12 element 647.
 const (
 	duplicate   = "006"
@@ -14,7 +16,9 @@ const (
 
 // All lists every kind of finding: mapping faults first, then consistency checks. Each entry gives the EDIFACT error
 // code (element 0085); X12 acknowledgements use the equivalent code of element 723 or 720.
-var All = []Check{
+var All = slices.Concat(mappingChecks, xmlChecks, consistencyChecks)
+
+var mappingChecks = []Check{
 	{"bgm-missing", "error", "13", missing, "No BGM."},
 	{"big-missing", "error", "13", missing, "No BIG."},
 	{"bsn-missing", "error", "13", missing, "No BSN."},
@@ -45,12 +49,9 @@ var All = []Check{
 	{"level-order", "note", "12", combination, "An HL segment precedes its parent."},
 	{"level-repeated", "warning", "26", duplicate, "HL01 occurs twice."},
 	{"level-kind", "warning, note", "13", missing, "HL03 is empty or unknown."},
-	{"element-repeated", "warning", "35", duplicate, "An XML element that holds one value occurs more than once; the first is used."},
-	{"elements-omitted", "note", "12", outOfRange, "An XML document has more than 1,000 unmapped elements. The rest remain only in the payload."},
-	{"attachment-invalid", "warning", "12", incorrect, "An embedded attachment is not valid base64, so it cannot be downloaded."},
-	{"invalid-indicator", "error", "12", incorrect, "The ChargeIndicator of an XML allowance or charge is missing, or is neither true nor false."},
+}
 
-	{"en16931-rule", "warning", "12", incorrect, "A UBL or CII invoice breaks an EN 16931 rule that has no code of its own."},
+var consistencyChecks = []Check{
 	{"currency-missing", "warning", "13", missing, "An INVOIC message has amounts but no currency. X12 may omit CUR."},
 	{"currency-mismatch", "warning", "12", notMatching, "A line, total, allowance, charge or tax is stated only in a currency other than the invoice currency."},
 	{"total-missing", "warning", "13", missing, "The invoice has neither a total with tax nor an amount due. Cancellations are exempt."},
