@@ -88,7 +88,7 @@ verify: setup lint ## Run the lint target, then check the import rules, table ow
 	go test -count=1 .
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations
 
-compat: bin/apidiff-$(APIDIFF) ## Check that the Go API is compatible with the previous release
+compat: bin/apidiff-$(APIDIFF) ## Check that the Go API is compatible with every release
 	@test/compat/apidiff $<
 
 bin/staticcheck-$(STATICCHECK):

@@ -12,7 +12,13 @@ import (
 )
 
 // PreviousRelease is the commit of the last release. Upgrade tests and `make compat` compare against it.
-const PreviousRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
+const PreviousRelease = "6226452de67d2289cec12d814848d52ca290407c"
+
+// FirstRelease is the commit of the oldest release. Its data and its Go API are still supported.
+const FirstRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
+
+// Releases lists the commits of all releases, oldest first.
+var Releases = []string{FirstRelease, PreviousRelease}
 
 // Binary returns the path of edigw built from the working tree.
 //
@@ -32,7 +38,17 @@ func FaultBinary(t testing.TB) string {
 // PreviousBinary returns the path of edigw built from PreviousRelease, which must be in the git history.
 func PreviousBinary(t testing.TB) string {
 	t.Helper()
-	return must(t, previous)
+	return ReleaseBinary(t, PreviousRelease)
+}
+
+// ReleaseBinary returns the path of edigw built from one of Releases, which must be in the git history.
+func ReleaseBinary(t testing.TB, commit string) string {
+	t.Helper()
+	build, ok := released[commit]
+	if !ok {
+		t.Fatalf("%s is not a release", commit)
+	}
+	return must(t, build)
 }
 
 // noDWARF halves the time to link. Stack traces and profiles do not need DWARF.
@@ -45,8 +61,18 @@ var (
 	withFaults = buildOnce("edigw-faults", func(root, out string) error {
 		return run(root, "go", "build", "-buildvcs=false", noDWARF, "-tags", "faults", "-o", out, "./cmd/edigw")
 	})
-	previous = buildOnce("edigw-"+PreviousRelease[:7], buildPrevious)
+	released = releaseBuilds()
 )
+
+func releaseBuilds() map[string]func() (string, error) {
+	builds := map[string]func() (string, error){}
+	for _, commit := range Releases {
+		builds[commit] = buildOnce("edigw-"+commit[:7], func(root, out string) error {
+			return buildRelease(commit, root, out)
+		})
+	}
+	return builds
+}
 
 func must(t testing.TB, build func() (string, error)) string {
 	t.Helper()
@@ -81,7 +107,7 @@ func buildOnce(name string, build func(root, out string) error) func() (string, 
 	})
 }
 
-func buildPrevious(root, out string) (err error) {
+func buildRelease(commit, root, out string) (err error) {
 	if _, err := os.Stat(out); err == nil {
 		return nil // a commit does not change
 	}
@@ -91,8 +117,8 @@ func buildPrevious(root, out string) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(src)) }()
 	archive := filepath.Join(src, "source.tar")
-	if err := run(root, "git", "archive", "--output", archive, PreviousRelease); err != nil {
-		return fmt.Errorf("%w\nthe previous release must be in this clone: run `git fetch --unshallow`", err)
+	if err := run(root, "git", "archive", "--output", archive, commit); err != nil {
+		return fmt.Errorf("%w\nthe release must be in this clone: run `git fetch --unshallow`", err)
 	}
 	if err := run(src, "tar", "-xf", archive); err != nil {
 		return err

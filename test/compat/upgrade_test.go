@@ -40,10 +40,11 @@ const partner = "hub"
 
 func token(string) string { return "upgrade-test-token-0123456789abcdefghijklmnop" }
 
-func newSite(t *testing.T) *site {
+// newSite starts the given release on an empty database.
+func newSite(t *testing.T, release string) *site {
 	s := &site{t: t, url: pgtest.EmptyURL(t)}
 	s.pool = pgtest.Pool(t, s.url)
-	s.previous = serve(t, testkit.PreviousBinary(t), s.url, token)
+	s.previous = serve(t, testkit.ReleaseBinary(t, release), s.url, token)
 	var identifiers []string
 	for i := range 100 {
 		identifiers = append(identifiers, fmt.Sprintf("{qualifier: ZZ, id: W%02d}", i))
@@ -169,7 +170,7 @@ func TestDocumentsPostedBeforeAnUpgradeAreNotPostedAgain(t *testing.T) {
 	for _, payloads := range []string{"kept", "purged"} {
 		t.Run("payloads "+payloads, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t)
+			s := newSite(t, testkit.FirstRelease)
 			var posted []input
 			receipts := map[string]string{}
 			for _, in := range inputs(t) {
@@ -227,7 +228,7 @@ func TestDocumentsPostedBeforeAnUpgradeAreNotPostedAgain(t *testing.T) {
 // TestWorkContinuesAfterAnUpgrade uses an alert, an imported key and documents that the previous release stored.
 func TestWorkContinuesAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSite(t, testkit.FirstRelease)
 	reference := 1
 	expect := func(p *process, what, text, want string) {
 		t.Helper()

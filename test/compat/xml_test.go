@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	ubl "github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestXMLRejectedBeforeAnUpgradeKeepsItsResponse(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSite(t, testkit.FirstRelease)
 	payloads := map[string]string{"": string(ubl.UBL(1, 2, nil)), "key": string(ubl.UBL(2, 2, nil)) + "\n"}
 	stored := map[string]response{}
 	for key, payload := range payloads {

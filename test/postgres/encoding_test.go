@@ -47,7 +47,7 @@ func TestEmptyDatabaseMustBeUTF8(t *testing.T) {
 func filledByPreviousRelease(t *testing.T, database string) *gateway {
 	t.Helper()
 	g := newGateway(t, database)
-	g.binary = testkit.PreviousBinary(t)
+	g.binary = testkit.ReleaseBinary(t, testkit.FirstRelease) // later releases refuse other encodings
 	g.serve().deliver(invoice("RÄ1"), http.StatusCreated)
 	g.stop()
 	g.binary = testkit.Binary(t)
