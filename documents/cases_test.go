@@ -220,7 +220,7 @@ func TestFindings(t *testing.T) {
 		})
 	}
 	t.Run("more findings than we list are counted", func(t *testing.T) {
-		segments := []string{"UNH+1+INVOIC:D:96A:UN", "BGM+380+N+9", "DTM+137:20261127:102", "CUX+2:EUR:4"}
+		segments := []string{"UNH+1+INVOIC:D:96A:UN", "BGM+380+N+9", "DTM+137:20261127:102", "NAD+SU+S1", "CUX+2:EUR:4"}
 		for range 200 {
 			segments = append(segments, "DTM+35:00000000:102")
 		}

@@ -20,7 +20,11 @@ func (m *mapping) checkCoverage() {
 			c.line(i, l)
 		}
 	}
-	complete := d.Revision() != RevisionCancel // a cancellation need not repeat the content
+	complete := d.Revision() != RevisionCancel                              // a cancellation need not repeat the content
+	if complete && d.Supplier == (Name{}) && m.ic.Syntax != edi.SyntaxXML { // XML profiles have their own rule (BR-06)
+		m.noteAt("supplier-missing", m.head, "the document names no supplier, so it is attributed to the interchange "+
+			"sender; if the partner uses another qualifier for the supplier, map it in documents.roles.parties")
+	}
 	if v := d.Detail.Invoice; v != nil {
 		if complete && !d.hasTotal() {
 			m.reportMissingTotal()

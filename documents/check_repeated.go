@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"sync"
 )
 
@@ -98,6 +99,13 @@ func (s *lineSet) add(lines []Line, i int) int {
 func (s *lineSet) digest(lines []Line, i int) int {
 	l := lines[i]
 	l.No = ""
+	if l.Detail != nil && l.Detail.Unmapped != nil { // equal values differ in their position
+		detail := *l.Detail
+		detail.Unmapped, l.Detail = slices.Clone(detail.Unmapped), &detail
+		for j := range detail.Unmapped {
+			detail.Unmapped[j].Segment = 0
+		}
+	}
 	text, err := json.Marshal(&l)
 	if err != nil {
 		return -1 // what cannot be written is like no other

@@ -64,7 +64,7 @@ var firing = []struct {
 		return invoice810(t, "BIG*20261127*INV-1*20261101*PO-7734~", "", "SE*8", "SE*7")
 	}), allSound},
 	{"bsn-missing", one("no BSN", func(t testing.TB) []byte {
-		return notice856(t, "BSN*00*SHP-1*20261126*1430*0001~", "", "SE*10", "SE*9")
+		return notice856(t, "BSN*00*SHP-1*20261126*1430*0001~", "", "SE*11", "SE*10")
 	}), allSound},
 	{"document-number-missing", both("BGM", "RG-7", "", "INV-1", ""), allSound},
 	{"document-number-too-long", both("BGM", "RG-7", strings.Repeat("7", 36), "INV-1", strings.Repeat("7", 36)),
@@ -76,7 +76,7 @@ var firing = []struct {
 		return invoice810(t, "N1*SU", "BIG*20261127*INV-2~N1*SU", "SE*8", "SE*9")
 	}), allSound},
 	{"bsn-repeated", one("twice", func(t testing.TB) []byte {
-		return notice856(t, "HL*1**S", "BSN*00*SHP-2*20261126~HL*1**S", "SE*10", "SE*11")
+		return notice856(t, "HL*1**S", "BSN*00*SHP-2*20261126~HL*1**S", "SE*11", "SE*12")
 	}), allSound},
 	{"type-unknown", one("a request for credit", func(t testing.TB) []byte { return invoice810(t, "PO-7734", "PO-7734***RA") }),
 		one("a credit", func(t testing.TB) []byte { return invoice810(t, "PO-7734", "PO-7734***CR") })},
@@ -96,7 +96,7 @@ var firing = []struct {
 	{"package-repeated", one("twice", func(t testing.TB) []byte { return despatched(t, "CPS+3+1", "CPS+2+1") }), allSound},
 	{"level-parent", one("none", func(t testing.TB) []byte { return notice856(t, "HL*3*2*I", "HL*3**I") }), allSound},
 	{"level-order", one("a parent behind", func(t testing.TB) []byte {
-		return notice856(t, "HL*1**S~HL*2*1*O~PRF*PO-1~", "HL*2*1*O~PRF*PO-1~HL*1**S~")
+		return notice856(t, "HL*1**S~N1*SF*Talquist~HL*2*1*O~PRF*PO-1~", "HL*2*1*O~PRF*PO-1~HL*1**S~")
 	}), allSound},
 	{"level-repeated", one("twice", func(t testing.TB) []byte { return notice856(t, "HL*3*2*I", "HL*1*2*I") }), allSound},
 	{"level-kind", one("empty", func(t testing.TB) []byte { return notice856(t, "HL*2*1*O", "HL*2*1") }), allSound},
@@ -288,14 +288,14 @@ var firing = []struct {
 	{"delivery-before-despatch", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"a DESADV": despatched(t, "DTM+17:20261129", "DTM+17:20261127"),
-			"an 856":   notice856(t, "HL*1**S~", "HL*1**S~DTM*011*20261126~DTM*017*20261125~", "SE*10", "SE*12"),
+			"an 856":   notice856(t, "HL*1**S~", "HL*1**S~DTM*011*20261126~DTM*017*20261125~", "SE*11", "SE*13"),
 		}
 	}, one("the same day", func(t testing.TB) []byte { return despatched(t, "DTM+17:20261129", "DTM+17:20261128") })},
 	{"best-before-passed", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"a DESADV":           despatched(t, "DTM+361:20270601", "DTM+361:20261127"),
 			"one of its batches": despatched(t, "DTM+361:20270601:102'", "PCI+36E'DTM+361:20270601:102'GIN+BX+A'QTY+12:24'PCI+36E'DTM+361:20261101:102'GIN+BX+B'QTY+12:24'"),
-			"an 856":             notice856(t, "SN1*1*10*EA~", "SN1*1*10*EA~DTM*036*20261101~", "SE*10", "SE*11"),
+			"an 856":             notice856(t, "SN1*1*10*EA~", "SN1*1*10*EA~DTM*036*20261101~", "SE*11", "SE*12"),
 		}
 	}, one("that day", func(t testing.TB) []byte { return despatched(t, "DTM+361:20270601", "DTM+361:20261128") })},
 	{"zero-quantity", func(t testing.TB) map[string][]byte {
@@ -307,19 +307,19 @@ var firing = []struct {
 	{"line-unpacked", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"a DESADV": despatched(t, "CPS+1'", "LIN+9++9520000001032:EN'QTY+12:1'CPS+1'", "CNT+2:2", "CNT+2:3"),
-			"an 856":   notice856(t, "CTT*3", "HL*4*2*P~HL*5*4*I~LIN**VN*TQ-200~SN1**1*EA~CTT*5", "SE*10", "SE*14"),
+			"an 856":   notice856(t, "CTT*3", "HL*4*2*P~HL*5*4*I~LIN**VN*TQ-200~SN1**1*EA~CTT*5", "SE*11", "SE*15"),
 		}
 	}, func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"no packages at all":  notice856(t),
 			"nothing of it comes": despatched(t, "CPS+1'", "LIN+9++9520000001032:EN'QTY+12:0'CPS+1'", "CNT+2:2", "CNT+2:3"),
-			"packages of items":   notice856(t, "BSN*00*SHP-1*20261126*1430*0001", "BSN*00*SHP-1*20261126*1430*0002", "CTT*3", "HL*4*3*P~HL*5*3*P~CTT*5", "SE*10", "SE*12"),
+			"packages of items":   notice856(t, "BSN*00*SHP-1*20261126*1430*0001", "BSN*00*SHP-1*20261126*1430*0002", "CTT*3", "HL*4*3*P~HL*5*3*P~CTT*5", "SE*11", "SE*13"),
 		}
 	}},
 	{"package-empty", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"a DESADV": despatched(t, "LIN+2++9520000001025:EN'QTY+12:24'", "", "CNT+2:2", "CNT+2:1"),
-			"an 856":   notice856(t, "HL*3*2*I", "HL*9*2*P~HL*4*2*P~HL*3*4*I", "CTT*3", "CTT*5", "SE*10", "SE*12"),
+			"an 856":   notice856(t, "HL*3*2*I", "HL*9*2*P~HL*4*2*P~HL*3*4*I", "CTT*3", "CTT*5", "SE*11", "SE*13"),
 		}
 	}, func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
@@ -332,7 +332,7 @@ var firing = []struct {
 			"a DESADV":  despatched(t, "GIN+BJ+095200000004410021", "GIN+BJ+095200000004410022"),
 			"zeros":     despatched(t, "GIN+BJ+095200000004410021", "GIN+BJ+000000000000000000"),
 			"too short": despatched(t, "GIN+BJ+095200000004410021", "GIN+BJ+9520000000441002"),
-			"an 856":    notice856(t, "HL*3*2*I", "HL*9*2*P~MAN*GM*00095200000004410022~HL*3*9*I", "CTT*3", "CTT*4", "SE*10", "SE*12"),
+			"an 856":    notice856(t, "HL*3*2*I", "HL*9*2*P~MAN*GM*00095200000004410022~HL*3*9*I", "CTT*3", "CTT*4", "SE*11", "SE*13"),
 		}
 	}, one("with its identifier", func(t testing.TB) []byte {
 		return despatched(t, "GIN+BJ+095200000004410021", "GIN+BJ+00095200000004410021")
@@ -340,7 +340,7 @@ var firing = []struct {
 	{"sscc-repeated", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
 			"a DESADV": despatched(t, "GIN+BJ+095200000004410021", "GIN+BJ+095200000004410014"),
-			"an 856":   notice856(t, "HL*3*2*I", "HL*8*2*P~MAN*GM*00095200000004410014~HL*9*2*P~MAN*GM*00095200000004410014~HL*3*9*I", "CTT*3", "CTT*5", "SE*10", "SE*14"),
+			"an 856":   notice856(t, "HL*3*2*I", "HL*8*2*P~MAN*GM*00095200000004410014~HL*9*2*P~MAN*GM*00095200000004410014~HL*3*9*I", "CTT*3", "CTT*5", "SE*11", "SE*15"),
 		}
 	}, allSound},
 	{"more-findings", one("of fifty-one", func(t testing.TB) []byte {
@@ -403,6 +403,8 @@ var elsewhere = map[string]string{
 	"lines-missing":      "TestPartnerDialects",
 	"amount-unmapped":    "TestPartnerDialects",
 	"quantity-unmapped":  "TestPartnerDialects",
+	"supplier-missing":   "TestMappedValues",
+	"value-unmapped":     "TestMappedValues",
 	"check-skipped":      "TestPartnerDialects",
 	"invalid-characters": "TestInvalidText: the syntax layer refuses such text first, where it is read at all",
 	CodeElsewhere:        "TestUnitsElsewhere of the gateway: a database finds it",

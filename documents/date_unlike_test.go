@@ -111,7 +111,7 @@ func TestDatesWithoutADay(t *testing.T) {
 		"expiry of a line":        despatched(t, "QTY+12:24'", "QTY+12:24'DTM+36:202701:610'DTM+36:20270131:102'"),
 		"best before of a batch":  despatched(t, "QTY+12:24'", "QTY+12:24'PCI+36E'DTM+361:202701:610'GIN+BX+L-1'"),
 		"expiry of an 810's line": invoice810(t, "VN*TQ-100~", "VN*TQ-100~DTM*036****CM*202701~", "SE*8", "SE*9"),
-		"expiry of an 856's line": notice856(t, "SN1*1*10*EA~", "SN1*1*10*EA~DTM*036****CM*202701~", "SE*10", "SE*11"),
+		"expiry of an 856's line": notice856(t, "SN1*1*10*EA~", "SN1*1*10*EA~DTM*036****CM*202701~", "SE*11", "SE*12"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, _ := single(t, text)

@@ -88,6 +88,7 @@ type Detail struct {
 	Despatch      *Despatch         `json:"despatch,omitempty"`
 	Findings      []Finding         `json:"findings,omitempty"` // the notes and warnings that the receipt reported
 	Other         []json.RawMessage `json:"other,omitempty"`    // segments that are not mapped to a field; see appendSegment
+	Unmapped      []Unmapped        `json:"unmapped,omitempty"` // values outside the lines and packages that no field holds
 }
 
 // Identifier is a value with its identification scheme.

@@ -55,6 +55,7 @@ type LineDetail struct {
 	Origin           string            `json:"origin,omitempty"`   // 3239
 	RawUnit          string            `json:"raw_unit,omitempty"` // the unit of the quantity as sent, if it was converted
 	Other            []json.RawMessage `json:"other,omitempty"`
+	Unmapped         []Unmapped        `json:"unmapped,omitempty"` // values of the line that no field holds
 
 	// NetAmountCurrency is the ISO 4217 currency of the line's net amount if it is not the invoice currency.
 	NetAmountCurrency string `json:"net_amount_currency,omitempty"`
@@ -105,7 +106,7 @@ func (d *LineDetail) empty() bool {
 		d.Amounts == nil && d.AllowanceCharges == nil && d.Taxes == nil && d.Dates == nil && d.References == nil &&
 		d.Texts == nil && d.Parties == nil && d.Terms == nil && d.Measures == nil && d.Identifiers == nil &&
 		d.Variances == nil && d.Level == "" && d.Configuration == "" && d.Locations == nil && d.Origin == "" && d.RawUnit == "" && d.Other == nil &&
-		d.NetAmountCurrency == "" && d.PriceCurrency == ""
+		d.NetAmountCurrency == "" && d.PriceCurrency == "" && d.Unmapped == nil
 }
 
 // Currencies returns the currencies of the line's net amount and price. Each is empty if it is the invoice currency.

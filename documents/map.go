@@ -30,6 +30,8 @@ type mapping struct {
 	whole   bool // amounts are in whole units of the currency
 	places  places
 
+	unmapped []unmappedName // already reported by reportUnmapped
+
 	totalSkipped bool // a check of the totals was reported as skipped
 	tooLarge     bool // see fits
 	measureAt    int  // index of the segment after which checkExpansion runs next

@@ -153,8 +153,19 @@ func (p *Party) short() Name {
 	return Name{ID: p.ID.Value, Name: p.Name}
 }
 
-// invoiceSupplier returns the supplier of an invoice, or else its issuer. The ship-from and remit-to parties do not
-// qualify: one is often a warehouse and the other a bank.
+// supplierFromRemitTo makes the remit-to party the supplier and issuer of an X12 document that names no other. Many
+// guides identify the vendor only in N1*RE or N1*RI. A named vendor takes precedence, because the remit-to party may
+// be a bank or a factor.
+func (m *mapping) supplierFromRemitTo() {
+	if d := m.doc; d.Supplier == (Name{}) {
+		if d.Supplier = m.short("payee"); d.Supplier != (Name{}) {
+			d.Issuer = m.issuer("issuer", "supplier", "payee")
+		}
+	}
+}
+
+// invoiceSupplier returns the supplier of an invoice, or else its issuer. The ship-from party does not qualify,
+// because it is often a warehouse.
 func (m *mapping) invoiceSupplier() Name {
 	if m.doc.selfBilled() {
 		return m.short("supplier")

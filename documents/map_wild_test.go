@@ -17,11 +17,17 @@ import (
 // and the segment count is corrected afterwards.
 func variant(t testing.TB, number string, pairs ...string) []byte {
 	t.Helper()
-	files, err := filepath.Glob("testdata/wild/" + number + "-*")
+	return variantIn(t, "wild", number, pairs...)
+}
+
+// variantIn is variant for another directory of testdata.
+func variantIn(t testing.TB, dir, number string, pairs ...string) []byte {
+	t.Helper()
+	files, err := filepath.Glob("testdata/" + dir + "/" + number + "-*")
 	if err != nil || len(files) != 1 {
 		t.Fatalf("input %s: %v, %v", number, files, err)
 	}
-	text := strings.NewReplacer("\r", "", "\n", "").Replace(string(testdata(t, "wild/"+filepath.Base(files[0]))))
+	text := strings.NewReplacer("\r", "", "\n", "").Replace(string(testdata(t, dir+"/"+filepath.Base(files[0]))))
 	for i := 0; i < len(pairs); i += 2 {
 		if !strings.Contains(text, pairs[i]) {
 			t.Fatalf("input %s does not contain %q", number, pairs[i])
@@ -58,6 +64,21 @@ func jsonAt(t testing.TB, d *Document, path string) string {
 		}
 	}
 	return fmt.Sprint(v)
+}
+
+// expectMapped maps text and compares values, given as path=value and separated by semicolons, and the findings.
+func expectMapped(t *testing.T, text []byte, values, findings string) {
+	t.Helper()
+	d, errs := single(t, text)
+	for pair := range strings.SplitSeq(values, ";") {
+		path, want, _ := strings.Cut(pair, "=")
+		if got := jsonAt(t, d, path); got != want {
+			t.Errorf("%s = %q, want %q", path, got, want)
+		}
+	}
+	if got := strings.Join(codes(errs), ","); got != findings {
+		t.Errorf("findings %v, want %q", errs, findings)
+	}
 }
 
 func TestPartnerDialects(t *testing.T) {
@@ -114,7 +135,7 @@ func TestPartnerDialects(t *testing.T) {
 		{"gross and net price under one qualifier", "16", nil, "lines.0.price=9.00;lines.0.detail.prices.0.role=gross", ""},
 		{"vendor number before SKU", "17", nil, "lines.0.supplier_item=FL-9;lines.0.detail.items.0.value=500123;lines.0.detail.items.0.scheme=SK", ""},
 		{"SKU alone", "17", edit{"*VN*FL-9", ""}, "lines.0.supplier_item=500123", ""},
-		{"neither warehouse nor remit-to party is the supplier", "18", nil, "supplier=;detail.parties.0.role=payee;issuer.value=W18", ""},
+		{"the remit-to party, not the warehouse, is the supplier", "18", nil, "supplier.id=V10;detail.parties.0.role=payee;issuer.value=V10", ""},
 		{"ITA charge", "20", nil, "detail.invoice.allowance_charges.0.charge=true;detail.invoice.allowance_charges.0.amount=12.50", ""},
 		{"SSCC under AW", "21", nil, "packages.0.sscc=395200050000000215;packages.0.sscc_valid=true", ""},
 		{"packages nested by label", "22", nil, "packages.0.parent=;packages.1.parent=1;lines.0.package=2", ""},
@@ -125,13 +146,13 @@ func TestPartnerDialects(t *testing.T) {
 		{"net price with a wrong amount", "24", edit{"203:16.50", "203:17.50", "9:16.50", "9:17.50"}, "lines.0.net_amount=17.50", "warning line-amount"},
 		{"all taxes beside their parts", "25", nil, "totals.tax=8.00;detail.invoice.taxes.1.type=CT;detail.invoice.taxes.2=", ""},
 		{"all taxes that contradict their parts", "25", edit{"CT*2.00", "CT*3.00"}, "totals.tax=8.00", "warning tax-total"},
-		{"tax sent as a charge, remittance to a bank", "46", nil, "totals.tax=8.00;detail.invoice.allowance_charges.1=;supplier=", ""},
+		{"tax sent as a charge", "46", nil, "totals.tax=8.00;detail.invoice.allowance_charges.1=", ""},
 		{"one tax sent as a charge and as TXI", "46", edit{"H850", "H750", "ST*6.00~TXI*CT*2.00", "ST*8.00"}, "totals.tax=8.00", ""},
 		{"tax after a charge", "47", nil, "totals.tax=8.00", ""},
 		{"a tax group that introduces the totals", "50", nil, "totals.tax=19.00;detail.invoice.taxes.1=", ""},
 		{"SSCC under SS", "51", nil, "packages.0.sscc=395200050000000215", ""},
 		{"issuer as supplier, with an unstructured name", "52", nil, "supplier.name=Fernlow Supply", ""},
-		{"the issuer of a self-billed invoice is not the supplier", "52", edit{"BGM+380", "BGM+389"}, "supplier=", ""},
+		{"the issuer of a self-billed invoice is not the supplier", "52", edit{"BGM+380", "BGM+389"}, "supplier=", "note supplier-missing"},
 		{"shipper and sold-to party", "53", nil, "supplier.id=V10;buyer.id=B20;issuer.value=W53", ""},
 		{"net information price, contents as a sub-line, a charge as its total", "54", nil, "lines.0.price=3.00;totals.payable=19.00", ""},
 		{"only a retail price", "54", edit{"AAF:3.00:DI:NTP", "INV:4.00:CA:RTP"}, "lines.0.price=", "note amount-unmapped"},
@@ -158,16 +179,7 @@ func TestPartnerDialects(t *testing.T) {
 		{"allowance without an amount", "24", edit{"MOA+8:0.50", "MOA+ZZZ:0.50"}, "lines.0.net_amount=16.50", "note check-skipped,warning amount-unmapped"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			d, errs := single(t, variant(t, c.input, c.edit...))
-			for pair := range strings.SplitSeq(c.values, ";") {
-				path, want, _ := strings.Cut(pair, "=")
-				if got := jsonAt(t, d, path); got != want {
-					t.Errorf("%s = %q, want %q", path, got, want)
-				}
-			}
-			if got := strings.Join(codes(errs), ","); got != c.findings {
-				t.Errorf("findings %v, want %q", errs, c.findings)
-			}
+			expectMapped(t, variant(t, c.input, c.edit...), c.values, c.findings)
 		})
 	}
 }

@@ -19,8 +19,8 @@ func invoice810(t testing.TB, pairs ...string) []byte {
 func notice856(t testing.TB, pairs ...string) []byte {
 	t.Helper()
 	return change(t, []byte("ISA*00*          *00*          *ZZ*TALQUIST       *ZZ*NORDHAFEN      *261129*1015*U*00401*000000116*0*P*>~"+
-		"GS*SH*TALQUIST*NORDHAFEN*20261129*1015*116*X*004010~ST*856*0001~BSN*00*SHP-1*20261126*1430*0001~HL*1**S~HL*2*1*O~PRF*PO-1~HL*3*2*I~"+
-		"LIN*1*VN*TQ-100~SN1*1*10*EA~CTT*3~SE*10*0001~GE*1*116~IEA*1*000000116~"), pairs...)
+		"GS*SH*TALQUIST*NORDHAFEN*20261129*1015*116*X*004010~ST*856*0001~BSN*00*SHP-1*20261126*1430*0001~HL*1**S~N1*SF*Talquist~HL*2*1*O~PRF*PO-1~HL*3*2*I~"+
+		"LIN*1*VN*TQ-100~SN1*1*10*EA~CTT*3~SE*11*0001~GE*1*116~IEA*1*000000116~"), pairs...)
 }
 
 func TestNumbersX12(t *testing.T) {

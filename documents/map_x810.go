@@ -343,6 +343,7 @@ func (m *x810) finish() {
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
 	d.Supplier = m.invoiceSupplier()
+	m.supplierFromRemitTo()
 	d.Buyer = m.short("buyer", "invoicee")
 	m.setTaxTotal()
 	m.scaleRates()

@@ -360,6 +360,7 @@ func (m *x856) finish() {
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
+	m.supplierFromRemitTo()
 	d.Buyer = m.short("buyer", "invoicee")
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {

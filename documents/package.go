@@ -35,7 +35,8 @@ type PackageDetail struct {
 	References  []Reference       `json:"references,omitempty"`
 	Dates       []Date            `json:"dates,omitempty"`
 	Texts       []Text            `json:"texts,omitempty"`
-	Other       []json.RawMessage `json:"other,omitempty"` // segments without a field
+	Other       []json.RawMessage `json:"other,omitempty"`    // segments without a field
+	Unmapped    []Unmapped        `json:"unmapped,omitempty"` // values of the package that no field holds
 }
 
 // detail gives the package's Detail, made when it is first needed.
