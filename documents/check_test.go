@@ -96,7 +96,7 @@ var firing = []struct {
 	{"package-repeated", one("twice", func(t testing.TB) []byte { return despatched(t, "CPS+3+1", "CPS+2+1") }), allSound},
 	{"level-parent", one("none", func(t testing.TB) []byte { return notice856(t, "HL*3*2*I", "HL*3**I") }), allSound},
 	{"level-order", one("a parent behind", func(t testing.TB) []byte {
-		return notice856(t, "HL*1**S~N1*SF*Talquist~HL*2*1*O~PRF*PO-1~", "HL*2*1*O~PRF*PO-1~HL*1**S~")
+		return notice856(t, "HL*1**S~N1*SF*Talquist~HL*2*1*O~PRF*PO-1~", "HL*2*1*O~PRF*PO-1~HL*1**S~N1*SF*Talquist~")
 	}), allSound},
 	{"level-repeated", one("twice", func(t testing.TB) []byte { return notice856(t, "HL*3*2*I", "HL*1*2*I") }), allSound},
 	{"level-kind", one("empty", func(t testing.TB) []byte { return notice856(t, "HL*2*1*O", "HL*2*1") }), allSound},
