@@ -1,0 +1,97 @@
+// Package docclass is the table of document classes. The gateway, the partner settings and the API derive their lists
+// of classes and message types from it, so a new class is one entry in [All] and a mapper.
+//
+// The table describes received documents. A class name is part of every stored key, so a sent document must be keyed
+// under another name, and must never be a candidate for a received one.
+package docclass
+
+import (
+	"slices"
+
+	"github.com/edigw/edigw/edi"
+)
+
+// The names of the classes.
+const (
+	Invoice  = "invoice"
+	Despatch = "despatch"
+	Generic  = "generic"
+)
+
+// The values of the partner setting known_document.
+const (
+	Hold = "hold"
+	Note = "note"
+)
+
+// Class describes one class of business documents.
+type Class struct {
+	Name  string
+	Types []string // the message types that are mapped to it
+
+	// Issuers lists the party roles that identify the document's issuer, best first. The first role that a document
+	// states is used. If it states none, the interchange sender is the issuer.
+	Issuers []string
+
+	// Cites lists the reference roles with which a correction names the document that it corrects.
+	Cites []string
+
+	// Payable documents move money. They get the accounts-payable checks, need dual approval, and cannot be corrected
+	// once the ERP has booked them.
+	Payable bool
+
+	// OnKnown is the default of known_document. It is empty if the class has no such setting; its documents are held.
+	OnKnown string
+
+	// Former is the class under which earlier releases stored these message types, if it was another. Documents keep
+	// the stored key of that class, so that every release recognises the documents of the others.
+	Former string
+}
+
+// All lists the classes.
+var All = []Class{
+	{Name: Invoice, Types: []string{"INVOIC", "810", edi.UBLInvoice, edi.UBLCreditNote, edi.CIIInvoice},
+		Issuers: []string{"supplier", "issuer", "payee"}, Cites: []string{"invoice"}, Payable: true, OnKnown: Hold},
+	{Name: Despatch, Types: []string{"DESADV", "856", edi.UBLDespatchAdvice},
+		Issuers: []string{"supplier", "ship_from", "consignor"}, Cites: []string{"despatch_advice", "delivery_note"},
+		OnKnown: Note},
+	{Name: Generic},
+}
+
+// Of returns the class with the given name. A class that is not in the table comes from a custom documents.Handler,
+// whose message type would otherwise have been stored as generic.
+func Of(name string) *Class {
+	for i := range All {
+		if All[i].Name == name {
+			return &All[i]
+		}
+	}
+	return &Class{Name: name, Former: Generic}
+}
+
+// KeyClass returns the class name that the stored keys of c's documents contain.
+func (c *Class) KeyClass() string {
+	if c.Former != "" {
+		return c.Former
+	}
+	return c.Name
+}
+
+// Names returns the names of all classes.
+func Names() []string {
+	names := make([]string, len(All))
+	for i := range All {
+		names[i] = All[i].Name
+	}
+	return names
+}
+
+// MappedTypes returns every message type that has a class, sorted.
+func MappedTypes() []string {
+	var types []string
+	for i := range All {
+		types = append(types, All[i].Types...)
+	}
+	slices.Sort(types)
+	return types
+}
