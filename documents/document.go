@@ -212,6 +212,10 @@ type Invoice struct {
 	// ForeignTotals are the totals that were sent only in a currency other than the invoice currency. The Role of each
 	// entry names the corresponding field of Totals, which is left empty.
 	ForeignTotals []Amount `json:"foreign_totals,omitempty"`
+
+	// InformationalCharges are allowances and charges that do not change the totals, because they are sent for
+	// information, summarise other entries or repeat a tax.
+	InformationalCharges []AllowanceCharge `json:"informational_charges,omitempty"`
 }
 
 // Currency is one C504 composite of a CUX segment.

@@ -61,7 +61,17 @@ type LineDetail struct {
 	NetAmountCurrency string `json:"net_amount_currency,omitempty"`
 	// PriceCurrency is the ISO 4217 currency of the line's prices if it is not the invoice currency.
 	PriceCurrency string `json:"price_currency,omitempty"`
+	// Kind is "group" or "information" for a line whose amount is not part of the invoice totals.
+	Kind string `json:"kind,omitempty"`
+	// InformationalCharges are allowances and charges that are not added to the line amount or deducted from it.
+	InformationalCharges []AllowanceCharge `json:"informational_charges,omitempty"`
 }
+
+// The kinds of line that do not count towards the totals (Factur-X EXTENDED, BT-X-8).
+const (
+	LineGroup       = "group"       // a subtotal of other lines
+	LineInformation = "information" // describes another line or the invoice
+)
 
 // Price is an additional price for a line (PRI or CTP).
 type Price struct {
@@ -106,7 +116,7 @@ func (d *LineDetail) empty() bool {
 		d.Amounts == nil && d.AllowanceCharges == nil && d.Taxes == nil && d.Dates == nil && d.References == nil &&
 		d.Texts == nil && d.Parties == nil && d.Terms == nil && d.Measures == nil && d.Identifiers == nil &&
 		d.Variances == nil && d.Level == "" && d.Configuration == "" && d.Locations == nil && d.Origin == "" && d.RawUnit == "" && d.Other == nil &&
-		d.NetAmountCurrency == "" && d.PriceCurrency == "" && d.Unmapped == nil
+		d.NetAmountCurrency == "" && d.PriceCurrency == "" && d.Unmapped == nil && d.Kind == "" && d.InformationalCharges == nil
 }
 
 // Currencies returns the currencies of the line's net amount and price. Each is empty if it is the invoice currency.

@@ -35,12 +35,14 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 	if f.Number != "" || f.MessageID != "" {
 		return true, nil
 	}
+	if few, err := s.fewGoods(ctx, f, look); few || err != nil {
+		return few, err
+	}
 	for _, by := range []struct {
 		asked bool
 		table string
 		add   func(c *conditions)
 	}{
-		{f.SSCC != "", "document_package", func(c *conditions) { c.add("d.sscc = ?", trimSSCC(f.SSCC)) }},
 		{f.ofAnOrder(), "document", func(c *conditions) { c.ordered(f.OrderReference) }},
 		{f.NumberPrefix != "", "document", func(c *conditions) { c.numbered(f.NumberPrefix, f.IgnoreCase) }},
 	} {

@@ -14,14 +14,15 @@ import (
 type Filter struct {
 	Partner string
 
-	// Indexed conditions. Even if many documents match NumberPrefix, OrderReference or SSCC, at most Look documents
-	// are scanned for each page.
+	// Indexed conditions. Even if many documents match NumberPrefix, OrderReference, SSCC or Batch, at most Look
+	// documents are scanned for each page.
 	Number         string
 	MessageID      string // the interchange key
 	NumberPrefix   string // a prefix of the number
 	IgnoreCase     bool   // NumberPrefix matches in any letter case
 	OrderReference string // the order reference in the header; indexed up to 140 bytes
 	SSCC           string // a logistic unit of a despatch advice
+	Batch          string // a batch or lot number, on any line or package or in the header
 
 	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.
 	ReceivedFrom, ReceivedTo time.Time
@@ -67,7 +68,7 @@ type WideError struct {
 // Error names the conditions and explains how to narrow the search.
 func (e *WideError) Error() string {
 	return fmt.Sprintf("searching by %s needs a narrower filter: add received_from (and received_to, for a range "+
-		"of at most %d days), such a range of issue dates, or one of number, number_prefix, message_id, order_reference or sscc",
+		"of at most %d days), such a range of issue dates, or one of number, number_prefix, message_id, order_reference, sscc or batch",
 		strings.Join(e.Conditions, ", "), MaxWindow/(24*time.Hour))
 }
 
@@ -108,7 +109,8 @@ const shortestPrefix = 3
 // indexed reports whether an index may find the few documents there are; Store.few
 // looks whether it does.
 func (f *Filter) indexed() bool {
-	return f.Number != "" || len(f.NumberPrefix) >= shortestPrefix || f.MessageID != "" || f.ofAnOrder() || f.SSCC != ""
+	return f.Number != "" || len(f.NumberPrefix) >= shortestPrefix || f.MessageID != "" || f.ofAnOrder() || f.SSCC != "" ||
+		f.Batch != ""
 }
 
 // ofAnOrder reports whether an order is asked for that the index has.
@@ -135,6 +137,12 @@ func (c *conditions) add(condition string, args ...any) {
 		condition = strings.Replace(condition, "?", "$"+strconv.Itoa(len(c.args)), 1)
 	}
 	c.where = append(c.where, condition)
+}
+
+// bind adds a parameter and returns its placeholder.
+func (c *conditions) bind(arg any) string {
+	c.args = append(c.args, arg)
+	return "$" + strconv.Itoa(len(c.args))
 }
 
 // String returns the WHERE clause without its keyword.
@@ -183,13 +191,11 @@ func (f *Filter) conditions() *conditions {
 	case f.OrderReference != "":
 		c.add("d.order_reference = ?", f.OrderReference)
 	}
-	switch {
-	case f.SSCC == "":
-	case f.first == uuid.Nil && f.last == uuid.Nil:
-		c.add("d.document_id in (select p.document_id from document_package p where p.partner_id = $1 and p.sscc = ?)", trimSSCC(f.SSCC))
-	default: // the bounds of what is looked at hold for its packages, too
-		c.add("d.document_id in (select p.document_id from document_package p where p.partner_id = $1 and p.sscc = ? and p.document_id between ? and ?)",
-			trimSSCC(f.SSCC), f.first, cmp.Or(f.last, uuid.Max))
+	for _, source := range f.goodsSources(c) {
+		if f.first != uuid.Nil || f.last != uuid.Nil { // the bounds of the scan also apply to lines and packages
+			source += " where document_id between " + c.bind(f.first) + " and " + c.bind(cmp.Or(f.last, uuid.Max))
+		}
+		c.where = append(c.where, "d.document_id in (select document_id from "+source+")")
 	}
 	if !f.ReceivedFrom.IsZero() {
 		c.add("d.received_at >= ?", f.ReceivedFrom)

@@ -27,9 +27,11 @@ func folded(operand string) string {
 }
 
 // Search returns the interchanges that contained the partners' documents whose number or header order reference
-// matches text. The result has at most limit entries, and complete matches come first.
+// matches text, or that have text as an SSCC or batch number. The result has at most limit entries, and complete
+// matches come first.
 //
-// Order references are indexed as sent, so they are looked up as text is written, in upper case and in lower case.
+// Order references and batch numbers are indexed as sent, so they are looked up as text is written, in upper case and
+// in lower case.
 func (s Store) Search(ctx context.Context, partners []string, text string, match Comparison, limit int) ([]Bringer, error) {
 	spellings := []string{text}
 	if match != MatchExact {
@@ -48,20 +50,26 @@ func (s Store) Search(ctx context.Context, partners []string, text string, match
 	if match == MatchExact {
 		sameNumber += ` and number || '' = $2`
 	}
+	carrying := func(source string) string {
+		return `select c.partner_id, c.message_id from (select distinct document_id from (select document_id from ` + source + ` limit $4) some_rows) g,
+			lateral (select partner_id, message_id from document where partner_id = p.id and document_id = g.document_id offset 0) c`
+	}
 	// A backward scan of a range tends to reach the latest documents of an order first.
 	branches := []string{
 		each + `lateral (` + found + sameNumber + ` limit $4) d`,
 		spelled + `lateral (` + found + hasOrder + ` and order_reference between s.text and s.text order by order_reference desc limit $4) d`,
+		each + `lateral (` + carrying(withSSCC(`p.id`, `$5::text`)) + `) d`,
+		spelled + `lateral (` + carrying(withBatch(`p.id`, `s.text`)) + `) d`,
 	}
 	if match == MatchPrefix {
 		// In the collation of the order index, a prefix has no upper bound. One probe shows whether to read further.
 		const following = ` from document where partner_id = p.id` + hasOrder + ` and order_reference > s.text order by order_reference limit `
 		branches = append(branches,
-			each+`lateral (`+found+` and `+number+` > `+sought+` and `+number+` < `+sought+` || $5 order by `+number+` desc limit $4) d`,
+			each+`lateral (`+found+` and `+number+` > `+sought+` and `+number+` < `+sought+` || $6 order by `+number+` desc limit $4) d`,
 			spelled+`lateral (select partner_id, message_id from (select partner_id, message_id, order_reference`+following+`$4) o
 				where starts_with(upper(order_reference), upper($2)) and (select starts_with(upper(order_reference), upper($2))`+following+`1) offset 0) d`)
 	}
-	args := []any{partners, text, spellings, limit}
+	args := []any{partners, text, spellings, limit, trimSSCC(text)}
 	if match == MatchPrefix {
 		args = append(args, "\U0010ffff")
 	}

@@ -1384,6 +1384,8 @@ CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict,
 
 CREATE INDEX document_any_number ON public.document USING btree (((number || ''::text)), document_id NULLS FIRST);
 
+CREATE INDEX document_batches ON public.document USING gin ((((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
+
 CREATE INDEX document_folded_number ON public.document USING btree (partner_id, upper(("left"(number, 140) COLLATE "default")) COLLATE "C");
 
 CREATE INDEX document_issued_apart ON public.document USING btree (partner_id, issue_date, document_id) WHERE (((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) < '-1'::integer) OR ((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) > 4));
@@ -1394,11 +1396,19 @@ CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
 
 CREATE INDEX document_latest ON public.document USING btree (document_id NULLS FIRST) WHERE (octet_length(partner_id) > 0);
 
+CREATE INDEX document_line_batch ON public.document_line USING btree (partner_id, batch) WHERE (octet_length(batch) <= 140);
+
+CREATE INDEX document_line_batches ON public.document_line USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
+
 CREATE INDEX document_message ON public.document USING btree (partner_id, message_id);
 
 CREATE INDEX document_number ON public.document USING btree (partner_id, number);
 
 CREATE INDEX document_order ON public.document USING btree (partner_id, order_reference) WHERE (octet_length(order_reference) <= 140);
+
+CREATE INDEX document_package_batches ON public.document_package USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
+
+CREATE INDEX document_package_range ON public.document_package USING btree (partner_id, sscc) WHERE ((rest ->> 'sscc_to'::text) IS NOT NULL);
 
 CREATE INDEX document_package_unit ON public.document_package USING btree (partner_id, sscc, document_id) WHERE (sscc IS NOT NULL);
 
