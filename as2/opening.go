@@ -253,7 +253,7 @@ func (o *opening) inner(content []byte) error {
 	if entity.HasHeader(content) {
 		e, err := entity.Parse(content)
 		if err != nil {
-			return malformed(err, "A MIME header in the message is malformed.")
+			return mimeFault(err, "A MIME header in the message is malformed.")
 		}
 		return o.layer(e)
 	}
@@ -263,6 +263,19 @@ func (o *opening) inner(content []byte) error {
 	return o.layer(&entity.Entity{Raw: content, Body: content, Fields: []entity.Field{{Name: "Content-Type", Value: "application/octet-stream"}}})
 }
 
+// mimeFault describes an error from package entity. It names the limit that was exceeded, if any, and otherwise uses
+// text.
+func mimeFault(err error, text string) error {
+	switch {
+	case errors.Is(err, entity.ErrHeader):
+		return malformed(err, "A MIME header in the message has more than %d fields or %d bytes. Send fewer or shorter "+
+			"header fields.", entity.MaxFields, entity.MaxHeader)
+	case errors.Is(err, entity.ErrParts):
+		return malformed(err, "A multipart body has more than %d parts. Split the message.", entity.MaxParts)
+	}
+	return malformed(err, "%s", text)
+}
+
 func (o *opening) leads(text []byte) bool { return o.Leads == nil || o.Leads(text) }
 
 // attachments decodes the parts of a multipart body in order (RFC 6362).
@@ -270,7 +283,7 @@ func (o *opening) attachments(e *entity.Entity) error {
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
-		return malformed(err, "The boundary of a multipart body is missing or does not match the one in the Content-Type header.")
+		return mimeFault(err, "The boundary of a multipart body is missing or does not match the one in the Content-Type header.")
 	case !m.Closed:
 		return malformed(nil, "A multipart body has no closing boundary. The message may be truncated.")
 	}

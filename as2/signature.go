@@ -23,7 +23,7 @@ func (o *opening) signed(e *entity.Entity) error {
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
-		return malformed(err, "The boundary of the signed message is missing or does not match the one in the Content-Type header.")
+		return mimeFault(err, "The boundary of the signed message is missing or does not match the one in the Content-Type header.")
 	case len(m.Parts) != 2:
 		return malformed(nil, "A signed message must have 2 parts, but this message has %d.", len(m.Parts))
 	case o.malleable() && garbled(m.Parts[1]):
@@ -56,7 +56,7 @@ func (o *opening) signed(e *entity.Entity) error {
 			o.note("signed with CRLF line endings but sent with LF")
 			err = nil
 			if content, err = entity.Parse(canonical); err != nil {
-				return malformed(err, "The header of the signed part is malformed.")
+				return mimeFault(err, "The header of the signed part is malformed.")
 			}
 			changed = true
 		}

@@ -13,10 +13,10 @@ import (
 	"strings"
 )
 
-// What one header may hold.
+// Limits of one header. Exceeding either gives ErrHeader.
 const (
-	maxHeader = 64 << 10 // bytes
-	maxFields = 200
+	MaxHeader = 64 << 10 // bytes
+	MaxFields = 200
 )
 
 // Parsing errors, for use with errors.Is.
@@ -54,12 +54,12 @@ func Parse(raw []byte) (*Entity, error) {
 		case !ok && len(e.Fields) == 0: // no header at all
 			e.Body = raw
 			return e, nil
-		case len(raw)-len(after) > maxHeader:
+		case len(raw)-len(after) > MaxHeader:
 			return nil, ErrHeader
 		case (line[0] == ' ' || line[0] == '\t') && len(e.Fields) > 0:
 			folded = append(folded, line)
 		case ok:
-			if len(e.Fields) == maxFields {
+			if len(e.Fields) == MaxFields {
 				return nil, ErrHeader
 			}
 			folded.into(e)
@@ -79,7 +79,7 @@ func Parse(raw []byte) (*Entity, error) {
 // Some senders encrypt the interchange without a MIME header. The UNA:+.? at the start of such an interchange looks
 // like a header field. A header is therefore recognised only if it has a Content-* or MIME-Version field.
 func HasHeader(text []byte) bool {
-	for rest := text[:min(len(text), maxHeader)]; len(rest) > 0; {
+	for rest := text[:min(len(text), MaxHeader)]; len(rest) > 0; {
 		line, after := cutLine(rest)
 		name, _, ok := field(line)
 		switch {

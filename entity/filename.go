@@ -59,7 +59,7 @@ func Label(name string) string {
 }
 
 var words = mime.WordDecoder{CharsetReader: func(charset string, r io.Reader) (io.Reader, error) {
-	b, err := io.ReadAll(io.LimitReader(r, maxHeader))
+	b, err := io.ReadAll(io.LimitReader(r, MaxHeader))
 	return strings.NewReader(toUTF8(charset, string(b))), err
 }}
 

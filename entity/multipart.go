@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// maxParts of one multipart body.
-const maxParts = 200
+// MaxParts is the most parts that one multipart body may have.
+const MaxParts = 200
 
 // Multipart is a multipart body split into parts.
 type Multipart struct {
@@ -35,7 +35,7 @@ func Split(body []byte, boundary string) (*Multipart, error) {
 			break
 		}
 		if from >= 0 {
-			if len(m.Parts) == maxParts {
+			if len(m.Parts) == MaxParts {
 				return nil, ErrParts
 			}
 			part, err := Parse(body[from:max(from, lineEndBefore(body, line))])

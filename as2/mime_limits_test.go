@@ -1,0 +1,31 @@
+package as2
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/entity"
+)
+
+func TestMIMELimitsAreNamedInTheMDN(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		body  string
+		cause error
+		limit int
+	}{
+		"header fields": {"--b\r\n" + strings.Repeat("X-A: 1\r\n", entity.MaxFields+1) + "\r\nUNB\r\n--b--\r\n", entity.ErrHeader, entity.MaxFields},
+		"header size":   {"--b\r\nX-A: " + strings.Repeat("1", entity.MaxHeader) + "\r\n\r\nUNB\r\n--b--\r\n", entity.ErrHeader, entity.MaxHeader},
+		"parts":         {strings.Repeat("--b\r\n\r\nUNB\r\n", entity.MaxParts+1) + "--b--\r\n", entity.ErrParts, entity.MaxParts},
+	} {
+		for kind, open := range map[string]func(*opening, *entity.Entity) error{"mixed": (*opening).attachments, "signed": (*opening).signed} {
+			e := &entity.Entity{Body: []byte(c.body), Fields: []entity.Field{{Name: "Content-Type", Value: "multipart/" + kind + "; boundary=b"}}}
+			err := open(&opening{m: &Opened{}}, e)
+			if f := faultOf(err); f == nil || !errors.Is(err, c.cause) || !strings.Contains(f.Detail, strconv.Itoa(c.limit)) {
+				t.Errorf("%s in multipart/%s: got %+v, want a fault that names the limit %d", name, kind, err, c.limit)
+			}
+		}
+	}
+}
