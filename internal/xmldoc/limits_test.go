@@ -3,6 +3,8 @@ package xmldoc_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/xmldoc"
 )
 
 func TestLongValuesAreNotMultiplied(t *testing.T) {
@@ -33,5 +35,19 @@ func TestSSCCTooLongForTheIndexIsNotAnSSCC(t *testing.T) {
 	d := read(t, sample(t, "despatch", "<cac:TransportHandlingUnit>", unit+"<cac:TransportHandlingUnit>")).doc
 	if d.Packages[0].SSCC != "" || len(d.Packages[0].HierarchyID) != 3000 {
 		t.Errorf("got %s", asJSON(t, d.Packages[0]))
+	}
+}
+
+func TestElementNamesDoNotCountAsText(t *testing.T) {
+	t.Parallel()
+	with := func(elements string) reading {
+		return read(t, sample(t, "invoice", "<cac:InvoiceLine>", elements+"<cac:InvoiceLine>"))
+	}
+	if r := with(strings.Repeat("<a/>", 600_000)); r.doc == nil { // with their namespace, the names have 33 MiB
+		t.Errorf("empty elements: %v", r.findings)
+	}
+	long := `<a xmlns="` + strings.Repeat("n", 60_000) + `">` + strings.Repeat("<a/>", 5000) + `</a>`
+	if r := with(long); len(r.findings) != 1 || r.findings[0].Code != xmldoc.CodeMalformed {
+		t.Errorf("a long namespace: %v", r.findings)
 	}
 }

@@ -14,13 +14,16 @@ import (
 
 // parser builds the tree of one document.
 type parser struct {
-	r          *infoset.Reader
-	tree       edi.TreeBuilder
-	base       int64    // payload offset of the document
-	spaces     []string // namespaces whose elements are known by their local names
-	attributes []edi.Attribute
-	extra      int // bytes of attribute values and foreign names
-	files      int
+	r             *infoset.Reader
+	tree          edi.TreeBuilder
+	base          int64    // payload offset of the document
+	spaces        []string // namespaces whose elements are known by their local names
+	attributes    []edi.Attribute
+	extra         int // bytes of attribute values
+	foreigns      map[infoset.Name]string
+	foreignStored int // bytes of foreign names in memory
+	foreignBytes  int // bytes of all their occurrences, each of which is digested
+	files         int
 }
 
 var readers = sync.Pool{New: func() any { return infoset.NewReader(nil, limits) }}
@@ -91,10 +94,34 @@ func (p *parser) name(item *infoset.Item) string {
 	return item.Local
 }
 
+// foreign returns the name of an element or attribute in another namespace. Each name is stored once.
 func (p *parser) foreign(space, local string) string {
-	name := "{" + space + "}" + local
-	p.extra += len(name)
+	key := infoset.Name{Space: space, Local: local}
+	name, ok := p.foreigns[key]
+	if !ok {
+		name = "{" + space + "}" + local
+		if p.foreigns == nil {
+			p.foreigns = map[infoset.Name]string{}
+		}
+		if p.foreignStored += len(name); len(p.foreigns) < maxSharedNames {
+			p.foreigns[key] = name
+		}
+	}
+	p.foreignBytes += len(name)
 	return name
+}
+
+// checkSize enforces the limits that infoset does not know.
+func (p *parser) checkSize() error {
+	switch {
+	case p.tree.TextSize()+p.extra > maxText:
+		return p.fault(CodeMalformed, "the document has more than %d bytes of text outside attachments", maxText)
+	case p.foreignStored > maxText || p.foreignBytes > maxBytes:
+		return p.fault(CodeMalformed, "the document has too many elements and attributes outside the namespaces of its "+
+			"syntax: their names, including the namespace, exceed %d bytes in total or %d bytes without repetitions; "+
+			"check the namespace declarations", maxBytes, maxText)
+	}
+	return nil
 }
 
 // content reads the content and end tag of the element that was opened last.
@@ -119,8 +146,8 @@ func (p *parser) content() error {
 			p.tree.End()
 			p.r.SkipSpace()
 		}
-		if p.tree.TextSize()+p.extra > maxText {
-			return p.fault(CodeMalformed, "the document has more than %d bytes of text outside attachments", maxText)
+		if err := p.checkSize(); err != nil {
+			return err
 		}
 	}
 	return nil

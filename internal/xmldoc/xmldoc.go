@@ -21,6 +21,9 @@ const (
 	maxEnvelope = 256     // bytes of an identifier in the SBDH
 )
 
+// maxSharedNames bounds the table of names in other namespaces. Further names are stored once per occurrence.
+const maxSharedNames = 10_000
+
 var limits = infoset.Limits{
 	Bytes: maxBytes, Depth: maxDepth, Items: maxItems, Attributes: 128, Names: 256, Values: 64 << 10, Notes: 1 << 20,
 	Instructions: true, Encodings: true, Lenient: true, Positions: true,
