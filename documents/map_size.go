@@ -2,6 +2,7 @@ package documents
 
 import (
 	"fmt"
+	"reflect"
 
 	"github.com/edigw/edigw/edi"
 )
@@ -70,20 +71,65 @@ func (m *x856) reserveLevels(b *edi.Body) bool {
 	return m.fits(items, packages+others) && m.reserve(items, packages)
 }
 
-// treeFits is fits for the lines and packages of an XML document, at any depth.
+// maxXMLEntries bounds the estimated memory, in bytes, of the entries that an XML document's elements become. Unlike
+// maxExpansion it does not grow with the message, because twenty bytes of markup can open an entry of several hundred.
+const maxXMLEntries = 160 << 20
+
+// Estimated bytes of an entry. Those of lists that grow while they are mapped include the list's earlier copies.
+var (
+	lineBytes    = int64(reflect.TypeFor[Line]().Size())
+	packageBytes = int64(reflect.TypeFor[Package]().Size())
+	// A line whose element has children may have a detail.
+	lineDetailBytes, packageDetailBytes = int64(reflect.TypeFor[LineDetail]().Size()), int64(reflect.TypeFor[PackageDetail]().Size())
+	chargeBytes                         = 2 * int64(reflect.TypeFor[AllowanceCharge]().Size())
+)
+
+const (
+	repeatedBytes   = 512  // any other element that is repeated within its parent
+	maxTrackedNames = 1000 // further names count as repeated
+)
+
+// treeFits reports whether an XML document stays within the limits on lines, packages and memory. If not, it rejects
+// the message before anything is mapped.
 func (m *xmlMapping) treeFits() bool {
-	if m.root.Size() <= min(maxLines, maxPackages) {
+	if int64(m.root.Size())*max(lineBytes+lineDetailBytes, chargeBytes) <= maxXMLEntries {
 		return true
 	}
-	lines, packages := 0, 0
-	for e := range m.root.Descendants() {
-		switch e.Name() {
+	lines, packages, bytes := measureTree(m.root)
+	if m.fits(lines, packages) && bytes > maxXMLEntries {
+		m.rejectAsTooLarge(fmt.Sprintf("the document has so many lines, charges or repeated elements that it would take "+
+			"more than %d MiB of memory; omit empty elements or split it into several documents", maxXMLEntries>>20))
+	}
+	return !m.tooLarge
+}
+
+// measureTree counts the lines and packages at any depth, and estimates the memory of the mapped document.
+func measureTree(root edi.Element) (lines, packages int, bytes int64) {
+	lastParent := map[string]int{}
+	for e := range root.Descendants() {
+		switch name := e.Name(); name {
 		case "InvoiceLine", "SubInvoiceLine", "CreditNoteLine", "SubCreditNoteLine", "DespatchLine",
 			"IncludedSupplyChainTradeLineItem":
-			lines++
+			if lines, bytes = lines+1, bytes+lineBytes; e.Size() > 1 {
+				bytes += lineDetailBytes
+			}
 		case "TransportHandlingUnit", "Package", "ActualPackage", "ContainedPackage":
-			packages++
+			if packages, bytes = packages+1, bytes+packageBytes; e.Size() > 2 {
+				bytes += packageDetailBytes
+			}
+		case "AllowanceCharge", "SpecifiedTradeAllowanceCharge", "AppliedTradeAllowanceCharge":
+			bytes += chargeBytes
+		default:
+			if name[0] == '{' { // elements of other namespaces are not mapped
+				continue
+			}
+			parent, known := lastParent[name]
+			if known && parent == e.Parent().Index() || !known && len(lastParent) >= maxTrackedNames {
+				bytes += repeatedBytes
+			} else {
+				lastParent[name] = e.Parent().Index()
+			}
 		}
 	}
-	return m.fits(lines, packages)
+	return lines, packages, bytes
 }
