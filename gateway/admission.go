@@ -25,7 +25,7 @@ type limiters struct {
 	deliveries admission.Limiter
 	cpu        admission.Limiter // for small payloads
 	bulkCPU    admission.Limiter // for large payloads, which would hold up small ones
-	memory     admission.Limiter // bytes of documents and comparisons
+	memory     admission.Memory  // for documents and comparisons
 
 	// Connection limits nest: a refusal is also a transaction, and a transaction also takes a connection.
 	refusals, transactions, conns admission.Limiter

@@ -3,11 +3,20 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/admission"
+	"github.com/edigw/edigw/partners"
 )
+
+// Extent describes the size of an interchange before it is parsed. In XML, an element counts as a segment.
+type Extent struct {
+	Segments        int64
+	MessageSegments int64 // of the message with the most segments
+	MessageBytes    int64 // of the longest message
+}
 
 // Estimates of the memory that a delivery needs between prepare and COMMIT.
 const (
@@ -16,24 +25,59 @@ const (
 	retainedFactor = 8
 	// A streamed delivery needs streamedBase plus 1/streamedDivisor of its payload for message statuses.
 	streamedBase, streamedDivisor = 8 << 20, 16
-	// An XML document needs treeFactor bytes per payload byte for its elements and lines, up to maxTree.
-	treeFactor, maxTree = 2, 128 << 20
+	// A single message cannot be streamed. Each segment may become a line, with its encoded row, and each byte is held
+	// as input, as a value, in a row and in the buffer of the connection.
+	segmentBytes, messageFactor = 600, 4
+	// maxXMLText bounds the bytes of an XML document that are held in memory. The rest are attachments.
+	maxXMLText = 32 << 20
 	// compareFactor is the memory per byte of two compared interchanges (measured at 9.5).
 	compareFactor = 12
+
+	// minMeasured is the size of the smallest payload that is measured. A smaller one cannot expand enough to matter.
+	minMeasured = 16 << 10
+	// maxRetainedSegments keeps the documents of a payload with very short segments from being retained.
+	maxRetainedSegments = 250_000
 )
+
+// measure sets in.extent from the parts that have not been measured.
+func (in *deliveryState) measure(parts []*part) error {
+	if in.Payload.Size() < minMeasured {
+		return nil
+	}
+	for _, p := range parts {
+		if p.measured || p.format == nil || p.format.Measure == nil {
+			continue
+		}
+		e, err := p.format.Measure(in.Payload, p.ic)
+		if err != nil {
+			return err
+		}
+		if p.ic.Syntax == edi.SyntaxXML {
+			e.MessageBytes = min(e.MessageBytes, maxXMLText)
+		}
+		p.measured, in.extent = true, Extent{in.extent.Segments + e.Segments,
+			max(in.extent.MessageSegments, e.MessageSegments), max(in.extent.MessageBytes, e.MessageBytes)}
+	}
+	return nil
+}
+
+// retains reports whether the documents of in stay in memory until COMMIT, instead of being mapped twice. A payload
+// that consists mostly of one message gains nothing from a second pass.
+func (g *Gateway) retains(in *deliveryState) bool {
+	return in.Payload.Size() <= g.maxRetained() && in.extent.Segments-in.extent.MessageSegments <= maxRetainedSegments
+}
 
 // estimateMemory returns the bytes needed to prepare and write parts.
 func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
-	size := in.Payload.Size()
-	n := size * retainedFactor
-	if size > g.maxRetained() {
-		n = streamedBase + size/streamedDivisor
+	size, e := in.Payload.Size(), in.extent
+	// Ordinary segments take a third of segmentBytes. The estimate by segments decides only if they are unusually short.
+	n := max(size*retainedFactor, e.Segments*segmentBytes/3)
+	if !g.retains(in) {
+		n = max(streamedBase, e.Segments*min(size, chunkBytes)/size*segmentBytes/3) + size/streamedDivisor
 	}
+	n = max(n, e.MessageSegments*segmentBytes+e.MessageBytes*messageFactor)
 	compared, earlier := int64(0), map[dedup.Ref]int64{}
 	for _, p := range parts {
-		if p.ic.Syntax == edi.SyntaxXML && size > g.maxRetained() { // one message, which cannot be streamed
-			n += min(p.ic.Length*treeFactor, maxTree)
-		}
 		other := earlier[p.key] // an earlier interchange of this delivery may become the original
 		if original := p.differsFrom(in.keys[p.key]); original != nil {
 			other = max(other, original.Length)
@@ -46,22 +90,50 @@ func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
 	return n + compared*compareFactor
 }
 
-// reserveMemory waits, for at most in.waitBudget, until there is memory to prepare parts. The reservation is capped at
-// the partner's share, so a delivery of any size can run alone. A restarted delivery that needs more, for example
-// because it has become a drift, gets it at once or fails with ErrCrowded. Operator actions are not limited.
+// memoryRequest returns a request for n bytes within p's share. A nil partner has the default share.
+func (g *Gateway) memoryRequest(account string, p *partners.Partner, n int64, wait *time.Duration) admission.MemoryRequest {
+	total := cmp.Or(g.Memory, admission.ProcessBudget().Documents)
+	return admission.MemoryRequest{Account: account, Total: total, Share: admission.Share(p, total), N: n, Wait: wait}
+}
+
+// reserveMemory waits until there is memory to prepare parts. A delivery waits for at most in.waitBudget; deferred
+// jobs and operator actions wait until ctx ends. A restarted delivery that needs more, for example because it has
+// become a drift, gets it at once or fails with ErrCrowded.
 func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []*part) (err error) {
-	if in.waitBudget == nil || len(parts) == 0 {
+	if len(parts) == 0 || in.memory != nil && in.waitBudget == nil {
 		return nil
 	}
-	total := cmp.Or(g.Memory, admission.ProcessBudget().Documents)
-	limits := admission.Limits{Total: total, Share: admission.Share(in.Partner, total), Light: total / 64}
-	n := min(g.estimateMemory(in, parts), limits.Share)
-	if in.memoryLease != nil {
-		return in.memoryLease.Resize(max(n, in.memoryLease.Size()), limits)
+	if err := in.measure(parts); err != nil {
+		return err
 	}
-	in.memoryLease, err = g.limiters.memory.Acquire(ctx, admission.Request{Limits: limits, Partner: in.Partner.ID, N: n, Wait: in.waitBudget})
+	r := g.memoryRequest(in.Partner.ID, in.Partner, g.estimateMemory(in, parts), in.waitBudget)
+	if in.memory != nil {
+		return g.limiters.memory.Grow(in.memory, r)
+	}
+	in.memory, err = g.limiters.memory.Reserve(ctx, r)
 	return err
 }
 
-// releaseMemory returns the delivery's reservation, if it has one.
-func (g *Gateway) releaseMemory(in *deliveryState) { in.memoryLease.Release() }
+const (
+	// readAccount is charged for all reads. It is not a valid partner ID.
+	readAccount = "/reads"
+	// freeRead is the size of the largest read that is not counted, so that ordinary documents never wait.
+	freeRead = 1 << 20
+)
+
+// ReserveRead reserves n bytes for reading stored documents, from the budget that deliveries use (see Gateway.Memory).
+// All reads together have the default share of a partner. If patient is set, ReserveRead waits until ctx ends;
+// otherwise it returns ErrCrowded after Gateway.Wait.
+//
+// The caller must hold neither a database connection nor another reservation. release may be called more than once.
+func (g *Gateway) ReserveRead(ctx context.Context, n int64, patient bool) (release func(), err error) {
+	if n <= freeRead {
+		return func() {}, nil
+	}
+	var wait *time.Duration
+	if !patient {
+		wait = new(g.maxWait())
+	}
+	x, err := g.limiters.memory.Reserve(ctx, g.memoryRequest(readAccount, nil, n, wait))
+	return x.Release, err
+}

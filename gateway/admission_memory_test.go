@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -49,20 +50,59 @@ func TestMemoryReservations(t *testing.T) {
 			t.Errorf("%d bytes are taken", reserved(g))
 		}
 	})
-	t.Run("one alone is let in however large it is, and none beside it", func(t *testing.T) {
-		for name, size := range map[string]int64{"its documents are kept": 4 * mib, "it is streamed": 100 * mib} {
+	t.Run("oversized deliveries and reads run one at a time, beside small deliveries", func(t *testing.T) {
+		for name, size := range map[string]int64{"retained": 4 * mib, "streamed": 100 * mib} {
 			g := withMemory(16 * mib)
+			g.Wait = time.Nanosecond
 			in, ok := enter(t, g, "acme", size)
 			if !ok {
-				t.Fatalf("%s: it waits", name)
+				t.Fatalf("%s: the first delivery was refused", name)
 			}
-			if _, ok := enter(t, g, "acme", 1); ok {
-				t.Errorf("%s: another is let in beside it", name)
+			if _, ok := enter(t, g, "bolt", size); ok {
+				t.Errorf("%s: a second oversized delivery was admitted", name)
 			}
-			g.releaseMemory(in)
-			if _, ok := enter(t, g, "acme", 1); !ok || reserved(g) != retainedFactor {
-				t.Errorf("%s: it has left, and %d bytes are taken", name, reserved(g))
+			if _, err := g.ReserveRead(t.Context(), 9*mib, false); !errors.Is(err, ErrCrowded) {
+				t.Errorf("%s: an oversized read got %v, want ErrCrowded", name, err)
 			}
+			if _, ok := enter(t, g, "acme", 1); !ok {
+				t.Errorf("%s: a small delivery from the same partner was refused", name)
+			}
+			in.close()
+			if _, err := g.ReserveRead(t.Context(), 9*mib, false); err != nil || reserved(g) != retainedFactor {
+				t.Errorf("%s: afterwards, a read got %v and partners hold %d bytes", name, err, reserved(g))
+			}
+			if _, ok := enter(t, g, "bolt", size); ok {
+				t.Errorf("%s: an oversized delivery was admitted beside an oversized read", name)
+			}
+		}
+	})
+	t.Run("a deferred job waits for its turn", func(t *testing.T) {
+		g := withMemory(16 * mib)
+		first, _ := enter(t, g, "acme", 4*mib)
+		job, parts := deliveryOfSize("bolt", 4*mib)
+		job.waitBudget = nil
+		done := make(chan error, 1)
+		go func() { done <- g.reserveMemory(t.Context(), job, parts) }()
+		for g.limiters.memory.Usage("bolt").Waiting == 0 {
+			if len(done) > 0 {
+				t.Fatalf("the job did not wait: %v", <-done)
+			}
+			time.Sleep(time.Millisecond)
+		}
+		first.close()
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	})
+	t.Run("short segments count by their number", func(t *testing.T) {
+		g := withMemory(96 * mib)
+		in, parts := deliveryOfSize("acme", 2*mib)
+		in.extent = Extent{Segments: 300_000, MessageSegments: 300_000, MessageBytes: 2 * mib}
+		if n := g.estimateMemory(in, parts); n < 150*mib || !g.retains(in) {
+			t.Errorf("one message: %d MiB, retained: %t", n/mib, g.retains(in))
+		}
+		if in.extent = (Extent{Segments: 500_000, MessageSegments: 100_000, MessageBytes: mib}); g.retains(in) {
+			t.Error("the documents of five such messages are retained together")
 		}
 	})
 	t.Run("what finds all of it full goes before what came later, unless that is small", func(t *testing.T) {
@@ -97,7 +137,7 @@ func TestMemoryReservations(t *testing.T) {
 			t.Error("a later one went first")
 		}
 		for _, in := range first[:4] {
-			g.releaseMemory(in)
+			in.close()
 		}
 		for _, done := range []chan error{large, later} {
 			if err := <-done; err != nil {
@@ -120,18 +160,18 @@ func TestMemoryReservations(t *testing.T) {
 			t.Errorf("%v, %d bytes are taken", err, reserved(g))
 		}
 		original.Length = 8 * mib
-		beside, ok := enter(t, g, "acme", mib)
+		beside, ok := enter(t, g, "bolt", 400*mib)
 		if !ok {
 			t.Fatal("no room beside it")
 		}
 		if err := g.reserveMemory(t.Context(), in, parts); err == nil {
-			t.Error("it got more than its partner's share")
+			t.Error("it became oversized beside another oversized delivery")
 		}
-		g.releaseMemory(beside)
-		if err := g.reserveMemory(t.Context(), in, parts); err != nil || reserved(g) != 32*mib {
+		beside.close()
+		if err := g.reserveMemory(t.Context(), in, parts); err != nil || reserved(g) != 16*mib {
 			t.Errorf("alone: %v, %d bytes are taken", err, reserved(g))
 		}
-		g.releaseMemory(in)
+		in.close()
 		if diff := cmp.Diff(int64(0), reserved(g)); diff != "" {
 			t.Error(diff)
 		}

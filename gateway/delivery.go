@@ -271,6 +271,9 @@ type Format struct {
 	// payload digest without parsing its messages. An *edi.Error means that the envelope is unreadable; the returned
 	// interchange then identifies the bytes to skip.
 	Split func(p *edi.Payload, from int64, o Reading) (*edi.Interchange, error)
+	// Measure estimates the size of an interchange that Split found, without parsing it. If it is nil, the memory for
+	// the interchange is estimated from its length alone.
+	Measure func(p *edi.Payload, ic *edi.Interchange) (Extent, error)
 	// Scan parses the whole interchange, fills in its messages, content digest and errors, and calls visit for each
 	// message.
 	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error

@@ -97,7 +97,8 @@ type Gateway struct {
 	// Retained is the size in bytes of the largest payload whose documents stay in memory between validation and
 	// COMMIT. Larger payloads are parsed twice. The default is 4 MiB.
 	Retained int64
-	// Memory limits the estimated memory, in bytes, that all deliveries in flight use for documents and comparisons.
+	// Memory limits the estimated memory, in bytes, that deliveries and reads use for documents and comparisons.
+	// Work that needs more than half of it runs one at a time.
 	// The default is half of Go's memory limit (GOMEMLIMIT), or 96 MiB if no limit is set.
 	Memory int64
 	// Recent is the size in bytes of the cache of recent responses, which is used to answer duplicates. If it is zero,

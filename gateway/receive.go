@@ -37,7 +37,6 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		return nil, err
 	}
 	defer in.close()
-	defer g.releaseMemory(in) // reserved while preparing
 
 	wait := g.maxWait()
 	in.waitBudget, in.cacheKey, in.cacheGeneration = &wait, key, g.recent.currentGeneration()

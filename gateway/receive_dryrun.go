@@ -19,7 +19,6 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 		return nil, err
 	}
 	defer in.close()
-	defer g.releaseMemory(in)
 	wait := g.maxWait()
 	in.waitBudget, in.dryRun = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {

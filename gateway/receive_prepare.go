@@ -106,7 +106,7 @@ func needsPreparing(p *part, k *dedup.Key) bool {
 
 // parseInterchange scans one interchange and classifies each message as rejected, failed or valid, mapping the valid ones.
 func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
-	p.retained = in.Payload.Size() <= g.maxRetained()
+	p.retained = g.retains(in)
 	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
 	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()

@@ -42,8 +42,9 @@ type deliveryState struct {
 	written            []*journal.Acknowledgement
 	trace              commitTrace
 
-	waitBudget  *time.Duration   // remaining time to wait for local resources; nil for operator actions, which bypass admission
-	memoryLease *admission.Lease // memory reservation, or nil
+	waitBudget *time.Duration         // remaining time to wait for local resources; nil for operator actions, which wait only for memory
+	memory     *admission.Reservation // nil until the delivery is prepared
+	extent     Extent                 // of the measured parts together
 
 	keys             map[dedup.Ref]*dedup.Key // read without locks during lookup, and again under lock
 	alerts           map[dedup.Ref][]*dedup.Alert
@@ -73,6 +74,7 @@ type part struct {
 	reject  *Rejection        // why a readable interchange got no key
 	notes   []*edi.Error      // findings about the surrounding bytes
 
+	measured           bool // it is included in deliveryState.extent
 	prepared           bool
 	retained           bool      // the mapped documents are kept in docs
 	base               uuid.UUID // seed of the document IDs
@@ -236,6 +238,7 @@ func (in *deliveryState) close() {
 	if in == nil {
 		return
 	}
+	in.memory.Release()
 	if in.identityFile != nil {
 		_ = in.identityFile.Close() // an unlinked file: there is nothing to recover
 		in.identityFile = nil

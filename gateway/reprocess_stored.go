@@ -68,6 +68,9 @@ func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup
 	}
 	p.arrival = Arrival{SHA256: v.SHA256, Date: p.ic.Date, Policy: &owner.Policy, Window: owner.Retention.DedupWindow,
 		KnownSince: owner.KnownSince, Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
+	if err := g.reserveMemory(ctx, in, in.parts); err != nil {
+		return err
+	}
 	if err := g.parseInterchange(in, p); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func EDIFACT(tables *structure.Tables) gateway.Format {
 		}
 	})
 	f.Name, f.Leads, f.Acknowledge, f.Advise = "edifact", edifact.Leads, edifact.Acknowledge, edifact.Advise
-	f.NeverAcknowledged = []string{"CONTRL"}
+	f.NeverAcknowledged, f.Measure = []string{"CONTRL"}, measureSegments("UNH")
 	return f
 }
 
@@ -39,6 +39,7 @@ func X12(tables *structure.Tables) gateway.Format {
 	})
 	// NeverAcknowledged stays empty: x12.Acknowledge skips 997 and 999 groups itself and acknowledges the others.
 	f.Name, f.Leads, f.Acknowledge, f.Advise = "x12", x12.Leads, x12.Acknowledge, x12.Advise
+	f.Measure = measureSegments("ST")
 	return f
 }
 
@@ -46,7 +47,7 @@ func X12(tables *structure.Tables) gateway.Format {
 func XML() gateway.Format {
 	other := EDIFACT(nil).Split // describes and skips bytes that belong to no interchange
 	return gateway.Format{
-		Name: edi.SyntaxXML, Leads: xmldoc.Leads, Supports: xmldoc.Supported,
+		Name: edi.SyntaxXML, Leads: xmldoc.Leads, Supports: xmldoc.Supported, Measure: measureXML,
 		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
 			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return other(p, from, o) })
 		},
