@@ -38,7 +38,7 @@ type importRule struct {
 var (
 	stores  = []string{"documents", "dedup", "journal", "outbox", "partners"}
 	content = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles"}
-	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/facts"}, stores, content)
+	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/facts"}, stores, content)
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
@@ -83,6 +83,7 @@ var importRules = []importRule{
 	{"internal/partitions", sqlOnly, []string{"journal"}},
 	{"internal/facts", pure, []string{"compare", "documents"}},
 	{"internal/admission", pure, []string{"edi", "partners"}},
+	{"internal/docread", pure, []string{"documents", "internal/admission"}},
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/facts", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},

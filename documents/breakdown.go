@@ -67,25 +67,37 @@ type Breakdown struct {
 // Implementation guides disagree on which amounts count towards the totals. If the reading of EN 16931 leaves a
 // remainder, Breakdown uses another common reading, but only one that explains the totals except for rounding.
 func (d *Document) Breakdown() Breakdown {
-	c := calculation{doc: d, invoice: cmp.Or(d.Detail.Invoice, &Invoice{}), places: d.amountPlaces()}
-	var best Breakdown
+	c := d.calculation()
+	c.addLines(d.Lines)
+	return c.breakdown(len(d.Lines))
+}
+
+// breakdown explains the totals from the lines that were added, which stand for count lines.
+func (c *calculation) breakdown(count int) Breakdown {
+	reading, steps := c.bestReading(Number{small: int64(count + 1), scale: 2, valid: true})
+	lines := make([]BreakdownLine, len(c.doc.Lines))
+	for i := range lines {
+		lines[i] = c.price(&c.doc.Lines[i]).under(reading)
+	}
+	return Breakdown{lines, steps}
+}
+
+func (c *calculation) bestReading(tolerance Number) (best lineReading, bestSteps []Step) {
 	var least Number
-	tolerance := Number{small: int64(len(d.Lines) + 1), scale: 2, valid: true}
-	for _, reading := range []struct{ subLines, lineAdjustments bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
-		lines, sum := c.lines(reading.subLines, reading.lineAdjustments)
+	for i, reading := range lineReadings {
 		for adjustments := range adjustmentReadings {
 			for taxes := range taxReadings {
-				steps, remainder := c.steps(lines, sum, adjustments, taxes)
-				if best.Steps == nil || remainder.minus(least).Sign() < 0 && near(remainder, Number{}, tolerance) {
-					best, least = Breakdown{lines, steps}, remainder
+				steps, remainder := c.steps(&c.sums[i], adjustments, taxes)
+				if bestSteps == nil || remainder.minus(least).Sign() < 0 && near(remainder, Number{}, tolerance) {
+					best, bestSteps, least = reading, steps, remainder
 				}
 				if least.Sign() == 0 {
-					return best
+					return best, bestSteps
 				}
 			}
 		}
 	}
-	return best
+	return best, bestSteps
 }
 
 // Adjustments returns the document-level allowances and charges. It does not need the lines, so a percentage without a
@@ -162,41 +174,72 @@ const (
 	taxReadings
 )
 
+// lineReading says whether sub-lines count, and whether a derived amount includes the line's allowances and charges.
+type lineReading struct{ subLines, adjusted bool }
+
+// lineReadings lists the readings of lines, the usual one first.
+var lineReadings = [...]lineReading{{false, true}, {false, false}, {true, true}, {true, false}}
+
+// calculation needs only sums of the lines, so that they can be added in batches.
 type calculation struct {
-	doc     *Document
-	invoice *Invoice
-	places  int32
+	doc       *Document
+	invoice   *Invoice
+	places    int32
+	sums      [len(lineReadings)]lineSum
+	lineTaxes Number
 }
 
-// lines returns the lines and their sum. The arguments say whether sub-lines count, and whether a derived amount
-// includes the line's allowances and charges.
-func (c *calculation) lines(subLines, adjusted bool) (lines []BreakdownLine, sum Number) {
-	lines = make([]BreakdownLine, len(c.doc.Lines))
+// lineSum is the sum of the lines under one reading, in total and as the basis of each tax rate.
+type lineSum struct {
+	total  Number
+	byRate []Tax
+}
+
+func (d *Document) calculation() *calculation {
+	return &calculation{doc: d, invoice: cmp.Or(d.Detail.Invoice, &Invoice{}), places: d.amountPlaces()}
+}
+
+func (c *calculation) addLines(lines []Line) {
 	for i := range lines {
-		l := &c.doc.Lines[i]
-		out := BreakdownLine{Line: l, Figure: Figure{Value: l.NetAmount}}
-		currency, priced := l.Currencies()
-		var goods Number
-		if !l.NetAmount.Valid() || l.Detail != nil {
-			goods = l.pricing().goods()
-		}
-		if l.Detail != nil {
-			out.Adjustments = adjustmentsOf(l.Detail.AllowanceCharges, goods, l.Quantity, c.places, true)
-		}
-		if !l.NetAmount.Valid() && goods.Valid() {
-			out.Figure, currency = Figure{roundTo(goods, c.places), true}, priced
-			for _, a := range out.Adjustments {
-				if adjusted {
-					out.Value = out.Value.plus(a.Value)
-				}
+		priced := c.price(&lines[i])
+		for j, reading := range lineReadings {
+			if l, sum := priced.under(reading), &c.sums[j]; !l.Excluded && l.Value.Valid() {
+				sum.total, sum.byRate = sum.total.plus(l.Value), c.addBasis(sum.byRate, l.Line.TaxRate, l.Value)
 			}
 		}
-		if out.Excluded = currency != "" || l.SubOf != "" && !subLines; !out.Excluded && out.Value.Valid() {
-			sum = sum.plus(out.Value)
-		}
-		lines[i] = out
 	}
-	return lines, sum
+	if taxes := lineTaxes(lines); taxes.Valid() {
+		c.lineTaxes = c.lineTaxes.plus(taxes)
+	}
+}
+
+// price returns l before any reading: a derived amount is that of the goods alone.
+func (c *calculation) price(l *Line) BreakdownLine {
+	out := BreakdownLine{Line: l, Figure: Figure{Value: l.NetAmount}}
+	currency, priced := l.Currencies()
+	var goods Number
+	if !l.NetAmount.Valid() || l.Detail != nil {
+		goods = l.pricing().goods()
+	}
+	if l.Detail != nil {
+		out.Adjustments = adjustmentsOf(l.Detail.AllowanceCharges, goods, l.Quantity, c.places, true)
+	}
+	if !l.NetAmount.Valid() && goods.Valid() {
+		out.Figure, currency = Figure{roundTo(goods, c.places), true}, priced
+	}
+	out.Excluded = currency != ""
+	return out
+}
+
+// under applies a reading to the result of price.
+func (l BreakdownLine) under(reading lineReading) BreakdownLine {
+	if l.Derived && reading.adjusted {
+		for _, a := range l.Adjustments {
+			l.Value = l.Value.plus(a.Value)
+		}
+	}
+	l.Excluded = l.Excluded || l.Line.SubOf != "" && !reading.subLines
+	return l
 }
 
 // ledger collects steps and keeps their running sum.
@@ -232,8 +275,8 @@ func (l *ledger) subtotal(kind string, stated Number) {
 	l.steps = append(l.steps, Step{Kind: kind, Figure: Figure{Value: stated}})
 }
 
-func (c *calculation) steps(lines []BreakdownLine, sum Number, adjustments, taxes int) ([]Step, Number) {
-	t, l := c.doc.Totals, &ledger{sum: sum}
+func (c *calculation) steps(lines *lineSum, adjustments, taxes int) ([]Step, Number) {
+	t, sum, l := c.doc.Totals, lines.total, &ledger{sum: lines.total}
 	if t.Lines.Valid() && !near(t.Lines, sum, Number{}) {
 		l.steps = append(l.steps, Step{Kind: StepLineSum, Figure: Figure{sum, sum.Valid()}})
 	}
@@ -278,11 +321,11 @@ func (c *calculation) addAdjustments(l *ledger, reading int) {
 	}
 }
 
-func (c *calculation) addTaxes(l *ledger, lines []BreakdownLine, reading int) {
+func (c *calculation) addTaxes(l *ledger, lines *lineSum, reading int) {
 	total, net, entries := c.doc.Totals.Tax, l.sum, c.invoice.Taxes
 	var ofLines Number
 	if len(entries) == 0 || reading == taxWithLines {
-		ofLines = lineTaxes(c.doc.Lines)
+		ofLines = c.lineTaxes
 	}
 	if len(entries) == 0 && !total.Valid() && !ofLines.Valid() && reading == taxEntries {
 		entries = c.taxesByRate(lines, l.steps)
@@ -337,29 +380,29 @@ func lineTaxes(lines []Line) (sum Number) {
 // maxDerivedRates bounds the work of taxesByRate. An invoice with more rates gets no derived taxes.
 const maxDerivedRates = 20
 
+// addBasis adds amount to the basis of a rate in taxes.
+func (c *calculation) addBasis(taxes []Tax, rate, amount Number) []Tax {
+	if !rate.Valid() && len(c.invoice.DefaultTaxes) == 1 {
+		rate = c.invoice.DefaultTaxes[0].Rate
+	}
+	if rate.Sign() == 0 || !amount.Valid() || len(taxes) > maxDerivedRates {
+		return taxes
+	}
+	for i := range taxes {
+		if near(taxes[i].Rate, rate, Number{}) {
+			taxes[i].Basis = taxes[i].Basis.plus(amount)
+			return taxes
+		}
+	}
+	return append(taxes, Tax{Rate: rate, Basis: amount})
+}
+
 // taxesByRate returns the taxable amount for each rate of an invoice that states rates but no tax amounts.
-func (c *calculation) taxesByRate(lines []BreakdownLine, steps []Step) (taxes []Tax) {
-	add := func(rate, amount Number) {
-		if !rate.Valid() && len(c.invoice.DefaultTaxes) == 1 {
-			rate = c.invoice.DefaultTaxes[0].Rate
-		}
-		if rate.Sign() == 0 || !amount.Valid() || len(taxes) > maxDerivedRates {
-			return
-		}
-		i := slices.IndexFunc(taxes, func(t Tax) bool { return near(t.Rate, rate, Number{}) })
-		if i < 0 {
-			i, taxes = len(taxes), append(taxes, Tax{Rate: rate})
-		}
-		taxes[i].Basis = taxes[i].Basis.plus(amount)
-	}
-	for _, l := range lines {
-		if !l.Excluded {
-			add(l.Line.TaxRate, l.Value)
-		}
-	}
+func (c *calculation) taxesByRate(lines *lineSum, steps []Step) []Tax {
+	taxes := slices.Clone(lines.byRate)
 	for _, s := range steps {
 		if s.Adjustment != nil && !s.Excluded {
-			add(s.Adjustment.TaxRate, s.Value)
+			taxes = c.addBasis(taxes, s.Adjustment.TaxRate, s.Value)
 		}
 	}
 	if len(taxes) > maxDerivedRates {

@@ -27,6 +27,24 @@ const (
 // received later are not visited. A document that is replaced or cancelled by one of those later documents still counts
 // as live, since otherwise neither version would be visited.
 func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stored) error) error {
+	part := WithAdjustments
+	if whole {
+		part = WithRows
+	}
+	return s.EachBatch(ctx, f, func(ids []uuid.UUID) error {
+		if len(ids) == 0 {
+			return visit(nil)
+		}
+		list, err := s.GetParts(ctx, f.Partner, ids, part)
+		if err != nil {
+			return err
+		}
+		return visit(list)
+	})
+}
+
+// EachBatch is like Each, but passes the IDs of the documents and leaves it to visit to read them.
+func (s Store) EachBatch(ctx context.Context, f Filter, visit func([]uuid.UUID) error) error {
 	e := &each{s: s, f: f}
 	if f.After != "" {
 		id, err := uuid.Parse(f.After)
@@ -43,17 +61,7 @@ func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stor
 		if err != nil {
 			return fmt.Errorf("documents of %s after %s: %w", f.Partner, e.after, err)
 		}
-		if len(ids) == 0 {
-			if err := visit(nil); err != nil {
-				return err
-			}
-			continue
-		}
-		list, err := load(ctx, s.Pool, f.Partner, ids, whole)
-		if err != nil {
-			return fmt.Errorf("documents of %s after %s: %w", f.Partner, e.after, err)
-		}
-		if err := visit(list); err != nil {
+		if err := visit(ids); err != nil {
 			return err
 		}
 	}

@@ -4,14 +4,36 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 )
 
-// Get returns one document with its lines and packages.
+// Part says how much of a document to read. Each part includes the ones before it.
+type Part int
+
+// The parts.
+const (
+	Columns         Part = iota // no detail
+	WithAdjustments             // of the detail, only allowances, charges and foreign totals
+	WithDetail
+	WithSegments
+	WithRows // lines and packages
+)
+
+// RowsAtOnce is a good number of lines or packages to read in one call.
+const RowsAtOnce = 2000
+
+// Get returns one document with its lines and packages. A large document takes hundreds of megabytes; see Measure.
 func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, error) {
-	list, err := load(ctx, s.Pool, partner, []uuid.UUID{id}, true)
+	return s.GetPart(ctx, partner, id, WithRows)
+}
+
+// GetPart returns part of one document.
+func (s Store) GetPart(ctx context.Context, partner string, id uuid.UUID, part Part) (*Stored, error) {
+	list, err := load(ctx, s.Pool, partner, []uuid.UUID{id}, part)
 	if err != nil {
 		return nil, fmt.Errorf("document %s: %w", id, err)
 	}
@@ -21,6 +43,45 @@ func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, 
 	return &list[0], nil
 }
 
+// GetParts returns part of each of the given documents that exists, oldest first.
+func (s Store) GetParts(ctx context.Context, partner string, ids []uuid.UUID, part Part) ([]Stored, error) {
+	list, err := load(ctx, s.Pool, partner, ids, part)
+	if err != nil {
+		return nil, fmt.Errorf("documents of %s: %w", partner, err)
+	}
+	return list, nil
+}
+
+// Lines returns up to n lines of d, after the first offset. If d has been purged, the error wraps ErrNotFound.
+func (s Store) Lines(ctx context.Context, d *Stored, offset, n int) ([]Line, error) {
+	if n = min(n, d.LineCount-offset); n <= 0 {
+		return nil, nil
+	}
+	into := &Stored{Document: Document{Lines: make([]Line, 0, n)}}
+	err := loadLines(ctx, s.Pool, d.Partner, []uuid.UUID{d.ID}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	return into.Lines, rangeError(d, err, len(into.Lines) == n)
+}
+
+// Packages is like Lines. Package.Parent and Line.Package remain positions in the whole document.
+func (s Store) Packages(ctx context.Context, d *Stored, offset, n int) ([]Package, error) {
+	if n = min(n, d.PackageCount-offset); n <= 0 {
+		return nil, nil
+	}
+	into := &Stored{Document: Document{Packages: make([]Package, 0, n)}}
+	err := loadPackages(ctx, s.Pool, d.Partner, []uuid.UUID{d.ID}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	return into.Packages, rangeError(d, err, len(into.Packages) == n)
+}
+
+func rangeError(d *Stored, err error, complete bool) error {
+	if err == nil && !complete {
+		err = ErrNotFound
+	}
+	if err != nil {
+		return fmt.Errorf("document %s of %s: %w", d.ID, d.Partner, err)
+	}
+	return nil
+}
+
 // Querier runs queries. It is implemented by pools, connections and transactions.
 type Querier interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
@@ -28,14 +89,17 @@ type Querier interface {
 
 // Load returns those of the given documents that exist, oldest first, with their lines and packages.
 func Load(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]Stored, error) {
-	return load(ctx, q, partner, ids, true)
+	return load(ctx, q, partner, ids, WithRows)
 }
 
-// load gives documents, the oldest first, those that are there; with detail, lines and
-// packages where they are to be whole.
-func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, whole bool) ([]Stored, error) {
+func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part Part) ([]Stored, error) {
 	rest := `d.detail, d.segments`
-	if !whole {
+	switch part {
+	case Columns:
+		rest = `'{}'::jsonb, null::jsonb`
+	case WithDetail:
+		rest = `d.detail, null::jsonb`
+	case WithAdjustments:
 		rest = `case when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
@@ -55,30 +119,31 @@ order by d.document_id`, partner, ids)
 		d.Segments = segments
 		return d, json.Unmarshal(detail, &d.Detail)
 	})
-	if err != nil || !whole {
+	if err != nil || part < WithRows {
 		return list, err
 	}
 	of := make(map[uuid.UUID]*Stored, len(list))
 	for i := range list {
-		of[list[i].ID] = &list[i]
+		d := &list[i]
+		of[d.ID], d.Lines, d.Packages = d, slices.Grow(d.Lines, d.LineCount), slices.Grow(d.Packages, d.PackageCount)
 	}
-	if err := loadLines(ctx, q, partner, ids, of); err != nil {
+	if err := loadLines(ctx, q, partner, ids, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("lines: %w", err)
 	}
-	if err := loadPackages(ctx, q, partner, ids, of); err != nil {
+	if err := loadPackages(ctx, q, partner, ids, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("packages: %w", err)
 	}
 	return list, nil
 }
 
-func loadLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
+func loadLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
 	rows, err := q.Query(ctx, `
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
   to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
 from document_line
-where partner_id = $1 and document_id = any($2)
-order by document_id, line`, partner, ids)
+where partner_id = $1 and document_id = any($2) and line > $3 and line <= $4
+order by document_id, line`, partner, ids, after, last)
 	if err != nil {
 		return err
 	}
@@ -104,13 +169,13 @@ order by document_id, line`, partner, ids)
 	return rows.Err()
 }
 
-func loadPackages(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
+func loadPackages(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
 	rows, err := q.Query(ctx, `
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,
   gross_weight, weight_unit, rest
 from document_package
-where partner_id = $1 and document_id = any($2)
-order by document_id, package`, partner, ids)
+where partner_id = $1 and document_id = any($2) and package > $3 and package <= $4
+order by document_id, package`, partner, ids, after, last)
 	if err != nil {
 		return err
 	}

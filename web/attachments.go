@@ -8,13 +8,13 @@ import (
 	"mime"
 	"net/http"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
 	"github.com/edigw/edigw/internal/xmldoc"
 )
 
@@ -33,13 +33,9 @@ func (c *call) downloadAttachment() error {
 	if err != nil {
 		return err
 	}
-	list := d.Supporting()
-	i := slices.IndexFunc(list, func(s documents.Supporting) bool {
-		return s.Attachment > 0 && strconv.Itoa(s.Attachment) == number
-	})
-	if i < 0 {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf(
-			`document %s has no attachment %q; use an "attachment" number from the document's "supporting" list`, id, number)}
+	file, err := c.attachmentOf(d, number)
+	if err != nil {
+		return err
 	}
 	p, err := c.payloadOf(d)
 	if err != nil {
@@ -54,15 +50,31 @@ func (c *call) downloadAttachment() error {
 	}
 	h := c.w.Header()
 	h.Set("Content-Type", "application/octet-stream")
-	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": attachmentName(list[i])}))
-	h.Set("Content-Length", strconv.FormatInt(list[i].Size, 10))
+	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": attachmentName(file)}))
+	h.Set("Content-Length", strconv.FormatInt(file.Size, 10))
 	c.w.WriteHeader(http.StatusOK)
 	out := bufio.NewWriterSize(c.w, 64<<10)
-	if err := cmp.Or(xmldoc.Extract(out, in, list[i].Attachment), out.Flush()); err != nil {
+	if err := cmp.Or(xmldoc.Extract(out, in, file.Attachment), out.Flush()); err != nil {
 		c.api.Log.WarnContext(c.ctx(), "attachment download interrupted", "partner", d.Partner, "document", id, "err", err)
 		panic(http.ErrAbortHandler) // the status has been sent, so only a broken connection shows that bytes are missing
 	}
 	return nil
+}
+
+// attachmentOf returns the description of an embedded file.
+func (c *call) attachmentOf(d *documents.Stored, number string) (documents.Supporting, error) {
+	header, release, err := c.api.documentReader().Page(c.ctx(), d.Partner, d.ID, docread.Range{})
+	if err != nil {
+		return documents.Supporting{}, err
+	}
+	defer release()
+	for _, s := range header.Supporting() {
+		if s.Attachment > 0 && strconv.Itoa(s.Attachment) == number {
+			return s, nil
+		}
+	}
+	return documents.Supporting{}, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf(
+		`document %s has no attachment %q; use an "attachment" number from the document's "supporting" list`, d.ID, number)}
 }
 
 // payloadOf returns the stored payload from which d was made.

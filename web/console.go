@@ -83,9 +83,18 @@ type visit struct {
 	problem  *problem    // why the form that is shown again was refused
 	answered http.Header // of the route that was asked last
 	part     *string     // of a live page: takes what it shows
+	releases []func()    // return the memory of the documents that were read
 }
 
 func (v *visit) ctx() context.Context { return v.r.Context() }
+
+// releaseMemory ends the reservations for the documents that the page has read.
+func (v *visit) releaseMemory() {
+	for _, release := range v.releases {
+		release()
+	}
+	v.releases = nil
+}
 
 // serve is the one way in to a page: from where, who, may he; then the work, and the one
 // place where its error is shown.
@@ -94,6 +103,7 @@ func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cross-Origin-Opener-Policy", "same-origin")
 	w.Header().Set("Referrer-Policy", "same-origin") // under no-referrer our own forms have the Origin null
 	v := &visit{console: c, page: p, w: w, r: r}
+	defer v.releaseMemory()
 	err := v.admit()
 	switch {
 	case errors.Is(err, accounts.ErrNotAuthenticated):
@@ -177,6 +187,8 @@ func (v *visit) explain(err error) *problem {
 		p.Detail = why
 	}
 	switch {
+	case p.Status >= 500 && p.Type == "busy":
+		p.Detail = say("error.busy")
 	case p.Status >= 500:
 		p.Status, p.RequestID = http.StatusServiceUnavailable, requestID(v.r)
 		if v.ctx().Err() == nil {

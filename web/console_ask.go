@@ -35,7 +35,7 @@ func getAll[T any](v *visit, target string) (all []T, err error) {
 // ask is get and post with any method, and with headers as names and values in turn. A body of
 // []byte goes as it is. The answer's headers are in v.answered.
 func ask[T any](v *visit, method, target string, body any, headers ...string) (value T, err error) {
-	answer := &kept{header: http.Header{}}
+	answer := &kept{header: http.Header{}, visit: v}
 	if err := v.route(answer, method, target, body, headers); err != nil {
 		return value, err
 	}
@@ -88,6 +88,7 @@ func (v *visit) route(w http.ResponseWriter, method, target string, body any, he
 // kept takes a route's answer in the place of a client.
 type kept struct {
 	bytes.Buffer
+	visit  *visit
 	header http.Header
 	value  any // that was replied, before it would be JSON
 }

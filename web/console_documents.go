@@ -2,16 +2,17 @@ package web
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/ubl"
+	"github.com/edigw/edigw/internal/docread"
 )
 
 var documentsPages = []Page{
@@ -68,21 +69,35 @@ func (v *visit) documentsExport() error {
 	return v.download(v.documentsExportURL())
 }
 
-// document reads the document that the path names, and records the access in the audit log.
-func (v *visit) document() (*documents.Stored, error) {
-	d, err := get[*documents.Stored](v, at("documents", v.param("document_id")))
+// document reads a range of the document that the path names, and records the access in the audit log.
+func (v *visit) document(rows docread.Range) (docread.Page, error) {
+	d, err := get[docread.Page](v, link(at("documents", v.param("document_id")), "offset", rows.Offset, "count", rows.Count))
 	if err != nil {
-		return nil, err
+		return d, err
 	}
 	return d, v.recordLook(d.Partner, d.MessageID, "document_id", d.ID)
 }
 
 func (v *visit) documentPage() error {
-	d, err := v.document()
+	rows := docread.Range{Count: documentRows}
+	if v.field("all") != "" {
+		rows.Count = maxDocumentRows
+	}
+	if offset := v.field("offset"); offset != "" {
+		n, err := strconv.ParseUint(offset, 10, 30)
+		if err != nil {
+			return objection(http.StatusBadRequest, "error.form")
+		}
+		rows.Offset = int(n)
+	}
+	if !v.who.SeesPayloads() { // the page shows no rows
+		rows.Count = 0
+	}
+	d, err := v.document(rows)
 	if err != nil {
 		return err
 	}
-	return v.show("document", newDocumentView(d, v.field("all") != ""))
+	return v.show("document", newDocumentView(d, rows))
 }
 
 // documentDownload sends one document as the interchange that contained it, or as JSON, CSV or UBL.
@@ -90,44 +105,50 @@ func (v *visit) documentDownload() error {
 	if !v.who.SeesPayloads() {
 		return v.payloadsWithheld()
 	}
-	d, err := v.document()
+	d, err := v.document(docread.Range{})
 	if err != nil {
 		return err
 	}
-	var body bytes.Buffer
-	format := cmp.Or(v.field("format"), "json")
-	contentType, extension := "", format
-	switch format {
-	case "original":
-		return v.download(link(at("messages", d.Partner, d.MessageID, "raw"), "document_id", d.ID))
-	case "json":
-		var text string
-		text, err = indented(d)
-		contentType = "application/json"
-		body.WriteString(text)
-	case "csv":
-		e := &export{call: &call{}, out: bufio.NewWriter(&body)}
-		contentType, err = "text/csv; charset=utf-8", errors.Join(newCSVExport(e, true).write(d), e.out.Flush())
-	case "ubl":
-		contentType, extension = "application/xml", "xml"
-		_, err = ubl.Write(&body, &d.Document)
-		if unfit, ok := errors.AsType[*ubl.Unfit](err); ok {
-			return objection(http.StatusUnprocessableEntity, "documents.no_ubl", unfit.Reason)
-		}
-	default:
-		return objection(http.StatusBadRequest, "documents.bad_format", format)
-	}
-	if err != nil {
-		return err
-	}
-	name := d.Partner + "-" + cmp.Or(fileSafeNumber(d), d.ID.String())
+	partner, id, name := d.Partner, d.ID, d.Partner+"-"+cmp.Or(fileSafeNumber(d.Stored), d.ID.String())
 	if d.Test {
 		name = "test-" + name
 	}
-	v.w.Header().Set("Content-Type", contentType)
-	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s.%s"`, name, extension))
-	_, _ = v.w.Write(body.Bytes()) // the browser has disconnected
-	return nil
+	original := link(at("messages", partner, d.MessageID, "raw"), "document_id", id)
+	v.releaseMemory()
+
+	reader := v.api.documentReader()
+	send := func(contentType, extension string, write func(*docread.Output) error) error {
+		return v.api.sendDocument(v.w, v.r, write, "Content-Type", contentType,
+			"Content-Disposition", fmt.Sprintf(`attachment; filename="%s.%s"`, name, extension))
+	}
+	switch format := cmp.Or(v.field("format"), "json"); format {
+	case "original":
+		return v.download(original)
+	case "json":
+		return send("application/json", "json", func(out *docread.Output) error {
+			return reader.JSON(v.ctx(), out, partner, id, docread.All, docread.Style{Indent: "  "})
+		})
+	case "csv":
+		return send("text/csv; charset=utf-8", "csv", func(out *docread.Output) error {
+			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
+				e := &export{call: &call{}, out: bufio.NewWriterSize(out, paceBytes)}
+				return errors.Join(newCSVExport(e, true).write(d), e.out.Flush())
+			})
+		})
+	case "ubl":
+		err := send(ubl.ContentType, "xml", func(out *docread.Output) error {
+			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
+				_, err := ubl.Write(out, &d.Document)
+				return err
+			})
+		})
+		if unfit, ok := errors.AsType[*ubl.Unfit](err); ok {
+			return objection(http.StatusUnprocessableEntity, "documents.no_ubl", unfit.Reason)
+		}
+		return err
+	default:
+		return objection(http.StatusBadRequest, "documents.bad_format", format)
+	}
 }
 
 // documentKind names the type of a document, such as "Credit note".

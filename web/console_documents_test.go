@@ -51,11 +51,18 @@ func TestDocumentPagesAndDownloads(t *testing.T) {
 	}
 
 	long := at("documents", r.stock("acme", 1, func(_ int, d *documents.Document) {
-		d.Lines = append(make([]documents.Line, maxDocumentRows), d.Lines...)
+		d.Lines = append(make([]documents.Line, documentRows), d.Lines...)
+		d.LineCount = len(d.Lines)
 	})[0])
 	if a := shows(long, http.StatusOK, `id="all"`, "1.00 EUR"); strings.Contains(a.body, "Coffee") {
 		t.Error("a long invoice is not truncated")
 	}
+	shows(long, http.StatusOK, `href="`+long+`?offset=500"`)
+	if a := shows(long+"?offset=500", http.StatusOK, "Coffee", `id="previous"`, "1.00 EUR"); strings.Contains(a.body, `id="next"`) {
+		t.Error("the last page links to another")
+	}
+	shows(long+"?offset=9999", http.StatusOK, `id="previous"`)
+	shows(long+"?offset=-1", http.StatusBadRequest, say("error.form"))
 	shows(long+"?all=true", http.StatusOK, "Coffee")
 	shows(long+"/download?format=ubl", http.StatusUnprocessableEntity, "line 1")
 	shows(long+"/download?format=original", http.StatusNotFound, "unb:stock")
@@ -118,7 +125,7 @@ func TestPackageTreeListsEveryPackageOnce(t *testing.T) {
 		}
 		return text
 	}
-	if got := show(packageTree(packages, []documents.Line{{Package: 2}, {}, {Package: 7}})); got != "a(c(b*()))f()d(e())" {
+	if got := show(packageTree(packages, []documents.Line{{Package: 2}, {}, {Package: 7}}, 0)); got != "a(c(b*()))f()d(e())" {
 		t.Error(got)
 	}
 }

@@ -6,10 +6,11 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
 )
 
-// maxDocumentRows is the number of lines, and of packages, that a document's page shows unless all are requested.
-const maxDocumentRows = 500
+// A document's page shows documentRows lines and as many packages, or up to maxDocumentRows on request.
+const documentRows, maxDocumentRows = 500, 10_000
 
 // maxPackageDepth is the deepest level of the package tree. Deeper packages are listed at that level.
 const maxPackageDepth = 8
@@ -20,7 +21,8 @@ type documentView struct {
 	Rows      []documents.BreakdownLine
 	Steps     []documents.Step
 	Tree      []*packageNode
-	Truncated bool
+	Truncated bool // there are rows on other pages
+	Range     docread.Range
 }
 
 // packageNode is a package with its direct contents.
@@ -30,32 +32,40 @@ type packageNode struct {
 	Children []*packageNode
 }
 
-func newDocumentView(d *documents.Stored, all bool) documentView {
-	view, limit := documentView{Stored: d}, maxDocumentRows
-	if all {
-		limit = max(len(d.Lines), len(d.Packages))
-	}
-	if d.Class == documents.ClassInvoice {
-		b := d.Breakdown()
-		view.Rows, view.Steps = b.Lines, b.Steps
-	} else {
-		for i := range d.Lines {
-			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &d.Lines[i]})
+func newDocumentView(p docread.Page, rows docread.Range) documentView {
+	view := documentView{Stored: p.Stored, Rows: p.Breakdown.Lines, Steps: p.Breakdown.Steps, Range: rows}
+	if p.Class != documents.ClassInvoice {
+		for i := range p.Lines {
+			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &p.Lines[i]})
 		}
 	}
-	view.Truncated = len(d.Lines) > limit || len(d.Packages) > limit
-	view.Rows = view.Rows[:min(len(view.Rows), limit)]
-	view.Tree = packageTree(d.Packages[:min(len(d.Packages), limit)], d.Lines[:len(view.Rows)])
+	view.Truncated = len(p.Lines) < p.LineCount || len(p.Packages) < p.PackageCount
+	view.Tree = packageTree(p.Packages, p.Lines, rows.Offset)
 	return view
 }
 
-// packageTree nests packages and lines by their parents. Every package appears once, even if its parent is missing or
-// the parents form a cycle.
-func packageTree(packages []documents.Package, lines []documents.Line) []*packageNode {
+// Total returns the number of lines or of packages, whichever is greater.
+func (d documentView) Total() int { return max(d.LineCount, d.PackageCount) }
+
+// First returns the position of the page's first row, from 1.
+func (d documentView) First() int { return min(d.Range.Offset+1, d.Total()) }
+
+// Last returns the position of the page's last row, which is also the offset of the next page.
+func (d documentView) Last() int { return min(d.Range.Offset+d.Range.Count, d.Total()) }
+
+// Previous returns the offset of the previous page.
+func (d documentView) Previous() int { return max(0, min(d.Range.Offset, d.Total())-d.Range.Count) }
+
+// FitsOnePage reports whether all rows can be shown at once.
+func (d documentView) FitsOnePage() bool { return d.Total() <= maxDocumentRows }
+
+// packageTree nests packages and lines by their parents. The packages follow the first offset packages of their
+// document. Every package appears once, even if its parent is missing or the parents form a cycle.
+func packageTree(packages []documents.Package, lines []documents.Line, offset int) []*packageNode {
 	nodes := make([]packageNode, len(packages)+1) // by position; 0 is the root
 	children := make([][]int, len(nodes))
 	for i := range packages {
-		parent := packages[i].Parent
+		parent := packages[i].Parent - offset
 		if parent < 0 || parent >= len(nodes) {
 			parent = 0
 		}
@@ -82,7 +92,7 @@ func packageTree(packages []documents.Package, lines []documents.Line) []*packag
 		attach(i+1, &nodes[0], 1)
 	}
 	for i := range lines {
-		if at := lines[i].Package; at > 0 && at < len(nodes) {
+		if at := lines[i].Package - offset; at > 0 && at < len(nodes) {
 			nodes[at].Items = append(nodes[at].Items, &lines[i])
 		}
 	}

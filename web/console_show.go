@@ -62,6 +62,7 @@ func (v *visit) show(name string, data any) error {
 	if err := t.Execute(&b, s); err != nil {
 		return err
 	}
+	v.releaseMemory() // a slow browser must not hold it
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.Header().Del("Content-Disposition")
 	if v.problem != nil {

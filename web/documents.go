@@ -206,7 +206,7 @@ func (c *call) brought(k *dedup.Key, m *message) error {
 
 // digestOfDocument returns the digest of the payload under k from which a document was made.
 func (c *call) digestOfDocument(k *dedup.Key, id uuid.UUID) (digest []byte, err error) {
-	d, err := c.api.Documents.Get(c.ctx(), k.Partner, id)
+	d, err := c.api.Documents.GetPart(c.ctx(), k.Partner, id, documents.Columns)
 	if err != nil && !errors.Is(err, documents.ErrNotFound) {
 		return nil, err
 	}
@@ -224,19 +224,6 @@ func (c *call) digestOfDocument(k *dedup.Key, id uuid.UUID) (digest []byte, err 
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "message " + k.ID + " has no stored payload that contains document " + id.String()}
 	}
 	return digest, nil
-}
-
-func (c *call) showDocument() error {
-	id, err := c.pathID("document_id")
-	if err != nil {
-		return err
-	}
-	d, err := c.documentByID(id)
-	if err != nil {
-		return err
-	}
-	c.w.Header().Set("Link", "<"+Prefix+schemaPath+`>; rel="describedby"`) // JSON Schema core §9.5.1.1
-	return c.reply(http.StatusOK, d)
 }
 
 const schemaPath = "/schemas/document.json"

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -206,19 +207,22 @@ func (e *evidence) documents() error {
 		return nil
 	}
 	f := documents.Filter{Partner: e.key.Partner, MessageID: e.key.ID, Limit: evidencePage}
+	reader := e.api.documentReader()
+	reader.Patient = true // the archive has begun
 	for {
 		p, err := e.api.Documents.List(e.ctx(), f)
 		if err != nil {
 			return err
 		}
 		for i := range p.Documents {
-			d, err := e.api.Documents.Get(e.ctx(), e.key.Partner, p.Documents[i].ID)
-			if err != nil {
+			d := &p.Documents[i]
+			if err := e.begin("documents/"+d.ID.String()+".json", d.Class+" "+d.Number); err != nil {
 				return err
 			}
-			if err := e.json("documents/"+d.ID.String()+".json", d.Class+" "+d.Number, d); err != nil {
+			if err := reader.JSON(e.ctx(), e.api.documentOutput(e.open), d.Partner, d.ID, docread.All, apiStyle); err != nil {
 				return err
 			}
+			e.end()
 		}
 		if f.After = p.Next; p.Next == "" {
 			return nil

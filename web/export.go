@@ -16,6 +16,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
 )
 
 // exportFilters are the conditions of the list, and how the documents are written.
@@ -68,7 +69,8 @@ func (c *call) exportFormat() (f exportFormat, err error) {
 // export is one on its way.
 type export struct {
 	*call
-	out     *bufio.Writer
+	out     *bufio.Writer // writes to output
+	output  *docread.Output
 	at      time.Time
 	count   int    // documents in it
 	leftOut int    // that the format has no form for
@@ -124,7 +126,6 @@ func (c *call) exportDocuments() error {
 	if err := e.record("documents.read"); err != nil {
 		return err
 	}
-	e.out = bufio.NewWriterSize(flow, paceBytes)
 	err = e.run(format, f, partners, flow)
 	if err == nil || !flow.begun {
 		return err
@@ -174,13 +175,13 @@ func (e *export) header(format exportFormat) {
 
 // run writes the documents, and the end of the file when the audit log knows of it.
 func (e *export) run(format exportFormat, f documents.Filter, partners []string, flow *outflow) error {
+	e.output = e.api.documentOutput(flow)
+	e.out = bufio.NewWriterSize(e.output, paceBytes)
 	w := format.begin(e)
 	for _, f.Partner = range partners {
-		err := e.api.Documents.Each(e.ctx(), f, format.whole, func(list []documents.Stored) error {
-			for i := range list {
-				if err := w.write(&list[i]); err != nil {
-					return err
-				}
+		err := e.api.Documents.EachBatch(e.ctx(), f, func(ids []uuid.UUID) error {
+			if err := e.writeBatch(w, format, flow, f.Partner, ids); err != nil {
+				return err
 			}
 			if e.count == 0 && time.Since(e.at) < soon { // a fault may still be told as one
 				return nil
@@ -219,6 +220,52 @@ func (e *export) run(format exportFormat, f documents.Filter, partners []string,
 		e.w.Header().Set(nextTrailer, e.next)
 	}
 	return flow.end()
+}
+
+// writeBatch writes documents within the memory budget. If they are large together, it reads them one at a time.
+func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, partner string, ids []uuid.UUID) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	reader := e.api.documentReader()
+	reader.Patient = flow.begun || e.count > 0 // until then, the client can be told to retry
+	size, err := reader.Store.Measure(e.ctx(), partner, ids, format.whole)
+	if err != nil {
+		return err
+	}
+	part, bytes := documents.WithAdjustments, size.Detail
+	if format.whole {
+		part, bytes = documents.WithRows, size.Whole()
+	}
+	_, streams := w.(*jsonLines)
+	switch large := bytes > docread.MaxDirect; {
+	case large && len(ids) > 1:
+		for i := 0; i < len(ids) && err == nil; i++ {
+			err = e.writeBatch(w, format, flow, partner, ids[i:i+1])
+		}
+		return err
+	case large && streams:
+		if err := e.out.Flush(); err != nil {
+			return err
+		}
+		e.count++
+		return reader.JSON(e.ctx(), e.output, partner, ids[0], docread.All, docread.Style{})
+	}
+	full := false
+	err = reader.Render(e.ctx(), e.output, bytes, func() error {
+		list, err := reader.Store.GetParts(e.ctx(), partner, ids, part)
+		for i := 0; i < len(list) && err == nil; i++ {
+			err = w.write(&list[i])
+		}
+		if full = errors.Is(err, errFull); full { // the output so far is still sent
+			return nil
+		}
+		return err
+	})
+	if full && err == nil {
+		return errFull
+	}
+	return err
 }
 
 // record has the audit log tell what is asked for, and in the end how much left.

@@ -482,7 +482,6 @@ func TestUBLGoesOnBehindAFullZip(t *testing.T) {
 			return watched{u, &looked}
 		}}
 		flow := &outflow{w: &bodyOf{w, &b}, pace: defaultPace, begin: func() {}}
-		e.out = bufio.NewWriter(flow)
 		if err := e.run(format, documents.Filter{Class: documents.ClassInvoice, After: after}, partners, flow); err != nil {
 			t.Fatal(err)
 		}

@@ -27,7 +27,6 @@ const (
 type ublExport struct {
 	e        *export
 	zip      *zip.Writer
-	xml      bytes.Buffer // of one invoice: one of which no UBL can be made leaves no file
 	manifest bytes.Buffer // packed: it has a line for each
 	packer   *gzip.Writer
 	lines    *json.Encoder
@@ -78,8 +77,7 @@ func (w *ublExport) write(d *documents.Stored) error {
 		return errFull
 	}
 	w.before = line.Document
-	w.xml.Reset()
-	remarks, err := ubl.Write(&w.xml, &d.Document)
+	remarks, err := ubl.Write(&ublFile{export: w, name: ublName(d)}, &d.Document)
 	var unfit *ubl.Unfit
 	switch {
 	case errors.As(err, &unfit):
@@ -90,9 +88,6 @@ func (w *ublExport) write(d *documents.Stored) error {
 		return err
 	}
 	line.File, line.Remarks = ublName(d), remarks
-	if err := w.file(line.File, &w.xml); err != nil {
-		return err
-	}
 	w.e.count++
 	return w.lines.Encode(line)
 }
@@ -117,12 +112,29 @@ func ublName(d *documents.Stored) string {
 	return folder + fileSafeNumber(d) + "." + d.ID.String() + ".xml"
 }
 
+// ublFile is a file in the archive. The first write creates it, so an invoice that UBL cannot express leaves no file.
+type ublFile struct {
+	export *ublExport
+	name   string
+	entry  io.Writer
+}
+
+func (f *ublFile) Write(b []byte) (n int, err error) {
+	if f.entry == nil {
+		f.entry, err = f.export.zip.CreateHeader(&zip.FileHeader{Name: f.name, Method: zip.Deflate, Modified: f.export.e.at})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return f.entry.Write(b)
+}
+
 func (w *ublExport) file(name string, r io.Reader) error {
-	f, err := w.zip.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: w.e.at})
-	if err != nil {
+	f := &ublFile{export: w, name: name}
+	if _, err := f.Write(nil); err != nil { // even if r is empty
 		return err
 	}
-	_, err = io.Copy(f, r)
+	_, err := io.Copy(f, r)
 	return err
 }
 

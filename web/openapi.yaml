@@ -2030,7 +2030,22 @@ paths:
     get:
       operationId: showDocument
       summary: Get a document with its lines and packages
+      description: >-
+        A large document is streamed. If the transfer fails, the connection is closed before the response ends. To read
+        a document in pages, use `offset` and `count`; `line_count` and `package_count` always describe the whole
+        document.
       x-role: viewer
+      parameters:
+        - name: offset
+          in: query
+          description: The number of lines, packages and segments to skip
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
+          example: "0"
+        - name: count
+          in: query
+          description: The most lines, packages and segments to return, of each. The default is all of them.
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
+          example: "1000"
       responses:
         "200":
           description: The document

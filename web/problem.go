@@ -101,6 +101,8 @@ func asProblem(err error) *problem {
 		return &problem{Status: http.StatusConflict, Type: "not-the-next-row", Detail: row.Error(), RowsDone: &row.Rows}
 	case errors.Is(err, gateway.ErrBusy):
 		return &problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on the message is in progress; try again"}
+	case errors.Is(err, gateway.ErrCrowded):
+		return &problem{Status: http.StatusServiceUnavailable, Type: "busy", Detail: "the gateway is busy with other large documents; try again shortly"}
 	case errors.As(err, &faults):
 		p := &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: "nothing was changed: " + faults.Error()}
 		for _, f := range faults {
@@ -133,7 +135,7 @@ func asProblem(err error) *problem {
 func (a *API) render(w http.ResponseWriter, r *http.Request, err error) {
 	p := *asProblem(err)
 	h := w.Header()
-	if p.Status >= 500 {
+	if p.Status >= 500 && p.Type != "busy" {
 		if r.Context().Err() != nil {
 			return // the client has gone; nobody is there to be told
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
 )
 
 // reportDocument notes what the program that reads the documents did with one.
@@ -33,18 +34,18 @@ func (c *call) reportDocument() error {
 	if err != nil {
 		return err
 	}
-	return c.showDocument()
+	return c.replyDocument(id, docread.All, true) // the report is stored, so the response must not be a 503
 }
 
-// documentByID finds a document by its id alone: partners are few, and each is
-// asked by its key.
+// documentByID returns the columns of a document, without its detail, lines or packages. It tries each partner in turn,
+// because the partner leads the key.
 func (c *call) documentByID(id uuid.UUID) (*documents.Stored, error) {
 	partners, err := c.partners()
 	if err != nil {
 		return nil, err
 	}
 	for _, partner := range partners {
-		d, err := c.api.Documents.Get(c.ctx(), partner, id)
+		d, err := c.api.Documents.GetPart(c.ctx(), partner, id, documents.Columns)
 		switch {
 		case err == nil:
 			return d, nil

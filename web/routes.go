@@ -128,7 +128,7 @@ var Routes = []Route{
 
 	{http.MethodGet, "/documents", accounts.Viewer, documentFilters, (*call).listDocuments},
 	{http.MethodGet, "/documents/export", accounts.Consumer, exportFilters, (*call).exportDocuments},
-	{http.MethodGet, "/documents/{document_id}", accounts.Viewer, nil, (*call).showDocument},
+	{http.MethodGet, "/documents/{document_id}", accounts.Viewer, documentRange, (*call).showDocument},
 
 	{http.MethodPost, "/documents/{document_id}/report", accounts.Consumer, nil, (*call).reportDocument},
 	{http.MethodGet, "/documents/{document_id}/attachments/{attachment}", accounts.Consumer, nil, (*call).downloadAttachment},

@@ -62,6 +62,7 @@ error.nowhere: There is no page at this address.
 error.origin: This form was sent from another site, so nothing was done. Open the console and try again there.
 error.role: This action requires the {0} role, but your role is {1}. An administrator can change your role.
 error.large: The submitted form exceeds the size limit of {0}. Upload a smaller file.
+error.busy: The gateway is busy with other large documents. Try again in a few seconds.
 error.form: The request could not be read. Reload the page and try again.
 error.line: "Line {0}:"
 error.request: "Request ID in the log:"

@@ -42,7 +42,9 @@ documents.bad_format: "“{0}” is not a download format. Use original, json, c
 documents.no_ubl: "This document cannot be converted to UBL: {0}. Download it as JSON instead."
 
 documents.test: This is a test document. Do not post or pay it.
-documents.truncated: This document is long, so only its first lines and packages are shown. The totals cover all lines.
+documents.truncated: This page shows lines and packages {0} to {1} of {2}. The totals cover all lines.
+documents.previous: Previous page
+documents.next: Next page
 documents.show_all: Show the whole document
 documents.currency: Currency
 documents.account: Bank account

@@ -1,0 +1,71 @@
+package documents
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"strconv"
+	"testing"
+)
+
+func TestBreakdownOfAPageMatchesTheWholeInvoice(t *testing.T) {
+	t.Parallel()
+	pool := testPool(t)
+	store, random := Store{Pool: pool}, rand.New(rand.NewPCG(1, 2))
+	number := func(choices ...string) Number {
+		n, _ := parseNumber(choices[random.IntN(len(choices))])
+		return n
+	}
+	asText := func(v any) string {
+		text, err := json.Marshal(v)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	for i := range 60 {
+		d := &Document{ID: newID(t), Class: ClassInvoice, Number: strconv.Itoa(i), LineCount: 8}
+		if i < 6 {
+			d.LineCount += RowsAtOnce
+		}
+		for range d.LineCount {
+			l := Line{NetAmount: number("10.00", "2.5", "-1"), TaxRate: number("", "19", "19.0", "7"), Quantity: number("3"), Price: number("1.115")}
+			if random.IntN(4) == 0 {
+				l.SubOf = "1"
+			}
+			if random.IntN(3) == 0 {
+				switch i % 6 {
+				case 1:
+					l.NetAmount = Number{}
+				case 2:
+					l.NetAmount, l.Detail = Number{}, &LineDetail{AllowanceCharges: []AllowanceCharge{{Percent: number("10")}}}
+				case 3:
+					l.Detail = &LineDetail{NetAmountCurrency: "SEK"}
+				case 4:
+					l.Detail = &LineDetail{Taxes: []Tax{{Type: "VAT", Amount: number("0.19")}}}
+				case 5:
+					l.Detail = &LineDetail{PriceCurrency: "SEK", Taxes: []Tax{{Type: "VAT"}}}
+				}
+			}
+			d.Lines = append(d.Lines, l)
+		}
+		if i%5 == 0 { // the total includes the sub-lines
+			for _, l := range d.Lines {
+				d.Totals.Lines = d.Totals.Lines.plus(l.NetAmount)
+			}
+		}
+		write(t, pool, "acme", Row{Document: d, State: StateLive})
+
+		page, err := store.GetPart(t.Context(), "acme", d.ID, WithDetail)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if page.Lines, err = store.Lines(t.Context(), page, 2, 3); err != nil {
+			t.Fatal(err)
+		}
+		want := d.Breakdown()
+		want.Lines = want.Lines[2:5]
+		if got, err := store.Breakdown(t.Context(), page); err != nil || asText(got) != asText(want) {
+			t.Errorf("invoice %d: %v\ngot  %s\nwant %s", i, err, asText(got), asText(want))
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"github.com/google/uuid"
+)
+
+// Size estimates the memory that stored documents take while they are read and encoded. All sizes are bytes.
+type Size struct {
+	Detail, Segments int64
+	Rows             int64 // all lines and packages
+	LargestRow       int64
+}
+
+// Whole returns the memory for the complete documents.
+func (s Size) Whole() int64 { return s.Detail + s.Segments + s.Rows }
+
+// OfRows returns the most memory that n lines or packages can take.
+func (s Size) OfRows(n int) int64 { return min(s.Rows, int64(n)*s.LargestRow) }
+
+// Memory per byte of stored JSON. Detail is decoded into structs that are mostly empty; segments stay text.
+const detailFactor, segmentsFactor = 12, 3
+
+// jsonSize is SQL for the uncompressed size of a jsonb column.
+func jsonSize(column string) string {
+	return `case when pg_column_compression(` + column + `) is null then pg_column_size(` + column + `)
+  else octet_length(` + column + `::text) end::bigint`
+}
+
+// Measure returns the size of the given documents together, without reading them. Their lines and packages are
+// measured only if rows is true.
+func (s Store) Measure(ctx context.Context, partner string, ids []uuid.UUID, rows bool) (size Size, err error) {
+	const these = ` where partner_id = $1 and document_id = any($2)`
+	// A row takes its struct and its values, and its detail takes another struct and several times its JSON.
+	rest := `coalesce(600 + 6 * ` + jsonSize("rest") + `, 0)`
+	err = s.Pool.QueryRow(ctx, `select d.detail, d.segments, r.total, r.largest
+from (
+  select coalesce(sum(`+jsonSize("detail")+`), 0)::bigint as detail,
+    coalesce(sum(`+jsonSize("segments")+`), 0)::bigint as segments
+  from document`+these+`
+) d, (
+  select coalesce(sum(size), 0)::bigint as total, coalesce(max(size), 0) as largest
+  from (
+    select $4::bigint + pg_column_size(l.*) + coalesce(octet_length(description), 0) + `+rest+` as size
+    from document_line l`+these+` and $3
+    union all
+    select $5::bigint + pg_column_size(p.*) + coalesce(octet_length(marks), 0) + `+rest+`
+    from document_package p`+these+` and $3
+  ) sizes
+) r`, partner, ids, rows, int64(reflect.TypeFor[Line]().Size()), int64(reflect.TypeFor[Package]().Size())).
+		Scan(&size.Detail, &size.Segments, &size.Rows, &size.LargestRow)
+	if err != nil {
+		return size, fmt.Errorf("measure documents of %s: %w", partner, err)
+	}
+	size.Detail, size.Segments = size.Detail*detailFactor, size.Segments*segmentsFactor
+	return size, nil
+}
