@@ -24,7 +24,7 @@ var documentsPages = []Page{
 }
 
 // documentsFields are the API filters that the list's form offers.
-var documentsFields = []string{"partner", "number_prefix", "order_reference", "sscc", "class", "live", "issue_from", "issue_to"}
+var documentsFields = []string{"partner", "number_prefix", "order_reference", "sscc", "batch", "class", "live", "issue_from", "issue_to"}
 
 // documentsView is the filter form and the documents that it found.
 type documentsView struct {

@@ -28,6 +28,7 @@ var documentConditions = []Parameter{
 	{"line_order", Text, nil},
 	{"item", Text, nil},
 	{"sscc", Text, nil},
+	{"batch", Text, nil},
 	{"supplier", Text, nil},
 	{"buyer", Text, nil},
 	{"issue_from", Day, nil},
@@ -49,7 +50,7 @@ var documentFilters = slices.Concat(documentConditions, paging)
 func (c *call) documentFilter() (f documents.Filter, err error) {
 	f = documents.Filter{
 		Number: c.text["number"], NumberPrefix: c.text["number_prefix"], MessageID: c.text["message_id"], OrderReference: c.text["order_reference"],
-		SSCC: c.text["sscc"], ReceivedFrom: c.times["received_from"], ReceivedTo: c.times["received_to"],
+		SSCC: c.text["sscc"], Batch: c.text["batch"], ReceivedFrom: c.times["received_from"], ReceivedTo: c.times["received_to"],
 		Class: c.text["class"], Live: c.text["live"] != "", TypeCode: c.text["type_code"], IssueFrom: c.text["issue_from"], IssueTo: c.text["issue_to"],
 		Supplier: c.text["supplier"], Buyer: c.text["buyer"], LineOrder: c.text["line_order"], Item: c.text["item"], Currency: c.text["currency"],
 		State: documents.State(c.text["state"]), Report: c.text["report"], Finding: c.text["finding"],

@@ -467,7 +467,7 @@ paths:
         - name: reference
           in: query
           description: >-
-            Filter by document number (also of rejected documents), order number, file name, alert ID, Message-ID,
+            Filter by document number (also of rejected documents), order number, SSCC, batch number, file name, alert ID, Message-ID,
             eb:MessageId, Idempotency-Key or interchange control reference. If more than 500 documents or 2,000 file
             names match, only some are considered, and the response has the header Edigw-Truncated
           schema: {type: string, minLength: 1}
@@ -1900,10 +1900,10 @@ paths:
       summary: List invoices and despatch advices, newest first
       description: >-
         If no partner is given, all partners are searched one after another. The filters number, number_prefix,
-        message_id, order_reference and sscc use an index. Any filter other than these, class, live, issue_from and
+        message_id, order_reference, sscc and batch use an index. Any filter other than these, class, live, issue_from and
         issue_to must be combined with one of the indexed filters, or with a range of at most 366 days that starts
         at received_from or issue_from (its end defaults to now); otherwise the request fails with status 422. If no index
-        applies, or if a very large number of documents match a prefix, order reference or SSCC, at most 50,000
+        applies, or if a very large number of documents match a prefix, order reference, SSCC or batch, at most 50,000
         documents are examined per page. A page may then be short or empty and still include a next cursor.
       x-role: viewer
       parameters:
@@ -1918,6 +1918,7 @@ paths:
         - {$ref: "#/components/parameters/documentLineOrder"}
         - {$ref: "#/components/parameters/documentItem"}
         - {$ref: "#/components/parameters/documentSscc"}
+        - {$ref: "#/components/parameters/documentBatch"}
         - {$ref: "#/components/parameters/documentSupplier"}
         - {$ref: "#/components/parameters/documentBuyer"}
         - {$ref: "#/components/parameters/documentIssueFrom"}
@@ -1968,6 +1969,7 @@ paths:
         - {$ref: "#/components/parameters/documentLineOrder"}
         - {$ref: "#/components/parameters/documentItem"}
         - {$ref: "#/components/parameters/documentSscc"}
+        - {$ref: "#/components/parameters/documentBatch"}
         - {$ref: "#/components/parameters/documentSupplier"}
         - {$ref: "#/components/parameters/documentBuyer"}
         - {$ref: "#/components/parameters/documentIssueFrom"}
@@ -2571,6 +2573,11 @@ components:
       name: sscc
       in: query
       description: Return only despatch advices that contain the logistic unit with this SSCC
+      schema: {type: string, minLength: 1}
+    documentBatch:
+      name: batch
+      in: query
+      description: Return only documents that have this batch or lot number on a line, on a package or in the header
       schema: {type: string, minLength: 1}
     documentSupplier:
       name: supplier

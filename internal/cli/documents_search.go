@@ -15,6 +15,7 @@ type documentSearch struct {
 	MessageID      string `name:"message-id" placeholder:"KEY" help:"Filter by the key of the interchange that carried the document."`
 	OrderReference string `placeholder:"NUMBER" help:"Filter by the order number in the document header."`
 	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter despatch advices by logistic unit (SSCC)."`
+	Batch          string `placeholder:"NUMBER" help:"Filter by the batch or lot number of any line or package."`
 	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
 	ReceivedFrom   string `placeholder:"TIME" help:"Select documents received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
@@ -49,7 +50,8 @@ func (s documentSearch) conditions() (pairs []string, err error) {
 		return nil, err
 	}
 	return []string{"partner", s.Partner, "number", s.Number, "number_prefix", s.NumberPrefix, "message_id", s.MessageID,
-		"order_reference", s.OrderReference, "sscc", s.SSCC, "class", s.Class, "live", live, "received_from", from, "received_to", to,
+		"order_reference", s.OrderReference, "sscc", s.SSCC, "batch", s.Batch, "class", s.Class, "live", live,
+		"received_from", from, "received_to", to,
 		"issue_from", s.IssueFrom, "issue_to", s.IssueTo, "type_code", s.TypeCode, "supplier", s.Supplier, "buyer", s.Buyer,
 		"line_order", s.LineOrder, "item", s.Item, "currency", s.Currency, "amount_from", s.AmountFrom, "amount_to", s.AmountTo,
 		"state", s.State, "report", s.Report, "finding", s.Finding}, nil

@@ -33,7 +33,7 @@ type messagesList struct {
 	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
 	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined, received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
-	Reference string    `placeholder:"TEXT" help:"Filter by document or order number, file name, alert ID, transport ID or control reference."`
+	Reference string    `placeholder:"TEXT" help:"Filter by document or order number, SSCC, batch number, file name, alert ID, transport ID or control reference."`
 	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by the payload's SHA-256 digest (64 hex digits)."`
 	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"Filter by acknowledgement state: delivered, pending or failed."`
 	After     time.Time `placeholder:"TIME" help:"Show only messages received at or after this time, such as 2026-11-28T09:14:00Z."`

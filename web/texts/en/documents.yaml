@@ -8,6 +8,7 @@ documents.none_yet: None of the documents examined so far matches. Go to the nex
 documents.number: Number
 documents.no_number: No number
 documents.number_prefix: Number starts with
+documents.batch_number: Batch or lot
 documents.order_number: Order number
 documents.issue_from: Issued on or after
 documents.issue_to: Issued on or before

@@ -19,7 +19,7 @@ messages.message: Message
 messages.number: Document number
 messages.no_number: No document
 messages.key: Key
-messages.quoted: Document or order number, file name or ID
+messages.quoted: Document or order number, SSCC, batch, file name or ID
 messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
 messages.id: ID
