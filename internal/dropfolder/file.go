@@ -20,6 +20,7 @@ type claimedFile struct {
 	name   string    // original name
 	path   string    // current path, relative to the folder
 	mtime  time.Time // modification time when it was claimed
+	size   int64     // of the content that was last sent
 	due    time.Time // time of the next attempt
 	tries  int
 }
@@ -87,7 +88,8 @@ func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err 
 	// The ID is derived from the content, so the same file is a duplicate under any name and after any crash, while
 	// new content under an old name is a new message.
 	messageID := "file-" + hex.EncodeToString(digest.Sum(nil))
-	p := edi.File(f, before.Size())
+	d.size = before.Size()
+	p := edi.File(f, d.size)
 	wait, err := d.folder.currentIngress().Post(w.sendCtx, p, messageID, &s)
 	if e := p.Close(); e != nil {
 		return outcomeRetry, s, e

@@ -112,6 +112,9 @@ func (w *watcher) record(f *folder, s sendResult) {
 	w.metrics.files.WithLabelValues(f.partner, s.outcome.String()).Inc()
 	if s.outcome != outcomeRetry {
 		delete(f.claimed, s.file)
+		if !w.options.Ready {
+			f.scanner.Follow(s.file.path, s.file.name, s.file.size, time.Now())
+		}
 	}
 	w.metrics.updateBacklog(f)
 	switch s.outcome {

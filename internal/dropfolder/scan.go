@@ -3,6 +3,7 @@ package dropfolder
 import (
 	"errors"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,10 @@ import (
 
 // ReadySuffix marks the companion file that declares a file complete.
 const ReadySuffix = ".ready"
+
+// UnfinishedGrace is how long an Unfinished file must stay unchanged before it is received as it is. An upload can stall
+// for much longer than the settle time.
+const UnfinishedGrace = 10 * time.Minute
 
 // partialSuffixes mark files that are still being written.
 var partialSuffixes = []string{".tmp", ".part", ".partial", ".filepart", ReadySuffix}
@@ -29,7 +34,10 @@ type Scanner struct {
 	Ready  bool          // a file is complete only when NAME.ready exists
 	// Unmarked reports whether a file needs no marker despite Ready. It may be nil.
 	Unmarked func(name string) bool
+	// Log reports files that are moved back; see Follow.
+	Log *slog.Logger
 
+	moved   []movedFile
 	seen    map[string]observed
 	retryAt map[string]time.Time // postponed files
 }
@@ -39,9 +47,11 @@ type observed struct {
 	size  int64
 	mtime time.Time
 	since time.Time
+
+	unfinished bool // see Await
 }
 
-// Upload is a file that a Scanner considers complete.
+// Upload is a file that has settled or has a marker.
 type Upload struct {
 	Name    string
 	Size    int64
@@ -49,6 +59,9 @@ type Upload struct {
 	Since   time.Time // when it was first seen with this size and modification time
 	Marked  bool      // NAME.ready exists
 }
+
+// Overdue reports whether the file has been unchanged for so long that it is received even if it is Unfinished.
+func (u Upload) Overdue(now time.Time) bool { return now.Sub(u.Since) >= UnfinishedGrace }
 
 // Matches reports whether st describes the file as it was scanned.
 func (u Upload) Matches(st fs.FileInfo) bool {
@@ -58,6 +71,7 @@ func (u Upload) Matches(st fs.FileInfo) bool {
 // Scan returns the files that have a NAME.ready marker or have been unchanged for the settle time, sorted by name.
 // That time is measured locally, because a file server's clock may differ.
 func (s *Scanner) Scan(d Dir, now time.Time) (complete []Upload, err error) {
+	s.restoreGrown(d, now)
 	entries, err := d.FS.ReadDir(d.Path)
 	if err != nil {
 		return nil, err
@@ -85,12 +99,13 @@ func (s *Scanner) Scan(d Dir, now time.Time) (complete []Upload, err error) {
 		}
 		was, known := s.seen[name]
 		if !known || was.size != st.Size() || !was.mtime.Equal(st.ModTime()) {
-			was = observed{st.Size(), st.ModTime(), now}
+			was = observed{size: st.Size(), mtime: st.ModTime(), since: now}
 			s.seen[name] = was
 		}
-		marked := present[name+ReadySuffix]
-		if marked || !s.needsMarker(name) && known && now.Sub(was.since) >= s.Settle {
-			complete = append(complete, Upload{name, was.size, was.mtime, was.since, marked})
+		u := Upload{name, was.size, was.mtime, was.since, present[name+ReadySuffix]}
+		settled := known && now.Sub(was.since) >= s.Settle && (!was.unfinished || u.Overdue(now))
+		if u.Marked || !s.needsMarker(name) && settled {
+			complete = append(complete, u)
 		}
 	}
 	return complete, nil
@@ -103,15 +118,20 @@ func (s *Scanner) needsMarker(name string) bool {
 // Forget drops a file that has been taken, so that a later file of the same name has to settle again.
 func (s *Scanner) Forget(name string) { delete(s.seen, name) }
 
-// Rename records that a file has a new name, so that it does not have to settle again.
-func (s *Scanner) Rename(from, to string) {
-	s.seen[to] = s.seen[from]
+// Await leaves an Unfinished file out of scans until it changes, gets a marker or is overdue.
+func (s *Scanner) Await(u Upload) {
+	s.seen[u.Name] = observed{size: u.Size, mtime: u.ModTime, since: u.Since, unfinished: true}
+}
+
+// Rename records that the file called from is now u, so that it does not have to settle again.
+func (s *Scanner) Rename(from string, u Upload) {
 	delete(s.seen, from)
+	s.seen[u.Name] = observed{size: u.Size, mtime: u.ModTime, since: u.Since}
 }
 
 // Postpone keeps a file in the backlog, but leaves it out of scans before until.
 func (s *Scanner) Postpone(u Upload, until time.Time) {
-	s.seen[u.Name] = observed{u.Size, u.ModTime, u.Since}
+	s.seen[u.Name] = observed{size: u.Size, mtime: u.ModTime, since: u.Since}
 	s.retryAt[u.Name] = until
 }
 

@@ -4,12 +4,13 @@
 // to archive/ or error/. Several watchers can share a directory, and a crash at any step causes at most a duplicate
 // delivery, which the gateway deduplicates.
 //
-// [Scanner] and [Dir] work on any [FS]. The SFTP source uses them to find complete files and to archive them.
+// [Scanner] and [Dir] work on any [FS]. The SFTP source uses them and [Inspect] to find complete files and to archive them.
 package dropfolder
 
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -19,7 +20,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/periodic"
 )
 
@@ -212,7 +215,7 @@ func (w *watcher) track(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle}
+	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle, Log: w.log.With("partner", partner)}
 	f.dir.beforeMove = func() { w.hook("watch told") }
 	w.metrics.add(partner)
 	w.folders[path] = f
@@ -262,16 +265,44 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		}
 	}
 	for _, u := range uploads {
-		d, err := f.claim(u)
+		d, err := w.claimIfFinished(f, u, now)
 		if err != nil { // continue with the other files
 			f.scanner.Postpone(u, now.Add(recoveryInterval))
 			w.countFailure(f.partner)
 			w.log.Error("failed to claim a file", "partner", f.partner, "file", u.Name, "err", err, "again_in", recoveryInterval)
 		}
-		if d != nil { // otherwise another watcher was faster
+		if d != nil { // otherwise it is unfinished, or another watcher was faster
 			w.hook("watch taken")
 			f.enqueue(d, u.Since)
 		}
 	}
 	return nil
+}
+
+// claimIfFinished claims a file, unless its upload may have stalled.
+func (w *watcher) claimIfFinished(f *folder, u Upload, now time.Time) (*claimedFile, error) {
+	// A single run cannot observe a file for the grace period, so it has to trust the modification time.
+	if u.Marked || u.Overdue(now) || w.options.Once && now.Sub(u.ModTime) >= UnfinishedGrace {
+		return f.claim(u)
+	}
+	file, st, err := f.openFile(u.Name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	state, err := Inspect(edi.File(file, st.Size()), formats.All(nil))
+	switch err := errors.Join(err, file.Close()); {
+	case err != nil:
+		return nil, err
+	case state != Unfinished && u.Matches(st):
+		return f.claim(u)
+	}
+	f.scanner.Await(u)
+	w.log.Info("waiting for the rest of a file", "partner", f.partner, "file", u.Name, "bytes", u.Size, "up_to", UnfinishedGrace)
+	if w.options.Once {
+		w.locked(func() { w.pending++ })
+	}
+	return nil, nil
 }

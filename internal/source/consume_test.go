@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/outbox"
@@ -273,4 +276,43 @@ func TestTransportKeyIsTheProducersID(t *testing.T) {
 	reused := invoice(7)
 	reused.ID = "m1"
 	equal(t, "a reused ID", []string{"0 payload-drift"}, r.consume(r.env(acme), reused).dead)
+}
+
+func TestXMLIsAssignedToThePartnerInItsSBDH(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.applyPartners(`{kind: Partner, id: ubl, organisation: north, identifiers: [{qualifier: "14", id: "5412345000013"}]}`)
+	wrapped := func(n int64) *source.Record {
+		return &source.Record{Body: bytes.ReplaceAll(invoic.UBL(n, 1, nil), []byte(invoic.Sender), []byte("5412345000013"))}
+	}
+	bare := func(n int64) *source.Record {
+		body := wrapped(n).Body
+		return &source.Record{Body: body[bytes.Index(body, []byte("<Invoice ")):bytes.LastIndexByte(body, '\n')]}
+	}
+	p := r.consume(r.env(source.Spec{Partners: []string{"acme", "ubl"}}), wrapped(1), bare(2))
+	equal(t, "dead letters", []string{"1 unknown-partner"}, p.dead)
+	r.consume(r.env(source.Spec{Partners: []string{"ubl"}}), bare(3))
+	equal(t, "documents", []string{"ubl " + number(1), "ubl " + number(3)},
+		r.column(`select partner_id || ' ' || number from document order by number`))
+}
+
+func TestCloudEventTextIsEncodedInTheDeclaredCharacterSet(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.applyPartners(`{kind: Partner, id: ubl, organisation: north, identifiers: [{id: UBL}]}`)
+	event := func(text string) *source.Record {
+		body, err := json.Marshal(map[string]string{"id": fmt.Sprintf("%x", sha256.Sum256([]byte(text))), "data": text})
+		r.check(err)
+		return withHeaders(&source.Record{Body: body}, "content-type", "application/cloudevents+json")
+	}
+	text := func(n int, syntax, name string) string {
+		return strings.NewReplacer("UNOC:3", syntax+":3", "Brennholm", name).Replace(string(invoice(n).Body))
+	}
+	p := r.consume(r.env(acme), event(text(1, "UNOC", "Müller")+"\n"+text(2, "UNOW", "Łódź")+text(3, "UNOD", "Łódź")),
+		event(text(4, "UNOC", "Łódź")), &source.Record{Body: []byte(text(1, "UNOC", "M\xfcller"))})
+	equal(t, "dead letters", []string{"1 invalid-cloudevent"}, p.dead)
+	r.consume(r.env(source.Spec{Partner: "ubl"}), event(strings.NewReplacer(
+		"UTF-8", "ISO-8859-1", "Brennholm", "Müller", invoic.Sender, "5412345000013").Replace(string(invoic.UBL(5, 1, nil)))))
+	equal(t, "suppliers", []string{"Müller", "Łódź", "Łódź", "Müller"},
+		r.column(`select substring(d::text from '(\w+) Feinkost') from document d order by number`))
 }

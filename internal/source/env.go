@@ -114,13 +114,16 @@ func (e *Env) Fail(err error) {
 // repeatLogAfter is the interval at which an unchanged error is logged again.
 const repeatLogAfter = time.Minute
 
-// recordError makes err the last error, counts it and logs it.
-func (e *Env) recordError(err error) {
+// recordError reports an error that the source will retry.
+func (e *Env) recordError(err error) { e.report("source failed; retrying", err) }
+
+// report makes err the last error, counts it and logs it with the given message.
+func (e *Env) report(message string, err error) {
 	e.Counters.failure(e.Spec.Name)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.health.LastError != err.Error() || time.Since(e.logged) > repeatLogAfter {
-		e.Log.Warn("source failed; retrying", "err", err)
+		e.Log.Warn(message, "err", err)
 		e.logged = time.Now()
 	}
 	e.health.Started, e.health.LastError, e.health.LastErrorAt = true, err.Error(), time.Now()

@@ -89,10 +89,15 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 		}
 	}()
 	g := e.Gateway
-	body, id, ok := r.content(e.Spec.IDHeader)
-	if !ok {
+	body, id, as := r.content(e.Spec.IDHeader)
+	switch as {
+	case formText:
+		if body, err = e.encodeText(body); err != nil {
+			return nil, err
+		}
+	case formInvalid:
 		return nil, &RefusedError{Reason: ReasonInvalidCloudEvent,
-			Detail: "a structured CloudEvent must have an id and must contain the interchange as a string in data or data_base64"}
+			Detail: "a structured CloudEvent must be JSON in UTF-8, with an id and with the interchange as a string in data or data_base64"}
 	}
 	content, size := r.Reader, r.Size
 	if content == nil {
@@ -107,6 +112,11 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 	}
 	defer func() { _ = spooled.Close() }() // the payload is discarded either way
 	line.Bytes = spooled.Payload.Size()
+	if r.inspect != nil {
+		if err := r.inspect(spooled.Payload); err != nil {
+			return nil, err
+		}
+	}
 
 	p, err := e.selectPartner(r, spooled.Payload)
 	if err != nil {
@@ -190,14 +200,19 @@ func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner,
 // sender. The gateway checks the senders of all interchanges against that partner.
 func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 	g := e.Gateway
-	sender, err := firstSender(payload, g.Formats)
-	if err != nil {
+	ic, err := firstInterchange(payload, g.Formats)
+	switch {
+	case err != nil:
 		return "", err
-	}
-	if sender == nil {
+	case ic == nil:
 		return "", &RefusedError{Reason: gateway.ToldUnreadable.Told().Problem, Detail: "no sender was found in any interchange header"}
+	case ic.Sender.ID == "" && len(e.Spec.Partners) == 1:
+		return e.Spec.Partners[0], nil
+	case ic.Sender.ID == "":
+		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the XML document has no SBDH that names its sender; " +
+			"add one, select the partner with partner_header, or give the partner a source of its own"}
 	}
-	if owner := g.Sender(*sender); owner != nil {
+	if owner := g.SenderOf(ic); owner != nil {
 		if slices.Contains(e.Spec.Partners, owner.ID) {
 			return owner.ID, nil
 		}
@@ -208,19 +223,19 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 		}
 	}
 	return "", &RefusedError{Reason: ReasonUnknownPartner,
-		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", sender.ID, sender.Qualifier)}
+		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", ic.Sender.ID, ic.Sender.Qualifier)}
 }
 
-// firstSender returns the sender in the first interchange header of a payload, or nil if it has none.
-func firstSender(payload *edi.Payload, formats []gateway.Format) (sender *edi.Party, err error) {
+// firstInterchange returns the first interchange of a payload that names a sender or is an XML document, or nil.
+func firstInterchange(payload *edi.Payload, formats []gateway.Format) (first *edi.Interchange, err error) {
 	reading := gateway.Reading{Undigested: true}
 	found := errors.New("found")
 	find := func(p *edi.Payload) error {
-		err := gateway.Walk(p, formats, reading, func(_ *gateway.Format, ic *edi.Interchange, _ *edi.Error) error {
-			if ic.Sender.ID == "" {
+		err := gateway.Walk(p, formats, reading, func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+			if ic.Sender.ID == "" && (ic.Syntax != edi.SyntaxXML || fault != nil) {
 				return nil
 			}
-			sender = &ic.Sender
+			first = ic
 			return found
 		})
 		if errors.Is(err, found) || errors.Is(err, gateway.ErrTooMany) {
@@ -228,8 +243,8 @@ func firstSender(payload *edi.Payload, formats []gateway.Format) (sender *edi.Pa
 		}
 		return err
 	}
-	if err := find(payload); sender != nil || err != nil {
-		return sender, err
+	if err := find(payload); first != nil || err != nil {
+		return first, err
 	}
 	decoded, err := gateway.Decode(payload, formats, reading) // gzip or UTF-16
 	if decoded == nil {
@@ -240,7 +255,7 @@ func firstSender(payload *edi.Payload, formats []gateway.Format) (sender *edi.Pa
 	}
 	defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
 	err = find(decoded.Payload)
-	return sender, err
+	return first, err
 }
 
 // sleep waits for d and reports whether ctx is still live.

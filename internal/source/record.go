@@ -6,9 +6,11 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 )
 
@@ -37,7 +39,8 @@ type Record struct {
 	// outbox.ErrFinal because the destination will never accept this record.
 	DeadLetter func(ctx context.Context, headers []Header) error
 
-	turn *gateway.Turn // set by Consume
+	turn    *gateway.Turn            // set by Consume
+	inspect func(*edi.Payload) error // may decline a file once it is buffered; nil for a broker message
 }
 
 // Result describes a record that is stored and may be acknowledged, archived or deleted.
@@ -103,10 +106,18 @@ func (r *Record) header(name string) string {
 // cloudEventPrefixes are the header prefixes of binary-mode CloudEvents in the Kafka, AMQP and HTTP bindings.
 var cloudEventPrefixes = []string{"ce_", "cloudevents_", "cloudevents:", "ce-"}
 
-// content returns the payload of a broker message and the producer's ID for it, which may be empty. ok is false for a
-// structured CloudEvent that holds no text or binary data.
-func (r *Record) content(idHeader string) (payload []byte, id string, ok bool) {
-	payload, id = r.Body, r.ID
+// form is the way in which a broker message holds its payload.
+type form int
+
+const (
+	formInvalid form = iota // a structured CloudEvent without text or binary data
+	formBytes
+	formText // a JSON string, whose characters have yet to be encoded; see Env.encodeText
+)
+
+// content returns the payload of a broker message and the producer's ID for it, which may be empty.
+func (r *Record) content(idHeader string) (payload []byte, id string, as form) {
+	payload, id, as = r.Body, r.ID, formBytes
 	for _, prefix := range cloudEventPrefixes {
 		if eventID := r.header(prefix + "id"); eventID != "" {
 			id = cloudEventID(r.header(prefix+"source"), eventID)
@@ -120,17 +131,18 @@ func (r *Record) content(idHeader string) (payload []byte, id string, ok bool) {
 			Data   *string `json:"data"`
 			Base64 []byte  `json:"data_base64"`
 		}
-		if json.Unmarshal(r.Body, &event) != nil || event.ID == "" || (event.Data == nil) == (event.Base64 == nil) {
-			return nil, "", false
+		// Unmarshal would replace bytes that are not UTF-8.
+		if !utf8.Valid(r.Body) || json.Unmarshal(r.Body, &event) != nil || event.ID == "" || (event.Data == nil) == (event.Base64 == nil) {
+			return nil, "", formInvalid
 		}
 		if payload, id = event.Base64, cloudEventID(event.Source, event.ID); event.Data != nil {
-			payload = []byte(*event.Data)
+			payload, as = []byte(*event.Data), formText
 		}
 	}
 	if idHeader != "" {
 		id = r.header(idHeader)
 	}
-	return payload, id, true
+	return payload, id, as
 }
 
 // cloudEventID joins the attributes that identify an event (CloudEvents 1.0 §3.1.1). A source is a URI reference and

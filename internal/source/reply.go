@@ -58,7 +58,11 @@ func (r *Runner) sendReply(ctx context.Context, step *outbox.Step) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(in.ctx, cancel)()
-	return in.connector.Reply(ctx, reply)
+	err = in.connector.Reply(ctx, reply)
+	if _, unsent := errors.AsType[unsentError](err); unsent {
+		return step.End(err, outbox.TryOn)
+	}
+	return err
 }
 
 // noDestination ends an attempt for a source that has no reply destination in this process. The reply is given up
@@ -76,7 +80,7 @@ func (r *Runner) noDestination(ctx context.Context, step *outbox.Step, name stri
 
 // replyOf decodes a delivery task and returns the name of its source.
 func replyOf(step *outbox.Step) (source string, _ Reply, _ error) {
-	reply := Reply{ID: step.Event, Partner: step.Partner}
+	reply := Reply{ID: step.Event, Partner: step.Partner, Doubtful: step.Doubtful}
 	if step.Type == outbox.ReceiptDue {
 		var body outbox.ReceiptBody
 		err := json.Unmarshal(step.Body, &body)

@@ -60,20 +60,17 @@ type rig struct {
 	t     *testing.T
 	pool  *pgxpool.Pool
 	store store.Store
+
+	directory *partners.Directory
 }
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
 	pool, log := pgtest.New(t), slog.New(slog.DiscardHandler)
 	r := &rig{t: t, pool: pool, store: store.Store{Pool: pool}}
-	specs, err := partners.Reader{}.Read("", []byte(configuration))
-	r.check(err)
 	directory := &partners.Directory{Store: &partners.Store{Pool: pool}, Log: log}
-	r.change(func(ctx context.Context, tx pgx.Tx) error {
-		_, err := directory.Store.Apply(ctx, tx, specs)
-		return err
-	})
-	r.check(directory.Load(t.Context()))
+	r.directory = directory
+	r.applyPartners(configuration)
 	var clock gateway.Clock
 	r.check(clock.Measure(t.Context(), pool))
 	later := &journal.Batch{Pool: pool, Log: log}
@@ -87,6 +84,17 @@ func newRig(t *testing.T) *rig {
 	}
 	r.Host = &source.Host{Gateway: g, Receive: g.Receive, Reject: r.store.Reject, MaxBody: 1 << 20, Log: log}
 	return r
+}
+
+func (r *rig) applyPartners(yaml string) {
+	r.t.Helper()
+	specs, err := partners.Reader{}.Read("", []byte(yaml))
+	r.check(err)
+	r.change(func(ctx context.Context, tx pgx.Tx) error {
+		_, err := r.directory.Store.Apply(ctx, tx, specs)
+		return err
+	})
+	r.check(r.directory.Load(r.t.Context()))
 }
 
 func (r *rig) check(err error) {

@@ -10,9 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/dropfolder"
 	"github.com/edigw/edigw/internal/source/sftp"
+	"github.com/edigw/edigw/outbox"
 )
 
 // sftpConnector polls a directory on an SFTP server.
@@ -38,10 +40,11 @@ func (f *SFTPSpec) open(env *Env) (Connector, error) {
 		Secret: env.Secret, Dial: env.Guard.DialContext,
 	}
 	c := &sftpConnector{env: env, interval: interval, uploader: sftp.NewUploader(account, f.ReplyDirectory)}
+	c.uploader.Direct = f.ReplyUpload == uploadDirect
 	c.poller = &sftp.Poller{
 		Account: account, Directory: f.Directory, MoveTo: cmp.Or(f.MoveTo, f.Directory), Delete: f.After == afterDelete,
 		Settle: settle, Ready: f.Ready,
-		Receive: c.receive, Backlog: c.reportBacklog, Hook: env.Hook, Now: time.Now,
+		Receive: c.receive, Backlog: c.reportBacklog, Hook: env.Hook, Now: time.Now, Log: env.Log,
 	}
 	return c, nil
 }
@@ -90,6 +93,16 @@ func (c *sftpConnector) reportBacklog(files int) {
 func (c *sftpConnector) receive(ctx context.Context, f sftp.File) (sftp.Result, error) {
 	name := printable(f.Name, 255)
 	record := &Record{Reader: remoteReader{f.Content}, Size: f.Size, Filename: name, Origin: "file=" + name}
+	record.inspect = func(p *edi.Payload) error {
+		state, err := dropfolder.Inspect(p, c.env.Gateway.Formats)
+		if err != nil {
+			return err
+		}
+		if err := f.Inspected(state); err != nil {
+			return remoteError{err}
+		}
+		return nil
+	}
 	result, err := c.env.Receive(ctx, record)
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Reason != ReasonPartnerPaused {
 		return sftp.Result{Rejection: &dropfolder.Rejection{Reason: refused.Error()}}, nil
@@ -106,15 +119,29 @@ func (c *sftpConnector) receive(ctx context.Context, f sftp.File) (sftp.Result, 
 }
 
 // Reply implements Connector. The file name contains nothing that the partner chose.
+//
+// A mailbox may take a file at once, so nothing shows whether an interrupted upload arrived. Such a reply is sent once
+// more, which is reported. If that upload is interrupted too, an operator has to decide.
 func (c *sftpConnector) Reply(ctx context.Context, r Reply) error {
 	extension := ".edi"
 	if r.Type == ReceiptType {
 		extension = ".json"
 	}
-	if err := c.uploader.Upload(ctx, r.Type+"-"+r.ID.String()+extension, r.Body); err != nil {
+	name := r.Type + "-" + r.ID.String() + extension
+	switch err := c.uploader.Upload(ctx, name, r.Body); {
+	case err == nil:
+		if r.Doubtful {
+			c.env.report("a reply may have been delivered twice",
+				fmt.Errorf("the upload of %s was interrupted and repeated, so the partner may have received it twice", name))
+		}
+		return nil
+	case errors.Is(err, sftp.ErrStranded), errors.Is(err, sftp.ErrUncertain) && r.Doubtful:
+		return fmt.Errorf("%w: %w", outbox.ErrFinal, remoteError{err})
+	case errors.Is(err, sftp.ErrUncertain):
 		return remoteError{err}
+	default:
+		return unsentError{remoteError{err}}
 	}
-	return nil
 }
 
 // Close implements Connector.

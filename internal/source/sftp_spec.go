@@ -30,6 +30,7 @@ type SFTPSpec struct {
 	After          string `json:"after" yaml:"after"`                         // archive or delete
 	MoveTo         string `json:"move_to,omitempty" yaml:"move_to,omitempty"` // holds archive/ and error/; the default is Directory
 	ReplyDirectory string `json:"reply_directory,omitempty" yaml:"reply_directory,omitempty"`
+	ReplyUpload    string `json:"reply_upload,omitempty" yaml:"reply_upload,omitempty"` // rename (the default) or direct
 
 	Poll   string `json:"poll" yaml:"poll"`                       // interval between polls
 	Settle string `json:"settle" yaml:"settle"`                   // how long a file must stay unchanged
@@ -40,6 +41,12 @@ type SFTPSpec struct {
 const (
 	afterArchive = "archive"
 	afterDelete  = "delete"
+)
+
+// The values of SFTPSpec.ReplyUpload.
+const (
+	uploadRename = "rename"
+	uploadDirect = "direct"
 )
 
 var hostName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,253}$`)
@@ -132,6 +139,8 @@ func (f *SFTPSpec) completeDirectories(fault faultFunc) error {
 		return fault("sftp.move_to", "has no effect with `after: delete`")
 	case f.MoveTo != "" && path.Join(f.MoveTo, "error") == f.Directory:
 		return fault("sftp.move_to", "would move rejected files back into sftp.directory")
+	case f.ReplyUpload != "" && f.ReplyUpload != uploadRename && f.ReplyUpload != uploadDirect:
+		return fault("sftp.reply_upload", `must be "rename" or "direct", not %q`, f.ReplyUpload)
 	case f.ReplyDirectory == f.Directory:
 		return fault("sftp.reply_directory", "must differ from sftp.directory, or the source would receive its own replies")
 	}

@@ -63,7 +63,7 @@ type Connector interface {
 	Run(ctx context.Context) error
 	// Reply sends r to the reply destination and returns nil once it is durable there. It is called concurrently and
 	// independently of Run, on any gateway, and again with the same ID after a failure or crash. An error that wraps
-	// outbox.ErrFinal stops the retries.
+	// outbox.ErrFinal stops the retries. After any other error but an unsentError, the reply may have arrived.
 	Reply(ctx context.Context, r Reply) error
 	// Close releases the connections after Run has returned.
 	Close()
@@ -77,7 +77,14 @@ type Reply struct {
 	MessageID   string // key of the interchange or delivery that it answers
 	ContentType string
 	Body        []byte
+	Doubtful    bool // an earlier attempt may have delivered it
 }
+
+// unsentError marks a failed attempt that has certainly not delivered a reply.
+type unsentError struct{ error }
+
+// Unwrap returns the cause.
+func (e unsentError) Unwrap() error { return e.error }
 
 // ReceiptType is the Type of a reply that holds a JSON receipt.
 const ReceiptType = "receipt"

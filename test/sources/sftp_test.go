@@ -208,3 +208,45 @@ func TestSFTPMailboxWithPasswordDeletesOnlyStoredFiles(t *testing.T) {
 		return s.Lag != nil && *s.Lag == 3 && s.LastError != ""
 	})
 }
+
+func TestSFTPServerWithOneKeyExchange(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	for n, algorithm := range []string{"diffie-hellman-group-exchange-sha256", "diffie-hellman-group16-sha512"} {
+		server := sshd.StartWith(t, "KexAlgorithms "+algorithm)
+		put(t, server.Mkdir("out"), "invoice.edi", invoic.Long(int64(n), 1))
+		g.addSFTPSource(sftpSource{server: server})
+		g.awaitCount(n+1, "document")
+	}
+}
+
+func TestSFTPRotatedCredentialsApplyWithoutARestart(t *testing.T) {
+	t.Parallel()
+	server, g := sshd.Start(t), newGateway(t)
+	out := server.Mkdir("out")
+	for n, password := range []bool{false, true} {
+		g.addSFTPSource(sftpSource{server: server, password: password})
+		g.awaitSource("it has logged in", func(s sourceStatus) bool { return s.State == "active" })
+		server.ReplaceCredentials()
+		g.awaitSource("the login fails", func(s sourceStatus) bool { return s.State == "failing" })
+		put(t, out, "invoice.edi", invoic.Long(int64(n), 1))
+		g.secret("login", map[bool]string{false: string(server.PrivateKey), true: server.Password}[password])
+		g.awaitCount(n+1, "document")
+		awaitFiles(t, 0, out, "invoice.edi*")
+	}
+}
+
+func TestSFTPReplyToADirectoryThatAllowsOnlyWriting(t *testing.T) {
+	t.Parallel()
+	server, g := sshd.Start(t, "-P", "rename,posix-rename,remove"), newGateway(t)
+	out, in := server.Mkdir("out"), server.Mkdir("in")
+	put(t, out, "1.edi", invoic.Long(1, 1))
+	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in"})
+	g.awaitCount(1, "outbox where type = 'acknowledgement.failed'")
+	awaitFiles(t, 1, in, ".CONTRL-*.part")
+
+	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in, reply_upload: direct"})
+	put(t, out, "2.edi", invoic.Long(2, 1))
+	awaitFiles(t, 1, in, "CONTRL-*.edi")
+	awaitFiles(t, 2, in, "*")
+}

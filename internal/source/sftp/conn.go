@@ -200,10 +200,13 @@ func (c *conn) CreateFile(name string, data []byte) error {
 // WriteFile implements dropfolder.FS.
 func (c *conn) WriteFile(name string, data []byte) error { return c.write(name, os.O_TRUNC, data) }
 
+// errAfterOpen marks a failed write that has created or truncated the file.
+var errAfterOpen = errors.New("after the file was opened")
+
 func (c *conn) write(name string, flag int, data []byte) error {
-	return c.on("write", name, func() error {
-		f, err := c.client.OpenFile(name, os.O_WRONLY|os.O_CREATE|flag)
-		if err != nil {
+	var f *pkgsftp.File
+	err := c.on("write", name, func() (err error) {
+		if f, err = c.client.OpenFile(name, os.O_WRONLY|os.O_CREATE|flag); err != nil {
 			return err
 		}
 		_, err = f.Write(data)
@@ -212,4 +215,8 @@ func (c *conn) write(name string, flag int, data []byte) error {
 		}
 		return errors.Join(err, f.Close())
 	})
+	if err != nil && f != nil {
+		return fmt.Errorf("%w, %w", err, errAfterOpen)
+	}
+	return err
 }

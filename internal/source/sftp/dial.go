@@ -58,7 +58,8 @@ func (a *Account) connect(ctx context.Context) (*conn, error) {
 		var unknown ssh.PublicKey
 		var mu sync.Mutex // the callback runs on the transport's goroutine, and again at each rekeying
 		c, err := a.handshake(ctx, &ssh.ClientConfig{
-			User: a.User, Auth: auth, HostKeyAlgorithms: algorithms,
+			Config: ssh.Config{KeyExchanges: keyExchanges()},
+			User:   a.User, Auth: auth, HostKeyAlgorithms: algorithms,
 			HostKeyCallback: func(_ string, _ net.Addr, key ssh.PublicKey) error {
 				mu.Lock()
 				defer mu.Unlock()
@@ -92,6 +93,12 @@ func (a *Account) connect(ctx context.Context) (*conn, error) {
 		}
 	}
 	return nil, mismatch
+}
+
+// keyExchanges returns the library's default algorithms and the two secure ones that it offers only on request:
+// diffie-hellman-group16-sha512 and diffie-hellman-group-exchange-sha256. Some servers support no others.
+func keyExchanges() []string {
+	return append(ssh.SupportedAlgorithms().KeyExchanges, ssh.InsecureKeyExchangeDH14SHA1)
 }
 
 // handshake opens one connection and starts the SFTP subsystem.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"path"
 	"slices"
@@ -16,9 +17,9 @@ import (
 )
 
 const (
-	// unfinishedGrace is how long a file without a trailer must stay unchanged. An upload can stall for longer than the
-	// settle time, and its remainder would be lost if the file were moved.
-	unfinishedGrace = 10 * time.Minute
+	// abandonedAfter is how long a file that is not known to be complete must stay unchanged before it is deleted. An
+	// upload continues into a deleted file without an error, so its remainder would be lost.
+	abandonedAfter = 24 * time.Hour
 
 	// Bounds of the delay before a failed file is tried again.
 	minRetryDelay = time.Second
@@ -38,6 +39,9 @@ type File struct {
 	Name    string // as uploaded; untrusted
 	Size    int64  // according to the directory listing
 	Content io.Reader
+	// Inspected must be called with the result of dropfolder.Inspect once Content has been read. If it returns an error,
+	// the file must not be stored, and Receive must return that error.
+	Inspected func(dropfolder.Completeness) error
 }
 
 // Result is the gateway's final decision on a file.
@@ -62,16 +66,21 @@ type Poller struct {
 	Backlog func(files int)    // reports the number of files that are waiting
 	Hook    func(point string) // fault injection; may be nil
 	Now     func() time.Time
+	Log     *slog.Logger
 
 	scanner dropfolder.Scanner
 	pending map[string]*pendingFile // by current name
+	kept    int                     // pending files that are kept
 	lost    error                   // wraps errLost, and ends polling
 }
 
-// pendingFile is a complete file that has not been archived or deleted yet.
+// pendingFile is a settled file that has not been archived or deleted yet.
 type pendingFile struct {
 	dropfolder.Upload
 	result   *Result // set once the gateway has decided, so that a file that stays is not delivered again
+	complete bool    // according to its content or a marker
+	digest   []byte  // SHA-256 of the content; nil if it was not read
+	kept     bool    // it is stored, and stays until abandonedAfter in case its upload continues
 	err      error   // of the last attempt
 	failures int
 	due      time.Time
@@ -139,19 +148,25 @@ func (p *Poller) NextSettled(polled time.Time) time.Time { return p.scanner.Next
 
 // scan lists the directory and returns the complete files in the order of processing.
 func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
-	p.scanner.Settle, p.scanner.Ready, p.scanner.Unmarked = p.Settle, p.Ready, isStaged
+	p.scanner.Settle, p.scanner.Ready, p.scanner.Unmarked, p.scanner.Log = p.Settle, p.Ready, isStaged, p.Log
 	uploads, err := p.scanner.Scan(dropfolder.Dir{FS: c, Path: p.Directory}, p.Now())
 	if err != nil {
 		return nil, fmt.Errorf("%w; check sftp.directory and the account's permissions", err)
 	}
-	p.reportBacklog()
+	defer p.reportBacklog()
+	p.kept = 0
 	current := make(map[string]*pendingFile, len(uploads))
 	for _, u := range uploads {
 		f := p.pending[u.Name]
 		if f == nil || f.Size != u.Size || !f.ModTime.Equal(u.ModTime) || f.Marked != u.Marked && f.result == nil {
 			f = &pendingFile{Upload: u}
 		}
-		current[u.Name] = f
+		if f.kept && u.Marked {
+			f.Marked, f.complete, f.kept, f.due = true, true, false, time.Time{}
+		}
+		if current[u.Name] = f; f.kept {
+			p.kept++
+		}
 	}
 	p.pending = current
 	return slices.SortedFunc(maps.Values(current), func(a, b *pendingFile) int {
@@ -162,12 +177,15 @@ func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
 
 func (p *Poller) reportBacklog() {
 	files, _ := p.scanner.Backlog()
-	p.Backlog(files)
+	p.Backlog(max(0, files-p.kept))
 }
 
 // attempt receives and removes one file, and records the outcome in f.
 func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 	f.err = p.receive(ctx, c, f)
+	if f.err == nil && p.keep(f) {
+		return
+	}
 	if f.err == nil {
 		f.err = p.retire(c, f)
 	}
@@ -179,11 +197,26 @@ func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 		f.err = nil
 		delete(p.pending, f.Name)
 	case errors.Is(f.err, errUnfinished):
-		f.err, f.due = nil, f.Since.Add(unfinishedGrace)
+		p.Log.Info("waiting for the rest of a file", "file", f.Name, "bytes", f.Size, "up_to", dropfolder.UnfinishedGrace)
+		f.err = nil
+		p.scanner.Await(f.Upload)
+		delete(p.pending, f.Name)
 	default:
 		f.failures++
 		f.due = p.Now().Add(lease.Backoff(f.failures, minRetryDelay, maxRetryDelay))
 	}
+}
+
+// keep postpones the deletion of a stored file whose upload may continue, and reports whether it did.
+func (p *Poller) keep(f *pendingFile) bool {
+	until := f.Since.Add(abandonedAfter)
+	if !p.Delete || !f.result.Stored || f.complete || !p.Now().Before(until) {
+		return false
+	}
+	p.Log.Warn("a file has no trailer, so it stays on the server in case its upload continues", "file", f.Name, "until", until)
+	f.kept, f.due = true, until
+	p.kept++
+	return true
 }
 
 // receive passes f to the gateway, unless that has been done.
@@ -191,11 +224,15 @@ func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
 	if f.result != nil {
 		return nil
 	}
-	content := &download{
-		conn: c, path: path.Join(p.Directory, f.Name), upload: f.Upload,
-		needsTrailer: !f.Marked && p.Now().Before(f.Since.Add(unfinishedGrace)),
+	content := newDownload(c, path.Join(p.Directory, f.Name), f.Upload)
+	inspected := func(state dropfolder.Completeness) error {
+		f.complete = f.Marked || content.gone || state == dropfolder.Complete
+		if !f.complete && state == dropfolder.Unfinished && !f.Overdue(p.Now()) {
+			return errUnfinished
+		}
+		return nil
 	}
-	result, err := p.Receive(ctx, File{Name: uploadedName(f.Name), Size: f.Size, Content: content})
+	result, err := p.Receive(ctx, File{Name: uploadedName(f.Name), Size: f.Size, Content: content, Inspected: inspected})
 	content.close()
 	if stored := err == nil && result.Stored; !stored && !errors.Is(err, errChanged) && content.consumed() {
 		return errLost
@@ -203,7 +240,7 @@ func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
 	if err != nil {
 		return err
 	}
-	f.result = &result
+	f.result, f.digest = &result, content.sum()
 	p.reached("sftp committed")
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -36,11 +37,18 @@ func newFixture(t *testing.T) *fixture {
 	s := newServer(t)
 	f := &fixture{t: t, home: s.home, now: time.Now()}
 	f.Poller = &Poller{
-		Account: s.account(t), Directory: ".", MoveTo: ".", Settle: time.Minute,
+		Account: s.account(t), Directory: ".", MoveTo: ".", Settle: time.Minute, Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return f.now }, Backlog: func(n int) { f.backlog = n },
 		Receive: func(_ context.Context, file File) (Result, error) {
 			content, err := io.ReadAll(file.Content)
 			if err != nil {
+				return Result{}, err
+			}
+			state := dropfolder.Complete
+			if strings.HasSuffix(string(content), "...") {
+				state = dropfolder.Unfinished
+			}
+			if err := file.Inspected(state); err != nil {
 				return Result{}, err
 			}
 			f.received = append(f.received, file.Name+"="+string(content))
@@ -151,29 +159,71 @@ func TestReadyMarkerIsRequiredAndRemoved(t *testing.T) {
 	f.expect(map[string]string{"archive/a": "one"})
 }
 
-func TestStalledUploadWaitsForItsTrailer(t *testing.T) {
+func TestUnfinishedFileWaitsUntilItGrowsOrIsOverdue(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.put("slow", "UNB+1'")
-	f.put("truncated", "ISA*00")
+	f.put("slow", "one...")
+	f.put("truncated", "two...")
+	f.put("marked", "three...")
 	check(t, f.settle())
-	f.put("slow", "UNB+1'UNZ+0+1'")
-	check(t, f.settle("slow=UNB+1'UNZ+0+1'"))
-	check(t, f.poll(unfinishedGrace, "truncated=ISA*00"))
+	f.put("slow", "one two")
+	f.put("marked.ready", "")
+	check(t, f.poll(0, "marked=three..."))
+	check(t, f.poll(f.Settle, "slow=one two"))
+	check(t, f.poll(dropfolder.UnfinishedGrace, "truncated=two..."))
 }
 
-func TestLooksUnfinished(t *testing.T) {
+func TestUnfinishedFileIsDeletedOnlyWhenItIsAbandoned(t *testing.T) {
 	t.Parallel()
-	for content, want := range map[string]bool{
-		"": true, "UN": true, "\ufeffUNA:+.? 'UNB+": true, "ISA*00~GE*1*1~": true,
-		"UNB+1'UNZ+1+1'UNB+UNOC:3+SENDER:14+RECIPIENT:14+261225:1200+2'":          true,
-		"UNB+1'UN\r\nZ+999999+12345678901234'" + strings.Repeat(" ", 79) + "\x1a": false,
-		"ISA*00~IEA*1*000000001~\r\n":                                             false, "<Invoice>": false,
-	} {
-		if got := looksUnfinished([]byte(content), []byte(content)); got != want {
-			t.Errorf("%q: got %t, want %t", content, got, want)
+	f := newFixture(t)
+	f.Delete = true
+	f.put("abandoned", "one...")
+	f.put("slow", "two...")
+	check(t, f.settle())
+	check(t, f.poll(dropfolder.UnfinishedGrace, "abandoned=one...", "slow=two..."))
+	check(t, f.poll(time.Hour))
+	f.expect(map[string]string{"abandoned": "one...", "slow": "two..."})
+	if f.backlog != 0 {
+		t.Errorf("backlog %d, want 0", f.backlog)
+	}
+	f.put("slow", "two three")
+	check(t, f.settle("slow=two three"))
+	f.expect(map[string]string{"abandoned": "one..."})
+	check(t, f.poll(abandonedAfter))
+	f.expect(nil)
+}
+
+func TestFileThatGrowsAfterItWasMovedIsReceivedAgain(t *testing.T) {
+	t.Parallel()
+	for content, want := range map[string]string{"one": "archive/a", "invalid": "error/a"} {
+		f := newFixture(t)
+		f.put("a", content)
+		upload, err := os.OpenFile(filepath.Join(f.home, "a"), os.O_WRONLY|os.O_APPEND, 0)
+		check(t, err)
+		check(t, f.settle("a="+content))
+		check(t, f.poll(20*time.Minute))
+		f.expect(map[string]string{want: content})
+		_, err = upload.WriteString(" two")
+		check(t, errors.Join(err, upload.Close()))
+		check(t, f.poll(20*time.Minute))
+		check(t, f.poll(f.Settle, "a="+content+" two"))
+		if files := tree(t, f.home); files["archive/a"] != content+" two" {
+			t.Errorf("files on the server: %q", files)
 		}
 	}
+}
+
+func TestRenameThatChangesTheModificationTimeCausesNoSecondDelivery(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.put("a", "one")
+	f.once("sftp staged", func() {
+		for name, content := range tree(t, f.home) {
+			f.put(name, content)
+		}
+	})
+	check(t, f.settle("a=one"))
+	f.expect(map[string]string{"archive/a": "one"})
 }
 
 func TestFileThatChangesDuringTheDownloadIsNotReceived(t *testing.T) {

@@ -1,12 +1,15 @@
 package sftp
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"math/rand/v2"
 	"path"
 	"regexp"
+	"time"
 
 	"github.com/edigw/edigw/internal/dropfolder"
 )
@@ -29,7 +32,7 @@ func (p *Poller) retire(c *conn, f *pendingFile) error {
 	name := uploadedName(f.Name)
 	err := p.stage(c, f)
 	if err == nil {
-		err = p.dispose(c, path.Join(p.Directory, f.Name), name, f.result)
+		err = p.dispose(c, f, name)
 	}
 	switch {
 	case err == nil, errors.Is(err, errGone):
@@ -63,38 +66,66 @@ func (p *Poller) stage(c *conn, f *pendingFile) error {
 	}
 	p.reached("sftp checked")
 	staged := dropfolder.WithSuffix(f.Name, fmt.Sprintf(".edigw-%08x", rand.Uint32()))
-	if err := c.Rename(from, path.Join(p.Directory, staged)); err == nil {
-		p.scanner.Rename(f.Name, staged)
-		delete(p.pending, f.Name)
-		f.Name, p.pending[staged] = staged, f
-		p.reached("sftp staged")
-	} else if !p.Delete { // QUIRK: mailboxes often allow deleting but not renaming
-		return err
+	if err := c.Rename(from, path.Join(p.Directory, staged)); err != nil {
+		if !p.Delete { // QUIRK: mailboxes often allow deleting but not renaming
+			return err
+		}
+		return p.checkUnchanged(c, f)
 	}
+	p.update(f, staged, f.ModTime)
+	p.reached("sftp staged")
 	return p.checkUnchanged(c, f)
 }
 
+// update records that f has another name or modification time, but the same content.
+func (p *Poller) update(f *pendingFile, name string, modTime time.Time) {
+	from := f.Name
+	delete(p.pending, from)
+	f.Name, f.ModTime, p.pending[name] = name, modTime, f
+	p.scanner.Rename(from, f.Upload)
+}
+
+// checkUnchanged returns errChanged or errGone unless the file on the server has the content that was received.
 func (p *Poller) checkUnchanged(c *conn, f *pendingFile) error {
-	st, err := c.Lstat(path.Join(p.Directory, f.Name))
+	name := path.Join(p.Directory, f.Name)
+	st, err := c.Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return errGone
-	case err == nil && !f.Matches(st):
+	case err != nil || f.Matches(st):
+		return err
+	case st.Size() != f.Size || !isStaged(f.Name):
 		return errChanged
 	}
-	return err
+	// QUIRK: servers that store files in a bucket rename by copying, which gives the file a new modification time.
+	if f.digest != nil {
+		content := newDownload(c, name, dropfolder.Upload{Size: st.Size(), ModTime: st.ModTime()})
+		defer content.close()
+		if _, err := io.Copy(io.Discard, content); err != nil {
+			return err
+		}
+		if !bytes.Equal(content.sum(), f.digest) {
+			return errChanged
+		}
+	}
+	p.update(f, f.Name, st.ModTime())
+	return nil
 }
 
-// dispose deletes the file at from, or moves it to the archive or error directory as name.
-func (p *Poller) dispose(c *conn, from, name string, r *Result) (err error) {
-	dir := dropfolder.Dir{FS: c, Path: p.MoveTo, Label: p.MoveTo}
+// dispose deletes f, or moves it to the archive or error directory as name.
+func (p *Poller) dispose(c *conn, f *pendingFile, name string) (err error) {
+	from, dir := path.Join(p.Directory, f.Name), dropfolder.Dir{FS: c, Path: p.MoveTo, Label: p.MoveTo}
+	var to string
 	switch {
 	case p.Delete:
-		err = c.remove(from)
-	case r.Rejection == nil:
-		_, err = dir.Archive(from, name, r.Receipt)
+		return c.remove(from)
+	case f.result.Rejection == nil:
+		to, err = dir.Archive(from, name, f.result.Receipt)
 	default:
-		_, err = dir.Reject(from, name, *r.Rejection)
+		to, err = dir.Reject(from, name, *f.result.Rejection)
+	}
+	if err == nil && !p.Ready {
+		p.scanner.Follow(to, name, f.Size, p.Now())
 	}
 	return err
 }

@@ -21,6 +21,8 @@ type server struct {
 	hostKey   ssh.Signer
 	clientKey ed25519.PrivateKey
 
+	mailbox *mailbox // replaces the file system unless it is nil
+
 	stalled  atomic.Bool  // SFTP responses are discarded
 	attempts atomic.Int64 // authentication attempts
 }
@@ -37,9 +39,12 @@ func newKey(t *testing.T) (ed25519.PrivateKey, ssh.Signer) {
 }
 
 // newServer starts a server that accepts its client key, and the password at a keyboard-interactive prompt.
-func newServer(t *testing.T) *server {
+func newServer(t *testing.T, options ...func(*server)) *server {
 	t.Helper()
 	s := &server{home: t.TempDir()}
+	for _, set := range options {
+		set(s)
+	}
 	_, s.hostKey = newKey(t)
 	var client ssh.Signer
 	s.clientKey, client = newKey(t)
@@ -97,7 +102,9 @@ func (s *server) serve(socket net.Conn, config *ssh.ServerConfig) {
 				_ = r.Reply(r.Type == "subsystem", nil)
 			}
 		}()
-		if subsystem, err := pkgsftp.NewServer(stallable{channel, s}, pkgsftp.WithServerWorkingDirectory(s.home)); err == nil {
+		if m := s.mailbox; m != nil {
+			_ = pkgsftp.NewRequestServer(channel, pkgsftp.Handlers{FilePut: m, FileCmd: m, FileList: m}).Serve()
+		} else if subsystem, err := pkgsftp.NewServer(stallable{channel, s}, pkgsftp.WithServerWorkingDirectory(s.home)); err == nil {
 			_ = subsystem.Serve()
 		}
 	}

@@ -23,6 +23,9 @@ type Uploader struct {
 	account   *Account
 	directory string
 
+	// Direct writes files under their final names, for servers that take a file as soon as it is closed.
+	Direct bool
+
 	turn chan struct{} // a lock that can be awaited with a context; guards the following fields
 	conn *conn
 	idle *time.Timer // closes conn
@@ -31,13 +34,23 @@ type Uploader struct {
 	nextLogin time.Time // loginErr is returned until then
 }
 
+// Errors of an upload that the server may have received.
+var (
+	// ErrUncertain means that the upload failed after the file was created. The server may have taken the file.
+	ErrUncertain = errors.New("the server may have received the file")
+	// ErrStranded means that the whole file is on the server under its temporary name, and can be neither renamed nor
+	// deleted. Another attempt would leave another copy.
+	ErrStranded = errors.New("the server keeps the file under its temporary name")
+)
+
 // NewUploader returns an Uploader that connects on first use.
 func NewUploader(account *Account, directory string) *Uploader {
 	return &Uploader{account: account, directory: directory, turn: make(chan struct{}, 1)}
 }
 
 // Upload writes data under a temporary name and renames it, so that a reader never sees part of it. The name must
-// identify the content: if it exists, an earlier attempt is taken to have succeeded.
+// identify the content: if a file of that name and size exists, an earlier attempt is taken to have succeeded. After an
+// error other than ErrUncertain and ErrStranded, the server has received nothing.
 func (u *Uploader) Upload(ctx context.Context, name string, data []byte) error {
 	select {
 	case u.turn <- struct{}{}:
@@ -55,20 +68,52 @@ func (u *Uploader) Upload(ctx context.Context, name string, data []byte) error {
 	defer func() { u.idle = time.AfterFunc(idleTimeout, c.close) }()
 
 	final := path.Join(u.directory, name)
-	// An upload-only directory may deny stat.
-	if _, err := c.Lstat(final); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
+	// An upload-only directory may refuse stat, with any status.
+	if st, err := c.Lstat(final); c.broken() || err == nil && st.Size() == int64(len(data)) {
 		return err
 	}
-	temporary := path.Join(u.directory, fmt.Sprintf(".%s.%08x.part", name, rand.Uint32()))
-	err := c.WriteFile(temporary, data)
+	if u.Direct {
+		return explainWrite(c.WriteFile(final, data))
+	}
+	return writeAndRename(c, path.Join(u.directory, fmt.Sprintf(".%s.%08x.part", name, rand.Uint32())), final, data)
+}
+
+func writeAndRename(c *conn, temporary, final string, data []byte) error {
+	withdraw := func() error { // unlike conn.remove, it fails if the file is gone
+		return c.on("delete", temporary, func() error { return c.client.Remove(temporary) })
+	}
+	if err := c.WriteFile(temporary, data); err != nil {
+		if errors.Is(err, errAfterOpen) && withdraw() == nil {
+			return err
+		}
+		return explainWrite(err)
+	}
+	err := c.Rename(temporary, final)
 	if err == nil {
-		err = c.Rename(temporary, final)
+		return nil
 	}
-	if err != nil {
-		_ = c.remove(temporary) // readers ignore a leftover, and err is the cause
-		return fmt.Errorf("%w; reply_directory must exist and allow writing and renaming files", err)
+	const remedy = "allow renaming in reply_directory, or set `reply_upload: direct`"
+	if withdraw() == nil {
+		return fmt.Errorf("%w; %s", err, remedy)
 	}
-	return nil
+	switch _, statErr := c.Lstat(temporary); {
+	case c.broken():
+		return fmt.Errorf("%w: %w", ErrUncertain, err)
+	case errors.Is(err, fs.ErrNotExist), errors.Is(statErr, fs.ErrNotExist):
+		return nil // QUIRK: a write-once mailbox takes a file when it is closed, whatever its name
+	}
+	return fmt.Errorf("%w %q: %w; %s", ErrStranded, temporary, err, remedy)
+}
+
+// explainWrite adds the remedy to an error of conn.WriteFile, or marks it with ErrUncertain.
+func explainWrite(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, errAfterOpen):
+		return fmt.Errorf("%w: %w", ErrUncertain, err)
+	}
+	return fmt.Errorf("%w; reply_directory must exist and allow writing files", err)
 }
 
 // connect opens a connection that outlives ctx.

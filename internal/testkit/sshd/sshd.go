@@ -48,8 +48,14 @@ type Server struct {
 // "-P rename" denies renaming.
 func Start(t testing.TB, sftpFlags ...string) *Server {
 	t.Helper()
+	return StartWith(t, "", sftpFlags...)
+}
+
+// StartWith is like Start, with additional lines for sshd_config.
+func StartWith(t testing.TB, settings string, sftpFlags ...string) *Server {
+	t.Helper()
 	programs := filepath.Dir(testkit.Tool(t, "openssh", "openssh/sshd"))
-	s := &Server{t: t, Password: rand.Text(), uid: os.Geteuid(), gid: os.Getegid()}
+	s := &Server{t: t, uid: os.Geteuid(), gid: os.Getegid()}
 	if s.uid == 0 {
 		s.uid, s.gid = nobody, nobody
 	}
@@ -68,7 +74,7 @@ func Start(t testing.TB, sftpFlags ...string) *Server {
 	// Nor can it be expected to read the checkout. cp does the copying, because a file that this process has had open
 	// for writing can fail to execute (ETXTBSY) while other tests fork.
 	s.check(exec.Command("cp", "-RL", programs+"/.", s.dir).Run())
-	config := fmt.Sprintf(configuration, s.dir, strings.Join(sftpFlags, " "))
+	config := settings + "\n" + fmt.Sprintf(configuration, s.dir, strings.Join(sftpFlags, " "))
 	for option, program := range map[string]string{"SshdSessionPath": "sshd-session", "SshdAuthPath": "sshd-auth"} {
 		if _, err := os.Stat(filepath.Join(s.dir, program)); err == nil {
 			config += option + " " + filepath.Join(s.dir, program) + "\n"
@@ -78,7 +84,7 @@ func Start(t testing.TB, sftpFlags ...string) *Server {
 		config += "PerSourcePenalties no\n"
 	}
 	s.write("sshd_config", []byte(config))
-	s.createAccount()
+	s.ReplaceCredentials()
 	s.ReplaceHostKeys()
 
 	s.Address, err = testkit.ReserveAddress()
@@ -125,7 +131,9 @@ func (s *Server) ReplaceHostKeys() {
 	}
 }
 
-func (s *Server) createAccount() {
+// ReplaceCredentials gives the account a new key and a new password.
+func (s *Server) ReplaceCredentials() {
+	s.Password = rand.Text()
 	_, key, err := ed25519.GenerateKey(nil)
 	s.check(err)
 	private, public := s.encode(key)
