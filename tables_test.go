@@ -51,6 +51,7 @@ var owners = map[string]string{
 	"subscription_event":         "outbox",
 	"subscription_attempt":       "outbox",
 	"source":                     "internal/source/store",
+	"source_gap":                 "internal/source/store",
 	"source_record":              "internal/source/store",
 	"source_status":              "internal/source/store",
 	"connection_secret":          "partners/keys",

@@ -909,7 +909,15 @@ CREATE TABLE public.source (
     lease_id uuid,
     lease_until timestamp with time zone,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
-    changed_at timestamp with time zone DEFAULT now() NOT NULL
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    positions jsonb DEFAULT '{}'::jsonb NOT NULL
+);
+
+CREATE TABLE public.source_gap (
+    source text NOT NULL COLLATE pg_catalog."C",
+    missing text NOT NULL COLLATE pg_catalog."C",
+    cause text NOT NULL,
+    found_at timestamp with time zone DEFAULT now() NOT NULL
 );
 
 CREATE TABLE public.source_record (
@@ -934,7 +942,8 @@ CREATE TABLE public.source_status (
     last_error_at timestamp with time zone,
     reported_at timestamp with time zone DEFAULT now() NOT NULL,
     running_until timestamp with time zone NOT NULL,
-    stalled boolean DEFAULT false NOT NULL
+    stalled boolean DEFAULT false NOT NULL,
+    risks text[]
 );
 
 CREATE TABLE public.subscription (
@@ -1236,6 +1245,9 @@ ALTER TABLE ONLY public.purge_step
 
 ALTER TABLE ONLY public.sequence_gap
     ADD CONSTRAINT sequence_gap_pkey PRIMARY KEY (partner_id, gap_id);
+
+ALTER TABLE ONLY public.source_gap
+    ADD CONSTRAINT source_gap_pkey PRIMARY KEY (source, missing);
 
 ALTER TABLE ONLY public.source
     ADD CONSTRAINT source_pkey PRIMARY KEY (name);
@@ -1622,6 +1634,9 @@ ALTER TABLE ONLY public.private_key_certificate
 
 ALTER TABLE ONLY public.private_key
     ADD CONSTRAINT private_key_organisation_id_fkey FOREIGN KEY (organisation_id) REFERENCES public.organisation(organisation_id);
+
+ALTER TABLE ONLY public.source_gap
+    ADD CONSTRAINT source_gap_source_fkey FOREIGN KEY (source) REFERENCES public.source(name) ON DELETE CASCADE;
 
 ALTER TABLE ONLY public.source_status
     ADD CONSTRAINT source_status_source_fkey FOREIGN KEY (source) REFERENCES public.source(name) ON DELETE CASCADE;

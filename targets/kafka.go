@@ -38,7 +38,7 @@ const (
 )
 
 // Options returns the client options for the brokers, TLS and SASL in k.Spec. It checks that the secrets are
-// available. The password is read again for each authentication.
+// available. They are read again for each connection.
 func (k *Kafka) Options() (opts []kgo.Opt, err error) {
 	dial, err := k.dialer()
 	if err != nil {
@@ -63,6 +63,23 @@ func (k *Kafka) Open() (outbox.Sink, error) {
 	k.producer = kafka.NewProducer(k.Options, cmp.Or(k.Spec.Compression, "lz4"),
 		cmp.Or(k.Spec.MaxBatchBytes, kafkaBatchBytes))
 	return outbox.Sink{Send: k.send, Batch: kafkaBatch, Close: k.producer.Close}, nil
+}
+
+// Risks describes the topic's settings that can remove unread events. It is empty if they cannot be read.
+func (k *Kafka) Risks(ctx context.Context) ([]string, error) {
+	opts, err := k.Options()
+	if err != nil {
+		return nil, err
+	}
+	client, err := kgo.NewClient(opts...)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	if cleanup, ok := kafka.DescribeCleanup(ctx, client, k.Spec.Topic); ok {
+		return cleanup.Risks(), nil
+	}
+	return nil, nil
 }
 
 // identity returns the TLS configuration: the trusted CAs and the client certificate.
@@ -116,13 +133,14 @@ func (k *Kafka) dialer() (dialFunc, error) {
 	if !k.Spec.TLS {
 		return k.Guard.DialContext, nil
 	}
-	identity, err := k.identity()
-	if err != nil {
+	if _, err := k.identity(); err != nil {
 		return nil, err
 	}
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		config := identity.Clone()
-		var err error
+		config, err := k.identity()
+		if err != nil {
+			return nil, err
+		}
 		if config.ServerName, _, err = net.SplitHostPort(address); err != nil {
 			return nil, err
 		}
@@ -156,8 +174,9 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 	for i, r := range batch {
 		from := len(values)
 		values = r.AppendCloudEvent(values)
+		// The client stamps the send time. Retention counts from the timestamp, so an old event would expire at once.
 		records[i] = &kgo.Record{
-			Topic: k.Spec.Topic, Key: []byte(r.Partner), Value: values[from:len(values):len(values)], Timestamp: r.At,
+			Topic: k.Spec.Topic, Key: []byte(r.Partner), Value: values[from:len(values):len(values)],
 			Headers: []kgo.RecordHeader{
 				{Key: "content-type", Value: kafkaContentType},
 				{Key: "ce_id", Value: []byte(r.ID.String())},

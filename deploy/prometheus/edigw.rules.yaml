@@ -396,6 +396,13 @@ groups:
           summary: 'A source has been paused for six hours'
           description: 'Nothing is read from source {{ $labels.source }} until it is resumed. Meanwhile, the broker may delete records that have not been read.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
+      - alert: EdigwSourceGap
+        expr: 'time() - max by (source) (edigw_source_last_gap_timestamp_seconds > 0) < 86400'
+        labels: {severity: critical}
+        annotations:
+          summary: 'Messages are missing from a source'
+          description: 'The broker removed messages before source {{ $labels.source }} had read them. Run "edigw sources show {{ $labels.source }}" to see the range.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceGap.md
   - name: edigw-watch
     rules:
       - alert: EdigwWatchFileWaits

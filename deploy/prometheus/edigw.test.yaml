@@ -1293,3 +1293,24 @@ tests:
       - alertname: EdigwSourcePaused
         eval_time: 30m
         exp_alerts: []
+  - name: EdigwSourceGap, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_last_gap_timestamp_seconds{source="erp",job="edigw",instance="a:8081"}', values: '0x5 330x5'}
+    alert_rule_test:
+      - alertname: EdigwSourceGap
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'Messages are missing from a source'
+              description: 'The broker removed messages before source erp had read them. Run "edigw sources show erp" to see the range.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceGap.md
+  - name: EdigwSourceGap, is quiet without a gap
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_last_gap_timestamp_seconds{source="erp",job="edigw",instance="a:8081"}', values: '0x10'}
+    alert_rule_test:
+      - alertname: EdigwSourceGap
+        eval_time: 10m
+        exp_alerts: []

@@ -14,8 +14,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// sources checks for failing sources, and for brokers that can replay a record after its keys have been purged. It
-// uses the status that the gateways report, and connects to no broker.
+// sources checks for failing sources, missing messages, and brokers that can lose a record or replay it after its keys
+// have been purged. It uses the status that the gateways report, and connects to no broker.
 func (d *doctor) sources(ctx context.Context, pool *pgxpool.Pool) {
 	sources, err := store.Store{Pool: pool}.List(ctx)
 	var all []*partners.Partner
@@ -35,6 +35,13 @@ func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 	before := len(d.list)
 	if s.State == source.StateFailing {
 		d.fail("sources", "fix the cause; the source retries automatically", "source %s is failing: %s", s.Name, display.Printable(s.LastError))
+	}
+	if gaps := s.RecentGaps(time.Now()); len(gaps) > 0 {
+		d.fail("sources", "have the sender repeat the messages; `edigw sources show "+s.Name+"` lists every gap",
+			"source %s is missing messages: %s", s.Name, display.Printable(gaps[0].String()))
+	}
+	for _, risk := range s.Risks {
+		d.fail("sources", "change the setting at the broker", "source %s can lose messages: %s", s.Name, display.Printable(risk))
 	}
 	senders := slices.Clone(s.PartnerIDs())
 	for _, p := range all {

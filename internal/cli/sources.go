@@ -106,6 +106,12 @@ func (c *sourcesShow) Run(a *app) error {
 	if s.LastError != "" {
 		status += fmt.Sprintf("# last error at %s: %s\n", formatOptionalTime(s.LastErrorAt), display.Printable(s.LastError))
 	}
+	for _, risk := range s.Risks {
+		status += fmt.Sprintf("# risk: %s\n", display.Printable(risk))
+	}
+	for _, gap := range s.Gaps {
+		status += fmt.Sprintf("# gap found at %s: %s\n", formatTime(gap.Found), display.Printable(gap.String()))
+	}
 	if text, err = yaml.MarshalWithOptions(s.Spec, yaml.IndentSequence(true)); err != nil {
 		return err
 	}

@@ -193,7 +193,6 @@ type client struct {
 
 // write sends records as one batch and returns how many were acknowledged.
 func (c *client) write(ctx context.Context, batch []*kgo.Record) (int, error) {
-	// kgo.RecordDeliveryTimeout is of no use here: it counts from the record's timestamp, which is the event's.
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout,
 		fmt.Errorf("no acknowledgement within %v: %w", timeout, context.DeadlineExceeded))
 	defer cancel()

@@ -270,6 +270,12 @@ func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of
 		return fmt.Errorf("%w; response: %s", err, answer)
 	case spec.Mail != nil && answer != "": // it lists the rejected recipients
 		return errors.New(answer)
+	case spec.Kafka != nil && err == nil:
+		risks, err := (&targets.Kafka{Spec: *spec.Kafka, Secret: c.secrets(of), Guard: c.guard}).Risks(ctx)
+		if len(risks) > 0 {
+			return &source.RiskError{Risks: risks}
+		}
+		return err
 	}
 	return err
 }

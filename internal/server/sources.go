@@ -21,7 +21,7 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 		return connections.secrets(web.SourceSecrets(spec, nil))
 	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Host: &source.Host{
-		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, SecretsOf: secretsOf, Guard: s.egress,
+		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Gaps: sources, SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,
 	}}
 	s.addAcknowledgementRelay(runner.Target(), replyWorkers)
@@ -41,11 +41,13 @@ var (
 	sourceFailing = prometheus.NewDesc("edigw_source_failing",
 		"1 if a gateway is retrying a source after an error.", []string{"source"}, nil)
 	sourcePaused = prometheus.NewDesc("edigw_source_paused", "1 if a source is paused.", []string{"source"}, nil)
+	sourceGap    = prometheus.NewDesc("edigw_source_last_gap_timestamp_seconds",
+		"Unix time at which messages were last found missing from a source, or 0.", []string{"source"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (c sourceCollector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{sourceLag, sourceFailing, sourcePaused} {
+	for _, d := range []*prometheus.Desc{sourceLag, sourceFailing, sourcePaused, sourceGap} {
 		to <- d
 	}
 }
@@ -67,6 +69,11 @@ func (c sourceCollector) Collect(to chan<- prometheus.Metric) {
 			}
 			to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, s.Name)
 		}
+		lastGap := 0.0
+		if len(s.Gaps) > 0 {
+			lastGap = float64(s.Gaps[0].Found.Unix())
+		}
+		to <- prometheus.MustNewConstMetric(sourceGap, prometheus.GaugeValue, lastGap, s.Name)
 		if s.Lag != nil {
 			to <- prometheus.MustNewConstMetric(sourceLag, prometheus.GaugeValue, float64(*s.Lag), s.Name)
 		}

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"log/slog"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -15,9 +16,11 @@ type checker interface {
 	check(ctx context.Context) error
 }
 
-// Check tests a completed spec against its broker or server, without receiving anything.
+// Check tests a completed spec against its broker or server, without receiving anything. It returns a *RiskError if the
+// connection works but the broker's settings can lose messages.
 func (h *Host) Check(ctx context.Context, spec *Spec) error {
-	connector, err := (&Env{Host: h, Spec: spec, Log: h.Log}).Open()
+	env := &Env{Host: h, Spec: spec, Log: slog.New(slog.DiscardHandler)}
+	connector, err := env.Open()
 	if err != nil {
 		return err
 	}
@@ -26,7 +29,13 @@ func (h *Host) Check(ctx context.Context, spec *Spec) error {
 	if !ok {
 		return fmt.Errorf("a %s source cannot be tested", spec.Type())
 	}
-	return c.check(ctx)
+	if err := c.check(ctx); err != nil {
+		return err
+	}
+	if risks := env.Health().Risks; len(risks) > 0 {
+		return &RiskError{risks}
+	}
+	return nil
 }
 
 func (k *kafkaConnector) check(ctx context.Context) error {
@@ -50,6 +59,7 @@ func (q *rabbit) check(ctx context.Context) error {
 				return err
 			}
 		}
+		c.describeQueues()
 		return nil
 	})
 }

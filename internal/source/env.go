@@ -21,6 +21,7 @@ type Host struct {
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
 	// Reject stores a record that the gateway did not. Storing the same record again adds no copy.
 	Reject func(context.Context, *Rejected) error
+	Gaps   GapStore
 	// Secret returns a named secret; see targets.Secrets. Call it for each connection, so that secrets can be rotated.
 	Secret func(name string) (string, error)
 	// SecretsOf, if not nil, returns the function that replaces Secret for one revision of a source.
@@ -60,6 +61,7 @@ type Health struct {
 	Stalled     bool   // records have waited for stallAfter, and this process has consumed none
 	LastError   string
 	LastErrorAt time.Time
+	Risks       []string // settings of the broker that can lose messages; nil if unknown
 }
 
 // NewEnv returns the environment for a completed spec.

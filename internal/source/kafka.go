@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -22,6 +23,8 @@ type kafkaConnector struct {
 	spec     *KafkaSpec
 	options  func() ([]kgo.Opt, error) // the connection settings
 	producer *kafka.Producer           // for dead letters and replies
+
+	compacted atomic.Bool // the topic is known to be compacted
 }
 
 func (k *KafkaSpec) open(env *Env) (Connector, error) {

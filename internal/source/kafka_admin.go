@@ -3,7 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
-	"strconv"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -18,7 +18,7 @@ import (
 const adminTimeout = 10 * time.Second
 
 // checkTopics verifies the connection and the topics, which the consumer would retry without reporting an error. It
-// also reads the topic's retention.
+// also reads their cleanup settings.
 func (k *kafkaConnector) checkTopics(ctx context.Context, more ...string) error {
 	client, err := k.newClient(kgo.RequestRetries(1))
 	if err != nil {
@@ -35,7 +35,7 @@ func (k *kafkaConnector) checkTopics(ctx context.Context, more ...string) error 
 			return err
 		}
 	}
-	k.readRetention(ctx, client)
+	k.readCleanup(ctx, client)
 	return nil
 }
 
@@ -57,71 +57,87 @@ func partitionsOf(ctx context.Context, client *kgo.Client, topic string) (ids []
 	return ids, nil
 }
 
-// readRetention reports how long the topic keeps records. It stays unknown without the DescribeConfigs permission.
-func (k *kafkaConnector) readRetention(ctx context.Context, client *kgo.Client) {
-	request := kmsg.NewPtrDescribeConfigsRequest()
-	request.Resources = []kmsg.DescribeConfigsRequestResource{{
-		ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: k.spec.Topic, ConfigNames: []string{"retention.ms", "cleanup.policy"},
-	}}
-	response, err := request.RequestWith(ctx, client)
-	if err != nil || len(response.Resources) != 1 {
+// readCleanup reports how long the topic keeps records, and the settings of all topics that can lose some. They stay
+// unknown without the DescribeConfigs permission.
+func (k *kafkaConnector) readCleanup(ctx context.Context, client *kgo.Client) {
+	cleanup, ok := kafka.DescribeCleanup(ctx, client, k.spec.Topic)
+	if !ok {
 		return
 	}
-	settings := map[string]string{}
-	for _, c := range response.Resources[0].Configs {
-		if c.Value != nil {
-			settings[c.Name] = *c.Value
+	k.compacted.Store(cleanup.Compacted)
+	if cleanup.Retention < 0 {
+		k.env.SetRetention(Forever)
+	} else {
+		k.env.SetRetention(cleanup.Retention / 1000)
+	}
+	risks := cleanup.Risks()
+	for _, topic := range slices.Compact([]string{k.spec.DeadLetterTopic, k.spec.ReplyTopic}) {
+		if topic == "" {
+			continue
+		}
+		if cleanup, ok := kafka.DescribeCleanup(ctx, client, topic); ok {
+			risks = append(risks, cleanup.Risks()...)
 		}
 	}
-	ms, err := strconv.ParseInt(settings["retention.ms"], 10, 64)
-	switch {
-	case err != nil:
-	case ms < 0 || settings["cleanup.policy"] == "compact":
-		k.env.SetRetention(Forever)
-	default:
-		k.env.SetRetention(ms / 1000)
-	}
+	k.env.setRisks(risks)
 }
 
-// lag returns the number of records in all partitions that the group has not committed.
-func (k *kafkaConnector) lag(ctx context.Context, client *kgo.Client) (lag int64, err error) {
+// offsets describes a partition. Its records are those from start up to, but not including, end.
+type offsets struct {
+	start, end int64
+	committed  int64 // by the group; -1 if there is none
+	initial    int64 // where the source begins without a committed offset
+}
+
+// next returns the offset at which a new member of the group would begin.
+func (o offsets) next() int64 {
+	switch {
+	case o.committed < 0:
+		return o.initial
+	case o.committed < o.start || o.committed > o.end:
+		return o.start
+	}
+	return o.committed
+}
+
+// describePartitions returns the offsets of all partitions.
+func (k *kafkaConnector) describePartitions(ctx context.Context, client *kgo.Client) (map[int32]offsets, error) {
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	partitions, err := partitionsOf(ctx, client, k.spec.Topic)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	committed, err := k.committedOffsets(ctx, client, partitions)
 	if err != nil {
-		return 0, fmt.Errorf("read the offsets of group %s: %w", k.spec.Group, err)
+		return nil, fmt.Errorf("read the offsets of group %s: %w", k.spec.Group, err)
 	}
 	starts, err := k.listOffsets(ctx, client, partitions, earliestOffset)
 	if err != nil {
-		return 0, kafka.TopicError(k.spec.Topic, err)
+		return nil, kafka.TopicError(k.spec.Topic, err)
 	}
 	ends, err := k.listOffsets(ctx, client, partitions, latestOffset)
 	if err != nil {
-		return 0, kafka.TopicError(k.spec.Topic, err)
+		return nil, kafka.TopicError(k.spec.Topic, err)
 	}
-	initial := starts // where a partition without a committed offset begins; -1 is its end
+	initial := starts
 	if k.spec.From == outbox.FromNow && len(committed) < len(partitions) {
 		if initial, err = k.listOffsets(ctx, client, partitions, k.env.Created.UnixMilli()); err != nil {
-			return 0, kafka.TopicError(k.spec.Topic, err)
+			return nil, kafka.TopicError(k.spec.Topic, err)
 		}
 	}
+	all := map[int32]offsets{}
 	for id, end := range ends {
-		position, ok := committed[id]
-		switch {
-		case !ok:
-			position = initial[id]
-		case position > end || position < starts[id]:
-			position = starts[id]
+		o := offsets{start: starts[id], end: end, committed: -1, initial: initial[id]}
+		if at, ok := committed[id]; ok {
+			o.committed = at
 		}
-		if position >= 0 {
-			lag += max(0, end-position)
+		if o.initial < 0 { // no record is that recent
+			o.initial = end
 		}
+		all[id] = o
 	}
-	return lag, nil
+	return all, nil
 }
 
 // The timestamps that select the ends of a partition in a ListOffsets request.

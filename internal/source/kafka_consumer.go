@@ -39,6 +39,8 @@ const (
 	// leaveTimeout bounds the last commit of a partition, and leaving the group.
 	leaveTimeout = 5 * time.Second
 	lagInterval  = 5 * time.Second
+	// settingsInterval is how often the settings of the topics are read again.
+	settingsInterval = time.Minute
 )
 
 // consumer is one membership in the consumer group. It runs one worker for each assigned partition.
@@ -51,6 +53,7 @@ type consumer struct {
 	mu         sync.Mutex
 	partitions map[int32]*partition
 	oversized  sync.Map // partition ID to the error that stopped its fetches
+	fetched    sync.Map // ID of each assigned partition to the offset after its last fetched record, or -1
 }
 
 // partition holds the fetched records of one partition until its worker takes them.
@@ -82,7 +85,7 @@ func (k *kafkaConnector) Run(ctx context.Context) error {
 	defer abort()
 	client, err := k.newClient(
 		kgo.WithContext(clientCtx), kgo.ConsumerGroup(k.spec.Group), kgo.ConsumeTopics(k.spec.Topic),
-		// An offset that no longer exists restarts at the beginning: that repeats records, but skips none.
+		// An offset that no longer exists restarts at the beginning: that skips no record that is still there.
 		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		// Transaction markers are acknowledged too, or the lag of a transactional topic would never reach zero.
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
@@ -90,7 +93,8 @@ func (k *kafkaConnector) Run(ctx context.Context) error {
 		kgo.MaxDecompressBatchBytes(maxBatch),
 		kgo.AutoCommitMarks(), kgo.AutoCommitInterval(commitInterval),
 		kgo.SessionTimeout(sessionTimeout), kgo.HeartbeatInterval(heartbeatInterval),
-		kgo.BlockRebalanceOnPoll(), kgo.OnPartitionsRevoked(c.revoked), kgo.OnPartitionsLost(c.lost),
+		kgo.BlockRebalanceOnPoll(),
+		kgo.OnPartitionsAssigned(c.assigned), kgo.OnPartitionsRevoked(c.revoked), kgo.OnPartitionsLost(c.lost),
 	)
 	if err != nil {
 		return err
@@ -98,6 +102,9 @@ func (k *kafkaConnector) Run(ctx context.Context) error {
 	c.client = client
 	jobs := periodic.NewGroup(ctx)
 	jobs.Go(func(ctx context.Context) { periodic.Run(ctx, lagInterval, func() { c.reportLag(ctx) }) })
+	jobs.Go(func(ctx context.Context) {
+		periodic.RunDelayed(ctx, settingsInterval, func() { c.readCleanup(ctx, client) })
+	})
 
 	err = c.poll(ctx)
 
@@ -123,6 +130,7 @@ func (c *consumer) poll(ctx context.Context) (failure error) {
 		}
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 			if len(p.Records) > 0 {
+				c.fetched.Store(p.Partition, p.Records[len(p.Records)-1].Offset+1)
 				c.enqueue(c.partition(ctx, p.Partition), p.Records)
 			}
 		})
@@ -220,10 +228,15 @@ func signal(c chan<- struct{}) {
 	}
 }
 
-// feed passes the queued records of p to its worker until ctx is done.
+// feed passes the queued records of p to its worker until ctx is done. A gap is stored before any record behind it,
+// so that no committed offset can hide it.
 func (c *consumer) feed(ctx context.Context, p *partition, to chan<- *Record) {
-	for ctx.Err() == nil {
+	for next := int64(-1); ctx.Err() == nil; {
 		if r := c.dequeue(p); r != nil {
+			if r.Offset > next && !c.env.retry(ctx, func() error { return c.checkContinuity(ctx, p.id, next, r.Offset) }) {
+				return
+			}
+			next = r.Offset + 1
 			select {
 			case to <- c.record(r):
 			case <-ctx.Done():
@@ -254,6 +267,12 @@ func (c *consumer) record(r *kgo.Record) *Record {
 	return record
 }
 
+func (c *consumer) assigned(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
+	for _, id := range partitions[c.spec.Topic] {
+		c.fetched.LoadOrStore(id, int64(-1))
+	}
+}
+
 // revoked finishes the work in progress on partitions that move to another member, and commits their offsets.
 func (c *consumer) revoked(ctx context.Context, client *kgo.Client, partitions map[string][]int32) {
 	c.lost(ctx, client, partitions)
@@ -261,6 +280,9 @@ func (c *consumer) revoked(ctx context.Context, client *kgo.Client, partitions m
 	defer cancel()
 	if err := client.CommitMarkedOffsets(ctx); err != nil {
 		c.env.Log.Warn("failed to commit offsets; the most recent records will be received again as duplicates", "err", err)
+	}
+	if err := c.storeCommitted(ctx, partitions[c.spec.Topic]); err != nil {
+		c.env.Log.Warn("failed to save the latest offsets; a later gap may be reported as larger than it is", "err", err)
 	}
 }
 
@@ -270,6 +292,7 @@ func (c *consumer) lost(_ context.Context, _ *kgo.Client, partitions map[string]
 	for _, id := range partitions[c.spec.Topic] {
 		gone[id] = true
 		c.oversized.Delete(id)
+		c.fetched.Delete(id)
 	}
 	c.stopPartitions(func(id int32) bool { return gone[id] })
 }
@@ -298,9 +321,14 @@ func (c *consumer) stopPartitions(selected func(id int32) bool) {
 
 // reportLag also serves as the health check, because the client retries an unreachable broker silently.
 func (c *consumer) reportLag(ctx context.Context) {
-	lag, err := c.lag(ctx, c.client)
+	partitions, err := c.describePartitions(ctx, c.client)
 	if err == nil {
+		var lag int64
+		for _, o := range partitions {
+			lag += max(0, o.end-o.next())
+		}
 		c.env.SetLag(lag)
+		err = c.advancePositions(ctx, partitions)
 	}
 	for _, stopped := range c.oversized.Range {
 		err = stopped.(error)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -18,6 +19,8 @@ type rabbit struct {
 	spec      *RabbitMQSpec
 	dialer    *rabbitmq.Dialer
 	publisher *rabbitmq.Publisher // for dead letters and replies
+
+	deliveryLimit atomic.Int64 // of the queue, as far as it is known; -1 if there is none
 }
 
 func (q *RabbitMQSpec) open(env *Env) (Connector, error) {

@@ -32,10 +32,13 @@ type queueConsumer struct {
 	closed     chan *amqp.Error
 
 	// Delivery tags count the messages of a channel from 1.
-	received atomic.Uint64 // tag of the last message from the broker
-	settled  atomic.Uint64 // all messages up to this tag may be acknowledged
-	advanced chan struct{} // signals that settled has grown
-	renewing atomic.Bool   // the subscription was cancelled because it was idle
+	received atomic.Uint64       // tag of the last message from the broker
+	settled  atomic.Uint64       // all messages up to this tag may be acknowledged
+	advanced chan struct{}       // signals that settled has grown
+	next     chan *queueConsumer // receives the subscription that replaces an idle one
+
+	mu      sync.Mutex
+	atLimit []heldMessage // messages that the broker drops if they are returned once more
 }
 
 // Run consumes the queue, and acknowledges a message only when it and all earlier ones are stored.
@@ -52,27 +55,50 @@ func (q *rabbit) Run(ctx context.Context) error {
 	var workers sync.WaitGroup
 	defer workers.Wait()
 	defer conn.Shutdown()
-	for first := true; ctx.Err() == nil; first = false {
-		c := &queueConsumer{rabbit: q, conn: conn, advanced: make(chan struct{}, 1)}
-		if err := c.request(ctx, c.subscribe); err != nil {
-			return err
-		}
-		if first {
-			q.env.Healthy()
-		}
-		if err := c.consume(ctx, &workers); err != nil {
-			return err
-		}
+	c := q.newConsumer(conn)
+	if err := c.awaitPartner(ctx); err != nil {
+		return err
 	}
-	return nil
+	if err := c.request(ctx, func() error { c.describeQueues(); return c.subscribe() }); err != nil {
+		return err
+	}
+	q.env.Healthy()
+	for c != nil && err == nil {
+		c, err = c.consume(ctx, &workers)
+	}
+	return err
 }
 
-// consume stores the subscription's messages. It returns nil if ctx is done or the subscription is due for renewal.
-func (c *queueConsumer) consume(ctx context.Context, workers *sync.WaitGroup) error {
+func (q *rabbit) newConsumer(conn *rabbitmq.Conn) *queueConsumer {
+	return &queueConsumer{rabbit: q, conn: conn, advanced: make(chan struct{}, 1), next: make(chan *queueConsumer, 1)}
+}
+
+// awaitPartner waits while the source's only partner is paused. A subscription would hold messages that it cannot
+// store, and every restart would count towards their delivery limit.
+func (c *queueConsumer) awaitPartner(ctx context.Context) error {
+	for waited := time.Duration(0); ; waited += syncInterval {
+		paused := c.env.checkOnlyPartner()
+		if paused == nil {
+			return nil
+		}
+		if waited%lagInterval == 0 {
+			if err := c.measureLag(ctx); err != nil {
+				return err
+			}
+			c.env.Fail(paused)
+		}
+		if !sleep(ctx, syncInterval) {
+			return ctx.Err()
+		}
+	}
+}
+
+// consume stores the subscription's messages. It returns the subscription that has replaced c, or nil if ctx is done.
+func (c *queueConsumer) consume(ctx context.Context, workers *sync.WaitGroup) (*queueConsumer, error) {
 	reporting, stopReporting := context.WithCancel(ctx)
 	defer stopReporting()
 	workers.Go(func() { c.reportLag(reporting) })
-	workers.Go(func() { c.cancelWhenIdle(reporting) })
+	workers.Go(func() { c.renewWhenIdle(reporting) })
 
 	// The broker sends at most Prefetch unacknowledged messages, so all of them fit.
 	records := make(chan *Record, c.spec.Prefetch)
@@ -80,6 +106,7 @@ func (c *queueConsumer) consume(ctx context.Context, workers *sync.WaitGroup) er
 		defer close(records)
 		for d := range c.deliveries {
 			c.received.Store(d.DeliveryTag)
+			c.noteReturns(&d)
 			select {
 			case records <- c.record(&d):
 			case <-reporting.Done():
@@ -98,33 +125,49 @@ func (c *queueConsumer) consume(ctx context.Context, workers *sync.WaitGroup) er
 	case <-acknowledged:
 	case <-time.After(leaveTimeout): // the unacknowledged messages come again as duplicates
 	}
+	c.reportDropped(context.WithoutCancel(ctx))
 	if ctx.Err() != nil {
-		return nil
+		return nil, nil
 	}
 	select {
 	case reason := <-c.closed:
 		if reason != nil {
-			return fmt.Errorf("consume queue %s: %w", c.spec.Queue, reason)
+			return nil, fmt.Errorf("consume queue %s: %w", c.spec.Queue, reason)
 		}
 	default:
 	}
-	if c.renewing.Load() {
-		return queueError(c.spec.Queue, c.request(context.WithoutCancel(ctx), c.channel.Close))
+	select {
+	case next := <-c.next:
+		c.env.Log.Debug("renewed an idle subscription")
+		return next, queueError(c.spec.Queue, c.request(context.WithoutCancel(ctx), c.channel.Close))
+	default:
 	}
-	return fmt.Errorf("the broker stopped delivering from queue %s: check whether the queue was deleted", c.spec.Queue)
+	c.reportDeleted(ctx)
+	return nil, fmt.Errorf("the broker stopped delivering from queue %s: check whether the queue was deleted", c.spec.Queue)
 }
 
-// cancelWhenIdle cancels the subscription once it has held no message for renewAfter, which ends the deliveries.
-func (c *queueConsumer) cancelWhenIdle(ctx context.Context) {
+// renewWhenIdle replaces the subscription once it has held no message for renewAfter, which ends the deliveries. It
+// subscribes before it cancels, because an auto-delete queue is deleted with its last consumer.
+func (c *queueConsumer) renewWhenIdle(ctx context.Context) {
 	var settled uint64
-	since := time.Now()
+	since, renewed := time.Now(), false
 	periodic.Run(ctx, lagInterval, func() {
 		if c.received.Load() != settled {
 			settled, since = c.settled.Load(), time.Now()
-		} else if time.Since(since) >= renewAfter && c.renewing.CompareAndSwap(false, true) {
-			cancel := func() error { return c.channel.Cancel(c.tag(), false) }
-			_ = c.request(context.WithoutCancel(ctx), cancel) // a failure closes the channel, and consume reports it
+			return
 		}
+		if renewed || time.Since(since) < renewAfter {
+			return
+		}
+		next := c.newConsumer(c.conn)
+		if err := c.request(context.WithoutCancel(ctx), next.subscribe); err != nil {
+			c.env.recordError(err)
+			return
+		}
+		renewed = true
+		c.next <- next
+		cancel := func() error { return c.channel.Cancel(c.tag(), false) }
+		_ = c.request(context.WithoutCancel(ctx), cancel) // a failure closes the channel, and consume reports it
 	})
 }
 
@@ -201,18 +244,21 @@ func (c *queueConsumer) acknowledge() {
 // show how many other gateways hold.
 func (c *queueConsumer) reportLag(ctx context.Context) {
 	periodic.Run(ctx, lagInterval, func() {
-		var ready int
-		// Shutting down must not abort the connection before the last acknowledgement is sent.
-		err := c.request(context.WithoutCancel(ctx), func() (err error) {
-			ready, err = c.ready(c.spec.Queue)
-			return err
-		})
-		if err != nil { // if the connection or the queue is gone, Run reports that
+		if err := c.measureLag(ctx); err != nil { // if the connection or the queue is gone, Run reports that
 			c.env.Log.Debug("failed to read the queue length", "err", err)
-			return
 		}
-		settled := c.settled.Load()
-		c.env.SetLag(int64(ready) + int64(c.received.Load()-settled))
+	})
+}
+
+func (c *queueConsumer) measureLag(ctx context.Context) error {
+	// Shutting down must not abort the connection before the last acknowledgement is sent.
+	return c.request(context.WithoutCancel(ctx), func() error {
+		ready, err := c.ready(c.spec.Queue)
+		if err == nil {
+			settled := c.settled.Load()
+			c.env.SetLag(int64(ready) + int64(c.received.Load()-settled))
+		}
+		return err
 	})
 }
 

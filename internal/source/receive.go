@@ -168,6 +168,16 @@ func (e *Env) pace(ctx context.Context, p *partners.Partner, turn *gateway.Turn)
 	}
 }
 
+// checkOnlyPartner returns an error if the source has one partner, which cannot send at present.
+func (e *Env) checkOnlyPartner() error {
+	if ids := e.Spec.PartnerIDs(); len(ids) == 1 {
+		if p := e.Gateway.Partner(ids[0]); p == nil || !p.Active {
+			return fmt.Errorf("partner %s %w", ids[0], errPartnerUnavailable)
+		}
+	}
+	return nil
+}
+
 // selectPartner returns the active partner that a record belongs to.
 func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner, error) {
 	id := e.Spec.Partner

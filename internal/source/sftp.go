@@ -74,10 +74,8 @@ func (c *sftpConnector) Run(ctx context.Context) error {
 }
 
 func (c *sftpConnector) poll(ctx context.Context) error {
-	if id := c.env.Spec.Partner; id != "" { // do not download files that cannot be received
-		if p := c.env.Gateway.Partner(id); p == nil || !p.Active {
-			return fmt.Errorf("partner %s %w", id, errPartnerUnavailable)
-		}
+	if err := c.env.checkOnlyPartner(); err != nil { // do not download files that cannot be received
+		return err
 	}
 	return c.poller.Poll(ctx)
 }

@@ -25,6 +25,8 @@ type Source struct {
 	Stalled     bool       `json:"stalled,omitempty"`           // no gateway has consumed the backlog for 15 minutes
 	LastError   string     `json:"last_error,omitempty"`
 	LastErrorAt *time.Time `json:"last_error_at,omitempty"`
+	Risks       []string   `json:"risks,omitempty"` // settings of the broker that can lose messages
+	Gaps        []Gap      `json:"gaps,omitempty"`  // the latest ones, newest first
 }
 
 // The values of Source.State.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/ssh"
 
 	"github.com/edigw/edigw/internal/testkit/broker"
@@ -43,7 +44,11 @@ func TestConnectionTestsReportTheCause(t *testing.T) {
 	t.Parallel()
 	g, server := newGateway(t, "EDIGW_MASTER_KEY="+strings.Repeat("5a", 32)), sshd.Start(t)
 	put(t, server.Mkdir("out"), "invoice.edi", example(t, "invoice.edi"))
-	events, queue := newTopic(t, 1), createQueue(t, nil)
+	events, queue := newTopic(t, 1), createQueue(t, amqp.Table{"x-dead-letter-exchange": "amq.fanout"})
+	compacted := newTopic(t, 1, "cleanup.policy=compact,delete").name
+	risky := func(argument string, value any) string {
+		return createQueue(t, amqp.Table{"x-queue-type": "classic", argument: value})
+	}
 
 	from := fmt.Sprintf(`"partner": %q, `, partner)
 	kafka := func(topic string) string {
@@ -61,6 +66,12 @@ func TestConnectionTestsReportTheCause(t *testing.T) {
 	for _, c := range []struct{ name, route, settings, cause string }{
 		{"Kafka source", "sources", from + kafka(events.name), ""},
 		{"Kafka source without its topic", "sources", from + kafka("absent"), "absent"},
+		{"compacted Kafka source", "sources", from + kafka(compacted), "cleanup.policy"},
+		{"Kafka source with a short retention", "sources", from + kafka(newTopic(t, 1, "retention.ms=60000").name), "retention.ms"},
+		{"compacted Kafka destination", "subscriptions", kafka(compacted), "cleanup.policy"},
+		{"queue with a time to live", "sources", from + rabbit(risky("x-message-ttl", 1000), broker.Password), "x-message-ttl"},
+		{"queue that expires", "sources", from + rabbit(risky("x-expires", 3600000), broker.Password), "x-expires"},
+		{"queue with a length limit", "sources", from + rabbit(risky("x-max-length", 10), broker.Password), "x-overflow"},
 		{"Kafka destination", "subscriptions", kafka(events.name), ""},
 		{"RabbitMQ source", "sources", from + rabbit(queue, broker.Password), ""},
 		{"RabbitMQ source without its queue", "sources", from + rabbit("absent", broker.Password), "NOT_FOUND"},

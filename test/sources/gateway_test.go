@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -160,6 +162,8 @@ type sourceStatus struct {
 	Name, State string
 	Lag         *int64
 	LastError   string `json:"last_error"`
+	Risks       []string
+	Gaps        []struct{ Missing, Cause string }
 }
 
 // awaitSource waits until the status of the gateway's only source satisfies a condition.
@@ -173,6 +177,40 @@ func (g *gateway) awaitSource(what string, holds func(sourceStatus) bool) {
 		}
 		time.Sleep(300 * time.Millisecond) // each attempt starts a process
 		return false
+	})
+}
+
+// awaitGaps waits until the only source reports gaps with the given causes and ranges, newest first.
+func (g *gateway) awaitGaps(want ...string) {
+	g.t.Helper()
+	var got []string
+	g.awaitSource(fmt.Sprintf("the gaps are %q", want), func(s sourceStatus) bool {
+		got = nil
+		for _, gap := range s.Gaps {
+			got = append(got, gap.Cause+" "+gapRange.FindString(gap.Missing))
+		}
+		return len(got) >= len(want)
+	})
+	if !slices.Equal(got, want) {
+		g.t.Fatalf("gaps %q, want %q", got, want)
+	}
+}
+
+var gapRange = regexp.MustCompile(`partition=.*|messages=.*`)
+
+// doctorFails reports whether a failed check of the sources mentions text.
+func (g *gateway) doctorFails(text string) bool {
+	g.t.Helper()
+	out, _ := g.command("doctor", "-o", "json").Output() // it exits with a status for its findings
+	var report struct{ Checks []json.RawMessage }
+	check(g.t, json.Unmarshal(out, &report))
+	return slices.ContainsFunc(report.Checks, func(raw json.RawMessage) bool {
+		var c struct {
+			What string
+			Well bool
+		}
+		check(g.t, json.Unmarshal(raw, &c))
+		return c.What == "sources" && !c.Well && bytes.Contains(raw, []byte(text))
 	})
 }
 

@@ -5,7 +5,6 @@ package sources_test
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -179,21 +178,10 @@ func TestKafkaSourceStoresEveryKindOfRecordOverTLS(t *testing.T) {
 	}
 
 	g.awaitSource("the lag is zero", func(s sourceStatus) bool { return s.State == "active" && s.Lag != nil && *s.Lag == 0 })
-	out, _ := g.command("doctor", "-o", "json").Output() // it exits with a status for its findings
-	var report struct {
-		Checks []struct {
-			What, Do string
-			Well     bool
-		}
+	if !g.doctorFails("dedup_window") {
+		t.Error("doctor did not report the unlimited retention")
 	}
-	check(t, json.Unmarshal(out, &report))
-	warned := false
-	for _, c := range report.Checks {
-		warned = warned || c.What == "sources" && !c.Well && strings.Contains(c.Do, "dedup_window")
-	}
-	if !warned {
-		t.Errorf("doctor did not report the unlimited retention:\n%s", out)
-	}
+	g.awaitGaps() // the aborted transaction is none
 }
 
 func TestKafkaOffsetsWaitForTheDatabaseAcrossRebalances(t *testing.T) {
@@ -257,6 +245,7 @@ func TestKafkaRewindAndRecreatedTopicCauseNoDrift(t *testing.T) {
 	in.write(invoices(2, 7)...)
 	g.awaitCount(7, "document")
 	g.awaitCount(0, "drift_alert")
+	g.awaitGaps()
 }
 
 func TestKafkaBatchThatExpandsTooFarStopsOnlyItsPartition(t *testing.T) {

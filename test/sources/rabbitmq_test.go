@@ -146,17 +146,30 @@ func TestRabbitMQSourceAcknowledgesOnlyAfterTheDeadLetterIsConfirmed(t *testing.
 	}
 }
 
+// pausePartner sets the state of the partner.
+func (g *gateway) pausePartner(paused bool) {
+	g.t.Helper()
+	state := map[bool]string{true: "paused", false: "active"}[paused]
+	g.apply("partners", string(example(g.t, "partners.yaml"))+"state: "+state+"\n")
+}
+
+// holdMessages publishes messages that a running source receives but cannot store, because the partner is paused.
+func (g *gateway) holdMessages(queue string, messages ...amqp.Publishing) {
+	g.t.Helper()
+	g.awaitSource("it has subscribed", func(s sourceStatus) bool { return s.State == "active" })
+	g.pausePartner(true)
+	publish(g.t, queue, messages...)
+	g.awaitSource("the source waits", func(s sourceStatus) bool {
+		return s.State == "failing" && s.Lag != nil && *s.Lag == int64(len(messages))
+	})
+}
+
 func TestRabbitMQSourceKeepsWaitingMessagesWithinTheDeliveryLimit(t *testing.T) {
 	t.Parallel()
-	g := newGateway(t)
-	partners := string(example(t, "partners.yaml"))
-	g.apply("partners", partners+"state: paused\n")
-	in := createQueue(t, amqp.Table{"x-delivery-limit": 1})
-	publish(t, in, invoiceMessage(1), invoiceMessage(2), invoiceMessage(3))
+	g, in := newGateway(t), createQueue(t, amqp.Table{"x-delivery-limit": 1})
 	p := newProxy(t, broker.SharedRabbitMQ(t).Address)
 	g.addRabbitSource(p.address, "prefetch: 2, queue: "+in)
-	awaitReady(t, in, 1)
-	g.awaitSource("the source waits", func(s sourceStatus) bool { return s.LastError != "" && s.Lag != nil && *s.Lag == 3 })
+	g.holdMessages(in, invoiceMessage(1), invoiceMessage(2), invoiceMessage(3))
 
 	// A source that reconnected while it cannot store anything would make the broker drop the messages.
 	for range 4 {
@@ -164,8 +177,13 @@ func TestRabbitMQSourceKeepsWaitingMessagesWithinTheDeliveryLimit(t *testing.T) 
 		time.Sleep(time.Second)
 	}
 	awaitReady(t, in, 3)
-	g.apply("partners", partners+"state: active\n")
+	for range 3 { // nor may it subscribe after a pause or a restart
+		g.whilePaused("queue", func() {})
+		g.awaitSource("it waits for the partner", func(s sourceStatus) bool { return s.State == "failing" })
+	}
+	g.pausePartner(false)
 	g.awaitCount(3, "document")
+	g.awaitGaps()
 }
 
 func TestRabbitMQSourceRecoversFromConfigurationErrors(t *testing.T) {

@@ -70,13 +70,16 @@ const (
 	statusRetention   = 7 * 24 * time.Hour // of a process that has stopped
 )
 
-// Prune deletes old status reports and rejected records. Records that may be valid documents of a known partner are
+// Prune deletes old status reports, gaps and rejected records. Records that may be valid documents of a known partner are
 // kept, because nobody else has them.
 func (s Store) Prune(ctx context.Context) error {
 	_, err := s.Pool.Exec(ctx, `delete from source_record where received_at < now() - $1::interval and reason <> all($2)`,
 		rejectedRetention, []string{source.ReasonPartnerPaused, source.ReasonFailed})
 	if err != nil {
 		return fmt.Errorf("prune rejected records: %w", err)
+	}
+	if _, err := s.Pool.Exec(ctx, `delete from source_gap where found_at < now() - $1::interval`, rejectedRetention); err != nil {
+		return fmt.Errorf("prune source gaps: %w", err)
 	}
 	if _, err := s.Pool.Exec(ctx, `delete from source_status where reported_at < now() - $1::interval`, statusRetention); err != nil {
 		return fmt.Errorf("prune source status: %w", err)

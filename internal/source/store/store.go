@@ -1,6 +1,6 @@
 // Package store keeps the configuration and status of sources, and the records that they rejected.
 //
-// It owns the tables source, source_status and source_record.
+// It owns the tables source, source_status, source_record and source_gap.
 package store
 
 import (
@@ -45,7 +45,11 @@ func notFound(name string) error { return fmt.Errorf("%w: %.60q", source.ErrNotF
 func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.created_at, s.changed_at,
-			t.gateways, t.failing, t.lag, t.retention, t.last_error, t.last_error_at, t.stalled
+			t.gateways, t.failing, t.lag, t.retention, t.last_error, t.last_error_at, t.stalled,
+			(select risks from source_status where source = s.name and revision = s.revision and risks is not null
+				order by reported_at desc limit 1),
+			(select json_agg(g order by found_at desc, missing) from (
+				select missing, cause, found_at from source_gap where source = s.name order by found_at desc limit 100) g)
 		from source s, lateral (
 			select count(*) filter (where running_until > now()) as gateways,
 				coalesce(bool_or(failing and running_until > now()), false) as failing,
@@ -71,7 +75,7 @@ func scanSource(row pgx.CollectableRow) (*source.Source, error) {
 	var s source.Source
 	var failing bool
 	if err := row.Scan(&s.Spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
-		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled); err != nil {
+		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps); err != nil {
 		return nil, err
 	}
 	switch {
@@ -160,14 +164,15 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 	}
 	_, err := s.Pool.Exec(ctx, `
 		insert into source_status (source, process_id, revision, lag, retention_seconds, failing, last_error, last_error_at,
-			running_until, stalled)
-		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval, $11
+			running_until, stalled, risks)
+		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval, $11, $12
 		from source where name = $1 and created_at = $10
 		for key share
 		on conflict (source, process_id) do update set revision = $3, lag = $4, retention_seconds = $5, failing = $6,
 			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until,
-			stalled = $11`,
-		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created, h.Stalled)
+			stalled = $11, risks = $12`,
+		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created, h.Stalled,
+		h.Risks)
 	if err != nil {
 		return fmt.Errorf("save the status of source %s: %w", of.Name, err)
 	}
