@@ -67,6 +67,7 @@ func (a *app) startServer(c server.Config, log *slog.Logger) (_ *server.Server, 
 		return nil, err
 	}
 	c.DataDir, c.Version, c.Settings, c.LookupEnv, c.Log = a.grammar.DataDir, a.programVersion(), a.effectiveSettings, a.env, log
+	c.DatabaseURLFile, _ = a.env("EDIGW_DATABASE_URL_FILE")
 	c.OpenTracing = a.openTracing
 	for _, problem := range a.exposedSecrets() {
 		log.Warn("a secret is readable by other users", "what", problem)

@@ -3,7 +3,7 @@
 // in between, and it abandons connections to a primary that has been replaced.
 //
 // All behaviour is attached to the pgx configuration, so it also applies to a dedicated connection that is opened from
-// a copy of pool.Config().ConnConfig.
+// a copy of pool.Config().ConnConfig and passed to BeforeConnect.
 package pgconnect
 
 import (
@@ -72,6 +72,7 @@ type Config struct {
 	DefaultClientEncoding string
 
 	watchdog      *watchdog
+	credentials   *credentials
 	defaultTarget bool // the URL has no target_session_attrs
 }
 
@@ -95,12 +96,20 @@ func Parse(url string, log *slog.Logger) (*Config, error) {
 	if err := applyLibpqParameters(&conn.Config, dialer); err != nil {
 		return nil, err
 	}
-	c := &Config{Config: pool, watchdog: newWatchdog(conn, dialer, cmp.Or(log, slog.New(slog.DiscardHandler)))}
+	log = cmp.Or(log, slog.New(slog.DiscardHandler))
+	c := &Config{
+		Config: pool, watchdog: newWatchdog(conn, dialer, log),
+		credentials: &credentials{url: url, log: log, current: conn.Config.Copy()},
+	}
 	// pgx does not distinguish an explicit target_session_attrs=any from its default.
 	if conn.ValidateConnect == nil && !strings.Contains(url, "target_session_attrs") && os.Getenv("PGTARGETSESSIONATTRS") == "" {
 		conn.ValidateConnect, c.defaultTarget = pgconn.ValidateConnectTargetSessionAttrsReadWrite, true
 	}
-	pool.BeforeConnect = c.watchdog.tryPrimaryFirst
+	pool.BeforeConnect = func(ctx context.Context, config *pgx.ConnConfig) error {
+		c.credentials.apply(&config.Config)
+		return c.watchdog.tryPrimaryFirst(ctx, config)
+	}
+	c.watchdog.beforeConnect = pool.BeforeConnect
 	pool.PingTimeout = cmp.Or(pool.PingTimeout, conn.ConnectTimeout)
 	// By default the pool pings only connections that were idle for a second. After a quick restart or failover, each
 	// of the others would cause a 503.

@@ -30,9 +30,10 @@ const (
 // treats a stall only as a reason to open a new connection. Whenever a new connection reaches a different primary, the
 // connections to the previous one are closed, which fails the statements that are waiting on them.
 type watchdog struct {
-	dialer      *net.Dialer
-	log         *slog.Logger
-	probeConfig *pgx.ConnConfig
+	dialer        *net.Dialer
+	log           *slog.Logger
+	probeConfig   *pgx.ConnConfig
+	beforeConnect func(context.Context, *pgx.ConnConfig) error // that of the pool
 
 	mu         sync.Mutex
 	sockets    map[*socket]struct{}
@@ -199,7 +200,7 @@ func (w *watchdog) check(ctx context.Context) {
 		return
 	}
 	config := w.probeConfig.Copy()
-	_ = w.tryPrimaryFirst(ctx, config) // it never fails
+	_ = w.beforeConnect(ctx, config) // it never fails
 	conn, err := pgconn.ConnectConfig(ctx, &config.Config)
 	if err != nil {
 		w.log.Debug("the database is not responding, and no other primary was found", "err", err)

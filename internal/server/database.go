@@ -29,6 +29,9 @@ import (
 type DatabaseConfig struct {
 	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of a PostgreSQL database (version 15 to 18), such as postgres://edigw@db.example/edigw. If omitted, the gateway starts the locally installed PostgreSQL and keeps its data in --data-dir."`
 	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One additional connection is used for monitoring."`
+
+	// DatabaseURLFile is the file that DatabaseURL may have come from. New connections take their credentials from it.
+	DatabaseURLFile string `kong:"-"`
 }
 
 // The range of supported PostgreSQL major versions.
@@ -51,6 +54,7 @@ type Database struct {
 	Joined   error                     // names the process that runs the embedded server, if it is another one
 
 	allowStandby bool
+	urlFile      string
 }
 
 // node returns this gateway's ID.
@@ -78,7 +82,7 @@ func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *sl
 }
 
 func openDatabase(ctx context.Context, db *Database, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
-	db.notices = &gateway.Notices{}
+	db.notices, db.urlFile = &gateway.Notices{}, f.DatabaseURLFile
 	url := f.DatabaseURL
 	if url == "" {
 		dir := EmbeddedDir(dataDir)
@@ -122,6 +126,7 @@ func (db *Database) connect(ctx context.Context, url string, connections int32, 
 		return usage.Errorf("--database-url: %w; expected a URL such as postgres://user@host:5432/edigw", err)
 	}
 	config.AllowStandby = db.allowStandby
+	config.FollowURLFile(db.urlFile)
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	if err := config.Detect(ctx); errors.Is(err, pgconnect.ErrStatementPooling) {

@@ -58,6 +58,7 @@ func invoice(reference string) string {
 type gateway struct {
 	t                *testing.T
 	binary, dir, url string
+	urlFile          string // replaces url if it is set
 	ingress          string
 	process          *exec.Cmd
 }
@@ -68,8 +69,12 @@ func newGateway(t *testing.T, url string) *gateway {
 
 func (g *gateway) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(g.binary, args...)
+	database := "EDIGW_DATABASE_URL=" + g.url
+	if g.urlFile != "" {
+		database = "EDIGW_DATABASE_URL_FILE=" + g.urlFile
+	}
 	cmd.Env = []string{
-		"TMPDIR=" + os.TempDir(), "EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATABASE_CONNECTIONS=8",
+		"TMPDIR=" + os.TempDir(), "EDIGW_DATA_DIR=" + g.dir, database, "EDIGW_DATABASE_CONNECTIONS=8",
 		"EDIGW_SECRET_ERP=whsec_" + strings.Repeat("dGVzdHRlc3Qh", 4),
 	}
 	return cmd
