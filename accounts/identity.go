@@ -15,6 +15,7 @@ type External struct {
 	Issuer, Subject string // the only values that identify the person (OpenID Connect Core §5.7)
 	Name            string // names a new user; never used to find one, because people can often change it
 	Role            Role   // mapped from the person's groups; empty if no group is mapped
+	NoGroups        error  // why the provider reported no usable groups; may be nil
 }
 
 // Reasons for refusing an External. All of them wrap ErrNotAuthenticated.
@@ -61,6 +62,9 @@ func (s *Store) SignInExternal(ctx context.Context, e External, from string) (se
 	})
 	if err == nil && session == "" {
 		err = ErrNoRole
+	}
+	if errors.Is(err, ErrNoRole) && e.NoGroups != nil {
+		err = fmt.Errorf("%w: %w", err, e.NoGroups)
 	}
 	if err != nil {
 		return "", fmt.Errorf("sign in %q (subject %q): %w", e.Name, e.Subject, err)

@@ -2,6 +2,7 @@ package sso
 
 import (
 	"encoding/json"
+	"errors"
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
@@ -48,6 +49,37 @@ func TestOnlyAVerifiedAddressNamesAUser(t *testing.T) {
 	for verified, want := range map[bool]string{true: "ada@example.com", false: ""} {
 		if got := (claims{"email": "ada@example.com", "email_verified": verified}).name(); got != want {
 			t.Errorf("verified %v: got %q", verified, got)
+		}
+	}
+}
+
+func TestUnusableGroupsAreReportedByCause(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		claim, token, userInfo string
+		want                   error
+	}{
+		{"groups", `{"groups": []}`, `{}`, nil},
+		{"groups", `{}`, `{"groups": ["a"]}`, nil},
+		{"groups", `{}`, `{}`, ErrNoClaim},
+		{"realm_access.roles", `{"realm_access": {}}`, `{}`, ErrNoClaim},
+		{"groups", `{"_claim_names": {"groups": "src1"}}`, `{}`, ErrOverage},
+		{"groups", `{"hasgroups": true}`, `{}`, ErrOverage},
+		{"roles", `{"_claim_names": {"groups": "src1"}}`, `{}`, ErrNoClaim},
+		{"email", `{"email": "a@example.com", "email_verified": true}`, `{}`, nil},
+		{"email", `{"email": "a@example.com"}`, `{"email": "a@example.com", "email_verified": "true"}`, nil},
+		{"email", `{"email": "a@example.com", "email_verified": false}`, `{}`, ErrUnverified},
+		{"email", `{"email": "a@example.com"}`, `{}`, ErrUnverified},
+		{"email", `{"email": "a@example.com"}`, `{"email": "b@example.com", "email_verified": true}`, ErrUnverified},
+		{"email", `{"email_verified": true}`, `{"email": "a@example.com"}`, ErrUnverified},
+		{"phone_number", `{"phone_number": "+1 555 0100"}`, `{}`, ErrUnverified},
+	} {
+		var token, userInfo claims
+		if err := errors.Join(json.Unmarshal([]byte(c.token), &token), json.Unmarshal([]byte(c.userInfo), &userInfo)); err != nil {
+			t.Fatal(err)
+		}
+		if groups, err := token.merge(userInfo).groups(c.claim); !errors.Is(err, c.want) || err != nil && groups != nil {
+			t.Errorf("%s in %s and %s: got %q, %v; want %v", c.claim, c.token, c.userInfo, groups, err, c.want)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"sync/atomic"
@@ -26,6 +25,16 @@ import (
 
 // ErrUnavailable reports that the provider's metadata could not be read.
 var ErrUnavailable = errors.New("the OpenID provider is unavailable")
+
+// Reasons why a person has no usable groups.
+var (
+	// ErrOverage means that the provider withheld the groups. Nothing is known about them, so no role may change.
+	ErrOverage = errors.New("the provider left the groups out of the token, as Entra ID does above 200 groups")
+	// ErrNoClaim means that the groups claim is absent. Providers also omit it for a person without groups.
+	ErrNoClaim = errors.New("the provider sent no groups claim")
+	// ErrUnverified means that the groups claim is an address that the provider has not verified.
+	ErrUnverified = errors.New("the provider has not verified the address")
+)
 
 // timeout bounds each request to the provider.
 const timeout = 20 * time.Second
@@ -93,7 +102,8 @@ func (p *Provider) AuthorizationURL(ctx context.Context, secret string, reauthen
 }
 
 // Exchange redeems an authorization code and validates the ID token (OpenID Connect Core §3.1.3.7). The caller must
-// have checked MatchesState, and that the secret has not been used before.
+// have checked MatchesState, and that the secret has not been used before. The error may wrap ErrOverage, and the
+// result's NoGroups may wrap ErrNoClaim or ErrUnverified.
 func (p *Provider) Exchange(ctx context.Context, secret, code string) (accounts.External, error) {
 	provider, config, err := p.discover(ctx)
 	if err != nil {
@@ -122,13 +132,17 @@ func (p *Provider) Exchange(ctx context.Context, secret, code string) (accounts.
 		return accounts.External{}, errors.New("the ID token has no subject")
 	}
 	// A provider may return the claims of a scope only from its UserInfo endpoint (§5.4).
-	if (c.lookup(p.GroupsClaim) == nil || c.name() == "") && provider.UserInfoEndpoint() != "" {
+	if _, err := c.groups(p.GroupsClaim); (err != nil || c.name() == "") && provider.UserInfoEndpoint() != "" {
 		if c, err = withUserInfo(ctx, provider, token, c); err != nil {
 			return accounts.External{}, fmt.Errorf("read UserInfo: %w", err)
 		}
 	}
+	groups, err := c.groups(p.GroupsClaim)
+	if errors.Is(err, ErrOverage) {
+		return accounts.External{}, fmt.Errorf("subject %q: %w", id.Subject, err)
+	}
 	return accounts.External{Issuer: p.Issuer, Subject: id.Subject, Name: cmp.Or(c.name(), id.Subject),
-		Role: p.Roles.Of(c.list(p.GroupsClaim))}, nil
+		Role: p.Roles.Of(groups), NoGroups: err}, nil
 }
 
 // withUserInfo adds the claims that the ID token lacks.
@@ -144,6 +158,5 @@ func withUserInfo(ctx context.Context, provider *oidc.Provider, token *oauth2.To
 	if err := info.Claims(&all); err != nil {
 		return nil, err
 	}
-	maps.Copy(all, id)
-	return all, nil
+	return id.merge(all), nil
 }

@@ -68,7 +68,13 @@ func Start(t testing.TB, redirectURL string) *Provider {
 // SetUser creates or changes the user with the given subject.
 func (p *Provider) SetUser(t testing.TB, subject, name string, groups ...string) {
 	t.Helper()
-	text, err := json.Marshal(map[string]any{"preferred_username": name, "groups": groups})
+	p.SetClaims(t, subject, map[string]any{"preferred_username": name, "groups": groups})
+}
+
+// SetClaims is like SetUser for any claims of the scopes profile and email.
+func (p *Provider) SetClaims(t testing.TB, subject string, claims map[string]any) {
+	t.Helper()
+	text, err := json.Marshal(claims)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(p.dir, subject+".json"), text, 0o600)
 	}

@@ -5,7 +5,7 @@ import Provider from 'oidc-provider';
 const { ISSUER, REDIRECT_URL, CLAIMS_DIR } = process.env;
 const provider = new Provider(ISSUER, {
   clients: ['edigw', 'other'].map((id) => ({ client_id: id, client_secret: 'secret', redirect_uris: [REDIRECT_URL] })),
-  claims: { profile: ['preferred_username', 'groups'], email: ['email', 'email_verified'] },
+  claims: { profile: ['preferred_username', 'groups', 'hasgroups'], email: ['email', 'email_verified'] },
   pkce: { required: () => true },
   features: { devInteractions: { enabled: false } }, // its pages load fonts from the internet
   findAccount: (_, sub) => ({
