@@ -26,6 +26,10 @@ func (s *Streams) send(ctx context.Context, batch []*Record) (sent int, log []At
 		_, span := tracing.Resume(ctx, s.Tracer, trace.SpanKindProducer, "send event", r.Traceparent)
 		defer span.End()
 		spans[r.ID], r.attempt = span, span.Traceparent()
+		if !tracing.Propagates(s.Tracer) {
+			defer func(stored string) { r.Traceparent = stored }(r.Traceparent) // for the span of the next attempt
+			r.attempt, r.Traceparent = "", ""
+		}
 		if span.Recording() {
 			span.SetString("edigw.subscription", s.Spec.Name)
 			span.SetString("edigw.partner", r.Partner)

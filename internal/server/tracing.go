@@ -26,7 +26,7 @@ func (s *Server) startTracing(ctx context.Context) {
 	case err != nil:
 		s.log.Warn("tracing is off", "error", err)
 	case enabled:
-		s.tracer, s.log = s.traces.Tracer(tracing.Scope), tracing.Logger(s.log)
+		s.tracer, s.log = tracing.WithPropagators(s.traces.Tracer(tracing.Scope), c.LookupEnv), tracing.Logger(s.log)
 		s.log.Info("exporting traces over OTLP")
 	}
 }

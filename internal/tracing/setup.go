@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"slices"
 	"strings"
 
 	"go.opentelemetry.io/otel/trace"
@@ -50,6 +51,26 @@ func Enabled(lookup func(string) (string, bool)) (bool, error) {
 		return false, fmt.Errorf("%s must be an HTTP or HTTPS URL, such as http://collector:4318", endpointName)
 	}
 	return true, nil
+}
+
+// isolated is a tracer whose trace context is not exchanged with other systems.
+type isolated struct{ trace.Tracer }
+
+// WithPropagators applies OTEL_PROPAGATORS to t. Only W3C trace context is supported, so a list without "tracecontext",
+// such as "none", turns propagation off.
+func WithPropagators(t trace.Tracer, lookup func(string) (string, bool)) trace.Tracer {
+	value, _ := lookup("OTEL_PROPAGATORS")
+	names := strings.Fields(strings.ToLower(strings.ReplaceAll(value, ",", " ")))
+	if len(names) == 0 || slices.Contains(names, "tracecontext") {
+		return t
+	}
+	return isolated{t}
+}
+
+// Propagates reports whether trace context is taken from senders and passed on to destinations.
+func Propagates(t trace.Tracer) bool {
+	_, off := t.(isolated)
+	return !off
 }
 
 func isHTTPURL(s string) bool {

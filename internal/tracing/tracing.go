@@ -28,7 +28,7 @@ const Scope = "github.com/edigw/edigw"
 type Span struct{ span trace.Span }
 
 // Receive starts the span of a message that a source consumes. It continues the sender's trace, or starts a new one if
-// traceparent is empty or malformed.
+// traceparent is empty or malformed, or if propagation is off.
 func Receive(ctx context.Context, t trace.Tracer, transport, traceparent string) (context.Context, Span) {
 	return receive(ctx, t, trace.SpanKindConsumer, transport, traceparent)
 }
@@ -42,7 +42,10 @@ func receive(ctx context.Context, t trace.Tracer, kind trace.SpanKind, transport
 	if t == nil {
 		return ctx, Span{}
 	}
-	return start(WithParent(ctx, traceparent), t, kind, "receive "+transport)
+	if Propagates(t) {
+		ctx = WithParent(ctx, traceparent)
+	}
+	return start(ctx, t, kind, "receive "+transport)
 }
 
 // Resume starts a span for background work that continues a stored trace. Work that was stored without a trace gets

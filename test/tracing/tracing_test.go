@@ -150,6 +150,21 @@ func TestSignedTransportsAreTraced(t *testing.T) {
 	c.serviceIs(t, "edi-north")
 }
 
+func TestPropagationCanBeTurnedOff(t *testing.T) {
+	t.Parallel()
+	c := newCollector(t)
+	g := startGateway(t, append(c.env(), "OTEL_PROPAGATORS=none")...)
+	hook := subscribeWebhook(t, g)
+	g.post(t, "/in/inline", inlineTrace, invoice("inline", "PRIVATE1"), http.StatusCreated)
+	if got := hook.await(t, "PRIVATE1"); got.header != "" || got.Traceparent != "" {
+		t.Errorf("the webhook got the header %q and %s; want no trace", got.header, got.body)
+	}
+	g.stop(t)
+	if len(c.bytes()) == 0 || len(c.matching(func(s span) bool { return s.trace == traceOf(inlineTrace) })) > 0 {
+		t.Error("want spans, but none in the sender's trace")
+	}
+}
+
 func TestUnusableTracingSettingsDoNotStopDeliveries(t *testing.T) {
 	t.Parallel()
 	c := newCollector(t)
