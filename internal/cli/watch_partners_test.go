@@ -50,8 +50,8 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	if err := os.Symlink("../acme", filepath.Join(drops, "h2", "error")); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "h2"), "1.edi", "x")
-	drop(t, filepath.Join(drops, "h1"), "1.edi", "1", "2.edi", "2", "3.edi", "3")
+	drop(t, filepath.Join(drops, "h2"), "1.edi", "file x")
+	drop(t, filepath.Join(drops, "h1"), "1.edi", "file 1", "2.edi", "file 2", "3.edi", "file 3")
 	end := startWatch(t, drops, "--api", at, "--token", "edigw_t_x", "--ingress", at, "--settle", "10ms", "--poll", "10ms", "--jobs", "2")
 	<-hung
 	<-hung
@@ -67,7 +67,7 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(drops, "late"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "late"), "c.edi", "c")
+	drop(t, filepath.Join(drops, "late"), "c.edi", "file c")
 	waitFor(t, func() bool { return archived("late", "c.edi") })
 	// A folder that is made anew is followed anew.
 	if err := os.Rename(filepath.Join(drops, "late"), filepath.Join(drops, ".was-late")); err != nil {
@@ -76,7 +76,7 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(drops, "late"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "late"), "d.edi", "d")
+	drop(t, filepath.Join(drops, "late"), "d.edi", "file d")
 	waitFor(t, func() bool { return archived("late", "d.edi") })
 	if archived("h1", "1.edi") || archived("h1", "2.edi") {
 		t.Error("nothing hung")

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -75,6 +76,16 @@ func (k topic) expectEvents(events ...*outbox.Record) {
 
 func eventBody(size int) json.RawMessage {
 	return json.RawMessage(`"` + strings.Repeat("x", size) + `"`)
+}
+
+func TestKafkaTargetStampsAnOldEventWithTheSendTime(t *testing.T) {
+	t.Parallel()
+	out, batch, began := newTopic(t, 1), events(partner, 1), time.Now().Truncate(time.Millisecond)
+	batch[0].At = time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)
+	send(t, out.sink(), batch, 1, nil)
+	if r := out.read(1)[0]; r.Timestamp.Before(began) || !strings.Contains(string(r.Value), `"time":"2020-01-02T03:04:05`) {
+		t.Errorf("timestamp %s of %s", r.Timestamp, r.Value)
+	}
 }
 
 func TestKafkaTargetSplitsRejectedBatches(t *testing.T) {

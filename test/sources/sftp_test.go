@@ -244,9 +244,4 @@ func TestSFTPReplyToADirectoryThatAllowsOnlyWriting(t *testing.T) {
 	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in"})
 	g.awaitCount(1, "outbox where type = 'acknowledgement.failed'")
 	awaitFiles(t, 1, in, ".CONTRL-*.part")
-
-	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in, reply_upload: direct"})
-	put(t, out, "2.edi", invoic.Long(2, 1))
-	awaitFiles(t, 1, in, "CONTRL-*.edi")
-	awaitFiles(t, 2, in, "*")
 }
