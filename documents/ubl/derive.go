@@ -10,12 +10,25 @@ import (
 
 // sums are the totals as they are written: as sent, else derived.
 type sums struct {
-	lines, allowances, charges, exclusive, tax, inclusive, payable documents.Number
+	lines, allowances, charges, exclusive, tax, inclusive, prepaid, rounding, payable documents.Number
+}
+
+// net, gross and due calculate BT-109, BT-112 and BT-115 from the totals before them.
+func (s *sums) net() documents.Number {
+	return documents.NumberOf(s.lines.Decimal().Sub(s.allowances.Decimal()).Add(s.charges.Decimal()))
+}
+
+func (s *sums) gross() documents.Number {
+	return documents.NumberOf(s.exclusive.Decimal().Add(s.tax.Decimal()))
+}
+
+func (s *sums) due() documents.Number {
+	return documents.NumberOf(s.inclusive.Decimal().Sub(s.prepaid.Decimal()).Add(s.rounding.Decimal()))
 }
 
 // derive settles every amount that the schema or EN 16931 demands.
 func (o *out) derive() error {
-	o.tree = treeOf(o.d.Lines)
+	o.tree, o.adjustments = treeOf(o.d.Lines), o.invoice.AllowanceCharges
 	if err := o.deriveLines(); err != nil {
 		return err
 	}
@@ -27,6 +40,7 @@ func (o *out) derive() error {
 	if !o.sums.payable.Valid() && o.foreignPayable() == nil {
 		return &Unfit{"the amount due is missing and cannot be calculated, because the document's amounts are in different currencies"}
 	}
+	o.balance()
 	return nil
 }
 
@@ -43,7 +57,10 @@ func (o *out) net(i int) documents.Number {
 func (o *out) deriveLines() error {
 	for i := range o.d.Lines {
 		l := &o.d.Lines[i]
-		if l.NetAmount.Valid() {
+		if o.tree.omits(i) {
+			o.add(LeftOut, "BG-25", i, "a group or information line, because its amount does not count towards the totals")
+		}
+		if l.NetAmount.Valid() || o.tree.omits(i) {
 			continue
 		}
 		if o.nets == nil {
@@ -96,12 +113,12 @@ func amountOf(a *documents.AllowanceCharge) (amount documents.Number, derived bo
 // deriveTotals fills BG-22 where the document does not (BR-CO-10 to BR-CO-16).
 func (o *out) deriveTotals() {
 	t := o.d.Totals
-	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Payable}
+	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Prepaid, t.Rounding, t.Payable}
 	if o.mixedCurrencies() { // amounts in different currencies cannot be added
 		o.tell(Missing, "BT-5", "a common currency for all amounts (each amount keeps its original currency, so the amounts are not added up)")
 		if !s.payable.Valid() && s.inclusive.Valid() &&
 			o.foreignTotal("payable") == nil && o.foreignTotal("prepaid") == nil && o.foreignTotal("rounding") == nil {
-			s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
+			s.payable = s.due()
 			o.tell(Derived, "BT-115", "the amount due, calculated from the total, the prepaid amount and the rounding amount")
 		}
 		if !s.tax.Valid() && o.foreignTotal("tax") == nil {
@@ -124,23 +141,26 @@ func (o *out) deriveTotals() {
 		o.tell(Derived, "BT-108", "the sum of the document's charges")
 	}
 	if !s.exclusive.Valid() {
-		s.exclusive = documents.NumberOf(s.lines.Decimal().Sub(s.allowances.Decimal()).Add(s.charges.Decimal()))
+		s.exclusive = s.net()
 		o.tell(Derived, "BT-109", "the total without tax, calculated from the lines, allowances and charges")
 	}
 	if !s.tax.Valid() {
 		if sum := o.sumTaxes(); sum.Valid() {
 			s.tax = sum
 			o.tell(Derived, "BT-110", "the tax total, calculated from the tax breakdown")
+		} else if t.TaxExclusive.Valid() && t.TaxInclusive.Valid() && !same(s.exclusive, s.inclusive) {
+			s.tax = documents.NumberOf(s.inclusive.Decimal().Sub(s.exclusive.Decimal()))
+			o.tell(Derived, "BT-110", "the tax total, calculated from the totals with and without tax")
 		} else {
 			o.tell(Missing, "BG-23", "the tax total and breakdown")
 		}
 	}
 	if !s.inclusive.Valid() {
-		s.inclusive = documents.NumberOf(s.exclusive.Decimal().Add(s.tax.Decimal()))
+		s.inclusive = s.gross()
 		o.tell(Derived, "BT-112", "the total with tax")
 	}
 	if !s.payable.Valid() {
-		s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
+		s.payable = s.due()
 		o.tell(Derived, "BT-115", "the amount due, calculated from the total, the prepaid amount and the rounding amount")
 	}
 	o.sums = s
@@ -172,8 +192,8 @@ func (o *out) countsAll() bool {
 
 // sumAllowances adds allowances and charges of the document that say what they are worth.
 func (o *out) sumAllowances() (allowances, charges documents.Number) {
-	for i := range o.invoice.AllowanceCharges {
-		a := &o.invoice.AllowanceCharges[i]
+	for i := range o.adjustments {
+		a := &o.adjustments[i]
 		amount, _ := amountOf(a)
 		sum := &allowances
 		if a.Charge {

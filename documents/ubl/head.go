@@ -128,6 +128,8 @@ func (o *out) notes() {
 			}
 		case t.Role == termsOfPayment, t.Role == whyNoTax && o.exempt(), t.Role == legalText && o.guide == guideEN16931, isEN16931(t):
 			// They stand where they belong.
+		case t.Role == "specification" && fromXML(o.d):
+			o.tell(LeftOut, "BT-24", "the specification that the invoice declares, because the file declares EN 16931")
 		case subject(t.Subject):
 			o.x.leaf("Note", "#"+t.Subject+"#"+t.Text)
 		default:

@@ -52,11 +52,14 @@ func (o *out) leftOutOfDocument() {
 	if len(detail.DeliveryTerms) > 0 || len(detail.Transport) > 0 || len(detail.Equipment) > 0 || len(detail.Locations) > 0 {
 		o.tell(LeftOut, "", "delivery terms, transport and locations")
 	}
+	if len(o.invoice.InformationalCharges) > 0 {
+		o.tell(LeftOut, "BG-21", "allowances and charges that do not change the totals")
+	}
 	if len(detail.Measures) > 0 {
 		o.tell(LeftOut, "", "document-level measurements")
 	}
-	if len(detail.Other) > 0 {
-		o.tell(LeftOut, "", "unmapped segments")
+	if len(detail.Other) > 0 || len(detail.Unmapped) > 0 {
+		o.tell(LeftOut, "", "unmapped values")
 	}
 }
 
@@ -80,7 +83,9 @@ func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
 		{len(rest.Parties) > 0, "line-level parties"},
 		{len(rest.Locations) > 0, "line-level locations"},
 		{len(rest.Measures) > 0, "line-level measurements"},
-		{len(rest.Taxes) > 0, "additional line taxes, because EN 16931 allows only one tax per line"},
+		{len(rest.Other) > 0 || len(rest.Unmapped) > 0, "unmapped values of the line"},
+		{len(rest.Taxes) > 0, "the amounts of line taxes and any additional taxes, because EN 16931 allows only one category and rate per line"},
+		{len(rest.InformationalCharges) > 0, "allowances and charges that do not change the line amount"},
 		{len(rest.Terms) > 0, "line-level payment terms"},
 		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},
 	} {

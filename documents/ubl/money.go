@@ -205,8 +205,8 @@ func (o *out) totals() {
 		o.total("TaxInclusiveAmount", o.sums.inclusive, o.foreignTotal("tax_inclusive"))
 		o.total("AllowanceTotalAmount", o.sums.allowances, o.foreignTotal("allowances"))
 		o.total("ChargeTotalAmount", o.sums.charges, o.foreignTotal("charges"))
-		o.total("PrepaidAmount", o.d.Totals.Prepaid, o.foreignTotal("prepaid"))
-		o.total("PayableRoundingAmount", o.d.Totals.Rounding, o.foreignTotal("rounding"))
+		o.total("PrepaidAmount", o.sums.prepaid, o.foreignTotal("prepaid"))
+		o.total("PayableRoundingAmount", o.sums.rounding, o.foreignTotal("rounding"))
 		o.total("PayableAmount", o.sums.payable, o.foreignPayable())
 	})
 }

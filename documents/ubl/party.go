@@ -29,8 +29,15 @@ func (o *out) party(roles ...string) *documents.Party {
 }
 
 // seller gives BG-4, buyer BG-7; where no party has the role, what the columns say.
-func (o *out) seller() *documents.Party { return orShort(o.party(sellerRoles...), o.d.Supplier) }
-func (o *out) buyer() *documents.Party  { return orShort(o.party(buyerRoles...), o.d.Buyer) }
+func (o *out) seller() *documents.Party {
+	p := o.party(sellerRoles...)
+	if payee := o.party("payee"); p == nil && payee != nil && o.d.Supplier == (documents.Name{ID: payee.ID.Value, Name: payee.Name}) {
+		return payee // an 810 may name its supplier only as the remit-to party
+	}
+	return orShort(p, o.d.Supplier)
+}
+
+func (o *out) buyer() *documents.Party { return orShort(o.party(buyerRoles...), o.d.Buyer) }
 
 func orShort(p *documents.Party, short documents.Name) *documents.Party {
 	if p == nil && short != (documents.Name{}) {

@@ -2,6 +2,7 @@ package ubl
 
 import (
 	"bytes"
+	"errors"
 	"flag"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/xmldoc"
 	"github.com/edigw/edigw/x12"
 )
 
@@ -54,12 +56,17 @@ func mapped(t testing.TB, text []byte) *documents.Document {
 	return d
 }
 
-// all maps what messages of EDIFACT or X12 text it can.
+// all returns the documents of the messages in text that can be mapped.
 func all(text []byte) (list []*documents.Document) {
 	p := edi.Bytes(text)
 	split, scan := edifact.Reader{}.Split, edifact.Reader{}.Scan
 	if x12.Leads(text) {
 		split, scan = x12.Reader{}.Split, x12.Reader{}.Scan
+	}
+	if xmldoc.Leads(text) {
+		split, scan = func(p *edi.Payload, from int64) (*edi.Interchange, error) {
+			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return nil, errors.ErrUnsupported })
+		}, xmldoc.Scan
 	}
 	ic, err := split(p, 0)
 	if err != nil {

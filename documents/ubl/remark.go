@@ -7,11 +7,13 @@ const (
 	Missing = "missing"  // the value is required by EN 16931 but missing from the document
 	Derived = "derived"  // the value is missing from the document and was computed from other values
 	LeftOut = "left_out" // the value was omitted because UBL has no element for it
+
+	Inconsistent = "inconsistent" // the total contradicts the other amounts, so the file does not add up
 )
 
 // Remark describes a difference between a document and its UBL file.
 type Remark struct {
-	Kind  string `json:"kind"`            // Missing, Derived or LeftOut
+	Kind  string `json:"kind"`            // Missing, Derived, LeftOut or Inconsistent
 	Term  string `json:"term,omitempty"`  // the EN 16931 business term or group, such as BT-131 or BG-23
 	Line  int    `json:"line,omitempty"`  // the first affected line, from 1; 0 for the document
 	Count int    `json:"count,omitempty"` // the number of affected lines

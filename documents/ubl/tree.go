@@ -6,51 +6,93 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// maxNesting is how deep lines stand in lines; what would stand deeper stands beside
-// what it details.
+// maxNesting is the greatest depth of a sub-line. A deeper line is written beside its parent.
 const maxNesting = 8
 
-// tree is which lines detail which (C829 of LIN).
+// The values of tree.parent for a line that is not a sub-line.
+const (
+	topLevel = -1
+	omitted  = -2
+)
+
+// tree is the hierarchy of the lines. The nil tree has only top-level lines.
 type tree struct {
-	parent []int   // of each line; -1 for one that details none
-	below  [][]int // lines that detail each
+	parent []int   // the index of each line's parent, topLevel or omitted
+	below  [][]int // the sub-lines of each line
 }
 
-// treeOf gives nil if no line details another. A line details an earlier one: so there
-// is no loop. One that names a line that does not stand before it details none.
+// treeOf returns the hierarchy in which the lines are written, or nil if there is none. If lines are marked as groups
+// or as information, all others count towards the totals and are therefore written at the top level. A marked line is
+// then omitted, unless it describes one of them.
 func treeOf(lines []documents.Line) *tree {
-	if !slices.ContainsFunc(lines, func(l documents.Line) bool { return l.SubOf != "" }) {
+	marked := func(l documents.Line) bool { return l.Detail != nil && l.Detail.Kind != "" }
+	byKind := slices.ContainsFunc(lines, marked) && slices.ContainsFunc(lines, func(l documents.Line) bool { return !marked(l) })
+	if !byKind && !slices.ContainsFunc(lines, func(l documents.Line) bool { return l.SubOf != "" }) {
 		return nil
 	}
-	var t *tree
-	at := map[string]int{}
-	var depth []int
-	for i := range lines {
-		if of, is := at[lines[i].SubOf]; is && lines[i].SubOf != "" {
-			if t == nil {
-				t = &tree{parent: make([]int, len(lines)), below: make([][]int, len(lines))}
-				for j := range t.parent {
-					t.parent[j] = -1
-				}
-				depth = make([]int, len(lines))
-			}
-			if depth[of] == maxNesting {
-				of = t.parent[of]
-			}
-			t.parent[i], depth[i] = of, depth[of]+1
-			t.below[of] = append(t.below[of], i)
-		}
-		if no := lines[i].No; no != "" {
-			at[no] = i
+	t := &tree{parent: parentsOf(lines), below: make([][]int, len(lines))}
+	t.limitDepth()
+	for i, parent := range t.parent {
+		switch {
+		case byKind && !marked(lines[i]):
+			t.parent[i] = topLevel
+		case byKind && (parent == topLevel || marked(lines[parent])):
+			t.parent[i] = omitted
+		case parent != topLevel:
+			t.below[parent] = append(t.below[parent], i)
 		}
 	}
 	return t
 }
 
-// detail reports whether line i details another.
-func (t *tree) detail(i int) bool { return t != nil && t.parent[i] >= 0 }
+// parentsOf resolves each parent number to the nearest earlier line that has it, or else to the first later one.
+func parentsOf(lines []documents.Line) []int {
+	at, parents := map[string]int{}, make([]int, len(lines))
+	for i := len(lines) - 1; i >= 0; i-- {
+		at[lines[i].No] = i
+	}
+	for i := range lines {
+		parents[i] = topLevel
+		if parent, ok := at[lines[i].SubOf]; ok && lines[i].SubOf != "" {
+			parents[i] = parent
+		}
+		at[lines[i].No] = i
+	}
+	return parents
+}
 
-// of gives the lines that detail line i.
+// limitDepth breaks each cycle, and enforces maxNesting.
+func (t *tree) limitDepth() {
+	const unseen, open = 0, -1
+	level := make([]int, len(t.parent)) // 1 at the top level
+	var chain []int
+	for i := range t.parent {
+		at := i
+		for chain = chain[:0]; at != topLevel && level[at] == unseen; at = t.parent[at] {
+			level[at], chain = open, append(chain, at)
+		}
+		if at != topLevel && level[at] == open {
+			t.parent[at], level[at] = topLevel, 1
+			cycle := slices.Index(chain, at)
+			chain = slices.Concat(chain[:cycle], chain[cycle+1:])
+		}
+		for _, line := range slices.Backward(chain) {
+			if parent := t.parent[line]; parent == topLevel {
+				level[line] = 1
+			} else if level[line] = level[parent] + 1; level[parent] > maxNesting {
+				t.parent[line], level[line] = t.parent[parent], level[parent]
+			}
+		}
+	}
+}
+
+// detail reports whether line i is not written at the top level, and so does not count towards the totals.
+func (t *tree) detail(i int) bool { return t != nil && t.parent[i] != topLevel }
+
+// omits reports whether line i is not written at all.
+func (t *tree) omits(i int) bool { return t != nil && t.parent[i] == omitted }
+
+// of returns the sub-lines of line i.
 func (t *tree) of(i int) []int {
 	if t == nil {
 		return nil

@@ -3,6 +3,7 @@
 //
 // Amounts, quantities and prices keep the digits they were sent with. If the document lacks a value that UBL or EN
 // 16931 requires, such as the line amount of an 810, the value is derived where possible and reported in a Remark. The
+// totals either add up or have a Remark of kind Inconsistent. The
 // output is always valid against the UBL 2.1 schema; if a document cannot be expressed as valid UBL, nothing is
 // written. Conformance to the EN 16931 business rules depends on the sender's data.
 //
@@ -12,6 +13,7 @@ package ubl
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/edigw/edigw/documents"
 )
@@ -46,8 +48,8 @@ func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
 		o.parties()
 		o.delivery()
 		o.payment()
-		for i := range o.invoice.AllowanceCharges {
-			o.allowance(&o.invoice.AllowanceCharges[i], -1)
+		for i := range o.adjustments {
+			o.allowance(&o.adjustments[i], -1)
 		}
 		o.taxes()
 		o.totals()
@@ -72,6 +74,8 @@ type out struct {
 	nets    []documents.Number // of each line, where one had to be derived; else nil
 	tree    *tree              // of lines and those that detail them; nil where none does
 	ordered string             // BT-13: the order of the document, or that of all lines
+
+	adjustments []documents.AllowanceCharge // BG-20 and BG-21: those of the invoice, and any that balance adds
 }
 
 // guide is how a sender uses what message guides understand in different ways.
@@ -82,14 +86,23 @@ const (
 	guideEN16931       // CEN/TS 16931-3-4: the binding of EN 16931 to INVOIC
 )
 
-// guideOf tells the guide by BT-24, which the binding puts into FTX+DOC.
+// guideOf determines the guide from BT-24, which the binding puts into FTX+DOC. XML documents are stored as in that
+// binding, whichever profile they declare.
 func guideOf(d *documents.Document) guide {
+	if fromXML(d) {
+		return guideEN16931
+	}
 	for i := range d.Detail.Texts {
 		if isEN16931(&d.Detail.Texts[i]) {
 			return guideEN16931
 		}
 	}
 	return guideOther
+}
+
+// fromXML reports whether d was received as UBL or CII.
+func fromXML(d *documents.Document) bool {
+	return strings.HasPrefix(d.MessageType, "UBL-") || strings.HasPrefix(d.MessageType, "CII-")
 }
 
 // tell remarks something of the document as a whole.

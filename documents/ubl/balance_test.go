@@ -1,0 +1,151 @@
+package ubl
+
+import (
+	"encoding/xml"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+// brokenTotals reads a UBL file and returns the terms of the totals that contradict its other amounts.
+func brokenTotals(t *testing.T, file string) (terms []string) {
+	t.Helper()
+	type line struct{ LineExtensionAmount decimal.Decimal }
+	var v struct {
+		InvoiceLine, CreditNoteLine []line
+		AllowanceCharge             []struct {
+			ChargeIndicator bool
+			Amount          decimal.Decimal
+		}
+		TaxTotal []struct {
+			TaxAmount   decimal.Decimal
+			TaxSubtotal []struct{ TaxAmount decimal.Decimal }
+		}
+		LegalMonetaryTotal struct {
+			LineExtensionAmount, AllowanceTotalAmount, ChargeTotalAmount, TaxExclusiveAmount decimal.Decimal
+			TaxInclusiveAmount, PrepaidAmount, PayableRoundingAmount, PayableAmount          decimal.Decimal
+		}
+	}
+	if err := xml.Unmarshal([]byte(file), &v); err != nil {
+		t.Fatal(err)
+	}
+	expect := func(term string, stated, calculated decimal.Decimal) {
+		if !stated.Round(2).Equal(calculated.Round(2)) {
+			terms = append(terms, term)
+		}
+	}
+	var lines, allowances, charges, tax, breakdown decimal.Decimal
+	for _, l := range append(v.InvoiceLine, v.CreditNoteLine...) {
+		lines = lines.Add(l.LineExtensionAmount)
+	}
+	for _, a := range v.AllowanceCharge {
+		if a.ChargeIndicator {
+			charges = charges.Add(a.Amount)
+		} else {
+			allowances = allowances.Add(a.Amount)
+		}
+	}
+	s := v.LegalMonetaryTotal
+	expect("BT-106", s.LineExtensionAmount, lines)
+	expect("BT-107", s.AllowanceTotalAmount, allowances)
+	expect("BT-108", s.ChargeTotalAmount, charges)
+	expect("BT-109", s.TaxExclusiveAmount, s.LineExtensionAmount.Sub(s.AllowanceTotalAmount).Add(s.ChargeTotalAmount))
+	if len(v.TaxTotal) > 0 {
+		tax = v.TaxTotal[0].TaxAmount
+		for _, x := range v.TaxTotal[0].TaxSubtotal {
+			breakdown = breakdown.Add(x.TaxAmount)
+		}
+		if v.TaxTotal[0].TaxSubtotal != nil {
+			expect("BT-110", tax, breakdown)
+		}
+	}
+	expect("BT-112", s.TaxInclusiveAmount, s.TaxExclusiveAmount.Add(tax))
+	expect("BT-115", s.PayableAmount, s.TaxInclusiveAmount.Sub(s.PrepaidAmount).Add(s.PayableRoundingAmount))
+	return terms
+}
+
+func inconsistentTerms(remarks []Remark) (terms []string) {
+	for _, r := range remarks {
+		if r.Kind == Inconsistent {
+			terms = append(terms, r.Term)
+		}
+	}
+	return terms
+}
+
+// TestEveryExportAddsUpOrSaysSo exports every invoice in the module's testdata directories.
+func TestEveryExportAddsUpOrSaysSo(t *testing.T) {
+	t.Parallel()
+	exported, contradictory := 0, 0
+	err := filepath.WalkDir(testkit.Root(t, "."), func(path string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() || !strings.Contains(path, "testdata") ||
+			!slices.Contains([]string{".edi", ".x12", ".xml"}, filepath.Ext(path)) {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		for _, d := range all(text) {
+			var file strings.Builder
+			remarks, err := Write(&file, d)
+			if _, unfit := errors.AsType[*Unfit](err); unfit {
+				continue
+			}
+			broken, remarked := brokenTotals(t, file.String()), inconsistentTerms(remarks)
+			if exported++; broken != nil {
+				contradictory++
+			}
+			if !slices.Equal(broken, remarked) && !slices.Equal(remarked, []string{"BG-22"}) {
+				t.Errorf("%s: %v do not add up, but the remarks name %v", path, broken, remarked)
+			}
+		}
+		return err
+	})
+	if t.Logf("%d exports, %d contradictory", exported, contradictory); err != nil || exported < 50 || contradictory == 0 {
+		t.Errorf("too few inputs were exported; error: %v", err)
+	}
+}
+
+func TestTotalsAreBalanced(t *testing.T) {
+	t.Parallel()
+	n := func(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
+	for _, c := range []struct {
+		name   string
+		totals documents.Totals // of an invoice with one line of 100.00
+		want   string
+		broken []string
+	}{
+		{"a subtotal with another meaning", documents.Totals{Allowances: n("5.00"), TaxExclusive: n("19.00"), Tax: n("19.00"),
+			Payable: n("119.00")}, `TaxExclusiveAmount currencyID="EUR">100.00<`, nil},
+		{"a charge that is only a total", documents.Totals{Charges: n("7.00"), Payable: n("107.00")},
+			`<cbc:Amount currencyID="EUR">7.00<`, nil},
+		{"a tax that is only implied", documents.Totals{TaxExclusive: n("100.00"), TaxInclusive: n("119.00")},
+			`TaxAmount currencyID="EUR">19.00<`, nil},
+		{"a cent of rounding", documents.Totals{Payable: n("100.01")}, `PayableRoundingAmount currencyID="EUR">0.01<`, nil},
+		{"a wrong amount due", documents.Totals{Payable: n("96.00")}, `PayableAmount currencyID="EUR">96.00<`, []string{"BT-115"}},
+		{"a missing line", documents.Totals{Lines: n("150.00"), Payable: n("150.00")},
+			`LineExtensionAmount currencyID="EUR">150.00<`, []string{"BT-106"}},
+	} {
+		file, remarks := written(t, &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: "1",
+			IssueDate: "2026-12-01", Currency: "EUR", Totals: c.totals, Lines: []documents.Line{{NetAmount: n("100.00")}}})
+		if !strings.Contains(file, c.want) || !slices.Equal(brokenTotals(t, file), c.broken) ||
+			!slices.Equal(inconsistentTerms(remarks), c.broken) {
+			t.Errorf("%s: got %v and\n%s", c.name, remarks, file)
+		}
+	}
+}
+
+func TestCyclicSubLinesAreWrittenOnce(t *testing.T) {
+	t.Parallel()
+	tree := treeOf([]documents.Line{{No: "1", SubOf: "3"}, {No: "2", SubOf: "3"}, {No: "3", SubOf: "2"}, {No: "4", SubOf: "4"}})
+	if want := []int{2, 2, topLevel, topLevel}; !slices.Equal(tree.parent, want) {
+		t.Errorf("got the parents %v, want %v", tree.parent, want)
+	}
+}
