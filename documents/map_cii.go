@@ -23,17 +23,14 @@ func mapCII(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []
 	m.ciiPeriod(&d.Detail.Dates, settlement.Child("BillingSpecifiedPeriod"))
 	m.ciiReferences(agreement, delivery, settlement)
 	m.ciiParties(agreement, delivery, settlement)
-	for terms := range settlement.All("SpecifiedTradePaymentTerms") {
-		for text := range terms.All("Description") {
-			m.addText(&d.Detail.Texts, "payment_terms", "AAB", text)
-		}
-		d.DueDate = cmp.Or(d.DueDate, m.addDate(&d.Detail.Dates, terms.Child("DueDateDateTime"), "due"))
-	}
+	m.ciiTerms(settlement)
+	m.taxType = settlement.Child("ApplicableTradeTax", "TypeCode").Text()
 	for e := range settlement.All("SpecifiedTradeAllowanceCharge") {
 		m.invoice.AllowanceCharges = append(m.invoice.AllowanceCharges, m.ciiAllowance(e))
 	}
 	for e := range settlement.All("SpecifiedLogisticsServiceCharge") { // Factur-X EXTENDED counts it among the charges
 		tax := m.ciiCategory(e.Child("AppliedTradeTax"))
+		m.usualTax(e.Child("AppliedTradeTax", "TypeCode"))
 		m.invoice.AllowanceCharges = append(m.invoice.AllowanceCharges, AllowanceCharge{Charge: true,
 			Reason: m.text(e, "Description"), Amount: m.amount(e, "AppliedAmount"), TaxCategory: tax.Category, TaxRate: tax.Rate})
 	}
@@ -50,12 +47,14 @@ func (m *xmlMapping) ciiHead() {
 	d, context, e := m.doc, m.root.Child("ExchangedDocumentContext"), m.one(m.root, "ExchangedDocument")
 	m.setNumber(m.one(e, "ID"))
 	m.setCopy(e.Child("CopyIndicator", "Indicator"))
-	if test := m.text(context, "TestIndicator", "Indicator"); test == "true" || test == "1" {
+	if m.flag(context.Child("TestIndicator", "Indicator")) {
 		d.Test = true
 	}
 	m.setSpecification(context.Child("GuidelineSpecifiedDocumentContextParameter", "ID"),
 		context.Child("BusinessProcessSpecifiedDocumentContextParameter", "ID"))
-	d.TypeCode = m.take(m.one(e, "TypeCode"))
+	code := m.one(e, "TypeCode")
+	d.TypeCode = m.take(code)
+	m.checkType(cmp.Or(code, e, m.root))
 	d.IssueDate = m.addDate(&d.Detail.Dates, m.one(e, "IssueDateTime"), "issue")
 	m.ciiNotes(&d.Detail.Texts, e)
 }
@@ -65,7 +64,7 @@ func (m *xmlMapping) ciiNotes(list *[]Text, e edi.Element) {
 		subject := note.Child("SubjectCode")
 		code := repeatable(subject.Token())
 		for content := range note.All("Content") {
-			if m.addText(list, "note", code, content); code != "" {
+			if m.addText(list, "note", code, content); code != "" && content.Text() != "" {
 				m.take(subject)
 			}
 		}
@@ -98,11 +97,13 @@ func (m *xmlMapping) ciiReferences(agreement, delivery, settlement edi.Element) 
 	add("delivery_note", delivery.Child("DeliveryNoteReferencedDocument"))
 	add("contract", agreement.Child("ContractReferencedDocument"))
 	for e := range agreement.All("AdditionalReferencedDocument") {
-		file := e.Child("AttachmentBinaryObject")
-		if role := additionalRole(m.text(e, "TypeCode"), "tender"); role != "" && !file.Exists() {
+		code, file := e.Child("TypeCode"), e.Child("AttachmentBinaryObject")
+		if role := additionalRole(code.Text(), "tender"); role != "" && !file.Exists() {
+			m.take(code)
 			add(role, e)
 			continue
 		}
+		m.implied(code, "916") // a related document
 		s := Supporting{ID: m.text(e, "IssuerAssignedID"), Description: m.text(e, "Name"), Location: m.text(e, "URIID")}
 		for more := true; more; more = file.Exists() {
 			entry := s
@@ -129,7 +130,10 @@ func (m *xmlMapping) ciiParties(agreement, delivery, settlement edi.Element) {
 	m.addReference(&paid.References, "creditor", settlement.Child("CreditorReferenceID"))
 	for means := range settlement.All("SpecifiedTradeSettlementPaymentMeans") {
 		m.addPaymentMeans(m.text(means, "TypeCode"))
-		bank := m.identifier(means.Child("PayeeSpecifiedCreditorFinancialInstitution", "BICID"))
+		var bank Identifier
+		if means.Child("PayeePartyCreditorFinancialAccount").Exists() {
+			bank = m.identifier(means.Child("PayeeSpecifiedCreditorFinancialInstitution", "BICID"))
+		}
 		for account := range means.All("PayeePartyCreditorFinancialAccount") {
 			m.ciiAccount(paid, account, bank)
 			bank = Identifier{Value: repeatable(bank.Value), Scheme: repeatable(bank.Scheme)}
@@ -167,9 +171,12 @@ func (m *xmlMapping) ciiParty(role string, e edi.Element) Party {
 				m.text(c, "EmailURIUniversalCommunication", "URIID"))
 		case "SpecifiedTaxRegistration":
 			if id := c.Child("ID"); strings.HasPrefix(id.Attr("schemeID"), "VA") && p.TaxID == "" {
-				p.TaxID = m.take(id)
+				if p.TaxID = m.take(id); id.Attr("schemeID") == "VA" {
+					m.attr(id, "schemeID")
+				}
 			} else if number := m.take(id); number != "" {
-				p.References = append(p.References, Reference{Role: "tax_registration", Number: number})
+				p.References = append(p.References,
+					Reference{Role: "tax_registration", Qualifier: m.attr(id, "schemeID"), Number: number})
 			}
 		}
 	}
@@ -189,6 +196,7 @@ func (m *xmlMapping) ciiParty(role string, e edi.Element) Party {
 // ciiAllowance reads BG-20, BG-21, BG-27 or BG-28.
 func (m *xmlMapping) ciiAllowance(e edi.Element) AllowanceCharge {
 	category := m.ciiCategory(e.Child("CategoryTradeTax"))
+	m.usualTax(e.Child("CategoryTradeTax", "TypeCode"))
 	return AllowanceCharge{
 		Charge: m.ciiCharges(e), Code: m.text(e, "ReasonCode"), Reason: m.text(e, "Reason"),
 		Percent: m.value(e, "CalculationPercent"), Amount: m.amount(e, "ActualAmount"), Basis: m.amount(e, "BasisAmount"),
@@ -201,22 +209,25 @@ func (m *xmlMapping) ciiCharges(e edi.Element) bool {
 	return m.charges(e, cmp.Or(indicator.Child("Indicator"), indicator.Child("IndicatorString")))
 }
 
-// ciiCategory reads the type, category and rate of a tax.
+// ciiCategory reads the category and rate of a tax.
 func (m *xmlMapping) ciiCategory(e edi.Element) Tax {
-	return Tax{Type: strings.ToUpper(m.text(e, "TypeCode")), Category: m.text(e, "CategoryCode"),
-		Rate: m.value(e, "RateApplicablePercent")}
+	return Tax{Category: m.text(e, "CategoryCode"), Rate: m.value(e, "RateApplicablePercent")}
 }
 
 // ciiTaxes reads BG-23, with BT-7 and BT-8.
 func (m *xmlMapping) ciiTaxes(settlement edi.Element) {
-	dated := false
+	var dated Date
 	for e := range settlement.All("ApplicableTradeTax") {
-		t := m.ciiCategory(e)
+		t := m.typed(m.ciiCategory(e), e.Child("TypeCode"))
 		t.Basis, t.Amount = m.amount(e, "BasisAmount"), m.amount(e, "CalculatedAmount")
 		t.Exemption, t.ExemptionCode = m.text(e, "ExemptionReason"), m.text(e, "ExemptionReasonCode")
 		m.invoice.Taxes, m.places.taxes = append(m.invoice.Taxes, t), append(m.places.taxes, e.Location())
-		if !dated {
-			dated = m.addDate(&m.doc.Detail.Dates, e.Child("TaxPointDate"), "tax_point") != ""
+		if date := e.Child("TaxPointDate"); dated.Raw == "" {
+			if m.addDate(&m.doc.Detail.Dates, date, "tax_point") != "" {
+				dated = m.doc.Detail.Dates[len(m.doc.Detail.Dates)-1]
+			}
+		} else if date.Child("DateString").Text() == dated.Raw { // each tax may repeat the date
+			m.leniently(func() { m.day(date, "") })
 		}
 		code := e.Child("DueDateTypeCode")
 		if point := taxPointOf(code.Text()); point != "" && cmp.Or(m.invoice.TaxPoint, point) == point {
@@ -261,21 +272,32 @@ func (m *xmlMapping) ciiLine(e edi.Element) {
 	head, agreement := e.Child("AssociatedDocumentLineDocument"), m.one(e, "SpecifiedLineTradeAgreement")
 	settlement := m.one(e, "SpecifiedLineTradeSettlement")
 	l, detail := Line{No: m.text(head, "LineID"), SubOf: m.text(head, "ParentLineID")}, LineDetail{}
+	kind := head.Child("LineStatusReasonCode")
+	switch kind.Text() {
+	case "GROUP":
+		detail.Kind = LineGroup
+	case "INFORMATION":
+		detail.Kind = LineInformation
+	}
+	if detail.Kind != "" || kind.Text() == "DETAIL" {
+		m.take(kind)
+	}
 	m.ciiNotes(&detail.Texts, head)
 	m.ciiProduct(&l, &detail, m.one(e, "SpecifiedTradeProduct"))
 	order := agreement.Child("BuyerOrderReferencedDocument")
 	l.OrderLine, l.OrderReference = m.text(order, "LineID"), m.text(order, "IssuerAssignedID")
 	quantity := m.one(e, "SpecifiedLineTradeDelivery", "BilledQuantity")
-	l.Quantity, l.Unit = m.decimal(quantity), quantity.Attr("unitCode")
+	l.Quantity, l.Unit = m.decimal(quantity), m.attr(quantity, "unitCode")
 	net := m.one(settlement, "SpecifiedTradeSettlementLineMonetarySummation", "LineTotalAmount")
-	l.NetAmount, detail.NetAmountCurrency = m.decimal(net), m.foreign(net)
+	l.NetAmount, detail.NetAmountCurrency = m.decimal(net), m.ownCurrency(net)
 	taxed := false
 	for c := range settlement.Children() {
 		switch c.Name() {
 		case "ApplicableTradeTax":
 			if t := m.ciiCategory(c); taxed {
-				detail.Taxes = append(detail.Taxes, t)
+				detail.Taxes = append(detail.Taxes, m.typed(t, c.Child("TypeCode")))
 			} else {
+				m.usualTax(c.Child("TypeCode"))
 				l.TaxCategory, l.TaxRate, taxed = t.Category, t.Rate, true
 			}
 		case "BillingSpecifiedPeriod":
@@ -292,24 +314,46 @@ func (m *xmlMapping) ciiLine(e edi.Element) {
 		}
 	}
 	m.ciiPrices(&l, &detail, agreement)
+	m.leniently(func() { m.ciiLineDelivery(&detail, e.Child("SpecifiedLineTradeDelivery")) })
 	m.addLine(e, &l, &detail)
+}
+
+// ciiLineDelivery reads the delivery date and documents that Factur-X EXTENDED allows on a line.
+func (m *xmlMapping) ciiLineDelivery(detail *LineDetail, delivery edi.Element) {
+	for e := range delivery.Children() {
+		role := "delivery_note"
+		switch e.Name() {
+		case "ActualDeliverySupplyChainEvent":
+			m.addDate(&detail.Dates, e.Child("OccurrenceDateTime"), "delivery")
+		case "DespatchAdviceReferencedDocument":
+			role = "despatch_advice"
+			fallthrough
+		case "DeliveryNoteReferencedDocument":
+			if r := m.addReference(&detail.References, role, e.Child("IssuerAssignedID")); r != nil {
+				r.Line = m.text(e, "LineID")
+				m.addDate(&r.Dates, e.Child("FormattedIssueDateTime"), "reference")
+			}
+		}
+	}
 }
 
 // ciiPrices reads BG-29.
 func (m *xmlMapping) ciiPrices(l *Line, detail *LineDetail, agreement edi.Element) {
 	net, gross := m.one(agreement, "NetPriceProductTradePrice"), m.one(agreement, "GrossPriceProductTradePrice")
 	price, basis := m.one(net, "ChargeAmount"), m.one(net, "BasisQuantity")
-	l.Price, detail.PriceCurrency = m.decimal(price), m.foreign(price)
+	l.Price, detail.PriceCurrency = m.decimal(price), m.ownCurrency(price)
 	grossBasis := gross.Child("BasisQuantity")
 	basis = cmp.Or(basis, grossBasis) // BT-149 applies to both prices
-	l.PriceBasis, l.PriceUnit = m.decimal(basis), basis.Attr("unitCode")
+	l.PriceBasis, l.PriceUnit = m.decimal(basis), m.attr(basis, "unitCode")
 	for a := range gross.All("AppliedTradeAllowanceCharge") {
-		detail.addPriceDiscount(a.Child("ChargeIndicator").Exists() && m.ciiCharges(a), m.value(a, "ActualAmount"))
+		if amount := m.value(a, "ActualAmount"); amount.Valid() {
+			detail.addPriceDiscount(a.Child("ChargeIndicator").Exists() && m.ciiCharges(a), amount)
+		}
 	}
 	if n := m.value(gross, "ChargeAmount"); n.Valid() {
 		p := Price{Role: "gross", Price: n, Basis: l.PriceBasis, Unit: l.PriceUnit}
 		if grossBasis.Exists() && grossBasis != basis {
-			p.Basis, p.Unit = m.decimal(grossBasis), grossBasis.Attr("unitCode")
+			p.Basis, p.Unit = m.decimal(grossBasis), m.attr(grossBasis, "unitCode")
 		}
 		detail.Prices = append(detail.Prices, p)
 	}
@@ -335,6 +379,9 @@ func (m *xmlMapping) ciiProduct(l *Line, detail *LineDetail, product edi.Element
 			detail.Attributes = append(detail.Attributes, Attribute{Name: m.text(e, "Description"), Value: m.text(e, "Value")})
 		case "DesignatedProductClassification":
 			m.addClassification(detail, e.Child("ClassCode"))
+		case "IndividualTradeProductInstance":
+			detail.Serials = addLines(detail.Serials, m.text(e, "SupplierAssignedSerialID"), m.text(e, "SerialID"))
+			m.addBatch(len(m.doc.Lines), l, detail, Batch{Number: m.text(e, "BatchID")})
 		case "OriginTradeCountry":
 			m.first(&detail.Origin, e.Child("ID"))
 		}

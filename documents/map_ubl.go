@@ -2,6 +2,7 @@ package documents
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/edi"
@@ -25,18 +26,12 @@ func mapUBLInvoice(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Docum
 	m.addDate(&d.Detail.Dates, root.Child("TaxPointDate"), "tax_point")
 	for period := range root.All("InvoicePeriod") {
 		m.ublPeriod(&d.Detail.Dates, period)
-		m.invoice.TaxPoint = cmp.Or(m.invoice.TaxPoint, m.text(period, "DescriptionCode"))
+		m.first(&m.invoice.TaxPoint, period.Child("DescriptionCode"))
 	}
 	m.ublReferences()
 	m.ublInvoiceParties()
-	for terms := range root.All("PaymentTerms") {
-		for note := range terms.All("Note") {
-			m.addText(&d.Detail.Texts, "payment_terms", "AAB", note)
-		}
-		if d.DueDate == "" {
-			d.DueDate = m.addDate(&d.Detail.Dates, terms.Child("PaymentDueDate"), "due")
-		}
-	}
+	m.ublTerms()
+	m.taxType = root.Child("TaxTotal", "TaxSubtotal", "TaxCategory", "TaxScheme", "ID").Text()
 	for e := range root.All("AllowanceCharge") {
 		m.invoice.AllowanceCharges = append(m.invoice.AllowanceCharges, m.ublAllowance(e))
 	}
@@ -92,12 +87,16 @@ func (m *xmlMapping) ublType() {
 	}
 	switch d.TypeCode = cmp.Or(m.take(e), usual); {
 	case credit && !credits(d.TypeCode):
-		m.warn("type-unknown", e.Location(), "%s is not a credit note type, so the CreditNote is stored with type 381",
-			shorten(d.TypeCode))
+		if !slices.Contains(m.profile.CreditTypes, d.TypeCode) {
+			m.warn("type-unknown", e.Location(), "%s is not a credit note type, so the CreditNote is stored with type 381",
+				shorten(d.TypeCode))
+		}
 		m.invoice.RawType, d.TypeCode = d.TypeCode, usual
-	case !credit && credits(d.TypeCode):
+	case !credit && credits(d.TypeCode) && !m.profile.CreditAsInvoice:
 		m.warn("type-unknown", e.Location(), "the Invoice has the credit note type %s, and is stored as a credit note",
 			d.TypeCode)
+	default:
+		m.checkType(e)
 	}
 }
 
@@ -177,6 +176,13 @@ func (m *xmlMapping) ublInvoiceParties() {
 	m.addReference(&buyer.References, "customer_reference", root.Child("BuyerReference"))
 	m.addReference(&buyer.References, "buyer_accounting", root.Child("AccountingCost"))
 	paid, remittance := payee(&supplier, &named, payeeElement), ""
+	remit := func(e edi.Element) *Reference { // each means of payment may repeat the reference
+		if e.Text() == "" || m.take(e) == remittance {
+			return nil
+		}
+		remittance = e.Token()
+		return m.addReference(&d.Detail.References, "payment", e)
+	}
 	for means := range root.All("PaymentMeans") {
 		m.addPaymentMeans(m.text(means, "PaymentMeansCode"))
 		if due := means.Child("PaymentDueDate"); d.DueDate == "" {
@@ -185,10 +191,17 @@ func (m *xmlMapping) ublInvoiceParties() {
 			m.take(due)
 		}
 		for id := range means.All("PaymentID") {
-			if text := m.take(id); text != remittance {
-				remittance = text
-				m.addReference(&d.Detail.References, "payment", id)
+			if !m.isSlip(id) {
+				remit(id)
 			}
+		}
+		if id := means.Child("PaymentID"); id.Text() == "" || m.isSlip(id) {
+			if r := remit(means.Child("InstructionID")); r != nil && id.Text() != "" {
+				r.Also = append(r.Also, Identifier{Value: m.take(id), Scheme: "payment_slip"})
+			}
+		}
+		if creditor := m.text(means, "CreditAccount", "AccountID"); creditor != "" {
+			paid.Accounts = append(paid.Accounts, Account{Account: creditor})
 		}
 		for account := range means.All("PayeeFinancialAccount") {
 			m.ublAccount(paid, account)
@@ -204,6 +217,11 @@ func (m *xmlMapping) ublInvoiceParties() {
 		m.addDate(&d.Detail.Dates, delivery.Child("ActualDeliveryDate"), "delivery")
 		m.addParty(m.ublDelivery(delivery))
 	}
+}
+
+// isSlip reports whether a PaymentID names the kind of a Danish payment slip. InstructionID is then the reference.
+func (m *xmlMapping) isSlip(id edi.Element) bool {
+	return strings.HasPrefix(id.Attr("schemeID"), "urn:oioubl:id:paymentid") || slices.Contains(m.profile.PaymentSlips, id.Text())
 }
 
 // ublDelivery reads the place of a delivery.
@@ -231,10 +249,10 @@ func (m *xmlMapping) ublParty(role string, e edi.Element) Party {
 	}
 	m.ublAddress(&p, e.Child("PostalAddress"))
 	for tax := range e.All("PartyTaxScheme") {
-		if vat := strings.EqualFold(m.text(tax, "TaxScheme", "ID"), "VAT"); vat && p.TaxID == "" {
+		if scheme := tax.Child("TaxScheme", "ID"); p.TaxID == "" && m.implied(scheme, "VAT") {
 			p.TaxID = m.text(tax, "CompanyID")
-		} else {
-			m.addReference(&p.References, "tax_registration", tax.Child("CompanyID"))
+		} else if r := m.addReference(&p.References, "tax_registration", tax.Child("CompanyID")); r != nil {
+			r.Qualifier = m.take(scheme)
 		}
 	}
 	m.addReference(&p.References, "company_registration", legal.Child("CompanyID"))
@@ -274,6 +292,7 @@ func (m *xmlMapping) ublAccount(p *Party, e edi.Element) {
 // ublAllowance reads BG-20, BG-21, BG-27 or BG-28.
 func (m *xmlMapping) ublAllowance(e edi.Element) AllowanceCharge {
 	category := m.ublCategory(e.Child("TaxCategory"))
+	m.usualTax(e.Child("TaxCategory", "TaxScheme", "ID"))
 	return AllowanceCharge{
 		Charge: m.charges(e, m.one(e, "ChargeIndicator")),
 		Code:   m.text(e, "AllowanceChargeReasonCode"), Reason: m.text(e, "AllowanceChargeReason"),
@@ -282,39 +301,71 @@ func (m *xmlMapping) ublAllowance(e edi.Element) AllowanceCharge {
 	}
 }
 
-// ublCategory reads the type, category and rate of a tax.
+// ublCategory reads the category and rate of a tax.
 func (m *xmlMapping) ublCategory(e edi.Element) Tax {
-	return Tax{Type: strings.ToUpper(m.text(e, "TaxScheme", "ID")), Category: m.text(e, "ID"), Rate: m.value(e, "Percent")}
+	return Tax{Category: m.text(e, "ID"), Rate: m.value(e, "Percent")}
 }
 
 // ublTaxes reads BT-110, BT-111 and BG-23.
 func (m *xmlMapping) ublTaxes() {
 	m.places.totals[totalTax] = m.at
+	breakdown := func(total edi.Element) {
+		for e := range total.All("TaxSubtotal") {
+			m.invoice.Taxes, m.places.taxes = append(m.invoice.Taxes, m.ublSubtotal(e)), append(m.places.taxes, e.Location())
+		}
+	}
+	tax := &m.doc.Totals.Tax
+	var parts []Amount                                     // of a tax total that is a sum
 	for _, withBreakdown := range [...]bool{true, false} { // BT-110 accompanies the breakdown, wherever that is
 		for total := range m.root.All("TaxTotal") {
-			if total.Child("TaxSubtotal").Exists() != withBreakdown || !m.taxTotal(m.one(total, "TaxAmount")) {
+			if total.Child("TaxSubtotal").Exists() != withBreakdown {
 				continue
 			}
-			for e := range total.All("TaxSubtotal") {
-				category := m.one(e, "TaxCategory")
-				t := m.ublCategory(category)
-				t.Basis, t.Amount = m.amount(e, "TaxableAmount"), m.amount(e, "TaxAmount")
-				t.Exemption, t.ExemptionCode = m.text(category, "TaxExemptionReason"), m.text(category, "TaxExemptionReasonCode")
-				m.invoice.Taxes, m.places.taxes = append(m.invoice.Taxes, t), append(m.places.taxes, e.Location())
+			amount := m.one(total, "TaxAmount")
+			if withBreakdown && m.profile.Arithmetic && tax.Valid() && m.foreign(amount) == "" {
+				m.leniently(func() { // outside EN 16931, each type of tax may have its own total
+					if n := m.decimal(amount); n.Valid() {
+						if parts == nil {
+							parts = []Amount{{Role: "tax", Amount: *tax}}
+						}
+						*tax, parts = tax.plus(n), append(parts, Amount{Role: "tax", Amount: n})
+					}
+					breakdown(total)
+				})
+			} else if m.taxTotal(amount) {
+				breakdown(total)
 			}
 		}
 	}
+	m.doc.Detail.Amounts = append(m.doc.Detail.Amounts, parts...)
+}
+
+// ublSubtotal reads a TaxSubtotal. UBL allows the rate both inside and beside the category.
+func (m *xmlMapping) ublSubtotal(e edi.Element) Tax {
+	category := m.one(e, "TaxCategory")
+	t := m.typed(m.ublCategory(category), category.Child("TaxScheme", "ID"))
+	m.leniently(func() { m.sameOrFirst(&t.Rate, e.Child("Percent")) })
+	t.Basis, t.Amount = m.amount(e, "TaxableAmount"), m.amount(e, "TaxAmount")
+	t.Exemption, t.ExemptionCode = m.text(category, "TaxExemptionReason"), m.text(category, "TaxExemptionReasonCode")
+	return t
 }
 
 // ublTotals reads BG-22.
 func (m *xmlMapping) ublTotals() {
 	t, e := &m.doc.Totals, m.one(m.root, "LegalMonetaryTotal")
 	t.Lines = m.total(totalLines, m.one(e, "LineExtensionAmount"))
-	t.TaxExclusive = m.total(totalTaxExclusive, m.one(e, "TaxExclusiveAmount"))
+	if !m.profile.BaseAsNetTotal {
+		t.TaxExclusive = m.total(totalTaxExclusive, m.one(e, "TaxExclusiveAmount"))
+	}
 	t.TaxInclusive = m.total(totalTaxInclusive, m.one(e, "TaxInclusiveAmount"))
 	t.Allowances = m.total(totalAllowances, m.one(e, "AllowanceTotalAmount"))
 	t.Charges = m.total(totalCharges, m.one(e, "ChargeTotalAmount"))
 	t.Prepaid = m.total(totalPrepaid, m.one(e, "PrepaidAmount"))
 	t.Rounding = m.total(totalRounding, m.one(e, "PayableRoundingAmount"))
 	t.Payable = m.total(totalPayable, m.one(e, "PayableAmount"))
+	if m.profile.TaxAsNetTotal && t.Tax.Valid() && t.TaxExclusive.Valid() && near(t.TaxExclusive, t.Tax, Number{}) {
+		if t.TaxExclusive = (Number{}); t.Lines.Valid() {
+			t.TaxExclusive = t.Lines.minus(t.Allowances).plus(t.Charges)
+		}
+	}
 }

@@ -3,13 +3,13 @@ package documents
 import (
 	"cmp"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/en16931"
 )
 
 // xmlMapping is the state that the UBL and CII mappers share. Values are stored as the EN 16931 binding of INVOIC
@@ -18,8 +18,14 @@ type xmlMapping struct {
 	mapping
 	root    edi.Element
 	cii     bool
-	invoice *Invoice // nil for a despatch advice
-	used    []bool   // by Element.Index: the element's value is in the document
+	invoice *Invoice         // nil for a despatch advice
+	used    []uint8          // by Element.Index: the parts of the element that are in the document; see usedText
+	profile *en16931.Profile // nil for a despatch advice
+	taxType string           // the type of the first tax in the breakdown, which lines, allowances and charges do not repeat
+	lenient bool             // see leniently
+
+	batches map[lineBatch]bool // see addBatch
+	packed  []edi.Element      // the first element of each of Document.Packages
 }
 
 func beginXML(ic *edi.Interchange, i int, b *edi.Body, class string, by *Reading) *xmlMapping {
@@ -27,11 +33,11 @@ func beginXML(ic *edi.Interchange, i int, b *edi.Body, class string, by *Reading
 	if x == nil {
 		x = &edi.XML{}
 	}
-	m := &xmlMapping{mapping: begin(ic, i, class, by), root: x.Root, used: make([]bool, x.Root.Index()+x.Root.Size()+1)}
+	m := &xmlMapping{mapping: begin(ic, i, class, by), root: x.Root, used: make([]uint8, x.Root.Index()+x.Root.Size()+1)}
 	m.at, m.places.body, m.places.root = x.Root.Location(), b, x.Root
 	m.doc.content, m.doc.contentOnly = x.Content, x.Undated
 	if class == ClassInvoice {
-		m.invoice = &Invoice{}
+		m.invoice, m.profile = &Invoice{}, en16931.Declared(x.Root)
 		m.doc.Detail.Invoice = m.invoice
 	}
 	return m
@@ -42,8 +48,53 @@ func (m *xmlMapping) take(e edi.Element) string {
 	if !e.Exists() {
 		return ""
 	}
-	m.used[e.Index()] = true
+	m.used[e.Index()] |= usedText
 	return e.Token()
+}
+
+// attr marks an attribute of e as mapped and returns its value.
+func (m *xmlMapping) attr(e edi.Element, name string) string {
+	for i, a := range e.Attributes() {
+		if a.Name == name {
+			m.used[e.Index()] |= usedAttribute(i)
+			return a.Value
+		}
+	}
+	return ""
+}
+
+// implied marks e as mapped if its text is one of the values, which the document expresses in another way. It reports
+// whether the text is one of them.
+func (m *xmlMapping) implied(e edi.Element, values ...string) bool {
+	found := e.Exists() && slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, e.Text()) })
+	if found {
+		m.take(e)
+	}
+	return found
+}
+
+// flag reads an xsd:boolean. Any other text remains unmapped.
+func (m *xmlMapping) flag(e edi.Element) bool {
+	m.implied(e, "false", "0")
+	return (e.Text() == "true" || e.Text() == "1") && m.take(e) != ""
+}
+
+// leniently calls read, during which an invalid number or date remains unmapped instead of rejecting the message. It
+// is for optional details, which are no reason to reject a document, least of all one that an earlier release stored.
+func (m *xmlMapping) leniently(read func()) {
+	before := m.lenient
+	m.lenient = true
+	read()
+	m.lenient = before
+}
+
+// invalid rejects the message because of the text of e, or leaves that text unmapped; see leniently.
+func (m *xmlMapping) invalid(code string, e edi.Element, text string) {
+	if m.lenient {
+		m.used[e.Index()] = 0
+		return
+	}
+	m.report(edi.SeverityError, code, "", e.Location(), text)
 }
 
 // text is take for the element at a path.
@@ -96,7 +147,7 @@ func (m *xmlMapping) decimal(e edi.Element) Number {
 	text := m.take(e)
 	n, ok := xmlDecimal(text)
 	if !ok {
-		m.report(edi.SeverityError, "invalid-number", "", e.Location(), fmt.Sprintf("%s is %q; expected a number of at most "+
+		m.invalid("invalid-number", e, fmt.Sprintf("%s is %q; expected a number of at most "+
 			"%d digits with a decimal point and no thousands separators, such as 1234.50", e.Name(), shorten(text), maxDigits))
 	}
 	return n
@@ -111,6 +162,15 @@ func (m *xmlMapping) foreign(e edi.Element) string {
 		return currency
 	}
 	return ""
+}
+
+// ownCurrency is foreign for an amount that has a field for its currency.
+func (m *xmlMapping) ownCurrency(e edi.Element) string {
+	currency := m.foreign(e)
+	if currency != "" {
+		m.attr(e, "currencyID")
+	}
+	return currency
 }
 
 // amount is value for an amount that has no field for a currency of its own.
@@ -134,7 +194,7 @@ func (m *xmlMapping) total(kind totalKind, e edi.Element) Number {
 	if currency == "" || !n.Valid() {
 		return n
 	}
-	m.invoice.ForeignTotals = append(m.invoice.ForeignTotals, Amount{Role: totalWords[kind], Amount: n, Currency: currency})
+	m.invoice.ForeignTotals = append(m.invoice.ForeignTotals, Amount{Role: totalWords[kind], Amount: n, Currency: m.ownCurrency(e)})
 	m.warn("currency-mismatch", e.Location(), "%s is in %s, but the invoice currency is %s", e.Name(), shorten(currency),
 		shorten(m.doc.Currency))
 	return Number{}
@@ -148,6 +208,7 @@ func (m *xmlMapping) taxTotal(e edi.Element) bool {
 	case inTaxCurrency && (currency != d.Currency || d.Totals.Tax.Valid()):
 		if n := m.decimal(e); n.Valid() {
 			d.Detail.Amounts = append(d.Detail.Amounts, Amount{Role: "tax_in_tax_currency", Amount: n, Currency: currency})
+			m.attr(e, "currencyID")
 		}
 		return false
 	case !d.Totals.Tax.Valid():
@@ -177,11 +238,16 @@ func (m *xmlMapping) charges(group, indicator edi.Element) bool {
 func (m *xmlMapping) day(e edi.Element, role string) (Date, bool) {
 	d := Date{Role: role, Qualifier: e.Name()}
 	for inner := range e.Children() {
-		e = inner
+		if e.Text() == "" {
+			e = inner
+		}
 		break
 	}
-	if d.Raw, d.Format = m.take(e), e.Attr("format"); d.Raw == "" {
+	if d.Raw = m.take(e); d.Raw == "" {
 		return d, false
+	}
+	if d.Format = e.Attr("format"); m.cii {
+		m.attr(e, "format")
 	}
 	if n := len(time.DateOnly); len(d.Raw) >= n && d.Raw[4] == '-' {
 		rest := d.Raw[n:]
@@ -201,8 +267,7 @@ func (m *xmlMapping) day(e edi.Element, role string) (Date, bool) {
 	if m.cii {
 		form = `YYYYMMDD with format="102"`
 	}
-	m.report(edi.SeverityError, "invalid-date", "", e.Location(),
-		fmt.Sprintf("%s is %q; expected a valid date as %s", d.Qualifier, shorten(d.Raw), form))
+	m.invalid("invalid-date", e, fmt.Sprintf("%s is %q; expected a valid date as %s", d.Qualifier, shorten(d.Raw), form))
 	return d, false
 }
 
@@ -222,7 +287,7 @@ func (m *xmlMapping) addReference(list *[]Reference, role string, e edi.Element)
 		return nil
 	}
 	r := Reference{Role: role, Number: number}
-	if scheme := e.Attr("schemeID"); scheme != "" {
+	if scheme := m.attr(e, "schemeID"); scheme != "" {
 		r.Also = []Identifier{{Value: number, Scheme: scheme}}
 	}
 	*list = append(*list, r)
@@ -232,13 +297,13 @@ func (m *xmlMapping) addReference(list *[]Reference, role string, e edi.Element)
 // addText appends the text in e, if there is any.
 func (m *xmlMapping) addText(list *[]Text, role, subject string, e edi.Element) {
 	if text := m.prose(e); text != "" {
-		*list = append(*list, Text{Role: role, Subject: subject, Text: text, Language: e.Attr("languageID")})
+		*list = append(*list, Text{Role: role, Subject: subject, Text: text, Language: m.attr(e, "languageID")})
 	}
 }
 
 func (m *xmlMapping) identifier(e edi.Element) Identifier {
 	if value := m.take(e); value != "" {
-		return Identifier{Value: value, Scheme: e.Attr("schemeID")}
+		return Identifier{Value: value, Scheme: m.attr(e, "schemeID")}
 	}
 	return Identifier{}
 }
@@ -300,7 +365,7 @@ func (m *xmlMapping) attach(s *Supporting, e edi.Element) {
 		return
 	}
 	m.take(e)
-	s.File, s.MediaType = e.Attr("filename"), e.Attr("mimeCode")
+	s.File, s.MediaType = m.attr(e, "filename"), m.attr(e, "mimeCode")
 	switch {
 	case !file.Valid:
 		m.warn("attachment-invalid", e.Location(), "the attachment %q is not valid base64", shorten(cmp.Or(s.File, s.ID)))
@@ -324,7 +389,7 @@ func (m *xmlMapping) setNumber(e edi.Element) {
 
 // setCopy reads a CopyIndicator.
 func (m *xmlMapping) setCopy(e edi.Element) {
-	if text := m.take(e); text == "true" || text == "1" {
+	if m.flag(e) {
 		m.doc.Function = "31"
 	}
 }
@@ -391,61 +456,36 @@ func (m *xmlMapping) xmlIssuer(roles ...string) Identifier {
 func (m *xmlMapping) finishInvoice() (*Document, []*edi.Error) {
 	d := m.doc
 	d.Issuer, d.Supplier, d.Buyer = m.xmlIssuer("supplier"), m.short("supplier"), m.short("buyer")
-	if m.finish(); m.refused == 0 {
-		m.checkInvoice()
+	return m.finish(m.checkInvoice)
+}
+
+// finish stores the values that no field took, and runs check unless the message is rejected.
+func (m *xmlMapping) finish(check func()) (*Document, []*edi.Error) {
+	d := m.doc
+	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
+	if m.refused > 0 {
+		return m.end()
+	}
+	if d.IssueDate == "" && m.invoice == nil { // BR-03 covers an invoice
+		m.warn("issue-date-missing", m.at, "the document has no issue date")
+	}
+	notable := m.keepUnmapped()
+	check()
+	for _, v := range notable {
+		m.reportUnmapped(v.kind, v.name, v.value, v.at.Location())
 	}
 	return m.end()
 }
 
-func (m *xmlMapping) finish() {
-	d := m.doc
-	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
-	if d.IssueDate == "" && m.refused == 0 && m.invoice == nil { // BR-03 covers an invoice
-		m.warn("issue-date-missing", m.at, "the document has no issue date")
-	}
-	m.keepUnmapped()
+// typed returns t with the tax type in e.
+func (m *xmlMapping) typed(t Tax, e edi.Element) Tax {
+	t.Type = strings.ToUpper(m.take(e))
+	return t
 }
 
-// Limits on the unmapped elements that are kept with a document.
-const (
-	maxOtherElements = 1000
-	maxOtherBytes    = 1 << 20
-)
-
-// keepUnmapped adds the values that no field took to the Other list of their line or of the document, each as an
-// array of the element's path, its text and its attributes as name=value.
-func (m *xmlMapping) keepUnmapped() {
-	lines := map[edi.Element]int(nil)
-	count, size := 0, 0
-	for e := range m.root.Descendants() {
-		if m.used[e.Index()] || e.Text() == "" {
-			continue
-		}
-		if count++; count > maxOtherElements || size > maxOtherBytes {
-			m.note("elements-omitted", e.Location(), "further unmapped elements are not listed in the document")
-			return
-		}
-		if lines == nil {
-			lines = make(map[edi.Element]int, len(m.places.elements))
-			for i, line := range m.places.elements {
-				lines[line] = i
-			}
-		}
-		list, path := &m.doc.Detail.Other, e.Name()
-		for p := e.Parent(); p != m.root; p = p.Parent() {
-			if i, ok := lines[p]; ok {
-				list = &m.doc.Lines[i].detail().Other
-				break
-			}
-			path = p.Name() + "/" + path
-		}
-		entry := appendJSON(append(appendJSON([]byte{'['}, path), ','), e.Token())
-		for _, a := range e.Attributes() {
-			entry = appendJSON(append(entry, ','), a.Name+"="+a.Value)
-		}
-		*list, size = append(*list, json.RawMessage(append(entry, ']'))), size+len(entry)
-	}
-}
+// usualTax is for the tax type of a line, allowance or charge, which has no field. It remains unmapped unless it is
+// the type of the invoice's first tax.
+func (m *xmlMapping) usualTax(e edi.Element) { m.implied(e, cmp.Or(m.taxType, "VAT")) }
 
 // findElement returns the first element inside e that corresponds to spots, or else e.
 func findElement(e edi.Element, spots []spot) edi.Element {

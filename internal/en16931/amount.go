@@ -79,6 +79,12 @@ func (a amount) isZero() bool { return !a.missing && a.value.IsZero() }
 
 func (a amount) equals(b amount) bool { return !a.missing && !b.missing && a.value.Equal(b.value) }
 
+// within reports whether a and b are at most slack apart.
+func (a amount) within(slack, b amount) bool {
+	d := a.minus(b)
+	return !d.missing && d.value.Abs().LessThanOrEqual(slack.value)
+}
+
 // near reports whether a and b are less than one currency unit apart.
 func (a amount) near(b amount) bool {
 	d := a.minus(b)

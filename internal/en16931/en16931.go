@@ -1,6 +1,7 @@
 // Package en16931 checks a UBL or CII invoice against the business rules of EN 16931-1: mandatory fields (BR-nn),
 // calculations (BR-CO), decimal places (BR-DEC) and VAT categories (BR-S, BR-Z and so on). It does not check the XML
-// schema, code lists (BR-CL), syntax restrictions or national rules.
+// schema, code lists (BR-CL), syntax restrictions or national rules. A [Profile] selects the rules that an invoice
+// claims to follow.
 //
 // Where the standard leaves room, such as for rounding tolerances, each syntax is treated as in release 1.3.16 of the
 // CEN validation artefacts, so that a sender's own validator gives the same result.
@@ -16,13 +17,18 @@ import (
 // description in the form that fmt.Sprintf takes.
 type Report func(rule string, at edi.Element, format string, args ...any)
 
-// Check reports the violations in an Invoice, CreditNote or CrossIndustryInvoice element. It takes linear time.
-func Check(root edi.Element, report Report) {
-	c := &checker{root: root, report: report}
-	if root.Name() == "CrossIndustryInvoice" {
-		c.syntax = cii
+// Check reports the violations of the profile's rules in an Invoice, CreditNote or CrossIndustryInvoice element. It
+// takes linear time.
+func (p *Profile) Check(root edi.Element, report Report) {
+	c := &checker{syntax: syntaxOf(root), profile: p, root: root}
+	c.report = func(rule string, at edi.Element, format string, args ...any) {
+		if p.Adopts(rule) {
+			report(rule, at, format, args...)
+		}
 	}
-	c.apply(fieldRules, root)
+	if c.apply(fieldRules, root); p.Arithmetic {
+		return
+	}
 	sums := c.sumAmounts()
 	c.checkTotals(sums)
 	c.checkVAT(sums)
@@ -35,10 +41,19 @@ const (
 	cii
 )
 
+func syntaxOf(root edi.Element) syntax {
+	if root.Name() == "CrossIndustryInvoice" {
+		return cii
+	}
+	return ubl
+}
+
 type checker struct {
-	syntax syntax
-	root   edi.Element
-	report Report
+	syntax  syntax
+	profile *Profile
+	slack   amount // the difference that a sum may have; zero unless the profile is extended
+	root    edi.Element
+	report  Report
 }
 
 // term is a business term or group, with its paths in each syntax relative to the enclosing group.

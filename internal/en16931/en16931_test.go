@@ -34,7 +34,7 @@ func brokenRules(t *testing.T, text []byte) (ids []string) {
 	t.Helper()
 	_, body := parse(t, text)
 	seen := map[string]bool{}
-	en16931.Check(body.XML.Root, func(rule string, at edi.Element, format string, args ...any) {
+	en16931.Core.Check(body.XML.Root, func(rule string, at edi.Element, format string, args ...any) {
 		message, key := fmt.Sprintf(format, args...), rule+" "+at.Path()
 		if !at.Exists() || strings.Contains(message, "%!") || seen[key] {
 			t.Errorf("malformed or repeated: %s: %s", key, message)
@@ -94,7 +94,7 @@ func BenchmarkCheck(b *testing.B) {
 		b.Run(fmt.Sprint(lines, " lines"), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				en16931.Check(body.XML.Root, func(string, edi.Element, string, ...any) {})
+				en16931.Core.Check(body.XML.Root, func(string, edi.Element, string, ...any) {})
 			}
 		})
 	}

@@ -159,15 +159,16 @@ var fieldRules = []rule{
 	present("BR-16", line),
 	forEach(line,
 		filled("BR-21", bind("the line identifier (BT-126)", "ID", "AssociatedDocumentLineDocument/LineID")),
-		present("BR-22", bind("the quantity (BT-129)", "InvoicedQuantity|CreditedQuantity", "SpecifiedLineTradeDelivery/BilledQuantity")),
-		present("BR-23", bind("the unit of the quantity (BT-130)", "InvoicedQuantity@unitCode|CreditedQuantity@unitCode",
-			"SpecifiedLineTradeDelivery/BilledQuantity@unitCode")),
-		present("BR-24", lineAmount), twoDecimals("BR-DEC-23", lineAmount),
+		ifCounted(
+			present("BR-22", bind("the quantity (BT-129)", "InvoicedQuantity|CreditedQuantity", "SpecifiedLineTradeDelivery/BilledQuantity")),
+			present("BR-23", bind("the unit of the quantity (BT-130)", "InvoicedQuantity@unitCode|CreditedQuantity@unitCode",
+				"SpecifiedLineTradeDelivery/BilledQuantity@unitCode")),
+			present("BR-24", lineAmount), present("BR-26", netPrice), categorised("BR-CO-04", lineVAT)),
+		twoDecimals("BR-DEC-23", lineAmount),
 		filled("BR-25", bind("the item name (BT-153)", "Item/Name", product+"Name")),
-		present("BR-26", netPrice), notNegative("BR-27", netPrice),
+		notNegative("BR-27", netPrice),
 		forEach(bind("BT-148", "Price/AllowanceCharge/BaseAmount", "SpecifiedLineTradeAgreement/GrossPriceProductTradePrice/ChargeAmount"),
 			notNegative("BR-28", bind("the gross price (BT-148)", ".", "."))),
-		categorised("BR-CO-04", lineVAT),
 		forEach(bind("BG-26", "InvoicePeriod", ciiLine+"BillingSpecifiedPeriod"), ordered("BR-30"),
 			present("BR-CO-20", bind("the start or end of the line's period", "StartDate|EndDate", "StartDateTime|EndDateTime"))),
 		forEach(bind("BG-27 and BG-28", "AllowanceCharge", ciiLine+"SpecifiedTradeAllowanceCharge"),
@@ -186,6 +187,15 @@ var fieldRules = []rule{
 var attributeName = bind("the item attribute (BG-32)", "Name", "Description")
 
 func all(rules ...rule) rule { return func(c *checker, e edi.Element) { c.apply(rules, e) } }
+
+// ifCounted applies rules to a line that counts towards the totals.
+func ifCounted(rules ...rule) rule {
+	return func(c *checker, e edi.Element) {
+		if c.counts(e) {
+			c.apply(rules, e)
+		}
+	}
+}
 
 // address requires a party's postal address and its country. In UBL, the country of a missing address is not reported.
 func address(addressID, countryID, party, inUBL, inCII string) rule {
@@ -220,6 +230,7 @@ func (c *checker) hasVATID(party edi.Element) bool { return c.some(party, regist
 // identified implements BR-CO-26. In UBL, the SEPA creditor identifier shares its element with party identifiers.
 func (c *checker) identified(party edi.Element) bool {
 	return c.hasVATID(party) || c.has(party, legalID) || c.has(party, globalID) ||
+		c.profile.anyTax && c.some(party, registration, func(e edi.Element) bool { return c.has(e, taxID) }) ||
 		c.some(party, partyID, func(id edi.Element) bool { return id.Attr("schemeID") != "SEPA" })
 }
 

@@ -1,7 +1,7 @@
 package en16931
 
 import (
-	"strings"
+	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi"
 )
@@ -43,6 +43,7 @@ type sums struct {
 	total      tally
 	byCategory map[string]tally
 	byRate     map[[2]string]*tally            // by category and normalised rate
+	bases      map[[2]string]amount            // the taxable amounts, by the same key; see mergeBreakdowns
 	first      map[string][sources]edi.Element // the first use of each category in the table
 }
 
@@ -67,7 +68,12 @@ func (c *checker) sumAmounts() *sums {
 		}
 		return true
 	}
-	c.each(c.root, line, func(e edi.Element) bool { return add(fromLines, c.text(e, lineAmount), c.vatOf(e, lineVAT)) })
+	c.each(c.root, line, func(e edi.Element) bool {
+		return !c.counts(e) || add(fromLines, c.text(e, lineAmount), c.vatOf(e, lineVAT))
+	})
+	c.each(c.root, logisticsCharge, func(e edi.Element) bool {
+		return !c.profile.extended || add(fromCharges, c.text(e, logisticsAmount), c.vatOf(e, logisticsVAT))
+	})
 	c.each(c.root, adjustment, func(e edi.Element) bool {
 		switch c.text(e, isCharge) {
 		case "true", "1":
@@ -83,14 +89,34 @@ func (c *checker) sumAmounts() *sums {
 		s.byCategory[key[0]] = category
 		s.total.add(t)
 	}
+	if n := s.total.count; c.profile.extended { // BR-FXEXT-CO-10 to BR-FXEXT-CO-15: a cent for each amount
+		c.slack.value = decimal.New(int64(n[fromLines]+n[fromAllowances]+n[fromCharges]), -2)
+	}
 	return s
+}
+
+// The terms that Factur-X EXTENDED adds to the totals.
+var (
+	lineKind        = bind("the subtype of the line (BT-X-8)", "", "AssociatedDocumentLineDocument/LineStatusReasonCode")
+	logisticsCharge = bind("a logistics charge", "", settlement+"SpecifiedLogisticsServiceCharge")
+	logisticsAmount = bind("the amount of the logistics charge", "", "AppliedAmount")
+	logisticsVAT    = bind("the VAT category of the logistics charge", "", "AppliedTradeTax")
+)
+
+// counts reports whether a line counts towards the totals.
+func (c *checker) counts(line edi.Element) bool {
+	if !c.profile.extended {
+		return true
+	}
+	kind := c.text(line, lineKind)
+	return kind != "GROUP" && kind != "INFORMATION"
 }
 
 func (c *checker) amount(e edi.Element, t *term) amount { return parseAmount(c.text(e, t)) }
 
 // expect reports the rule unless the stated amount of t equals the calculated one.
 func (c *checker) expect(id string, t *term, stated, calculated amount, formula string) {
-	if !stated.equals(calculated) {
+	if !stated.equals(calculated) && (id == "BR-CO-16" || !stated.within(c.slack, calculated)) {
 		c.mismatch(id, c.near(c.root, t), t, stated, calculated, formula)
 	}
 }
@@ -119,7 +145,11 @@ func (c *checker) checkTotals(s *sums) {
 	if c.syntax == cii || !allowed.missing || !charged.missing {
 		calculated = calculated.round(2)
 	}
-	c.expect("BR-CO-13", netTotal, net, calculated, "lines minus allowances plus charges")
+	if c.profile.taxInside && c.text(c.root, taxIncluded) == "true" {
+		c.expect("BR-CO-13", grossTotal, gross, calculated, "lines minus allowances plus charges, which include the tax")
+	} else {
+		c.expect("BR-CO-13", netTotal, net, calculated, "lines minus allowances plus charges")
+	}
 
 	c.checkTaxTotals(net, gross)
 
@@ -132,11 +162,14 @@ func (c *checker) checkTotals(s *sums) {
 	c.expect("BR-CO-16", payable, c.amount(c.root, payable), due, "the total with VAT minus the paid amount plus rounding")
 }
 
-var thirdPartyAmount = bind("a third-party amount", "PrepaidPayment/PaidAmount", "")
+var (
+	thirdPartyAmount = bind("a third-party amount", "PrepaidPayment/PaidAmount", "")
+	taxIncluded      = bind("the indicator that amounts include the tax", "TaxTotal/TaxIncludedIndicator", "")
+)
 
 // thirdPartyAmounts returns what the XRechnung extension, which replaces BR-CO-16, adds to the amount due.
 func (c *checker) thirdPartyAmounts() (sum amount) {
-	if strings.Contains(c.text(c.root, specification), ":extension:xrechnung") {
+	if c.profile.thirdParty {
 		c.each(c.root, thirdPartyAmount, func(e edi.Element) bool {
 			sum = sum.plus(parseAmount(e.Text()).orZero())
 			return true

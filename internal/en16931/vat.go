@@ -135,6 +135,9 @@ func (c *checker) checkRate(k *category, from source, v vat) {
 func (c *checker) checkVAT(s *sums) {
 	counts, first := map[string]int{}, map[string]edi.Element{} // of the breakdowns, by category
 	hasLines := s.total.count[fromLines] > 0
+	if c.profile.extended {
+		c.mergeBreakdowns(s)
+	}
 	c.each(c.root, breakdown, func(e edi.Element) bool {
 		v := c.vatOf(e, breakdownVAT)
 		if counts[v.category]++; counts[v.category] == 1 {
@@ -178,10 +181,21 @@ func (c *checker) checkVAT(s *sums) {
 	c.checkSplitPayment(s, counts)
 }
 
+// mergeBreakdowns adds up the taxable amounts by category and rate. Factur-X EXTENDED allows several entries for one
+// pair, which differ in their exemption reason.
+func (c *checker) mergeBreakdowns(s *sums) {
+	s.bases = map[[2]string]amount{}
+	c.each(c.root, breakdown, func(e edi.Element) bool {
+		key := c.vatOf(e, breakdownVAT).key()
+		s.bases[key] = s.bases[key].plus(c.amount(e, taxableAmount))
+		return true
+	})
+}
+
 // breakdownsFit implements rule 01: whether n breakdowns fit the uses of the category.
 func (c *checker) breakdownsFit(k *category, uses *tally, n int) bool {
 	switch {
-	case k.taxed() && c.syntax == ubl:
+	case k.taxed() && c.syntax == ubl, c.profile.extended && k.rate != noRate:
 		return uses.used() == (n > 0)
 	case k.taxed(): // the CII artefacts detect a missing breakdown only for a single use
 		return n > 0 || uses.count[fromLines] != 1 && uses.count[fromAllowances]+uses.count[fromCharges] != 1
@@ -252,6 +266,9 @@ func (c *checker) checkBreakdown(e edi.Element, v vat, s *sums, hasLines bool) {
 		ok = hasLines && basis.near(net)
 	default:
 		ok = hasLines && basis.equals(net)
+	}
+	if c.profile.extended && !ok {
+		ok = s.bases[v.key()].within(c.slack, net)
 	}
 	if !ok {
 		c.mismatch(k.rules+"08", c.near(e, taxableAmount), taxableAmount, basis, net, "the total of the lines, allowances and charges that it covers")

@@ -315,7 +315,7 @@ func TestFaultsAreLocated(t *testing.T) {
 
 func TestUnmappedElementsAreKept(t *testing.T) {
 	t.Parallel()
-	d := clean(t, sample(t, "invoice", "<cbc:Name>Salz", `<cbc:PackQuantity unitCode="EA">4</cbc:PackQuantity><cbc:Name>Salz`)).doc
+	d := read(t, sample(t, "invoice", "<cbc:Name>Salz", `<cbc:PackQuantity unitCode="EA">4</cbc:PackQuantity><cbc:Name>Salz`)).doc
 	if got := fmt.Sprintf("%s", d.Lines[1].Detail.Other); got != `[["Item/PackQuantity","4","unitCode=EA"]]` {
 		t.Errorf("got %s", got)
 	}
@@ -403,9 +403,9 @@ func FuzzValues(f *testing.F) {
 
 func TestUnmappedElementsAreBounded(t *testing.T) {
 	t.Parallel()
-	r := read(t, sample(t, "invoice", "<cbc:Name>Salz", strings.Repeat("<cbc:Keyword>salt</cbc:Keyword>", 1200)+"<cbc:Name>Salz"))
+	r := read(t, sample(t, "invoice", "<cbc:Name>Salz", strings.Repeat("<cbc:Keyword>salt</cbc:Keyword>", 50_001)+"<cbc:Name>Salz"))
 	noted := slices.ContainsFunc(r.findings, func(e *edi.Error) bool { return e.Code == "elements-omitted" })
-	if r.doc == nil || !noted || len(r.doc.Lines[1].Detail.Other) > 1000 {
-		t.Errorf("posted %t with findings %v; want at most 1000 elements and a note", r.doc != nil, r.findings)
+	if r.doc == nil || !noted || len(r.doc.Lines[1].Detail.Other) != 1000 || len(r.doc.Lines[1].Detail.Unmapped) != 50_000 {
+		t.Errorf("posted %t with findings %v; want bounded lists and elements-omitted", r.doc != nil, r.findings)
 	}
 }

@@ -1,0 +1,226 @@
+package documents
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/edigw/edigw/edi"
+)
+
+// usedText is the bit of xmlMapping.used for the text of an element. The other bits are for its attributes.
+const usedText = 1
+
+// usedAttribute returns the bit for attribute i. From the eighth on it is zero, so such attributes are always kept.
+func usedAttribute(i int) uint8 { return 2 << i }
+
+// Limits on the unmapped values that are kept with a document.
+const (
+	maxUnmappedValues = 50_000
+	maxUnmappedBytes  = 4 << 20 // of their paths and values
+	maxOtherElements  = 1000
+	maxOtherBytes     = 1 << 20
+	maxSiblingNames   = 1000 // distinct names among the children of one element whose positions are counted
+)
+
+// notableValue is an unmapped value that raises a finding.
+type notableValue struct {
+	kind        valueKind
+	name, value string
+	at          edi.Element
+}
+
+// leftovers collects the values of an XML document that no field took.
+type leftovers struct {
+	*xmlMapping
+	owners  map[edi.Element]int // by element: the position of its line, or the negated position of its package
+	steps   []pathStep          // from the root to the current element
+	notable []notableValue
+	perKind [labelValue + 1]int // of notable
+
+	values, bytes, others, otherBytes int
+	omitted                           bool
+}
+
+// pathStep is an element's name, with its position from 1 among the siblings that have the name.
+type pathStep struct {
+	name     string
+	position int
+}
+
+// keepUnmapped adds every text and attribute that no field took to the Unmapped list of its line or package, or else
+// of the document. It returns the values that need a finding, the most serious first.
+func (m *xmlMapping) keepUnmapped() []notableValue {
+	if !m.leftIn(m.root) {
+		return nil
+	}
+	k := leftovers{xmlMapping: m, owners: make(map[edi.Element]int, len(m.places.elements)+len(m.packed))}
+	for i, e := range m.packed {
+		k.owners[e] = -i - 1
+	}
+	for i, e := range m.places.elements {
+		k.owners[e] = i + 1
+	}
+	k.walk(m.root, 0, 0)
+	slices.SortStableFunc(k.notable, func(a, b notableValue) int { return cmp.Compare(b.kind, a.kind) })
+	return k.notable
+}
+
+// leftIn reports whether e or an element inside it has an unmapped value.
+func (m *xmlMapping) leftIn(e edi.Element) bool {
+	if m.left(e) {
+		return true
+	}
+	for inner := range e.Descendants() {
+		if m.left(inner) {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *xmlMapping) left(e edi.Element) bool {
+	for i, a := range e.Attributes() {
+		if m.attributeLeft(e, i, a) {
+			return true
+		}
+	}
+	return m.textLeft(e)
+}
+
+func (m *xmlMapping) textLeft(e edi.Element) bool {
+	return m.used[e.Index()]&usedText == 0 && e.Text() != ""
+}
+
+// attributeLeft reports whether a, which is attribute i of e, is unmapped. The invoice currency is implied everywhere.
+func (m *xmlMapping) attributeLeft(e edi.Element, i int, a edi.Attribute) bool {
+	return m.used[e.Index()]&usedAttribute(i) == 0 && a.Value != "" && (a.Value != m.doc.Currency || a.Name != "currencyID")
+}
+
+// walk keeps the unmapped values in and below e. They belong to owner, whose element is at depth base.
+func (k *leftovers) walk(e edi.Element, owner, base int) {
+	if own, ok := k.owners[e]; ok {
+		owner, base = own, len(k.steps)
+	}
+	if k.textLeft(e) {
+		k.keep(e, owner, base, "", e.Token())
+		k.keepOther(e)
+	}
+	for i, a := range e.Attributes() {
+		if k.attributeLeft(e, i, a) {
+			k.keep(e, owner, base, a.Name, a.Value)
+		}
+	}
+	if e.Size() == 1 {
+		return
+	}
+	positions := map[string]int{}
+	for c := range e.Children() {
+		if len(positions) < maxSiblingNames || positions[c.Name()] > 0 {
+			positions[c.Name()]++
+		}
+		if k.leftIn(c) {
+			k.steps = append(k.steps, pathStep{c.Name(), positions[c.Name()]})
+			k.walk(c, owner, base)
+			k.steps = k.steps[:len(k.steps)-1]
+		}
+	}
+}
+
+// path returns the path from the element at depth base to the current element or one of its attributes. If indexed is
+// set, an element that is not the first with its name has its position, as in Note[2].
+func (k *leftovers) path(base int, attribute string, indexed bool) string {
+	parts := make([]string, 0, len(k.steps)-base+1)
+	for _, s := range k.steps[base:] {
+		if indexed && s.position > 1 {
+			s.name += "[" + strconv.Itoa(s.position) + "]"
+		}
+		parts = append(parts, s.name)
+	}
+	if attribute != "" {
+		parts = append(parts, "@"+attribute)
+	}
+	return cmp.Or(strings.Join(parts, "/"), ".")
+}
+
+// keep stores the text or an attribute of e, and records it if it needs a finding.
+func (k *leftovers) keep(e edi.Element, owner, base int, attribute, value string) {
+	if kind := k.kindOf(e, attribute); kind != plainValue && k.perKind[kind] < maxUnmapped {
+		name := localName(e.Parent().Name()) + "/" + localName(e.Name())
+		if attribute != "" {
+			name += "/@" + attribute
+		}
+		if !slices.ContainsFunc(k.notable, func(v notableValue) bool { return v.name == name && v.kind == kind }) {
+			k.notable = append(k.notable, notableValue{kind, name, value, e})
+			k.perKind[kind]++
+		}
+	}
+	if k.values >= maxUnmappedValues || k.bytes >= maxUnmappedBytes {
+		if !k.omitted {
+			k.warn("elements-omitted", e.Location(), "the document has more than %d unmapped values, or %d MiB of them; "+
+				"the rest remain only in the payload", maxUnmappedValues, maxUnmappedBytes>>20)
+		}
+		k.omitted = true
+		return
+	}
+	list := &k.doc.Detail.Unmapped
+	if owner > 0 {
+		list = &k.doc.Lines[owner-1].detail().Unmapped
+	} else if owner < 0 {
+		list = &k.doc.Packages[-owner-1].detail().Unmapped
+	}
+	u := Unmapped{Path: k.path(base, attribute, true), Value: value}
+	*list, k.values, k.bytes = append(*list, u), k.values+1, k.bytes+len(u.Path)+len(value)
+}
+
+// keepOther adds e to an Other list, as an array of its path, its text and its attributes as name=value.
+func (k *leftovers) keepOther(e edi.Element) {
+	if k.others >= maxOtherElements || k.otherBytes > maxOtherBytes {
+		return
+	}
+	list, base := &k.doc.Detail.Other, len(k.steps)-1
+	for p := e.Parent(); p.Exists(); p, base = p.Parent(), base-1 {
+		if line := k.owners[p]; line > 0 {
+			list = &k.doc.Lines[line-1].detail().Other
+			break
+		}
+	}
+	entry := appendJSON(append(appendJSON([]byte{'['}, k.path(max(base, 0), "", false)), ','), e.Token())
+	for _, a := range e.Attributes() {
+		entry = appendJSON(append(entry, ','), a.Name+"="+a.Value)
+	}
+	*list, k.others, k.otherBytes = append(*list, json.RawMessage(append(entry, ']'))), k.others+1, k.otherBytes+len(entry)
+}
+
+// localName returns the name of an element without its namespace.
+func localName(name string) string { return name[strings.LastIndexByte(name, '}')+1:] }
+
+// kindOf classifies the unmapped text or attribute of e. Both syntaxes end a name with its data type.
+func (k *leftovers) kindOf(e edi.Element, attribute string) valueKind {
+	name, parent := localName(e.Name()), localName(e.Parent().Name())
+	endsIn := func(suffixes ...string) bool {
+		return slices.ContainsFunc(suffixes, func(s string) bool { return strings.HasSuffix(name, s) })
+	}
+	switch {
+	case attribute == "currencyID" && !k.textLeft(e):
+		return amountValue
+	case attribute == "unitCode" && !k.textLeft(e):
+		return quantityValue
+	case attribute != "":
+	case endsIn("Amount", "Percent", "Rate", "Price", "FactorNumeric"):
+		return amountValue
+	case endsIn("Quantity", "Measure"):
+		return quantityValue
+	case endsIn("Date", "DateTime", "DateString", "DateTimeString"):
+		return dateValue
+	case namesBatch(name):
+		return batchValue
+	case marksSSCC(e), isUnit(parent) && (name == "ID" || name == "ShippingMarks"):
+		return labelValue
+	case strings.Contains(parent+name, "Order") && endsIn("ID", "Number", "Reference") && name != "UUID":
+		return orderValue
+	}
+	return plainValue
+}

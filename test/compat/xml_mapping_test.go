@@ -1,0 +1,43 @@
+//go:build integration
+
+package compat_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+// The previous release mapped these inputs differently. Their keys and content digests must still be the same.
+func TestXMLStoredWithAnOlderMappingIsStillADuplicate(t *testing.T) {
+	t.Parallel()
+	names, _ := filepath.Glob(testkit.Root(t, "documents/testdata/xml") + "/*.xml") // the pattern is valid
+	if len(names) < 14 {
+		t.Fatalf("only %d inputs", len(names))
+	}
+	s := newSite(t, testkit.PreviousRelease)
+	payloads := map[string]string{}
+	for _, name := range names {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		payloads[name] = string(text)
+		if r := s.previous.send(partner, "", payloads[name]); r.state != "posted" {
+			t.Fatalf("%s in the previous release: %+v", name, r)
+		}
+	}
+	current := s.upgrade()
+	for name, text := range payloads {
+		// The comment changes the message ID, so that only the document's key and content identify the resend.
+		if r := current.send(partner, "", text+"<!-- resent -->"); r.status >= http.StatusMultipleChoices || r.state != "absorbed" {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+	if n := s.count(`select count(*) from document`); n != len(names) {
+		t.Errorf("%d documents are stored, want %d", n, len(names))
+	}
+}
