@@ -18,6 +18,19 @@ type Revision struct {
 	By      string        `json:"applied_by,omitempty"` // empty if not recorded
 	Applied time.Time     `json:"applied_at"`
 	Fields  []FieldChange `json:"fields,omitempty"`
+	// Effective lists the settings that this release reads differently from the release that stored them. Before is the
+	// stored value, and After is the value that applies.
+	Effective []FieldChange `json:"effective,omitempty"`
+}
+
+// storedRevision decodes a partner's revision as it was applied, and lists the settings whose effect has changed since.
+func storedRevision(stored []byte) (PartnerSpec, []FieldChange, error) {
+	applied, err := decodeSpec(stored, storedSpec.applied)
+	if err != nil {
+		return applied, nil, err
+	}
+	effective, err := partnerSpec(stored)
+	return applied, fieldsBetween(applied, effective), err
 }
 
 // History returns a partner's revisions, newest first. It returns at most limit revisions, and only those whose number
@@ -27,7 +40,8 @@ func (s *Store) History(ctx context.Context, partner string, before int32, limit
 	return s.history(ctx, partner, `
 		select revision, cause, applied_by, applied_at, spec
 		from partner_revision where partner_id = $1 and ($2 = 0 or revision < $2)
-		order by revision desc limit nullif($3, 0)`, before, limit, func(spec []byte) (any, error) { return partnerSpec(spec) })
+		order by revision desc limit nullif($3, 0)`, before, limit,
+		func(spec []byte) (any, []FieldChange, error) { return storedRevision(spec) })
 }
 
 // OrganisationHistory is like History, but for an organisation. An organisation that has not changed since revisions
@@ -36,35 +50,61 @@ func (s *Store) OrganisationHistory(ctx context.Context, organisation string, be
 	return s.history(ctx, organisation, `
 		select revision, cause, applied_by, applied_at, spec
 		from organisation_revision where organisation_id = $1 and ($2 = 0 or revision < $2)
-		order by revision desc limit nullif($3, 0)`, before, limit, func(spec []byte) (any, error) {
+		order by revision desc limit nullif($3, 0)`, before, limit, func(spec []byte) (any, []FieldChange, error) {
 		var o OrganisationSpec
 		err := json.Unmarshal(spec, &o)
 		o.normalise()
-		return o, err
+		return o, nil, err
 	})
 }
 
-// RevisionOf returns a partner's configuration at a revision. The error wraps ErrUnknown if there is no such revision.
+// RevisionOf returns the effective configuration of a partner's revision, which is the one that restoring it would
+// apply. The error wraps ErrUnknown if there is no such revision.
 func (s *Store) RevisionOf(ctx context.Context, partner string, number int32) (*PartnerSpec, error) {
 	return revisionOf(ctx, s.Pool, partner, number)
 }
 
-// revisionOf asks who is given: in a transaction that one, since waiting there for
-// another connection is waiting for oneself where all are taken.
+// StoredRevision is like RevisionOf, but returns the configuration as it was stored, and the settings that now have
+// another effect (see Revision.Effective). Settings that were introduced later have their defaults.
+func (s *Store) StoredRevision(ctx context.Context, partner string, number int32) (*PartnerSpec, []FieldChange, error) {
+	var spec PartnerSpec
+	var effective []FieldChange
+	err := readRevision(ctx, s.Pool, partner, number, func(stored []byte) (err error) {
+		spec, effective, err = storedRevision(stored)
+		return err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	return &spec, effective, nil
+}
+
+// revisionOf reads through q, so that a transaction does not wait for a second connection.
 func revisionOf(ctx context.Context, q rowQuerier, partner string, number int32) (*PartnerSpec, error) {
-	var stored []byte
-	err := q.QueryRow(ctx, `select spec from partner_revision where partner_id = $1 and revision = $2`, partner, number).Scan(&stored)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("revision %d of partner %s: %w", number, partner, ErrUnknown)
-	}
+	var spec PartnerSpec
+	err := readRevision(ctx, q, partner, number, func(stored []byte) (err error) {
+		spec, err = partnerSpec(stored)
+		return err
+	})
 	if err != nil {
-		return nil, fmt.Errorf("revision %d of partner %s: %w", number, partner, err)
-	}
-	spec, err := partnerSpec(stored)
-	if err != nil {
-		return nil, fmt.Errorf("revision %d of partner %s: %w", number, partner, err)
+		return nil, err
 	}
 	return &spec, nil
+}
+
+func readRevision(ctx context.Context, q rowQuerier, partner string, number int32, decode func([]byte) error) error {
+	var stored []byte
+	err := q.QueryRow(ctx, `select spec from partner_revision where partner_id = $1 and revision = $2`, partner, number).Scan(&stored)
+	switch {
+	case errors.Is(err, pgx.ErrNoRows):
+		err = ErrUnknown
+	case err == nil:
+		err = decode(stored)
+	}
+	if err != nil {
+		return fmt.Errorf("revision %d of partner %s: %w", number, partner, err)
+	}
+	return nil
 }
 
 // Spec returns a partner's current configuration, including inherited settings. The error wraps ErrUnknown if the
@@ -83,7 +123,8 @@ type rowQuerier interface {
 
 // history reads revisions, the latest first, one more than are asked for: what a
 // revision changed is told by the one before it.
-func (s *Store) history(ctx context.Context, id, query string, before int32, limit int, decode func([]byte) (any, error)) ([]Revision, error) {
+func (s *Store) history(ctx context.Context, id, query string, before int32, limit int,
+	decode func([]byte) (spec any, effective []FieldChange, err error)) ([]Revision, error) {
 	most := limit
 	if limit > 0 {
 		most++
@@ -97,11 +138,11 @@ func (s *Store) history(ctx context.Context, id, query string, before int32, lim
 	var r Revision
 	var stored []byte
 	_, err = pgx.ForEachRow(rows, []any{&r.Number, &r.Cause, &r.By, &r.Applied, &stored}, func() error {
-		spec, err := decode(stored)
+		spec, effective, err := decode(stored)
 		if err != nil {
 			return err
 		}
-		r.Applied = r.Applied.UTC()
+		r.Applied, r.Effective = r.Applied.UTC(), effective
 		list, specs = append(list, r), append(specs, spec)
 		return nil
 	})

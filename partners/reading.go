@@ -40,15 +40,27 @@ type storedSpec struct {
 	RefuseLineWraps bool `json:"refuse_line_wraps,omitempty"`
 	// WithoutXML marks a list of types that equals segmentTypes by choice, not as the default of an earlier release.
 	WithoutXML bool `json:"without_xml,omitempty"`
+	// WithXML marks a list of types that was shortened to segmentTypes when it was stored.
+	WithXML bool `json:"with_xml,omitempty"`
 }
 
 // stored returns s in its stored form.
 func (s PartnerSpec) stored() storedSpec {
-	withoutXML := slices.Equal(s.Types, segmentTypes)
-	if slices.Equal(s.Types, defaultTypes()) { // the previous release cannot edit a partner that lists XML types
+	withoutXML, withXML := slices.Equal(s.Types, segmentTypes), slices.Equal(s.Types, defaultTypes())
+	if withXML { // the previous release cannot edit a partner that lists XML types
 		s.Types = segmentTypes
 	}
-	return storedSpec{s, s.Reading.LineWraps == "refuse", withoutXML}
+	return storedSpec{s, s.Reading.LineWraps == "refuse", withoutXML, withXML}
+}
+
+// applied returns the settings as the release that stored them showed them. Unlike spec, it does not reinterpret the
+// defaults of earlier releases.
+func (s storedSpec) applied() PartnerSpec {
+	// Before WithXML existed, only these values of line_wraps tell a release that receives XML from one that does not.
+	if s.WithXML || s.RefuseLineWraps || s.Reading.LineWraps == detectWraps {
+		s.Types = s.spec().Types
+	}
+	return s.PartnerSpec
 }
 
 // spec undoes stored. Under the lenient preset, refuse was never a default and so was chosen.

@@ -330,7 +330,10 @@ func sortIdentifiers(ids *[]Identifier) {
 }
 
 // partnerSpec reads a stored spec over the defaults.
-func partnerSpec(stored []byte) (PartnerSpec, error) {
+func partnerSpec(stored []byte) (PartnerSpec, error) { return decodeSpec(stored, storedSpec.spec) }
+
+// decodeSpec is partnerSpec with the given interpretation of the stored values.
+func decodeSpec(stored []byte, interpret func(storedSpec) PartnerSpec) (PartnerSpec, error) {
 	var named struct {
 		Preset string `json:"preset"`
 		AS4    struct {
@@ -345,7 +348,7 @@ func partnerSpec(stored []byte) (PartnerSpec, error) {
 	if err := json.Unmarshal(stored, &row); err != nil {
 		return row.PartnerSpec, fmt.Errorf("stored partner: %w", err)
 	}
-	s := row.spec()
+	s := interpret(row)
 	s.normalise()
 	return s, nil
 }

@@ -150,7 +150,7 @@ func (c *call) showPartnerRevision() error {
 	if err != nil {
 		return err
 	}
-	spec, err := c.api.Partners.RevisionOf(c.ctx(), id, number)
+	spec, effective, err := c.api.Partners.StoredRevision(c.ctx(), id, number)
 	if err != nil {
 		return err
 	}
@@ -159,10 +159,11 @@ func (c *call) showPartnerRevision() error {
 		return err
 	}
 	return c.reply(http.StatusOK, struct {
-		Partner       string          `json:"partner"`
-		Revision      int32           `json:"revision"`
-		Configuration json.RawMessage `json:"configuration"`
-	}{id, number, configuration})
+		Partner       string                 `json:"partner"`
+		Revision      int32                  `json:"revision"`
+		Configuration json.RawMessage        `json:"configuration"`
+		Effective     []partners.FieldChange `json:"effective,omitempty"`
+	}{id, number, configuration, effective})
 }
 
 func (c *call) revision() (int32, error) {

@@ -3211,6 +3211,20 @@ components:
               key: {type: string}
               before: {type: string}
               after: {type: string}
+        effective: {$ref: "#/components/schemas/EffectiveSettings"}
+    EffectiveSettings:
+      type: array
+      description: >-
+        The settings that this release reads differently from the release that stored the revision. Absent if there are
+        none.
+      items:
+        type: object
+        additionalProperties: false
+        required: [key]
+        properties:
+          key: {type: string}
+          before: {type: string, description: "The stored value, as JSON"}
+          after: {type: string, description: "The value that applies, as JSON"}
     ConfigurationRevision:
       type: object
       additionalProperties: false
@@ -3218,7 +3232,12 @@ components:
       properties:
         partner: {type: string}
         revision: {type: integer}
-        configuration: {type: object, description: "All settings, using the keys documented in docs/reference/partners.md"}
+        configuration:
+          type: object
+          description: >-
+            All settings as they were stored, using the keys documented in docs/reference/partners.md. Settings that
+            were introduced later have their defaults.
+        effective: {$ref: "#/components/schemas/EffectiveSettings"}
     Delivery:
       type: object
       additionalProperties: false

@@ -291,13 +291,14 @@ func (c *partnersHistory) Run(a *app) error {
 		path = "/organisations/"
 	}
 	type revision struct {
-		Number  int32                  `json:"revision"`
-		Cause   string                 `json:"cause"`
-		By      string                 `json:"applied_by"`
-		Applied time.Time              `json:"applied_at"`
-		Fields  []partners.FieldChange `json:"fields"`
+		Number    int32                  `json:"revision"`
+		Cause     string                 `json:"cause"`
+		By        string                 `json:"applied_by"`
+		Applied   time.Time              `json:"applied_at"`
+		Fields    []partners.FieldChange `json:"fields"`
+		Effective []partners.FieldChange `json:"effective,omitempty"`
 	}
-	titles := []string{"REVISION", "APPLIED", "BY", "CAUSE", "CHANGES"}
+	titles := []string{"REVISION", "APPLIED", "BY", "CAUSE", "CHANGES", "EFFECTIVE"}
 	return list(a, c.listing(), path+url.PathEscape(c.ID)+"/revisions", nil, titles, func(r revision) []string {
 		var what []string
 		for _, f := range r.Fields {
@@ -305,7 +306,12 @@ func (c *partnersHistory) Run(a *app) error {
 				what = append(what, f.String())
 			}
 		}
-		return []string{strconv.Itoa(int(r.Number)), formatTime(r.Applied), r.By, r.Cause, shorten(strings.Join(what, "; "), 120)}
+		var effective []string
+		for _, f := range r.Effective {
+			effective = append(effective, partners.FieldChange{Key: f.Key, After: f.After}.String())
+		}
+		return []string{strconv.Itoa(int(r.Number)), formatTime(r.Applied), r.By, r.Cause,
+			shorten(strings.Join(what, "; "), 120), strings.Join(effective, "; ")}
 	})
 }
 

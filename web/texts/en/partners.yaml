@@ -344,6 +344,9 @@ partners.long_value: Show the value
 partners.revision: Revision {0}
 partners.revision.current: Current
 partners.revision.created: Created with these settings
+partners.revision.stored: Stored
+partners.revision.effective: Effective
+partners.revision.effective_means: An earlier release stored this revision with its own defaults. The effective values apply while the revision is current, and when it is restored.
 partners.revision.back: Restore this revision
 partners.revision.again: Nothing was restored, because the configuration changed after the preview. Review the updated preview.
 partners.revision.back_means: Restoring this revision undoes every later change, including pauses and retention changes, and creates a new revision. Certificates and tokens stay as they are now.

@@ -1,0 +1,81 @@
+//go:build integration
+
+package compat_test
+
+import (
+	"encoding/json"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/partners"
+)
+
+// history returns the output of "partners history" from the process's own release.
+func (p *process) history(args ...string) []byte {
+	p.t.Helper()
+	out, err := exec.Command(p.binary, append([]string{"partners", "history", partner, "--data-dir", p.dir}, args...)...).Output()
+	if err != nil {
+		p.t.Fatalf("partners history %v: %v", args, err)
+	}
+	return out
+}
+
+type revision struct {
+	Configuration struct {
+		Types   []string
+		Reading struct {
+			LineWraps string `json:"line_wraps"`
+		}
+	}
+	Effective []partners.FieldChange
+}
+
+func (p *process) revision(n int) (r revision) {
+	p.t.Helper()
+	if err := json.Unmarshal(p.history("--revision", strconv.Itoa(n), "-o", "json"), &r); err != nil {
+		p.t.Fatal(err)
+	}
+	return r
+}
+
+func TestPartnerHistoryShowsWhatEachReleaseStored(t *testing.T) {
+	t.Parallel()
+	for _, release := range testkit.Releases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t, release)
+			want := s.previous.revision(1)
+			if release == testkit.FirstRelease {
+				if c := want.Configuration; c.Reading.LineWraps != "refuse" || len(c.Types) != 4 {
+					t.Fatalf("the first release stored %+v", c)
+				}
+				want.Effective = []partners.FieldChange{
+					{Key: "reading.line_wraps", Before: `"refuse"`, After: `"detect"`},
+					{Key: "types", Before: `["810","856","DESADV","INVOIC"]`,
+						After: `["810","856","CII-INVOICE","DESADV","INVOIC","UBL-CREDITNOTE","UBL-DESPATCHADVICE","UBL-INVOICE"]`},
+				}
+			}
+			current := s.upgrade()
+			if diff := cmp.Diff(want, current.revision(1)); diff != "" {
+				t.Errorf("revision 1 (-want +got):\n%s", diff)
+			}
+			if table := string(current.history()); strings.Contains(table, "reading.line_wraps: detect") != (want.Effective != nil) {
+				t.Errorf("the list of revisions:\n%s", table)
+			}
+
+			// A new revision stores the effective settings, and so does restoring an old one.
+			current.run("", nil, "partners", "set", partner, "reading.line_wraps=accept")
+			current.run("", nil, "partners", "restore", partner, "1")
+			for n, wraps := range map[int]string{2: "accept", 3: "detect"} {
+				if r := current.revision(n); r.Configuration.Reading.LineWraps != wraps || len(r.Configuration.Types) != 8 || r.Effective != nil {
+					t.Errorf("revision %d: %+v", n, r)
+				}
+			}
+		})
+	}
+}
