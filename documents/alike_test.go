@@ -42,6 +42,7 @@ var syntaxOnly = []struct{ path, why string }{
 	{"charge_total", "the same"}, {"totals.charges", "the same"},
 	{"tax_exclusive", "the same"},
 	{"tax_total", "the same"}, {"totals.tax", "the same"},
+	{"unmapped", "each syntax has codes that no field holds"},
 	{"variances", "an 856 has ordered and shipped, and no segment for the difference"},
 }
 

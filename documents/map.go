@@ -1,7 +1,6 @@
 package documents
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"unicode/utf8"
@@ -30,6 +29,8 @@ type mapping struct {
 	whole   bool // amounts are in whole units of the currency
 	places  places
 
+	line     *Line          // the line that is being read, or nil
+	pkg      int            // the position of the package that is being read, from 1; 0 for none
 	unmapped []unmappedName // already reported by reportUnmapped
 
 	totalSkipped bool // a check of the totals was reported as skipped
@@ -71,13 +72,39 @@ func (m *mapping) role(k roles.Kind, qualifier string) string {
 	return role
 }
 
-// read visits the segments of the message. Text that is not valid refuses it. If the document becomes too large, read
-// skips the remaining segments and returns false.
+// pack returns the package that is being read, or nil.
+func (m *mapping) pack() *Package {
+	if m.pkg == 0 {
+		return nil
+	}
+	return &m.doc.Packages[m.pkg-1]
+}
+
+// addText adds free text to the current line, package or document.
+func (m *mapping) addText(t Text) {
+	list := &m.doc.Detail.Texts
+	switch {
+	case m.line != nil:
+		list = &m.line.detail().Texts
+	case m.pkg > 0:
+		list = &m.pack().detail().Texts
+	}
+	*list = append(*list, t)
+}
+
+// read visits the segments of the message, and keeps the values that visit does not consume. Text that is not valid
+// rejects the message. If the document becomes too large, read skips the remaining segments and returns false.
 func (m *mapping) read(b *edi.Body, visit func(s *segment, at int)) bool {
 	m.places.body = b
 	at := m.doc.read(m.ic, b, func(s *segment, at int) {
 		if !m.tooLarge {
+			if b.UTF8 {
+				s.decodeAsUTF8()
+			}
+			s.unreadAll()
+			m.places.now = at
 			visit(s, at)
+			m.keepUnread(s)
 			if m.fits(len(m.doc.Lines), len(m.doc.Packages)) && at >= m.measureAt {
 				m.checkExpansion(b, at)
 			}
@@ -230,6 +257,7 @@ func (m *mapping) date(s *segment) (Date, bool) {
 	switch fault {
 	case dateEmpty:
 		m.warn("date-empty", s.Location(1, 2), "DTM %s has no date", shorten(qualifier))
+		s.unreadAll()
 		return d, false
 	case dateFormat:
 		m.note("date-format", s.Location(1, 3), "date format %s is not supported; the value is stored as sent", shorten(d.Format))
@@ -360,11 +388,6 @@ func appendSegment(dst []byte, s *edi.Segment) []byte {
 		endElement()
 	}
 	return append(dst, ']')
-}
-
-// other keeps a segment for which the model has no place.
-func other(list []json.RawMessage, s *segment) []json.RawMessage {
-	return append(list, appendSegment(nil, s.Segment))
 }
 
 const hexDigits = "0123456789abcdef"

@@ -1,25 +1,17 @@
 package documents
 
 import (
-	"slices"
+	"cmp"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 )
 
 // desadv maps DESADV.
 type desadv struct {
-	mapping
-	body     *edi.Body
+	edifactMapping
 	despatch *Despatch
-	place    place
-
-	party       *Party
-	reference   *Reference
-	consignment consignment
 
 	cps      int              // the package of the current CPS, from 1; 0 before the first
-	current  int              // the package that PAC, PCI and GIN speak of
 	packed   bool             // the current CPS has a PAC
 	children map[int]int      // packages made for further SSCCs, by the package they were split from
 	nodes    []int            // the packages of CPS, in their order
@@ -27,21 +19,15 @@ type desadv struct {
 	labelled int              // the last package that was given a label by GIN+ML or GIN+BJ
 	contents []content        // labels that packages list as their contents
 	marks    map[int][]string // of packages, by their position
+	markings markings         // batch numbers and dates, by the package of their CPS
+	labels   lineLabels
 
-	line        *Line
-	quantity    int
-	quantityBy  string
-	description describing
-	batch       *Batch
-
-	begun bool
-	lines int
-	count edi.Location
+	inPCI bool // the line's last batch is open for the segments of its PCI group
 }
 
 // mapDesadv reads a DESADV as a despatch advice.
 func mapDesadv(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error) {
-	m := desadv{mapping: begin(ic, i, ClassDespatch, by), body: b, despatch: &Despatch{}, lines: -1}
+	m := desadv{edifactMapping: beginEDIFACT(ic, i, b, ClassDespatch, by), despatch: &Despatch{}}
 	d := m.doc
 	d.Detail.Despatch = m.despatch
 	m.consignment = consignment{list: &m.despatch.Transport, doc: d}
@@ -53,45 +39,23 @@ func mapDesadv(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document,
 		return m.end()
 	}
 	m.closeLine()
-	if !m.begun {
-		m.missingBGM()
-	}
 	m.finish()
 	return m.end()
 }
 
-func (m *desadv) segment(s *segment, at int) {
-	m.places.now = at
-	switch tag := s.tag; tag {
-	case "UNH", "UNT":
-	case "BGM":
-		if m.begun {
-			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM occurs more than once; the first is used")
-			return
-		}
-		m.begun = true
-		m.bgm(s)
+func (m *desadv) segment(s *segment, _ int) {
+	switch s.tag {
 	case "DTM":
 		m.dtm(s)
 	case "RFF":
-		m.rff(s)
-	case "NAD":
-		m.openParty(s)
-	case "FII", "CTA", "COM":
-		if m.place != placeParty || !m.under(m.party, s, tag) {
-			m.other(s)
+		inParty := m.place == placeParty
+		if m.rff(s); !inParty && m.line == nil && m.reference.Role == "batch" {
+			m.markings.add(m.cps, Batch{Number: m.reference.Number})
 		}
-	case "TDT":
-		m.openGroup(s)
-	case "TOD", "EQD":
-		m.openGroup(s)
 	case "SGP":
-		m.place, m.consignment.under = placeOther, 0
-		m.other(s)
+		m.openOther(s)
 	case "LOC":
 		m.loc(s)
-	case "SEL", "EQN":
-		m.inGroup(s)
 	case "HAN":
 		m.han(s)
 	case "CPS":
@@ -102,40 +66,22 @@ func (m *desadv) segment(s *segment, at int) {
 		m.pci(s)
 	case "GIN":
 		m.gin(s)
+	case "GIR":
+		m.gir(s)
 	case "MEA":
 		m.measure(s)
 	case "QTY":
 		m.qty(s)
-	case "FTX":
-		m.ftx(s)
 	case "LIN":
-		m.openLine(s)
-	case "PIA", "IMD", "ALI", "QVR":
-		m.item(s, tag)
-	case "CNT":
 		m.closeLine()
-		m.place = placeOpen
-		m.cnt(s)
-	case "UNS":
+		m.beginLine(s)
+		m.line.Package = m.cps
+	case "UNS", "CNT":
 		m.closeLine()
-		m.place = placeOpen
+		m.place, m.pkg = placeOpen, 0
+		m.common(s)
 	default:
-		m.other(s)
-	}
-}
-
-// openGroup reads what opens a group of the header that tells of the transport.
-func (m *desadv) openGroup(s *segment) {
-	m.place, m.consignment.under = placeOther, 0
-	if m.line != nil || m.current > 0 || !m.consignment.open(s) {
-		m.other(s)
-	}
-}
-
-// inGroup keeps a segment with the group that was opened last, if it belongs there.
-func (m *desadv) inGroup(s *segment) {
-	if m.place != placeOther || m.line != nil || m.current > 0 || !m.consignment.beneath(&m.mapping, s) {
-		m.other(s)
+		m.common(s)
 	}
 }
 
@@ -144,7 +90,7 @@ func (m *desadv) loc(s *segment) {
 	switch {
 	case m.line != nil:
 		m.line.detail().Locations = append(m.line.detail().Locations, loc(s))
-	case m.current > 0 || m.place == placeOther || m.place == placeParty:
+	case m.pkg > 0 || m.place == placeOther || m.place == placeParty:
 		m.inGroup(s)
 	default:
 		m.doc.Detail.Locations = append(m.doc.Detail.Locations, loc(s))
@@ -153,25 +99,12 @@ func (m *desadv) loc(s *segment) {
 
 // han reads HAN, how a package is to be handled.
 func (m *desadv) han(s *segment) {
-	if m.line != nil || m.current == 0 {
+	if m.line != nil || m.pkg == 0 {
 		m.other(s)
 		return
 	}
 	p := m.pack().detail()
 	p.Handling = append(p.Handling, Text{Code: s.get(1, 1), Text: s.get(1, 4)})
-}
-
-// other keeps a segment as it is, with the line, the package or the document.
-func (m *desadv) other(s *segment) {
-	switch {
-	case m.line != nil:
-		m.line.detail().Other = other(m.line.detail().Other, s)
-		return
-	case m.current > 0:
-		m.pack().detail().Other = other(m.pack().detail().Other, s)
-		return
-	}
-	m.doc.Detail.Other = other(m.doc.Detail.Other, s)
 }
 
 func (m *desadv) dtm(s *segment) {
@@ -180,12 +113,15 @@ func (m *desadv) dtm(s *segment) {
 		return
 	}
 	d := m.doc
+	if b, ok := shelfLife(date); ok && m.line == nil && m.pkg > 0 {
+		m.markings.add(m.cps, b)
+	}
 	switch {
 	case m.line != nil:
 		m.lineDate(date)
-	case m.place == placeReference && (m.current > 0 || date.Role != "despatch" && date.Role != "estimated_delivery"):
+	case m.place == placeReference && (m.pkg > 0 || date.Role != "despatch" && date.Role != "estimated_delivery"):
 		m.reference.Dates = append(m.reference.Dates, date)
-	case m.current > 0:
+	case m.pkg > 0:
 		p := m.pack().detail()
 		p.Dates = append(p.Dates, date)
 	case m.place == placeOther:
@@ -205,62 +141,23 @@ func (m *desadv) dtm(s *segment) {
 	}
 }
 
-// lineDate takes best before and expiry of the line or of its batch.
-func (m *desadv) lineDate(date Date) {
-	l, role := m.line, date.Role
-	if date.Day() == "" { // of a month, say: what holds a day alone has no place for it
-		role = ""
+// batch returns the batch that the current PCI group of the line describes, or nil.
+func (m *desadv) batch() *Batch {
+	if !m.inPCI {
+		return nil
 	}
-	switch {
-	case m.batch != nil && role == "best_before":
-		m.batch.BestBefore = date.Day()
-	case m.batch != nil && role == "expiry":
-		m.batch.Expiry = date.Day()
-	case role == "best_before" && l.BestBefore == "":
-		l.BestBefore = date.Day()
-	case role == "expiry" && (l.Detail == nil || l.Detail.Expiry == ""):
-		l.detail().Expiry = date.Day()
+	return &m.line.Detail.Batches[len(m.line.Detail.Batches)-1]
+}
+
+// lineDate adds a date to the line, its batch or its last reference.
+func (m *desadv) lineDate(date Date) {
+	switch l := m.line; {
+	case l.takeShelfLife(date, m.batch()):
 	case m.place == placeReference && m.reference != nil:
 		m.reference.Dates = append(m.reference.Dates, date)
 	default:
 		l.detail().Dates = append(l.detail().Dates, date)
 	}
-}
-
-func (m *desadv) rff(s *segment) {
-	if m.place == placeParty {
-		m.under(m.party, s, "RFF")
-		return
-	}
-	r := m.rffOf(s)
-	list := &m.doc.Detail.References
-	switch {
-	case m.line != nil && r.Role == "order" && m.line.OrderReference == "" && m.line.OrderLine == "":
-		m.line.OrderReference, m.line.OrderLine = r.Number, r.Line
-		m.reference, m.place = nil, placeReference
-		return
-	case m.line != nil && r.Role == "batch" && m.line.Batch == "":
-		m.line.Batch = r.Number
-		return
-	case m.line != nil:
-		list = &m.line.detail().References
-	case m.current > 0:
-		list = &m.pack().detail().References
-	case r.Role == "order" && m.doc.OrderReference == "":
-		m.doc.OrderReference = r.Number
-	}
-	*list = append(*list, r)
-	m.reference, m.place = &(*list)[len(*list)-1], placeReference
-}
-
-func (m *desadv) openParty(s *segment) {
-	m.place = placeParty
-	list := &m.doc.Detail.Parties
-	if m.line != nil {
-		list = &m.line.detail().Parties
-	}
-	*list = append(*list, m.nad(s))
-	m.party = &(*list)[len(*list)-1]
 }
 
 func (m *desadv) measure(s *segment) {
@@ -269,10 +166,11 @@ func (m *desadv) measure(s *segment) {
 	switch {
 	case m.line != nil:
 		m.line.detail().Measures = append(m.line.detail().Measures, mea)
-	case m.current > 0:
+	case m.pkg > 0:
 		p := m.pack()
 		if gross && !p.GrossWeight.Valid() {
 			p.GrossWeight, p.WeightUnit = mea.Value, mea.Unit
+			onlyWeightRead(s)
 			return
 		}
 		p.detail().Measures = append(p.detail().Measures, mea)
@@ -281,161 +179,78 @@ func (m *desadv) measure(s *segment) {
 	default:
 		if gross && !m.despatch.GrossWeight.Valid() {
 			m.despatch.GrossWeight, m.despatch.WeightUnit = mea.Value, mea.Unit
+			onlyWeightRead(s)
 			return
 		}
 		m.doc.Detail.Measures = append(m.doc.Detail.Measures, mea)
 	}
 }
 
-func (m *desadv) ftx(s *segment) {
-	t := m.ftxOf(s)
-	switch {
-	case m.line != nil:
-		m.line.detail().Texts = append(m.line.detail().Texts, t)
-	case m.current > 0:
-		m.pack().detail().Texts = append(m.pack().detail().Texts, t)
-	default:
-		m.doc.Detail.Texts = append(m.doc.Detail.Texts, t)
-	}
+// onlyWeightRead leaves the values of a MEA unread that a gross weight column cannot hold.
+func onlyWeightRead(s *segment) {
+	s.code(1, 1, "PD", "AAE", "WT", "AAX", "AAY", "AAZ") // 6311: the usual purposes of a weight
+	s.unread(2, 2, 4)
+	s.unread(3, 3, 4)
 }
 
-func (m *desadv) openLine(s *segment) {
-	m.closeLine()
-	m.place = placeOpen
-	m.line = m.doc.addLine()
-	m.openedLine()
-	m.line.Package = m.cps
-	m.quantity, m.description, m.batch = 0, describing{}, nil
-	lin(m.line, s)
-}
+// despatchQuantities are the roles that can give a despatch line its quantity, in ascending order of preference.
+var despatchQuantities = [3]string{"invoiced", "delivered", "despatched"}
 
-func (m *desadv) item(s *segment, tag string) {
-	l := m.line
-	if l == nil {
-		m.other(s)
-		return
-	}
-	switch tag {
-	case "PIA":
-		pia(l, s)
-	case "IMD":
-		imd(l, s, &m.description)
-	case "ALI":
-		if origin := s.get(1, 1); origin != "" && l.detail().Origin == "" {
-			l.Detail.Origin = origin
-			return
-		}
-		m.other(s)
-	case "QVR":
-		l.detail().Variances = append(l.detail().Variances, Variance{
-			Quantity:    m.number(s, 1, 1),
-			Qualifier:   s.get(1, 2),
-			Discrepancy: s.get(2, 1),
-			Reason:      s.get(3, 1),
-		})
-	}
-}
-
-// qty reads QTY: 12 despatched is the line's, else 46 or 47; 21 is ordered.
 func (m *desadv) qty(s *segment) {
-	q := Quantity{Qualifier: s.get(1, 1), Quantity: m.number(s, 1, 2), Unit: s.get(1, 3)}
-	if !q.Quantity.Valid() {
-		return
-	}
-	q.Role = m.role(roles.Quantities, q.Qualifier)
-	l := m.line
-	if l == nil {
-		if m.current > 0 {
-			m.pack().detail().Quantities = append(m.pack().detail().Quantities, q)
-			return
-		}
+	q, ok := m.quantityOf(s)
+	switch b := m.batch(); {
+	case !ok:
+	case m.line == nil && m.pkg > 0:
+		m.pack().detail().Quantities = append(m.pack().detail().Quantities, q)
+	case m.line == nil:
 		m.other(s)
-		return
+	case b != nil && m.quantityRank > 0 && !b.Quantity.Valid():
+		b.Quantity, b.Unit = q.Quantity, q.Unit
+		s.code(1, 1, "12")
+	default:
+		m.lineQuantity(q, &despatchQuantities)
 	}
-	if m.batch != nil && m.quantity > 0 && !m.batch.Quantity.Valid() {
-		m.batch.Quantity, m.batch.Unit = q.Quantity, q.Unit
-		return
-	}
-	rank := 0
-	switch q.Role {
-	case "despatched":
-		rank = 3
-	case "delivered":
-		rank = 2
-	case "invoiced":
-		rank = 1
-	case "ordered":
-		if !l.Ordered.Valid() {
-			l.Ordered = q.Quantity
-			return
-		}
-	}
-	if rank <= m.quantity {
-		l.detail().Quantities = append(l.detail().Quantities, q)
-		return
-	}
-	if m.quantity > 0 {
-		before := Quantity{Qualifier: m.quantityBy, Role: m.role(roles.Quantities, m.quantityBy), Quantity: l.Quantity, Unit: l.Unit}
-		l.detail().Quantities = append(l.detail().Quantities, before)
-	}
-	l.Quantity, l.Unit, m.quantity, m.quantityBy = q.Quantity, q.Unit, rank, q.Qualifier
 }
 
-// closeLine moves the line's only batch to its columns.
 func (m *desadv) closeLine() {
-	l := m.line
-	m.line, m.batch = nil, nil
-	if l == nil || l.Detail == nil || l.Detail.Batches == nil {
-		return
-	}
-	l.Detail.Batches = slices.DeleteFunc(l.Detail.Batches, func(b Batch) bool { // a PCI may hold marks alone
-		return b.Number == "" && b.BestBefore == "" && b.Expiry == "" && !b.Quantity.Valid() && b.Serials == nil
-	})
-	if len(l.Detail.Batches) == 0 {
-		l.Detail.Batches = nil
-		return
-	}
-	first := l.Detail.Batches[0]
-	l.summarizeBatches()
-	if len(l.Detail.Batches) > 1 || first.Quantity.Valid() || l.Batch != first.Number || l.BestBefore != first.BestBefore {
-		return
-	}
-	if l.Detail.Expiry == "" {
-		l.Detail.Expiry = first.Expiry
-	}
-	l.Detail.Serials = append(l.Detail.Serials, first.Serials...)
-	l.Detail.Batches = nil
-	if l.Detail.Expiry == "" && len(l.Detail.Serials) == 0 && l.Detail.empty() {
-		l.Detail = nil
+	if m.inPCI = false; m.line != nil {
+		m.endLine()
 	}
 }
 
-func (m *desadv) cnt(s *segment) {
-	q := Quantity{Qualifier: s.get(1, 1), Quantity: m.number(s, 1, 2), Unit: s.get(1, 3)}
-	if !q.Quantity.Valid() {
-		return
+// handDown gives lines the order, batch and dates of the packages that contain them.
+func (m *desadv) handDown() {
+	d := m.doc
+	parents, orders := make([]int, len(d.Packages)), make([]string, len(d.Packages)+1)
+	for i := range d.Packages {
+		parents[i] = d.Packages[i].Parent
 	}
-	q.Role = countRole(q.Qualifier)
-	if q.Qualifier == "2" {
-		m.lines, m.count = int(q.Quantity.Decimal().IntPart()), s.Location(1, 2)
+	rootsFirst(parents, func(i int) {
+		if p := d.Packages[i].Detail; p != nil {
+			orders[i+1] = repeatable(orderIn(p.References))
+		}
+		orders[i+1] = cmp.Or(orders[i+1], orders[parents[i]])
+	})
+	for i := range d.Lines {
+		l := &d.Lines[i]
+		l.OrderReference = cmp.Or(l.OrderReference, orders[l.Package])
 	}
-	m.doc.Detail.Counts = append(m.doc.Detail.Counts, q)
+	m.markings.handDown(d.Lines, parents, func(line int) int { return d.Lines[line].Package })
 }
 
 func (m *desadv) finish() {
 	d := m.doc
-	if d.IssueDate == "" {
-		m.warn("issue-date-missing", m.at, "the message has no document date")
-	}
+	m.finishHeader()
 	m.settle()
 	m.nestByLabel()
 	m.setMarks()
-	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
+	m.handDown()
+	m.packLabelledLines(m.labels)
+	m.settleOrders()
+	d.PackageCount = len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from", "consignor")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
 	d.Buyer = m.short("buyer", "invoicee")
-	if m.lines >= 0 && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CNT states %d lines, but the message has %d", m.lines, len(d.Lines))
-	}
+	m.checkLineCount()
 	m.check()
 }

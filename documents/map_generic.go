@@ -18,6 +18,7 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 	segments = append(segments, '[')
 	begun := false
 	m.read(b, func(s *segment, at int) {
+		s.read.exempt = true // Segments holds everything
 		if s.tag == "BGM" && !begun {
 			begun = true
 			if d.Number = trimBlanks(s.get(2, 1)); len(d.Number) > maxIndexed {

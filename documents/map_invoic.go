@@ -1,24 +1,8 @@
 package documents
 
 import (
+	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
-)
-
-// place is the segment group of INVOIC or DESADV a mapper stands in. The groups
-// are told by the segments that open them, so that one mapping reads D.96A, D.01B
-// and the EN 16931 binding on D.14B, and forgives segments out of order.
-type place int
-
-const (
-	placeOpen       place = iota // the header, the line or the summary itself
-	placeReference               // RFF
-	placeParty                   // NAD
-	placeTax                     // TAX
-	placeTerms                   // PAT, PYT
-	placeAllowance               // ALC
-	placePackage                 // CPS, PAC, PCI
-	placeSupporting              // EFI
-	placeOther                   // a group the model has no place for
 )
 
 // section is the part of a message: header, detail or summary.
@@ -32,30 +16,25 @@ const (
 
 // invoic maps INVOIC.
 type invoic struct {
-	mapping
-	body    *edi.Body
+	edifactMapping
 	invoice *Invoice
 	section section
-	place   place
 
-	line        *Line
-	quantity    int    // rank of what its columns hold
-	quantityBy  string // qualifier
-	price       uint8
-	priceBy     string
-	net         total
-	orderBy     string
-	description describing
-	lineTax     lineTax
+	price   uint8
+	priceBy string
+	net     total
+	lineTax lineTax
 
-	party     *Party
-	reference *Reference
-	tax       *Tax // nil while the line's columns hold it
-	term      *PaymentTerm
-	allowance *AllowanceCharge
+	tax          *Tax // nil while the line's columns hold it
+	term         *PaymentTerm
+	allowance    *AllowanceCharge
+	allowanceTax struct { // the TAX that gave allowance its category and rate
+		rank   int
+		source Unmapped
+	}
 
-	supporting  *Supporting
-	consignment consignment
+	supporting *Supporting
+	summarized int // the number of allowances and charges before the summary
 
 	lesser    bool // the due date is of a discount or a penalty
 	invoicing bool // a currency was named the invoicing one
@@ -66,14 +45,11 @@ type invoic struct {
 	foreign     []total // totals in another currency
 	nested      []nestedTotal
 	instalments bool // the prepaid total is a sum of several amounts
-	begun       bool // BGM was read
-	lines       int  // CNT 2, -1 if it was not sent
-	count       edi.Location
 }
 
 // mapInvoic reads an INVOIC as an invoice, credit note or debit note.
 func mapInvoic(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error) {
-	m := invoic{mapping: begin(ic, i, ClassInvoice, by), body: b, invoice: &Invoice{}, lines: -1}
+	m := invoic{edifactMapping: beginEDIFACT(ic, i, b, ClassInvoice, by), invoice: &Invoice{}}
 	d := m.doc
 	d.Detail.Invoice = m.invoice
 	m.consignment = consignment{list: &d.Detail.Transport, doc: d}
@@ -81,9 +57,6 @@ func mapInvoic(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document,
 		return m.end()
 	}
 	m.closeLine()
-	if !m.begun {
-		m.missingBGM()
-	}
 	m.finish()
 	return m.end()
 }
@@ -98,36 +71,36 @@ func countSegments(b *edi.Body, tag string) int {
 	return n
 }
 
-func (m *invoic) segment(s *segment, at int) {
-	m.places.now = at
+func (m *invoic) segment(s *segment, _ int) {
 	d := m.doc
 	switch tag := s.tag; tag {
-	case "UNH", "UNT":
-	case "BGM":
-		if m.begun {
-			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM occurs more than once; the first is used")
-			return
-		}
-		m.begun = true
-		m.bgm(s)
+	case "LIN":
+		m.openLine(s)
+	case "PIA", "IMD", "QTY", "PRI", "ALI", "GIN":
+		m.lineSegment(s)
+	case "MOA":
+		m.moa(s)
+	case "TAX":
+		m.taxOf(s)
 	case "DTM":
 		m.dtm(s)
 	case "RFF":
-		m.rff(s)
-	case "NAD":
-		m.openParty(s)
+		switch {
+		case m.place == placeSupporting && m.underSupporting(s):
+		case m.place == placeSupporting, m.place == placeOther && m.role(roles.References, s.peek(1, 1)) == "":
+			m.other(s)
+		default:
+			m.rff(s)
+		}
 	case "EFI":
 		m.openSupporting(s)
 	case "FII", "CTA", "COM":
-		if m.place == placeSupporting && m.underSupporting(s) {
-			return
-		}
-		if tag == "FII" && m.place != placeParty && m.line == nil {
+		switch {
+		case m.place == placeSupporting && m.underSupporting(s):
+		case tag == "FII" && m.place != placeParty && m.line == nil:
 			m.account(s)
-			return
-		}
-		if m.place != placeParty || !m.under(m.party, s, tag) {
-			m.other(s)
+		default:
+			m.common(s)
 		}
 	case "CUX":
 		m.place = placeOpen
@@ -143,27 +116,18 @@ func (m *invoic) segment(s *segment, at int) {
 		}
 	case "ALC":
 		m.openAllowance(s)
-	case "TAX":
-		m.taxOf(s)
-	case "MOA":
-		m.moa(s)
 	case "PCD":
 		m.pcd(s)
 	case "RTE":
-		if m.place != placeAllowance {
+		if m.place != placeAllowance || m.allowance.Rate.Valid() {
 			m.other(s)
 			return
 		}
+		s.code(1, 1, "1", "2") // 5419: allowance, charge
 		m.allowance.Rate, m.allowance.RateBasis, m.allowance.RateUnit = m.number(s, 1, 2), m.number(s, 1, 3), s.get(1, 4)
 	case "FTX":
-		if m.line != nil && attribute(m.line, s) {
-			return
-		}
-		t := m.ftxOf(s)
-		if m.line != nil {
-			m.line.detail().Texts = append(m.line.detail().Texts, t)
-		} else {
-			d.Detail.Texts = append(d.Detail.Texts, t)
+		if m.line == nil || !attribute(m.line, s) {
+			m.common(s)
 		}
 	case "MEA":
 		if m.place == placeOther {
@@ -173,20 +137,13 @@ func (m *invoic) segment(s *segment, at int) {
 		} else {
 			d.Detail.Measures = append(d.Detail.Measures, m.mea(s))
 		}
-	case "LIN":
-		m.openLine(s)
-	case "PIA", "IMD", "QTY", "PRI", "ALI", "GIN", "QVR":
-		m.item(s, tag)
-	case "UNS":
+	case "UNS", "CNT": // CNT occurs only in the summary, so it also ends the lines if UNS is missing
 		m.closeLine()
 		m.section, m.place = sectionSummary, placeOpen
-	case "CNT": // occurs only in the summary, so it also ends the lines if UNS is missing
-		m.closeLine()
-		m.section, m.place = sectionSummary, placeOpen
-		m.cnt(s)
+		m.common(s)
 	case "GIR":
 		if !m.objectID(s) {
-			m.other(s)
+			m.gir(s)
 		}
 	case "LOC":
 		switch {
@@ -197,35 +154,29 @@ func (m *invoic) segment(s *segment, at int) {
 		default:
 			d.Detail.Locations = append(d.Detail.Locations, loc(s))
 		}
-	case "SEL", "EQN":
-		m.inGroup(s)
-	case "TDT", "TOD", "EQD":
-		m.place, m.consignment.under = placeOther, 0
-		if m.line != nil || !m.consignment.open(s) {
-			m.other(s)
-		}
+	case "QVR":
+		m.other(s)
 	case "PAC", "RCS":
-		m.place, m.consignment.under = placeOther, 0
-		m.other(s)
+		m.openOther(s)
 	default:
-		m.other(s)
+		m.common(s)
 	}
 }
 
-// inGroup keeps a segment with the group that was opened last, if it belongs there.
-func (m *invoic) inGroup(s *segment) {
-	if m.place != placeOther || m.line != nil || !m.consignment.beneath(&m.mapping, s) {
+// gir takes the batch numbers of a line from GIR. A GIR without any is stored whole.
+func (m *invoic) gir(s *segment) {
+	s.unreadAll()
+	found := false
+	for e := 2; e <= 6 && m.line != nil; e++ {
+		if s.peek(e, 2) == "BX" {
+			s.get(e, 2)
+			m.line.addBatch(trimBlanks(s.get(e, 1)))
+			found = true
+		}
+	}
+	if !found {
 		m.other(s)
 	}
-}
-
-// other keeps a segment as it is, with the line or the document.
-func (m *invoic) other(s *segment) {
-	if m.line != nil {
-		m.line.detail().Other = other(m.line.detail().Other, s)
-		return
-	}
-	m.doc.Detail.Other = other(m.doc.Detail.Other, s)
 }
 
 func (m *invoic) dtm(s *segment) {
@@ -242,9 +193,7 @@ func (m *invoic) dtm(s *segment) {
 		m.termDate(date)
 	case m.place == placeReference && (m.section != sectionHeader || !m.misplaced(date.Role)):
 		if m.reference == nil { // of the order that stands in the line's columns
-			list := &m.line.detail().References
-			*list = append(*list, Reference{Role: "order", Qualifier: m.orderBy, Number: m.line.OrderReference, Line: m.line.OrderLine})
-			m.reference = &(*list)[len(*list)-1]
+			m.reference = m.listLineOrder()
 		}
 		m.reference.Dates = append(m.reference.Dates, date)
 	case m.place == placeParty && m.section == sectionHeader && len(m.party.References) > 0 && !m.misplaced(date.Role):
@@ -255,6 +204,7 @@ func (m *invoic) dtm(s *segment) {
 			m.other(s)
 		}
 	case m.line != nil:
+		m.line.takeShelfLife(date, nil)
 		m.line.detail().Dates = append(m.line.detail().Dates, date)
 	default:
 		d.Detail.Dates = append(d.Detail.Dates, date)
@@ -274,7 +224,7 @@ func (m *invoic) dtm(s *segment) {
 // taxPoint takes the code of BT-8, when tax is due: a DTM of the header that names a
 // date and does not say it (CEN/TS 16931-3-4).
 func (m *invoic) taxPoint(s *segment) bool {
-	if m.guide.Profile != "en16931" || m.section != sectionHeader || s.get(1, 2) != "" {
+	if m.guide.Profile != "en16931" || m.section != sectionHeader || s.get(1, 2) != "" || m.invoice.TaxPoint != "" {
 		return false
 	}
 	switch code := s.get(1, 1); code {
@@ -291,52 +241,6 @@ func (m *invoic) misplaced(role string) bool {
 	return m.line == nil && (role == "issue" && !m.dated || role == "invoice" && !m.invoiced)
 }
 
-func (m *invoic) rff(s *segment) {
-	if m.place == placeParty {
-		m.under(m.party, s, "RFF")
-		return
-	}
-	if m.place == placeSupporting {
-		if !m.underSupporting(s) {
-			m.other(s)
-		}
-		return
-	}
-	r := m.rffOf(s)
-	if m.place == placeOther && r.Role == "" {
-		m.other(s)
-		return
-	}
-	m.place = placeReference
-	if m.line == nil {
-		d := m.doc
-		d.Detail.References = append(d.Detail.References, r)
-		m.reference = &d.Detail.References[len(d.Detail.References)-1]
-		if r.Role == "order" && d.OrderReference == "" {
-			d.OrderReference = r.Number
-		}
-		return
-	}
-	if r.Role == "order" && m.line.OrderReference == "" && m.line.OrderLine == "" {
-		m.line.OrderReference, m.line.OrderLine, m.orderBy = r.Number, r.Line, r.Qualifier
-		m.reference = nil
-		return
-	}
-	list := &m.line.detail().References
-	*list = append(*list, r)
-	m.reference = &(*list)[len(*list)-1]
-}
-
-func (m *invoic) openParty(s *segment) {
-	m.place = placeParty
-	list := &m.doc.Detail.Parties
-	if m.line != nil {
-		list = &m.line.detail().Parties
-	}
-	*list = append(*list, m.nad(s))
-	m.party = &(*list)[len(*list)-1]
-}
-
 // cux reads CUX. The invoice's currency is the one with usage 2 or function 4,
 // else the first.
 func (m *invoic) cux(s *segment) {
@@ -344,6 +248,7 @@ func (m *invoic) cux(s *segment) {
 	for e := 1; e <= 2; e++ {
 		c := Currency{Usage: s.get(e, 1), Code: s.get(e, 2), Function: s.get(e, 3), Base: m.number(s, e, 4)}
 		if c.Code == "" {
+			s.unread(e, 1, 3, 4)
 			continue
 		}
 		if e == 1 {
@@ -371,20 +276,22 @@ func (m *invoic) openAllowance(s *segment) {
 		list = &m.line.detail().AllowanceCharges
 	}
 	a := AllowanceCharge{
-		Charge:     s.get(1, 1) == "C",
-		Reason:     s.get(2, 1),
+		Charge:     s.code(1, 1, "A", "C") == "C",
 		Code:       s.get(5, 1), // 7161
 		Settlement: s.get(3, 1),
 		Sequence:   s.get(4, 1),
 	}
-	switch code := s.get(2, 2); {
+	switch {
 	case a.Code == "":
-		a.Code = code // 5189
+		a.Code = s.get(2, 2) // 5189
 	case !a.Charge:
 		a.Code, a.RawCode = allowanceCode(a.Code)
 	}
-	if text := join(s, 5, 4, 5); text != "" {
-		a.Reason = text
+	if a.Reason = join(s, 5, 4, 5); a.Reason == "" {
+		a.Reason = s.get(2, 1)
+	}
+	if m.line == nil && m.section != sectionSummary {
+		m.summarized = len(*list) + 1
 	}
 	*list = append(*list, a)
 	m.allowance = &(*list)[len(*list)-1]
@@ -394,16 +301,29 @@ func (m *invoic) taxOf(s *segment) {
 	t := Tax{Function: s.get(1, 1), Type: s.get(2, 1), Account: s.get(3, 1), Category: s.get(6, 1), PartyID: s.get(7, 1)}
 	t.Rate, t.RawRate = m.rate(s, 5, 4)
 	t.Basis = m.number(s, 4, 1) // 5286
+	if !t.Rate.Valid() && t.RawRate == "" {
+		m.misplacedRate(s)
+	}
 	switch {
 	case m.place == placeAllowance:
-		if a := m.allowance; taxRank(&t) == rankVAT || taxRank(&t) > 0 && a.TaxCategory == "" && !a.TaxRate.Valid() {
-			a.TaxCategory, a.TaxRate = t.Category, t.Rate
+		a := m.allowance
+		if filled := a.TaxCategory != "" || a.TaxRate.Valid(); taxRank(&t) == 0 || filled && taxRank(&t) <= m.allowanceTax.rank || t.RawRate != "" {
+			m.other(s)
+			return
+		} else if filled {
+			m.keep(m.allowanceTax.source)
 		}
+		a.TaxCategory, a.TaxRate = t.Category, t.Rate
+		if m.allowanceTax.rank = taxRank(&t); m.allowanceTax.rank < rankVAT { // a later VAT would replace it
+			m.allowanceTax.source = m.wholeSegment(s)
+		}
+		onlyRateRead(s)
 		return
 	case m.line != nil:
 		m.place, m.tax = placeTax, nil
 		inColumns := t.RawRate == "" && m.lineTax.offer(m.line, &t)
 		if inColumns && !t.Basis.Valid() && t.Account == "" && t.PartyID == "" {
+			onlyRateRead(s)
 			return
 		}
 		m.lineTax.inDetail = m.lineTax.inDetail || inColumns
@@ -424,27 +344,36 @@ func (m *invoic) taxOf(s *segment) {
 	}
 }
 
+// onlyRateRead leaves the values of a TAX unread that are lost if only its category and rate are stored.
+func onlyRateRead(s *segment) {
+	s.code(1, 1, "7")
+	s.code(2, 1, "VAT")
+	s.unreadElements(3, 4, 7)
+}
+
+// misplacedRate warns if a TAX without a rate has a percentage in a neighbouring position. The number is not taken as
+// the rate, because the first component of C243 is a code that may well be numeric.
+func (m *invoic) misplacedRate(s *segment) {
+	for _, at := range [...][2]int{{5, 1}, {5, 2}, {5, 3}, {5, 5}, {4, 4}, {6, 4}, {3, 4}} {
+		n, fault := parseNumber(s.peek(at[0], at[1]))
+		if fault == nil && n.Sign() > 0 && n.times(hundredth).minus(perOne).Sign() <= 0 {
+			m.warn("invalid-rate", s.Location(at[0], at[1]), "TAX has no rate, but has %s in another position; the rate "+
+				"belongs in the fourth component of the fifth element, as in TAX+7+VAT+++:::%s", n, n)
+			return
+		}
+	}
+}
+
 func (m *invoic) pcd(s *segment) {
 	switch {
 	case m.place == placeAllowance && !m.allowance.Percent.Valid():
 		m.allowance.Percent = m.number(s, 1, 2)
+		s.code(1, 1, "1", "2", "3") // 5245: allowance, charge, either
 	case m.place == placeTerms && !m.term.Percent.Valid():
 		m.term.Percent, m.term.Of = m.number(s, 1, 2), s.get(1, 1)
 	default:
 		m.other(s)
 	}
-}
-
-func (m *invoic) cnt(s *segment) {
-	q := Quantity{Qualifier: s.get(1, 1), Quantity: m.number(s, 1, 2), Unit: s.get(1, 3)}
-	if !q.Quantity.Valid() {
-		return
-	}
-	q.Role = countRole(q.Qualifier)
-	if q.Qualifier == "2" {
-		m.lines, m.count = int(q.Quantity.Decimal().IntPart()), s.Location(1, 2)
-	}
-	m.doc.Detail.Counts = append(m.doc.Detail.Counts, q)
 }
 
 // finish derives the columns that more than one segment decides, and compares
@@ -458,19 +387,16 @@ func (m *invoic) finish() {
 			}
 		}
 	}
-	if d.IssueDate == "" {
-		m.warn("issue-date-missing", m.at, "the message has no document date")
-	}
+	m.finishHeader()
 	m.settleDue()
-	d.LineCount = len(d.Lines)
+	m.settleOrders()
 	d.Issuer = m.issuer("issuer", "supplier")
 	m.adoptCorrespondents() // after the issuer, which is part of the document key and must not depend on it
 	d.Supplier = m.invoiceSupplier()
 	d.Buyer = m.short("buyer", "invoicee")
 	m.exempt()
 	m.setTotals()
-	if m.lines >= 0 && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CNT states %d lines, but the message has %d", m.lines, len(d.Lines))
-	}
+	m.settleAdjustments(m.summarized)
+	m.checkLineCount()
 	m.check()
 }

@@ -6,6 +6,7 @@ import "github.com/edigw/edigw/documents/roles"
 func (m *invoic) moa(s *segment) {
 	a := Amount{Qualifier: s.get(1, 1), Amount: m.number(s, 1, 2), Currency: s.get(1, 3)}
 	if !a.Amount.Valid() { // 5004 is conditional
+		s.unreadAll()
 		return
 	}
 	if a.Currency != "" && m.doc.Currency == "" {

@@ -4,80 +4,33 @@ import "github.com/edigw/edigw/documents/roles"
 
 func (m *invoic) openLine(s *segment) {
 	m.closeLine()
-	m.section, m.place = sectionLines, placeOpen
-	m.line = m.doc.addLine()
-	m.openedLine()
-	m.quantity, m.price, m.net, m.description = 0, 0, total{}, describing{}
-	lin(m.line, s)
+	m.section, m.price, m.net = sectionLines, 0, total{}
+	m.beginLine(s)
 }
 
-// item reads the segments of a line's own group.
-func (m *invoic) item(s *segment, tag string) {
-	l := m.line
-	if tag == "QTY" && m.place == placeAllowance {
+// invoiceQuantities are the roles that can give an invoice line its quantity, in ascending order of preference.
+var invoiceQuantities = [3]string{"despatched", "delivered", "invoiced"}
+
+// lineSegment reads the segments of a line's own group.
+func (m *invoic) lineSegment(s *segment) {
+	switch l, tag := m.line, s.tag; {
+	case tag == "QTY" && m.place == placeAllowance && !m.allowance.Quantity.Valid():
+		s.code(1, 1, "1") // 6063: discrete quantity
 		m.allowance.Quantity, m.allowance.Unit = m.number(s, 1, 2), s.get(1, 3)
-		return
-	}
-	if l == nil || m.place == placeOther && tag != "PRI" {
-		if tag == "ALI" || tag == "IMD" || l == nil {
-			m.other(s)
-			return
+	case l == nil, tag == "QTY" && m.place == placeAllowance, m.place == placeOther && (tag == "ALI" || tag == "IMD"):
+		m.other(s)
+	case tag == "QTY":
+		if q, ok := m.quantityOf(s); ok {
+			m.lineQuantity(q, &invoiceQuantities)
 		}
-	}
-	switch tag {
-	case "PIA":
-		pia(l, s)
-	case "IMD":
-		imd(l, s, &m.description)
-	case "QTY":
-		m.qty(l, s)
-	case "PRI":
+	case tag == "PRI":
 		m.place = placeOpen
 		m.pri(l, s)
-	case "ALI":
-		if origin := s.get(1, 1); origin != "" && l.detail().Origin == "" {
-			l.Detail.Origin = origin
-			return
-		}
-		m.other(s)
-	case "GIN":
+	case tag == "GIN":
 		gin(l, s)
 	default:
-		m.other(s)
+		m.item(s)
 	}
-}
-
-// qty reads QTY of an invoice line: 47 invoiced, else 46 delivered or 12
-// despatched.
-func (m *invoic) qty(l *Line, s *segment) {
-	q := Quantity{Qualifier: s.get(1, 1), Quantity: m.number(s, 1, 2), Unit: s.get(1, 3)}
-	if !q.Quantity.Valid() {
-		return
-	}
-	rank := 0
-	q.Role = m.role(roles.Quantities, q.Qualifier)
-	switch q.Role {
-	case "invoiced":
-		rank = 3
-	case "delivered":
-		rank = 2
-	case "despatched":
-		rank = 1
-	case "ordered":
-		if !l.Ordered.Valid() {
-			l.Ordered = q.Quantity
-			return
-		}
-	}
-	if rank > m.quantity {
-		if m.quantity > 0 {
-			before := Quantity{Qualifier: m.quantityBy, Role: m.role(roles.Quantities, m.quantityBy), Quantity: l.Quantity, Unit: l.Unit}
-			l.detail().Quantities = append(l.detail().Quantities, before)
-		}
-		l.Quantity, l.Unit, m.quantity, m.quantityBy = q.Quantity, q.Unit, rank, q.Qualifier
-		return
-	}
-	l.detail().Quantities = append(l.detail().Quantities, q)
 }
 
 // pri reads PRI: AAA net price, else INV or CAL, is the line's; gross and others
@@ -92,6 +45,7 @@ func (m *invoic) pri(l *Line, s *segment) {
 		Unit:          s.get(1, 6),
 	}
 	if !p.Price.Valid() {
+		s.unreadAll()
 		return
 	}
 	role, rank := m.guide.Role(roles.Prices, p.Qualifier)
@@ -113,6 +67,8 @@ func (m *invoic) pri(l *Line, s *segment) {
 			l.detail().Prices = append(l.detail().Prices, Price{Role: role, Qualifier: m.priceBy, Price: l.Price, Basis: l.PriceBasis, Unit: l.PriceUnit})
 		}
 		l.Price, l.PriceBasis, l.PriceUnit, m.price, m.priceBy = p.Price, p.Basis, p.Unit, rank, p.Qualifier
+		s.unread(1, 3)
+		s.code(1, 4, "NTP")
 		return
 	}
 	l.detail().Prices = append(l.detail().Prices, p)
@@ -136,19 +92,7 @@ func (m *invoic) closeLine() {
 	case priced != "" && m.net.Currency == "":
 		l.Detail.NetAmountCurrency = priced
 	}
-	m.line = nil
-}
-
-// includesAdjustments reports whether the line's amount is quantity × price plus its allowances and charges.
-func (m *invoic) includesAdjustments(l *Line) bool {
-	for _, p := range [...]pricing{l.pricing(), l.grossPricing()} {
-		if goods := p.goods(); goods.Valid() {
-			if a := adjust(l.Detail.AllowanceCharges, goods, l.Quantity); a.all.Sign() != 0 && near(goods.plus(a.all), l.NetAmount, m.tolerance(0)) {
-				return true
-			}
-		}
-	}
-	return false
+	m.endLine()
 }
 
 // notNet keeps an amount that might have been the line's net one.

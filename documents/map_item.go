@@ -13,9 +13,10 @@ func lin(l *Line, s *segment) {
 	if action := s.get(2, 1); action != "" {
 		l.detail().Action = action
 	}
-	itemID(l, s.get(3, 1), s.get(3, 2))
+	itemID(l, s, 3)
 	if parent := s.get(4, 2); parent != "" {
 		l.SubOf = parent
+		s.code(4, 1, "1") // 5495: sub-line
 	}
 	if level, configuration := s.get(5, 1), s.get(6, 1); level != "" || configuration != "" {
 		l.detail().Level, l.detail().Configuration = level, configuration
@@ -24,7 +25,7 @@ func lin(l *Line, s *segment) {
 
 // pia reads PIA: up to five item numbers.
 func pia(l *Line, s *segment) {
-	function := s.get(1, 1)
+	function := s.code(1, 1, "1", "2", "3", "4", "5")
 	for e := 2; e <= min(s.elements(), 6); e++ {
 		switch function {
 		case "2", "3", "4": // 4347: it belongs with the item, or one stands for the other
@@ -32,18 +33,18 @@ func pia(l *Line, s *segment) {
 				l.detail().Items = append(l.detail().Items, Identifier{Value: value, Scheme: s.get(e, 2), Function: function})
 			}
 		default:
-			itemID(l, s.get(e, 1), s.get(e, 2))
+			itemID(l, s, e)
 		}
 	}
 }
 
-// itemID puts an item number under its kind, 7143.
-func itemID(l *Line, value, kind string) {
-	value = trimBlanks(value)
+// itemID stores the item number in element e (C212) according to its type, 7143.
+func itemID(l *Line, s *segment, e int) {
+	value := trimBlanks(s.get(e, 1))
 	if value == "" {
 		return
 	}
-	column := (*string)(nil)
+	kind, column := s.get(e, 2), (*string)(nil)
 	switch kind {
 	case "EN", "SRV", "UP":
 		column = &l.GTIN
@@ -52,7 +53,8 @@ func itemID(l *Line, value, kind string) {
 	case "IN", "BP":
 		column = &l.BuyerItem
 	case "NB":
-		column = &l.Batch
+		l.addBatch(value)
+		return
 	}
 	if column != nil && *column == "" {
 		*column = value
@@ -93,6 +95,8 @@ func imd(l *Line, s *segment, state *describing) {
 				l.Description += " "
 			}
 			l.Description += t.Text
+			describedBy(s)
+			s.unread(3, 1, 6)
 			return
 		}
 		state.open = rank > state.rank
@@ -103,26 +107,33 @@ func imd(l *Line, s *segment, state *describing) {
 		}
 		l.Description, state.rank = t.Text, rank
 		if t.Code == "" && t.Language == "" {
+			describedBy(s)
 			return
 		}
 		t.Text = ""
 	}
 	if t.Text != "" || t.Code != "" {
 		l.detail().Descriptions = append(l.detail().Descriptions, t)
+		return
 	}
+	s.unreadAll()
 }
 
-// gin reads GIN of a line: batches (BX) and serial numbers (BN), others as they
-// are.
+// describedBy leaves the codes of an IMD unread whose text became the line's description, unless they say only that.
+func describedBy(s *segment) {
+	s.code(1, 1, "A", "E", "F", "L") // 7077: free-form text; L is the book trade's
+	s.code(2, 1, "050", "BTI")
+}
+
+// gin reads GIN of an invoice line: batches (BX), serial numbers (BN) and other identifiers.
 func gin(l *Line, s *segment) {
-	kind := s.get(1, 1)
 	for e := 2; e <= min(s.elements(), 6); e++ {
 		for c := 1; c <= 2; c++ {
 			value := trimBlanks(s.get(e, c))
-			switch {
+			switch kind := s.getIf(value != "", 1, 1); {
 			case value == "":
-			case kind == "BX" && l.Batch == "":
-				l.Batch = value
+			case kind == "BX":
+				l.addBatch(value)
 			case kind == "BN" || kind == "SN":
 				l.detail().Serials = append(l.detail().Serials, value)
 			default:

@@ -6,9 +6,6 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// pack is the package that PAC, PCI, GIN, MEA and QTY speak of now.
-func (m *desadv) pack() *Package { return &m.doc.Packages[m.current-1] }
-
 // openCPS reads CPS: one node of the packaging hierarchy. What stands in what is known
 // when all are read; see settle.
 func (m *desadv) openCPS(s *segment) {
@@ -17,7 +14,7 @@ func (m *desadv) openCPS(s *segment) {
 	m.doc.Packages = append(m.doc.Packages, Package{HierarchyID: trimBlanks(s.get(1, 1)), HierarchyParent: trimBlanks(s.get(2, 1)), Level: s.get(3, 1)})
 	m.openedPackage()
 	m.cps = len(m.doc.Packages)
-	m.current = m.cps
+	m.pkg = m.cps
 	m.nodes = append(m.nodes, m.cps)
 }
 
@@ -66,9 +63,7 @@ func (m *desadv) tellKin(all []kin) {
 
 // inside adds a package inside or beside the CPS's own.
 func (m *desadv) inside(parent int) {
-	m.doc.Packages = appendUpTo(m.doc.Packages, Package{Parent: parent}, maxPackages)
-	m.openedPackage()
-	m.current = len(m.doc.Packages)
+	m.pkg = m.addPackage(Package{Parent: parent})
 }
 
 // pac reads PAC. The first describes the CPS's own package, further ones are
@@ -82,18 +77,18 @@ func (m *desadv) pac(s *segment) {
 	switch {
 	case m.cps == 0: // QUIRK: PAC without CPS
 		m.inside(0)
-		m.cps = m.current
+		m.cps = m.pkg
 	case m.packed:
 		m.inside(m.cps)
 	default:
-		m.current = m.cps
+		m.pkg = m.cps
 	}
 	m.packed = true
 	p := m.pack()
 	p.Quantity = m.number(s, 1, 1)
 	p.Type = s.get(3, 1)
-	if level := s.get(2, 1); level != "" && p.Level == "" {
-		p.Level = level
+	if level := s.peek(2, 1); p.Level == "" || p.Level == level {
+		p.Level = s.get(2, 1)
 	}
 	if related := s.get(2, 2); related != "" {
 		p.detail().Related = related
@@ -107,33 +102,45 @@ func (m *desadv) pac(s *segment) {
 	}
 }
 
-// pci reads PCI: marks of a package, or of a batch of a line.
+// pci reads PCI: the marks of a package, or a marking of a line, which opens a batch.
 func (m *desadv) pci(s *segment) {
-	if m.line != nil {
-		l := m.line.detail()
-		l.Batches = append(l.Batches, Batch{})
-		m.batch = &l.Batches[len(l.Batches)-1]
-		if marks := values(s, 2, 1, 10); len(marks) > 0 {
-			l.Identifiers = append(l.Identifiers, Identifier{Value: strings.Join(marks, " "), Scheme: s.get(1, 1)})
-		}
-		return
-	}
-	if m.current == 0 {
+	marks, marking := values(s, 2, 1, 10), s.peek(1, 1)
+	if m.line == nil && m.pkg == 0 {
 		m.other(s)
 		return
 	}
-	p := m.pack()
-	if marking := s.get(1, 1); marking != "" {
-		p.detail().Marking = marking
+	isBatch := len(marks) == 1 && (marking == "36E" || marking == "10") // 4233: marked with the batch number
+	if m.line != nil {
+		l := m.line.detail()
+		l.Batches, m.inPCI = append(l.Batches, Batch{}), true
+		if len(marks) == 0 {
+			s.code(1, 1, markingsOfGS1...)
+			return
+		}
+		l.Identifiers = append(l.Identifiers, Identifier{Value: strings.Join(marks, " "), Scheme: s.get(1, 1)})
+		if sscc := trimSSCC(trimBlanks(marks[0])); isBatch {
+			m.batch().Number = trimBlanks(marks[0])
+		} else if validSSCC(sscc) {
+			m.labels.add(&m.mapping, sscc, "", s.Location(2, 1))
+		}
+		return
 	}
-	marks := values(s, 2, 1, 10)
+	p := m.pack()
+	if marking != "" && (p.detail().Marking == "" || p.Detail.Marking == marking) {
+		p.Detail.Marking = s.get(1, 1)
+	} else {
+		s.code(1, 1, markingsOfGS1...)
+	}
 	if len(marks) == 0 {
 		return
+	}
+	if isBatch {
+		m.packageIdentity("BX", trimBlanks(marks[0]), "")
 	}
 	if m.marks == nil {
 		m.marks = map[int][]string{}
 	}
-	m.marks[m.current] = append(m.marks[m.current], marks...)
+	m.marks[m.pkg] = append(m.marks[m.pkg], marks...)
 	m.markedSSCC(p, s, 2, 1)
 }
 
@@ -155,65 +162,105 @@ func (m *desadv) markedSSCC(p *Package, s *segment, e, c int) {
 	}
 }
 
-// gin reads GIN: SSCCs (BJ), batches and serials of a line, others as they are.
-// A component pair is a range.
+// markingsOfGS1 are the codes of 4233 that only announce the SSCC, batch number or date that follows.
+var markingsOfGS1 = []string{"33E", "36E", "38E", "39E"}
+
+// gin reads GIN: identifiers of one kind. A pair of components is a range.
 func (m *desadv) gin(s *segment) {
-	kind := s.get(1, 1)
-	if m.line == nil && (kind == "ML" || kind == "BJ") {
-		m.labelled = m.current
-	}
-	// AW is the package's own SSCC, unless it already has a label: VDA 4987 then lists the contained packages.
-	listsContents := kind == "AW" && m.labelled == m.current
 	for e := 2; e <= min(s.elements(), 6); e++ {
-		from, to := trimBlanks(s.get(e, 1)), trimBlanks(s.get(e, 2))
-		if from == "" {
-			continue
-		}
-		switch sscc := trimSSCC(from); {
-		case m.line != nil:
-			m.lineIdentity(kind, from, to)
-		case m.current > 0 && len(sscc) <= maxIndexed && (kind == "BJ" || (kind == "ML" || kind == "SS") && validSSCC(sscc)),
-			m.current > 0 && kind == "AW" && !listsContents && len(sscc) == 18 && isDigits(sscc):
-			m.unit(sscc, trimSSCC(to), s.Location(e, 1))
-		case m.current > 0:
-			if kind == "AW" {
-				m.contents = append(m.contents, content{m.current, from})
-				if to != "" {
-					m.contents = append(m.contents, content{m.current, to})
-				}
-			}
-			p := m.pack().detail()
-			p.Identifiers = append(p.Identifiers, Identifier{Value: from, Scheme: kind})
-			if to != "" {
-				p.Identifiers = append(p.Identifiers, Identifier{Value: to, Scheme: kind, Raw: "to"})
-			}
-		default:
-			m.other(s)
-			return
+		if from := trimBlanks(s.get(e, 1)); from != "" {
+			m.identity(s.get(1, 1), from, trimBlanks(s.get(e, 2)), s, e)
 		}
 	}
 }
 
-// lineIdentity puts a batch or serial number with the line, or with its batch.
-func (m *desadv) lineIdentity(kind, from, to string) {
-	l := m.line
+// gir reads GIR: related identifiers, each with its kind. Odette guides send labels and batch numbers this way.
+func (m *desadv) gir(s *segment) {
+	if m.line == nil && m.pkg == 0 {
+		m.other(s)
+		return
+	}
+	s.code(1, 1, "1", "3") // 7297: product, package
+	for e := 2; e <= min(s.elements(), 6); e++ {
+		if value := trimBlanks(s.get(e, 1)); value != "" {
+			m.identity(s.get(e, 2), value, "", s, e)
+		}
+	}
+}
+
+// identity stores an identifier or range of a kind of UNCL 7405, which was read from element e.
+func (m *desadv) identity(kind, from, to string, s *segment, e int) {
+	if m.line == nil && (kind == "ML" || kind == "BJ") {
+		m.labelled = m.pkg
+	}
+	// AW is the package's own SSCC, unless it already has a label: VDA 4987 then lists the contained packages.
+	listsContents := kind == "AW" && m.line == nil && m.pkg > 0 && m.labelled == m.pkg
+	sscc := trimSSCC(from)
+	isSSCC := len(sscc) <= maxIndexed && (kind == "BJ" || (kind == "ML" || kind == "SS") && validSSCC(sscc)) ||
+		kind == "AW" && !listsContents && len(sscc) == 18 && isDigits(sscc)
 	switch {
-	case kind == "BX" && m.batch != nil && m.batch.Number == "":
-		m.batch.Number = from
-	case kind == "BX" && m.batch == nil && l.Batch == "":
-		l.Batch = from
+	case m.line != nil:
+		if m.lineIdentity(kind, from, to); isSSCC {
+			m.labels.add(&m.mapping, sscc, trimSSCC(to), s.Location(e, 1))
+		}
+	case isSSCC:
+		if m.pkg == 0 { // QUIRK: an SSCC without CPS or PAC
+			m.inside(0)
+			m.cps = m.pkg
+		}
+		m.unit(sscc, trimSSCC(to), s.Location(e, 1))
+	case m.pkg > 0:
+		m.packageIdentity(kind, from, to)
 	case kind == "BX":
-		l.detail().Batches = append(l.detail().Batches, Batch{Number: from})
-		m.batch = &l.Detail.Batches[len(l.Detail.Batches)-1]
-	case (kind == "BN" || kind == "SN") && m.batch != nil && to == "":
-		m.batch.Serials = append(m.batch.Serials, from)
+		s.unread(e, 2)
+		m.doc.Detail.References = append(m.doc.Detail.References, Reference{Role: "batch", Qualifier: kind, Number: from})
+		m.place = placeOpen
+	case !s.read.whole:
+		m.other(s)
+	}
+}
+
+func (m *desadv) packageIdentity(kind, from, to string) {
+	p := m.pack().detail()
+	p.Identifiers = appendRange(p.Identifiers, kind, from, to)
+	for _, value := range [...]string{from, to} {
+		switch {
+		case value == "":
+		case kind == "AW":
+			m.contents = append(m.contents, content{m.pkg, value})
+		case kind == "BX":
+			m.markings.add(m.cps, Batch{Number: value})
+		}
+	}
+}
+
+// appendRange appends an identifier, and the end of its range if it has one.
+func appendRange(list []Identifier, kind, from, to string) []Identifier {
+	if list = append(list, Identifier{Value: from, Scheme: kind}); to != "" {
+		list = append(list, Identifier{Value: to, Scheme: kind, Raw: "to"})
+	}
+	return list
+}
+
+// lineIdentity adds a batch number, serial number or other identifier to the line or its current batch.
+func (m *desadv) lineIdentity(kind, from, to string) {
+	l, b := m.line, m.batch()
+	switch {
+	case kind == "BX" && to != "":
+		m.lineIdentity(kind, from, "")
+		m.lineIdentity(kind, to, "")
+	case kind == "BX" && b == nil:
+		l.addBatch(from)
+	case kind == "BX" && (b.Number == "" || b.Number == from):
+		b.Number = from
+	case kind == "BX":
+		l.Detail.Batches = append(l.Detail.Batches, Batch{Number: from})
+	case (kind == "BN" || kind == "SN") && b != nil && to == "":
+		b.Serials = append(b.Serials, from)
 	case (kind == "BN" || kind == "SN") && to == "":
 		l.detail().Serials = append(l.detail().Serials, from)
 	default:
-		l.detail().Identifiers = append(l.detail().Identifiers, Identifier{Value: from, Scheme: kind})
-		if to != "" {
-			l.Detail.Identifiers = append(l.Detail.Identifiers, Identifier{Value: to, Scheme: kind, Raw: "to"})
-		}
+		l.detail().Identifiers = appendRange(l.detail().Identifiers, kind, from, to)
 	}
 }
 
@@ -230,14 +277,14 @@ func (m *desadv) unit(sscc, to string, at edi.Location) {
 	}
 	valid := validSSCC(sscc)
 	m.places.units = append(m.places.units, Unit{sscc, at})
-	if p := m.pack(); p.SSCC == "" && m.children[m.current] == 0 {
+	if p := m.pack(); p.SSCC == "" && m.children[m.pkg] == 0 {
 		p.SSCC, p.SSCCValid = sscc, valid
 		if to != "" {
 			p.detail().SSCCTo = to
 		}
 		return
 	}
-	holder := m.current
+	holder := m.pkg
 	if m.children == nil {
 		m.children = map[int]int{}
 	}
@@ -258,7 +305,7 @@ func (m *desadv) unit(sscc, to string, at edi.Location) {
 	if to != "" {
 		child.detail().SSCCTo = to
 	}
-	m.current = holder
+	m.pkg = holder
 }
 
 // content is a label that a package lists as contained in it (GIN+AW).

@@ -2,25 +2,11 @@ package documents
 
 import "github.com/edigw/edigw/documents/roles"
 
-// scheme gives the ISO 6523 code of an identification scheme where 3055 names
-// one, else what was sent: 3055, or 1131 where EN 16931 puts the code.
-func scheme(agency, list string) (neutral, raw string) {
-	switch agency {
-	case "9":
-		return "0088", "9" // GS1: GLN
-	case "16":
-		return "0060", "16" // DUNS
-	case "":
-		return list, ""
-	}
-	return agency, ""
-}
-
 // partyID reads C082.
 func partyID(s *segment, e int) Identifier {
 	id := Identifier{Value: trimBlanks(s.get(e, 1))}
 	if id.Value != "" {
-		id.Scheme, id.Raw = scheme(s.get(e, 3), s.get(e, 2))
+		id.Scheme, id.Raw = schemeOf(s, e, 1)
 	}
 	return id
 }
@@ -84,12 +70,13 @@ func fii(s *segment) Account {
 
 // under puts a segment that belongs beneath NAD into the party; false if it is
 // none of those.
-func (m *mapping) under(p *Party, s *segment, tag string) bool {
-	switch tag {
+func (m *mapping) under(p *Party, s *segment) bool {
+	switch s.tag {
 	case "RFF":
 		r := m.rffOf(s)
 		if r.Role == "tax_id" && p.TaxID == "" {
 			p.TaxID = r.Number
+			s.unread(1, 3, 4)
 			return true
 		}
 		p.References = append(p.References, r)
@@ -104,7 +91,9 @@ func (m *mapping) under(p *Party, s *segment, tag string) bool {
 		c := &p.Contacts[len(p.Contacts)-1]
 		for e := 1; e <= min(s.elements(), 5); e++ {
 			for r := 1; r <= 5; r++ {
-				c.reach(s.repetition(e, r, 1), s.repetition(e, r, 2))
+				if number := s.repetition(e, r, 1); number != "" {
+					c.reach(number, s.repetition(e, r, 2))
+				}
 			}
 		}
 	default:

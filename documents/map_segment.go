@@ -15,6 +15,7 @@ type segment struct {
 	end    int32   // in block
 	odd    odd
 	joined bool // a separator in it is data, which only the edi.Segment knows
+	read   consumed
 }
 
 // odd is what keeps values from being found by counting parts.
@@ -25,27 +26,49 @@ const (
 	oddRepeated                 // an element is repeated
 )
 
-// get gives component c of element e, both from 1, in its first repetition; "" if
-// it is not there.
-func (s *segment) get(e, c int) string { return s.repetition(e, 1, c) }
+// regular reports whether the values of s can be found by counting parts.
+func (s *segment) regular() bool { return s.odd == 0 && !s.joined }
 
-// repetition gives component c of repetition r of element e.
+// get consumes and returns component c of element e, both from 1, in its first repetition. An absent value is "".
+func (s *segment) get(e, c int) string {
+	if !s.regular() {
+		return s.repetition(e, 1, c)
+	}
+	part, ok := s.part(e, c)
+	if !ok {
+		return ""
+	}
+	s.read.parts |= 1 << uint32(part-s.first[0])
+	return s.block[s.parts[part]:s.behind(part)]
+}
+
+// part returns the index in s.parts of a value of a regular segment, and false if the value is absent.
+func (s *segment) part(e, c int) (int32, bool) {
+	if e > len(s.first) {
+		return 0, false
+	}
+	part, next := s.first[e-1]+int32(c-1), s.last
+	if e < len(s.first) {
+		next = s.first[e]
+	}
+	return part, part < next
+}
+
+// repetition is get for repetition r of the element.
 func (s *segment) repetition(e, r, c int) string {
+	if s.regular() {
+		return s.getIf(r == 1, e, c)
+	}
+	if e > len(s.first) && !s.joined {
+		return ""
+	}
+	s.read.positions = append(s.read.positions, position{e, r, c})
 	if s.odd&oddEscaped != 0 || s.joined {
 		return s.GetRep(e, r, c)
-	}
-	if e > len(s.first) {
-		return ""
 	}
 	part, next := s.first[e-1], s.last
 	if e < len(s.first) {
 		next = s.first[e]
-	}
-	if s.odd == 0 {
-		if part += int32(c - 1); part >= next || r != 1 {
-			return ""
-		}
-		return s.block[s.parts[part]:s.behind(part)]
 	}
 	element := s.block[s.parts[part]:s.behind(next-1)]
 	from := 0
@@ -90,4 +113,12 @@ func (s *segment) elements() int {
 		return s.Elements()
 	}
 	return len(s.first)
+}
+
+// decodeAsUTF8 makes get ignore the declared character set; see edi.Body.UTF8. The digests have been computed by then,
+// from the text as declared.
+func (s *segment) decodeAsUTF8() {
+	if recoded := s.AsUTF8(); recoded != nil {
+		s.Segment, s.odd = recoded, s.odd|oddEscaped
+	}
 }

@@ -19,7 +19,7 @@ func (m *desadv) span(from, to string) []string {
 		return nil
 	}
 	p := m.pack()
-	have := m.children[m.current]
+	have := m.children[m.pkg]
 	if have == 0 && p.SSCC != "" {
 		have = 1
 	}

@@ -149,6 +149,7 @@ func (m *invoic) dropRecapTax() {
 		}
 	}
 	m.doc.Detail.Amounts = append(m.doc.Detail.Amounts, taxes[last].Amounts...)
+	m.keepSegmentAt(m.places.taxes[last])
 	m.invoice.Taxes, m.places.taxes = taxes[:last], m.places.taxes[:last]
 }
 

@@ -54,7 +54,7 @@ func tdt(s *segment) Transport {
 		Vehicle:   s.get(8, 4),
 	}
 	if t.Carrier.Value != "" {
-		t.Carrier.Scheme, t.Carrier.Raw = scheme(s.get(5, 3), s.get(5, 2))
+		t.Carrier.Scheme, t.Carrier.Raw = schemeOf(s, 5, 1)
 	}
 	if t.Vehicle == "" {
 		t.Vehicle = s.get(8, 1)
@@ -66,7 +66,7 @@ func tdt(s *segment) Transport {
 func loc(s *segment) NamedLocation {
 	l := NamedLocation{Qualifier: s.get(1, 1), ID: Identifier{Value: trimBlanks(s.get(2, 1))}, Name: s.get(2, 4)}
 	if l.ID.Value != "" {
-		l.ID.Scheme, l.ID.Raw = scheme(s.get(2, 3), s.get(2, 2))
+		l.ID.Scheme, l.ID.Raw = schemeOf(s, 2, 1)
 	}
 	return l
 }
@@ -120,7 +120,7 @@ func (c *consignment) beneath(m *mapping, s *segment) bool {
 	case c.under == 'e' && s.tag == "MEA":
 		e := &d.Equipment[len(d.Equipment)-1]
 		e.Measures = append(e.Measures, m.mea(s))
-	case c.under == 'e' && s.tag == "EQN":
+	case c.under == 'e' && s.tag == "EQN" && !d.Equipment[len(d.Equipment)-1].Quantity.Valid():
 		d.Equipment[len(d.Equipment)-1].Quantity = m.number(s, 1, 1)
 	default:
 		return false

@@ -4,6 +4,9 @@ package documents
 // where the risk passes.
 func fob(s *segment) DeliveryTerms {
 	t := DeliveryTerms{Payment: s.get(1, 1), Code: s.get(5, 1)}
+	if t.Code != "" {
+		s.code(4, 1, "01") // Incoterms
+	}
 	for _, e := range [...]int{2, 6} {
 		if s.get(e, 1) != "" || s.get(e+1, 1) != "" {
 			t.Locations = append(t.Locations, NamedLocation{Qualifier: s.get(e, 1), Name: trimBlanks(s.get(e+1, 1))})

@@ -105,6 +105,7 @@ func (m *mapping) notNumber(s *segment, e int, raw, why string) Number {
 func (m *mapping) dateX12(s *segment, date, clock int) (value string, ok bool) {
 	raw := trimBlanks(s.get(date, 1))
 	if strings.Trim(raw, "0") == "" { // QUIRK: zeros are sent for "no date"
+		s.unread(date, 1)
 		return "", false
 	}
 	if len(raw) != 8 && len(raw) != 6 {
@@ -149,6 +150,7 @@ func (m *mapping) dtmX12(s *segment) (Date, bool) {
 	}
 	d.Zone = s.get(4, 1)
 	if s.get(6, 1) != "" {
+		s.unreadElements(2, 3)
 		d.Format, d.Raw = s.get(5, 1), s.get(6, 1)
 		format := formatX12(d.Format)
 		read, fault := readDate(d.Raw, format)
@@ -173,6 +175,9 @@ func (m *mapping) dtmX12(s *segment) (Date, bool) {
 	var ok bool
 	if d.Value, ok = m.dateX12(s, 2, 3); !ok && d.Raw == "" {
 		m.warn("date-empty", s.Location(2, 1), "DTM %s has no date", shorten(d.Qualifier))
+	}
+	if !ok {
+		s.unreadAll()
 	}
 	return d, ok
 }
@@ -225,6 +230,12 @@ func (m *mapping) headAt(tag string) edi.Location {
 // functionX12 sets the document's function from element e, X12's 353.
 func (m *mapping) functionX12(s *segment, e int) {
 	m.doc.Function = functionOf(s.get(e, 1))
+	// A confirmation or an advance notification is an original. The content digest uses functionOf, so it still tells
+	// them from purpose 00, as it did when earlier releases stored it.
+	if purpose := s.peek(e, 1); purpose == "06" || purpose == "14" {
+		m.doc.Function = functionOf("00")
+		s.unread(e, 1)
+	}
 	if m.doc.Revision() == RevisionPartial {
 		m.warn("partial-function", s.Location(e, 1), "purpose code %s indicates a partial document, which is stored as a separate document", s.get(e, 1))
 	}
@@ -295,6 +306,10 @@ func (m *mapping) underN1(p *Party, s *segment) bool {
 	case "N3":
 		add(&p.Street, 1, 2)
 	case "N4":
+		if p.City != "" || p.Region != "" || p.Postcode != "" || p.Country != "" {
+			m.other(s)
+			break
+		}
 		p.City, p.Region, p.Postcode, p.Country = trimBlanks(s.get(1, 1)), s.get(2, 1), s.get(3, 1), s.get(4, 1)
 		if number := trimBlanks(s.get(6, 1)); number != "" { // 309 and 310: a location by its code
 			p.References = append(p.References, Reference{Qualifier: s.get(5, 1), Number: number})
@@ -303,6 +318,7 @@ func (m *mapping) underN1(p *Party, s *segment) bool {
 		r := m.refX12(s)
 		if r.Role == "tax_id" && p.TaxID == "" {
 			p.TaxID = r.Number
+			onlyNumberRead(s)
 			return true
 		}
 		p.References = append(p.References, r)
@@ -318,7 +334,8 @@ func (m *mapping) underN1(p *Party, s *segment) bool {
 func per(s *segment) Contact {
 	c := Contact{Function: s.get(1, 1), Name: trimBlanks(s.get(2, 1))}
 	for e := 3; e <= 7; e += 2 {
-		c.reach(s.get(e+1, 1), s.get(e, 1))
+		number := s.get(e+1, 1)
+		c.reach(number, s.getIf(number != "", e, 1))
 	}
 	return c
 }
@@ -337,6 +354,31 @@ func (m *mapping) refX12(s *segment) Reference {
 	r.Role = m.role(roles.References, r.Qualifier)
 	return r
 }
+
+// onlyNumberRead leaves the values of a REF unread that are lost if only its number is stored.
+func onlyNumberRead(s *segment) {
+	if trimBlanks(s.peek(2, 1)) != "" {
+		s.unread(3, 1)
+	}
+	s.unread(4, 1, 2, 3, 4, 5, 6)
+}
+
+// lineReference adds a REF to a line: to its order or batch, or else to its references.
+func lineReference(l *Line, r Reference, s *segment) {
+	switch {
+	case r.Role == "order" && r.Number != "" && l.OrderReference == "":
+		l.OrderReference = r.Number
+	case r.Role == "batch" && r.Number != "":
+		l.addBatch(r.Number)
+	default:
+		l.detail().References = append(l.detail().References, r)
+		return
+	}
+	onlyNumberRead(s)
+}
+
+// isLotX12 reports whether a qualifier of element 235 denotes a lot or batch number.
+func isLotX12(kind string) bool { return kind == "LT" || kind == "B8" }
 
 // unitX12 gives the code of UN/ECE Recommendation 20 for one of X12's 355, the code as
 // sent where there is none that surely says the same.
@@ -441,9 +483,11 @@ func itemsX12(l *Line, s *segment, e int) {
 func isWeakItem(kind string) bool { return kind == "SK" || kind == "UI" || kind == "UA" }
 
 func eachItemX12(s *segment, e int, visit func(value, kind string)) {
-	if s.odd&oddEscaped == 0 {
+	if s.odd&oddEscaped == 0 || s.elements() <= maxTracked {
 		for n := s.elements(); e+1 <= n; e += 2 {
-			visit(s.get(e+1, 1), s.get(e, 1))
+			if value := s.get(e+1, 1); trimBlanks(value) != "" {
+				visit(value, s.get(e, 1))
+			}
 		}
 		return
 	}
@@ -476,7 +520,8 @@ func itemX12(l *Line, value, kind string) {
 	case "IN", "BP", "PI", "CB":
 		column = &l.BuyerItem
 	case "LT", "B8":
-		column = &l.Batch
+		l.addBatch(value)
+		return
 	case "PO":
 		column = &l.OrderReference
 	case "PL":
@@ -511,6 +556,8 @@ func pid(l *Line, s *segment) {
 		l.Description = text
 		text = ""
 		if code == "" {
+			s.code(1, 1, "F")  // free-form
+			s.code(2, 1, "08") // of the product
 			return
 		}
 	case text == "" && code == "":

@@ -160,10 +160,18 @@ func taxOfCharge(code string) string {
 		return "VAT"
 	case "D360":
 		return "GST"
-	case "H740", "H750", "H770", "H790":
-		return "ST"
-	case "H700", "H730":
-		return "LO"
+	case "H630":
+		return "CS" // city sales tax
+	case "H700":
+		return "LO" // local tax
+	case "H730":
+		return "LT" // local sales tax
+	case "H740":
+		return "SU" // sales and use tax
+	case "H750":
+		return "LS" // state and local sales tax
+	case "H640", "H650", "H660", "H670", "H690", "H710", "H720", "H760", "H770", "H780", "H790":
+		return code // element 963 has no exact equivalent
 	}
 	return ""
 }

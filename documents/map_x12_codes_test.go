@@ -48,7 +48,7 @@ func TestX12CodesKeepTheirMeaning(t *testing.T) {
 			{"MG", "MF", "manufacturer's part number"}, {"UK", "SRV", "GTIN-14"}, {"VN", "SA", "vendor's item number"},
 			{"VP", "SA", "vendor's part number"}, {"IN", "IN", "buyer's item number"}, {"LT", "NB", "lot number"},
 		}},
-		{"103 to Recommendation 21", packageType, [][3]string{
+		{"103 to Recommendation 21", packageTypeOf, [][3]string{
 			{"CTN25", "CT", "corrugated carton"}, {"PLT94", "PX", "wooden pallet"}, {"BOX", "BX", "box"}, {"BAG", "BG", "bag"},
 			{"CAS", "CS", "case"}, {"DRM", "DR", "drum"}, {"ROL", "RO", "roll"}, {"MXD", "MXD", "mixed"},
 		}},
@@ -136,7 +136,7 @@ func TestShipNoticeSegmentsAttachToTheirLevel(t *testing.T) {
 			t.Errorf("%s = %q, want %q", path, got, want)
 		}
 	}
-	if d.OrderReference != "PO-1" || len(d.Detail.Parties) != 0 || len(d.Packages[0].Detail.Other) != 1 {
+	if d.OrderReference != "PO-1" || len(d.Detail.Parties) != 0 || len(d.Packages[0].Detail.Parties) != 1 {
 		t.Errorf("order %q, parties %+v, package %+v", d.OrderReference, d.Detail.Parties, d.Packages[0].Detail)
 	}
 }

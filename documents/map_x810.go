@@ -11,7 +11,6 @@ type x810 struct {
 	section section
 	place   place
 
-	line  *Line
 	item  int  // the line of the last IT1, from 1
 	items int  // how many IT1 there were
 	sub   bool // line is an SLN of it
@@ -22,6 +21,8 @@ type x810 struct {
 	chargeTaxes   []Tax  // TXI segments under the SAC segments of the summary
 	statedTax     Number // the sum of the summary's SAC segments that state a tax for information
 	chargeTaxesAt []edi.Location
+
+	summarized int // the number of allowances and charges before the summary
 
 	total total // TDS01
 	begun bool  // BIG was read
@@ -45,12 +46,12 @@ func mapX810(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	return m.end()
 }
 
-func (m *x810) segment(s *segment, at int) {
-	m.places.now = at
+func (m *x810) segment(s *segment, _ int) {
 	m.leaveSubLine(s.tag)
 	m.taxCharge = m.taxCharge && s.tag == "TXI"
 	switch s.tag {
 	case "ST", "SE":
+		s.read.exempt = true
 	case "BIG":
 		m.big(s)
 	case "CUR":
@@ -109,11 +110,7 @@ func (m *x810) segment(s *segment, at int) {
 		m.line, m.section, m.place = nil, sectionSummary, placeOpen
 		m.lines, m.count = m.ctt(s)
 	case "NTE", "MSG":
-		if m.line != nil {
-			m.line.detail().Texts = append(m.line.detail().Texts, m.noteX12(s))
-			return
-		}
-		m.doc.Detail.Texts = append(m.doc.Detail.Texts, m.noteX12(s))
+		m.addText(m.noteX12(s))
 	case "MEA":
 		if m.line != nil {
 			m.line.detail().Measures = append(m.line.detail().Measures, m.meaX12(s))
@@ -125,15 +122,6 @@ func (m *x810) segment(s *segment, at int) {
 	default:
 		m.other(s)
 	}
-}
-
-// other keeps a segment as it is, with the line or the document.
-func (m *x810) other(s *segment) {
-	if m.line != nil {
-		m.line.detail().Other = other(m.line.detail().Other, s)
-		return
-	}
-	m.doc.Detail.Other = other(m.doc.Detail.Other, s)
 }
 
 // big reads BIG: 01 date, 02 number, 03 and 04 date and number of the order, 05 its
@@ -248,14 +236,7 @@ func (m *x810) ref(s *segment) {
 		m.doc.Detail.References = append(m.doc.Detail.References, r)
 		return
 	}
-	switch l := m.line; {
-	case r.Role == "order" && l.OrderReference == "":
-		l.OrderReference = r.Number
-	case r.Role == "batch" && l.Batch == "":
-		l.Batch = r.Number
-	default:
-		l.detail().References = append(l.detail().References, r)
-	}
+	lineReference(m.line, r, s)
 }
 
 // itd reads ITD: terms with a discount and terms without are told apart, as PAT does.
@@ -295,12 +276,14 @@ func (m *x810) itd(s *segment) {
 	if value, ok := m.dateX12(s, 9, 0); ok {
 		net.Dates = append(net.Dates, Date{Role: "deferred", Qualifier: "ITD09", Value: value, Raw: s.get(9, 1)})
 	}
-	if means := s.get(14, 1); means != "" && m.line == nil { // 107
+	if means := s.getIf(m.line == nil, 14, 1); means != "" { // 107
 		m.invoice.PaymentMeans = append(m.invoice.PaymentMeans, "x12:"+means)
 	}
 	alone := len(*list) == had && net.Code != "" // as 10, at once, or NC, no charge
 	if alone || net.Text != "" || net.Count != "" || net.Dates != nil || net.Amounts != nil || net.Percent.Valid() || net.Day != "" {
 		*list = append(*list, net)
+	} else if len(*list) == had {
+		s.unread(2, 1)
 	}
 }
 
@@ -321,11 +304,9 @@ func (m *x810) dtm(s *segment) {
 	case m.place == placeOther:
 		m.other(s)
 	case m.line != nil:
-		if date.Role == "expiry" && date.Day() != "" && (m.line.Detail == nil || m.line.Detail.Expiry == "") {
-			m.line.detail().Expiry = date.Day()
-			return
+		if !m.line.takeShelfLife(date, nil) {
+			m.line.detail().Dates = append(m.line.detail().Dates, date)
 		}
-		m.line.detail().Dates = append(m.line.detail().Dates, date)
 	default:
 		m.place = placeOpen
 		d.Detail.Dates = append(d.Detail.Dates, date)
@@ -347,6 +328,8 @@ func (m *x810) finish() {
 	d.Buyer = m.short("buyer", "invoicee")
 	m.setTaxTotal()
 	m.scaleRates()
+	m.settleAdjustments(m.summarized)
+	m.settleOrders()
 	if m.lines >= 0 && m.lines != m.items {
 		m.warn("line-count", m.count, "CTT01 states %d lines, but the transaction set has %d", m.lines, m.items)
 	}

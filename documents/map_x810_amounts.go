@@ -93,7 +93,9 @@ func (m *x810) ctp(s *segment) {
 	}
 	if p.Basis = m.real(s, 11); !p.Basis.Valid() {
 		var unit string
-		p.Basis, unit = priceBasis(s.get(9, 1), cmp.Or(p.Unit, l.Unit))
+		if p.Basis, unit = priceBasis(s.get(9, 1), cmp.Or(p.Unit, l.Unit)); !p.Basis.Valid() && unit == "" {
+			s.code(9, 1, "PE")
+		}
 		p.Unit = cmp.Or(unit, p.Unit)
 	}
 	own := !l.Price.Valid() && (p.Role == "net" || p.Qualifier == "")
@@ -118,7 +120,12 @@ func (m *x810) qty(s *segment) {
 	case l == nil || !q.Quantity.Valid():
 		m.other(s)
 	case q.Role == "invoiced" && !l.Quantity.Valid():
-		l.Quantity, l.Unit = q.Quantity, cmp.Or(q.Unit, l.Unit)
+		if l.Quantity = q.Quantity; q.Unit != "" && q.Unit != l.Unit {
+			if l.Unit != "" && l.PriceUnit == "" { // IT103 remains the unit of the price
+				l.PriceUnit = l.Unit
+			}
+			l.Unit = q.Unit
+		}
 	default:
 		l.detail().Quantities = append(l.detail().Quantities, q)
 	}
@@ -145,13 +152,17 @@ func (m *x810) sac(s *segment) {
 	if tax := taxOfCharge(s.get(2, 1)); kind == "N" && tax != "" && m.section == sectionSummary {
 		if amount, fault := parseNumber(s.get(5, 1)); fault == nil { // for information only, so it must not reject the message
 			m.statedTax = m.statedTax.plus(amount.times(hundredth))
+			m.other(s)
+			m.keep(m.wholeSegment(s))
+			s.read.exempt = true // setTaxTotal uses the amount
+			return
 		}
 	}
 	if kind != "A" && kind != "C" || m.place == placeOther { // N neither, P promotion and others are no money of the invoice
 		m.other(s)
 		return
 	}
-	if tax := taxOfCharge(s.get(2, 1)); tax != "" && kind == "C" && m.section != sectionHeader {
+	if tax := taxOfCharge(s.get(2, 1)); tax != "" && kind == "C" && m.section != sectionHeader && s.peek(12, 1) != informationOnly {
 		m.place, m.taxCharge = placeOpen, tax != allTaxes
 		m.addTax(Tax{Function: "7", Type: tax, Amount: m.implied(s, 5), Rate: m.real(s, 7)}, s.Location(5, 1))
 		return
@@ -188,7 +199,7 @@ func (m *x810) ita(s *segment) {
 	}
 	m.addAllowance(AllowanceCharge{
 		Charge:     kind == "C",
-		RawCode:    cmp.Or(s.get(14, 1), s.get(3, 1)),
+		RawCode:    cmp.Or(s.get(14, 1), s.getIf(s.peek(14, 1) == "", 3, 1)),
 		Settlement: settlement(s.get(4, 1)),
 		Reference:  s.get(5, 1),
 		Rate:       m.real(s, 6),
@@ -205,6 +216,8 @@ func (m *x810) addAllowance(a AllowanceCharge) {
 	list := &m.invoice.AllowanceCharges
 	if m.line != nil {
 		list = &m.line.detail().AllowanceCharges
+	} else if m.section != sectionSummary {
+		m.summarized = len(*list) + 1
 	}
 	*list = append(*list, a)
 }
@@ -231,6 +244,9 @@ func chargeCode(code string) string {
 func (m *x810) txi(s *segment) {
 	t := Tax{Function: "7", Type: taxType(s.get(1, 1)), Amount: m.real(s, 2), Rate: m.real(s, 3), Basis: m.real(s, 8)}
 	t.Category, t.PartyID = taxCategory(s.get(6, 1)), trimBlanks(s.get(9, 1))
+	if t.Category == "" {
+		s.unread(6, 1)
+	}
 	if t.Jurisdiction.Value = trimBlanks(s.get(5, 1)); t.Jurisdiction.Value != "" {
 		t.Jurisdiction.Scheme = s.get(4, 1)
 	}
@@ -239,7 +255,11 @@ func (m *x810) txi(s *segment) {
 		m.other(s)
 	case m.place == placeAllowance:
 		a := m.lastAllowance()
-		a.TaxCategory, a.TaxRate = t.Category, t.Rate
+		if s.unreadElements(1, 4, 5, 8, 9); a.TaxCategory == "" && !a.TaxRate.Valid() {
+			a.TaxCategory, a.TaxRate = t.Category, t.Rate
+		} else {
+			s.unreadElements(3, 6)
+		}
 		if t.Amount.Valid() {
 			a.Amounts = append(a.Amounts, Amount{Role: "tax", Qualifier: "TXI02", Amount: t.Amount})
 			if m.section == sectionSummary {
@@ -247,6 +267,8 @@ func (m *x810) txi(s *segment) {
 			}
 		}
 	case m.line != nil && !t.Amount.Valid() && !t.Basis.Valid() && m.lineTax.offer(m.line, &t):
+		s.code(1, 1, "VA")
+		s.unreadElements(4, 5, 9)
 	default:
 		if m.taxCharge && t.Amount.Valid() { // the TXI segments under a tax sent as SAC are its breakdown
 			m.dropLastTax()
@@ -267,13 +289,17 @@ func (m *x810) addTax(t Tax, at edi.Location) {
 	}
 }
 
+// dropLastTax moves the last tax, which a SAC stated, to the informational charges.
 func (m *x810) dropLastTax() {
+	taxes, aside := &m.invoice.Taxes, &m.invoice.InformationalCharges
 	if m.line != nil {
-		m.line.Detail.Taxes = m.line.Detail.Taxes[:len(m.line.Detail.Taxes)-1]
-		return
+		taxes, aside = &m.line.Detail.Taxes, &m.line.Detail.InformationalCharges
+	} else {
+		m.places.taxes = m.places.taxes[:len(*taxes)-1]
 	}
-	n := len(m.invoice.Taxes) - 1
-	m.invoice.Taxes, m.places.taxes = m.invoice.Taxes[:n], m.places.taxes[:n]
+	t := (*taxes)[len(*taxes)-1]
+	*taxes = (*taxes)[:len(*taxes)-1]
+	*aside = append(*aside, AllowanceCharge{Charge: true, Code: "TX", RawCode: t.Type, Amount: t.Amount, Percent: t.Rate})
 }
 
 // setTaxTotal takes the tax total from the entry for all taxes, which then leaves the breakdown, or from the only tax.
@@ -284,6 +310,9 @@ func (m *x810) setTaxTotal() {
 	}
 	if i := taxSum(v.Taxes); i >= 0 {
 		m.doc.Totals.Tax, m.places.totals[totalTax] = v.Taxes[i].Amount, m.places.taxes[i]
+		if t := v.Taxes[i]; t.Rate.Valid() || t.Basis.Valid() || t.Category != "" || t.PartyID != "" || t.Jurisdiction.Value != "" {
+			m.keepSegmentAt(m.places.taxes[i])
+		}
 		v.Taxes, m.places.taxes = slices.Delete(v.Taxes, i, i+1), slices.Delete(m.places.taxes, i, i+1)
 	} else if len(v.Taxes) == 1 {
 		m.doc.Totals.Tax = v.Taxes[0].Amount

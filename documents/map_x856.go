@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/edigw/edigw/edi"
@@ -20,13 +21,17 @@ type x856 struct {
 	at     int      // the level that is read, from 1; 0 before the first
 	inN1   bool
 	party  *Party
-	line   *Line // of an item level
 
 	uses      []levelUse // of each level, by the segments in it and below it; nil if only item levels have goods
 	goods     int        // the line, from 1, that LIN, SN1 and PID describe on a level that is not an item level
 	lot       bool       // the level describes a batch of that line
 	described bool       // the current line has had its LIN
 	placed    []placedLine
+
+	markings     markings // batch numbers and dates of levels that are not lines
+	labels       lineLabels
+	levelParties map[int][]int // indexes in Detail.Parties, by level
+	releases     int           // the number of levels with a release number
 
 	begun bool
 	bsnAt edi.Location
@@ -55,8 +60,7 @@ func mapX856(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	return m.end()
 }
 
-func (m *x856) segment(s *segment, at int) {
-	m.places.now = at
+func (m *x856) segment(s *segment, _ int) {
 	if m.inN1 {
 		if m.underN1(m.party, s) {
 			return
@@ -65,6 +69,7 @@ func (m *x856) segment(s *segment, at int) {
 	}
 	switch s.tag {
 	case "ST", "SE":
+		s.read.exempt = true
 	case "BSN":
 		m.bsn(s)
 	case "HL":
@@ -90,7 +95,7 @@ func (m *x856) segment(s *segment, at int) {
 	case "PAL":
 		m.pal(s)
 	case "PKG":
-		m.pkg(s)
+		m.packaging(s)
 	case "PO4":
 		m.po4(s)
 	case "MEA":
@@ -106,26 +111,14 @@ func (m *x856) segment(s *segment, at int) {
 		}
 		m.other(s)
 	case "NTE", "MSG":
-		m.text(s)
+		m.addText(m.noteX12(s))
 	case "FOB":
 		m.doc.Detail.DeliveryTerms = append(m.doc.Detail.DeliveryTerms, fob(s))
 	case "CTT":
-		m.line, m.at, m.goods, m.lot = nil, 0, 0, false
+		m.line, m.pkg, m.at, m.goods, m.lot = nil, 0, 0, 0, false
 		m.lines, m.count = m.ctt(s)
 	default:
 		m.other(s)
-	}
-}
-
-// other keeps a segment as it is, with the line, the package or the document.
-func (m *x856) other(s *segment) {
-	switch p := m.pack(); {
-	case m.line != nil:
-		m.line.detail().Other = other(m.line.detail().Other, s)
-	case p != nil:
-		p.detail().Other = other(p.detail().Other, s)
-	default:
-		m.doc.Detail.Other = other(m.doc.Detail.Other, s)
 	}
 }
 
@@ -142,40 +135,29 @@ func (m *x856) bsn(s *segment) {
 		m.doc.IssueDate = day(value)
 		m.doc.Detail.Dates = append(m.doc.Detail.Dates, Date{Role: "issue", Qualifier: "BSN03", Value: value, Raw: strings.TrimSpace(s.get(3, 1) + " " + s.get(4, 1))})
 	}
-	m.structure(s.get(5, 1))
-}
-
-func (m *x856) openParty(s *segment) {
-	p := m.pack()
-	if p != nil && m.line == nil {
-		m.other(s) // a package has no parties
-		return
-	}
-	list := &m.doc.Detail.Parties
-	if m.line != nil {
-		list = &m.line.detail().Parties
-	}
-	*list = append(*list, m.n1(s))
-	m.party, m.inN1 = &(*list)[len(*list)-1], true
+	m.structure(s.code(5, 1, "0001", "0002", "0003", "0004", "0005"))
 }
 
 func (m *x856) ref(s *segment) {
 	r := m.refX12(s)
-	if l := m.current(); l != nil && r.Role == "batch" && l.Batch == "" {
-		l.Batch = r.Number
+	switch l := m.current(); {
+	case m.lot && r.Role == "batch" && m.batch().Number == "":
+		m.batch().Number = r.Number
+		onlyNumberRead(s)
 		return
+	case l != nil && r.Role == "batch", m.line != nil:
+		lineReference(l, r, s)
+		return
+	case r.Role == "batch":
+		m.markings.add(m.at, Batch{Number: r.Number})
+	case r.Role == "order" && m.at > 0 && m.levels[m.at-1].order == "":
+		m.levels[m.at-1].order = r.Number
 	}
-	switch l := m.line; {
-	case l != nil && r.Role == "order" && l.OrderReference == "":
-		l.OrderReference = r.Number
-	case l != nil:
-		l.detail().References = append(l.detail().References, r)
-	case m.pack() != nil:
-		p := m.pack().detail()
-		p.References = append(p.References, r)
-	default:
-		m.doc.Detail.References = append(m.doc.Detail.References, r)
+	list := &m.doc.Detail.References
+	if m.pkg > 0 {
+		list = &m.pack().detail().References
 	}
+	*list = append(*list, r)
 }
 
 func (m *x856) dtm(s *segment) {
@@ -184,14 +166,14 @@ func (m *x856) dtm(s *segment) {
 		return
 	}
 	l := m.line
-	if m.lot || date.Role == "expiry" || date.Role == "production" {
+	if m.lot || date.Role == "expiry" || date.Role == "best_before" || date.Role == "production" {
 		l = m.current()
 	}
+	if b, ok := shelfLife(date); ok && l == nil {
+		m.markings.add(m.at, b)
+	}
 	switch {
-	case m.lot && date.Role == "expiry" && date.Day() != "":
-		m.batch().Expiry = date.Day()
-	case l != nil && date.Role == "expiry" && date.Day() != "" && (l.Detail == nil || l.Detail.Expiry == ""):
-		l.detail().Expiry = date.Day()
+	case m.lot && l.takeShelfLife(date, m.batch()), !m.lot && l != nil && l.takeShelfLife(date, nil):
 	case l != nil:
 		l.detail().Dates = append(l.detail().Dates, date)
 	case m.pack() != nil:
@@ -210,77 +192,105 @@ func (m *x856) dtm(s *segment) {
 
 // prf reads PRF, the order: 01 number, 02 release, 04 date, 05 line, 06 contract.
 func (m *x856) prf(s *segment) {
-	number := trimBlanks(s.get(1, 1))
-	if l := m.line; l != nil {
-		l.OrderReference, l.OrderLine = number, trimBlanks(s.get(5, 1))
-		return
-	}
-	if number == "" {
+	number, list := trimBlanks(s.get(1, 1)), &m.doc.Detail.References
+	r := Reference{Role: "order", Qualifier: "PRF01", Number: number, Line: trimBlanks(s.get(5, 1))}
+	release := trimBlanks(s.get(2, 1))
+	switch l := m.line; {
+	case l != nil:
+		m.lineOrder(r)
+		if release == "" && s.peek(6, 1) == "" {
+			return
+		}
+		list = &l.detail().References
+	case number == "":
 		m.other(s)
 		return
+	default:
+		if value, ok := m.dateX12(s, 4, 0); ok {
+			r.Dates = []Date{{Role: "reference", Qualifier: "PRF04", Value: value, Raw: s.get(4, 1)}}
+		}
+		if m.at > 0 {
+			m.levels[m.at-1].order, m.levels[m.at-1].release = number, repeatable(release)
+			m.releases += min(len(release), 1)
+		}
+		if l := m.current(); l != nil && l.OrderLine == "" {
+			l.OrderLine = r.Line
+		}
+		*list, m.doc.OrderReference = append(*list, r), cmp.Or(m.doc.OrderReference, number)
 	}
-	r := Reference{Role: "order", Qualifier: "PRF01", Number: number, Line: trimBlanks(s.get(5, 1))}
-	if value, ok := m.dateX12(s, 4, 0); ok {
-		r.Dates = []Date{{Role: "reference", Qualifier: "PRF04", Value: value, Raw: s.get(4, 1)}}
+	if release != "" {
+		*list = append(*list, releaseOf(release))
 	}
-	if m.at > 0 {
-		m.levels[m.at-1].order = number
-	}
-	if l := m.current(); l != nil && l.OrderLine == "" {
-		l.OrderLine = r.Line
-	}
-	d := m.doc
-	d.Detail.References = append(d.Detail.References, r)
 	if contract := trimBlanks(s.get(6, 1)); contract != "" {
-		d.Detail.References = append(d.Detail.References, Reference{Role: "contract", Qualifier: "PRF06", Number: contract})
+		*list = append(*list, Reference{Role: "contract", Qualifier: "PRF06", Number: contract})
 	}
-	if d.OrderReference == "" {
-		d.OrderReference = number
+}
+
+func releaseOf(number string) Reference {
+	return Reference{Role: "order_release", Qualifier: "PRF02", Number: number}
+}
+
+// lineOrder puts the order of a PRF into the columns of the current line. An order that it displaces is kept as a
+// reference.
+func (m *x856) lineOrder(r Reference) {
+	l := m.line
+	number, line := cmp.Or(r.Number, l.OrderReference), cmp.Or(r.Line, l.OrderLine)
+	if l.OrderReference != "" && l.OrderReference != number || l.OrderLine != "" && l.OrderLine != line {
+		l.detail().References = append(l.detail().References, Reference{Role: "order", Number: l.OrderReference, Line: l.OrderLine})
 	}
+	l.OrderReference, l.OrderLine = number, line
 }
 
 // td1 reads TD1: 01 kind of package, 02 how many, 06 to 08 weight, 09 and 10 volume.
 func (m *x856) td1(s *segment) {
-	kind, number := s.get(1, 1), m.real(s, 2)
-	weight, unit := m.real(s, 7), unitX12(s.get(8, 1))
-	gross := s.get(6, 1) == "G" || s.get(6, 1) == ""
-	if p := m.pack(); p != nil && m.line == nil {
-		if p.Type == "" {
-			p.Type = packageType(kind)
-		}
-		if number.Valid() && !p.Quantity.Valid() {
-			p.Quantity = number
-		}
-		if gross && weight.Valid() && !p.GrossWeight.Valid() {
-			p.GrossWeight, p.WeightUnit = weight, unit
-		}
-		if volume := m.real(s, 9); volume.Valid() {
-			p.detail().Measures = append(p.detail().Measures, Measure{Purpose: "TD1", Dimension: "VOL", Value: volume, Unit: unitX12(s.get(10, 1))})
-		}
-		return
-	}
+	number, weight := m.real(s, 2), m.real(s, 7)
 	if m.line != nil {
 		m.other(s)
 		return
 	}
-	if number.Valid() {
-		m.doc.Detail.Counts = append(m.doc.Detail.Counts, Quantity{Role: "packages", Qualifier: "TD102", Quantity: number, Unit: packageType(kind)})
+	measures, grossWeight, weightUnit := &m.doc.Detail.Measures, &m.despatch.GrossWeight, &m.despatch.WeightUnit
+	count := Quantity{Role: "packages", Qualifier: "TD102", Quantity: number}
+	switch p := m.pack(); {
+	case p != nil:
+		measures, grossWeight, weightUnit = &p.detail().Measures, &p.GrossWeight, &p.WeightUnit
+		if p.Type == "" {
+			p.Type = packageType(s)
+		}
+		if !p.Quantity.Valid() {
+			p.Quantity = number
+		} else {
+			s.unread(2, 1)
+		}
+	case number.Valid():
+		count.Unit = packageType(s)
+		m.doc.Detail.Counts = append(m.doc.Detail.Counts, count)
 	}
 	if volume := m.real(s, 9); volume.Valid() {
-		m.doc.Detail.Measures = append(m.doc.Detail.Measures, Measure{Purpose: "TD1", Dimension: "VOL", Value: volume, Unit: unitX12(s.get(10, 1))})
+		*measures = append(*measures, Measure{Purpose: "TD1", Dimension: "VOL", Value: volume, Unit: unitX12(s.get(10, 1))})
 	}
-	switch {
-	case !weight.Valid():
-	case gross && !m.despatch.GrossWeight.Valid():
-		m.despatch.GrossWeight, m.despatch.WeightUnit = weight, unit
-	default:
-		m.doc.Detail.Measures = append(m.doc.Detail.Measures, Measure{Purpose: "TD1", Dimension: s.get(6, 1), Value: weight, Unit: unit})
+	if !weight.Valid() {
+		return
+	}
+	if kind, unit := s.get(6, 1), unitX12(s.get(8, 1)); (kind == "G" || kind == "") && !grossWeight.Valid() {
+		*grossWeight, *weightUnit = weight, unit
+	} else {
+		*measures = append(*measures, Measure{Purpose: "TD1", Dimension: kind, Value: weight, Unit: unit})
 	}
 }
 
-// packageType gives the code of 7065 for the first part of X12's 103 where one surely
+// packageType reads TD101. The code for the material, which may follow that for the form, has no field.
+func packageType(s *segment) string {
+	code := s.get(1, 1)
+	kind := packageTypeOf(code)
+	if kind != code && len(code) > 3 {
+		s.unread(1, 1)
+	}
+	return kind
+}
+
+// packageTypeOf gives the code of 7065 for the first part of X12's 103 where one surely
 // says the same, else the code as sent: CTN25 is a carton of corrugated fibre.
-func packageType(code string) string {
+func packageTypeOf(code string) string {
 	switch code[:min(3, len(code))] {
 	case "CTN":
 		return "CT"
@@ -303,6 +313,9 @@ func packageType(code string) string {
 // td5 reads TD5, the carrier: 02 and 03 its code, 04 mode, 05 routing.
 func (m *x856) td5(s *segment) {
 	t := Transport{Stage: transportStage(s.get(1, 1)), Mode: transportMode(s.get(4, 1)), Carrier: Identifier{Value: trimBlanks(s.get(3, 1))}, Name: trimBlanks(s.get(5, 1)), Service: s.get(12, 1)}
+	if t.Stage == "" {
+		s.unread(1, 1)
+	}
 	if t.Carrier.Value != "" {
 		t.Carrier.Scheme, t.Carrier.Raw = carrierScheme(s.get(2, 1))
 	}
@@ -339,29 +352,22 @@ func (m *x856) td3(s *segment) {
 	list[len(list)-1].Vehicle = vehicle
 }
 
-func (m *x856) text(s *segment) {
-	switch {
-	case m.line != nil:
-		m.line.detail().Texts = append(m.line.detail().Texts, m.noteX12(s))
-	case m.pack() != nil:
-		p := m.pack().detail()
-		p.Texts = append(p.Texts, m.noteX12(s))
-	default:
-		m.doc.Detail.Texts = append(m.doc.Detail.Texts, m.noteX12(s))
-	}
-}
-
 func (m *x856) finish() {
 	d := m.doc
 	if d.IssueDate == "" && m.begun {
 		m.warn("issue-date-missing", m.bsnAt, "BSN03 has no document date")
 	}
-	m.settle()
-	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from")
+	all := d.Detail.Parties
+	d.Detail.Parties = m.settle()
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
 	m.supplierFromRemitTo()
 	d.Buyer = m.short("buyer", "invoicee")
+	d.Detail.Parties = all
+	m.packLabelledLines(m.labels)
+	d.OrderReference = cmp.Or(d.OrderReference, orderIn(d.Detail.References))
+	m.settleOrders()
+	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "the count in CTT01 is %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))

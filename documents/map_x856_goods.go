@@ -15,7 +15,7 @@ func (u *levelUse) noteLIN(s *edi.Segment) {
 	for v := range s.Values() {
 		switch {
 		case v.Element < 2 || v.Element%2 == 1 || v.Text == "":
-		case v.Text == "LT" || v.Text == "B8":
+		case isLotX12(v.Text):
 			u.lot = true
 		default:
 			u.product = true
@@ -96,7 +96,7 @@ func (m *x856) batch() *Batch {
 func (m *x856) lin856(s *segment) {
 	if m.lot {
 		eachItemX12(s, 2, func(value, kind string) {
-			if b := m.batch(); (kind == "LT" || kind == "B8") && b.Number == "" {
+			if b := m.batch(); isLotX12(kind) && b.Number == "" {
 				b.Number = trimBlanks(value)
 			} else {
 				itemX12(m.current(), value, kind)
@@ -105,7 +105,7 @@ func (m *x856) lin856(s *segment) {
 		return
 	}
 	if !m.holdsLines() {
-		m.other(s)
+		m.containerLIN(s)
 		return
 	}
 	if l := m.current(); l == nil {
@@ -117,10 +117,34 @@ func (m *x856) lin856(s *segment) {
 		}
 	}
 	l := m.current()
-	if !m.described {
-		l.No, m.described = trimBlanks(s.get(1, 1)), true
-	}
+	m.lineNumber(l, s)
+	m.described = true
 	itemsX12(l, s, 2)
+}
+
+// lineNumber takes the line's number from element 1, unless the line has a different one.
+func (m *x856) lineNumber(l *Line, s *segment) {
+	if no := trimBlanks(s.peek(1, 1)); l.No == "" || l.No == no {
+		l.No = trimBlanks(s.get(1, 1))
+	}
+}
+
+// containerLIN reads a LIN that summarises the goods of a package or order. Its lot numbers apply to that level.
+func (m *x856) containerLIN(s *segment) {
+	list, found := &m.doc.Detail.References, false
+	if m.pkg > 0 {
+		list = &m.pack().detail().References
+	}
+	for e := 2; e < min(s.elements(), maxTracked); e += 2 {
+		if isLotX12(s.peek(e, 1)) && trimBlanks(s.peek(e+1, 1)) != "" {
+			r := Reference{Role: "batch", Qualifier: s.get(e, 1), Number: trimBlanks(s.get(e+1, 1))}
+			*list, found = append(*list, r), true
+			m.markings.add(m.at, Batch{Number: r.Number})
+		}
+	}
+	if !found {
+		m.other(s)
+	}
 }
 
 // sn1 reads SN1: 01 line number, 02 and 03 quantity shipped and its unit, 04 shipped to date, 05 ordered.
@@ -140,16 +164,19 @@ func (m *x856) sn1(s *segment) {
 	case l == nil || m.lot || l.Quantity.Valid():
 		if m.other(s); shipped.Valid() {
 			m.note("quantity-unmapped", s.Location(2, 1), "SN102 quantity %s does not belong to a line, or its line already has a quantity; the segment cannot be mapped and is stored in the field \"other\"", shipped)
+			m.keep(m.wholeSegment(s))
+			s.read.exempt = true // it has been reported
 		}
 		return
 	}
-	if l.No == "" {
-		l.No = trimBlanks(s.get(1, 1))
-	}
+	m.lineNumber(l, s)
 	if l.Unit = unitX12(unit); l.Unit != unit {
 		l.detail().RawUnit = unit
 	}
 	l.Quantity, l.Ordered = shipped, m.real(s, 5)
+	if unit := unitX12(s.getIf(l.Ordered.Valid(), 6, 1)); unit != "" && unit != l.Unit {
+		l.detail().Quantities = append(l.detail().Quantities, Quantity{Role: "ordered", Qualifier: "SN105", Quantity: l.Ordered, Unit: unit})
+	}
 	if soFar := m.real(s, 4); soFar.Valid() {
 		l.detail().Quantities = append(l.detail().Quantities, Quantity{Role: "despatched_to_date", Qualifier: "SN104", Quantity: soFar, Unit: l.Unit})
 	}
@@ -164,15 +191,12 @@ func (m *x856) placeLines(within []inherited) {
 			l.OrderReference = in.order
 		}
 	}
-	if m.uses == nil {
-		return
-	}
 	for i := range m.doc.Lines {
 		l := &m.doc.Lines[i]
 		if l.Detail == nil || len(l.Detail.Batches) == 0 {
 			continue
 		}
-		if l.summarizeBatches(); l.Quantity.Valid() {
+		if l.settleBatches(); l.Quantity.Valid() || l.Detail == nil || len(l.Detail.Batches) == 0 {
 			continue
 		}
 		sum, unit, complete := Number{}, l.Detail.Batches[0].Unit, true

@@ -8,12 +8,14 @@ import (
 
 // level is one HL.
 type level struct {
-	kind   string // HL03
-	parent int    // in levels, from 1; 0 for a root
-	pack   int    // the package that it is, from 1; 0 for none
-	line   int    // the line that it is, from 1; 0 for none
-	goods  int    // the last line opened on it, whatever its kind, from 1
-	order  string // its PRF01
+	kind    string // HL03
+	parent  int    // in levels, from 1; 0 for a root
+	pack    int    // the package that it is, from 1; 0 for none
+	line    int    // the line that it is, from 1; 0 for none
+	labels  int    // the number of SSCCs on a level that is not a package
+	goods   int    // the last line opened on it, whatever its kind, from 1
+	order   string // its PRF01, or else its REF*PO
+	release string // its PRF02
 
 	nearest [len(levelKinds) + 1]int // the nearest level of each kind among it and those it stands beneath, from 1, of others last; 0 for none
 }
@@ -131,11 +133,15 @@ func (m *x856) openLevel(s *segment) {
 	case kindAt(l.kind) == len(levelKinds) && (m.uses == nil || !m.uses[len(m.levels)].isLine && !m.uses[len(m.levels)].isBatch):
 		m.note("level-kind", s.Location(3, 1), "level code %s is unknown; the level is used only to group the levels below it", shorten(l.kind))
 	}
+	if kindAt(l.kind) == len(levelKinds) {
+		s.unread(3, 1)
+	}
 	if l.parent > 0 && l.parent <= len(m.levels) {
 		l.nearest = m.levels[l.parent-1].nearest
 	}
 	l.nearest[kindAt(l.kind)] = len(m.levels) + 1
-	m.line, m.goods, m.lot, m.described = nil, 0, false, false
+	m.line, m.pkg, m.goods, m.lot, m.described = nil, 0, 0, false, false
+	s.code(4, 1, "0", "1") // whether the level has children
 	m.levels = append(m.levels, l)
 	m.at = len(m.levels)
 	switch l.kind {
@@ -179,14 +185,6 @@ func kindAt(kind string) int {
 	return len(levelKinds)
 }
 
-// pack is the package of the level that is read, nil where it is none itself.
-func (m *x856) pack() *Package {
-	if m.at == 0 || m.levels[m.at-1].pack == 0 {
-		return nil
-	}
-	return &m.doc.Packages[m.levels[m.at-1].pack-1]
-}
-
 func (m *x856) openPackage(id, parent string) {
 	l := &m.levels[m.at-1]
 	p := Package{HierarchyID: id, HierarchyParent: parent, Level: "1"} // 7075: inner
@@ -194,9 +192,8 @@ func (m *x856) openPackage(id, parent string) {
 		p.Level = "3" // outer
 	}
 	p.Detail = &PackageDetail{RawLevel: l.kind}
-	m.doc.Packages = append(m.doc.Packages, p)
-	m.openedPackage()
-	l.pack = len(m.doc.Packages)
+	l.pack = m.addPackage(p)
+	m.pkg = l.pack
 }
 
 func (m *x856) openItem() {
@@ -208,12 +205,14 @@ func (m *x856) openItem() {
 
 // inherited is what a level has of those that it stands in.
 type inherited struct {
-	pack, line int // the nearest, from 1; a line that holds the package is none
-	order      string
+	pack, line     int // the nearest, from 1; a line that holds the package is none
+	order, release string
+	item           int // the nearest item level's line, also above other packages
 }
 
-// settle puts packages and lines where their levels stand, once all are read.
-func (m *x856) settle() {
+// settle puts packages and lines where their levels stand, once all are read. It returns the parties that apply to
+// the whole document.
+func (m *x856) settle() []Party {
 	parents := make([]int, len(m.levels))
 	for i := range m.levels {
 		parents[i] = m.levels[i].parent
@@ -226,7 +225,7 @@ func (m *x856) settle() {
 			in = within[parents[i]-1]
 		}
 		if l.order != "" {
-			in.order = l.order
+			in.order, in.release = l.order, l.release
 		}
 		switch {
 		case l.pack > 0:
@@ -242,12 +241,33 @@ func (m *x856) settle() {
 			if in.line > 0 { // an item of an item: a kit's part
 				line.SubOf = m.doc.Lines[in.line-1].No
 			}
-			in.line = l.line
+			in.line, in.item = l.line, l.line
 		}
 		within[i] = in
 	})
+	levelOf := make([]int, len(m.doc.Lines))
+	for i := range m.levels {
+		if line := m.levels[i].line; line > 0 {
+			levelOf[line-1] = i + 1
+		} else if item, marks := within[i].item, m.markings[i+1]; item > 0 && marks != nil { // a package below its item
+			d := m.doc.Lines[item-1].detail()
+			d.Batches = append(d.Batches, mergeBatches(marks)...)
+			delete(m.markings, i+1)
+		}
+	}
+	for _, p := range m.placed {
+		levelOf[p.line-1] = p.level
+	}
 	m.placeLines(within)
 	m.unpack()
+	m.markings.handDown(m.doc.Lines, parents, func(line int) int { return levelOf[line] })
+	for i := 0; i < len(levelOf) && m.releases > 1; i++ { // a single release is the document's
+		if at := levelOf[i]; at > 0 && within[at-1].release != "" {
+			d := m.doc.Lines[i].detail()
+			d.References = append(d.References, releaseOf(within[at-1].release))
+		}
+	}
+	return m.handDownParties(parents, levelOf)
 }
 
 // unpack puts lines into the package that stands beneath them, where it is a single one
@@ -274,32 +294,54 @@ func (m *x856) unpack() {
 // numbers of carriers and senders. A second pair may stand beside the first.
 func (m *x856) man(s *segment) {
 	for _, e := range [...]int{1, 4} {
-		kind, from, to := s.get(e, 1), trimBlanks(s.get(e+1, 1)), trimBlanks(s.get(e+2, 1))
+		from := trimBlanks(s.get(e+1, 1))
 		if from == "" {
 			continue
 		}
-		p := m.pack()
-		switch sscc := trimSSCC(from); {
+		kind, to := s.get(e, 1), trimBlanks(s.get(e+2, 1))
+		sscc, p := trimSSCC(from), m.pack()
+		labelled := kind == "GM" || kind == "AA" || kind == "AI"
+		isSSCC := labelled && len(sscc) == 18 && isDigits(sscc)
+		if p != nil && p.SSCC == "" && m.line == nil { // a package's own label is checked even if it is malformed
+			isSSCC = labelled && len(sscc) <= maxIndexed
+		}
+		switch {
 		case m.line != nil:
-			m.line.detail().Identifiers = append(m.line.detail().Identifiers, Identifier{Value: from, Scheme: kind})
-		case p == nil:
-			m.other(s)
-			return
-		case (kind == "GM" || kind == "AA" || kind == "AI") && p.SSCC == "" && len(sscc) <= maxIndexed:
-			m.unit(p, sscc, s, e+1)
-			if to != "" {
-				p.detail().SSCCTo = trimSSCC(to)
+			m.line.detail().Identifiers = appendRange(m.line.detail().Identifiers, kind, from, to)
+			if isSSCC {
+				m.labels.add(&m.mapping, sscc, trimSSCC(to), s.Location(e+1, 1))
 			}
-		default:
-			p.detail().Identifiers = append(p.detail().Identifiers, Identifier{Value: from, Scheme: kind})
+		case isSSCC && (p == nil || p.SSCC != sscc):
+			m.unit(sscc, trimSSCC(to), s.Location(e+1, 1))
+		case p != nil:
+			p.detail().Identifiers = appendRange(p.detail().Identifiers, kind, from, to)
+		default: // such as the tracking number of a shipment
+			m.doc.Detail.References = append(m.doc.Detail.References, Reference{Qualifier: "MAN " + kind, Number: from})
+			s.unread(e+2, 1)
 		}
 	}
 }
 
-// unit gives a package its SSCC.
-func (m *x856) unit(p *Package, sscc string, s *segment, e int) {
-	p.SSCC, p.SSCCValid = sscc, validSSCC(sscc)
-	m.places.units = append(m.places.units, Unit{sscc, s.Location(e, 1)})
+// unit gives the current package an SSCC. A further SSCC becomes a package inside it. On a shipment or order level, the
+// first becomes the package of the level's goods.
+func (m *x856) unit(sscc, to string, at edi.Location) {
+	holder := m.pkg
+	if holder == 0 || m.pack().SSCC != "" {
+		holder = m.addPackage(Package{Detail: &PackageDetail{}})
+		if m.pkg > 0 {
+			m.doc.Packages[holder-1].Parent = m.pkg
+		} else if m.at > 0 {
+			l := &m.levels[m.at-1]
+			if l.labels++; l.labels == 1 {
+				l.pack = holder
+			} else {
+				l.pack = 0 // the goods may be in any of them
+			}
+		}
+	}
+	p := &m.doc.Packages[holder-1]
+	p.SSCC, p.SSCCValid, p.Detail.SSCCTo = sscc, validSSCC(sscc), to
+	m.places.units = append(m.places.units, Unit{sscc, at})
 }
 
 // pal reads PAL, a pallet: 01 its type, 03 pallets, 11 and 12 weight.
@@ -314,12 +356,14 @@ func (m *x856) pal(s *segment) {
 	}
 	if weight := m.real(s, 11); weight.Valid() && !p.GrossWeight.Valid() {
 		p.GrossWeight, p.WeightUnit = weight, unitX12(s.get(12, 1))
+	} else {
+		s.unread(11, 1)
 	}
 	p.detail().Texts = append(p.detail().Texts, Text{Subject: "PAL01", Code: s.get(1, 1)})
 }
 
-// pkg reads PKG, packaging in words or by code.
-func (m *x856) pkg(s *segment) {
+// packaging reads PKG, packaging in words or by code.
+func (m *x856) packaging(s *segment) {
 	t := Text{Subject: strings.TrimSpace(s.get(1, 1) + " " + s.get(2, 1)), Code: s.get(4, 1), Text: trimBlanks(s.get(5, 1))}
 	p := m.pack()
 	if m.line != nil || p == nil {
@@ -341,6 +385,8 @@ func (m *x856) po4(s *segment) {
 	}
 	if weight := m.real(s, 6); weight.Valid() && !p.GrossWeight.Valid() {
 		p.GrossWeight, p.WeightUnit = weight, unitX12(s.get(7, 1))
+	} else {
+		s.unread(6, 1)
 	}
 }
 
@@ -351,10 +397,14 @@ func (m *x856) mea856(s *segment) {
 		m.line.detail().Measures = append(m.line.detail().Measures, mea)
 	case p != nil && mea.Dimension == "G" && mea.Value.Valid() && !p.GrossWeight.Valid():
 		p.GrossWeight, p.WeightUnit = mea.Value, mea.Unit
+		s.code(1, 1, "PD", "WT")
+		s.unreadElements(5, 6)
 	case p != nil:
 		p.detail().Measures = append(p.detail().Measures, mea)
 	case mea.Dimension == "G" && mea.Value.Valid() && !m.despatch.GrossWeight.Valid():
 		m.despatch.GrossWeight, m.despatch.WeightUnit = mea.Value, mea.Unit
+		s.code(1, 1, "PD", "WT")
+		s.unreadElements(5, 6)
 	default:
 		m.doc.Detail.Measures = append(m.doc.Detail.Measures, mea)
 	}

@@ -35,6 +35,7 @@ type PackageDetail struct {
 	References  []Reference       `json:"references,omitempty"`
 	Dates       []Date            `json:"dates,omitempty"`
 	Texts       []Text            `json:"texts,omitempty"`
+	Parties     []Party           `json:"parties,omitempty"`  // parties of this package alone, such as the store that it is marked for
 	Other       []json.RawMessage `json:"other,omitempty"`    // segments without a field
 	Unmapped    []Unmapped        `json:"unmapped,omitempty"` // values of the package that no field holds
 }

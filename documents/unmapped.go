@@ -35,8 +35,9 @@ func (k valueKind) String() string {
 }
 
 // reportUnmapped raises value-unmapped for a value that no field holds, once for each name and kind. The name is the
-// value's path without positions. A batch number or package label is a warning, because a search will not find it.
-// Other kinds are notes, since the checks of totals and required fields warn if such a value was needed.
+// value's path without positions. A batch number, or a package label of a despatch advice, is a warning, because a
+// search will not find it. Other kinds are notes, since the checks of totals and required fields warn if
+// such a value was needed.
 func (m *mapping) reportUnmapped(kind valueKind, name, value string, at edi.Location) {
 	key := unmappedName{kind, name}
 	if kind == plainValue || slices.Contains(m.unmapped, key) {
@@ -53,7 +54,7 @@ func (m *mapping) reportUnmapped(kind valueKind, name, value string, at edi.Loca
 	}
 	m.unmapped = append(m.unmapped, key)
 	report := m.note
-	if kind == batchValue || kind == labelValue {
+	if kind == batchValue || kind == labelValue && m.doc.Class == ClassDespatch {
 		report = m.warn
 	}
 	report("value-unmapped", at, "%s is %q, which looks like %s, but no field holds it; such values are stored in the "+

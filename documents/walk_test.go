@@ -81,7 +81,7 @@ func TestAboveIsWhatClimbingFinds(t *testing.T) {
 }
 
 func TestMarksArePutTogetherOnce(t *testing.T) {
-	m := desadv{mapping: begin(&edi.Interchange{}, 0, ClassDespatch, nil), marks: map[int][]string{2: {"A 1", "B 2", "C 3"}}}
+	m := desadv{edifactMapping: edifactMapping{mapping: begin(&edi.Interchange{}, 0, ClassDespatch, nil)}, marks: map[int][]string{2: {"A 1", "B 2", "C 3"}}}
 	m.doc.Packages = make([]Package, 2)
 	m.setMarks()
 	if got := m.doc.Packages[1].Marks; got != "A 1 B 2 C 3" || m.doc.Packages[0].Marks != "" {

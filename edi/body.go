@@ -5,6 +5,10 @@ package edi
 type Body struct {
 	Segments []Segment
 	XML      *XML // set instead of Segments for a message in an XML syntax
+
+	// UTF8 is set if the message is evidently UTF-8, although the interchange declares a single-byte character set. Get
+	// and the digests still follow the declaration; see Segment.AsUTF8.
+	UTF8 bool
 }
 
 // Len returns the number of segments, including header and trailer.

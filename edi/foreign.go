@@ -52,6 +52,7 @@ var (
 		{name: "PGP", what: "a PGP message", remedy: "decrypt it before sending", magic: []string{"-----BEGIN PGP MESSAGE"}},
 		{name: "EBCDIC", what: "EBCDIC text with no declared code page", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
+		{name: "TRADACOMS", what: "a TRADACOMS transmission", remedy: sendEDI, magic: []string{"STX=ANA"}},
 		{name: "PDF", what: "a PDF file", remedy: sendEmbedded, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
 		{name: "PNG", what: "a PNG image", remedy: sendEDI, magic: []string{"\x89PNG"}, attachment: true, trailer: "IEND"},
 		{name: "JPEG", what: "a JPEG image", remedy: sendEDI, magic: []string{"\xFF\xD8\xFF"}, attachment: true, trailer: "\xFF\xD9"},

@@ -93,6 +93,17 @@ func (s Segment) Terminated() bool { return !s.open }
 // Released reports whether the segment contains a release character.
 func (s Segment) Released() bool { return s.released }
 
+// AsUTF8 returns a copy of s that reads its values as UTF-8, or nil if s is ASCII, so that it would read the same. The
+// segment must be valid UTF-8.
+func (s *Segment) AsUTF8() *Segment {
+	if ascii(s.Raw()) {
+		return nil
+	}
+	recoded, t := *s, *s.text
+	t.decode, recoded.text = nil, &t
+	return &recoded
+}
+
 // Offset returns the payload offset of the segment.
 func (s Segment) Offset() int64 {
 	if s.text == nil {

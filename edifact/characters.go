@@ -89,6 +89,9 @@ func (s *scan) high(i int, segments []edi.Segment) {
 	if s.charset.UTF8 && utf8.Valid(raw) {
 		return
 	}
+	if multibyte && i >= 0 && s.misdeclared(segments) {
+		return
+	}
 	for _, seg := range segments {
 		raw := seg.Raw()
 		for k := nextHigh(raw, 0); k < len(raw); k = nextHigh(raw, k+1) {
@@ -117,6 +120,51 @@ func (s *scan) high(i int, segments []edi.Segment) {
 			}
 		}
 	}
+}
+
+// misdeclared reports whether a message that is valid UTF-8 should be read as such, against its declaration. If so, it
+// records that in s.utf8 and in a note.
+// QUIRK: many senders declare UNOC and write UTF-8.
+func (s *scan) misdeclared(segments []edi.Segment) bool {
+	if s.reader.Charset != "" || s.charset.ASCII || !plausibleUTF8((&edi.Body{Segments: segments}).Raw(), s.charset.IsWindows()) {
+		return false
+	}
+	first := -1
+	for i := range segments {
+		if raw := segments[i].Raw(); nextHigh(raw, 0) < len(raw) {
+			if segments[i].Is("BGM") { // a document number must keep the spelling under which it may have been stored
+				return false
+			}
+			if first < 0 {
+				first = i
+			}
+		}
+	}
+	if first < 0 {
+		return false
+	}
+	if seg := segments[first]; s.Once("read-as-utf-8") {
+		s.Report(-1, edi.SeverityNote, "read-as-utf-8", "", seg.LocationIn(nextHigh(seg.Raw(), 0)),
+			"the text is UTF-8 although %s (0001) is declared; documents are read as UTF-8", s.IC.SyntaxID)
+	}
+	s.utf8 = true
+	return true
+}
+
+// plausibleUTF8 reports whether valid UTF-8 is unlikely to be single-byte text that is valid by accident, as "É®" is.
+// Each character must be a European letter or a common symbol, or be next to another that is not ASCII. Outside ISO
+// 8859-1, where two accented letters often form a valid sequence, one character is not enough.
+func plausibleUTF8(text []byte, latin1 bool) bool {
+	count := 0
+	for k := nextHigh(text, 0); k < len(text); k = nextHigh(text, k) {
+		r, n := utf8.DecodeRune(text[k:])
+		alone := (k == 0 || text[k-1] < utf8.RuneSelf) && (k+n == len(text) || text[k+n] < utf8.RuneSelf)
+		if alone && !(r >= 0xA0 && r <= 0x21B || r >= 0x370 && r <= 0x45F || r >= 0x1E00 && r <= 0x22FF) {
+			return false
+		}
+		k, count = k+n, count+1
+	}
+	return latin1 || count > 1
 }
 
 // detected notes which of its two sets a text of edi.Detect was read in first.

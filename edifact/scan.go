@@ -43,6 +43,7 @@ type scan struct {
 	reader  Reader
 	charset charset
 
+	utf8     bool                        // the current message is UTF-8 against its declaration
 	loose    bool                        // a message stood outside groups
 	orphans  bool                        // in a run of segments outside messages
 	types    map[string]*edi.MessageType // by S009 as sent

@@ -273,8 +273,9 @@ func (s *scan) unt(seg *edi.Segment) error {
 	s.Measure(segments)
 	s.count(i, seg, 1, len(segments), "unt-count-mismatch", "UNT 0074", "segments", "the message")
 	s.reference(i, seg, 2, s.IC.Messages[i].Reference, "unt-reference-mismatch", "UNT 0062", "UNH")
+	s.utf8 = false
 	s.characters(i, segments)
-	body := edi.Body{Segments: segments}
+	body := edi.Body{Segments: segments, UTF8: s.utf8}
 	s.Judge(i, &body)
 	return s.Deliver(i, &body)
 }

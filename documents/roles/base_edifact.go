@@ -30,7 +30,7 @@ var BaseEDIFACT = Entries{
 		{"NI", "notify", 1},
 	},
 	References: {
-		{"ON", "order", 1},
+		{"ON", "order", 2}, {"CO", "order", 1},
 		{"VN", "supplier_order", 1},
 		{"AAK", "despatch_advice", 1},
 		{"DQ", "delivery_note", 1},

@@ -95,7 +95,7 @@ func TestInspectResumesAGroupAfterALateOne(t *testing.T) {
 func TestInspectFollowsAGuide(t *testing.T) {
 	t.Parallel()
 	guide := filepath.Join(t.TempDir(), "guide.txt")
-	const tables = "syntax edifact\ndirectory D 96A ACME\nmessage DESADV\n  BGM M 1\n  group head M 1\n    DTM M 1\n    CPS M 1\n    group line M 9\n" +
+	const tables = "syntax edifact\ndirectory D 96A ACME\nmessage DESADV\n  BGM M 1\n  group head M 1\n    DTM M 1\n    NAD M 1\n    CPS M 1\n    group line M 9\n" +
 		"      LIN M 1\n      QTY M 1\n      PCI M 1\n    end\n  end\nend\n"
 	if err := os.WriteFile(guide, []byte(tables), 0o600); err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 )
 
 const despatchNote = "UNB+UNOC:3+A+B+261128:0914+1'UNH+1+DESADV:D:96A:UN'BGM+351+LS-1+9'DTM+137:20261128:102'" +
-	"CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7+1'UNZ+1+1'"
+	"NAD+SU+S'CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+8+1'UNZ+1+1'"
 
 func TestValidate(t *testing.T) {
 	t.Parallel()
@@ -29,7 +29,7 @@ func TestValidate(t *testing.T) {
 	}
 	sound := file("sound.edi", despatchNote)
 	late := file("late.edi", strings.Replace(despatchNote, "CPS+1'", "CPS+1'RFF+ON:1'", 1))
-	late = file("late.edi", strings.Replace(read(t, late), "UNT+7", "UNT+8", 1))
+	late = file("late.edi", strings.Replace(read(t, late), "UNT+8", "UNT+9", 1))
 	guide := file("guide.txt", "syntax edifact\ndirectory D 96A ACME\nsegment BGM C002! 1004! 1225! 4343!\nmessage DESADV\n  BGM M 1\nend\n")
 	wrong := file("wrong.txt", "syntax edifact\ndirectory D 96A\nmessage DESADV\n  BGM M 0\nend\n")
 	for _, c := range []struct {
@@ -41,19 +41,19 @@ func TestValidate(t *testing.T) {
 	}{
 		{"a sound file", "", []string{sound}, 0, "DIR/sound.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"a segment out of its place", "", []string{sound, late}, 3, "DIR/sound.edi: valid, 1 message\nDIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
+			"✗ error   segment 6 RFF, byte 102: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"only warned of", "", []string{late, "--structure", "note"}, 0, "DIR/late.edi: valid, 1 message\n" +
-			"⚠ warning segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
+			"⚠ warning segment 6 RFF, byte 102: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"not looked at", "", []string{late, "--structure", "off"}, 0, "DIR/late.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"errors alone", "", []string{"-q", sound, late}, 3, "DIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
+			"✗ error   segment 6 RFF, byte 102: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: valid, 1 message\n" +
 			"· note    segment 1 UNH, byte 29: there is no structure table for DESADV D 07A, so the structure of the message was not validated (structure-unknown)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
-		{"a guide of one's own", strings.Replace(despatchNote, "CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7", "UNT+4", 1),
+		{"a guide of one's own", strings.Replace(despatchNote, "NAD+SU+S'CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+8", "UNT+4", 1),
 			[]string{"--tables", guide, "--guide", "ACME", "-q", "-"}, 3, "-: rejected, 1 message\n" +
 				"✗ error   segment 2 BGM, element 4, byte 51: element 4 (4343) of BGM is missing (element-missing)\n" +
 				"✗ error   segment 3 DTM, byte 66: DTM is not a segment of message DESADV in directory D 96A ACME (segment-foreign)\n" +
