@@ -75,7 +75,7 @@ func TestInspectResumesAGroupAfterALateOne(t *testing.T) {
 	for _, line := range strings.Split(got.out, "\n") {
 		line, opens := strings.CutSuffix(line, "]")
 		words := strings.Fields(line)
-		if len(words) < 2 || len(words[1]) != 3 || words[0] < "4" || words[0] > "8" {
+		if len(words) < 2 || len(words[1]) != 3 || words[0] < "5" || words[0] > "9" {
 			continue
 		}
 		row := line[:len(line)-len(strings.TrimLeft(line, " "))] + words[0] + " " + words[1]
@@ -84,7 +84,7 @@ func TestInspectResumesAGroupAfterALateOne(t *testing.T) {
 		}
 		drawn = append(drawn, row)
 	}
-	want := []string{"    4 CPS [10]", "      7 LIN [10/15]", "        8 QTY", "    5 RFF [1]", "    6 RFF [1]"}
+	want := []string{"    5 CPS [10]", "      8 LIN [10/15]", "        9 QTY", "    6 RFF [1]", "    7 RFF [1]"}
 	if diff := cmp.Diff(want, drawn); diff != "" {
 		t.Errorf("%s\n%s", diff, got.out)
 	}
