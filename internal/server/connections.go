@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,7 +17,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners/keys"
@@ -39,7 +37,7 @@ const (
 type connections struct {
 	files     targets.Secrets
 	stored    *keys.Store
-	documents documents.Store
+	documents eventDocuments
 	guard     *targets.Guard
 	exportDir string // empty if there is none
 	ownExport bool   // exportDir is the default, which the gateway creates
@@ -50,7 +48,7 @@ type connections struct {
 func (s *Server) connections() *connections {
 	c := &connections{
 		files: targets.Secrets{Dir: s.config.SecretsDir, Env: s.config.LookupEnv}, stored: s.Admin.ring.Store,
-		documents: documents.Store{Pool: s.database.Pool}, guard: s.egress, exportDir: s.config.ExportDir,
+		documents: s.eventDocuments(), guard: s.egress, exportDir: s.config.ExportDir,
 		now: s.clock.Now, console: s.ConsoleURL,
 	}
 	// With an external database there may be several gateways, which would scatter the files over their local disks.
@@ -188,20 +186,14 @@ func (c *connections) refuse(spec *outbox.Spec) error {
 	return c.guard.RefuseSpec(spec)
 }
 
-// document returns the document that an event refers to. If it has been purged, the error wraps outbox.ErrRefused, so
-// that the event is parked and does not block later ones.
-func (c *connections) document(ctx context.Context, r *outbox.Record) (*documents.Stored, error) {
-	var data struct {
-		Document uuid.UUID `json:"document_id"`
+// parkIfPurged makes the error for a purged document wrap outbox.ErrRefused, so that its event is parked and does not
+// block later ones.
+func parkIfPurged(r *outbox.Record, err error) error {
+	if !errors.Is(err, documents.ErrNotFound) {
+		return err
 	}
-	if err := json.Unmarshal(r.Body, &data); err != nil {
-		return nil, fmt.Errorf("event %s: %w", r.ID, err)
-	}
-	d, err := c.documents.Get(ctx, r.Partner, data.Document)
-	if errors.Is(err, documents.ErrNotFound) {
-		return nil, purgedError{data.Document}
-	}
-	return d, err
+	id, _ := documentOfEvent(r.Body) // it was parsed for the lookup
+	return purgedError{id}
 }
 
 // dataWithDocument returns the data of an event, with the field "document" added if the event refers to one.
@@ -209,26 +201,13 @@ func (c *connections) dataWithDocument(ctx context.Context, r *outbox.Record) ([
 	if !slices.Contains(outbox.DocumentTypes, r.Type) {
 		return r.Body, nil
 	}
-	d, err := c.document(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	var data map[string]json.RawMessage
-	if err := json.Unmarshal(r.Body, &data); err != nil {
-		return nil, err
-	}
-	if data["document"], err = json.Marshal(d); err != nil {
-		return nil, err
-	}
-	return json.Marshal(data)
+	data, err := c.documents.data(ctx, r.Partner, r.Body)
+	return data, parkIfPurged(r, err)
 }
 
 func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte, error) {
-	d, err := c.document(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	return display.IndentedJSON(exportedDocument{r.ID, r.Type, r.At.UTC(), d})
+	file, err := c.documents.file(ctx, r.Partner, r.Body, exportedEvent{r.ID, r.Type, r.At.UTC()})
+	return file, parkIfPurged(r, err)
 }
 
 // TestSubscription implements web.Connections.

@@ -2,14 +2,9 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
-	"github.com/google/uuid"
-
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -44,7 +39,7 @@ func (s *Server) prepareWork() error {
 		}
 		return nil
 	}
-	folder := &targets.Folder{Dir: c.HandOverDir, Content: exportContent(documents.Store{Pool: s.database.Pool}), Hook: s.hook}
+	folder := &targets.Folder{Dir: c.HandOverDir, Content: s.eventDocuments().stepFile, Hook: s.hook}
 	if err := folder.Open(); err != nil {
 		return fmt.Errorf("--hand-over-dir: %w", err)
 	}
@@ -61,31 +56,6 @@ func folderExportPartners(list []*partners.Partner) (ids []string) {
 		}
 	}
 	return ids
-}
-
-// exportedDocument is the content of an exported file.
-type exportedDocument struct {
-	Event    uuid.UUID         `json:"event_id"` // stays the same if the export is repeated
-	Type     string            `json:"type"`
-	Time     time.Time         `json:"time"`
-	Document *documents.Stored `json:"document"`
-}
-
-// exportContent returns a function that renders the file for a posted document.
-func exportContent(store documents.Store) func(context.Context, *outbox.Step) ([]byte, error) {
-	return func(ctx context.Context, s *outbox.Step) ([]byte, error) {
-		var of struct {
-			Document uuid.UUID `json:"document_id"`
-		}
-		if err := json.Unmarshal(s.Body, &of); err != nil {
-			return nil, fmt.Errorf("event %s: %w", s.Event, err)
-		}
-		d, err := store.Get(ctx, s.Partner, of.Document)
-		if err != nil {
-			return nil, err
-		}
-		return display.IndentedJSON(exportedDocument{s.Event, s.Type, s.At.UTC(), d})
-	}
 }
 
 // startWork starts all workers.

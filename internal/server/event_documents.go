@@ -1,0 +1,83 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docread"
+	"github.com/edigw/edigw/outbox"
+)
+
+// eventDocuments adds documents to the events that refer to them. It streams each document into its message, so only
+// the JSON is held in memory.
+type eventDocuments struct {
+	reader   docread.Reader
+	spoolDir string
+}
+
+func (s *Server) eventDocuments() eventDocuments {
+	return eventDocuments{docread.Reader{Store: documents.Store{Pool: s.database.Pool}, Budget: s.gateway, Patient: true}, s.config.SpoolDir}
+}
+
+// exportedEvent is the start of an exported file. The field "document" follows it.
+type exportedEvent struct {
+	Event uuid.UUID `json:"event_id"` // stays the same if the export is repeated
+	Type  string    `json:"type"`
+	Time  time.Time `json:"time"`
+}
+
+func documentOfEvent(data []byte) (uuid.UUID, error) {
+	var of struct {
+		Document uuid.UUID `json:"document_id"`
+	}
+	if err := json.Unmarshal(data, &of); err != nil {
+		return uuid.Nil, fmt.Errorf("read the document ID of an event: %w", err)
+	}
+	return of.Document, nil
+}
+
+// data returns the data of an event with the field "document" added.
+func (e eventDocuments) data(ctx context.Context, partner string, data []byte) ([]byte, error) {
+	var start bytes.Buffer
+	if err := json.Compact(&start, data); err != nil {
+		return nil, err
+	}
+	start.Truncate(start.Len() - len("}"))
+	return e.embed(ctx, partner, data, start.String()+`,"document":`, docread.Style{EscapeHTML: true}, "}")
+}
+
+// file returns the content of the file for an event with the given data.
+func (e eventDocuments) file(ctx context.Context, partner string, data []byte, event exportedEvent) ([]byte, error) {
+	start, err := json.MarshalIndent(event, "", "  ")
+	if err != nil {
+		return nil, err
+	}
+	return e.embed(ctx, partner, data, string(bytes.TrimSuffix(start, []byte("\n}")))+",\n  \"document\": ",
+		docread.Style{Prefix: "  ", Indent: "  ", EscapeHTML: true}, "\n}\n")
+}
+
+func (e eventDocuments) stepFile(ctx context.Context, s *outbox.Step) ([]byte, error) {
+	return e.file(ctx, s.Partner, s.Body, exportedEvent{s.Event, s.Type, s.At.UTC()})
+}
+
+// embed returns the document that data refers to, between start and end.
+func (e eventDocuments) embed(ctx context.Context, partner string, data []byte, start string, style docread.Style,
+	end string) ([]byte, error) {
+	id, err := documentOfEvent(data)
+	if err != nil {
+		return nil, err
+	}
+	b := bytes.NewBufferString(start)
+	if err := e.reader.JSON(ctx, &docread.Output{To: b, Dir: e.spoolDir}, partner, id, docread.All, style); err != nil {
+		return nil, err
+	}
+	b.Truncate(b.Len() - len("\n"))
+	b.WriteString(end)
+	return b.Bytes(), nil
+}
