@@ -27,6 +27,7 @@ func amountsWithheld() *problem {
 // run calls the handler of an admitted request. It is the only place that enforces withheld amounts, for both the API
 // and the console.
 func (c *call) run() error {
+	defer c.comparing.free()
 	if c.who.SeesAmounts() {
 		return c.route.do(c)
 	}

@@ -155,6 +155,8 @@ type call struct {
 	r     *http.Request
 	who   accounts.Identity
 	query
+
+	comparing comparisonMemory
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }

@@ -178,6 +178,7 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 
 // reply sends what a route found.
 func (c *call) reply(status int, v any) (err error) {
+	c.comparing.free() // a slow client must not hold it
 	w := c.w
 	if redacting, ok := w.(*redactingWriter); ok {
 		if v, err = withoutAmounts(v); err != nil {

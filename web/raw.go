@@ -177,11 +177,46 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 	return v, nil
 }
 
-// payload gives a variant's bytes, nil where they are no longer kept or too
-// many to be compared.
+// compareFactor is the memory per byte of two compared payloads.
+const compareFactor = 12
+
+// comparisonMemory is the reservation of a call for the payloads that it compares.
+type comparisonMemory struct {
+	payloads, reserved int64 // bytes
+	release            func()
+}
+
+// free ends the reservation, if there is one.
+func (m *comparisonMemory) free() {
+	if m.release != nil {
+		m.release()
+	}
+	*m = comparisonMemory{}
+}
+
+// reserveComparison reserves memory for one more payload until the call replies. It expects the first payload to be
+// compared with one of about the same size.
+func (c *call) reserveComparison(length int64) error {
+	payloads := c.comparing.payloads + length
+	if c.comparing.payloads = payloads; payloads*compareFactor <= c.comparing.reserved {
+		return nil
+	}
+	bytes := max(payloads, 2*length+length/8) * compareFactor
+	c.comparing.free() // waiting with one reservation for another could deadlock
+	release, err := c.api.Gateway.ReserveRead(c.ctx(), bytes, false)
+	if err == nil {
+		c.comparing = comparisonMemory{payloads, bytes, release}
+	}
+	return err
+}
+
+// payload returns the bytes of a variant for a comparison, or nil if they have been purged or are too large to compare.
 func (c *call) payload(partner string, v *dedup.Variant) ([]byte, error) {
 	if v == nil || v.Payload.ID == uuid.Nil || v.Length > maxCompared {
 		return nil, nil
+	}
+	if err := c.reserveComparison(v.Length); err != nil {
+		return nil, err
 	}
 	b, err := c.api.Journal.Payload(c.ctx(), partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
 	if isPurged(err) {
