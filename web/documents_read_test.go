@@ -45,7 +45,7 @@ func TestLargeReadsGet503WhileTheMemoryIsInUse(t *testing.T) {
 		r.receive("acme", "", strings.NewReplacer("LIN+1", strings.Repeat("FTX+AAI+++A long note'", 3000)+"LIN+1", "UNT+14", "UNT+3014").Replace(text))
 	}
 	small, large, session := at("documents", ids[0]), at("documents", ids[1]), r.sessionOf(accounts.Operator, 0, 0)
-	drift := at("drifts", r.one(`select alert_id::text from drift_alert`))
+	drift := at("drift", r.one(`select alert_id::text from drift_alert`))
 	check := func(want int) {
 		t.Helper()
 		for _, path := range []string{large, large + "/download?format=json", large + "/download?format=csv", "/documents/export", drift} {
