@@ -52,6 +52,9 @@ func newCluster(ctx context.Context, dir string) (c *cluster, err error) {
 		}
 	}
 	c.source, c.ports = filepath.Join(root, "deploy", "cluster"), map[string]string{}
+	if c.etcd, err = etcdSection(ctx, c.programs["patroni"]); err != nil {
+		return nil, err
+	}
 	if c.postgres, err = embeddedpg.Bin(); err != nil {
 		return nil, err
 	}

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"os/user"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/internal/testkit"
@@ -16,7 +20,24 @@ import (
 type network struct {
 	source   string            // deploy/cluster
 	postgres string            // directory of the PostgreSQL binaries
+	etcd     string            // name of Patroni's section for etcd
 	ports    map[string]string // loopback address by production address
+}
+
+// etcdSection returns the replacement for @ETCD@ that suits the installed Patroni.
+func etcdSection(ctx context.Context, patroni string) (string, error) {
+	out, err := exec.CommandContext(ctx, patroni, "--version").Output()
+	version := make([]int, 3)
+	if err == nil {
+		_, err = fmt.Sscanf(string(out), "patroni %d.%d.%d", &version[0], &version[1], &version[2])
+	}
+	if err != nil {
+		return "", fmt.Errorf("read the version of Patroni: %w", err)
+	}
+	if slices.Compare(version, []int{3, 0, 3}) < 0 {
+		return "etcd", nil
+	}
+	return "etcd3", nil
 }
 
 // address returns the loopback address that replaces a production address such as 10.0.0.11:5432.
@@ -40,7 +61,7 @@ func (n *network) render(file string, h *host) (text string, err error) {
 	if err != nil {
 		return "", err
 	}
-	text = strings.NewReplacer("@HOST@", h.name, "@ADDRESS@", h.ip).Replace(string(source))
+	text = strings.NewReplacer("@HOST@", h.name, "@ADDRESS@", h.ip, "@ETCD@", n.etcd).Replace(string(source))
 	text = endpointPattern.ReplaceAllStringFunc(text, func(endpoint string) string {
 		m := endpointPattern.FindStringSubmatch(endpoint)
 		address, reserveErr := n.address(net.JoinHostPort(m[1], m[3]))

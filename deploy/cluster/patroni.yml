@@ -16,9 +16,10 @@ ctl:
   keyfile: /etc/patroni/tls/host.key
   cacert: /etc/patroni/tls/ca.pem
 
-# Do not change this to etcd3 with Patroni 3.0.2 (Debian 12). Its v3 client renews the leader key without checking the
-# owner, so a primary that resumes after a freeze can depose its successor, whose commits are then lost.
-etcd:
+# Replace the placeholder with etcd3. With Patroni 3.0.2 or older (Debian 12), replace it with etcd: the v3 client of
+# those versions renews the leader key without checking the owner, so a primary that resumes after a freeze can depose
+# its successor, whose commits are then lost.
+"@ETCD@":
   hosts: 10.0.0.11:2379,10.0.0.12:2379,10.0.0.13:2379
   protocol: https
   cert: /etc/patroni/tls/host.pem
