@@ -1,7 +1,6 @@
 package pgconnect
 
 import (
-	"crypto/tls"
 	"errors"
 	"log/slog"
 	"os"
@@ -12,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// credentials reads the user name, password and client certificate again for each connection. pgx reads the password
-// file, the service file and the certificate only when it parses a URL.
+// credentials reads the user name and password again for each connection. pgx does that for a client certificate, but
+// reads the password file and the service file only when it parses a URL.
 type credentials struct {
 	url     string
 	urlFile string // holds the URL; may be empty
@@ -49,17 +48,6 @@ func (c *credentials) apply(config *pgconn.Config) {
 	}
 	c.failed = err != nil
 	config.User, config.Password = c.current.User, c.current.Password
-	var certificates []tls.Certificate
-	for _, target := range targets(c.current) {
-		if target.TLSConfig != nil {
-			certificates = target.TLSConfig.Certificates
-		}
-	}
-	for _, target := range targets(config) {
-		if target.TLSConfig != nil {
-			target.TLSConfig.Certificates = certificates
-		}
-	}
 }
 
 func (c *credentials) read() (_ *pgconn.Config, err error) {
