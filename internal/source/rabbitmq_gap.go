@@ -57,13 +57,14 @@ type heldMessage struct {
 // noteReturns warns about a message that has often been returned to a quorum queue.
 func (c *queueConsumer) noteReturns(d *amqp.Delivery) {
 	returns, _ := d.Headers["x-delivery-count"].(int64)
-	if returns >= manyReturns {
+	limit := c.deliveryLimit.Load()
+	if returns >= manyReturns && returns >= limit/2 {
 		c.env.report("messages are close to the delivery limit", fmt.Errorf("queue %s holds messages that were returned "+
 			"%d times; make sure that it has a dead-letter exchange before you restart a gateway or pause the source",
 			c.spec.Queue, returns))
 	}
 	// A higher count shows that a policy has raised the limit.
-	if returns == c.deliveryLimit.Load() {
+	if returns == limit {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.atLimit = append(c.atLimit, heldMessage{d.DeliveryTag, d.MessageId})

@@ -126,9 +126,12 @@ func (c *sftpConnector) Reply(ctx context.Context, r Reply) error {
 		extension = ".json"
 	}
 	name := r.Type + "-" + r.ID.String() + extension
-	switch err := c.uploader.Upload(ctx, name, r.Body); {
+	switch written, err := c.uploader.Upload(ctx, name, r.Body); {
 	case err == nil:
-		if r.Doubtful {
+		if c.env.Hook != nil {
+			c.env.Hook("sftp replied")
+		}
+		if written && r.Doubtful {
 			c.env.report("a reply may have been delivered twice",
 				fmt.Errorf("the upload of %s was interrupted and repeated, so the partner may have received it twice", name))
 		}

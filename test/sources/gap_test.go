@@ -80,6 +80,12 @@ func TestKafkaExpiredRecordsAreReportedWithTheirRange(t *testing.T) {
 	if !g.doctorFails("offsets=4-8") {
 		t.Error("doctor did not report the gap")
 	}
+	console := g.signIn()
+	for _, page := range []string{"/connections/sources/topic", "/failures"} {
+		if !strings.Contains(console(page), "offsets=4-8") {
+			t.Errorf("%s does not show the gap", page)
+		}
+	}
 	in.writeInvoices(9, 10, "", now)
 	in.awaitCommitted(10)
 
@@ -143,4 +149,20 @@ func TestRabbitMQAutoDeleteQueueSurvivesIdleTimeAndItsDeletionIsReported(t *test
 		return err
 	}))
 	g.awaitGaps("queue-deleted ")
+}
+
+func TestRabbitMQOftenReturnedMessageIsReported(t *testing.T) {
+	t.Parallel()
+	g, b, in := newGateway(t), broker.SharedRabbitMQ(t), createQueue(t, amqp.Table{"x-delivery-limit": 20})
+	publish(t, in, invoiceMessage(1))
+	for range 12 {
+		awaitReady(t, in, 1)
+		check(t, b.Do(func(ch *amqp.Channel) error {
+			_, _, err := ch.Get(in, false) // closing the connection returns it
+			return err
+		}))
+	}
+	g.addRabbitSource(b.Address, "queue: "+in)
+	g.awaitCount(1, "document")
+	g.awaitSource("the returns are reported", func(s sourceStatus) bool { return strings.Contains(s.LastError, "12 times") })
 }

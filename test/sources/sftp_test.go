@@ -244,4 +244,32 @@ func TestSFTPReplyToADirectoryThatAllowsOnlyWriting(t *testing.T) {
 	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in"})
 	g.awaitCount(1, "outbox where type = 'acknowledgement.failed'")
 	awaitFiles(t, 1, in, ".CONTRL-*.part")
+
+	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in, reply_upload: direct"})
+	g.awaitSource("the new settings apply", func(s sourceStatus) bool { return s.State != "waiting" })
+	put(t, out, "2.edi", invoic.Long(2, 1))
+	awaitFiles(t, 1, in, "CONTRL-*.edi")
+	awaitFiles(t, 2, in, "*")
+}
+
+func TestSFTPReplyThatIsRepeatedAfterACrashIsReported(t *testing.T) {
+	t.Parallel()
+	server, g := sshd.Start(t), newGateway(t, "EDIGW_FAULT=sftp replied=kill")
+	out, in := server.Mkdir("out"), server.Mkdir("in")
+	g.addSFTPSource(sftpSource{server: server, settings: "reply_directory: in, reply_upload: direct"})
+	put(t, out, "1.edi", invoic.Long(1, 1))
+	eventually(t, "the gateway is killed", g.exited)
+	replies, err := filepath.Glob(filepath.Join(in, "CONTRL-*.edi"))
+	if err != nil || len(replies) != 1 {
+		t.Fatalf("replies %q, %v", replies, err)
+	}
+	check(t, os.Remove(replies[0])) // the mailbox takes it
+
+	g.expireSourceLeases()
+	_, err = g.db.Exec(t.Context(), "update effect set due_at = now()")
+	check(t, err)
+	g.start()
+	name := filepath.Base(replies[0])
+	g.awaitSource("the repeat is reported", func(s sourceStatus) bool { return strings.Contains(s.LastError, name) })
+	awaitFiles(t, 1, in, name)
 }

@@ -114,7 +114,7 @@ func TestUploadsPauseAfterAFailedLogin(t *testing.T) {
 	u := NewUploader(a, ".")
 	defer u.Close()
 	for range 3 {
-		if u.Upload(t.Context(), "a.edi", nil) == nil || u.nextLogin.IsZero() {
+		if upload(t, u, "a.edi", nil) == nil || u.nextLogin.IsZero() {
 			t.Fatal("the failed login was not recorded")
 		}
 		u.nextLogin = u.nextLogin.Add(time.Hour) // however slowly the test runs
@@ -123,7 +123,7 @@ func TestUploadsPauseAfterAFailedLogin(t *testing.T) {
 		t.Errorf("%d logins, want 1", n)
 	}
 	a.Password, u.nextLogin = "password", time.Time{}
-	check(t, u.Upload(t.Context(), "a.edi", nil))
+	check(t, upload(t, u, "a.edi", nil))
 }
 
 func TestUploadsAreIdempotentAndReconnect(t *testing.T) {
@@ -131,21 +131,21 @@ func TestUploadsAreIdempotentAndReconnect(t *testing.T) {
 	s := newServer(t)
 	u := NewUploader(s.account(t), "replies")
 	defer u.Close()
-	if err := u.Upload(t.Context(), "a.edi", []byte("a")); !errors.Is(err, os.ErrNotExist) {
+	if err := upload(t, u, "a.edi", []byte("a")); !errors.Is(err, os.ErrNotExist) {
 		t.Fatalf("without the directory: got %v, want %v", err, os.ErrNotExist)
 	}
 	check(t, os.Mkdir(filepath.Join(s.home, "replies"), 0o755))
 	var uploads sync.WaitGroup
 	for _, name := range []string{"a", "b", "a", "b"} {
 		uploads.Go(func() {
-			if err := u.Upload(t.Context(), name+".edi", []byte(name)); err != nil {
+			if err := upload(t, u, name+".edi", []byte(name)); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	uploads.Wait()
 	u.conn.close() // as if the server had hung up
-	check(t, u.Upload(t.Context(), "c.edi", []byte("c")))
+	check(t, upload(t, u, "c.edi", []byte("c")))
 	want := map[string]string{"replies/a.edi": "a", "replies/b.edi": "b", "replies/c.edi": "c"}
 	if diff := cmp.Diff(want, tree(t, s.home)); diff != "" {
 		t.Error(diff)

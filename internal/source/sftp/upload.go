@@ -49,18 +49,18 @@ func NewUploader(account *Account, directory string) *Uploader {
 }
 
 // Upload writes data under a temporary name and renames it, so that a reader never sees part of it. The name must
-// identify the content: if a file of that name and size exists, an earlier attempt is taken to have succeeded. After an
-// error other than ErrUncertain and ErrStranded, the server has received nothing.
-func (u *Uploader) Upload(ctx context.Context, name string, data []byte) error {
+// identify the content: if a file of that name and size exists, an earlier attempt is taken to have succeeded, and
+// written is false. After an error other than ErrUncertain and ErrStranded, the server has received nothing.
+func (u *Uploader) Upload(ctx context.Context, name string, data []byte) (written bool, err error) {
 	select {
 	case u.turn <- struct{}{}:
 		defer func() { <-u.turn }()
 	case <-ctx.Done():
-		return ctx.Err()
+		return false, ctx.Err()
 	}
 	if u.conn == nil || !u.idle.Stop() || u.conn.broken() {
 		if err := u.connect(ctx); err != nil {
-			return err
+			return false, err
 		}
 	}
 	c := u.conn
@@ -70,12 +70,14 @@ func (u *Uploader) Upload(ctx context.Context, name string, data []byte) error {
 	final := path.Join(u.directory, name)
 	// An upload-only directory may refuse stat, with any status.
 	if st, err := c.Lstat(final); c.broken() || err == nil && st.Size() == int64(len(data)) {
-		return err
+		return false, err
 	}
 	if u.Direct {
-		return explainWrite(c.WriteFile(final, data))
+		err = explainWrite(c.WriteFile(final, data))
+	} else {
+		err = writeAndRename(c, path.Join(u.directory, fmt.Sprintf(".%s.%08x.part", name, rand.Uint32())), final, data)
 	}
-	return writeAndRename(c, path.Join(u.directory, fmt.Sprintf(".%s.%08x.part", name, rand.Uint32())), final, data)
+	return err == nil, err
 }
 
 func writeAndRename(c *conn, temporary, final string, data []byte) error {

@@ -40,6 +40,11 @@ func (f mailboxFile) Close() error {
 	return f.closeErr
 }
 
+func upload(t *testing.T, u *Uploader, name string, data []byte) error {
+	_, err := u.Upload(t.Context(), name, data)
+	return err
+}
+
 func TestUploadToAWriteOnceMailboxIsNeverReportedAsUnsent(t *testing.T) {
 	t.Parallel()
 	denied, gone, failure := pkgsftp.ErrSSHFxPermissionDenied, os.ErrNotExist, pkgsftp.ErrSSHFxFailure
@@ -60,7 +65,7 @@ func TestUploadToAWriteOnceMailboxIsNeverReportedAsUnsent(t *testing.T) {
 			u := NewUploader(newServer(t, func(s *server) { s.mailbox = c.mailbox }).account(t), ".")
 			defer u.Close()
 			u.Direct = c.direct
-			if err := u.Upload(t.Context(), "a.edi", []byte("a")); !errors.Is(err, c.want) {
+			if err := upload(t, u, "a.edi", []byte("a")); !errors.Is(err, c.want) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 			c.mailbox.mu.Lock()
