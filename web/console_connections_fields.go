@@ -125,6 +125,7 @@ func sourceFields(kind string) []connectionField {
 			basic("sftp.private_key_secret", inputSecretPEM), basic("sftp.passphrase_secret", inputSecret),
 			basic("sftp.directory", inputText), basic("sftp.reply_directory", inputText),
 			advanced("sftp.after", inputSelect, "archive", "delete"), advanced("sftp.move_to", inputText),
+			advanced("sftp.reply_upload", inputSelect, "rename", "direct"),
 			advanced("sftp.poll", inputText), advanced("sftp.settle", inputText), advanced("sftp.ready", inputCheckbox),
 		}
 	case "kafka":

@@ -112,6 +112,8 @@ func (v *visit) finishSSO() error {
 	switch {
 	case errors.Is(err, sso.ErrUnavailable):
 		return v.refuseSSO(err, http.StatusFailedDependency, "sso.unreachable")
+	case errors.Is(err, sso.ErrOverage):
+		return v.refuseSSO(err, http.StatusForbidden, "sso.overage")
 	case err != nil:
 		return v.refuseSSO(err, http.StatusForbidden, "sso.invalid")
 	case request.Person != "":
@@ -153,6 +155,10 @@ func (v *visit) refuseExternal(err error, person accounts.External) error {
 	switch {
 	case errors.Is(err, accounts.ErrDisabled):
 		return v.refuseSSO(err, http.StatusForbidden, "sso.disabled")
+	case errors.Is(err, sso.ErrNoClaim):
+		return v.refuseSSO(err, http.StatusForbidden, "sso.no_claim")
+	case errors.Is(err, sso.ErrUnverified):
+		return v.refuseSSO(err, http.StatusForbidden, "sso.unverified")
 	case errors.Is(err, accounts.ErrNoRole):
 		return v.refuseSSO(err, http.StatusForbidden, "sso.no_role")
 	case errors.Is(err, accounts.ErrNameTaken):

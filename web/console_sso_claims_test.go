@@ -19,19 +19,19 @@ func TestSingleSignOnWithoutUsableGroups(t *testing.T) {
 		begun := r.begin()
 		return r.callback(begun, r.authenticate(t, begun.header.Get("Location"), subject), "")
 	}
-	refused := func(a answer, cause error) {
+	refused := func(a answer, text string, cause error) {
 		t.Helper()
-		if a.status != http.StatusForbidden || cookieIn(a, sessionCookie) != "" || !strings.Contains(r.log.String(), cause.Error()) {
-			t.Errorf("got status %d, want a refusal because %v:\n%s", a.status, cause, r.log.String())
+		if refusedWith(t, a, http.StatusForbidden, say(text)); !strings.Contains(r.log.String(), cause.Error()) {
+			t.Errorf("the log does not say that %v:\n%s", cause, r.log.String())
 		}
 	}
 
 	session := r.admitted(t, r.signIn(t, "s1", "vera", "approvers"), "vera", accounts.Approver)
-	refused(signIn("s1", map[string]any{"hasgroups": true}), sso.ErrOverage)
+	refused(signIn("s1", map[string]any{"hasgroups": true}), "sso.overage", sso.ErrOverage)
 	if who, err := r.api.Accounts.Session(t.Context(), session, false); err != nil || who.Role != accounts.Approver {
 		t.Errorf("after an overage: %+v, %v", who, err)
 	}
-	refused(signIn("s1", map[string]any{}), sso.ErrNoClaim)
+	refused(signIn("s1", map[string]any{}), "sso.no_claim", sso.ErrNoClaim)
 	if _, err := r.api.Accounts.Session(t.Context(), session, false); err == nil {
 		t.Error("a user who has left all groups keeps their session")
 	}
@@ -39,6 +39,7 @@ func TestSingleSignOnWithoutUsableGroups(t *testing.T) {
 	for _, p := range []*sso.Provider{r.api.SSO, r.second.api.SSO} {
 		p.GroupsClaim, p.Scopes, p.Roles = "email", []string{"email"}, sso.Roles{"ada@example.com": accounts.Admin}
 	}
-	refused(signIn("s2", map[string]any{"email": "ada@example.com", "email_verified": false}), sso.ErrUnverified)
+	refused(signIn("s2", map[string]any{"email": "ada@example.com", "email_verified": false}),
+		"sso.unverified", sso.ErrUnverified)
 	r.admitted(t, signIn("s3", map[string]any{"email": "ada@example.com", "email_verified": true}), "ada@example.com", accounts.Admin)
 }

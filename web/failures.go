@@ -375,7 +375,7 @@ func (s *failureSearch) failingSubscriptions() error {
 	return err
 }
 
-// stalledSources finds the sources that are not consuming.
+// stalledSources finds the sources that are not consuming, or that have recently missed messages.
 func (s *failureSearch) stalledSources() error {
 	list, err := s.api.Sources.List(s.ctx())
 	for _, src := range list {
@@ -391,6 +391,8 @@ func (s *failureSearch) stalledSources() error {
 			d.Cause, d.Detail = "source-not-running", src.LastError
 		case src.Stalled:
 			d.Cause, d.Detail = "source-stalled", say("failures.backlog", grouped(orZero(src.Lag)))
+		case len(src.RecentGaps(s.now)) > 0:
+			d.Cause, d.Detail, f.At = "source-gap", src.Gaps[0].String(), src.Gaps[0].Found
 		default:
 			continue
 		}

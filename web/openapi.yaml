@@ -3615,6 +3615,7 @@ components:
             after: {type: string, description: "What happens to a file on the server after the gateway has stored it: `archive` or `delete`"}
             move_to: {type: string, description: The directory in which the archive and error directories are created}
             reply_directory: {type: string}
+            reply_upload: {type: string, description: "How replies are written: `rename` (under a temporary name first) or `direct`"}
             poll: {type: string, description: "The interval between polls, such as 1m"}
             settle: {type: string, description: How long a file's size and modification time must stay unchanged before the file is fetched}
             ready: {type: boolean, description: Whether to wait for a marker file called NAME.ready before fetching the file NAME}
@@ -3642,6 +3643,18 @@ components:
         last_error: {type: string}
         last_error_at: {type: string, format: date-time}
         stalled: {type: boolean, description: Whether a backlog has waited for 15 minutes without progress}
+        risks: {type: array, items: {type: string}, description: Settings of the broker that can lose messages}
+        gaps:
+          type: array
+          description: Messages that the broker removed before they were read, newest first
+          items:
+            type: object
+            additionalProperties: false
+            required: [missing, cause, found_at]
+            properties:
+              missing: {type: string, description: "The range, such as topic=edi partition=0 offsets=5-9"}
+              cause: {enum: [expired, compacted, queue-deleted, delivery-limit]}
+              found_at: {type: string, format: date-time}
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         reason: {type: string, description: The reason for the pause}

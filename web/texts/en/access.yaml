@@ -27,6 +27,9 @@ sso.denied: The identity provider did not sign you in. Try again, or ask its adm
 sso.invalid: The identity provider's response was not accepted. Ask an administrator to check the client ID and secret; the gateway's log has the cause.
 sso.disabled: Your account is disabled. Ask an administrator to enable it.
 sso.no_role: None of your groups has access to this gateway. Ask an administrator to add you to a group that is listed in --oidc-roles.
+sso.overage: You belong to too many groups for the identity provider to list them. Your role is unchanged. Ask an administrator to switch to app roles.
+sso.no_claim: The identity provider sent no groups. Either you have none, or it is not set up to send them. Ask an administrator; the gateway's log has the details.
+sso.unverified: The identity provider has not verified your address. Verify it there, and sign in again.
 sso.name_taken: A user named “{0}” already exists. If that is you, sign in with your password and link the account under “Your account”. Otherwise, ask an administrator to create a user for you to link.
 sso.already_linked: That identity already belongs to another user, or your account has a different one. Ask an administrator to unlink it under “Users”.
 

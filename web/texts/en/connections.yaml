@@ -95,6 +95,8 @@ connection.option.scram-sha-256: SCRAM-SHA-256
 connection.option.scram-sha-512: SCRAM-SHA-512
 connection.option.archive: Move it to the archive directory
 connection.option.delete: Delete it
+connection.option.rename: Under a temporary name first
+connection.option.direct: Directly
 connection.option.beginning: The oldest record, including earlier documents
 connection.option.now: New records only
 
@@ -176,6 +178,8 @@ connection.field.sftp.directory: Remote directory
 connection.hint.sftp.directory: Such as “outbox”, or “.” for the login directory. Files that are already there are received too.
 connection.field.sftp.reply_directory: Remote reply directory
 connection.hint.sftp.reply_directory: Optional. Receives acknowledgements.
+connection.field.sftp.reply_upload: How replies are written
+connection.hint.sftp.reply_upload: Write directly to a mailbox that takes each file as soon as it is closed.
 connection.field.sftp.after: After a file is received
 connection.field.sftp.move_to: Parent of the archive and error directories
 connection.hint.sftp.move_to: "Default: the remote directory."
@@ -196,6 +200,8 @@ source.state.paused: Paused
 source.state.stalled: Stalled
 source.state.waiting: Connecting
 source.paused: The source is paused. Records wait at the broker or server until it is resumed.
+source.gap: Missing messages
+source.risk: Can lose messages
 source.lag: Waiting
 source.gateways: Connected gateways
 source.last_error: Last error

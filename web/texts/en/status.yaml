@@ -120,6 +120,7 @@ partners.cause.destination-stopped: The gateway paused the subscription because 
 partners.cause.source-failing: The source cannot connect, or cannot store what it reads.
 partners.cause.source-paused: The source is paused.
 partners.cause.source-not-running: No gateway process is running this source.
+partners.cause.source-gap: The broker removed messages before they were read.
 partners.cause.source-stalled: Records or files are waiting, but none has been consumed for 15 minutes.
 
 remedy.other: Pass the error on to the partner, and ask it to correct the request and send it again.
@@ -179,4 +180,5 @@ remedy.destination-stopped: Fix the destination, resume the subscription, and re
 remedy.source-failing: Check that the broker or server is running, and check the source's address and credentials. The source retries automatically.
 remedy.source-paused: Resume the source before the broker's retention period ends.
 remedy.source-not-running: Check that a gateway process is running and can reach the broker or server.
+remedy.source-gap: Ask the sender to repeat the messages, and correct the broker setting that removed them.
 remedy.source-stalled: Check the broker for another consumer that holds the records, or the server for files that never become ready.
