@@ -62,8 +62,6 @@ broker.session.timeout.ms=5000
 group.initial.rebalance.delay.ms=0
 group.min.session.timeout.ms=1000
 log.cleaner.backoff.ms=500
-log.retention.check.interval.ms=500
-log.initial.task.delay.ms=0
 log.cleaner.dedupe.buffer.size=2097152
 sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
 listener.name.sasl_ssl.plain.sasl.jaas.config={module}.plain.PlainLoginModule required user_{user}="{password}";
