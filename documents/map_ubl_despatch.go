@@ -70,8 +70,8 @@ func (m *ublDespatch) shipment(e edi.Element) {
 	m.addReference(&d.Detail.References, "transport_document", e.Child("Consignment", "ID"))
 	m.despatch.DespatchDate = m.addDate(&d.Detail.Dates, delivery.Child("Despatch", "ActualDespatchDate"), "despatch")
 	period := delivery.Child("EstimatedDeliveryPeriod")
-	m.despatch.EstimatedDelivery = cmp.Or(m.addDate(&d.Detail.Dates, period.Child("StartDate"), "estimated_delivery"),
-		m.addDate(&d.Detail.Dates, period.Child("EndDate"), "latest_delivery"))
+	earliest := m.addDate(&d.Detail.Dates, period.Child("StartDate"), "estimated_delivery")
+	latest := m.addDate(&d.Detail.Dates, period.Child("EndDate"), "latest_delivery")
 	m.addDate(&d.Detail.Dates, delivery.Child("ActualDeliveryDate"), "delivery")
 	m.addDate(&d.Detail.Dates, delivery.Child("RequestedDeliveryPeriod", "StartDate"), "requested_delivery")
 	m.addParty(m.ublDelivery(delivery))
@@ -96,10 +96,14 @@ func (m *ublDespatch) shipment(e edi.Element) {
 		}
 		for _, name := range [...]string{"TotalGoodsItemQuantity", "TotalTransportHandlingUnitQuantity"} {
 			if n := m.decimal(e.Child(name)); n.Valid() {
-				d.Detail.Counts = append(d.Detail.Counts, Quantity{Qualifier: name, Quantity: n, Unit: m.attr(e.Child(name), "unitCode")})
+				d.Detail.Counts = append(d.Detail.Counts,
+					Quantity{Qualifier: name, Quantity: n, Unit: m.attr(e.Child(name), "unitCode")})
 			}
 		}
 	})
+	if m.despatch.EstimatedDelivery = cmp.Or(earliest, latest); earliest < m.despatch.DespatchDate && latest != "" {
+		m.despatch.EstimatedDelivery = latest // the goods left after the period began
+	}
 	m.contents(e, enclosure{})
 }
 
@@ -112,7 +116,8 @@ func (m *ublDespatch) line(e edi.Element) {
 	}
 	for _, name := range [...]string{"OutstandingQuantity", "BackorderQuantity"} {
 		if q := m.one(e, name); q.Text() != "" {
-			detail.Quantities = append(detail.Quantities, Quantity{Role: "backorder", Quantity: m.decimal(q), Unit: m.attr(q, "unitCode")})
+			detail.Quantities = append(detail.Quantities,
+				Quantity{Role: "backorder", Quantity: m.decimal(q), Unit: m.attr(q, "unitCode")})
 		}
 	}
 	m.ublOrderLine(&l, e)

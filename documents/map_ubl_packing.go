@@ -173,7 +173,8 @@ func (m *ublDespatch) pack(line, at int) {
 	case p.detail().Line == 0 || p.Detail.Line == line:
 		p.Detail.Line = line
 	default:
-		l.detail().Identifiers = append(l.detail().Identifiers, Identifier{Value: cmp.Or(p.SSCC, p.HierarchyID), Scheme: packageScheme})
+		l.detail().Identifiers = append(l.detail().Identifiers,
+			Identifier{Value: cmp.Or(p.SSCC, p.HierarchyID), Scheme: packageScheme})
 	}
 }
 

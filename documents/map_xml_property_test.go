@@ -21,7 +21,7 @@ var unstoredXML = []string{
 }
 
 var (
-	xmlLeaf      = regexp.MustCompile(`<([\w:]+)([^<>]*)>([^<>]+)</[\w:]+>`)
+	xmlLeaf      = regexp.MustCompile(`<([\w:]+)((?:\s[^<>]*[^<>/])?)>([^<>]+)</[\w:]+>`)
 	xmlStartTag  = regexp.MustCompile(`<([\w:]+)(?:\s[^<>]*[^<>/])?>`)
 	xmlAttribute = regexp.MustCompile(` (\w+)="([^"]*)"`)
 	xmlNumber    = regexp.MustCompile(`^-?\d{1,7}(\.\d+)?$`)

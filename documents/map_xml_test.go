@@ -160,6 +160,10 @@ func TestXMLInvoiceIsCheckedAgainstItsProfile(t *testing.T) {
 		{"unknown CII type", xmlInput(t, "13", ">380<", ">IADE<"), "type-unknown"},
 		{"Turkish return", xmlInput(t, "14", core, "TR1.2"), "type-unknown"},
 		{"Turkish sale", xmlInput(t, "14", core, "TR1.2", "IADE", "SATIS"), ""},
+		{"Peruvian invoice", xmlInput(t, "12", "<cbc:InvoiceTypeCode>380", `<cbc:InvoiceTypeCode listAgencyName="PE:SUNAT">01`), ""},
+		{"Peruvian invoice in UBL 2.0", xmlInput(t, "12", ">380<", ">01<", "<cbc:ID>",
+			`<UBLExtensions xmlns="urn:oasis:names:specification:ubl:schema:xsd:CommonExtensionComponents-2"><UBLExtension>`+
+				`<ExtensionContent><X xmlns="urn:sunat:x"/></ExtensionContent></UBLExtension></UBLExtensions><cbc:ID>`), ""},
 		{"ZATCA credit note", xmlInput(t, "14", "<cbc:CustomizationID>"+core+"</cbc:CustomizationID>",
 			"<cbc:ProfileID>reporting:1.0</cbc:ProfileID>", "IADE", "381"), ""},
 		{"EXTENDED with a group", xmlInput(t, "16"), ""},
@@ -244,11 +248,22 @@ func TestUnmappedXMLValuesKeepTheirPlace(t *testing.T) {
 		{"an order", "<cac:Item>", "<cac:OrderLineReference><cbc:SalesOrderLineID>7</cbc:SalesOrderLineID></cac:OrderLineReference>",
 			"[] [{OrderLineReference/SalesOrderLineID 0 7}]", "(value-unmapped)"},
 		{"a batch", "<cac:Item>", `<BatchNo xmlns="urn:x">K1</BatchNo>`, "[] [{{urn:x}BatchNo 0 K1}]", "value-unmapped"},
-		{"a label", "<cac:Item>", `<SSCC xmlns="urn:x">1</SSCC>`, "[] [{{urn:x}SSCC 0 1}]", "value-unmapped"},
+		{"a label", "<cac:Item>", `<SSCC xmlns="urn:x">1</SSCC>`, "[] [{{urn:x}SSCC 0 1}]", "(value-unmapped)"},
 	} {
 		d, findings := mapXML(t, xmlInput(t, "12", c.before, c.added+c.before))
 		if got := fmt.Sprint(d.Detail.Unmapped, d.Lines[0].Detail.Unmapped); got != c.want || findingCodes(findings) != c.codes {
 			t.Errorf("%s: got %s with findings %v", c.name, got, findings)
+		}
+	}
+}
+
+func TestUBLDespatchMayLeaveDuringItsDeliveryPeriod(t *testing.T) {
+	t.Parallel()
+	for end, want := range map[string]string{"2026-12-04": "(package-empty)", "2026-12-01": "(package-empty) delivery-before-despatch"} {
+		d, findings := mapXML(t, xmlInput(t, "despatch-levels", "2026-12-03</cbc:StartDate>",
+			"2026-12-01</cbc:StartDate><cbc:EndDate>"+end+"</cbc:EndDate>"))
+		if got := d.Detail.Despatch.EstimatedDelivery; got != end || findingCodes(findings) != want {
+			t.Errorf("until %s: got %s with findings %v", end, got, findings)
 		}
 	}
 }

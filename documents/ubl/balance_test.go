@@ -149,3 +149,27 @@ func TestCyclicSubLinesAreWrittenOnce(t *testing.T) {
 		t.Errorf("got the parents %v, want %v", tree.parent, want)
 	}
 }
+
+func TestChargesAreExportedWithTheirEffect(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]map[string]string{
+		"19-summary-charge.edi":          {"TaxExclusiveAmount": "309.00", "PayableAmount": "309.00"},
+		"21-signed-allowance.x12":        {"AllowanceTotalAmount": "4.00", "TaxExclusiveAmount": "96.00", "PayableAmount": "96.00"},
+		"22-information-only-charge.x12": {"TaxExclusiveAmount": "100.00", "PayableAmount": "100.00"},
+		"24-gross-price-only.edi":        {"PriceAmount": "12.50"},
+	} {
+		text, err := os.ReadFile("../testdata/mapping/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file, remarks := written(t, mapped(t, text))
+		if brokenTotals(t, file) != nil || inconsistentTerms(remarks) != nil {
+			t.Errorf("%s does not add up: %v", name, remarks)
+		}
+		for element, amount := range want {
+			if !strings.Contains(file, ">"+amount+"</cbc:"+element+">") {
+				t.Errorf("%s: %s is not %s in\n%s", name, element, amount, file)
+			}
+		}
+	}
+}

@@ -84,7 +84,7 @@ func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
 		{len(rest.Locations) > 0, "line-level locations"},
 		{len(rest.Measures) > 0, "line-level measurements"},
 		{len(rest.Other) > 0 || len(rest.Unmapped) > 0, "unmapped values of the line"},
-		{len(rest.Taxes) > 0, "the amounts of line taxes and any additional taxes, because EN 16931 allows only one category and rate per line"},
+		{len(rest.Taxes) > 0, "line tax amounts and additional line taxes, because EN 16931 has only one rate per line"},
 		{len(rest.InformationalCharges) > 0, "allowances and charges that do not change the line amount"},
 		{len(rest.Terms) > 0, "line-level payment terms"},
 		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},

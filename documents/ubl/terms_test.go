@@ -149,7 +149,7 @@ func TestAccounts(t *testing.T) {
 			if got := leaves(t, file)["PaymentMeans/PayeeFinancialAccount/ID"]; got != c.paid {
 				t.Errorf("to pay to: got %s, want %s", got, c.paid)
 			}
-			left := told(list, "", "BG-17", "BT-91")
+			left := slices.DeleteFunc(told(list, "", "BG-17", "BT-91"), func(s string) bool { return s == ": unmapped values" })
 			for _, r := range list {
 				if r.Term == "BT-84" {
 					left = append(left, r.Term+" "+r.String())

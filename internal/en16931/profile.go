@@ -15,6 +15,7 @@ type Profile struct {
 	declaredBy []string // parts of BT-24, in lower case
 	process    string   // the start of BT-23, for a profile that BT-24 does not identify
 	agency     string   // likewise, the agency that maintains the list of type codes
+	extension  string   // likewise, the start of the namespace of a UBL extension
 	rules      ruleSet
 	except     ruleSet
 
@@ -114,7 +115,8 @@ var profiles = []*Profile{
 	},
 	{Name: "DIAN", process: "DIAN 2.", rules: essentials, Arithmetic: true, InvoiceTypes: []string{"01", "02", "03", "04"},
 		CreditTypes: []string{"91"}, BaseAsNetTotal: true},
-	{Name: "SUNAT", agency: "PE:SUNAT", rules: essentials, Arithmetic: true, InvoiceTypes: []string{"01", "03"}},
+	{Name: "SUNAT", agency: "PE:SUNAT", extension: "urn:sunat:", rules: essentials, Arithmetic: true,
+		InvoiceTypes: []string{"01", "03"}},
 	{Name: "unknown extension", declaredBy: []string{"#conformant#"}, rules: essentials, Arithmetic: true},
 	Core,
 }
@@ -131,11 +133,23 @@ func Declared(root edi.Element) *Profile {
 	for _, p := range profiles {
 		if slices.ContainsFunc(p.declaredBy, func(part string) bool { return strings.Contains(declared, part) }) ||
 			p.process != "" && strings.HasPrefix(c.text(root, process), p.process) ||
-			p.agency != "" && p.agency == c.text(root, typeAgency) {
+			p.agency != "" && p.agency == c.text(root, typeAgency) || p.extension != "" && extends(root, p.extension) {
 			return p
 		}
 	}
 	return Unknown
+}
+
+// extends reports whether root has a UBL extension in a namespace with the prefix.
+func extends(root edi.Element, prefix string) bool {
+	for e := range root.Child("UBLExtensions").All("UBLExtension") {
+		for content := range e.Child("ExtensionContent").Children() {
+			if strings.HasPrefix(content.Name(), "{"+prefix) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Cites reports whether the profile refers to EN 16931, so that a rule ID means something to the sender.
