@@ -83,6 +83,7 @@ func TestXMLMemoryEstimateCoversEveryElement(t *testing.T) {
 			if larger == nil {
 				continue
 			}
+			larger.Detail.Unmapped = d.Detail.Unmapped // bounded by maxUnmappedValues instead
 			_, _, bytes := measureTree(root)
 			// footprint counts details double.
 			if estimated, actual := (bytes-estimate)/copies, (larger.footprint()-d.footprint())/2/copies; actual > 2*estimated {
