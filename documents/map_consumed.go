@@ -113,7 +113,11 @@ func (m *mapping) keepUnread(s *segment) {
 // position may hold more than its own text, or nothing.
 func (m *mapping) keepUnreadIrregular(s *segment) {
 	var at position
+	count := 0
 	for v := range s.Values() {
+		if count++; v.Text == "" && (!s.joined || count > 2*maxTracked) { // each lookup below scans the segment
+			continue
+		}
 		previous := at
 		at = position{v.Element, v.Repetition, v.Component}
 		if s.joined && v.Repetition > 1 && s.GetRep(v.Element, v.Repetition, v.Component) == "" {

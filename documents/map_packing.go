@@ -204,11 +204,12 @@ func (m *desadv) identity(kind, from, to string, s *segment, e int) {
 			m.labels.add(&m.mapping, sscc, trimSSCC(to), s.Location(e, 1))
 		}
 	case isSSCC:
-		if m.pkg == 0 { // QUIRK: an SSCC without CPS or PAC
+		current := m.pkg
+		if current == 0 { // QUIRK: an SSCC in the header, to which the following segments still belong
 			m.inside(0)
-			m.cps = m.pkg
 		}
 		m.unit(sscc, trimSSCC(to), s.Location(e, 1))
+		m.pkg = current
 	case m.pkg > 0:
 		m.packageIdentity(kind, from, to)
 	case kind == "BX":
