@@ -105,7 +105,8 @@ func (c *coverage) add(kind roles.Kind, qualifier string, line int, empty string
 
 func (c *coverage) line(i int, l *Line) {
 	noQuantity := ""
-	if !l.Quantity.Valid() && l.SubOf == "" { // a sub-line often only describes the contents of its line
+	// A sub-line often only describes the contents of its line, and a lump sum, such as freight, needs no quantity.
+	if lumpSum := l.NetAmount.Valid() && !l.pricing().price.Valid(); !l.Quantity.Valid() && l.SubOf == "" && !lumpSum {
 		if noQuantity = "quantity"; l.Ordered.Valid() && c.m.ic.Syntax != "x12" {
 			c.add(roles.Quantities, "21", i, noQuantity)
 		}

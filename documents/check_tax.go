@@ -86,6 +86,7 @@ func (m *mapping) checkTax(i int) {
 	within := m.taxTolerance()
 	switch {
 	case near(due, x.Amount, within):
+	case x.Basis.scale == 0 && x.Amount.scale == 0 && due.Decimal().Round(0).Equal(x.Amount.Decimal()): // billed in whole units
 	case m.ic.Syntax == "x12" && near(x.Basis.times(x.Rate), x.Amount, within): // QUIRK: TXI03 as a fraction, 0.07 for 7 %
 	case near(due, x.Amount.negated(), within):
 		m.warn("sign-mismatch", at, "%s %% of %s is %s, but the tax amount is %s", x.Rate, x.Basis, rounded(due, perOne), x.Amount)

@@ -3,8 +3,8 @@ package documents
 import "slices"
 
 // settleOrders fills empty order references from the less usual places: a reference that follows a party, and an item
-// number of type ON (customer order number, in UNCL 7143 and X12 element 235). The latter ranks last because drop-ship
-// guides use it for the consumer's order. A despatch advice whose lines all cite one order gets that order.
+// number of type ON or PO (UNCL 7143, X12 element 235). The latter ranks last because drop-ship guides use ON for the
+// consumer's order. A despatch advice whose lines all cite one order gets that order.
 func (m *mapping) settleOrders() {
 	d := m.doc
 	for i := 0; i < len(d.Detail.Parties) && d.OrderReference == ""; i++ {
@@ -33,7 +33,9 @@ func (m *mapping) settleOrders() {
 	}
 }
 
-func isCustomerOrder(id Identifier) bool { return id.Scheme == "ON" && id.Function == "" }
+func isCustomerOrder(id Identifier) bool {
+	return (id.Scheme == "ON" || id.Scheme == "PO") && id.Function == ""
+}
 
 // orderIn returns the number of the first order among references, or "".
 func orderIn(references []Reference) string {

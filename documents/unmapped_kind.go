@@ -59,7 +59,7 @@ func kindOfIdentity(qualifier string) valueKind {
 		return batchValue
 	case "BJ", "ML", "AW":
 		return labelValue
-	case "ON":
+	case "ON", "PO":
 		return orderValue
 	}
 	return plainValue
