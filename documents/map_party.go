@@ -58,6 +58,8 @@ func fii(s *segment) Account {
 		a.Institution.Scheme = s.get(3, 2)
 		if a.Institution.Scheme == "" {
 			a.Institution.Scheme = s.get(3, 3)
+		} else if a.Institution.Scheme == "25" {
+			s.code(3, 3, "5") // ISO maintains the list of BICs
 		}
 	}
 	if a.Branch.Value = s.get(3, 4); a.Branch.Value != "" {

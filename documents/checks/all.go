@@ -59,7 +59,7 @@ var consistencyChecks = []Check{
 	{"lines-missing", "warning", "13", missing, "The despatch advice has no lines. Cancellations are exempt."},
 	{"amount-unmapped", "warning, note", "12", incorrect, "An amount or price was not mapped to a field. The finding is a warning if this leaves a field empty; otherwise it is a note."},
 	{"quantity-unmapped", "warning, note", "12", incorrect, "A quantity was not mapped to a field. The finding is a warning if this leaves the line without a quantity; otherwise it is a note."},
-	{"value-unmapped", "warning, note", "12", incorrect, "A value that no field holds looks like an amount, quantity, date or order reference (a note), or like a batch number or package label (a warning). It is stored in `unmapped`."},
+	{"value-unmapped", "warning, note", "12", incorrect, "A value that no field holds looks like an amount, quantity, date or order reference (a note), or like a batch number or, in a despatch advice, a package label (a warning). It is stored in `unmapped`."},
 	{"check-skipped", "note", "13", missing, "A line amount or total could not be verified. The finding names the skipped check and the missing value."},
 	{"line-amount", "warning", "12", unbalanced, "The net amount differs from quantity × price ÷ base quantity, whether or not allowances and charges are included."},
 	{"line-total", "warning", "12", unbalanced, "The line amounts do not add up to the stated total."},
