@@ -75,24 +75,29 @@ func (m *x856) reserveLevels(b *edi.Body) bool {
 // maxExpansion it does not grow with the message, because twenty bytes of markup can open an entry of several hundred.
 const maxXMLEntries = 160 << 20
 
-// Estimated bytes of an entry. Those of lists that grow while they are mapped include the list's earlier copies.
+// Estimated bytes of an entry. A line or package has a detail only if its element has children.
 var (
-	lineBytes    = int64(reflect.TypeFor[Line]().Size())
-	packageBytes = int64(reflect.TypeFor[Package]().Size())
-	// A line whose element has children may have a detail.
-	lineDetailBytes, packageDetailBytes = int64(reflect.TypeFor[LineDetail]().Size()), int64(reflect.TypeFor[PackageDetail]().Size())
-	chargeBytes                         = 2 * int64(reflect.TypeFor[AllowanceCharge]().Size())
+	lineBytes          = int64(reflect.TypeFor[Line]().Size())
+	lineDetailBytes    = int64(reflect.TypeFor[LineDetail]().Size())
+	packageBytes       = int64(reflect.TypeFor[Package]().Size())
+	packageDetailBytes = int64(reflect.TypeFor[PackageDetail]().Size())
+	chargeBytes        = 2 * int64(reflect.TypeFor[AllowanceCharge]().Size()) // with spare capacity in its list
 )
 
 const (
-	repeatedBytes   = 512  // any other element that is repeated within its parent
-	maxTrackedNames = 1000 // further names count as repeated
+	// repeatedBytes is the estimate for any other element that is repeated within its parent.
+	repeatedBytes = 512
+	// An element with more than longParent descendants may hold a long list. Such a list is copied to five times its
+	// size as it grows, and is encoded as one value, so each entry counts as longListBytes.
+	longParent, longListBytes = 10_000, 3 << 10
+	// maxTrackedNames bounds the names that measureTree remembers. Further names count as repeated.
+	maxTrackedNames = 1000
 )
 
 // treeFits reports whether an XML document stays within the limits on lines, packages and memory. If not, it rejects
 // the message before anything is mapped.
 func (m *xmlMapping) treeFits() bool {
-	if int64(m.root.Size())*max(lineBytes+lineDetailBytes, chargeBytes) <= maxXMLEntries {
+	if m.root.Size()*longListBytes <= maxXMLEntries {
 		return true
 	}
 	lines, packages, bytes := measureTree(m.root)
@@ -100,12 +105,18 @@ func (m *xmlMapping) treeFits() bool {
 		m.rejectAsTooLarge(fmt.Sprintf("the document has so many lines, charges or repeated elements that it would take "+
 			"more than %d MiB of memory; omit empty elements or split it into several documents", maxXMLEntries>>20))
 	}
-	return !m.tooLarge
+	return m.reserve(lines, packages)
 }
 
 // measureTree counts the lines and packages at any depth, and estimates the memory of the mapped document.
 func measureTree(root edi.Element) (lines, packages int, bytes int64) {
 	lastParent := map[string]int{}
+	entry := func(e edi.Element, size int64) int64 {
+		if e.Parent().Size() > longParent {
+			return longListBytes
+		}
+		return size
+	}
 	for e := range root.Descendants() {
 		switch name := e.Name(); name {
 		case "InvoiceLine", "SubInvoiceLine", "CreditNoteLine", "SubCreditNoteLine", "DespatchLine",
@@ -118,14 +129,14 @@ func measureTree(root edi.Element) (lines, packages int, bytes int64) {
 				bytes += packageDetailBytes
 			}
 		case "AllowanceCharge", "SpecifiedTradeAllowanceCharge", "AppliedTradeAllowanceCharge":
-			bytes += chargeBytes
+			bytes += entry(e, chargeBytes)
 		default:
 			if name[0] == '{' { // elements of other namespaces are not mapped
 				continue
 			}
 			parent, known := lastParent[name]
 			if known && parent == e.Parent().Index() || !known && len(lastParent) >= maxTrackedNames {
-				bytes += repeatedBytes
+				bytes += entry(e, repeatedBytes)
 			} else {
 				lastParent[name] = e.Parent().Index()
 			}

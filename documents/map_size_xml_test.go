@@ -44,9 +44,9 @@ func TestXMLWithTooManyEntriesIsRejectedBeforeMapping(t *testing.T) {
 	t.Parallel()
 	invoice := xmlSampleText(t, "invoice")
 	for name, elements := range map[string]string{
-		"charges":           strings.Repeat("<cac:AllowanceCharge/>", 300_000),
+		"charges":           strings.Repeat("<cac:AllowanceCharge/>", 55_000),
 		"charges of lines":  strings.Repeat("<cac:InvoiceLine><cac:AllowanceCharge/></cac:InvoiceLine>", 120_000),
-		"alternating notes": strings.Repeat("<cbc:Note>a</cbc:Note><cac:PaymentTerms/>", 170_000),
+		"alternating notes": strings.Repeat("<cbc:Note>a</cbc:Note><cac:PaymentTerms/>", 28_000),
 	} {
 		_, d, errs := mapXMLText(t, strings.Replace(invoice, "<cac:InvoiceLine>", elements+"<cac:InvoiceLine>", 1))
 		if d != nil || !slices.Equal(codes(errs), []string{"error document-too-large"}) {
@@ -85,6 +85,7 @@ func TestXMLMemoryEstimateCoversEveryElement(t *testing.T) {
 			}
 			larger.Detail.Unmapped = d.Detail.Unmapped // bounded by maxUnmappedValues instead
 			_, _, bytes := measureTree(root)
+			larger.Detail.Other, d.Detail.Other = nil, nil // unmapped elements have their own limit
 			// footprint counts details double.
 			if estimated, actual := (bytes-estimate)/copies, (larger.footprint()-d.footprint())/2/copies; actual > 2*estimated {
 				t.Errorf("%s: each %s takes %d bytes, but the estimate is %d", name, end.Name.Local, actual, estimated)

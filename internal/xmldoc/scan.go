@@ -1,6 +1,7 @@
 package xmldoc
 
 import (
+	"bytes"
 	"crypto/sha256"
 
 	"github.com/edigw/edigw/edi"
@@ -53,6 +54,28 @@ func Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error) {
 func parse(payload *edi.Payload, ic *edi.Interchange) (*edi.XML, error) {
 	p := newParser(payload, ic.Offset, ic.Length)
 	defer p.close()
-	p.tree.Grow(int(min(ic.Length, 4<<20))) // a larger document probably consists of attachments
+	size, err := markupSize(payload, ic)
+	if err != nil {
+		return nil, err
+	}
+	p.tree.Grow(size)
 	return p.parse()
+}
+
+// markupSize returns the size of a typical document with as many elements as ic. The length of a large document says
+// little, because it may consist of attachments, and a tree that grows by copying allocates five times its size.
+func markupSize(payload *edi.Payload, ic *edi.Interchange) (int, error) {
+	const elementBytes, piece = 40, 1 << 20 // see edi.TreeBuilder.Grow
+	if ic.Length <= 4*piece {
+		return int(ic.Length), nil
+	}
+	elements, buffer := 0, make([]byte, piece)
+	for at := int64(0); at < ic.Length; at += piece {
+		text := buffer[:min(piece, ic.Length-at)]
+		if n, err := payload.ReadAt(text, ic.Offset+at); n < len(text) {
+			return 0, err
+		}
+		elements += bytes.Count(text, []byte("<")) - bytes.Count(text, []byte("</"))
+	}
+	return min(elements, maxItems) * elementBytes, nil
 }
