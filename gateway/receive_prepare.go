@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"runtime/debug"
 	"slices"
 
@@ -308,11 +309,18 @@ func documentID(base uuid.UUID, i int) uuid.UUID {
 	return base
 }
 
+// collectSegments is the size above which a message is mapped again only after a garbage collection, because the
+// process may not have room for the documents of both passes.
+const collectSegments = 250_000
+
 // documentsOf parses and maps the given messages again, and calls each for every document.
 func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *documents.Document) error) error {
 	again := p.format.Again(p.payload, p.ic, p.read)
 	for _, m := range messages {
 		i := int(m)
+		if p.ic.Messages[i].Segments > collectSegments {
+			runtime.GC()
+		}
 		b, err := again(i)
 		if err != nil {
 			return fmt.Errorf("reread %s: %w", p.key.ID, err)

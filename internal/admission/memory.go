@@ -2,6 +2,7 @@ package admission
 
 import (
 	"context"
+	"runtime"
 	"time"
 )
 
@@ -48,6 +49,7 @@ func (m *Memory) Reserve(ctx context.Context, r MemoryRequest) (*Reservation, er
 		if err != nil {
 			return nil, err
 		}
+		runtime.GC() // otherwise this document is allocated beside the garbage of the previous one
 	}
 	if x.pool, err = m.pool.Acquire(ctx, Request{Limits: limits, Partner: r.Account, N: n, Wait: r.Wait}); err != nil {
 		x.Release()
