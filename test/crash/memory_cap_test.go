@@ -17,8 +17,6 @@ import (
 	"sync"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	ubl "github.com/edigw/edigw/bench/invoic"
 )
 
@@ -77,16 +75,13 @@ func atOnce(t *testing.T, want int, requests ...func() (answer, error)) (good []
 	return good
 }
 
-// The cap is RLIMIT_DATA, which needs no privileges. It counts all memory that the process has mapped for writing, even
-// if it is no longer resident, and the Go runtime exits when it is refused more.
+// The test checks the peak RSS, which is what a container's limit applies to. A cgroup would need privileges, and
+// RLIMIT_DATA also counts address space that Go has returned to the system, which varies from run to run.
 func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 	t.Parallel()
 	site, dir := newSite(t, 7), t.TempDir()
 	site.apply(t, strings.ReplaceAll(partnersYAML(7), "types: [INVOIC]\n", ""))
 	gateway := startIn(t, dir, "EDIGW_DATABASE_URL="+site.url, "GOMAXPROCS=2")
-	if err := unix.Prlimit(gateway.process.Pid, unix.RLIMIT_DATA, &unix.Rlimit{Cur: memoryCap, Max: memoryCap}, nil); err != nil {
-		t.Fatal(err)
-	}
 	var access struct{ Token string }
 	if file, err := os.ReadFile(filepath.Join(dir, "api.json")); err != nil || json.Unmarshal(file, &access) != nil {
 		t.Fatalf("read the API token: %v", err)
