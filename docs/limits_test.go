@@ -56,9 +56,9 @@ var limitConstants = map[string]string{
 	"MIME nesting depth":          "as2.maxLayers",
 	"Attachments":                 "as2.maxAttachments",
 	"MIME entities":               "as2.maxEntities",
-	"Parts of one multipart body": "entity.maxParts",
-	"MIME header size":            "entity.maxHeader",
-	"MIME header fields":          "entity.maxFields",
+	"Parts of one multipart body": "entity.MaxParts",
+	"MIME header size":            "entity.MaxHeader",
+	"MIME header fields":          "entity.MaxFields",
 	"`Message-ID` length in characters (longer IDs are ignored)": "as2.longestID",
 	"AS2 name length in characters (status 400 if exceeded)":     "as2.longestName",
 	"CMS nesting depth":                      "cms.Depth",
@@ -90,14 +90,28 @@ var limitConstants = map[string]string{
 	"Encrypted keys":                         "as4/wssec.maxKeys",
 	"Certificates in a PKIPath":              "as4/wssec.maxPath",
 
-	"Interchanges per payload":             "gateway.maxInterchanges",
-	"Text between interchanges":            "edi.maxIgnored",
-	"Message or transaction set size":      "edifact.MaxMessage x12.MaxMessage",
-	"Segments per message":                 "edifact.MaxSegments x12.MaxSegments",
-	"Delimiters per message":               "edi.maxMarks",
-	"Messages per interchange":             "edifact.MaxMessages x12.MaxMessages",
-	"Groups per interchange":               "edifact.MaxGroups x12.MaxGroups",
-	"Message types per interchange":        "edifact.MaxTypes x12.MaxTypes",
+	"Interchanges per payload":        "gateway.maxInterchanges",
+	"Text between interchanges":       "edi.maxIgnored",
+	"Message or transaction set size": "edifact.MaxMessage x12.MaxMessage",
+	"Segments per message":            "edifact.MaxSegments x12.MaxSegments",
+	"Delimiters per message":          "edi.maxMarks",
+	"Messages per interchange":        "edifact.MaxMessages x12.MaxMessages",
+	"Groups per interchange":          "edifact.MaxGroups x12.MaxGroups",
+	"Message types per interchange":   "edifact.MaxTypes x12.MaxTypes",
+	"Parts listed in `eb:PayloadInfo` (checked as soon as the SOAP part is read)": "as4.maxParts",
+
+	"Document size":                     "internal/xmldoc.maxBytes",
+	"Nesting depth":                     "internal/xmldoc.maxDepth",
+	"Elements, attributes and comments": "internal/xmldoc.maxItems",
+	"Text and attribute values, excluding attachments": "internal/xmldoc.maxText gateway.maxXMLText",
+	"Embedded files":                     "internal/xmldoc.maxFiles",
+	"Attributes of one element":          "internal/xmldoc.maxAttributes",
+	"Attribute values per element":       "internal/xmldoc.maxValues",
+	"Name length in bytes":               "internal/xmldoc.maxName",
+	"Comment or processing instruction":  "internal/xmldoc.maxComment",
+	"Bytes before the business document": "internal/xmldoc.maxHeader",
+	"SBDH sender, receiver or instance identifier in bytes (`invalid-sbdh`)": "internal/xmldoc.maxEnvelope",
+
 	"UNB, UNG, UNH, ISA, GS or ST segment": "edifact.MaxHeader x12.MaxHeader",
 }
 
@@ -118,7 +132,7 @@ var limitSources = map[string][]string{
 	"edi/pass.go":               nil,
 	"gateway/receive_walk.go":   nil,
 	"gateway/receive_refuse.go": nil,
-	"gateway/admission*.go":     {"maxTree"},
+	"gateway/admission*.go":     nil,
 	"internal/server/listen.go": nil,
 }
 
@@ -169,7 +183,7 @@ func TestMemoryBudgetIsDocumented(t *testing.T) {
 		fmt.Sprintf("for the quarantine | 1/%d |", total/b.Uploads),
 		fmt.Sprintf("is authenticated | 1/%d |", total/b.AS4Envelopes),
 		fmt.Sprintf("| AS2 decoding | 1/%d, or %d GiB", total/b.AS2Decoded, admission.DefaultAS2Decoded>>30),
-		fmt.Sprintf("| Documents and comparisons | 1/%d |", total/b.Documents),
+		fmt.Sprintf("| Documents: mapping, comparing, reading and exporting | 1/%d |", total/b.Documents),
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("docs/reference/limits.md lacks %q", want)

@@ -35,8 +35,8 @@ const (
 
 	// minMeasured is the size of the smallest payload that is measured. A smaller one cannot expand enough to matter.
 	minMeasured = 16 << 10
-	// maxRetainedSegments keeps the documents of a payload with very short segments from being retained.
-	maxRetainedSegments = 250_000
+	// retainedSegments keeps the documents of a payload with very short segments from being retained.
+	retainedSegments = 250_000
 )
 
 // measure sets in.extent from the parts that have not been measured.
@@ -64,7 +64,7 @@ func (in *deliveryState) measure(parts []*part) error {
 // retains reports whether the documents of in stay in memory until COMMIT, instead of being mapped twice. A payload
 // that consists mostly of one message gains nothing from a second pass.
 func (g *Gateway) retains(in *deliveryState) bool {
-	return in.Payload.Size() <= g.maxRetained() && in.extent.Segments-in.extent.MessageSegments <= maxRetainedSegments
+	return in.Payload.Size() <= g.maxRetained() && in.extent.Segments-in.extent.MessageSegments <= retainedSegments
 }
 
 // estimateMemory returns the bytes needed to prepare and write parts.

@@ -19,13 +19,19 @@ const (
 	maxFiles    = 1_000
 	maxHeader   = 1 << 20 // bytes before the business document
 	maxEnvelope = 256     // bytes of an identifier in the SBDH
+
+	maxAttributes = 128      // of one element
+	maxValues     = 64 << 10 // bytes of its attribute values
+	maxName       = 256
+	maxComment    = 1 << 20
 )
 
 // maxSharedNames bounds the table of names in other namespaces. Further names are stored once per occurrence.
 const maxSharedNames = 10_000
 
 var limits = infoset.Limits{
-	Bytes: maxBytes, Depth: maxDepth, Items: maxItems, Attributes: 128, Names: 256, Values: 64 << 10, Notes: 1 << 20,
+	Bytes: maxBytes, Depth: maxDepth, Items: maxItems,
+	Attributes: maxAttributes, Names: maxName, Values: maxValues, Notes: maxComment,
 	Instructions: true, Encodings: true, Lenient: true, Positions: true,
 }
 
