@@ -38,7 +38,7 @@ type importRule struct {
 var (
 	stores  = []string{"documents", "dedup", "journal", "outbox", "partners"}
 	content = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles"}
-	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/facts"}, stores, content)
+	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/identity"}, stores, content)
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
@@ -81,11 +81,11 @@ var importRules = []importRule{
 	{"habits", sqlOnly, stores},
 
 	{"internal/partitions", sqlOnly, []string{"journal"}},
-	{"internal/facts", pure, []string{"compare", "documents"}},
+	{"internal/identity", pure, []string{"compare", "documents"}},
 	{"internal/admission", pure, []string{"edi", "partners"}},
 	{"internal/docread", pure, []string{"documents", "internal/admission"}},
 	// The gateway receives formats and transports as values.
-	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/facts", "internal/pgtx"})},
+	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
 	{"purge", sqlOnly, slices.Concat(stores, []string{"months"})},
 

@@ -65,6 +65,7 @@ var owners = map[string]string{
 	"sequence_gap":               "habits",
 	"document":                   "documents",
 	"document_line":              "documents",
+	"supplier_account":           "documents",
 	"document_package":           "documents",
 	"partner":                    "partners",
 	"partner_identifier":         "partners",

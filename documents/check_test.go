@@ -238,6 +238,8 @@ var firing = []struct {
 		one("nothing is due", func(t testing.TB) []byte {
 			return summed(t, "MOA+113:34.00", "MOA+113:134.50", "MOA+9:100.50", "MOA+9:0")
 		})},
+	{"not-payable", one("pro forma", func(t testing.TB) []byte { return summed(t, "BGM+380", "BGM+325") }),
+		one("tax invoice", func(t testing.TB) []byte { return summed(t, "BGM+380", "BGM+388") })},
 	{"negative-price", both("below zero", "PRI+AAA:10.00", "PRI+AAA:-10.00", "10.00", "-10.00"), both("a quantity below zero", "QTY+47:10", "QTY+47:-10", "*10*EA", "*-10*EA")},
 	{"line-repeated", func(t testing.TB) map[string][]byte {
 		return map[string][]byte{
@@ -396,6 +398,9 @@ var elsewhere = map[string]string{
 	"document-too-large":    "TestTooManyLinesOrPackagesAreRejected",
 	"currency-mismatch":     "TestPartnerDialects",
 	"total-missing":         "TestPartnerDialects",
+	"possible-duplicate":    "TestInvoiceUnderAnotherNumberIsFlagged of package gateway",
+	"new-bank-account":      "TestFirstUseOfAnAccountIsFlagged of package gateway",
+	"recipient-unknown":     "TestDocumentForAnotherCompanyCanBeRejected of package gateway",
 	"en16931-rule":          "TestRulesAreFindings of package en16931",
 	"element-repeated":      "TestFaultsAreLocated of package xmldoc",
 	"attachment-invalid":    "TestFaultsAreLocated of package xmldoc",

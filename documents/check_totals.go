@@ -284,6 +284,7 @@ func (m *mapping) checkAdjustments() {
 // checkSign notes totals whose sign contradicts the type: a credit note carries
 // positive amounts, and nothing is flipped.
 func (m *mapping) checkSign() {
+	m.checkPayable()
 	total, at := m.doc.Totals.Payable, m.places.totals[totalPayable]
 	if !total.Valid() {
 		total, at = m.doc.Totals.TaxInclusive, m.places.totals[totalTaxInclusive]
@@ -299,11 +300,5 @@ func (m *mapping) checkSign() {
 	}
 }
 
-// credits reports whether a code of 1001 is a credit note (EN 16931, BR-CL-01).
-func credits(code string) bool {
-	switch code {
-	case "81", "83", "261", "262", "296", "308", "381", "396", "420", "458", "502", "503", "532":
-		return true
-	}
-	return false
-}
+// credits reports whether a code of 1001 is a credit note.
+func credits(code string) bool { return IsCreditNote(code) }

@@ -4,13 +4,15 @@ import (
 	"encoding/json"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // The document classes.
 const (
-	ClassInvoice  = "invoice"  // invoices, credit notes, debit notes
-	ClassDespatch = "despatch" // despatch advices
-	ClassGeneric  = "generic"  // stored without a mapping
+	ClassInvoice  = docclass.Invoice  // invoices, credit notes, debit notes
+	ClassDespatch = docclass.Despatch // despatch advices
+	ClassGeneric  = docclass.Generic  // stored without a mapping
 )
 
 // Document is one business document. Its fields are database columns, except for Detail, which holds the remaining

@@ -1,6 +1,10 @@
 package documents
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/edigw/edigw/internal/docclass"
+)
 
 // Format is the standard in which a document was received.
 type Format string
@@ -28,19 +32,4 @@ func FormatOf(messageType string) Format {
 }
 
 // IsCreditNote reports whether a type code (UNTDID 1001) is that of a credit note.
-func IsCreditNote(typeCode string) bool { return credits(typeCode) }
-
-// InOtherFormat reports whether p and o are invoices or despatch advices that were received in different formats.
-func (p *Profile) InOtherFormat(o *Profile) bool {
-	return p.Format != o.Format && p.Class != ClassGeneric
-}
-
-// SameYear reports whether both documents were issued in the same year, or are both undated.
-func (p *Profile) SameYear(o *Profile) bool { return yearOf(p.IssueDate) == yearOf(o.IssueDate) }
-
-// SameName reports whether two party names agree, ignoring case, punctuation and trailing words such as a legal form.
-// known is false if either name is empty.
-func SameName(a, b string) (same, known bool) {
-	r := compareNames(a, b)
-	return r == namesEqual, r != namesUnknown
-}
+func IsCreditNote(typeCode string) bool { return docclass.EffectOf(typeCode) == docclass.Credit }

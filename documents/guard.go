@@ -12,9 +12,9 @@ import (
 // guardVersion is the first byte hashed into a document key. Keys are stored, so changing it orphans all of them.
 const guardVersion = 1
 
-// GuardKey returns the document key: a digest of the test flag, issuer, class, type code, number and year of the
-// issue date. Two documents of a partner with the same key are the same business document, whichever interchange
-// contained them. A document without a number is identified by its content.
+// GuardKey returns the stored key: a digest of the test flag, issuer, class, type code, number and year of the issue
+// date. The gateway lists the revisions of a document under it, and recognises the document by it after a purge. The
+// key of a document without a number is derived from its content.
 func (d *Document) GuardKey() [32]byte {
 	if d.Number == "" { // such as a CONTRL or a 997; its key never changed, since the content includes the date
 		return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, "", d.formerKeyDate(), d.content[:])

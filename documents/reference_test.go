@@ -37,7 +37,8 @@ func TestCodes(t *testing.T) {
 		}
 	}
 	for _, c := range checks.All {
-		if !strings.Contains(source.String(), `"`+c.Code+`"`) {
+		byGateway := checks.Inherited(c.Code, checks.Refuse) != checks.Refuse
+		if !byGateway && !strings.Contains(source.String(), `"`+c.Code+`"`) {
 			t.Errorf("%s is listed, and nothing reports it", c.Code)
 		}
 	}

@@ -27,6 +27,9 @@ type Stored struct {
 	Partner          string     `json:"partner"`
 	State            State      `json:"state"`
 	Live             bool       `json:"live"`
+	Key              uuid.UUID  `json:"document_key"`     // the same after a restore and resend; see docs/erp/events.md
+	Purpose          string     `json:"function"`         // the name of its Revision
+	Balance          string     `json:"effect,omitempty"` // see Document.Effect
 	Revision         int        `json:"revision"`
 	Supersedes       *uuid.UUID `json:"supersedes,omitempty"`
 	SupersededBy     *uuid.UUID `json:"superseded_by,omitempty"`
@@ -58,7 +61,8 @@ const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.numb
   to_char(d.due_date::timestamp, 'YYYY-MM-DD'),
   d.line_total, d.allowance_total, d.charge_total, d.tax_exclusive, d.tax_total, d.tax_inclusive, d.prepaid, d.rounding, d.payable,
   d.line_count, d.package_count, d.message_id, d.epoch, encode(d.message_sha256, 'hex'), d.message_reference, d.message_index,
-  d.received_at, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note`
+  d.received_at, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note,
+  coalesce(d.erp_key, d.document_id)`
 
 // listedColumns are read by scanListed.
 const listedColumns = storedColumns + `, jsonb_path_query_array(d.detail, '$.findings[*].severity')`
@@ -77,11 +81,12 @@ func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 		orEmpty{&s.Supplier.ID}, orEmpty{&s.Supplier.Name}, orEmpty{&s.Buyer.ID}, orEmpty{&s.Buyer.Name}, orEmpty{&s.OrderReference}, orEmpty{&s.Currency}, orEmpty{&s.DueDate},
 		&t.Lines, &t.Allowances, &t.Charges, &t.TaxExclusive, &t.Tax, &t.TaxInclusive, &t.Prepaid, &t.Rounding, &t.Payable,
 		&s.LineCount, &s.PackageCount, &s.MessageID, &s.Epoch, &s.MessageSHA256, &s.MessageReference, &s.MessageIndex,
-		&s.ReceivedAt, orEmpty{&s.PurgeOn}, &r.Is, &reported, &r.By, &r.Note}, more...)...)
+		&s.ReceivedAt, orEmpty{&s.PurgeOn}, &r.Is, &reported, &r.By, &r.Note, &s.Key}, more...)...)
 	if reported != nil {
 		r.At = reported.UTC()
 		s.Report = &r
 	}
+	s.Purpose, s.Balance = s.Document.Revision().String(), s.Effect()
 	s.Live = s.State == StateLive && s.SupersededBy == nil && s.CancelledBy == nil && !s.Test && s.Document.Revision() != RevisionCancel
 	return err
 }

@@ -35,6 +35,11 @@ type Row struct {
 	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
 	PurgeOn          *time.Time // nil keeps the document indefinitely
+
+	Key         uuid.UUID // the document key that the ERP books by; if it is zero, the document's ID serves
+	Lineage     [32]byte  // the stored key that lists the document, if that is not its GuardKey
+	Cited       string    // the first of the NumberForms of the document that it corrects under another number
+	Fingerprint int64     // equal for invoices that differ only in their number; 0 if there is none
 }
 
 // linesAtOnce bounds the arrays of one statement; a longer document takes several
@@ -75,18 +80,21 @@ select $1::text, unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[]), unn
   unnest($22::text[]), unnest($23::text[]), unnest($24::date[]), unnest($25::numeric[]), unnest($26::numeric[]), unnest($27::numeric[]),
   unnest($28::numeric[]), unnest($29::numeric[]), unnest($30::numeric[]), unnest($31::numeric[]), unnest($32::numeric[]), unnest($33::numeric[]),
   unnest($34::int[]), unnest($35::int[]), unnest($36::text[]), unnest($37::int[]), unnest($38::bytea[]), unnest($39::text[]), unnest($40::int[]),
-  unnest($41::date[]), unnest($42::jsonb[]), unnest($43::jsonb[])`
+  unnest($41::date[]), unnest($42::jsonb[]), unnest($43::jsonb[]), unnest($44::uuid[]), unnest($45::bytea[]), unnest($46::text[]),
+  unnest($47::int8[])`
 
 const documentColumnNames = `document_id, class, type_code, number, issue_date, function_code, test, state, revision,
   supersedes, superseded_by, cancelled_by, stamp, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name,
   order_reference, currency, due_date, line_total, allowance_total, charge_total, tax_exclusive, tax_total, tax_inclusive, prepaid,
-  rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments`
+  rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments,
+  erp_key, lineage_key, cited_number, fingerprint`
 
 func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
 	var id, class, typeCode, number, issueDate, function, test, state, revision, supersedes, supersededBy, cancelledBy, stamp, messageType,
 		issuerID, issuerScheme, supplierID, supplierName, buyerID, buyerName, order, currency, dueDate columns.Column
 	var lineTotal, allowances, charges, exclusive, tax, inclusive, prepaid, rounding, payable columns.Column
 	var lines, packages, messageID, epoch, digest, reference, index, purgeOn, detail, segments columns.Column
+	var key, lineage, cited, fingerprint columns.Column
 	for i := range rows {
 		r := &rows[i]
 		d := r.Document
@@ -137,11 +145,24 @@ func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
 		}
 		detail.Marshal(&d.Detail)
 		segments.JSON(d.Segments)
+		key.UUID(r.Key)
+		cited.TextOrNull(r.Cited)
+		if r.Lineage == [32]byte{} {
+			lineage.Null()
+		} else {
+			lineage.Bytes(r.Lineage[:])
+		}
+		if r.Fingerprint == 0 {
+			fingerprint.Null()
+		} else {
+			fingerprint.Int8(r.Fingerprint)
+		}
 	}
 	return queue(b, insertDocuments, partnerID, &id, &class, &typeCode, &number, &issueDate, &function, &test, &state, &revision,
 		&supersedes, &supersededBy, &cancelledBy, &stamp, &messageType, &issuerID, &issuerScheme, &supplierID, &supplierName, &buyerID, &buyerName,
 		&order, &currency, &dueDate, &lineTotal, &allowances, &charges, &exclusive, &tax, &inclusive, &prepaid,
-		&rounding, &payable, &lines, &packages, &messageID, &epoch, &digest, &reference, &index, &purgeOn, &detail, &segments)
+		&rounding, &payable, &lines, &packages, &messageID, &epoch, &digest, &reference, &index, &purgeOn, &detail, &segments,
+		&key, &lineage, &cited, &fingerprint)
 }
 
 // insertLines takes a column of the rows in each parameter.

@@ -42,6 +42,7 @@ type AdviceReason string
 const (
 	AdviceHeld    AdviceReason = "HELD"    // the document was received before with different content and is held for review
 	AdviceTaken   AdviceReason = "TAKEN"   // a held document was processed
+	AdviceReview  AdviceReason = "REVIEW"  // the document is held for review, or was rejected after it, for a reason that is not given
 	AdviceKnown   AdviceReason = "KNOWN"   // a held document was rejected
 	AdviceDrift   AdviceReason = "DRIFT"   // the interchange was received before with different content and was not processed
 	AdviceInvalid AdviceReason = "INVALID" // processing found errors

@@ -27,8 +27,10 @@ var errFewerMessages = errors.New("the stored interchange now parses into fewer 
 const (
 	adviseHeld = "A document with this number was received earlier with different content. The earlier one " +
 		"remains valid, and this one is held for review."
-	adviseTaken = "The document that was held for review has been processed."
-	adviseKnown = "A document with this number was received earlier with different content. The earlier one " +
+	adviseInReview = "The document is held for review."
+	adviseDeclined = "The document was held for review and was not processed"
+	adviseTaken    = "The document that was held for review has been processed."
+	adviseKnown    = "A document with this number was received earlier with different content. The earlier one " +
 		"remains valid, and this one was not processed"
 	adviseDrift = "An interchange with this reference was received earlier with different content. The earlier one " +
 		"remains valid. The interchange with the date and time given here was not processed"
@@ -113,7 +115,11 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 		return errRestart
 	}
 	for _, r := range due {
-		e, err := g.adviseOn(r.p, pl.in.now, r.held, edi.Advice{Acceptance: edi.AcceptanceReceived, Reason: edi.AdviceHeld, Text: adviseHeld})
+		advice := edi.Advice{Acceptance: edi.AcceptanceReceived, Reason: edi.AdviceHeld, Text: adviseHeld}
+		if r.holdsConfidentially() {
+			advice.Reason, advice.Text = edi.AdviceReview, adviseInReview
+		}
+		e, err := g.adviseOn(r.p, pl.in.now, r.held, advice)
 		if err != nil {
 			return err
 		}

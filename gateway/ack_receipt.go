@@ -256,9 +256,6 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 		add(int(i), p.duplicateSSCCs[int(i)]...)
 	}
 	for i := range p.results {
-		if e := r.unappliedFinding(i); e != nil {
-			add(i, e)
-		}
 		if e := r.keyFinding(i); e != nil {
 			add(i, e)
 		}

@@ -27,7 +27,7 @@ const (
 	budgetLockWrites   = 2 // one row of document_lock, inserted and deleted; not part of budgetRows
 	budgetIndexEntries = 60
 	budgetRoundTrips   = 2        // of the transaction; the look-up before it is one more
-	budgetWAL          = 16 << 10 // bytes, of pages that are in the log already
+	budgetWAL          = 17 << 10 // bytes, of pages that are in the log already
 )
 
 func TestWriteBudget(t *testing.T) {

@@ -73,7 +73,7 @@ func (g *Gateway) commitAlone(ctx context.Context, in *deliveryState) (*Receipt,
 	}
 	defer tx.End()
 	tx.Point(ctx, "begin")
-	if err := pl.claimKeys(ctx, tx); err != nil {
+	if err := g.claimKeys(ctx, tx, pl); err != nil {
 		return nil, err
 	}
 	if known := in.knownRefs(); len(known) > 0 {

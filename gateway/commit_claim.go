@@ -13,8 +13,8 @@ import (
 // The lock order is: new keys, known keys, document numbers, document keys, each sorted. Every transaction follows it.
 
 // claimKeys inserts the new keys of a plan. It returns errRestart if another transaction inserted one first.
-func (pl *plan) claimKeys(ctx context.Context, tx *pgtx.Tx) error {
-	queueClaims(tx, pl)
+func (g *Gateway) claimKeys(ctx context.Context, tx *pgtx.Tx, pl *plan) error {
+	g.queueClaims(tx, pl)
 	err := tx.Flush(ctx)
 	switch {
 	case pgtx.IsLockTimeout(err) && pl.lostClaim(): // otherwise the wait was for a document key
@@ -29,7 +29,7 @@ func (pl *plan) claimKeys(ctx context.Context, tx *pgtx.Tx) error {
 
 // queueClaims queues the first round trip of a transaction, for one plan or a group. Keys and document keys are each
 // claimed in one sorted statement. A plan with known keys claims its document keys later, after it has locked those.
-func queueClaims(tx *pgtx.Tx, plans ...*plan) {
+func (g *Gateway) queueClaims(tx *pgtx.Tx, plans ...*plan) {
 	var keys []*dedup.Key
 	var unknown []*plan
 	// If two plans want the same key, the first gets it and the second sees a conflict.
@@ -49,7 +49,7 @@ func queueClaims(tx *pgtx.Tx, plans ...*plan) {
 		dedup.QueueClaim(tx.Batch, keys, func(r dedup.Ref) { keyOf[r].Claimed() })
 	}
 	queueCopyLookup(tx, plans...)
-	tx.Check(queueDocumentKeys(tx.Batch, unknown...))
+	tx.Check(g.queueDocumentKeys(tx.Batch, unknown...))
 }
 
 // lostClaim reports whether a new key of the plan was not inserted.

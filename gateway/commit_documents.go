@@ -8,6 +8,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/identity"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
@@ -21,8 +23,9 @@ const (
 // postedDocument is a document row with the interchange that it came from.
 type postedDocument struct {
 	documents.Row
-	pl *plan
-	r  *result
+	pl   *plan
+	r    *result
+	live bool // when the transaction ends
 }
 
 // eachDocumentChunk calls visit with bounded chunks of the documents that the plans post. Every chunk but the last is
@@ -34,7 +37,12 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 		revisions := pl.revisions()
 		for _, r := range pl.results {
 			err := g.eachDocument(r, func(i int, d *documents.Document) error {
-				chunk, size = append(chunk, postedDocument{pl.documentRow(r, i, d, revisions[d.ID]), pl, r}), size+r.p.ic.Messages[i].Length
+				row, err := pl.documentRow(r, i, d, revisions)
+				if err != nil {
+					return err
+				}
+				live := !revisions[d.ID].ended && d.Revision() != documents.RevisionCancel
+				chunk, size = append(chunk, postedDocument{row, pl, r, live}), size+r.p.ic.Messages[i].Length
 				if len(chunk) < chunkDocuments && size < chunkBytes {
 					return nil
 				}
@@ -82,6 +90,7 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 		return tx.Flush(ctx)
 	}))
 	for _, pl := range plans {
+		pl.queueAccountUses(tx.Batch)
 		for _, x := range pl.supersede {
 			if x.cancel {
 				documents.QueueCancel(tx.Batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp, x.sent)
@@ -116,6 +125,11 @@ type documentCreated struct {
 	MessageSHA256 string    `json:"message_sha256"`
 	Number        string    `json:"number"`
 	TypeCode      string    `json:"type_code"`
+	Key           uuid.UUID `json:"document_key"`
+	Live          bool      `json:"live"`
+	Function      string    `json:"function"`
+	Effect        string    `json:"effect,omitempty"`
+	Findings      []string  `json:"findings,omitempty"`
 }
 
 // appendCreated appends the document.created event of d, unless d is a test document.
@@ -125,8 +139,9 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 		return events
 	}
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
-		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.results[i].class], hexOf(d.MessageSHA256),
-		d.Document.Number, d.Document.TypeCode})
+		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, d.Document.Class, hexOf(d.MessageSHA256),
+		d.Document.Number, d.Document.TypeCode, d.Key, d.live, d.Document.Revision().String(), d.Document.Effect(),
+		warningCodes(d.Document)})
 	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}
@@ -134,31 +149,57 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 	return append(events, e)
 }
 
+// warningCodes returns the distinct codes of the document's warnings, sorted.
+func warningCodes(d *documents.Document) (codes []string) {
+	for _, f := range d.Detail.Findings {
+		if f.Severity == edi.SeverityWarning.String() {
+			codes = append(codes, f.Code)
+		}
+	}
+	slices.Sort(codes)
+	return slices.Compact(codes)
+}
+
 // documentRow returns the row for the document of message i.
-func (pl *plan) documentRow(r *result, i int, d *documents.Document, rev revisionLinks) documents.Row {
+func (pl *plan) documentRow(r *result, i int, d *documents.Document, revisions map[uuid.UUID]revisionLinks) (documents.Row, error) {
+	id, err := r.p.ids.at(i)
+	if err != nil {
+		return documents.Row{}, err
+	}
+	rev := revisions[d.ID]
 	if len(r.p.duplicateSSCCs) > 0 {
 		d.KeepElsewhere(r.p.duplicateSSCCs[i])
 	}
 	row := documents.Row{
-		Document: r.withKeyFinding(i, d), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
+		Document: withFindings(d, append(pl.payableFindings(r, i, id, revisions), r.keyFinding(i))), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
 		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
 		Supersedes: rev.supersedes, SupersededBy: rev.supersededBy, CancelledBy: rev.cancelledBy,
+		Key: id.documentKey, Fingerprint: id.fingerprint,
+	}
+	if placed, ok := pl.placements[d.ID]; ok {
+		row.Key, row.Lineage = placed.documentKey, placed.lineage
+	} else if r.p.class(i).Former != "" {
+		row.Lineage = id.key
+	}
+	if id.moreNumbers {
+		row.Cited = identity.Summarise(d).Cited()
 	}
 	if keep := r.p.owner.Retention.Document(d.Class); keep != 0 { // a legal hold is checked on the day of the purge
 		on := purgeOn(pl.in.now, keep)
 		row.PurgeOn = &on
 	}
-	return row
+	return row, nil
 }
 
 // revisionLinks relates a new document to other revisions. The zero value describes a first revision.
 type revisionLinks struct {
 	number                                int
 	supersedes, supersededBy, cancelledBy *uuid.UUID
+	ended                                 bool // it is replaced or cancelled when the transaction ends
 }
 
-// revisions returns the links of the plan's new documents by document ID.
+// revisions returns the links of the plan's new documents, and of those that it ends, by document ID.
 func (pl *plan) revisions() map[uuid.UUID]revisionLinks {
 	links := map[uuid.UUID]revisionLinks{}
 	for _, x := range slices.Concat(pl.reissued, pl.supersede) {
@@ -169,7 +210,12 @@ func (pl *plan) revisions() map[uuid.UUID]revisionLinks {
 		links[x.new] = l
 	}
 	for _, x := range pl.outdated {
-		links[x.old] = revisionLinks{number: x.number, supersededBy: &x.new}
+		links[x.old] = revisionLinks{number: x.number, supersededBy: &x.new, ended: true}
+	}
+	for _, x := range pl.supersede {
+		l := links[x.old]
+		l.ended = true
+		links[x.old] = l
 	}
 	return links
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -28,7 +30,7 @@ func appendEvent(events []outbox.Event, e *outbox.Event) []outbox.Event {
 // events returns the outbox rows that a plan causes, except document.created, which writeDocuments produces. Test
 // interchanges are acknowledged but publish no events.
 func (g *Gateway) events(pl *plan) (events []outbox.Event) {
-	publish := func(partner, typ, subject string, data map[string]any) {
+	publish := func(partner, typ, subject string, data any) {
 		events = append(events, g.newEvent(pl.in.now, pl.ownerOf(partner), outbox.KindEvent, typ, subject, data))
 	}
 	opened := func(a *dedup.Alert) {
@@ -57,16 +59,43 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 		}
 	}
 	events = slices.Concat(events, g.sentAcknowledgements(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
+	liveKeys := pl.liveKeys()
 	for _, x := range pl.supersede {
 		if !x.test {
-			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), map[string]any{"document_id": x.old, "by": x.new, "cancelled": x.cancel,
-				"number": x.document, "class": x.class})
+			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), documentSuperseded{Document: x.old, By: x.new,
+				Cancelled: x.cancel, Number: x.document, Class: x.class, Key: x.oldKey, KeyLive: liveKeys[x.oldKey]})
 		}
 	}
 	for i := range events {
 		events[i].Traceparent = pl.in.trace.traceparent
 	}
 	return events
+}
+
+// documentSuperseded is the data of the document.superseded event.
+type documentSuperseded struct {
+	Document  uuid.UUID `json:"document_id"`
+	By        uuid.UUID `json:"by"`
+	Cancelled bool      `json:"cancelled"`
+	Number    string    `json:"number"`
+	Class     string    `json:"class"`
+	Key       uuid.UUID `json:"document_key"`
+	Live      bool      `json:"live"`     // always false
+	KeyLive   bool      `json:"key_live"` // a new live document has taken over the key
+}
+
+// liveKeys returns the document keys of the live documents that the slow path has posted, if the plan ends any.
+func (pl *plan) liveKeys() map[uuid.UUID]bool {
+	if len(pl.supersede) == 0 {
+		return nil
+	}
+	keys, revisions := map[uuid.UUID]bool{}, pl.revisions()
+	for id, placed := range pl.placements {
+		if !revisions[id].ended && !placed.cancellation {
+			keys[placed.documentKey] = true
+		}
+	}
+	return keys
 }
 
 // ownerOf returns the partner with the given ID among those whose interchanges the plan holds.

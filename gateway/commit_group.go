@@ -171,8 +171,8 @@ func (g *Gateway) commitPlans(plans []*plan) ([]*rowSet, error) {
 	defer tx.End()
 	tx.Point(ctx, "begin")
 	tx.Batch.Queue("set local lock_timeout = '20ms'")
-	queueClaims(tx, plans...)
-	if tx.Flush(ctx) != nil || slices.ContainsFunc(plans, (*plan).conflicts) {
+	g.queueClaims(tx, plans...)
+	if tx.Flush(ctx) != nil || screenPayables(ctx, tx, plans...) != nil || slices.ContainsFunc(plans, (*plan).conflicts) {
 		return nil, errAlone
 	}
 	// The writes wait for no key, but they may wait for another group that is extending the same table.

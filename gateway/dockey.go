@@ -9,17 +9,24 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/identity"
 	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/partners"
 )
 
-// checkDocumentKeys runs the document key check, which keeps a business document from being posted twice when it arrives in
-// different interchanges. Each message that the plan would post is posted, absorbed or held for review; see
-// "Documents" in docs/reference/outcomes.md. The SSCCs of messages that are not absorbed are then checked.
+// checkDocumentKeys keeps a business document from being posted twice when it arrives in different interchanges. Each
+// message that the plan would post is posted, absorbed or held for review. Package identity judges each pair of
+// documents; this package finds the candidates, locks them and applies the verdict. See docs/identity.md.
+// The SSCCs of messages that are not absorbed are then checked.
 func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	if !pl.ssccsQueued { // sent with the claims
 		queueSSCCLookup(s.Batch, pl)
 	}
-	if err := pl.claimDocumentKeys(ctx, s); err != nil {
+	if err := g.claimDocumentKeys(ctx, s, pl); err != nil {
+		return err
+	}
+	if err := screenPayables(ctx, s, pl); err != nil {
 		return err
 	}
 	pl.in.metKnownDocument = !pl.documentKeysFree()
@@ -38,6 +45,9 @@ func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) e
 			return err
 		}
 	}
+	if err := pl.recordAccountUses(); err != nil {
+		return err
+	}
 	return g.adviseHeld(pl)
 }
 
@@ -55,7 +65,11 @@ type post struct {
 
 func (p post) messageResult() *messageResult { return &p.r.p.results[p.i] }
 
-func (p post) identity() (identity, error) { return p.r.p.ids.at(p.i) }
+func (p post) digests() (digests, error) { return p.r.p.ids.at(p.i) }
+
+func (p post) summary() (*identity.Facts, error) { return p.r.p.ids.summary(p.i) }
+
+func (p post) class() *docclass.Class { return p.r.p.class(p.i) }
 
 func (p post) profile() (documents.Profile, error) { return p.r.p.ids.profile(p.i) }
 
@@ -79,30 +93,29 @@ func (p post) partners(yield func(string) bool) {
 	}
 }
 
-// numbers returns the numbers under which the message's document may be stored.
-func (p post) numbers(profile *documents.Profile) []string {
-	d := &p.r.p.ic.Delimiters
-	return profile.Numbers(d.Component, d.Repetition)
-}
-
-func (x *message) importedAs() documents.ImportedKeys {
-	sender := x.r.p.ic.Sender
-	var aliases []string
-	for _, id := range x.r.p.owner.Identifiers {
-		if id.Qualifier != sender.Qualifier { // two identifiers of one kind may belong to two suppliers
-			aliases = append(aliases, id.ID)
-		}
+// scopeOf returns the relation of another document's partner to the message's. ok is false if that partner belongs to
+// another organisation. A partner that is no longer configured may have belonged to any.
+func (g *Gateway) scopeOf(owner *partners.Partner, partner string) (scope identity.Scope, ok bool) {
+	switch {
+	case partner == owner.ID:
+		return identity.OwnPartner, true
+	case slices.Contains(owner.Predecessors, partner):
+		return identity.FormerPartner, true
+	case g.Partner == nil:
+		return identity.OtherPartner, true
 	}
-	return x.ImportedAs(sender.Qualifier, sender.ID, aliases...)
+	other := g.Partner(partner)
+	return identity.OtherPartner, other == nil || other.Organisation == owner.Organisation
 }
 
 // supersession links a revision to the document that it replaces or cancels.
 type supersession struct {
 	partner  string // of old
 	old, new uuid.UUID
-	stamp    string // of new, or documents.StampOfDecision
-	sent     string // stamp of new's interchange
-	number   int    // revision number
+	oldKey   uuid.UUID // the document key of old
+	stamp    string    // of new, or documents.StampOfDecision
+	sent     string    // stamp of new's interchange
+	number   int       // revision number
 	cancel   bool
 	test     bool
 
@@ -112,77 +125,91 @@ type supersession struct {
 // apply decides a message, given what it matches. It returns the key under which the message is posted, or nil if
 // the message is absorbed or held.
 func (pl *plan) apply(x *message, m match) *dedup.Guard {
-	p := x.post
 	if m.guard != nil {
-		m.guard.KeepUntil(documentKeyPurgeDate(pl.in.now, p.r.p.owner.Retention.DedupWindow))
+		m.guard.KeepUntil(documentKeyPurgeDate(pl.in.now, x.r.p.owner.Retention.DedupWindow))
+	}
+	if m.kind != matchNone {
+		x.note(noteMatched)
 	}
 	switch {
-	case m.kind == matchNone:
-		p.post(m.own, x.content)
-		return m.own
-	case m.kind == matchFactsEqual:
-		pl.absorbByFacts(x, m)
+	case m.kind == matchDuplicate:
+		pl.absorbDuplicate(x, m)
 		return nil
-	case m.kind == matchAbsorbed && m.guard != nil:
-		p.setStatus(dedup.Absorbed) // not linked: the document belongs to another partner
-		return nil
-	case m.kind == matchAbsorbed:
-		p.absorb(nil, -1)
-		return nil
-	}
-	p.note(noteMatched)
-	switch {
 	case pl.ruling != nil:
 		return pl.applyDecision(x, m)
-	case m.kind == matchProbable && (p.revises() || p.holdsKnown(m)):
-		p.hold(m, noteProbableHeld)
+	case m.kind == matchLineage:
+		return pl.applyUnderKey(x, m)
+	case m.kind == matchSuspect && !x.postsBeside(m):
+		x.hold(m, "")
 		return nil
-	case m.kind == matchProbable:
-		p.note(noteProbablePosted)
-		p.post(m.own, x.content)
-		return m.own
+	case pl.holdsPayable(x):
+		return nil
+	case m.kind == matchSuspect:
+		x.r.link(x.i, m.with.ID)
+		x.note(noteAdditional)
 	}
-	return pl.applyUnderKey(p, x.content, m)
+	x.post.post(m.own, x.content)
+	return m.own
 }
 
-// applyUnderKey decides a message that belongs to the key m.guard. Known content is absorbed only while its document
-// is in force: a document that was replaced or cancelled cannot back the acknowledgement of a newer message.
-func (pl *plan) applyUnderKey(p post, content [32]byte, m match) *dedup.Guard {
-	gd := m.guard
-	i, absorbed := absorbs(gd, content, p.stamp(), p.revision())
-	if absorbed {
+// applyUnderKey decides a message that continues the revisions under m.guard: it corrects the live document, or has
+// content that the key already lists. Known content is absorbed only while its document is in force: a document that was
+// replaced or cancelled cannot back the acknowledgement of a newer message.
+func (pl *plan) applyUnderKey(x *message, m match) *dedup.Guard {
+	p, gd := x.post, m.guard
+	if i, absorbed := absorbs(gd, x.content, p.stamp(), p.revision()); absorbed {
 		p.absorb(gd, i)
 		return nil
 	}
-	known := i >= 0
 	newer := p.stamp() > gd.Newest()
-	live, isLive := gd.Standing()
+	live, isLive := m.target()
 	switch {
 	case p.revises() && !newer && documents.SameTime(p.stamp(), gd.Newest()):
-		p.hold(m, noteUnordered)
+		x.hold(m, suspicionUnordered)
 		return nil
 	case p.revises() && !newer:
-		pl.postOutdated(p, gd, content)
+		pl.postOutdated(p, gd, x.content)
 		return gd
-	case p.revises() && isLive:
-		pl.replace(p, gd, live, p.stamp())
-	case p.revises(), known && !isLive:
-		pl.postAgain(p, gd)
-	case p.holdsKnown(m):
-		p.hold(m, noteHeld)
+	case isLive && m.with != nil && m.with.booked != "":
+		x.hold(m, suspicionBooked)
 		return nil
+	case pl.holdsPayable(x):
+		return nil
+	case isLive:
+		pl.replace(p, gd, live, p.stamp())
 	default:
-		p.r.link(p.i, gd.Latest())
-		p.note(noteAdditional)
+		pl.postAgain(p, gd)
 	}
-	p.post(gd, content)
+	p.post(gd, x.content)
 	return gd
 }
 
-// holdsKnown reports whether an original that matches a posted document is held. The partner's policy decides,
-// except that a message is always held if it may be a plain repeat of a document that can no longer be read again.
-func (p post) holdsKnown(m match) bool {
-	return p.r.p.owner.Policy.OnKnownDocument[classes[p.messageResult().class]] != "note" || m.with != nil && m.with.unverified
+// postsBeside reports whether a suspect is posted as an additional document. The partner's known_document setting
+// allows that only for its own originals that are about other goods. A message that may be a plain repeat of a document
+// that can no longer be read again is always held.
+func (x *message) postsBeside(m match) bool {
+	return x.r.p.owner.Policy.OnKnownDocument[x.class().Name] == docclass.Note && m.with != nil && m.with.Partner == m.own.Partner &&
+		!x.revises() && m.result.OtherGoods && m.result.Suspicion != identity.Correction &&
+		!(m.with.facts.Unverified && x.facts.DaysFrom(m.with.facts) == 0)
+}
+
+// absorbDuplicate marks x as a duplicate of m.with, or of an imported number.
+func (pl *plan) absorbDuplicate(x *message, m match) {
+	if m.with == nil {
+		x.absorb(nil, -1)
+		return
+	}
+	if pl.ruling != nil {
+		pl.ruling.touch(m.guard)
+	}
+	if identity.AddsAccount(m.with.facts, x.facts) {
+		x.note(noteAccountIgnored)
+	}
+	if m.guard.Partner != m.own.Partner {
+		x.setStatus(dedup.Absorbed) // not linked: the document belongs to another partner
+		return
+	}
+	x.absorb(m.guard, slices.Index(m.guard.Documents, m.with.ID))
 }
 
 // absorbs reports whether a document of gd already has the content, and returns its index; the index is -1 if the
@@ -215,20 +242,6 @@ func (p post) absorb(gd *dedup.Guard, i int) {
 	}
 }
 
-// hold keeps the message for review.
-func (p post) hold(m match, why keyNote) {
-	p.setStatus(dedup.Held)
-	p.note(why)
-	p.r.held = append(p.r.held, p.i)
-	// The review page finds an original with the message's own key by itself.
-	if m.with != nil && m.with.Key() != m.own.Key && m.with.Partner == m.own.Partner && len(p.r.originals) < maxListed {
-		if p.r.originals == nil {
-			p.r.originals = map[int]uuid.UUID{}
-		}
-		p.r.originals[p.i] = m.with.ID
-	}
-}
-
 // post adds the message's document to gd.
 func (p post) post(gd *dedup.Guard, content [32]byte) {
 	gd.Post(content, p.documentID(), p.stamp())
@@ -243,7 +256,7 @@ func (pl *plan) replace(p post, gd *dedup.Guard, old uuid.UUID, stamp string) {
 	profile, _ := p.profile() // matching has already read it
 	pl.supersede = append(pl.supersede, supersession{partner: gd.Partner, old: old, new: p.documentID(), stamp: stamp,
 		sent: p.stamp(), number: len(gd.Documents) + 1, cancel: cancel, test: p.r.p.ic.Test,
-		document: profile.Number, class: classes[p.messageResult().class]})
+		document: profile.Number, class: p.class().Name})
 	gd.Over(old, dedup.End{Superseded: !cancel, Cancelled: cancel, Stamp: p.stamp()})
 }
 

@@ -12,11 +12,13 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/identity"
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // This file is the fast path of the document key check. In the round trip that claims the interchange keys, it locks
-// each document number, claims each document key and looks for documents with the same number. Nearly always there
+// each document number, claims each stored key and looks for candidates in the whole organisation. Nearly always there
 // are none, and the check is complete. dockey_match.go handles the rest.
 
 // numbersPerBatch bounds the document numbers that are held in memory and sent in one statement.
@@ -24,12 +26,12 @@ const numbersPerBatch = 5_000
 
 // postRef locates a message that is to be posted. It is small because an interchange may hold 999,999 messages.
 type postRef struct {
-	number uint64 // identity.number
+	number uint64 // digests.number, or the hash that stands for all numbers that are linked with it
 	result int32  // index into plan.results
 	post   int32  // index into result.posts
 }
 
-// numberGroup is the state of the messages of a plan that share a partner and a document number.
+// numberGroup is the state of the messages of a plan that share an organisation and a normalised number.
 type numberGroup struct {
 	first    int32 // index into keyCheck.posts
 	claimed  bool  // this transaction inserted the key of the group's only message
@@ -41,9 +43,10 @@ func (n numberGroup) free() bool { return n.claimed && !n.related && !n.imported
 
 // keyCheck is the state of a plan's document key check.
 type keyCheck struct {
-	posts  []postRef // sorted by partner and number hash, then in payload order
-	groups []numberGroup
-	queued bool // the claims have been queued
+	posts    []postRef // sorted by organisation and number hash, then in payload order
+	groups   []numberGroup
+	queued   bool // the claims have been queued
+	screened bool // the accounts-payable checks have run
 }
 
 // messages returns the messages of group i.
@@ -80,18 +83,29 @@ func (pl *plan) groupByNumber() error {
 		n += len(r.posts)
 	}
 	c := &keyCheck{posts: make([]postRef, 0, n)}
+	linked := linkedNumbers{}
 	for i, r := range pl.results {
 		for j, message := range r.posts {
 			id, err := r.p.ids.at(int(message))
 			if err != nil {
 				return err
 			}
+			if id.moreNumbers && n > 1 {
+				f, err := r.p.ids.summary(int(message))
+				if err != nil {
+					return err
+				}
+				linked.link(numberHashes(f))
+			}
 			c.posts = append(c.posts, postRef{id.number, int32(i), int32(j)})
 		}
 	}
+	for i := range c.posts {
+		c.posts[i].number = linked.root(c.posts[i].number)
+	}
 	byNumber := func(a, b postRef) int {
-		partners := strings.Compare(pl.results[a.result].p.owner.ID, pl.results[b.result].p.owner.ID)
-		return cmp.Or(partners, cmp.Compare(a.number, b.number))
+		organisations := strings.Compare(pl.results[a.result].p.owner.Organisation, pl.results[b.result].p.owner.Organisation)
+		return cmp.Or(organisations, cmp.Compare(a.number, b.number))
 	}
 	slices.SortFunc(c.posts, func(a, b postRef) int {
 		return cmp.Or(byNumber(a, b), cmp.Compare(a.result, b.result), cmp.Compare(a.post, b.post))
@@ -105,12 +119,37 @@ func (pl *plan) groupByNumber() error {
 	return nil
 }
 
+// linkedNumbers partitions number hashes into sets: two are linked if one message has both, as a correction that cites
+// its original does. It maps a hash to another of its set.
+type linkedNumbers map[uint64]uint64
+
+func (l linkedNumbers) root(hash uint64) uint64 {
+	root := hash
+	for next, ok := l[root]; ok; next, ok = l[root] {
+		root = next
+	}
+	for hash != root {
+		hash, l[hash] = l[hash], root
+	}
+	return root
+}
+
+func (l linkedNumbers) link(hashes []uint64) {
+	root := l.root(hashes[0])
+	for _, h := range hashes[1:] {
+		if other := l.root(h); other != root {
+			l[other] = root
+		}
+	}
+}
+
 // queueDocumentKeys queues the fast path, and the SSCC lookup, for plans that share a transaction. A plan with more
-// numbers than fit in one batch is left to Gateway.guard.
-func queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
+// numbers than fit in one batch is left to claimDocumentKeys.
+func (g *Gateway) queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
 	queueSSCCLookup(b, plans...)
-	var claims keyClaims
+	claims := keyClaims{g: g, payables: payableLookup{screening: newScreening()}}
 	for _, pl := range plans {
+		pl.screening = claims.payables.screening
 		if err := pl.groupByNumber(); err != nil {
 			return err
 		}
@@ -126,19 +165,19 @@ func queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
 }
 
 // documentKeysFree reports, once the statements of queueDocumentKeys have run, whether every message is a new
-// document. Gateway.guard then sends no further statement.
+// document. The check then sends no further statement.
 func (pl *plan) documentKeysFree() bool {
 	return !slices.ContainsFunc(pl.keyCheck.groups, func(n numberGroup) bool { return !n.free() })
 }
 
 // claimDocumentKeys runs the fast path, unless queueDocumentKeys has.
-func (pl *plan) claimDocumentKeys(ctx context.Context, s *pgtx.Tx) error {
+func (g *Gateway) claimDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	if err := pl.groupByNumber(); err != nil || pl.keyCheck.queued {
 		return err
 	}
-	pl.keyCheck.queued = true
+	pl.keyCheck.queued, pl.screening = true, newScreening()
 	return pl.keyCheck.eachBatch(func(from, to int) error {
-		var claims keyClaims
+		claims := keyClaims{g: g, payables: payableLookup{screening: pl.screening}}
 		if err := claims.add(pl, from, to); err != nil {
 			return err
 		}
@@ -152,80 +191,92 @@ func (pl *plan) claimDocumentKeys(ctx context.Context, s *pgtx.Tx) error {
 
 // keyClaims collects the parameters of the fast path's statements.
 type keyClaims struct {
-	locks   []dedup.NumberLock
-	seen    map[dedup.NumberLock]bool
-	guards  []*dedup.Guard
-	byKey   map[dedup.GuardRef]*numberGroup
-	former  []*dedup.Guard // keys as earlier releases computed them, also in byKey
-	probes  []dedup.GuardRef
-	probeOf []*numberGroup // parallel to probes
-	numbers []documents.NumberRef
-	postOf  []claimedPost // parallel to numbers
+	g        *Gateway
+	payables payableLookup
+	locks    []dedup.NumberLock
+	seen     map[dedup.NumberLock]*numberGroup
+	guards   []*dedup.Guard
+	byKey    map[dedup.GuardRef]*numberGroup
+	former   []*dedup.Guard // keys as earlier releases computed them, also in byKey
+	probes   []dedup.GuardRef
+	probeOf  []*numberGroup // parallel to probes
+	numbers  []string       // normalised
+	postOf   []claimedPost  // parallel to numbers
 }
 
 type claimedPost struct {
-	post
+	*message
 	group *numberGroup
 }
 
 // add adds groups from up to to of the plan.
 func (c *keyClaims) add(pl *plan, from, to int) error {
 	if c.seen == nil {
-		c.seen, c.byKey = map[dedup.NumberLock]bool{}, map[dedup.GuardRef]*numberGroup{}
+		c.seen, c.byKey = map[dedup.NumberLock]*numberGroup{}, map[dedup.GuardRef]*numberGroup{}
 	}
 	for i := from; i < to; i++ {
 		group, messages := &pl.keyCheck.groups[i], pl.keyCheck.messages(i)
-		p := pl.post(messages[0])
-		shared := len(messages) > 1
-		for partner := range p.partners {
-			lock := dedup.NumberLock{Partner: partner, Hash: messages[0].number}
-			shared = shared || c.seen[lock] // by another delivery of this transaction
-			c.seen[lock], c.locks = true, append(c.locks, lock)
-		}
-		if shared {
-			group.related, group.imported = true, true
-			continue
-		}
-		if err := c.claim(pl, p, group); err != nil {
-			return err
+		for _, ref := range messages {
+			x, err := pl.message(ref)
+			if err != nil {
+				return err
+			}
+			shared := c.lock(x, group) || len(messages) > 1
+			if c.payables.add(x); shared {
+				group.related, group.imported = true, true
+			} else {
+				c.claim(pl, x, group)
+			}
 		}
 	}
 	return nil
+}
+
+// lock adds the locks of a message. It reports whether another delivery of this transaction needs one of them too.
+func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
+	// The numbers are locked for the whole organisation. No partner ID contains a slash.
+	scope, hashes := "/"+x.r.p.owner.Organisation, []uint64{x.number}
+	if x.moreNumbers {
+		hashes = numberHashes(x.facts)
+	}
+	for _, hash := range hashes {
+		lock := dedup.NumberLock{Partner: scope, Hash: hash}
+		if other := c.seen[lock]; other != group {
+			shared = shared || other != nil
+			c.seen[lock], c.locks = group, append(c.locks, lock)
+		}
+	}
+	if x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold { // or concurrent twins would miss each other
+		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.fingerprint)})
+	}
+	return shared
 }
 
 // claim adds the key and the lookups of a message that is alone with its number.
-func (c *keyClaims) claim(pl *plan, p post, group *numberGroup) error {
-	id, err := p.identity()
-	if err != nil {
-		return err
-	}
-	gd := pl.newGuard(p, id.key)
-	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{id.content}, []uuid.UUID{p.documentID()}, p.stamp()
+func (c *keyClaims) claim(pl *plan, x *message, group *numberGroup) {
+	gd := pl.newGuard(x.post, x.key)
+	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{x.content}, []uuid.UUID{x.documentID()}, x.stamp()
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
-	group.related = p.waived() // it must be absorbed or refused, never posted
-	profile, err := p.profile()
-	if err != nil || profile.Number == "" {
-		return err
+	group.related = x.waived() // it must be absorbed or refused, never posted
+	if x.facts.Number == "" {
+		return
 	}
-	if key, differs := profile.FormerKey(); differs {
-		former := pl.newGuard(p, key)
+	if key, differs := x.profile.FormerKey(); differs {
+		former := pl.newGuard(x.post, key)
 		c.former, c.byKey[former.GuardRef] = append(c.former, former), group
 	}
-	sender := p.r.p.ic.Sender
-	probes, numbers := profile.ImportProbes(sender.Qualifier, sender.ID), p.numbers(&profile)
-	for partner := range p.partners {
+	probes := x.importProbes()
+	for partner := range x.partners {
 		for _, key := range probes {
 			c.probes, c.probeOf = append(c.probes, dedup.GuardRef{Partner: partner, Key: key}), append(c.probeOf, group)
 		}
-		for _, number := range numbers {
-			c.numbers = append(c.numbers, documents.NumberRef{Partner: partner, Number: number})
-			c.postOf = append(c.postOf, claimedPost{p, group})
-		}
 	}
-	return nil
+	for _, number := range x.facts.Lookups() {
+		c.numbers, c.postOf = append(c.numbers, number), append(c.postOf, claimedPost{x, group})
+	}
 }
 
-// queue queues the statements. The lookup follows the locks, so its snapshot includes the documents of every
+// queue queues the statements. The lookups follow the locks, so their snapshots include the documents of every
 // transaction that held one of them.
 func (c *keyClaims) queue(b *pgx.Batch) {
 	if len(c.locks) == 0 {
@@ -235,24 +286,24 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	slices.SortFunc(c.guards, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
 	dedup.QueueGuards(b, c.guards, func(r dedup.GuardRef) { c.byKey[r].claimed = true })
 	dedup.QueueKnownGuards(b, c.former, func(r dedup.GuardRef) { c.byKey[r].related = true })
-	documents.QueueNumbered(b, c.numbers, func(i int, d *documents.Numbered) {
+	documents.QueueCandidates(b, c.numbers, func(i int, d *documents.Candidate) {
 		if x := c.postOf[i]; !x.group.related {
-			profile, err := x.profile() // after an error the slow path reads it again, and reports it
-			x.group.related = err != nil || mayRelate(&profile, &d.Profile)
+			x.group.related = c.g.mayRelate(x.message, d)
 		}
 	})
+	c.payables.queue(b)
 }
 
-// mayRelate reports whether the slow path could find a relation between a message and a stored document. It is false
-// for the common harmless cases, which thus stay on the fast path: a number that is reused in another year, or by
-// another supplier on another day.
-func mayRelate(p, stored *documents.Profile) bool {
-	days, _ := p.DaysFrom(stored)
-	return sameKind(p, stored) && (days == 0 || p.MayBeReadAlike(stored) || p.Match(stored) != documents.MatchNone ||
-		p.InOtherFormat(stored) && p.SameYear(stored))
+// mayRelate reports whether the slow path has to consider a stored document. It is false for the common harmless cases,
+// which thus stay on the fast path: a number that another supplier has, or that was used a year ago.
+func (g *Gateway) mayRelate(x *message, d *documents.Candidate) bool {
+	scope, ok := g.scopeOf(x.r.p.owner, d.Partner)
+	if !ok {
+		return false
+	}
+	c := newCandidate(d)
+	return d.Key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.facts, x.facts, scope).Verdict != identity.Different
 }
-
-func sameKind(a, b *documents.Profile) bool { return a.Class == b.Class && a.Test == b.Test }
 
 // newGuard returns an empty document key of the message's partner.
 func (pl *plan) newGuard(p post, key [32]byte) *dedup.Guard {

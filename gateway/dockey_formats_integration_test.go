@@ -21,10 +21,10 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 	t.Parallel()
 	pairs := []struct{ number, differs, amount, account string }{
 		{"12115118", "bank account", "250.33", "0107307510"}, // only the UBL has a second account
-		{"TOSL108", "", "801.78", "9386011117947"},
+		{"TOSL108", "2 lines", "", ""}, // as published, the quantity of line 1 and the GTIN of line 3 differ
 		{"TOSL108", "amount due", "", ""}, // only the UBL has a second line
 		{"TOSL110", "", "4675.00", "1212341234123412"},
-		{"TOSL110", "", "2337.50", "1212341234123412"},
+		{"TOSL110", "payment means", "2337.50", "1212341234123412"}, // a transfer in the INVOIC, a direct debit in the UBL
 		{"TOSL110", "", "4675.00", ""},
 	}
 	testkit.SamplePath(t, "edi/en16931")
@@ -44,9 +44,8 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 		}
 		trailer := fmt.Sprintf("UNZ+%d+", 1+strings.Count(invoic, "UNO+"))
 		ubl := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", i+1)))
-		detailsDiffer := i == 1 // as published, in the quantity of line 1 and the GTIN of line 3
 		for run, name := range []string{"INVOIC first", "UBL first", "concurrently"} {
-			number := fmt.Sprintf("P%d-%d", i+1, run)
+			number := fmt.Sprintf("P%dX%d", i+1, run)
 			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number,
 				"UNZ+1+"+c.number, trailer+number)
 			payloads := []string{renumber.Replace(invoic), renumber.Replace(ubl)}
@@ -54,14 +53,6 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 				rec, err := r.deliver("acme", "", payloads[i])
 				if err == nil && rec.Answer != gateway.ToldAccepted {
 					err = fmt.Errorf("example %s was not accepted: %s", number, rec.Items[0].JSON)
-				}
-				if err == nil {
-					item := string(rec.Items[0].JSON)
-					invoice, _, _ := strings.Cut(item, `"type":"UNO"`) // an attachment is absorbed on its own
-					want := detailsDiffer && strings.Contains(invoice, `"absorbed"`)
-					if strings.Contains(item, `"difference-not-applied"`) != want {
-						err = fmt.Errorf("example %s: want a warning = %t: %s", number, want, item)
-					}
 				}
 				return err
 			}

@@ -87,7 +87,7 @@ func TestFactsDecideAcrossFormats(t *testing.T) {
 		{"line order", v{Lines: "50.00 100.00"}, v{}, "absorbed"},
 		{"account with spaces", v{Account: "de02 1203 0000 0000 2020 51"}, v{}, "absorbed"},
 		{"account in one format", v{Account: "-"}, v{}, "absorbed"},
-		{"no lines in one format", v{Lines: " "}, v{}, "absorbed"},
+		{"order with leading zeros", v{Order: "007"}, v{Order: "7"}, "absorbed"},
 		{"credit note", v{Type: "381"}, v{Type: "381"}, "absorbed"},
 		{"VAT identifier without its country", v{VAT: "999999999", Name: "Other"}, v{}, "absorbed"},
 		{"GLN as electronic address", v{Name: "Other", Account: "-"}, v{Endpoint: gln}, "absorbed"},
@@ -102,16 +102,19 @@ func TestFactsDecideAcrossFormats(t *testing.T) {
 		{"negative invoice and credit note", v{Lines: "-100 -50", Total: "-150"}, v{Type: "381"}, heldCritical},
 		{"total, no identifier in common", v{Name: "-"}, v{Total: "151.00"}, heldCritical},
 		{"only the names can be compared", v{Name: "Other", Account: "-"}, v{}, heldCritical},
+		{"another VAT identifier", v{VAT: "DE111111111"}, v{}, heldCritical},
+		{"order", v{Order: "PO-1"}, v{Order: "PO-2"}, heldHigh},
+		{"another name and day", v{Name: "Other"}, v{Date: "2026-11-20"}, heldHigh},
 		{"date", v{}, v{Date: "2026-11-20"}, heldHigh},
 		{"date, GLN as electronic address", v{Name: "Other"}, v{Date: "2026-11-20", Endpoint: gln}, heldHigh},
 
 		{"invoice and its credit note", v{}, v{Type: "381"}, "posted"},
-		{"another supplier", v{VAT: "DE111111111"}, v{}, "posted"},
-		{"another name and day", v{Name: "Other"}, v{Date: "2026-11-20"}, "posted"},
-		{"another year", v{}, v{Date: "2025-11-27"}, "posted"},
+		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, "posted"},
+		{"another name and total", v{Name: "Other", Lines: "7", Total: "7"}, v{}, "posted"},
+		{"another year and total", v{Lines: "7", Total: "7"}, v{Date: "2025-11-27"}, "posted"},
 	} {
 		for order := range 2 {
-			number := fmt.Sprintf("N%d-%d", i, order)
+			number := fmt.Sprintf("N%dX%d", i, order)
 			c.edifact.Number, c.xml.Number = number, number
 			payloads := []string{c.edifact.In("EDIFACT"), c.xml.In(twin.Formats[2+i%2])}
 			r.keyOutcome("acme", payloads[order])
@@ -167,20 +170,10 @@ func TestLifeOfAnInvoiceInTwoFormats(t *testing.T) {
 			t.Errorf("%+v, %v", rec, err)
 		}
 	})
-	t.Run("a detail that does not decide is reported", func(t *testing.T) {
-		v := twin.Invoice{Number: "D"}
-		r.keyOutcome("acme", v.In("EDIFACT"))
-		const payee = `<a:PayeeParty><a:PartyName><b:Name>Factor Bank</b:Name></a:PartyName></a:PayeeParty>`
-		for _, extra := range []string{"", payee} {
-			rec, err := r.deliver("acme", "", strings.Replace(v.In("UBL"), "<a:PaymentMeans>", extra+"<a:PaymentMeans>", 1))
-			if err != nil {
-				t.Fatal(err)
-			}
-			item := string(rec.Items[0].JSON)
-			warned := strings.Contains(item, `"difference-not-applied"`) && strings.Contains(item, ": payee.")
-			if warned != (extra != "") || !strings.Contains(item, `"absorbed"`) {
-				t.Errorf("with %q: %s", extra, item)
-			}
+	t.Run("a summary is absorbed by its full invoice", func(t *testing.T) {
+		r.keyOutcome("acme", twin.Invoice{Number: "D"}.In("UBL"))
+		if got := r.formatOutcome(twin.Invoice{Number: "D", Lines: " "}.In("EDIFACT")); got != "absorbed" {
+			t.Error(got)
 		}
 	})
 	t.Run("any change within one format is critical", func(t *testing.T) {

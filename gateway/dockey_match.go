@@ -1,54 +1,54 @@
 package gateway
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/facts"
+	"github.com/edigw/edigw/internal/identity"
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// This file is the slow path of the document key check. It loads everything that is known under a document number,
-// and finds for each message the key that it must be compared with.
-
-// candidate is a posted document that has the number of a message.
-type candidate struct {
-	documents.Numbered
-	guard      *dedup.Guard // the key that lists it
-	content    [32]byte
-	stored     bool // an earlier transaction posted it
-	reread     bool // its payload was read again, or that was tried
-	unverified bool // that failed, so it may have been read by rules that have since changed
-
-	posted post         // its message, unless it is stored
-	facts  *facts.Facts // set if it meets a message in another format
-}
+// This file is the slow path of the document check. It compares each message with its candidates, and picks the one
+// that decides its outcome.
 
 // matchKind says how a message relates to the documents that are already posted.
 type matchKind uint8
 
 const (
-	matchNone       matchKind = iota // a new document
-	matchKey                         // a document of match.guard, or a revision of one
-	matchProbable                    // possibly so; an operator must decide
-	matchAbsorbed                    // known for certain, but under a key that this partner cannot post to
-	matchFactsEqual                  // match.with has the same business facts in another format
+	matchNone      matchKind = iota // a new document
+	matchLineage                    // match.guard lists its content, or it corrects a document of that key
+	matchDuplicate                  // it repeats match.with in other words, or has an imported number
+	matchSuspect                    // an operator must decide
 )
 
 // match is the result of looking for a message among the posted documents.
 type match struct {
-	kind  matchKind
-	own   *dedup.Guard // the message's own key; it lists no document if the key is new
-	guard *dedup.Guard // the key to compare with; nil for a match with an imported number
-	with  *candidate   // the document that matched; nil if the key alone did
+	kind   matchKind
+	own    *dedup.Guard // the key that the message gets as a new document
+	guard  *dedup.Guard // the key of the earlier document; nil for an imported number or another partner's document
+	with   *candidate   // the earlier document; nil if only a key is left of it
+	result identity.Result
+}
+
+// target returns the live document that a correction would end: the one that matched, or else the last under its key.
+func (m *match) target() (uuid.UUID, bool) {
+	if m.with != nil && m.with.live() {
+		return m.with.ID, true
+	}
+	return m.guard.Standing()
+}
+
+// placement says where the slow path has put a document.
+type placement struct {
+	documentKey  uuid.UUID
+	lineage      [32]byte // see documents.Row.Lineage
+	cancellation bool
 }
 
 // matcher holds what is known about a batch of number groups.
@@ -67,20 +67,21 @@ func (g *Gateway) matchDocuments(ctx context.Context, s *pgtx.Tx, pl *plan) erro
 	originals := originalReader{g: g, s: s}
 	defer originals.close()
 	return pl.keyCheck.eachBatch(func(from, to int) error {
-		m := &matcher{g: g, pl: pl, candidates: map[int][]*candidate{}, guards: map[dedup.GuardRef]*dedup.Guard{},
-			imported: map[dedup.GuardRef]bool{}}
+		var groups []int
 		for i := from; i < to; i++ {
 			if !pl.keyCheck.groups[i].free() {
-				m.groups = append(m.groups, i)
+				groups = append(groups, i)
 			}
 		}
-		if len(m.groups) == 0 {
+		if len(groups) == 0 {
 			return nil
 		}
+		m := &matcher{g: g, pl: pl, groups: groups, candidates: map[int][]*candidate{},
+			guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}}
 		if err := m.load(ctx, s); err != nil {
 			return err
 		}
-		if err := m.loadFacts(ctx, s); err != nil {
+		if err := m.loadWhole(ctx, s); err != nil {
 			return err
 		}
 		if err := originals.refresh(ctx, m); err != nil {
@@ -93,307 +94,286 @@ func (g *Gateway) matchDocuments(ctx context.Context, s *pgtx.Tx, pl *plan) erro
 	})
 }
 
-// message is a message of a number group, with the values that it is compared by.
+// message is a message that is to be posted, with the values that it is compared by.
 type message struct {
 	post
-	identity
-	documents.Profile
-	ref   postRef
-	group int
-	facts *facts.Facts // see matcher.prepareFacts
+	digests
+	profile documents.Profile
+	facts   *identity.Facts // a summary, until a comparison needs more
+	ref     postRef
+	group   int
 }
+
+func (p post) message() (x *message, err error) {
+	x = &message{post: p}
+	if x.digests, err = p.digests(); err != nil {
+		return nil, err
+	}
+	if x.facts, err = p.summary(); err != nil {
+		return nil, err
+	}
+	x.profile, err = p.profile()
+	return x, err
+}
+
+func (pl *plan) message(ref postRef) (*message, error) { return pl.post(ref).message() }
 
 func (x *message) ownRef() dedup.GuardRef {
 	return dedup.GuardRef{Partner: x.r.p.owner.ID, Key: x.key}
 }
 
 // eachMessage calls f with the messages of each group, in payload order.
-func (m *matcher) eachMessage(f func(*message) error) (err error) {
+func (m *matcher) eachMessage(f func(*message) error) error {
 	for _, i := range m.groups {
 		for _, ref := range m.pl.keyCheck.messages(i) {
-			x := message{post: m.pl.post(ref), ref: ref, group: i}
-			if x.identity, err = x.post.identity(); err != nil {
+			x, err := m.pl.message(ref)
+			if err != nil {
 				return err
 			}
-			if x.Profile, err = x.profile(); err != nil {
-				return err
-			}
-			if err := f(&x); err != nil {
+			x.ref, x.group = ref, i
+			if err := f(x); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
-}
-
-// load reads the documents that have the groups' numbers, then locks and reads their keys and those of the messages.
-func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
-	type groupNumber struct {
-		documents.NumberRef
-		group int
-	}
-	var claimed []dedup.GuardRef
-	var numbers []documents.NumberRef
-	var groupOf []int // parallel to numbers
-	keys, probes, asked := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}, map[groupNumber]bool{}
-	err := m.eachMessage(func(x *message) error {
-		group := m.pl.keyCheck.groups[x.group]
-		if keys[x.ownRef()] = true; group.claimed {
-			claimed = append(claimed, x.ownRef())
-		}
-		if x.Number == "" {
-			return nil
-		}
-		if former, differs := x.FormerKey(); differs {
-			keys[dedup.GuardRef{Partner: x.r.p.owner.ID, Key: former}] = true
-		}
-		for partner := range x.partners {
-			for _, number := range x.numbers(&x.Profile) {
-				if n := (groupNumber{documents.NumberRef{Partner: partner, Number: number}, x.group}); !asked[n] {
-					asked[n], numbers, groupOf = true, append(numbers, n.NumberRef), append(groupOf, x.group)
-				}
-			}
-			if group.imported {
-				as := x.importedAs()
-				for _, key := range slices.Concat(as.BySender, as.Probable) {
-					probes[dedup.GuardRef{Partner: partner, Key: key}] = true
-				}
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	// The claims are withdrawn, because a message may turn out to belong to another key. The number locks stay.
-	dedup.QueueGuardRelease(s.Batch, claimed)
-	probed := slices.Collect(maps.Keys(probes))
-	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
-	documents.QueueNumbered(s.Batch, numbers, func(i int, d *documents.Numbered) {
-		m.candidates[groupOf[i]] = append(m.candidates[groupOf[i]], &candidate{Numbered: *d, stored: true})
-		keys[dedup.GuardRef{Partner: d.Partner, Key: d.Key()}] = true
-		keys[dedup.GuardRef{Partner: d.Partner, Key: d.UndatedKey()}] = true // see documents.Profile.FormerKey
-	})
-	if err := s.Flush(ctx); err != nil {
-		return fmt.Errorf("look up documents by number: %w", err)
-	}
-	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
-	dedup.QueueGuardLock(s.Batch, refs)
-	dedup.QueueGuardRead(s.Batch, refs, m.guards)
-	if err := s.Flush(ctx); err != nil {
-		return fmt.Errorf("lock document keys: %w", err)
-	}
-	// A decision can void a document without locking its key. It is then ordered after this transaction.
-	queueEnds(s.Batch, m.guards)
-	if err := s.Flush(ctx); err != nil {
-		return fmt.Errorf("read document states: %w", err)
-	}
-	m.linkCandidates()
-	return nil
-}
-
-// linkCandidates gives each candidate its key, and sorts the candidates from oldest to newest. It drops those whose
-// key has been purged: they are outside the deduplication window.
-func (m *matcher) linkCandidates() {
-	type entry struct {
-		guard   *dedup.Guard
-		content [32]byte
-	}
-	listed := map[uuid.UUID]entry{}
-	for _, gd := range m.guards {
-		for i, id := range gd.Documents {
-			listed[id] = entry{gd, gd.Contents[i]}
-		}
-	}
-	for group, list := range m.candidates {
-		for _, c := range list {
-			c.guard, c.content = listed[c.ID].guard, listed[c.ID].content
-		}
-		list = slices.DeleteFunc(list, func(c *candidate) bool { return c.guard == nil })
-		slices.SortFunc(list, func(a, b *candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) })
-		m.candidates[group] = list
-	}
-}
-
-// queueEnds reads which documents of the keys are void, into Guard.Ends.
-func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
-	of := map[uuid.UUID]*dedup.Guard{}
-	var partners []string
-	var ids []uuid.UUID
-	for _, gd := range guards {
-		for _, d := range gd.Documents {
-			of[d] = gd
-			partners, ids = append(partners, gd.Partner), append(ids, d)
-		}
-	}
-	if len(ids) == 0 {
-		return
-	}
-	documents.QueueEnded(b, partners, ids, func(d documents.Ended) {
-		gd := of[d.ID]
-		end := dedup.End{Superseded: d.Superseded, Cancelled: d.CancelledBy != nil, Cancellation: d.Cancellation, Stamp: d.Stamp}
-		end.Decided = end.Cancelled && !slices.Contains(gd.Documents, *d.CancelledBy)
-		gd.Over(d.ID, end)
-	})
 }
 
 // decide posts, absorbs or holds one message. A posted message becomes a candidate for those that follow it.
 func (m *matcher) decide(x *message) error {
-	if err := m.prepareFacts(x); err != nil {
+	found, err := m.find(x)
+	if err != nil {
 		return err
 	}
-	found := m.find(x)
+	ended := len(m.pl.supersede)
 	postedTo := m.pl.apply(x, found)
 	if postedTo == nil {
-		x.noteFormatDrift(found)
 		x.r.drop(int(x.ref.post))
 		return nil
 	}
-	m.candidates[x.group] = append(m.candidates[x.group], &candidate{guard: postedTo, content: x.content, posted: x.post,
-		Numbered: documents.Numbered{Profile: x.Profile, Partner: postedTo.Partner, ID: x.documentID(), MessageID: x.r.key.ID}})
+	placed := placement{documentKey: m.documentKey(x, postedTo, m.pl.supersede[ended:]), cancellation: x.revision() == documents.RevisionCancel}
+	if postedTo.Key != x.profile.Key() {
+		placed.lineage = postedTo.Key
+	}
+	if m.pl.placements == nil {
+		m.pl.placements = map[uuid.UUID]placement{}
+	}
+	m.pl.placements[x.documentID()] = placed
+	m.candidates[x.group] = append(m.candidates[x.group], &candidate{Partner: postedTo.Partner, ID: x.documentID(),
+		key: placed.documentKey, facts: x.facts, guard: postedTo, posted: x.post})
 	return nil
 }
 
-// find looks for the message among the posted documents. Equal content counts most, then equal facts in another
-// format, then the original that the message names, then the exact key, then an imported number, then similarity.
-func (m *matcher) find(x *message) match {
-	own := m.guards[x.ownRef()]
-	if own == nil {
-		own = m.pl.newGuard(x.post, x.key)
-		m.guards[own.GuardRef], m.added = own, append(m.added, own)
-	}
-	if _, known := own.Find(x.content); known || own.Imported {
-		return match{kind: matchKey, own: own, guard: own}
-	}
-	if gd := m.withSameContent(x); gd != nil {
-		if gd.Partner == own.Partner {
-			return match{kind: matchKey, own: own, guard: gd}
-		}
-		if i, _ := gd.Find(x.content); gd.InForce(i) {
-			return match{kind: matchAbsorbed, own: own, guard: gd}
+// documentKey chooses the key by which the ERP books a message that was posted to gd, and notes the keys of the
+// documents that it ends. The message gets the first of its keys that no separate document has, unless it can take over
+// a later one from a document that it ends.
+func (m *matcher) documentKey(x *message, gd *dedup.Guard, ends []supersession) uuid.UUID {
+	taken, inherited := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
+	effective := gd.Stands(slices.Index(gd.Documents, x.documentID()))
+	for _, c := range m.candidates[x.group] {
+		if i := slices.IndexFunc(ends, func(s supersession) bool { return s.old == c.ID }); i >= 0 {
+			ends[i].oldKey, inherited[c.key] = c.key, true
+		} else if c.guard != gd || c.live() && effective {
+			taken[c.key] = true
 		}
 	}
-	if c := m.sameFacts(x); c != nil {
-		return matchFacts(own, c)
-	}
-	for _, c := range slices.Backward(m.candidates[x.group]) {
-		if x.Names(&c.Profile) && x.similarity(c) == documents.MatchOriginal {
-			return m.underKey(x, own, c.guard)
+	var free uuid.UUID
+	for n := range len(m.candidates[x.group]) + 1 {
+		key := x.facts.DocumentKey(ownerOf(x.r.p.owner), n)
+		if inherited[key] {
+			return key
 		}
-	}
-	if len(own.Documents) > 0 {
-		return m.underKey(x, own, own)
-	}
-	certain, probable := m.wasImported(x)
-	if certain {
-		return match{kind: matchAbsorbed, own: own}
-	}
-	switch c, how := m.mostSimilar(x); {
-	case how == documents.MatchOriginal:
-		return m.underKey(x, own, c.guard)
-	case how == documents.MatchProbable:
-		return match{kind: matchProbable, own: own, guard: c.guard, with: c}
-	case probable:
-		return match{kind: matchProbable, own: own}
-	}
-	return match{own: own}
-}
-
-// withSameContent returns another key under which the message's content was posted, or nil. The content digest does
-// not depend on the mapping, so this recognises a document whose key has changed with the mapping rules.
-func (m *matcher) withSameContent(x *message) *dedup.Guard {
-	for _, c := range slices.Backward(m.candidates[x.group]) {
-		if c.content == x.content && sameKind(&x.Profile, &c.Profile) && x.ContentIdentifies(&c.Profile) {
-			return c.guard
-		}
-	}
-	if former, differs := x.FormerKey(); differs { // the document itself may have been purged
-		if gd := m.guards[dedup.GuardRef{Partner: x.r.p.owner.ID, Key: former}]; gd != nil {
-			if _, known := gd.Find(x.content); known {
-				return gd
+		if free == uuid.Nil && !taken[key] {
+			if free = key; len(inherited) == 0 {
+				break
 			}
 		}
 	}
-	return nil
+	return free
 }
 
-// underKey matches the message with gd, which lists other content. A revision is only a probable match if the live
-// document may be another supplier's, or is not the one that the revision names.
-func (m *matcher) underKey(x *message, own, gd *dedup.Guard) match {
-	found := match{kind: matchKey, own: own, guard: gd}
-	id, live := gd.Standing()
-	if !live {
-		id = gd.Latest()
-	}
-	for _, c := range slices.Backward(m.candidates[x.group]) {
-		if c.ID != id {
+// compared is a candidate with its relation to a message.
+type compared struct {
+	*candidate
+	scope  identity.Scope
+	result identity.Result
+}
+
+// compareAll compares x with each candidate of its organisation, oldest first.
+func (m *matcher) compareAll(x *message) (list []compared, err error) {
+	for _, c := range m.candidates[x.group] {
+		scope, ok := m.g.scopeOf(x.r.p.owner, c.Partner)
+		if !ok {
 			continue
 		}
-		found.with = c
-		otherSender := differentSenders(x.r.key.ID, c.MessageID)
-		if live && x.revises() && (x.MayBeOtherSupplier(&c.Profile, otherSender) || x.NamesOtherThan(&c.Profile)) {
-			found.kind = matchProbable
+		result := identity.Compare(c.facts, x.facts, scope)
+		if result.Verdict != identity.Different && !(x.facts.Whole() && c.facts.Whole()) {
+			if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
+				return nil, err
+			}
+			if c.posted.r != nil {
+				if c.facts, err = m.wholeFacts(c.posted, c.facts); err != nil {
+					return nil, err
+				}
+			}
+			result = identity.Compare(c.facts, x.facts, scope)
 		}
-		break
+		list = append(list, compared{c, scope, result})
+	}
+	return list, nil
+}
+
+// find looks for the message among the posted documents. Known content counts most, then the candidate that is the
+// same document, then an imported number, then the strongest suspect.
+func (m *matcher) find(x *message) (match, error) {
+	own, known := m.guardAt(x, x.ownRef()), m.withSameContent(x)
+	if known != nil && known.Partner == own.Partner && m.pl.ruling == nil {
+		if _, absorbed := absorbs(known, x.content, x.stamp(), x.revision()); absorbed {
+			return match{kind: matchLineage, own: own, guard: known}, nil
+		}
+	}
+	list, err := m.compareAll(x)
+	if err != nil {
+		return match{}, err
+	}
+	if len(own.Documents) > 0 && !slices.ContainsFunc(own.Documents, func(id uuid.UUID) bool { return !judgedDifferent(list, own, id) }) {
+		own = m.guardAt(x, x.separateKey())
+	}
+	list = slices.DeleteFunc(list, func(c compared) bool { return c.result.Verdict == identity.Different })
+	slices.SortStableFunc(list, func(a, b compared) int { return slices.Compare(m.rank(x, a), m.rank(x, b)) })
+	slices.Reverse(list) // the best first and, among equals, the newest
+	if known != nil && known.Partner == own.Partner && (m.pl.ruling != nil || len(list) == 0) {
+		found := match{kind: matchLineage, own: own, guard: known}
+		if i := slices.IndexFunc(list, func(c compared) bool { return c.guard == known }); i >= 0 {
+			found.with = list[i].candidate
+		}
+		if _, live := known.Standing(); live && m.pl.ruling == nil { // its live revision is no candidate
+			found.kind = matchSuspect
+		}
+		return found, nil
+	}
+	if len(list) > 0 && list[0].result.Verdict == identity.Same {
+		return m.sameAs(x, own, list), nil
+	}
+	certain, probable := m.wasImported(x)
+	switch {
+	case certain && (len(list) == 0 || list[0].scope != identity.OwnPartner):
+		return match{kind: matchDuplicate, own: own}, nil
+	case len(list) > 0:
+		return list[0].match(matchSuspect, own), nil
+	case len(own.Documents) > 0: // they have been purged, so nothing can show that the message is another document
+		return match{kind: matchSuspect, own: own, guard: own}, nil
+	case probable:
+		return match{kind: matchSuspect, own: own}, nil
+	}
+	return match{own: own}, nil
+}
+
+func (c compared) match(kind matchKind, own *dedup.Guard) match {
+	found := match{kind: kind, own: own, with: c.candidate, result: c.result}
+	if c.scope != identity.OtherPartner {
+		found.guard = c.guard
 	}
 	return found
 }
 
-// differentSenders reports whether two interchange keys name different senders. A key that is a digest names none.
-func differentSenders(a, b string) bool {
-	x, y := dedup.SenderOf(a), dedup.SenderOf(b)
-	return x != "" && y != "" && x != y
+// judgedDifferent reports whether a document under gd is different from the message. A revision under another number
+// is no candidate, so it counts as different if any document under its key does.
+func judgedDifferent(list []compared, gd *dedup.Guard, id uuid.UUID) bool {
+	if i := slices.IndexFunc(list, func(c compared) bool { return c.ID == id }); i >= 0 {
+		return list[i].result.Verdict == identity.Different
+	}
+	return slices.ContainsFunc(list, func(c compared) bool { return c.guard == gd })
 }
 
-// wasImported reports whether the message's number was imported for any issuer (certain), or for an issuer or an
-// original that may be the message's (probable).
-func (m *matcher) wasImported(x *message) (certain, probable bool) {
-	if len(m.imported) == 0 || x.Number == "" {
-		return false, false
+// rank orders the candidates that are not different. A greater rank is a better match.
+func (m *matcher) rank(x *message, c compared) []int {
+	rank := func(better bool) int {
+		if better {
+			return 1
+		}
+		return 0
 	}
-	as := x.importedAs()
-	for partner := range x.partners {
-		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
-		lacks := func(key [32]byte) bool { return !has(key) }
-		certain = certain || has(as.AnyIssuer) || has(x.key) || !slices.ContainsFunc(as.BySender, lacks)
-		probable = probable || slices.ContainsFunc(as.Probable, has)
-	}
-	return certain, probable
+	return []int{int(c.result.Verdict), rank(m.pl.ruling.supersedes(c.ID)), -int(c.scope), rank(c.live()),
+		rank(c.result.SameSupplier), rank(c.facts.Number == x.facts.Number), rank(!c.result.OtherGoods), -x.facts.DaysFrom(c.facts)}
 }
 
-// mostSimilar returns the candidate that matches best: the strongest match, then the closest date, then the newest.
-func (m *matcher) mostSimilar(x *message) (best *candidate, how documents.Match) {
-	closest := 0
-	for _, c := range m.candidates[x.group] {
-		now := x.similarity(c)
-		days, _ := x.DaysFrom(&c.Profile)
-		if now != documents.MatchNone && (now > how || now == how && days <= closest) {
-			best, how, closest = c, now, days
+// sameAs matches a message with list[0], which is the same document. The message is still a suspect if the other
+// candidates make its effect unclear.
+func (m *matcher) sameAs(x *message, own *dedup.Guard, list []compared) match {
+	best := list[0]
+	_, keyIsLive := best.guard.Standing()
+	repeatsContent := best.facts.Content == x.content
+	switch {
+	case m.pl.ruling.supersedes(best.ID):
+		return best.match(matchLineage, own)
+	case best.scope == identity.FormerPartner:
+		if best.guard.InForce(slices.Index(best.guard.Documents, best.ID)) {
+			return best.match(matchDuplicate, own)
+		}
+	case !x.revises() && !repeatsContent:
+		// If it was cancelled, the message is either late or a reissue. The clocks of two channels cannot tell which.
+		if keyIsLive {
+			return best.match(matchDuplicate, own)
+		}
+	case best.live() && x.revises():
+		const byDate = 1 // the dates do not decide between two originals
+		if a := m.rank(x, best); len(list) == 1 || !slices.Equal(a[:len(a)-byDate], m.rank(x, list[1])[:len(a)-byDate]) {
+			return best.match(matchLineage, own)
+		}
+		best.result.Reasons = append(best.result.Reasons, identity.Reason{Code: "several-originals", Text: "Several live documents could be the original."})
+	default: // it would bring a void document back, which is safe only if nothing has taken its place
+		if i := slices.IndexFunc(list, func(c compared) bool { return c.live() }); i >= 0 {
+			return list[i].match(matchSuspect, own)
+		}
+		if !keyIsLive {
+			return best.match(matchLineage, own)
 		}
 	}
-	return best, how
+	if !best.live() {
+		best.result.Reasons = append(best.result.Reasons, identity.Reason{Code: "earlier-void", Text: "The earlier document has been replaced or cancelled."})
+	}
+	return best.match(matchSuspect, own)
 }
 
-func (x *message) similarity(c *candidate) documents.Match {
-	if x.Number == "" || !sameKind(&x.Profile, &c.Profile) {
-		return documents.MatchNone
+// guardAt returns the stored key, which is empty if it has no row.
+func (m *matcher) guardAt(x *message, ref dedup.GuardRef) *dedup.Guard {
+	gd := m.guards[ref]
+	if gd == nil {
+		gd = m.pl.newGuard(x.post, ref.Key)
+		m.guards[ref], m.added = gd, append(m.added, gd)
 	}
-	how := x.Match(&c.Profile)
-	if how == documents.MatchNone && x.hasFacts(c) && facts.Related(c.facts, x.facts) {
-		how = documents.MatchProbable
+	return gd
+}
+
+// withSameContent returns the key under which the message's content was posted or imported, or nil. The content digest
+// does not depend on the mapping, so this recognises a document whose key has changed with the mapping rules.
+func (m *matcher) withSameContent(x *message) *dedup.Guard {
+	refs := []dedup.GuardRef{x.ownRef(), x.separateKey()} // the document itself may have been purged
+	if former, differs := x.profile.FormerKey(); differs {
+		refs = append(refs, dedup.GuardRef{Partner: x.r.p.owner.ID, Key: former})
 	}
-	switch {
-	case x.SameNumber(&c.Profile) && c.Partner == x.r.p.owner.ID:
-		return how
-	case x.SameNumber(&c.Profile): // only an operator may revise another partner's document
-	case !c.unverified || !x.RefersBack() && !x.SameDayAndTotal(&c.Profile):
-		return documents.MatchNone // its number is a prefix of the message's, and nothing suggests that it was cut
+	for i, ref := range refs {
+		if gd := m.guards[ref]; gd != nil && (gd.Imported && i == 0 || slices.Contains(gd.Contents, x.content)) {
+			return gd
+		}
 	}
-	return min(how, documents.MatchProbable)
+	for _, c := range slices.Backward(m.candidates[x.group]) {
+		if c.facts.Content != x.content {
+			continue
+		}
+		if scope, ok := m.g.scopeOf(x.r.p.owner, c.Partner); ok && identity.Compare(c.facts, x.facts, scope).Verdict == identity.Same {
+			return c.guard
+		}
+	}
+	return nil
 }
 
 // save inserts the new keys and queues the changes to the others.
 func (m *matcher) save(ctx context.Context, s *pgtx.Tx) error {
+	if err := m.pl.readOldKeys(ctx, s); err != nil {
+		return err
+	}
 	added := slices.DeleteFunc(m.added, func(gd *dedup.Guard) bool {
 		if len(gd.Documents) <= 1 { // the insert writes all there is to write
 			delete(m.guards, gd.GuardRef)
@@ -411,8 +391,26 @@ func (m *matcher) save(ctx context.Context, s *pgtx.Tx) error {
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("write document keys: %w", err)
 	}
-	if inserted < len(added) { // an import takes no number lock
+	if inserted < len(added) { // neither an import nor the previous release takes the same number lock
 		return errRestart
+	}
+	return nil
+}
+
+// readOldKeys completes the supersessions of documents that were no candidates. Only a decision ends such a document.
+func (pl *plan) readOldKeys(ctx context.Context, s *pgtx.Tx) error {
+	for i := range pl.supersede {
+		x := &pl.supersede[i]
+		if x.oldKey != uuid.Nil {
+			continue
+		}
+		stored, err := documents.LoadHeaders(ctx, s.Conn, x.partner, []uuid.UUID{x.old})
+		if err != nil {
+			return err
+		}
+		if x.oldKey = x.old; len(stored) > 0 { // unless it has been purged
+			x.oldKey = stored[0].Key
+		}
 	}
 	return nil
 }

@@ -106,32 +106,48 @@ func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 		{"unreadable date format", bill{}, bill{date: "30DEC25:999"}, held, 1},
 		{"other identifier and decimals", bill{}, bill{supplier: "X::91", total: "100"}, held, 1},
 
-		{"a year later", bill{}, bill{date: "20261230:102"}, posted, 2},
-		{"a year later, day first", bill{date: "301225:2"}, bill{date: "201226:2"}, posted, 2},
-		{"next January", bill{}, bill{date: january}, posted, 2},
+		{"redated to January", bill{}, bill{date: january}, held, 1},
+		{"redated to January, other total", bill{}, bill{date: january, total: "7"}, held, 1},
+		{"year corrected", bill{}, bill{date: "20261230:102"}, held, 1},
+		{"tax invoice", bill{}, bill{kind: "388"}, held, 1},
+		{"unknown type", bill{}, bill{kind: "999"}, held, 1},
+		{"negative invoice and credit note", bill{total: "-100"}, bill{kind: "381"}, held, 1},
+		{"only the identifier differs", bill{}, bill{supplier: "S2::92"}, held, 1},
+		{"only the name differs", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", sender: hubB}, held, 1},
+		{"identifiers that cannot be compared, other total", bill{}, bill{supplier: "X::91", total: "7"}, held, 1},
+
+		{"a year later", bill{}, bill{date: "20261230:102", total: "7"}, posted, 2},
+		{"a year later, day first", bill{date: "301225:2"}, bill{date: "201226:2", total: "7"}, posted, 2},
+		{"recurring a year later", bill{sent: "251230:0900"}, bill{date: "20261128:102"}, posted, 2},
 		{"credit note", bill{}, bill{kind: "381"}, posted, 2},
-		{"another supplier", bill{}, bill{supplier: "S2::92"}, posted, 2},
-		{"another supplier by name", bill{supplier: "S1::92++Alpha"}, bill{supplier: "9520001000058::9++Beta"}, posted, 2},
-		{"another supplier by VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2"}, posted, 2},
-		{"another sender and name", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", sender: hubB}, posted, 2},
-		{"unrelated identifier, other total", bill{}, bill{supplier: "X::91", total: "7"}, posted, 2},
+		{"negative invoice", bill{}, bill{total: "-100"}, posted, 2},
+		{"debit note for another amount", bill{}, bill{kind: "383", total: "7"}, posted, 2},
+		{"another identifier and total", bill{}, bill{supplier: "S2::92", total: "7"}, posted, 2},
+		{"another name and total", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", total: "7"}, posted, 2},
+		{"another name and identifier", bill{supplier: "S1::92++Alpha"}, bill{supplier: "S2::92++Beta"}, posted, 2},
+		{"another VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2"}, posted, 2},
 
 		{"replacement in January", bill{}, bill{function: "5", date: january, total: "150", sent: later}, posted, 1},
 		{"cancellation in January", bill{}, bill{function: "1", date: january, sent: later}, posted, 0},
-		{"copy in January", bill{}, bill{function: "7", date: january, sent: later}, held, 1},
+		{"copy in January", bill{}, bill{function: "7", date: january, sent: later}, "absorbed", 1},
 		{"replacement of type 384", bill{}, bill{kind: "384", function: "5", total: "150", sent: later}, posted, 1},
 		{"type 384 as an original", bill{}, bill{kind: "384", total: "150", sent: later}, held, 1},
 		{"replacement half a year later", bill{}, bill{function: "5", date: "20260630:102", sent: later}, held, 1},
 		{"replacement under another identifier", bill{}, bill{function: "5", supplier: "S1", total: "150", sent: later}, held, 1},
 		{"original after its replacement", bill{function: "5", date: january, sent: later}, bill{}, held, 1},
-		{"replacement a year later", bill{}, bill{function: "5", date: "20261230:102", sent: later}, "posted original-not-found", 2},
+		{"replacement a year later", bill{}, bill{function: "5", date: "20261230:102", sent: later}, held, 1},
 		{"replacement a year later that names its original", bill{},
 			bill{function: "5", date: "20261230:102", original: "20251230", sent: later}, posted, 1},
 		{"type 384 a year later that names its original", bill{}, bill{kind: "384", date: "20261230:102", original: "20251230"}, held, 1},
 		{"cancellation that names an older invoice", bill{}, bill{function: "1", original: "20241230", sent: later}, held, 1},
-		{"type 384 without an original", bill{}, bill{kind: "384", date: "20261230:102"}, "posted original-not-found", 2},
+		{"type 384 a year later", bill{}, bill{kind: "384", date: "20261230:102"}, held, 1},
+		{"cancellation with a negative total", bill{}, bill{function: "1", total: "-100", sent: later}, posted, 0},
+		{"cancellation without a supplier, other total", bill{supplier: "-"}, bill{supplier: "-", function: "1", total: "7", sent: later}, held, 1},
+		{"cancellation by a supplier of another name", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", function: "1", total: "7", sent: later}, held, 1},
+		{"replacement with another account", bill{supplier: "S1::92'FII+RB+DE11"}, bill{supplier: "S1::92'FII+RB+DE22", function: "5", sent: later}, held, 1},
+		{"replacement with the same account", bill{supplier: "S1::92'FII+RB+DE11"}, bill{supplier: "S1::92'FII+RB+DE11", function: "5", sent: later}, posted, 1},
 		{"cancellation of a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, "posted original-not-found", 1},
-		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92"}, "posted original-not-found", 2},
+		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92", total: "7"}, "posted original-not-found", 2},
 
 		{"cancellation in the same minute", bill{}, bill{function: "1"}, held, 1},
 		{"older replacement", bill{}, bill{function: "5", total: "150", sent: earlier}, "posted correction-without-effect", 1},
@@ -181,8 +197,8 @@ func TestCancellationEndsTheInvoiceThatItNames(t *testing.T) {
 	t.Parallel()
 	r := newHubRig(t)
 	r.keyOutcome("acme", billed("R1", "N1", bill{}))
-	r.keyOutcome("acme", billed("R2", "N1", bill{date: "20260210:102", total: "7"}))
-	cancellation := bill{function: "1", date: "20260212:102", original: "20251230", sent: "261129:1100"}
+	r.keyOutcome("acme", billed("R2", "N1", bill{date: "20260610:102", total: "7"}))
+	cancellation := bill{function: "1", date: "20260612:102", original: "20251230", sent: "261129:1100"}
 	for i, want := range []string{"posted", "absorbed"} {
 		if got := r.keyOutcome("acme", billed(fmt.Sprint("C", i), "N1", cancellation)); got != want {
 			t.Errorf("delivery %d: %q, want %q", i+1, got, want)

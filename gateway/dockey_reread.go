@@ -10,7 +10,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/facts"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/identity"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -50,28 +51,34 @@ type reread struct {
 	content [32]byte // of the message
 }
 
-// refresh replaces the profile and content digest of the candidates that could change the outcome for a message.
+// mayBeMisread reports whether a stored document that differs from the message could turn out to be the message, or its
+// original, if its payload were read again under the current rules.
+func (x *message) mayBeMisread(c *candidate, scope identity.Scope) bool {
+	if scope == identity.OtherPartner || c.facts.Test != x.facts.Test || docclass.Of(c.facts.Class).KeyClass() != x.class().KeyClass() {
+		return false
+	}
+	return x.facts.MayEqual(c.facts) || c.facts.Number == x.facts.Cut && (x.revises() || x.facts.DaysFrom(c.facts) == 0)
+}
+
+// refresh replaces the facts and content digest of the candidates that could change the outcome for a message.
 func (o *originalReader) refresh(ctx context.Context, m *matcher) error {
 	wanted := map[dedup.Ref][]reread{}
 	err := m.eachMessage(func(x *message) error {
-		own := m.guards[x.ownRef()]
-		if own != nil && (own.Imported || slices.Contains(own.Contents, x.content)) || m.withSameContent(x) != nil {
+		if m.withSameContent(x) != nil {
 			return nil
 		}
-		if err := m.prepareFacts(x); err != nil || m.sameFacts(x) != nil {
+		list, err := m.compareAll(x)
+		if err != nil || slices.ContainsFunc(list, func(c compared) bool { return c.result.Verdict == identity.Same }) {
 			return err
 		}
 		n := 0
-		for _, c := range slices.Backward(m.candidates[x.group]) {
-			if !sameKind(&x.Profile, &c.Profile) || !x.MayBeReadAlike(&c.Profile) {
+		for _, c := range slices.Backward(list) {
+			if c.scope == identity.OtherPartner || c.rows > maxComparedLines && x.facts.DaysFrom(c.facts) > 0 || c.result.Verdict == identity.Different && !x.mayBeMisread(c.candidate, c.scope) {
 				continue
 			}
-			if days, _ := x.DaysFrom(&c.Profile); c.guard == own && days > 0 {
-				continue // already found by its key, and certainly different
-			}
 			if !c.reread {
-				ref := dedup.Ref{Partner: c.Partner, ID: c.MessageID}
-				c.reread, wanted[ref] = true, append(wanted[ref], reread{c, x.post, x.content})
+				ref := dedup.Ref{Partner: c.Partner, ID: c.messageID}
+				c.reread, wanted[ref] = true, append(wanted[ref], reread{c.candidate, x.post, x.content})
 			}
 			if n++; n == maxRereads {
 				break
@@ -104,16 +111,15 @@ func (o *originalReader) refreshOne(ctx context.Context, k *dedup.Key, r reread)
 	case err != nil:
 		return err
 	case d != nil:
-		c.Profile, c.content = d.Profile(), d.GuardContent()
-		if c.facts != nil {
-			c.facts = facts.Of(d)
-		}
-	case c.MessageSHA256 == r.r.variant.Messages[r.i].SHA256: // the very same bytes
-		c.content = r.content
+		stored := c.facts
+		c.facts = factsOfDocument(d)
+		c.facts.Sender, c.facts.Sent = stored.Sender, stored.Sent
+	case c.messageSHA256 == r.r.variant.Messages[r.i].SHA256: // the very same bytes
+		c.facts.Content = r.content
 	default:
-		c.unverified = true
+		c.facts.Unverified = true
 	}
-	c.guard.Contents[slices.Index(c.guard.Documents, c.ID)] = c.content
+	c.guard.Contents[slices.Index(c.guard.Documents, c.ID)] = c.facts.Content
 	return nil
 }
 
@@ -122,16 +128,16 @@ func (o *originalReader) document(ctx context.Context, k *dedup.Key, c *candidat
 	if k == nil {
 		return nil, nil
 	}
-	i := c.MessageIndex
+	i := c.messageIndex
 	for _, v := range k.Variants {
-		if i >= len(v.Messages) || v.Messages[i].SHA256 != c.MessageSHA256 {
+		if i >= len(v.Messages) || v.Messages[i].SHA256 != c.messageSHA256 {
 			continue
 		}
 		in, err := o.interchange(ctx, k.Partner, v, owner)
 		if err != nil {
 			return nil, err
 		}
-		if in.part == nil || i >= len(in.part.ic.Messages) || in.part.ic.Messages[i].SHA256 != c.MessageSHA256 ||
+		if in.part == nil || i >= len(in.part.ic.Messages) || in.part.ic.Messages[i].SHA256 != c.messageSHA256 ||
 			in.part.ic.Refused(i) {
 			continue
 		}

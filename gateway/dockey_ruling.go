@@ -22,8 +22,7 @@ type ruling struct {
 	further     int                              // documents posted in addition to one with the same number
 }
 
-// applyDecision decides a message that an operator's decision posts and that matches a posted document. Like apply,
-// it returns the key under which the message is posted, or nil.
+// applyDecision decides a message that an operator's decision posts. Like apply, it returns the key under which the message is posted, or nil.
 func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	u, p := pl.ruling, x.post
 	ofHeld := u.row.Kind == dedup.KindDocument
@@ -33,11 +32,19 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 		_, sameContent = m.guard.Find(x.content)
 	}
 	switch {
+	case m.kind == matchNone && ofHeld && u.row.Choice == Replace && x.flags()&flagTwin != 0:
+		u.why[p.i] = fmt.Sprintf("document %s has a number of its own, so it replaces nothing: use %s or %s", x.facts.Number, ProcessAsNew, KeepOriginal)
+		return nil
+	case m.kind == matchNone:
+	case m.with != nil && m.guard == nil && ofHeld && u.row.Choice == Replace:
+		u.why[p.i] = fmt.Sprintf("document %s cannot replace or cancel a document of another partner (%s): use %s or %s, "+
+			"or have that partner send the correction", x.facts.Number, m.with.Partner, ProcessAsNew, KeepOriginal)
+		return nil
 	case foreign && !ofHeld:
 		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a previous gateway or under another partner: "+
-			"ask the sender to resend it under a new control reference, and review it when it arrives", x.Number)
+			"ask the sender to resend it under a new control reference, and review it when it arrives", x.facts.Number)
 		return nil
-	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchKey):
+	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchLineage):
 		// The operator has declared it a separate document, so it gets its own key.
 		if m.guard != nil {
 			u.touch(m.guard)
@@ -45,11 +52,11 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 		u.further++
 	case foreign && m.guard != nil:
 		u.touch(m.guard)
-		if old, live := m.guard.Standing(); live {
+		if old, live := m.target(); live {
 			pl.replace(p, m.guard, old, documents.StampOfDecision)
 		}
 	case foreign: // an imported number has no document to replace
-	case u.pass(pl, p, x.content, m.guard):
+	case u.pass(pl, p, x.content, m):
 		return m.guard
 	default:
 		return nil
@@ -58,11 +65,12 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	return m.own
 }
 
-// pass decides a message that belongs to key gd, and reports whether it is posted.
-func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool {
+// pass decides a message that belongs to key m.guard, and reports whether it is posted.
+func (u *ruling) pass(pl *plan, p post, content [32]byte, m match) bool {
+	gd := m.guard
 	u.touch(gd)
 	if u.row.Kind == dedup.KindDocument {
-		return u.passHeld(pl, p, content, gd)
+		return u.passHeld(pl, p, content, m)
 	}
 	known := -1                // index of a void document with this content
 	var left, gone []uuid.UUID // documents that stay live, and those that the message supersedes
@@ -111,7 +119,11 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		return true
 	default:
 		stamp = p.stamp()
-		gone = append(gone, left[len(left)-1])
+		old, _ := m.target()
+		if !slices.Contains(left, old) {
+			old = left[len(left)-1]
+		}
+		gone = append(gone, old)
 	}
 	if len(gone) == 0 {
 		pl.postAgain(p, gd)
@@ -154,12 +166,13 @@ func (u *ruling) touch(gd *dedup.Guard) {
 }
 
 // passHeld is pass for a held message that the operator has released.
-func (u *ruling) passHeld(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool {
+func (u *ruling) passHeld(pl *plan, p post, content [32]byte, m match) bool {
+	gd := m.guard
 	if i, ok := gd.Find(content); gd.Imported || len(gd.Documents) == 0 || ok && gd.InForce(i) {
 		p.absorb(gd, i)
 		return false
 	}
-	old, stands := gd.Standing()
+	old, stands := m.target()
 	switch {
 	case u.row.Choice != Replace:
 		p.r.link(p.i, gd.Latest())

@@ -72,29 +72,24 @@ func (g *Gateway) waiveRejections(ctx context.Context, in *deliveryState, parts 
 
 // findRepeats sets waive for each message that its own key absorbs, and for each whose content may be known under
 // another key or digest because the reading rules have changed.
-func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []waiver) (err error) {
-	ids, profiles := make([]identity, len(list)), make([]documents.Profile, len(list))
-	refs := make([]dedup.GuardRef, len(list))
-	var numbers []documents.NumberRef
+func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []waiver) error {
+	messages, refs := make([]*message, len(list)), make([]dedup.GuardRef, len(list))
+	var numbers []string
 	var probes []dedup.GuardRef
 	var numberOf, probeOf []int // indexes into list
 	for k, w := range list {
-		if ids[k], err = w.p.ids.at(w.i); err != nil {
+		x, err := post{&result{p: w.p}, w.i}.message()
+		if err != nil {
 			return err
 		}
-		if profiles[k], err = w.p.ids.profile(w.i); err != nil {
-			return err
-		}
-		refs[k] = dedup.GuardRef{Partner: w.p.owner.ID, Key: ids[k].key}
-		if profiles[k].Number == "" {
+		if messages[k], refs[k] = x, x.ownRef(); x.facts.Number == "" {
 			continue
 		}
-		p := post{&result{p: w.p}, w.i}
-		for partner := range p.partners {
-			for _, number := range p.numbers(&profiles[k]) {
-				numbers, numberOf = append(numbers, documents.NumberRef{Partner: partner, Number: number}), append(numberOf, k)
-			}
-			for _, key := range profiles[k].ImportProbes(w.p.ic.Sender.Qualifier, w.p.ic.Sender.ID) {
+		for _, number := range x.facts.Lookups() {
+			numbers, numberOf = append(numbers, number), append(numberOf, k)
+		}
+		for partner := range x.partners {
+			for _, key := range x.importProbes() {
 				probes, probeOf = append(probes, dedup.GuardRef{Partner: partner, Key: key}), append(probeOf, k)
 			}
 		}
@@ -108,8 +103,9 @@ func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []wai
 	var b pgx.Batch
 	dedup.QueueGuardRead(&b, slices.Compact(slices.SortedFunc(slices.Values(refs), dedup.GuardRef.Compare)), guards)
 	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].waive = true })
-	documents.QueueNumbered(&b, numbers, func(i int, d *documents.Numbered) {
-		if p := &profiles[numberOf[i]]; sameKind(p, &d.Profile) && p.SameDayAndTotal(&d.Profile) {
+	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
+		x := messages[numberOf[i]]
+		if scope, ok := g.scopeOf(x.r.p.owner, d.Partner); ok && x.mayBeMisread(newCandidate(d), scope) {
 			list[numberOf[i]].waive = true
 		}
 	})
@@ -124,8 +120,8 @@ func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []wai
 	}
 	for k := range list {
 		w := &list[k]
-		if gd := guards[refs[k]]; gd != nil && (gd.Imported || slices.Contains(gd.Contents, ids[k].content)) {
-			_, w.waive = absorbs(gd, ids[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.results[w.i].revision))
+		if gd := guards[refs[k]]; gd != nil && (gd.Imported || slices.Contains(gd.Contents, messages[k].content)) {
+			_, w.waive = absorbs(gd, messages[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.results[w.i].revision))
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // maxCellBytes exceeds the longest value of any column.
@@ -141,7 +142,7 @@ var (
 	genericTypeCode  = regexp.MustCompile(`^[0-9A-Z]{1,6}( \S+)?$`)                            // message type, then BGM 1001
 
 	// mappedTypes are the message types that are never stored as generic documents. They are not document type codes.
-	mappedTypes = []string{"INVOIC", "DESADV", "810", "856"}
+	mappedTypes = docclass.MappedTypes()
 )
 
 // typeCodeOf returns the type code that a document of the class carries in its key.

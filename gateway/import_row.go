@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -304,10 +305,8 @@ var importTransports = []string{"as2", "as4", "http"}
 // which a document can identify the partner.
 func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	f := documents.Former{Class: row.Class, TypeCode: row.Type, Number: row.Number}
-	switch row.Class {
-	case documents.ClassInvoice, documents.ClassDespatch, documents.ClassGeneric:
-	default:
-		return rowFault("class", "must be \"invoice\", \"despatch\" or \"generic\", not %q", row.Class)
+	if !slices.Contains(docclass.Names(), row.Class) {
+		return rowFault("class", "must be one of %s, not %q", strings.Join(docclass.Names(), ", "), row.Class)
 	}
 	if row.Number == "" {
 		return rowFault("number", "is missing: expected BGM 1004, BIG02 or BSN02")
@@ -349,6 +348,7 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 		f.Issuer = issuers[0]
 		k.markers = append(k.markers, f.SpellingKey())
 	}
+	k.markers = append(k.markers, resemblanceKeys(f.Class, f.TypeCode, f.Number, f.IssueDate, f.Test, anyIssuer, row.Issuer)...)
 	for _, f.Issuer = range issuers {
 		k.guards = append(k.guards, f.GuardKey())
 	}

@@ -56,8 +56,7 @@ func pick[T any](t *rapid.T, label string, from ...T) T {
 
 func (m *machine) draft(t *rapid.T, ref string) draft {
 	d := draft{kind: "INVOIC", number: pick(t, "number", "R-1", "R-2", "R-3"), amount: pick(t, "amount", "100.00", "200.00"),
-		function: pick(t, "function", "9", "9", "9", "9", "9", "5", "1", "1", "7"), ref: ref, bad: chance(t, 6, "bad"),
-		bare: chance(t, 3, "bare")}
+		function: pick(t, "function", "9", "9", "9", "9", "9", "5", "1", "1", "7"), ref: ref, bad: chance(t, 6, "bad")}
 	if chance(t, 4, "desadv") {
 		d.kind, d.number = "DESADV", pick(t, "number", "D-1", "D-2")
 	}
@@ -227,7 +226,7 @@ func (m *machine) changeEnvelope(t *rapid.T) {
 func (m *machine) issueAgain(t *rapid.T) {
 	var over []deliveredBefore
 	for _, d := range m.sent {
-		if s := d.parts[0]; !s.junk && slices.ContainsFunc(s.messages, func(x draft) bool { return m.guards[x.key()] != nil && m.guards[x.key()].standing() == nil }) {
+		if s := d.parts[0]; !s.junk && slices.ContainsFunc(s.messages, func(x draft) bool { return m.guards[x.document()] != nil && !slices.ContainsFunc(m.guards[x.document()].rows, (*modelDocument).stands) }) {
 			over = append(over, d)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 // modelDocument is a row of the document table.
 type modelDocument struct {
 	document, says string
+	amount         string
 	message        [32]byte
 	key            string
 	epoch          int
@@ -27,14 +28,23 @@ type modelGuard struct {
 	stamp  string         // of the newest
 }
 
-// standing is the last document that stands, if any does.
-func (g *modelGuard) standing() *modelDocument {
-	for _, d := range slices.Backward(g.rows) {
+// closest returns the document that a message with the amount is compared with: a live one before a void one, then
+// one with the same amount, then the newest. tied reports whether only the age decided.
+func (g *modelGuard) closest(amount string) (best *modelDocument, tied bool) {
+	bestRank := -1
+	for _, d := range g.rows {
+		rank := 0
 		if d.stands() {
-			return d
+			rank += 2
+		}
+		if d.amount == amount {
+			rank++
+		}
+		if rank >= bestRank {
+			best, tied, bestRank = d, rank == bestRank, rank
 		}
 	}
-	return nil
+	return best, tied
 }
 
 // saying tells whether a document says this, and whether one of them holds: a
@@ -67,25 +77,19 @@ func (s *sending) stamp(i int) string {
 // post passes message i of r by the document guard.
 func (w *world) post(r *wanted, i int) {
 	m, d := &r.variant.messages[i], r.sent.messages[i]
-	row := &modelDocument{document: d.document(), says: d.says(), message: m.sha, key: r.key.id, epoch: r.variant.epoch, cancels: d.function == "1"}
+	row := &modelDocument{document: d.document(), says: d.says(), amount: d.amount, message: m.sha, key: r.key.id, epoch: r.variant.epoch, cancels: d.function == "1"}
 	stamp := r.sent.stamp(i)
 	holdsKnown := d.class() == "invoice" && w.onInvoice == "hold" || d.class() == "despatch" && w.onDespatch == "hold"
 	revision := d.function == "5" || d.function == "1"
-	g := w.guards[d.key()]
+	g := w.guards[d.document()]
 	if g == nil {
-		other := d
-		other.bare = !d.bare
-		if w.guards[other.key()] != nil && (holdsKnown || revision) { // a probable match
-			m.fate = held
-			r.held = append(r.held, i)
-			return
-		}
-		w.guards[d.key()] = &modelGuard{rows: []*modelDocument{row}, latest: row, stamp: stamp}
+		w.guards[d.document()] = &modelGuard{rows: []*modelDocument{row}, latest: row, stamp: stamp}
 		w.created(r, i)
 		return
 	}
 	known, holds := g.saying(d.says())
-	newer, old := stamp > g.newest(), g.standing()
+	newer := stamp > g.newest()
+	old, tied := g.closest(d.amount)
 	switch {
 	case holds, known && !newer, known && d.function == "7":
 		m.fate = absorbed
@@ -93,7 +97,8 @@ func (w *world) post(r *wanted, i int) {
 			r.void++
 		}
 		return
-	case revision && !newer && stamp[:14] == g.newest()[:14]: // the same minute: their order is unknown
+	case revision && tied && old.stands(), // either of two documents may be the original
+		revision && !newer && stamp[:14] == g.newest()[:14]: // the same minute: their order is unknown
 		m.fate = held
 		r.held = append(r.held, i)
 		return
@@ -103,13 +108,13 @@ func (w *world) post(r *wanted, i int) {
 		w.created(r, i)
 		return
 	case revision:
-		if old != nil {
+		if old.stands() {
 			old.superseded, old.cancelled = !row.cancels, row.cancels
 			w.events["document.superseded"]++
 		}
 		row.cancelled = row.cancels
-	case known && old == nil: // void since, and sent anew
-	case holdsKnown:
+	case known && !old.stands(): // void since, and sent anew
+	case holdsKnown, old.amount == d.amount, !w.canReread(old):
 		m.fate = held
 		r.held = append(r.held, i)
 		return
@@ -118,6 +123,14 @@ func (w *world) post(r *wanted, i int) {
 	}
 	g.rows, g.latest, g.stamp = append(g.rows, row), row, max(g.stamp, stamp)
 	w.created(r, i)
+}
+
+// canReread reports whether the message that brought a document is still stored.
+func (w *world) canReread(d *modelDocument) bool {
+	k := w.keys[d.key]
+	return k != nil && slices.ContainsFunc(k.variants, func(v *modelVariant) bool {
+		return v.content != "" && slices.ContainsFunc(v.messages, func(m modelMessage) bool { return m.sha == d.message })
+	})
 }
 
 func (w *world) created(r *wanted, i int) {

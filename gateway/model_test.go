@@ -28,6 +28,9 @@ func checkModel(t *testing.T) {
 	n := 0
 	rapid.Check(t, func(run *rapid.T) {
 		n++
+		if _, err := r.Pool.Exec(t.Context(), `delete from document`); err != nil { // duplicates are sought across partners
+			t.Fatal(err)
+		}
 		m := newMachine(run, r, fmt.Sprintf("p%d", n))
 		run.Repeat(m.actions())
 		m.end(run)

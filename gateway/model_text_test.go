@@ -13,7 +13,6 @@ type draft struct {
 	function string // 1225: 9 original, 7 copy, 5 replaces, 1 cancels
 	ref      string // 0062
 	bad      bool   // UNT counts wrong
-	bare     bool   // the supplier's GLN lacks its scheme, which gives the document another key
 }
 
 // sending is one interchange that the model sends.
@@ -34,10 +33,7 @@ const (
 
 func (d draft) segments() []string {
 	var s []string
-	supplier := "NAD+SU+9520001000010::9"
-	if d.bare {
-		supplier = "NAD+SU+9520001000010"
-	}
+	const supplier = "NAD+SU+9520001000010::9"
 	if d.kind == "DESADV" {
 		s = []string{"UNH+" + d.ref + "+DESADV:D:96A:UN:EAN005", "BGM+351+" + d.number + "+" + d.function, "DTM+137:20261126:102",
 			supplier, "NAD+BY+9520002000019::9", "CPS+1", "LIN+1++9520000001018:EN", "QTY+12:" + d.amount + ":PCE"}
@@ -118,9 +114,6 @@ func (s *sending) digests() [][32]byte {
 // says.
 func (d draft) document() string { return d.class() + " " + d.number }
 
-// key names the document key of the message.
-func (d draft) key() string { return fmt.Sprint(d.document(), " ", d.bare) }
-
 func (d draft) class() string {
 	if d.kind == "DESADV" {
 		return "despatch"
@@ -135,7 +128,7 @@ func (d draft) saysUnnumbered() string {
 	if f == "9" || f == "7" {
 		f = ""
 	}
-	return fmt.Sprint(d.kind, "/", d.amount, "/", f, "/", d.bare)
+	return fmt.Sprint(d.kind, "/", d.amount, "/", f)
 }
 
 // String is the short form in which a trace shows a message.
@@ -143,9 +136,6 @@ func (d draft) String() string {
 	s := d.number + "=" + d.amount
 	if d.function != "9" {
 		s += "/" + d.function
-	}
-	if d.bare {
-		s += "~bare"
 	}
 	if d.bad {
 		s += "!bad"

@@ -82,6 +82,8 @@ type Arrival struct {
 	// KnownTransport is set if these bytes have arrived under the same transport ID before. In that case an unknown
 	// interchange is not new, but has been purged (rule T3).
 	KnownTransport bool
+
+	hasSBDH bool
 }
 
 // Row is a rule of the outcome table. Name identifies the rule in the journal; the fields Found, Then and Answer
@@ -172,6 +174,15 @@ var Interchanges = []Row{
 		Answer: "return a positive response",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Imported() != nil
+		}},
+	{Name: "I8c", id: ruleRebuiltHeader, Verdict: Duplicate, Effect: None, Reply: AsStored,
+		Found: "K is the instance identifier of an SBDH; D is unknown, and differs from the current variant, which is " +
+			"accepted or received, only in the creation time and in formatting",
+		Then:   "do nothing",
+		Answer: "return the response stored for the current variant",
+		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
+			return v == nil && k != nil && a.hasSBDH && sameContent(a, k.Current()) &&
+				(k.Current().State == dedup.Accepted || k.Current().State == dedup.Received)
 		}},
 	{Name: "I9", id: ruleCorrection, Verdict: Correction, Effect: Process, Reply: ByOutcome,
 		Found:  "D is unknown, and K has no effective message",

@@ -19,6 +19,7 @@ const (
 	ruleKnownDrift                          // I7
 	ruleRefusedDuplicate                    // I8
 	ruleImported                            // I8b
+	ruleRebuiltHeader                       // I8c
 	ruleCorrection                          // I9
 	ruleCompletion                          // I10
 	ruleEquivalentContent                   // I11

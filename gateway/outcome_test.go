@@ -367,6 +367,10 @@ func TestOutcomeTable(t *testing.T) {
 			continue
 		}
 		seen[name] = true
+		if name == "I8c" { // it applies only to XML
+			t.Run(name, testRebuiltHeaderIsARetry)
+			continue
+		}
 		test := rowTests[name]
 		if test == nil {
 			t.Errorf("row %s has no test", name)

@@ -102,8 +102,8 @@ neither a transport ID nor an interchange, its digest is used as T.
 var documentsHead = markdown(`
 ## Documents
 
-Before a message is posted, it is compared with the partner's documents. The **document key** consists of issuer, class,
-type, number, year of the issue date and test flag. The key is kept for twice the ´dedup_window´.
+Before a message is posted, it is compared with the organisation's documents. [Document identity](../identity.md) explains
+when two documents are the same, different or suspect. This section gives the result of each verdict.
 
 A document is **live** unless it was replaced or cancelled. A **correction** is a replacement (function 5 or 18) or a
 cancellation (1 or 17). A message is **newer** than a document if its interchange date, time and control reference, in
@@ -112,72 +112,21 @@ that order, are greater than those of the last revision or cancellation. The fir
 | Earlier document | Message | Result |
 |---|---|---|
 | same content and live, or the last cancellation | any | absorbed, without an event |
-| [same facts in another format](#different-formats) | original or copy | absorbed, with ´document-void´ if that document was replaced; held if no version is live |
 | imported number | any | absorbed; a correction raises ´correction-without-effect´ |
 | same content, no longer live | not newer, or a copy (7, 31) | absorbed; raises ´document-void´ unless the message is a cancellation |
-| same key | correction with the same date and time, not newer | held |
-| same key | correction, not newer | posted as a superseded revision; raises ´correction-without-effect´ |
-| same key | newer correction | posted as the next revision, superseding or cancelling the live document; a cancellation with no live document raises ´correction-without-effect´ |
+| same, in another format | original or copy | absorbed, with ´document-void´ if that document was replaced, and ´account-not-applied´ if only the duplicate states a bank account; held if no version is live |
+| same | correction with the same date and time, not newer | held |
+| same | correction, not newer | posted as a superseded revision; raises ´correction-without-effect´ |
+| same, and booked by the ERP | newer correction | held |
+| same | newer correction | posted as the next revision, superseding or cancelling the live document; a cancellation with no live document raises ´correction-without-effect´ |
 | same content, and no live document | newer original | posted as the next revision |
-| same key, or probable match | original | depending on ´known_document´, held (´document-held´) or posted (´document-known´) |
-| probable match | correction | held |
-| none | any | posted; a correction, copy or type 384 raises ´original-not-found´ |
+| suspect | any | held (´document-held´); with ´known_document: note´, an original for other goods is posted (´document-known´) |
+| none, or only different ones | any | posted; a correction, copy or type 384 raises ´original-not-found´ |
 
-A duplicate is absorbed even if the partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997
-cannot report a held document. A partner that [accepts application advices](../partners/acknowledgements.md#application-advices)
-gets an APERAK or 824 when documents are held, and another after the decision.
-
-### Same number, different key
-
-Stored documents with the same class and number are compared too, including those of a partner that previously had one
-of this partner's identifiers.
-
-| Case | Treated as |
-|---|---|
-| identical content, unless the issuer is taken from the envelope and the senders differ | same key |
-| a correction, copy or type 384 from the same issuer, dated in the same year or within 92 days | same key |
-| a correction, copy or type 384 from the same issuer that cites the document's number and date (RFF+IV, DTM+171) | same key |
-| any other correction, copy or type 384 dated in the same year or within 270 days, even if it uses another identifier or partner, or cites an original from another year | probable match |
-| an original from the same supplier in the same year, or within 92 days of its correction | probable match |
-| same date and total, unless the supplier is different; a missing value counts as equal | probable match |
-| a correction with a different sender or supplier name, if the supplier assigned its own identifier | probable match |
-| imported without an issuer | imported number |
-| imported under another spelling of the issuer, or in the year before a correction | probable match |
-| another year, supplier or type, such as a credit note | no match |
-
-Suppliers are the same if their VAT identifiers, names or identifiers agree, ignoring case, punctuation, leading zeros
-and the identifier's scheme. If none of these agree, the suppliers are considered different if they have different VAT
-identifiers, different names, or different identifiers in the same scheme. Type 384 (in X12, ´CO´) matches every type
-except credit notes. Numbers are compared exactly, so a correction under a new number does not replace or cancel its
-original. Concurrent deliveries with the same document number are processed one at a time. A document that has been
-purged is recognised only by its exact key.
-
-### Different formats
-
-A message that matches a document in another format (EDIFACT, X12, UBL or CII) is compared with the stored document, so
-the original payload is not needed. If a fact differs, the message is treated as an original with different content. The
-alert and ´edigw diff´ list the fields.
-
-| Facts | Comparison | Severity for an invoice |
-|---|---|---|
-| Totals, line amounts | By value, in any line order; at least one total must be in both | critical |
-| Bank accounts | As sets, ignoring spaces | critical |
-| Type, currency | Exact | critical |
-| Supplier | Any shared identifier, name or account; VAT country prefix optional | critical |
-| Issue date | Exact | high |
-| Despatched items, quantities, SSCCs | By value, in any order | |
-
-A fact that only one format states is not a difference. If only the duplicate states a bank account, it raises
-´account-not-applied´. Another payee, buyer, due date, item, quantity or price raises ´difference-not-applied´.
-Across formats, the same number and date are a probable match unless VAT identifiers or GLNs
-differ. An invoice matches a credit note only if their totals have opposite signs.
-
-### Changed parsing or mapping
-
-An upgrade or a partner setting can change how a payload is read. If a message has the same number as a stored document
-and could be a copy of it, the stored payload is read again with the current rules before the two are compared. A resend
-is therefore still recognised as a duplicate. At most 16 documents are reread per message. If the payload has been
-purged, a possible resend is held, regardless of the ´known_document´ setting.
+Concurrent deliveries with the same normalised number are processed one at a time. A duplicate is absorbed even if the
+partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997 cannot report a held document. A partner
+that [accepts application advices](../partners/acknowledgements.md#application-advices) gets an APERAK or 824 when
+documents are held, and another after the decision.
 `)
 
 var responsesHead = markdown(`

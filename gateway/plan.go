@@ -24,9 +24,11 @@ type plan struct {
 	noted            bool           // rule T5, or T6 with transport_id: unreliable
 	results          []*result
 	payloads         []storedPayload
-	claims           []*dedup.Key   // new keys, sorted
-	keyCheck         *keyCheck      // nil until the messages to be posted are grouped by number
-	advices          []outbox.Event // application advices for held documents
+	claims           []*dedup.Key            // new keys, sorted
+	keyCheck         *keyCheck               // nil until the messages to be posted are grouped by number
+	screening        *screening              // the accounts-payable checks, shared by the plans of a transaction
+	placements       map[uuid.UUID]placement // of the documents that the slow path posts
+	advices          []outbox.Event          // application advices for held documents
 	supersede        []supersession
 	outdated         []supersession // revisions that arrived after a newer one
 	reissued         []supersession // revisions under a key that has no live document
@@ -42,26 +44,24 @@ type plan struct {
 
 // result is the plan for one interchange.
 type result struct {
-	p         *part
-	row       *Row // nil if it was rejected without a key
-	verdict   Verdict
-	key       *dedup.Key
-	variant   *dedup.Variant
-	answer    Answer
-	stored    bool // the response is the one stored for the variant
-	ack       dedup.Stored
-	drift     *driftChange
-	before    []dedup.Fate      // message statuses before this plan
-	posts     []int32           // messages to post, in order
-	dropped   []bool            // parallel to posts: absorbed or held by the document key check
-	held      []int             // messages that the document key check holds, in order
-	links     map[int]uuid.UUID // the existing document that a message duplicates or accompanies
-	keyNotes  []keyNote         // by message index; nil if no message matched a posted document
-	originals map[int]uuid.UUID // the document that a held message matched, if its key differs
-	item      Item
-
-	formatDrifts map[int]formatDrift // how a held message differs from its document in another format
-	unapplied    map[int]string      // the details in which a duplicate differs from its document in another format
+	p        *part
+	row      *Row // nil if it was rejected without a key
+	verdict  Verdict
+	key      *dedup.Key
+	variant  *dedup.Variant
+	answer   Answer
+	stored   bool // the response is the one stored for the variant
+	ack      dedup.Stored
+	drift    *driftChange
+	before   []dedup.Fate           // message statuses before this plan
+	posts    []int32                // messages to post, in order
+	dropped  []bool                 // parallel to posts: absorbed or held by the document key check
+	held     []int                  // messages that the document key check holds, in order
+	links    map[int]uuid.UUID      // the existing document that a message duplicates or accompanies
+	keyNotes []keyNote              // by message index; nil if no message matched a posted document
+	reviews  map[string]*heldReview // why messages are held, by document class
+	flags    []payableFlag          // by message index; nil if the accounts-payable checks found nothing
+	item     Item
 
 	functional *FunctionalAcknowledgement // to be sent separately from the response
 }
@@ -190,7 +190,9 @@ func (g *Gateway) planInterchange(pl *plan, p *part) (*result, error) {
 	}
 	switch r.row.Effect {
 	case None:
-		r.stored = true
+		if r.stored = true; r.row.is(ruleRebuiltHeader) {
+			r.variant = k.Current()
+		}
 		if r.variant == nil { // rule T3
 			if r.answer = pl.keptAnswer(Answer(pl.transportVariant.Answer)); r.answer == ToldTryAgain { // as in I6; 503 would make the partner retry forever
 				r.stored, r.answer = false, ToldReplaced

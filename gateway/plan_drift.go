@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/edigw/edigw/compare"
@@ -19,6 +20,7 @@ type comparison struct {
 	severity compare.Severity
 	words    string
 	numbers  []string // of the first documents that differ, sanitised for display
+	changes  []string // the facets that differ, sorted
 }
 
 // maxNotifiedNumbers bounds the document numbers in an alert notification.
@@ -100,6 +102,11 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 	}
 	d := compare.Diff(a, b, compare.Names{})
 	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words()}
+	for _, facet := range slices.Sorted(maps.Keys(d.Counts.Facets)) {
+		if d.Partial == "" && d.Counts.MessagesAdded == 0 { // otherwise the list is incomplete
+			c.changes = append(c.changes, string(facet))
+		}
+	}
 	for _, m := range d.Messages {
 		if m.Number != "" && len(c.numbers) < maxNotifiedNumbers {
 			c.numbers = append(c.numbers, compare.Clean(fmt.Sprintf("%.70s", m.Number)))
@@ -210,6 +217,7 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 		}
 	}
 	a.ID = g.NewID()
+	a.SetReview(dedup.Review{Changes: c.changes})
 	known := *a // for later interchanges of this delivery to join
 	known.SetClasses([]string{string(c.class)})
 	pl.in.alerts[r.key.Ref] = append(pl.in.alerts[r.key.Ref], &known)

@@ -103,6 +103,9 @@ func (in *deliveryState) ackRefs() (refs []journal.AckRef) {
 	}
 	add(in.key, in.SHA256)
 	for _, p := range in.parts {
+		if k := in.keys[p.key]; k != nil && p.arrival.hasSBDH && k.Find(p.ic.PayloadSHA256) == nil && k.Current() != nil {
+			add(p.key, k.Current().SHA256) // for rule I8c
+		}
 		add(p.key, p.ic.PayloadSHA256)
 	}
 	return refs

@@ -94,7 +94,6 @@ func receiptItems(t *testing.T, receipt *gateway.Receipt) (items []gateway.Inter
 
 func TestPayloadsAreReadWhole(t *testing.T) {
 	t.Parallel()
-	r := openRig(t)
 	for file, want := range map[string]struct{ numbers, values []string }{
 		"01-second-isa-lost.x12":     {numbers: []string{"F0101", "F0102"}},
 		"02-appended-utf16-lost.edi": {numbers: []string{"F0201", "F0202"}},
@@ -106,7 +105,7 @@ func TestPayloadsAreReadWhole(t *testing.T) {
 		"52-caret.x12":               {[]string{"26^118"}, []string{"V^10", "Mat 5 m^2"}},
 		"53-asterisk.edi":            {[]string{"26*118"}, []string{"Plank 5*3 m"}},
 	} {
-		text := readingFile(t, file)
+		r, text := openRig(t), readingFile(t, file) // several files spell one number in different ways
 		receipt := r.receive("", text)
 		var numbers []string
 		for _, item := range receiptItems(t, receipt) {

@@ -117,12 +117,16 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 			return err
 		}
 	}
+	var addressee edi.Party
 	err := p.format.Scan(in.Payload, p.ic, p.read, func(i int, b *edi.Body) error {
 		if err := p.rejectUnterminatedBefore(i); err != nil {
 			return err
 		}
 		j, doc := g.classifyMessage(p, i, b)
-		err := p.keep(j, doc)
+		err := p.keep(j, b, doc)
+		if doc != nil && b.XML != nil {
+			addressee = addresseeOf(doc)
+		}
 		if doc == nil && b.XML != nil && i < len(p.listed) { // bare XML has no control reference to identify it
 			p.listed[i] = fmt.Sprintf("%.70s", b.XML.Number())
 		}
@@ -136,7 +140,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	}
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
 	if p.ic.Syntax == edi.SyntaxXML {
-		g.checkReceiver(p)
+		g.checkReceiver(p, addressee)
 	} else if !g.IsOurs(p.owner.Organisation, p.ic.Recipient) {
 		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Standard: standardCode(p.ic, "7", "009"), Severity: edi.SeverityError,
 			Text:     fmt.Sprintf("Unknown recipient %s: it is not an address of the receiving organisation.", address(p.ic.Recipient)),
@@ -193,7 +197,7 @@ func recipientElement(ic *edi.Interchange) int {
 // rejectUnterminatedBefore rejects the messages before i that Scan did not visit because they have no trailer.
 func (p *part) rejectUnterminatedBefore(i int) error {
 	for len(p.results) < i {
-		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil); err != nil {
+		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil, nil); err != nil {
 			return err
 		}
 	}
@@ -201,7 +205,7 @@ func (p *part) rejectUnterminatedBefore(i int) error {
 }
 
 // keep records the result of the next message.
-func (p *part) keep(j messageResult, doc *documents.Document) error {
+func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error {
 	if j.status == dedup.Posted {
 		p.noteSSCCs(len(p.results), doc)
 	}
@@ -216,7 +220,11 @@ func (p *part) keep(j messageResult, doc *documents.Document) error {
 	if p.retained {
 		p.docs = append(p.docs, doc)
 	}
-	return p.ids.add(doc)
+	if doc == nil {
+		return p.ids.add(digests{}, nil, nil)
+	}
+	id, summary := p.identify(len(p.results)-1, b, doc)
+	return p.ids.add(id, summary, doc)
 }
 
 // classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
@@ -243,7 +251,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 		return messageResult{status: dedup.RefusedMsg}, nil
 	}
 	doc.ID = documentID(p.base, i)
-	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class))),
+	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.ids.classIndex(doc.Class), mapped: true,
 		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
 	if sound == nil { // rejected by the partner's checks
 		j.status = dedup.RefusedMsg

@@ -109,14 +109,13 @@ type part struct {
 type messageResult struct {
 	status   dedup.Fate // Posted means valid
 	revision uint8      // documents.Revision
-	class    uint8      // index into classes
+	class    uint8      // index into identities.classes, if mapped is set
+
+	mapped bool // it has a document
 
 	unsupported bool // the partner may not send this type
 	corrected   bool // its type is "corrected invoice"
 }
-
-// classes lists the document classes that messageResult.class indexes.
-var classes = [...]string{documents.ClassGeneric, documents.ClassInvoice, documents.ClassDespatch}
 
 func (p *part) rejectMessage(i int, errs ...*edi.Error) messageResult {
 	p.addFindings(i, errs)
@@ -309,7 +308,8 @@ func (g *Gateway) assignOwner(in *deliveryState, p *part, owner *partners.Partne
 	p.read = readingOf(owner)
 	p.key = dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, keyShape(owner.Policy))}
 	p.arrival = Arrival{SHA256: p.ic.PayloadSHA256, Date: p.ic.Date, Policy: &owner.Policy, Window: owner.Retention.DedupWindow, KnownSince: owner.KnownSince,
-		Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
+		Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()},
+		hasSBDH: p.ic.Syntax == edi.SyntaxXML && p.ic.ControlReference != ""}
 }
 
 func keyShape(p partners.Policy) dedup.Shape {

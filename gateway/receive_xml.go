@@ -1,10 +1,13 @@
 package gateway
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/partners"
 )
@@ -45,16 +48,34 @@ func addressesOf(p edi.Party) []edi.Party {
 	return list
 }
 
-// checkReceiver warns if the SBDH names a receiver that is not an address of the organisation. It is not an error,
-// because networks address a company by registration and VAT numbers that are rarely among its EDI identifiers.
-func (g *Gateway) checkReceiver(p *part) {
+// checkReceiver reports an XML document that is addressed to another company. By default that is only a warning about
+// the SBDH receiver, because networks address a company by registration and VAT numbers that are rarely among its EDI
+// identifiers. A partner whose checks reject such documents has the addressee of a bare document checked too.
+func (g *Gateway) checkReceiver(p *part, addressee edi.Party) {
+	receiver, severity := p.ic.Recipient, edi.SeverityWarning
+	switch checks.Of(p.owner.Policy.Checks, checks.RecipientUnknown) {
+	case checks.Off:
+		return
+	case checks.Refuse:
+		receiver, severity = cmp.Or(receiver, addressee), edi.SeverityError
+	}
 	ours := func(a edi.Party) bool { return g.IsOurs(p.owner.Organisation, a) }
-	if p.ic.Recipient.ID == "" || slices.ContainsFunc(addressesOf(p.ic.Recipient), ours) {
+	if receiver.ID == "" || slices.ContainsFunc(addressesOf(receiver), ours) {
 		return
 	}
-	p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Severity: edi.SeverityWarning,
-		Text:     fmt.Sprintf("The SBDH receiver %s is not an address of the receiving organisation.", address(p.ic.Recipient)),
+	p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: checks.RecipientUnknown, Severity: severity,
+		Text:     fmt.Sprintf("The document is addressed to %.300s, which is not an address of the receiving organisation.", address(receiver)),
 		Location: edi.Location{Offset: p.ic.Offset}})
+}
+
+// addresseeOf returns the buyer's electronic address (BT-49), unless that is missing or an e-mail address.
+func addresseeOf(d *documents.Document) edi.Party {
+	for i := range d.Detail.Parties {
+		if p := &d.Detail.Parties[i]; p.Role == "buyer" && p.Endpoint.Scheme != "EM" {
+			return edi.Party{ID: p.Endpoint.Value, Qualifier: p.Endpoint.Scheme}
+		}
+	}
+	return edi.Party{}
 }
 
 // Earlier releases rejected every XML payload as unreadable, and stored that response under the transport ID or, without

@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -82,4 +83,48 @@ func TestXMLThatWasRejectedAsUnreadableKeepsItsResponse(t *testing.T) {
 	r.acceptUBL() // a change of settings makes rejected payloads eligible again
 	r.expectXML("acme", "", payloads[""], gateway.ToldAccepted, 2)
 	r.expectXML("acme", "b", payloads["b"], gateway.ToldAccepted, 3)
+}
+
+func testRebuiltHeaderIsARetry(t *testing.T) {
+	rebuilt := func(second int) string {
+		return regexp.MustCompile(`(CreationDateAndTime>[\d-]+T)[\d:]+`).ReplaceAllString(envelopedUBL(1), fmt.Sprint("${1}23:59:1", second))
+	}
+	for _, answer := range []gateway.Answer{gateway.ToldAccepted, gateway.ToldDeferred} {
+		r := newIdentityRig(t)
+		if answer == gateway.ToldDeferred {
+			r.deferring()
+		}
+		first := r.must("a", envelopedUBL(1), gateway.First, answer, "T1 I1b")
+		for i, c := range [][2]string{{"a", "T5 I8c"}, {"b", "T1 I8c"}, {"", "I8c"}} {
+			if again := r.must(c[0], rebuilt(i), gateway.Duplicate, answer, c[1]); !bytes.Equal(again.Items[0].JSON, first.Items[0].JSON) {
+				t.Errorf("the retry got\n%s\nwant\n%s", again.Items[0].JSON, first.Items[0].JSON)
+			}
+		}
+		r.must("b", rebuilt(1), gateway.Duplicate, answer, "T3")
+		if answer == gateway.ToldDeferred {
+			r.works(1)
+		}
+		if alerts := r.count(`select count(*) from drift_alert where state = 'open'`); alerts != 0 || r.posted() != 1 {
+			t.Errorf("%d open alerts and %d documents", alerts, r.posted())
+		}
+		r.must("", strings.Replace(rebuilt(4), ">9.59<", ">9.95<", 1), gateway.Drift, gateway.ToldDrift, "I13")
+	}
+}
+
+func TestDocumentForAnotherCompanyCanBeRejected(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Formats = formats.All(nil)
+	r.acceptUBL()
+	foreign := func(text string) string { return strings.ReplaceAll(text, invoic.Recipient, "9520009000014") }
+	r.expectXML("acme", "", foreign(envelopedUBL(1)), gateway.ToldAccepted, 1)
+	r.policy(func(p *partners.Policy) { p.Checks = partners.Checks{"recipient-unknown": "refuse"} })
+	r.expectXML("acme", "", foreign(envelopedUBL(2)), gateway.ToldRejected, 1)
+	addressed := func(n int64) string {
+		return regexp.MustCompile(`<cac:AccountingCustomerParty>\s*<cac:Party>`).
+			ReplaceAllString(bareUBL(n), `${0}<cbc:EndpointID schemeID="0088">`+invoic.Recipient+`</cbc:EndpointID>`)
+	}
+	r.expectXML("acme", "", foreign(addressed(3)), gateway.ToldRejected, 1)
+	r.expectXML("acme", "", envelopedUBL(4), gateway.ToldAccepted, 2)
+	r.expectXML("acme", "", addressed(5), gateway.ToldAccepted, 3)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
@@ -274,8 +275,8 @@ func (x *decisionTask) checkApproval() error {
 // affectsInvoice reports whether the decision posts, replaces or cancels an invoice.
 func (x *decisionTask) affectsInvoice() bool {
 	return slices.ContainsFunc(x.pl.results, func(r *result) bool {
-		return slices.ContainsFunc(r.posts, func(i int32) bool { return classes[r.p.results[i].class] == documents.ClassInvoice })
-	}) || slices.ContainsFunc(x.omitted(), func(d *documents.Brought) bool { return d.Class == documents.ClassInvoice })
+		return slices.ContainsFunc(r.posts, func(i int32) bool { return r.p.class(int(i)).Payable })
+	}) || slices.ContainsFunc(x.omitted(), func(d *documents.Brought) bool { return docclass.Of(d.Class).Payable })
 }
 
 // omitted returns the live documents that a replacement cancels because the new payload does not contain them.

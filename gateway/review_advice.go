@@ -60,6 +60,8 @@ func (x *decisionTask) advices(tx *pgtx.Tx) (events []outbox.Event) {
 		advice := edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceKnown, Text: adviseKnown + reasonsAdvised[x.d.Reason]}
 		if x.row.Posts {
 			advice = edi.Advice{Acceptance: edi.Accepted, Reason: edi.AdviceTaken, Text: adviseTaken}
+		} else if x.alert.Review().Confidential {
+			advice.Reason, advice.Text = edi.AdviceReview, adviseDeclined+reasonsAdvised[x.d.Reason]
 		}
 		add(x.g.adviseOn(x.in.parts[0], x.in.now, x.held, advice))
 	}

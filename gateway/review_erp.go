@@ -12,8 +12,8 @@ import (
 )
 
 // checkERPStatus refuses a decision that replaces or cancels a document which the ERP system has reported as posted or
-// paid. The decision is allowed once the document is reversed there and reported as refused. A replacement sent by the
-// partner is not checked; the ERP system learns of it from the event.
+// paid. The decision is allowed once the document is reversed there and reported as refused. A correction sent by the
+// partner is held for the same reason; see matcher.lockBooked.
 func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
 	var ids []uuid.UUID
 	for _, s := range x.pl.supersede {

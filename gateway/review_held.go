@@ -54,9 +54,9 @@ func (x *decisionTask) heldMessages() []int {
 	if len(otherClasses) == 0 || len(p.results) != len(x.v.Messages) {
 		return all
 	}
-	if own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.results[i].class] != x.alert.HeldClass() }); len(own) > 0 {
+	if own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return p.class(i).Name != x.alert.HeldClass() }); len(own) > 0 {
 		return own
 	}
 	// Under the partner's current settings, no message maps to the alert's class.
-	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(otherClasses, classes[p.results[i].class]) })
+	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(otherClasses, p.class(i).Name) })
 }

@@ -57,7 +57,7 @@ func (x transportDecisionTask) lock(ctx context.Context, tx *pgtx.Tx) (err error
 	if x.pl, err = x.g.planDelivery(x.in); err != nil {
 		return err
 	}
-	if err := x.pl.claimKeys(ctx, tx); err != nil {
+	if err := x.g.claimKeys(ctx, tx, x.pl); err != nil {
 		return err
 	}
 	return x.lockAlert(ctx, tx, x.in.knownRefs()...)

@@ -21,7 +21,7 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 	for _, d := range x.omitted() {
 		if ids = append(ids, d.ID); !x.alert.Test {
 			events = append(events, x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
-				map[string]any{"document_id": d.ID, "by": x.alert.ID, "cancelled": true, "number": d.Number, "class": d.Class}))
+				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key}))
 		}
 	}
 	if x.result.Cancelled = len(ids); len(ids) > 0 {

@@ -36,6 +36,10 @@ var unlocated = map[string]string{
 	"rollback to savepoint attempt; release savepoint attempt":  "isolates a document that the database rejects",
 }
 
+// searchesOrganisation matches the two lookups that must span partners: for duplicates by number, and for the
+// accounts-payable checks.
+var searchesOrganisation = regexp.MustCompile(`where cited_number = k\.form|where fingerprint = k\.digest`)
+
 // tracer keeps each statement that is sent while it is on, with the parameters it
 // was first sent with.
 type tracer struct {
@@ -113,7 +117,7 @@ func TestStatementsCarryThePartner(t *testing.T) {
 	located := 0
 	check := newLocator(t, pgtest.Pool(t, url))
 	for _, sql := range slices.Sorted(maps.Keys(x.sent)) {
-		if unlocated[sql] != "" {
+		if unlocated[sql] != "" || searchesOrganisation.MatchString(sql) {
 			continue
 		}
 		located++

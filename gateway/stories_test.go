@@ -201,7 +201,7 @@ func TestVAN(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.set("van", edi.Party{ID: "VAN"}, func(p *partners.Partner) { p.SpeaksFor = []string{"acme", "bolt"} })
-	payload := interchange("REF1", message{number: "R-1"}) + interchangeFrom("9520001000027:14", "261129:1015", "REF1", message{number: "R-1"})
+	payload := interchange("REF1", message{number: "R-1"}) + interchangeFrom("9520001000027:14", "261129:1015", "REF1", message{number: "R-2"})
 	rec, err := r.deliver("van", "id", payload)
 	if err != nil || rec.Answer != gateway.ToldAccepted {
 		t.Fatalf("%v, %v", rec, err)

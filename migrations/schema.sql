@@ -300,7 +300,11 @@ CREATE TABLE public.document (
     reported_at timestamp with time zone,
     reported_by text DEFAULT ''::text NOT NULL,
     report_note text DEFAULT ''::text NOT NULL,
-    cancelled_stamp text COLLATE pg_catalog."C"
+    cancelled_stamp text COLLATE pg_catalog."C",
+    erp_key uuid,
+    lineage_key bytea,
+    cited_number text COLLATE pg_catalog."C",
+    fingerprint bigint
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -1000,6 +1004,12 @@ CREATE TABLE public.subscription_stream (
 )
 WITH (fillfactor='50');
 
+CREATE TABLE public.supplier_account (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    digest bigint NOT NULL
+);
+
 CREATE TABLE public.variant (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     message_id text NOT NULL COLLATE pg_catalog."C",
@@ -1273,6 +1283,9 @@ ALTER TABLE ONLY public.subscription
 ALTER TABLE ONLY public.subscription_stream
     ADD CONSTRAINT subscription_stream_pkey PRIMARY KEY (partner_id, subscription);
 
+ALTER TABLE ONLY public.supplier_account
+    ADD CONSTRAINT supplier_account_pkey PRIMARY KEY (partner_id, document_id, digest);
+
 ALTER TABLE ONLY public.variant
     ADD CONSTRAINT variant_pkey PRIMARY KEY (partner_id, message_id, payload_sha256);
 
@@ -1398,9 +1411,15 @@ CREATE INDEX document_any_number ON public.document USING btree (((number || '':
 
 CREATE INDEX document_batches ON public.document USING gin ((((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
 
+CREATE INDEX document_cited_number ON public.document USING btree (cited_number) WHERE (cited_number IS NOT NULL);
+
+CREATE INDEX document_fingerprint ON public.document USING btree (fingerprint) WHERE (fingerprint IS NOT NULL);
+
 CREATE INDEX document_folded_number ON public.document USING btree (partner_id, upper(("left"(number, 140) COLLATE "default")) COLLATE "C");
 
 CREATE INDEX document_issued_apart ON public.document USING btree (partner_id, issue_date, document_id) WHERE (((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) < '-1'::integer) OR ((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) > 4));
+
+CREATE INDEX document_joined_number ON public.document USING btree (COALESCE(NULLIF(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+'::text, ''::text, 'g'::text), '(?<![0-9])0+'::text, ''::text, 'g'::text), ''::text), '0'::text));
 
 CREATE INDEX document_key_imported ON public.document_key USING btree (partner_id, document_key) WHERE imported;
 
@@ -1425,6 +1444,10 @@ CREATE INDEX document_package_range ON public.document_package USING btree (part
 CREATE INDEX document_package_unit ON public.document_package USING btree (partner_id, sscc, document_id) WHERE (sscc IS NOT NULL);
 
 CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (purge_on IS NOT NULL);
+
+CREATE INDEX document_split_number ON public.document USING btree (regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+'::text, ''::text, 'g'::text)) WHERE (number ~ '[0-9][^0-9A-Za-z]+0'::text);
+
+CREATE INDEX document_unscreened ON public.document USING btree (partner_id, "left"(issuer_id, 100), issue_date) WHERE ((erp_key IS NULL) AND (class = 'invoice'::text));
 
 CREATE INDEX document_wrapped_number ON public.document USING btree (partner_id, translate(number, '
 '::text, ''::text)) WHERE (number <> translate(number, '
@@ -1523,6 +1546,8 @@ CREATE INDEX subscription_attempt_at ON public.subscription_attempt USING btree 
 CREATE INDEX subscription_attempt_event ON public.subscription_attempt USING btree (partner_id, event_id);
 
 CREATE INDEX subscription_event_month ON public.subscription_event USING btree (event_month, partner_id, event_id);
+
+CREATE INDEX supplier_account_digest ON public.supplier_account USING btree (digest);
 
 CREATE INDEX variant_month ON public.variant USING btree (payload_month, partner_id, message_id) WHERE (payload_month <> '9999-01-01'::date);
 

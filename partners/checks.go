@@ -8,8 +8,8 @@ import (
 )
 
 // Checks maps a finding code to its effect: "note" (report and store the finding), "refuse" (reject the message) or
-// "off". The key "default" applies to all other codes; if that key is absent, their effect is "note". In YAML, a
-// single value can be given instead of a mapping; it then applies to all codes.
+// "off". The key "default" applies to all other codes; if that key is absent, their effect is "note". The accounts-payable
+// checks take "hold" in place of "refuse". In YAML, a single value can be given instead of a mapping; it then applies to all codes.
 type Checks map[string]string
 
 // String returns the setting in YAML notation.
@@ -29,8 +29,16 @@ func (c Checks) Refusing() []string {
 	return codes
 }
 
-// normalise leaves out what says what is so anyway.
-func (c *Checks) normalise() { *c = Checks(byKey(*c).short(checks.Note)) }
+// normalise removes the entries that have no effect.
+func (c *Checks) normalise() {
+	named := *c
+	*c = Checks(byKey(named).short(checks.Note))
+	for code, action := range named {
+		if checks.Of(*c, code) != action { // it does not inherit the default
+			(*c)[code] = action
+		}
+	}
+}
 
 // checks reads a word, or a mapping of codes to words.
 func (d *document) checks(into *Checks) func(ast.Node, string) {
@@ -39,7 +47,7 @@ func (d *document) checks(into *Checks) func(ast.Node, string) {
 		word := func(key string) func(ast.Node, string) {
 			return func(n ast.Node, path string) {
 				var s string
-				d.oneOf(&s, checks.Consequences...)(n, path)
+				d.oneOf(&s, checks.Actions(key)...)(n, path)
 				(*into)[key] = s
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -43,7 +44,7 @@ type view struct {
 	counter       int64
 	until         time.Time // a grace ends: another window is in force; zero: none does
 	partners      map[string]*Partner
-	bySender      map[Identifier]*Partner
+	bySender      map[Identifier]*Partner // by identifier, and by its caseless form
 	byAS2         map[as2Pair]*Partner
 	byAS4         map[as4Pair]*Partner
 	tokens        map[[32]byte]Token
@@ -72,6 +73,9 @@ func (d *Directory) Load(ctx context.Context) error {
 		v.partners[id] = p.value(now)
 		for _, address := range p.spec.Identifiers {
 			v.bySender[address] = v.partners[id]
+			if folded, ok := address.caseless(); ok && (v.bySender[folded] == nil || id < v.bySender[folded].ID) {
+				v.bySender[folded] = v.partners[id]
+			}
 		}
 		if o := c.organisations[p.spec.Organisation]; o != nil {
 			v.partners[id].AS2 = p.spec.AS2.over(o.AS2.Names)
@@ -99,7 +103,8 @@ func (d *Directory) Load(ctx context.Context) error {
 	for id, o := range c.organisations {
 		v.organisations[id] = map[Identifier]bool{}
 		for _, address := range o.Identifiers {
-			v.organisations[id][address] = true
+			folded, _ := address.caseless()
+			v.organisations[id][folded] = true
 		}
 	}
 	if d.Prepare != nil {
@@ -216,7 +221,9 @@ func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 // gateway does not guess: a partner must list every address that it uses.
 func (d *Directory) BySender(p edi.Party) *Partner {
 	if v := d.current.Load(); v != nil {
-		return v.bySender[Identifier{Qualifier: p.Qualifier, ID: p.ID}]
+		address := Identifier{Qualifier: p.Qualifier, ID: p.ID}
+		folded, _ := address.caseless()
+		return cmp.Or(v.bySender[address], v.bySender[folded])
 	}
 	return nil
 }
@@ -229,7 +236,8 @@ func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 		return false
 	}
 	ids, known := v.organisations[organisation]
-	return known && (len(ids) == 0 || ids[Identifier{Qualifier: p.Qualifier, ID: p.ID}])
+	folded, _ := Identifier{Qualifier: p.Qualifier, ID: p.ID}.caseless()
+	return known && (len(ids) == 0 || ids[folded])
 }
 
 // MaySpeakFor reports whether one partner may deliver interchanges on behalf of another. The transport argument is the
@@ -241,4 +249,13 @@ func (d *Directory) MaySpeakFor(transport, owner *Partner) bool {
 		return false
 	}
 	return transport.ID == owner.ID || slices.Contains(transport.SpeaksFor, owner.ID)
+}
+
+// caseless returns the lookup key of a Peppol participant identifier, which ignores case (Peppol Policy for use of
+// Identifiers, policy 2). Its qualifier is an ISO 6523 code. Any other identifier is returned unchanged, with false.
+func (id Identifier) caseless() (Identifier, bool) {
+	if len(id.Qualifier) != 4 || strings.Trim(id.Qualifier, "0123456789") != "" {
+		return id, false
+	}
+	return Identifier{Qualifier: "iso6523:" + id.Qualifier, ID: strings.ToLower(id.ID)}, true
 }

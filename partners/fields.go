@@ -12,6 +12,8 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // shortName is what partners and organisations are called in keys, tables, URLs
@@ -301,10 +303,13 @@ func (id Identifier) String() string {
 
 func (d *document) knownDocument(into *KnownDocument) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
-		d.mapping(n, path,
-			field{"invoice", d.oneOf(&into.Invoice, "hold", "note")},
-			field{"despatch", d.oneOf(&into.Despatch, "hold", "note")},
-		)
+		var fields []field
+		for _, class := range docclass.Names() {
+			if action := into.byClass()[class]; action != nil {
+				fields = append(fields, field{class, d.oneOf(action, docclass.Hold, docclass.Note)})
+			}
+		}
+		d.mapping(n, path, fields...)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // Partner is a configured sender. It is immutable: applying a change creates a new value with the next revision.
@@ -116,9 +117,9 @@ type Retention struct {
 // Document returns the retention period of a document class. Zero means forever.
 func (r Retention) Document(class string) time.Duration {
 	switch class {
-	case "invoice":
+	case docclass.Invoice:
 		return r.Invoices
-	case "despatch":
+	case docclass.Despatch:
 		return r.Despatches
 	}
 	return r.OtherDocuments

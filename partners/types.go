@@ -3,16 +3,39 @@ package partners
 import (
 	"slices"
 
-	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
-var (
-	// segmentTypes are the mapped EDIFACT and X12 types, sorted. Earlier releases stored this list as the default.
-	segmentTypes = []string{"810", "856", "DESADV", "INVOIC"}
-	xmlTypes     = []string{edi.CIIInvoice, edi.UBLCreditNote, edi.UBLDespatchAdvice, edi.UBLInvoice}
-)
+// segmentTypes are the mapped EDIFACT and X12 types, sorted. Earlier releases stored this list as the default.
+var segmentTypes = []string{"810", "856", "DESADV", "INVOIC"}
+
+// xmlTypes are the mapped types whose names are longer than an EDIFACT or X12 type.
+var xmlTypes = slices.DeleteFunc(defaultTypes(), func(t string) bool { return len(t) <= 6 })
 
 // defaultTypes returns every mapped message type, sorted.
-func defaultTypes() []string {
-	return slices.Sorted(slices.Values(slices.Concat(segmentTypes, xmlTypes)))
+func defaultTypes() []string { return docclass.MappedTypes() }
+
+// byClass returns the released fields of k by the name of their class.
+func (k *KnownDocument) byClass() map[string]*string {
+	return map[string]*string{docclass.Invoice: &k.Invoice, docclass.Despatch: &k.Despatch}
+}
+
+func defaultKnownDocument() (k KnownDocument) {
+	for class, action := range k.byClass() {
+		*action = docclass.Of(class).OnKnown
+	}
+	return k
+}
+
+// actions returns the action for every class that has the setting.
+func (k KnownDocument) actions() map[string]string {
+	actions, chosen := map[string]string{}, k.byClass()
+	for _, c := range docclass.All {
+		if action := chosen[c.Name]; action != nil {
+			actions[c.Name] = *action
+		} else if c.OnKnown != "" {
+			actions[c.Name] = c.OnKnown
+		}
+	}
+	return actions
 }

@@ -16,9 +16,9 @@ import (
 func (r *rig) receiveWithAttachment(file []byte) string {
 	r.t.Helper()
 	r.gateway.Formats = append(r.gateway.Formats, formats.XML())
-	r.receive("acme", "ubl", string(invoic.UBL(1, 2, file)))
+	r.receive("acme", "ubl", string(invoic.UBL(4711, 2, file)))
 	var id string
-	if err := r.pool.QueryRow(r.t.Context(), `select document_id::text from document where number = 'RE000000000001'`).Scan(&id); err != nil {
+	if err := r.pool.QueryRow(r.t.Context(), `select document_id::text from document where number = 'RE000000004711'`).Scan(&id); err != nil {
 		r.t.Fatal(err)
 	}
 	return "/documents/" + id

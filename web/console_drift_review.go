@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/identity"
 )
 
 // driftEarlier is how many of a partner's earlier drifts stand beside one.
@@ -97,13 +98,18 @@ func (d *driftView) ruleOf(decision string) *driftRule {
 // Verdict summarises the changes in the displayed payload in one line.
 func (d *driftView) Verdict() string {
 	switch c := d.Drift.Comparison; {
-	case c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
+	case d.Suspected(), c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
 		return cmp.Or(d.Shown().Headline, wordOf("drift.class", d.Shown().Class))
 	case c.Class == compare.Business && len(c.Messages) == 1 && !strings.Contains(c.Headline, c.Messages[0].Type):
 		return say("drift.value", driftDocument(&c.Messages[0]), c.Headline)
 	default:
 		return c.Headline
 	}
+}
+
+// Suspected reports whether a document is held for another reason than changed content under its own number.
+func (d *driftView) Suspected() bool {
+	return slices.ContainsFunc(d.Drift.Suspicions, func(s dedup.Suspicion) bool { return s.Code != string(identity.Changed) })
 }
 
 // Told describes the response that the partner received for the held payload.
@@ -126,6 +132,9 @@ func (d *driftView) Hint() string {
 	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {
 		return ""
 	}
+	if d.Suspected() {
+		return say("drift.hint.suspect")
+	}
 	if d.Kind == dedup.KindDocument {
 		return say("drift.hint.business")
 	}
@@ -136,6 +145,9 @@ func (d *driftView) Hint() string {
 func (d *driftView) Case() string {
 	if driftLacksOriginal(d.alert) {
 		return "old"
+	}
+	if d.Suspected() {
+		return "suspect"
 	}
 	return d.Kind
 }

@@ -29,14 +29,15 @@ type driftSeveralView struct {
 type driftPicked struct {
 	driftItem
 	Picked   string // as it was when it was picked
+	Selected bool
 	Obstacle string
 	Basis    string // of its preview
 }
 
-// driftsLike gives the partner's drifts of the same kind, class and severity that can be decided.
+// driftsLike returns the partner's decidable drifts that have the same kind, class, severity and changes.
 func (v *visit) driftsLike(a driftItem) ([]driftItem, error) {
 	list, err := get[page[alert]](v, link("/drift", "state", dedup.Undecided, "partner", a.Partner, "kind", a.Kind, "class", a.Class, "severity", a.Severity, "limit", maxLimit))
-	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Pickable() })
+	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Pickable() || !slices.Equal(d.Changes, a.Changes) })
 	return alike[:min(len(alike), driftMaxSeveral)], err
 }
 
@@ -49,7 +50,7 @@ func (v *visit) driftPicks() (items []driftPicked, err error) {
 		}
 		alike, err := v.driftsLike(a)
 		for _, d := range alike {
-			items = append(items, driftPicked{driftItem: d, Picked: d.Pick()})
+			items = append(items, driftPicked{driftItem: d, Picked: d.Pick(), Selected: !d.PaymentChange})
 		}
 		return items, err
 	}
@@ -67,7 +68,7 @@ func (v *visit) driftPicks() (items []driftPicked, err error) {
 		if err != nil {
 			return nil, err
 		}
-		items = append(items, driftPicked{driftItem: d, Picked: pick})
+		items = append(items, driftPicked{driftItem: d, Picked: pick, Selected: true})
 	}
 	return items, nil
 }
@@ -81,6 +82,11 @@ func (v *visit) driftSeveral() (err error) {
 		s.Form = driftFormOf(s.Items[0].alert)
 	}
 	return v.show("drift_several", s)
+}
+
+// Unselected reports whether a drift was left unselected because it may redirect a payment.
+func (s driftSeveralView) Unselected() bool {
+	return slices.ContainsFunc(s.Items, func(d driftPicked) bool { return !d.Selected })
 }
 
 // Unlike reports whether the alerts differ in kind or class.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // documentConditions are what documents are searched by; documents.Filter says which of
@@ -21,7 +22,7 @@ var documentConditions = []Parameter{
 	{"number", Text, nil},
 	{"number_prefix", Text, nil},
 	{"ignore_case", Text, []string{"true"}},
-	{"class", Text, []string{documents.ClassInvoice, documents.ClassDespatch, documents.ClassGeneric}},
+	{"class", Text, docclass.Names()},
 	{"type_code", Text, nil},
 	{"message_id", Text, nil},
 	{"order_reference", Text, nil},

@@ -41,6 +41,9 @@ type alert struct {
 	Self     string   `json:"alert"`        // where to read more
 	Message  string   `json:"message"`      // the key's own page
 
+	Changes       []string `json:"changes,omitempty"`        // the facets that differ
+	PaymentChange bool     `json:"payment_change,omitempty"` // of the account or the payee; also if that cannot be ruled out
+
 	// Set only in lists.
 	Numbers        []string `json:"document_numbers,omitempty"`
 	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"`
@@ -48,6 +51,8 @@ type alert struct {
 
 func alertOf(a *dedup.Alert) alert {
 	out := alert{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(), Self: Prefix + "/drift/" + a.ID.String(), Message: messagePath(a.Partner, a.MessageID)}
+	out.Changes = a.Review().Changes
+	out.PaymentChange = mayChangePayment(a, out.Changes)
 	if len(a.Original) == 32 {
 		out.Original = hexOf([32]byte(a.Original))
 	}
@@ -58,6 +63,16 @@ func alertOf(a *dedup.Alert) alert {
 	}
 	a.Opened, a.Updated = a.Opened.UTC(), a.Updated.UTC()
 	return out
+}
+
+// mayChangePayment reports whether accepting an alert's payload may send money to another account or payee. That cannot
+// be ruled out for a severe alert whose changes are not known, as in one that an earlier release opened.
+func mayChangePayment(a *dedup.Alert, changes []string) bool {
+	if slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee)) {
+		return true
+	}
+	unknown := len(changes) == 0 || slices.Contains(changes, dedup.NotCompared) || a.DigestsSeen() > 1
+	return unknown && a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
 }
 
 func (c *call) listDrift() error {
@@ -115,6 +130,7 @@ type driftDetail struct {
 	Copies     []delivery      `json:"copies"`                          // of every digest, the latest first
 	Omitted    bool            `json:"copies_omitted,omitempty"`
 
+	Suspicions   []dedup.Suspicion  `json:"suspicions,omitempty"`
 	Interchanges *driftInterchanges `json:"interchanges,omitempty"`
 	Assignees    []string           `json:"assignees,omitempty"` // who could decide it; told to those who may assign it
 
@@ -144,7 +160,7 @@ func (c *call) showDrift() error {
 		}
 		digest = c.digest
 	}
-	out := driftDetail{alert: alertOf(a), Compared: fmt.Sprintf("%x", digest)}
+	out := driftDetail{alert: alertOf(a), Compared: fmt.Sprintf("%x", digest), Suspicions: a.Review().Suspicions}
 	if k == nil { // purged after it was decided
 		out.Note, out.Copies = say("compared.key_gone"), []delivery{}
 		return c.reply(http.StatusOK, out)
@@ -257,7 +273,7 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = say("compared.original_too_large", maxCompared)
 		return nil
 	}
-	before, err := c.payload(k.Partner, original)
+	before, err := c.payload(of.Partner, original)
 	if err != nil {
 		return err
 	}

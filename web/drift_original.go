@@ -1,16 +1,19 @@
 package web
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/facts"
+	"github.com/edigw/edigw/internal/identity"
 )
 
 // maxUncompared bounds the documents that a comparison's note names, and the held ones
@@ -45,6 +48,22 @@ func uncompared(names []string) string {
 	return strings.Join(names, ", ")
 }
 
+// storedFacts reads a whole document within the memory budget of the comparison, and returns its facts.
+func (c *call) storedFacts(d *documents.Stored) (*identity.Facts, error) {
+	size, err := c.api.Documents.Measure(c.ctx(), d.Partner, []uuid.UUID{d.ID}, true)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.reserveComparison(size.Whole() / compareFactor); err != nil {
+		return nil, err
+	}
+	whole, err := c.api.Documents.Get(c.ctx(), d.Partner, d.ID)
+	if err != nil {
+		return nil, err
+	}
+	return identity.Of(&whole.Document), nil
+}
+
 // originalOfHeld takes the first original of a held document that is known.
 func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte, out *driftDetail) (v *dedup.Variant, of dedup.Ref, left string, err error) {
 	var held []gateway.Carried
@@ -65,7 +84,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 	if unread != nil {
 		rest = append(rest, say("compared.unread"))
 	}
-	var pairs []facts.Pair
+	var pairs []identity.Pair
 	found := false
 	for _, m := range held {
 		d, err := c.standingFor(a, m.Index, m.Document)
@@ -75,15 +94,15 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 		otherFormat := d != nil && documents.FormatOf(d.MessageType) != documents.FormatOf(m.Document.MessageType)
 		byFacts := otherFormat && d.Class != documents.ClassGeneric && (!found || pairs != nil)
 		if byFacts { // the stored document is compared, so the original payload is not needed
-			whole, err := c.api.Documents.Get(c.ctx(), d.Partner, d.ID)
+			before, err := c.storedFacts(d)
 			if err != nil {
 				return nil, of, "", err
 			}
-			pairs = append(pairs, facts.Pair{Before: facts.Of(&whole.Document), After: facts.Of(m.Document),
+			pairs = append(pairs, identity.Pair{Before: before, After: identity.Of(m.Document),
 				Reference: strconv.Itoa(m.Index + 1)})
 		}
 		if d != nil && v == nil && (byFacts || pairs == nil) {
-			of = dedup.Ref{Partner: a.Partner, ID: d.MessageID}
+			of = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
 			k, err := c.api.Inbox.Get(c.ctx(), of)
 			if err != nil {
 				return nil, of, "", err
@@ -96,7 +115,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 		}
 	}
 	if pairs != nil {
-		out.Comparison = facts.Result(pairs[0].Before.Format, pairs[0].After.Format, pairs)
+		out.Comparison = identity.Comparison(pairs[0].Before.Format, pairs[0].After.Format, pairs)
 	}
 	if names = append(names, rest...); len(names) > 0 {
 		left = say("compared.held", uncompared(names))
@@ -107,9 +126,22 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 // standingFor gives the document that held would replace, or the last where none stands;
 // once it is decided, the one that it met. nil if none is kept.
 func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document) (*documents.Stored, error) {
+	for _, s := range a.Review().Suspicions {
+		if s.Message != index || s.Earlier == nil {
+			continue
+		}
+		d, err := c.api.Documents.GetPart(c.ctx(), s.Earlier.Partner, s.Earlier.ID, documents.Columns)
+		if errors.Is(err, documents.ErrNotFound) {
+			return nil, nil
+		}
+		// A correction that was applied meanwhile has changed what the held document would replace.
+		if err != nil || d.SupersededBy == nil || !a.Undecided() {
+			return d, err
+		}
+	}
 	list, err := c.documentsOf(a.Partner, held.Number) // the latest first
-	if id, matched := a.HeldOriginal(index); matched { // its key differs from that of held
-		if i := slices.IndexFunc(list, func(d documents.Stored) bool { return d.ID == id }); i >= 0 {
+	if id, matched := a.HeldOriginal(index); matched {
+		if i := slices.IndexFunc(list, func(d documents.Stored) bool { return d.ID == id }); i >= 0 && list[i].SupersededBy == nil {
 			return &list[i], err
 		}
 	}

@@ -4405,6 +4405,8 @@ components:
         document_numbers: {type: array, items: {type: string}, description: "Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of alerts"}
         document_numbers_omitted: {type: boolean, description: Whether there are more numbers}
         documents: {type: array, items: {type: string}}
+        changes: {type: array, items: {type: string}, description: "The kinds of value that differ, as in the facets of a comparison. It contains not_compared, or is absent, if the list may be incomplete"}
+        payment_change: {type: boolean, description: "Whether the bank account or the payee changed, or may have changed because the payloads were not compared"}
         proposal: {type: string, description: A recommended setting}
         reason: {type: string, description: The reason why the alert was closed}
         assignee: {type: string, description: The assigned user}
@@ -4416,6 +4418,33 @@ components:
         test: {type: boolean}
         alert: {type: string, description: URL of the alert}
         message: {type: string, description: URL of the message}
+    Suspicion:
+      type: object
+      additionalProperties: false
+      required: [message_index, number, code, text, reasons]
+      properties:
+        message_index: {type: integer, description: "Position of the held message in its interchange, counted from 0"}
+        number: {type: string}
+        code: {type: string, description: "The suspicion, such as possible-duplicate. See docs/identity.md"}
+        text: {type: string}
+        reasons:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [code, text]
+            properties:
+              code: {type: string}
+              text: {type: string}
+        earlier:
+          type: object
+          additionalProperties: false
+          description: The stored document that the held one was compared with
+          required: [partner, document_id, number]
+          properties:
+            partner: {type: string}
+            document_id: {$ref: "#/components/schemas/UUID"}
+            number: {type: string}
     AlertPage:
       type: object
       additionalProperties: false
@@ -4440,6 +4469,9 @@ components:
         digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Digests of the differing payloads. If there are more than 100, only the first 50 and the last 50 are listed"}
         digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
+        changes: {type: array, items: {type: string}, description: "The kinds of value that differ, as in the facets of a comparison. It contains not_compared, or is absent, if the list may be incomplete"}
+        payment_change: {type: boolean, description: "Whether the bank account or the payee changed, or may have changed because the payloads were not compared"}
+        suspicions: {type: array, items: {$ref: "#/components/schemas/Suspicion"}, description: "Why documents are held, for up to 200 of them"}
         proposal: {type: string, description: A recommended setting}
         reason: {type: string, description: The reason why the alert was closed}
         assignee: {type: string, description: The assigned user}
@@ -4810,6 +4842,9 @@ components:
         test: {type: boolean}
         state: {enum: [live, held]}
         live: {type: boolean}
+        document_key: {$ref: "#/components/schemas/UUID", description: The key to book the document by. It is the same after a restore and resend}
+        function: {enum: [original, replace, cancel, copy, partial]}
+        effect: {enum: [debit, credit, not_payable, unknown], description: "For an invoice, its effect on the amount owed. It applies to the total without its sign"}
         revision: {type: integer}
         supersedes: {$ref: "#/components/schemas/UUID"}
         superseded_by: {$ref: "#/components/schemas/UUID"}

@@ -16,7 +16,7 @@ const (
 
 // All lists every kind of finding: mapping faults first, then consistency checks. Each entry gives the EDIFACT error
 // code (element 0085); X12 acknowledgements use the equivalent code of element 723 or 720.
-var All = slices.Concat(mappingChecks, xmlChecks, consistencyChecks)
+var All = slices.Concat(mappingChecks, xmlChecks, consistencyChecks, gatewayChecks)
 
 var mappingChecks = []Check{
 	{"bgm-missing", "error", "13", missing, "No BGM."},
@@ -74,6 +74,7 @@ var consistencyChecks = []Check{
 	{"payable-total", "warning", "12", unbalanced, "The amount due does not match the other totals."},
 	{"sign-mismatch", "warning", "12", combination, "An amount matches the calculated value but has the opposite sign."},
 	{"negative-total", "note, warning", "12", outOfRange, "The total is negative. On a credit note this is a warning, because the sign is ambiguous."},
+	{"not-payable", "warning", "12", incorrect, "The type, such as 325 (pro forma invoice), requests no payment. The document's `effect` is `not_payable`."},
 	{"negative-price", "warning", "12", outOfRange, "A negative price (BR-27)."},
 	{"line-repeated", "note", "26", duplicate, "Two lines differ only in their line number."},
 	{"date-implausible", "warning", "12", invalidDate, "The document date is more than 31 days after the interchange date, or more than 2 years before it. This is also reported if a despatch, delivery or due date is more than 2 years from the document date."},
@@ -88,5 +89,4 @@ var consistencyChecks = []Check{
 	{"sscc-check-digit", "warning", "12", incorrect, "An SSCC does not have 18 digits, has a wrong check digit, or is all zeros."},
 	{"sscc-repeated", "warning", "26", duplicate, "An SSCC occurs twice."},
 	{"sscc-elsewhere", "note", "26", duplicate, "The SSCC also occurs in another live despatch advice from the past year."},
-	{More, "note", "", "", "At most 50 errors and 50 other findings are listed. This note reports how many were omitted. The first finding with each code is always listed."},
 }

@@ -66,7 +66,7 @@ func Of(policy map[string]string, code string) string {
 		return consequence
 	}
 	if consequence, ok := policy[Default]; ok {
-		return consequence
+		return Inherited(code, consequence)
 	}
 	return Note
 }

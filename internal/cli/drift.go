@@ -8,9 +8,11 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -121,10 +123,11 @@ func (c *driftShow) Run(a *app) error {
 // driftDetail is the response of GET /drift/{id}.
 type driftDetail struct {
 	driftAlert
-	Compared   string          `json:"compared_sha256"`
-	Comparison json.RawMessage `json:"comparison"`
-	Note       string          `json:"comparison_note"`
-	Copies     []delivery      `json:"copies"`
+	Compared   string            `json:"compared_sha256"`
+	Comparison json.RawMessage   `json:"comparison"`
+	Note       string            `json:"comparison_note"`
+	Copies     []delivery        `json:"copies"`
+	Suspicions []dedup.Suspicion `json:"suspicions"`
 
 	// With identifies the original of a held document, which the alert itself does not name.
 	With struct {
@@ -154,7 +157,7 @@ func (d *driftDetail) table(a *app, color bool) error {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintln(a.stdout); err != nil {
+	if _, err := fmt.Fprintln(a.stdout, d.suspicions()); err != nil {
 		return err
 	}
 	if err := d.comparison(a.stdout, color); err != nil {
@@ -165,6 +168,21 @@ func (d *driftDetail) table(a *app, color bool) error {
 		rows = append(rows, deliveryRow(r))
 	}
 	return a.section("Receptions", deliveryTitles, rows)
+}
+
+// suspicions returns the reasons why documents are held, one per line.
+func (d *driftDetail) suspicions() string {
+	var b strings.Builder
+	for _, s := range d.Suspicions {
+		fmt.Fprintf(&b, "\nHeld: %s\n", display.Printable(s.Text))
+		for _, r := range s.Reasons {
+			fmt.Fprintf(&b, "  * %s\n", display.Printable(r.Text))
+		}
+		if e := s.Earlier; e != nil {
+			fmt.Fprintf(&b, "  earlier document: %s of partner %s\n", e.ID, e.Partner)
+		}
+	}
+	return b.String()
 }
 
 // comparison prints the differences as "edigw diff" does, or nothing if the payloads were not compared.

@@ -7,8 +7,8 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/facts"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/identity"
 )
 
 // formatOf returns the format of a side, or "" if it has no readable message.
@@ -21,7 +21,7 @@ func formatOf(s *compare.Interchange) documents.Format {
 
 // mapped is an invoice or despatch advice of an interchange.
 type mapped struct {
-	*facts.Facts
+	*identity.Facts
 	reference string
 }
 
@@ -55,7 +55,7 @@ func (r *factReader) documents(ic *edi.Interchange) (list []mapped, err error) {
 					continue
 				}
 				if d, _ := h.Map(ic, i, b, nil); d != nil {
-					r.byOffset[ic.Offset] = append(r.byOffset[ic.Offset], mapped{facts.Of(d), ic.MessageReference(i)})
+					r.byOffset[ic.Offset] = append(r.byOffset[ic.Offset], mapped{identity.Of(d), ic.MessageReference(i)})
 				}
 			}
 			return nil
@@ -74,7 +74,7 @@ func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) 
 			return nil, err
 		}
 		if pairs := pairDocuments(before, after); len(pairs) < len(before)+len(after) {
-			r := facts.Result(from, to, pairs)
+			r := identity.Comparison(from, to, pairs)
 			if len(before)+len(after) < len(x.Messages)+len(y.Messages) {
 				r.Partial = "messages other than valid invoices and despatch advices were not compared"
 				r.Headline += " (" + r.Partial + ")"
@@ -85,15 +85,17 @@ func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) 
 	return compare.Diff(x, y, namesOf(syntaxOf(x, y))), nil
 }
 
-// pairDocuments pairs documents by class and number.
-func pairDocuments(before, after []mapped) (pairs []facts.Pair) {
+func pairingKey(d mapped) [2]string { return [2]string{d.Class, documents.NumberForms(d.Number)[0]} }
+
+// pairDocuments pairs documents by class and normalised number.
+func pairDocuments(before, after []mapped) (pairs []identity.Pair) {
 	free, taken := map[[2]string][]int{}, make([]bool, len(before))
 	for i, d := range before {
-		key := [2]string{d.Class, d.Number}
+		key := pairingKey(d)
 		free[key] = append(free[key], i)
 	}
 	for _, d := range after {
-		p, key := facts.Pair{After: d.Facts, Reference: d.reference}, [2]string{d.Class, d.Number}
+		p, key := identity.Pair{After: d.Facts, Reference: d.reference}, pairingKey(d)
 		if list := free[key]; len(list) > 0 {
 			p.Before, taken[list[0]], free[key] = before[list[0]].Facts, true, list[1:]
 		}
@@ -101,7 +103,7 @@ func pairDocuments(before, after []mapped) (pairs []facts.Pair) {
 	}
 	for i, d := range before {
 		if !taken[i] {
-			pairs = append(pairs, facts.Pair{Before: d.Facts, Reference: d.reference})
+			pairs = append(pairs, identity.Pair{Before: d.Facts, Reference: d.reference})
 		}
 	}
 	return pairs

@@ -206,7 +206,7 @@ func (c *connections) dataWithDocument(ctx context.Context, r *outbox.Record) ([
 }
 
 func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte, error) {
-	file, err := c.documents.file(ctx, r.Partner, r.Body, exportedEvent{r.ID, r.Type, r.At.UTC()})
+	file, err := c.documents.file(ctx, r.Partner, exportedEvent{r.ID, r.Type, r.At.UTC(), r.Body})
 	return file, parkIfPurged(r, err)
 }
 

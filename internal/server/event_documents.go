@@ -27,9 +27,10 @@ func (s *Server) eventDocuments() eventDocuments {
 
 // exportedEvent is the start of an exported file. The field "document" follows it.
 type exportedEvent struct {
-	Event uuid.UUID `json:"event_id"` // stays the same if the export is repeated
-	Type  string    `json:"type"`
-	Time  time.Time `json:"time"`
+	Event uuid.UUID       `json:"event_id"` // stays the same if the export is repeated
+	Type  string          `json:"type"`
+	Time  time.Time       `json:"time"`
+	Data  json.RawMessage `json:"data"` // as in the event; the document shows its state when the file is written
 }
 
 func documentOfEvent(data []byte) (uuid.UUID, error) {
@@ -52,18 +53,18 @@ func (e eventDocuments) data(ctx context.Context, partner string, data []byte) (
 	return e.embed(ctx, partner, data, start.String()+`,"document":`, docread.Style{EscapeHTML: true}, "}")
 }
 
-// file returns the content of the file for an event with the given data.
-func (e eventDocuments) file(ctx context.Context, partner string, data []byte, event exportedEvent) ([]byte, error) {
+// file returns the content of the file for an event.
+func (e eventDocuments) file(ctx context.Context, partner string, event exportedEvent) ([]byte, error) {
 	start, err := json.MarshalIndent(event, "", "  ")
 	if err != nil {
 		return nil, err
 	}
-	return e.embed(ctx, partner, data, string(bytes.TrimSuffix(start, []byte("\n}")))+",\n  \"document\": ",
+	return e.embed(ctx, partner, event.Data, string(bytes.TrimSuffix(start, []byte("\n}")))+",\n  \"document\": ",
 		docread.Style{Prefix: "  ", Indent: "  ", EscapeHTML: true}, "\n}\n")
 }
 
 func (e eventDocuments) stepFile(ctx context.Context, s *outbox.Step) ([]byte, error) {
-	return e.file(ctx, s.Partner, s.Body, exportedEvent{s.Event, s.Type, s.At.UTC()})
+	return e.file(ctx, s.Partner, exportedEvent{s.Event, s.Type, s.At.UTC(), s.Body})
 }
 
 // embed returns the document that data refers to, between start and end.

@@ -271,7 +271,7 @@ func meetsEveryRow(t *testing.T, over *transport) {
 		names = append(names, row.Name)
 	}
 	for _, name := range slices.Compact(names) {
-		if !met[name] {
+		if !met[name] && name != "I8c" { // it applies only to XML; package gateway tests it
 			t.Errorf("no message met row %s", name)
 		}
 	}

@@ -47,6 +47,10 @@ drift.kind.document: Same document number
 drift.case.interchange: The partner reused a control reference with different content.
 drift.case.transport: The partner reused a transport ID for a different payload.
 drift.case.document: A known document number arrived in a new interchange with different content.
+drift.case.suspect: A document in a new interchange needs your review before it can be posted.
+drift.suspicions: Why it is held
+drift.earlier_document: "Earlier document:"
+drift.payment_change: Check bank details
 drift.case.old: This interchange is older than the deduplication window, so it may have been processed before.
 drift.held: The new payload has not been processed.
 drift.told.refused: The partner received a rejection.
@@ -148,6 +152,7 @@ drift.assign_name: User
 drift.assign: Assign
 
 drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep the original or reject the new payload. If in doubt, ask the partner.
+drift.hint.suspect: If it is a duplicate, keep the original. If it is a separate document, process it as new. If it is a genuine new version, replace the original.
 drift.hint.formatting: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.different_document: The new payload contains a different document. If that document is genuine, process it as new.
@@ -237,6 +242,8 @@ drift.rule.by_admin: After the decision, an administrator can add the rule on th
 drift.several.title: Decide several drifts
 drift.several.none: No drift is selected. Select at least one in the list.
 drift.several.unlike: Drifts can be decided together only if they are of the same kind and class. Deselect the ones that differ.
+drift.several.payment: Drifts that may change a bank account or payee are not selected. Confirm each with the supplier before you include it.
+drift.several.selected: One decision for the selected drifts
 drift.several.go_on: Continue with the selected drifts
 drift.several.picked.one: One decision for 1 drift
 drift.several.picked.other: One decision for {0} drifts

@@ -1,80 +1,18 @@
 package documents
 
 import (
-	"cmp"
-	"errors"
 	"hash/fnv"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 )
 
-// Profile holds the values that are used to compare two documents that have the same number but different keys.
-type Profile struct {
-	Test         bool
-	Class        string
-	TypeCode     string
-	Number       string
-	IssueDate    string // CCYY-MM-DD; empty if missing or unreadable
-	Function     string // UNTDID 1225, as sent
-	Issuer       Identifier
-	SupplierName string
-	TaxID        string // the supplier's VAT identifier
-	Currency     string
-	Format       Format
-
-	// The number and date of the preceding invoice (RFF+IV and DTM+171), if the document names one. They are not
-	// read back from stored documents.
-	PrecedingNumber, PrecedingDate string
-
-	payable, taxInclusive, taxExclusive Number
-	formerDate                          string // the date in FormerKey
-}
-
-// Profile returns the values by which d is compared with other documents.
-func (d *Document) Profile() Profile {
-	p := Profile{Test: d.Test, Class: d.Class, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate,
-		Function: d.Function, Issuer: d.Issuer, SupplierName: d.Supplier.Name, Currency: d.Currency,
-		payable: d.Totals.Payable, taxInclusive: d.Totals.TaxInclusive, taxExclusive: d.Totals.TaxExclusive,
-		Format: FormatOf(d.MessageType), formerDate: d.formerKeyDate()}
-	for i := range d.Detail.Parties {
-		if party := &d.Detail.Parties[i]; party.Role == "supplier" && party.TaxID != "" {
-			p.TaxID = party.TaxID
-			break
-		}
-	}
-	for _, r := range d.Detail.References {
-		if r.Role == "invoice" && (p.PrecedingNumber == "" || r.Number == d.Number) {
-			p.PrecedingNumber, p.PrecedingDate = r.Number, ""
-			if i := slices.IndexFunc(r.Dates, func(d Date) bool { return len(d.Value) >= len(time.DateOnly) }); i >= 0 {
-				p.PrecedingDate = r.Dates[i].Value[:len(time.DateOnly)]
-			}
-		}
-	}
-	return p
-}
-
-// Key returns the document key (see [Document.GuardKey]) of a document that has a number.
-func (p *Profile) Key() [32]byte { return p.keyWith(p.Issuer, p.TypeCode, p.IssueDate) }
-
-// FormerKey returns the key that earlier releases computed, and whether it differs from Key. Those releases omitted
-// the year from the key if the date was in one of the less common formats.
-func (p *Profile) FormerKey() ([32]byte, bool) {
-	if p.Number == "" || yearOf(p.formerDate) == yearOf(p.IssueDate) {
-		return [32]byte{}, false
-	}
-	return p.keyWith(p.Issuer, p.TypeCode, p.formerDate), true
-}
-
-// UndatedKey returns the key that the document would have without a date.
-func (p *Profile) UndatedKey() [32]byte { return p.keyWith(p.Issuer, p.TypeCode, "") }
-
-func (p *Profile) keyWith(issuer Identifier, typeCode, date string) [32]byte {
-	return documentKey(p.Test, issuer, p.Class, typeCode, p.Number, date, nil)
-}
+// This file keeps released functions working for programs that call them. The gateway compares documents with package
+// internal/identity; nothing here decides a delivery.
 
 // NumberHash returns a hash of the class, the test flag and the number. It is the same in every process.
+//
+// Deprecated: The gateway no longer uses it.
 func (d *Document) NumberHash() uint64 {
 	h := fnv.New64a()
 	b := append(append(append(make([]byte, 0, 64), d.Class...), 0), withoutLineBreaks(d.Number)...)
@@ -88,35 +26,9 @@ func (d *Document) NumberHash() uint64 {
 	return h.Sum64()
 }
 
-// Numbers returns the numbers under which the document may be stored. The first is its own number. If that number
-// contains a character that may have been a separator, the part before that character is also returned, because earlier
-// releases truncated the number there. The arguments are the component and repetition separators of the interchange.
-func (p *Profile) Numbers(separators ...byte) []string {
-	number := withoutLineBreaks(p.Number)
-	if cut := beforeSeparator(number, separators); cut != number && cut != "" {
-		return []string{number, cut}
-	}
-	return []string{number}
-}
-
-func beforeSeparator(s string, separators []byte) string {
-	for i := range len(s) {
-		if strings.IndexByte(`:><^|\*~@!}`, s[i]) >= 0 || slices.Contains(separators, s[i]) {
-			return trimBlanks(s[:i])
-		}
-	}
-	return s
-}
-
-// withoutLineBreaks removes the line breaks that earlier releases kept in the values of a wrapped file.
-func withoutLineBreaks(s string) string {
-	if !strings.ContainsAny(s, "\r\n") {
-		return s
-	}
-	return strings.NewReplacer("\r", "", "\n", "").Replace(s)
-}
-
 // Match describes how a document relates to an earlier one that has the same number and a different key.
+//
+// Deprecated: The gateway no longer uses it.
 type Match uint8
 
 // The kinds of match, from weakest to strongest.
@@ -133,10 +45,9 @@ const (
 	probableDays = 270
 )
 
-// IsCorrectedInvoice reports whether a type code is that of a corrected invoice: UNTDID 1001 code 384, or BIG07 CO.
-func IsCorrectedInvoice(typeCode string) bool { return typeCode == "384" || typeCode == "x12:CO" }
-
 // Match compares p with an earlier document of the same class and number.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) Match(earlier *Profile) Match {
 	supplier := p.supplierRelation(earlier)
 	if supplier == supplierDifferent || !relatedTypes(p.TypeCode, earlier.TypeCode) ||
@@ -158,14 +69,9 @@ func (p *Profile) Match(earlier *Profile) Match {
 	return MatchNone
 }
 
-// RefersBack reports whether the document refers to an earlier one, that is, whether it is a replacement, a
-// cancellation, a copy or a corrected invoice.
-func (p *Profile) RefersBack() bool {
-	r := revisionOf(p.Function)
-	return r == RevisionReplace || r == RevisionCancel || r == RevisionCopy || IsCorrectedInvoice(p.TypeCode)
-}
-
 // Names reports whether p is a correction or copy that identifies o as its original, by number and date.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) Names(o *Profile) bool {
 	return p.datesOriginal() && p.PrecedingDate == o.IssueDate
 }
@@ -173,21 +79,23 @@ func (p *Profile) Names(o *Profile) bool {
 // NamesOtherThan reports whether p is a correction or copy that refers to an original from a year other than the year
 // of o's date. The result is false if o is itself a correction or copy, because o's date then says nothing about the
 // date of the original.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) NamesOtherThan(o *Profile) bool {
 	return p.datesOriginal() && o.IssueDate != "" && yearOf(p.PrecedingDate) != yearOf(o.IssueDate) && !o.RefersBack()
 }
 
-func (p *Profile) datesOriginal() bool {
-	return p.PrecedingDate != "" && p.PrecedingNumber == p.Number && p.RefersBack()
-}
-
 // SameNumber reports whether both documents have the same number, ignoring line breaks.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) SameNumber(o *Profile) bool {
 	return withoutLineBreaks(p.Number) == withoutLineBreaks(o.Number)
 }
 
 // SameDayAndTotal reports whether the documents have the same date and the same total. A value that is missing from
 // either document counts as equal.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) SameDayAndTotal(o *Profile) bool {
 	days, _ := p.DaysFrom(o)
 	return days == 0 && p.sameTotal(o)
@@ -195,6 +103,8 @@ func (p *Profile) SameDayAndTotal(o *Profile) bool {
 
 // MayBeReadAlike reports whether the stored document could turn out to be p, or the original of p, if its payload were
 // parsed again under the current rules.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) MayBeReadAlike(stored *Profile) bool {
 	days, _ := p.DaysFrom(stored)
 	if p.RefersBack() {
@@ -206,6 +116,8 @@ func (p *Profile) MayBeReadAlike(stored *Profile) bool {
 // ContentIdentifies reports whether equal content is enough to show that p and o are the same document. It is not
 // enough if their issuers differ and are named only in the envelope, or if their years differ. The years can differ
 // because the content digest omits BSN03.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) ContentIdentifies(o *Profile) bool {
 	if p.IssueDate != "" && o.IssueDate != "" && yearOf(p.IssueDate) != yearOf(o.IssueDate) {
 		return false
@@ -216,6 +128,8 @@ func (p *Profile) ContentIdentifies(o *Profile) bool {
 // MayBeOtherSupplier reports whether two documents with the same key may still come from different suppliers. This can
 // happen when several suppliers send through one hub, because identifiers that suppliers choose for themselves need
 // not be unique.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) MayBeOtherSupplier(o *Profile, otherSender bool) bool {
 	switch names := compareNames(p.SupplierName, o.SupplierName); p.Issuer.Scheme {
 	case "91": // assigned by the seller
@@ -227,6 +141,8 @@ func (p *Profile) MayBeOtherSupplier(o *Profile, otherSender bool) bool {
 }
 
 // DaysFrom returns the number of days between the two issue dates, or 0 and false if either date is unknown.
+//
+// Deprecated: The gateway no longer uses it.
 func (p *Profile) DaysFrom(o *Profile) (days int, dated bool) {
 	a, errA := time.Parse(time.DateOnly, p.IssueDate)
 	b, errB := time.Parse(time.DateOnly, o.IssueDate)
@@ -319,60 +235,23 @@ func compareNames(a, b string) nameRelation {
 	return namesDiffer
 }
 
-func nameWords(s string) []string {
-	return strings.FieldsFunc(strings.ToLower(withoutLineBreaks(s)), func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
-	})
+// InOtherFormat reports whether p and o are invoices or despatch advices that were received in different formats.
+//
+// Deprecated: The gateway no longer uses it.
+func (p *Profile) InOtherFormat(o *Profile) bool {
+	return p.Format != o.Format && p.Class != ClassGeneric
 }
 
-// fold keeps only the letters and digits of s, in lower case.
-func fold(s string) string { return strings.Join(nameWords(s), "") }
+// SameYear reports whether both documents were issued in the same year, or are both undated.
+//
+// Deprecated: The gateway no longer uses it.
+func (p *Profile) SameYear(o *Profile) bool { return yearOf(p.IssueDate) == yearOf(o.IssueDate) }
 
-func yearOf(date string) string {
-	year, _, _ := strings.Cut(date, "-")
-	return year
-}
-
-// Append appends a compact encoding of p to b. [ParseProfile] decodes it. The encoding is meant only for temporary
-// files.
-func (p *Profile) Append(b []byte) []byte {
-	if p.Test {
-		b = append(b, 't')
-	}
-	for _, s := range p.texts() {
-		b = append(append(b, 0), *s...) // mapped text never contains NUL
-	}
-	for _, n := range p.amounts() {
-		if b = append(b, 0); n.Valid() {
-			b = n.append(b)
-		}
-	}
-	return b
-}
-
-// ParseProfile decodes the output of [Profile.Append].
-func ParseProfile(b []byte) (p Profile, err error) {
-	fields, texts, amounts := strings.Split(string(b), "\x00"), p.texts(), p.amounts()
-	if len(fields) != 1+len(texts)+len(amounts) {
-		return p, errors.New("malformed document profile")
-	}
-	p.Test = fields[0] != ""
-	for i, s := range texts {
-		*s = fields[1+i]
-	}
-	for i, n := range amounts {
-		if text := fields[1+len(texts)+i]; text != "" {
-			err = cmp.Or(err, n.UnmarshalJSON([]byte(`"`+text+`"`)))
-		}
-	}
-	return p, err
-}
-
-func (p *Profile) texts() [14]*string {
-	return [...]*string{&p.Class, &p.TypeCode, &p.Number, &p.IssueDate, &p.Function, &p.Issuer.Value, &p.Issuer.Scheme,
-		&p.SupplierName, &p.TaxID, &p.Currency, &p.PrecedingNumber, &p.PrecedingDate, &p.formerDate, (*string)(&p.Format)}
-}
-
-func (p *Profile) amounts() [3]*Number {
-	return [...]*Number{&p.payable, &p.taxInclusive, &p.taxExclusive}
+// SameName reports whether two party names agree, ignoring case, punctuation and trailing words such as a legal form.
+// known is false if either name is empty.
+//
+// Deprecated: The gateway no longer uses it.
+func SameName(a, b string) (same, known bool) {
+	r := compareNames(a, b)
+	return r == namesEqual, r != namesUnknown
 }

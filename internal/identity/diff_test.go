@@ -1,4 +1,4 @@
-package facts_test
+package identity_test
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/facts"
+	"github.com/edigw/edigw/internal/identity"
 )
 
 func number(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
@@ -58,11 +58,12 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 		{"SSCC", despatch, func(d *doc) { d.Packages[0].SSCC = "3" }, "packages.sscc"},
 	} {
 		changed := c.base()
+		changed.MessageType = "UBL-INVOICE"
 		c.change(changed)
-		a, b := facts.Of(c.base()), facts.Of(changed)
-		for _, pair := range [][2]*facts.Facts{{a, b}, {b, a}} {
+		a, b := identity.Of(c.base()), identity.Of(changed)
+		for _, pair := range [][2]*identity.Facts{{a, b}, {b, a}} {
 			var got []string
-			for _, change := range facts.Diff(pair[0], pair[1]) {
+			for _, change := range identity.Diff(pair[0], pair[1]) {
 				got = append(got, change.Field)
 			}
 			if !slices.Equal(got, strings.Fields(c.want)) {
@@ -74,8 +75,8 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 
 func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
 	t.Parallel()
-	from := func(vat string) *facts.Facts {
-		return facts.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
+	from := func(vat string) *identity.Facts {
+		return identity.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
 			Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", TaxID: vat}}}})
 	}
 	for pair, want := range map[[2]string]bool{
@@ -89,21 +90,24 @@ func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
 		{"12999999999", "999999999"}:                false,
 	} {
 		a, b := from(pair[0]), from(pair[1])
-		if facts.Related(a, b) != want || facts.Related(b, a) != want {
-			t.Errorf("%q: want related = %t", pair, want)
+		for _, r := range []identity.Result{identity.Compare(a, b, identity.OtherPartner), identity.Compare(b, a, identity.OtherPartner)} {
+			if r.SameSupplier != want {
+				t.Errorf("%q: want same supplier = %t", pair, want)
+			}
 		}
 	}
 }
 
-func TestUnappliedNamesOnlyComparableDifferences(t *testing.T) {
+func TestChangedPaymentTermsAreDifferences(t *testing.T) {
 	t.Parallel()
 	type doc = documents.Document
 	gln := func(id string) documents.Identifier { return documents.Identifier{Value: id, Scheme: "0088"} }
-	invoice := func() *doc {
-		return &doc{Class: documents.ClassInvoice, Number: "1", DueDate: "2027-01-19", Totals: documents.Totals{Payable: number("40")},
-			Supplier: documents.Name{Name: "Acme"}, Buyer: documents.Name{Name: "North"},
-			Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", ID: gln("9520001000010")},
-				{Role: "buyer", ID: gln("9520002000019"), TaxID: "DE987654321"}}},
+	invoice := func(format string) *doc {
+		return &doc{Class: documents.ClassInvoice, MessageType: format, Number: "1", DueDate: "2027-01-19", OrderReference: "PO-7",
+			Totals: documents.Totals{Payable: number("40")},
+			Detail: documents.Detail{Invoice: &documents.Invoice{PaymentMeans: []string{"58"}}, Parties: []documents.Party{
+				{Role: "supplier", Name: "Acme", ID: gln("9520001000010")},
+				{Role: "buyer", Name: "North", ID: gln("9520002000019"), TaxID: "DE987654321"}}},
 			Lines: []documents.Line{
 				{GTIN: "11", Quantity: number("10"), Unit: "PCE", Price: number("2"), NetAmount: number("20")},
 				{GTIN: "22", Quantity: number("4"), Price: number("5"), NetAmount: number("20")}}}
@@ -112,43 +116,63 @@ func TestUnappliedNamesOnlyComparableDifferences(t *testing.T) {
 		p.Role = "payee"
 		return func(d *doc) { d.Detail.Parties = append(d.Detail.Parties, p) }
 	}
+	means := func(codes ...string) func(*doc) { return func(d *doc) { d.Detail.Invoice.PaymentMeans = codes } }
 	factor := payee(documents.Party{Name: "Factor Bank"})
 	for name, c := range map[string]struct {
 		first, second func(*doc)
 		want          string
 	}{
-		"new payee":            {nil, factor, "payee"},
-		"new payee by GLN":     {nil, payee(documents.Party{ID: gln("9520009000014")}), "payee"},
-		"another payee":        {factor, payee(documents.Party{Name: "Other Bank"}), "payee"},
-		"same payee":           {factor, factor, ""},
-		"payee omitted":        {factor, nil, ""},
-		"supplier as payee":    {nil, payee(documents.Party{Name: "ACME GmbH"}), ""},
-		"another buyer":        {nil, func(d *doc) { d.Detail.Parties[1] = documents.Party{Role: "buyer", TaxID: "DE111111111"} }, "buyer"},
-		"buyer's trading name": {nil, func(d *doc) { d.Buyer.Name, d.Detail.Parties[1] = "Shop", documents.Party{Role: "buyer"} }, ""},
-		"another due date":     {nil, func(d *doc) { d.DueDate = "2026-12-28" }, "due date"},
-		"no due date":          {nil, func(d *doc) { d.DueDate = "" }, ""},
-		"another item":         {nil, func(d *doc) { d.Lines[0].GTIN = "33" }, "item"},
+		"new payee":             {nil, factor, "parties.payee"},
+		"new payee by GLN":      {nil, payee(documents.Party{ID: gln("9520009000014")}), "parties.payee"},
+		"another payee":         {factor, payee(documents.Party{Name: "Other Bank"}), "parties.payee"},
+		"same payee":            {factor, factor, ""},
+		"payee omitted":         {factor, nil, ""},
+		"supplier as payee":     {nil, payee(documents.Party{Name: "ACME GmbH"}), ""},
+		"another buyer":         {nil, func(d *doc) { d.Detail.Parties[1] = documents.Party{Role: "buyer", TaxID: "DE111111111"} }, "buyer"},
+		"buyer's trading name":  {nil, func(d *doc) { d.Detail.Parties[1].Name = "Shop" }, ""},
+		"another due date":      {nil, func(d *doc) { d.DueDate = "2026-12-28" }, "due_date"},
+		"no due date":           {nil, func(d *doc) { d.DueDate = "" }, ""},
+		"another order":         {nil, func(d *doc) { d.OrderReference = "PO-8" }, "order_reference"},
+		"another transfer code": {nil, means("30"), ""},
+		"direct debit":          {nil, means("59"), "payment_means"},
+		"direct debit added":    {means(), means("49"), "payment_means"},
+		"transfer added":        {means(), nil, ""},
+		"another item":          {nil, func(d *doc) { d.Lines[0].GTIN = "33" }, "lines.gtin"},
 		"half at twice the price": {nil, func(d *doc) {
 			d.Lines[0].Quantity, d.Lines[0].Unit, d.Lines[0].Price = number("5"), "H87", number("4")
-		}, "quantity, price"},
+		}, "lines.quantity"},
 		"cartons":                   {nil, func(d *doc) { d.Lines[0].Quantity, d.Lines[0].Unit, d.Lines[0].Price = number("1"), "CT", number("20") }, ""},
 		"price before an allowance": {nil, func(d *doc) { d.Lines[0].Price = number("2.50") }, ""},
 		"reordered without items":   {nil, func(d *doc) { d.Lines[0].GTIN, d.Lines[1].GTIN = "", ""; slices.Reverse(d.Lines) }, ""},
 	} {
-		var sides [2]*facts.Facts
+		var sides [2]*identity.Facts
 		for i, change := range []func(*doc){c.first, c.second} {
-			d := invoice()
+			d := invoice([]string{"INVOIC", "UBL-INVOICE"}[i])
 			if change != nil {
 				change(d)
 			}
-			sides[i] = facts.Of(d)
+			sides[i] = identity.Of(d)
 		}
-		if got := strings.Join(facts.Unapplied(sides[0], sides[1]), ", "); got != c.want {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
+		r := identity.Compare(sides[0], sides[1], identity.OwnPartner)
+		var got []string
+		for _, change := range r.Changes {
+			got = append(got, change.Field)
 		}
-		r := facts.Result("EDIFACT", "UBL", []facts.Pair{{Before: sides[0], After: sides[1]}})
-		if r.Counts.MessagesEqual != 1 || !strings.HasSuffix(r.Headline, c.want) {
-			t.Errorf("%s: comparison %+v", name, r)
+		if !slices.Equal(got, strings.Fields(c.want)) || (r.Verdict == identity.Same) != (c.want == "") {
+			t.Errorf("%s: %s with changes %v, want %q", name, r.Verdict, got, c.want)
+		}
+	}
+}
+
+func TestAccountInFreeTextIsAPaymentChangeWithinOneFormat(t *testing.T) {
+	t.Parallel()
+	noting := func(text string) *identity.Facts {
+		return identity.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
+			Detail: documents.Detail{Texts: []documents.Text{{Text: text}}}})
+	}
+	for text, want := range map[string]bool{"Thank you": false, "Pay to DE89 3704 0044 0532 0130 00": true} {
+		if got := identity.MovesPayment(identity.Diff(noting("Thanks"), noting(text))); got != want {
+			t.Errorf("%q: moves payment = %t", text, got)
 		}
 	}
 }

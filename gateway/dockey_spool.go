@@ -2,34 +2,26 @@ package gateway
 
 import (
 	"bufio"
-	"encoding/binary"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/admission"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/identity"
 )
-
-// identity holds the digests by which the document key check knows a message. It is zero for a message that has no
-// document.
-type identity struct {
-	key     [32]byte // documents.Document.GuardKey
-	content [32]byte // documents.Document.GuardContent
-	copy    [32]byte // documents.Document.ContentWithoutNumberAndDate
-	number  uint64   // documents.Document.NumberHash
-}
-
-// identitySize is the length of an encoded identity. In a file, the encoded profile follows it.
-const identitySize = 3*32 + 8
 
 // readAhead is how much of the file is read at once during a sequential pass.
 const readAhead = 64 << 10
 
-// identities holds the identity and profile of each message of an interchange, in order. They are in memory, or in
+// identities holds the digests, summary and profile of each message of an interchange, in order. They are in memory, or in
 // an unlinked file when the interchange is too large to keep its documents.
 type identities struct {
-	kept []identity
-	docs []*documents.Document // parallel to kept
+	kept      []digests
+	summaries []*identity.Facts     // parallel to kept
+	docs      []*documents.Document // parallel to kept
+	classes   []*docclass.Class     // indexed by messageResult.class
 
 	file  *identityFile
 	first int64   // file offset of the first record
@@ -61,21 +53,16 @@ func (in *deliveryState) spoolIdentities(p *part, dir string) error {
 }
 
 // add appends the next message. d is nil if the message has no document.
-func (x *identities) add(d *documents.Document) error {
-	var id identity
-	if d != nil {
-		id = identity{d.GuardKey(), d.GuardContent(), d.ContentWithoutNumberAndDate(), d.NumberHash()}
-	}
+func (x *identities) add(id digests, summary *identity.Facts, d *documents.Document) error {
 	if x.file == nil {
-		x.kept, x.docs = append(x.kept, id), append(x.docs, d)
+		x.kept, x.summaries, x.docs = append(x.kept, id), append(x.summaries, summary), append(x.docs, d)
 		return nil
 	}
 	f := x.file
-	f.record = append(append(append(f.record[:0], id.key[:]...), id.content[:]...), id.copy[:]...)
-	f.record = binary.BigEndian.AppendUint64(f.record, id.number)
+	f.record = id.append(f.record[:0])
 	if d != nil {
 		profile := d.Profile()
-		f.record = profile.Append(f.record)
+		f.record = profile.Append(summary.AppendSummary(f.record))
 	}
 	f.size += int64(len(f.record))
 	x.ends = append(x.ends, f.size)
@@ -96,8 +83,25 @@ func (x *identities) filled() error {
 	return nil
 }
 
-// at returns the identity of message i.
-func (x *identities) at(i int) (id identity, err error) {
+// classIndex returns the index of a class in x.classes, adding it if necessary.
+func (x *identities) classIndex(name string) uint8 {
+	i := slices.IndexFunc(x.classes, func(c *docclass.Class) bool { return c.Name == name })
+	if i < 0 {
+		i, x.classes = len(x.classes), append(x.classes, docclass.Of(name))
+	}
+	return uint8(i)
+}
+
+// class returns the class of the document of message i. A message without a document counts as generic.
+func (p *part) class(i int) *docclass.Class {
+	if r := &p.results[i]; r.mapped {
+		return p.ids.classes[r.class]
+	}
+	return docclass.Of(docclass.Generic)
+}
+
+// at returns the digests of message i.
+func (x *identities) at(i int) (id digests, err error) {
 	if x.file == nil {
 		return x.kept[i], nil
 	}
@@ -105,7 +109,20 @@ func (x *identities) at(i int) (id identity, err error) {
 	if err != nil {
 		return id, err
 	}
-	return identity{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), binary.BigEndian.Uint64(b[96:])}, nil
+	return parseDigests(b), nil
+}
+
+// summary returns the summary of message i, which must have a document. The caller must not change it.
+func (x *identities) summary(i int) (*identity.Facts, error) {
+	if x.file == nil {
+		return x.summaries[i], nil
+	}
+	b, err := x.record(i)
+	if err != nil {
+		return nil, err
+	}
+	f, _, err := identity.ParseSummary(b[digestsSize:])
+	return f, err
 }
 
 // profile returns the profile of message i, which must have a document.
@@ -117,7 +134,11 @@ func (x *identities) profile(i int) (documents.Profile, error) {
 	if err != nil {
 		return documents.Profile{}, err
 	}
-	return documents.ParseProfile(b[identitySize:])
+	_, rest, err := identity.ParseSummary(b[min(len(b), digestsSize):])
+	if err != nil {
+		return documents.Profile{}, err
+	}
+	return documents.ParseProfile(rest)
 }
 
 func (x *identities) start(i int) int64 {

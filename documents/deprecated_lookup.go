@@ -8,6 +8,8 @@ import (
 )
 
 // Numbered is a stored document that was found by its number.
+//
+// Deprecated: Use [QueueCandidates].
 type Numbered struct {
 	Profile
 	Partner       string
@@ -18,6 +20,8 @@ type Numbered struct {
 }
 
 // NumberRef identifies all of a partner's documents that have a given number.
+//
+// Deprecated: Use [QueueCandidates].
 type NumberRef struct{ Partner, Number string }
 
 const numberedColumns = `document_id, test, class, type_code, number, issue_date, function_code, issuer_id, issuer_scheme,
@@ -26,6 +30,8 @@ const numberedColumns = `document_id, test, class, type_code, number, issue_date
 // QueueNumbered queues a lookup of every document, live or not, that has one of the given numbers. Line breaks in
 // stored numbers are ignored. QueueNumbered calls found for each document, in no particular order, with the index of
 // the matching element of refs.
+//
+// Deprecated: Use [QueueCandidates].
 func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered)) {
 	if len(refs) == 0 {
 		return

@@ -1,0 +1,69 @@
+package dedup
+
+import (
+	"encoding/json"
+
+	"github.com/google/uuid"
+)
+
+// Suspicion says why a document was held.
+type Suspicion struct {
+	Message int      `json:"message_index"` // in the interchange, counted from 0
+	Number  string   `json:"number"`
+	Code    string   `json:"code"`
+	Text    string   `json:"text"`
+	Reasons []Reason `json:"reasons"`
+	Earlier *Earlier `json:"earlier,omitempty"` // nil if no stored document is involved
+}
+
+// Reason is one piece of evidence for a Suspicion. Its text contains no amount and no account number.
+type Reason struct {
+	Code string `json:"code"`
+	Text string `json:"text"`
+}
+
+// Earlier identifies the stored document that a held one was compared with. It may belong to another partner.
+type Earlier struct {
+	Partner string    `json:"partner"`
+	ID      uuid.UUID `json:"document_id"`
+	Number  string    `json:"number"`
+}
+
+// Review holds what an operator needs to judge an alert without opening its payloads. It is zero for an alert that an
+// earlier release opened.
+type Review struct {
+	// Changes lists the kinds of value that differ, as sorted facets of package compare. It is empty if the payloads
+	// were not compared.
+	Changes    []string    `json:"changes,omitempty"`
+	Suspicions []Suspicion `json:"suspicions,omitempty"` // for the first held documents
+
+	// Confidential is set if the partner must not learn why its documents were held.
+	Confidential bool `json:"confidential,omitempty"`
+}
+
+// NotCompared is an element of Review.Changes: some held document could not be compared with an earlier one.
+const NotCompared = "not_compared"
+
+// Review returns the review data of the alert.
+func (a *Alert) Review() Review {
+	var r Review
+	if json.Unmarshal(a.Detail, &r) != nil {
+		return Review{}
+	}
+	return r
+}
+
+// SetReview adds review data to a new alert. Call it after SetHeld or SetClasses.
+func (a *Alert) SetReview(r Review) {
+	if a.Detail == nil {
+		a.SetClasses([]string{a.Class})
+	}
+	detail := map[string]json.RawMessage{}
+	added, err := json.Marshal(r)
+	if err != nil || json.Unmarshal(a.Detail, &detail) != nil || json.Unmarshal(added, &detail) != nil {
+		return // unreachable: both are objects that this package has encoded
+	}
+	if merged, err := json.Marshal(detail); err == nil {
+		a.Detail = merged
+	}
+}

@@ -1,0 +1,35 @@
+package checks
+
+// The findings that the gateway raises from its own records, rather than from the message alone.
+const (
+	PossibleDuplicate = "possible-duplicate"
+	NewBankAccount    = "new-bank-account"
+	RecipientUnknown  = "recipient-unknown"
+)
+
+// Hold is the action that holds a document for review. It applies only to the accounts-payable checks.
+const Hold = "hold"
+
+var gatewayChecks = []Check{
+	{PossibleDuplicate, "warning", "26", duplicate, "A live invoice with another number has the same supplier, date, total and lines. The partner does not see this finding. It can be set to `hold`, but not to `refuse`."},
+	{NewBankAccount, "warning", "12", incorrect, "A known supplier uses a bank account for the first time. The partner does not see this finding. It can be set to `hold`, but not to `refuse`."},
+	{RecipientUnknown, "warning", "7", notMatching, "An XML document is addressed to another company. It is rejected only if `checks` names this code."},
+	{More, "note", "", "", "At most 50 errors and 50 other findings are listed. This note reports how many were omitted. The first finding with each code is always listed."},
+}
+
+// Actions returns the actions that a policy can assign to a code.
+func Actions(code string) []string {
+	if code == PossibleDuplicate || code == NewBankAccount {
+		return []string{Off, Note, Hold}
+	}
+	return Consequences
+}
+
+// Inherited returns the action for a code that a policy does not name, given the policy's default. A default of refuse
+// does not extend to the gateway's findings, because a valid message can have them.
+func Inherited(code, action string) string {
+	if action == Refuse && (code == PossibleDuplicate || code == NewBankAccount || code == RecipientUnknown) {
+		return Note
+	}
+	return action
+}

@@ -1,0 +1,134 @@
+package documents
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// NumberForms returns the normalised forms of a document number: in upper case, without leading zeros, and with ASCII
+// letters and digits only. Two numbers may be spellings of one if they have a form in common.
+//
+// Most numbers have one form. One like 2026-0815 has two, 20260815 and 2026815, because a respelling may drop either
+// the separator or the zero.
+func NumberForms(number string) []string {
+	joined, split := normalNumber(number, false), normalNumber(number, true)
+	if joined == split {
+		return []string{joined}
+	}
+	return []string{joined, split}
+}
+
+// normalNumber computes joinedNumber or, if a separator ends a group of digits, splitNumber.
+func normalNumber(number string, separatorEndsGroup bool) string {
+	form, inDigits := make([]byte, 0, 64), false
+	for i := range len(number) {
+		switch c := number[i]; {
+		case c == '0' && !inDigits:
+		case c >= '0' && c <= '9':
+			form, inDigits = append(form, c), true
+		case c|0x20 >= 'a' && c|0x20 <= 'z':
+			form, inDigits = append(form, c&^0x20), false
+		case separatorEndsGroup:
+			inDigits = false
+		}
+	}
+	if len(form) == 0 {
+		return "0"
+	}
+	return string(form)
+}
+
+// The expressions of the indexes on NumberForms. The database computes them, so they cover the documents of every
+// release. The second index holds only the numbers that can have a second form.
+const (
+	joinedNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
+	splitNumber  = `regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+', '', 'g')`
+	hasSplit     = `number ~ '[0-9][^0-9A-Za-z]+0'`
+)
+
+// Candidate is a stored document that was found by its number. Its Document has no lines or packages, and only the
+// parties, references and dates of its detail.
+type Candidate struct {
+	Document
+	Partner       string
+	MessageID     string // key of the interchange that contained it
+	MessageIndex  int    // index in that interchange, counted from 0
+	MessageSHA256 [32]byte
+	Stamp         string
+	Received      time.Time
+	Key           uuid.UUID // see Stored.Key
+	Lineage       [32]byte  // see Row.Lineage
+	Live          bool      // not replaced, not cancelled, and not a cancellation
+}
+
+const candidateColumns = `partner_id, document_id, test, class, type_code, number, issue_date, function_code, message_type,
+	issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency, payable, tax_inclusive, tax_exclusive,
+	line_count, package_count, detail, message_id, message_index, message_sha256, stamp, received_at, erp_key, lineage_key, superseded_by,
+	cancelled_by`
+
+// QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given NumberForms
+// or correct a document that has. It calls found with the index of the form, in no particular order, and possibly more
+// than once for a document.
+func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidate)) {
+	if len(forms) == 0 {
+		return
+	}
+	var form columns.Column
+	for _, f := range forms {
+		form.Text(f)
+	}
+	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselect hides the array length
+	// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
+	columns.Queue(b, `
+		select k.place, d.partner_id, d.document_id, d.test, d.class, d.type_code, d.number,
+			to_char(d.issue_date::timestamp, 'YYYY-MM-DD'), d.function_code, d.message_type, d.issuer_id, d.issuer_scheme,
+			d.supplier_id, d.supplier_name, d.order_reference, d.currency, d.payable, d.tax_inclusive, d.tax_exclusive,
+			d.line_count, d.package_count, d.detail->'parties', d.detail->'references', d.detail->'dates', d.message_id, d.message_index,
+			d.message_sha256, d.stamp, d.received_at, coalesce(d.erp_key, d.document_id), d.lineage_key,
+			d.superseded_by is null and d.cancelled_by is null
+		from unnest((select $1::text[])) with ordinality as k (form, place)
+		cross join lateral (
+			select `+candidateColumns+` from document where `+joinedNumber+` = k.form collate "C"
+			union all
+			select `+candidateColumns+` from document where `+hasSplit+` and `+splitNumber+` = k.form collate "C"
+			union all
+			select `+candidateColumns+` from document where cited_number = k.form collate "C"
+			offset 0) d`, &form,
+	).Query(func(rows pgx.Rows) error {
+		defer rows.Close()
+		for rows.Next() {
+			var place int
+			var c Candidate
+			var parties, references, dates, digest, lineage []byte
+			t := &c.Totals
+			if err := rows.Scan(&place, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
+				&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
+				orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
+				&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
+				&c.Received, &c.Key, &lineage, &c.Live); err != nil {
+				return err
+			}
+			for _, part := range [...]struct {
+				text []byte
+				into any
+			}{{parties, &c.Detail.Parties}, {references, &c.Detail.References}, {dates, &c.Detail.Dates}} {
+				if part.text == nil {
+					continue
+				}
+				if err := json.Unmarshal(part.text, part.into); err != nil {
+					return err
+				}
+			}
+			copy(c.MessageSHA256[:], digest)
+			copy(c.Lineage[:], lineage)
+			c.Live = c.Live && c.Revision() != RevisionCancel
+			found(place-1, &c)
+		}
+		return rows.Err()
+	})
+}

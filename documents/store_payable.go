@@ -1,0 +1,118 @@
+package documents
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// This file has the statements of the accounts-payable checks. Their digests include the organisation, so the lookups
+// span its partners and no others.
+
+// Twin is a live invoice that has a given Row.Fingerprint.
+type Twin struct {
+	Partner string
+	ID      uuid.UUID
+	Number  string
+}
+
+// QueuePayableLookup queues a lookup of one live invoice for each fingerprint, and of the digests that
+// QueueAccountUses has recorded. Both share a statement, because every invoice needs both.
+func QueuePayableLookup(b *pgx.Batch, fingerprints, digests []int64, twin func(fingerprint int64, t Twin), known func(digest int64)) {
+	if len(fingerprints)+len(digests) == 0 {
+		return
+	}
+	// See QueueCandidates for the subselects.
+	columns.Queue(b, `
+		select k.digest, d.partner_id, d.document_id, d.number
+		from unnest((select $1::int8[])) as k (digest)
+		cross join lateral (
+			select partner_id, document_id, number from document
+			where fingerprint = k.digest and superseded_by is null and cancelled_by is null limit 1) d
+		union all
+		select k.digest, null, null, null
+		from unnest((select $2::int8[])) as k (digest)
+		where exists (select from supplier_account a where a.digest = k.digest offset 0)`,
+		int8Column(fingerprints), int8Column(digests),
+	).Query(func(rows pgx.Rows) error {
+		var digest int64
+		var id *uuid.UUID
+		var t Twin
+		_, err := pgx.ForEachRow(rows, []any{&digest, orEmpty{&t.Partner}, &id, orEmpty{&t.Number}}, func() error {
+			if id == nil {
+				known(digest)
+			} else {
+				t.ID = *id
+				twin(digest, t)
+			}
+			return nil
+		})
+		return err
+	})
+}
+
+func int8Column(values []int64) *columns.Column {
+	var c columns.Column
+	for _, v := range values {
+		c.Int8(v)
+	}
+	return &c
+}
+
+// QueueAccountUses records digests of suppliers and of their bank accounts as known. document is an invoice of the
+// transaction that records them. It makes the rows unique, so concurrent transactions do not wait for each other.
+func QueueAccountUses(b *pgx.Batch, partner string, document uuid.UUID, digests []int64) {
+	columns.Queue(b, `
+		insert into supplier_account (partner_id, document_id, digest) select $1::text, $2::uuid, unnest($3::int8[])`,
+		partner, document, int8Column(digests))
+}
+
+// Unscreened selects the invoices of one issuer that an earlier release stored. They have no fingerprint, and their
+// accounts are not recorded.
+type Unscreened struct {
+	Partner, Issuer string
+	Date            string // if not empty, only live invoices of this date and total are selected
+	Total           Number // the amount due, or else the total with tax
+}
+
+// QueueUnscreened queues a lookup of at most limit invoices for each selection, newest first.
+func QueueUnscreened(b *pgx.Batch, list []Unscreened, limit int, found func(i int, id uuid.UUID)) {
+	if len(list) == 0 {
+		return
+	}
+	var partner, issuer, date, total columns.Column
+	for _, u := range list {
+		partner.Text(u.Partner)
+		issuer.Text(u.Issuer)
+		date.Day(u.Date)
+		addNumber(&total, u.Total)
+	}
+	columns.Queue(b, `
+		select k.place, d.document_id
+		from unnest((select $1::text[]), (select $2::text[]), (select $3::date[]), (select $4::numeric[]))
+			with ordinality as k (partner_id, issuer_id, day, total, place)
+		cross join lateral (
+			select d.document_id from document d
+			where d.erp_key is null and d.class = 'invoice' and d.partner_id = k.partner_id collate "C"
+				and left(d.issuer_id, 100) = left(k.issuer_id, 100)
+				and d.issue_date between coalesce(k.day, '-infinity') and coalesce(k.day, 'infinity')
+				and (k.day is null or coalesce(d.payable, d.tax_inclusive) = k.total and d.superseded_by is null and d.cancelled_by is null)
+			order by d.issue_date desc limit (select $5::int)) d`, &partner, &issuer, &date, &total, limit,
+	).Query(func(rows pgx.Rows) error {
+		var place int
+		var id uuid.UUID
+		_, err := pgx.ForEachRow(rows, []any{&place, &id}, func() error {
+			found(place-1, id)
+			return nil
+		})
+		return err
+	})
+}
+
+// LoadHeaders returns those of the given documents that exist, with their detail but without lines and packages.
+func LoadHeaders(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]Stored, error) {
+	return load(ctx, q, partner, ids, WithDetail)
+}

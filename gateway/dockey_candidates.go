@@ -1,0 +1,310 @@
+package gateway
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/identity"
+	"github.com/edigw/edigw/internal/pgtx"
+)
+
+// This file loads and locks what the slow path needs: the candidates of each number group, and their stored keys.
+
+const (
+	// maxComparedLines bounds the lines and packages of a document that is compared as a whole. A larger one is
+	// compared by its summary, which can only make a hold more likely.
+	maxComparedLines = 50_000
+	// documentsPerLoad bounds the stored documents that are in memory at once.
+	documentsPerLoad = 100
+)
+
+// candidate is a posted document that may be the same as a message.
+type candidate struct {
+	Partner string
+	ID      uuid.UUID
+	key     uuid.UUID // its document key
+	facts   *identity.Facts
+	guard   *dedup.Guard // the key that lists it; nil for another partner's document, which is never changed
+	wasLive bool         // when it was read
+	booked  documents.Reported
+
+	posted post // its message, if this transaction posts it
+
+	// If an earlier transaction posted it:
+	keys          [3][32]byte // the stored keys that may list it
+	rows          int         // its lines and packages
+	messageID     string
+	messageIndex  int
+	messageSHA256 [32]byte
+	reread        bool // its payload was read again, or that was tried
+}
+
+func newCandidate(d *documents.Candidate) *candidate {
+	c := &candidate{Partner: d.Partner, ID: d.ID, key: d.Key, facts: identity.Summarise(&d.Document), wasLive: d.Live,
+		rows: d.LineCount + d.PackageCount, messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256}
+	c.facts.Sender, c.facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.facts.Format, d.Stamp, d.Received)
+	return c
+}
+
+func (c *candidate) live() bool {
+	if c.guard == nil {
+		return c.wasLive
+	}
+	_, ended := c.guard.Ends[c.ID]
+	return !ended
+}
+
+// separateKey returns the stored key of a message whose own key lists only other documents, as when the vendors of a
+// hub are known only by name.
+func (x *message) separateKey() dedup.GuardRef {
+	return dedup.GuardRef{Partner: x.r.p.owner.ID, Key: sha256.Sum256(slices.Concat(x.key[:], x.content[:]))}
+}
+
+// load reads the candidates of the groups, then locks and reads their stored keys and those of the messages.
+func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
+	type groupNumber struct {
+		number string
+		group  int
+	}
+	type groupPartner struct {
+		partner string
+		group   int
+	}
+	var claimed []dedup.GuardRef
+	var numbers []string
+	var groupOf []int // parallel to numbers
+	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
+	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
+	err := m.eachMessage(func(x *message) error {
+		group := m.pl.keyCheck.groups[x.group]
+		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
+			claimed = append(claimed, x.ownRef())
+		}
+		if x.facts.Number == "" {
+			return nil
+		}
+		if former, differs := x.profile.FormerKey(); differs {
+			keys[dedup.GuardRef{Partner: x.r.p.owner.ID, Key: former}] = true
+		}
+		for _, number := range x.facts.Lookups() {
+			if n := (groupNumber{number, x.group}); !asked[n] {
+				asked[n], numbers, groupOf = true, append(numbers, number), append(groupOf, x.group)
+			}
+		}
+		for partner := range x.partners {
+			if own[groupPartner{partner, x.group}] = true; group.imported {
+				as := x.importedAs()
+				for _, key := range slices.Concat(as.BySender, as.Probable) {
+					probes[dedup.GuardRef{Partner: partner, Key: key}] = true
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	// The claims are withdrawn, because a message may turn out to belong to another key. The number locks stay.
+	dedup.QueueGuardRelease(s.Batch, claimed)
+	probed := slices.Collect(maps.Keys(probes))
+	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
+	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
+		c, group := newCandidate(d), groupOf[i]
+		if m.candidates[group] = append(m.candidates[group], c); own[groupPartner{d.Partner, group}] {
+			profile := d.Profile()
+			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
+			for _, key := range c.keys {
+				keys[dedup.GuardRef{Partner: d.Partner, Key: key}] = true
+			}
+		}
+	})
+	if err := s.Flush(ctx); err != nil {
+		return fmt.Errorf("look up documents by number: %w", err)
+	}
+	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
+	dedup.QueueGuardLock(s.Batch, refs)
+	dedup.QueueGuardRead(s.Batch, refs, m.guards)
+	if err := s.Flush(ctx); err != nil {
+		return fmt.Errorf("lock document keys: %w", err)
+	}
+	m.linkCandidates()
+	if err := m.lockBooked(s.Batch); err != nil {
+		return err
+	}
+	// A decision can void a document without locking its key. It is then ordered after this transaction.
+	queueEnds(s.Batch, m.guards)
+	return wrap("read document states", s.Flush(ctx))
+}
+
+// linkCandidates gives the partner's own candidates their keys, and sorts all candidates from oldest to newest. It
+// drops those whose key has been purged: they are outside the deduplication window.
+func (m *matcher) linkCandidates() {
+	type entry struct {
+		guard   *dedup.Guard
+		content [32]byte
+	}
+	listed := map[uuid.UUID]entry{}
+	for _, gd := range m.guards {
+		for i, id := range gd.Documents {
+			listed[id] = entry{gd, gd.Contents[i]}
+		}
+	}
+	for group, list := range m.candidates {
+		list = slices.DeleteFunc(list, func(c *candidate) bool {
+			if c.keys == [3][32]byte{} {
+				return false
+			}
+			c.guard, c.facts.Content = listed[c.ID].guard, listed[c.ID].content
+			return c.guard == nil
+		})
+		slices.SortFunc(list, func(a, b *candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+		m.candidates[group] = slices.CompactFunc(list, func(a, b *candidate) bool { return a.ID == b.ID })
+	}
+}
+
+// lockBooked finds the invoices that a correction may end and that the ERP has booked. It locks their rows, so a report
+// that arrives meanwhile waits and then sees the correction.
+func (m *matcher) lockBooked(b *pgx.Batch) error {
+	wanted := map[string]map[uuid.UUID][]*candidate{} // by partner
+	err := m.eachMessage(func(x *message) error {
+		if !x.revises() || !x.class().Payable {
+			return nil
+		}
+		for _, c := range m.candidates[x.group] {
+			if c.wasLive && c.Partner == x.r.p.owner.ID {
+				want(wanted, c)
+			}
+		}
+		return nil
+	})
+	for _, partner := range slices.Sorted(maps.Keys(wanted)) {
+		documents.QueueInBooks(b, partner, slices.Collect(maps.Keys(wanted[partner])), func(id uuid.UUID, _ string, r documents.Report) {
+			for _, c := range wanted[partner][id] {
+				c.booked = r.Is
+			}
+		})
+	}
+	return err
+}
+
+// want adds c to a set of candidates by partner and document. One document can be a candidate in several groups.
+func want(wanted map[string]map[uuid.UUID][]*candidate, c *candidate) {
+	if wanted[c.Partner] == nil {
+		wanted[c.Partner] = map[uuid.UUID][]*candidate{}
+	}
+	if list := wanted[c.Partner][c.ID]; !slices.Contains(list, c) {
+		wanted[c.Partner][c.ID] = append(list, c)
+	}
+}
+
+// queueEnds reads which documents of the keys are void, into Guard.Ends.
+func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
+	of := map[uuid.UUID]*dedup.Guard{}
+	var partners []string
+	var ids []uuid.UUID
+	for _, gd := range guards {
+		for _, d := range gd.Documents {
+			of[d] = gd
+			partners, ids = append(partners, gd.Partner), append(ids, d)
+		}
+	}
+	if len(ids) == 0 {
+		return
+	}
+	documents.QueueEnded(b, partners, ids, func(d documents.Ended) {
+		gd := of[d.ID]
+		end := dedup.End{Superseded: d.Superseded, Cancelled: d.CancelledBy != nil, Cancellation: d.Cancellation, Stamp: d.Stamp}
+		end.Decided = end.Cancelled && !slices.Contains(gd.Documents, *d.CancelledBy)
+		gd.Over(d.ID, end)
+	})
+}
+
+// loadWhole replaces the summaries of the stored candidates that are not clearly different by their whole facts. These
+// come from the stored documents, so no payload is needed.
+func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
+	wanted := map[string]map[uuid.UUID][]*candidate{} // by partner
+	err := m.eachMessage(func(x *message) error {
+		if m.withSameContent(x) != nil {
+			return nil
+		}
+		for _, c := range m.candidates[x.group] {
+			scope, ok := m.g.scopeOf(x.r.p.owner, c.Partner)
+			if ok && c.rows <= maxComparedLines && identity.Compare(c.facts, x.facts, scope).Verdict != identity.Different {
+				want(wanted, c)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for partner, candidates := range wanted {
+		load := func(ids []uuid.UUID) error {
+			stored, err := documents.Load(ctx, s.Conn, partner, ids)
+			for i := range stored {
+				for _, c := range candidates[stored[i].ID] {
+					whole := identity.Of(&stored[i].Document)
+					whole.Content, whole.Sender, whole.Sent = c.facts.Content, c.facts.Sender, c.facts.Sent
+					c.facts = whole
+				}
+			}
+			return wrap("read the earlier documents", err)
+		}
+		var ids []uuid.UUID
+		lines := 0
+		for id, list := range candidates {
+			if ids, lines = append(ids, id), lines+list[0].rows; len(ids) == documentsPerLoad || lines >= maxComparedLines {
+				if err := load(ids); err != nil {
+					return err
+				}
+				ids, lines = nil, 0
+			}
+		}
+		if len(ids) > 0 {
+			if err := load(ids); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// factsOfDocument returns the whole facts of d, or its summary if it is too large.
+func factsOfDocument(d *documents.Document) *identity.Facts {
+	if len(d.Lines)+len(d.Packages) > maxComparedLines {
+		return identity.Summarise(d)
+	}
+	return identity.Of(d)
+}
+
+// wholeFacts returns the whole facts of a message, given its summary.
+func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, error) {
+	if summary.Whole() || summary.LineCount > maxComparedLines {
+		return summary, nil
+	}
+	var d *documents.Document
+	if part := p.r.p; part.ids.file == nil {
+		d = part.ids.docs[p.i]
+	} else { // without the partner's checks, whose rejection may have been waived
+		body, err := part.format.Again(part.payload, part.ic, part.read)(p.i)
+		if err == nil {
+			d, _, err = m.g.mapMessage(part, p.i, body)
+		}
+		if d == nil {
+			return nil, errors.Join(fmt.Errorf("read message %d of %s again", p.i+1, part.key.ID), err)
+		}
+	}
+	f := factsOfDocument(d)
+	p.r.p.setOrigin(f)
+	return f, nil
+}

@@ -1,0 +1,100 @@
+package gateway
+
+import (
+	"encoding/binary"
+	"hash/fnv"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/identity"
+	"github.com/edigw/edigw/partners"
+)
+
+// digests holds the fixed-size values by which the document check knows a message. It is zero for a message that has
+// no document.
+type digests struct {
+	key         [32]byte  // the stored key; see documents.Document.GuardKey
+	content     [32]byte  // documents.Document.GuardContent
+	copy        [32]byte  // documents.Document.ContentWithoutNumberAndDate
+	documentKey uuid.UUID // identity.Facts.DocumentKey, unless another document has taken it
+	number      uint64    // the first of numberHashes
+	fingerprint int64     // identity.Facts.Fingerprint
+	moreNumbers bool      // numberHashes has more than one element
+}
+
+// digestsSize is the length of encoded digests. In a file, the encoded summary and profile follow them.
+const digestsSize = 3*32 + 16 + 8 + 8 + 1
+
+func (d *digests) append(b []byte) []byte {
+	b = append(append(append(append(b, d.key[:]...), d.content[:]...), d.copy[:]...), d.documentKey[:]...)
+	b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, d.number), uint64(d.fingerprint))
+	if d.moreNumbers {
+		return append(b, 1)
+	}
+	return append(b, 0)
+}
+
+func parseDigests(b []byte) digests {
+	return digests{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), uuid.UUID(b[96:]), binary.BigEndian.Uint64(b[112:]),
+		int64(binary.BigEndian.Uint64(b[120:])), b[128] == 1}
+}
+
+// identify returns the digests and the summary of d, the document of message i.
+func (p *part) identify(i int, b *edi.Body, d *documents.Document) (digests, *identity.Facts) {
+	f, owner := identity.Summarise(d), ownerOf(p.owner)
+	p.setOrigin(f)
+	hashes := numberHashes(f)
+	id := digests{key: d.GuardKey(), content: d.GuardContent(), copy: d.ContentWithoutNumberAndDate(), number: hashes[0],
+		documentKey: f.DocumentKey(owner, 0), fingerprint: f.Fingerprint(owner, d), moreNumbers: len(hashes) > 1}
+	if docclass.Of(d.Class).Former == docclass.Generic && b.XML == nil {
+		if generic, _ := documents.Generic(p.ic, i, b); generic != nil {
+			id.key = generic.GuardKey()
+		}
+	}
+	return id, f
+}
+
+// setOrigin adds what the envelope says to the facts of one of p's documents.
+func (p *part) setOrigin(f *identity.Facts) {
+	f.Sender, f.Sent = dedup.SenderOf(p.key.ID), sentOn(f.Format, p.ic.Date, p.arrival.Now)
+	profile, d := documents.Profile{Number: f.Number}, &p.ic.Delimiters
+	if numbers := profile.Numbers(d.Component, d.Repetition); len(numbers) > 1 {
+		f.Cut = numbers[1]
+	}
+}
+
+// sentOn returns the day on which a document was sent. stamp begins with the date of its interchange. XML often has no
+// envelope, so the day of receipt serves.
+func sentOn(format documents.Format, stamp string, received time.Time) string {
+	if format == documents.FormatUBL || format == documents.FormatCII || len(stamp) < 8 {
+		return received.UTC().Format(time.DateOnly)
+	}
+	return writtenDay(stamp[:8])
+}
+
+func ownerOf(p *partners.Partner) identity.Owner {
+	return identity.Owner{Organisation: p.Organisation, Partner: p.ID}
+}
+
+// numberHashes returns the hashes of the numbers that must be locked before f is posted. Two documents that may be the
+// same have one in common. The hashes are the same in every process.
+func numberHashes(f *identity.Facts) []uint64 {
+	numbers := f.Numbers()
+	if len(numbers) == 0 {
+		numbers = []string{string(f.Content[:])}
+	}
+	hashes := make([]uint64, len(numbers))
+	for i, number := range numbers {
+		h := fnv.New64a()
+		b := strconv.AppendBool(append(make([]byte, 0, 64), docclass.Of(f.Class).KeyClass()...), f.Test)
+		_, _ = h.Write(append(b, number...)) // a hash never fails
+		hashes[i] = h.Sum64()
+	}
+	return hashes
+}

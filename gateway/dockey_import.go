@@ -1,0 +1,92 @@
+package gateway
+
+import (
+	"slices"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
+)
+
+// An imported document is only a set of digests, so it cannot be compared. A message that has its exact key is
+// absorbed, and one that resembles it is held.
+
+// anyIssuer is the issuer of the resemblance key that every imported number has.
+const anyIssuer = "\x00any"
+
+// resemblanceKeys returns, for each issuer, keys that are the same for every spelling of a number and for every type
+// with the same effect. The issuer "" stands for a number that was imported without one.
+func resemblanceKeys(class, typeCode, number, date string, test bool, issuers ...string) (keys [][32]byte) {
+	if docclass.Of(class).Payable {
+		typeCode = string(docclass.EffectOf(typeCode))
+	}
+	for _, form := range documents.NumberForms(number) {
+		f := documents.Former{Class: class, TypeCode: "like " + typeCode, Number: form, IssueDate: date, Test: test}
+		for _, issuer := range issuers {
+			if f.Issuer.Value = issuer; issuer == anyIssuer {
+				keys = append(keys, f.MarkerKey())
+			} else {
+				keys = append(keys, f.SpellingKey())
+			}
+		}
+	}
+	return keys
+}
+
+// importProbes returns a few keys of which one exists if the message resembles an imported number.
+func (x *message) importProbes() [][32]byte {
+	sender, p := x.r.p.ic.Sender, &x.profile
+	keys := append(p.ImportProbes(sender.Qualifier, sender.ID), resemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, anyIssuer)...)
+	if plain, differs := x.plainProfile(); differs {
+		keys = append(keys, plain.ImportProbes(sender.Qualifier, sender.ID)...)
+	}
+	return keys
+}
+
+// plainProfile returns the message's profile with its number and type as a former gateway most likely listed them.
+// Earlier releases imported no resemblance keys, so this is the only other spelling that finds their numbers.
+func (x *message) plainProfile() (p documents.Profile, differs bool) {
+	p = x.profile
+	p.Number = documents.NumberForms(p.Number)[0]
+	if x.class().Payable && docclass.EffectOf(p.TypeCode) == docclass.Debit {
+		p.TypeCode = "380"
+	}
+	return p, p.Number != x.profile.Number || p.TypeCode != x.profile.TypeCode
+}
+
+// importedAs returns the keys under which the message may have been imported.
+func (x *message) importedAs() documents.ImportedKeys {
+	sender, p := x.r.p.ic.Sender, &x.profile
+	var aliases []string
+	for _, id := range x.r.p.owner.Identifiers {
+		if id.Qualifier != sender.Qualifier { // two identifiers of one kind may belong to two suppliers
+			aliases = append(aliases, id.ID)
+		}
+	}
+	as := p.ImportedAs(sender.Qualifier, sender.ID, aliases...)
+	issuers := []string{"", p.Issuer.Value, p.TaxID}
+	if p.Issuer.Value == sender.ID { // the sender is the supplier, not a hub
+		issuers = append(issuers, aliases...)
+	}
+	as.Probable = append(as.Probable, resemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, issuers...)...)
+	if plain, differs := x.plainProfile(); differs {
+		as.Probable = append(as.Probable, plain.ImportedAs(sender.Qualifier, sender.ID, aliases...).Probable...)
+	}
+	return as
+}
+
+// wasImported reports whether the message's number was imported for any issuer (certain), or under a spelling, an
+// issuer or an original that may be the message's (probable).
+func (m *matcher) wasImported(x *message) (certain, probable bool) {
+	if len(m.imported) == 0 || x.facts.Number == "" {
+		return false, false
+	}
+	as := x.importedAs()
+	for partner := range x.partners {
+		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
+		lacks := func(key [32]byte) bool { return !has(key) }
+		certain = certain || has(as.AnyIssuer) || has(x.key) || !slices.ContainsFunc(as.BySender, lacks)
+		probable = probable || slices.ContainsFunc(as.Probable, has)
+	}
+	return certain, probable
+}

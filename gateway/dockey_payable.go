@@ -1,0 +1,396 @@
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/identity"
+	"github.com/edigw/edigw/internal/pgtx"
+)
+
+// This file has the accounts-payable checks: an invoice that repeats another under a new number, and a known
+// supplier's first use of a bank account. Their findings are for the recipient; the partner never sees them.
+
+const (
+	// maxTwins bounds the invoices of one transaction that later ones in it are checked against.
+	maxTwins = 100_000
+	// maxUnscreened bounds the invoices from earlier releases that are read for one supplier or one invoice.
+	maxUnscreened = 50
+)
+
+// payableFlag is a result of the accounts-payable checks.
+type payableFlag uint8
+
+const (
+	flagTwin       payableFlag = 1 << iota // a live invoice with another number has its fingerprint
+	flagNewAccount                         // its supplier is known, and one of its accounts is not
+	flagUnrecorded                         // one of its identity.AccountUse digests has no row
+)
+
+// screening holds what the checks know within one transaction.
+type screening struct {
+	twins      map[int64]documents.Twin // by fingerprint
+	recorded   map[int64]bool           // by digest: whether it has a row; absent if it was not looked up
+	known      map[int64]bool           // digests of earlier releases' invoices, and of unflagged ones in this transaction
+	unscreened map[identity.Owner][]uuid.UUID
+	uses       map[*plan][]accountUses
+}
+
+// accountUses are rows for documents.QueueAccountUses.
+type accountUses struct {
+	partner  string
+	document uuid.UUID
+	digests  []int64
+}
+
+func newScreening() *screening {
+	return &screening{twins: map[int64]documents.Twin{}, recorded: map[int64]bool{}}
+}
+
+func (s *screening) knows(digest int64) bool { return s.recorded[digest] || s.known[digest] }
+
+func (s *screening) learn(uses []identity.AccountUse) {
+	if s.known == nil {
+		s.known = map[int64]bool{}
+	}
+	for digest := range digestsOfUses(uses) {
+		s.known[digest] = true
+	}
+}
+
+func digestsOfUses(uses []identity.AccountUse) func(yield func(int64) bool) {
+	return func(yield func(int64) bool) {
+		for _, u := range uses {
+			if !yield(u.Supplier) || slices.ContainsFunc(u.Accounts, func(a int64) bool { return !yield(a) }) {
+				return
+			}
+		}
+	}
+}
+
+func (p post) action(code string) string { return checks.Of(p.r.p.owner.Policy.Checks, code) }
+
+func (p post) flags() payableFlag {
+	if p.r.flags == nil {
+		return 0
+	}
+	return p.r.flags[p.i]
+}
+
+func (p post) flag(f payableFlag) {
+	if p.r.flags == nil {
+		p.r.flags = make([]payableFlag, len(p.r.p.results))
+	}
+	p.r.flags[p.i] |= f
+}
+
+// seeksTwin reports whether the message is checked for a twin. A correction may well equal its original.
+func (p post) seeksTwin(fingerprint int64) bool {
+	return fingerprint != 0 && !p.revises() && p.action(checks.PossibleDuplicate) != checks.Off
+}
+
+// payableLookup collects the parameters of the checks' statements, which travel with the claims.
+type payableLookup struct {
+	*screening
+	fingerprints, digests []int64
+	sameDay               []documents.Unscreened
+	owners                []identity.Owner // parallel to sameDay
+	asked                 map[int64]bool   // fingerprints
+}
+
+func (l *payableLookup) add(x *message) {
+	owner := ownerOf(x.r.p.owner)
+	for digest := range digestsOfUses(x.facts.AccountUses(owner)) {
+		if _, asked := l.recorded[digest]; !asked {
+			l.recorded[digest], l.digests = false, append(l.digests, digest)
+		}
+	}
+	if !x.seeksTwin(x.fingerprint) || l.asked[x.fingerprint] {
+		return
+	}
+	if l.asked == nil {
+		l.asked = map[int64]bool{}
+	}
+	l.asked[x.fingerprint], l.fingerprints = true, append(l.fingerprints, x.fingerprint)
+	l.sameDay = append(l.sameDay, documents.Unscreened{Partner: owner.Partner, Issuer: x.profile.Issuer.Value,
+		Date: x.facts.Date, Total: x.profile.Total()})
+	l.owners = append(l.owners, owner)
+}
+
+func (l *payableLookup) queue(b *pgx.Batch) {
+	documents.QueuePayableLookup(b, l.fingerprints, l.digests,
+		func(fingerprint int64, t documents.Twin) { l.twins[fingerprint] = t },
+		func(digest int64) { l.recorded[digest] = true })
+	documents.QueueUnscreened(b, l.sameDay, maxUnscreened, func(i int, id uuid.UUID) {
+		if l.unscreened == nil {
+			l.unscreened = map[identity.Owner][]uuid.UUID{}
+		}
+		l.unscreened[l.owners[i]] = append(l.unscreened[l.owners[i]], id)
+	})
+}
+
+// screenPayables flags the messages of plans that share a transaction, once their lookups have run. A message that is
+// to be held is sent to the slow path. It sends statements only for a new supplier, or to read invoices that an earlier
+// release stored.
+func screenPayables(ctx context.Context, tx *pgtx.Tx, plans ...*plan) error {
+	plans = slices.DeleteFunc(slices.Clone(plans), func(pl *plan) bool {
+		return pl.keyCheck == nil || !pl.keyCheck.queued || pl.keyCheck.screened
+	})
+	if len(plans) == 0 {
+		return nil
+	}
+	s := plans[0].screening
+	if err := s.readFormerTwins(ctx, tx); err != nil {
+		return err
+	}
+	allRecorded := !slices.Contains(slices.Collect(maps.Values(s.recorded)), false)
+	if !allRecorded {
+		if err := s.readFormerAccounts(ctx, tx, plans); err != nil {
+			return err
+		}
+	}
+	for _, pl := range plans {
+		pl.keyCheck.screened = true
+		if err := pl.eachPayable(func(p post) error { return s.screen(p, allRecorded) }); err != nil {
+			return err
+		}
+		for i := range pl.keyCheck.groups {
+			for _, ref := range pl.keyCheck.messages(i) {
+				if pl.post(ref).heldFlags() != 0 || pl.ruling != nil && pl.post(ref).flags()&flagTwin != 0 {
+					pl.keyCheck.groups[i].related = true
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// eachPayable calls f with each invoice that the plan posts, in payload order.
+func (pl *plan) eachPayable(f func(post) error) error {
+	for _, r := range pl.results {
+		for _, i := range r.posts {
+			if p := (post{r, int(i)}); p.class().Payable {
+				if err := f(p); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// screen flags one message. allRecorded says that no supplier or account in the transaction is new.
+func (s *screening) screen(p post, allRecorded bool) error {
+	id, err := p.digests()
+	if err != nil {
+		return err
+	}
+	f, err := p.summary()
+	if err != nil {
+		return err
+	}
+	if twin, found := s.twins[id.fingerprint]; found && twin.Number != f.Number && p.seeksTwin(id.fingerprint) {
+		p.flag(flagTwin)
+	} else if !found && id.fingerprint != 0 && len(s.twins) < maxTwins {
+		s.twins[id.fingerprint] = documents.Twin{Partner: p.r.p.owner.ID, ID: p.documentID(), Number: f.Number}
+	}
+	if allRecorded {
+		return nil
+	}
+	uses := f.AccountUses(ownerOf(p.r.p.owner))
+	if _, isNew := identity.NewAccount(uses, s.knows); !isNew {
+		s.learn(uses)
+	} else if p.action(checks.NewBankAccount) != checks.Off {
+		p.flag(flagNewAccount)
+	}
+	for digest := range digestsOfUses(uses) {
+		if !s.recorded[digest] {
+			p.flag(flagUnrecorded)
+		}
+	}
+	return nil
+}
+
+// readFormerTwins computes the fingerprints of the invoices from earlier releases that have the date and total of a
+// message.
+func (s *screening) readFormerTwins(ctx context.Context, tx *pgtx.Tx) error {
+	for owner, ids := range s.unscreened {
+		for batch := range slices.Chunk(ids, documentsPerLoad) {
+			stored, err := documents.Load(ctx, tx.Conn, owner.Partner, batch)
+			if err != nil {
+				return fmt.Errorf("read invoices of the same day: %w", err)
+			}
+			for i := range stored {
+				d := &stored[i]
+				if fingerprint := identity.Summarise(&d.Document).Fingerprint(owner, &d.Document); fingerprint != 0 {
+					s.twins[fingerprint] = documents.Twin{Partner: d.Partner, ID: d.ID, Number: d.Number}
+				}
+			}
+		}
+	}
+	s.unscreened = nil
+	return nil
+}
+
+// readFormerAccounts learns the accounts of suppliers that have no rows from the invoices that earlier releases stored.
+func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans []*plan) error {
+	var list []documents.Unscreened
+	var owners []identity.Owner // parallel to list
+	asked := map[documents.Unscreened]bool{}
+	for _, pl := range plans {
+		err := pl.eachPayable(func(p post) error {
+			x, err := p.message()
+			if err != nil {
+				return err
+			}
+			owner := ownerOf(p.r.p.owner)
+			uses, u := x.facts.AccountUses(owner), documents.Unscreened{Partner: owner.Partner, Issuer: x.profile.Issuer.Value}
+			if known, _ := identity.NewAccount(uses, s.knows); uses != nil && !known && !asked[u] {
+				asked[u], list, owners = true, append(list, u), append(owners, owner)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	found := map[int][]uuid.UUID{}
+	documents.QueueUnscreened(tx.Batch, list, maxUnscreened, func(i int, id uuid.UUID) { found[i] = append(found[i], id) })
+	if len(list) == 0 {
+		return nil
+	}
+	if err := tx.Flush(ctx); err != nil {
+		return fmt.Errorf("look up the earlier invoices of a supplier: %w", err)
+	}
+	for i, ids := range found {
+		stored, err := documents.LoadHeaders(ctx, tx.Conn, owners[i].Partner, ids)
+		if err != nil {
+			return err
+		}
+		rows := accountUses{partner: owners[i].Partner, document: ids[0]}
+		for j := range stored {
+			f := identity.Summarise(&stored[j].Document)
+			f.Sender = dedup.SenderOf(stored[j].MessageID)
+			rows.digests = slices.AppendSeq(rows.digests, digestsOfUses(f.AccountUses(owners[i])))
+		}
+		s.record(plans[0], rows)
+	}
+	return nil
+}
+
+// record adds the digests that have no row yet to the plan's rows.
+func (s *screening) record(pl *plan, rows accountUses) {
+	rows.digests = slices.DeleteFunc(rows.digests, func(digest int64) bool {
+		had := s.recorded[digest]
+		s.recorded[digest] = true
+		return had
+	})
+	if len(rows.digests) == 0 {
+		return
+	}
+	if s.uses == nil {
+		s.uses = map[*plan][]accountUses{}
+	}
+	s.uses[pl] = append(s.uses[pl], rows)
+}
+
+// recordAccountUses notes the new suppliers and accounts of the invoices that are posted. A held invoice must not make
+// its account known.
+func (pl *plan) recordAccountUses() error {
+	return pl.eachPayable(func(p post) error {
+		if p.flags()&flagUnrecorded == 0 {
+			return nil
+		}
+		f, err := p.summary()
+		if err == nil {
+			owner := p.r.p.owner
+			pl.screening.record(pl, accountUses{owner.ID, p.documentID(), slices.Collect(digestsOfUses(f.AccountUses(ownerOf(owner))))})
+		}
+		return err
+	})
+}
+
+func (pl *plan) queueAccountUses(b *pgx.Batch) {
+	if pl.screening == nil {
+		return
+	}
+	for _, u := range pl.screening.uses[pl] {
+		documents.QueueAccountUses(b, u.partner, u.document, u.digests)
+	}
+}
+
+// heldFlags returns the flags for which the partner's checks hold the message.
+func (p post) heldFlags() (held payableFlag) {
+	flags := p.flags()
+	if flags&flagTwin != 0 && p.action(checks.PossibleDuplicate) == checks.Hold {
+		held |= flagTwin
+	}
+	if flags&flagNewAccount != 0 && p.action(checks.NewBankAccount) == checks.Hold {
+		held |= flagNewAccount
+	}
+	return held
+}
+
+const newAccountText = "The supplier is known, and has not used this bank account before."
+
+func twinText(t documents.Twin) string {
+	return fmt.Sprintf("Invoice %s has the same supplier, date, total and lines.", compare.Clean(t.Number))
+}
+
+// holdsPayable holds the message if the partner's checks say so, and reports whether it did.
+func (pl *plan) holdsPayable(x *message) bool {
+	held := x.heldFlags()
+	if held == 0 {
+		return false
+	}
+	var reasons []identity.Reason
+	var earlier *dedup.Earlier
+	why, change := suspicionTwin, compare.Reference
+	if x.flags()&flagTwin != 0 {
+		twin := pl.screening.twins[x.fingerprint]
+		earlier = &dedup.Earlier{Partner: twin.Partner, ID: twin.ID, Number: twin.Number}
+		reasons = append(reasons, identity.Reason{Code: checks.PossibleDuplicate, Text: twinText(twin)})
+	}
+	if x.flags()&flagNewAccount != 0 {
+		reasons, change = append(reasons, identity.Reason{Code: checks.NewBankAccount, Text: newAccountText}), compare.Account
+	}
+	if held&flagNewAccount != 0 {
+		why = suspicionNewAccount
+	}
+	review := x.holdFor(why, reasons, earlier)
+	review.Confidential, review.critical = true, true
+	if !slices.Contains(review.Changes, string(change)) {
+		review.Changes = append(review.Changes, string(change))
+		slices.SortFunc(review.Changes, cmp.Compare)
+	}
+	return true
+}
+
+// payableFindings returns the findings of the checks for message i. A twin that this plan ends is no duplicate.
+func (pl *plan) payableFindings(r *result, i int, id digests, revisions map[uuid.UUID]revisionLinks) (found []*edi.Error) {
+	flags := post{r, i}.flags()
+	add := func(code, text string) {
+		found = append(found, &edi.Error{Code: code, Severity: edi.SeverityWarning, Text: text,
+			Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}})
+	}
+	if flags&flagTwin != 0 {
+		if twin := pl.screening.twins[id.fingerprint]; !revisions[twin.ID].ended && !pl.ruling.supersedes(twin.ID) {
+			add(checks.PossibleDuplicate, twinText(twin))
+		}
+	}
+	if flags&flagNewAccount != 0 {
+		add(checks.NewBankAccount, newAccountText+" Confirm it with the supplier before paying.")
+	}
+	return found
+}

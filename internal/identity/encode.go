@@ -1,0 +1,100 @@
+package identity
+
+import (
+	"encoding/binary"
+	"errors"
+
+	"github.com/edigw/edigw/documents"
+)
+
+// AppendSummary appends the summary of f to b. The encoding is meant only for temporary files.
+func (f *Facts) AppendSummary(b []byte) []byte {
+	c := codec{data: b}
+	f.fields(&c)
+	return c.data
+}
+
+// ParseSummary decodes the output of AppendSummary, and returns the bytes that follow it.
+func ParseSummary(b []byte) (f *Facts, rest []byte, err error) {
+	f, c := &Facts{}, codec{data: b, reading: true}
+	if f.fields(&c); c.failed {
+		return nil, nil, errors.New("malformed document summary")
+	}
+	return f, c.data, nil
+}
+
+// fields passes every field of a summary to c.
+func (f *Facts) fields(c *codec) {
+	test, revision := 0, int(f.Revision)
+	if f.Test {
+		test = 1
+	}
+	c.numbers(&test, &revision, &f.LineCount)
+	content, undated := string(f.Content[:]), string(f.Undated[:])
+	c.texts(&content, &undated, &f.Class, &f.TypeCode, &f.Number, &f.Date, (*string)(&f.Format), &f.Sender, &f.Sent, &f.Cut,
+		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period)
+	if c.reading {
+		f.Test, f.Revision = test == 1, documents.Revision(revision)
+		copy(f.Content[:], content)
+		copy(f.Undated[:], undated)
+	}
+	for _, p := range [...]*party{&f.supplier, &f.issuer, &f.payee} {
+		c.texts(&p.role, &p.label, &p.name, &p.vat, &p.id, &p.scheme)
+		list(c, &p.ids, func(s *string) { c.texts(s) })
+	}
+	list(c, &f.accounts, func(s *string) { c.texts(s) })
+	list(c, &f.cites, func(x *citation) { c.texts(&x.number, &x.date) })
+}
+
+// codec appends values to data or, if it is reading, consumes them from it.
+type codec struct {
+	data            []byte
+	reading, failed bool
+}
+
+func (c *codec) numbers(values ...*int) {
+	for _, v := range values {
+		if !c.reading {
+			c.data = binary.AppendUvarint(c.data, uint64(*v))
+			continue
+		}
+		n, size := binary.Uvarint(c.data)
+		if size <= 0 || n > 1<<31 {
+			c.failed, n, size = true, 0, 0
+		}
+		*v, c.data = int(n), c.data[size:]
+	}
+}
+
+// length is numbers for a count of items that each take at least one byte.
+func (c *codec) length(n int) int {
+	if c.numbers(&n); c.reading && n > len(c.data) {
+		c.failed = true
+		return 0
+	}
+	return n
+}
+
+func (c *codec) texts(values ...*string) {
+	for _, s := range values {
+		if !c.reading {
+			c.data = appendText(c.data, *s)
+			continue
+		}
+		n := c.length(0)
+		*s, c.data = string(c.data[:n]), c.data[n:]
+	}
+}
+
+func list[T any](c *codec, items *[]T, item func(*T)) {
+	if n := c.length(len(*items)); c.reading && n > 0 {
+		*items = make([]T, n)
+	}
+	for i := range *items {
+		item(&(*items)[i])
+	}
+}
+
+func appendText(b []byte, s string) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
