@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -76,12 +78,15 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 		return nil, fmt.Errorf("%s has no document ID: %s", e.Type, e.Data)
 	}
 	if e.Type == documentSuperseded {
+		if data.KeyLive { // its replacement overwrites the entry
+			return nothing, nil
+		}
 		state := "replaced"
 		if data.Cancelled {
 			state = "cancelled"
 		}
 		return func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `update payable set state = $2 where document_id = $1`, data.Document, state)
+			_, err := tx.Exec(ctx, `update payable set state = $2 where document_key = $1`, cmp.Or(data.Key, data.Document), state)
 			return err
 		}, nil
 	}
@@ -93,15 +98,26 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 	if err != nil {
 		return nil, err
 	}
-	// Skip a document that is no longer live: the event that superseded it may already have been consumed.
-	if d.Class != "invoice" || !d.Live {
+	// The document shows its current state. If it is no longer live, a document.superseded event deals with its entry.
+	if d.Class != "invoice" || !d.Live || d.Effect == "not_payable" {
 		return nothing, nil
 	}
+	amount, state := strings.TrimPrefix(cmp.Or(d.Totals.Payable, d.Totals.TaxInclusive, "0"), "-"), "due"
+	if d.Effect == "credit" {
+		amount = "-" + amount
+	}
+	if d.Effect == "unknown" || slices.Contains(data.Findings, "possible-duplicate") || slices.Contains(data.Findings, "new-bank-account") {
+		state = "review"
+	}
+	// After a restore, a resent invoice has new event and document IDs but the same key, so it overwrites its entry.
+	// A real ERP must keep the entry's payments.
 	return func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `
-			insert into payable (document_id, partner, number, amount, currency, state)
-			values ($1, $2, $3, $4::numeric, $5, 'due')`,
-			d.ID, e.Partner, d.Number, cmp.Or(d.Totals.Payable, d.Totals.TaxInclusive, "0"), d.Currency)
+			insert into payable (document_key, document_id, partner, number, amount, currency, state)
+			values ($1, $2, $3, $4, $5::numeric, $6, $7)
+			on conflict (document_key) do update set (document_id, partner, number, amount, currency, state) =
+				(excluded.document_id, excluded.partner, excluded.number, excluded.amount, excluded.currency, excluded.state)`,
+			cmp.Or(d.Key, d.ID), d.ID, e.Partner, d.Number, amount, d.Currency, state)
 		return err
 	}, nil
 }

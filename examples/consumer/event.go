@@ -33,14 +33,19 @@ func readEvent(text []byte) (e event, err error) {
 
 // documentEvent is the data of document.created and document.superseded.
 type documentEvent struct {
-	Document  string `json:"document_id"`
-	Cancelled bool   `json:"cancelled"` // superseded without a replacement
+	Document  string   `json:"document_id"`
+	Key       string   `json:"document_key"` // absent in events of earlier releases, whose documents have their ID as key
+	Findings  []string `json:"findings"`
+	Cancelled bool     `json:"cancelled"` // superseded without a replacement
+	KeyLive   bool     `json:"key_live"`  // the replacement has the same key
 }
 
 // document holds the fields of an API document that this service uses. Amounts are strings to avoid rounding.
 type document struct {
 	ID       string `json:"document_id"`
+	Key      string `json:"document_key"`
 	Class    string `json:"class"`
+	Effect   string `json:"effect"` // debit, credit, not_payable or unknown
 	Number   string `json:"number"`
 	Live     bool   `json:"live"` // currently neither replaced nor cancelled
 	Currency string `json:"currency"`

@@ -6,89 +6,275 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
-// TestAgainstAGateway runs the service beside a whole gateway: an invoice that is
-// sent twice is payable once, and its replacement takes its place.
-func TestAgainstAGateway(t *testing.T) {
-	dir := t.TempDir()
-	program := testkit.Binary(t)
-	serve := exec.Command(program, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--data-dir", dir, "--log-format", "json")
-	serve.Env = []string{"EDIGW_DATABASE_URL=" + pgtest.URL(t)}
+// site is a gateway with embedded PostgreSQL, and a supplier that keeps its own ledger.
+type site struct {
+	t            *testing.T
+	program, dir string
+	api          atomic.Pointer[string] // the URL changes with each start
+	stop         func()
+
+	sent   []string       // every interchange, in order
+	ledger map[string]int // cents that the buyer owes, by document number
+}
+
+func (s *site) start() {
+	serve := exec.Command(s.program, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--data-dir", s.dir,
+		"--log-format", "json", "--secrets-dir", filepath.Join(s.dir, "secrets"), "--allow-targets", "127.0.0.1")
 	log, err := serve.StderrPipe()
+	if err == nil {
+		err = serve.Start()
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	lines, drained := bufio.NewScanner(log), make(chan struct{})
+	var ready struct{ Msg, Operations string }
+	for ready.Msg != "ready" && lines.Scan() {
+		_ = json.Unmarshal(lines.Bytes(), &ready) // other lines do not matter
+	}
+	go func() {
+		for lines.Scan() { // or the gateway blocks on its log
+		}
+		close(drained)
+	}()
+	s.stop = sync.OnceFunc(func() {
+		_ = serve.Process.Signal(os.Interrupt) // fails only if it has exited
+		<-drained
+		_ = serve.Wait() // it was interrupted
+	})
+	s.t.Cleanup(s.stop)
+	if s.api.Store(&ready.Operations); ready.Msg != "ready" {
+		s.t.Fatal("the gateway did not start")
+	}
+}
+
+// run runs a command. Only ingest may fail, as it does for a drift.
+func (s *site) run(stdin string, args ...string) string {
+	s.t.Helper()
+	cmd := exec.Command(s.program, append(args, "--data-dir", s.dir)...)
+	cmd.Stdin = strings.NewReader(stdin)
+	out, err := cmd.Output()
+	if exit, failed := err.(*exec.ExitError); err != nil && (!failed || args[0] != "ingest") {
+		s.t.Fatalf("edigw %s: %v\n%s%s", strings.Join(args, " "), err, out, exit.Stderr)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func (s *site) ingest(payloads ...string) {
+	s.t.Helper()
+	file := filepath.Join(s.t.TempDir(), "payload.edi")
+	if err := os.WriteFile(file, []byte(strings.Join(payloads, "\n")), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	s.run("", "ingest", file, "--partner", "supplier")
+}
+
+// write returns a new interchange, each a minute later than the one before. bgm is the type, number and function.
+func (s *site) write(bgm string, cents int, cites string) string {
+	n := len(s.sent) + 1
+	if cites != "" {
+		cites = "RFF+IV:" + cites + "'"
+	}
+	body := fmt.Sprintf("UNH+1+INVOIC:D:96A:UN'BGM+%s'DTM+137:20261201:102'%sNAD+SU+9520001000010::9'CUX+2:EUR:4'UNS+S'MOA+77:%.2f'",
+		bgm, cites, float64(cents)/100)
+	sent := time.Now().Truncate(24 * time.Hour).Add(time.Duration(n) * time.Minute)
+	s.sent = append(s.sent, fmt.Sprintf("UNB+UNOC:3+SUPPLIER:ZZ+BUYER:ZZ+%s+%d'%sUNT+%d+1'UNZ+1+%[2]d'",
+		sent.UTC().Format("060102:1504"), n, body, strings.Count(body, "'")+1))
+	return s.sent[n-1]
+}
+
+func (s *site) decide(decision string) {
+	s.t.Helper()
+	var open struct {
+		Items []struct {
+			ID string `json:"alert_id"`
+		}
+	}
+	text := s.run("", "drift", "list", "--state", "open", "-o", "json")
+	if json.Unmarshal([]byte(text), &open) != nil {
+		_ = json.Unmarshal([]byte(text), &open.Items) // checked below
+	}
+	if len(open.Items) != 1 {
+		s.t.Fatalf("open drifts: %s", text)
+	}
+	s.run("", "drift", "decide", open.Items[0].ID, "--decision", decision, "--reason", "confirmed_with_partner")
+}
+
+// trade sends one round of documents, whose numbers begin with p, and updates the ledger. It returns the steps that
+// repeat the round after a restore. base makes the round's amounts unique.
+func (s *site) trade(p string, base int) (steps []func()) {
+	step := func(decision string, payloads ...string) {
+		steps = append(steps, func() {
+			if s.ingest(payloads...); decision != "" {
+				s.decide(decision)
+			}
+		})
+		steps[len(steps)-1]()
+	}
+	var invoices []string
+	for i := 1; i <= 9; i++ {
+		s.ledger[fmt.Sprint(p, i)] = base + i
+		invoices = append(invoices, s.write(fmt.Sprintf("380+%s%d+9", p, i), base+i, ""))
+	}
+	step("", invoices...)
+	step("", invoices[0], s.write("380+"+p+"1+9", base+1, "")) // a retry and a resend
+	step("", s.write("380+"+p+"2+5", base+20, ""), s.write("380+"+p+"3+1", base+3, ""), s.write("380+"+p+"40+5", base+40, p+"4"))
+	s.ledger[p+"2"], s.ledger[p+"3"], s.ledger[p+"4"] = base+20, 0, base+40
+	step("", s.write("381+"+p+"5+9", 500+base/100, ""), s.write("380+"+p+"50+9", -300-base/100, ""), s.write("325+"+p+"51+9", base+51, ""))
+	s.ledger[p+"5 credit"], s.ledger[p+"50"] = -500-base/100, -300-base/100
+	step("replace", s.write("380+"+p+"6+9", base+60, ""))
+	step("keep_original", s.write("388+"+p+"007+9", base+7, ""))
+	step("process_as_new", s.write("380+"+p+"8+9", base+80, ""))
+	s.ledger[p+"6"], s.ledger[p+"8 separate"] = base+60, base+80
+	// Under the control reference of invoice 9 comes another invoice, so replacing the interchange cancels invoice 9.
+	step("replace", strings.NewReplacer(p+"9+", p+"90+", fmt.Sprintf("%.2f", float64(base+9)/100), fmt.Sprintf("%.2f", float64(base+90)/100)).Replace(invoices[8]))
+	s.ledger[p+"9"], s.ledger[p+"90"] = 0, base+90
+	return steps
+}
+
+// agrees waits until the consumer has consumed every event, and compares its total with the supplier's.
+func (s *site) agrees(when string, consumers map[string]*pgxpool.Pool) {
+	s.t.Helper()
+	// The last invoice marks the end of the events.
+	last := fmt.Sprint("END", len(s.sent))
+	s.ledger[last] = len(s.sent)
+	s.ingest(s.write("380+"+last+"+9", len(s.sent), ""))
+	want := 0
+	for _, cents := range s.ledger {
+		want += cents
+	}
+	for name, pool := range consumers {
+		for end := time.Now().Add(3 * time.Minute); len(lines(s.t, pool, `select number from payable where number = '`+last+`'`)) == 0; {
+			if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
+				s.t.Fatalf("%s, the %s consumer did not get the last event", when, name)
+			}
+		}
+		if got := lines(s.t, pool, `select (sum(amount) * 100)::int::text from payable where state = 'due'`); got[0] != fmt.Sprint(want) {
+			s.t.Errorf("%s, the %s consumer owes %s cents, want %d:\n%s", when, name, got[0], want,
+				strings.Join(lines(s.t, pool, `select number || ' ' || amount || ' ' || state from payable order by 1`), "\n"))
+		}
+	}
+}
+
+// RoundTrip sends the consumers' requests to the running gateway.
+func (s *site) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.URL.Host = strings.TrimPrefix(*s.api.Load(), "http://")
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+func TestTotalDueEqualsTheSuppliersLedger(t *testing.T) {
+	s := &site{t: t, program: testkit.Binary(t), dir: pgtest.Dir(t), ledger: map[string]int{}}
+	const secret = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE="
+	if err := os.MkdirAll(filepath.Join(s.dir, "secrets"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(s.dir, "secrets", "erp"), []byte(secret), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.start()
+	s.run("kind: Organisation\nid: buyer\n---\nkind: Partner\nid: supplier\norganisation: buyer\nfour_eyes: \"off\"\n"+
+		"identifiers: [{qualifier: ZZ, id: SUPPLIER}]\n", "partners", "apply", "-f", "-")
+	s.run("", "users", "add", "ledger", "--role", "viewer")
+	token := s.run("", "tokens", "create", "--role", "viewer", "--person", "ledger")
+	api := &gateway{url: "http://127.0.0.1", token: token, http: &http.Client{Transport: s}}
+	pools, consumers := map[string]*pgxpool.Pool{}, map[string]*consumer{}
+	for _, name := range []string{"webhook", "feed"} {
+		pools[name] = pgtest.Pool(t, pgtest.EmptyURL(t))
+		if err := prepare(t.Context(), pools[name]); err != nil {
+			t.Fatal(err)
+		}
+		consumers[name] = &consumer{pool: pools[name], document: api.document}
+	}
+
+	secrets, err := readSecrets(secret)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := serve.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = serve.Process.Kill() // it has no work left
-		_ = serve.Wait()         // it was killed
-	})
-	var ready struct{ Msg, Operations string }
-	said := bufio.NewScanner(log)
-	for ready.Msg != "ready" {
-		if !said.Scan() {
-			t.Fatal("the gateway did not start")
+	var down atomic.Bool
+	var refused atomic.Int64
+	hook := &webhook{consumer: consumers["webhook"], secrets: secrets, now: time.Now}
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if down.Load() {
+			refused.Add(1)
+			w.WriteHeader(http.StatusBadGateway)
+			return
 		}
-		_ = json.Unmarshal(said.Bytes(), &ready) // a line that is no JSON is none we look for
-	}
-	go func() {
-		for said.Scan() { // or it waits for us
+		hook.ServeHTTP(w, r)
+	}))
+	defer receiver.Close()
+	s.run(fmt.Sprintf("name: erp\ntypes: [document.*]\nwebhook: {url: %q, secrets: [erp]}\n", receiver.URL), "subscriptions", "apply", "-f", "-")
+	ctx, cancel := context.WithCancel(t.Context())
+	followed := make(chan error, 1)
+	go func() { followed <- follow(ctx, consumers["feed"], api) }()
+	defer func() {
+		if cancel(); <-followed != nil {
+			t.Error("the feed consumer failed")
 		}
 	}()
-	edigw := func(args ...string) string {
-		t.Helper()
-		out, err := exec.Command(program, append(args, "--data-dir", dir)...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("edigw %s: %v\n%s", strings.Join(args, " "), err, out)
-		}
-		return strings.TrimSpace(string(out))
-	}
-	edigw("partners", "apply", "-f", "../../docs/examples/partners.yaml")
-	edigw("users", "add", "ledger", "--role", "viewer")
-	env := map[string]string{"DATABASE_URL": pgtest.EmptyURL(t), "EDIGW_API": ready.Operations, "EDIGW_TOKEN": edigw("tokens", "create", "--role", "viewer", "--person", "ledger")}
-	for range 2 {
-		edigw("ingest", "../../docs/examples/invoice.edi", "--partner", "muster-kaffee")
-	}
 
-	ctx, stop := context.WithCancel(t.Context())
+	s.trade("A", 10_000)
+	s.agrees("at first", pools)
+
+	down.Store(true)
+	s.trade("B", 20_000)
+	for refused.Load() == 0 {
+		time.Sleep(20 * time.Millisecond)
+	}
+	down.Store(false)
+	s.run("", "subscriptions", "pause", "erp") // resuming retries at once
+	s.run("", "subscriptions", "resume", "erp")
+	s.agrees("after a webhook outage", pools)
+
+	backup := filepath.Join(s.dir, "backup")
+	s.run("", "backup", backup)
+	lost := s.trade("C", 30_000)
+	earlier := []string{s.write("380+A1+5", 77_777, ""), s.write("380+B1+1", 20_001, "")} // of invoices that the backup has
+	s.ledger["A1"], s.ledger["B1"] = 77_777, 0
+	s.ingest(earlier...)
+	s.agrees("before the restore", pools)
+	earlier = append(earlier, s.sent[len(s.sent)-1])
+
+	s.stop()
+	s.run("", "restore", backup)
+	s.start()
+	s.ingest(earlier...)
+	for _, step := range lost {
+		step()
+	}
+	s.run("", "outgoing", "confirm", "--note", "the original is shut down")
+	s.agrees("after the restore", pools)
+}
+
+func TestRunFollowsTheFeed(t *testing.T) {
+	r := newRig(t)
+	r.api.events = []string{created(1, "a")}
+	env := map[string]string{"DATABASE_URL": r.pool.Config().ConnString(), "EDIGW_API": r.gw.url, "EDIGW_TOKEN": token}
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx, func(name string) string { return env[name] }) }()
-	pool := pgtest.Pool(t, env["DATABASE_URL"])
-	eventually := func(want ...string) {
-		t.Helper()
-		var got []string
-		for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-			var there bool
-			if err := pool.QueryRow(t.Context(), `select to_regclass('payable') is not null`).Scan(&there); err != nil {
-				t.Fatal(err)
-			}
-			if !there {
-				continue
-			}
-			got = lines(t, pool, `select number || ' ' || state from payable order by 1`)
-			if cmp.Equal(want, got) {
-				return
-			}
-		}
-		t.Fatal(cmp.Diff(want, got))
+	for len(r.payables()) == 0 && ctx.Err() == nil {
+		time.Sleep(20 * time.Millisecond)
 	}
-	eventually("RE-1001 due")
-	edigw("ingest", "../../docs/examples/invoice-replacement.edi", "--partner", "muster-kaffee")
-	eventually("RE-1001 due", "RE-1001 replaced")
-	stop()
-	if err := <-ended; err != nil {
-		t.Error(err)
+	if stop(); <-ended != nil || len(r.payables()) != 1 {
+		t.Errorf("payables: %v", r.payables())
 	}
 }

@@ -2,7 +2,8 @@
 // imports nothing from edigw, so you can use it as a starting point.
 //
 // edigw delivers events at least once. consume.go stores each event ID in the same transaction as the event's effect,
-// and ignores IDs that it already has. feed.go polls the event feed and stores its cursor in those transactions.
+// and ignores IDs that it already has. It books each invoice under its document key, which survives a restore of the
+// gateway; see "Book each invoice once" in docs/erp/events.md. feed.go polls the event feed and stores its cursor in those transactions.
 // webhook.go is the alternative: it receives events and verifies their Standard Webhooks signature.
 package main
 

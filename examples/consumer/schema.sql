@@ -10,12 +10,16 @@ create table if not exists feed_place (
   after    text not null
 );
 
--- The ledger.
+-- The ledger, with one entry for each document key.
 create table if not exists payable (
-  document_id text primary key,
+  document_id text primary key, -- of the latest revision
   partner     text not null,
   number      text not null,
-  amount      numeric not null,
+  amount      numeric not null, -- negative for a credit
   currency    text not null,
-  state       text not null -- due, replaced, cancelled
+  state       text not null -- due, review, replaced, cancelled
 );
+
+-- The key is added separately, so that a ledger from an earlier version of this example gets it too.
+alter table payable add column if not exists document_key text unique;
+update payable set document_key = document_id where document_key is null;
