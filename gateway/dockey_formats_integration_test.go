@@ -21,8 +21,8 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 	t.Parallel()
 	pairs := []struct{ number, differs, amount, account string }{
 		{"12115118", "bank account", "250.33", "0107307510"}, // only the UBL has a second account
-		{"TOSL108", "2 lines", "", ""}, // as published, the quantity of line 1 and the GTIN of line 3 differ
-		{"TOSL108", "amount due", "", ""}, // only the UBL has a second line
+		{"TOSL108", "2 lines", "", ""},                       // as published, the quantity of line 1 and the GTIN of line 3 differ
+		{"TOSL108", "amount due", "", ""},                    // only the UBL has a second line
 		{"TOSL110", "", "4675.00", "1212341234123412"},
 		{"TOSL110", "payment means", "2337.50", "1212341234123412"}, // a transfer in the INVOIC, a direct debit in the UBL
 		{"TOSL110", "", "4675.00", ""},

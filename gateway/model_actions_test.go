@@ -226,7 +226,9 @@ func (m *machine) changeEnvelope(t *rapid.T) {
 func (m *machine) issueAgain(t *rapid.T) {
 	var over []deliveredBefore
 	for _, d := range m.sent {
-		if s := d.parts[0]; !s.junk && slices.ContainsFunc(s.messages, func(x draft) bool { return m.guards[x.document()] != nil && !slices.ContainsFunc(m.guards[x.document()].rows, (*modelDocument).stands) }) {
+		if s := d.parts[0]; !s.junk && slices.ContainsFunc(s.messages, func(x draft) bool {
+			return m.guards[x.document()] != nil && !slices.ContainsFunc(m.guards[x.document()].rows, (*modelDocument).stands)
+		}) {
 			over = append(over, d)
 		}
 	}
