@@ -114,9 +114,8 @@ func testsByGroup(t *testing.T) (paths []string) {
 	return paths
 }
 
-// TestEveryAlertIsTried holds that the tests of the rules have of each alert a series that
-// fires it and one that does not.
-func TestEveryAlertIsTried(t *testing.T) {
+// TestEveryAlertIsTested requires, for each alert, a rule test in which it fires and one in which it does not.
+func TestEveryAlertIsTested(t *testing.T) {
 	var file struct {
 		Tests []struct {
 			Series []any `yaml:"input_series"`
@@ -155,7 +154,7 @@ var (
 	severities = []string{"critical", "warning", "info"}
 )
 
-// known reports whether a metric is one of the reference's, or of every Go program's.
+// known reports whether a metric is in the reference or is a standard Go metric.
 func known(reference, name string) bool {
 	for _, suffix := range []string{"", "_bucket", "_count", "_sum"} {
 		if short, ok := strings.CutSuffix(name, suffix); ok && strings.Contains(reference, "`"+short+"`") {
@@ -165,12 +164,12 @@ func known(reference, name string) bool {
 	return slices.Contains([]string{"process_start_time_seconds", "process_open_fds", "process_max_fds", "process_resident_memory_bytes", "go_memstats_heap_inuse_bytes"}, name)
 }
 
-func TestAlertsSayWhatIsNeeded(t *testing.T) {
+func TestAlertsHaveLabelsAnnotationsAndKnownMetrics(t *testing.T) {
 	reference := readFile(t, "docs/reference/metrics.md")
 	seen := map[string]bool{}
 	for _, r := range rules(t) {
 		if seen[r.Alert] {
-			t.Errorf("%s stands there twice", r.Alert)
+			t.Errorf("%s is defined twice", r.Alert)
 		}
 		seen[r.Alert] = true
 		if !slices.Contains(severities, r.Labels["severity"]) {
@@ -202,8 +201,10 @@ func TestEveryAlertHasItsPage(t *testing.T) {
 			t.Errorf("%s has no page: %v", r.Alert, err)
 			continue
 		}
-		if !strings.Contains(string(text), "Severity: `"+r.Labels["severity"]+"`") {
-			t.Errorf("the page of %s does not name its severity, %s", r.Alert, r.Labels["severity"])
+		summary, severity := r.Annotations["summary"], r.Labels["severity"]
+		start := "# " + summary + "\n\nAlert: `" + r.Alert + "`. Severity: `" + severity + "`."
+		if !strings.HasPrefix(string(text), start) {
+			t.Errorf("the page of %s does not start with %q", r.Alert, start)
 		}
 		for _, heading := range []string{"Diagnosis", "Resolution", "Caution"} {
 			_, behind, found := strings.Cut(string(text), "\n## "+heading+"\n\n")
@@ -211,7 +212,8 @@ func TestEveryAlertHasItsPage(t *testing.T) {
 				t.Errorf("the page of %s has no section %s", r.Alert, heading)
 			}
 		}
-		if row := "| [" + r.Alert + "](" + r.Alert + ".md) | `" + r.Labels["severity"] + "` |"; !strings.Contains(index, row) {
+		row := "| [" + r.Alert + "](" + r.Alert + ".md) | `" + severity + "` | " + summary + " |"
+		if !strings.Contains(index, row) {
 			t.Errorf("%s/README.md has no row %s", pages, row)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// runbookCommand is a command of ours that a page of the runbook names.
+// runbookCommand is an edigw command that a runbook mentions.
 type runbookCommand struct {
 	page, text string
 	args       []string
@@ -25,8 +25,8 @@ var (
 	)
 )
 
-// runbookCommands are those in blocks, which stand there whole, and those in the text that
-// have arguments; of a command that is only named, docs_test holds the name.
+// runbookCommands returns the commands in code blocks, and the inline commands that have arguments. Package docs_test
+// checks the names of the others.
 func runbookCommands(t *testing.T) (list []runbookCommand) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(root, pages, "*.md"))

@@ -221,7 +221,7 @@ groups:
         expr: 'sum by (class) (edigw_drift_open{severity="critical"}) > 0'
         labels: {severity: critical}
         annotations:
-          summary: 'A critical drift alert needs review'
+          summary: 'A critical drift needs review'
           description: 'A drift alert of class {{ $labels.class }} reports a change to the amounts, quantities, bank account or payee.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftCritical.md
       - alert: EdigwDriftWaits
@@ -229,7 +229,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A drift alert has been open for two days'
+          summary: 'A drift has been undecided for two days'
           description: 'At least one drift alert has been awaiting a decision for more than two days.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
       - alert: EdigwDeadLetters
@@ -255,8 +255,8 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: 'Outbound delivery is on hold'
-          description: 'Either the database was restored from a backup, or an operator put outbound delivery on hold.'
+          summary: 'Outbound delivery is paused'
+          description: 'Either the database was restored from a backup, or an operator paused outbound delivery.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
       - alert: EdigwAcknowledgementsStuck
         expr: 'sum by (by) (max by (by, job) (edigw_acknowledgements_stuck)) > 0'
@@ -290,15 +290,15 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'An operator must confirm whether the ERP received an exported file'
-          description: 'The gateway failed to write a document file, or cannot determine whether the file was written.'
+          summary: 'A file export has failed or its result is unknown'
+          description: 'The gateway failed to write a document file, or cannot determine whether the file was written. Check whether the ERP has the document.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
       - alert: EdigwHandOverLate
         expr: 'max(edigw_effects_oldest_seconds{target="folder"}) > 1800'
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'Document files are not being written'
+          summary: 'File export is falling behind'
           description: 'At least one document has been waiting for more than 30 minutes to be written to a file.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverLate.md
       - alert: EdigwEventsLate
@@ -351,16 +351,16 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'Your certificate expires within a month'
-          description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
+          summary: 'One of your certificates expires within a month'
+          description: '{{ $labels.organisation }} has no replacement private key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyExpires.md
       - alert: EdigwKeyEnds
         expr: 'min by (organisation, purpose) (edigw_key_expiry_timestamp_seconds) - time() < 3 * 86400'
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: 'Your certificate expires within three days'
-          description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
+          summary: 'One of your certificates expires within three days'
+          description: '{{ $labels.organisation }} has no replacement private key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
   - name: edigw-sources
     rules:

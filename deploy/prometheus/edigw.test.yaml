@@ -463,7 +463,7 @@ tests:
         exp_alerts:
           - exp_labels: {class: 'business', severity: 'critical'}
             exp_annotations:
-              summary: 'A critical drift alert needs review'
+              summary: 'A critical drift needs review'
               description: 'A drift alert of class business reports a change to the amounts, quantities, bank account or payee.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftCritical.md
   - name: EdigwDriftCritical, is quiet
@@ -484,7 +484,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A drift alert has been open for two days'
+              summary: 'A drift has been undecided for two days'
               description: 'At least one drift alert has been awaiting a decision for more than two days.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
   - name: EdigwDriftWaits, is quiet
@@ -547,8 +547,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'Outbound delivery is on hold'
-              description: 'Either the database was restored from a backup, or an operator put outbound delivery on hold.'
+              summary: 'Outbound delivery is paused'
+              description: 'Either the database was restored from a backup, or an operator paused outbound delivery.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
   - name: EdigwOutgoingHeld, is quiet
     interval: 1m
@@ -632,8 +632,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'An operator must confirm whether the ERP received an exported file'
-              description: 'The gateway failed to write a document file, or cannot determine whether the file was written.'
+              summary: 'A file export has failed or its result is unknown'
+              description: 'The gateway failed to write a document file, or cannot determine whether the file was written. Check whether the ERP has the document.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
   - name: EdigwHandOverStuck, is quiet
     interval: 1m
@@ -653,7 +653,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Document files are not being written'
+              summary: 'File export is falling behind'
               description: 'At least one document has been waiting for more than 30 minutes to be written to a file.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverLate.md
   - name: EdigwHandOverLate, is quiet
@@ -780,8 +780,8 @@ tests:
         exp_alerts:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'warning'}
             exp_annotations:
-              summary: 'Your certificate expires within a month'
-              description: 'we has no replacement key for as2_sign.'
+              summary: 'One of your certificates expires within a month'
+              description: 'we has no replacement private key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyExpires.md
   - name: EdigwKeyExpires, is quiet
     interval: 1m
@@ -801,8 +801,8 @@ tests:
         exp_alerts:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'critical'}
             exp_annotations:
-              summary: 'Your certificate expires within three days'
-              description: 'we has no replacement key for as2_sign.'
+              summary: 'One of your certificates expires within three days'
+              description: 'we has no replacement private key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
   - name: EdigwKeyEnds, is quiet
     interval: 1m
