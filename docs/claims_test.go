@@ -2,11 +2,27 @@ package docs_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// edigw has no SBDH, SMP or Peppol PKI support, so a page that mentions Peppol must say that it is no access point.
+func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
+	t.Parallel()
+	row := regexp.MustCompile(`(?m)^\| New invoices, 32 clients \| ([0-9,]+) \|.*\| ([0-9.]+) \|$`)
+	measured := row.FindStringSubmatch(readFile(t, "docs/performance.md"))
+	if measured == nil {
+		t.Fatal("docs/performance.md has no rate for 32 clients")
+	}
+	readme := strings.Fields(readFile(t, "README.md"))
+	for _, figure := range measured[1:] {
+		if !slices.Contains(readme, figure) {
+			t.Errorf("README.md does not quote %s from docs/performance.md", figure)
+		}
+	}
+}
+
+// edigw has no SMP or Peppol PKI support, so a page that mentions Peppol must say that it is not an access point.
 func TestPeppolIsNotAdvertised(t *testing.T) {
 	t.Parallel()
 	disclaimer := regexp.MustCompile(`\bnot\s+(\w+\s+){0,3}Peppol\s+access\s+point`)

@@ -1,4 +1,4 @@
-// Package docs_test checks the manual. The fast tests check links, names and length. With the build tag
+// Package docs_test checks the manual. The fast tests check links, names and figures. With the build tag
 // "integration", TestCommands runs every shell block and compares its output with the page:
 //
 //	go test -count=1 -tags integration ./docs -run TestCommands/docs/drift
