@@ -430,7 +430,9 @@ CREATE TABLE public.effect (
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     started_at timestamp with time zone,
     ended_at timestamp with time zone,
-    place text DEFAULT ''::text NOT NULL
+    place text DEFAULT ''::text NOT NULL,
+    kind smallint DEFAULT 0 NOT NULL,
+    data jsonb
 );
 
 CREATE TABLE public.effect_attempt (

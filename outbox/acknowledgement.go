@@ -1,16 +1,11 @@
 package outbox
 
 import (
-	"context"
-	"fmt"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
-	"github.com/jackc/pgx/v5/pgxpool"
-
-	"github.com/edigw/edigw/columns"
 )
 
 // AcknowledgementDue is the type of an outbox row that holds a functional acknowledgement to be sent. Subscriptions
@@ -125,36 +120,4 @@ func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]), unnest($6::text[]), unnest($7::text[]), unnest($8::bytea[]),
 			unnest($9::text[]), unnest($10::text[]), unnest($11::jsonb[]), unnest($12::bytea[])`,
 		partner, id, month, reference, typ, by, message, digest, group, number, groups, binding)
-}
-
-// AcknowledgementFilter selects the results of Acknowledgements.List. Empty fields match everything.
-type AcknowledgementFilter struct {
-	Partner, MessageID, Reference, Acceptance string
-	AnswerID                                  string           // key of an interchange in which the partner responded to the acknowledgements
-	Undelivered                               bool             // select only acknowledgements whose delivery is not confirmed
-	Before                                    *Acknowledgement // cursor: return only older acknowledgements
-	Limit                                     int
-}
-
-// Acknowledgements reads the functional acknowledgements that are delivered separately from the transport response.
-type Acknowledgements struct {
-	Pool *pgxpool.Pool
-}
-
-// List returns the matching acknowledgements with their delivery state, newest first.
-func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]*Acknowledgement, error) {
-	var search columns.Search
-	sql := f.statement(&search)
-	list, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (*Acknowledgement, error) {
-		var a Acknowledgement
-		var digest []byte
-		err := row.Scan(&a.Partner, &a.Event, &a.Reference, &a.Type, &a.By, &a.MessageID, &a.Created, &a.State, &a.Attempts, &a.Failure, &a.Ended,
-			&a.AnsweredBy, &a.Acceptance, &a.AnswerID, &a.Answered, &a.Group, &a.Number, &digest)
-		copy(a.SHA256[:], digest)
-		return &a, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list acknowledgements: %w", err)
-	}
-	return list, s.answersOf(ctx, list)
 }

@@ -1,11 +1,7 @@
-// Package outbox implements the transactional outbox. Events, acknowledgements and notices are written as rows in the
-// transaction that causes them, and delivered after it commits.
-//
-// Subscriptions read events as ordered streams, one for each partner. Other outbound work is a delivery task
-// ([Effect]), which a [Relay] carries out. The network code is in package targets.
 package outbox
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -74,7 +70,7 @@ type Event struct {
 	Type    string
 	Subject string
 	Data    any      // marshalled as JSON; contains references, never payloads
-	Targets []string // a delivery task is created for each target
+	Targets []string // an outbound task is created for each target
 
 	Traceparent string // W3C trace context of the transaction; "" if it is not traced
 
@@ -85,7 +81,7 @@ type Event struct {
 const eventArrays = `unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]),
 	unnest($6::text[]), unnest($7::jsonb[])`
 
-// QueueEvents queues one statement that writes the events and one that writes their delivery tasks. The events form a
+// QueueEvents queues one statement that writes the events and one that writes their outbound tasks. The events form a
 // log that is read by cursor; delivery state is in the effect table.
 func QueueEvents(b *pgx.Batch, events []Event) error {
 	if len(events) == 0 {
@@ -120,7 +116,7 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 			select `+eventArrays,
 			&partner, &id, &month, &kind, &typ, &subject, &body)
 	}
-	queueEffects(b, events)
+	queueTasks(b, events)
 	var acks []Acknowledgement
 	for _, e := range events {
 		if e.Acknowledges != nil {
@@ -130,5 +126,17 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 		}
 	}
 	QueueAcknowledgements(b, acks)
+	return nil
+}
+
+// writeEvent writes one event in tx.
+func writeEvent(ctx context.Context, tx pgx.Tx, e Event) error {
+	var b pgx.Batch
+	if err := QueueEvents(&b, []Event{e}); err != nil {
+		return err
+	}
+	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
+		return fmt.Errorf("write the %s event: %w", e.Type, err)
+	}
 	return nil
 }

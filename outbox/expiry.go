@@ -25,8 +25,8 @@ type Expiry struct {
 	Month       time.Time // partition of the event
 }
 
-// expiryTold is the event's body.
-type expiryTold struct {
+// expiryBody is the data of a CertificateExpiring event.
+type expiryBody struct {
 	Of          string    `json:"of"` // partner or organisation
 	Label       string    `json:"label"`
 	Purposes    []string  `json:"purposes"`
@@ -36,8 +36,9 @@ type expiryTold struct {
 	Words       string    `json:"words"`
 }
 
-// due gives the last of ExpiryDays that has come; 0 where none has, or the end is past.
-func (e *Expiry) due(now time.Time) (days int) {
+// threshold returns the smallest of ExpiryDays that has been reached. It returns 0 if there is none, or if the
+// certificate has expired.
+func (e *Expiry) threshold(now time.Time) (days int) {
 	left := e.At.Sub(now)
 	if left <= 0 {
 		return 0
@@ -51,12 +52,12 @@ func (e *Expiry) due(now time.Time) (days int) {
 }
 
 func (e *Expiry) event(id uuid.UUID, days int) Event {
-	body := expiryTold{Of: "partner", Label: e.Label, Purposes: e.Purposes, Fingerprint: fmt.Sprintf("%x", e.Fingerprint), Ends: e.At.UTC(), Days: days}
-	whose := "certificate " + e.Label + " of " + e.Whose
+	body := expiryBody{Of: "partner", Label: e.Label, Purposes: e.Purposes, Fingerprint: fmt.Sprintf("%x", e.Fingerprint), Ends: e.At.UTC(), Days: days}
+	owner := "certificate " + e.Label + " of " + e.Whose
 	if e.Ours {
-		body.Of, whose = "organisation", "the certificate for key "+e.Label+" in organisation "+e.Whose
+		body.Of, owner = "organisation", "the certificate for key "+e.Label+" in organisation "+e.Whose
 	}
-	body.Words = fmt.Sprintf("%s (used for %s) expires at %s and has no replacement", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
+	body.Words = fmt.Sprintf("%s (used for %s) expires at %s and has no replacement", owner, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
 	return Event{Partner: e.Whose, ID: id, Month: e.Month, Kind: KindEvent, Type: CertificateExpiring, Subject: e.Whose + "/" + e.Label, Data: body}
 }
 
@@ -66,7 +67,7 @@ func (e *Expiry) event(id uuid.UUID, days int) Event {
 func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now time.Time, newID func() uuid.UUID) (n int, err error) {
 	for i := range list {
 		e := &list[i]
-		days := e.due(now)
+		days := e.threshold(now)
 		if days == 0 {
 			continue
 		}
@@ -78,12 +79,8 @@ func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now ti
 			if err != nil || tag.RowsAffected() == 0 {
 				return err
 			}
-			var b pgx.Batch
-			if err := QueueEvents(&b, []Event{e.event(newID(), days)}); err != nil {
-				return err
-			}
 			n++
-			return tx.SendBatch(ctx, &b).Close()
+			return writeEvent(ctx, tx, e.event(newID(), days))
 		})
 		if err != nil {
 			return n, fmt.Errorf("queue the expiry warning for certificate %s (owner %s): %w", e.Label, e.Whose, err)

@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/test/eventschema"
 )
 
-func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
+func TestExpiryIsReportedOncePerThreshold(t *testing.T) {
 	ctx := context.Background()
 	pool := pgtest.New(t)
 	month := time.Date(2027, 6, 1, 0, 0, 0, 0, time.UTC)
@@ -51,7 +51,7 @@ func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
 			}
 			told = append(told, fmt.Sprintf("%s %s %s %s %d", r.Type, r.Partner, body.Of, body.Label, body.Days))
 			if body.Words == "" {
-				t.Error("nobody can read it in a mail")
+				t.Error("the event has no text for email")
 			}
 		}
 		return told
@@ -66,16 +66,16 @@ func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
 		{"the day after", end.AddDate(0, 0, -29), nil},
 		{"3 days before, by who was down for a while", end.AddDate(0, 0, -3), []string{"certificate.expiring acme partner 2026 7"}},
 		{"an hour before", end.Add(-time.Hour), []string{"certificate.expiring acme partner 2026 1"}},
-		{"when it has ended", end, []string{"certificate.expiring north organisation signing 30"}}, // the other one's first
+		{"when it has ended", end, []string{"certificate.expiring north organisation signing 30"}}, // the first warning for the other certificate
 		{"a week later", end.AddDate(0, 0, 7), nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if diff := cmp.Diff(c.want, tell(c.at)); diff != "" {
-				t.Errorf("told (-want +got)\n%s", diff)
+				t.Errorf("events (-want +got)\n%s", diff)
 			}
 		})
 	}
-	t.Run("one that was put off comes near again", func(t *testing.T) {
+	t.Run("a postponed expiry is reported again", func(t *testing.T) {
 		list[0].At = end.AddDate(1, 0, 0)
 		if diff := cmp.Diff([]string(nil), tell(end)); diff != "" {
 			t.Error(diff)
@@ -85,7 +85,7 @@ func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
 			t.Error(diff)
 		}
 	})
-	t.Run("what has ended long ago is forgotten", func(t *testing.T) {
+	t.Run("old records are deleted", func(t *testing.T) {
 		tell(end.AddDate(3, 0, 0))
 		var n int
 		if err := pool.QueryRow(ctx, `select count(*) from expiry_told`).Scan(&n); err != nil || n != 0 {

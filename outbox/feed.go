@@ -2,10 +2,14 @@ package outbox
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 )
@@ -38,15 +42,15 @@ type FeedPage struct {
 // orders the partners by their next event and reads from at most Limit of them. If that many partners have events, the
 // page ends no later than the next event of the last such partner.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
-	rows, err := f.Pool.Query(ctx, `
-		with recursive whose as (
+	all, err := queryAll(ctx, f.Pool, scanRecord, `
+		with recursive partner_ids as (
 			(select o.partner_id as id from outbox o where $1 = '' or o.partner_id = $1 order by o.partner_id limit 1)
 			union all
 			select (select o.partner_id from outbox o where o.partner_id > p.id order by o.partner_id limit 1)
-			from whose p where p.id is not null and $1 = ''),
+			from partner_ids p where p.id is not null and $1 = ''),
 		first as materialized (
 			select p.id, e.xid, e.event_id
-			from whose p cross join lateral (
+			from partner_ids p cross join lateral (
 				select xid, event_id from outbox
 				where partner_id = p.id and (xid, event_id) > ($2, $3) and xid < pg_snapshot_xmin(pg_current_snapshot())
 				order by xid, event_id limit 1) as e
@@ -54,28 +58,18 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 		last as materialized (
 			select coalesce(l.xid, '18446744073709551615') as xid, coalesce(l.event_id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') as event_id
 			from (values (1)) as one left join (select xid, event_id from first order by xid, event_id offset $5::bigint - 1 limit 1) as l on true)
-		select e.partner_id, e.event_id, e.xid, e.purge_month, e.kind, e.type, e.subject, e.created_at,
-			case when e.type = any($4) then e.body end, coalesce(e.traceparent, '')
+		select `+recordColumns+`, case when o.type = any($4) then o.body end
 		from last l join first f on (f.xid, f.event_id) <= (l.xid, l.event_id) cross join lateral (
 			select partner_id, event_id, xid, purge_month, kind, type, subject, created_at, body, traceparent
 			from outbox
 			where partner_id = f.id and (xid, event_id) between (f.xid, f.event_id) and (l.xid, l.event_id) and xid < pg_snapshot_xmin(pg_current_snapshot())
-			order by xid, event_id limit $5::bigint) as e
-		order by e.xid, e.event_id limit $5::bigint`, a.Partner, a.After.XID, a.After.ID, a.Types, a.Limit)
-	if err != nil {
-		return FeedPage{}, fmt.Errorf("read the feed: %w", err)
-	}
-	all, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Record, error) {
-		var r Record
-		err := row.Scan(&r.Partner, &r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body, &r.Traceparent)
-		r.Place.ID = r.ID
-		return &r, err
-	})
+			order by xid, event_id limit $5::bigint) as o
+		order by o.xid, o.event_id limit $5::bigint`, a.Partner, a.After.XID, a.After.ID, a.Types, a.Limit)
 	if err != nil {
 		return FeedPage{}, fmt.Errorf("read the feed: %w", err)
 	}
 	if len(all) == 0 {
-		if err := f.known(ctx, a.After); err != nil {
+		if err := f.checkCursor(ctx, a.After); err != nil {
 			return FeedPage{}, err
 		}
 	}
@@ -93,8 +87,8 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 var ErrAhead = errors.New("the cursor is ahead of the database, which was restored from a backup: start from " +
 	"the beginning and skip the event IDs that you already have")
 
-// known reports ErrAhead of a place where nothing can stand yet.
-func (f Feed) known(ctx context.Context, p Place) error {
+// checkCursor returns ErrAhead if p lies beyond every transaction of the cluster.
+func (f Feed) checkCursor(ctx context.Context, p Place) error {
 	var ahead bool
 	if err := f.Pool.QueryRow(ctx, `select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot())`, p.XID).Scan(&ahead); err != nil {
 		return fmt.Errorf("read the feed: %w", err)
@@ -109,11 +103,55 @@ func (f Feed) known(ctx context.Context, p Place) error {
 // unknown is set to that pattern.
 func EventTypes(patterns ...string) (types []string, unknown string) {
 	for _, pattern := range patterns {
-		list := typesOf(strings.TrimPrefix(pattern, TypePrefix))
+		list := matchingTypes(strings.TrimPrefix(pattern, TypePrefix))
 		if len(list) == 0 {
 			return nil, pattern
 		}
 		types = append(types, list...)
 	}
 	return types, ""
+}
+
+// Event returns one event, or ErrNoSuchEvent.
+func (f Feed) Event(ctx context.Context, partner string, id uuid.UUID) (*Record, error) {
+	return readEvent(ctx, f.Pool, partner, id)
+}
+
+// Stretch is a time interval, inclusive at both ends.
+type Stretch struct{ From, To time.Time }
+
+// About returns the events and notices of a partner that have one of the given subjects and were written during one of
+// the given intervals, oldest first. The query searches by primary key, which is possible because event IDs begin with
+// a timestamp (RFC 9562 §5.7). An index on the subject would slow down every delivery.
+func (f Feed) About(ctx context.Context, partner string, subjects []string, during []Stretch, limit int) ([]*Record, error) {
+	firstID := func(t time.Time) (id uuid.UUID) {
+		binary.BigEndian.PutUint64(id[:], uint64(t.UnixMilli())<<16)
+		return id
+	}
+	var from, to []uuid.UUID
+	var covered time.Time
+	for _, s := range slices.SortedFunc(slices.Values(during), func(a, b Stretch) int { return a.From.Compare(b.From) }) {
+		if s.From.Before(covered) {
+			s.From = covered
+		}
+		if !s.To.Before(s.From) {
+			covered = s.To.Add(time.Millisecond)
+			from, to = append(from, firstID(s.From)), append(to, firstID(covered))
+		}
+	}
+	scan := func(row pgx.CollectableRow) (*Record, error) {
+		r := &Record{Partner: partner}
+		return r, row.Scan(&r.ID, &r.Kind, &r.Type, &r.Subject, &r.At)
+	}
+	list, err := queryAll(ctx, f.Pool, scan, `
+		select e.event_id, e.kind, e.type, e.subject, e.created_at
+		from unnest($2::uuid[], $3::uuid[]) as s (first, next) cross join lateral (
+			select event_id, kind, type, subject, created_at from outbox
+			where partner_id = $1 and event_id >= s.first and event_id < s.next and subject = any($4) and kind <> 'acknowledgement'
+			order by event_id limit $5) as e
+		order by e.event_id limit $5`, partner, from, to, subjects, limit)
+	if err != nil {
+		return nil, fmt.Errorf("read the events of a message: %w", err)
+	}
+	return list, nil
 }

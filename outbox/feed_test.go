@@ -31,7 +31,7 @@ func TestFeedMissesNothing(t *testing.T) {
 					return
 				}
 				write(t, tx, []string{"acme", "bolt", "cord"}[(w+n)%3], outbox.DocumentCreated, fmt.Sprintf("%d/%d", w, n))
-				time.Sleep(time.Duration(rand.IntN(3000)) * time.Microsecond) // others write, and commit, meanwhile
+				time.Sleep(time.Duration(rand.IntN(3000)) * time.Microsecond) // lets other writers commit first
 				if n%10 == 9 {
 					err = tx.Rollback(context.Background())
 				} else {
@@ -103,7 +103,7 @@ func TestFeed(t *testing.T) {
 		}
 		return got, page
 	}
-	t.Run("of all partners, in order", func(t *testing.T) {
+	t.Run("all partners in order", func(t *testing.T) {
 		got, page := read(outbox.FeedFilter{Types: outbox.Types, Limit: 3})
 		if diff := cmp.Diff([]string{"acme 0", "bolt 1", "acme 2"}, got); diff != "" || !page.More {
 			t.Error(diff, page.More)
@@ -116,17 +116,17 @@ func TestFeed(t *testing.T) {
 			t.Error(got, again)
 		}
 	})
-	t.Run("of one partner, and of some types", func(t *testing.T) {
+	t.Run("filtered by partner and type", func(t *testing.T) {
 		got, _ := read(outbox.FeedFilter{Partner: "acme", Types: outbox.Types, Limit: 9})
 		if diff := cmp.Diff([]string{"acme 0", "acme 2"}, got); diff != "" {
 			t.Error(diff)
 		}
 		got, page := read(outbox.FeedFilter{Types: []string{outbox.DriftOpened}, Limit: 1})
 		if len(got) != 0 || !page.More || page.Next == (outbox.Place{}) {
-			t.Errorf("a page on which nothing fits goes on: %v, %+v", got, page)
+			t.Errorf("a page without matches must advance the cursor: %v, %+v", got, page)
 		}
 	})
-	t.Run("page by page, of more partners than a page holds", func(t *testing.T) {
+	t.Run("paging with more partners than fit on a page", func(t *testing.T) {
 		want, _ := read(outbox.FeedFilter{Types: outbox.Types, Limit: 100})
 		for limit := 1; limit <= 5; limit++ {
 			var all []string
@@ -141,7 +141,7 @@ func TestFeed(t *testing.T) {
 			}
 		}
 	})
-	t.Run("a place is read as it was written", func(t *testing.T) {
+	t.Run("a cursor survives formatting and parsing", func(t *testing.T) {
 		_, page := read(outbox.FeedFilter{Types: outbox.Types, Limit: 1})
 		if p, err := outbox.ParsePlace(page.Next.String()); err != nil || p != page.Next {
 			t.Error(p, err)

@@ -2,10 +2,9 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 )
 
@@ -42,50 +41,46 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	if !ok {
 		return fmt.Errorf("the receipt for %s has no body", a.MessageID)
 	}
-	var event uuid.UUID
-	var month time.Time
+	// The record of a receipt outlives its task and its event, and a resend needs both.
+	stored := EffectRef{Partner: e.Partner}
 	err := tx.QueryRow(ctx, `
-		select a.event_id, a.event_month
+		select x.event_id, x.target
 		from functional_acknowledgement a
 			join effect x on x.partner_id = a.partner_id and x.event_id = a.event_id
-			join outbox o on o.partner_id = a.partner_id and o.event_id = a.event_id and o.purge_month = a.event_month -- both outlived by it
-		where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and a.type = $4 and a.binding is not distinct from $5
-		order by a.created_at desc, a.event_id desc limit 1`, e.Partner, a.MessageID, a.SHA256[:], a.Type, a.Binding).Scan(&event, &month)
-	if err != nil && err != pgx.ErrNoRows {
-		return fmt.Errorf("look up the receipt for %s: %w", a.MessageID, err)
-	}
+			join outbox o on o.partner_id = a.partner_id and o.event_id = a.event_id and o.purge_month = a.event_month
+		where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and a.type = $4
+			and a.binding is not distinct from $5
+		order by a.created_at desc, a.event_id desc limit 1`,
+		e.Partner, a.MessageID, a.SHA256[:], a.Type, a.Binding).Scan(&stored.Event, &stored.Target)
 	var b pgx.Batch
-	if err == nil {
+	switch {
+	case err == nil:
+		queueTaskData(&b, stored, taskData{Address: body.Address})
+		// Make the task due now. An attempt in progress loses its lease, because it may be using the previous address,
+		// or its receipt may be the one that the partner missed.
 		b.Queue(`
-			update outbox set body = jsonb_set(body, '{address}', to_jsonb($4::text))
-			where partner_id = $1 and event_id = $2 and purge_month = $3 and body->>'address' <> $4`, e.Partner, event, month, body.Address)
-		// What waits for its next try is due now: whoever asks again is there again. One that
-		// is being brought may have come and been lost, or goes to the address of before: it is
-		// taken from who brings it, after whom another does.
+			update effect set `+restartTask+`
+			where partner_id = $1 and event_id = $2 and (state <> 1 or due_at > now())`, e.Partner, stored.Event)
+	case errors.Is(err, pgx.ErrNoRows):
 		b.Queue(`
-			with again as materialized (
-				select partner_id, event_id, target from effect
-				where partner_id = $1 and event_id = $2 and (state in (2, 3, 4, 5) or state = 1 and due_at > now())
-				for update)
-			update effect e set state = 1, attempts = 0, due_at = now(), lease_id = null, place = '', ended_at = null
-			from again
-			where e.partner_id = again.partner_id and e.event_id = again.event_id and e.target = again.target`, e.Partner, event)
-	} else {
-		b.Queue(`
-			with late as materialized (
+			with outdated as materialized (
 				select x.partner_id, x.event_id, x.target
 				from functional_acknowledgement a join effect x on x.partner_id = a.partner_id and x.event_id = a.event_id
 				where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and a.type = $4 and x.state = 1
 				order by x.event_id
 				for update of x skip locked)
-			update effect x set state = 4, failure = 'a retry of the message is answered instead', ended_at = now()
-			from late
-			where x.partner_id = late.partner_id and x.event_id = late.event_id and x.target = late.target`, e.Partner, a.MessageID, a.SHA256[:], a.Type)
+			update effect x set state = 4, failure = 'superseded by the receipt for a retry of the message', ended_at = now()
+			from outdated
+			where x.partner_id = outdated.partner_id and x.event_id = outdated.event_id and x.target = outdated.target`,
+			e.Partner, a.MessageID, a.SHA256[:], a.Type)
 		if err := QueueEvents(&b, []Event{e}); err != nil {
 			return err
 		}
+	default:
+		return fmt.Errorf("look up the receipt for %s: %w", a.MessageID, err)
 	}
-	b.Queue(`delete from effect_pause where partner_id = $1 and target = any($2)`, e.Partner, e.Targets) // last: a relay locks it behind its effect
+	// This comes last, because a relay locks effect before effect_pause.
+	b.Queue(`delete from effect_pause where partner_id = $1 and target = any($2)`, e.Partner, e.Targets)
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
 		return fmt.Errorf("resend the receipt for %s: %w", a.MessageID, err)
 	}

@@ -10,7 +10,7 @@ type FolderSpec struct {
 // DocumentTypes lists the types of the events that refer to a document.
 var DocumentTypes = []string{DocumentCreated, DocumentSuperseded}
 
-func (f *FolderSpec) complete(s *Spec, fault faultOf) error {
+func (f *FolderSpec) complete(s *Spec, fault faultFunc) error {
 	if f.Name == "" {
 		f.Name = s.Name
 	}

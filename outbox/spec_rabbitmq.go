@@ -30,7 +30,7 @@ type RabbitMQSpec struct {
 	RoutingKey string `json:"routing_key,omitempty" yaml:"routing_key,omitempty"` // for Exchange; default: the event type
 }
 
-func (r *RabbitMQSpec) complete(fault faultOf) error {
+func (r *RabbitMQSpec) complete(fault faultFunc) error {
 	names := [][2]string{{"queue", r.Queue}, {"exchange", r.Exchange}, {"routing_key", r.RoutingKey}}
 	if err := r.Complete(fault, names...); err != nil {
 		return err
@@ -52,7 +52,7 @@ func (b *RabbitMQBroker) Complete(fault func(key, format string, args ...any) er
 		return fault("rabbitmq.brokers", "must name at least one broker, such as rabbitmq.example:5671")
 	}
 	for i, address := range b.Brokers {
-		if !hostAndPort(address) { // not quoted, because a URL may contain a password
+		if !isHostPort(address) { // not quoted, because a URL may contain a password
 			return fault(fmt.Sprintf("rabbitmq.brokers[%d]", i+1), "must be host:port, such as rabbitmq.example:5671; "+
 				"instead of an amqp:// URL, use the settings tls, vhost, user and secret")
 		}
@@ -66,11 +66,11 @@ func (b *RabbitMQBroker) Complete(fault func(key, format string, args ...any) er
 			return fault("rabbitmq."+name[0], "must be a name of up to 255 bytes on one line")
 		}
 	}
-	if err := clientTLS("rabbitmq", b.TLS, b.CA, b.Certificate, b.Key, fault); err != nil {
+	if err := checkClientTLS("rabbitmq", b.TLS, b.CA, b.Certificate, b.Key, fault); err != nil {
 		return err
 	}
 	if b.Certificate != "" && b.User == "" && b.Secret == "" {
 		return nil
 	}
-	return login(b.User, b.Secret, "rabbitmq", fault)
+	return checkLogin(b.User, b.Secret, "rabbitmq", fault)
 }

@@ -74,30 +74,3 @@ func (s *Spec) Secrets() (uses []SecretUse) {
 	}
 	return uses
 }
-
-// MaxHeaders is the largest number of entries in WebhookSpec.Headers.
-const MaxHeaders = 10
-
-// reservedHeaders are set by the gateway or control the connection (RFC 9110 §7.6.1).
-var reservedHeaders = []string{
-	"connection", "content-encoding", "content-length", "content-type", "expect", "host", "keep-alive",
-	"proxy-authorization", "proxy-connection", "te", "traceparent", "trailer", "transfer-encoding", "upgrade",
-	"webhook-id", "webhook-signature", "webhook-timestamp",
-}
-
-func (w *WebhookSpec) checkHeaders(fault faultOf) error {
-	if len(w.Headers) > MaxHeaders {
-		return fault("webhook.headers", "must name at most %d headers, not %d", MaxHeaders, len(w.Headers))
-	}
-	for i, name := range w.Headers {
-		switch {
-		case !headerName.MatchString(name): // not quoted, because it may include the value
-			return fault("webhook.headers", "entry %d must be a header name such as Authorization, without its value", i+1)
-		case slices.Contains(reservedHeaders, strings.ToLower(name)):
-			return fault("webhook.headers", "%s is set by the gateway; remove it", name)
-		case slices.ContainsFunc(w.Headers[:i], func(earlier string) bool { return strings.EqualFold(earlier, name) }):
-			return fault("webhook.headers", "%s is listed twice", name)
-		}
-	}
-	return nil
-}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -21,12 +20,12 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// receiver is a sink in memory: what arrived, in order, as "partner subject".
+// receiver is an in-memory sink. It records events in order, as "partner subject".
 type receiver struct {
 	mu      sync.Mutex
 	arrived []string
-	fails   map[string]error // by subject, before it arrives
-	loses   map[string]int   // by subject: how often its answer is lost after it arrived
+	fails   map[string]error // by subject: returned without delivering
+	loses   map[string]int   // by subject: how many responses are lost after delivery
 }
 
 func (r *receiver) send(_ context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
@@ -51,23 +50,23 @@ func (r *receiver) list() []string {
 	return slices.Clone(r.arrived)
 }
 
-// post is a database with events and one subscription, taken by hand.
-type post struct {
+// streamRig is a database with one subscription, whose streams the test runs step by step.
+type streamRig struct {
 	t        *testing.T
 	pool     *pgxpool.Pool
 	receiver *receiver
 	streams  *outbox.Streams
 }
 
-func newPost(t *testing.T, spec outbox.Spec) *post {
+func newStreamRig(t *testing.T, spec outbox.Spec) *streamRig {
 	t.Helper()
-	p := &post{t: t, pool: pgtest.New(t), receiver: &receiver{fails: map[string]error{}, loses: map[string]int{}}}
+	p := &streamRig{t: t, pool: pgtest.New(t), receiver: &receiver{fails: map[string]error{}, loses: map[string]int{}}}
 	p.put(spec)
 	p.streams = p.open(spec)
 	return p
 }
 
-func (p *post) open(spec outbox.Spec) *outbox.Streams {
+func (p *streamRig) open(spec outbox.Spec) *outbox.Streams {
 	p.t.Helper()
 	if err := spec.Complete(); err != nil {
 		p.t.Fatal(err)
@@ -78,8 +77,8 @@ func (p *post) open(spec outbox.Spec) *outbox.Streams {
 
 func newID() uuid.UUID { return uuid.Must(uuid.NewV7()) }
 
-// hook is a subscription that wants everything, from the beginning.
-func hook(change ...func(*outbox.Spec)) outbox.Spec {
+// webhookSpec returns a subscription to all events, from the beginning.
+func webhookSpec(change ...func(*outbox.Spec)) outbox.Spec {
 	s := outbox.Spec{Name: "erp", From: outbox.FromBeginning, Webhook: &outbox.WebhookSpec{URL: "https://erp.example/edigw", Secrets: []string{"erp"}}}
 	for _, f := range change {
 		f(&s)
@@ -87,25 +86,25 @@ func hook(change ...func(*outbox.Spec)) outbox.Spec {
 	return s
 }
 
-func (p *post) tx(f func(tx pgx.Tx) error) error {
+func (p *streamRig) tx(f func(tx pgx.Tx) error) error {
 	return pgx.BeginFunc(context.Background(), p.pool, f)
 }
 
-func (p *post) put(spec outbox.Spec) {
+func (p *streamRig) put(spec outbox.Spec) {
 	p.t.Helper()
 	if err := p.tx(func(tx pgx.Tx) error { _, err := outbox.PutTx(context.Background(), tx, spec); return err }); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
-func (p *post) must(f func(tx pgx.Tx) error) {
+func (p *streamRig) must(f func(tx pgx.Tx) error) {
 	p.t.Helper()
 	if err := p.tx(f); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
-// batch is where events are queued: a transaction or a pool.
+// batch is a transaction or a pool.
 type batch interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
@@ -127,7 +126,7 @@ func write(t testing.TB, in batch, partner, typ, subject string) uuid.UUID {
 	return e.ID
 }
 
-func (p *post) write(partner string, subjects ...string) (last uuid.UUID) {
+func (p *streamRig) write(partner string, subjects ...string) (last uuid.UUID) {
 	p.t.Helper()
 	for _, s := range subjects {
 		last = write(p.t, p.pool, partner, outbox.DocumentCreated, s)
@@ -135,8 +134,8 @@ func (p *post) write(partner string, subjects ...string) (last uuid.UUID) {
 	return last
 }
 
-// run does all that is due now, once for each partner.
-func (p *post) run() {
+// run runs each due stream once.
+func (p *streamRig) run() {
 	p.t.Helper()
 	ctx := context.Background()
 	due, err := p.streams.Source().Due(ctx)
@@ -154,8 +153,8 @@ func (p *post) run() {
 	}
 }
 
-// soon makes due what is put off or leased.
-func (p *post) soon() {
+// makeDue ends every backoff and lease.
+func (p *streamRig) makeDue() {
 	p.t.Helper()
 	for _, sql := range []string{`update subscription_stream set due_at = now()`, `update subscription_event set due_at = now()`} {
 		if _, err := p.pool.Exec(context.Background(), sql); err != nil {
@@ -164,14 +163,14 @@ func (p *post) soon() {
 	}
 }
 
-func (p *post) arrived(want ...string) {
+func (p *streamRig) wantArrived(want ...string) {
 	p.t.Helper()
 	if diff := cmp.Diff(want, p.receiver.list()); diff != "" {
-		p.t.Fatalf("what arrived (-want +got):\n%s", diff)
+		p.t.Fatalf("delivered events (-want +got):\n%s", diff)
 	}
 }
 
-func (p *post) stream(partner string) *outbox.Stream {
+func (p *streamRig) stream(partner string) *outbox.Stream {
 	p.t.Helper()
 	list, err := outbox.Subscriptions{Pool: p.pool}.Streams(context.Background(), "erp")
 	if err != nil {
@@ -189,53 +188,53 @@ func (p *post) stream(partner string) *outbox.Stream {
 func TestStreams(t *testing.T) {
 	ctx := context.Background()
 	t.Run("each partner's events arrive in order, once", func(t *testing.T) {
-		p := newPost(t, hook())
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1", "2", "3")
 		p.write("bolt", "4")
 		p.run()
-		p.arrived("acme 1", "acme 2", "acme 3", "bolt 4")
+		p.wantArrived("acme 1", "acme 2", "acme 3", "bolt 4")
 		p.write("acme", "5")
 		p.run()
 		p.run()
-		p.arrived("acme 1", "acme 2", "acme 3", "bolt 4", "acme 5")
+		p.wantArrived("acme 1", "acme 2", "acme 3", "bolt 4", "acme 5")
 		if s := p.stream("acme"); s.Sent != 4 || s.OldestUnsent != nil || s.Failure != "" {
 			t.Errorf("%+v", s)
 		}
 	})
-	t.Run("an event that does not arrive holds its partner's later ones, and nobody else's", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a failing event blocks only its partner's later events", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1", "2", "3")
 		p.write("bolt", "4")
 		p.receiver.fails["2"] = errors.New("no answer")
 		for n := 1; n <= 4; n++ {
 			p.run()
-			p.arrived("acme 1", "bolt 4")
+			p.wantArrived("acme 1", "bolt 4")
 			if s := p.stream("acme"); s.Attempts != n || s.FailingSince == nil || s.Failure != "no answer" || s.Next == nil {
 				t.Fatalf("%+v", s)
 			}
 			if due, err := p.streams.Source().Due(ctx); len(due) != 0 || err != nil {
 				t.Fatalf("there is no back-off: %v, %v", due, err)
 			}
-			p.soon()
+			p.makeDue()
 		}
 		delete(p.receiver.fails, "2")
 		p.run()
-		p.arrived("acme 1", "bolt 4", "acme 2", "acme 3")
+		p.wantArrived("acme 1", "bolt 4", "acme 2", "acme 3")
 		if s := p.stream("acme"); s.Attempts != 0 || s.FailingSince != nil || s.Failure != "" {
 			t.Errorf("%+v", s)
 		}
 	})
-	t.Run("one whose answer was lost comes again", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("an event is resent if the response was lost", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1", "2")
 		p.receiver.loses["1"] = 1
 		p.run()
-		p.soon()
+		p.makeDue()
 		p.run()
-		p.arrived("acme 1", "acme 1", "acme 2")
+		p.wantArrived("acme 1", "acme 1", "acme 2")
 	})
-	t.Run("what a transaction may still write before it holds an event back", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("an older open transaction delays an event", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		slow, err := p.pool.Begin(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -243,23 +242,23 @@ func TestStreams(t *testing.T) {
 		write(t, slow, "acme", outbox.DocumentCreated, "slow")
 		p.write("acme", "fast")
 		p.run()
-		p.arrived()
+		p.wantArrived()
 		if err := slow.Commit(ctx); err != nil {
 			t.Fatal(err)
 		}
 		p.run()
-		p.arrived("acme slow", "acme fast")
+		p.wantArrived("acme slow", "acme fast")
 	})
-	t.Run("one that is refused is set aside after a while, for a person who has it sent again", func(t *testing.T) {
-		p := newPost(t, hook(func(s *outbox.Spec) { s.Refusals = 2 }))
+	t.Run("a repeatedly rejected event is parked and can be resent", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec(func(s *outbox.Spec) { s.Refusals = 2 }))
 		id := p.write("acme", "1")
 		p.write("acme", "2")
 		p.receiver.fails["1"] = fmt.Errorf("%w: 422", outbox.ErrRefused)
 		p.run()
-		p.arrived()
-		p.soon()
+		p.wantArrived()
+		p.makeDue()
 		p.run()
-		p.arrived("acme 2")
+		p.wantArrived("acme 2")
 		subs := outbox.Subscriptions{Pool: p.pool}
 		list, err := subs.Asides(ctx, outbox.AsideFilter{Limit: 10})
 		if err != nil || len(list) != 1 || list[0].Event != id || list[0].State != outbox.SetAside || list[0].Failure == "" {
@@ -269,8 +268,8 @@ func TestStreams(t *testing.T) {
 			t.Errorf("delivery log %+v, %v", log, err)
 		}
 		p.must(func(tx pgx.Tx) error { return outbox.ResendTx(ctx, tx, "erp", "acme", id) })
-		p.run() // refused again
-		p.arrived("acme 2")
+		p.run() // rejected again
+		p.wantArrived("acme 2")
 		if s := p.stream("acme"); s.SetAside != 1 {
 			t.Errorf("%+v", s)
 		}
@@ -282,33 +281,33 @@ func TestStreams(t *testing.T) {
 			}
 			return err
 		})
-		p.soon()
+		p.makeDue()
 		p.run()
 		p.run()
-		p.arrived("acme 2", "acme 1")
+		p.wantArrived("acme 2", "acme 1")
 	})
-	t.Run("a target that refuses everything has the subscription paused, and not each event set aside", func(t *testing.T) {
-		p := newPost(t, hook(func(s *outbox.Spec) { s.Refusals = 1 }))
+	t.Run("a destination that rejects everything pauses the subscription", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec(func(s *outbox.Spec) { s.Refusals = 1 }))
 		const all = 9
 		for i := range all {
 			name := string(rune('1' + i))
-			p.write([]string{"acme", "bolt"}[i%2], name) // the fault is the target's, not a partner's
+			p.write([]string{"acme", "bolt"}[i%2], name) // rejections are counted across partners
 			p.receiver.fails[name] = outbox.ErrRefused
 		}
 		for range 12 {
 			p.run()
-			p.soon()
+			p.makeDue()
 		}
 		subs := outbox.Subscriptions{Pool: p.pool}
 		s, err := subs.Get(ctx, "erp")
-		if err != nil || s.Paused == nil || !strings.Contains(s.Reason, "rejected 5 consecutive events") {
+		if err != nil || s.Paused == nil || s.PausedBy != "" || s.Reason == "" {
 			t.Fatalf("%+v, %v", s, err)
 		}
 		if list, err := subs.Asides(ctx, outbox.AsideFilter{Limit: 100}); err != nil || len(list) != 5 {
 			t.Errorf("%d are set aside, %v", len(list), err)
 		}
 		p.must(func(tx pgx.Tx) error { return outbox.ResumeTx(ctx, tx, "erp", "") })
-		p.run() // nothing was mended
+		p.run() // the destination still rejects events
 		if s, err := subs.Get(ctx, "erp"); err != nil || s.Paused == nil {
 			t.Errorf("it goes on: %+v, %v", s, err)
 		}
@@ -319,14 +318,14 @@ func TestStreams(t *testing.T) {
 		})
 		for range 3 {
 			p.run()
-			p.soon()
+			p.makeDue()
 		}
 		if got := p.receiver.list(); len(got) != all {
 			t.Errorf("%d of %d arrived: %v", len(got), all, got)
 		}
 	})
-	t.Run("one that was set aside can be given up", func(t *testing.T) {
-		p := newPost(t, hook(func(s *outbox.Spec) { s.Refusals = 1 }))
+	t.Run("a parked event can be dismissed", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec(func(s *outbox.Spec) { s.Refusals = 1 }))
 		id := p.write("acme", "1")
 		p.receiver.fails["1"] = outbox.ErrRefused
 		p.run()
@@ -335,14 +334,14 @@ func TestStreams(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	t.Run("an event that arrived can be sent once more, and one that is not there cannot", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a delivered event can be resent; an unknown one cannot", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		id := p.write("acme", "1")
 		p.run()
 		p.must(func(tx pgx.Tx) error { return outbox.ResendTx(ctx, tx, "erp", "acme", id) })
 		p.run()
 		p.run()
-		p.arrived("acme 1", "acme 1")
+		p.wantArrived("acme 1", "acme 1")
 		if err := p.tx(func(tx pgx.Tx) error { return outbox.ResendTx(ctx, tx, "erp", "acme", newID()) }); !errors.Is(err, outbox.ErrNoSuchEvent) {
 			t.Error(err)
 		}
@@ -350,12 +349,12 @@ func TestStreams(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	t.Run("a target that wants nothing any more pauses the subscription", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("ErrGone pauses the subscription", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1")
 		p.receiver.fails["1"] = fmt.Errorf("%w: 410", outbox.ErrGone)
 		p.run()
-		p.soon()
+		p.makeDue()
 		if due, err := p.streams.Source().Due(ctx); len(due) != 0 || err != nil {
 			t.Fatal(due, err)
 		}
@@ -366,42 +365,42 @@ func TestStreams(t *testing.T) {
 		delete(p.receiver.fails, "1")
 		p.must(func(tx pgx.Tx) error { return outbox.ResumeTx(ctx, tx, "erp", "") })
 		p.run()
-		p.arrived("acme 1")
+		p.wantArrived("acme 1")
 	})
 	t.Run("one partner can be paused alone, even before it had an event", func(t *testing.T) {
-		p := newPost(t, hook())
+		p := newStreamRig(t, webhookSpec())
 		p.must(func(tx pgx.Tx) error { return outbox.PauseTx(ctx, tx, "erp", "acme", "vera", "their ERP moves") })
 		p.write("acme", "1")
 		p.write("bolt", "2")
 		p.run()
-		p.arrived("bolt 2")
+		p.wantArrived("bolt 2")
 		p.must(func(tx pgx.Tx) error { return outbox.ResumeTx(ctx, tx, "erp", "acme") })
 		p.run()
-		p.arrived("bolt 2", "acme 1")
+		p.wantArrived("bolt 2", "acme 1")
 	})
-	t.Run("a paused subscription goes on where it stands", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a paused subscription resumes at its cursor", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1")
 		p.run()
 		p.must(func(tx pgx.Tx) error { return outbox.PauseTx(ctx, tx, "erp", "", "vera", "") })
 		p.write("acme", "2")
 		p.run()
 		if piece, err := p.streams.Source().Take(ctx, "acme", time.Minute); piece != nil || err != nil {
-			t.Fatal("taken though it is paused", err)
+			t.Fatal("a paused stream was leased", err)
 		}
 		p.must(func(tx pgx.Tx) error { return outbox.ResumeTx(ctx, tx, "erp", "") })
 		p.run()
-		p.arrived("acme 1", "acme 2")
+		p.wantArrived("acme 1", "acme 2")
 	})
-	t.Run("a new one begins now, with what is being written, or at the beginning", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a new subscription starts with open transactions, or at the beginning", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "before")
 		running, err := p.pool.Begin(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
 		write(t, running, "acme", outbox.DocumentCreated, "running")
-		late := hook(func(s *outbox.Spec) { s.Name, s.From = "late", outbox.FromNow })
+		late := webhookSpec(func(s *outbox.Spec) { s.Name, s.From = "late", outbox.FromNow })
 		p.put(late)
 		if err := running.Commit(ctx); err != nil {
 			t.Fatal(err)
@@ -409,32 +408,32 @@ func TestStreams(t *testing.T) {
 		p.write("acme", "after")
 		p.streams = p.open(late)
 		p.run()
-		p.arrived("acme running", "acme after")
-		p.streams = p.open(hook())
+		p.wantArrived("acme running", "acme after")
+		p.streams = p.open(webhookSpec())
 		p.run()
-		p.arrived("acme running", "acme after", "acme before", "acme running", "acme after")
+		p.wantArrived("acme running", "acme after", "acme before", "acme running", "acme after")
 	})
-	t.Run("only the partners and types that it wants", func(t *testing.T) {
-		p := newPost(t, hook(func(s *outbox.Spec) { s.Partners, s.Types = []string{"bolt"}, []string{"document.*", "alert.opened"} }))
+	t.Run("only the selected partners and types are sent", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec(func(s *outbox.Spec) { s.Partners, s.Types = []string{"bolt"}, []string{"document.*", "alert.opened"} }))
 		p.write("acme", "1")
 		for i, typ := range []string{outbox.MessageReceived, outbox.DocumentCreated, outbox.AlertOpened, outbox.DocumentSuperseded, outbox.DriftOpened} {
 			write(t, p.pool, "bolt", typ, fmt.Sprint(i))
 		}
 		p.run()
 		p.run()
-		p.arrived("bolt 1", "bolt 2", "bolt 3")
+		p.wantArrived("bolt 1", "bolt 2", "bolt 3")
 		if s := p.stream("bolt"); s.Sent != 3 || s.OldestUnsent != nil {
 			t.Errorf("%+v", s)
 		}
 	})
-	t.Run("more than is read at once, in batches that end in the middle", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("batches span several reads", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.streams.Sink.Batch = 30
 		var want []string
 		for n := range 250 {
 			typ := outbox.DocumentCreated
 			if n%3 == 0 {
-				typ = outbox.AlertOpened // nobody wants it
+				typ = outbox.AlertOpened // not subscribed to
 			} else {
 				want = append(want, fmt.Sprint("acme ", n))
 			}
@@ -443,24 +442,24 @@ func TestStreams(t *testing.T) {
 		p.receiver.fails["100"] = errors.New("down")
 		p.run()
 		delete(p.receiver.fails, "100")
-		p.soon()
+		p.makeDue()
 		p.run()
-		p.arrived(want...)
+		p.wantArrived(want...)
 	})
-	t.Run("events are gathered while the sink rests", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("events accumulate while the sink waits", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.streams.Sink.Batch, p.streams.Sink.Rest = 10, time.Hour
 		p.write("acme", "1")
 		p.run()
 		p.write("acme", "2", "3")
 		p.run()
-		p.arrived("acme 1")
-		p.soon()
+		p.wantArrived("acme 1")
+		p.makeDue()
 		p.run()
-		p.arrived("acme 1", "acme 2", "acme 3")
+		p.wantArrived("acme 1", "acme 2", "acme 3")
 	})
-	t.Run("in a storm a full batch is followed by the next, and the rest comes behind the last", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("the sink waits only after a partial batch", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.streams.Sink.Batch, p.streams.Sink.Rest = 10, time.Hour
 		var sizes []int
 		p.streams.Sink.Send = func(ctx context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
@@ -469,7 +468,7 @@ func TestStreams(t *testing.T) {
 		}
 		var want []string
 		for n := range 500 {
-			typ := outbox.AlertOpened // nobody wants it
+			typ := outbox.AlertOpened // not subscribed to
 			if n%20 == 0 {
 				typ = outbox.DocumentCreated
 				want = append(want, fmt.Sprint("acme ", n))
@@ -477,22 +476,22 @@ func TestStreams(t *testing.T) {
 			write(t, p.pool, "acme", typ, fmt.Sprint(n))
 		}
 		p.run()
-		p.arrived(want...)
+		p.wantArrived(want...)
 		if diff := cmp.Diff([]int{10, 10, 5}, sizes); diff != "" {
 			t.Error(diff)
 		}
 		p.write("acme", "late")
 		p.run()
-		p.arrived(want...)
+		p.wantArrived(want...)
 	})
-	t.Run("who slept until another had the stream notes nothing", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a worker that lost its lease records nothing", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1")
 		slept, err := p.streams.Source().Take(ctx, "acme", time.Minute)
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.soon()
+		p.makeDue()
 		p.run()
 		if err := slept.Do(ctx); !errors.Is(err, lease.ErrLost) {
 			t.Errorf("it ended with %v", err)
@@ -504,8 +503,8 @@ func TestStreams(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 	})
-	t.Run("what is given back is due at once", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a returned stream is due at once", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1")
 		piece, err := p.streams.Source().Take(ctx, "acme", time.Minute)
 		if err != nil {
@@ -515,25 +514,25 @@ func TestStreams(t *testing.T) {
 			t.Fatal(err)
 		}
 		p.run()
-		p.arrived("acme 1")
+		p.wantArrived("acme 1")
 	})
-	t.Run("what a target says in another charset is noted, and nothing comes again for it", func(t *testing.T) {
-		p := newPost(t, hook())
-		said := "550 Empf\xe4nger unbekannt\x00"
+	t.Run("a response in another character set is recorded without a resend", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
+		settle := "550 Empf\xe4nger unbekannt\x00"
 		sent := 0
 		p.streams.Sink.Send = func(_ context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
 			sent += len(batch)
-			return len(batch), []outbox.Attempt{{Event: batch[0].ID, At: time.Now(), Status: 250, Answer: said}}, nil
+			return len(batch), []outbox.Attempt{{Event: batch[0].ID, At: time.Now(), Status: 250, Answer: settle}}, nil
 		}
 		id := p.write("acme", "1")
 		p.run()
-		p.soon()
+		p.makeDue()
 		p.run()
 		if sent != 1 {
 			t.Errorf("sent %d times", sent)
 		}
 		p.streams.Sink.Send = func(_ context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
-			return 0, []outbox.Attempt{{Event: batch[0].ID, At: time.Now(), Failure: said}}, errors.New(said)
+			return 0, []outbox.Attempt{{Event: batch[0].ID, At: time.Now(), Failure: settle}}, errors.New(settle)
 		}
 		p.write("acme", "2")
 		p.run()
@@ -545,8 +544,8 @@ func TestStreams(t *testing.T) {
 			t.Errorf("%+v, %v", log, err)
 		}
 	})
-	t.Run("a sink that panics has failed", func(t *testing.T) {
-		p := newPost(t, hook())
+	t.Run("a panic in the sink counts as a failure", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1")
 		p.streams.Sink.Send = func(context.Context, []*outbox.Record) (int, []outbox.Attempt, error) { panic("boom") }
 		p.run()
@@ -554,8 +553,8 @@ func TestStreams(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 	})
-	t.Run("a subscription that is deleted leaves nothing but its delivery log", func(t *testing.T) {
-		p := newPost(t, hook(func(s *outbox.Spec) { s.Refusals = 1 }))
+	t.Run("a deleted subscription leaves only its delivery log", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec(func(s *outbox.Spec) { s.Refusals = 1 }))
 		p.write("acme", "1")
 		p.receiver.fails["1"] = outbox.ErrRefused
 		p.run()

@@ -18,7 +18,7 @@ type Subscription struct {
 	Paused   *time.Time `json:"paused_at,omitempty"`
 	PausedBy string     `json:"paused_by,omitempty"` // empty if the gateway paused the subscription
 	Reason   string     `json:"reason,omitempty"`
-	Failure  string     `json:"failure,omitempty"` // why the subscription's target cannot be opened
+	Failure  string     `json:"failure,omitempty"` // why the subscription's destination cannot be opened
 	Created  time.Time  `json:"created_at"`
 	Changed  time.Time  `json:"changed_at"`
 }
@@ -51,11 +51,7 @@ func scanSubscription(row pgx.CollectableRow) (*Subscription, error) {
 
 // List returns all subscriptions, ordered by name.
 func (s Subscriptions) List(ctx context.Context) ([]*Subscription, error) {
-	rows, err := s.Pool.Query(ctx, `select `+subscriptionColumns+` from subscription s order by s.name`)
-	if err != nil {
-		return nil, fmt.Errorf("list subscriptions: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanSubscription)
+	list, err := queryAll(ctx, s.Pool, scanSubscription, `select `+subscriptionColumns+` from subscription s order by s.name`)
 	if err != nil {
 		return nil, fmt.Errorf("list subscriptions: %w", err)
 	}
@@ -123,9 +119,9 @@ func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 // Requests in progress are allowed to finish. PauseTx returns ErrNoSubscription for an unknown name.
 func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) error {
 	if partner == "" {
-		return onSubscription(ctx, tx, name, `update subscription set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`, by, reason)
+		return execOnSubscription(ctx, tx, name, `update subscription set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`, by, reason)
 	}
-	return onSubscription(ctx, tx, name, `
+	return execOnSubscription(ctx, tx, name, `
 		insert into subscription_stream as t (partner_id, subscription, xid, event_id, paused_at, failure)
 		select $2, s.name, s.from_xid, '00000000-0000-0000-0000-000000000000', now(), $3 from subscription s where s.name = $1
 		on conflict (partner_id, subscription) do update set paused_at = coalesce(t.paused_at, now()), failure = $3`, partner, reason)
@@ -134,7 +130,7 @@ func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) e
 // ResumeTx resumes a subscription immediately from its current position, or returns ErrNoSubscription.
 func ResumeTx(ctx context.Context, tx pgx.Tx, name, partner string) error {
 	if partner == "" {
-		if err := onSubscription(ctx, tx, name, `update subscription set paused_at = null, paused_by = '', reason = '' where name = $1`); err != nil {
+		if err := execOnSubscription(ctx, tx, name, `update subscription set paused_at = null, paused_by = '', reason = '' where name = $1`); err != nil {
 			return err
 		}
 	}
@@ -147,9 +143,8 @@ func ResumeTx(ctx context.Context, tx pgx.Tx, name, partner string) error {
 	return nil
 }
 
-// onSubscription runs a statement whose $1 is the name and that touches one row where
-// there is one.
-func onSubscription(ctx context.Context, tx pgx.Tx, name, sql string, args ...any) error {
+// execOnSubscription runs a statement whose $1 is the name, and returns ErrNoSubscription if it affects no row.
+func execOnSubscription(ctx context.Context, tx pgx.Tx, name, sql string, args ...any) error {
 	tag, err := tx.Exec(ctx, sql, append([]any{name}, args...)...)
 	if err != nil {
 		return fmt.Errorf("subscription %s: %w", name, err)
@@ -160,8 +155,8 @@ func onSubscription(ctx context.Context, tx pgx.Tx, name, sql string, args ...an
 	return nil
 }
 
-// note writes why this process cannot open the target; "" takes it back.
-func (s Subscriptions) note(ctx context.Context, name string, revision int, failure string) error {
+// setFailure records why the destination cannot be opened. An empty failure clears the record.
+func (s Subscriptions) setFailure(ctx context.Context, name string, revision int, failure string) error {
 	_, err := s.Pool.Exec(ctx, `update subscription set failure = left($3, 1000) where name = $1 and revision = $2 and failure <> left($3, 1000)`, name, revision, failure)
 	if err != nil {
 		return fmt.Errorf("save the error status of subscription %s: %w", name, err)
@@ -169,52 +164,11 @@ func (s Subscriptions) note(ctx context.Context, name string, revision int, fail
 	return nil
 }
 
-// stop pauses a subscription whose target asked for it.
-func (s Subscriptions) stop(ctx context.Context, name, reason string) error {
+// pause pauses a subscription on behalf of the gateway.
+func (s Subscriptions) pause(ctx context.Context, name, reason string) error {
 	_, err := s.Pool.Exec(ctx, `update subscription set paused_at = now(), paused_by = '', reason = left($2, 1000) where name = $1 and paused_at is null`, name, reason)
 	if err != nil {
 		return fmt.Errorf("pause subscription %s: %w", name, err)
 	}
 	return nil
-}
-
-// Stream is the delivery progress of one partner's events in one subscription.
-type Stream struct {
-	Partner      string     `json:"partner"`
-	Subscription string     `json:"subscription"`
-	Sent         int64      `json:"sent"`
-	SentAt       *time.Time `json:"sent_at,omitempty"`
-	Attempts     int        `json:"attempts"` // consecutive failures
-	Failure      string     `json:"failure,omitempty"`
-	FailingSince *time.Time `json:"failing_since,omitempty"`
-	Next         *time.Time `json:"next_try,omitempty"` // set after a failure
-	Paused       *time.Time `json:"paused_at,omitempty"`
-	SetAside     int        `json:"set_aside"`
-	Queued       int        `json:"-"`                          // events awaiting a resend or backfill
-	OldestUnsent *time.Time `json:"oldest_unsent_at,omitempty"` // oldest unread event, of any type
-}
-
-// Streams returns the streams of a subscription, ordered by partner. If name is empty, it returns the streams of all
-// subscriptions.
-func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, error) {
-	rows, err := s.Pool.Query(ctx, `
-		select t.partner_id, t.subscription, t.sent, t.sent_at, t.attempts, t.failure, t.failing_since,
-			case when t.attempts > 0 then t.due_at end, t.paused_at,
-			(select count(*) from subscription_event e where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 2),
-			(select count(*) from subscription_event e where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 1),
-			(select o.created_at from outbox o where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id) order by o.xid, o.event_id limit 1)
-		from subscription_stream t
-		where $1 = '' or t.subscription = $1
-		order by t.subscription, t.partner_id`, name)
-	if err != nil {
-		return nil, fmt.Errorf("streams of %s: %w", name, err)
-	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Stream, error) {
-		var t Stream
-		return &t, row.Scan(&t.Partner, &t.Subscription, &t.Sent, &t.SentAt, &t.Attempts, &t.Failure, &t.FailingSince, &t.Next, &t.Paused, &t.SetAside, &t.Queued, &t.OldestUnsent)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("streams of %s: %w", name, err)
-	}
-	return list, nil
 }

@@ -150,7 +150,7 @@ func (o *overview) readQueues(ctx context.Context, a *API) (err error) {
 		return err
 	}
 	for _, s := range open {
-		if s.Target == outbox.MDNTarget || strings.HasPrefix(s.Target, "acknowledgement-") {
+		if s.Kind.IsReply() {
 			o.Undelivered += s.Count
 		}
 		if s.State == outbox.GivenUp || s.State == outbox.Unknown {

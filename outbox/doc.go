@@ -1,0 +1,41 @@
+// Package outbox implements the transactional outbox. [QueueEvents] writes events, notices and acknowledgements in the
+// transaction that causes them, and they are delivered after it commits. The network code is in packages targets, as2
+// and as4.
+//
+// A row leaves the outbox in one of two ways:
+//
+//   - Subscriptions read events in order, with one cursor for each partner: see [Runner], [Streams] and the files
+//     subscription*.go and stream*.go. [Feed] serves the same events to API clients.
+//   - An outbound task ([Effect], table effect) sends one row to one [Target]. Tasks are unordered, and each has its
+//     own [TaskKind], [State] and attempt count. A [Relay] runs them: see task*.go and relay*.go.
+//
+// Both stop while outbound delivery is paused, as it is after a restore: see [Outgoing].
+//
+// # How a 997 is retried
+//
+// The transaction that receives an interchange writes the finished 997 as an [AcknowledgementDue] row, with a
+// [Pending] task for the partner's channel, such as [AcknowledgementAS2]. Every attempt sends those bytes under the
+// same event ID, so the partner can recognise a repeat.
+//
+// A relay leases the task and commits it as [Started] before it calls Target.Send (Relay.acquire in relay.go). The
+// result decides the next state (leasedTask.Do in relay_attempt.go):
+//
+//	Send returns     Meaning                         Next state                  After the last attempt
+//	nil              delivered                       Done
+//	ErrNotDone       certainly not delivered         Pending, after a backoff    GivenUp
+//	ErrFinal         content rejected permanently    GivenUp
+//	ErrUnexplained   rejected without a reason       Pending, 12 times at most   GivenUp
+//	*Later           an asynchronous MDN is due      Started, until it is due    Unknown
+//	any other error  possibly delivered              Started, after a backoff    Unknown
+//
+// A task also stays Started if its process dies, and becomes due when the lease expires. Before a Started task is
+// sent again, Target.Ask is asked whether it arrived. The network channels answer [NotDone], because a repeat is
+// harmless; the folder looks for its file. Once an attempt may have arrived, later failures keep the task Started
+// ([Step.End]), so that it ends as [Unknown] and not as [GivenUp]. [Awaited.Settle] records an asynchronous MDN.
+//
+// Each Target sets its number of attempts and its exponential backoff; AS2 makes 200 attempts, 5 seconds to 15 minutes
+// apart. A failure also delays the partner's other tasks for that target (relay_backoff.go).
+//
+// A GivenUp or Unknown task writes the Target.Failed event. It starts again only if an operator repeats it
+// ([QueueResolve]) or the partner resends the interchange ([QueueAcknowledgeAgain]).
+package outbox

@@ -1,0 +1,263 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/edigw/edigw/internal/tracing"
+	"github.com/edigw/edigw/lease"
+)
+
+// leasedStream is one partner's stream while a worker holds its lease. It implements lease.Piece.
+type leasedStream struct {
+	streams              *Streams
+	partner              string
+	lease                uuid.UUID
+	term                 time.Duration
+	cursor               Place // every event up to here has been sent or parked
+	attempts, rejections int   // of the next event
+}
+
+// String identifies the stream in logs.
+func (l *leasedStream) String() string { return l.partner + " at " + l.streams.Spec.Name }
+
+func (l *leasedStream) hook(point string) {
+	if l.streams.Hook != nil {
+		l.streams.Hook(point)
+	}
+}
+
+// Do first sends the events for which a resend was requested, then sends new events in order until none are left or
+// its time slice ends.
+func (l *leasedStream) Do(ctx context.Context) (err error) {
+	defer func() {
+		if e := recover(); e != nil {
+			err = l.backOff(ctx, nil, fmt.Errorf("panic: %v\n%s", e, debug.Stack()))
+		}
+	}()
+	s := l.streams
+	if err := l.resendRequested(ctx); err != nil || l.lease == uuid.Nil {
+		return err
+	}
+	slice, types := cmp.Or(s.Hold, 5*time.Second), s.Spec.Wants()
+	for since := time.Now(); ; {
+		list, full, err := l.readBatch(ctx, types)
+		if err != nil {
+			return err // the stream is due again when the lease expires
+		}
+		if len(list) == 0 {
+			return l.release(ctx, 0)
+		}
+		sent, err := l.sendBatches(ctx, list, since.Add(slice))
+		if err != nil || l.lease == uuid.Nil { // backOff has ended the lease
+			return err
+		}
+		if sent && s.Sink.Rest > 0 && !full {
+			return l.release(ctx, s.Sink.Rest)
+		}
+		if time.Since(since) > slice {
+			return l.release(ctx, 0)
+		}
+	}
+}
+
+// readAhead is the minimum number of events that are read in one query.
+const readAhead = 100
+
+// maxScanned limits the events that are read to fill one batch.
+const maxScanned = 10_000
+
+// readBatch reads the next events. If the sink waits between sends, it reads past unwanted events until a batch is
+// full, so that they do not split one batch into many. The result full means that more events may be waiting, so that
+// waiting would build up a backlog.
+func (l *leasedStream) readBatch(ctx context.Context, types []string) (list []*Record, full bool, err error) {
+	s := l.streams
+	limit, size := max(s.Sink.Batch, readAhead), max(s.Sink.Batch, 1)
+	for at, wanted := l.cursor, 0; ; {
+		part, err := readAfter(ctx, s.Pool, l.partner, at, types, limit)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, r := range part {
+			if r.Body != nil {
+				wanted++
+			}
+		}
+		list = append(list, part...)
+		full = wanted >= size || len(list) >= maxScanned
+		if s.Sink.Rest == 0 || full || len(part) < limit {
+			return list, full, nil
+		}
+		at = part[len(part)-1].Place
+	}
+}
+
+// sendBatches sends list in batches and advances the cursor after each. It stops at the first failure, or when the time
+// until has passed.
+func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until time.Time) (sentAny bool, err error) {
+	size := max(l.streams.Sink.Batch, 1)
+	for len(list) > 0 {
+		var batch []*Record
+		n := 0
+		for n < len(list) && len(batch) < size {
+			if list[n].Body != nil {
+				batch = append(batch, list[n])
+			}
+			n++
+		}
+		for n < len(list) && list[n].Body == nil { // skip the unwanted events that follow
+			n++
+		}
+		if len(batch) == 0 {
+			return sentAny, l.advance(ctx, list[n-1].Place, 0, nil)
+		}
+		l.hook("events read")
+		sent, log, err := l.streams.send(ctx, batch)
+		l.hook("events sent")
+		if err != nil {
+			if ctx.Err() != nil {
+				return sentAny, context.Cause(ctx)
+			}
+			if sent > 0 {
+				l.attempts, l.rejections = 0, 0
+				if err := l.advance(ctx, batch[sent-1].Place, sent, nil); err != nil {
+					return sentAny, err
+				}
+			}
+			on, err := l.handleFailure(tracing.WithParent(ctx, batch[sent].Traceparent), batch[sent], log, err)
+			if !on || err != nil {
+				return sentAny, err
+			}
+			return true, nil // parked; the caller reads the following events again
+		}
+		sentAny, l.attempts, l.rejections = true, 0, 0
+		if err := l.advance(ctx, list[n-1].Place, len(batch), log); err != nil {
+			return sentAny, err
+		}
+		list = list[n:]
+		if time.Now().After(until) || l.streams.Sink.Rest > 0 {
+			break
+		}
+	}
+	return sentAny, nil
+}
+
+// handleFailure parks an event that has been rejected too often, or else backs off.
+func (l *leasedStream) handleFailure(ctx context.Context, r *Record, log []Attempt, cause error) (parked bool, err error) {
+	s := l.streams
+	switch {
+	case errors.Is(cause, ErrGone):
+		s.Log.Error("subscription paused: the destination no longer accepts events", "subscription", s.Spec.Name, "err", cause)
+		if err := (Subscriptions{s.Pool}).pause(ctx, s.Spec.Name, firstLine(cause)); err != nil {
+			return false, err
+		}
+	case errors.Is(cause, ErrRefused):
+		if l.rejections++; l.rejections >= s.Spec.Refusals {
+			if all, err := l.pauseIfAllRejected(ctx); all || err != nil {
+				return false, errors.Join(err, l.backOff(ctx, log, cause))
+			}
+			s.Log.ErrorContext(ctx, "event parked: the destination rejected it", "subscription", s.Spec.Name, "partner", l.partner, "event", r.ID, "type", r.Type, "err", cause)
+			return true, l.park(ctx, r, log, cause)
+		}
+	}
+	return false, l.backOff(ctx, log, cause)
+}
+
+// advance moves the cursor to a position up to which every wanted event has arrived.
+func (l *leasedStream) advance(ctx context.Context, to Place, sent int, log []Attempt) error {
+	var b pgx.Batch
+	lost := l.queueLeased(&b, `
+		update subscription_stream set xid = $4, event_id = $5, sent = sent + $6, sent_at = case when $6 > 0 then now() else sent_at end,
+			attempts = 0, refusals = 0, failure = '', failing_since = null
+		where partner_id = $1 and subscription = $2 and lease_id = $3`, to.XID, to.ID, sent)
+	l.queueLog(&b, log)
+	if err := l.commit(ctx, &b, lost); err != nil {
+		return err
+	}
+	l.cursor = to
+	if sent > 0 && l.streams.Sent != nil {
+		l.streams.Sent(l.partner, sent)
+	}
+	return nil
+}
+
+// backOff records a failure, schedules the retry and ends the lease.
+func (l *leasedStream) backOff(ctx context.Context, log []Attempt, cause error) error {
+	s := l.streams
+	l.attempts++
+	wait := lease.Backoff(l.attempts, cmp.Or(s.First, time.Second), cmp.Or(s.Most, 5*time.Minute))
+	if later, ok := errors.AsType[*RetryError](cause); ok {
+		wait = max(wait, min(later.After, time.Hour))
+	}
+	s.Log.WarnContext(ctx, "event delivery failed", "subscription", s.Spec.Name, "partner", l.partner, "attempts", l.attempts, "again_in", wait, "err", cause)
+	var b pgx.Batch
+	lost := l.queueLeased(&b, `
+		update subscription_stream set attempts = $4, refusals = $5, failure = left($6, 1000), failing_since = coalesce(failing_since, now()),
+			due_at = now() + $7, lease_id = null
+		where partner_id = $1 and subscription = $2 and lease_id = $3`, l.attempts, l.rejections, firstLine(cause), wait)
+	l.queueLog(&b, log)
+	err := l.commit(ctx, &b, lost)
+	l.lease = uuid.Nil
+	return err
+}
+
+// release ends the lease and makes the stream due after the given delay.
+func (l *leasedStream) release(ctx context.Context, after time.Duration) error {
+	return l.update(ctx, `
+		update subscription_stream set lease_id = null, due_at = now() + $4
+		where partner_id = $1 and subscription = $2 and lease_id = $3`, after)
+}
+
+// Renew extends the lease.
+func (l *leasedStream) Renew(ctx context.Context, term time.Duration) (bool, error) {
+	err := l.update(ctx, `
+		update subscription_stream set due_at = greatest(due_at, now() + $4)
+		where partner_id = $1 and subscription = $2 and lease_id = $3`, term)
+	if errors.Is(err, lease.ErrLost) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// Return releases the lease without moving the cursor.
+func (l *leasedStream) Return(ctx context.Context) error {
+	if err := l.release(ctx, 0); err != nil && !errors.Is(err, lease.ErrLost) {
+		return err
+	}
+	return nil
+}
+
+func (l *leasedStream) update(ctx context.Context, sql string, args ...any) error {
+	var b pgx.Batch
+	return l.commit(ctx, &b, l.queueLeased(&b, sql, args...))
+}
+
+// queueLeased queues a statement whose first three parameters are the partner, subscription and lease. The result is
+// set to true if the statement affects no row, which means that the lease was lost.
+func (l *leasedStream) queueLeased(b *pgx.Batch, sql string, args ...any) *bool {
+	lost := false
+	b.Queue(sql, append([]any{l.partner, l.streams.Spec.Name, l.lease}, args...)...).Exec(func(tag pgconn.CommandTag) error {
+		lost = tag.RowsAffected() == 0
+		return nil
+	})
+	return &lost
+}
+
+// commit runs the batch. It returns lease.ErrLost if *lost is then true.
+func (l *leasedStream) commit(ctx context.Context, b *pgx.Batch, lost *bool) error {
+	if err := l.streams.Pool.SendBatch(ctx, b).Close(); err != nil {
+		return fmt.Errorf("save the stream position for partner %s: %w", l, err)
+	}
+	if *lost {
+		return lease.ErrLost
+	}
+	return nil
+}
