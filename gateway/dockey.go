@@ -173,6 +173,9 @@ func (pl *plan) applyUnderKey(x *message, m match) *dedup.Guard {
 	case isLive && m.with != nil && m.with.booked != "":
 		x.hold(m, suspicionBooked)
 		return nil
+	case !p.revises() && p.cancelledEarlier(gd): // a provider that sends an old message again also makes it newer
+		x.hold(m, suspicionCancelled)
+		return nil
 	case pl.holdsPayable(x):
 		return nil
 	case isLive:
@@ -182,6 +185,12 @@ func (pl *plan) applyUnderKey(x *message, m match) *dedup.Guard {
 	}
 	p.post(gd, x.content)
 	return gd
+}
+
+// cancelledEarlier reports whether the last revision under gd is a cancellation from another interchange.
+func (p post) cancelledEarlier(gd *dedup.Guard) bool {
+	last := gd.Latest()
+	return gd.Ends[last].Cancellation && [12]byte(last[:]) != [12]byte(p.r.p.base[:])
 }
 
 // postsBeside reports whether a suspect is posted as an additional document. The partner's known_document setting

@@ -43,6 +43,8 @@ type candidate struct {
 	// If an earlier transaction posted it:
 	keys          [3][32]byte // the stored keys that may list it
 	rows          int         // its lines and packages
+	stamp         string
+	blocking      []documents.Finding // those of the accounts-payable checks; known only with the whole facts
 	messageID     string
 	messageIndex  int
 	messageSHA256 [32]byte
@@ -51,7 +53,7 @@ type candidate struct {
 
 func newCandidate(d *documents.Candidate) *candidate {
 	c := &candidate{Partner: d.Partner, ID: d.ID, key: d.Key, facts: identity.Summarise(&d.Document), wasLive: d.Live,
-		rows: d.LineCount + d.PackageCount, messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256}
+		rows: d.LineCount + d.PackageCount, stamp: d.Stamp, messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256}
 	c.facts.Sender, c.facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.facts.Format, d.Stamp, d.Received)
 	return c
 }
@@ -181,7 +183,7 @@ func (m *matcher) lockBooked(b *pgx.Batch) error {
 			return nil
 		}
 		for _, c := range m.candidates[x.group] {
-			if c.wasLive && c.Partner == x.r.p.owner.ID {
+			if c.Partner == x.r.p.owner.ID {
 				want(wanted, c)
 			}
 		}
@@ -255,7 +257,7 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 				for _, c := range candidates[stored[i].ID] {
 					whole := identity.Of(&stored[i].Document)
 					whole.Content, whole.Sender, whole.Sent = c.facts.Content, c.facts.Sender, c.facts.Sent
-					c.facts = whole
+					c.facts, c.blocking = whole, blockingFindings(stored[i].Detail.Findings)
 				}
 			}
 			return wrap("read the earlier documents", err)

@@ -210,6 +210,7 @@ func TestEventsSayWhatToBook(t *testing.T) {
 		{bill{total: "-5"}, "credit", ""},
 		{bill{kind: "325"}, "not_payable", "not-payable"},
 		{bill{kind: "130"}, "not_payable", "not-payable"},
+		{bill{kind: "457"}, "unknown", ""},
 		{bill{kind: "999"}, "unknown", ""},
 	} {
 		number := "N" + c.sent.kind + c.sent.total
@@ -350,7 +351,7 @@ func TestCorrectionOfABookedInvoiceIsHeld(t *testing.T) {
 		number := fmt.Sprint("N", i)
 		r.keyOutcome("acme", billed("A"+number, number, bill{}))
 		r.exec(`update document set report = $1, reported_at = now() where number = $2`, c.report, number)
-		got := r.keyOutcome("acme", billed("B"+number, number, bill{function: c.function, total: "7", sent: "261129:1100"}))
+		got := r.keyOutcome("acme", billed("B"+number, number, bill{function: c.function, sent: "261129:1100"}))
 		ended := r.count(`select count(*) from document where number = $1 and report <> '' and coalesce(superseded_by, cancelled_by) is not null`, number)
 		if (got == "held document-held") != c.held || (ended == 0) != c.held || c.held && r.review().Suspicions[0].Code != "booked-invoice" {
 			t.Errorf("%+v: %q, %d ended", c, got, ended)
@@ -373,6 +374,8 @@ func TestAnotherPartnersDocumentOnlyHolds(t *testing.T) {
 		{"same name", bill{supplier: "++Acme GmbH"}, bill{supplier: gln + "++ACME"}, true},
 		{"replacement", bill{supplier: gln}, bill{supplier: gln, function: "5", total: "7", sent: later}, true},
 		{"cancellation", bill{supplier: gln}, bill{supplier: gln, function: "1", sent: later}, true},
+		{"truncated name", bill{supplier: "++Tarnbrook Paper and Packaging Suppl"}, bill{supplier: gln + "++Tarnbrook Paper and Packaging Supplies"}, true},
+		{"same order and total", bill{order: "PO-1"}, bill{supplier: gln, order: "PO-1"}, true},
 		{"no supplier", bill{supplier: "-"}, bill{supplier: "-"}, false},
 		{"self-assigned identifiers", bill{supplier: "1::91"}, bill{supplier: "1::91"}, false},
 		{"identifiers that cannot be compared", bill{}, bill{supplier: gln}, false},

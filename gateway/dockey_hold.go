@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/identity"
 )
@@ -19,6 +20,7 @@ import (
 const (
 	suspicionUnordered  identity.Suspicion = "unordered-correction"
 	suspicionBooked     identity.Suspicion = "booked-invoice"
+	suspicionCancelled  identity.Suspicion = "cancelled-document"
 	suspicionImported   identity.Suspicion = "imported-number"
 	suspicionTwin       identity.Suspicion = "other-number"
 	suspicionNewAccount identity.Suspicion = checks.NewBankAccount
@@ -36,6 +38,7 @@ var suspicions = map[identity.Suspicion]struct {
 	identity.PaymentMoved: {noteHeld, "replaced with another payee or bank account"},
 	suspicionUnordered:    {noteUnordered, "corrected at the same interchange time as the current version"},
 	suspicionBooked:       {noteBooked, "corrected after the ERP booked it"},
+	suspicionCancelled:    {noteCancelled, "sent again after it was cancelled"},
 	suspicionImported:     {noteProbableHeld, "may duplicate a document of the previous gateway"},
 	suspicionTwin:         {noteInReview, "may duplicate an invoice with another number"},
 	suspicionNewAccount:   {noteInReview, "sent with a new bank account"},
@@ -58,7 +61,9 @@ func (x *message) hold(m match, why identity.Suspicion) {
 	}
 	switch {
 	case why == suspicionBooked:
-		add("booked", "The ERP reported the earlier document as %s. Reverse it there and report it as refused before you replace it.", m.with.booked)
+		add("booked", "The ERP reported an earlier version as %s. Reverse it there and report it as refused before you replace it.", m.with.booked)
+	case why == suspicionCancelled:
+		add("cancelled", "The partner cancelled this document. The message may be a reissue, or an old message that was sent again.")
 	case why == suspicionUnordered:
 		add("same-time", "Both interchanges have the same date and time, so it is unclear which version is newer.")
 	case m.guard == nil && m.with == nil:
@@ -74,6 +79,11 @@ func (x *message) hold(m match, why identity.Suspicion) {
 	}
 	var earlier *dedup.Earlier
 	if m.with != nil {
+		if m.with.facts.Revision == documents.RevisionCancel {
+			add("earlier-cancellation", "The earlier document is a cancellation.")
+		} else if !m.with.live() {
+			add("earlier-void", "The earlier document has been replaced or cancelled.")
+		}
 		earlier = &dedup.Earlier{Partner: m.with.Partner, ID: m.with.ID, Number: m.with.facts.Number}
 	}
 	review, changes := x.holdFor(why, reasons, earlier), m.result.Changes

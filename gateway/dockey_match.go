@@ -145,11 +145,19 @@ func (m *matcher) decide(x *message) error {
 	if err != nil {
 		return err
 	}
+	for _, c := range m.candidates[x.group] { // the ERP may have reported a revision after it was replaced
+		if found.with != nil && found.with.booked == "" && c.guard == found.guard && !c.live() {
+			found.with.booked = c.booked
+		}
+	}
 	ended := len(m.pl.supersede)
 	postedTo := m.pl.apply(x, found)
 	if postedTo == nil {
 		x.r.drop(int(x.ref.post))
 		return nil
+	}
+	if len(m.pl.supersede) > ended && found.with != nil {
+		m.pl.inheritFindings(x, found.with)
 	}
 	placed := placement{documentKey: m.documentKey(x, postedTo, m.pl.supersede[ended:]), cancellation: x.revision() == documents.RevisionCancel}
 	if postedTo.Key != x.profile.Key() {
@@ -242,6 +250,7 @@ func (m *matcher) find(x *message) (match, error) {
 	list = slices.DeleteFunc(list, func(c compared) bool { return c.result.Verdict == identity.Different })
 	slices.SortStableFunc(list, func(a, b compared) int { return slices.Compare(m.rank(x, a), m.rank(x, b)) })
 	slices.Reverse(list) // the best first and, among equals, the newest
+	m.pl.ruling.checkOvertaken(x, list)
 	if known != nil && known.Partner == own.Partner && (m.pl.ruling != nil || len(list) == 0) {
 		found := match{kind: matchLineage, own: own, guard: known}
 		if i := slices.IndexFunc(list, func(c compared) bool { return c.guard == known }); i >= 0 {
@@ -318,7 +327,10 @@ func (m *matcher) sameAs(x *message, own *dedup.Guard, list []compared) match {
 		}
 	case best.live() && x.revises():
 		const byDate = 1 // the dates do not decide between two originals
-		if a := m.rank(x, best); len(list) == 1 || !slices.Equal(a[:len(a)-byDate], m.rank(x, list[1])[:len(a)-byDate]) {
+		a := m.rank(x, best)
+		tied := len(list) > 1 && slices.Equal(a[:len(a)-byDate], m.rank(x, list[1])[:len(a)-byDate])
+		hasItsGoods := func(c compared) bool { return c.live() && c.scope == identity.OwnPartner && !c.result.OtherGoods }
+		if !tied && !(best.result.OtherGoods && slices.ContainsFunc(list, hasItsGoods)) {
 			return best.match(matchLineage, own)
 		}
 		best.result.Reasons = append(best.result.Reasons, identity.Reason{Code: "several-originals", Text: "Several live documents could be the original."})
@@ -329,9 +341,6 @@ func (m *matcher) sameAs(x *message, own *dedup.Guard, list []compared) match {
 		if !keyIsLive {
 			return best.match(matchLineage, own)
 		}
-	}
-	if !best.live() {
-		best.result.Reasons = append(best.result.Reasons, identity.Reason{Code: "earlier-void", Text: "The earlier document has been replaced or cancelled."})
 	}
 	return best.match(matchSuspect, own)
 }

@@ -26,6 +26,7 @@ type bill struct {
 	supplier, total string // the rest of NAD+SU, or "-" for no such segment; MOA+77
 	sender, sent    string // UNB S002 and S004
 	original        string // DTM+171 after an RFF+IV with the invoice's own number
+	order           string // RFF+ON
 }
 
 const hubA, hubB = "9520001000010:14", "9520001000041:14"
@@ -37,6 +38,9 @@ func (b bill) message(ref int, number string) string {
 	}
 	if b.original != "" {
 		party = fmt.Sprintf("RFF+IV:%s'DTM+171:%s:102'%s", number, b.original, party)
+	}
+	if b.order != "" {
+		party = "RFF+ON:" + b.order + "'" + party
 	}
 	text := fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'BGM+%s+%s+%s'DTM+137:%s'%sCUX+2:EUR:4'UNS+S'MOA+77:%s'", ref,
 		cmp.Or(b.kind, "380"), number, cmp.Or(b.function, "9"), cmp.Or(b.date, "20251230:102"), party, cmp.Or(b.total, "100.00"))
@@ -151,7 +155,7 @@ func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 
 		{"cancellation in the same minute", bill{}, bill{function: "1"}, held, 1},
 		{"older replacement", bill{}, bill{function: "5", total: "150", sent: earlier}, "posted correction-without-effect", 1},
-		{"second cancellation", bill{function: "1"}, bill{function: "1", total: "7", sent: later}, "posted correction-without-effect", 0},
+		{"second cancellation", bill{function: "1"}, bill{function: "1", total: "0", sent: later}, "posted correction-without-effect", 0},
 
 		{"replacement by another sender's supplier 1", bill{supplier: "1::91++Alpha"},
 			bill{supplier: "1::91++Beta", function: "5", sender: hubB, sent: later}, held, 1},

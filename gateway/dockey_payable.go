@@ -392,5 +392,34 @@ func (pl *plan) payableFindings(r *result, i int, id digests, revisions map[uuid
 	if flags&flagNewAccount != 0 {
 		add(checks.NewBankAccount, newAccountText+" Confirm it with the supplier before paying.")
 	}
+	for _, f := range pl.inherited[post{r, i}.documentID()] {
+		if !slices.ContainsFunc(found, func(e *edi.Error) bool { return e.Code == f.Code }) {
+			add(f.Code, f.Message)
+		}
+	}
 	return found
+}
+
+// blockingFindings returns the findings of the accounts-payable checks.
+func blockingFindings(all []documents.Finding) []documents.Finding {
+	return slices.DeleteFunc(slices.Clone(all), func(f documents.Finding) bool {
+		return f.Code != checks.PossibleDuplicate && f.Code != checks.NewBankAccount
+	})
+}
+
+// inheritFindings gives a replacement the accounts-payable findings of its original. The replacement overwrites the
+// original's entry in the ERP, and must not lift a payment block there.
+func (pl *plan) inheritFindings(x *message, original *candidate) {
+	findings := original.blocking
+	if p := original.posted; p.r != nil {
+		id, _ := p.digests() // matching has already read them
+		findings = documents.Findings(pl.payableFindings(p.r, p.i, id, nil))
+	}
+	if len(findings) == 0 || x.revision() == documents.RevisionCancel {
+		return
+	}
+	if pl.inherited == nil {
+		pl.inherited = map[uuid.UUID][]documents.Finding{}
+	}
+	pl.inherited[x.documentID()] = findings
 }

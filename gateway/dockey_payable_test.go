@@ -47,7 +47,8 @@ func TestInvoiceUnderAnotherNumberIsFlagged(t *testing.T) {
 		{"another format", v{VAT: "DE999999999"}, v{}, "UBL", true},
 		{"another order", v{Order: "PO-1"}, v{Order: "PO-2"}, "EDIFACT", false},
 		{"other lines", v{}, v{Lines: "75 75"}, "EDIFACT", false},
-		{"another supplier", v{}, v{GLN: "9520001000058"}, "EDIFACT", false},
+		{"another supplier", v{Order: "NA"}, v{Order: "NA", GLN: "9520001000058"}, "EDIFACT", false},
+		{"VAT identifier stated once", v{Order: "PO-3", VAT: "DE999999999"}, v{Order: "PO-3"}, "EDIFACT", true},
 		{"its credit note", v{}, v{Type: "381"}, "EDIFACT", false},
 	} {
 		c.first.Number, c.second.Number = fmt.Sprint("A", i), fmt.Sprint("B", i)

@@ -25,6 +25,7 @@ const (
 	noteImported
 	noteNoOriginal
 	noteBooked
+	noteCancelled
 	noteAccountIgnored
 )
 
@@ -53,6 +54,8 @@ var keyFindings = [...]struct{ code, text string }{
 		"Document %s corrects, cancels or copies an earlier document, but no document of this supplier with this number, or with a number that it cites, was found."},
 	noteBooked: {"document-held",
 		"Document %s corrects an invoice that the recipient has already booked. It is held for review."},
+	noteCancelled: {"document-held",
+		"Document %s was cancelled and has been sent again. It is held for review."},
 	noteAccountIgnored: {"account-not-applied",
 		"Document %s was already posted from another format, without a bank account. The account in this duplicate has no effect."},
 }

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -19,6 +20,8 @@ type ruling struct {
 	superseded  map[uuid.UUID]bool               // those of them that a posted message supersedes
 	why         map[int]string                   // by message index: why it cannot be posted
 	touched     []string                         // the state of the document keys involved, compared again at approval
+	alert       *dedup.Alert                     // if it releases held documents
+	overtaken   map[int]string                   // by message index: the document that has arrived since it was held
 	further     int                              // documents posted in addition to one with the same number
 }
 
@@ -32,13 +35,18 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 		_, sameContent = m.guard.Find(x.content)
 	}
 	switch {
+	case u.overtaken[p.i] != "" && !(sameContent && m.with != nil && m.with.live() && m.with.facts.Content == x.content):
+		u.why[p.i] = fmt.Sprintf("%s arrived after document %s was held, so posting the held version could pay it twice or undo a correction: "+
+			"use %s, and ask the partner to send it again if it is still due", u.overtaken[p.i], x.facts.Number, KeepOriginal)
+		return nil
 	case m.kind == matchNone && ofHeld && u.row.Choice == Replace && x.flags()&flagTwin != 0:
 		u.why[p.i] = fmt.Sprintf("document %s has a number of its own, so it replaces nothing: use %s or %s", x.facts.Number, ProcessAsNew, KeepOriginal)
 		return nil
 	case m.kind == matchNone:
 	case m.with != nil && m.guard == nil && ofHeld && u.row.Choice == Replace:
-		u.why[p.i] = fmt.Sprintf("document %s cannot replace or cancel a document of another partner (%s): use %s or %s, "+
-			"or have that partner send the correction", x.facts.Number, m.with.Partner, ProcessAsNew, KeepOriginal)
+		u.why[p.i] = fmt.Sprintf("document %s cannot replace or cancel a document of another partner (%s): use %s, and ask the "+
+			"supplier to send the correction through that partner or to issue a credit note; %s would leave both documents live",
+			x.facts.Number, m.with.Partner, KeepOriginal, ProcessAsNew)
 		return nil
 	case foreign && !ofHeld:
 		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a previous gateway or under another partner: "+
@@ -63,6 +71,29 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	}
 	p.post(m.own, x.content)
 	return m.own
+}
+
+// checkOvertaken notes whether a held message has been overtaken by a document that its alert does not show: a newer
+// correction, or the first posted version of its number. list has the candidates that are not different from it.
+func (u *ruling) checkOvertaken(x *message, list []compared) {
+	if u == nil || u.alert == nil {
+		return
+	}
+	shown, _ := u.alert.HeldOriginal(x.i)
+	arrivedSince := func(c compared) bool { return bytes.Compare(c.ID[:], u.alert.ID[:]) > 0 }
+	firstPosted := !slices.ContainsFunc(list, func(c compared) bool { return !arrivedSince(c) })
+	for _, c := range list {
+		switch {
+		case c.posted.r != nil || c.ID == shown:
+		case c.facts.Corrects() && c.guard != nil && c.guard.Latest() == c.ID:
+			if c.facts.Format == x.facts.Format && c.stamp > x.stamp() || c.facts.Format != x.facts.Format && arrivedSince(c) {
+				u.overtaken[x.i] = "a replacement or cancellation"
+				return
+			}
+		case firstPosted && c.live() && u.row.Choice != Replace:
+			u.overtaken[x.i] = "another version"
+		}
+	}
 }
 
 // pass decides a message that belongs to key m.guard, and reports whether it is posted.

@@ -75,9 +75,14 @@ func TestVoidDocuments(t *testing.T) {
 			t.Errorf("%d stand: %s", r.live("R-2"), rec)
 		}
 	})
-	t.Run("an invoice that the partner cancelled and issues again is posted", func(t *testing.T) {
+	t.Run("an invoice that the partner cancelled and sends again is held until it is released", func(t *testing.T) {
 		r := cancelled(t)
+		r.policy(alone)
 		first(r, at("261129:1200", "REF3", one))
+		if r.live("R-1") != 0 || r.review().Suspicions[0].Code != "cancelled-document" {
+			t.Fatalf("%d live: %+v", r.live("R-1"), r.review())
+		}
+		r.decide(gateway.Replace)
 		reissued(t, r, "R-1", 3)
 		if r.events("document.created") != 3 || r.events("document.superseded") != 1 {
 			t.Errorf("events: %d created, %d superseded", r.events("document.created"), r.events("document.superseded"))

@@ -11,6 +11,7 @@ type modelDocument struct {
 	amount         string
 	message        [32]byte
 	key            string
+	from           *wanted
 	epoch          int
 	superseded     bool
 	cancelled      bool
@@ -77,7 +78,7 @@ func (s *sending) stamp(i int) string {
 // post passes message i of r by the document guard.
 func (w *world) post(r *wanted, i int) {
 	m, d := &r.variant.messages[i], r.sent.messages[i]
-	row := &modelDocument{document: d.document(), says: d.says(), amount: d.amount, message: m.sha, key: r.key.id, epoch: r.variant.epoch, cancels: d.function == "1"}
+	row := &modelDocument{document: d.document(), says: d.says(), amount: d.amount, message: m.sha, key: r.key.id, from: r, epoch: r.variant.epoch, cancels: d.function == "1"}
 	stamp := r.sent.stamp(i)
 	holdsKnown := d.class() == "invoice" && w.onInvoice == "hold" || d.class() == "despatch" && w.onDespatch == "hold"
 	revision := d.function == "5" || d.function == "1"
@@ -97,8 +98,10 @@ func (w *world) post(r *wanted, i int) {
 			r.void++
 		}
 		return
-	case revision && tied && old.stands(), // either of two documents may be the original
-		revision && !newer && stamp[:14] == g.newest()[:14]: // the same minute: their order is unknown
+	case row.cancels && d.class() == "invoice" && old.amount != d.amount, // it may be about another invoice
+		!revision && known && !old.stands() && g.latest.cancels && g.latest.from != r, // sent again after its cancellation
+		revision && tied && old.stands(),                                              // either of two documents may be the original
+		revision && !newer && stamp[:14] == g.newest()[:14]:                           // the same minute: their order is unknown
 		m.fate = held
 		r.held = append(r.held, i)
 		return

@@ -119,7 +119,7 @@ that order, are greater than those of the last revision or cancellation. The fir
 | same | correction, not newer | posted as a superseded revision; raises ´correction-without-effect´ |
 | same, and booked by the ERP | newer correction | held |
 | same | newer correction | posted as the next revision, superseding or cancelling the live document; a cancellation with no live document raises ´correction-without-effect´ |
-| same content, and no live document | newer original | posted as the next revision |
+| same content, and no live document | newer original | held if the partner cancelled it in an earlier interchange; otherwise posted as the next revision |
 | suspect | any | held (´document-held´); with ´known_document: note´, an original for other goods is posted (´document-known´) |
 | none, or only different ones | any | posted; a correction, copy or type 384 raises ´original-not-found´ |
 

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
@@ -24,11 +25,12 @@ type plan struct {
 	noted            bool           // rule T5, or T6 with transport_id: unreliable
 	results          []*result
 	payloads         []storedPayload
-	claims           []*dedup.Key            // new keys, sorted
-	keyCheck         *keyCheck               // nil until the messages to be posted are grouped by number
-	screening        *screening              // the accounts-payable checks, shared by the plans of a transaction
-	placements       map[uuid.UUID]placement // of the documents that the slow path posts
-	advices          []outbox.Event          // application advices for held documents
+	claims           []*dedup.Key                      // new keys, sorted
+	keyCheck         *keyCheck                         // nil until the messages to be posted are grouped by number
+	screening        *screening                        // the accounts-payable checks, shared by the plans of a transaction
+	placements       map[uuid.UUID]placement           // of the documents that the slow path posts
+	inherited        map[uuid.UUID][]documents.Finding // by replacement; see inheritFindings
+	advices          []outbox.Event                    // application advices for held documents
 	supersede        []supersession
 	outdated         []supersession // revisions that arrived after a newer one
 	reissued         []supersession // revisions under a key that has no live document

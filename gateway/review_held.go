@@ -26,6 +26,7 @@ func (x *decisionTask) resolveHeld() error {
 	}
 	r, posted, refused := x.addResult(&decisionRule, First), x.documentsByMessage(), doesNotPost()
 	x.pl.ruling = newRuling(x.row)
+	x.pl.ruling.alert = x.alert
 	for i := range x.v.Messages {
 		switch _, held := slices.BinarySearch(x.held, i); {
 		case !held:

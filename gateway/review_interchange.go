@@ -50,7 +50,8 @@ func (x *decisionTask) resolveInterchange() error {
 }
 
 func newRuling(row *DecisionRow) *ruling {
-	return &ruling{row: row, superseding: map[uuid.UUID]*documents.Brought{}, superseded: map[uuid.UUID]bool{}, why: map[int]string{}}
+	return &ruling{row: row, superseding: map[uuid.UUID]*documents.Brought{}, superseded: map[uuid.UUID]bool{}, why: map[int]string{},
+		overtaken: map[int]string{}}
 }
 
 func messageDigests(v *dedup.Variant) map[[32]byte]bool {

@@ -106,7 +106,7 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 	if d.Effect == "credit" {
 		amount = "-" + amount
 	}
-	if d.Effect == "unknown" || slices.Contains(data.Findings, "possible-duplicate") || slices.Contains(data.Findings, "new-bank-account") {
+	if d.Effect == "unknown" || slices.ContainsFunc(data.Findings, blocksPayment) {
 		state = "review"
 	}
 	// After a restore, a resent invoice has new event and document IDs but the same key, so it overwrites its entry.
@@ -120,4 +120,9 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 			cmp.Or(d.Key, d.ID), d.ID, e.Partner, d.Number, amount, d.Currency, state)
 		return err
 	}, nil
+}
+
+// blocksPayment reports whether a person must check an invoice with this finding before it is paid.
+func blocksPayment(finding string) bool {
+	return finding == "possible-duplicate" || finding == "new-bank-account" || finding == "original-not-found"
 }

@@ -138,8 +138,8 @@ func (s *site) trade(p string, base int) (steps []func()) {
 	step("", invoices[0], s.write("380+"+p+"1+9", base+1, "")) // a retry and a resend
 	step("", s.write("380+"+p+"2+5", base+20, ""), s.write("380+"+p+"3+1", base+3, ""), s.write("380+"+p+"40+5", base+40, p+"4"))
 	s.ledger[p+"2"], s.ledger[p+"3"], s.ledger[p+"4"] = base+20, 0, base+40
-	step("", s.write("381+"+p+"5+9", 500+base/100, ""), s.write("380+"+p+"50+9", -300-base/100, ""), s.write("325+"+p+"51+9", base+51, ""))
-	s.ledger[p+"5 credit"], s.ledger[p+"50"] = -500-base/100, -300-base/100
+	step("", s.write("381+"+p+"5+9", 500+base/100, ""), s.write("380+"+p+"50+9", -3000-base/100, ""), s.write("325+"+p+"51+9", base+51, ""))
+	s.ledger[p+"5 credit"], s.ledger[p+"50"] = -500-base/100, -3000-base/100
 	step("replace", s.write("380+"+p+"6+9", base+60, ""))
 	step("keep_original", s.write("388+"+p+"007+9", base+7, ""))
 	step("process_as_new", s.write("380+"+p+"8+9", base+80, ""))

@@ -14,14 +14,16 @@ const (
 // EffectOf returns the effect that an invoice of the given type (UNTDID 1001) has if its total is positive.
 func EffectOf(typeCode string) Effect {
 	switch typeCode {
-	case "81", "83", "261", "262", "296", "308", "381", "396", "420", "458", "502", "503", "532":
+	case "81", "83", "261", "262", "296", "308", "381", "396", "420", "502", "503", "532":
 		return Credit
 	case "71", "82", "102", "211", "218", "219", "295", "326", "331", "380", "382", "384", "385", "386", "387", "388",
-		"389", "390", "393", "394", "395", "456", "457", "471", "472", "473", "500", "501", "527", "553", "575", "623",
+		"389", "390", "393", "394", "395", "456", "471", "472", "473", "500", "501", "527", "553", "575", "623",
 		"780", "817", "870", "875", "876", "877", "x12:CO":
 		return Debit
 	case "751": // Factur-X MINIMUM and BASIC WL: the booking data of an invoice, and often its only structured form
 		return Debit
+	case "457", "458": // reversals of a debit and of a credit; EN 16931 lists each on the opposite side to its name
+		return Unknown
 	case "130", "202", "203", "204", "325", "633", "935": // data sheets, valuations, pro forma and customs invoices
 		return NotPayable
 	}

@@ -140,7 +140,7 @@ func (p *pair) difference() (Result, bool) {
 	switch {
 	case p.link == unlinked:
 		return different("other-number", "The numbers differ."), true
-	case p.scope == OtherPartner && !p.supplier.proven:
+	case p.scope == OtherPartner && !p.showsOneSupplier():
 		return different("other-partner", "Nothing shows that the two partners sent for the same supplier."), true
 	case p.oppositeEffects():
 		return different("other-effect", "One is a debit, a credit or not payable, and the other is not."), true
@@ -156,6 +156,19 @@ func (p *pair) difference() (Result, bool) {
 		return different("number-reused", "The number was used again much later."), true
 	}
 	return Result{}, false
+}
+
+// showsOneSupplier reports whether there is evidence of the same supplier that also holds across partners. Weaker
+// evidence than an identifier needs the same total as well. An order is placed with only one supplier.
+func (p *pair) showsOneSupplier() bool {
+	e, l := p.e, p.l
+	switch {
+	case p.supplier.proven:
+		return true
+	case p.supplier.relation == otherParty || p.totals() != agree:
+		return false
+	}
+	return compareText(e.order, l.order) == agree || overlap(e.accounts, l.accounts) || truncated(e.supplier.name, l.supplier.name)
 }
 
 // oppositeEffects reports whether one document is, say, a credit and the other a debit. An invoice with a negative
@@ -207,6 +220,9 @@ func (p *pair) corrects() bool {
 	if p.supplier.indirect && (compareText(e.order, l.order) == differ || l.Revision == documents.RevisionCancel && p.totals() == differ) {
 		return false // several suppliers may share the sender, the warehouse or the factor
 	}
+	if p.contradictsOriginal() {
+		return false
+	}
 	if e.TypeCode != l.TypeCode && docclass.Of(l.Class).Payable && (e.side() == docclass.Unknown || l.side() == docclass.Unknown) {
 		return false
 	}
@@ -219,6 +235,15 @@ func (p *pair) corrects() bool {
 		return date == e.Date || yearOf(date) == yearOf(e.Date) && p.near()
 	}
 	return p.near()
+}
+
+// contradictsOriginal reports whether a correction seems to be about another document with the same number, such as
+// one that is held or was never received. A replacement may change the total or the references, but rarely both.
+func (p *pair) contradictsOriginal() bool {
+	if p.l.Revision == documents.RevisionCancel && p.totals() == differ && p.l.total() != "0" {
+		return true
+	}
+	return p.references() == differ && p.totals() != agree && p.lines() != agree
 }
 
 // movesPayment reports whether the later document is a replacement that directs payment elsewhere.

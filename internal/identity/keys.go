@@ -81,7 +81,11 @@ func (f *Facts) Fingerprint(o Owner, d *documents.Document) int64 {
 		lines += binary.BigEndian.Uint64(sum[:])
 	}
 	place := partyOf(d, "delivery", "ship_to", "store")
-	return short(f.digest("fingerprint", o, f.supplierNames(o)[0], string(side), f.Date, strings.TrimPrefix(f.total(), "-"),
+	supplier := f.supplierNames(o)[0]
+	if strings.ContainsAny(f.order, "123456789") { // it implies the supplier, which two formats may identify differently
+		supplier = ""
+	}
+	return short(f.digest("fingerprint", o, supplier, string(side), f.Date, strings.TrimPrefix(f.total(), "-"),
 		strconv.FormatUint(lines, 16), f.order, f.deliveries, f.period, cmp.Or(place.id, place.name)))
 }
 

@@ -232,10 +232,15 @@ func withoutRegister(vat string) string {
 // compareNames compares normalised names. A name that only begins like the other is no evidence either way: it may be
 // truncated, or belong to a related company.
 func compareNames(a, b string) outcome {
-	if a != b && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) {
+	if truncated(a, b) {
 		return unknown
 	}
 	return compareText(a, b)
+}
+
+// truncated reports whether one name is the beginning of the other.
+func truncated(a, b string) bool {
+	return a != b && a != "" && b != "" && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a))
 }
 
 var legalForms = []string{"ab", "ag", "and", "aps", "as", "bv", "co", "company", "corp", "corporation", "eg", "ek",

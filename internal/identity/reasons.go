@@ -58,6 +58,7 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	add(p.supplier.relation == likelySame, "supplier-unclear", "The suppliers are not identified in the same way.")
 	add(p.supplier.relation <= likelyOther, "supplier-differs", "The suppliers differ, but that alone does not show that the documents do.")
 	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its supplier.")
+	add(l.Corrects() && p.contradictsOriginal(), "other-goods", "This correction seems to be about other goods than the earlier document.")
 	add(p.completes(), "summary", "The earlier document has no lines, and this one has.")
 	add(!p.near(), "dates-apart", "The issue dates are %d days apart.", p.days)
 	add(l.refersBack() && !l.Corrects(), "not-a-replacement", "This document corrects another, but is not marked as a replacement.")
