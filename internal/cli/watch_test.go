@@ -115,6 +115,9 @@ func drop(t *testing.T, dir string, files ...string) {
 func tree(t *testing.T, dir string) (list []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
+		if err == nil && strings.HasSuffix(path, "/.edigw/recent") {
+			return filepath.SkipDir
+		}
 		if err == nil && !d.IsDir() {
 			rel, err := filepath.Rel(dir, path)
 			if err != nil {

@@ -37,7 +37,8 @@ func (d Dir) moveTo(from, name, dir, suffix string, text []byte) (string, error)
 		return "", err
 	}
 	for n := 1; ; n++ {
-		to := path.Join(d.Path, dir, destinationName(name, n, suffix))
+		below := path.Join(dir, destinationName(name, n, suffix))
+		to := path.Join(d.Path, below)
 		_, err := d.FS.Lstat(to)
 		if err == nil {
 			continue
@@ -52,8 +53,8 @@ func (d Dir) moveTo(from, name, dir, suffix string, text []byte) (string, error)
 		if !made {
 			continue
 		}
-		if d.beforeMove != nil {
-			d.beforeMove()
+		if d.BeforeMove != nil {
+			d.BeforeMove(below)
 		}
 		return to, d.FS.Rename(from, to)
 	}

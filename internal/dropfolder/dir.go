@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -25,6 +26,16 @@ type FS interface {
 	CreateFile(name string, data []byte) error
 	// WriteFile creates or replaces a file.
 	WriteFile(name string, data []byte) error
+	// Remove deletes a file.
+	Remove(name string) error
+	// SHA256 returns the digest of a file of any size.
+	SHA256(name string) ([]byte, error)
+}
+
+// IsFileName reports whether name is a single path element, also on a Windows server.
+func IsFileName(name string) bool {
+	return name != "" && !strings.ContainsAny(name, "/\x00") && name != "." &&
+		!slices.Contains(strings.Split(name, `\`), "..")
 }
 
 // Dir is a directory that a partner can write to.
@@ -33,7 +44,8 @@ type Dir struct {
 	Path  string // in FS
 	Label string // identifies the directory in errors
 
-	beforeMove func() // fault injection; may be nil
+	// BeforeMove is called by Archive and Reject with the file's new path below Path. It may be nil.
+	BeforeMove func(to string)
 }
 
 // checkDir fails unless every element of the relative path dir is a real directory. A symbolic link back to the upload

@@ -20,7 +20,7 @@ type claimedFile struct {
 	name   string    // original name
 	path   string    // current path, relative to the folder
 	mtime  time.Time // modification time when it was claimed
-	size   int64     // of the content that was last sent
+	sent   Content   // in the last attempt
 	due    time.Time // time of the next attempt
 	tries  int
 }
@@ -68,7 +68,7 @@ func (d *claimedFile) process(w *watcher) outcome {
 
 // attempt sends once.
 func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err error) {
-	s.File = d.fullPath()
+	s.File = filepath.Join(d.folder.path, d.name)
 	d.due = time.Now().Add(d.retryDelay())
 	if err := d.folder.connect(w); err != nil {
 		return outcomeRetry, s, err
@@ -87,9 +87,9 @@ func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err 
 	w.hook("watch hashed")
 	// The ID is derived from the content, so the same file is a duplicate under any name and after any crash, while
 	// new content under an old name is a new message.
-	messageID := "file-" + hex.EncodeToString(digest.Sum(nil))
-	d.size = before.Size()
-	p := edi.File(f, d.size)
+	d.sent = Content{Name: d.name, Size: before.Size(), ModTime: before.ModTime(), SHA256: digest.Sum(nil)}
+	messageID := "file-" + hex.EncodeToString(d.sent.SHA256)
+	p := edi.File(f, d.sent.Size)
 	wait, err := d.folder.currentIngress().Post(w.sendCtx, p, messageID, &s)
 	if e := p.Close(); e != nil {
 		return outcomeRetry, s, e
@@ -137,15 +137,27 @@ func (d *claimedFile) retryDelay() time.Duration {
 	return lease.Backoff(d.tries+1, minRetryDelay, maxRetryDelay)
 }
 
+// destination returns the folder as a Dir that has the file tracked before it is moved.
+func (d *claimedFile) destination(w *watcher) Dir {
+	dir := d.folder.dir
+	dir.BeforeMove = func(to string) {
+		if !w.options.Ready {
+			d.folder.tracker.Track(d.folder.dir, to, d.sent, time.Now())
+		}
+		w.hook("watch told")
+	}
+	return dir
+}
+
 // archive moves the file and its receipt to today's archive directory.
 func (d *claimedFile) archive(w *watcher, s client.Result) error {
-	to, err := d.folder.dir.Archive(d.path, d.name, append(s.Answer, '\n'))
+	to, err := d.destination(w).Archive(d.path, d.name, append(s.Answer, '\n'))
 	return d.moved(w, to, err)
 }
 
 // reject moves the file to the error directory with an explanation.
 func (d *claimedFile) reject(w *watcher, s client.Result) error {
-	to, err := d.folder.dir.Reject(d.path, d.name, Rejection{Status: s.Status, Problem: s.Answer, Reason: s.Error})
+	to, err := d.destination(w).Reject(d.path, d.name, Rejection{Status: s.Status, Problem: s.Answer, Reason: s.Error})
 	return d.moved(w, to, err)
 }
 

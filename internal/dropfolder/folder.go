@@ -23,6 +23,7 @@ import (
 //	NAME                                uploaded
 //	.edigw/processing/RUN/.lock
 //	.edigw/processing/RUN/7/NAME        claimed
+//	.edigw/recent/                      see Tracker
 //	archive/2026/11/30/NAME             accepted, with NAME.receipt.json
 //	error/NAME                          rejected, with NAME.reason.txt
 //
@@ -33,6 +34,7 @@ type folder struct {
 	root              *os.Root
 	dir               Dir     // root as a Dir
 	scanner           Scanner // tracks the unclaimed files
+	tracker           Tracker // checks the archived and rejected files for changes
 
 	adopted   time.Time // last search for files of crashed watchers
 	notBefore time.Time // set after a failed scan
@@ -126,13 +128,13 @@ func (f *folder) claim(u Upload) (*claimedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &claimedFile{folder: f, name: name, path: filepath.Join(dir, name), mtime: u.ModTime}
+	d := &claimedFile{folder: f, name: UploadedName(name), path: filepath.Join(dir, name), mtime: u.ModTime}
 	mark := name + ReadySuffix
 	marked, err := f.move(mark, filepath.Join(dir, mark))
 	if errors.Is(err, syscall.ENAMETOOLONG) { // a name this long cannot have a marker
 		marked, err = false, nil
 	}
-	if err == nil && f.scanner.Ready && !marked {
+	if err == nil && f.scanner.needsMarker(name) && !marked {
 		return nil, f.root.Remove(dir)
 	}
 	taken := false
@@ -255,7 +257,7 @@ func (f *folder) recoverSlot(dir string, files []os.DirEntry) (d *claimedFile, e
 		if strings.HasSuffix(file.Name(), ReadySuffix) {
 			mark = file.Name()
 		} else {
-			d = &claimedFile{folder: f, name: file.Name(), path: filepath.Join(dir, file.Name())}
+			d = &claimedFile{folder: f, name: UploadedName(file.Name()), path: filepath.Join(dir, file.Name())}
 		}
 	}
 	switch {

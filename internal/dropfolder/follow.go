@@ -112,9 +112,6 @@ func (w *watcher) record(f *folder, s sendResult) {
 	w.metrics.files.WithLabelValues(f.partner, s.outcome.String()).Inc()
 	if s.outcome != outcomeRetry {
 		delete(f.claimed, s.file)
-		if !w.options.Ready {
-			f.scanner.Follow(s.file.path, s.file.name, s.file.size, time.Now())
-		}
 	}
 	w.metrics.updateBacklog(f)
 	switch s.outcome {
@@ -132,6 +129,9 @@ func (w *watcher) record(f *folder, s sendResult) {
 func (w *watcher) scan(f *folder, now time.Time) {
 	if now.Before(f.notBefore) {
 		return
+	}
+	for range f.tracker.Check(f.dir, f.dir, now) {
+		w.countFailure(f.partner)
 	}
 	err := w.claimFiles(f, now)
 	w.metrics.scanned(f, now, err)

@@ -1,8 +1,10 @@
 package dropfolder
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -52,6 +54,17 @@ func (r rootFS) CreateFile(name string, data []byte) error {
 
 // WriteFile implements FS.
 func (r rootFS) WriteFile(name string, data []byte) error { return r.Root.WriteFile(name, data, 0o644) }
+
+// SHA256 implements FS.
+func (r rootFS) SHA256(name string) ([]byte, error) {
+	file, err := r.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	digest := sha256.New()
+	_, err = io.Copy(digest, file)
+	return digest.Sum(nil), errors.Join(err, file.Close())
+}
 
 // checkNoSymlinks fails if a directory that files are moved to is a symbolic link.
 func (f *folder) checkNoSymlinks(now time.Time) error {

@@ -3,7 +3,6 @@ package dropfolder
 import (
 	"errors"
 	"io/fs"
-	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -32,12 +31,7 @@ func isCandidate(name string) bool {
 type Scanner struct {
 	Settle time.Duration // how long a file's size and modification time must stay unchanged
 	Ready  bool          // a file is complete only when NAME.ready exists
-	// Unmarked reports whether a file needs no marker despite Ready. It may be nil.
-	Unmarked func(name string) bool
-	// Log reports files that are moved back; see Follow.
-	Log *slog.Logger
 
-	moved   []movedFile
 	seen    map[string]observed
 	retryAt map[string]time.Time // postponed files
 }
@@ -71,7 +65,6 @@ func (u Upload) Matches(st fs.FileInfo) bool {
 // Scan returns the files that have a NAME.ready marker or have been unchanged for the settle time, sorted by name.
 // That time is measured locally, because a file server's clock may differ.
 func (s *Scanner) Scan(d Dir, now time.Time) (complete []Upload, err error) {
-	s.restoreGrown(d, now)
 	entries, err := d.FS.ReadDir(d.Path)
 	if err != nil {
 		return nil, err
@@ -111,9 +104,7 @@ func (s *Scanner) Scan(d Dir, now time.Time) (complete []Upload, err error) {
 	return complete, nil
 }
 
-func (s *Scanner) needsMarker(name string) bool {
-	return s.Ready && (s.Unmarked == nil || !s.Unmarked(name))
-}
+func (s *Scanner) needsMarker(name string) bool { return s.Ready && !IsStaged(name) }
 
 // Forget drops a file that has been taken, so that a later file of the same name has to settle again.
 func (s *Scanner) Forget(name string) { delete(s.seen, name) }

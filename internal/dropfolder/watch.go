@@ -4,7 +4,8 @@
 // to archive/ or error/. Several watchers can share a directory, and a crash at any step causes at most a duplicate
 // delivery, which the gateway deduplicates.
 //
-// [Scanner] and [Dir] work on any [FS]. The SFTP source uses them and [Inspect] to find complete files and to archive them.
+// [Scanner], [Dir] and [Tracker] work on any [FS]. The SFTP source uses them and [Inspect] to find complete files, to
+// archive them, and to notice an upload that continues afterwards.
 package dropfolder
 
 import (
@@ -215,8 +216,8 @@ func (w *watcher) track(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle, Log: w.log.With("partner", partner)}
-	f.dir.beforeMove = func() { w.hook("watch told") }
+	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle}
+	f.tracker.Log = w.log.With("partner", partner)
 	w.metrics.add(partner)
 	w.folders[path] = f
 	return f, nil

@@ -42,7 +42,7 @@ func TestWatch(t *testing.T) {
 				}
 				found := map[string]int{}
 				err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-					if err != nil || d.IsDir() {
+					if err != nil || d.IsDir() || filepath.Dir(path) == filepath.Join(dir, ".edigw/recent") {
 						return err
 					}
 					found[d.Name()]++

@@ -192,6 +192,13 @@ func TestSFTPMailboxWithPasswordDeletesOnlyStoredFiles(t *testing.T) {
 	put(t, out, "M\xfcller\n\x1b[2J'.edi", invoic.Long(3, 1))
 	g.addSFTPSource(sftpSource{server: server, partner: "partners: [" + partner + "]", password: true, settings: "after: delete"})
 
+	g.awaitCount(1, "document")
+	g.awaitSource("the files that are not stored are reported", func(s sourceStatus) bool {
+		return s.Lag != nil && *s.Lag == 3 && s.LastError != ""
+	})
+	awaitFiles(t, 2, out, "[iM]*") // they cannot be renamed, so they wait in place
+	put(t, out, "invalid.edi.ready", nil)
+	put(t, out, "M\xfcller\n\x1b[2J'.edi.ready", nil)
 	eventually(t, "the stored files are deleted", func() bool {
 		entries, err := os.ReadDir(out)
 		check(t, err)

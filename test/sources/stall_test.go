@@ -5,6 +5,7 @@ package sources_test
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -64,14 +65,7 @@ func stalledUploads(t *testing.T) (uploads []stalledUpload) {
 			check(t, err)
 			return b
 		},
-		"gzip": func(b []byte) []byte {
-			var out bytes.Buffer
-			z := gzip.NewWriter(&out)
-			_, err := z.Write(b)
-			check(t, err)
-			check(t, z.Close())
-			return out.Bytes()
-		},
+		"gzip": func(b []byte) []byte { return gzipped(t, b) },
 	}
 	for format, invoice := range formats {
 		for encoding, encode := range encodings {
@@ -121,21 +115,59 @@ func (g *gateway) expectEachPostedOnce(create func(name string) (io.WriteCloser,
 	return files
 }
 
-// expectSecondInterchangePosted stalls an upload where its first part looks complete.
-func (g *gateway) expectSecondInterchangePosted(dir string, create func(name string) (io.WriteCloser, error)) {
+// gzipped returns b as one gzip member.
+func gzipped(t *testing.T, b []byte) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	z := gzip.NewWriter(&out)
+	_, err := z.Write(b)
+	check(t, err)
+	check(t, z.Close())
+	return out.Bytes()
+}
+
+// expectLaterInterchangesPosted stalls two uploads twice where they look complete: between interchanges, and between
+// gzip members. Each time, it waits until both files match the pattern processed in dir. The second time, it calls
+// whileStopped with the function that ends the uploads.
+func (g *gateway) expectLaterInterchangesPosted(dir, processed string, create func(name string) (io.WriteCloser, error),
+	whileStopped func(func())) {
 	g.t.Helper()
 	before := g.count("document")
-	f, err := create("two")
+	plain, err := create("batch.edi")
 	check(g.t, err)
-	_, err = f.Write(invoic.Long(2001, 1))
+	compressed, err := create("batch.bin")
 	check(g.t, err)
-	awaitFiles(g.t, 1, dir, archived+"two")
-	_, err = f.Write(invoic.Long(2002, 1))
-	check(g.t, err)
-	check(g.t, f.Close())
-	g.awaitCount(before+2, "document")
+	write := func(n int64) {
+		_, err := plain.Write(invoic.Long(2000+n, 1))
+		check(g.t, err)
+		_, err = compressed.Write(gzipped(g.t, invoic.Long(3000+n, 1)))
+		check(g.t, err)
+	}
+	for n := 1; n <= 2; n++ {
+		write(int64(n))
+		g.awaitCount(before+2*n, "document")
+		awaitFiles(g.t, 2, dir, processed+"batch*.[eb][di][in]")
+	}
+	whileStopped(func() {
+		write(3)
+		check(g.t, errors.Join(plain.Close(), compressed.Close()))
+	})
+	g.awaitCount(before+6, "document")
 	g.awaitCount(0, "drift_alert")
+	g.awaitCount(0, "delivery where filename like '%edigw%'")
 }
+
+// whileKilled kills the gateway, calls f and starts the gateway again.
+func (g *gateway) whileKilled(f func()) {
+	g.t.Helper()
+	g.kill()
+	f()
+	g.expireSourceLeases()
+	g.start()
+}
+
+// retained is the pattern of the start of the path of a file that awaits deletion.
+const retained = ".edigw/recent/.edigw-*-"
 
 // sftpUploader returns a function that creates files in the directory out, as a partner's SFTP client would.
 func sftpUploader(t *testing.T, server *sshd.Server) func(name string) (io.WriteCloser, error) {
@@ -162,11 +194,40 @@ func TestSFTPStalledUploadsArePostedOnce(t *testing.T) {
 			g.addSFTPSource(sftpSource{server: server, settings: "after: " + after})
 			files := g.expectEachPostedOnce(create)
 			if after == "delete" {
-				awaitFiles(t, 0, out, "*")
+				awaitFiles(t, files, out, retained+"*")
+				awaitFiles(t, 0, out, "[^.]*")
+				g.expectLaterInterchangesPosted(out, retained, create, g.whileKilled)
 				return
 			}
 			awaitFiles(t, 2*files, out, archived+"*")
-			g.expectSecondInterchangePosted(out, create)
+			g.expectLaterInterchangesPosted(out, archived, create, g.whileKilled)
+		})
+	}
+}
+
+func TestSFTPStalledUploadsOnARestrictedServer(t *testing.T) {
+	t.Parallel()
+	for denied, processed := range map[string]string{"mkdir": ".edigw-*-", "mkdir,rename,posix-rename": ""} {
+		t.Run(denied, func(t *testing.T) {
+			t.Parallel()
+			server, g := sshd.Start(t, "-P", denied), newGateway(t)
+			out := server.Mkdir("out")
+			g.addSFTPSource(sftpSource{server: server, settings: "after: delete"})
+			g.expectLaterInterchangesPosted(out, processed, sftpUploader(t, server), g.whileKilled)
+			if processed == "" {
+				return
+			}
+			awaitFiles(t, 2, out, processed+"batch*")
+			g.whileKilled(func() { // a day passes: the first number in the name is the time of processing
+				names, err := filepath.Glob(filepath.Join(out, processed+"batch*"))
+				check(t, err)
+				for _, name := range names {
+					rest := strings.SplitN(filepath.Base(name), "-", 3)[2]
+					earlier := fmt.Sprintf(".edigw-%d-%s", time.Now().Add(-24*time.Hour).Unix(), rest)
+					check(t, os.Rename(name, filepath.Join(out, earlier)))
+				}
+			})
+			awaitFiles(t, 0, out, "*")
 		})
 	}
 }
@@ -185,7 +246,13 @@ func TestWatchedStalledUploadsArePostedOnce(t *testing.T) {
 	}()
 	create := func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }
 	awaitFiles(t, 2*g.expectEachPostedOnce(create), dir, archived+"*")
-	g.expectSecondInterchangePosted(dir, create)
+	g.expectLaterInterchangesPosted(dir, archived, create, func(finish func()) {
+		check(t, watcher.Kill())
+		finish()
+		if out, err := g.command("watch", dir, "--partner", partner, "--settle", "10ms", "--once").CombinedOutput(); err != nil {
+			t.Errorf("the next run failed: %v\n%s", err, out)
+		}
+	})
 }
 
 func TestSingleWatchRunLeavesARecentUnfinishedFile(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 
 	pkgsftp "github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
+
+	"github.com/edigw/edigw/internal/dropfolder"
 )
 
 // maxResponse limits the bytes that a server may send for one operation. It allows a listing of about 200,000 files.
@@ -134,18 +136,12 @@ func (c *conn) ReadDir(name string) (entries []fs.DirEntry, err error) {
 		return nil, err
 	}
 	for _, st := range files {
-		if isFileName(st.Name()) {
+		if dropfolder.IsFileName(st.Name()) {
 			entries = append(entries, fs.FileInfoToDirEntry(st))
 		}
 	}
 	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 	return slices.CompactFunc(entries, func(a, b fs.DirEntry) bool { return a.Name() == b.Name() }), nil
-}
-
-// isFileName reports whether name is a single path element, also on a Windows server.
-func isFileName(name string) bool {
-	return name != "" && !strings.ContainsAny(name, "/\x00") && name != "." &&
-		!slices.Contains(strings.Split(name, `\`), "..")
 }
 
 // Lstat implements dropfolder.FS.
@@ -164,8 +160,8 @@ func (c *conn) Rename(from, to string) error {
 	return c.on("rename", from, func() error { return c.client.Rename(from, to) })
 }
 
-// remove deletes a file, which need not exist.
-func (c *conn) remove(name string) error {
+// Remove implements dropfolder.FS. The file need not exist.
+func (c *conn) Remove(name string) error {
 	err := c.on("delete", name, func() error { return c.client.Remove(name) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -184,6 +180,18 @@ func (c *conn) ReadFile(name string) (data []byte, err error) {
 		return errors.Join(err, f.Close())
 	})
 	return data, err
+}
+
+// SHA256 implements dropfolder.FS. It returns errChanged if the file changes meanwhile.
+func (c *conn) SHA256(name string) ([]byte, error) {
+	st, err := c.Lstat(name)
+	if err != nil {
+		return nil, err
+	}
+	content := newDownload(c, name, dropfolder.Upload{Size: st.Size(), ModTime: st.ModTime()})
+	defer content.close()
+	_, err = io.Copy(io.Discard, content)
+	return content.sum(), err
 }
 
 // CreateFile implements dropfolder.FS.

@@ -5,5 +5,8 @@
 // with the same name, which could otherwise be removed unread. The new name is still eligible for polling, so a crash
 // at any step causes at most a duplicate delivery, which the gateway deduplicates.
 //
+// An upload that stalls between two interchanges looks complete. Unless a file has a ready marker, it is therefore
+// deleted only after it has been renamed and has stayed unchanged for a day; see dropfolder.Tracker.
+//
 // The rules for complete files and the archive layout are those of package dropfolder.
 package sftp

@@ -17,9 +17,12 @@ import (
 )
 
 const (
-	// abandonedAfter is how long a file that is not known to be complete must stay unchanged before it is deleted. An
-	// upload continues into a deleted file without an error, so its remainder would be lost.
-	abandonedAfter = 24 * time.Hour
+	// inPlacePeriod replaces dropfolder.QuietPeriod for a complete file that cannot be renamed. It is shorter because
+	// such a file occupies its name, and is received again after every restart.
+	inPlacePeriod = time.Hour
+
+	// trackerTimeout bounds the time that a poll spends on files that have been processed.
+	trackerTimeout = 10 * time.Second
 
 	// Bounds of the delay before a failed file is tried again.
 	minRetryDelay = time.Second
@@ -69,6 +72,7 @@ type Poller struct {
 	Log     *slog.Logger
 
 	scanner dropfolder.Scanner
+	tracker dropfolder.Tracker
 	pending map[string]*pendingFile // by current name
 	kept    int                     // pending files that are kept
 	lost    error                   // wraps errLost, and ends polling
@@ -79,8 +83,9 @@ type pendingFile struct {
 	dropfolder.Upload
 	result   *Result // set once the gateway has decided, so that a file that stays is not delivered again
 	complete bool    // according to its content or a marker
+	ended    bool    // the upload cannot continue, according to a marker
 	digest   []byte  // SHA-256 of the content; nil if it was not read
-	kept     bool    // it is stored, and stays until abandonedAfter in case its upload continues
+	kept     bool    // it is stored, and stays until due in case its upload continues
 	err      error   // of the last attempt
 	failures int
 	due      time.Time
@@ -127,7 +132,7 @@ func (p *Poller) Poll(ctx context.Context) error {
 	case len(failed) > 1:
 		return fmt.Errorf("%d files failed, including %q: %w", len(failed), failed[0].Name, failed[0].err)
 	}
-	return nil
+	return p.tracker.Err()
 }
 
 // Check logs in and lists the directory, without receiving any file.
@@ -146,10 +151,20 @@ func (p *Poller) Check(ctx context.Context) error {
 // NextSettled returns the time at which a file seen by the last poll will have settled, or zero if there is none.
 func (p *Poller) NextSettled(polled time.Time) time.Time { return p.scanner.NextSettled(polled) }
 
+func (p *Poller) uploads(c *conn) dropfolder.Dir {
+	return dropfolder.Dir{FS: c, Path: p.Directory, Label: p.Directory}
+}
+
+func (p *Poller) archive(c *conn) dropfolder.Dir {
+	return dropfolder.Dir{FS: c, Path: p.MoveTo, Label: p.MoveTo}
+}
+
 // scan lists the directory and returns the complete files in the order of processing.
 func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
-	p.scanner.Settle, p.scanner.Ready, p.scanner.Unmarked, p.scanner.Log = p.Settle, p.Ready, isStaged, p.Log
-	uploads, err := p.scanner.Scan(dropfolder.Dir{FS: c, Path: p.Directory}, p.Now())
+	p.scanner.Settle, p.scanner.Ready = p.Settle, p.Ready
+	p.tracker.Log, p.tracker.Timeout = p.Log, trackerTimeout
+	p.tracker.Check(p.uploads(c), p.archive(c), p.Now())
+	uploads, err := p.scanner.Scan(p.uploads(c), p.Now())
 	if err != nil {
 		return nil, fmt.Errorf("%w; check sftp.directory and the account's permissions", err)
 	}
@@ -162,7 +177,7 @@ func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
 			f = &pendingFile{Upload: u}
 		}
 		if f.kept && u.Marked {
-			f.Marked, f.complete, f.kept, f.due = true, true, false, time.Time{}
+			f.Marked, f.complete, f.ended, f.kept, f.due = true, true, true, false, time.Time{}
 		}
 		if current[u.Name] = f; f.kept {
 			p.kept++
@@ -183,7 +198,9 @@ func (p *Poller) reportBacklog() {
 // attempt receives and removes one file, and records the outcome in f.
 func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 	f.err = p.receive(ctx, c, f)
-	if f.err == nil && p.keep(f) {
+	if f.err == nil && p.Delete && f.result.Stored && !f.complete && p.Now().Sub(f.Since) < dropfolder.QuietPeriod {
+		p.keep(f, dropfolder.QuietPeriod) // under its name, so that an interrupted upload can be resumed
+		p.Log.Warn("a file has no trailer, so it stays on the server in case its upload continues", "file", f.Name, "until", f.due)
 		return
 	}
 	if f.err == nil {
@@ -196,6 +213,10 @@ func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 	case errors.Is(f.err, errChanged): // the next scan sees it as a new file
 		f.err = nil
 		delete(p.pending, f.Name)
+	case errors.Is(f.err, errInPlace):
+		f.err = nil
+		p.keep(f, inPlacePeriod)
+		p.Log.Info("a file cannot be renamed, so it stays in place in case its upload continues", "file", f.Name, "until", f.due)
 	case errors.Is(f.err, errUnfinished):
 		p.Log.Info("waiting for the rest of a file", "file", f.Name, "bytes", f.Size, "up_to", dropfolder.UnfinishedGrace)
 		f.err = nil
@@ -207,16 +228,10 @@ func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 	}
 }
 
-// keep postpones the deletion of a stored file whose upload may continue, and reports whether it did.
-func (p *Poller) keep(f *pendingFile) bool {
-	until := f.Since.Add(abandonedAfter)
-	if !p.Delete || !f.result.Stored || f.complete || !p.Now().Before(until) {
-		return false
-	}
-	p.Log.Warn("a file has no trailer, so it stays on the server in case its upload continues", "file", f.Name, "until", until)
-	f.kept, f.due = true, until
+// keep leaves a stored file in place, in case its upload continues, until it has been unchanged for period.
+func (p *Poller) keep(f *pendingFile, period time.Duration) {
+	f.kept, f.due = true, f.Since.Add(period)
 	p.kept++
-	return true
 }
 
 // receive passes f to the gateway, unless that has been done.
@@ -232,7 +247,7 @@ func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
 		}
 		return nil
 	}
-	result, err := p.Receive(ctx, File{Name: uploadedName(f.Name), Size: f.Size, Content: content, Inspected: inspected})
+	result, err := p.Receive(ctx, File{Name: dropfolder.UploadedName(f.Name), Size: f.Size, Content: content, Inspected: inspected})
 	content.close()
 	if stored := err == nil && result.Stored; !stored && !errors.Is(err, errChanged) && content.consumed() {
 		return errLost
@@ -240,7 +255,7 @@ func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
 	if err != nil {
 		return err
 	}
-	f.result, f.digest = &result, content.sum()
+	f.result, f.digest, f.ended = &result, content.sum(), f.Marked
 	p.reached("sftp committed")
 	return nil
 }

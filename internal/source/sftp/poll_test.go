@@ -23,6 +23,7 @@ import (
 type fixture struct {
 	*Poller
 	t        *testing.T
+	server   *server
 	home     string
 	now      time.Time
 	received []string // NAME=CONTENT
@@ -35,7 +36,7 @@ var errTransient = errors.New("transient")
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	s := newServer(t)
-	f := &fixture{t: t, home: s.home, now: time.Now()}
+	f := &fixture{t: t, server: s, home: s.home, now: time.Now()}
 	f.Poller = &Poller{
 		Account: s.account(t), Directory: ".", MoveTo: ".", Settle: time.Minute, Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return f.now }, Backlog: func(n int) { f.backlog = n },
@@ -101,20 +102,26 @@ func (f *fixture) once(point string, do func()) {
 	}
 }
 
-// expect checks the files on the server, apart from receipts and reasons.
+// restart discards the state that the poller has in memory.
+func (f *fixture) restart() {
+	f.scanner, f.tracker, f.pending = dropfolder.Scanner{}, dropfolder.Tracker{}, nil
+}
+
+// expect checks the files on the server, apart from receipts, reasons and records.
 func (f *fixture) expect(want map[string]string) {
 	f.t.Helper()
 	sidecars := cmpopts.IgnoreMapEntries(func(name, _ string) bool {
-		return strings.HasSuffix(name, ".receipt.json") || strings.HasSuffix(name, ".reason.txt")
+		return strings.HasSuffix(name, ".json") || strings.HasSuffix(name, ".reason.txt")
 	})
 	if diff := cmp.Diff(want, tree(f.t, f.home), sidecars, cmpopts.EquateEmpty()); diff != "" {
 		f.t.Errorf("files on the server:\n%s", diff)
 	}
 }
 
-var day = regexp.MustCompile(`\d{4}/\d\d/\d\d/`)
+// variable matches the date of the archive, and the state in the name of a file that awaits deletion.
+var variable = regexp.MustCompile(`\d{4}/\d\d/\d\d/|\.edigw(-\d+){3}-[0-9a-f]+-`)
 
-// tree returns the regular files below dir by path, without the date of the archive.
+// tree returns the regular files below dir by path, without its variable parts.
 func tree(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -123,7 +130,7 @@ func tree(t *testing.T, dir string) map[string]string {
 			return err
 		}
 		content, err := os.ReadFile(path)
-		files[day.ReplaceAllString(strings.TrimPrefix(path, dir+"/"), "")] = string(content)
+		files[variable.ReplaceAllString(strings.TrimPrefix(path, dir+"/"), "")] = string(content)
 		return err
 	}))
 	return files
@@ -188,29 +195,9 @@ func TestUnfinishedFileIsDeletedOnlyWhenItIsAbandoned(t *testing.T) {
 	}
 	f.put("slow", "two three")
 	check(t, f.settle("slow=two three"))
-	f.expect(map[string]string{"abandoned": "one..."})
-	check(t, f.poll(abandonedAfter))
+	f.expect(map[string]string{"abandoned": "one...", ".edigw/recent/slow": "two three"})
+	check(t, f.poll(dropfolder.QuietPeriod))
 	f.expect(nil)
-}
-
-func TestFileThatGrowsAfterItWasMovedIsReceivedAgain(t *testing.T) {
-	t.Parallel()
-	for content, want := range map[string]string{"one": "archive/a", "invalid": "error/a"} {
-		f := newFixture(t)
-		f.put("a", content)
-		upload, err := os.OpenFile(filepath.Join(f.home, "a"), os.O_WRONLY|os.O_APPEND, 0)
-		check(t, err)
-		check(t, f.settle("a="+content))
-		check(t, f.poll(20*time.Minute))
-		f.expect(map[string]string{want: content})
-		_, err = upload.WriteString(" two")
-		check(t, errors.Join(err, upload.Close()))
-		check(t, f.poll(20*time.Minute))
-		check(t, f.poll(f.Settle, "a="+content+" two"))
-		if files := tree(t, f.home); files["archive/a"] != content+" two" {
-			t.Errorf("files on the server: %q", files)
-		}
-	}
 }
 
 func TestRenameThatChangesTheModificationTimeCausesNoSecondDelivery(t *testing.T) {
@@ -251,6 +238,7 @@ func TestFileThatReplacesACommittedOneIsNotLost(t *testing.T) {
 			f.once(point, func() { f.put("a", "two") })
 			check(t, f.settle("a=one"))
 			check(t, f.settle("a=two"))
+			check(t, f.poll(dropfolder.QuietPeriod))
 			f.expect(nil)
 		})
 	}
@@ -280,7 +268,9 @@ func TestBadFilesDoNotBlockLaterOnes(t *testing.T) {
 			t.Errorf("during the backoff: got %v, want %v", err, errTransient)
 		}
 		if deleting { // only stored files may go
-			f.expect(map[string]string{"failing": "failing", "refused": "refused"})
+			f.expect(map[string]string{
+				"failing": "failing", "refused": "refused", ".edigw/recent/invalid": "invalid", ".edigw/recent/valid": "valid",
+			})
 		} else {
 			f.expect(map[string]string{
 				"failing": "failing", "error/invalid": "invalid", "error/refused": "refused", "archive/valid": "valid",
@@ -299,6 +289,7 @@ func TestRefusedFileIsDeliveredAgainOnlyWhenItChanges(t *testing.T) {
 	}
 	f.put("a", "valid")
 	check(t, f.settle("a=valid"))
+	check(t, f.poll(dropfolder.QuietPeriod))
 	f.expect(nil)
 }
 
@@ -347,7 +338,7 @@ func TestUnusualNamesAreArchived(t *testing.T) {
 	f.put(`..\outside`, "one")
 	check(t, f.settle(want...))
 	for name := range tree(t, f.home) {
-		if filepath.Dir(name) != "archive" && name != `..\outside` {
+		if filepath.Dir(name) != "archive" && filepath.Dir(name) != ".edigw/recent" && name != `..\outside` {
 			t.Errorf("%q was not archived", name)
 		}
 	}

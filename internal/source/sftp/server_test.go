@@ -23,8 +23,9 @@ type server struct {
 
 	mailbox *mailbox // replaces the file system unless it is nil
 
-	stalled  atomic.Bool  // SFTP responses are discarded
-	attempts atomic.Int64 // authentication attempts
+	stalled    atomic.Bool  // SFTP responses are discarded
+	denyRename atomic.Bool  // requests to rename a file fail
+	attempts   atomic.Int64 // authentication attempts
 }
 
 const password = "correct horse"
@@ -104,18 +105,28 @@ func (s *server) serve(socket net.Conn, config *ssh.ServerConfig) {
 		}()
 		if m := s.mailbox; m != nil {
 			_ = pkgsftp.NewRequestServer(channel, pkgsftp.Handlers{FilePut: m, FileCmd: m, FileList: m}).Serve()
-		} else if subsystem, err := pkgsftp.NewServer(stallable{channel, s}, pkgsftp.WithServerWorkingDirectory(s.home)); err == nil {
+		} else if subsystem, err := pkgsftp.NewServer(faulty{channel, s}, pkgsftp.WithServerWorkingDirectory(s.home)); err == nil {
 			_ = subsystem.Serve()
 		}
 	}
 }
 
-type stallable struct {
+type faulty struct {
 	io.ReadWriteCloser
 	server *server
 }
 
-func (c stallable) Write(p []byte) (int, error) {
+// Read spoils the source path of a rename request. The server reads the length of a packet, and then all the rest.
+func (c faulty) Read(p []byte) (int, error) {
+	const rename, pathOffset = 18, 9 // SSH_FXP_RENAME; after the type, the request ID and the length of the path
+	n, err := io.ReadFull(c.ReadWriteCloser, p)
+	if c.server.denyRename.Load() && n > pathOffset && p[0] == rename {
+		p[pathOffset] = 0
+	}
+	return n, err
+}
+
+func (c faulty) Write(p []byte) (int, error) {
 	if c.server.stalled.Load() {
 		return len(p), nil
 	}
