@@ -76,7 +76,7 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	$< -tags faults ./internal/faults
 
 # base.js and partners.js predate this check.
-CONSOLE_SCRIPTS = $(filter-out %/base.js %/partners.js,$(wildcard web/assets/*.js))
+CONSOLE_SCRIPTS = $(filter-out %/base.js %/partners.js,$(wildcard internal/console/assets/*.js))
 
 lint-js: ## Run ESLint and the TypeScript checker on the console's JavaScript
 	@test/install javascript

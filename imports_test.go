@@ -39,11 +39,15 @@ var (
 	stores  = []string{"documents", "dedup", "journal", "outbox", "partners"}
 	content = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles"}
 	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/identity"}, stores, content)
+	webBase = slices.Concat(core, []string{
+		"documents/ubl", "habits", "internal/api", "internal/backend", "internal/source", "internal/source/store",
+		"internal/sso", "internal/xmldoc", "node", "proxy", "wire",
+	})
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
-		"internal/sso", "internal/partitions",
+		"internal/sso", "internal/partitions", "internal/api",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -107,9 +111,12 @@ var importRules = []importRule{
 		"httpin", "internal/dropfolder", "internal/kafka", "internal/pgtx", "internal/rabbitmq", "targets",
 	})},
 	{"internal/sso", httpOnly, []string{"accounts"}},
-	{"web", httpOnly, slices.Concat(core, []string{
-		"documents/ubl", "internal/xmldoc", "habits", "internal/source", "internal/source/store", "internal/sso", "node", "proxy", "wire",
-	})},
+	{"internal/api", pure, slices.Concat(core, []string{"internal/source"})},
+	{"internal/backend", httpOnly, webBase},
+	{"internal/status", httpOnly, webBase},
+	{"internal/apiserver", httpOnly, slices.Concat(webBase, []string{"internal/status"})},
+	{"internal/console", httpOnly, slices.Concat(webBase, []string{"internal/status", "internal/apiserver"})},
+	{"web", httpOnly, slices.Concat(webBase, []string{"internal/apiserver", "internal/console"})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure", "internal/xmldoc"})},
 	{"internal/faults", httpOnly, core},
@@ -122,6 +129,7 @@ var importRules = []importRule{
 
 	// No product package may import the following.
 	{"pgtest", both, []string{"embeddedpg", "migrations"}}, // it hands open sockets to pgx
+	{"internal/testkit/webtest", both, slices.Concat(library, []string{"internal/backend", "pgtest"})},
 	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
 	{"bench", both, slices.Concat(program, []string{"internal/testkit", "internal/testkit/broker"})},

@@ -88,7 +88,7 @@ var owners = map[string]string{
 func TestOnlyTheOwnerUsesATable(t *testing.T) {
 	for _, p := range packages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module+"/")
-		if within(name, "bench") || within(name, "test") {
+		if within(name, "bench") || within(name, "test") || within(name, "internal/testkit") {
 			continue // they inspect the database from outside
 		}
 		for _, file := range slices.Concat(p.GoFiles, p.IgnoredGoFiles) {

@@ -38,7 +38,7 @@ func TestEveryPage(t *testing.T) {
 	}
 	left := len(tours) // by -run
 	t.Cleanup(func() {
-		files, err := os.ReadDir("../../web/templates")
+		files, err := os.ReadDir("../../internal/console/templates")
 		check(t, err)
 		for _, f := range files {
 			name := strings.TrimSuffix(f.Name(), ".html")

@@ -1,0 +1,6 @@
+package api
+
+// GapDismissal closes a gap in control references.
+type GapDismissal struct {
+	Reason string `json:"reason"`
+}

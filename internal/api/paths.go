@@ -1,0 +1,62 @@
+package api
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// Path is the path of these parts, each escaped: of a page, or of a route below Prefix.
+func Path(parts ...any) string {
+	var b strings.Builder
+	for _, p := range parts {
+		b.WriteString("/" + url.PathEscape(fmt.Sprint(p)))
+	}
+	return b.String()
+}
+
+// WithQuery sets parameters of an address, names and values in turn; an empty value takes one away.
+func WithQuery(address string, pairs ...any) string {
+	path, raw, _ := strings.Cut(address, "?")
+	query, _ := url.ParseQuery(raw) // what cannot be read is left out
+	for pair := range slices.Chunk(pairs, 2) {
+		query.Set(fmt.Sprint(pair[0]), fmt.Sprint(pair[1]))
+	}
+	for name := range query {
+		if query.Get(name) == "" {
+			query.Del(name)
+		}
+	}
+	if len(query) == 0 {
+		return path
+	}
+	return path + "?" + query.Encode()
+}
+
+// MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no message key.
+func MessagePage(d JournalEntry) string {
+	switch d.Key {
+	case "":
+		return ""
+	case d.MessageID:
+		return WithQuery(Path("messages", d.Partner, d.Key), "sha256", d.SHA256)
+	}
+	return Path("messages", d.Partner, d.Key)
+}
+
+// DeliveryPage returns the URL of the delivery.
+func DeliveryPage(d JournalEntry) string {
+	return WithQuery(Path("deliveries", d.Partner, d.ID), "seq", d.Seq)
+}
+
+func DocumentsPath(partner, messageID string) string {
+	return Prefix + "/documents?partner=" + url.QueryEscape(partner) + "&message_id=" + url.QueryEscape(messageID)
+}
+
+func MessagePath(partner, messageID string) string {
+	return Prefix + "/messages/" + url.PathEscape(partner) + "/" + url.PathEscape(messageID)
+}
+
+// Prefix is the path prefix of every route.
+const Prefix = "/api/v1"

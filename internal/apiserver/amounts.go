@@ -1,0 +1,74 @@
+package apiserver
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/edigw/edigw/internal/api"
+)
+
+// amountRule states what a route does for a user whose amounts are withheld. Every route has one in amountRules.
+type amountRule int
+
+const (
+	// revealsAmounts refuses the request. It is the zero value, so a route without a rule is refused as well.
+	revealsAmounts amountRule = iota
+	// redactsAmounts passes the response through withoutAmounts. A response that bypasses reply is refused.
+	redactsAmounts
+	// noAmounts leaves the response unchanged. It is for routes that return nothing taken from a payload.
+	noAmounts
+)
+
+func (rt *Route) amountRule() amountRule { return amountRules[rt.Method+" "+rt.Path] }
+
+func amountsWithheld() *api.Problem {
+	return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed",
+		Detail: "amounts are withheld from this user, and this operation could reveal them; an administrator can restore access"}
+}
+
+// run calls the handler of an admitted request. It is the only place that enforces withheld amounts, for both the API
+// and the console.
+func (c *call) run() error {
+	defer c.comparing.free()
+	if c.who.SeesAmounts() {
+		return c.route.do(c)
+	}
+	_, forPage := c.w.(*Recorder)
+	// The results of a search by amount reveal amounts, even if the results do not contain them.
+	byAmount := slices.ContainsFunc(c.route.Query, func(p Parameter) bool { return p.Kind == Decimal && c.text[p.Name] != "" })
+	switch rule := c.route.amountRule(); {
+	case rule == revealsAmounts, byAmount, !forPage && slices.Contains(ofDocuments, c.route.Path):
+		return amountsWithheld()
+	case rule == noAmounts:
+		return c.route.do(c)
+	}
+	w := &redactingWriter{to: c.w}
+	c.w = w
+	err := c.route.do(c)
+	c.w = w.to
+	if w.bypassed {
+		return amountsWithheld()
+	}
+	return redactError(err)
+}
+
+// redactingWriter replaces the ResponseWriter of a route that redacts amounts. Only reply can write a body through it.
+type redactingWriter struct {
+	to       http.ResponseWriter
+	bypassed bool
+}
+
+func (w *redactingWriter) Header() http.Header { return w.to.Header() }
+
+func (w *redactingWriter) WriteHeader(status int) {
+	if status == http.StatusNoContent {
+		w.to.WriteHeader(status)
+	} else {
+		w.bypassed = true
+	}
+}
+
+func (w *redactingWriter) Write([]byte) (int, error) {
+	w.bypassed = true
+	return 0, amountsWithheld()
+}

@@ -1,0 +1,44 @@
+package apiserver
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+)
+
+var auditFilters = append([]Parameter{
+	{"person", Text, nil}, {"action", Text, nil}, {"subject", Text, nil}, {"partner", Text, nil}, {"after", Time, nil}, {"before", Time, nil},
+}, paging...)
+
+// listAudit gives who did what to what, the latest first.
+func (c *call) listAudit() error {
+	f := accounts.AuditFilter{Who: c.text["person"], Action: c.text["action"], Subject: c.text["subject"], Partner: c.text["partner"],
+		Since: c.times["after"], Until: c.times["before"], Limit: c.limit + 1}
+	if c.cursor != "" {
+		at, id, _ := strings.Cut(c.cursor, "\t")
+		f.Before = &accounts.Entry{}
+		var err error
+		if f.Before.At, err = time.Parse(time.RFC3339Nano, at); err != nil {
+			return badCursor()
+		}
+		if f.Before.ID, err = uuid.Parse(id); err != nil {
+			return badCursor()
+		}
+	}
+	list, err := c.api.Accounts.ListAudit(c.ctx(), f)
+	if err != nil {
+		return err
+	}
+	items := make([]api.AuditEntry, len(list))
+	for i, e := range list {
+		items[i] = api.AuditEntry{ID: e.ID, At: e.At, Person: e.Who, Role: e.Role, Action: e.Action, Subject: e.Subject, Partner: e.Partner, Detail: e.Detail}
+	}
+	return c.reply(http.StatusOK, pageOf(&c.query, items, func(e api.AuditEntry) string {
+		return e.At.Format(time.RFC3339Nano) + "\t" + e.ID.String()
+	}))
+}

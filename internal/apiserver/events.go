@@ -1,0 +1,83 @@
+package apiserver
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/outbox"
+)
+
+var feedFilters = []Parameter{
+	{"after", Cursor, nil},
+	{"partner", Text, nil},
+	{"type", Text, nil},
+	{"limit", Limit, nil},
+}
+
+// listEvents is the pull feed: the events after a cursor, which passes no event over
+// that is committed late.
+func (c *call) listEvents() error {
+	f := outbox.FeedFilter{Partner: c.text["partner"], Limit: c.limit}
+	patterns := []string{"*"}
+	if v := c.text["type"]; v != "" {
+		patterns = strings.Split(v, ",")
+	}
+	types, unknown := outbox.EventTypes(patterns...)
+	if unknown != "" {
+		return unknownType(unknown)
+	}
+	f.Types = types
+	if c.cursor != "" {
+		var err error
+		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
+			return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
+				"response, or omit the parameter to start at the oldest event")
+		}
+	}
+	read, err := c.api.Feed.Read(c.ctx(), f)
+	if errors.Is(err, outbox.ErrAhead) {
+		return badParameter("parameter \"after\": %v", err)
+	}
+	if err != nil {
+		return err
+	}
+	out := api.EventPage{Items: make([]json.RawMessage, len(read.Events)), Next: base64.RawURLEncoding.EncodeToString([]byte(read.Next.String())), More: read.More}
+	for i, r := range read.Events {
+		out.Items[i] = r.AppendCloudEvent(nil)
+	}
+	return c.reply(http.StatusOK, out)
+}
+
+func (c *call) showEvent() error {
+	partner, err := c.path("partner")
+	if err != nil {
+		return err
+	}
+	id, err := c.pathID("event_id")
+	if err != nil {
+		return err
+	}
+	r, err := c.api.Feed.Event(c.ctx(), partner, id)
+	if err != nil {
+		return SubscriptionProblem(err)
+	}
+	log, err := c.api.Subscriptions.Attempts(c.ctx(), partner, id)
+	if err != nil {
+		return err
+	}
+	if log == nil {
+		log = []outbox.LoggedAttempt{}
+	}
+	return c.reply(http.StatusOK, api.EventDetail{Event: r.AppendCloudEvent(nil), Attempts: log})
+}
+
+// eventSchema serves the schemas that the dataschema attribute of events refers to.
+func (c *call) eventSchema() error { return c.replySchema(outbox.Schema) }
+
+func unknownType(name string) error {
+	return unfitParameter("parameter \"type\": unknown event type %q: use %s, or a pattern such as document.*", name, strings.Join(outbox.Types, ", "))
+}

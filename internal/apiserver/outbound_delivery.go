@@ -1,0 +1,83 @@
+package apiserver
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/outbox"
+)
+
+func (c *call) outgoingNow() (o api.OutboundDelivery, err error) {
+	if o.Hold, err = c.api.Outgoing.Standing(c.ctx()); err != nil {
+		return o, err
+	}
+	list, err := c.api.Partners.List(c.ctx())
+	if err != nil {
+		return o, err
+	}
+	var ids []string
+	for _, p := range list {
+		ids = append(ids, p.ID, p.Organisation) // our keys' events are the organisation's
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	o.Waiting, err = c.api.Outgoing.Waiting(c.ctx(), ids)
+	return o, err
+}
+
+// showOutgoing says whether anything may leave, and what waits.
+func (c *call) showOutgoing() error {
+	o, err := c.outgoingNow()
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, o)
+}
+
+// holdOutgoing keeps everything from leaving.
+func (c *call) holdOutgoing() error {
+	var asked api.OutboundPause
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	if strings.TrimSpace(asked.Reason) == "" {
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required; it is shown to other operators while outbound delivery is on hold"}
+	}
+	if err := c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "outgoing.held", Subject: "outgoing"}, asked, outbox.HoldAll(c.who.Person, asked.Reason)); err != nil {
+		return err
+	}
+	return c.showOutgoing()
+}
+
+// confirmOutgoing lets everything leave; what waited then stands in the answer and in the
+// audit log.
+func (c *call) confirmOutgoing() error {
+	var asked api.OutboundResumption
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	if strings.TrimSpace(asked.Note) == "" {
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note is required: explain why it is safe to resume outbound delivery from this database; the note is stored in the audit log"}
+	}
+	was, err := c.outgoingNow()
+	if err != nil {
+		return err
+	}
+	err = c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "outgoing.confirmed", Subject: "outgoing"},
+		map[string]any{"note": asked.Note, "reason": was.Reason, "held_since": was.Since, "waiting": was.Waiting}, outbox.Confirm(c.who.Person))
+	if errors.Is(err, outbox.ErrNotHeld) {
+		return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: err.Error()}
+	}
+	if err != nil {
+		return err
+	}
+	now, err := c.api.Outgoing.Standing(c.ctx())
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, api.OutboundDelivery{Hold: now, Waiting: was.Waiting})
+}

@@ -1,0 +1,167 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/ubl"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/internal/docread"
+)
+
+var documentsPages = []Page{
+	{Method: http.MethodGet, Path: "/documents", Role: accounts.Viewer, do: (*visit).documentsList, again: (*visit).documentsForm},
+	{Method: http.MethodGet, Path: "/documents/export", Role: accounts.Viewer, do: (*visit).documentsExport},
+	{Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer, do: (*visit).documentPage},
+	{Method: http.MethodGet, Path: "/documents/{document_id}/download", Role: accounts.Viewer, do: (*visit).documentDownload},
+	{Method: http.MethodGet, Path: "/documents/{document_id}/attachments/{attachment}", Role: accounts.Viewer, do: (*visit).documentAttachment},
+}
+
+// documentsFields are the API filters that the list's form offers.
+var documentsFields = []string{"partner", "number_prefix", "order_reference", "sscc", "batch", "class", "live", "issue_from", "issue_to"}
+
+// documentsView is the filter form and the documents that it found.
+type documentsView struct {
+	api.Page[api.DocumentItem]
+	Partners []api.PartnerItem
+	Filtered bool
+	Export   string // URL of the export of the filtered list
+}
+
+func (v *visit) documentsForm() error { return v.show("documents", documentsView{}) }
+
+func (v *visit) documentsList() error {
+	target := v.documentsFiltered("/documents")
+	found, err := get[api.Page[api.DocumentItem]](v, target)
+	if err != nil {
+		return err
+	}
+	known, err := getAll[api.PartnerItem](v, "/partners")
+	if err != nil {
+		return err
+	}
+	return v.show("documents", documentsView{found, known, target != "/documents", v.documentsExportURL()})
+}
+
+// documentsExportURL is both the page and the API route that exports the filtered list.
+func (v *visit) documentsExportURL() string {
+	return link(v.documentsFiltered("/documents/export", "format", "rows"), "cursor", "")
+}
+
+// documentsFiltered adds the form's filters, and any other named fields, to an API path.
+func (v *visit) documentsFiltered(target string, others ...string) string {
+	if v.field("number_prefix") != "" {
+		target = link(target, "ignore_case", "true")
+	}
+	return v.filtered(target, slices.Concat(documentsFields, others)...)
+}
+
+func (v *visit) documentsExport() error {
+	if !v.who.SeesPayloads() {
+		return v.payloadsWithheld()
+	}
+	return v.download(v.documentsExportURL())
+}
+
+// document reads a range of the document that the path names, and records the access in the audit log.
+func (v *visit) document(rows docread.Range) (docread.Page, error) {
+	d, err := get[docread.Page](v, link(at("documents", v.param("document_id")), "offset", rows.Offset, "count", rows.Count))
+	if err != nil {
+		return d, err
+	}
+	return d, v.recordLook(d.Partner, d.MessageID, "document_id", d.ID)
+}
+
+func (v *visit) documentPage() error {
+	rows := docread.Range{Count: documentRows}
+	if v.field("all") != "" {
+		rows.Count = maxDocumentRows
+	}
+	if offset := v.field("offset"); offset != "" {
+		n, err := strconv.ParseUint(offset, 10, 30)
+		if err != nil {
+			return objection(http.StatusBadRequest, "error.form")
+		}
+		rows.Offset = int(n)
+	}
+	if !v.who.SeesPayloads() { // the page shows no rows
+		rows.Count = 0
+	}
+	d, err := v.document(rows)
+	if err != nil {
+		return err
+	}
+	return v.show("document", newDocumentView(d, rows))
+}
+
+// documentDownload sends one document as the interchange that contained it, or as JSON, CSV or UBL.
+func (v *visit) documentDownload() error {
+	if !v.who.SeesPayloads() {
+		return v.payloadsWithheld()
+	}
+	d, err := v.document(docread.Range{})
+	if err != nil {
+		return err
+	}
+	partner, id, name := d.Partner, d.ID, d.Partner+"-"+cmp.Or(apiserver.FileSafeNumber(d.Stored), d.ID.String())
+	if d.Test {
+		name = "test-" + name
+	}
+	original := link(at("messages", partner, d.MessageID, "raw"), "document_id", id)
+	v.releaseMemory()
+
+	reader := v.api.DocumentReader()
+	send := func(contentType, extension string, write func(*docread.Output) error) error {
+		return v.api.SendDocument(v.w, v.r, write, "Content-Type", contentType,
+			"Content-Disposition", fmt.Sprintf(`attachment; filename="%s.%s"`, name, extension))
+	}
+	switch format := cmp.Or(v.field("format"), "json"); format {
+	case "original":
+		return v.download(original)
+	case "json":
+		return send("application/json", "json", func(out *docread.Output) error {
+			return reader.JSON(v.ctx(), out, partner, id, docread.All, docread.Style{Indent: "  "})
+		})
+	case "csv":
+		return send("text/csv; charset=utf-8", "csv", func(out *docread.Output) error {
+			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
+				return apiserver.WriteCSV(out, d)
+			})
+		})
+	case "ubl":
+		err := send(ubl.ContentType, "xml", func(out *docread.Output) error {
+			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
+				_, err := ubl.Write(out, &d.Document)
+				return err
+			})
+		})
+		if unfit, ok := errors.AsType[*ubl.Unfit](err); ok {
+			return objection(http.StatusUnprocessableEntity, "documents.no_ubl", unfit.Reason)
+		}
+		return err
+	default:
+		return objection(http.StatusBadRequest, "documents.bad_format", format)
+	}
+}
+
+// documentKind names the type of a document, such as "Credit note".
+func documentKind(class, typeCode string) string {
+	if text, err := textOf("documents.type." + typeCode); err == nil && class == documents.ClassInvoice {
+		return text
+	}
+	return wordOf("messages.class", class)
+}
+
+func (v *visit) documentAttachment() error {
+	if !v.who.SeesPayloads() {
+		return v.payloadsWithheld()
+	}
+	return v.download(at("documents", v.param("document_id"), "attachments", v.param("attachment")))
+}

@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+)
+
+var driftPages = []Page{
+	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, Live: true, do: (*visit).driftList},
+	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftSeveral},
+	{Method: http.MethodPost, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftDecideSeveral, again: (*visit).driftSeveral},
+	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
+	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},
+	{Method: http.MethodGet, Path: "/drift/{alert_id}/raw", Role: accounts.Viewer, do: (*visit).driftDownload},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/assign", Role: accounts.Operator, do: (*visit).driftAssign, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/decide", Role: accounts.Operator, do: (*visit).driftDecide, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/approve", Role: accounts.Approver, do: (*visit).driftApprove, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/withdraw", Role: accounts.Operator, do: (*visit).driftWithdraw, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/alone", Role: accounts.Admin, do: (*visit).driftDecideAlone, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/absorb", Role: accounts.Admin, do: (*visit).driftAbsorb, again: (*visit).driftReview},
+}
+
+// driftQueue are the filters of the list. They go along from review to review, and say
+// which drift is the next.
+var driftQueue = []string{"partner", "state", "severity", "class", "assignee", "not_proposed_by"}
+
+// driftAlong hands the filters of the page's address, and more of its parameters, on to a path.
+func (v *visit) driftAlong(path string, more ...string) string {
+	return link(v.filtered(path, slices.Concat(driftQueue, more)...), "cursor", "")
+}
+
+// driftItem is an alert as pages show it.
+type driftItem struct {
+	api.AlertItem
+	Link string // to its review
+}
+
+func (v *visit) driftItems(list []api.AlertItem) []driftItem {
+	items := make([]driftItem, len(list))
+	for i, a := range list {
+		items[i] = driftItem{a, v.driftAlong(at("drift", a.ID))}
+	}
+	return items
+}
+
+// Words describes what changed.
+func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.class", d.Class)) }
+
+var spacedAmount = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
+
+// unbroken keeps each amount of a text on one line, with its currency.
+func unbroken(text string) string {
+	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
+}
+
+// Key returns the message key, escaped for display.
+func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
+
+// Pick identifies the alert and its latest payload, so that a decision does not apply to a newer payload that the user
+// has not seen.
+func (d driftItem) Pick() string {
+	if len(d.Digests) == 0 {
+		return d.ID.String()
+	}
+	return d.ID.String() + "." + d.Digests[len(d.Digests)-1]
+}
+
+// Decidable reports whether a decision can be made or proposed.
+func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
+
+// Pickable reports whether an operator can decide the alert directly from the list. The list shows only one payload
+// per alert, so an alert with several payloads is not pickable.
+func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
+
+// Age returns the approximate time since the alert was opened.
+func (d driftItem) Age() string {
+	switch age := time.Since(d.Opened); {
+	case age < time.Minute:
+		return say("drift.age.now")
+	case age < time.Hour:
+		return say("drift.age.minutes", int(age.Minutes()))
+	case age < 48*time.Hour:
+		return say("drift.age.hours", int(age.Hours()))
+	default:
+		return say("drift.age.days", int(age.Hours()/24))
+	}
+}
+
+type driftListView struct {
+	Items    []driftItem
+	Next     string
+	Partners []api.PartnerItem
+	Filtered bool
+}
+
+// Values returns the allowed values of a filter.
+func (driftListView) Values(filter string) []string {
+	return apiserver.DriftFilters[slices.IndexFunc(apiserver.DriftFilters, func(p apiserver.Parameter) bool { return p.Name == filter })].Values
+}
+
+// Decidable reports whether any item is decidable.
+func (l driftListView) Decidable() bool { return slices.ContainsFunc(l.Items, driftItem.Decidable) }
+
+func (v *visit) driftList() error {
+	state := cmp.Or(v.field("state"), dedup.Undecided)
+	if state == "any" {
+		state = ""
+	}
+	target := link(v.filtered("/drift", driftQueue...), "state", state)
+	list, err := get[api.Page[api.AlertItem]](v, target)
+	if err != nil {
+		return err
+	}
+	view := driftListView{Items: v.driftItems(list.Items), Next: list.Next, Filtered: target != link("/drift", "state", dedup.Undecided)}
+	if v.part == nil {
+		if view.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
+			return err
+		}
+	}
+	return v.show("drift", view)
+}
+
+// driftAlert gives one alert without reading its payloads.
+func (v *visit) driftAlert(id string) (driftItem, error) {
+	list, err := get[api.Page[api.AlertItem]](v, link("/drift", "alert_id", id, "limit", 1))
+	if err != nil {
+		return driftItem{}, err
+	}
+	if id == "" || len(list.Items) == 0 {
+		return driftItem{}, dedup.ErrNoAlert
+	}
+	return v.driftItems(list.Items)[0], nil
+}
+
+// driftMayApprove reports whether a proposal waits that the person can approve.
+func (v *visit) driftMayApprove(a api.AlertItem) bool {
+	return a.State == "awaiting_approval" && a.Proposed != nil && v.who.Role.AtLeast(accounts.Approver) && !strings.EqualFold(a.Proposed.By, v.who.Person)
+}
+
+// driftNext is the address of the drift below this one in the list, or else of the first,
+// that is not somebody else's to deal with; "" if there is none.
+func (v *visit) driftNext() (string, error) {
+	target := link(v.driftAlong("/drift"), "limit", api.MaxLimit)
+	if !(&dedup.Alert{State: v.field("state")}).Undecided() {
+		target = link(target, "state", dedup.Undecided)
+	}
+	this := strings.ToLower(v.param("alert_id"))
+	for _, cursor := range []string{driftBelow(this), ""} {
+		for more := true; more; more = cursor != "" {
+			list, err := get[api.Page[api.AlertItem]](v, link(target, "cursor", cursor))
+			if err != nil {
+				return "", err
+			}
+			for _, d := range v.driftItems(list.Items) {
+				free := d.Assignee == "" || d.Assignee == v.who.Person || v.field("assignee") != ""
+				if d.ID.String() != this && (d.Decidable() && free || v.driftMayApprove(d.AlertItem)) {
+					return v.driftAlong(at("drift", d.ID), "view", "show"), nil
+				}
+			}
+			cursor = list.Next
+		}
+	}
+	return "", nil
+}
+
+// driftBelow is the cursor of the list's page that follows an alert.
+func driftBelow(id string) string { return apiserver.CursorAfter(api.Prefix+"/drift", id) }
+
+func (v *visit) driftSkip() error {
+	next, err := v.driftNext()
+	if err != nil {
+		return err
+	}
+	if next == "" {
+		return v.done(v.driftAlong("/drift"), say("drift.no_next"))
+	}
+	return v.done(next, "")
+}

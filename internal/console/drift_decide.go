@@ -1,0 +1,252 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/outbox"
+)
+
+// driftChoices are the decisions in the order of their keys, 1 to 7: a key means the same on
+// every drift.
+var driftChoices = []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.ProcessAsNew, gateway.CompleteWith,
+	gateway.RejectAndNotify, gateway.ProcessPayload, gateway.RejectPayload}
+
+// driftForm is what can be decided about a drift, and for which reasons.
+type driftForm struct {
+	Choices []driftChoice
+	Reasons []string
+}
+
+type driftChoice struct {
+	Value, Means string
+	Key          int
+}
+
+// driftLacksOriginal reports whether it is a drift of row I1.
+func driftLacksOriginal(a api.AlertItem) bool {
+	return a.Kind == dedup.KindInterchange && a.Original == ""
+}
+
+func driftFormOf(a api.AlertItem) (f driftForm) {
+	for i, c := range driftChoices {
+		if slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool {
+			return r.Choice == c && r.Kind == a.Kind && (r.WithoutOriginal || !driftLacksOriginal(a))
+		}) {
+			f.Choices = append(f.Choices, driftChoice{string(c), wordOf("drift.means."+a.Kind, c), i + 1})
+		}
+	}
+	for _, r := range gateway.DecisionReasons {
+		f.Reasons = append(f.Reasons, r.Code)
+	}
+	return f
+}
+
+// driftFilled refuses a decision's form that lacks something.
+func (v *visit) driftFilled() error {
+	switch {
+	case v.field("decision") == "" || v.field("reason") == "":
+		return objection(http.StatusUnprocessableEntity, "drift.error.unchosen").About(v.blank("decision", "reason")...)
+	case v.field("reason") == "other" && v.field("note") == "":
+		return objection(http.StatusUnprocessableEntity, "drift.error.note").About("note")
+	}
+	return nil
+}
+
+// driftDecision takes the decision of the form on one payload. Until it is confirmed that is
+// a dry run, whose basis the confirmation has to bring.
+func (v *visit) driftDecision(id, digest, basis string) (*gateway.Ruling, error) {
+	body := map[string]any{"decision": v.field("decision"), "reason": v.field("reason"), "note": v.field("note"),
+		"payload_sha256": digest, "dry_run": v.field("step") != "confirm"}
+	if v.field("step") == "confirm" {
+		if basis == "" {
+			return nil, objection(http.StatusBadRequest, "error.form")
+		}
+		body["basis"] = basis
+	}
+	if n, err := strconv.Atoi(v.field("payloads")); err == nil {
+		body["payloads"], body["payload_sha256"] = n, ""
+	}
+	return v.driftPost(at("drift", id, "decide"), body)
+}
+
+// driftPost takes a step in a drift's life. A refusal comes in the console's words, which
+// say what to do here.
+func (v *visit) driftPost(target string, body any) (*gateway.Ruling, error) {
+	r, err := post[*gateway.Ruling](v, target, body)
+	if no, ok := errors.AsType[*gateway.Refusal](err); ok {
+		return nil, objection(apiserver.RefusalProblem(no).Status, "drift.refused."+string(no.Code), no.Error())
+	}
+	return r, err
+}
+
+// driftWhy says in one line why a decision cannot be taken.
+func (v *visit) driftWhy(err error) string { return v.explain(err).Detail }
+
+// driftEffect says what a dry run has found, a sentence for each thing. partner is empty
+// where the ruling is the sum of several.
+func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
+	if r.Posted+r.Replaced+r.Cancelled == 0 {
+		said = append(said, say("drift.effect.nothing"))
+	}
+	for _, count := range []struct {
+		n    int
+		what string
+	}{{r.Posted, "posted"}, {r.Replaced, "superseded"}, {r.Cancelled, "cancelled"}, {r.Absorbed, "absorbed"}, {r.Notices, "notices"}, {r.Advices, "advices"}} {
+		if count.n > 0 {
+			said = append(said, sayCount("drift.effect."+count.what, count.n))
+		}
+	}
+	if left := v.driftLeftToTell(r, partner); left != "" {
+		said = append(said, left)
+	}
+	if r.State != "" {
+		said = append(said, wordOf("drift.effect.state", r.State))
+	}
+	return said
+}
+
+// driftLeftToTell says who learns of a refusal that the partner's system is not sent.
+func (v *visit) driftLeftToTell(r *gateway.Ruling, partner string) string {
+	if r.Notices == 0 || r.Advices > 0 || partner == "" {
+		return ""
+	}
+	list, err := getAll[api.Subscription](v, link("/subscriptions", "partner", partner, "type", outbox.NoticeRefused))
+	switch {
+	case err != nil: // what holds in any case: the decision may be taken already
+		return say("drift.effect.no_advice")
+	case len(list) == 0:
+		return say("drift.effect.untold")
+	}
+	names := make([]string, len(list))
+	for i, s := range list {
+		if names[i] = s.Name; s.State != "active" {
+			names[i] += " (" + wordOf("subscription.state", s.State) + ")"
+		}
+	}
+	return say("drift.effect.subscribed", strings.Join(names, ", "))
+}
+
+// driftDecide shows the effect of a decision, and takes it when that is confirmed.
+func (v *visit) driftDecide() error {
+	if v.field("step") == "change" {
+		return v.driftReview()
+	}
+	if err := v.driftFilled(); err != nil {
+		return err
+	}
+	a, err := v.driftAlert(v.param("alert_id"))
+	if err != nil {
+		return err
+	}
+	if v.field("payloads") != "" && v.field("step") != "confirm" && v.field("seen") != strconv.Itoa(a.Seen) {
+		return objection(http.StatusConflict, "drift.error.further")
+	}
+	r, err := v.driftDecision(a.ID.String(), v.field("digest"), v.field("basis"))
+	if err != nil {
+		return err
+	}
+	if r.DryRun {
+		d, err := v.driftView()
+		if err != nil {
+			return err
+		}
+		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", v.driftEffect(r, a.Partner)
+		d.Basis, d.Rule = r.Basis, d.ruleOf(v.field("decision"))
+		return v.show("drift_review", d)
+	}
+	key := "drift.done.decided"
+	if r.State == "awaiting_approval" {
+		key = "drift.done.proposed"
+	}
+	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftAbsorbToo(a))
+}
+
+// driftTaken names what was decided: the words of an alert of several payloads may be
+// about another one.
+func (v *visit) driftTaken(a driftItem) string {
+	switch {
+	case a.Seen == 1:
+		return cmp.Or(v.field("heading"), a.Words()) // that of the preview names the document
+	case v.field("payloads") != "":
+		return say("drift.payloads", v.field("payloads"))
+	}
+	return say("drift.payload", fmt.Sprintf("%.12s", v.field("digest")))
+}
+
+// driftOnward leads from a decision to what is to be decided next.
+func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) error {
+	to, then := v.driftHere(), say("drift.done.more")
+	if r.State == "resolved" || r.State == "awaiting_approval" {
+		switch next, err := v.driftNext(); {
+		case err != nil: // it is decided all the same
+			to, then = "/drift", ""
+		case next == "":
+			to, then, said = v.driftAlong("/drift"), "", append(said, say("drift.no_next"))
+		default:
+			to, then = next, say("drift.done.next")
+		}
+	}
+	return v.done(to, strings.Join(said, " ")+caution+v.driftLeftToTell(r, partner)+" "+then)
+}
+
+func (v *visit) driftHere() string {
+	return v.driftAlong(at("drift", v.param("alert_id")), "view", "show")
+}
+
+// ProposedAt identifies the displayed proposal.
+func (d *driftView) ProposedAt() string { return d.Proposed.At.Format(time.RFC3339Nano) }
+
+func (v *visit) driftApproval(proposed string, dry bool) (*gateway.Ruling, error) {
+	return v.driftPost(link(at("drift", v.param("alert_id"), "approve"), "proposed_at", proposed, "dry_run", dry), nil)
+}
+
+func (v *visit) driftApprove() error {
+	if v.field("proposed_at") == "" {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	a, err := v.driftAlert(v.param("alert_id"))
+	if err != nil {
+		return err
+	}
+	r, err := v.driftApproval(v.field("proposed_at"), false)
+	if err != nil {
+		return err
+	}
+	return v.driftOnward(r, a.Partner, say("drift.done.approved", a.Partner, v.driftTaken(a)))
+}
+
+func (v *visit) driftWithdraw() error {
+	if v.field("proposed_at") == "" {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if _, err := v.driftPost(link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
+		return err
+	}
+	return v.done(v.driftHere(), say("drift.done.withdrawn"))
+}
+
+func (v *visit) driftAssign() error {
+	_, err := v.driftPost(at("drift", v.param("alert_id"), "assign"), map[string]any{"person": v.field("person")})
+	if err != nil && apiserver.AsProblem(err).Type == "not-as-asked" {
+		return objection(http.StatusUnprocessableEntity, "drift.error.person", v.field("person")).About("person")
+	}
+	if err != nil {
+		return err
+	}
+	said := say("drift.done.assigned", v.field("person"))
+	if v.field("person") == "" {
+		said = say("drift.done.unassigned")
+	}
+	return v.done(link(v.driftHere(), "digest", v.field("digest")), said)
+}

@@ -1,0 +1,314 @@
+package console
+
+import (
+	"cmp"
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/internal/identity"
+)
+
+// driftEarlier is how many of a partner's earlier drifts stand beside one.
+const driftEarlier = 5
+
+// driftView is the review of one payload of an alert.
+type driftView struct {
+	driftItem
+	Drift   api.DriftDetail
+	Owner   api.PartnerDetail
+	Sides   [2]driftSide // the original, and what came later
+	Waiting []string     // digests of the alert that are undecided
+	Earlier []driftItem
+	Alike   int // undecided ones, with this
+
+	View  string // side, unified or raw
+	All   bool   // equal segments too
+	Table driftTable
+
+	Form     driftForm
+	Effect   []string // of the decision that is to be confirmed, or approved
+	Confirm  bool
+	Basis    string // of the preview
+	Proposes bool   // to confirm it asks a second person
+	Obstacle string // why an approval would be refused
+	Rule     *driftRule
+
+	Unavailable   []driftObstacle // left out of Form
+	NeedsApproval bool            // one of the decisions in Form does
+
+	v *visit
+}
+
+// driftSide is what is known of one of the two payloads.
+type driftSide struct {
+	api.MessageRef
+	Name       string             // original, new
+	Variant    *api.Variant       // nil where it is not known
+	Receptions []api.JournalEntry // the latest first
+	Omitted    bool               // there may be older ones
+	Sent       []api.SentAcknowledgement
+	Bytes      driftBytes
+	Lacks      bool // the interchange that is shown
+}
+
+// First returns the earliest listed delivery, or nil.
+func (s driftSide) First() *api.JournalEntry {
+	if len(s.Receptions) == 0 {
+		return nil
+	}
+	return &s.Receptions[len(s.Receptions)-1]
+}
+
+// To returns the URL of the review page for the displayed payload, or of one of its subpages.
+func (d *driftView) To(below ...any) string {
+	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
+}
+
+// List returns the URL of the list that the user came from.
+func (d *driftView) List() string { return d.v.driftAlong("/drift") }
+
+// Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
+// most severe payload.
+func (d *driftView) Shown() dedup.Alert {
+	a := *d.Alert
+	if d.Seen == 1 || d.Kind != dedup.KindInterchange {
+		return a
+	}
+	if c := d.Drift.Comparison; c != nil && c.Class != compare.OriginalPurged {
+		a.Class, a.Severity, a.Headline = string(c.Class), string(c.Severity), c.Headline
+	} else if i, classes := slices.Index(d.Digests, d.Drift.Compared), d.Classes(); i >= 0 && i < len(classes) {
+		a.Class, a.Headline = classes[i], ""
+	}
+	return a
+}
+
+// ruleOf offers the alert's rule where the payload shown is of its class.
+func (d *driftView) ruleOf(decision string) *driftRule {
+	if d.Shown().Class != d.Class {
+		return nil
+	}
+	return driftRuleOf(d.AlertItem, decision, d.Owner)
+}
+
+// Verdict summarises the changes in the displayed payload in one line.
+func (d *driftView) Verdict() string {
+	switch c := d.Drift.Comparison; {
+	case d.Suspected(), c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
+		return cmp.Or(d.Shown().Headline, wordOf("drift.class", d.Shown().Class))
+	case c.Class == compare.Business && len(c.Messages) == 1 && !strings.Contains(c.Headline, c.Messages[0].Type):
+		return say("drift.value", driftDocument(&c.Messages[0]), c.Headline)
+	default:
+		return c.Headline
+	}
+}
+
+// Suspected reports whether a document is held for another reason than changed content under its own number.
+func (d *driftView) Suspected() bool {
+	return slices.ContainsFunc(d.Drift.Suspicions, func(s dedup.Suspicion) bool { return s.Code != string(identity.Changed) })
+}
+
+// Told describes the response that the partner received for the held payload.
+func (d *driftView) Told() string {
+	if later := d.Sides[1].Variant; later != nil {
+		switch later.Told {
+		case gateway.ToldDrift:
+			return say("drift.told.refused")
+		case gateway.ToldDriftHeld, gateway.ToldAccepted, gateway.ToldDeferred:
+			return say("drift.told.received")
+		}
+	}
+	return ""
+}
+
+// Hint returns a question that helps the operator review the displayed payload. The question depends on the drift
+// class, and is "" if there is none.
+func (d *driftView) Hint() string {
+	original := d.Sides[0].Variant
+	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {
+		return ""
+	}
+	if d.Suspected() {
+		return say("drift.hint.suspect")
+	}
+	if d.Kind == dedup.KindDocument {
+		return say("drift.hint.business")
+	}
+	return wordOf("drift.hint", d.Drift.Comparison.Class)
+}
+
+// Case selects the text that explains what happened.
+func (d *driftView) Case() string {
+	if driftLacksOriginal(d.AlertItem) {
+		return "old"
+	}
+	if d.Suspected() {
+		return "suspect"
+	}
+	return d.Kind
+}
+
+// Open reports whether the displayed payload is undecided.
+func (d *driftView) Open() bool {
+	return d.Undecided() && (d.Kind == dedup.KindDocument || slices.Contains(d.Waiting, d.Drift.Compared))
+}
+
+// OtherSigner reports whether the two payloads have different signers.
+func (d *driftView) OtherSigner() bool {
+	a, b := d.Sides[0].First(), d.Sides[1].First()
+	return a != nil && b != nil && a.Signer != b.Signer
+}
+
+// Outdated reports whether another payload has replaced the original.
+func (d *driftView) Outdated() bool {
+	original := d.Sides[0].Variant
+	return d.Open() && d.Kind == dedup.KindInterchange && original != nil && !original.Current
+}
+
+func (v *visit) driftReview() error {
+	d, err := v.driftView()
+	if err != nil {
+		return err
+	}
+	d.tryChoices()
+	return v.show("drift_review", d)
+}
+
+func (v *visit) driftDetail() (api.DriftDetail, error) {
+	return get[api.DriftDetail](v, link(at("drift", v.param("alert_id")), "digest", v.field("digest"), "interchange", v.field("interchange")))
+}
+
+// driftSides names the two payloads; the first is empty where no original is known.
+func driftSides(d api.DriftDetail) [2]driftSide {
+	return [2]driftSide{
+		{Name: "original", MessageRef: *cmp.Or(d.With, &api.MessageRef{Partner: d.Partner, MessageID: d.MessageID, SHA256: d.Original})},
+		{Name: "new", MessageRef: api.MessageRef{Partner: d.Partner, MessageID: d.MessageID, SHA256: d.Compared}},
+	}
+}
+
+func (v *visit) driftView() (*driftView, error) {
+	detail, err := v.driftDetail()
+	if err != nil {
+		return nil, err
+	}
+	d := &driftView{driftItem: v.driftItems([]api.AlertItem{detail.AlertItem})[0], Drift: detail, Sides: driftSides(detail),
+		Form: driftFormOf(detail.AlertItem), View: "side", All: v.field("show") == "all", v: v}
+	if asked := v.field("view"); asked == "unified" || asked == "raw" && v.who.SeesPayloads() {
+		d.View = asked
+	}
+	d.narrow()
+	if d.Owner, err = get[api.PartnerDetail](v, at("partners", d.Partner)); err != nil && !driftGone(err) {
+		return nil, err
+	}
+	for i := range d.Sides {
+		if err := d.gather(&d.Sides[i]); err != nil && !driftGone(err) {
+			return nil, err
+		}
+	}
+	if d.View != "raw" {
+		d.Table = driftTableOf(detail.Comparison, d.All)
+	}
+	if d.Decided != nil && !d.Undecided() {
+		d.Rule = d.ruleOf(d.Decided.Decision)
+	}
+	d.tryApproval()
+	return d, d.others()
+}
+
+// driftGone reports whether what was asked for has been purged, or removed.
+func driftGone(err error) bool {
+	status := apiserver.AsProblem(err).Status
+	return status == http.StatusNotFound || status == http.StatusGone
+}
+
+// gather reads the evidence on one side.
+func (d *driftView) gather(s *driftSide) error {
+	if s.SHA256 == "" {
+		return nil
+	}
+	m, err := get[api.MessageDetail](d.v, at("messages", s.Partner, s.MessageID))
+	if err != nil {
+		return err
+	}
+	for i, x := range m.Variants {
+		if x.SHA256 == s.SHA256 {
+			s.Variant = &m.Variants[i]
+		}
+		if s.Name == "new" && x.Alert != nil && *x.Alert == d.ID && x.State == dedup.Quarantined.String() {
+			d.Waiting = append(d.Waiting, x.SHA256)
+		}
+	}
+	s.Omitted = m.ReceptionsOmitted
+	s.Receptions = slices.DeleteFunc(m.Receptions, func(r api.JournalEntry) bool {
+		brought := s.Variant != nil && r.ID == s.Variant.Delivery // under a transport id the journal has the interchange's digest
+		return r.SHA256 != s.SHA256 && !brought || r.Transport == "worker"
+	})
+	s.Receptions = slices.CompactFunc(s.Receptions, func(a, b api.JournalEntry) bool { return a.ID == b.ID })
+	s.Sent = slices.DeleteFunc(m.Sent, func(a api.SentAcknowledgement) bool { return hexOf(a.SHA256) != s.SHA256 })
+	if r := s.First(); r != nil && r.TransportID != "" && r.TransportID != s.MessageID { // an MDN is sent about the transport id
+		receipts, err := get[api.Page[api.SentAcknowledgement]](d.v, link("/acknowledgements", "partner", s.Partner, "message_id", r.TransportID))
+		if err != nil {
+			return err
+		}
+		s.Sent = append(s.Sent, receipts.Items...)
+	}
+	if d.View != "raw" || s.Lacks {
+		return nil
+	}
+	return d.v.route(&s.Bytes, http.MethodGet, s.rawPath(), nil, nil)
+}
+
+func (s driftSide) rawPath() string {
+	return link(at("messages", s.Partner, s.MessageID, "raw"), "sha256", s.SHA256)
+}
+
+// others finds the partner's earlier drifts, and counts those that are like this one.
+func (d *driftView) others() error {
+	list, err := get[api.Page[api.AlertItem]](d.v, link("/drift", "partner", d.Partner, "limit", driftEarlier, "cursor", driftBelow(d.ID.String())))
+	if err != nil {
+		return err
+	}
+	d.Earlier = d.v.driftItems(list.Items)
+	alike, err := d.v.driftsLike(d.driftItem)
+	d.Alike = len(alike)
+	return err
+}
+
+// Elsewhere reports whether the proposal concerns a payload other than the displayed one.
+func (d *driftView) Elsewhere() bool {
+	return !d.Open() || len(d.Proposed.Digest) > 0 && hex.EncodeToString(d.Proposed.Digest) != d.Drift.Compared
+}
+
+// tryApproval finds out what it would do to approve, where the person can.
+func (d *driftView) tryApproval() {
+	if !d.v.driftMayApprove(d.AlertItem) || d.Elsewhere() {
+		return
+	}
+	if r, err := d.v.driftApproval(d.ProposedAt(), true); err != nil {
+		d.Obstacle = d.v.driftWhy(err)
+	} else {
+		d.Effect = d.v.driftEffect(r, d.Partner)
+	}
+}
+
+// driftDownload sends one of the two payloads as it came.
+func (v *visit) driftDownload() error {
+	detail, err := v.driftDetail()
+	if err != nil {
+		return err
+	}
+	for _, s := range driftSides(detail) {
+		if s.Name == cmp.Or(v.field("side"), "new") && s.SHA256 != "" {
+			return v.download(s.rawPath())
+		}
+	}
+	return objection(http.StatusNotFound, "error.nowhere")
+}
+
+func hexOf(d [32]byte) string { return hex.EncodeToString(d[:]) }

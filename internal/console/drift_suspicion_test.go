@@ -1,0 +1,79 @@
+package console
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/testkit/twin"
+)
+
+func TestDriftNamesTheSuspicionAndItsReasons(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.Gateway.Formats = formats.All(nil)
+	path := r.drift("", twin.Invoice{Number: "<b>0815"}.In("EDIFACT"), twin.Invoice{Number: "B815", Type: "388"}.In("UBL"))
+	var got struct {
+		Changes    []string
+		Suspicions []dedup.Suspicion
+	}
+	r.Get(accounts.Admin, path, &got)
+	if len(got.Suspicions) != 1 || got.Suspicions[0].Code != "possible-duplicate" || !slices.Equal(got.Changes, []string{"document", "reference"}) {
+		t.Fatalf("%+v", got)
+	}
+	page := r.open(path)
+	r.shows(page, `data-suspicion="possible-duplicate"`, `data-reason="number-respelled"`, `data-reason="same-supplier"`,
+		`data-reason="same-total"`, `data-reason="changed"`, "/documents/"+got.Suspicions[0].Earlier.ID.String(), "<mark>388</mark>")
+	if strings.Contains(page.Body, "<b>0815") {
+		t.Error("the partner's number is not escaped")
+	}
+	r.decide(path, "keep_original")
+}
+
+func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	withAccount := func(text string) string {
+		return strings.NewReplacer("NAD+BY", "FII+RB+DE89370400440532013000'NAD+BY", "UNT+14", "UNT+15").Replace(text)
+	}
+	boxes := func(path string) (all, checked int) {
+		body := r.open("/drift/several?like=" + strings.TrimPrefix(path, "/drift/")).Body
+		for _, box := range regexp.MustCompile(`<input type="checkbox" name="pick"[^>]*>`).FindAllString(body, -1) {
+			if all++; strings.HasSuffix(box, " checked>") {
+				checked++
+			}
+		}
+		return all, checked
+	}
+	// The changed invoices arrive under the same control reference, and then under a new one.
+	for _, reference := range []string{"A", "B"} {
+		var paths []string
+		for _, n := range []string{"1", "2", "3"} {
+			changed := billed(reference+"X"+n, reference+n, "130.00")
+			if reference == "A" {
+				changed = billed(reference+n, reference+n, "130.00")
+			}
+			if n == "3" {
+				changed = withAccount(changed)
+			}
+			paths = append(paths, r.drift("", billed(reference+n, reference+n, "119.00"), changed))
+		}
+		if all, checked := boxes(paths[0]); all != 2 || checked != 2 {
+			t.Errorf("%s: %d of %d drifts like a changed total are selected, want 2 of 2", reference, checked, all)
+		}
+		if all, checked := boxes(paths[2]); all != 1 || checked != 0 {
+			t.Errorf("%s: %d of %d drifts like a changed account are selected, want 0 of 1", reference, checked, all)
+		}
+	}
+	// An earlier release did not record what changed.
+	if _, err := r.Pool.Exec(t.Context(), `update drift_alert set detail = detail - 'changes'`); err != nil {
+		t.Fatal(err)
+	}
+	if all, checked := boxes(r.drift("")); all != 3 || checked != 0 {
+		t.Errorf("%d of %d drifts with unknown changes are selected, want 0 of 3", checked, all)
+	}
+}

@@ -1,0 +1,72 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// captured gives the first group of each match, with spaces between.
+func captured(pattern, page string) string {
+	var all []string
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(page, -1) {
+		all = append(all, m[1])
+	}
+	return strings.Join(all, " ")
+}
+
+func TestFormsMarkWhatIsRefused(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	for _, c := range []struct{ path, form, marked string }{
+		{"/messages?sha256=abc", "", "sha256"},
+		{"/messages?before=soon", "", "before"},
+		{"/messages?outcome=x", "", "outcome"},
+		{"/audit?to=soon", "", "to"},
+		{"/account", "password=a&again=b", "again"},
+		{"/users", "person=P.+Viewer&role=viewer", "person"},
+		{"/tokens", "for=p.+viewer&role=admin&label=x&days=1", "role"},
+		{"/tokens", "for=nobody&role=viewer&label=x&days=1", "for"},
+		{"/tokens", "for=p.+viewer&role=viewer&label=+&days=1", "label"},
+		{"/outbox/hold", "why=+", "why"},
+		{"/retention/pause", "why=%00", "why"},
+		{"/retention/holds", "for=acme&message_id=http:x&reason=+", "reason"},
+		{"/retention/holds", "for=acme&message_id=http:x&reason=audit", "message_id"},
+		{"/partners/acme/retention/preview", "documents.invoice=long", "documents.invoice"},
+		{"/partners/acme/retention/preview", "retry_window=100", "retry_window"},
+		{"/partners/acme/retention/preview", "class=unknown", "class"},
+		{"/partners/acme/settings", "revision=1&on_drift=x&silence=soon", "silence on_drift"},
+		{"/partners/acme/tokens", "label=+&days=1", "label"},
+		{"/partners/acme/certificates", "act=add", "certificates"},
+		{"/partners/acme/test", "payload=", "payload certificates"},
+		{"/partners/acme/yaml", "yaml=kind:+x", "yaml"},
+		{"/partners/_new", "transport=as2&certificates=x", "id identifiers our.id as2.names our.as2.names certificates"},
+	} {
+		form, err := url.ParseQuery(c.form)
+		if err != nil {
+			t.Fatal(err)
+		}
+		method := http.MethodPost
+		if c.form == "" {
+			method, form = http.MethodGet, nil
+		}
+		page := d.browse(d.session, method, c.path, form).Body
+		refusal := captured(`(?s)id="refusal"(.*?)</div>`, page)
+		if got := captured(` name="([^"]+)"[^>]* aria-invalid="true"`, page); got != c.marked || refusal == "" {
+			t.Errorf("%s %s marks %q, want %q: %s", c.path, c.form, got, c.marked, refusal)
+		}
+		group := "partners.field"
+		if strings.HasSuffix(c.path, "/retention/preview") {
+			group = "retention.window"
+		}
+		var labels []string
+		for name := range strings.FieldsSeq(c.marked) {
+			labels = append(labels, wordOf(group, name))
+		}
+		if listed := captured(`<strong>(.*?)</strong>`, refusal); listed != "" && listed != strings.Join(labels, " ") {
+			t.Errorf("%s lists %s, and the form has %q", c.path, listed, labels)
+		}
+	}
+}

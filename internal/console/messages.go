@@ -1,0 +1,159 @@
+package console
+
+import (
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+)
+
+var messagesPages = []Page{
+	{Method: http.MethodGet, Path: "/messages", Role: accounts.Viewer, do: (*visit).messagesList, again: (*visit).messagesForm},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}", Role: accounts.Viewer, do: (*visit).messagePage},
+	{Method: http.MethodPost, Path: "/messages/{partner}/{message_id}", Role: accounts.Operator, do: (*visit).reEvaluate, again: (*visit).messagePage},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/evidence", Role: accounts.Viewer, do: (*visit).messageDownload},
+	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, do: (*visit).messageReception},
+	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
+}
+
+// messagesView is the search form and what it found.
+type messagesView struct {
+	api.Page[api.JournalEntry]
+	Partners  []api.PartnerItem // to choose from
+	Filtered  bool
+	Truncated bool // the reference matches more documents than were considered
+}
+
+// Choices returns the filters that have a fixed set of values.
+func (messagesView) Choices() []apiserver.Parameter {
+	return slices.DeleteFunc(slices.Clone(apiserver.MessageFilters), func(p apiserver.Parameter) bool { return p.Values == nil || p.Name == "match" })
+}
+
+func (v *visit) messagesForm() error { return v.show("messages", messagesView{}) }
+
+func (v *visit) messagesList() error {
+	if q := v.field("q"); q != "" {
+		name, value, err := v.messagesGuess(q)
+		if err != nil {
+			return err
+		}
+		return v.done(link(v.r.URL.RequestURI(), "q", "", "cursor", "", name, value), "")
+	}
+	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "reference", "sha256", "verdict", "outcome", "acknowledgement")
+	if v.field("reference") != "" && v.field("match") != "exact" {
+		target = link(target, "match", "prefix")
+	}
+	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {
+		return objection(http.StatusBadRequest, "messages.bad_digest").About("sha256")
+	}
+	for _, name := range []string{"after", "before"} {
+		if text := v.field(name); text != "" {
+			t, ok := messagesTime(text)
+			if !ok {
+				return objection(http.StatusBadRequest, "messages.bad_time", text).About(name)
+			}
+			v.r.Form.Set(name, t.Format(messagesTimeField))
+			target = link(target, name, t.Format(time.RFC3339Nano))
+		}
+	}
+	found, err := get[api.Page[api.JournalEntry]](v, target)
+	if err != nil {
+		return err
+	}
+	truncated := v.answered.Get(apiserver.TruncatedHeader) != ""
+	known, err := get[api.Page[api.PartnerItem]](v, link("/partners", "limit", api.MaxLimit))
+	if err != nil {
+		return err
+	}
+	return v.show("messages", messagesView{found, known.Items, target != "/messages", truncated})
+}
+
+// messagesGuess says which filter the text of the search box is meant for.
+func (v *visit) messagesGuess(q string) (name, value string, err error) {
+	if messagesIsDigest(q) {
+		return "sha256", q, nil
+	}
+	if kind, _, ok := strings.Cut(q, ":"); ok && slices.Contains(append([]string{"unb", "isa", "sha256"}, apiserver.Transports...), kind) {
+		return "message_id", q, nil
+	}
+	known, err := getAll[api.PartnerItem](v, "/partners")
+	for _, p := range known {
+		if strings.EqualFold(q, p.ID) || strings.EqualFold(q, p.Name) {
+			return "partner", p.ID, err
+		}
+	}
+	return "reference", q, err
+}
+
+func messagesIsDigest(text string) bool {
+	b, err := hex.DecodeString(text)
+	return err == nil && len(b) == 32
+}
+
+const messagesTimeField = "2006-01-02T15:04:05"
+
+// messagesTime reads what the form sends, which is UTC, or a link.
+func messagesTime(text string) (time.Time, bool) {
+	for _, layout := range []string{messagesTimeField, "2006-01-02T15:04", time.DateOnly, time.RFC3339} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t.UTC(), true
+		}
+	}
+	return time.Time{}, false
+}
+
+// messageBadge is one of the three states, as it is shown.
+type messageBadge struct{ Of, Word, Tone string }
+
+var messageTones = map[string]string{
+	"valid": "good", "processed": "good", "sent": "good", "not_sent": "warn", "pending": "info", "partly": "warn", "held": "warn",
+	"invalid": "bad", "unverified": "bad", "dead": "bad", "failed": "bad",
+}
+
+// stateBadges returns the known states in display order.
+func stateBadges(s api.MessageStates) (list []messageBadge) {
+	for _, x := range [][2]string{{"messages.validation", s.Validation}, {"messages.processing", s.Processing}, {"messages.acknowledgement", acknowledgementSummary(s)}} {
+		if x[1] != "" {
+			list = append(list, messageBadge{say(x[0]), wordOf(x[0], x[1]), messageTones[x[1]]})
+		}
+	}
+	return list
+}
+
+// deliveryBadges returns the delivery's status labels. They are worded to make clear that a duplicate was not processed again
+// and that a rejected delivery was not accepted.
+func deliveryBadges(d api.JournalEntry) []messageBadge {
+	s := d.States
+	switch {
+	case d.Verdict == "duplicate" && s.Processing == "processed":
+		s.Processing = "once"
+	case d.Verdict == "refused":
+		s.Acknowledgement = "refusal"
+	}
+	return stateBadges(s)
+}
+
+// messageDownload hands on the route that has the page's own path.
+func (v *visit) messageDownload() error {
+	return v.download(v.filtered(v.r.URL.EscapedPath(), "sha256", "with"))
+}
+
+func (v *visit) messageReception() error {
+	r, err := get[api.JournalEntryDetail](v, v.filtered(at("deliveries", v.param("partner"), v.param("delivery_id")), "seq"))
+	if err != nil {
+		return err
+	}
+	if r.Answer != nil {
+		subject := apiserver.OrWord(r.Delivery.MessageID, "delivery:"+v.param("delivery_id"))
+		if err := v.recordLook(r.Delivery.Partner, subject, "delivery_id", r.Delivery.ID); err != nil {
+			return err
+		}
+	}
+	return v.show("message_reception", r)
+}

@@ -1,0 +1,158 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/partners"
+)
+
+// No partner's id begins with _, so /partners/_new hides none.
+var partnersPages = []Page{
+	{Method: http.MethodGet, Path: "/partners", Role: accounts.Viewer, do: (*visit).partnersList},
+	{Method: http.MethodGet, Path: "/partners/_new", Role: accounts.Admin, do: (*visit).partnersNew},
+	{Method: http.MethodPost, Path: "/partners/_new", Role: accounts.Admin, do: (*visit).partnersCreate, again: (*visit).partnersNew},
+	{Method: http.MethodGet, Path: "/partners/{partner}", Role: accounts.Viewer, Live: true, do: (*visit).partnersStatus},
+	{Method: http.MethodPost, Path: "/partners/{partner}/state", Role: accounts.Admin, do: (*visit).partnersSetState, again: (*visit).partnersStatus},
+	{Method: http.MethodPost, Path: "/partners/{partner}/take-over", Role: accounts.Admin, do: (*visit).partnersTakeOver, again: (*visit).partnersStatus},
+	{Method: http.MethodPost, Path: "/partners/{partner}/our-keys", Role: accounts.Admin, do: (*visit).partnersSupplyKeys, again: (*visit).partnersStatus},
+	{Method: http.MethodGet, Path: "/partners/{partner}/settings", Role: accounts.Viewer, do: (*visit).partnersSettings},
+	{Method: http.MethodPost, Path: "/partners/{partner}/settings", Role: accounts.Admin, do: (*visit).partnersSave, again: (*visit).partnersSettings},
+	{Method: http.MethodGet, Path: "/partners/{partner}/certificates", Role: accounts.Viewer, do: (*visit).partnersCertificates},
+	{Method: http.MethodPost, Path: "/partners/{partner}/certificates", Role: accounts.Admin, do: (*visit).partnersChangeCertificates, again: (*visit).partnersCertificates},
+	{Method: http.MethodGet, Path: "/partners/{partner}/tokens", Role: accounts.Viewer, do: (*visit).partnersTokens},
+	{Method: http.MethodPost, Path: "/partners/{partner}/tokens", Role: accounts.Admin, do: (*visit).partnersChangeTokens, again: (*visit).partnersTokens},
+	{Method: http.MethodGet, Path: "/partners/{partner}/sheet", Role: accounts.Viewer, do: (*visit).partnersSheet},
+	{Method: http.MethodGet, Path: "/partners/{partner}/our-certificate", Role: accounts.Viewer, do: (*visit).partnersOurCertificate},
+	{Method: http.MethodGet, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTest},
+	{Method: http.MethodPost, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTry, again: (*visit).partnersTest},
+	{Method: http.MethodGet, Path: "/partners/{partner}/yaml", Role: accounts.Admin, do: (*visit).partnersYAML},
+	{Method: http.MethodPost, Path: "/partners/{partner}/yaml", Role: accounts.Admin, do: (*visit).partnersApplyYAML, again: (*visit).partnersYAML},
+	{Method: http.MethodGet, Path: "/partners/{partner}/revisions", Role: accounts.Viewer, do: (*visit).partnersRevisions},
+	{Method: http.MethodPost, Path: "/partners/{partner}/revisions", Role: accounts.Admin, do: (*visit).partnersRestore, again: (*visit).partnersRevisions},
+}
+
+// partnersSoon is how long before its end a certificate is warned of.
+const partnersSoon = 30 * 24 * time.Hour
+
+// partnersSign is a badge.
+type partnersSign struct{ Tone, Text string }
+
+// partnerSigns returns the status indicators of a partner. The partner must have been loaded with its health data.
+func partnerSigns(p api.PartnerItem) []partnersSign {
+	h, first := p.Health, partnersSign{"good", say("partners.health.receiving")}
+	switch {
+	case p.State == "paused":
+		first = partnersSign{"warn", say("partners.state.paused")}
+	case h.Failing:
+		first = partnersSign{"bad", say("partners.health.failing")}
+	case h.Silent:
+		first = partnersSign{"warn", say("partners.health.silent")}
+	case h.Last == nil:
+		first = partnersSign{"info", say("partners.health.waiting")}
+	}
+	signs := []partnersSign{first}
+	switch left := time.Until(orZero(h.Ends)); {
+	case h.Ends == nil:
+	case h.Uncovered():
+		signs = append(signs, partnersSign{"bad", say("partners.health.no_certificate")})
+	case left < partnersSoon:
+		signs = append(signs, partnersSign{"warn", sayCount("partners.health.ending", apiserver.DaysOf(left)+1)})
+	}
+	if h.Gaps > 0 {
+		signs = append(signs, partnersSign{"warn", sayCount("partners.health.gaps", h.Gaps)})
+	}
+	return signs
+}
+
+func (v *visit) partnersList() error {
+	list, err := get[api.Page[api.PartnerItem]](v, v.filtered("/partners?with=health", "state", "identifier"))
+	if err != nil {
+		return err
+	}
+	return v.show("partners", list)
+}
+
+// partnersView is what every tab of a partner is given.
+type partnersView struct {
+	api.PartnerDetail
+	Spec     partners.PartnerSpec
+	Editable bool   // by this person, here
+	Tab      string // its template is partner_<Tab>
+	Own      any    // what the tab adds
+}
+
+// partnersOpen reads the partner of the address.
+func (v *visit) partnersOpen() (p partnersView, err error) {
+	if p.PartnerDetail, err = get[api.PartnerDetail](v, link(at("partners", v.param("partner")), "with", "health")); err != nil {
+		if apiserver.AsProblem(err).Status == http.StatusNotFound {
+			err = objection(http.StatusNotFound, "partners.unknown", v.param("partner"))
+		}
+		return p, err
+	}
+	p.Editable = p.ManagedBy == partners.ByConsole && v.who.Role.AtLeast(accounts.Admin)
+	err = json.Unmarshal(p.Configuration, &p.Spec)
+	return p, err
+}
+
+// partnersTab shows a tab with what own gives, unless that is nil.
+func (v *visit) partnersTab(tab string, own func(partnersView) (any, error)) error {
+	p, err := v.partnersOpen()
+	if err == nil && own != nil {
+		p.Own, err = own(p)
+	}
+	if err != nil {
+		return err
+	}
+	p.Tab = tab
+	return v.show("partner_"+tab, p)
+}
+
+// partnersPatch changes the partner if it is still at the revision that the form was made on.
+func (v *visit) partnersPatch(patch map[string]any, tab string) error {
+	id := v.param("partner")
+	told, err := ask[api.ConfigurationChanges](v, http.MethodPatch, at("partners", id), patch, "If-Match", `"`+v.field("revision")+`"`)
+	if err != nil && apiserver.AsProblem(err).Status == http.StatusPreconditionFailed {
+		return objection(http.StatusPreconditionFailed, "partners.moved")
+	}
+	if err != nil {
+		return err
+	}
+	return v.done(at("partners", id, tab), partnersSaved(told))
+}
+
+func partnersSaved(told api.ConfigurationChanges) string {
+	if len(told.Changes) == 0 {
+		return say("partners.unchanged")
+	}
+	return say("partners.saved")
+}
+
+// partnersSetState pauses or resumes, whatever else has changed since the page was loaded.
+func (v *visit) partnersSetState() error {
+	p, err := v.partnersOpen()
+	if err != nil {
+		return err
+	}
+	state := v.field("state")
+	if _, err := ask[any](v, http.MethodPatch, at("partners", p.ID), map[string]any{"state": state}, "If-Match", apiserver.Etag(p.Revision)); err != nil {
+		return err
+	}
+	return v.done(at("partners", p.ID), say("partners.now."+state, p.Name))
+}
+
+func (v *visit) partnersSheet() error {
+	return v.partnersTab("sheet", func(p partnersView) (any, error) { return get[api.Sheet](v, at("partners", p.ID, "sheet")) })
+}
+
+func (v *visit) partnersSupplyKeys() error {
+	here := at("partners", v.param("partner"))
+	if _, err := post[any](v, here+"/our-keys", nil); err != nil {
+		return err
+	}
+	return v.done(here+"/sheet", say("partners.key_made"))
+}

@@ -1,0 +1,62 @@
+package console
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/edigw/edigw/partners"
+)
+
+// partnersUnset holds the YAML values that mean "not set". A form shows them as an empty field.
+var partnersUnset = map[string]string{
+	"acknowledge_url": "none", "as2.send.url": "none", "as2.send.from": "only", "as2.send.to": "only",
+	"as4.url": "none", "as4.reply.service": "none", "as4.reply.action": "none",
+}
+
+// acknowledgementKeys returns the settings that route acknowledgements over the transports that the partner uses.
+func (p partnersView) acknowledgementKeys() []string {
+	keys := []string{"acknowledge_by"}
+	if len(p.Spec.AS2.Names) > 0 {
+		keys = append(keys, "as2.send.url", "as2.send.from", "as2.send.to", "as2.send.encryption")
+	}
+	if p.Spec.AS4.Profile != partners.AS4None {
+		keys = append(keys, "as4.url", "as4.reply.service", "as4.reply.action")
+	}
+	return append(keys, "acknowledge_url")
+}
+
+// acknowledge routes a new partner's acknowledgements back over its transport, if the form has the partner's URL.
+func (d *partnersDraft) acknowledge(document map[string]any) {
+	switch transport := d.field("transport"); {
+	case transport == "as2" && d.field("as2.send.url") != "":
+		document["acknowledge_by"] = transport
+		d.checkEgress("as2.send.url")
+		if d.ourAS2Name != "" { // explicit, so that it stays the same when the organisation gains a name
+			partnersSet(document, "as2.send.from", d.ourAS2Name)
+		}
+		if first, _, several := strings.Cut(d.field("as2.names"), "\n"); several {
+			partnersSet(document, "as2.send.to", strings.TrimSpace(first))
+		}
+	case transport == "as4" && d.field("as4.url") != "":
+		d.checkEgress("as4.url")
+		d.needs("as4.reply.service", "as4.reply.action")
+		if len(d.blank("as4.reply.service", "as4.reply.action")) == 0 {
+			document["acknowledge_by"] = transport
+		}
+	}
+}
+
+// checkEgress reports a URL field that the egress policy is certain to block, so that the user learns of it before an
+// acknowledgement fails. The policy itself is enforced when connecting.
+func (d *partnersDraft) checkEgress(key string) {
+	u, err := url.Parse(d.field(key))
+	if err != nil || u.Host == "" || d.api.Partners.Refuses == nil { // the reader reports a malformed URL
+		return
+	}
+	if key == "as2.send.url" {
+		u.Scheme = "https" // AS2 protects the message itself, so plain HTTP is allowed
+	}
+	if err := d.api.Partners.Refuses(u.Scheme + "://" + u.Host); err != nil {
+		d.wrong(key, say("partners.egress", err, u.Hostname()))
+	}
+}

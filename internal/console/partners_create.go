@@ -1,0 +1,201 @@
+package console
+
+import (
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/partners"
+)
+
+// partnersTransports are the presets of the form: the keys that each asks for, and what its
+// certificate is for.
+var partnersTransports = map[string]struct {
+	keys             []string
+	proves, encrypts string
+}{
+	"http": {nil, partners.TLSClient, ""},
+	"as2":  {[]string{"as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts"}, partners.AS2Sign, partners.AS2Encrypt},
+	"as4":  {[]string{"as4.profile", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.url", "as4.reply.service", "as4.reply.action"}, partners.AS4Sign, partners.AS4Encrypt},
+}
+
+// partnersNewFields are those of partner_new.html, in its order.
+var partnersNewFields = []string{"name", "id", "identifiers", "types", "preset", "organisation", "our.name", "our.id", "our.identifiers",
+	"as2.names", "our.as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile",
+	"as4.url", "as4.reply.service", "as4.reply.action", "certificates"}
+
+func (v *visit) partnersNew() error {
+	v.sortFaults(partnersNewFields)
+	organisations, err := getAll[api.Organisation](v, "/organisations")
+	if err != nil {
+		return err
+	}
+	return v.show("partner_new", struct {
+		Organisations []api.Organisation
+		Types         []string
+		SetUp         bool
+	}{organisations, partners.Defaults().Types, slices.ContainsFunc(organisations, func(o api.Organisation) bool {
+		return o.ManagedBy == partners.ByFile || setupView{Organisation: o}.Archive() > 0
+	})})
+}
+
+// partnersCreate applies the form as YAML, on the configuration as it was before anything was
+// looked up: what somebody else makes meanwhile is not overwritten.
+func (v *visit) partnersCreate() error {
+	if _, known := partnersTransports[v.field("transport")]; !known {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	d := &partnersDraft{visit: v}
+	cert, err := v.partnersCertificate()
+	if err != nil && !errors.As(err, &d.faults) {
+		return err
+	}
+	_, on, err := v.partnersDiff([]byte("---\n"))
+	if err != nil {
+		return err
+	}
+	organisation, err := d.organisation()
+	if err != nil {
+		return err
+	}
+	if err := d.partner(organisation, cert); err != nil {
+		return err
+	}
+	if len(d.faults) > 0 {
+		return d.faults
+	}
+	text, err := partners.Write(d.specs)
+	if err != nil {
+		return err
+	}
+	if _, err := v.partnersApply(text, on); err != nil {
+		return err
+	}
+	id := v.field("id")
+	if cert != nil {
+		return v.done(at("partners", id), say("partners.created"))
+	}
+	if err := v.partnersIssue(id, map[string]any{"label": "first"}); err != nil {
+		return v.done(at("partners", id, "tokens"), say("partners.created_without_token", v.explain(err).Detail))
+	}
+	return nil
+}
+
+// partnersDraft gathers what the form comes to, and all its faults at once.
+type partnersDraft struct {
+	*visit
+	specs  []partners.Spec
+	faults partners.Faults
+
+	ourAS2Name string // the organisation's name towards this partner
+}
+
+// wrong notes the first fault of a field.
+func (d *partnersDraft) wrong(key, text string) {
+	if !slices.ContainsFunc(d.faults, func(f partners.Fault) bool { return f.Key == key }) {
+		d.faults = append(d.faults, partners.Fault{Key: key, Text: text})
+	}
+}
+
+func (d *partnersDraft) needs(fields ...string) {
+	for _, name := range fields {
+		if d.field(name) == "" {
+			d.wrong(name, say("partners.needed"))
+		}
+	}
+}
+
+// add fills a document from the fields that are named prefix and a key, and has it read as a
+// file would be. Whether its organisation is sound is told at that one's fields.
+func (d *partnersDraft) add(document map[string]any, prefix string, keys ...string) error {
+	for _, key := range keys {
+		if typed := d.field(prefix + key); typed != "" {
+			partnersSet(document, key, typed)
+		}
+	}
+	text, err := json.Marshal(document) // JSON is YAML
+	if err != nil {
+		return err
+	}
+	specs, err := partners.Reader{}.Read("", text)
+	d.specs = append(d.specs, specs...)
+	faults, theirs := errors.AsType[partners.Faults](err)
+	if !theirs {
+		return err
+	}
+	for _, f := range faults {
+		if f.Key != "organisation" && f.Key != "as4.reply" || len(d.faults) == 0 {
+			d.wrong(prefix+f.Key, f.Text)
+		}
+	}
+	return nil
+}
+
+// organisation gives the id of the one that was chosen or is new, with the AS2 name that it lacks.
+func (d *partnersDraft) organisation() (string, error) {
+	all, err := getAll[api.Organisation](d.visit, "/organisations")
+	if err != nil {
+		return "", err
+	}
+	const ourName = "our.as2.names"
+	id, overAS2 := apiserver.OrWord(d.field("organisation"), d.field("our.id")), d.field("transport") == "as2"
+	i := slices.IndexFunc(all, func(o api.Organisation) bool { return o.ID == id })
+	if d.ourAS2Name = d.field(ourName); d.ourAS2Name == "" && i >= 0 && len(all[i].Configuration.AS2.Names) > 0 {
+		d.ourAS2Name = all[i].Configuration.AS2.Names[0]
+	}
+	if d.field("organisation") == "" {
+		if d.needs("our.id"); i >= 0 {
+			d.wrong("our.id", say("partners.taken", id))
+		}
+		keys := []string{"id", "name", "identifiers"}
+		if overAS2 {
+			d.needs(ourName)
+			keys = append(keys, "as2.names")
+		}
+		return id, d.add(map[string]any{"kind": "Organisation"}, "our.", keys...)
+	}
+	if i < 0 || !overAS2 { // the apply tells of one that there is not
+		return id, nil
+	}
+	switch o, name := all[i].Configuration, d.field(ourName); {
+	case name == "" && len(o.AS2.Names) > 0, slices.Contains(o.AS2.Names, name):
+	case all[i].ManagedBy == partners.ByFile:
+		d.wrong(ourName, say("partners.as2_name_in_file", id, apiserver.OrWord(strings.Join(o.AS2.Names, ", "), "–")))
+	default:
+		d.needs(ourName)
+		o.AS2.Names = append(o.AS2.Names, name)
+		d.specs = append(d.specs, partners.Spec{Organisation: &o})
+	}
+	return id, nil
+}
+
+func (d *partnersDraft) partner(organisation string, cert *x509.Certificate) error {
+	d.needs("id", "identifiers")
+	if _, err := get[any](d.visit, at("partners", d.field("id"))); err == nil {
+		d.wrong("id", say("partners.taken", d.field("id")))
+	} else if apiserver.AsProblem(err).Status != http.StatusNotFound {
+		return err
+	}
+	switch d.field("transport") {
+	case "as2":
+		d.needs("as2.names", "certificates")
+	case "as4":
+		d.needs("as4.from.id", "as4.to.id", "certificates")
+	}
+	transport := partnersTransports[d.field("transport")]
+	document := map[string]any{"kind": "Partner", "organisation": organisation}
+	if cert != nil {
+		purposes := []string{transport.proves}
+		if transport.encrypts != "" && cert.PublicKeyAlgorithm == x509.RSA && partners.CheckUsage(cert, partners.EncryptedTo, transport.encrypts) == nil {
+			purposes = append(purposes, transport.encrypts)
+		}
+		document["certificates"] = []any{partnersCertificateEntry(cert, "", purposes)}
+	}
+	d.acknowledge(document)
+	return d.add(document, "", append([]string{"id", "name", "identifiers", "types", "preset"}, transport.keys...)...)
+}

@@ -1,0 +1,201 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/partners"
+)
+
+// partnersField is a field of a form. Its name is its key in YAML, so that a fault finds its
+// field; its words are partners.field.<name> and partners.hint.<name>.
+type partnersField struct {
+	Name, Value string
+	Options     []string // of a choice
+	Lines       bool     // one value a line
+	Faults      []string
+	Invalid     template.HTMLAttr
+}
+
+// partnersOptions are the values of a key that is a choice.
+func partnersOptions(name string) (options []string) {
+	switch name {
+	case "preset":
+		for _, p := range partners.Presets {
+			options = append(options, p.Name)
+		}
+	case "as4.profile":
+		for _, p := range partners.AS4Profiles {
+			if p.Name != partners.AS4None {
+				options = append(options, p.Name)
+			}
+		}
+	case "on_drift":
+		return []string{"reject", "hold"}
+	case "acceptance":
+		return []string{"interchange", "message"}
+	case "four_eyes":
+		return []string{"invoices", "off"}
+	case "control_reference":
+		return []string{"unique", "unique_per_day", "unreliable"}
+	case "http.credentials":
+		return []string{partners.AnyCredential, partners.TokenAlone, partners.CertificateAlone, partners.BothCredentials}
+	case "acknowledge_by":
+		return []string{"response", "as2", "as4", "webhook", "folder", "none"}
+	case "as2.send.encryption":
+		return []string{"aes128-cbc", "aes192-cbc", "aes256-cbc", "aes128-gcm", "aes192-gcm", "aes256-gcm", "3des", "none"}
+	case "as2.signature":
+		return []string{"required", "optional"}
+	case "as2.encryption":
+		return []string{"optional", "required", "authenticated"}
+	}
+	return options
+}
+
+// PartnerField returns the data for the templates "partners-field" and "partners-drop". The argument named otherwise
+// has the same meaning as in Field.
+func (s screen) PartnerField(name string, otherwise ...any) partnersField {
+	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
+		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}
+	if s.Problem == nil {
+		return f
+	}
+	for _, wrong := range s.Problem.Faults {
+		if formField(wrong) == name {
+			f.Faults = append(f.Faults, wrong.Detail)
+		}
+	}
+	return f
+}
+
+// partnersSet puts what was typed under its dotted key.
+func partnersSet(into map[string]any, key, typed string) {
+	value := partnersValue(key, typed)
+	for above, rest, ok := strings.Cut(key, "."); ok; above, rest, ok = strings.Cut(key, ".") {
+		if into[above] == nil {
+			into[above] = map[string]any{}
+		}
+		into, key = into[above].(map[string]any), rest
+	}
+	into[key] = value
+}
+
+// partnersValue is what was typed as YAML has it; nil is the default.
+func partnersValue(key, typed string) any {
+	lines := []string{}
+	for line := range strings.Lines(typed) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	switch {
+	case key == "identifiers":
+		ids := []partners.Identifier{}
+		for _, line := range lines {
+			qualifier, id, qualified := strings.Cut(line, ":")
+			if !qualified {
+				qualifier, id = "", line
+			} else if len(qualifier) > 4 && len(id) <= 4 { // copied from UNB, where 0007, an..4, comes last
+				qualifier, id = id, qualifier
+			}
+			ids = append(ids, partners.Identifier{Qualifier: strings.TrimSpace(qualifier), ID: strings.TrimSpace(id)})
+		}
+		return ids
+	case key == "as2.names":
+		return lines
+	case typed == "":
+		return nil
+	case key == "types", key == "absorb", key == "as2.mdn_hosts":
+		return strings.Fields(strings.ReplaceAll(typed, ",", " "))
+	}
+	return typed
+}
+
+// Setting returns the value of a dotted key in the form that partnersValue parses.
+func (p partnersView) Setting(key string) string {
+	var texts []string
+	switch key {
+	case "as2.names":
+		return strings.Join(p.Spec.AS2.Names, "\n")
+	case "identifiers":
+		for _, id := range p.Identifiers {
+			if id.Qualifier == "" && strings.Contains(id.ID, ":") {
+				id.ID = ":" + id.ID
+			}
+			texts = append(texts, id.String())
+		}
+		return strings.Join(texts, "\n")
+	}
+	var value any
+	_ = json.Unmarshal(p.Configuration, &value) // partnersOpen has read it
+	for part := range strings.SplitSeq(key, ".") {
+		object, _ := value.(map[string]any)
+		value = object[part]
+	}
+	if text, ok := value.(string); ok {
+		if text == partnersUnset[key] {
+			return ""
+		}
+		return text
+	}
+	list, _ := value.([]any)
+	for _, item := range list {
+		texts = append(texts, fmt.Sprint(item))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// partnersGroup is a card of the settings.
+type partnersGroup struct {
+	Name string
+	Keys []string
+}
+
+// Groups returns the settings shown in the form. All other settings can be edited as YAML.
+func (p partnersView) Groups() []partnersGroup {
+	return slices.DeleteFunc([]partnersGroup{
+		{"who", []string{"name", "identifiers", "types", "silence"}},
+		{"handling", []string{"on_drift", "absorb", "four_eyes", "acceptance", "control_reference"}},
+		{"as2", []string{"as2.names", "as2.signature", "as2.encryption", "as2.mdn_hosts"}},
+		{"as4", []string{"as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}},
+		{"acknowledgements", p.acknowledgementKeys()},
+		{"http", []string{"http.credentials"}},
+	}, func(g partnersGroup) bool { return g.Name == "as4" && p.Spec.AS4.Profile == partners.AS4None })
+}
+
+func (v *visit) partnersSettings() error {
+	return v.partnersTab("settings", func(p partnersView) (any, error) {
+		var fields []string
+		for _, group := range p.Groups() {
+			fields = append(fields, group.Keys...)
+		}
+		v.sortFaults(fields)
+		return nil, nil
+	})
+}
+
+// partnersSave sends only what was changed.
+func (v *visit) partnersSave() error {
+	p, err := v.partnersOpen()
+	if err != nil {
+		return err
+	}
+	patch, d := map[string]any{}, &partnersDraft{visit: v}
+	for _, group := range p.Groups() {
+		for _, key := range group.Keys {
+			if v.r.Form.Has(key) && strings.ReplaceAll(v.r.Form.Get(key), "\r", "") != p.Setting(key) {
+				partnersSet(patch, key, v.field(key))
+				if key == "as2.send.url" || key == "as4.url" {
+					d.checkEgress(key)
+				}
+			}
+		}
+	}
+	if len(d.faults) > 0 {
+		return d.faults
+	}
+	return v.partnersPatch(patch, "settings")
+}

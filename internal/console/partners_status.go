@@ -1,0 +1,133 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/status"
+	"github.com/edigw/edigw/partners"
+)
+
+// How many deliveries the status shows, and for how long what strangers tried.
+const (
+	partnersRecent       = 8
+	partnersStrangersFor = time.Hour
+)
+
+// partnersAttempt is a row of the journal, or requests that left none.
+type partnersAttempt struct {
+	partnersSign
+	At                time.Time
+	Transport, Remote string
+	Detail            string
+	Diagnosis         *api.Diagnosis
+	Message           string // its page
+	Count             int64
+}
+
+type partnersConnection struct {
+	Sheet               api.Sheet
+	OwnOrganisation     bool // it is not kept in a file
+	Arrived             bool // something of the partner's was taken
+	Attempts, Strangers []partnersAttempt
+}
+
+func (v *visit) partnersStatus() error {
+	return v.partnersTab("status", func(p partnersView) (any, error) { return v.partnersConnection(p) })
+}
+
+func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err error) {
+	if v.part == nil { // these are not in the live part
+		if c.OwnOrganisation, err = v.partnersOwnOrganisation(p); err != nil {
+			return c, err
+		}
+		if c.Sheet, err = get[api.Sheet](v, at("partners", p.ID, "sheet")); err != nil {
+			return c, err
+		}
+	}
+	recent, err := get[api.Page[api.JournalEntry]](v, link("/messages", "partner", p.ID, "limit", partnersRecent))
+	if err != nil {
+		return c, err
+	}
+	for _, d := range recent.Items {
+		if d.Verdict != "refused" && !v.who.SeesPayloads() { // as on the page of the reception
+			d.Detail = ""
+		}
+		c.Attempts, c.Arrived = append(c.Attempts, partnersJournalled(d)), c.Arrived || !status.NotAccepted(d.Delivery)
+	}
+	if !c.Arrived && recent.Next != "" {
+		earlier, err := get[api.Page[api.JournalEntry]](v, link("/messages", "partner", p.ID, "outcome", "accepted", "limit", 1))
+		if err != nil {
+			return c, err
+		}
+		c.Arrived = len(earlier.Items) > 0
+	}
+	for _, a := range p.Health.TurnedAway {
+		if !slices.ContainsFunc(recent.Items, func(d api.JournalEntry) bool { return d.Transport == a.Transport && d.Outcome == a.Reason }) {
+			c.Attempts = append(c.Attempts, partnersTurnedAway(a))
+		}
+	}
+	slices.SortStableFunc(c.Attempts, func(a, b partnersAttempt) int { return b.At.Compare(a.At) })
+	for _, a := range p.Health.Strangers {
+		if !c.Arrived && time.Since(a.Last) < partnersStrangersFor {
+			if a.Transport == "http" { // whatever it showed, the address had no partner's id
+				a.Reason, a.Diagnosis = "unknown-address", nil
+			}
+			c.Strangers = append(c.Strangers, partnersTurnedAway(a))
+		}
+	}
+	return c, nil
+}
+
+func partnersJournalled(d api.JournalEntry) partnersAttempt {
+	a := partnersAttempt{partnersSign: partnersSign{"warn", wordOf("partners.outcome", d.Outcome)},
+		At: d.Received, Transport: d.Transport, Remote: d.Remote, Detail: d.Detail, Diagnosis: d.Diagnosed,
+		Message: strings.TrimPrefix(d.Self, api.Prefix)}
+	switch {
+	case d.Verdict == "refused":
+		a.Tone, a.Text = "bad", say("partners.outcome.refused")
+	case d.Outcome == "rejected":
+		a.Tone = "bad"
+	case d.Outcome == "accepted", d.Outcome == "received":
+		a.Tone = "good"
+	}
+	return a
+}
+
+func partnersTurnedAway(a gateway.TurnedAway) partnersAttempt {
+	return partnersAttempt{partnersSign: partnersSign{"bad", say("partners.outcome.refused")},
+		At: a.Last, Transport: a.Transport, Remote: a.Remote, Count: a.Count,
+		Diagnosis: status.DiagnosisOf(cmp.Or(a.Diagnosis, &gateway.Diagnosis{Cause: a.Reason}))}
+}
+
+func (v *visit) partnersTest() error { return v.partnersTab("test", nil) }
+
+// partnersTry shows what would happen with a payload or a certificate.
+func (v *visit) partnersTry() error {
+	asked := map[string]any{}
+	cert, err := v.partnersCertificate()
+	if err != nil {
+		return err
+	}
+	if cert != nil {
+		asked["certificate"] = partners.EncodeCertificate(cert)
+	}
+	payload, err := v.partnersGiven("payload")
+	if err != nil {
+		return err
+	}
+	if len(payload) > 0 {
+		asked["payload"] = payload
+	}
+	if len(asked) == 0 {
+		return objection(http.StatusUnprocessableEntity, "partners.test.nothing").About("payload", "certificates")
+	}
+	return v.partnersTab("test", func(p partnersView) (any, error) {
+		return post[api.TrialResult](v, at("partners", p.ID, "test"), asked)
+	})
+}

@@ -1,0 +1,250 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/partners"
+)
+
+// retentionView is a partner's windows beside what its deliveries show.
+type retentionView struct {
+	api.PartnerRetention
+	api.PartnerItem
+	Tab     string // among the partner's
+	Windows []retentionWindow
+	Habits  *habits.Report
+}
+
+type retentionWindow struct {
+	Key, Origin  string
+	Set, InForce partners.Days
+	Own          string // as its field has it; "" is inherited
+	Seen         string
+}
+
+// retentionWindows are those of a spec, by their keys under retention.
+func retentionWindows(s partners.RetentionSpec) []retentionWindow {
+	return []retentionWindow{
+		{Key: "dedup_window", Set: s.DedupWindow}, {Key: "retry_window", Set: s.RetryWindow}, {Key: "reuse_after", Set: s.ReuseAfter},
+		{Key: "payloads", Set: s.Payloads}, {Key: "acknowledgements", Set: s.Acknowledgements}, {Key: "quarantine", Set: s.Quarantine},
+		{Key: "deliveries", Set: s.Deliveries}, {Key: "documents.invoice", Set: s.Documents.Invoice},
+		{Key: "documents.despatch", Set: s.Documents.Despatch}, {Key: "documents.other", Set: s.Documents.Other}, {Key: "grace", Set: s.Grace},
+	}
+}
+
+// Words formats d, a value of this retention setting, for display.
+func (w retentionWindow) Words(d partners.Days) string {
+	switch {
+	case d > 0:
+		return sayCount("retention.days", int(d))
+	case w.Key == "reuse_after":
+		return say("never")
+	}
+	return say("retention.for_good")
+}
+
+func (v *visit) readRetention() (r retentionView, err error) {
+	route := at("partners", v.param("partner"))
+	p, err := get[api.PartnerDetail](v, route) // first: what changes after it is not of its revision
+	if err != nil {
+		return r, err
+	}
+	if r.PartnerRetention, err = get[api.PartnerRetention](v, route+"/retention"); err != nil {
+		return r, err
+	}
+	if r.Habits, err = get[*habits.Report](v, route+"/habits"); err != nil {
+		return r, err
+	}
+	// Nothing is purged by reuse_after, so it is told with the partner's settings alone.
+	var spec struct{ Retention partners.RetentionSpec }
+	if err := json.Unmarshal(p.Configuration, &spec); err != nil {
+		return r, err
+	}
+	if reuse := spec.Retention.ReuseAfter; reuse > 0 {
+		r.Set.ReuseAfter, r.InForce.ReuseAfter, r.Origin["reuse_after"] = reuse, reuse, "partner"
+	}
+	r.PartnerItem, r.Tab, r.Windows = p.PartnerItem, "retention", retentionWindows(r.Set)
+	for i, inForce := range retentionWindows(r.InForce) {
+		w := &r.Windows[i]
+		origin, class, _ := strings.Cut(cmp.Or(r.Origin[w.Key], "default"), " ")
+		w.InForce, w.Origin, w.Seen = inForce.Set, say("retention.origin."+origin, class), retentionSeen(w.Key, r.Habits)
+		if origin == "partner" {
+			w.Own = strings.TrimSuffix(w.Set.String(), "d")
+		}
+	}
+	return r, nil
+}
+
+// retentionSeen is the evidence that bears on a window.
+func retentionSeen(key string, h *habits.Report) string {
+	repeats, longest := max(h.Transport.Count, h.Interchange.Count), max(h.Transport.Longest, h.Interchange.Longest)
+	switch {
+	case key == "reuse_after" && h.Reused.Later > 0:
+		return say("retention.seen.reuse", retentionSpan(h.Reused.Shortest))
+	case key == "reuse_after":
+		return say("retention.seen.no_reuse")
+	case key != "dedup_window" && key != "retry_window":
+		return ""
+	case repeats == 0:
+		return say("retention.seen.no_repeat")
+	}
+	return say("retention.seen.repeat", retentionSpan(longest))
+}
+
+func retentionSpan(seconds int64) string {
+	switch minutes := (seconds + 59) / 60; {
+	case minutes >= 48*60:
+		return sayCount("retention.days", (minutes+12*60)/(24*60))
+	case minutes >= 120:
+		return sayCount("retention.hours", (minutes+30)/60)
+	default:
+		return sayCount("retention.minutes", minutes)
+	}
+}
+
+func (v *visit) retention() error {
+	r, err := v.readRetention()
+	if err != nil {
+		return err
+	}
+	return v.show("retention", r)
+}
+
+// retentionPatch is the merge patch of what the form changes, and the windows that it names, of
+// which nil is one that is to be inherited.
+func (v *visit) retentionPatch(r retentionView) (patch map[string]any, named map[string]*partners.Days, err error) {
+	patch, named = map[string]any{}, map[string]*partners.Days{}
+	documents := map[string]any{}
+	for _, w := range r.Windows {
+		typed := strings.TrimSuffix(strings.ToLower(v.field(w.Key)), "d")
+		if !v.r.Form.Has(w.Key) || typed == w.Own {
+			continue
+		}
+		var days *partners.Days
+		if typed != "" {
+			if days = new(partners.Days); typed != "off" && days.UnmarshalText([]byte(typed+"d")) != nil {
+				return nil, nil, objection(http.StatusUnprocessableEntity, "retention.bad_days", wordOf("retention.window", w.Key), v.field(w.Key)).About(w.Key)
+			}
+		}
+		named[w.Key] = days
+		if class, ok := strings.CutPrefix(w.Key, "documents."); ok {
+			documents[class], patch["documents"] = days, documents
+		} else {
+			patch[w.Key] = days
+		}
+	}
+	if class := v.field("class"); v.r.Form.Has("class") && class != r.Class {
+		if patch["class"] = class; class == "" {
+			patch["class"] = nil
+		}
+	}
+	if hold, err := strconv.ParseBool(v.field("legal_hold")); err == nil && hold != r.Set.LegalHold {
+		patch["legal_hold"] = hold
+	}
+	if len(patch) == 0 {
+		return nil, nil, objection(http.StatusUnprocessableEntity, "retention.unchanged")
+	}
+	return patch, named, nil
+}
+
+// retentionProposal is a change that waits to be confirmed.
+type retentionProposal struct {
+	retentionView
+	Preview  api.RetentionPreview
+	Changes  []retentionDifference
+	Delay    int // days of grace, where anything gets shorter
+	Warnings []string
+}
+
+type retentionDifference struct{ Key, Before, After string }
+
+// dropUntouched forgets the fields that came back as the form showed them, so that a form that
+// was open for long does not undo what somebody else has changed since.
+func (v *visit) dropUntouched() {
+	for name, typed := range v.r.PostForm {
+		if slices.Equal(typed, v.r.PostForm["was."+name]) {
+			v.r.PostForm.Del(name)
+			v.r.Form.Del(name)
+		}
+	}
+}
+
+func (v *visit) previewRetention() error {
+	v.dropUntouched()
+	r, err := v.readRetention()
+	if err != nil {
+		return err
+	}
+	patch, named, err := v.retentionPatch(r)
+	if err != nil {
+		return err
+	}
+	p := retentionProposal{retentionView: r}
+	if p.Preview, err = post[api.RetentionPreview](v, at("partners", r.Partner, "retention", "preview"), patch); err != nil {
+		return err
+	}
+	grace := int(max(r.InForce.Grace, *cmp.Or(named["grace"], &r.InForce.Grace)))
+	longest := max(r.Habits.Transport.Longest, r.Habits.Interchange.Longest)
+	for i, then := range retentionWindows(p.Preview.Set) {
+		w := r.Windows[i]
+		days, isNamed := named[w.Key]
+		purges := w.Key != "grace" && w.Key != "reuse_after" // the preview tells only of those
+		if !isNamed && (!purges || then.Set == w.Set) {
+			continue
+		}
+		if !purges {
+			then.Set = *cmp.Or(days, new(partners.Days))
+		}
+		after := w.Words(then.Set)
+		if w.Key == "grace" && days == nil {
+			after = say("retention.inherited")
+		}
+		p.Changes = append(p.Changes, retentionDifference{w.Key, w.Words(w.Set), after})
+		if purges && then.Set > 0 && (w.Set == 0 || then.Set < w.Set) {
+			p.Delay = grace
+		}
+		if slices.Contains([]string{"dedup_window", "retry_window", "reuse_after"}, w.Key) && then.Set > 0 && int64(then.Set.Duration().Seconds()) < longest {
+			p.Warnings = append(p.Warnings, say("retention.too_short", wordOf("retention.window", w.Key), after, retentionSpan(longest)))
+		}
+	}
+	if _, ok := patch["class"]; ok {
+		p.Changes = append(p.Changes, retentionDifference{"class", cmp.Or(r.Class, "–"), cmp.Or(v.field("class"), "–")})
+	}
+	if hold, ok := patch["legal_hold"]; ok {
+		p.Changes = append(p.Changes, retentionDifference{"legal_hold", wordOf("yes", r.Set.LegalHold), wordOf("yes", hold)})
+		if r.Set.LegalHold {
+			p.Delay = grace
+		}
+	}
+	return v.show("retention_preview", p)
+}
+
+// changeRetention saves what was previewed, if the partner is still as it was then.
+func (v *visit) changeRetention() error {
+	r, err := v.readRetention()
+	switch {
+	case err != nil:
+		return err
+	case r.ManagedBy == partners.ByFile:
+		return objection(http.StatusConflict, "retention.from_file")
+	case v.field("revision") != strconv.Itoa(int(r.Revision)):
+		return objection(http.StatusPreconditionFailed, "retention.moved")
+	}
+	patch, _, err := v.retentionPatch(r)
+	if err != nil {
+		return err
+	}
+	route := at("partners", r.Partner)
+	if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"retention": patch}, "If-Match", apiserver.Etag(r.Revision)); err != nil {
+		return err
+	}
+	return v.done(route+"/retention", say("retention.saved"))
+}
