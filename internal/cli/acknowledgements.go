@@ -14,9 +14,9 @@ type acknowledgementsCommand struct {
 
 type acknowledgementsList struct {
 	Partner    string `placeholder:"ID" help:"Filter by partner."`
-	MessageID  string `name:"message-id" placeholder:"KEY" help:"Filter by the key of the acknowledged interchange."`
+	MessageID  string `name:"message-id" placeholder:"KEY" help:"Filter by the deduplication key of the acknowledged interchange."`
 	Reference  string `placeholder:"REFERENCE" help:"Filter by the acknowledgement's control reference."`
-	AnswerID   string `name:"answer-message-id" placeholder:"KEY" help:"Filter by the key of the interchange that carried the partner's response."`
+	AnswerID   string `name:"answer-message-id" placeholder:"KEY" help:"Filter by the deduplication key of the interchange that carried the partner's response."`
 	Acceptance string `placeholder:"WORD" help:"Filter by the partner's latest response: rejected, partly accepted, accepted with errors, accepted, received or unknown."`
 	listing
 }
@@ -57,7 +57,7 @@ func (s sentAcknowledgement) row() []string {
 
 type acknowledgementsResend struct {
 	Partner string `arg:"" help:"Partner ID."`
-	ID      string `arg:"" help:"Acknowledgement ID, as shown by \"acknowledgements list\"."`
+	ID      string `arg:"" help:"Acknowledgement ID, as shown by \"outbound acknowledgements list\"."`
 	Note    string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 	connection
 }

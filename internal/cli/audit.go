@@ -33,7 +33,7 @@ type auditEntry struct {
 func (c *auditList) Run(a *app) error {
 	q := c.filters("person", c.Person, "action", c.Action, "subject", c.Subject, "partner", c.Partner,
 		"after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
-	return list(a, c.listing, "/audit", q, []string{"AT", "PERSON", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"},
+	return list(a, c.listing, "/audit", q, []string{"AT", "USER", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"},
 		func(e auditEntry) []string {
 			detail := string(e.Detail)
 			if detail == "{}" {

@@ -100,11 +100,11 @@ func databaseTime(ctx context.Context, db *server.Database) (now time.Time, err 
 
 // restoreCommand replaces the embedded PostgreSQL with a backup.
 type restoreCommand struct {
-	Dir string `arg:"" help:"Directory created by \"edigw backup\"."`
+	Dir string `arg:"" help:"Directory created by \"edigw database backup\"."`
 	server.DatabaseConfig
 }
 
-// Run restores the backup and holds outbound delivery.
+// Run restores the backup and pauses outbound delivery.
 func (c *restoreCommand) Run(a *app) error {
 	if c.DatabaseURL != "" {
 		return errExternalServer
@@ -136,12 +136,12 @@ func (c *restoreCommand) Run(a *app) error {
 	if aside != "" {
 		message += "The previous database was moved to " + aside + ". Delete it when you no longer need it.\n"
 	}
-	_, err = fmt.Fprint(a.stdout, message+"Outbound delivery is held until you run `edigw outgoing confirm`. Start "+
-		"the gateway, then run `edigw recover report` to list missing messages.\n")
+	_, err = fmt.Fprint(a.stdout, message+"Outbound delivery is paused until you run `edigw outbound resume`. Start "+
+		"the gateway, then run `edigw database recovery show` to list missing messages.\n")
 	return err
 }
 
-// prepareRestored migrates the restored copy and holds its outbound delivery, before it replaces the live database.
+// prepareRestored migrates the restored copy and pauses its outbound delivery, before it replaces the live database.
 func (a *app) prepareRestored(url string, note backupNote) error {
 	log := a.logger("text", "warn")
 	pool, err := server.Connect(a.ctx, url, 4, nil, nil)
@@ -168,7 +168,7 @@ func (a *app) prepareRestored(url string, note backupNote) error {
 			return err
 		}
 		return outbox.HoldTx(a.ctx, tx, "", "the database was restored from a backup. "+note.recoveryPoint()+
-			" Run `edigw recover report` to list missing messages. Outbound messages may be sent a second time; resume "+
+			" Run `edigw database recovery show` to list missing messages. Outbound messages may be sent a second time; resume "+
 			"delivery only when this is the only active copy of the database")
 	})
 }

@@ -9,13 +9,14 @@ import (
 )
 
 type completionCommand struct {
-	Bash  completionScript `cmd:"" help:"Print the bash script. Load it with: source <(edigw completion bash)"`
-	Zsh   completionScript `cmd:"" help:"Print the zsh script. Load it with: source <(edigw completion zsh)"`
-	Fish  completionScript `cmd:"" help:"Print the fish script. Load it with: edigw completion fish | source"`
+	Bash  completionScript `cmd:"" help:"Print the bash script. Load it with: source <(edigw system completion bash)"`
+	Zsh   completionScript `cmd:"" help:"Print the zsh script. Load it with: source <(edigw system completion zsh)"`
+	Fish  completionScript `cmd:"" help:"Print the fish script. Load it with: edigw system completion fish | source"`
 	Words completionWords  `cmd:"" help:"Print the possible completions of the last word on a command line, one per line. The completion scripts call this command."`
 }
 
-// scripts call the program for candidates, so they work with any version. Without candidates they complete file names.
+// scripts call the program for candidates, by the name that every release accepts. Without candidates they complete
+// file names.
 var scripts = map[string]string{
 	// bash splits --output=json into three words and completes only the last. The script rejoins them and strips the
 	// part before = from the candidates.
@@ -81,7 +82,7 @@ func candidates(model *kong.Application, typed []string) []string {
 	if len(typed) == 0 {
 		typed = []string{""}
 	}
-	node, before, last := model.Node, typed[:len(typed)-1], typed[len(typed)-1]
+	node, before, last := model.Node, withCurrentNames(typed[:len(typed)-1]), typed[len(typed)-1]
 	var waiting *kong.Flag // flag that expects a value
 	for _, word := range before {
 		switch {

@@ -14,12 +14,12 @@ import (
 )
 
 type configCommand struct {
-	Print configPrint `cmd:"" help:"Show every setting with its value and source. Secrets are hidden."`
+	Show  configShow  `cmd:"" help:"Show every setting with its value and source. Secrets are hidden."`
 	Check configCheck `cmd:"" help:"Validate the settings without a server or database."`
 }
 
-// configPrint accepts the flags of serve, so that it can explain the same command line.
-type configPrint struct {
+// configShow accepts the flags of serve, so that it can explain the same command line.
+type configShow struct {
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	serveCommand
 }
@@ -34,7 +34,7 @@ type setting struct {
 }
 
 // Run prints the effective settings, even if some are invalid.
-func (c *configPrint) Run(a *app) error {
+func (c *configShow) Run(a *app) error {
 	list := a.origins()
 	if c.Output == "json" {
 		return a.json(struct {
@@ -174,7 +174,7 @@ func (a *app) strayVariables(d *doctor) {
 	for _, line := range a.environ() {
 		name, _, _ := strings.Cut(line, "=")
 		if strings.HasPrefix(name, "EDIGW_") && !names[name] {
-			d.fail(name, "run `edigw config print` to list the settings; a variable name is EDIGW_ followed by the setting's key in upper case",
+			d.fail(name, "run `edigw system config show` to list the settings; a variable name is EDIGW_ followed by the setting's key in upper case",
 				"is set but is not a known setting")
 		}
 	}

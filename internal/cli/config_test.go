@@ -153,7 +153,7 @@ func TestCompletion(t *testing.T) {
 		"completion ":                      "bash fish words zsh",
 		"nothing of ours":                  "",
 		"partners list --no-such-flag pa":  "",
-		"config pri":                       "print",
+		"system config s":                  "show",
 		"--config edigw.yaml config check": "check",
 	} {
 		t.Run("edigw "+typed, func(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	stdcmp "cmp"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -42,7 +43,7 @@ func TestReferenceIsUpToDate(t *testing.T) {
 	if !found {
 		t.Fatalf("the page lacks the line %s", referenceMarker)
 	}
-	want := introduction + referenceMarker + generateReference(leaves(t))
+	want := introduction + referenceMarker + generateReference(leaves(t)) + formerNamesSection()
 	if *updateReference {
 		if err := os.WriteFile(referencePath, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -61,12 +62,12 @@ func generateReference(commands []*kong.Node) string {
 	var body strings.Builder
 	var sections []string
 	shared := map[string][]string{}
-	var parent *kong.Node
+	described := map[*kong.Node]bool{}
 	for _, command := range commands {
-		if p := command.Parent; p != parent && p.Detail != "" {
+		if p := command.Parent; !described[p] && p.Detail != "" {
 			fmt.Fprintf(&body, "\n## edigw %s\n\n%s\n", p.Path(), markdown(p.Detail))
 		}
-		parent = command.Parent
+		described[command.Parent] = true
 		synopsis := "edigw " + command.Path()
 		var rows, links []string
 		for _, arg := range command.Positional {
@@ -83,7 +84,7 @@ func generateReference(commands []*kong.Node) string {
 		for _, f := range slices.Concat(command.AllFlags(true)...) {
 			section, row := sharedFlags[f.Name], flagRow(f)
 			if section == "" {
-				if parent.Name != "config" || f.Name == "output" { // the others are those of serve
+				if command.Parent.Name != "config" || f.Name == "output" { // the others are those of serve
 					rows = append(rows, row)
 				}
 				continue
@@ -113,6 +114,16 @@ func generateReference(commands []*kong.Node) string {
 		fmt.Fprintf(&page, "\n## %s\n%s", section, flagTable(shared[section]))
 	}
 	return page.String() + body.String()
+}
+
+func formerNamesSection() string {
+	text := "\n## Former names\n\nThese names from earlier releases still work, with the same flags, output and exit codes. " +
+		"A command's former name also\ncovers its subcommands: `users list` is now `access users list`.\n\n" +
+		"| Former name | Current name |\n|---|---|\n"
+	for _, former := range slices.Sorted(maps.Keys(formerNames)) {
+		text += fmt.Sprintf("| `%s` | `%s` |\n", former, formerNames[former])
+	}
+	return text
 }
 
 func flagTable(rows []string) string {

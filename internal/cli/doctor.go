@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,9 @@ type checkResult struct {
 	Text string `json:"text"`
 	Do   string `json:"do,omitempty"`
 }
+
+// checkTitles gives the current names of the checks whose released identifiers remain in the JSON output.
+var checkTitles = map[string]string{"hand-over": "file export", "outgoing": "outbound delivery"}
 
 // doctor collects check results.
 type doctor struct {
@@ -87,7 +91,7 @@ func (c *doctorCommand) print(a *app, list []checkResult) error {
 		if !s.Well {
 			mark = "FAIL"
 		}
-		line := fmt.Sprintf("%s  %-18s %s", mark, s.What, s.Text)
+		line := fmt.Sprintf("%s  %-18s %s", mark, cmp.Or(checkTitles[s.What], s.What), s.Text)
 		if s.Do != "" {
 			line += "\n" + strings.Repeat(" ", 25) + "→ " + s.Do
 		}
@@ -208,7 +212,7 @@ func (d *doctor) databaseState(db *server.Database, m keyFlags) {
 		d.fail("schema", "try again", "%v", err)
 		return
 	case have < want:
-		d.fail("schema", "run `edigw migrate`, or start `edigw serve`, which migrates automatically",
+		d.fail("schema", "run `edigw database migrate`, or start `edigw serve`, which migrates automatically",
 			"version %d, but this program needs %d", have, want)
 		return
 	case have > want:
@@ -216,7 +220,7 @@ func (d *doctor) databaseState(db *server.Database, m keyFlags) {
 	default:
 		d.pass("schema", "version %d", have)
 	}
-	if d.outgoing(ctx, db.Pool) { // while delivery is held, waiting work is expected
+	if d.outgoing(ctx, db.Pool) { // while delivery is paused, waiting work is expected
 		d.handOver(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
@@ -230,7 +234,7 @@ func (d *doctor) databaseState(db *server.Database, m keyFlags) {
 	case err != nil:
 		d.fail("partitions", "try again", "%v", err)
 	case len(missing) > 0:
-		d.fail("partitions", "run `edigw migrate`; a running gateway also creates missing partitions once a day",
+		d.fail("partitions", "run `edigw database migrate`; a running gateway also creates missing partitions once a day",
 			"%d partitions needed for the next %d months are missing, including %s", len(missing), journal.Ahead, missing[0])
 	default:
 		d.pass("partitions", "exist for the next %d months", journal.Ahead)
@@ -261,11 +265,11 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.fail("subscriptions", "run `edigw subscriptions list` to see the reason",
 			"subscriptions with an unusable destination: %d", h.Shut)
 	case h.SetAside > 0:
-		d.fail("subscriptions", "list the events with `edigw subscriptions aside NAME`, then resend or dismiss them",
-			"%d events were rejected by subscribers and need attention", h.SetAside)
+		d.fail("subscriptions", "list the events with `edigw subscriptions parked NAME`, then resend or dismiss them",
+			"parked events, which their destination rejected: %d", h.SetAside)
 	case h.Failing > 0:
 		d.fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
-			"%d of %d partner event streams are failing; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
+			"delivery is failing for %d of %d pairs of subscription and partner; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
 	case h.Oldest > maxEventDelay:
 		do := "start a gateway with --event-workers set to 1 or more"
 		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)

@@ -67,10 +67,10 @@ func TestDoctorReportsSubscriptionAndSchemaProblems(t *testing.T) {
 			insert into subscription_stream (partner_id, subscription, xid, event_id, attempts)
 			values ('acme', 'erp', '1', gen_random_uuid(), 3)`, "subscriptions", "edigw subscriptions show"},
 		{"rejected event", `insert into subscription_event (partner_id, subscription, event_id, event_month, state)
-			values ('acme', 'erp', gen_random_uuid(), '2020-01-01', 2)`, "subscriptions", "edigw subscriptions aside"},
+			values ('acme', 'erp', gen_random_uuid(), '2020-01-01', 2)`, "subscriptions", "edigw subscriptions parked"},
 		{"unusable destination", `update subscription set failure = 'no secret'`, "subscriptions", "edigw subscriptions list"},
 		{"newer schema", `insert into goose_db_version (version_id, is_applied) values (99999, true)`, "schema", ""},
-		{"older schema", `delete from goose_db_version where version_id > 1`, "schema", "edigw migrate"},
+		{"older schema", `delete from goose_db_version where version_id > 1`, "schema", "edigw database migrate"},
 	} {
 		if _, err := pool.Exec(t.Context(), step.sql); err != nil {
 			t.Fatalf("%s: %v", step.name, err)

@@ -94,7 +94,7 @@ func (documentsSchema) Run(a *app) error {
 
 type documentsReport struct {
 	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
-	Is       string `arg:"" enum:"taken,posted,paid,refused" help:"Status: taken, posted, paid or refused. Use \"refused\" if a document that was reported as posted has since been reversed."`
+	Is       string `arg:"" enum:"taken,posted,paid,refused" help:"Status: taken, posted (booked by the ERP), paid or refused. Use \"refused\" if a document that was reported as booked has since been reversed."`
 	Note     string `placeholder:"TEXT" help:"Optional comment."`
 	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection

@@ -12,7 +12,7 @@ type documentSearch struct {
 	Partner        string `placeholder:"ID" help:"Filter by partner."`
 	Number         string `placeholder:"NUMBER" help:"Filter by document number."`
 	NumberPrefix   string `placeholder:"TEXT" help:"Filter by the start of the document number."`
-	MessageID      string `name:"message-id" placeholder:"KEY" help:"Filter by the key of the interchange that carried the document."`
+	MessageID      string `name:"message-id" placeholder:"KEY" help:"Filter by the deduplication key of the interchange that carried the document."`
 	OrderReference string `placeholder:"NUMBER" help:"Filter by the order number in the document header."`
 	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter despatch advices by logistic unit (SSCC)."`
 	Batch          string `placeholder:"NUMBER" help:"Filter by the batch or lot number of any line or package."`
@@ -31,7 +31,7 @@ type documentSearch struct {
 	AmountFrom     string `placeholder:"NUMBER" help:"Minimum amount due."`
 	AmountTo       string `placeholder:"NUMBER" help:"Maximum amount due."`
 	State          string `placeholder:"WORD" help:"Filter by state: live or held."`
-	Report         string `placeholder:"WORD" help:"Filter by the latest ERP status: taken, posted, paid, refused or none."`
+	Report         string `placeholder:"WORD" help:"Filter by the latest ERP status: taken, posted (booked), paid, refused or none."`
 	Finding        string `placeholder:"CODE" help:"Filter by finding code."`
 }
 

@@ -9,7 +9,8 @@ import (
 )
 
 // grammar defines the command line for kong. The tag "introspects" marks a command that reads the definitions of the
-// others, such as their settings or help texts.
+// others, such as their settings or help texts. The tag "section" lists a command in the top-level help, which has room
+// for 20. When you rename or move a command, add it to formerNames.
 type grammar struct {
 	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
@@ -18,50 +19,52 @@ type grammar struct {
 
 	dataDirDefault bool // DataDir was not set
 
-	Serve    serveCommand  `cmd:"" introspects:"" default:"withargs" section:"Server" help:"Run the gateway (the default command)."`
-	Demo     demoCommand   `cmd:"" section:"Server" help:"Run a temporary gateway with samples from five partners."`
-	Doctor   doctorCommand `cmd:"" introspects:"" section:"Server" help:"Check the environment and suggest fixes."`
-	Health   healthCommand `cmd:"" section:"Server" help:"Check the health of the local gateway."`
-	Settings configCommand `cmd:"" introspects:"" name:"config" section:"Server" help:"Print or check the configuration."`
+	Serve  serveCommand  `cmd:"" introspects:"" default:"withargs" section:"Server" help:"Run the gateway (the default command)."`
+	Demo   demoCommand   `cmd:"" section:"Server" help:"Run a temporary gateway with samples from five partners."`
+	Doctor doctorCommand `cmd:"" introspects:"" section:"Server" help:"Check the environment and suggest fixes."`
 
-	Inspect  inspectCommand  `cmd:"" section:"Files and sending" help:"Show the contents and errors of an EDI file."`
-	Validate validateCommand `cmd:"" section:"Files and sending" help:"Validate EDI files."`
-	Diff     diffCommand     `cmd:"" section:"Files and sending" help:"Compare two EDI files segment by segment."`
-	Ingest   ingestCommand   `cmd:"" section:"Files and sending" help:"Submit files to the gateway over HTTP."`
-	Watch    watchCommand    `cmd:"" section:"Files and sending" help:"Submit files as they appear in a directory."`
-	As2      as2Command      `cmd:"" name:"as2" section:"Files and sending" help:"Send AS2 messages."`
-	AS4      as4Command      `cmd:"" name:"as4" section:"Files and sending" help:"Send AS4 messages."`
+	Inspect  inspectCommand  `cmd:"" section:"Files" help:"Show the contents and errors of an EDI file."`
+	Validate validateCommand `cmd:"" section:"Files" help:"Validate EDI files."`
+	Diff     diffCommand     `cmd:"" section:"Files" help:"Compare two EDI files segment by segment."`
+	Ingest   ingestCommand   `cmd:"" section:"Files" help:"Submit files to the gateway over HTTP."`
 
-	Partners partnersCommand `cmd:"" section:"Partners and access" help:"Manage trading partners."`
-	Sources  sourcesCommand  `cmd:"" section:"Partners and access" help:"Manage Kafka, RabbitMQ and SFTP sources."`
-	Keys     keysCommand     `cmd:"" section:"Partners and access" help:"Manage private keys and their certificates."`
-	Import   importCommand   `cmd:"" section:"Partners and access" help:"Import deduplication keys from a previous gateway."`
-	Users    usersCommand    `cmd:"" section:"Partners and access" help:"Manage users and roles."`
-	Tokens   tokensCommand   `cmd:"" section:"Partners and access" help:"Manage API tokens."`
-	Audit    auditCommand    `cmd:"" section:"Partners and access" help:"Read the audit log."`
+	Messages  messagesCommand  `cmd:"" section:"Received messages" help:"Search messages; handle dead letters, gaps and imports."`
+	Documents documentsCommand `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
+	Drift     driftCommand     `cmd:"" section:"Received messages" help:"Review messages that reuse an ID with different content."`
 
-	Messages    messagesCommand    `cmd:"" section:"Received messages" help:"Search and re-evaluate received messages."`
-	Documents   documentsCommand   `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
-	Drift       driftCommand       `cmd:"" section:"Received messages" help:"Review messages that reuse an ID with different content."`
-	Deadletters deadlettersCommand `cmd:"" section:"Received messages" help:"Replay or discard messages that could not be processed."`
-	Gaps        gapsCommand        `cmd:"" section:"Received messages" help:"Review missing control references."`
-	Evidence    evidenceCommand    `cmd:"" section:"Received messages" help:"Export the verifiable record of a message as a zip file."`
+	Partners      partnersCommand      `cmd:"" section:"Connections" help:"Manage trading partners."`
+	Keys          keysCommand          `cmd:"" section:"Connections" help:"Manage private keys and their certificates."`
+	Sources       sourcesCommand       `cmd:"" section:"Connections" help:"Receive from Kafka, RabbitMQ, SFTP and folders."`
+	Subscriptions subscriptionsCommand `cmd:"" section:"Connections" help:"Deliver events by webhook, broker, folder or email."`
+	Outbound      outboundCommand      `cmd:"" section:"Connections" help:"Control outbound delivery, acknowledgements and events."`
 
-	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend acknowledgements such as CONTRL and 997."`
-	Events           eventsCommand           `cmd:"" section:"Outbound delivery" help:"Read the event feed."`
-	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka, RabbitMQ and email subscriptions."`
-	Effects          effectsCommand          `cmd:"" section:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
-	Outgoing         outgoingCommand         `cmd:"" section:"Outbound delivery" help:"Hold or resume all outbound delivery."`
+	Access    accessCommand    `cmd:"" section:"Administration" help:"Manage users and API tokens; read the audit log."`
+	Retention retentionCommand `cmd:"" section:"Administration" help:"Manage retention, purges and legal holds."`
+	Database  databaseCommand  `cmd:"" section:"Administration" help:"Migrate, back up and restore the database."`
+	System    systemCommand    `cmd:"" introspects:"" section:"Administration" help:"Check health and settings; set up shell completion."`
 
-	Migrate   migrateCommand   `cmd:"" section:"Database" help:"Upgrade the schema or the embedded PostgreSQL."`
-	Retention retentionCommand `cmd:"" section:"Database" help:"Manage retention, purges and legal holds."`
-	Backup    backupCommand    `cmd:"" section:"Database" help:"Back up the embedded PostgreSQL."`
-	Restore   restoreCommand   `cmd:"" section:"Database" help:"Restore the embedded PostgreSQL from a backup."`
-	Recover   recoverCommand   `cmd:"" section:"Database" help:"Find acknowledged messages that were lost in a restore."`
+	// The top-level help lists these two as --help and --version.
+	Help    helpCommand    `cmd:"" introspects:"" help:"Show help for a command, like --help."`
+	Version versionCommand `cmd:"" help:"Print the version, like --version."`
+}
 
-	Completion completionCommand `cmd:"" introspects:"" section:"Other" help:"Print a shell completion script."`
-	Help       helpCommand       `cmd:"" introspects:"" section:"Other" help:"Show help for a command."`
-	Version    versionCommand    `cmd:"" section:"Other" help:"Print the version."`
+type accessCommand struct {
+	Users  usersCommand  `cmd:"" help:"Manage users and roles."`
+	Tokens tokensCommand `cmd:"" help:"Manage API tokens."`
+	Audit  auditCommand  `cmd:"" help:"Read the audit log."`
+}
+
+type databaseCommand struct {
+	Migrate  migrateCommand  `cmd:"" help:"Upgrade the schema or the embedded PostgreSQL."`
+	Backup   backupCommand   `cmd:"" help:"Back up the embedded PostgreSQL."`
+	Restore  restoreCommand  `cmd:"" help:"Restore the embedded PostgreSQL from a backup."`
+	Recovery recoveryCommand `cmd:"" help:"Find acknowledged messages that were lost in a restore."`
+}
+
+type systemCommand struct {
+	Health     healthCommand     `cmd:"" help:"Check the health of the local gateway."`
+	Config     configCommand     `cmd:"" help:"Show or check the settings."`
+	Completion completionCommand `cmd:"" help:"Print a shell completion script."`
 }
 
 // parser builds the command-line parser. If only names a command, the other commands may be omitted, because building
@@ -79,9 +82,11 @@ func (a *app) parser(settings *settings, only string) (*kong.Kong, error) {
 		kong.Resolvers(settings),
 		kong.ValueFormatter(helpOf),
 		kong.Help(printHelp),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true, Summary: true, WrapUpperBound: 100}),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, Summary: true, FlagsLast: true, WrapUpperBound: 100}),
 		kong.PostBuild(func(k *kong.Kong) error {
 			help = detachHelp(k.Model)
+			groupGlobalFlags(k.Model)
+			acceptFormerFlags(k.Model.Node)
 			return attachDetails(k.Model, len(omitted) > 0)
 		}),
 	)

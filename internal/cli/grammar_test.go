@@ -15,7 +15,7 @@ func TestOmittingOtherCommandsChangesNoOutput(t *testing.T) {
 	}
 	for _, args := range [][]string{
 		{"partners"}, {"partners", "--help"}, {"partners", "aply"}, {"partners", "apply", "--help"},
-		{"as2", "send", "--help"}, {"validate"}, {"validate", "--listen", "x"}, {"version"}, {"version", "serve"},
+		{"outbound", "as2", "send", "--help"}, {"validate"}, {"validate", "--listen", "x"}, {"version"}, {"version", "serve"},
 	} {
 		if len(commandsOmittedFor(args[0])) == 0 {
 			t.Errorf("%v: no command is omitted", args)

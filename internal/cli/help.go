@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -48,12 +49,29 @@ func findCommand(node *kong.Node, path []string) (*kong.Node, error) {
 			continue
 		}
 		unknown := strings.TrimSpace(node.Path() + " " + name)
-		if near := partners.Nearest(name, names); near != "" {
-			return nil, usage.Errorf("unknown command %q; did you mean %q?", unknown, strings.TrimSpace(node.Path()+" "+near))
+		if near := nearestCommand(node, name, names); near != "" {
+			return nil, usage.Errorf("unknown command %q; did you mean %q?", unknown, near)
 		}
 		return nil, usage.Errorf("unknown command %q; see %s --help", unknown, node.FullPath())
 	}
 	return node, nil
+}
+
+// nearestCommand returns the current path of the command that name is a misspelling of, or "". It considers the
+// subcommands of node, and then former names.
+func nearestCommand(node *kong.Node, name string, subcommands []string) string {
+	if near := partners.Nearest(name, subcommands); near != "" {
+		return strings.TrimSpace(node.Path() + " " + near)
+	}
+	return formerNames[partners.Nearest(strings.TrimSpace(node.Path()+" "+name), slices.Sorted(maps.Keys(formerNames)))]
+}
+
+// groupGlobalFlags gives the global flags their own heading, which kong prints after a command's own flags.
+func groupGlobalFlags(model *kong.Application) {
+	global := &kong.Group{Key: "global", Title: "Global flags:"}
+	for _, f := range model.Flags {
+		f.Group = global
+	}
 }
 
 type helpCommand struct {
@@ -62,7 +80,7 @@ type helpCommand struct {
 
 // Run prints the same text as the command's --help flag.
 func (c *helpCommand) Run(a *app) error {
-	if _, err := findCommand(a.parsed.Model.Node, c.Command); err != nil {
+	if _, err := findCommand(a.parsed.Model.Node, withCurrentNames(c.Command)); err != nil {
 		return err
 	}
 	return a.run(append(slices.Clone(c.Command), "--help"))
@@ -77,17 +95,20 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	fmt.Fprintf(&b, "Usage: edigw [COMMAND] [flags]\n\n%s\n", ctx.Model.Help)
 	group := ""
 	for _, command := range ctx.Model.Children {
+		if !command.Tag.Has("section") {
+			continue
+		}
 		if command.Tag.Get("section") != group {
 			group = command.Tag.Get("section")
 			fmt.Fprintf(&b, "\n%s:\n", group)
 		}
-		fmt.Fprintf(&b, "  %-18s%s\n", command.Name, command.Help)
+		fmt.Fprintf(&b, "  %-15s%s\n", command.Name, command.Help)
 	}
 	b.WriteString(`
 Global flags: --config FILE, --data-dir DIR, --tables PATH, --version, --help.
 Flags override environment variables, which override the configuration file.
 Exit codes: 0 success, 1 failure, 2 usage error, 3 findings, 5 partial success.
-Run "edigw help COMMAND" for the subcommands and flags of a command.
+Run "edigw COMMAND --help" for the subcommands and flags of a command.
 `)
 	_, err := io.WriteString(ctx.Stdout, b.String())
 	return err

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -17,10 +18,27 @@ func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 			t.Errorf("line is wider than 80 columns: %s", line)
 		}
 	}
+	listed := regexp.MustCompile(`(?m)^  [a-z]`).FindAllString(r.out, -1)
+	if len(listed) > 20 {
+		t.Errorf("%d commands are listed, want at most 20", len(listed))
+	}
 	for _, leaf := range leaves(t) {
 		command := topLevel(leaf)
+		if strings.Contains(r.out, " --"+command.Name) { // help and version
+			continue
+		}
 		if !strings.Contains(r.out, "\n  "+command.Name+" ") || strings.Count(r.out, "\n"+command.Tag.Get("section")+":\n") != 1 {
 			t.Errorf("%s is not listed under exactly one heading", command.Name)
+		}
+	}
+}
+
+func TestHelpShowsGlobalFlagsLast(t *testing.T) {
+	t.Parallel()
+	for command, own := range map[string]string{"drift list": "--severity=", "serve": "--stop-timeout=", "outbound": "outbound pause"} {
+		out := edigw(t, "", nil, append(strings.Fields(command), "--help")...).out
+		if i := strings.Index(out, own); i < 0 || i > strings.Index(out, "--config=") {
+			t.Errorf("%s: %s does not precede the global flags:\n%s", command, own, out)
 		}
 	}
 }

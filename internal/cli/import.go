@@ -12,13 +12,13 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// importCommand imports the keys that a previous gateway has processed.
-type importCommand struct {
-	Keys importKeys `cmd:"" help:"Import message IDs, control references and document numbers from a previous gateway, so that resends are not processed again."`
-	List importList `cmd:"" help:"List imports, newest first."`
+// importsCommand imports the deduplication keys that a previous gateway has processed.
+type importsCommand struct {
+	Start importsRun  `cmd:"" name:"run" help:"Import message IDs, control references and document numbers from a previous gateway, so that resends are not processed again."`
+	List  importsList `cmd:"" help:"List imports, newest first."`
 }
 
-type importKeys struct {
+type importsRun struct {
 	File   string `arg:"" help:"CSV file with a header row, or - for standard input."`
 	DryRun bool   `name:"dry-run" help:"Validate the rows without importing them."`
 	Again  bool   `help:"Process the file even if it has already been imported, for example after correcting partner settings."`
@@ -41,7 +41,7 @@ type importState struct {
 }
 
 // Run reads the file twice: first for the digest that identifies the import, then to send the remaining rows.
-func (c *importKeys) Run(a *app) (err error) {
+func (c *importsRun) Run(a *app) (err error) {
 	p, closeSource, err := a.source(c.File)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (c *importKeys) Run(a *app) (err error) {
 	return err
 }
 
-func (c *importKeys) print(a *app, im importState) error {
+func (c *importsRun) print(a *app, im importState) error {
 	did, note := "added", ""
 	if c.DryRun {
 		did, note = "would be added", ": nothing was imported"
@@ -112,14 +112,14 @@ func (c *importKeys) print(a *app, im importState) error {
 	return nil
 }
 
-type importList struct {
+type importsList struct {
 	Person string `placeholder:"NAME" help:"Show only imports started by this user."`
 	State  string `placeholder:"WORD" help:"Filter by state: unfinished or finished."`
 	SHA256 string `name:"file-sha256" placeholder:"DIGEST" help:"Show only imports of the file with this SHA-256 digest."`
 	listing
 }
 
-func (c *importList) Run(a *app) error {
+func (c *importsList) Run(a *app) error {
 	return list(a, c.listing, "/imports", c.filters("person", c.Person, "state", c.State, "file_sha256", c.SHA256), []string{"STARTED", "FILE", "BY", "STATE", "ROWS", "ADDED", "KNOWN", "DIFFERS", "EXPIRED", "FAULTY", "IMPORT"}, func(im importState) []string {
 		state := "unfinished"
 		if im.Finished != nil {

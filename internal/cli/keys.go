@@ -25,16 +25,16 @@ import (
 type keysCommand struct {
 	Create keysCreate `cmd:"" help:"Create a private key with a self-signed certificate."`
 	Import keysImport `cmd:"" help:"Import a private key and its certificate from PEM or PKCS#12."`
-	Rotate keysRotate `cmd:"" help:"Create a new key to replace an existing key."`
+	Rotate keysRotate `cmd:"" help:"Create a private key to replace an existing one."`
 
-	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a key is used for signing."`
+	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a private key is used for signing."`
 
-	Retire  keysRetire  `cmd:"" help:"Retire a key permanently."`
-	Request keysRequest `cmd:"" help:"Print a certificate signing request for a key."`
-	Certify keysCertify `cmd:"" help:"Add a CA-issued certificate to a key."`
-	Show    keysShow    `cmd:"" help:"Print a key's certificate chain in PEM format."`
-	List    keysList    `cmd:"" help:"List all keys, including retired ones."`
-	Reseal  keysReseal  `cmd:"" help:"Re-encrypt all keys with the current master key."`
+	Retire  keysRetire  `cmd:"" help:"Retire a private key permanently."`
+	Request keysRequest `cmd:"" help:"Print a certificate signing request for a private key."`
+	Certify keysCertify `cmd:"" help:"Add a CA-issued certificate to a private key."`
+	Show    keysShow    `cmd:"" help:"Print a private key's certificate chain in PEM format."`
+	List    keysList    `cmd:"" help:"List all private keys, including retired ones."`
+	Reseal  keysReseal  `cmd:"" help:"Re-encrypt all private keys with the current master key."`
 }
 
 // keyFlags select the database and the master key.
@@ -46,7 +46,7 @@ type keyFlags struct {
 // keyRef names a key.
 type keyRef struct {
 	Organisation string `arg:"" help:"Organisation ID."`
-	Label        string `arg:"" help:"Key label."`
+	Label        string `arg:"" help:"Label of the private key."`
 }
 
 // with opens the key store and calls do.

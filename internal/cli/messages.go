@@ -24,14 +24,19 @@ type messagesCommand struct {
 	Status     messagesStatus     `cmd:"" help:"Show the state of a message's receipt, functional acknowledgement and ERP delivery."`
 	Failures   messagesFailures   `cmd:"" help:"List rejections, failing connections and unknown senders, with causes and remedies."`
 	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Validate rejected messages again with the current settings."`
+	Evidence   evidenceCommand    `cmd:"" help:"Export the verifiable record of a message as a zip file."`
+
+	Deadletters deadlettersCommand `cmd:"" help:"Replay or discard messages that could not be processed."`
+	Gaps        gapsCommand        `cmd:"" help:"Review missing control references."`
+	Imports     importsCommand     `cmd:"" help:"Import deduplication keys from a previous gateway."`
 }
 
 type messagesList struct {
 	Partner   string    `placeholder:"ID" help:"Filter by partner."`
-	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by interchange key or transport message ID."`
+	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by deduplication key or transport message ID."`
 	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, kafka, rabbitmq, sftp, or worker for deferred processing."`
 	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
-	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined, received or dead."`
+	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined (held), received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
 	Reference string    `placeholder:"TEXT" help:"Filter by document or order number, SSCC, batch number, file name, alert ID, transport ID or control reference."`
 	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by the payload's SHA-256 digest (64 hex digits)."`

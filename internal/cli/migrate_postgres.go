@@ -47,7 +47,7 @@ func (c *migratePostgres) Run(a *app) error {
 		_, err = fmt.Fprintf(a.stdout, "Upgraded from PostgreSQL %d to %d. The old cluster is kept in %s; delete it "+
 			"after you have verified that the gateway works.\n", moved.From, moved.To, moved.Kept)
 		if err == nil && !leaves {
-			_, err = fmt.Fprintln(a.stdout, "Outbound delivery is still held; see `edigw outgoing show`.")
+			_, err = fmt.Fprintln(a.stdout, "Outbound delivery is still paused; see `edigw outbound show`.")
 		}
 	}
 	return err

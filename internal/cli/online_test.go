@@ -309,9 +309,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.do("tokens", "create", "--role", "viewer", "--person", "otto"); r.code != exitFailed || !strings.Contains(r.stderr, "otto is disabled") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.must(nil, "users", "list"); !strings.Contains(r.out, "otto    viewer    0") {
-			t.Errorf("%s", r.out)
-		}
+		requireLineWith(t, g.must(nil, "users", "list").out, "otto", "viewer", "0")
 		g.must(nil, "users", "enable", "otto")
 		if r := g.do(append([]string{"messages", "list"}, approver...)...); r.code != exitFailed {
 			t.Errorf("a token from before holds again: exit %d", r.code)

@@ -30,10 +30,10 @@ type partnersCommand struct {
 	History partnersHistory `cmd:"" help:"List the revisions of a partner's configuration."`
 	Restore partnersRestore `cmd:"" help:"Restore an earlier revision of a partner's configuration."`
 
-	Sheet partnersSheet `cmd:"" help:"Print the connection details to send to a partner."`
+	Sheet partnersSheet `cmd:"" help:"Print the connection sheet to send to a partner."`
 	Test  partnersTest  `cmd:"" help:"Test a partner's file or certificate without storing anything."`
 
-	Habits partnersHabits `cmd:"" help:"Show a partner's usual traffic pattern and suggest settings."`
+	Baseline partnersBaseline `cmd:"" help:"Show a partner's traffic baseline and suggest settings."`
 
 	List  partnersList  `cmd:"" help:"List partners."`
 	Show  partnersShow  `cmd:"" help:"Show a partner's settings and tokens."`

@@ -13,18 +13,18 @@ import (
 	"github.com/edigw/edigw/node"
 )
 
-type recoverCommand struct {
-	Report recoverReport `cmd:"" help:"List acknowledged messages that are missing after a restore."`
+type recoveryCommand struct {
+	Show recoveryShow `cmd:"" help:"List acknowledged messages that are missing after a restore."`
 }
 
-type recoverReport struct {
+type recoveryShow struct {
 	Since  string `placeholder:"TIME" help:"Check messages acknowledged since this time, such as 2026-11-28T09:14:00Z (default: the restore point)."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
 // Run prints the report. A missing message is a finding.
-func (c *recoverReport) Run(a *app) error {
+func (c *recoveryShow) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err

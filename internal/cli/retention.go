@@ -20,11 +20,9 @@ type retentionCommand struct {
 	Purge        retentionPurge        `cmd:"" help:"Purge expired data now."`
 	Pause        retentionPause        `cmd:"" help:"Pause purging."`
 	Resume       retentionResume       `cmd:"" help:"Resume purging."`
-	Hold         retentionHold         `cmd:"" help:"Place a legal hold on a message."`
-	Release      retentionRelease      `cmd:"" help:"Release a legal hold."`
-	Holds        retentionHolds        `cmd:"" help:"List legal holds."`
 	Show         retentionShow         `cmd:"" help:"Show a partner's retention periods."`
 	ConfirmClock retentionConfirmClock `cmd:"" help:"Confirm that the database clock is correct after a jump."`
+	Holds        holdsCommand          `cmd:"" help:"Manage legal holds."`
 }
 
 // purgeStatus is the response of GET /retention/status.

@@ -14,25 +14,31 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-type retentionHold struct {
+type holdsCommand struct {
+	List    holdsList    `cmd:"" default:"withargs" help:"List legal holds (the default subcommand)."`
+	Add     holdsAdd     `cmd:"" help:"Place a legal hold on a message."`
+	Release holdsRelease `cmd:"" help:"Release a legal hold."`
+}
+
+type holdsAdd struct {
 	Partner   string `arg:"" help:"Partner ID."`
 	MessageID string `arg:"" name:"message-id" help:"Message ID, as shown by \"messages list\"."`
 	Reason    string `required:"" placeholder:"TEXT" help:"Reason, shown with the hold and recorded in the audit log."`
 	connection
 }
 
-func (c *retentionHold) Run(a *app) error {
+func (c *holdsAdd) Run(a *app) error {
 	return changeHold(a, c.connection, "/retention/holds", c.Partner, c.MessageID, c.Reason)
 }
 
-type retentionRelease struct {
+type holdsRelease struct {
 	Partner   string `arg:"" help:"Partner ID."`
 	MessageID string `arg:"" name:"message-id" help:"Message ID."`
 	Reason    string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 	connection
 }
 
-func (c *retentionRelease) Run(a *app) error {
+func (c *holdsRelease) Run(a *app) error {
 	return changeHold(a, c.connection, "/retention/holds/end", c.Partner, c.MessageID, c.Reason)
 }
 
@@ -63,13 +69,13 @@ func (p *legalHolds) print(a *app) error {
 	return a.table([]string{"PARTNER", "MESSAGE", "SINCE", "BY", "REASON"}, rows)
 }
 
-type retentionHolds struct {
+type holdsList struct {
 	Partner string `placeholder:"ID" help:"Filter by partner."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-func (c *retentionHolds) Run(a *app) error {
+func (c *holdsList) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err

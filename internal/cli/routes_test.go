@@ -133,6 +133,13 @@ var commandOf = map[string]string{
 	"GET /documents/{document_id}/attachments/{attachment}": "documents attachment",
 }
 
+func currentPath(command string) string {
+	if command == "retention holds" {
+		return "retention holds list"
+	}
+	return strings.Join(withCurrentNames(strings.Fields(command)), " ")
+}
+
 func TestEveryRouteHasItsCommand(t *testing.T) {
 	t.Parallel()
 	a := &app{env: lookup(nil), stdout: os.Stdout, stderr: os.Stderr, grammar: &grammar{}}
@@ -152,7 +159,7 @@ func TestEveryRouteHasItsCommand(t *testing.T) {
 		switch {
 		case command == "":
 			t.Errorf("%s has no command; if it is to have none, say why", name)
-		case !strings.HasPrefix(command, "- ") && !slices.Contains(commands, command):
+		case !strings.HasPrefix(command, "- ") && !slices.Contains(commands, currentPath(command)):
 			t.Errorf("%s: there is no command %q", name, command)
 		}
 	}

@@ -28,6 +28,7 @@ type sourcesCommand struct {
 	Delete   sourcesDelete   `cmd:"" help:"Delete a source."`
 	Rejected sourcesRejected `cmd:"" help:"List rejected broker records."`
 	Raw      sourcesRaw      `cmd:"" help:"Print a rejected record as it was received."`
+	Watch    watchCommand    `cmd:"" help:"Submit files as they appear in a local directory."`
 }
 
 type sourcesList struct{ fullListing }

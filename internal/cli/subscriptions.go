@@ -20,18 +20,18 @@ import (
 )
 
 type subscriptionsCommand struct {
-	List    subscriptionsList     `cmd:"" help:"List subscriptions and their progress."`
-	Show    subscriptionsShow     `cmd:"" help:"Show a subscription's progress for each partner."`
-	Apply   subscriptionsApply    `cmd:"" help:"Create or update subscriptions from YAML."`
-	Export  subscriptionsExport   `cmd:"" help:"Export all subscriptions as YAML."`
-	Pause   subscriptionsPause    `cmd:"" help:"Pause a subscription."`
-	Resume  subscriptionsResume   `cmd:"" help:"Resume a subscription."`
-	Aside   subscriptionsSetAside `cmd:"" name:"aside" help:"List events that the target rejected."`
-	Resend  subscriptionsResend   `cmd:"" help:"Resend one event, or all rejected events."`
-	Dismiss subscriptionsDismiss  `cmd:"" help:"Discard a rejected event."`
-	Delete  subscriptionsDelete   `cmd:"" help:"Delete a subscription."`
-	Secret  subscriptionsSecret   `cmd:"" help:"Generate a webhook secret."`
-	Receive subscriptionsReceive  `cmd:"" help:"Run a test receiver that prints webhook events."`
+	List    subscriptionsList    `cmd:"" help:"List subscriptions and their progress."`
+	Show    subscriptionsShow    `cmd:"" help:"Show a subscription's progress for each partner."`
+	Apply   subscriptionsApply   `cmd:"" help:"Create or update subscriptions from YAML."`
+	Export  subscriptionsExport  `cmd:"" help:"Export all subscriptions as YAML."`
+	Pause   subscriptionsPause   `cmd:"" help:"Pause a subscription."`
+	Resume  subscriptionsResume  `cmd:"" help:"Resume a subscription."`
+	Parked  subscriptionsParked  `cmd:"" help:"List parked events, which the destination rejected."`
+	Resend  subscriptionsResend  `cmd:"" help:"Resend one event, or all parked events."`
+	Dismiss subscriptionsDismiss `cmd:"" help:"Discard a parked event."`
+	Delete  subscriptionsDelete  `cmd:"" help:"Delete a subscription."`
+	Secret  subscriptionsSecret  `cmd:"" help:"Generate a webhook secret."`
+	Receive subscriptionsReceive `cmd:"" help:"Run a test receiver that prints webhook events."`
 }
 
 // subscriber is an item of GET /subscriptions.
@@ -61,26 +61,26 @@ func (s *subscriber) at() string {
 }
 
 type subscriptionsList struct {
-	State   string `placeholder:"WORD" help:"Filter by state: active, paused, held or failing."`
+	State   string `placeholder:"WORD" help:"Filter by state: active, paused, held (all outbound delivery is paused) or failing."`
 	Partner string `placeholder:"ID" help:"Show only subscriptions that receive this partner's events."`
 	Type    string `placeholder:"TYPE" help:"Show only subscriptions that receive this event type, such as document.created or document.*."`
 	fullListing
 }
 
 func (c *subscriptionsList) Run(a *app) error {
-	titles := []string{"NAME", "STATE", "SENT", "FAILING", "SET ASIDE", "TYPES", "TO", "REASON"}
+	titles := []string{"NAME", "STATE", "SENT", "FAILING", "PARKED", "TYPES", "DESTINATION", "REASON"}
 	l := c.listing()
 	return list(a, l, "/subscriptions", l.filters("state", c.State, "partner", c.Partner, "type", c.Type), titles,
 		func(s subscriber) []string {
-			sent, failing, aside := int64(0), 0, 0
+			sent, failing, parked := int64(0), 0, 0
 			for _, t := range s.Streams {
 				sent += t.Sent
-				aside += t.SetAside
+				parked += t.SetAside
 				if t.Attempts > 0 {
 					failing++
 				}
 			}
-			return []string{s.Name, s.State, strconv.FormatInt(sent, 10), strconv.Itoa(failing), strconv.Itoa(aside),
+			return []string{s.Name, s.State, strconv.FormatInt(sent, 10), strconv.Itoa(failing), strconv.Itoa(parked),
 				strings.Join(s.Types, ","), s.at(), s.Reason + s.Failure}
 		})
 }
@@ -142,7 +142,7 @@ func (a *app) printSubscription(s *subscriber) error {
 		rows = append(rows, []string{t.Partner, state, strconv.FormatInt(t.Sent, 10), strconv.Itoa(t.SetAside),
 			formatOptionalTime(t.OldestUnsent), formatOptionalTime(t.Next), t.Failure})
 	}
-	return a.table([]string{"PARTNER", "STATE", "SENT", "SET ASIDE", "OLDEST UNSENT", "NEXT TRY", "FAILURE"}, rows)
+	return a.table([]string{"PARTNER", "STATE", "SENT", "PARKED", "OLDEST UNSENT", "NEXT TRY", "FAILURE"}, rows)
 }
 
 // do performs an action and prints the resulting state.
@@ -275,7 +275,7 @@ func (c *subscriptionsResume) Run(a *app) error {
 type subscriptionsResend struct {
 	subscriptionNamed
 	Partner string `arg:"" optional:"" help:"Partner ID (default: all partners)."`
-	Event   string `arg:"" optional:"" help:"ID of the event to resend, even if it was already delivered (default: all events that the target rejected)."`
+	Event   string `arg:"" optional:"" help:"ID of the event to resend, even if it was already delivered (default: all parked events)."`
 }
 
 func (c *subscriptionsResend) Run(a *app) error {
@@ -289,7 +289,7 @@ func (c *subscriptionsResend) Run(a *app) error {
 type subscriptionsDismiss struct {
 	subscriptionNamed
 	Partner string `arg:"" help:"Partner ID."`
-	Event   string `arg:"" help:"Event ID, as shown by \"subscriptions aside\"."`
+	Event   string `arg:"" help:"Event ID, as shown by \"subscriptions parked\"."`
 	Reason  string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 }
 
@@ -308,14 +308,14 @@ func (c *subscriptionsDelete) Run(a *app) error {
 	return err
 }
 
-type subscriptionsSetAside struct {
+type subscriptionsParked struct {
 	Name    string `arg:"" help:"Subscription name."`
 	Partner string `placeholder:"ID" help:"Filter by partner."`
 	listing
 }
 
-// asideEvent is an event that was set aside or is queued for resending.
-type asideEvent struct {
+// parkedEvent is an event that is parked or is queued for resending.
+type parkedEvent struct {
 	Partner  string    `json:"partner"`
 	Event    string    `json:"event_id"`
 	State    string    `json:"state"`
@@ -324,9 +324,9 @@ type asideEvent struct {
 	Since    time.Time `json:"since"`
 }
 
-func (c *subscriptionsSetAside) Run(a *app) error {
+func (c *subscriptionsParked) Run(a *app) error {
 	return list(a, c.listing, "/subscriptions/"+url.PathEscape(c.Name)+"/set-aside", c.filters("partner", c.Partner),
-		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e asideEvent) []string {
+		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e parkedEvent) []string {
 			return []string{formatTime(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event, e.Failure}
 		})
 }

@@ -22,7 +22,7 @@ import (
 type subscriptionsReceive struct {
 	Secret string `arg:"" placeholder:"FILE" help:"File that contains the webhook secret."`
 	Listen string `default:"127.0.0.1:9000" placeholder:"ADDRESS" help:"Listen address."`
-	Answer int    `default:"204" placeholder:"STATUS" help:"HTTP status to return for correctly signed events. Use 503 to cause a retry, or 422 to reject the event so that the gateway sets it aside."`
+	Answer int    `default:"204" placeholder:"STATUS" help:"HTTP status to return for correctly signed events. Use 503 to cause a retry, or 422 to reject the event so that the gateway parks it."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table (one line per event) or json (the full event)."`
 }
 

@@ -148,7 +148,7 @@ func (c *tokensList) Run(a *app) error {
 		LastUsed *time.Time `json:"last_used_at"`
 		Revoked  *time.Time `json:"revoked_at"`
 	}
-	titles := []string{"TOKEN", "PERSON", "ROLE", "LABEL", "CREATED", "LAST USED", "EXPIRES", "REVOKED"}
+	titles := []string{"TOKEN", "USER", "ROLE", "LABEL", "CREATED", "LAST USED", "EXPIRES", "REVOKED"}
 	l := c.listing()
 	return list(a, l, "/tokens", l.filters("person", c.Person, "role", c.Role, "state", c.State), titles, func(t token) []string {
 		revoked := ""
@@ -160,7 +160,7 @@ func (c *tokensList) Run(a *app) error {
 }
 
 type tokensRevoke struct {
-	Token string `arg:"" help:"Token ID, as shown by \"tokens list\"."`
+	Token string `arg:"" help:"Token ID, as shown by \"access tokens list\"."`
 	connection
 }
 

@@ -41,7 +41,7 @@ type usersList struct {
 }
 
 func (c *usersList) Run(a *app) error {
-	titles := []string{"PERSON", "ROLE", "TOKENS", "ADDED", "DISABLED"}
+	titles := []string{"USER", "ROLE", "TOKENS", "ADDED", "DISABLED"}
 	l := c.listing()
 	return list(a, l, "/users", l.filters("role", c.Role, "state", c.State), titles, func(u person) []string {
 		disabled := ""

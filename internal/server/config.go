@@ -38,7 +38,7 @@ type Config struct {
 	ReceiptLogConfig
 	AS2Config
 	OIDCConfig
-	PublicURL  string `setting:"" name:"public-url" placeholder:"URL" help:"External URL of --listen, such as https://edi.example. It is shown to partners in their connection details."`
+	PublicURL  string `setting:"" name:"public-url" placeholder:"URL" help:"External URL of --listen, such as https://edi.example. It is shown to partners in their connection sheet."`
 	ConsoleURL string `setting:"" name:"console-url" placeholder:"URL" help:"External URL of --ops-listen, such as https://edigw.example. It is used for links in emails and for password setup links."`
 
 	DataDir   string                      `kong:"-"` // holds the embedded database, the receipt log and api.json

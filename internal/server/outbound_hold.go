@@ -18,7 +18,7 @@ import (
 
 // OutboundConfig controls outbound delivery at startup.
 type OutboundConfig struct {
-	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\" is run. Use this flag for the first start after restoring a file-level backup, because such a restore may not be detected."`
+	HoldOutgoing bool `setting:"" help:"Pause outbound delivery in all processes until \"edigw outbound resume\" is run. Use this flag for the first start after restoring a file-level backup, because such a restore may not be detected."`
 }
 
 // restoreCheckInterval is how often a running process checks for a restore. The statements that claim outbound work

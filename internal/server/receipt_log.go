@@ -15,7 +15,7 @@ import (
 
 // ReceiptLogConfig limits the receipt log, which records acknowledged messages outside the database.
 type ReceiptLogConfig struct {
-	ReceiptLogDays int   `setting:"" default:"14" placeholder:"N" help:"Number of days to keep the IDs of acknowledged messages in the data directory, for use by \"edigw recover report\". 0 disables the receipt log."`
+	ReceiptLogDays int   `setting:"" default:"14" placeholder:"N" help:"Number of days to keep the IDs of acknowledged messages in the data directory, for use by \"edigw database recovery show\". 0 disables the receipt log."`
 	ReceiptLogCap  int64 `setting:"" default:"1073741824" placeholder:"BYTES" help:"Maximum size of the receipt log. The oldest entries are deleted first."`
 }
 

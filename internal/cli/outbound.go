@@ -14,10 +14,16 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-type outgoingCommand struct {
-	Show    outgoingShow    `cmd:"" help:"Show whether outbound delivery is held and what is queued."`
-	Hold    outgoingHold    `cmd:"" help:"Hold all outbound delivery."`
-	Confirm outgoingConfirm `cmd:"" help:"Resume outbound delivery."`
+type outboundCommand struct {
+	Show   outboundShow   `cmd:"" help:"Show whether outbound delivery is paused and what is queued."`
+	Pause  outboundPause  `cmd:"" help:"Pause all outbound delivery."`
+	Resume outboundResume `cmd:"" help:"Resume outbound delivery."`
+
+	Tasks            tasksCommand            `cmd:"" help:"List and resolve outbound tasks."`
+	Acknowledgements acknowledgementsCommand `cmd:"" help:"List and resend acknowledgements such as CONTRL and 997."`
+	Events           eventsCommand           `cmd:"" help:"Read the event feed."`
+	AS2              as2Command              `cmd:"" name:"as2" help:"Send AS2 messages."`
+	AS4              as4Command              `cmd:"" name:"as4" help:"Send AS4 messages."`
 }
 
 // outboundState is the response of GET /outgoing.
@@ -26,27 +32,27 @@ type outboundState struct {
 	Waiting []outbox.Waiting `json:"waiting"`
 }
 
-// print prints the state, and the queue under the heading would.
-func (o *outboundState) print(a *app, would string) error {
+// print prints the state, and the queue under the given heading.
+func (o *outboundState) print(a *app, heading string) error {
 	text := "Outbound delivery is enabled.\n"
 	if o.Held {
-		text = "Outbound delivery is held"
+		text = "Outbound delivery is paused"
 		if o.Since != nil {
 			text += " since " + formatTime(*o.Since)
 		}
 		text += " by " + cmp.Or(o.By, "the gateway") + ": " + display.Printable(o.Reason) + ".\n"
 	}
 	if len(o.Waiting) == 0 {
-		would = "Nothing is queued.\n"
+		heading = "Nothing is queued.\n"
 	}
-	if _, err := fmt.Fprint(a.stdout, text, would); err != nil || len(o.Waiting) == 0 {
+	if _, err := fmt.Fprint(a.stdout, text, heading); err != nil || len(o.Waiting) == 0 {
 		return err
 	}
 	var rows [][]string
 	for _, w := range o.Waiting {
 		to, state, count := "subscription "+w.Subscription, "", strconv.Itoa(w.Count)
 		if w.Subscription == "" {
-			to = "target " + w.Target
+			to = "destination " + w.Target
 		}
 		if w.Paused {
 			state = "remains paused"
@@ -59,12 +65,12 @@ func (o *outboundState) print(a *app, would string) error {
 	return a.table([]string{"TO", "WAITING", "OLDEST", ""}, rows)
 }
 
-type outgoingShow struct {
+type outboundShow struct {
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-func (c *outgoingShow) Run(a *app) error {
+func (c *outboundShow) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
@@ -80,12 +86,12 @@ func (c *outgoingShow) Run(a *app) error {
 	return o.print(a, "Queued:\n")
 }
 
-type outgoingHold struct {
-	Reason string `required:"" placeholder:"TEXT" help:"Reason for the hold. It is shown by \"outgoing show\" and recorded in the audit log."`
+type outboundPause struct {
+	Reason string `required:"" placeholder:"TEXT" help:"Reason for the pause. It is shown by \"outbound show\" and recorded in the audit log."`
 	connection
 }
 
-func (c *outgoingHold) Run(a *app) error {
+func (c *outboundPause) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
@@ -97,12 +103,12 @@ func (c *outgoingHold) Run(a *app) error {
 	return o.print(a, "Queued:\n")
 }
 
-type outgoingConfirm struct {
+type outboundResume struct {
 	Note string `required:"" placeholder:"TEXT" help:"Note explaining why it is safe to resume outbound delivery from this database. The note is recorded in the audit log."`
 	connection
 }
 
-func (c *outgoingConfirm) Run(a *app) error {
+func (c *outboundResume) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
@@ -114,15 +120,15 @@ func (c *outgoingConfirm) Run(a *app) error {
 	return o.print(a, "Now being delivered:\n")
 }
 
-// outgoing checks that outbound delivery is not held, and returns the result.
+// outgoing checks that outbound delivery is not paused, and returns the result.
 func (d *doctor) outgoing(ctx context.Context, pool *pgxpool.Pool) (may bool) {
 	h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
 	switch {
 	case err != nil:
 		d.fail("outgoing", "try again", "%v", err)
 	case h.Held:
-		d.fail("outgoing", "review the queue with `edigw outgoing show`, then run `edigw outgoing confirm`",
-			"outbound delivery is held: %s", h.Reason)
+		d.fail("outgoing", "review the queue with `edigw outbound show`, then run `edigw outbound resume`",
+			"outbound delivery is paused: %s", h.Reason)
 	default:
 		d.pass("outgoing", "outbound delivery is enabled")
 		return true

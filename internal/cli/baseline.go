@@ -12,14 +12,14 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-type partnersHabits struct {
+type partnersBaseline struct {
 	Partner string `arg:"" help:"Partner ID."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
 // Run prints the partner's traffic baseline, followed by warnings and advice.
-func (c *partnersHabits) Run(a *app) error {
+func (c *partnersBaseline) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
@@ -32,7 +32,7 @@ func (c *partnersHabits) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}
-	if err := a.table([]string{"MEASURE", "OBSERVED"}, habitRows(&r)); err != nil {
+	if err := a.table([]string{"MEASURE", "OBSERVED"}, baselineRows(&r)); err != nil {
 		return err
 	}
 	if len(r.Series) > 0 {
@@ -61,7 +61,7 @@ func (c *partnersHabits) Run(a *app) error {
 	return nil
 }
 
-func habitRows(r *habits.Report) [][]string {
+func baselineRows(r *habits.Report) [][]string {
 	repeats := func(x habits.RepeatsReport) string {
 		if x.Count == 0 {
 			return "none"
@@ -129,7 +129,7 @@ func (c *gapsList) Run(a *app) error {
 
 type gapsDismiss struct {
 	Partner string `arg:"" help:"Partner ID."`
-	Gap     string `arg:"" help:"Gap ID, as shown by \"gaps list\"."`
+	Gap     string `arg:"" help:"Gap ID, as shown by \"messages gaps list\"."`
 	Reason  string `required:"" placeholder:"TEXT" help:"Why the control references are missing. The reason is recorded with the gap and in the audit log."`
 	connection
 }

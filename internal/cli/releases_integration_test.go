@@ -1,0 +1,147 @@
+//go:build integration
+
+package cli
+
+import (
+	"io"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+var (
+	helpFlag     = regexp.MustCompile(`(?m)^ {2}(?:(-[a-z]), | {4})(--(\[no-\])?([a-z0-9-]+))(=)?`)
+	helpVariable = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
+)
+
+// The test finds the commands of each release by shell completion, and their arguments and flags in their help.
+func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
+	t.Parallel()
+	for _, release := range testkit.Releases {
+		t.Run(release[:7], func(t *testing.T) {
+			t.Parallel()
+			binary := testkit.ReleaseBinary(t, release)
+			run := func(args ...string) string {
+				out, err := exec.CommandContext(t.Context(), binary, args...).Output()
+				if err != nil {
+					t.Fatalf("%v: %v", args, err)
+				}
+				return string(out)
+			}
+			commands, flags := 0, 0
+			var visit func(path []string)
+			visit = func(path []string) {
+				children := strings.Fields(run(slices.Concat([]string{"completion", "words", "--"}, path, []string{""})...))
+				for _, child := range children {
+					visit(append(slices.Clone(path), child))
+				}
+				if len(children) == 0 {
+					commands++
+					flags += checkReleasedCommand(t, path, run(append(slices.Clone(path), "--help")...))
+				}
+			}
+			visit(nil)
+			if t.Logf("%d commands, %d flags", commands, flags); commands < 90 || flags < 5*commands {
+				t.Error("too few were found: the format of the help has changed")
+			}
+		})
+	}
+}
+
+// checkReleasedCommand parses a released command twice: with only what its usage line requires, and with all its
+// arguments and flags. It returns the number of flags.
+func checkReleasedCommand(t *testing.T, path []string, help string) int {
+	t.Helper()
+	a := &app{env: lookup(nil), stdout: io.Discard, stderr: io.Discard, grammar: &grammar{}}
+	path = withCurrentNames(path)
+	parser, err := a.parser(&settings{env: a.env}, path[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	command, err := findCommand(parser.Model.Node, path)
+	if err != nil {
+		t.Error(err)
+		return 0
+	}
+	if command.DefaultCmd != nil {
+		command = command.DefaultCmd
+	}
+	withValue := func(name string) string {
+		for _, f := range slices.Concat(command.AllFlags(false)...) {
+			if f.Name == name || slices.Contains(f.Aliases, name) {
+				return sampleValue(f.Value)
+			}
+		}
+		return "x"
+	}
+
+	var required, arguments, flags []string
+	usage, _, _ := strings.Cut(help, "\n")
+	for _, word := range strings.Fields(usage) {
+		if name, _, isFlag := strings.Cut(word, "="); isFlag {
+			required = append(required, name+"="+withValue(name[2:]))
+		} else if strings.Contains(word, "<") {
+			value := "surplus"
+			if len(arguments) < len(command.Positional) {
+				value = sampleValue(command.Positional[len(arguments)])
+			}
+			if arguments = append(arguments, value); word[0] == '<' {
+				required = append(required, value)
+			}
+		}
+	}
+	if _, err := parser.Parse(slices.Concat(path, required)); err != nil {
+		t.Errorf("%v %v: %v", path, required, err)
+	}
+
+	found := helpFlag.FindAllStringSubmatch(help, -1)
+	for _, m := range found {
+		short, negatable, name, takesValue := m[1], m[3] != "", m[4], m[5] != ""
+		spellings := []string{"--" + name}
+		if short != "" {
+			spellings = append(spellings, short)
+		}
+		if negatable {
+			spellings = append(spellings, "--no-"+name)
+		}
+		for _, spelling := range spellings {
+			if flags = append(flags, spelling); takesValue {
+				flags = append(flags, withValue(name))
+			}
+		}
+	}
+	// Trace, unlike Parse, does not act on --help and accepts flags that exclude each other.
+	traced, err := kong.Trace(parser, slices.Concat(path, flags, arguments))
+	if err != nil || traced.Error != nil {
+		t.Errorf("%v %v %v: %v, %v", path, flags, arguments, err, traced.Error)
+	}
+
+	current := edigw(t, "", nil, append(strings.Fields(command.Path()), "--help")...).out
+	for _, variable := range helpVariable.FindAllString(help, -1) {
+		if !slices.Contains(helpVariable.FindAllString(current, -1), variable) {
+			t.Errorf("%v no longer reads %s", path, variable)
+		}
+	}
+	return len(found)
+}
+
+// sampleValue returns a valid value for a flag or argument.
+func sampleValue(v *kong.Value) string {
+	if v.Enum != "" {
+		return v.EnumSlice()[0]
+	}
+	switch v.Target.Interface().(type) {
+	case time.Duration:
+		return "1s"
+	case time.Time:
+		return "2026-11-28T09:14:00Z"
+	}
+	return "1"
+}
