@@ -2,6 +2,7 @@ package structure
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/edigw/edigw/edi"
@@ -32,11 +33,28 @@ type frame struct {
 
 var checks = sync.Pool{New: func() any { return new(check) }}
 
-// run checks all segments between header and trailer.
-func (c *check) run() []*edi.Error {
+// content returns the range of the segments that the message table describes. It excludes the header and trailer, and
+// the security groups that EDIFACT syntax version 4 allows next to them (ISO 9735-5).
+func (m *message) content(ic *edi.Interchange, b *edi.Body) (from, to int) {
+	from, to = 1, b.Len()-1
+	if ic.SyntaxVersion != "4" || !b.Segments[from].Is("USH") || m.tags[tagOf(b.Segments[from].RawTag())] {
+		return from, to
+	}
+	for from < to && slices.Contains([]string{"USH", "USA", "USC", "USR"}, b.Segments[from].Tag()) {
+		from++
+	}
+	for at := to - 1; at >= from && (b.Segments[at].Is("UST") || b.Segments[at].Is("USR")); at-- {
+		if b.Segments[at].Is("UST") {
+			to = at
+		}
+	}
+	return from, to
+}
+
+// run checks the segments from one index up to another.
+func (c *check) run(from, to int) []*edi.Error {
 	c.stack = append(c.stack[:0], frame{g: &c.m.root, under: -1})
-	n := c.body.Len()
-	for c.at = 1; c.at < n-1 && len(c.found) < MaxFindings; c.at++ {
+	for c.at = from; c.at < to && len(c.found) < MaxFindings; c.at++ {
 		s := &c.body.Segments[c.at]
 		t := tagOf(s.RawTag())
 		table, ok := c.step(t)

@@ -158,3 +158,26 @@ element 1 an2
 		}
 	}
 }
+
+func TestSecurityGroupsOfSyntaxVersion4(t *testing.T) {
+	const (
+		head    = "UNH+1+INVOIC:D:96A:UN'"
+		headers = "USH+1+1'USA+1:::16'USC+1'USA+6'USR+1:A'USH+1+2'"
+		content = "BGM+380+1+9'DTM+137:20260102:102'UNS+S'MOA+77:10'"
+		tail    = "UST+2+2'UST+1+7'USR+1:B'UNT+9+1'"
+	)
+	for _, c := range []struct {
+		name, version, text string
+		findings            int
+	}{
+		{"around the content", "4", head + headers + content + tail, 0},
+		{"in version 3", "3", head + headers + content + tail, 9},
+		{"inside the content", "4", head + headers + content + "USA+1'MOA+79:1'" + tail, 1},
+	} {
+		_, mt, d := typed("INVOIC D 96A")
+		ic := &edi.Interchange{Syntax: "edifact", SyntaxVersion: c.version, Messages: []edi.Message{{Type: mt}}}
+		if got := builtInTables(t).Check(ic, 0, edi.NewBody([]byte(c.text), 0, 1, d, nil), edi.SeverityError, ""); len(got) != c.findings {
+			t.Errorf("%s: got %v, want %d findings", c.name, got, c.findings)
+		}
+	}
+}

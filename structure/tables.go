@@ -115,18 +115,18 @@ func (t *Tables) message(syntax string, m *edi.MessageType, guide string) *messa
 // ordered by their position in the message. If guide is not empty, it overrides the message's association code. If
 // there is no table for the message type, Check returns no findings.
 func (t *Tables) Check(ic *edi.Interchange, i int, b *edi.Body, severity edi.Severity, guide string) []*edi.Error {
-	return t.message(ic.Syntax, ic.Messages[i].Type, guide).check(b, severity)
+	return t.message(ic.Syntax, ic.Messages[i].Type, guide).check(ic, b, severity)
 }
 
 // check is Check for a message of this type.
-func (m *message) check(b *edi.Body, severity edi.Severity) []*edi.Error {
+func (m *message) check(ic *edi.Interchange, b *edi.Body, severity edi.Severity) []*edi.Error {
 	if m == nil || b.Len() < 2 {
 		return nil
 	}
 	c := checks.Get().(*check)
 	defer checks.Put(c)
 	c.m, c.severity, c.body = m, severity, b
-	return c.run()
+	return c.run(m.content(ic, b))
 }
 
 // Checker returns a function that calls Check with the settings in o. Assign it to the Check field of an EDIFACT or X12
@@ -156,6 +156,6 @@ func (t *Tables) Checker(o edi.Tolerance) func(*edi.Interchange, int, *edi.Body)
 			return []*edi.Error{{Code: "structure-unknown", Severity: edi.SeverityNote, Location: b.Segments[0].Location(0, 0),
 				Text: fmt.Sprintf("there is no structure table for %s, so the structure of the message was not validated", strings.Join(strings.Fields(m.Type+" "+m.Version+" "+m.Release), " "))}}
 		}
-		return l.table.check(b, severity)
+		return l.table.check(ic, b, severity)
 	}
 }
