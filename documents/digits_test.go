@@ -315,7 +315,7 @@ order by line`, id)
 // sameInUBL holds the figures of a UBL file.
 func sameInUBL(t rapid.TB, f *figures, file []byte) {
 	var d struct {
-		Total string `xml:"LegalMonetaryTotal>TaxInclusiveAmount"`
+		Total string `xml:"LegalMonetaryTotal>PayableAmount"`
 		Lines []struct {
 			Quantity string `xml:"InvoicedQuantity"`
 			Net      string `xml:"LineExtensionAmount"`

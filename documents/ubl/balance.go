@@ -11,27 +11,31 @@ import (
 // maxRounding is the greatest difference in the amount due that is attributed to rounding.
 var maxRounding = decimal.New(5, -2)
 
-// balance makes the totals add up (BR-CO-10 to BR-CO-16), and remarks on every equation that still fails. It runs last
-// and sees the values exactly as they are written. It never changes a line, a tax or the amount due.
+// balance makes the totals add up (BR-CO-10 to BR-CO-16) where it can; verify remarks on the rest. It never changes a
+// line, a tax or the amount due.
 func (o *out) balance() {
-	if o.mixedCurrencies() {
-		o.tell(Inconsistent, "BG-22", "the totals cannot be verified, because the amounts are in different currencies")
+	if o.mixedCurrencies() || o.recalculate() {
 		return
 	}
-	if !o.recalculate() {
-		o.itemise()
+	if o.itemise(); !o.recalculate() {
+		o.absorbRounding()
 	}
+}
+
+// absorbRounding attributes a small difference in the amount due to rounding, unless a rounding amount is stated. It
+// reports whether the amount due then follows from the other totals.
+func (o *out) absorbRounding() bool {
 	s := &o.sums
-	if gap := s.payable.Decimal().Sub(s.due().Decimal()); !s.rounding.Valid() && !same(s.payable, s.due()) &&
-		gap.Abs().LessThanOrEqual(maxRounding) {
-		s.rounding = documents.NumberOf(gap)
-		o.tell(Derived, "BT-114", "the rounding amount %s, by which the amount due differs from the other totals", s.rounding)
+	if same(s.payable, s.due()) {
+		return true
 	}
-	for _, e := range o.equations() {
-		if !same(*e.total, e.calculate()) {
-			o.tell(Inconsistent, e.term, "%s is %s, but %s is %s", e.name, orZero(*e.total), e.formula, orZero(e.calculate()))
-		}
+	gap := s.payable.Decimal().Sub(s.due().Decimal())
+	if s.rounding.Valid() || gap.Abs().GreaterThan(maxRounding) {
+		return false
 	}
+	s.rounding = documents.NumberOf(gap)
+	o.tell(Derived, "BT-114", "the rounding amount %s, by which the amount due differs from the other totals", s.rounding)
+	return true
 }
 
 // equation is a total with the calculation that it must equal.
@@ -41,7 +45,7 @@ type equation struct {
 	calculate           func() documents.Number
 }
 
-// equations returns the equations of o.sums. Each depends only on those before it, and the amount due is last.
+// equations returns the equations of o.sums. Each depends only on those before it.
 func (o *out) equations() []equation {
 	s := &o.sums
 	allowances, charges := o.sumAllowances()
@@ -57,7 +61,6 @@ func (o *out) equations() []equation {
 			return s.tax // the missing breakdown has its own remark
 		}},
 		{"BT-112", "the total with tax", "the total without tax plus the tax", &s.inclusive, s.gross},
-		{"BT-115", "the amount due", "the total with tax minus the prepaid amount plus rounding", &s.payable, s.due},
 	}
 }
 
@@ -65,15 +68,14 @@ func (o *out) equations() []equation {
 // Message guides define subtotals in different ways; some include the allowances of the lines, for example. It reports
 // whether the totals now add up.
 func (o *out) recalculate() bool {
-	stated, equations := o.sums, o.equations()
-	subtotals := equations[:len(equations)-1]
+	stated, subtotals := o.sums, o.equations()
 	before := make([]documents.Number, len(subtotals))
 	for i, e := range subtotals {
 		if before[i] = *e.total; !same(*e.total, e.calculate()) {
 			*e.total = e.calculate()
 		}
 	}
-	if !same(o.sums.payable, o.sums.due()) {
+	if !o.absorbRounding() {
 		o.sums = stated
 		return false
 	}

@@ -1,7 +1,6 @@
 package ubl
 
 import (
-	"encoding/xml"
 	"errors"
 	"io/fs"
 	"os"
@@ -15,63 +14,6 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/testkit"
 )
-
-// brokenTotals reads a UBL file and returns the terms of the totals that contradict its other amounts.
-func brokenTotals(t *testing.T, file string) (terms []string) {
-	t.Helper()
-	type line struct{ LineExtensionAmount decimal.Decimal }
-	var v struct {
-		InvoiceLine, CreditNoteLine []line
-		AllowanceCharge             []struct {
-			ChargeIndicator bool
-			Amount          decimal.Decimal
-		}
-		TaxTotal []struct {
-			TaxAmount   decimal.Decimal
-			TaxSubtotal []struct{ TaxAmount decimal.Decimal }
-		}
-		LegalMonetaryTotal struct {
-			LineExtensionAmount, AllowanceTotalAmount, ChargeTotalAmount, TaxExclusiveAmount decimal.Decimal
-			TaxInclusiveAmount, PrepaidAmount, PayableRoundingAmount, PayableAmount          decimal.Decimal
-		}
-	}
-	if err := xml.Unmarshal([]byte(file), &v); err != nil {
-		t.Fatal(err)
-	}
-	expect := func(term string, stated, calculated decimal.Decimal) {
-		if !stated.Round(2).Equal(calculated.Round(2)) {
-			terms = append(terms, term)
-		}
-	}
-	var lines, allowances, charges, tax, breakdown decimal.Decimal
-	for _, l := range append(v.InvoiceLine, v.CreditNoteLine...) {
-		lines = lines.Add(l.LineExtensionAmount)
-	}
-	for _, a := range v.AllowanceCharge {
-		if a.ChargeIndicator {
-			charges = charges.Add(a.Amount)
-		} else {
-			allowances = allowances.Add(a.Amount)
-		}
-	}
-	s := v.LegalMonetaryTotal
-	expect("BT-106", s.LineExtensionAmount, lines)
-	expect("BT-107", s.AllowanceTotalAmount, allowances)
-	expect("BT-108", s.ChargeTotalAmount, charges)
-	expect("BT-109", s.TaxExclusiveAmount, s.LineExtensionAmount.Sub(s.AllowanceTotalAmount).Add(s.ChargeTotalAmount))
-	if len(v.TaxTotal) > 0 {
-		tax = v.TaxTotal[0].TaxAmount
-		for _, x := range v.TaxTotal[0].TaxSubtotal {
-			breakdown = breakdown.Add(x.TaxAmount)
-		}
-		if v.TaxTotal[0].TaxSubtotal != nil {
-			expect("BT-110", tax, breakdown)
-		}
-	}
-	expect("BT-112", s.TaxInclusiveAmount, s.TaxExclusiveAmount.Add(tax))
-	expect("BT-115", s.PayableAmount, s.TaxInclusiveAmount.Sub(s.PrepaidAmount).Add(s.PayableRoundingAmount))
-	return terms
-}
 
 func inconsistentTerms(remarks []Remark) (terms []string) {
 	for _, r := range remarks {
@@ -98,7 +40,7 @@ func TestEveryExportAddsUpOrSaysSo(t *testing.T) {
 			if _, unfit := errors.AsType[*Unfit](err); unfit {
 				continue
 			}
-			broken, remarked := brokenTotals(t, file.String()), inconsistentTerms(remarks)
+			broken, remarked := violatedTerms(t, file.String()), distinct(inconsistentTerms(remarks))
 			if exported++; broken != nil {
 				contradictory++
 			}
@@ -135,7 +77,7 @@ func TestTotalsAreBalanced(t *testing.T) {
 	} {
 		file, remarks := written(t, &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: "1",
 			IssueDate: "2026-12-01", Currency: "EUR", Totals: c.totals, Lines: []documents.Line{{NetAmount: n("100.00")}}})
-		if !strings.Contains(file, c.want) || !slices.Equal(brokenTotals(t, file), c.broken) ||
+		if !strings.Contains(file, c.want) || !slices.Equal(violatedTerms(t, file), c.broken) ||
 			!slices.Equal(inconsistentTerms(remarks), c.broken) {
 			t.Errorf("%s: got %v and\n%s", c.name, remarks, file)
 		}
@@ -163,7 +105,7 @@ func TestChargesAreExportedWithTheirEffect(t *testing.T) {
 			t.Fatal(err)
 		}
 		file, remarks := written(t, mapped(t, text))
-		if brokenTotals(t, file) != nil || inconsistentTerms(remarks) != nil {
+		if violatedTerms(t, file) != nil || inconsistentTerms(remarks) != nil {
 			t.Errorf("%s does not add up: %v", name, remarks)
 		}
 		for element, amount := range want {

@@ -15,11 +15,11 @@ type sums struct {
 
 // net, gross and due calculate BT-109, BT-112 and BT-115 from the totals before them.
 func (s *sums) net() documents.Number {
-	return documents.NumberOf(s.lines.Decimal().Sub(s.allowances.Decimal()).Add(s.charges.Decimal()))
+	return documents.NumberOf(cents(s.lines.Decimal().Sub(s.allowances.Decimal()).Add(s.charges.Decimal())))
 }
 
 func (s *sums) gross() documents.Number {
-	return documents.NumberOf(s.exclusive.Decimal().Add(s.tax.Decimal()))
+	return documents.NumberOf(cents(s.exclusive.Decimal().Add(s.tax.Decimal())))
 }
 
 func (s *sums) due() documents.Number {
@@ -28,7 +28,7 @@ func (s *sums) due() documents.Number {
 
 // derive settles every amount that the schema or EN 16931 demands.
 func (o *out) derive() error {
-	o.tree, o.adjustments = treeOf(o.d.Lines), o.invoice.AllowanceCharges
+	o.tree, o.breakdown = treeOf(o.d.Lines), o.invoice.Taxes
 	if err := o.deriveLines(); err != nil {
 		return err
 	}
@@ -36,6 +36,8 @@ func (o *out) derive() error {
 		o.tell(LeftOut, "", "the sub-line hierarchy (each sub-line is written as an ordinary line, because the line total includes the sub-lines)")
 		o.tree = nil
 	}
+	o.deriveAdjustments()
+	o.remarkCalculated(o.invoice.AllowanceCharges, o.adjustments, -1)
 	o.deriveTotals()
 	if !o.sums.payable.Valid() && o.foreignPayable() == nil {
 		return &Unfit{"the amount due is missing and cannot be calculated, because the document's amounts are in different currencies"}
@@ -66,9 +68,9 @@ func (o *out) deriveLines() error {
 		if o.nets == nil {
 			o.nets = make([]documents.Number, len(o.d.Lines))
 		}
-		switch {
-		case l.PricedQuantity().Valid() && l.Price.Valid():
-			o.nets[i] = documents.NumberOf(netOf(l).Round(2))
+		switch goods, priced := goodsOf(l); {
+		case priced:
+			o.nets[i] = documents.NumberOf(goods.Add(effectOf(lineAdjustments(l))).Round(2))
 			o.add(Derived, "BT-131", i, "the line amount, calculated from the quantity, price, allowances and charges")
 		case o.tree.detail(i):
 			o.nets[i] = documents.NumberOf(decimal.Zero)
@@ -78,27 +80,6 @@ func (o *out) deriveLines() error {
 		}
 	}
 	return nil
-}
-
-// netOf gives quantity × price ÷ basis, less allowances, and charges on top.
-func netOf(l *documents.Line) decimal.Decimal {
-	net := l.PricedQuantity().Decimal().Mul(l.Price.Decimal())
-	if l.PriceBasis.Sign() > 0 {
-		net = net.Div(l.PriceBasis.Decimal())
-	}
-	if l.Detail == nil {
-		return net
-	}
-	for i := range l.Detail.AllowanceCharges {
-		a := &l.Detail.AllowanceCharges[i]
-		amount, _ := amountOf(a)
-		if a.Charge {
-			net = net.Add(amount.Decimal())
-		} else {
-			net = net.Sub(amount.Decimal())
-		}
-	}
-	return net
 }
 
 // amountOf gives the amount of an allowance or charge; derived is true where it is
@@ -144,15 +125,16 @@ func (o *out) deriveTotals() {
 		s.exclusive = s.net()
 		o.tell(Derived, "BT-109", "the total without tax, calculated from the lines, allowances and charges")
 	}
-	if !s.tax.Valid() {
+	if o.deriveBreakdown(s.exclusive); !s.tax.Valid() {
 		if sum := o.sumTaxes(); sum.Valid() {
 			s.tax = sum
 			o.tell(Derived, "BT-110", "the tax total, calculated from the tax breakdown")
-		} else if t.TaxExclusive.Valid() && t.TaxInclusive.Valid() && !same(s.exclusive, s.inclusive) {
+		} else if t.TaxExclusive.Valid() && t.TaxInclusive.Valid() {
 			s.tax = documents.NumberOf(s.inclusive.Decimal().Sub(s.exclusive.Decimal()))
 			o.tell(Derived, "BT-110", "the tax total, calculated from the totals with and without tax")
-		} else {
-			o.tell(Missing, "BG-23", "the tax total and breakdown")
+		} else { // BR-CO-15 requires a tax total
+			s.tax = documents.NumberOf(decimal.New(0, -2))
+			o.tell(Derived, "BT-110", "the tax total, set to 0 because the document states no tax amount")
 		}
 	}
 	if !s.inclusive.Valid() {
@@ -174,13 +156,13 @@ func (o *out) sumLines() documents.Number {
 			sum = sum.Add(o.net(i).Decimal())
 		}
 	}
-	return documents.NumberOf(sum)
+	return documents.NumberOf(cents(sum))
 }
 
 // countsAll reports whether the total of lines counts those that detail another.
 func (o *out) countsAll() bool {
 	said := o.d.Totals.Lines
-	if !said.Valid() || o.sumLines().Decimal().Equal(said.Decimal()) {
+	if !said.Valid() || same(o.sumLines(), said) {
 		return false
 	}
 	all := decimal.Zero
@@ -203,17 +185,18 @@ func (o *out) sumAllowances() (allowances, charges documents.Number) {
 			*sum = documents.NumberOf(sum.Decimal().Add(amount.Decimal()))
 		}
 	}
-	return allowances, charges
+	return inCents(allowances), inCents(charges)
 }
 
 // sumTaxes adds the breakdown.
-func (o *out) sumTaxes() (sum documents.Number) {
-	for i := range o.invoice.Taxes {
-		if amount, _ := taxAmountOf(&o.invoice.Taxes[i]); amount.Valid() {
-			sum = documents.NumberOf(sum.Decimal().Add(amount.Decimal()))
-		}
+func (o *out) sumTaxes() documents.Number { return inCents(sumOfTaxes(o.breakdown)) }
+
+// inCents is cents for a number that may be absent.
+func inCents(n documents.Number) documents.Number {
+	if !n.Valid() {
+		return n
 	}
-	return sum
+	return documents.NumberOf(cents(n.Decimal()))
 }
 
 // taxAmountOf gives BT-117; derived is true where it is made of basis and rate

@@ -146,8 +146,8 @@ func subject(s string) bool {
 
 // exempt reports whether the breakdown has a category that needs a reason.
 func (o *out) exempt() bool {
-	for i := range o.invoice.Taxes {
-		if needsReason(o.invoice.Taxes[i].Category) {
+	for i := range o.breakdown {
+		if needsReason(o.breakdown[i].Category) {
 			return true
 		}
 	}

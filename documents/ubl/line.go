@@ -52,8 +52,10 @@ func (o *out) line(name string, i int) {
 				x.leaf("DocumentTypeCode", "130")
 			}
 		})
-		for j := range rest.AllowanceCharges {
-			if a := &rest.AllowanceCharges[j]; !discount(a).Valid() {
+		adjustments := lineAdjustments(l)
+		o.remarkCalculated(rest.AllowanceCharges, adjustments, i)
+		for j := range adjustments {
+			if a := &adjustments[j]; !discount(a).Valid() {
 				o.allowance(a, i)
 			}
 		}
@@ -169,8 +171,10 @@ func itemName(l *documents.Line, rest *documents.LineDetail) (name, description 
 		}
 	}
 	name = l.Description
-	if strings.TrimSpace(name) == "" && len(more) > 0 {
-		name, more = more[0], more[1:]
+	// A text of up to three characters that the mapping did not take as the name is a code.
+	if at := slices.IndexFunc(more, func(t string) bool { return len(t) > 3 }); at >= 0 && strings.TrimSpace(name) == "" {
+		name = more[at]
+		more = slices.Delete(more, at, at+1)
 	}
 	return name, strings.Join(more, "\n")
 }

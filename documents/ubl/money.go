@@ -70,13 +70,13 @@ func (o *out) taxes() {
 	if !o.sums.tax.Valid() && o.foreignTotal("tax") == nil {
 		return
 	}
-	if len(o.invoice.Taxes) == 0 { // BR-CO-18
+	if len(o.breakdown) == 0 { // BR-CO-18
 		o.tell(Missing, "BG-23", "the tax breakdown")
 	}
 	x.group("TaxTotal", func() {
 		o.total("TaxAmount", o.sums.tax, o.foreignTotal("tax"))
-		for i := range o.invoice.Taxes {
-			t := &o.invoice.Taxes[i]
+		for i := range o.breakdown {
+			t := &o.breakdown[i]
 			amount, derived := taxAmountOf(t)
 			if !amount.Valid() {
 				o.tell(LeftOut, "BG-23", "a tax without an amount")
@@ -84,6 +84,9 @@ func (o *out) taxes() {
 			}
 			if derived {
 				o.tell(Derived, "BT-117", "the amount of a tax, calculated from its taxable amount and rate")
+			}
+			if scheme := o.schemeOf(t); scheme != "VAT" {
+				o.tell(Missing, "BT-119", "a VAT rate, because the tax is of type %s and EN 16931 covers only VAT", scheme)
 			}
 			x.group("TaxSubtotal", func() {
 				if !t.Basis.Valid() {
@@ -126,7 +129,7 @@ func (o *out) category(name, category string, rate documents.Number, term string
 			o.add(Missing, term, line, "the tax category")
 		}
 	}
-	if category != "" && category != "O" && !rate.Valid() { // BR-48, BR-S-05
+	if (category != "" || of != nil) && category != "O" && !rate.Valid() { // BR-48, BR-S-05
 		o.add(Missing, rateTerms[term], line, "the tax rate")
 	}
 	x.must(name, func() {
@@ -157,10 +160,10 @@ func (o *out) onlyTax() *documents.Tax {
 // schemeOf gives the kind of tax: VAT, which lines do not name, unless the document has
 // another alone.
 func (o *out) schemeOf(t *documents.Tax) string {
-	if t == nil && len(o.invoice.Taxes) > 0 {
-		t = &o.invoice.Taxes[0]
-		for i := range o.invoice.Taxes {
-			if o.invoice.Taxes[i].Type != t.Type {
+	if t == nil && len(o.breakdown) > 0 {
+		t = &o.breakdown[0]
+		for i := range o.breakdown {
+			if o.breakdown[i].Type != t.Type {
 				return "VAT"
 			}
 		}

@@ -59,6 +59,7 @@ func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write invoice %s as UBL: %w", d.Number, err)
 	}
+	o.verify(&o.x.audit)
 	return o.list, nil
 }
 
@@ -76,6 +77,7 @@ type out struct {
 	ordered string             // BT-13: the order of the document, or that of all lines
 
 	adjustments []documents.AllowanceCharge // BG-20 and BG-21: those of the invoice, and any that balance adds
+	breakdown   []documents.Tax             // BG-23
 }
 
 // guide is how a sender uses what message guides understand in different ways.
@@ -128,7 +130,8 @@ func (o *out) fit() error {
 	case d.IssueDate == "":
 		return &Unfit{"it has no document date"}
 	case d.Currency == "":
-		return &Unfit{"it has no currency (an X12 invoice may omit the CUR segment if the partners have agreed on a currency)"}
+		return &Unfit{"it has no currency, which UBL requires; export it as JSON or CSV instead, and ask the partner to " +
+			"state the currency in its invoices, as in CUR*SE*USD (X12) or CUX+2:EUR:4 (EDIFACT)"}
 	case len(d.Lines) == 0:
 		return &Unfit{"it has no lines"}
 	}

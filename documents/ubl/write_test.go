@@ -136,13 +136,12 @@ func TestRemarks(t *testing.T) {
 		{"when to pay and to whose tax office is missing", "", line, []string{
 			"BT-9 missing: the due date or payment terms",
 			"BT-31 missing: the VAT identifier of the seller",
-			"BG-23 missing: the tax total and breakdown",
 		}},
 		{"the taxable amount, and its rate, are missing", "", line + "UNS+S'MOA+176:1.90'TAX+7+VAT+++:::+S'MOA+124:1.90'", []string{
 			"BT-116 missing: the taxable amount",
 			"BT-119 missing: the tax rate",
 		}},
-		{"the tax breakdown is missing", "", line + "UNS+S'MOA+176:1.90'", []string{"BG-23 missing: the tax breakdown"}},
+		{"the tax breakdown is missing", "", line + "UNS+S'MOA+176:2.90'", []string{"BG-23 missing: the tax breakdown"}},
 		{"how goods come has no place", "TOD+3++CIF'", line, []string{"left_out: delivery terms, transport and locations"}},
 		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: document-level amounts other than the totals"}},
 		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, taken from the lines because they all refer to the same order"}},

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/shopspring/decimal"
+
 	"github.com/edigw/edigw/documents"
 )
 
@@ -25,16 +27,18 @@ const (
 type writer struct {
 	w       *bufio.Writer
 	waiting []string // aggregates opened and not yet written
-	depth   int      // of what is written
+	path    []string // the aggregates that are written and not yet closed
+	audit   audit
 	err     error
 }
 
-func newWriter(w io.Writer) *writer { return &writer{w: bufio.NewWriterSize(w, 16<<10)} }
+func newWriter(w io.Writer) *writer {
+	return &writer{w: bufio.NewWriterSize(w, 16<<10), audit: audit{totals: map[string]decimal.Decimal{}}}
+}
 
 // root writes a document's own element around what inside writes.
 func (x *writer) root(name, namespace string, inside func()) error {
 	x.raw(`<?xml version="1.0" encoding="UTF-8"?>` + "\n<" + name + ` xmlns="` + namespace + `" xmlns:cac="` + namespaceAggregate + `" xmlns:cbc="` + namespaceBasic + `">`)
-	x.depth = 1
 	inside()
 	x.raw("\n</" + name + ">\n")
 	if x.err == nil {
@@ -51,7 +55,7 @@ func (x *writer) group(name string, inside func()) {
 		x.waiting = x.waiting[:n-1]
 		return
 	}
-	x.depth--
+	x.path = x.path[:len(x.path)-1]
 	x.line()
 	x.raw("</cac:" + name + ">")
 }
@@ -61,7 +65,7 @@ func (x *writer) must(name string, inside func()) {
 	x.waiting = append(x.waiting, name)
 	x.begin()
 	inside()
-	x.depth--
+	x.path = x.path[:len(x.path)-1]
 	x.line()
 	x.raw("</cac:" + name + ">")
 }
@@ -73,6 +77,7 @@ func (x *writer) leaf(name, text string, attributes ...string) {
 		return
 	}
 	x.begin()
+	x.audit.text(x.path, name, text)
 	x.line()
 	x.raw("<cbc:" + name)
 	for i := 0; i+1 < len(attributes); i += 2 {
@@ -89,7 +94,10 @@ func (x *writer) leaf(name, text string, attributes ...string) {
 
 // number writes a number with the digits it has (xsd:decimal), nothing if there is none.
 func (x *writer) number(name string, n documents.Number, attributes ...string) {
-	x.leaf(name, n.String(), attributes...)
+	if n.Valid() {
+		x.leaf(name, n.String(), attributes...)
+		x.audit.number(x.path, name, n)
+	}
 }
 
 // begin writes the start tags that wait.
@@ -97,7 +105,8 @@ func (x *writer) begin() {
 	for _, name := range x.waiting {
 		x.line()
 		x.raw("<cac:" + name + ">")
-		x.depth++
+		x.path = append(x.path, name)
+		x.audit.open(x.path)
 	}
 	x.waiting = x.waiting[:0]
 }
@@ -105,7 +114,7 @@ func (x *writer) begin() {
 const indents = "\n                                "
 
 // line begins a line, indented by two blanks a level.
-func (x *writer) line() { x.raw(indents[:1+min(2*x.depth, len(indents)-1)]) }
+func (x *writer) line() { x.raw(indents[:1+min(2*(1+len(x.path)), len(indents)-1)]) }
 
 func (x *writer) raw(s string) {
 	if x.err == nil {
