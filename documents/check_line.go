@@ -1,5 +1,7 @@
 package documents
 
+import "github.com/edigw/edigw/edi"
+
 // checkPrices: an item's price is not negative (BR-27, BR-28); quantities are.
 func (m *mapping) checkPrices() {
 	for i := range m.doc.Lines {
@@ -131,6 +133,11 @@ func (m *mapping) checkLineAmount(i int, p pricing, within Number) obstacleKind 
 			return lineAllowance
 		}
 	}
+	if m.ic.Syntax == edi.SyntaxXML && p.explainsByRounding(due, l.NetAmount, within) {
+		m.noteAt("line-amount", m.inLine(i, amountSpots), "line %s: the line amount is %s rather than %s, probably because "+
+			"the price %s was rounded", m.lineName(i), l.NetAmount, rounded(due, perOne), p.price)
+		return noObstacle
+	}
 	code := "line-amount"
 	if fits(goods.negated()) || fits(due.negated()) {
 		code = "sign-mismatch"
@@ -141,6 +148,16 @@ func (m *mapping) checkLineAmount(i int, p pricing, within Number) obstacleKind 
 	}
 	m.warnAt(code, m.inLine(i, amountSpots), "line %s: a quantity of %s at a price of %s comes to %s, but the line amount is %s", m.lineName(i), p.quantity, price, rounded(due, perOne), l.NetAmount)
 	return noObstacle
+}
+
+// explainsByRounding reports whether a price that rounds to p.price would give the stated amount instead of the
+// calculated one. Prices are taken to have at least two decimal places.
+func (p pricing) explainsByRounding(calculated, stated, within Number) bool {
+	slack := Number{small: 5, scale: max(p.price.scale, 2) + 1, valid: true}.times(p.quantity).per(p.basis)
+	if slack.Sign() < 0 {
+		slack = slack.negated()
+	}
+	return p.price.Sign() != 0 && near(calculated, stated, slack.plus(within))
 }
 
 // rounded is an amount for a sentence.

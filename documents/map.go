@@ -33,6 +33,10 @@ type mapping struct {
 	pkg      int            // the position of the package that is being read, from 1; 0 for none
 	unmapped []unmappedName // already reported by reportUnmapped
 
+	found        []foundReference // see addFound
+	foundValues  int              // see goodsReference
+	rangeBatches int              // see batchRange
+
 	totalSkipped bool // a check of the totals was reported as skipped
 	tooLarge     bool // see fits
 	measureAt    int  // index of the segment after which checkExpansion runs next

@@ -381,7 +381,11 @@ func (m *xmlMapping) ciiProduct(l *Line, detail *LineDetail, product edi.Element
 			m.addClassification(detail, e.Child("ClassCode"))
 		case "IndividualTradeProductInstance":
 			detail.Serials = addLines(detail.Serials, m.text(e, "SupplierAssignedSerialID"), m.text(e, "SerialID"))
-			m.addBatch(len(m.doc.Lines), l, detail, Batch{Number: m.text(e, "BatchID")})
+			for id := range e.All("BatchID") {
+				m.addBatch(len(m.doc.Lines), l, detail, Batch{Number: m.take(id)})
+			}
+		case "BatchID":
+			m.addBatch(len(m.doc.Lines), l, detail, Batch{Number: m.take(e)})
 		case "OriginTradeCountry":
 			m.first(&detail.Origin, e.Child("ID"))
 		}

@@ -189,10 +189,18 @@ func (m *mapping) keep(u Unmapped) {
 	*list = append(*list, u)
 }
 
+// reportValue indexes an unmapped batch number or SSCC, and reports other important values.
 func (m *mapping) reportValue(s *segment, at position, value string) {
-	if kind := m.kindOf(s, at, strings.TrimSpace(value)); kind != plainValue {
-		m.reportUnmapped(kind, at.path(s.tag), value, s.Location(at.element, at.component))
+	value = strings.TrimSpace(value)
+	kind, declared := m.kindOf(s, at, value)
+	if kind == plainValue {
+		return
 	}
+	if r, ok := m.goodsReference(kind, declared, at.path(s.tag), value); ok {
+		m.addFound(r)
+		return
+	}
+	m.reportUnmapped(kind, at.path(s.tag), value, s.Location(at.element, at.component))
 }
 
 // path returns a name such as TAX.5.1, or COM.1[2].1 for a repetition.

@@ -11,8 +11,12 @@ type desadv struct {
 	edifactMapping
 	despatch *Despatch
 
-	cps      int              // the package of the current CPS, from 1; 0 before the first
-	packed   bool             // the current CPS has a PAC
+	cps      int              // the package that the following lines are in, from 1; 0 before the first CPS
+	outer    int              // the last package of the current CPS that is not inside another of its packages, or 0
+	group    int              // the package of the current CPS if it has several such packages, or 0
+	groups   []int            // all of those
+	marked   map[string]int   // the package of each SSCC that was read from marks
+	inMarks  int              // the last package that has such an SSCC
 	children map[int]int      // packages made for further SSCCs, by the package they were split from
 	nodes    []int            // the packages of CPS, in their order
 	ranges   int              // SSCCs that ranges stood for
@@ -48,8 +52,7 @@ func (m *desadv) segment(s *segment, _ int) {
 	case "DTM":
 		m.dtm(s)
 	case "RFF":
-		inParty := m.place == placeParty
-		if m.rff(s); !inParty && m.line == nil && m.reference.Role == "batch" {
+		if m.rff(s); m.line == nil && (m.place != placeParty || m.partyRFF == rffOfGoods) && m.reference.Role == roleBatch {
 			m.markings.add(m.cps, Batch{Number: m.reference.Number})
 		}
 	case "SGP":
@@ -117,6 +120,7 @@ func (m *desadv) dtm(s *segment) {
 		m.markings.add(m.cps, b)
 	}
 	switch {
+	case m.place == placeParty && date.Role == "reference" && m.datePartyReference(date):
 	case m.line != nil:
 		m.lineDate(date)
 	case m.place == placeReference && (m.pkg > 0 || date.Role != "despatch" && date.Role != "estimated_delivery"):
@@ -225,6 +229,9 @@ func (m *desadv) handDown() {
 	for i := range d.Packages {
 		parents[i] = d.Packages[i].Parent
 	}
+	for at, order := range m.groupOrders() {
+		orders[at] = repeatable(order)
+	}
 	rootsFirst(parents, func(i int) {
 		if p := d.Packages[i].Detail; p != nil {
 			orders[i+1] = repeatable(orderIn(p.References))
@@ -247,7 +254,7 @@ func (m *desadv) finish() {
 	m.handDown()
 	m.packLabelledLines(m.labels)
 	m.settleOrders()
-	d.PackageCount = len(d.Packages)
+	m.indexGoods()
 	d.Issuer = m.issuer("supplier", "ship_from", "consignor")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
 	d.Buyer = m.short("buyer", "invoicee")

@@ -23,6 +23,16 @@ const (
 	placeOther                   // transport, or a group that the model has no field for
 )
 
+// partyRFF says where the last RFF of a NAD group was stored.
+type partyRFF uint8
+
+const (
+	noPartyRFF partyRFF = iota
+	rffOfParty          // the last of Party.References
+	rffOfTaxID          // Party.TaxID
+	rffOfGoods          // edifactMapping.reference, if that is not nil
+)
+
 // edifactMapping handles the segments that mean the same in every EDIFACT message type. The mapper of a type embeds it,
 // handles its own segments, and passes the rest to common.
 type edifactMapping struct {
@@ -31,6 +41,8 @@ type edifactMapping struct {
 	place place
 
 	party       *Party
+	partyRFF    partyRFF   // the last RFF after the NAD of party
+	taxIDBy     string     // the qualifier of party.TaxID
 	reference   *Reference // nil if the last RFF went into the columns of the line
 	consignment consignment
 	orderRank   uint8 // of the qualifier of Document.OrderReference
@@ -84,6 +96,10 @@ func (m *edifactMapping) common(s *segment) {
 		m.inGroup(s)
 	case "CNT":
 		m.cnt(s)
+	case "USH", "USA", "USC", "USR", "UST": // ISO 9735-5: they secure the whole message, and hold no business data
+		d := &m.doc.Detail
+		d.Other, d.Unmapped = append(d.Other, appendSegment(nil, s.Segment)), append(d.Unmapped, m.wholeSegment(s))
+		s.read.exempt = true
 	default:
 		m.other(s)
 	}
@@ -103,7 +119,7 @@ func (m *edifactMapping) inGroup(s *segment) {
 }
 
 func (m *edifactMapping) openParty(s *segment) {
-	m.place = placeParty
+	m.place, m.partyRFF = placeParty, noPartyRFF
 	list := &m.doc.Detail.Parties
 	if m.line != nil {
 		list = &m.line.detail().Parties
@@ -182,10 +198,43 @@ func (m *edifactMapping) lineQuantity(q Quantity, preferred *[3]string) {
 
 // rff adds a reference to the current party, line, package or document.
 func (m *edifactMapping) rff(s *segment) {
-	if m.place == placeParty {
-		m.under(m.party, s)
-		return
+	switch {
+	case m.place != placeParty:
+		m.ownReference(s)
+	case m.identifiesGoods(s.peek(1, 1)):
+		m.reference = nil
+		m.ownReference(s)
+		m.place, m.partyRFF = placeParty, rffOfGoods // the party's own references may follow
+	default:
+		listed := len(m.party.References)
+		if m.under(m.party, s); len(m.party.References) > listed {
+			m.partyRFF = rffOfParty
+		} else {
+			m.partyRFF, m.taxIDBy = rffOfTaxID, s.peek(1, 1)
+		}
 	}
+}
+
+// datePartyReference adds a date to the last RFF of the current NAD group, and reports whether there is one.
+func (m *edifactMapping) datePartyReference(date Date) bool {
+	p, r := m.party, m.reference
+	switch m.partyRFF {
+	case noPartyRFF:
+		return false
+	case rffOfTaxID:
+		p.References, m.partyRFF = append(p.References, Reference{Role: "tax_id", Qualifier: m.taxIDBy, Number: p.TaxID}), rffOfParty
+		fallthrough
+	case rffOfParty:
+		r = &p.References[len(p.References)-1]
+	}
+	if r != nil {
+		r.Dates = append(r.Dates, date)
+	}
+	return r != nil
+}
+
+// ownReference adds a reference to the current line, package or document.
+func (m *edifactMapping) ownReference(s *segment) {
 	r, l, list := m.rffOf(s), m.line, &m.doc.Detail.References
 	switch {
 	case l != nil && r.Role == "order" && m.lineOrder(r):

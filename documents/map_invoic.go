@@ -196,9 +196,8 @@ func (m *invoic) dtm(s *segment) {
 			m.reference = m.listLineOrder()
 		}
 		m.reference.Dates = append(m.reference.Dates, date)
-	case m.place == placeParty && m.section == sectionHeader && len(m.party.References) > 0 && !m.misplaced(date.Role):
-		r := &m.party.References[len(m.party.References)-1]
-		r.Dates = append(r.Dates, date)
+	case m.place == placeParty && (date.Role == "reference" ||
+		m.section == sectionHeader && m.partyRFF == rffOfParty && !m.misplaced(date.Role)) && m.datePartyReference(date):
 	case (m.place == placeOther || m.place == placeSupporting) && !m.misplaced(date.Role):
 		if m.place != placeOther || m.line != nil || !m.consignment.dated(date) {
 			m.other(s)
@@ -397,6 +396,7 @@ func (m *invoic) finish() {
 	m.exempt()
 	m.setTotals()
 	m.settleAdjustments(m.summarized)
+	m.indexGoods()
 	m.checkLineCount()
 	m.check()
 }

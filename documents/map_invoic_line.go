@@ -27,7 +27,7 @@ func (m *invoic) lineSegment(s *segment) {
 		m.place = placeOpen
 		m.pri(l, s)
 	case tag == "GIN":
-		gin(l, s)
+		m.gin(l, s)
 	default:
 		m.item(s)
 	}

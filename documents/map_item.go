@@ -2,6 +2,8 @@ package documents
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/documents/roles"
@@ -52,7 +54,7 @@ func itemID(l *Line, s *segment, e int) {
 		column = &l.SupplierItem
 	case "IN", "BP":
 		column = &l.BuyerItem
-	case "NB":
+	case "NB", "BT", "BX": // QUIRK: only NB is in 7143; the others are the batch qualifiers of RFF and GIN
 		l.addBatch(value)
 		return
 	}
@@ -76,20 +78,42 @@ type describing struct {
 // maxTitle bounds, in bytes, a title that is assembled from several IMD segments.
 const maxTitle = 2048
 
+// The ranks of an IMD text as the description of its line.
+const (
+	textCode      = iota // never the description
+	textAttribute        // such as a colour or size
+	textPlain
+	textFreeForm
+	textTitle
+)
+
+// rankOfText ranks an IMD text by its type (7077) and characteristic (7081). QUIRK: some put a code in place of the text.
+func rankOfText(kind, characteristic, text string) int {
+	general := slices.Contains([]string{"", "8", "DSC", "ANM"}, characteristic) // product, description, article name
+	short := len(text) <= 3 && text == strings.ToUpper(text) && utf8.RuneCountInString(text) == len(text)
+	switch {
+	case short && (len(text) == 1 || !general || kind == "C" || kind == "S"):
+		return textCode
+	case short, !general && kind != "F", slices.Contains([]string{"35", "98", "SGR"}, characteristic):
+		return textAttribute
+	case kind == "F":
+		return textFreeForm
+	}
+	return textPlain
+}
+
 // imd reads IMD. The line's description is its title (7081 code 050 or BTI, which the book trade continues over
-// several segments), or else the first free-form text (F), or else the first text.
+// several segments), or else the first text of the highest rank.
 func imd(l *Line, s *segment, state *describing) {
 	t := Text{Subject: s.get(1, 1), Code: s.get(3, 1), Text: join(s, 3, 4, 5), Language: s.get(3, 6)}
-	rank, characteristic := 1, s.get(2, 1)
-	if t.Subject == "F" {
-		rank = 2
-	}
+	characteristic := s.get(2, 1)
+	rank := rankOfText(t.Subject, characteristic, t.Text)
 	if characteristic != "" {
 		t.Subject += " " + characteristic
 	}
 	continues, glued := state.open, state.full
 	if state.open = (characteristic == "050" || characteristic == "BTI") && t.Text != ""; state.open {
-		rank, state.full = 3, utf8.RuneCountInString(cmp.Or(s.get(3, 5), s.get(3, 4))) == 35
+		rank, state.full = textTitle, utf8.RuneCountInString(cmp.Or(s.get(3, 5), s.get(3, 4))) == 35
 		if continues && len(l.Description) < maxTitle {
 			if !glued {
 				l.Description += " "
@@ -126,8 +150,11 @@ func describedBy(s *segment) {
 }
 
 // gin reads GIN of an invoice line: batches (BX), serial numbers (BN) and other identifiers.
-func gin(l *Line, s *segment) {
+func (m *invoic) gin(l *Line, s *segment) {
 	for e := 2; e <= min(s.elements(), 6); e++ {
+		if from := trimBlanks(s.peek(e, 1)); from != "" && s.peek(1, 1) == "BX" {
+			m.batchRange(from, trimBlanks(s.peek(e, 2)), s.Location(e, 2))
+		}
 		for c := 1; c <= 2; c++ {
 			value := trimBlanks(s.get(e, c))
 			switch kind := s.getIf(value != "", 1, 1); {

@@ -10,7 +10,7 @@ import (
 // when all are read; see settle.
 func (m *desadv) openCPS(s *segment) {
 	m.closeLine()
-	m.place, m.packed = placePackage, false
+	m.place, m.outer, m.group = placePackage, 0, 0
 	m.doc.Packages = append(m.doc.Packages, Package{HierarchyID: trimBlanks(s.get(1, 1)), HierarchyParent: trimBlanks(s.get(2, 1)), Level: s.get(3, 1)})
 	m.openedPackage()
 	m.cps = len(m.doc.Packages)
@@ -66,24 +66,26 @@ func (m *desadv) inside(parent int) {
 	m.pkg = m.addPackage(Package{Parent: parent})
 }
 
-// pac reads PAC. The first describes the CPS's own package, further ones are
-// packages inside it.
+// pac reads PAC. The first describes the CPS's own package; further ones are packages beside or inside it.
 func (m *desadv) pac(s *segment) {
-	if m.line != nil { // packaging of a line: no unit of its own
+	// QUIRK: a PAC after a line is that line's packaging, unless it continues a series of labelled packages.
+	sibling := m.besideOuter(s)
+	if m.line != nil && (!sibling || m.doc.Packages[m.outer-1].SSCC == "" || s.peek(3, 1) == "") {
 		m.other(s)
 		return
 	}
 	m.place = placePackage
 	switch {
+	case sibling:
+		m.openSibling()
+	case m.outer > 0:
+		m.inside(m.outer)
 	case m.cps == 0: // QUIRK: PAC without CPS
 		m.inside(0)
-		m.cps = m.pkg
-	case m.packed:
-		m.inside(m.cps)
+		m.cps, m.outer = m.pkg, m.pkg
 	default:
-		m.pkg = m.cps
+		m.pkg, m.outer = m.cps, m.cps
 	}
-	m.packed = true
 	p := m.pack()
 	p.Quantity = m.number(s, 1, 1)
 	p.Type = s.get(3, 1)
@@ -98,7 +100,7 @@ func (m *desadv) pac(s *segment) {
 	}
 	if text := s.get(3, 4); text != "" {
 		p.detail().Text = text
-		m.markedSSCC(p, s, 3, 4)
+		m.markedSSCC(s, 3, 4)
 	}
 }
 
@@ -109,7 +111,7 @@ func (m *desadv) pci(s *segment) {
 		m.other(s)
 		return
 	}
-	isBatch := len(marks) == 1 && (marking == "36E" || marking == "10") // 4233: marked with the batch number
+	isBatch := kindOfMarking(marking) == batchValue
 	if m.line != nil {
 		l := m.line.detail()
 		l.Batches, m.inPCI = append(l.Batches, Batch{}), true
@@ -118,10 +120,12 @@ func (m *desadv) pci(s *segment) {
 			return
 		}
 		l.Identifiers = append(l.Identifiers, Identifier{Value: strings.Join(marks, " "), Scheme: s.get(1, 1)})
-		if sscc := trimSSCC(trimBlanks(marks[0])); isBatch {
-			m.batch().Number = trimBlanks(marks[0])
-		} else if validSSCC(sscc) {
-			m.labels.add(&m.mapping, sscc, "", s.Location(2, 1))
+		for _, mark := range marks {
+			if sscc := trimSSCC(trimBlanks(mark)); validSSCC(sscc) && (!isBatch || len(marks) > 1) {
+				m.labels.add(&m.mapping, sscc, "", s.Location(2, 1))
+			} else if isBatch {
+				m.lineIdentity("BX", trimBlanks(mark), "")
+			}
 		}
 		return
 	}
@@ -134,14 +138,18 @@ func (m *desadv) pci(s *segment) {
 	if len(marks) == 0 {
 		return
 	}
-	if isBatch {
-		m.packageIdentity("BX", trimBlanks(marks[0]), "")
+	for _, mark := range marks {
+		if mark = trimBlanks(mark); isBatch && (len(marks) == 1 || !validSSCC(trimSSCC(mark))) {
+			m.packageIdentity("BX", mark, "")
+		}
 	}
 	if m.marks == nil {
 		m.marks = map[int][]string{}
 	}
 	m.marks[m.pkg] = append(m.marks[m.pkg], marks...)
-	m.markedSSCC(p, s, 2, 1)
+	for c := 1; c <= 10; c++ {
+		m.markedSSCC(s, 2, c)
+	}
 }
 
 // setMarks gives packages the marks of all their PCI, put together once: there may be
@@ -154,12 +162,17 @@ func (m *desadv) setMarks() {
 
 // markedSSCC takes an SSCC that is written where marks or types are.
 // QUIRK: some write it into PCI or PAC instead of GIN; only one whose check digit
-// is right is taken for an SSCC there.
-func (m *desadv) markedSSCC(p *Package, s *segment, e, c int) {
+// is right is taken for an SSCC there. If GIN has labelled the package, indexGoods takes any others as its contents.
+func (m *desadv) markedSSCC(s *segment, e, c int) {
 	sscc := trimSSCC(trimBlanks(s.get(e, c)))
-	if p.SSCC == "" && validSSCC(sscc) {
-		m.unit(sscc, "", s.Location(e, c))
+	if !validSSCC(sscc) || m.inMarks != m.pkg && (m.pack().SSCC != "" || m.children[m.pkg] > 0) {
+		return
 	}
+	if m.marked == nil {
+		m.marked = map[string]int{}
+	}
+	m.unit(sscc, "", s.Location(e, c))
+	m.marked[sscc], m.inMarks = m.pkg, m.pkg
 }
 
 // markingsOfGS1 are the codes of 4233 that only announce the SSCC, batch number or date that follows.
@@ -168,9 +181,16 @@ var markingsOfGS1 = []string{"33E", "36E", "38E", "39E"}
 // gin reads GIN: identifiers of one kind. A pair of components is a range.
 func (m *desadv) gin(s *segment) {
 	for e := 2; e <= min(s.elements(), 6); e++ {
-		if from := trimBlanks(s.get(e, 1)); from != "" {
-			m.identity(s.get(1, 1), from, trimBlanks(s.get(e, 2)), s, e)
+		from := trimBlanks(s.get(e, 1))
+		if from == "" {
+			continue
 		}
+		kind, to := s.get(1, 1), trimBlanks(s.get(e, 2))
+		if end := trimSSCC(to); validSSCC(end) && end < trimSSCC(from) { // QUIRK: a second label, not the end of a range
+			m.identity(kind, from, "", s, e)
+			from, to = to, ""
+		}
+		m.identity(kind, from, to, s, e)
 	}
 }
 
@@ -193,6 +213,9 @@ func (m *desadv) identity(kind, from, to string, s *segment, e int) {
 	if m.line == nil && (kind == "ML" || kind == "BJ") {
 		m.labelled = m.pkg
 	}
+	if kind == "BX" {
+		m.batchRange(from, to, s.Location(e, 2))
+	}
 	// AW is the package's own SSCC, unless it already has a label: VDA 4987 then lists the contained packages.
 	listsContents := kind == "AW" && m.line == nil && m.pkg > 0 && m.labelled == m.pkg
 	sscc := trimSSCC(from)
@@ -213,8 +236,9 @@ func (m *desadv) identity(kind, from, to string, s *segment, e int) {
 	case m.pkg > 0:
 		m.packageIdentity(kind, from, to)
 	case kind == "BX":
-		s.unread(e, 2)
-		m.doc.Detail.References = append(m.doc.Detail.References, Reference{Role: "batch", Qualifier: kind, Number: from})
+		for _, number := range addLines(nil, from, to) {
+			m.doc.Detail.References = append(m.doc.Detail.References, Reference{Role: roleBatch, Qualifier: kind, Number: number})
+		}
 		m.place = placeOpen
 	case !s.read.whole:
 		m.other(s)
@@ -275,6 +299,9 @@ func (m *desadv) unit(sscc, to string, at edi.Location) {
 			}
 			return
 		}
+	}
+	if to == "" && m.marked[sscc] == m.pkg { // it repeats the package's marks
+		return
 	}
 	valid := validSSCC(sscc)
 	m.places.units = append(m.places.units, Unit{sscc, at})

@@ -31,7 +31,7 @@ func TestMappedValues(t *testing.T) {
 		{"an SSCC on an order level", "16", edit{"HL*3", "MAN*GM*00395203100000000016~HL*3"},
 			"packages.0.sscc=395203100000000016;lines.0.package=1", ""},
 		{"a second SSCC on a pack level", "16", edit{"HL*3*2", "HL*4*2*P~MAN*GM*00395203100000000016~MAN*GM*00395203100000000023~HL*3*4",
-			"CTT*3", "CTT*4"}, "packages.1.sscc=395203100000000023;packages.1.parent=1", ""},
+			"CTT*3", "CTT*4"}, "packages.1.sscc=395203100000000016;packages.2.sscc=395203100000000023;packages.2.parent=1", ""},
 
 		{"batch and date on the pallet", "11", nil, "lines.0.batch=K2611;lines.0.best_before=2027-06-30", ""},
 		{"the batch of a mixed pallet stays with it", "11", edit{"QTY+12:48", "QTY+12:48'LIN+2++K2:SA'QTY+12:1"},
@@ -101,11 +101,15 @@ func TestMappedValues(t *testing.T) {
 		{"advance notification", "27", nil, "function_code=9", ""},
 		{"confirmation", "27", edit{"BSN*14", "BSN*06"}, "function_code=9", ""},
 
+		{"a lot after a party, and a label reference", "30", nil,
+			"detail.references.0.number=K2610;lines.0.package=1;packages.0.sscc=395203100000000016", ""},
+		{"sibling pallets", "31", nil, "detail.references.1.number=K2610;packages.0.parent=;lines.0.batch=K2611", ""},
+
 		{"an unmapped code", "24", edit{"20+S'UNS", "20+S'FTX+AAI+3++Cool'UNS"},
 			"lines.0.detail.unmapped.0.path=FTX.2.1;lines.0.detail.unmapped.0.segment=13;lines.0.detail.unmapped.0.value=3", ""},
 		{"an unmapped quantity", "16", edit{"CTT", "SDQ*EA*92*0114*48~CTT"},
 			"lines.0.detail.unmapped.0.path=SDQ;lines.0.detail.unmapped.0.value=EA*92*0114*48", "note value-unmapped"},
-		{"an unmapped lot", "16", edit{"CTT", "N9*LT*K1~CTT"}, "lines.0.detail.unmapped.0.path=N9", "warning value-unmapped"},
+		{"an unmapped lot", "16", edit{"CTT", "N9*LT*K1~CTT"}, "lines.0.detail.unmapped.0.path=N9;lines.0.batch=K1", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			expectMapped(t, variantIn(t, "mapping", c.input, c.edit...), c.values, c.findings)

@@ -50,20 +50,22 @@ func (m *mapping) real(s *segment, e int) Number {
 	if raw == "" {
 		return Number{}
 	}
-	mantissa, exponent := raw, 0
-	if at := strings.IndexByte(raw, 'E'); at > 0 {
-		n, err := strconv.Atoi(raw[at+1:])
-		if err != nil || n < -maxDigits || n > maxDigits {
-			return m.notNumber(s, e, raw, "invalid exponent")
-		}
-		mantissa, exponent = raw[:at], n
-	}
-	if strings.ContainsRune(mantissa, ',') {
-		return m.notNumber(s, e, raw, "X12 numbers use a decimal point, not a comma")
+	mantissa, power, scientific := strings.Cut(raw, "E")
+	if strings.ContainsRune(mantissa, ',') && strings.Trim(mantissa, "0123456789,.-") == "" {
+		return m.notNumber(s, e, raw, "X12 numbers use a decimal point, and no comma")
 	}
 	n, fault := parseNumber(mantissa)
-	if fault != nil && (!fault.tolerated || fault.standard == "37") {
+	exponent, err := 0, error(nil)
+	if scientific {
+		exponent, err = strconv.Atoi(power)
+	}
+	switch {
+	case fault != nil && fault.standard == "37" && !fault.tolerated, err != nil, !n.Valid() && fault == nil:
+		return m.notNumber(s, e, raw, expectedNumber)
+	case fault != nil && (!fault.tolerated || fault.standard == "37"):
 		return m.notNumber(s, e, raw, fault.text)
+	case exponent < -maxDigits || exponent > maxDigits:
+		return m.notNumber(s, e, raw, fmt.Sprintf("the exponent expands the number to more than %d digits", maxDigits))
 	}
 	if exponent != 0 && n.Valid() {
 		if n = NumberOf(n.Decimal().Shift(int32(exponent))); n.digits() > maxDigits {
@@ -85,7 +87,9 @@ func (m *mapping) implied(s *segment, e int) Number {
 		return m.notNumber(s, e, raw, "the element has two implied decimals (type N2) and must not contain a decimal mark")
 	}
 	n, fault := parseNumber(raw)
-	if fault != nil {
+	if fault != nil && fault.standard == "37" && !fault.tolerated {
+		return m.notNumber(s, e, raw, expectedNumber)
+	} else if fault != nil {
 		return m.notNumber(s, e, raw, fault.text)
 	}
 	if n.large != nil {
@@ -95,8 +99,12 @@ func (m *mapping) implied(s *segment, e int) Number {
 	return n
 }
 
+// expectedNumber names the usual cause of text in a numeric element.
+const expectedNumber = "expected a number; send only the number here, and check that no element separator before it is " +
+	"missing or extra"
+
 func (m *mapping) notNumber(s *segment, e int, raw, why string) Number {
-	m.report(edi.SeverityError, "invalid-number", "37", s.Location(e, 1), fmt.Sprintf("%q: %s", shorten(raw), why))
+	m.report(edi.SeverityError, "invalid-number", "37", s.Location(e, 1), fmt.Sprintf("%s%02d is %q: %s", s.tag, e, shorten(raw), why))
 	return Number{}
 }
 

@@ -220,7 +220,7 @@ func (m *x810) contact(s *segment) {
 }
 
 func (m *x810) ref(s *segment) {
-	if m.place == placeParty {
+	if m.place == placeParty && !m.identifiesGoods(s.peek(1, 1)) {
 		m.underN1(m.party, s)
 		return
 	}
@@ -330,6 +330,7 @@ func (m *x810) finish() {
 	m.scaleRates()
 	m.settleAdjustments(m.summarized)
 	m.settleOrders()
+	m.indexGoods()
 	if m.lines >= 0 && m.lines != m.items {
 		m.warn("line-count", m.count, "CTT01 states %d lines, but the transaction set has %d", m.lines, m.items)
 	}

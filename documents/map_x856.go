@@ -61,7 +61,7 @@ func mapX856(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 }
 
 func (m *x856) segment(s *segment, _ int) {
-	if m.inN1 {
+	if m.inN1 && (s.tag != "REF" || !m.identifiesGoods(s.peek(1, 1))) {
 		if m.underN1(m.party, s) {
 			return
 		}
@@ -367,7 +367,8 @@ func (m *x856) finish() {
 	m.packLabelledLines(m.labels)
 	d.OrderReference = cmp.Or(d.OrderReference, orderIn(d.Detail.References))
 	m.settleOrders()
-	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
+	m.indexGoods()
+	d.LineCount = len(d.Lines)
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "the count in CTT01 is %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))

@@ -12,7 +12,7 @@ type level struct {
 	parent  int    // in levels, from 1; 0 for a root
 	pack    int    // the package that it is, from 1; 0 for none
 	line    int    // the line that it is, from 1; 0 for none
-	labels  int    // the number of SSCCs on a level that is not a package
+	labels  int    // the number of SSCCs on the level
 	goods   int    // the last line opened on it, whatever its kind, from 1
 	order   string // its PRF01, or else its REF*PO
 	release string // its PRF02
@@ -299,45 +299,64 @@ func (m *x856) man(s *segment) {
 			continue
 		}
 		kind, to := s.get(e, 1), trimBlanks(s.get(e+2, 1))
-		sscc, p := trimSSCC(from), m.pack()
-		labelled := kind == "GM" || kind == "AA" || kind == "AI"
-		isSSCC := labelled && len(sscc) == 18 && isDigits(sscc)
-		if p != nil && p.SSCC == "" && m.line == nil { // a package's own label is checked even if it is malformed
-			isSSCC = labelled && len(sscc) <= maxIndexed
+		if end := trimSSCC(to); validSSCC(end) && end < trimSSCC(from) { // QUIRK: a second mark, not the end of a range
+			m.mark(kind, from, "", s, e)
+			m.mark(kind, to, "", s, e+1)
+		} else {
+			m.mark(kind, from, to, s, e)
 		}
-		switch {
-		case m.line != nil:
-			m.line.detail().Identifiers = appendRange(m.line.detail().Identifiers, kind, from, to)
-			if isSSCC {
-				m.labels.add(&m.mapping, sscc, trimSSCC(to), s.Location(e+1, 1))
-			}
-		case isSSCC && (p == nil || p.SSCC != sscc):
-			m.unit(sscc, trimSSCC(to), s.Location(e+1, 1))
-		case p != nil:
-			p.detail().Identifiers = appendRange(p.detail().Identifiers, kind, from, to)
-		default: // such as the tracking number of a shipment
-			m.doc.Detail.References = append(m.doc.Detail.References, Reference{Qualifier: "MAN " + kind, Number: from})
+	}
+}
+
+// mark stores the mark or range that follows element e of a MAN.
+func (m *x856) mark(kind, from, to string, s *segment, e int) {
+	sscc, p := trimSSCC(from), m.pack()
+	labelled := kind == "GM" || kind == "AA" || kind == "AI"
+	isSSCC := labelled && len(sscc) == 18 && isDigits(sscc)
+	if p != nil && m.levels[m.at-1].labels == 0 && m.line == nil { // a package's own label is checked even if it is malformed
+		isSSCC = labelled && len(sscc) <= maxIndexed
+	}
+	switch {
+	case m.line != nil:
+		m.line.detail().Identifiers = appendRange(m.line.detail().Identifiers, kind, from, to)
+		if isSSCC {
+			m.labels.add(&m.mapping, sscc, trimSSCC(to), s.Location(e+1, 1))
+		}
+	case isSSCC && (p == nil || p.SSCC != sscc):
+		m.unit(sscc, trimSSCC(to), s.Location(e+1, 1))
+	case p != nil:
+		p.detail().Identifiers = appendRange(p.detail().Identifiers, kind, from, to)
+	default: // such as the tracking number of a shipment
+		m.doc.Detail.References = append(m.doc.Detail.References, Reference{Qualifier: "MAN " + kind, Number: from})
+		if to != "" {
 			s.unread(e+2, 1)
 		}
 	}
 }
 
-// unit gives the current package an SSCC. A further SSCC becomes a package inside it. On a shipment or order level, the
-// first becomes the package of the level's goods.
+// unit gives the current package an SSCC. If it has several, each becomes a package inside it. On a shipment or order
+// level, a single SSCC becomes the package of the level's goods.
 func (m *x856) unit(sscc, to string, at edi.Location) {
-	holder := m.pkg
-	if holder == 0 || m.pack().SSCC != "" {
+	holder, labels := m.pkg, 1
+	if m.at > 0 {
+		m.levels[m.at-1].labels++
+		labels = m.levels[m.at-1].labels
+	}
+	switch {
+	case m.pkg == 0:
 		holder = m.addPackage(Package{Detail: &PackageDetail{}})
-		if m.pkg > 0 {
-			m.doc.Packages[holder-1].Parent = m.pkg
+		if m.at > 0 && labels == 1 {
+			m.levels[m.at-1].pack = holder
 		} else if m.at > 0 {
-			l := &m.levels[m.at-1]
-			if l.labels++; l.labels == 1 {
-				l.pack = holder
-			} else {
-				l.pack = 0 // the goods may be in any of them
-			}
+			m.levels[m.at-1].pack = 0 // the goods may be in any of them
 		}
+	case labels > 1:
+		if p := m.pack(); labels == 2 {
+			first := Package{Parent: m.pkg, SSCC: p.SSCC, SSCCValid: p.SSCCValid, Detail: &PackageDetail{SSCCTo: p.Detail.SSCCTo}}
+			p.SSCC, p.SSCCValid, p.Detail.SSCCTo = "", false, ""
+			m.addPackage(first)
+		}
+		holder = m.addPackage(Package{Parent: m.pkg, Detail: &PackageDetail{}})
 	}
 	p := &m.doc.Packages[holder-1]
 	p.SSCC, p.SSCCValid, p.Detail.SSCCTo = sscc, validSSCC(sscc), to

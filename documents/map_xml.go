@@ -470,6 +470,7 @@ func (m *xmlMapping) finish(check func()) (*Document, []*edi.Error) {
 		m.warn("issue-date-missing", m.at, "the document has no issue date")
 	}
 	notable := m.keepUnmapped()
+	m.indexGoods()
 	check()
 	for _, v := range notable {
 		m.reportUnmapped(v.kind, v.name, v.value, v.at.Location())

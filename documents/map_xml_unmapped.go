@@ -37,6 +37,7 @@ type leftovers struct {
 	*xmlMapping
 	owners  map[edi.Element]int // by element: the position of its line, or the negated position of its package
 	steps   []pathStep          // from the root to the current element
+	cited   edi.Element         // the last number that citedGoods indexed
 	notable []notableValue
 	perKind [labelValue + 1]int // of notable
 
@@ -116,6 +117,7 @@ func (k *leftovers) walk(e edi.Element, owner, base int) {
 	if e.Size() == 1 {
 		return
 	}
+	k.citedGoods(e, owner)
 	positions := map[string]int{}
 	for c := range e.Children() {
 		if len(positions) < maxSiblingNames || positions[c.Name()] > 0 {
@@ -147,7 +149,15 @@ func (k *leftovers) path(base int, attribute string, indexed bool) string {
 
 // keep stores the text or an attribute of e, and records it if it needs a finding.
 func (k *leftovers) keep(e edi.Element, owner, base int, attribute, value string) {
-	if kind := k.kindOf(e, attribute); kind != plainValue && k.perKind[kind] < maxUnmapped {
+	kind := k.kindOf(e, attribute)
+	declared := kind != plainValue && e.Name() == localName(e.Name()) // an extension may use a name in another sense
+	if kind == plainValue && validSSCC(trimSSCC(value)) {
+		kind = labelValue
+	}
+	if k.index(owner, kind, declared, localName(e.Name()), value) || e == k.cited && attribute == "" {
+		kind = plainValue
+	}
+	if kind != plainValue && k.perKind[kind] < maxUnmapped {
 		name := localName(e.Parent().Name()) + "/" + localName(e.Name())
 		if attribute != "" {
 			name += "/@" + attribute
@@ -173,6 +183,58 @@ func (k *leftovers) keep(e edi.Element, owner, base int, attribute, value string
 	}
 	u := Unmapped{Path: k.path(base, attribute, true), Value: value}
 	*list, k.values, k.bytes = append(*list, u), k.values+1, k.bytes+len(u.Path)+len(value)
+}
+
+// citedGoods indexes the number of e if e is a document reference or property whose type is a batch or an SSCC.
+func (k *leftovers) citedGoods(e edi.Element, owner int) {
+	var number edi.Element
+	switch name := e.Name(); {
+	case strings.HasSuffix(name, "DocumentReference"), strings.HasSuffix(name, "ReferencedDocument"):
+		number = cmp.Or(e.Child("ID"), e.Child("IssuerAssignedID"))
+	case name == "AdditionalItemProperty", name == "ApplicableProductCharacteristic":
+		number = e.Child("Value")
+	}
+	if number.Text() == "" {
+		return
+	}
+	types := []string{number.Attr("schemeID")}
+	for _, name := range [...]string{"DocumentTypeCode", "DocumentType", "DocumentDescription", "ReferenceTypeCode", "TypeCode",
+		"NameCode", "Name", "Description"} {
+		types = append(types, e.Child(name).Token())
+	}
+	for _, name := range types {
+		if k.index(owner, kindOfXMLType(name), true, name, number.Token()) {
+			k.cited = number
+			return
+		}
+	}
+}
+
+// index adds a batch number or SSCC to the references of owner, and reports whether the value is one.
+func (k *leftovers) index(owner int, kind valueKind, declared bool, qualifier, value string) bool {
+	r, ok := k.goodsReference(kind, declared, repeatable(qualifier), value)
+	if !ok {
+		return false
+	}
+	list := &k.doc.Detail.References
+	if owner > 0 {
+		list = &k.doc.Lines[owner-1].detail().References
+	} else if owner < 0 {
+		list = &k.doc.Packages[-owner-1].detail().References
+	}
+	*list = append(*list, r)
+	return true
+}
+
+// kindOfXMLType classifies a scheme or document type, which is a name or a code of UNCL 1153.
+func kindOfXMLType(name string) valueKind {
+	switch name {
+	case "BT":
+		return batchValue
+	case "LA", "AAT":
+		return labelValue
+	}
+	return kindOfName(name)
 }
 
 // keepOther adds e to an Other list, as an array of its path, its text and its attributes as name=value.

@@ -21,7 +21,7 @@ type Filter struct {
 	NumberPrefix   string // a prefix of the number
 	IgnoreCase     bool   // NumberPrefix matches in any letter case
 	OrderReference string // the order reference in the header; indexed up to 140 bytes
-	SSCC           string // a logistic unit of a despatch advice
+	SSCC           string // a logistic unit of a despatch advice or invoice
 	Batch          string // a batch or lot number, on any line or package or in the header
 
 	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.

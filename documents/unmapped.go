@@ -35,8 +35,8 @@ func (k valueKind) String() string {
 }
 
 // reportUnmapped raises value-unmapped for a value that no field holds, once for each name and kind. The name is the
-// value's path without positions. A batch number, or a package label of a despatch advice, is a warning, because a
-// search will not find it. Other kinds are notes, since the checks of totals and required fields warn if
+// value's path without positions. A batch number, or a package label of a despatch advice, that could not be
+// indexed is a warning, because a search will not find it. Other kinds are notes, since the checks of totals and required fields warn if
 // such a value was needed.
 func (m *mapping) reportUnmapped(kind valueKind, name, value string, at edi.Location) {
 	key := unmappedName{kind, name}

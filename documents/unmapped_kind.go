@@ -7,29 +7,28 @@ import (
 	"github.com/edigw/edigw/documents/roles"
 )
 
-// kindOf tells what an unmapped EDIFACT or X12 value appears to be: by its element in the directory, or else by its
-// form. Zeros are never reported.
-func (m *mapping) kindOf(s *segment, at position, value string) valueKind {
+// kindOf tells what an unmapped EDIFACT or X12 value appears to be: by its element in the directory, in which case
+// declared is set, or else by its form. Zeros are never reported.
+func (m *mapping) kindOf(s *segment, at position, value string) (kind valueKind, declared bool) {
 	if strings.Trim(value, "0.,-") == "" {
-		return plainValue
+		return plainValue, false
 	}
-	var kind valueKind
 	if m.ic.Syntax == "x12" {
-		kind = m.kindOfX12(s, at.element)
+		kind = m.kindOfX12(s, at.element, at.component, value)
 	} else {
 		kind = m.kindOfEDIFACT(s, at.element, at.component)
 	}
 	switch {
 	case kind != plainValue:
-		return kind
+		return kind, true
 	case validSSCC(trimSSCC(value)):
-		return labelValue
+		kind = labelValue
 	case looksLikeDate(value):
-		return dateValue
+		kind = dateValue
 	case looksLikeMoney(value) && !slices.Contains([]string{"MEA", "DIM", "TMP", "PO4", "PAL", "TD1", "TD3", "CTT"}, s.tag):
-		return amountValue
+		kind = amountValue
 	}
-	return plainValue
+	return kind, false
 }
 
 func (m *mapping) kindOfEDIFACT(s *segment, e, c int) valueKind {
@@ -44,18 +43,31 @@ func (m *mapping) kindOfEDIFACT(s *segment, e, c int) valueKind {
 		return dateValue
 	case tag == "RFF" && is(1, 2):
 		return m.kindOfReference(s.peek(1, 1))
+	case tag == "PCI" && e == 2:
+		return kindOfMarking(s.peek(1, 1))
 	case tag == "GIN" && e > 1:
 		return kindOfIdentity(s.peek(1, 1))
-	case (tag == "GIR" || tag == "PIA") && e > 1 && c == 1:
+	case (tag == "GIR" || tag == "PIA" || tag == "LIN") && e > 1 && c == 1:
 		return kindOfIdentity(s.peek(e, 2))
 	}
 	return plainValue
 }
 
-// kindOfIdentity classifies a qualifier of UNCL 7405 or 7143.
+// kindOfMarking classifies the marks that follow a code of UNCL 4233.
+func kindOfMarking(code string) valueKind {
+	switch code {
+	case "36E", "10":
+		return batchValue
+	case "33E":
+		return labelValue
+	}
+	return plainValue
+}
+
+// kindOfIdentity classifies a qualifier of UNCL 7405 or 7143. QUIRK: some use BT, the batch qualifier of RFF.
 func kindOfIdentity(qualifier string) valueKind {
 	switch qualifier {
-	case "BX", "NB":
+	case "BX", "NB", "BT":
 		return batchValue
 	case "BJ", "ML", "AW":
 		return labelValue
@@ -69,8 +81,10 @@ func (m *mapping) kindOfReference(qualifier string) valueKind {
 	switch m.role(roles.References, qualifier) {
 	case "order", "order_release":
 		return orderValue
-	case "batch":
+	case roleBatch:
 		return batchValue
+	case roleLabel:
+		return labelValue
 	}
 	return plainValue
 }
@@ -103,10 +117,16 @@ var kindsX12 = map[string][labelValue + 1][]int{
 	"TXI": {amountValue: {2, 3, 8}},
 }
 
-func (m *mapping) kindOfX12(s *segment, e int) valueKind {
+func (m *mapping) kindOfX12(s *segment, e, c int, value string) valueKind {
 	switch tag := s.tag; {
 	case (tag == "REF" || tag == "N9") && e == 2:
 		return m.kindOfReference(s.peek(1, 1))
+	case (tag == "REF" || tag == "N9") && e == 3: // a description, unless it has the form of a number
+		if m.identifiesGoods(s.peek(1, 1)) && strings.ContainsAny(value, "0123456789") && !validSSCC(trimSSCC(value)) {
+			return m.kindOfReference(s.peek(1, 1))
+		}
+	case (tag == "REF" && e == 4 || tag == "N9" && e == 7) && c%2 == 0: // C040
+		return m.kindOfReference(s.peek(e, c-1))
 	case tag == "LIN" && e >= 3 && e%2 == 1, tag == "SLN" && e >= 10 && e%2 == 0:
 		switch qualifier := s.peek(e-1, 1); {
 		case isLotX12(qualifier):

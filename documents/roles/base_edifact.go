@@ -51,6 +51,7 @@ var BaseEDIFACT = Entries{
 		{"AWQ", "buyer_accounting", 1},
 		{"LI", "line", 1},
 		{"BT", "batch", 1},
+		{"LA", "package_label", 1}, {"AAT", "package_label", 1},
 		{"SE", "serial", 1},
 		{"PD", "promotion", 1},
 	},

@@ -72,6 +72,7 @@ var Lists = [kinds]List{
 		{"line", "referenced line"},
 		{"batch", "batch or lot"},
 		{"serial", "serial number"},
+		{"package_label", "SSCC or other package label"},
 		{"department", "buyer's department"},
 		{"promotion", "promotion"},
 		{"merchandise_type", "merchandise type"},
