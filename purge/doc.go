@@ -1,15 +1,43 @@
-// Package purge deletes data whose retention period has expired.
+// Package purge deletes data whose retention period has expired. This package decides what may be deleted; the SQL
+// is in the packages that own the tables.
 //
-// A run has five steps, each made of short transactions. It moves rows that are in the wrong partition after a
-// retention change. It deletes expired inbox keys with their dependent rows, then document keys, then documents.
-// Finally it drops expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events, after
-// moving out any rows that must be kept. The SQL is in the packages that own the tables. This package decides what may
-// be deleted, based on the retention periods currently in force; a row's purge date determines only when the row is
-// examined.
+// A run takes these steps (run.go), each in the files that bear its number:
 //
-// Only one process runs the purge at a time, under a lease that every transaction renews. An interrupted run is
-// resumed by the next one. The purge refuses to run after a database clock jump, if a stored retention setting is
-// unknown to this version, or while a restored database awaits confirmation.
+//  1. Reschedule the data of partners whose retention periods have changed.
+//  2. Delete expired deduplication keys, with their variants, alerts and acknowledgement records.
+//  3. Delete expired stored keys ("guards" in reports).
+//  4. Delete expired documents and drift copies.
+//  5. Drop the expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events.
+//  6. Release rows from the held partition whose hold has ended.
+//  7. Delete old purge reports.
+//
+// In steps 2 to 4, a row's purge date determines only when the row is examined; the retention periods now in force
+// decide whether it is deleted (rules.go). The tables of step 5 are partitioned by the month in which a row expires,
+// and step 1 keeps that month correct. Each also has a held partition (months.Held), which is never dropped.
+//
+// # How a month is purged while one payload in it is held
+//
+// The gateway writes a payload that is held on arrival straight to the held partition. But suppose that May has ended,
+// and that one payload in its partition belongs to a message against which a drift was opened later. Step 5 does the
+// following (purgePartition in step5_partitions.go):
+//
+//  1. It notes the current version of the retention settings and legal holds.
+//  2. It finds the deduplication keys that have a hold and point into May. One transaction locks the key, moves its
+//     payload and evidence to the held partition, and updates the key to point there (step5_move.go). The report
+//     counts the payload as kept, with the reason open_drift. Rows under a legal hold are moved in the same way
+//     (step5_retained.go).
+//  3. It counts the remaining rows, without a lock.
+//  4. It locks the table and checks that the version is unchanged and that no hold points into May. If so, it drops
+//     the partition and records the counts in the same transaction. If a hold has appeared, it starts again.
+//
+// The payload stays in the held partition until its hold ends. The gateway moves it to a monthly partition when it
+// releases the key, and step 6 does so after a legal hold. It is dropped with that month.
+//
+// # Safety
+//
+// Only one process runs the purge at a time, under a lease that every transaction renews (lease.go). An interrupted
+// run is resumed by the next one. The purge refuses to run after a database clock jump (clock.go), if a stored
+// retention setting is unknown to this version, or while outbound delivery is paused, as it is after a restore.
 //
 // [Purger.Preview] applies the same rules without deleting anything.
 package purge

@@ -31,99 +31,96 @@ const PreviewEnds = 5 * time.Minute
 func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention) (*Foreseen, error) {
 	ctx, cancel := context.WithTimeout(ctx, PreviewEnds)
 	defer cancel()
-	w := &run{Purger: p, dry: true, tally: tally{}}
-	if err := w.fresh(ctx, p.Pool); err != nil {
+	r := &run{Purger: p, preview: true, tally: tally{}}
+	if err := r.refreshRules(ctx); err != nil {
 		return nil, err
 	}
-	for id, r := range set {
-		was := w.windows.Partners[id]
-		if was == nil {
+	for id, periods := range set {
+		current := r.rules.Partners[id]
+		if current == nil {
 			return nil, fmt.Errorf("partner %s: %w", id, partners.ErrUnknown)
 		}
-		w.windows.Partners[id] = was.With(r)
+		r.rules.Partners[id] = current.With(periods)
 	}
-	again, _, err := w.unsettled(ctx)
+	changed, _, err := r.changedPartners(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for id := range set {
-		if w.settled[id] = true; !slices.Contains(again, id) {
-			again = append(again, id)
+		if r.rescheduled[id] = true; !slices.Contains(changed, id) {
+			changed = append(changed, id)
 		}
 	}
 	err = pgx.BeginTxFunc(ctx, p.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, fmt.Sprintf(`set local statement_timeout = %d`, PreviewEnds.Milliseconds())); err != nil {
 			return err
 		}
-		return w.foresee(ctx, tx, again)
+		return r.previewSteps(ctx, tx, changed)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("preview a purge: %w", err)
 	}
-	return &Foreseen{At: w.windows.Now, Steps: w.tally.steps()}, nil
+	return &Foreseen{At: r.rules.Now, Steps: r.tally.steps()}, nil
 }
 
-// foresee counts; moved are partners whose rows are settled first.
-func (w *run) foresee(ctx context.Context, tx pgx.Tx, moved []string) error {
-	if err := w.foreseeKeys(ctx, tx, moved); err != nil {
+// previewSteps counts what a run would delete and keep. The changed partners are those that step 1 would reschedule:
+// their stored purge dates and months are outdated, so all their rows are examined.
+func (r *run) previewSteps(ctx context.Context, tx pgx.Tx, changed []string) error {
+	if err := r.previewKeys(ctx, tx, changed); err != nil {
 		return err
 	}
-	if err := w.foreseeGuards(ctx, tx, moved); err != nil {
+	if err := r.previewStoredKeys(ctx, tx, changed); err != nil {
 		return err
 	}
-	if err := w.foreseeDocuments(ctx, tx, moved); err != nil {
+	if err := r.previewDocuments(ctx, tx, changed); err != nil {
 		return err
 	}
 	has, err := dedup.CountCopies(ctx, tx)
 	if err != nil {
 		return err
 	}
-	w.tally.goes(has)
-	if err := w.foreseeKeyless(ctx, tx); err != nil {
+	r.tally.addDeleted(has)
+	if err := r.previewOrphanAcknowledgements(ctx, tx); err != nil {
 		return err
 	}
-	return w.foreseeMonths(ctx, tx, moved)
+	return r.previewPartitions(ctx, tx, changed)
 }
 
-// previewPage is how many rows are judged at a time.
-const previewPage = 20_000
+// previewPageSize is the number of rows that a preview reads at a time.
+const previewPageSize = 20_000
 
-func (w *run) foreseeKeys(ctx context.Context, tx pgx.Tx, moved []string) error {
-	judge := func(list []dedup.Due) error {
+func (r *run) previewKeys(ctx context.Context, tx pgx.Tx, changed []string) error {
+	count := func(list []dedup.Due) error {
 		var open []dedup.Due
 		for _, d := range list {
 			if d.Hold != 0 {
-				if w.windows.passed(d.PurgeOn) || slices.Contains(moved, d.Partner) && w.windows.passed(w.windows.keyDay(&d)) {
-					w.tally.add(d.Partner, "keys", dedup.HeldFor(d.Hold), months.Has{Rows: 1})
+				if r.rules.keyExpired(d.PurgeOn) || slices.Contains(changed, d.Partner) && r.rules.keyExpired(r.rules.keyExpiry(&d)) {
+					r.tally.add(d.Partner, "keys", dedup.HeldFor(d.Hold), months.Has{Rows: 1})
 				}
 				continue
 			}
 			open = append(open, d)
 		}
-		goes, _, _, err := w.judgeKeys(ctx, tx, open, w.tally)
-		if err != nil || len(goes) == 0 {
+		expired, _, _, err := r.classifyKeys(ctx, tx, open, r.tally)
+		if err != nil || len(expired) == 0 {
 			return err
 		}
-		var keys []outbox.Key
-		for _, r := range goes {
-			keys = append(keys, outbox.Key(r))
-		}
-		if err := w.forgetSent(ctx, tx, keys, w.tally); err != nil {
+		if err := r.deleteAcknowledgements(ctx, tx, expired, r.tally); err != nil {
 			return err
 		}
-		has, err := dedup.CountKeys(ctx, tx, goes)
-		w.tally.goes(has)
+		has, err := dedup.CountKeys(ctx, tx, expired)
+		r.tally.addDeleted(has)
 		return err
 	}
-	if err := dedup.PagesDue(ctx, tx, w.windows.today(), previewPage, func(list []dedup.Due) error {
-		return judge(slices.DeleteFunc(list, func(d dedup.Due) bool { return slices.Contains(moved, d.Partner) }))
+	if err := dedup.PagesDue(ctx, tx, r.rules.today(), previewPageSize, func(list []dedup.Due) error {
+		return count(slices.DeleteFunc(list, func(d dedup.Due) bool { return slices.Contains(changed, d.Partner) }))
 	}); err != nil {
 		return err
 	}
-	for _, partner := range moved {
-		if err := dedup.PagesOf(ctx, tx, partner, previewPage, func(list []dedup.Due) error {
-			// Of these only those that are due by the new days are looked at in a run.
-			return judge(slices.DeleteFunc(list, func(d dedup.Due) bool { return !w.windows.passed(w.windows.keyDay(&d)) }))
+	for _, partner := range changed {
+		if err := dedup.PagesOf(ctx, tx, partner, previewPageSize, func(list []dedup.Due) error {
+			// A run would examine only the keys that are due under the new periods.
+			return count(slices.DeleteFunc(list, func(d dedup.Due) bool { return !r.rules.keyExpired(r.rules.keyExpiry(&d)) }))
 		}); err != nil {
 			return err
 		}
@@ -131,8 +128,8 @@ func (w *run) foreseeKeys(ctx context.Context, tx pgx.Tx, moved []string) error 
 	return nil
 }
 
-func (w *run) foreseeGuards(ctx context.Context, tx pgx.Tx, moved []string) error {
-	return dedup.PagesOfGuards(ctx, tx, w.windows.today(), previewPage, func(list []dedup.DueGuard) error {
+func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string) error {
+	return dedup.PagesOfGuards(ctx, tx, r.rules.today(), previewPageSize, func(list []dedup.DueGuard) error {
 		var keys []outbox.Key
 		for _, g := range list {
 			if g.Key != nil {
@@ -143,49 +140,49 @@ func (w *run) foreseeGuards(ctx context.Context, tx pgx.Tx, moved []string) erro
 		if err != nil {
 			return err
 		}
-		reviewed, err := w.reviewedGuards(ctx, tx, list)
+		reviewed, err := r.storedKeysInReview(ctx, tx, list)
 		if err != nil {
 			return err
 		}
 		for i := range list {
 			g := &list[i]
-			reason, _ := w.windows.guard(g, reviewed[g.GuardRef], func(d *dedup.Due) bool {
-				if !w.windows.passed(d.PurgeOn) && !slices.Contains(moved, d.Partner) {
-					return false // it is looked at on its day
+			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], func(d *dedup.Due) bool {
+				if !r.rules.keyExpired(d.PurgeOn) && !slices.Contains(changed, d.Partner) {
+					return false // not due yet
 				}
-				why, _ := w.windows.key(d)
-				return why == "" && !undelivered[outbox.Key(d.Ref)]
+				reason, _ := r.rules.keepKey(d)
+				return reason == "" && !undelivered[outbox.Key(d.Ref)]
 			})
 			h := months.Has{Rows: 1}
 			if reason == "" {
 				h.Bytes = g.Bytes
 			}
-			w.tally.add(g.Partner, "guards", reason, h)
+			r.tally.add(g.Partner, "guards", reason, h)
 		}
 		return nil
 	})
 }
 
-func (w *run) foreseeDocuments(ctx context.Context, tx pgx.Tx, moved []string) error {
-	judge := func(list []documents.Due) error {
-		goes, _, err := w.judgeDocuments(ctx, tx, list, w.tally)
-		if err != nil || len(goes) == 0 {
+func (r *run) previewDocuments(ctx context.Context, tx pgx.Tx, changed []string) error {
+	count := func(list []documents.Due) error {
+		expired, _, err := r.classifyDocuments(ctx, tx, list, r.tally)
+		if err != nil || len(expired) == 0 {
 			return err
 		}
-		has, err := documents.Goes(ctx, tx, goes, false)
-		w.tally.goes(has)
+		has, err := documents.Goes(ctx, tx, expired, false)
+		r.tally.addDeleted(has)
 		return err
 	}
-	if err := documents.PagesDue(ctx, tx, w.windows.today(), previewPage, func(list []documents.Due) error {
-		return judge(slices.DeleteFunc(list, func(d documents.Due) bool { return slices.Contains(moved, d.Partner) }))
+	if err := documents.PagesDue(ctx, tx, r.rules.today(), previewPageSize, func(list []documents.Due) error {
+		return count(slices.DeleteFunc(list, func(d documents.Due) bool { return slices.Contains(changed, d.Partner) }))
 	}); err != nil {
 		return err
 	}
-	for _, partner := range moved {
-		if err := documents.PagesOf(ctx, tx, partner, previewPage, func(list []documents.Due) error {
-			return judge(slices.DeleteFunc(list, func(d documents.Due) bool {
-				keep := w.windows.Partners[partner].InForce.Document(d.Class)
-				return keep == 0 || !day(d.Received.Add(keep)).Before(w.windows.today())
+	for _, partner := range changed {
+		if err := documents.PagesOf(ctx, tx, partner, previewPageSize, func(list []documents.Due) error {
+			return count(slices.DeleteFunc(list, func(d documents.Due) bool {
+				period := r.rules.Partners[partner].InForce.Document(d.Class)
+				return period == 0 || !day(d.Received.Add(period)).Before(r.rules.today())
 			}))
 		}); err != nil {
 			return err
@@ -194,17 +191,17 @@ func (w *run) foreseeDocuments(ctx context.Context, tx pgx.Tx, moved []string) e
 	return nil
 }
 
-func (w *run) foreseeMonths(ctx context.Context, tx pgx.Tx, moved []string) error {
-	this := months.Of(w.windows.Now, 0)
-	for _, t := range wide {
+func (r *run) previewPartitions(ctx context.Context, tx pgx.Tx, changed []string) error {
+	current := months.Of(r.rules.Now, 0)
+	for _, t := range monthlyTables {
 		type place struct {
 			partner string
 			month   time.Time
 		}
-		out := map[place]months.Has{} // of months that have passed, since they are kept longer
-		for _, partner := range moved {
+		out := map[place]months.Has{} // rows that leave an expired month because their period was extended
+		for _, partner := range changed {
 			for after := uuid.Nil; ; {
-				rows, err := t.table.Page(ctx, tx, partner, time.Time{}, after, previewPage)
+				rows, err := t.table.Page(ctx, tx, partner, time.Time{}, after, previewPageSize)
 				if err != nil {
 					return err
 				}
@@ -212,21 +209,21 @@ func (w *run) foreseeMonths(ctx context.Context, tx pgx.Tx, moved []string) erro
 					break
 				}
 				after = rows[len(rows)-1].ID
-				moves, goes, err := w.place(ctx, tx, partner, t.kind, rows)
+				moves, expired, err := r.planRelocation(ctx, tx, partner, t.kind, rows)
 				if err != nil {
 					return err
 				}
-				for _, g := range goes {
-					w.tally.add(partner, t.kind, "", g.has)
+				for _, g := range expired {
+					r.tally.add(partner, t.kind, "", g.size)
 				}
 				for _, m := range moves {
-					if m.from.Before(this) {
-						out[place{partner, m.from}] = out[place{partner, m.from}].Plus(m.has)
+					if m.from.Before(current) {
+						out[place{partner, m.from}] = out[place{partner, m.from}].Plus(m.size)
 					}
 				}
 			}
 		}
-		passed, err := months.Passed(ctx, tx, t.table, w.windows.Now)
+		passed, err := months.Passed(ctx, tx, t.table, r.rules.Now)
 		if err != nil {
 			return err
 		}
@@ -238,56 +235,67 @@ func (w *run) foreseeMonths(ctx context.Context, tx pgx.Tx, moved []string) erro
 			for partner := range has {
 				has[partner] = has[partner].Minus(out[place{partner, p.Month}])
 			}
-			if err := w.foreseeKept(ctx, tx, t.kind, p, moved, func(k kept) {
-				for _, r := range k.rows {
-					w.tally.add(k.partner, t.kind, k.reason, r.Has)
-					has[k.partner] = has[k.partner].Minus(r.Has)
+			if err := r.previewRetained(ctx, tx, t.kind, p, changed, func(k retained) {
+				for _, row := range k.rows {
+					r.tally.add(k.partner, t.kind, k.reason, row.Has)
+					has[k.partner] = has[k.partner].Minus(row.Has)
 				}
 			}); err != nil {
 				return err
 			}
 			for partner, h := range has {
-				w.tally.add(partner, t.kind, "", h)
+				r.tally.add(partner, t.kind, "", h)
 			}
 		}
 	}
 	return nil
 }
 
-// foreseeKept calls each for what a run would move out of a month since it must stay: a row
-// once, though several keys hold it, and none that settling would have taken to a later
-// month before.
-func (w *run) foreseeKept(ctx context.Context, tx pgx.Tx, kind string, p months.Partition, moved []string, each func(kept)) error {
-	type row struct {
+// previewRetained calls each for the rows that a run would move out of a partition. It counts a row once even if
+// several keys hold it, and omits rows that step 1 would have moved to a later month.
+func (r *run) previewRetained(ctx context.Context, tx pgx.Tx, kind string, p months.Partition, changed []string, each func(retained)) error {
+	type rowKey struct {
 		partner string
 		id      uuid.UUID
 	}
-	seen := map[row]bool{}
-	first := func(page []kept, settled func(kept, months.Row) bool) {
+	seen := map[rowKey]bool{}
+	visit := func(page []retained, skip func(retained, months.Row) bool) {
 		for _, k := range page {
-			k.rows = slices.DeleteFunc(k.rows, func(r months.Row) bool { return seen[row{k.partner, r.ID}] || settled(k, r) })
-			for _, r := range k.rows {
-				seen[row{k.partner, r.ID}] = true
+			k.rows = slices.DeleteFunc(k.rows, func(row months.Row) bool { return seen[rowKey{k.partner, row.ID}] || skip(k, row) })
+			for _, row := range k.rows {
+				seen[rowKey{k.partner, row.ID}] = true
 			}
 			each(k)
 		}
 	}
-	if holdsPayloads(kind) {
-		if err := w.gathering(ctx, tx, p.Month, w.moved(), func(keys []dedup.Placed) error {
-			page, err := w.rowsOf(ctx, tx, p.Table, p.Month, keys, payloadsOf)
-			first(page, func(kept, months.Row) bool { return false })
+	if isPayloadKind(kind) {
+		if err := r.eachHeldKeyPage(ctx, tx, p.Month, r.relocatedPartners(), func(keys []dedup.Placed) error {
+			page, err := r.rowsOfKeys(ctx, tx, p.Table, p.Month, keys, payloadsOf)
+			visit(page, func(retained, months.Row) bool { return false })
 			return err
 		}); err != nil {
 			return err
 		}
 	}
-	return w.eachKept(ctx, tx, kind, p, func(page []kept) error {
-		first(page, func(k kept, r months.Row) bool {
-			if !slices.Contains(moved, k.partner) || w.windows.held(k.partner) || holdsPayloads(kind) && k.key != nil {
+	return r.eachRetained(ctx, tx, kind, p, func(page []retained) error {
+		visit(page, func(k retained, row months.Row) bool {
+			if !slices.Contains(changed, k.partner) || r.rules.legalHold(k.partner) || isPayloadKind(kind) && k.key != nil {
 				return false
 			}
-			return !w.hasPassed(w.monthOf(k.partner, kind, r))
+			return !r.hasPassed(r.purgeMonth(k.partner, kind, row))
 		})
 		return nil
 	})
+}
+
+func (r *run) previewOrphanAcknowledgements(ctx context.Context, tx pgx.Tx) error {
+	for _, partner := range r.partnerIDs() {
+		for after, more := uuid.Nil, true; more; {
+			var err error
+			if after, more, err = r.purgeOrphanPage(ctx, tx, r.tally, partner, after, previewPageSize); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"time"
@@ -14,8 +15,8 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Step counts the rows that were deleted or kept, for one partner and one kind of data. Kept rows are counted
-// separately for each reason.
+// Step is a line of a report, not one of the steps of a run. It counts the rows of one partner and one kind of data
+// that were deleted, or kept for one reason.
 type Step struct {
 	Partner string `json:"partner,omitempty"`
 	Kind    string `json:"kind"`             // keys, variants, guards, payloads, …
@@ -52,7 +53,7 @@ type Report struct {
 	Steps   []Step     `json:"steps"`
 }
 
-// tally adds up what goes and what stays.
+// tally counts deleted and kept rows. Its keys are Steps without Rows and Bytes.
 type tally map[Step]months.Has // Step without Rows and Bytes
 
 func (t tally) add(partner, kind, reason string, h months.Has) {
@@ -60,11 +61,11 @@ func (t tally) add(partner, kind, reason string, h months.Has) {
 		return
 	}
 	k := Step{Partner: partner, Kind: kind, Reason: reason}
-	was := t[k]
-	t[k] = months.Has{Rows: was.Rows + h.Rows, Bytes: was.Bytes + h.Bytes}
+	t[k] = t[k].Plus(h)
 }
 
-func (t tally) goes(has map[string]map[string]months.Has) {
+// addDeleted adds deletions, given by partner and kind.
+func (t tally) addDeleted(has map[string]map[string]months.Has) {
 	for partner, kinds := range has {
 		for kind, h := range kinds {
 			t.add(partner, kind, "", h)
@@ -72,7 +73,7 @@ func (t tally) goes(has map[string]map[string]months.Has) {
 	}
 }
 
-// steps lists a tally by partner, kind and reason.
+// steps returns the counts, ordered by partner, kind and reason.
 func (t tally) steps() []Step {
 	list := make([]Step, 0, len(t))
 	for _, k := range slices.SortedFunc(maps.Keys(t), compareSteps) {
@@ -87,15 +88,15 @@ func compareSteps(a, b Step) int {
 	return cmp.Or(cmp.Compare(a.Partner, b.Partner), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Reason, b.Reason))
 }
 
-// note writes what a transaction did into the run's report, in that transaction: what the
-// report says is what was committed.
-func (t tally) note(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
+// save adds the counts to the run's report. It runs in the transaction that made the changes, so the report shows
+// exactly what was committed.
+func (t tally) save(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
 	if len(t) == 0 {
 		return nil
 	}
 	var partner, kind, reason []string
 	var rows, bytes []int64
-	for _, s := range t.steps() { // in order: two transactions never wait for each other
+	for _, s := range t.steps() { // sorted, to avoid deadlocks
 		partner, kind, reason = append(partner, s.Partner), append(kind, s.Kind), append(reason, s.Reason)
 		rows, bytes = append(rows, s.Rows), append(bytes, s.Bytes)
 	}
@@ -109,55 +110,21 @@ func (t tally) note(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
 	return nil
 }
 
-// Reports returns the latest runs with their steps, newest first.
-func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Report, error) {
-	if before.IsZero() {
-		before = time.Now().AddDate(1000, 0, 0)
+// logReport loads the report's steps and logs a summary.
+func (p *Purger) logReport(ctx context.Context, report *Report) (err error) {
+	if report.Steps, err = p.stepsOf(ctx, report.ID); err != nil {
+		return err
 	}
-	rows, err := p.Pool.Query(ctx, `
-		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
-		from purge_run where started_at < $1 order by started_at desc limit $2`, before, limit)
-	if err != nil {
-		return nil, fmt.Errorf("list purge runs: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Report, err error) {
-		return r, row.Scan(&r.ID, &r.Started, &r.Ended, &r.State, &r.Node, &r.By, &r.Resumes, &r.Reason)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list purge runs: %w", err)
-	}
-	for i := range list {
-		if list[i].Steps, err = p.stepsOf(ctx, list[i].ID); err != nil {
-			return nil, err
+	var rows, bytes int64
+	for _, s := range report.Steps {
+		if s.Reason == "" {
+			rows, bytes = rows+s.Rows, bytes+s.Bytes
 		}
 	}
-	return list, nil
-}
-
-func (p *Purger) stepsOf(ctx context.Context, run uuid.UUID) ([]Step, error) {
-	rows, err := p.Pool.Query(ctx, `
-		select partner_id, kind, reason, rows, bytes from purge_step where run_id = $1 order by partner_id, kind, reason`, run)
-	if err != nil {
-		return nil, fmt.Errorf("read purge run %s: %w", run, err)
+	level := slog.LevelInfo
+	if report.State == Refused || report.State == Failed {
+		level = slog.LevelError
 	}
-	steps, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s Step, err error) {
-		return s, row.Scan(&s.Partner, &s.Kind, &s.Reason, &s.Rows, &s.Bytes)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read purge run %s: %w", run, err)
-	}
-	return steps, nil
-}
-
-// reportsKept is how long reports of runs are kept.
-const reportsKept = `interval '400 days'`
-
-// forgetReports deletes reports that are older, and never this run's.
-func (w *run) forgetReports(ctx context.Context) error {
-	if _, err := w.Pool.Exec(ctx, `
-		with old as (delete from purge_run where started_at < now() - `+reportsKept+` and run_id <> $1 returning run_id)
-		delete from purge_step where run_id in (select run_id from old)`, w.id); err != nil {
-		return fmt.Errorf("delete old purge reports: %w", err)
-	}
+	p.logger().Log(ctx, level, "purge", "run", report.ID, "state", report.State, "reason", report.Reason, "rows", rows, "bytes", bytes)
 	return nil
 }

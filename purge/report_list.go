@@ -62,73 +62,49 @@ func (p *Purger) Get(ctx context.Context, run uuid.UUID) (*Report, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read purge run %s: %w", run, err)
 	}
-	r, err := pgx.CollectExactlyOneRow(rows, scanRun)
+	report, err := pgx.CollectExactlyOneRow(rows, scanRun)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("run %s: %w", run, ErrNoRun)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read purge run %s: %w", run, err)
 	}
-	r.Steps, err = p.stepsOf(ctx, run)
-	return &r, err
+	report.Steps, err = p.stepsOf(ctx, run)
+	return &report, err
 }
 
-// Standing is the status of the purge, for monitoring.
-type Standing struct {
-	State
-	Last    string        // state of the latest run; empty if there is none
-	LastWas time.Time     // start of the latest run
-	Took    time.Duration // duration of the latest finished run
-	Success time.Time     // end of the latest complete run; zero if there is none
-	Late    time.Duration // how long ago the oldest expired key became due for purging
-	Now     time.Time     // database time
-}
-
-// Refuses reports whether the purge is blocked until an operator acts.
-func (s *Standing) Refuses() bool { return s.JumpedFrom != nil || s.Last == Refused }
-
-// tryAgain is how long after a run that did not do all the next one begins by itself.
-const tryAgain = time.Hour
-
-// Due reports whether a scheduled run should start, given the interval between runs. An interrupted run is due
-// immediately.
-func (s *Standing) Due(every time.Duration) bool {
-	since := s.Now.Sub(s.LastWas)
-	switch {
-	case s.Run != nil, s.PausedAt != nil:
-		return false
-	case s.Last == "", s.Last == Running, since < 0: // since: the clock was set back
-		return true
-	case s.Last == Done:
-		return since >= every
+// Reports returns the latest runs with their steps, newest first.
+func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Report, error) {
+	if before.IsZero() {
+		before = time.Now().AddDate(1000, 0, 0)
 	}
-	return since >= min(every, tryAgain)
-}
-
-// Standing returns the current status.
-func (p *Purger) Standing(ctx context.Context) (s Standing, err error) {
-	if s.State, err = p.State(ctx); err != nil {
-		return s, err
-	}
-	var took, late float64
-	var was, success *time.Time
-	err = p.Pool.QueryRow(ctx, `
-		select now(),
-			coalesce((select state from purge_run where started_at <= now() order by started_at desc, run_id desc limit 1), ''),
-			(select max(started_at) from purge_run where started_at <= now()), -- none that a wrong clock has put into the future
-			coalesce((select extract(epoch from ended_at - started_at) from purge_run where ended_at is not null and started_at <= now() order by started_at desc limit 1), 0)::float8,
-			(select max(ended_at) from purge_run where state = 'done'),
-			greatest(coalesce(extract(epoch from now() - ($1::date + 1)::timestamp at time zone 'utc'), 0), 0)::float8`, s.OldestDue,
-	).Scan(&s.Now, &s.Last, &was, &took, &success, &late)
+	rows, err := p.Pool.Query(ctx, `
+		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
+		from purge_run where started_at < $1 order by started_at desc limit $2`, before, limit)
 	if err != nil {
-		return s, fmt.Errorf("read the purge status: %w", err)
+		return nil, fmt.Errorf("list purge runs: %w", err)
 	}
-	if was != nil {
-		s.LastWas = *was
+	list, err := pgx.CollectRows(rows, scanRun)
+	if err != nil {
+		return nil, fmt.Errorf("list purge runs: %w", err)
 	}
-	if success != nil {
-		s.Success = *success
+	for i := range list {
+		if list[i].Steps, err = p.stepsOf(ctx, list[i].ID); err != nil {
+			return nil, err
+		}
 	}
-	s.Took, s.Late = time.Duration(took*float64(time.Second)), time.Duration(late*float64(time.Second))
-	return s, nil
+	return list, nil
+}
+
+func (p *Purger) stepsOf(ctx context.Context, run uuid.UUID) ([]Step, error) {
+	rows, err := p.Pool.Query(ctx, `
+		select partner_id, kind, reason, rows, bytes from purge_step where run_id = $1 order by partner_id, kind, reason`, run)
+	if err != nil {
+		return nil, fmt.Errorf("read purge run %s: %w", run, err)
+	}
+	steps, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Step])
+	if err != nil {
+		return nil, fmt.Errorf("read purge run %s: %w", run, err)
+	}
+	return steps, nil
 }

@@ -17,14 +17,14 @@ import (
 // dedup.ErrNoSuchKey.
 func Hold(h dedup.LegalHold) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
-		// Every transaction of a run writes this row first of all.
+		// Every transaction of a run locks this row first; see renewLease.
 		if _, err := tx.Exec(ctx, `select from purge for share`); err != nil {
-			return fmt.Errorf("hold %s of %s: %w", h.MessageID, h.Partner, err)
+			return fmt.Errorf("place a legal hold on message %s of partner %s: %w", h.MessageID, h.Partner, err)
 		}
 		done, err := dedup.HoldTx(ctx, tx, h, func(ctx context.Context, tx pgx.Tx) (bool, error) {
-			there, err := documents.OfMessage(ctx, tx, h.Partner, h.MessageID)
-			if err != nil || there {
-				return there, err
+			found, err := documents.OfMessage(ctx, tx, h.Partner, h.MessageID)
+			if err != nil || found {
+				return found, err
 			}
 			return journal.Brought(ctx, tx, h.Partner, h.MessageID)
 		})

@@ -1,0 +1,133 @@
+package purge
+
+import (
+	"context"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// The names of the monthly tables in reports, and in purge_settled.step.
+const (
+	kindPayloads         = "payloads"
+	kindEvidence         = "evidence"
+	kindAcknowledgements = "acknowledgements"
+	kindDeliveries       = "deliveries"
+	kindEvents           = "events"
+)
+
+// monthlyTables lists the tables that are partitioned by purge month. Payloads precede evidence, which moves with them.
+var monthlyTables = []struct {
+	kind  string
+	table months.Table
+}{
+	{kindPayloads, journal.PayloadTable},
+	{kindEvidence, journal.EvidenceTable},
+	{kindAcknowledgements, journal.AcknowledgementTable},
+	{kindDeliveries, journal.DeliveryTable},
+	{kindEvents, outbox.Table},
+}
+
+func tableOf(kind string) months.Table {
+	for _, t := range monthlyTables {
+		if t.kind == kind {
+			return t.table
+		}
+	}
+	panic("unknown monthly table " + kind)
+}
+
+// moveRows moves a partner's rows from one partition to another.
+func moveRows(ctx context.Context, tx pgx.Tx, kind, partner string, ids []uuid.UUID, from, to time.Time) (err error) {
+	if kind == kindEvents { // other tables record the month of an event
+		_, err = outbox.MoveEvents(ctx, tx, partner, ids, from, to)
+	} else {
+		_, err = tableOf(kind).Move(ctx, tx, partner, ids, from, to)
+	}
+	return err
+}
+
+func idsOf(rows []months.Row) (ids []uuid.UUID) {
+	for _, row := range rows {
+		ids = append(ids, row.ID)
+	}
+	return ids
+}
+
+// isPayloadKind reports whether rows of this kind are kept by a hold on their deduplication key. The other kinds are
+// kept only by a legal hold or, for events, until they are delivered.
+func isPayloadKind(kind string) bool { return kind == kindPayloads || kind == kindEvidence }
+
+// pageSize is the number of keys or rows that are read at a time.
+const pageSize = 200
+
+// maxBatchBytes limits the data that one transaction moves, unless it is a single row. Moving a row costs as much as
+// writing it.
+const maxBatchBytes = 64 << 20
+
+// rowsWithin returns how many of the leading rows fit in the given number of bytes.
+func rowsWithin(rows []months.Row, bytes int64) int {
+	for i, row := range rows {
+		if bytes -= row.Bytes; bytes < 0 {
+			return i
+		}
+	}
+	return len(rows)
+}
+
+// readBatch returns the next rows of a partner that one transaction may move or delete. A zero month means all months.
+func readBatch(ctx context.Context, tx pgx.Tx, kind, partner string, month time.Time, after uuid.UUID) ([]months.Row, error) {
+	rows, err := tableOf(kind).Page(ctx, tx, partner, month, after, pageSize)
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	return rows[:max(1, rowsWithin(rows, maxBatchBytes))], nil
+}
+
+// hasPassed reports whether a month has ended.
+func (r *run) hasPassed(month time.Time) bool { return month.Before(months.Of(r.rules.Now, 0)) }
+
+// periodChange is the former and the current value of one retention period.
+type periodChange struct{ old, now time.Duration }
+
+// periodsFor returns the retention periods that can apply to rows of a kind, the usual one first.
+func periodsFor(kind string, old, now partners.Retention) []periodChange {
+	payloads, quarantine := periodChange{old.Payloads, now.Payloads}, periodChange{old.Quarantine, now.Quarantine}
+	acknowledgements, deliveries := periodChange{old.Acknowledgements, now.Acknowledgements}, periodChange{old.Deliveries, now.Deliveries}
+	switch kind {
+	case kindAcknowledgements:
+		return []periodChange{acknowledgements}
+	case kindDeliveries:
+		return []periodChange{deliveries, quarantine}
+	case kindEvents:
+		return []periodChange{payloads, acknowledgements}
+	}
+	return []periodChange{payloads, quarantine}
+}
+
+// idTime returns the timestamp of a UUIDv7, which is when its row was created.
+func idTime(id uuid.UUID) time.Time {
+	ms := int64(0)
+	for _, b := range id[:6] {
+		ms = ms<<8 | int64(b)
+	}
+	return time.UnixMilli(ms).UTC()
+}
+
+// latestMonth returns the latest month in which a row would expire under any of the periods that can apply to its
+// kind, but no month before earliest.
+func latestMonth(kind string, id uuid.UUID, periods partners.Retention, earliest time.Time) time.Time {
+	month := earliest
+	for _, c := range periodsFor(kind, periods, periods) {
+		if m := months.Of(idTime(id), c.now); m.After(month) {
+			month = m
+		}
+	}
+	return month
+}

@@ -1,0 +1,142 @@
+package purge
+
+import (
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/partners"
+)
+
+// Reasons for keeping expired data, in addition to those of dedup.HeldFor and outbox.Needed.
+const (
+	LegalHold   = "legal_hold"
+	InForce     = "window_in_force" // the retention period was extended, or a reduction is still in its grace period
+	OpenDrift   = "open_drift"
+	Undelivered = "undelivered_acknowledgement"
+	KeyStands   = "key_stands" // a stored key is never purged before its deduplication key
+)
+
+// The number of days until a kept row is examined again.
+const (
+	recheckLegalHold = 30
+	recheckOpen      = 7
+	recheckSoon      = 1
+)
+
+// rules decide whether a row that is due may be deleted, by the retention periods in force. Each keep method returns an
+// empty reason if it may. Otherwise it returns the reason for the report, and the day on which to examine the row
+// again.
+type rules struct {
+	*partners.Retentions
+}
+
+// today returns the current date of the database, in UTC.
+func (r rules) today() time.Time { return day(r.Now) }
+
+func day(t time.Time) time.Time {
+	y, m, d := t.UTC().Date()
+	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
+}
+
+// legalHold reports whether all of a partner's data is under legal hold.
+func (r rules) legalHold(partner string) bool {
+	p := r.Partners[partner]
+	return p != nil && p.InForce.LegalHold
+}
+
+// keyExpiry returns the day on which a deduplication key expires, counted from its last delivery. A transport key
+// expires with the first of its interchange keys; if one is already gone, the result is the zero time. For an unknown
+// partner, the stored date applies.
+func (r rules) keyExpiry(d *dedup.Due) time.Time {
+	on := d.PurgeOn
+	if p := r.Partners[d.Partner]; p != nil {
+		on = day(d.LastAt.Add(p.InForce.DedupWindow))
+	}
+	if d.Kind != dedup.Transport {
+		return on
+	}
+	for _, c := range d.Carried {
+		if p := r.Partners[c.Partner]; p != nil {
+			if end := day(c.At.Add(p.InForce.DedupWindow)); end.Before(on) {
+				on = end
+			}
+		}
+	}
+	if d.Lost {
+		return time.Time{}
+	}
+	return on
+}
+
+// keepKey applies the rules to a deduplication key.
+func (r rules) keepKey(d *dedup.Due) (reason string, recheck time.Time) {
+	today := r.today()
+	if d.Hold != 0 {
+		return dedup.HeldFor(d.Hold), d.PurgeOn
+	}
+	if r.legalHold(d.Partner) || d.Legal {
+		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+	}
+	if d.Alert {
+		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+	}
+	if on := r.keyExpiry(d); !r.keyExpired(on) {
+		return InForce, on
+	}
+	return "", time.Time{}
+}
+
+// keyExpired reports whether a key with the given expiry may be deleted. It allows one more day, because a key records
+// at most one duplicate a day, so its last delivery may be a day later than recorded.
+func (r rules) keyExpired(on time.Time) bool { return on.AddDate(0, 0, 1).Before(r.today()) }
+
+// keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window and at least as
+// long as its deduplication key. The reviewed parameter says that an open drift concerns one of its documents. If the
+// deduplication key still exists, keyDeleted reports whether this run deletes it.
+func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
+	today := r.today()
+	if r.legalHold(g.Partner) || g.Legal {
+		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+	}
+	if reviewed {
+		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+	}
+	if p := r.Partners[g.Partner]; p != nil {
+		if on := day(g.First.Add(2 * p.InForce.DedupWindow)); !on.Before(today) {
+			return InForce, on
+		}
+	}
+	if g.Key != nil && !keyDeleted(g.Key) {
+		recheck = today.AddDate(0, 0, recheckSoon)
+		if on := r.keyExpiry(g.Key); on.After(recheck) {
+			recheck = on
+		}
+		return KeyStands, recheck
+	}
+	return "", time.Time{}
+}
+
+// keepDocument applies the rules to a document. The kept parameter describes the holds on its deduplication key, and
+// reviewed says that an open drift concerns it. A reason with a zero day means that the document is kept indefinitely.
+func (r rules) keepDocument(partner, class string, received time.Time, kept dedup.Kept, reviewed bool) (reason string, recheck time.Time) {
+	today := r.today()
+	p := r.Partners[partner]
+	switch {
+	case r.legalHold(partner) || kept.Legal:
+		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+	case kept.Hold != 0:
+		return dedup.HeldFor(kept.Hold), today.AddDate(0, 0, recheckOpen)
+	case reviewed:
+		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+	case p == nil:
+		return "", time.Time{}
+	}
+	period := p.InForce.Document(class)
+	if period == 0 {
+		return InForce, time.Time{}
+	}
+	if on := day(received.Add(period)); !on.Before(today) {
+		return InForce, on
+	}
+	return "", time.Time{}
+}

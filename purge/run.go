@@ -1,0 +1,97 @@
+package purge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// run is a purge in progress, or a preview.
+type run struct {
+	*Purger
+	id       uuid.UUID
+	rules    rules
+	loadedAt time.Time // when rules was read
+	onCommit func()    // set by a transaction to advance its caller's cursor once it has committed
+	skipped  []string  // data that was in use and is left for the next run
+
+	rescheduled       map[string]bool // partners whose periods have ever changed; see relocatedPartners
+	reschedulePending bool            // step 1 is incomplete, so no partition may be dropped
+
+	preview bool  // count without writing
+	tally   tally // the counts of a preview
+}
+
+// runSteps runs the steps that the package documentation lists. Keys come first, so that a row is deleted only after
+// the key that refers to it.
+func (r *run) runSteps(ctx context.Context) error {
+	if err := r.refreshRules(ctx); err != nil {
+		return err
+	}
+	for _, step := range []func(context.Context) error{
+		r.reschedule,                  // step 1
+		r.purgeKeys,                   // step 2
+		r.purgeOrphanAcknowledgements, // step 2
+		r.purgeStoredKeys,             // step 3
+		r.purgeDocuments,              // step 4
+		r.purgeDriftCopies,            // step 4
+		r.purgePartitions,             // step 5
+		r.releaseHeld,                 // step 6
+		r.purgeReports,                // step 7
+	} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	if len(r.skipped) > 0 {
+		return fmt.Errorf("%w: %s", ErrBusy, strings.Join(r.skipped, ", "))
+	}
+	return nil
+}
+
+// rulesMaxAge is how long the rules are cached if no setting changes. They also depend on the time: the date advances
+// and grace periods end.
+const rulesMaxAge = time.Minute
+
+// refreshRules reloads the rules if they are outdated, and then returns a *Refusal if the purge must not run. It is
+// called before every transaction.
+func (r *run) refreshRules(ctx context.Context) error {
+	counter, err := partners.Counter(ctx, r.Pool)
+	if err != nil {
+		return err
+	}
+	if r.rules.Retentions != nil && counter == r.rules.Counter && time.Since(r.loadedAt) < rulesMaxAge {
+		return nil
+	}
+	read := time.Now()
+	all, err := r.Partners.Retentions(ctx)
+	if errors.Is(err, partners.ErrUnknownRetention) {
+		return &Refusal{err.Error()}
+	}
+	if err != nil {
+		return err
+	}
+	hold, err := outbox.Outgoing{Pool: r.Pool}.Standing(ctx)
+	if err != nil {
+		return err
+	}
+	if hold.Held {
+		return &Refusal{fmt.Sprintf("outbound delivery is paused (%s): resume it before purging", hold.Reason)}
+	}
+	r.rules, r.loadedAt = rules{all}, read
+	return nil
+}
+
+// partnerIDs returns the IDs of all current and former partners, in order.
+func (r *run) partnerIDs() []string {
+	return slices.Sorted(maps.Keys(r.rules.Partners))
+}

@@ -1,0 +1,278 @@
+package purge
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/partners"
+)
+
+// periodsOf returns the periods that determine a partner's purge dates and months. It ignores the legal hold, which
+// moves no row until its month has ended.
+func periodsOf(p *partners.Retained) partners.Retention {
+	periods := p.InForce
+	periods.LegalHold = false
+	return periods
+}
+
+// rescheduleState is a partner's row in purge_settled: the progress of applying a retention change.
+type rescheduleState struct {
+	from  partners.Retention  // the periods that were last applied in full
+	to    *partners.Retention // the periods being applied; nil if none
+	phase string              // the phase in progress
+	after string              // the last row that this phase has handled
+}
+
+// changedPartners returns, in order, the partners whose periods differ from those last applied, and the state of every
+// partner. Without a stored state, a partner's first configuration counts as applied. It also sets r.rescheduled.
+func (r *run) changedPartners(ctx context.Context) ([]string, map[string]rescheduleState, error) {
+	rows, err := r.Pool.Query(ctx, `select partner_id, windows, toward, step, after from purge_settled`)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read retention changes: %w", err)
+	}
+	known := map[string]rescheduleState{}
+	r.rescheduled = map[string]bool{}
+	var partner string
+	var s rescheduleState
+	var from, to []byte
+	if _, err := pgx.ForEachRow(rows, []any{&partner, &from, &to, &s.phase, &s.after}, func() error {
+		s.to = nil
+		if to != nil {
+			if err := json.Unmarshal(to, &s.to); err != nil {
+				return err
+			}
+		}
+		s.from = partners.Retention{}
+		if err := json.Unmarshal(from, &s.from); err != nil {
+			return err
+		}
+		known[partner], r.rescheduled[partner] = s, true
+		return nil
+	}); err != nil {
+		return nil, nil, fmt.Errorf("read retention changes: %w", err)
+	}
+	var list []string
+	for _, id := range r.partnerIDs() {
+		p := r.rules.Partners[id]
+		s, found := known[id]
+		if !found {
+			s.from = p.First()
+			s.from.LegalHold = false
+			known[id] = s
+		}
+		if s.to != nil || s.from != periodsOf(p) {
+			list = append(list, id)
+			r.rescheduled[id] = true
+		}
+	}
+	return list, known, nil
+}
+
+// reschedule is step 1. For each partner whose periods have changed, it gives keys and documents new purge dates, and
+// moves the rows of the monthly tables to their new months or deletes them if those have ended. It saves its progress,
+// and resumes after an interruption.
+func (r *run) reschedule(ctx context.Context) error {
+	for range rescheduleTries {
+		if err := r.rescheduleAll(ctx); !errors.Is(err, errPeriodsChanged) {
+			return err
+		}
+	}
+	r.skipped, r.reschedulePending = append(r.skipped, "data whose retention settings kept changing"), true
+	return nil
+}
+
+// rescheduleTries limits how often step 1 starts again because the periods changed while it was running.
+const rescheduleTries = 5
+
+// errPeriodsChanged reports that a partner's periods changed while an earlier change was being applied.
+var errPeriodsChanged = errors.New("the retention settings changed again")
+
+func (r *run) rescheduleAll(ctx context.Context) error {
+	list, known, err := r.changedPartners(ctx)
+	if err != nil || len(list) == 0 {
+		return err
+	}
+	// Rescheduling millions of rows takes long, so purge the keys and documents of the other partners first. Only
+	// the partitions, which all partners share, have to wait.
+	if err := r.purgeKeysExcept(ctx, list); err != nil {
+		return err
+	}
+	if err := r.purgeDocumentsExcept(ctx, list); err != nil {
+		return err
+	}
+	for _, partner := range list {
+		r.hook("settle")
+		err := r.reschedulePartner(ctx, partner, known[partner])
+		if months.Busy(err) && ctx.Err() == nil {
+			r.skipped, r.reschedulePending = append(r.skipped, "the rows of partner "+partner), true
+			continue
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reschedulePartner runs the remaining phases for one partner: keys, documents, then each monthly table.
+func (r *run) reschedulePartner(ctx context.Context, partner string, s rescheduleState) error {
+	to := periodsOf(r.rules.Partners[partner])
+	if s.to == nil || *s.to != to {
+		s.phase, s.after = "", ""
+		fromJSON, err := json.Marshal(s.from)
+		if err != nil {
+			return err
+		}
+		toJSON, err := json.Marshal(to)
+		if err != nil {
+			return err
+		}
+		if err := r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
+			_, err := tx.Exec(ctx, `
+				insert into purge_settled (partner_id, windows, toward) values ($1, $2, $3)
+				on conflict (partner_id) do update set toward = excluded.toward, step = '', after = ''`, partner, fromJSON, toJSON)
+			return false, err
+		}); err != nil {
+			return fmt.Errorf("start applying the retention change for partner %s: %w", partner, err)
+		}
+	}
+	type phase struct {
+		name string
+		page func(context.Context, pgx.Tx, tally, string, string) (after string, more bool, err error)
+	}
+	phases := []phase{{"keys", r.rescheduleKeys}, {"documents", r.rescheduleDocuments}}
+	for _, t := range monthlyTables {
+		phases = append(phases, phase{t.kind, func(ctx context.Context, tx pgx.Tx, tally tally, partner, after string) (string, bool, error) {
+			return r.rescheduleRows(ctx, tx, tally, partner, t.kind, after)
+		}})
+	}
+	at := max(0, slices.IndexFunc(phases, func(p phase) bool { return p.name == s.phase }))
+	for ; at < len(phases); at, s.after = at+1, "" {
+		if phases[at].name == kindPayloads { // move held payloads first, so that the later phases can ignore them
+			if err := r.moveHeldPayloads(ctx, time.Time{}, []string{partner}); err != nil {
+				return err
+			}
+		}
+		if err := r.reschedulePhase(ctx, partner, phases[at].name, s.after, to, phases[at].page); err != nil {
+			return err
+		}
+	}
+	return r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
+		if periodsOf(r.rules.Partners[partner]) != to {
+			return false, errPeriodsChanged
+		}
+		_, err := tx.Exec(ctx, `
+			update purge_settled set windows = toward, toward = null, step = '', after = '', settled_at = now()
+			where partner_id = $1`, partner)
+		return false, err
+	})
+}
+
+// reschedulePhase calls page until it reports that no rows are left, and saves the cursor in the same transaction.
+func (r *run) reschedulePhase(ctx context.Context, partner, name, after string, to partners.Retention, page func(context.Context, pgx.Tx, tally, string, string) (string, bool, error)) error {
+	return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
+		if periodsOf(r.rules.Partners[partner]) != to {
+			return false, errPeriodsChanged
+		}
+		next, more, err := page(ctx, tx, t, partner, after)
+		if err != nil || !more {
+			return false, err
+		}
+		if _, err := tx.Exec(ctx, `update purge_settled set step = $2, after = $3 where partner_id = $1`, partner, name, next); err != nil {
+			return false, fmt.Errorf("save the progress of the retention change for partner %s: %w", partner, err)
+		}
+		r.onCommit = func() { after = next }
+		return true, nil
+	})
+}
+
+func (r *run) rescheduleKeys(ctx context.Context, tx pgx.Tx, _ tally, partner, after string) (string, bool, error) {
+	list, err := dedup.PageOf(ctx, tx, partner, after, r.batchSize())
+	if err != nil || len(list) == 0 {
+		return after, false, err
+	}
+	var refs []dedup.Ref
+	var days []time.Time
+	for i := range list {
+		on := r.rules.keyExpiry(&list[i])
+		if on.IsZero() { // a transport key whose interchange key is gone: make it due now
+			on = r.rules.today().AddDate(0, 0, -2)
+		}
+		refs, days = append(refs, list[i].Ref), append(days, on)
+	}
+	return list[len(list)-1].ID, true, dedup.PurgeOn(ctx, tx, refs, days)
+}
+
+// parseCursor parses the saved cursor of a phase whose rows have UUIDs.
+func parseCursor(after string) (uuid.UUID, error) {
+	if after == "" {
+		return uuid.Nil, nil
+	}
+	return uuid.Parse(after)
+}
+
+func (r *run) rescheduleDocuments(ctx context.Context, tx pgx.Tx, _ tally, partner, after string) (string, bool, error) {
+	from, err := parseCursor(after)
+	if err != nil {
+		return after, false, err
+	}
+	list, err := documents.PageOf(ctx, tx, partner, from, r.batchSize())
+	if err != nil || len(list) == 0 {
+		return after, false, err
+	}
+	var ids []uuid.UUID
+	var days []*time.Time
+	for _, d := range list {
+		ids = append(ids, d.ID)
+		if period := r.rules.Partners[partner].InForce.Document(d.Class); period == 0 {
+			days = append(days, nil)
+		} else {
+			on := day(d.Received.Add(period))
+			days = append(days, &on)
+		}
+	}
+	return list[len(list)-1].ID.String(), true, documents.PurgeOn(ctx, tx, partner, ids, days)
+}
+
+func (r *run) rescheduleRows(ctx context.Context, tx pgx.Tx, t tally, partner, kind, after string) (string, bool, error) {
+	from, err := parseCursor(after)
+	if err != nil {
+		return after, false, err
+	}
+	rows, err := readBatch(ctx, tx, kind, partner, time.Time{}, from)
+	if err != nil || len(rows) == 0 {
+		return after, false, err
+	}
+	moves, expired, err := r.planRelocation(ctx, tx, partner, kind, rows)
+	if err != nil {
+		return after, false, err
+	}
+	for _, m := range moves {
+		if err := moveRows(ctx, tx, kind, partner, m.ids, m.from, m.to); err != nil {
+			return after, false, err
+		}
+	}
+	for _, g := range expired {
+		if _, err := tableOf(kind).Delete(ctx, tx, partner, g.ids, g.from); err != nil {
+			return after, false, err
+		}
+		// Roll back if a hold has appeared since the page was read.
+		if err := r.checkNoneRetained(ctx, tx, partner, kind, g.ids); errors.Is(err, errRetained) {
+			return after, false, errRulesChanged
+		} else if err != nil {
+			return after, false, err
+		}
+		t.add(partner, kind, "", g.size)
+	}
+	return rows[len(rows)-1].ID.String(), true, nil
+}

@@ -1,0 +1,96 @@
+package purge
+
+import (
+	"context"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/months"
+)
+
+// purgeDocuments is step 4. It deletes the expired documents, with their lines and packages.
+func (r *run) purgeDocuments(ctx context.Context) error { return r.purgeDocumentsExcept(ctx, nil) }
+
+// purgeDocumentsExcept deletes the expired documents of all partners except the given ones.
+func (r *run) purgeDocumentsExcept(ctx context.Context, except []string) error {
+	return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
+		list, err := documents.TakeDue(ctx, tx, r.rules.today(), except, r.batchSize())
+		if err != nil || len(list) == 0 {
+			return false, err
+		}
+		expired, keep, err := r.classifyDocuments(ctx, tx, list, t)
+		if err != nil {
+			return false, err
+		}
+		for partner, s := range keep {
+			if err := documents.PurgeOn(ctx, tx, partner, s.ids, s.days); err != nil {
+				return false, err
+			}
+		}
+		if len(expired) == 0 {
+			return true, nil
+		}
+		has, err := documents.Goes(ctx, tx, expired, true)
+		t.addDeleted(has)
+		return true, err
+	})
+}
+
+// postponed lists a partner's kept documents with their new purge dates. A nil date means never.
+type postponed struct {
+	ids  []uuid.UUID
+	days []*time.Time
+}
+
+// classifyDocuments divides due documents into those to delete and those to keep, and counts the latter in t.
+func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []documents.Due, t tally) (expired []documents.Due, keep map[string]*postponed, err error) {
+	refs := make([]dedup.Ref, len(list))
+	for i, d := range list {
+		refs[i] = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
+	}
+	kept, err := dedup.KeptOf(ctx, q, refs)
+	if err != nil {
+		return nil, nil, err
+	}
+	reviewed := map[string]dedup.Reviewed{}
+	keep = map[string]*postponed{}
+	for i, d := range list {
+		in, loaded := reviewed[d.Partner]
+		if !loaded {
+			if in, err = dedup.InReview(ctx, q, d.Partner); err != nil {
+				return nil, nil, err
+			}
+			reviewed[d.Partner] = in
+		}
+		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], in.Has(d.Number))
+		if reason == "" {
+			expired = append(expired, d)
+			continue
+		}
+		t.add(d.Partner, "documents", reason, months.Has{Rows: 1})
+		s := keep[d.Partner]
+		if s == nil {
+			s = &postponed{}
+			keep[d.Partner] = s
+		}
+		day := &recheck
+		if recheck.IsZero() {
+			day = nil
+		}
+		s.ids, s.days = append(s.ids, d.ID), append(s.days, day)
+	}
+	return expired, keep, nil
+}
+
+// purgeDriftCopies deletes the drift contents that are too old for copy detection.
+func (r *run) purgeDriftCopies(ctx context.Context) error {
+	return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
+		has, err := dedup.ForgetCopies(ctx, tx, 10*r.batchSize())
+		t.addDeleted(has)
+		return len(has) > 0, err
+	})
+}
