@@ -51,7 +51,7 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 		case u == nil:
 			return fmt.Errorf("%w user %q", ErrUnknown, person)
 		case u.Disabled != nil:
-			return fmt.Errorf("%w: %s is disabled; run `edigw users enable` first", ErrUnfit, u.Person)
+			return fmt.Errorf("%w: %s is disabled; run `edigw access users enable` first", ErrUnfit, u.Person)
 		}
 		l.Person = u.Person
 		makers, err := makersOf(ctx, tx, by)

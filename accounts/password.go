@@ -72,7 +72,7 @@ func isPassword(ctx context.Context, stored, password string) (bool, error) {
 			salt, err = base64.RawStdEncoding.DecodeString(rest)
 		}
 		if err != nil || c.passes == 0 || c.lanes == 0 {
-			return false, errors.New("the stored password hash is not a valid argon2id hash; reset the password with `edigw users link`")
+			return false, errors.New("the stored password hash is not a valid argon2id hash; reset the password with `edigw access users link`")
 		}
 	}
 	again, err := c.derive(ctx, password, salt)

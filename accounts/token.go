@@ -158,7 +158,7 @@ func (s *Store) onlyOne(ctx context.Context, tx pgx.Tx, t Token) error {
 		return err
 	}
 	return unfitField("label", "%s already has a token %q with role %s, created at %s. The secret cannot be shown "+
-		"again. Revoke the token with `edigw tokens revoke %s`, or use another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
+		"again. Revoke the token with `edigw access tokens revoke %s`, or use another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
 }
 
 // RevokeToken permanently revokes a token and writes the audit entry. The error wraps ErrUnknown if the token does not

@@ -288,7 +288,7 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	}
 	u := find(all, n.Person)
 	if u == nil {
-		return "", unfitField("person", "there is no user %q; create one with `edigw users add`", n.Person)
+		return "", unfitField("person", "there is no user %q; create one with `edigw access users add`", n.Person)
 	}
 	var disabled *time.Time
 	err = tx.QueryRow(ctx, `select role, disabled_at from account where person = $1 for no key update`, u.Person).Scan(&u.Role, &disabled)
@@ -296,9 +296,9 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	case err != nil:
 		return "", err
 	case disabled != nil:
-		return "", unfitField("person", "%s is disabled; run `edigw users enable` first", u.Person)
+		return "", unfitField("person", "%s is disabled; run `edigw access users enable` first", u.Person)
 	case !u.Role.AtLeast(n.Role):
-		return "", unfitField("role", "%s has the role %s, and a token cannot have a higher role than its user; change the user's role with `edigw users role`", u.Person, u.Role)
+		return "", unfitField("role", "%s has the role %s, and a token cannot have a higher role than its user; change the user's role with `edigw access users role`", u.Person, u.Role)
 	}
 	return u.Person, nil
 }

@@ -176,7 +176,7 @@ func TestATokenIsMadeOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := create(accounts.Viewer, "dashboard"); !errors.Is(err, accounts.ErrUnfit) || !strings.Contains(err.Error(), "edigw tokens revoke "+first.ID.String()) {
+	if _, err := create(accounts.Viewer, "dashboard"); !errors.Is(err, accounts.ErrUnfit) || !strings.Contains(err.Error(), "edigw access tokens revoke "+first.ID.String()) {
 		t.Errorf("the same asked for again: %v", err)
 	}
 	for _, other := range []struct {

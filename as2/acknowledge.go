@@ -86,7 +86,7 @@ func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *N
 	text, ours := strings.CutSuffix(id.Plain, messageIDSuffix)
 	event, err := uuid.Parse(text)
 	if !ours || err != nil {
-		return false, nil, nil // refers to another system's message, or to `edigw as2 send`
+		return false, nil, nil // refers to another system's message, or to `edigw outbound as2 send`
 	}
 	s, err := a.Find(ctx, outbox.EffectRef{Partner: p.ID, Event: event, Target: outbox.AcknowledgementAS2})
 	if s == nil || err != nil {

@@ -61,7 +61,7 @@ func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
 	return d, nil
 }
 
-// DeadKeys counts, across all partners, the keys that have a dead message, as listed by `edigw deadletters list`.
+// DeadKeys counts, across all partners, the keys that have a dead message, as listed by `edigw messages deadletters list`.
 func DeadKeys(ctx context.Context, pool *pgxpool.Pool) (count int, err error) {
 	// The condition matches that of the partial index.
 	if err := pool.QueryRow(ctx, `select count(*) from inbox where (hold::int & 8) <> 0`).Scan(&count); err != nil {

@@ -61,7 +61,7 @@ func (e *VersionError) Error() string {
 	text := fmt.Sprintf("%s was created by PostgreSQL %d, but only PostgreSQL %s is installed; nothing was changed: install postgresql-%d",
 		e.DataDir, e.Cluster, strings.Join(found, ", "), e.Cluster)
 	if slices.Max(e.Found) > e.Cluster {
-		text += ", then run `edigw migrate postgres` to upgrade to the newer version"
+		text += ", then run `edigw database migrate postgres` to upgrade to the newer version"
 	}
 	return text
 }

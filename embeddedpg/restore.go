@@ -101,7 +101,7 @@ func (a account) bring(from, to string) error {
 		case d.IsDir():
 			return a.mkdir(filepath.Join(to, name), 0o700)
 		case !d.Type().IsRegular():
-			return fmt.Errorf("%s is not a regular file, so it was not written by `edigw backup`", path)
+			return fmt.Errorf("%s is not a regular file, so it was not written by `edigw database backup`", path)
 		}
 		return a.copyFile(path, filepath.Join(to, name))
 	})

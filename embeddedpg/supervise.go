@@ -50,7 +50,7 @@ func (s *Server) restart(ctx context.Context) error {
 		case attempt == restartAttempts:
 			return fmt.Errorf("embedded PostgreSQL in %s exited, and %d attempts to restart it failed: %w\n"+
 				"Check the free space and permissions of that directory and start the gateway again. "+
-				"If the cluster is damaged, restore a backup with `edigw restore`", s.dir, attempt, err)
+				"If the cluster is damaged, restore a backup with `edigw database restore`", s.dir, attempt, err)
 		}
 		s.log.Warn("failed to restart embedded PostgreSQL", "attempt", attempt, "error", err)
 		select {

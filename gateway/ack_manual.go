@@ -89,7 +89,7 @@ func unsentAcknowledgement(ctx context.Context, tx *pgtx.Tx, ref dedup.Ref, v *d
 		return nil, err
 	}
 	if queued[0].Functional != 0 {
-		return nil, refusal(AlreadyQueued, "the %s has already been queued: to send it again, use `edigw acknowledgements resend`", queued[0].Type)
+		return nil, refusal(AlreadyQueued, "the %s has already been queued: to send it again, use `edigw outbound acknowledgements resend`", queued[0].Type)
 	}
 	acks, err := journal.ReadAcknowledgements(ctx, tx.Conn, []journal.AckRef{{Partner: ref.Partner, ID: v.Ack.ID, Month: v.Ack.Month}})
 	if err != nil {

@@ -143,7 +143,7 @@ func (m *Mark) wentBack(ctx context.Context, conn *pgx.Conn, k *known, backTo *t
 		return fmt.Errorf("hold outbound delivery after a restore: %w", err)
 	}
 	m.Log.Error("the database was restored to an earlier state", "database_checkpoint", backTo, "local_checkpoint", seenAt,
-		"do", "run `edigw recover report` to list missing messages, and `edigw outgoing show` to see what is on hold")
+		"do", "run `edigw database recovery show` to list missing messages, and `edigw outbound show` to see what is on hold")
 	m.known.Store(&known{next, identity, server})
 	if err := writeMark(m.file(identity), next); err != nil {
 		m.Log.Error("failed to write the local checkpoint", "err", err)
@@ -162,7 +162,7 @@ func reason(backTo, seenAt *time.Time) string {
 	case seenAt != nil:
 		where = fmt.Sprintf("the database was restored to an earlier state (rolled back from %s to a time before this gateway's first checkpoint)", stamp(*seenAt))
 	}
-	return where + "; acknowledged messages may be missing (run `edigw recover report`) and messages already " +
+	return where + "; acknowledged messages may be missing (run `edigw database recovery show`) and messages already " +
 		"sent may be sent again; to resume outbound delivery, confirm that this is the production database"
 }
 

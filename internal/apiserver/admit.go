@@ -78,7 +78,7 @@ func (c *call) allowed() error {
 // and revoked tokens get the same answer.
 func (c *call) authenticate() error {
 	refused := &api.Problem{Status: http.StatusUnauthorized, Type: "not-authenticated",
-		Detail: "send `Authorization: Bearer` with a valid API token; create one with `edigw tokens create`"}
+		Detail: "send `Authorization: Bearer` with a valid API token; create one with `edigw access tokens create`"}
 	shown := c.r.Header.Values("Authorization")
 	if len(shown) != 1 { // none; or several, of which it is not for us to choose
 		return refused

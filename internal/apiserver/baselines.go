@@ -75,7 +75,7 @@ func (c *call) dismissGap() error {
 	}
 	err = c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "gap.dismissed", Subject: id.String(), Partner: partner}, asked, c.api.DismissGap(p, id, c.who.Person, asked.Reason))
 	if errors.Is(err, habits.ErrNoGap) {
-		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no such open gap; see `edigw gaps list`"}
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no such open gap; see `edigw messages gaps list`"}
 	}
 	if err != nil {
 		return err

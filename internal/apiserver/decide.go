@@ -52,7 +52,7 @@ func (c *call) assignDrift() error {
 	if asked.Person != "" {
 		u, err := c.api.Accounts.User(c.ctx(), asked.Person)
 		if errors.Is(err, accounts.ErrUnknown) || err == nil && u.Disabled != nil {
-			return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("cannot assign the alert: there is no active user %q; see `edigw users list`", asked.Person)}
+			return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("cannot assign the alert: there is no active user %q; see `edigw access users list`", asked.Person)}
 		}
 		if err != nil {
 			return err

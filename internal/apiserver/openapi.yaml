@@ -2483,7 +2483,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: An API token created with `edigw tokens create`
+      description: An API token created with `edigw access tokens create`
   parameters:
     partnerInPath:
       name: partner

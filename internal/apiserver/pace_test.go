@@ -57,7 +57,7 @@ func TestBodiesThatDoNotCome(t *testing.T) {
 		{"to a question about health", "GET /livez HTTP/1.1\r\n", "", http.StatusOK, "ok"},
 		{"to the metrics", "GET /metrics HTTP/1.1\r\n", "", http.StatusNotFound, ""},
 		{"by a method that is not offered", "DELETE " + api.Prefix + "/partners HTTP/1.1\r\n", "", http.StatusMethodNotAllowed, "not allowed here"},
-		{"without a token", "PUT " + api.Prefix + "/partners HTTP/1.1\r\n", "", http.StatusUnauthorized, "edigw tokens create"},
+		{"without a token", "PUT " + api.Prefix + "/partners HTTP/1.1\r\n", "", http.StatusUnauthorized, "edigw access tokens create"},
 		{"to a route that takes none", "GET " + api.Prefix + "/partners HTTP/1.1\r\n" + admin, "", http.StatusOK, "acme"},
 		{"to a route that waits for it", "PUT " + api.Prefix + "/partners HTTP/1.1\r\nContent-Type: application/yaml\r\n" + admin, "kind: ", http.StatusBadRequest, "timed out reading the body"},
 		{"beyond what is taken", "POST " + api.Prefix + "/tokens HTTP/1.1\r\nContent-Type: application/json\r\n" + admin, strings.Repeat(" ", MaxBody+1), http.StatusRequestEntityTooLarge, "the limit is"},

@@ -114,5 +114,5 @@ func ClientNetwork(remote string) netip.Prefix {
 func tooManyTries(wait time.Duration) *api.Problem {
 	seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 	return &api.Problem{Status: http.StatusTooManyRequests, Type: "too-many-tries", RetryAfter: seconds,
-		Detail: "too many invalid tokens from your address; retry in " + seconds + " seconds with a valid token (see `edigw tokens create`)"}
+		Detail: "too many invalid tokens from your address; retry in " + seconds + " seconds with a valid token (see `edigw access tokens create`)"}
 }

@@ -260,7 +260,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			ID    string `json:"token_id"`
 			Token string
 		}
-		if r := g.do("tokens", "create", "--role", "viewer", "--person", "vera"); r.code != exitFailed || !strings.Contains(r.stderr, "edigw users add") {
+		if r := g.do("tokens", "create", "--role", "viewer", "--person", "vera"); r.code != exitFailed || !strings.Contains(r.stderr, "edigw access users add") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		g.must(nil, "users", "add", "vera", "--role", "operator")

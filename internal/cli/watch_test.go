@@ -74,14 +74,14 @@ func (a *answering) sent(text string) []string {
 	return slices.Clone(a.keys[text])
 }
 
-// watchOnce runs `edigw watch DIR --once` and gives what it did.
+// watchOnce runs `edigw sources watch DIR --once` and gives what it did.
 func watchOnce(t *testing.T, a *answering, dir string, args ...string) ran {
 	t.Helper()
 	return edigw(t, "", []string{"EDIGW_PARTNER_TOKEN=edigw_p_x", "EDIGW_DATA_DIR=" + t.TempDir()},
 		append([]string{"watch", dir, "--partner", "acme", "--ingress", a.at, "--once", "--settle", "10ms"}, args...)...)
 }
 
-// startWatch runs `edigw watch DIR` until end, which gives its code and its log.
+// startWatch runs `edigw sources watch DIR` until end, which gives its code and its log.
 func startWatch(t *testing.T, dir string, args ...string) (end func() (int, string)) {
 	t.Helper()
 	log := &testkit.LogBuffer{}

@@ -48,7 +48,7 @@ func New(e Endpoint) (*Client, error) {
 			return nil, usage.Errorf("the gateway on this machine provides no local token: set --token, EDIGW_TOKEN or EDIGW_TOKEN_FILE")
 		}
 	} else if e.Token == "" {
-		return nil, usage.Errorf("--api requires a token: set --token, EDIGW_TOKEN or EDIGW_TOKEN_FILE; create one with `edigw tokens create`")
+		return nil, usage.Errorf("--api requires a token: set --token, EDIGW_TOKEN or EDIGW_TOKEN_FILE; create one with `edigw access tokens create`")
 	}
 	u, err := url.Parse(at.URL)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {

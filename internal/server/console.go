@@ -32,7 +32,7 @@ func (s *Server) ConsoleURL() string { return cmp.Or(s.console, reachable(s.oper
 func (s *Server) SetupLink(ctx context.Context) string {
 	l, err := s.Admin.accounts.SetupLink(ctx, localUser)
 	if err != nil {
-		s.log.Warn("failed to create the setup link; use `edigw users link` to give a user console access", "err", err)
+		s.log.Warn("failed to create the setup link; use `edigw access users link` to give a user console access", "err", err)
 	}
 	if l.Secret == "" {
 		return ""

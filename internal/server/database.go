@@ -187,7 +187,7 @@ func (db *Database) CheckSchema(ctx context.Context) error {
 		return err
 	}
 	if have < want {
-		return fmt.Errorf("the database has schema version %d, but this program needs %d: run `edigw migrate`", have, want)
+		return fmt.Errorf("the database has schema version %d, but this program needs %d: run `edigw database migrate`", have, want)
 	}
 	return nil
 }
@@ -221,7 +221,7 @@ func databaseChecks(db *Database) []web.Check {
 		{Name: "schema", Run: func(ctx context.Context) error {
 			have, want, err := migrations.Version(ctx, db.Pool)
 			if err == nil && have < want {
-				err = fmt.Errorf("version %d, but this program needs %d: run `edigw migrate`", have, want)
+				err = fmt.Errorf("version %d, but this program needs %d: run `edigw database migrate`", have, want)
 			}
 			return err
 		}},

@@ -83,7 +83,7 @@ func TestADatabaseWithoutSchemaIsNotReady(t *testing.T) {
 	t.Parallel()
 	pool := connected(t, pgtest.EmptyURL(t))
 	for _, c := range databaseChecks(&Database{Pool: pool}) {
-		if err := c.Run(t.Context()); c.Name == "schema" && (err == nil || !strings.Contains(err.Error(), "run `edigw migrate`")) {
+		if err := c.Run(t.Context()); c.Name == "schema" && (err == nil || !strings.Contains(err.Error(), "run `edigw database migrate`")) {
 			t.Errorf("%s: %v", c.Name, err)
 		}
 	}

@@ -96,6 +96,6 @@ func (s *Server) generateMasterKey(ctx context.Context, file string) error {
 	if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
 		return err
 	}
-	s.log.Info("generated a master key; `edigw backup` includes it", "file", file)
+	s.log.Info("generated a master key; `edigw database backup` includes it", "file", file)
 	return nil
 }

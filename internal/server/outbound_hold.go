@@ -54,7 +54,7 @@ func outboundControl(pool *pgxpool.Pool) outbox.Outgoing {
 	return outbox.Outgoing{Pool: pool, Restored: func(ctx context.Context, tx pgx.Tx) error { return journal.SkipTx(ctx, tx, nil) }}
 }
 
-// logIfHeld logs an error if outbound delivery is held.
+// logIfHeld logs an error if outbound delivery is paused.
 func logIfHeld(ctx context.Context, log *slog.Logger, o outbox.Outgoing) {
 	h, err := o.Standing(ctx)
 	switch {
@@ -64,12 +64,12 @@ func logIfHeld(ctx context.Context, log *slog.Logger, o outbox.Outgoing) {
 		}
 	case h.Held:
 		log.Error("outbound delivery of events, acknowledgements and documents is held", "because", h.Reason, "since", h.Since,
-			"do", "edigw outgoing show, then edigw outgoing confirm")
+			"do", "edigw outbound show, then edigw outbound resume")
 	}
 }
 
 // watchForRestore checks periodically whether the database was restored, and logs an hourly reminder while outbound
-// delivery is held.
+// delivery is paused.
 func (s *Server) watchForRestore(ctx context.Context) {
 	o, checks := outboundControl(s.database.Pool), 0
 	periodic.RunDelayed(ctx, restoreCheckInterval, func() {
@@ -88,7 +88,7 @@ func outboundCheck(pool *pgxpool.Pool) web.Check {
 	return web.Check{Name: "outgoing", Only: true, Run: func(ctx context.Context) error {
 		h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
 		if err == nil && h.Held {
-			err = errors.New("outbound delivery is held: " + h.Reason + " (`edigw outgoing show`)")
+			err = errors.New("outbound delivery is paused: " + h.Reason + " (`edigw outbound show`)")
 		}
 		return err
 	}}
@@ -101,7 +101,7 @@ type outgoingCollector struct {
 }
 
 var outgoingHeld = prometheus.NewDesc("edigw_outgoing_held",
-	"1 if outbound delivery is held in all processes until an administrator resumes it, otherwise 0.", nil, nil)
+	"1 if outbound delivery is paused in all processes until an administrator resumes it, otherwise 0.", nil, nil)
 
 // Describe implements prometheus.Collector.
 func (c outgoingCollector) Describe(to chan<- *prometheus.Desc) { to <- outgoingHeld }

@@ -167,9 +167,9 @@ func (d *drill) back(t *testing.T, gateway *program, pool *pgxpool.Pool) {
 	held(t, &site{pool: pool}, true)
 	was := d.files(t)
 	if got := d.missing(t, 3); cmp.Diff(lost, got) != "" {
-		t.Errorf("edigw recover report is not exact (-lost +reported):\n%s", cmp.Diff(lost, got))
+		t.Errorf("edigw database recovery show is not exact (-lost +reported):\n%s", cmp.Diff(lost, got))
 	}
-	d.say("  nothing leaves; edigw recover report lists what is missing, to the message: %d", len(lost))
+	d.say("  nothing leaves; edigw database recovery show lists what is missing, to the message: %d", len(lost))
 
 	for _, x := range d.senders {
 		for i, receipt := range x.receipts {
@@ -204,7 +204,7 @@ func (d *drill) back(t *testing.T, gateway *program, pool *pgxpool.Pool) {
 	gateway.noPanic(t)
 }
 
-// missing are the ids that edigw recover report lists, in order of partners and time.
+// missing are the ids that edigw database recovery show lists, in order of partners and time.
 func (d *drill) missing(t *testing.T, code int) (ids []string) {
 	t.Helper()
 	var r struct {

@@ -120,7 +120,7 @@ func (f former) comesTo(t *testing.T, s *site, n int, said *heard) {
 	}
 }
 
-// importing runs `edigw import keys` as a process of its own.
+// importing runs `edigw messages imports run` as a process of its own.
 func (f former) importing(t *testing.T, dataDir string) (cmd *exec.Cmd, said *heard) {
 	t.Helper()
 	path := testkit.FaultBinary(t)

@@ -179,7 +179,7 @@ func movePostgres(t *testing.T, l *ledger, path, newer, point string) {
 	if out, state := m.run(t, nil, "migrate", "postgres", "--bin", newer); state.ExitCode() != 1 || !strings.Contains(out, "in use by process "+fmt.Sprint(gateway.process.Pid)) {
 		t.Errorf("while the gateway runs: %v\n%s", state, out)
 	}
-	l.say("edigw migrate postgres, while the gateway runs: refused")
+	l.say("edigw database migrate postgres, while the gateway runs: refused")
 	before := m.kept(t, m.site.pool)
 	m.close(t, gateway)
 

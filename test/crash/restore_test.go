@@ -27,7 +27,7 @@ func TestRestore(t *testing.T) {
 		what  string
 		back  func(*drill, *testing.T)
 	}{
-		{"embedded", true, "embedded PostgreSQL: edigw backup, edigw restore", (*drill).embedded},
+		{"embedded", true, "embedded PostgreSQL: edigw database backup, edigw database restore", (*drill).embedded},
 		{"dump", true, "a PostgreSQL of its own: pg_dump, pg_restore into another", (*drill).dump},
 		{"archived", false, "a PostgreSQL of its own: pg_basebackup and the archived WAL, to the last archived moment", (*drill).archived},
 	} {

@@ -73,7 +73,7 @@ func TestWatch(t *testing.T) {
 	gateway.noPanic(t)
 }
 
-// watch runs `edigw watch --once` to its end.
+// watch runs `edigw sources watch --once` to its end.
 func (p partner) watch(t *testing.T, to *program, dir string, env ...string) *exec.Cmd {
 	t.Helper()
 	path := testkit.FaultBinary(t)

@@ -38,7 +38,7 @@ drift.alone.title: No second approver exists
 drift.alone.lead: A decision that changes an invoice needs another person's approval, and nobody can give it for this drift. You can still keep the original or reject the new payload.
 drift.alone.add: Add an approver instead
 drift.alone.invite: "To keep dual approval, run these commands for a colleague on the gateway's machine; a link from the proposer does not count for a drift that is already open. A colleague who uses single sign-on can approve once the proposer's account is linked."
-drift.alone.commands: "edigw users add NAME --role approver\nedigw users link NAME"
+drift.alone.commands: "edigw access users add NAME --role approver\nedigw access users link NAME"
 drift.alone.off: To decide alone, turn off dual approval for {0}. It stays off until you turn it on in the partner's settings, and the change is audited.
 drift.alone.turn_off: Turn off dual approval
 drift.alone.ask_admin: To decide alone, ask an administrator to turn off dual approval for {0}. Then withdraw any proposal and decide again.

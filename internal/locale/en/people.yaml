@@ -6,7 +6,7 @@ signin.not_done: Your session had ended, so nothing was changed. Sign in and rep
 signin.out: You are signed out.
 signin.lost: Forgot your password, or never set one?
 signin.lost_how: "An administrator can create a link that lets you set a password. The link for the first administrator is printed when the gateway starts for the first time. If you no longer have that link, run these commands on the gateway's machine:"
-signin.lost_commands: "edigw users add NAME --role admin\nedigw users link NAME"
+signin.lost_commands: "edigw access users add NAME --role admin\nedigw access users link NAME"
 
 welcome.title: Choose your password
 welcome.first: Set up the console
@@ -14,7 +14,7 @@ welcome.first_lead: You will be the first administrator. This link can be used o
 welcome.name_hint: You sign in with this name, and it appears in the audit log.
 welcome.submit: Save and sign in
 welcome.done: Your password has been saved, and you are signed in.
-welcome.gone: This link has been used or has expired. Ask an administrator for a new one, or run “edigw users link NAME” on the gateway's machine.
+welcome.gone: This link has been used or has expired. Ask an administrator for a new one, or run “edigw access users link NAME” on the gateway's machine.
 
 password: Password
 password.old: Current password

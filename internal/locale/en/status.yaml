@@ -32,7 +32,7 @@ failures.sender_type: The sender ID belongs to partner {0}, but its type differs
 failures.send_all: Send all unsent acknowledgements
 failures.send_all.done.one: 1 acknowledgement is queued for delivery.
 failures.send_all.done.other: "{0} acknowledgements are queued for delivery."
-failures.send_all.limit: Only the latest {0} deliveries were examined. For older ones, use “edigw acknowledgements send --after”.
+failures.send_all.limit: Only the latest {0} deliveries were examined. For older ones, use “edigw outbound acknowledgements send --after”.
 failures.backlog: "Records or files waiting: {0}"
 
 overview.need.partner.one: failing partner
@@ -74,7 +74,7 @@ status.functional.none: No 997, 999 or CONTRL was due for this payload.
 status.functional.unknown: The record of this acknowledgement is not available.
 status.functional.deferred: It is created when processing has finished.
 status.functional.superseded: This payload has been replaced, so its acknowledgement is out of date.
-status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send all, use the button under Failures or “edigw acknowledgements send”.
+status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send all, use the button under Failures or “edigw outbound acknowledgements send”.
 status.send: Send the {0} by {1}
 status.send.done: The acknowledgement is queued for delivery.
 status.settings: Open the partner's settings
