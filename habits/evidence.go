@@ -2,7 +2,8 @@ package habits
 
 import "time"
 
-// Evidence summarises all deliveries from a partner.
+// Evidence is the summary of all deliveries from a partner, on which advice is based. It is unrelated to the evidence
+// table of the journal.
 type Evidence struct {
 	Deliveries int64     `json:"deliveries"`
 	Days       int       `json:"days"` // number of days (UTC) with at least one delivery
@@ -24,7 +25,7 @@ type Repeats struct {
 
 func (r *Repeats) add(gap time.Duration, at time.Time) {
 	if gap < 0 {
-		return // a copy that was journalled before the first one was
+		return // a concurrent duplicate that was journalled before the original
 	}
 	r.Count++
 	if s := int64(gap / time.Second); s > r.Longest || r.At.IsZero() {
@@ -41,10 +42,10 @@ type Reuse struct {
 	At       time.Time `json:"at"`
 }
 
-const soon = 7 * 24 * time.Hour
+const earlyReuse = 7 * 24 * time.Hour
 
 func (r *Reuse) add(gap time.Duration, at time.Time) {
-	if gap < soon {
+	if gap < earlyReuse {
 		r.Soon++
 		return
 	}
@@ -54,8 +55,8 @@ func (r *Reuse) add(gap time.Duration, at time.Time) {
 	}
 }
 
-// delivered counts a delivery; one of several interchanges is one.
-func (e *Evidence) delivered(at time.Time) {
+// addDelivery counts one delivery, however many interchanges it contains.
+func (e *Evidence) addDelivery(at time.Time) {
 	e.Deliveries++
 	if e.First.IsZero() {
 		e.First = at
@@ -64,13 +65,13 @@ func (e *Evidence) delivered(at time.Time) {
 		e.Days++
 	}
 	e.Last = latest(e.Last, at)
-	e.Rhythm.hear(at)
+	e.Rhythm.add(at)
 }
 
-// isCopy reports whether a verdict (gateway.Verdict) says that the same was received before.
-func isCopy(verdict string) bool {
+// isDuplicate reports whether a gateway.Verdict means that the same content was received before.
+func isDuplicate(verdict string) bool {
 	return verdict == "duplicate" || verdict == "retry" || verdict == "re-evaluation"
 }
 
-// isOther reports whether a verdict says that something else was received under the key.
-func isOther(verdict string) bool { return verdict == "drift" || verdict == "reuse" }
+// isDifferentContent reports whether a gateway.Verdict means that other content was received under the same key.
+func isDifferentContent(verdict string) bool { return verdict == "drift" || verdict == "reuse" }

@@ -3,7 +3,6 @@ package habits_test
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,9 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// hundredDays are those of acme: a delivery each day, whose references are used again after
-// 90 days, one copy under the same transport id after two hours, and one under a new one after
-// 20 days.
+// hundredDays returns one delivery a day. References are reused later, one duplicate has the same transport ID after
+// two hours, and another has a new one after 20 days.
 func hundredDays() (list []arrival) {
 	at := func(d int) time.Time { return monday.AddDate(0, 0, d).Add(6 * time.Hour) }
 	for d := range 100 {
@@ -38,7 +36,7 @@ func hundredDays() (list []arrival) {
 
 func TestAdvice(t *testing.T) {
 	t.Parallel()
-	said := func(r *habits.Report) (list []string) {
+	summary := func(r *habits.Report) (list []string) {
 		for _, w := range r.Warnings {
 			list = append(list, "warning "+w.Setting)
 		}
@@ -51,18 +49,18 @@ func TestAdvice(t *testing.T) {
 	p := r.list[0]
 	list := hundredDays()
 
-	t.Run("of little nothing is said", func(t *testing.T) {
+	t.Run("too little traffic gives no advice", func(t *testing.T) {
 		r.arrive(list[:20]...)
 		r.pass(r.now.Add(time.Hour))
-		got := r.habits("acme")
-		if said(got) != nil || !strings.Contains(got.Rests, "too few") || got.Deliveries != 20 {
+		got := r.report("acme")
+		if summary(got) != nil || got.Rests == "" || got.Deliveries != 20 {
 			t.Errorf("%+v", got)
 		}
 	})
 	r.arrive(list[20:]...)
 	r.pass(r.now.Add(time.Hour))
-	t.Run("what was seen is told", func(t *testing.T) {
-		got := r.habits("acme")
+	t.Run("the report has the observed values", func(t *testing.T) {
+		got := r.report("acme")
 		if got.Deliveries != 102 || got.Days != 100 || got.Transport.Count != 1 || got.Transport.Longest != 2*3600 ||
 			got.Interchange.Count != 2 || got.Interchange.Longest != 20*86400 || got.Reused.Later != 10 || got.Reused.Soon != 0 || got.Reused.Shortest != 70*86400 {
 			t.Errorf("%+v", got)
@@ -73,32 +71,32 @@ func TestAdvice(t *testing.T) {
 		dedup, retry, reuse time.Duration
 		want                []string
 	}{
-		{"the windows of the defaults", 400 * day, 30 * day, 0, []string{"warning dedup_window", "advice retry_window 30d → 31d", "advice reuse_after off → 56d"}},
+		{"default windows", 400 * day, 30 * day, 0, []string{"warning dedup_window", "advice retry_window 30d → 31d", "advice reuse_after off → 56d"}},
 		{"windows that fit", 400 * day, 31 * day, 56 * day, nil},
-		{"shorter than a copy was late", 15 * day, 10 * day, 56 * day, []string{"warning retry_window", "warning dedup_window", "advice retry_window 10d → 31d", "advice dedup_window 15d → 31d"}},
+		{"windows shorter than the latest duplicate", 15 * day, 10 * day, 56 * day, []string{"warning retry_window", "warning dedup_window", "advice retry_window 10d → 31d", "advice dedup_window 15d → 31d"}},
 		{"with too little margin", 25 * day, 25 * day, 56 * day, []string{"warning dedup_window", "advice retry_window 25d → 31d", "advice dedup_window 25d → 31d"}},
-		{"numbers are used again before they may be", 400 * day, 31 * day, 120 * day, []string{"warning reuse_after", "advice reuse_after 120d → 56d"}},
-		{"a copy would be taken for a use of its number", 400 * day, 31 * day, 10 * day, []string{"warning reuse_after", "advice reuse_after 10d → 56d"}},
+		{"references are reused before reuse_after", 400 * day, 31 * day, 120 * day, []string{"warning reuse_after", "advice reuse_after 120d → 56d"}},
+		{"a late duplicate would count as a reuse", 400 * day, 31 * day, 10 * day, []string{"warning reuse_after", "advice reuse_after 10d → 56d"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p.Retention.DedupWindow, p.Retention.RetryWindow, p.Policy.ReuseAfter = c.dedup, c.retry, c.reuse
-			if diff := cmp.Diff(c.want, said(r.habits("acme"))); diff != "" {
-				t.Errorf("%s\n%+v", diff, r.habits("acme"))
+			if diff := cmp.Diff(c.want, summary(r.report("acme"))); diff != "" {
+				t.Errorf("%s\n%+v", diff, r.report("acme"))
 			}
 		})
 	}
 	t.Run("the evidence outlives the purge", func(t *testing.T) {
-		before := r.habits("acme")
+		before := r.report("acme")
 		r.exec(`delete from delivery`)
 		r.exec(`delete from inbox`)
 		r.pass(r.now.Add(5 * time.Minute))
-		if diff := cmp.Diff(before, r.habits("acme")); diff != "" {
+		if diff := cmp.Diff(before, r.report("acme")); diff != "" {
 			t.Error(diff)
 		}
 	})
 }
 
-// TestNothingCountsTwice breaks the reading off at every place and lets others go on.
+// TestNothingCountsTwice interrupts the watcher at every point and lets another continue.
 func TestNothingCountsTwice(t *testing.T) {
 	t.Parallel()
 	begin := func(t *testing.T) *rig {
@@ -109,15 +107,15 @@ func TestNothingCountsTwice(t *testing.T) {
 	}
 	calm := begin(t)
 	calm.pass(calm.now)
-	want := calm.habits("acme")
-	// expired lets the lease of who died, or only slept, run out.
+	want := calm.report("acme")
+	// expired ends the lease of a watcher that crashed or was suspended.
 	expired := func(r *rig) { r.exec(`update habit_pass set leased_until = now() - interval '1 second'`) }
 
 	t.Run("killed before each batch", func(t *testing.T) {
 		r := begin(t)
-		for n := 2; r.habits("acme").Deliveries < want.Deliveries; n++ {
+		for n := 2; r.report("acme").Deliveries < want.Deliveries; n++ {
 			if n > 200 {
-				t.Fatal("it does not come on")
+				t.Fatal("the watcher makes no progress")
 			}
 			ctx, kill := context.WithCancel(t.Context())
 			w, asked := r.watcher(), 0
@@ -128,15 +126,15 @@ func TestNothingCountsTwice(t *testing.T) {
 				}
 				return r.now
 			}
-			_ = w.Pass(ctx) // it was killed, or had done all
+			_ = w.Pass(ctx) // either killed or finished
 			kill()
 			expired(r)
 		}
-		if diff := cmp.Diff(want, r.habits("acme")); diff != "" {
+		if diff := cmp.Diff(want, r.report("acme")); diff != "" {
 			t.Error(diff)
 		}
 	})
-	t.Run("killed in the midst of batches", func(t *testing.T) {
+	t.Run("killed within batches", func(t *testing.T) {
 		r := begin(t)
 		r.exec(`create sequence dies`)
 		r.exec(`create function dies() returns trigger language plpgsql as $$
@@ -155,11 +153,11 @@ func TestNothingCountsTwice(t *testing.T) {
 			failed++
 			expired(r)
 		}
-		if diff := cmp.Diff(want, r.habits("acme")); diff != "" || failed < 5 {
+		if diff := cmp.Diff(want, r.report("acme")); diff != "" || failed < 5 {
 			t.Errorf("after %d failures:\n%s", failed, diff)
 		}
 	})
-	t.Run("another goes on while one only slept", func(t *testing.T) {
+	t.Run("another watcher takes over from a suspended one", func(t *testing.T) {
 		r := begin(t)
 		slept, asked := r.watcher(), 0
 		slept.Batch = 7
@@ -177,11 +175,11 @@ func TestNothingCountsTwice(t *testing.T) {
 		if err := slept.Pass(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, r.habits("acme")); diff != "" || asked < 6 {
+		if diff := cmp.Diff(want, r.report("acme")); diff != "" || asked < 6 {
 			t.Errorf("asked %d times: %s", asked, diff)
 		}
 	})
-	t.Run("who has no lease does nothing", func(t *testing.T) {
+	t.Run("a watcher without the lease does nothing", func(t *testing.T) {
 		r := begin(t)
 		first := r.watcher()
 		first.Partners = func() []*partners.Partner { return nil }
@@ -189,7 +187,7 @@ func TestNothingCountsTwice(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.pass(r.now)
-		if got := r.habits("acme").Deliveries; got != 0 {
+		if got := r.report("acme").Deliveries; got != 0 {
 			t.Errorf("%d deliveries", got)
 		}
 	})

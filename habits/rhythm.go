@@ -13,24 +13,24 @@ type Rhythm []int64
 type Span struct{ From, To time.Time }
 
 const (
-	hoursOfWeek = 7 * 24
-	keepHours   = 26 * hoursOfWeek // half a year, where enough of it is known
-	mostHours   = 640
-	fewest      = 6 // hours in which something came, from which a rhythm is learned
-	shortest    = 14 * 24
-	farthest    = 400 * 24
-	quickest    = 4 // hours: nobody is silent sooner
+	hoursOfWeek     = 7 * 24
+	historyHours    = 26 * hoursOfWeek // older samples are dropped, if enough remain
+	maxSamples      = 640
+	minSamples      = 6        // hours with a delivery that a prediction requires
+	minHistoryHours = 14 * 24  // the time that they must span
+	horizonHours    = 400 * 24 // how far ahead a deadline may lie
+	minSilenceHours = 4        // no partner is reported as silent sooner
 )
 
-// hear takes an arrival.
-func (r *Rhythm) hear(at time.Time) {
+// add records an arrival.
+func (r *Rhythm) add(at time.Time) {
 	h := at.Unix() / 3600
-	if i, there := slices.BinarySearch(*r, h); !there {
+	if i, found := slices.BinarySearch(*r, h); !found {
 		*r = slices.Insert(*r, i, h)
 	}
-	old := (*r)[:max(0, len(*r)-4*fewest)] // at least so many stay
-	i, _ := slices.BinarySearch(old, h-keepHours)
-	*r = (*r)[max(i, len(*r)-mostHours):]
+	old := (*r)[:max(0, len(*r)-4*minSamples)] // the newest samples are kept whatever their age
+	i, _ := slices.BinarySearch(old, h-historyHours)
+	*r = (*r)[max(i, len(*r)-maxSamples):]
 }
 
 // Usual predicts the next delivery.
@@ -39,41 +39,39 @@ type Usual struct {
 	By time.Time // when the partner will be considered silent if nothing has arrived
 }
 
-// expect says when the next arrival is due after from; false where too little is known.
+// predict returns when the next delivery after from is due, or false if there are too few samples.
 //
-// Time is counted in arrivals: an hour of the week in which something usually comes is long,
-// a Sunday on which nothing ever did is short, so that nights, weekends and a rhythm of
-// weeks need no rule of their own. A partner is silent when that time is half as long again
-// as (nearly) every pause there was, and somewhat more of one who keeps no rhythm and of whom
-// few are known.
-func (r Rhythm) expect(from time.Time, down []Span) (Usual, bool) {
-	if len(r) < fewest || r[len(r)-1]-r[0] < shortest {
+// It measures time in expected arrivals: each hour of the week weighs as much as its usual arrival rate. Nights,
+// weekends and weekly schedules therefore need no rules of their own. The deadline is 1.5 times the longest past
+// interval, ignoring the longest 2%, plus a margin that grows if the partner is irregular and has few samples.
+func (r Rhythm) predict(from time.Time, outages []Span) (Usual, bool) {
+	if len(r) < minSamples || r[len(r)-1]-r[0] < minHistoryHours {
 		return Usual{}, false
 	}
 	rate := r.rates()
-	closed := closedHours(down)
-	pauses := make([]float64, 0, len(r)-1)
+	inOutage := outageHours(outages)
+	intervals := make([]float64, 0, len(r)-1)
 	for i := 1; i < len(r); i++ {
 		p := 0.0
 		for h := r[i-1] + 1; h <= r[i]; h++ {
-			if !closed(h) {
+			if !inOutage(h) {
 				p += rate[h%hoursOfWeek]
 			}
 		}
-		pauses = append(pauses, p)
+		intervals = append(intervals, p)
 	}
-	slices.Sort(pauses)
-	n := len(pauses)
-	usual := pauses[n/2]
-	most := pauses[n-1-n/50]
-	spread := min(1, most/usual-1) // of a clockwork 0
-	limit := most*1.5 + 0.25 + spread*(0.25+float64(fewest)/float64(n))
+	slices.Sort(intervals)
+	n := len(intervals)
+	usual := intervals[n/2]
+	longest := intervals[n-1-n/50]
+	spread := min(1, longest/usual-1) // 0 for a perfectly regular partner
+	limit := longest*1.5 + 0.25 + spread*(0.25+float64(minSamples)/float64(n))
 
 	var u Usual
 	start := from.Unix() / 3600
 	sum := 0.0
-	for h := start + 1; h <= start+farthest; h++ {
-		if closed(h) {
+	for h := start + 1; h <= start+horizonHours; h++ {
+		if inOutage(h) {
 			continue
 		}
 		sum += rate[h%hoursOfWeek]
@@ -81,7 +79,7 @@ func (r Rhythm) expect(from time.Time, down []Span) (Usual, bool) {
 		if u.At.IsZero() && sum >= usual {
 			u.At = end
 		}
-		if sum >= limit && h-start >= quickest {
+		if sum >= limit && h-start >= minSilenceHours {
 			u.By = end
 			return u, true
 		}
@@ -89,10 +87,10 @@ func (r Rhythm) expect(from time.Time, down []Span) (Usual, bool) {
 	return u, false
 }
 
-// rates gives for each hour of the week how often something came in it, from 1970 on a
-// Thursday. An hour has a part of its neighbours, since nobody is on time, and each a share
-// of two arrivals, which hides the hours of the week of whom little is heard, and tells
-// little of him who is heard each hour.
+// rates returns the arrival rate for each hour of the week, counted from Thursday 00:00 UTC as Unix time is. Each
+// arrival is spread over the neighbouring hours, because deliveries are not punctual. The rates are then smoothed
+// towards their mean with the weight of two arrivals, which flattens the pattern of a partner with few samples and
+// hardly affects a busy one.
 func (r Rhythm) rates() (rate [hoursOfWeek]float64) {
 	weeks := float64(r[len(r)-1]-r[0]+hoursOfWeek) / hoursOfWeek
 	mean := float64(len(r)) / weeks / hoursOfWeek
@@ -108,30 +106,16 @@ func (r Rhythm) rates() (rate [hoursOfWeek]float64) {
 	return rate
 }
 
-// afterOutage is how long after we are back nobody is expected yet: who could not reach us
-// tries again later.
-const afterOutage = time.Hour
+// outageGrace extends every outage, because partners that could not connect retry only after a delay.
+const outageGrace = time.Hour
 
-// closedHours tells the hours in which we could not be reached.
-func closedHours(down []Span) func(int64) bool {
+// outageHours returns a function that reports whether an hour overlaps an outage.
+func outageHours(outages []Span) func(int64) bool {
 	hours := map[int64]bool{}
-	for _, s := range down {
-		for h := s.From.Unix() / 3600; h*3600 < s.To.Add(afterOutage).Unix(); h++ {
+	for _, s := range outages {
+		for h := s.From.Unix() / 3600; h*3600 < s.To.Add(outageGrace).Unix(); h++ {
 			hours[h] = true
 		}
 	}
 	return func(h int64) bool { return hours[h] }
-}
-
-// fixed is when a partner is silent that is to be heard every so often: time in which we
-// could not be reached does not count.
-func fixed(from time.Time, every time.Duration, down []Span) time.Time {
-	by := from.Add(every)
-	for _, s := range down { // ascending
-		start := latest(s.From, from)
-		if end := s.To.Add(afterOutage); end.After(from) && start.Before(by) {
-			by = by.Add(end.Sub(start))
-		}
-	}
-	return by
 }

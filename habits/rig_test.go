@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/test/eventschema"
 )
 
-// rig is a journal that tests write, and the watcher that reads it.
+// rig holds a journal that the test writes and a watcher that reads it.
 type rig struct {
 	t      *testing.T
 	pool   *pgxpool.Pool
@@ -26,15 +26,15 @@ type rig struct {
 	list   []*partners.Partner
 	w      *habits.Watcher
 	number uint32
-	told   map[uuid.UUID]bool
+	seen   map[uuid.UUID]bool
 }
 
-// monday is the first day of the tests' time.
+// monday is the first day of the simulated time.
 var monday = time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
 
 func newRig(t *testing.T, ids ...string) *rig {
 	t.Helper()
-	r := &rig{t: t, pool: pgtest.New(t), now: monday, told: map[uuid.UUID]bool{}}
+	r := &rig{t: t, pool: pgtest.New(t), now: monday, seen: map[uuid.UUID]bool{}}
 	for _, id := range ids {
 		r.list = append(r.list, partner(id))
 	}
@@ -53,7 +53,7 @@ func (r *rig) watcher() *habits.Watcher {
 		NewID: r.id, Log: slog.New(slog.DiscardHandler)}
 }
 
-// id is a UUIDv7 of the rig's time; those of one millisecond ascend.
+// id returns a UUIDv7 for the simulated time. IDs within one millisecond ascend.
 func (r *rig) id() uuid.UUID {
 	r.number++
 	id := uuid.New()
@@ -76,7 +76,7 @@ type arrival struct {
 	content string // the key if left out
 }
 
-// arrive journals deliveries, and keys that are new.
+// arrive writes deliveries to the journal, and creates their deduplication keys.
 func (r *rig) arrive(list ...arrival) {
 	r.t.Helper()
 	var b pgx.Batch
@@ -121,7 +121,7 @@ func latest(a, b time.Time) time.Time {
 	return b
 }
 
-// pass lets the watcher look at that time.
+// pass runs the watcher at the given time.
 func (r *rig) pass(at time.Time) {
 	r.t.Helper()
 	r.now = at
@@ -130,12 +130,12 @@ func (r *rig) pass(at time.Time) {
 	}
 }
 
-// through lets it look every hour until then, as it does when nothing stops.
-func (r *rig) through(until time.Time) {
+// runUntil runs the watcher every hour until the given time, without an outage.
+func (r *rig) runUntil(until time.Time) {
 	r.t.Helper()
 	for at := r.now; at.Before(until); at = at.Add(time.Hour) {
 		r.pass(at)
-		r.exec(`update habit_pass set up_at = $1`, at.Add(time.Hour)) // it looked each minute
+		r.exec(`update habit_pass set up_at = $1`, at.Add(time.Hour)) // simulates the passes in between
 	}
 	r.pass(until)
 }
@@ -147,19 +147,22 @@ func (r *rig) exec(sql string, args ...any) {
 	}
 }
 
-// events gives what was told since the last call, as "type partner: words".
+// events returns the events since the last call, as "type partner:" followed by the main values of their data.
 func (r *rig) events() (list []string) {
 	r.t.Helper()
 	eventschema.Check(r.t, r.pool)
-	rows, err := r.pool.Query(r.t.Context(), `select event_id, type || ' ' || partner_id || ': ' || (body->>'words') from outbox order by event_id`)
+	rows, err := r.pool.Query(r.t.Context(), `
+		select event_id, concat_ws(' ', type, partner_id || ':', body->>'before', body->>'missing', body->>'after',
+			body->>'cause', nullif(body->>'closed_by', ''), nullif(body->>'reason', ''), body->>'heard_at')
+		from outbox order by event_id`)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	var id uuid.UUID
 	var words string
 	if _, err := pgx.ForEachRow(rows, []any{&id, &words}, func() error {
-		if !r.told[id] {
-			r.told[id] = true
+		if !r.seen[id] {
+			r.seen[id] = true
 			list = append(list, words)
 		}
 		return nil
@@ -169,7 +172,7 @@ func (r *rig) events() (list []string) {
 	return list
 }
 
-func (r *rig) habits(id string) *habits.Report {
+func (r *rig) report(id string) *habits.Report {
 	r.t.Helper()
 	for _, p := range r.list {
 		if p.ID == id {

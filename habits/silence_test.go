@@ -11,8 +11,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// A quarter of arrivals of each rhythm, and how long after the last of them the partner is
-// silent: between the two times.
+// rhythms simulate 91 days of arrivals each. The partner must become silent between from and to after its last one.
 var rhythms = []struct {
 	name     string
 	arrivals func(*rand.Rand) []time.Time
@@ -31,7 +30,7 @@ var rhythms = []struct {
 			}
 			return hours(8, 9, 10, 11, 12, 13, 14, 15, 16)
 		})
-	}, 60 * time.Hour, 72 * time.Hour}, // the last is a Friday's: on Monday
+	}, 60 * time.Hour, 72 * time.Hour}, // the last delivery is on a Friday, so the deadline is on Monday
 	{"once each working day", func(*rand.Rand) []time.Time {
 		return each(91, func(d int) []time.Duration {
 			if d%7 > 4 {
@@ -68,7 +67,7 @@ var rhythms = []struct {
 	}, 3 * 24 * time.Hour, 30 * 24 * time.Hour},
 }
 
-// each gives the times of so many days.
+// each returns the arrival times for n days.
 func each(n int, of func(day int) []time.Duration) (list []time.Time) {
 	for d := range n {
 		for _, at := range of(d) {
@@ -85,8 +84,7 @@ func hours(list ...int) (out []time.Duration) {
 	return out
 }
 
-// TestRhythms simulates a quarter, looked at every six hours: no partner is silent in it,
-// and each is in time when nothing comes any more.
+// TestRhythms checks that no partner is reported while it delivers, and that each is reported in time after it stops.
 func TestRhythms(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -105,7 +103,7 @@ func TestRhythms(t *testing.T) {
 		pending = append(pending, arrival{at: monday.AddDate(0, m, 27), partner: "monthly", id: "http:north:" + time.Month(m).String()})
 	}
 	silent := map[string]time.Time{}
-	look := func(at time.Time) {
+	pass := func(at time.Time) {
 		var now []arrival
 		for i := 0; i < len(pending); i++ {
 			if !pending[i].at.After(at.Add(-3 * time.Minute)) {
@@ -117,7 +115,7 @@ func TestRhythms(t *testing.T) {
 		if len(now) > 0 {
 			r.arrive(now...)
 		}
-		r.exec(`update habit_pass set up_at = $1`, at) // it looked all the time
+		r.exec(`update habit_pass set up_at = $1`, at) // simulates the passes in between
 		r.pass(at)
 		for _, e := range r.events() {
 			id, _, _ := strings.Cut(strings.TrimPrefix(e, "partner.silent "), ":")
@@ -126,7 +124,7 @@ func TestRhythms(t *testing.T) {
 	}
 	end := monday.AddDate(0, 0, 91)
 	for at := monday; at.Before(end); at = at.Add(6 * time.Hour) {
-		look(at)
+		pass(at)
 		for id := range silent {
 			if at.Before(last[id]) {
 				t.Fatalf("%s is silent at %s", id, at)
@@ -134,7 +132,7 @@ func TestRhythms(t *testing.T) {
 		}
 	}
 	for at := end; at.Before(end.AddDate(0, 0, 70)); at = at.Add(6 * time.Hour) {
-		look(at)
+		pass(at)
 	}
 	for i, x := range rhythms {
 		id := r.list[i].ID
@@ -145,11 +143,11 @@ func TestRhythms(t *testing.T) {
 		}
 	}
 	if at, is := silent["monthly"]; is {
-		t.Errorf("three files in three months are no rhythm, and yet it was silent at %s", at)
+		t.Errorf("a partner with only three deliveries was reported silent at %s", at)
 	}
 }
 
-// daily are deliveries at six of so many days.
+// daily returns deliveries at 06:00 on n days.
 func daily(id string, n int) (list []arrival) {
 	for d := range n {
 		at := monday.AddDate(0, 0, d).Add(6 * time.Hour)
@@ -158,14 +156,14 @@ func daily(id string, n int) (list []arrival) {
 	return list
 }
 
-func TestASilence(t *testing.T) {
+func TestSilenceLifecycle(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "acme", "bolt", "cord")
 	for _, p := range r.list[:2] {
 		r.arrive(daily(p.ID, 30)...)
 	}
 	r.list[2].Policy.Silence = partners.Silence(72)
-	end := monday.AddDate(0, 0, 30) // a day's delivery is not there yet
+	end := monday.AddDate(0, 0, 30) // before that day's delivery
 	types := func(list []string) (out []string) {
 		for _, e := range list {
 			word, _, _ := strings.Cut(e, ":")
@@ -176,66 +174,66 @@ func TestASilence(t *testing.T) {
 	want := func(t *testing.T, words ...string) {
 		t.Helper()
 		if diff := cmp.Diff(words, types(r.events())); diff != "" {
-			t.Errorf("told:\n%s", diff)
+			t.Errorf("events:\n%s", diff)
 		}
 	}
 
 	r.pass(end)
-	t.Run("nobody is silent for an outage of ours", func(t *testing.T) {
+	t.Run("an outage of the gateway makes no partner silent", func(t *testing.T) {
 		r.pass(end.AddDate(0, 0, 10))
 		r.pass(end.AddDate(0, 0, 10).Add(2 * time.Hour))
 		want(t)
 	})
 	back := end.AddDate(0, 0, 10)
-	t.Run("nor is one who is paused, or whose setting is off", func(t *testing.T) {
+	t.Run("overdue partners are silent unless paused", func(t *testing.T) {
 		r.list[1].Active = false
-		r.through(back.AddDate(0, 0, 4))
-		if got := r.habits("acme").Silence; got.SilentSince == nil || got.ExpectedBy == nil {
+		r.runUntil(back.AddDate(0, 0, 4))
+		if got := r.report("acme").Silence; got.SilentSince == nil || got.ExpectedBy == nil {
 			t.Errorf("%+v", got)
 		}
-		if got := r.habits("bolt").Silence; got.Setting != "paused" || got.ExpectedBy != nil {
+		if got := r.report("bolt").Silence; got.Setting != "paused" || got.ExpectedBy != nil {
 			t.Errorf("%+v", got)
 		}
 		list := r.events()
 		if diff := cmp.Diff([]string{"partner.silent acme", "partner.silent cord"}, types(list)); diff != "" {
 			t.Fatal(diff)
 		}
-		if !strings.Contains(list[0], "the last delivery arrived at 2027-03-30 06:00:00Z") || !strings.Contains(list[1], "nothing has ever been received") {
+		if list[0] != "partner.silent acme: 2027-03-30T06:00:00Z" || list[1] != "partner.silent cord:" {
 			t.Error(list)
 		}
 	})
-	t.Run("it is told once", func(t *testing.T) {
-		r.through(r.now.Add(5 * time.Hour))
+	t.Run("a silence is reported once", func(t *testing.T) {
+		r.runUntil(r.now.Add(5 * time.Hour))
 		want(t)
 	})
-	t.Run("what is forged ends none", func(t *testing.T) {
+	t.Run("an unauthenticated request does not end it", func(t *testing.T) {
 		r.arrive(arrival{at: r.now, id: "http:north:forged", verdict: "refused"})
-		r.through(r.now.Add(2 * time.Hour))
+		r.runUntil(r.now.Add(2 * time.Hour))
 		want(t)
 	})
-	t.Run("a delivery does", func(t *testing.T) {
+	t.Run("a delivery ends it", func(t *testing.T) {
 		r.arrive(arrival{at: r.now, id: "http:north:late"})
-		r.through(r.now.Add(2 * time.Hour))
+		r.runUntil(r.now.Add(2 * time.Hour))
 		want(t, "partner.heard acme")
-		if got := r.habits("acme").Silence; got.SilentSince != nil || !got.ExpectedBy.After(r.now) {
+		if got := r.report("acme").Silence; got.SilentSince != nil || !got.ExpectedBy.After(r.now) {
 			t.Errorf("%+v", got)
 		}
 	})
-	t.Run("a setting does", func(t *testing.T) {
+	t.Run("a changed setting ends it", func(t *testing.T) {
 		r.list[2].Policy.Silence = partners.SilenceOff
 		r.pass(r.now.Add(time.Hour))
 		want(t, "partner.heard cord")
 	})
-	t.Run("who is no longer paused has his time from then on", func(t *testing.T) {
+	t.Run("the deadline of a resumed partner counts from the resumption", func(t *testing.T) {
 		r.list[1].Active = true
 		r.pass(r.now.Add(time.Minute))
-		if got := r.habits("bolt").Silence; got.ExpectedBy == nil || got.ExpectedBy.Before(r.now.Add(20*time.Hour)) {
+		if got := r.report("bolt").Silence; got.ExpectedBy == nil || got.ExpectedBy.Before(r.now.Add(20*time.Hour)) {
 			t.Errorf("%+v", got)
 		}
 		want(t)
 	})
-	t.Run("what has come and was not read yet keeps from it", func(t *testing.T) {
-		due := *r.habits("bolt").Silence.ExpectedBy
+	t.Run("a delivery that is not ingested yet prevents the report", func(t *testing.T) {
+		due := *r.report("bolt").Silence.ExpectedBy
 		r.arrive(arrival{at: due, partner: "bolt", id: "http:north:just-now"})
 		r.exec(`update habit_pass set up_at = $1`, due)
 		r.pass(due.Add(time.Minute))

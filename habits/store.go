@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/partners"
 )
@@ -67,26 +68,26 @@ type Silence struct {
 	SilentSince *time.Time `json:"silent_since,omitempty"`
 }
 
-// mostShown are the series that a report names, the latest first.
-const mostShown = 50
+// maxReportedSeries limits the series in a report. Sequential series come first, then the most recent.
+const maxReportedSeries = 50
 
 // Of returns the baseline of a partner.
 func (s Store) Of(ctx context.Context, p *partners.Partner) (*Report, error) {
-	rows, err := s.Pool.Query(ctx, `select `+habitColumns+` from habit where partner_id = $1`, p.ID)
+	rows, err := s.Pool.Query(ctx, `select `+baselineColumns+` from habit where partner_id = $1`, p.ID)
 	if err != nil {
 		return nil, fmt.Errorf("read a baseline: %w", err)
 	}
-	list, err := pgx.CollectRows(rows, scanHabit)
+	list, err := pgx.CollectRows(rows, scanBaseline)
 	if err != nil {
 		return nil, fmt.Errorf("read a baseline: %w", err)
 	}
-	var h habit
+	var h baseline
 	if len(list) > 0 {
 		h = list[0]
 	}
 	rows, err = s.Pool.Query(ctx, `
 		select series, state, last_at from habit_series where partner_id = $1
-		order by state ? 'strands' desc, last_at desc limit $2`, p.ID, mostShown)
+		order by state ? 'strands' desc, last_at desc limit $2`, p.ID, maxReportedSeries)
 	if err != nil {
 		return nil, fmt.Errorf("read series: %w", err)
 	}
@@ -103,30 +104,23 @@ func (s Store) Of(ctx context.Context, p *partners.Partner) (*Report, error) {
 	}
 
 	e := &h.Evidence
-	r := &Report{Partner: p.ID, Rests: rests(e), Deliveries: e.Deliveries, Days: e.Days, First: orNone(e.First), Last: orNone(e.Last),
-		Transport:   RepeatsReport{e.Transport.Count, e.Transport.Longest, orNone(e.Transport.At)},
-		Interchange: RepeatsReport{e.Interchange.Count, e.Interchange.Longest, orNone(e.Interchange.At)},
-		Reused:      ReuseReport{e.Reused.Soon, e.Reused.Count, e.Reused.Shortest, orNone(e.Reused.At)},
-		Silence:     Silence{wordOf(p), len(e.Rhythm), utc(h.Heard), utc(h.ExpectedAt), utc(h.ExpectedBy), utc(h.SilentSince)},
+	r := &Report{Partner: p.ID, Rests: describeEvidence(e), Deliveries: e.Deliveries, Days: e.Days, First: nilIfZero(e.First), Last: nilIfZero(e.Last),
+		Transport:   RepeatsReport{e.Transport.Count, e.Transport.Longest, nilIfZero(e.Transport.At)},
+		Interchange: RepeatsReport{e.Interchange.Count, e.Interchange.Longest, nilIfZero(e.Interchange.At)},
+		Reused:      ReuseReport{e.Reused.Soon, e.Reused.Count, e.Reused.Shortest, nilIfZero(e.Reused.At)},
+		Silence:     Silence{silenceSetting(p), len(e.Rhythm), utc(h.LastDelivery), utc(h.ExpectedAt), utc(h.ExpectedBy), utc(h.SilentSince)},
 		Series:      []SeriesSeen{}, Advice: []Advice{}, Warnings: []Warning{}}
 	for _, name := range slices.Sorted(maps.Keys(series)) {
 		x := series[name]
 		seen := SeriesSeen{Series: name, Test: isTest(name), Counts: x.Counts(), Numbers: x.Numbers, Settle: int64(x.Settle() / time.Second), LastAt: at[name], Wraps: x.Wraps}
 		if x.Counts() {
-			seen.Last, seen.Step = written(name, x.Strands[0].Head, x.Width), x.Strands[0].Step
+			seen.Last, seen.Step = formatReference(name, x.Strands[0].Head, x.Width), x.Strands[0].Step
 		}
 		r.Series = append(r.Series, seen)
 	}
 	advice, warnings := advise(p, e, series)
 	r.Advice, r.Warnings = append(r.Advice, advice...), append(r.Warnings, warnings...)
 	return r, nil
-}
-
-func orNone(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	return utc(&t)
 }
 
 // Standing holds the values of a partner's silence and gap metrics.
@@ -151,4 +145,9 @@ func (s Store) Standings(ctx context.Context) ([]Standing, error) {
 		return nil, fmt.Errorf("read baseline metrics: %w", err)
 	}
 	return list, nil
+}
+
+// Store reads baselines and gaps for the API, metrics and command line.
+type Store struct {
+	Pool *pgxpool.Pool
 }
