@@ -11,7 +11,7 @@ import (
 
 // replaceableServer shadows pg_postmaster_start_time(), and returns a function that makes the database appear to run
 // on another server. Open connections survive the change, as they do behind a pooler.
-func (w *watcher) replaceableServer() (replace func()) {
+func (w *rig) replaceableServer() (replace func()) {
 	w.exec(`
 		create table server_start as select clock_timestamp() as at;
 		create function public.pg_postmaster_start_time() returns timestamptz language sql as 'select at from server_start';
@@ -25,7 +25,7 @@ func missing(m *node.Mark, at time.Time) *receiptlog.Entry {
 }
 
 // Package crash tests both kinds of failover with real standbys.
-func TestAFailoverIsHeldOnlyIfAnAcknowledgedMessageIsMissing(t *testing.T) {
+func TestFailoverPausesDeliveryOnlyIfAMessageIsMissing(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name        string
@@ -48,43 +48,43 @@ func TestAFailoverIsHeldOnlyIfAnAcknowledgedMessageIsMissing(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			w := newWatcher(t) // without a receipt log
+			w := newRig(t) // without a receipt log
 			failOver := w.replaceableServer()
 			m := w.open()
 			c.acknowledge(m)
 			failOver()
 			if !c.pooled {
-				if err := m.Check(t.Context(), w.fresh()); err != nil {
+				if err := m.Check(t.Context(), w.newConnection()); err != nil {
 					t.Fatal(err)
 				}
-				if w.held() != c.held {
-					t.Errorf("before the new connection is used: held = %t, want %t", !c.held, c.held)
+				if w.paused() != c.held {
+					t.Errorf("before the new connection is used: paused = %t, want %t", !c.held, c.held)
 				}
 			}
 			w.close(m) // writes a checkpoint
-			if w.held() != c.held {
-				t.Errorf("after the next checkpoint: held = %t, want %t", !c.held, c.held)
+			if w.paused() != c.held {
+				t.Errorf("after the next checkpoint: paused = %t, want %t", !c.held, c.held)
 			}
 		})
 	}
 }
 
-func TestAConnectionToADeposedPrimaryDoesNotHoldTheRealOne(t *testing.T) {
+func TestDeposedPrimaryDoesNotPauseTheRealOne(t *testing.T) {
 	t.Parallel()
-	primary, deposed := newWatcher(t), newWatcher(t) // copies of one template, with the same identity
+	primary, deposed := newRig(t), newRig(t) // copies of one template, with the same identity
 	m := primary.open()
-	if err := m.Check(t.Context(), deposed.fresh()); err != nil {
+	if err := m.Check(t.Context(), deposed.newConnection()); err != nil {
 		t.Fatal(err)
 	}
-	if !deposed.held() {
+	if !deposed.paused() {
 		t.Error("the deposed primary, which lacks the checkpoint, may send")
 	}
-	if err := m.Check(t.Context(), primary.fresh()); err != nil {
+	if err := m.Check(t.Context(), primary.newConnection()); err != nil {
 		t.Fatal(err)
 	}
 	primary.close(m)
-	if primary.held() {
-		t.Error("the real primary is held")
+	if primary.paused() {
+		t.Error("delivery is paused on the real primary")
 	}
 	if !primary.stands.Load() {
 		t.Error("the response cache is still disabled after a checkpoint")
@@ -94,7 +94,7 @@ func TestAConnectionToADeposedPrimaryDoesNotHoldTheRealOne(t *testing.T) {
 // A newly promoted primary cannot confirm commits until it has a standby, so several checkpoints in a row fail there.
 func TestAGatewayKeepsItsIDThroughFailedCheckpoints(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	// Attempt 2 commits with a warning, like a cancelled wait for the standby. Attempt 3 is rolled back.
 	w.exec(`
 		create sequence attempt;
@@ -119,7 +119,7 @@ func TestAGatewayKeepsItsIDThroughFailedCheckpoints(t *testing.T) {
 	cancel()
 	<-ended
 	w.close(m)
-	if n := w.count(`select count(*) from node`); m.ID() != id || n != 1 || w.held() {
-		t.Errorf("ID changed from %s to %s; %d gateways registered; held = %t", id, m.ID(), n, w.held())
+	if n := w.count(`select count(*) from node`); m.ID() != id || n != 1 || w.paused() {
+		t.Errorf("ID changed from %s to %s; %d gateways registered; paused = %t", id, m.ID(), n, w.paused())
 	}
 }

@@ -12,16 +12,15 @@ import (
 	"github.com/google/uuid"
 )
 
-// slots are the gateways that may share a data folder.
-const slots = 16
+// maxSlots is the number of gateways that can share a data directory.
+const maxSlots = 16
 
-// takeSlot takes the first place in the folder that no process has. The operating system
-// gives it back when the process ends, however it ends.
-func takeSlot(dir string) (*os.File, int, error) {
+// lockSlot locks the first free slot in the directory. The operating system releases the lock however the process ends.
+func lockSlot(dir string) (*os.File, int, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, 0, err
 	}
-	for slot := range slots {
+	for slot := range maxSlots {
 		f, err := os.OpenFile(filepath.Join(dir, fmt.Sprintf("%d.lock", slot)), os.O_RDWR|os.O_CREATE, 0o600)
 		if err != nil {
 			return nil, 0, err
@@ -34,15 +33,15 @@ func takeSlot(dir string) (*os.File, int, error) {
 			return nil, 0, errors.Join(err, closed)
 		}
 	}
-	return nil, 0, errMany
+	return nil, 0, errNoFreeSlot
 }
 
 func (m *Mark) file(identity uuid.UUID) string {
 	return filepath.Join(m.Dir, fmt.Sprintf("%s.%d.json", identity, m.slot))
 }
 
-// otherMarks lists the marks in a folder of databases other than this one.
-func otherMarks(dir string, identity uuid.UUID) (names []string, err error) {
+// otherCheckpoints lists the checkpoint files in dir that belong to other databases.
+func otherCheckpoints(dir string, identity uuid.UUID) (names []string, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.json"))
 	for _, f := range files {
 		if name := filepath.Base(f); !strings.HasPrefix(name, identity.String()) {
@@ -52,23 +51,23 @@ func otherMarks(dir string, identity uuid.UUID) (names []string, err error) {
 	return names, err
 }
 
-func readMark(file string) (at mark, err error) {
+func readCheckpoint(file string) (c checkpoint, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return at, err
+		return c, err
 	}
-	if err := json.Unmarshal(text, &at); err != nil {
-		return at, err
+	if err := json.Unmarshal(text, &c); err != nil {
+		return c, err
 	}
-	if at.Node == uuid.Nil || at.Token == uuid.Nil || at.MarkedAt.IsZero() {
-		return at, errors.New("the file is truncated or corrupt")
+	if c.Node == uuid.Nil || c.Token == uuid.Nil || c.MarkedAt.IsZero() {
+		return c, errors.New("the file is truncated or corrupt")
 	}
-	return at, nil
+	return c, nil
 }
 
-// writeMark replaces the file, so that a power cut leaves the one before or this one.
-func writeMark(file string, at mark) (err error) {
-	text, err := json.Marshal(at)
+// writeCheckpoint replaces the file atomically, so that a power failure leaves either the old or the new checkpoint.
+func writeCheckpoint(file string, c checkpoint) (err error) {
+	text, err := json.Marshal(c)
 	if err != nil {
 		return err
 	}
@@ -85,3 +84,5 @@ func writeMark(file string, at mark) (err error) {
 	}
 	return os.Rename(file+".new", file)
 }
+
+var errNoFreeSlot = errors.New("this data directory is already used by 16 gateways: use a separate directory for this gateway")

@@ -22,8 +22,8 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// watcher is a gateway as far as its mark goes.
-type watcher struct {
+// rig simulates the part of a gateway that maintains the checkpoint.
+type rig struct {
 	t       *testing.T
 	pool    *pgxpool.Pool
 	dir     string
@@ -33,16 +33,16 @@ type watcher struct {
 	doubts  atomic.Int32
 }
 
-func newWatcher(t *testing.T) *watcher {
+func newRig(t *testing.T) *rig {
 	t.Helper()
 	pool := pgtest.New(t)
 	if _, err := (outbox.Outgoing{Pool: pool}).Look(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return &watcher{t: t, pool: pool, dir: t.TempDir(), numbers: &journal.Numbers{Pool: pool}}
+	return &rig{t: t, pool: pool, dir: t.TempDir(), numbers: &journal.Numbers{Pool: pool}}
 }
 
-func (w *watcher) open() *node.Mark {
+func (w *rig) open() *node.Mark {
 	w.t.Helper()
 	m, err := node.Open(w.t.Context(), node.Options{
 		Dir: w.dir, Alone: w.alone, Conn: w.pool.Config().ConnConfig, Log: slog.New(slog.DiscardHandler), NewID: uuid.New,
@@ -59,21 +59,21 @@ func (w *watcher) open() *node.Mark {
 	return m
 }
 
-func (w *watcher) close(m *node.Mark) {
+func (w *rig) close(m *node.Mark) {
 	w.t.Helper()
 	if err := m.Close(context.Background()); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *watcher) exec(sql string, args ...any) {
+func (w *rig) exec(sql string, args ...any) {
 	w.t.Helper()
 	if _, err := w.pool.Exec(context.Background(), sql, args...); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *watcher) held() bool {
+func (w *rig) paused() bool {
 	w.t.Helper()
 	h, err := outbox.Outgoing{Pool: w.pool}.Standing(context.Background())
 	if err != nil {
@@ -82,7 +82,7 @@ func (w *watcher) held() bool {
 	return h.Held
 }
 
-func (w *watcher) count(sql string) (n int) {
+func (w *rig) count(sql string) (n int) {
 	w.t.Helper()
 	if err := w.pool.QueryRow(context.Background(), sql).Scan(&n); err != nil {
 		w.t.Fatal(err)
@@ -90,7 +90,7 @@ func (w *watcher) count(sql string) (n int) {
 	return n
 }
 
-func (w *watcher) eventually(what string, is func() bool) {
+func (w *rig) eventually(what string, is func() bool) {
 	w.t.Helper()
 	for end := time.Now().Add(time.Minute); !is(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -99,8 +99,8 @@ func (w *watcher) eventually(what string, is func() bool) {
 	}
 }
 
-// fresh is a connection that the gateway has just made.
-func (w *watcher) fresh() *pgx.Conn {
+// newConnection opens a connection as the gateway's pool would.
+func (w *rig) newConnection() *pgx.Conn {
 	w.t.Helper()
 	conn, err := pgx.ConnectConfig(context.Background(), w.pool.Config().ConnConfig)
 	if err != nil {
@@ -114,34 +114,35 @@ func (w *watcher) fresh() *pgx.Conn {
 // restores whole clusters.
 const keepMarks, goBack = `create table kept as select * from node`, `with gone as (delete from node returning 1) insert into node select k.* from kept k, (select count(*) from gone) g`
 
-func TestADatabaseThatStandsIsLeftAlone(t *testing.T) {
+// These tests simulate a restore by editing the checkpoint rows; package crash restores whole clusters.
+func TestIntactDatabaseIsNotPaused(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	for range 3 {
 		w.close(w.open())
 	}
-	one, two := w.open(), w.open() // two gateways in one folder
+	one, two := w.open(), w.open() // two gateways in one data directory
 	defer w.close(one)
 	defer w.close(two)
-	other := &watcher{t: t, pool: w.pool, dir: t.TempDir(), numbers: w.numbers}
-	fresh := other.open() // and one that was never seen
+	other := &rig{t: t, pool: w.pool, dir: t.TempDir(), numbers: w.numbers}
+	fresh := other.open() // and a new gateway
 	defer other.close(fresh)
 	for _, m := range []*node.Mark{one, two, fresh} {
-		if err := m.Check(t.Context(), w.fresh()); err != nil {
+		if err := m.Check(t.Context(), w.newConnection()); err != nil {
 			t.Error(err)
 		}
 	}
-	if w.held() || w.count(`select count(*) from node_return`) != 0 {
-		t.Error("it is held")
+	if w.paused() || w.count(`select count(*) from node_return`) != 0 {
+		t.Error("delivery is paused")
 	}
 	if n := w.count(`select count(*) from node`); n != 3 {
-		t.Errorf("%d marks of three gateways", n)
+		t.Errorf("%d rows for three gateways", n)
 	}
 }
 
-func TestADatabaseThatWentBackIsHeldAtTheStart(t *testing.T) {
+func TestRestoreIsDetectedAtStartup(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	if _, err := w.numbers.Next(t.Context(), "acme", "interchange"); err != nil {
 		t.Fatal(err)
 	}
@@ -155,55 +156,55 @@ func TestADatabaseThatWentBackIsHeldAtTheStart(t *testing.T) {
 	w.exec(`delete from control_number where partner_id = 'late'`)
 	w.numbers = &journal.Numbers{Pool: w.pool}
 	w.close(w.open())
-	if !w.held() {
-		t.Error("it is not held")
+	if !w.paused() {
+		t.Error("delivery is not paused")
 	}
 	if n := w.count(`select count(*) from node_return where back_to < seen_at`); n != 1 {
-		t.Errorf("%d times are noted", n)
+		t.Errorf("%d restores are recorded", n)
 	}
-	for _, partner := range []string{"acme", "late"} { // known outside alone
+	for _, partner := range []string{"acme", "late"} { // the lease of "late" is known only from the checkpoint file
 		if n, err := w.numbers.Next(t.Context(), partner, "interchange"); err != nil || n < 100_000 {
 			t.Errorf("%s goes on with %d, %v", partner, n, err)
 		}
 	}
-	t.Run("and once: what is confirmed stays so", func(t *testing.T) {
+	t.Run("a restart after resuming does not pause delivery again", func(t *testing.T) {
 		if err := pgx.BeginFunc(t.Context(), w.pool, func(tx pgx.Tx) error { return outbox.ConfirmTx(t.Context(), tx, "ada") }); err != nil {
 			t.Fatal(err)
 		}
 		w.close(w.open())
-		if w.held() {
-			t.Error("it is held again")
+		if w.paused() {
+			t.Error("delivery is paused again")
 		}
 	})
 }
 
-func TestADatabaseThatWentBackBeneathAGatewayIsHeldBeforeItIsUsed(t *testing.T) {
+func TestRestoreIsDetectedBeforeANewConnectionIsUsed(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
-	w.exec(keepMarks) // before the first mark
+	w := newRig(t)
+	w.exec(keepMarks) // before the first checkpoint
 	m := w.open()
 	defer w.close(m)
 	if !w.stands.Load() {
-		t.Fatal("it does not stand")
+		t.Fatal("the checkpoint connection is not established")
 	}
 	w.exec(goBack)
-	if err := m.Check(t.Context(), w.fresh()); err != nil {
+	if err := m.Check(t.Context(), w.newConnection()); err != nil {
 		t.Fatal(err)
 	}
-	if !w.held() || w.stands.Load() {
-		t.Errorf("held %t, trusted %t", w.held(), w.stands.Load())
+	if !w.paused() || w.stands.Load() {
+		t.Errorf("held %t, trusted %t", w.paused(), w.stands.Load())
 	}
 	if n := w.count(`select count(*) from node_return where back_to is null and seen_at is not null`); n != 1 {
-		t.Errorf("%d times are noted", n)
+		t.Errorf("%d restores are recorded", n)
 	}
-	if err := m.Check(t.Context(), w.fresh()); err != nil || w.count(`select count(*) from node_return`) != 1 {
-		t.Errorf("the next connection finds it again: %v", err)
+	if err := m.Check(t.Context(), w.newConnection()); err != nil || w.count(`select count(*) from node_return`) != 1 {
+		t.Errorf("the next connection detected the restore again: %v", err)
 	}
 }
 
-func TestWhatIsRememberedHoldsAsLongAsAConnectionStands(t *testing.T) {
+func TestCachesAreValidWhileTheConnectionIsOpen(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	m := w.open()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
@@ -211,75 +212,75 @@ func TestWhatIsRememberedHoldsAsLongAsAConnectionStands(t *testing.T) {
 		defer close(ended)
 		m.Run(ctx)
 	}()
-	w.eventually("marks are set", func() bool { return w.count(`select coalesce(max(number), 0) from node`) > 5 })
+	w.eventually("checkpoints are written", func() bool { return w.count(`select coalesce(max(number), 0) from node`) > 5 })
 	before := w.doubts.Load()
 	w.exec(`select pg_terminate_backend(pid) from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()`)
 	w.eventually("the end of the connection is noticed", func() bool { return w.doubts.Load() > before })
-	w.eventually("another is made", w.stands.Load)
+	w.eventually("a new connection is opened", w.stands.Load)
 	at := w.count(`select max(number) from node`)
-	w.eventually("it is marked again", func() bool { return w.count(`select max(number) from node`) > at })
-	if w.held() {
-		t.Error("a lost connection is taken for a restore")
+	w.eventually("a new checkpoint is written", func() bool { return w.count(`select max(number) from node`) > at })
+	if w.paused() {
+		t.Error("a lost connection was mistaken for a restore")
 	}
 	w.exec(keepMarks)
 	at = w.count(`select max(number) from node`)
-	w.eventually("marks go on", func() bool { return w.count(`select max(number) from node`) > at+2 })
+	w.eventually("checkpoints continue", func() bool { return w.count(`select max(number) from node`) > at+2 })
 	w.exec(goBack)
-	w.eventually("the next mark finds that it went back", w.held)
-	w.eventually("and goes on", w.stands.Load)
+	w.eventually("the next checkpoint detects the restore", w.paused)
+	w.eventually("checkpoints continue", w.stands.Load)
 	cancel()
 	<-ended
 	w.close(m)
 }
 
-func TestTheFolderOfAnEmbeddedDatabaseThatWasCopiedIsHeld(t *testing.T) {
+func TestCopiedEmbeddedDatabaseIsPaused(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	w.alone = true
 	w.close(w.open())
-	if w.held() {
-		t.Fatal("the first start is held")
+	if w.paused() {
+		t.Fatal("delivery is paused at the first start")
 	}
-	copied := &watcher{t: t, pool: w.pool, dir: t.TempDir(), alone: true, numbers: w.numbers}
+	copied := &rig{t: t, pool: w.pool, dir: t.TempDir(), alone: true, numbers: w.numbers}
 	copied.close(copied.open())
-	if !w.held() {
-		t.Error("a copy without its mark is not held")
+	if !w.paused() {
+		t.Error("a copy without its checkpoint file is not paused")
 	}
-	t.Run("and one that another was put in the place of", func(t *testing.T) {
-		x := newWatcher(t)
+	t.Run("so is a replaced one", func(t *testing.T) {
+		x := newRig(t)
 		x.alone, x.dir = true, w.dir
-		x.exec(`update database_identity set identity = gen_random_uuid()`) // those of tests are copies of one
+		x.exec(`update database_identity set identity = gen_random_uuid()`) // test databases are copies of one template
 		x.close(x.open())
-		if !x.held() {
-			t.Error("not held")
+		if !x.paused() {
+			t.Error("delivery is not paused")
 		}
 	})
 }
 
-func TestACopiedDataFolderIsNoRestore(t *testing.T) {
+func TestCopiedDataDirectoryIsNotARestore(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	w.close(w.open())
-	copied := &watcher{t: t, pool: w.pool, dir: t.TempDir(), numbers: w.numbers}
+	copied := &rig{t: t, pool: w.pool, dir: t.TempDir(), numbers: w.numbers}
 	if err := os.CopyFS(copied.dir, os.DirFS(w.dir)); err != nil {
 		t.Fatal(err)
 	}
 	one, two := w.open(), copied.open()
-	w.close(one) // marks once more
+	w.close(one) // writes another checkpoint
 	copied.close(two)
-	if w.held() {
-		t.Error("two gateways by one mark are taken for a restore")
+	if w.paused() {
+		t.Error("two gateways with one ID were mistaken for a restore")
 	}
 	w.close(w.open())
 	copied.close(copied.open())
-	if w.held() || w.count(`select count(*) from node`) != 2 {
-		t.Errorf("held %t, %d marks", w.held(), w.count(`select count(*) from node`))
+	if w.paused() || w.count(`select count(*) from node`) != 2 {
+		t.Errorf("held %t, %d marks", w.paused(), w.count(`select count(*) from node`))
 	}
 }
 
-func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
+func TestUnreadableCheckpointIsRecreated(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	w.close(w.open())
 	files, err := filepath.Glob(filepath.Join(w.dir, "*.json"))
 	if err != nil || len(files) != 1 {
@@ -291,10 +292,10 @@ func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
 		}
 		w.close(w.open())
 	}
-	if w.held() {
-		t.Error("it is held")
+	if w.paused() {
+		t.Error("delivery is paused")
 	}
-	t.Run("a folder that cannot be written to ends the start, and is named", func(t *testing.T) {
+	t.Run("an unwritable directory fails with its path", func(t *testing.T) {
 		w.dir = filepath.Join(files[0], "marks")
 		_, err := node.Open(t.Context(), node.Options{Dir: w.dir})
 		if err == nil || !strings.Contains(fmt.Sprint(err), w.dir) {
@@ -303,9 +304,9 @@ func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
 	})
 }
 
-func TestAnEmbeddedDatabaseThatWasOffForLongIsHeldOnlyIfItWentBack(t *testing.T) {
+func TestOldCheckpointOfAnEmbeddedDatabaseStaysValid(t *testing.T) {
 	t.Parallel()
-	w := newWatcher(t)
+	w := newRig(t)
 	w.alone = true
 	w.close(w.open())
 	w.exec(keepMarks)
@@ -325,8 +326,8 @@ func TestAnEmbeddedDatabaseThatWasOffForLongIsHeldOnlyIfItWentBack(t *testing.T)
 		if back {
 			w.exec(goBack)
 		}
-		if w.close(w.open()); w.held() != back {
-			t.Errorf("went back %t, held %t", back, w.held())
+		if w.close(w.open()); w.paused() != back {
+			t.Errorf("restored %t, paused %t", back, w.paused())
 		}
 	}
 }

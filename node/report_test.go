@@ -17,20 +17,20 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// notes are those of a gateway in whose database no key stands.
-type notes struct {
-	*watcher
+// logRig is the receipt log of a gateway whose database has no deduplication keys.
+type logRig struct {
+	*rig
 	log      *receiptlog.Log
 	database uuid.UUID
 }
 
-func newNotes(t *testing.T) *notes {
+func newLogRig(t *testing.T) *logRig {
 	t.Helper()
-	n := &notes{watcher: newWatcher(t), log: &receiptlog.Log{Dir: t.TempDir(), Days: 14, Cap: 1 << 30, Log: slog.New(slog.DiscardHandler)}}
+	n := &logRig{rig: newRig(t), log: &receiptlog.Log{Dir: t.TempDir(), Days: 14, Cap: 1 << 30, Log: slog.New(slog.DiscardHandler)}}
 	if err := n.log.Open(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = n.log.Close() }) // its folder goes
+	t.Cleanup(func() { _ = n.log.Close() }) // the directory is removed anyway
 	if err := n.pool.QueryRow(t.Context(), `select identity from database_identity`).Scan(&n.database); err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func newNotes(t *testing.T) *notes {
 
 func daysAgo(days int) time.Time { return time.Now().UTC().AddDate(0, 0, -days) }
 
-func (n *notes) acknowledge(at time.Time, id string, keys ...string) {
+func (n *logRig) acknowledge(at time.Time, id string, keys ...string) {
 	e := &receiptlog.Entry{At: at, Database: n.database, Partner: "acme", MessageID: id}
 	for _, key := range keys {
 		e.Interchanges = append(e.Interchanges, receiptlog.Interchange{Partner: "acme", MessageID: key})
@@ -47,7 +47,7 @@ func (n *notes) acknowledge(at time.Time, id string, keys ...string) {
 	n.log.Append(e)
 }
 
-func (n *notes) report(since *time.Time) *node.Report {
+func (n *logRig) report(since *time.Time) *node.Report {
 	n.t.Helper()
 	rep, err := node.Recovery{Pool: n.pool, Dir: n.log.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: time.Now, Own: n.log}.Report(n.t.Context(), since)
 	if err != nil {
@@ -56,9 +56,9 @@ func (n *notes) report(since *time.Time) *node.Report {
 	return rep
 }
 
-func TestAReportCountsTheInterchangesThatItDoesNotList(t *testing.T) {
+func TestReportCountsUnlistedInterchanges(t *testing.T) {
 	t.Parallel()
-	n := newNotes(t)
+	n := newLogRig(t)
 	for delivery := range 3 {
 		keys := make([]string, 10_000)
 		for i := range keys {
@@ -90,9 +90,9 @@ identifiers: [{qualifier: "14", id: "9520001000010"}]
 retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d}
 `
 
-func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
+func TestReportOmitsPurgedMessages(t *testing.T) {
 	t.Parallel()
-	n := newNotes(t)
+	n := newLogRig(t)
 	specs, err := partners.Reader{}.Read("acme.yaml", []byte(fortyDays))
 	if err != nil {
 		t.Fatal(err)
@@ -120,9 +120,9 @@ func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
 	}
 }
 
-func TestAReportTellsWhenNothingCouldBeNoted(t *testing.T) {
+func TestReportShowsHolesInTheReceiptLog(t *testing.T) {
 	t.Parallel()
-	n := newNotes(t)
+	n := newLogRig(t)
 	if err := os.Remove(n.log.Dir); err != nil {
 		t.Fatal(err)
 	}

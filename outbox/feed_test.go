@@ -148,7 +148,7 @@ func TestFeed(t *testing.T) {
 		}
 		for _, s := range []string{"", "x", "1", "1-", "-" + uuid.NewString(), "1-x"} {
 			if _, err := outbox.ParsePlace(s); err == nil {
-				t.Errorf("%q is a place", s)
+				t.Errorf("%q was accepted as a cursor", s)
 			}
 		}
 	})

@@ -151,7 +151,7 @@ func TestRelay(t *testing.T) {
 	t.Run("a definite failure is retried until no attempt is left", func(t *testing.T) {
 		r := newRig(t)
 		r.enqueue("acme")
-		r.ledger.errBefore = fmt.Errorf("%w: the door is shut", outbox.ErrNotDone)
+		r.ledger.errBefore = fmt.Errorf("%w: unavailable", outbox.ErrNotDone)
 		for n := 1; n <= 2; n++ {
 			r.do(r.take())
 			r.wantTask(outbox.Pending, n, 0)
@@ -359,7 +359,7 @@ func (r *rig) resolveRef(ref outbox.EffectRef, repeat bool, was outbox.State) {
 	var b pgx.Batch
 	outbox.QueueResolve(&b, ref, repeat, func(s outbox.State, _ string) { got = s })
 	if err := r.pool.SendBatch(context.Background(), &b).Close(); err != nil || got != was {
-		r.t.Fatalf("it stood as %v, want %v; %v", got, was, err)
+		r.t.Fatalf("previous state %v, want %v; %v", got, was, err)
 	}
 }
 
@@ -456,7 +456,7 @@ func TestPartnerBackoff(t *testing.T) {
 		r.makeTasksDue()
 		for n := range 2 {
 			if take("acme") == nil {
-				t.Errorf("of his share %d came back", n)
+				t.Errorf("%d slots of the share were released", n)
 			}
 		}
 	})

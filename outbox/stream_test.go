@@ -145,7 +145,7 @@ func (p *streamRig) run() {
 	for _, partner := range due {
 		piece, err := p.streams.Source().Take(ctx, partner, time.Minute)
 		if err != nil || piece == nil {
-			p.t.Fatalf("%s is due and not to be had: %v", partner, err)
+			p.t.Fatalf("%s is due but cannot be leased: %v", partner, err)
 		}
 		if err := piece.Do(ctx); err != nil {
 			p.t.Fatal(err)
@@ -304,12 +304,12 @@ func TestStreams(t *testing.T) {
 			t.Fatalf("%+v, %v", s, err)
 		}
 		if list, err := subs.Asides(ctx, outbox.AsideFilter{Limit: 100}); err != nil || len(list) != 5 {
-			t.Errorf("%d are set aside, %v", len(list), err)
+			t.Errorf("%d are parked, %v", len(list), err)
 		}
 		p.must(func(tx pgx.Tx) error { return outbox.ResumeTx(ctx, tx, "erp", "") })
 		p.run() // the destination still rejects events
 		if s, err := subs.Get(ctx, "erp"); err != nil || s.Paused == nil {
-			t.Errorf("it goes on: %+v, %v", s, err)
+			t.Errorf("not paused: %+v, %v", s, err)
 		}
 		clear(p.receiver.fails)
 		p.must(func(tx pgx.Tx) error {
