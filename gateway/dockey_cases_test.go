@@ -109,6 +109,7 @@ func TestResendsLeaveOneLiveDocument(t *testing.T) {
 		{"cancellation by a vendor known only by name", "01", []string{"*92*V31", "", "*92*V58", ""}, held, "1001=100.00", "unclear-correction", ""},
 		{"leading zeros", "02", nil, held, "0000815=120.00", "possible-duplicate", "reference"},
 		{"case and punctuation", "02", []string{"+0000815+", "+HF-815+", "+815+", "+hf 815+"}, held, "HF-815=120.00", "possible-duplicate", ""},
+		{"groups in another order", "02", []string{"+0000815+", "+26-01-11+", "+815+", "+26-11-01+"}, "posted", "26-01-11=120.00 26-11-01=120.00", "", ""},
 		{"redated to January", "03", nil, held, "HF-00815=120.00", "possible-duplicate", "date"},
 		{"reused a year later for other goods", "03", []string{"20270104", "20271229", "b:120.00", "60.00", "b:PO-310", "PO-9"},
 			"posted", "HF-00815=120.00 HF-00815=60.00", "", ""},

@@ -100,8 +100,11 @@ func quoted(number string) string { return `"` + compare.Clean(number) + `"` }
 // sameNumber reports whether two numbers are equal after normalisation. The forms that the database indexes keep only
 // ASCII, so other letters are compared here.
 func sameNumber(a, b string) bool {
-	forms := documents.NumberForms(a)
-	return slices.ContainsFunc(documents.NumberForms(b), func(f string) bool { return slices.Contains(forms, f) }) &&
+	x, y := documents.NumberForms(a), documents.NumberForms(b)
+	if x[0] != y[0] && regrouped(a, b) { // 2026-01-11 and 2026-11-01 share a form, but neither digits nor groups
+		return false
+	}
+	return slices.ContainsFunc(y, func(f string) bool { return slices.Contains(x, f) }) &&
 		compareText(otherLetters(a), otherLetters(b)) != differ
 }
 
