@@ -238,6 +238,9 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	case original != nil && original.Length > maxCompared:
 		out.Note = locale.Say("compared.original_too_large", maxCompared)
 		return nil
+	case original == nil && withoutOriginals(out.Suspicions):
+		out.Note = locale.Say("compared.no_original")
+		return nil
 	}
 	before, err := c.payload(of.Partner, original)
 	if err != nil {

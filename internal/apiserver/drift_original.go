@@ -36,6 +36,13 @@ func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text
 	return v, k.Ref, "", nil
 }
 
+// withoutOriginals reports whether the documents were held for reasons that involve no stored document.
+func withoutOriginals(suspicions []dedup.Suspicion) bool {
+	return len(suspicions) > 0 && !slices.ContainsFunc(suspicions, func(s dedup.Suspicion) bool {
+		return s.Earlier != nil || s.Code == string(identity.Changed)
+	})
+}
+
 func carriedName(m gateway.Carried) string {
 	if m.Document != nil {
 		m.Type += " " + m.Document.Number

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/testkit/twin"
+	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
 func TestDriftNamesTheSuspicionAndItsReasons(t *testing.T) {
@@ -32,6 +33,18 @@ func TestDriftNamesTheSuspicionAndItsReasons(t *testing.T) {
 		t.Error("the partner's number is not escaped")
 	}
 	r.decide(path, "keep_original")
+}
+
+func TestInvoiceHeldForANewAccountHasNoOriginal(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	config := strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\nchecks: {new-bank-account: hold}", 1)
+	if _, err := r.Apply(t.Context(), accounts.Identity{}, []byte(config)); err != nil {
+		t.Fatal(err)
+	}
+	withAccount := strings.NewReplacer("NAD+BY", "FII+RB+DE89370400440532013000'NAD+BY", "UNT+14", "UNT+15")
+	path := r.drift("", billed("R1", "N1", "119.00"), withAccount.Replace(billed("R2", "N2", "130.00")))
+	r.shows(r.open(path), `data-suspicion="new-bank-account"`, say("compared.no_original"), "!"+say("compared.original_gone"))
 }
 
 func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
