@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/json"
 	"time"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 type auditCommand struct {
@@ -19,26 +22,20 @@ type auditList struct {
 	listing
 }
 
-// auditEntry is an item of GET /audit.
-type auditEntry struct {
-	At      time.Time       `json:"at"`
-	Person  string          `json:"person"`
-	Role    string          `json:"role"`
-	Action  string          `json:"action"`
-	Subject string          `json:"subject"`
-	Partner string          `json:"partner"`
-	Detail  json.RawMessage `json:"detail"`
-}
-
 func (c *auditList) Run(a *app) error {
 	q := c.filters("person", c.Person, "action", c.Action, "subject", c.Subject, "partner", c.Partner,
 		"after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
 	return list(a, c.listing, "/audit", q, []string{"AT", "USER", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"},
-		func(e auditEntry) []string {
-			detail := string(e.Detail)
-			if detail == "{}" {
-				detail = ""
-			}
-			return []string{formatTime(e.At), e.Person, e.Role, e.Action, e.Subject, e.Partner, shorten(detail, 100)}
+		func(e api.AuditEntry) []string {
+			return []string{formatTime(e.At), e.Person, string(e.Role), e.Action, e.Subject, e.Partner, shorten(oneLine(e.Detail), 100)}
 		})
+}
+
+// oneLine removes the indentation of a JSON object. An empty object gives "".
+func oneLine(object json.RawMessage) string {
+	var b bytes.Buffer
+	if json.Compact(&b, object) != nil || b.String() == "{}" { // invalid only if the response omits the object
+		return ""
+	}
+	return b.String()
 }

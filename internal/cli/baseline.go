@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -20,12 +21,8 @@ type partnersBaseline struct {
 
 // Run prints the partner's traffic baseline, followed by warnings and advice.
 func (c *partnersBaseline) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	var r habits.Report
-	body, err := api.Call(a.ctx, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/habits", nil, nil, &r)
+	body, err := a.call(c.connection, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/habits", nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -135,12 +132,8 @@ type gapsDismiss struct {
 }
 
 func (c *gapsDismiss) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	_, err = api.Call(a.ctx, http.MethodPost,
-		"/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, map[string]string{"reason": c.Reason},
+	_, err := a.call(c.connection, http.MethodPost,
+		"/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, api.GapDismissal{Reason: c.Reason},
 		nil)
 	return err
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 type configCommand struct {
@@ -26,11 +26,8 @@ type configShow struct {
 
 // setting is an effective setting.
 type setting struct {
-	Key    string `json:"key"`
-	Value  string `json:"value"`
-	Origin string `json:"origin"` // flag, $NAME, the file, or default
-	Secret bool   `json:"secret,omitempty"`
-	fault  error
+	api.Setting
+	fault error
 }
 
 // Run prints the effective settings, even if some are invalid.
@@ -63,7 +60,7 @@ func (a *app) origins() []setting {
 	var list []setting
 	for _, key := range slices.Sorted(maps.Keys(known)) {
 		f := known[key]
-		s := setting{Key: key, Value: f.Default, Origin: "default", Secret: f.Tag.Has("secret")}
+		s := setting{Setting: api.Setting{Key: key, Value: f.Default, Origin: "default", Secret: f.Tag.Has("secret")}}
 		if key == "data_dir" {
 			s.Value = a.grammar.DataDir
 		}
@@ -84,9 +81,9 @@ func (a *app) origins() []setting {
 }
 
 // effectiveSettings returns the effective settings for the API.
-func (a *app) effectiveSettings() (list []web.Setting) {
+func (a *app) effectiveSettings() (list []api.Setting) {
 	for _, s := range a.origins() {
-		list = append(list, web.Setting{Key: s.Key, Value: s.Value, Origin: s.Origin, Secret: s.Secret})
+		list = append(list, s.Setting)
 	}
 	return list
 }

@@ -3,10 +3,9 @@ package cli
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"strconv"
-	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/usage"
@@ -24,25 +23,15 @@ type deadlettersList struct {
 	listing
 }
 
-// deadLetter is an item of GET /deadletters.
-type deadLetter struct {
-	Partner   string    `json:"partner"`
-	MessageID string    `json:"message_id"`
-	SHA256    string    `json:"payload_sha256"`
-	State     string    `json:"state"`
-	Told      string    `json:"told"`
-	Messages  int       `json:"messages"`
-	Dead      int       `json:"dead"`
-	Attempts  int       `json:"attempts"`
-	Last      time.Time `json:"last_at"`
-	Diagnosis diagnosis `json:"diagnosis"`
-}
-
 func (c *deadlettersList) Run(a *app) error {
 	return list(a, c.listing, "/deadletters", c.filters("partner", c.Partner, "message_id", c.MessageID),
-		[]string{"LAST", "PARTNER", "STATE", "RESPONSE", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID", "CAUSE"}, func(d deadLetter) []string {
-			return []string{formatTime(d.Last), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
-				strconv.Itoa(d.Attempts), d.MessageID, d.Diagnosis.Detail}
+		[]string{"LAST", "PARTNER", "STATE", "RESPONSE", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID", "CAUSE"}, func(d api.DeadLetter) []string {
+			cause := ""
+			if d.Diagnosis != nil {
+				cause = d.Diagnosis.Detail
+			}
+			return []string{formatTimestamp(d.LastAt), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
+				strconv.Itoa(d.Attempts), d.MessageID, cause}
 		})
 }
 
@@ -67,57 +56,51 @@ type deadlettersDiscard struct {
 }
 
 func (c *deadlettersReplay) Run(a *app) error {
-	return c.each(a, "/deadletters", "/deadletters/replay", map[string]any{})
+	return c.each(a, "/deadletters", "/deadletters/replay", api.Letters{})
 }
 
 func (c *deadlettersDiscard) Run(a *app) error {
-	return c.each(a, "/deadletters", "/deadletters/discard", map[string]any{"reason": c.Reason, "note": c.Note})
+	return c.each(a, "/deadletters", "/deadletters/discard", api.Letters{Reason: c.Reason, Note: c.Note})
 }
 
-// reprocessResult is the outcome for one message.
+// reprocessResult is the outcome for one message as -o json prints it. Unlike api.ReplayResult, it has the counts
+// even for a refused message.
 type reprocessResult struct {
-	Partner   string     `json:"partner,omitempty"`
-	MessageID string     `json:"message_id,omitempty"`
-	SHA256    string     `json:"payload_sha256,omitempty"`
-	State     string     `json:"state,omitempty"`
-	Posted    int        `json:"posted"`
-	Held      int        `json:"held"`
-	Refused   int        `json:"refused"`
-	Dead      int        `json:"dead"`
-	Discarded int        `json:"discarded"`
-	Notices   int        `json:"notices"`
-	Diagnosis *diagnosis `json:"diagnosis,omitempty"`
-	Because   *struct {
-		Partner   string   `json:"partner"`
-		MessageID string   `json:"message_id"`
-		Code      string   `json:"code"`
-		Why       []string `json:"why"`
-	} `json:"refused_because,omitempty"`
+	Partner   string             `json:"partner,omitempty"`
+	MessageID string             `json:"message_id,omitempty"`
+	SHA256    string             `json:"payload_sha256,omitempty"`
+	State     string             `json:"state,omitempty"`
+	Posted    int                `json:"posted"`
+	Held      int                `json:"held"`
+	Refused   int                `json:"refused"`
+	Dead      int                `json:"dead"`
+	Discarded int                `json:"discarded"`
+	Notices   int                `json:"notices"`
+	Diagnosis *api.Diagnosis     `json:"diagnosis,omitempty"`
+	Because   *api.LetterRefusal `json:"refused_because,omitempty"`
 }
 
 // each posts the selected messages to act one at a time and reports progress. Without a key, it selects everything
 // that list returns. A refused message does not stop the run, and results are printed even if a request fails. In both
 // cases the exit code is 5, or 1 if nothing succeeded.
-func (c *messageSelection) each(a *app, list, act string, body map[string]any) error {
-	api, err := a.client(c.connection)
+func (c *messageSelection) each(a *app, list, act string, body api.Letters) error {
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	letters, err := c.selected(a, api, list)
+	letters, err := c.selected(a, gw, list)
 	if err != nil {
 		return err
 	}
-	body["dry_run"] = c.DryRun
+	body.Dry = c.DryRun
 	progress := a.progressOf(len(letters))
 	results := []reprocessResult{}
 	done := 0
 	var broke error
 	for _, l := range letters {
-		body["letters"] = []map[string]any{{"partner": l.Partner, "message_id": l.MessageID, "payload_sha256": l.SHA256}}
-		var did struct {
-			Items []reprocessResult `json:"items"`
-		}
-		if _, err := api.Call(a.ctx, http.MethodPost, act, nil, body, &did); err != nil {
+		body.Letters = []api.LetterRef{l}
+		var did api.Page[reprocessResult]
+		if _, err := gw.Call(a.ctx, http.MethodPost, act, nil, body, &did); err != nil {
 			broke = fmt.Errorf("%s of partner %s: %w", display.Printable(l.MessageID), display.Printable(l.Partner), err)
 			break
 		}
@@ -147,31 +130,14 @@ func (c *messageSelection) each(a *app, list, act string, body map[string]any) e
 }
 
 // selected returns the selected messages.
-func (c *messageSelection) selected(a *app, api *client.Client, list string) (letters []deadLetter, err error) {
+func (c *messageSelection) selected(a *app, gw *client.Client, list string) ([]api.LetterRef, error) {
 	switch {
 	case c.Key != "":
-		return []deadLetter{{Partner: c.Partner, MessageID: c.Key, SHA256: c.Digest}}, nil
+		return []api.LetterRef{{Partner: c.Partner, MessageID: c.Key, SHA256: c.Digest}}, nil
 	case c.Partner == "" && !c.All:
 		return nil, usage.Errorf("specify a partner and a message ID, only a partner (to select all of its messages), or --all")
 	}
-	q := url.Values{"limit": {"500"}}
-	if c.Partner != "" {
-		q.Set("partner", c.Partner)
-	}
-	for {
-		var page struct {
-			Items []deadLetter `json:"items"`
-			Next  string       `json:"next"`
-		}
-		if _, err := api.Call(a.ctx, http.MethodGet, list, q, nil, &page); err != nil {
-			return nil, err
-		}
-		letters = append(letters, page.Items...)
-		if page.Next == "" {
-			return letters, nil
-		}
-		q.Set("cursor", page.Next)
-	}
+	return allItems[api.LetterRef](a, gw, list, filters("partner", c.Partner))
 }
 
 func (c *messageSelection) show(a *app, results []reprocessResult) error {

@@ -11,7 +11,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +18,8 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/server"
@@ -276,9 +277,7 @@ func (d *demo) documents(partner, class, number string) error {
 	if err != nil {
 		return err
 	}
-	var page struct {
-		Items []document `json:"items"`
-	}
+	var page api.Page[api.DocumentItem]
 	if _, err := c.Call(d.ctx, http.MethodGet, "/documents", filters("partner", partner), nil, &page); err != nil {
 		return err
 	}
@@ -289,8 +288,8 @@ func (d *demo) documents(partner, class, number string) error {
 		}
 		found++
 		amount := ""
-		if doc.Amount != "" {
-			amount = ", " + doc.Amount + " " + doc.Currency
+		if doc.Amount.String() != "" {
+			amount = ", " + doc.Amount.String() + " " + doc.Currency
 		}
 		d.line("   stored: %s %s dated %s, %s%s", doc.Class, doc.Number, doc.IssueDate, display.Plural(doc.Lines, "line"), amount)
 	}
@@ -304,9 +303,7 @@ func (d *demo) drift() error {
 	if err != nil {
 		return err
 	}
-	var page struct {
-		Items []driftAlert `json:"items"`
-	}
+	var page api.Page[api.AlertItem]
 	if _, err := c.Call(d.ctx, http.MethodGet,
 		"/drift", filters("partner", demoPartner, "state", "open", "limit", "1"), nil, &page); err != nil {
 		return err
@@ -317,13 +314,15 @@ func (d *demo) drift() error {
 	}
 	alert := page.Items[0]
 	d.line("   operator: %s, %s: %s", alert.Severity, alert.Class, alert.Headline)
-	var detail driftDetail
-	if _, err := c.Call(d.ctx, http.MethodGet, "/drift/"+url.PathEscape(alert.ID), nil, nil, &detail); err != nil {
+	var detail api.DriftDetail
+	if _, err := c.Call(d.ctx, http.MethodGet, api.Path("drift", alert.ID), nil, nil, &detail); err != nil {
 		return err
 	}
 	var text bytes.Buffer
-	if err := detail.comparison(&text, d.color); err != nil {
-		return err
+	if detail.Comparison != nil {
+		if err := detail.Comparison.Text(&text, compare.Unified, d.color); err != nil {
+			return err
+		}
 	}
 	for line := range strings.Lines(text.String()) {
 		d.line("   │ %s", strings.TrimRight(line, "\n"))

@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -30,28 +31,10 @@ type documentsList struct {
 	listing
 }
 
-// document is an item of GET /documents.
-type document struct {
-	ID        string `json:"document_id"`
-	Partner   string `json:"partner"`
-	Class     string `json:"class"`
-	Type      string `json:"message_type"`
-	TypeCode  string `json:"type_code"`
-	Test      bool   `json:"test"`
-	Number    string `json:"number"`
-	IssueDate string `json:"issue_date"`
-	State     string `json:"state"`
-	Live      bool   `json:"live"`
-	Currency  string `json:"currency"`
-	Amount    string `json:"amount"`
-	Lines     int    `json:"line_count"`
-	MessageID string `json:"message_id"`
-}
-
 var documentTitles = []string{"DOCUMENT", "PARTNER", "TYPE", "CODE", "NUMBER", "DATE", "STATE", "AMOUNT", "LINES", "MESSAGE ID"}
 
-func documentRow(d document) []string {
-	state := d.State
+func documentRow(d api.DocumentItem) []string {
+	state := string(d.State)
 	switch {
 	case state != "live" || d.Live:
 	case d.Test:
@@ -59,11 +42,11 @@ func documentRow(d document) []string {
 	default:
 		state = "void" // replaced or cancelled
 	}
-	amount := d.Amount
+	amount := d.Amount.String()
 	if amount != "" {
 		amount += " " + d.Currency
 	}
-	return []string{d.ID, d.Partner, d.Type, d.TypeCode, d.Number, d.IssueDate, state, amount, strconv.Itoa(d.Lines), d.MessageID}
+	return []string{d.ID.String(), d.Partner, d.Type, d.TypeCode, d.Number, d.IssueDate, state, amount, strconv.Itoa(d.Lines), d.MessageID}
 }
 
 func (c *documentsList) Run(a *app) error {
@@ -101,12 +84,8 @@ type documentsReport struct {
 }
 
 func (c *documentsReport) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	body, err := api.Call(a.ctx, http.MethodPost,
-		"/documents/"+url.PathEscape(c.Document)+"/report", nil, map[string]any{"is": c.Is, "note": c.Note},
+	body, err := a.call(c.connection, http.MethodPost,
+		"/documents/"+url.PathEscape(c.Document)+"/report", nil, api.NewReport{Is: documents.Reported(c.Is), Note: c.Note},
 		&json.RawMessage{})
 	if err != nil {
 		return err
@@ -117,11 +96,7 @@ func (c *documentsReport) Run(a *app) error {
 // show prints one API resource in full. The default format is YAML, because a resource has too many fields for a
 // table.
 func (a *app) show(at connection, path, output string) error {
-	api, err := a.client(at)
-	if err != nil {
-		return err
-	}
-	body, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &json.RawMessage{})
+	body, err := a.call(at, http.MethodGet, path, nil, nil, &json.RawMessage{})
 	if err != nil {
 		return err
 	}

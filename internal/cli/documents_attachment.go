@@ -1,13 +1,6 @@
 package cli
 
-import (
-	"errors"
-	"fmt"
-	"io"
-	"net/http"
-	"net/url"
-	"strconv"
-)
+import "github.com/edigw/edigw/internal/api"
 
 type documentsAttachment struct {
 	ID     string `arg:"" help:"Document ID."`
@@ -15,19 +8,6 @@ type documentsAttachment struct {
 	connection
 }
 
-func (c *documentsAttachment) Run(a *app) (err error) {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	path := "/documents/" + url.PathEscape(c.ID) + "/attachments/" + strconv.Itoa(c.Number)
-	resp, err := api.Do(a.ctx, http.MethodGet, path, nil, "", nil)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, resp.Body.Close()) }()
-	if _, err := io.Copy(a.stdout, resp.Body); err != nil {
-		return fmt.Errorf("the download was interrupted: %w; try again", err)
-	}
-	return nil
+func (c *documentsAttachment) Run(a *app) error {
+	return a.download(c.connection, api.Path("documents", c.ID, "attachments", c.Number), nil)
 }

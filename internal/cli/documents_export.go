@@ -45,11 +45,11 @@ func (c *documentsExport) Run(a *app) (err error) {
 	if stream == nil && to.path == "" && c.Format == "ubl" && terminal(a.stdout) {
 		return usage.Errorf("refusing to write a zip file to a terminal: use -o FILE")
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	resp, err := api.Do(a.ctx, http.MethodGet,
+	resp, err := gw.Do(a.ctx, http.MethodGet,
 		"/documents/export",
 		filters(append(asked, "format", c.Format, "rows", c.Rows, "cells", c.Cells, "after", c.After)...), "", nil)
 	if err != nil {

@@ -2,17 +2,15 @@ package cli
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -36,37 +34,7 @@ type driftList struct {
 	listing
 }
 
-// driftAlert is an item of GET /drift.
-type driftAlert struct {
-	Partner    string    `json:"partner"`
-	ID         string    `json:"alert_id"`
-	Kind       string    `json:"kind"`
-	MessageID  string    `json:"message_id"`
-	State      string    `json:"state"`
-	Class      string    `json:"class"`
-	Severity   string    `json:"severity"`
-	Headline   string    `json:"headline"`
-	Original   string    `json:"original_sha256"`
-	Digests    []string  `json:"digests"`
-	Proposal   string    `json:"proposal"`
-	Reason     string    `json:"reason"`
-	Receptions int       `json:"receptions"`
-	Opened     time.Time `json:"opened_at"`
-	Assignee   string    `json:"assignee"`
-	Proposed   *decision `json:"proposed"`
-	Decided    *decision `json:"decided"`
-}
-
-// decision is a pending decision, or the last one applied.
-type decision struct {
-	Decision   string `json:"decision"`
-	By         string `json:"by"`
-	ApprovedBy string `json:"approved_by"`
-	Reason     string `json:"reason"`
-	Note       string `json:"note"`
-}
-
-func (d *decision) text() string {
+func decisionText(d *dedup.Decided) string {
 	if d == nil {
 		return ""
 	}
@@ -83,8 +51,8 @@ func (d *decision) text() string {
 
 var driftTitles = []string{"OPENED", "ALERT", "PARTNER", "SEVERITY", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
 
-func driftRow(d driftAlert) []string {
-	return []string{formatTime(d.Opened), d.ID, d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
+func driftRow(d api.AlertItem) []string {
+	return []string{formatTime(d.Opened), d.ID.String(), d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
 		d.Headline, d.MessageID}
 }
 
@@ -104,12 +72,8 @@ type driftShow struct {
 }
 
 func (c *driftShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var d driftDetail
-	body, err := api.Call(a.ctx, http.MethodGet,
+	var d api.DriftDetail
+	body, err := a.call(c.connection, http.MethodGet,
 		"/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
 	if err != nil {
 		return err
@@ -117,38 +81,29 @@ func (c *driftShow) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}
-	return d.table(a, a.color(c.Color))
+	return printDrift(a, &d, a.color(c.Color))
 }
 
-// driftDetail is the response of GET /drift/{id}.
-type driftDetail struct {
-	driftAlert
-	Compared   string            `json:"compared_sha256"`
-	Comparison json.RawMessage   `json:"comparison"`
-	Note       string            `json:"comparison_note"`
-	Copies     []delivery        `json:"copies"`
-	Suspicions []dedup.Suspicion `json:"suspicions"`
-
-	// With identifies the original of a held document, which the alert itself does not name.
-	With struct {
-		SHA256 string `json:"payload_sha256"`
-	} `json:"compared_with"`
-	Interchanges struct{ Differing, Compared int } `json:"interchanges"`
-}
-
-func (d *driftDetail) table(a *app, color bool) error {
+func printDrift(a *app, d *api.DriftDetail, color bool) error {
+	original, proposed := d.Original, ""
+	if d.With != nil { // the alert of a held document does not name the original itself
+		original = cmp.Or(original, d.With.SHA256)
+	}
+	if p := d.Proposed; p != nil {
+		proposed = decisionText(&dedup.Decided{Decision: p.Decision, By: p.By, Reason: p.Reason, Note: p.Note})
+	}
 	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s, %s, %s, %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
 		d.ID, d.Kind, d.Class, d.Severity, d.State, display.Printable(d.Headline), display.Printable(d.Partner), display.Printable(d.MessageID),
-		orDash(cmp.Or(d.Original, d.With.SHA256)), d.Compared)
+		orDash(original), d.Compared)
 	if err != nil {
 		return err
 	}
 	several := ""
-	if in := d.Interchanges; in.Differing > 1 {
+	if in := d.Interchanges; in != nil && in.Differing > 1 {
 		several = fmt.Sprintf("%d of %d that differ; select another with --interchange", in.Compared, in.Differing)
 	}
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
-		{"awaiting approval", d.Proposed.text()}, {"decided", d.Decided.text()}, {"closed", d.Reason}, {"interchange",
+		{"awaiting approval", proposed}, {"decided", decisionText(d.Decided)}, {"closed", d.Reason}, {"interchange",
 			several}, {"note", d.Note}} {
 		if line.text == "" {
 			continue
@@ -157,11 +112,13 @@ func (d *driftDetail) table(a *app, color bool) error {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintln(a.stdout, d.suspicions()); err != nil {
+	if _, err := fmt.Fprintln(a.stdout, suspicionsText(d.Suspicions)); err != nil {
 		return err
 	}
-	if err := d.comparison(a.stdout, color); err != nil {
-		return err
+	if d.Comparison != nil {
+		if err := d.Comparison.Text(a.stdout, compare.Unified, color); err != nil {
+			return err
+		}
 	}
 	var rows [][]string
 	for _, r := range d.Copies {
@@ -170,10 +127,10 @@ func (d *driftDetail) table(a *app, color bool) error {
 	return a.section("Receptions", deliveryTitles, rows)
 }
 
-// suspicions returns the reasons why documents are held, one per line.
-func (d *driftDetail) suspicions() string {
+// suspicionsText returns the reasons why documents are held, one per line.
+func suspicionsText(suspicions []dedup.Suspicion) string {
 	var b strings.Builder
-	for _, s := range d.Suspicions {
+	for _, s := range suspicions {
 		fmt.Fprintf(&b, "\nHeld: %s\n", display.Printable(s.Text))
 		for _, r := range s.Reasons {
 			fmt.Fprintf(&b, "  * %s\n", display.Printable(r.Text))
@@ -183,18 +140,6 @@ func (d *driftDetail) suspicions() string {
 		}
 	}
 	return b.String()
-}
-
-// comparison prints the differences as "edigw diff" does, or nothing if the payloads were not compared.
-func (d *driftDetail) comparison(w io.Writer, color bool) error {
-	if len(d.Comparison) == 0 {
-		return nil
-	}
-	var r compare.Result
-	if err := json.Unmarshal(d.Comparison, &r); err != nil {
-		return fmt.Errorf("cannot decode the comparison: %w", err)
-	}
-	return r.Text(w, compare.Unified, color)
 }
 
 func orDash(s string) string {

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 )
 
 type driftAssign struct {
@@ -40,43 +43,24 @@ type actionFlags struct {
 }
 
 func (c *driftAssign) Run(a *app) error {
-	return c.send(a, c.Alert, "assign", map[string]any{"person": c.Person})
+	return c.send(a, c.Alert, "assign", api.Assignment{Person: c.Person})
 }
 
 func (c *driftDecide) Run(a *app) error {
-	asked := map[string]any{"decision": c.Decision, "reason": c.Reason, "note": c.Note, "payload_sha256": c.Digest}
-	if c.Payloads != 0 {
-		asked["payloads"] = c.Payloads
-	}
-	return c.send(a, c.Alert, "decide", asked)
+	return c.send(a, c.Alert, "decide",
+		api.NewDecision{Decision: c.Decision, Reason: c.Reason, Note: c.Note, SHA256: c.Digest, Payloads: c.Payloads})
 }
 
 func (c *driftApprove) Run(a *app) error { return c.send(a, c.Alert, "approve", nil) }
 
 func (c *driftWithdraw) Run(a *app) error {
-	return c.send(a, c.Alert, "withdraw", map[string]any{"note": c.Note})
+	return c.send(a, c.Alert, "withdraw", api.Withdrawal{Note: c.Note})
 }
 
 // send performs the action and prints its result.
-func (c *actionFlags) send(a *app, alert, verb string, body map[string]any) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var did struct {
-		State     string `json:"state"`
-		Posted    int    `json:"posted"`
-		Replaced  int    `json:"superseded"`
-		Cancelled int    `json:"cancelled"`
-		Absorbed  int    `json:"absorbed"`
-		Notices   int    `json:"notices"`
-		Needs     string `json:"needs"`
-	}
-	var send any
-	if body != nil {
-		send = body
-	}
-	text, err := api.Call(a.ctx, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, send, &did)
+func (c *actionFlags) send(a *app, alert, verb string, body any) error {
+	var did gateway.Ruling
+	text, err := a.call(c.connection, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, body, &did)
 	if err != nil {
 		return err
 	}

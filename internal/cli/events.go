@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 type eventsCommand struct {
@@ -15,7 +17,7 @@ type eventsCommand struct {
 	Show eventsShow `cmd:"" help:"Show an event and its delivery attempts from the last 30 days."`
 }
 
-// cloudEvent is an item of GET /events.
+// cloudEvent holds the attributes of an event that the tables show. The API passes events on as raw JSON.
 type cloudEvent struct {
 	ID      string          `json:"id"`
 	Type    string          `json:"type"`
@@ -35,16 +37,8 @@ type eventsList struct {
 }
 
 func (c *eventsList) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var page struct {
-		Items []cloudEvent `json:"items"`
-		Next  string       `json:"next"`
-		More  bool         `json:"more"`
-	}
-	text, err := api.Call(a.ctx, http.MethodGet,
+	var page api.EventPage
+	text, err := a.call(c.connection, http.MethodGet,
 		"/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil,
 		&page)
 	if err != nil {
@@ -54,7 +48,11 @@ func (c *eventsList) Run(a *app) error {
 		return a.rawJSON(text)
 	}
 	var rows [][]string
-	for _, e := range page.Items {
+	for _, text := range page.Items {
+		var e cloudEvent
+		if err := json.Unmarshal(text, &e); err != nil {
+			return fmt.Errorf("decode an event: %w", err)
+		}
 		rows = append(rows, []string{formatTime(e.Time), e.Partner, strings.TrimPrefix(e.Type, "io.edigw."), e.ID, e.Subject})
 	}
 	if err := a.table([]string{"TIME", "PARTNER", "TYPE", "EVENT", "SUBJECT"}, rows); err != nil {
@@ -76,21 +74,8 @@ type eventsShow struct {
 }
 
 func (c *eventsShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var shown struct {
-		Event    json.RawMessage `json:"event"`
-		Attempts []struct {
-			Subscription string    `json:"subscription"`
-			At           time.Time `json:"at"`
-			Status       int       `json:"status"`
-			TookMS       int       `json:"took_ms"`
-			Failure      string    `json:"failure"`
-		} `json:"attempts"`
-	}
-	text, err := api.Call(a.ctx, http.MethodGet, "/events/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Event), nil, nil, &shown)
+	var shown api.EventDetail
+	text, err := a.call(c.connection, http.MethodGet, "/events/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Event), nil, nil, &shown)
 	if err != nil {
 		return err
 	}

@@ -34,11 +34,11 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 	if _, err := resolveOutput(c.File); err != nil {
 		return err
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	resp, err := api.Do(a.ctx, http.MethodGet, c.path()+"/evidence", nil, "", nil)
+	resp, err := gw.Do(a.ctx, http.MethodGet, c.path()+"/evidence", nil, "", nil)
 	if err != nil {
 		return err
 	}

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
-	"time"
 
-	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 )
 
 // importsCommand imports the deduplication keys that a previous gateway has processed.
@@ -26,20 +24,6 @@ type importsRun struct {
 	connection
 }
 
-// importState is an import as the API returns it.
-type importState struct {
-	ID       string     `json:"import_id"`
-	Name     string     `json:"name"`
-	SHA256   string     `json:"file_sha256"`
-	Person   string     `json:"person"`
-	DryRun   bool       `json:"dry_run"`
-	Started  time.Time  `json:"started_at"`
-	Finished *time.Time `json:"finished_at,omitempty"`
-	Rows     int64      `json:"rows_done"`
-	dedup.ImportCounts
-	Faults []gateway.ImportFault `json:"faults"` // found in this run
-}
-
 // Run reads the file twice: first for the digest that identifies the import, then to send the remaining rows.
 func (c *importsRun) Run(a *app) (err error) {
 	p, closeSource, err := a.source(c.File)
@@ -51,7 +35,7 @@ func (c *importsRun) Run(a *app) (err error) {
 	if err != nil {
 		return err
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
@@ -59,8 +43,8 @@ func (c *importsRun) Run(a *app) (err error) {
 	if c.File == "-" {
 		name = "standard input"
 	}
-	s := &importSender{app: a, api: api, connection: c.connection, keepFaults: c.Output == "json", progress: a.progressOf(int(total))}
-	asked := map[string]any{"name": name, "file_sha256": hex.EncodeToString(sum[:]), "dry_run": c.DryRun, "again": c.Again}
+	s := &importSender{app: a, gw: gw, connection: c.connection, keepFaults: c.Output == "json", progress: a.progressOf(int(total))}
+	asked := api.NewImport{Name: name, SHA256: hex.EncodeToString(sum[:]), DryRun: c.DryRun, Again: c.Again}
 	if err := s.begin(asked); err != nil {
 		return err
 	}
@@ -91,7 +75,7 @@ func (c *importsRun) Run(a *app) (err error) {
 	return err
 }
 
-func (c *importsRun) print(a *app, im importState) error {
+func (c *importsRun) print(a *app, im api.ImportedRows) error {
 	did, note := "added", ""
 	if c.DryRun {
 		did, note = "would be added", ": nothing was imported"
@@ -120,7 +104,7 @@ type importsList struct {
 }
 
 func (c *importsList) Run(a *app) error {
-	return list(a, c.listing, "/imports", c.filters("person", c.Person, "state", c.State, "file_sha256", c.SHA256), []string{"STARTED", "FILE", "BY", "STATE", "ROWS", "ADDED", "KNOWN", "DIFFERS", "EXPIRED", "FAULTY", "IMPORT"}, func(im importState) []string {
+	return list(a, c.listing, "/imports", c.filters("person", c.Person, "state", c.State, "file_sha256", c.SHA256), []string{"STARTED", "FILE", "BY", "STATE", "ROWS", "ADDED", "KNOWN", "DIFFERS", "EXPIRED", "FAULTY", "IMPORT"}, func(im api.ImportItem) []string {
 		state := "unfinished"
 		if im.Finished != nil {
 			state = "finished"
@@ -129,6 +113,6 @@ func (c *importsList) Run(a *app) error {
 			state += ", dry run"
 		}
 		n := func(v int64) string { return strconv.FormatInt(v, 10) }
-		return []string{formatTime(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID}
+		return []string{formatTime(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID.String()}
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 )
@@ -23,10 +24,10 @@ const (
 // importSender sends the rows of a file that have not been imported yet.
 type importSender struct {
 	app        *app
-	api        *client.Client
+	gw         *client.Client
 	connection connection
 	rows       *rowFile
-	at         importState // from the latest response
+	at         api.ImportedRows // from the latest response
 	keepFaults bool
 	progress   *progress
 
@@ -39,9 +40,9 @@ var importRetryDelays = []time.Duration{time.Second, 2 * time.Second, 4 * time.S
 
 // begin starts the import or finds its position. A request from an interrupted run may still hold the import's lock,
 // so it retries while the gateway is busy. It fails at once if the gateway is unreachable.
-func (s *importSender) begin(asked any) error {
+func (s *importSender) begin(asked api.NewImport) error {
 	for try := 0; ; try++ {
-		_, err := s.api.Call(s.app.ctx, http.MethodPost, "/imports", nil, asked, &s.at)
+		_, err := s.gw.Call(s.app.ctx, http.MethodPost, "/imports", nil, asked, &s.at)
 		var p *client.Problem
 		if err == nil || !errors.As(err, &p) || !s.again(err, try) {
 			return err
@@ -90,16 +91,9 @@ func (s *importSender) shorter(err error) error {
 	return err
 }
 
-// chunkOfRows is the body of one request.
-type chunkOfRows struct {
-	First int64             `json:"first_row"`
-	Rows  []json.RawMessage `json:"rows"`
-	Last  bool              `json:"last"`
-}
-
 // chunk reads the next rows and the lines on which they start.
-func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
-	c = chunkOfRows{First: s.read + 1, Rows: []json.RawMessage{}}
+func (s *importSender) chunk() (c api.ImportRows, lines []int, err error) {
+	c = api.ImportRows{First: s.read + 1, Rows: []gateway.ImportRow{}}
 	for size := 0; len(c.Rows) < importRowsAtATime && size < importBytesAtATime; {
 		row, line, err := s.rows.next()
 		if errors.Is(err, io.EOF) {
@@ -119,7 +113,7 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 				return c, nil, err
 			}
 		}
-		c.Rows, lines = append(c.Rows, text), append(lines, line)
+		c.Rows, lines = append(c.Rows, row), append(lines, line)
 		size += len(text) + 1
 		s.read++
 	}
@@ -130,7 +124,7 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 const maxRowBytes = 32 << 10
 
 // send imports a chunk. If the response is lost, the position of the import shows whether the chunk was stored.
-func (s *importSender) send(c chunkOfRows) error {
+func (s *importSender) send(c api.ImportRows) error {
 	body, err := json.Marshal(c)
 	if err != nil {
 		return err
@@ -138,13 +132,13 @@ func (s *importSender) send(c chunkOfRows) error {
 	end := c.First + int64(len(c.Rows)) - 1
 	for try := 0; ; try++ {
 		s.at.Faults = nil
-		_, err = s.api.CallBody(s.app.ctx, http.MethodPost, "/imports/"+s.at.ID+"/rows", nil, "application/json", bytes.NewReader(body), &s.at)
+		_, err = s.gw.CallBody(s.app.ctx, http.MethodPost, "/imports/"+s.at.ID.String()+"/rows", nil, "application/json", bytes.NewReader(body), &s.at)
 		var p *client.Problem
 		switch {
 		case err == nil:
 			return nil
 		case errors.As(err, &p) && p.HasType("not-the-next-row"):
-			if _, err := s.api.Call(s.app.ctx, http.MethodGet, "/imports/"+s.at.ID, nil, nil, &s.at); err != nil {
+			if _, err := s.gw.Call(s.app.ctx, http.MethodGet, "/imports/"+s.at.ID.String(), nil, nil, &s.at); err != nil {
 				return err
 			}
 			if s.at.Rows == end && (s.at.Finished != nil) == c.Last {
@@ -170,8 +164,8 @@ func (s *importSender) again(err error, try int) bool {
 	case <-s.app.ctx.Done():
 		return false
 	}
-	if api, err := s.app.client(s.connection); err == nil { // a restarted gateway may have another address
-		s.api = api
+	if gw, err := s.app.client(s.connection); err == nil { // a restarted gateway may have another address
+		s.gw = gw
 	}
 	return true
 }

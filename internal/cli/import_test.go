@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 // importFile writes a file of rows under a header, and gives its path.
@@ -72,7 +74,7 @@ func TestImportKeys(t *testing.T) {
 			t.Errorf("%s by row %s, want %s by %s", v, r, verdict, row)
 		}
 	}
-	imported := func(t *testing.T, code int, args ...string) (im importState, stderr string) {
+	imported := func(t *testing.T, code int, args ...string) (im api.ImportedRows, stderr string) {
 		t.Helper()
 		r := g.do(append([]string{"import", "keys", "-o", "json"}, args...)...)
 		if r.code != code {
@@ -83,7 +85,7 @@ func TestImportKeys(t *testing.T) {
 		}
 		return im, r.stderr
 	}
-	counts := func(t *testing.T, im importState, added, known, differs, faulty, expired int64) {
+	counts := func(t *testing.T, im api.ImportedRows, added, known, differs, faulty, expired int64) {
 		t.Helper()
 		c := im.ImportCounts
 		if c.Added != added || c.Known != known || c.Differs != differs || c.Faulty != faulty || c.Expired != expired {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 )
 
 func TestKeyFileVariationsGiveTheSameRows(t *testing.T) {
@@ -77,7 +78,7 @@ func TestImportReportsRowsThatCannotMatch(t *testing.T) {
 		"acme, document, invoice, 380, 2.02612E+13, 2026,",
 		"ACME, Document, Invoice, 380, F2905, 27.11.2026,")
 	r := g.do("import", "keys", "-o", "json", path)
-	var im importState
+	var im api.ImportedRows
 	decode(t, r.out, &im)
 	if r.code != exitPartly || im.Added != 2 || im.Faulty != 4 {
 		t.Errorf("exit %d, %+v", r.code, im.ImportCounts)

@@ -5,8 +5,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"reflect"
 	"strconv"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 )
 
@@ -40,12 +42,10 @@ type fullListing struct {
 func (l fullListing) listing() listing {
 	out := listing{Limit: l.Limit, Cursor: l.Cursor, All: l.Limit == 0, Output: l.Output, connection: l.connection}
 	if out.All {
-		out.Limit = largestPage
+		out.Limit = api.MaxLimit
 	}
 	return out
 }
-
-const largestPage = 500
 
 // list fetches one page or all pages and prints them as JSON or as a table. If a later page fails, the JSON is left
 // unterminated, so that it cannot be mistaken for a complete result.
@@ -58,12 +58,8 @@ func list[T any](a *app, l listing, path string, query url.Values, titles []stri
 		return listJSON(a, c, l, path, query)
 	}
 	var rows [][]string
-	next, err := eachPage(a, c, l, path, query, func(items []json.RawMessage, _ []byte) error {
-		for _, text := range items {
-			var item T
-			if err := json.Unmarshal(text, &item); err != nil {
-				return err
-			}
+	next, err := eachPage(a, c, l, path, query, func(items []T, _ []byte) error {
+		for _, item := range items {
 			rows = append(rows, row(item))
 		}
 		return nil
@@ -107,20 +103,18 @@ func listJSON(a *app, c *client.Client, l listing, path string, query url.Values
 
 // eachPage calls do for the first page, or for every page with --all. It returns the next cursor, which is empty after
 // the last page.
-func eachPage(a *app, c *client.Client, l listing, path string, query url.Values,
-	do func(items []json.RawMessage, body []byte) error) (next string, err error) {
+func eachPage[T any](a *app, c *client.Client, l listing, path string, query url.Values,
+	do func(items []T, body []byte) error) (next string, err error) {
 	if query == nil {
 		query = l.filters()
 	}
 	for {
-		var page struct {
-			Items []json.RawMessage `json:"items"`
-			Next  string            `json:"next"`
-		}
+		var page api.Page[T]
 		body, err := c.Call(a.ctx, http.MethodGet, path, query, nil, &page)
 		if err != nil {
 			return "", err
 		}
+		allocateEmbedded(reflect.ValueOf(&page))
 		if err := do(page.Items, body); err != nil {
 			return "", err
 		}
@@ -129,4 +123,15 @@ func eachPage(a *app, c *client.Client, l listing, path string, query url.Values
 		}
 		query.Set("cursor", page.Next)
 	}
+}
+
+// allItems returns the items of all pages of a list.
+func allItems[T any](a *app, c *client.Client, path string, query url.Values) ([]T, error) {
+	all := []T{}
+	query.Set("limit", strconv.Itoa(api.MaxLimit))
+	_, err := eachPage(a, c, listing{All: true}, path, query, func(items []T, _ []byte) error {
+		all = append(all, items...)
+		return nil
+	})
+	return all, err
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -13,6 +12,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -46,31 +47,10 @@ type messagesList struct {
 	listing
 }
 
-// delivery is an item of GET /messages.
-type delivery struct {
-	Partner     string    `json:"partner"`
-	ID          string    `json:"delivery_id"`
-	Received    time.Time `json:"received_at"`
-	Transport   string    `json:"transport"`
-	TransportID string    `json:"transport_id"`
-	MessageID   string    `json:"message_id"`
-	SHA256      string    `json:"payload_sha256"`
-	Verdict     string    `json:"verdict"`
-	Outcome     string    `json:"outcome"`
-	Rule        string    `json:"rule"`
-	Status      int       `json:"status"`
-	Bytes       int64     `json:"bytes"`
-	Detail      string    `json:"detail"`
-	Signer      string    `json:"signer"`
-
-	NextTry   *time.Time `json:"next_try"`
-	Diagnosis *diagnosis `json:"diagnosis"`
-}
-
-func (d delivery) key() string {
+func deliveryKey(d api.JournalEntry) string {
 	switch {
 	case d.Verdict == "refused": // a refused delivery has no key
-		return strings.TrimSpace(d.TransportID + " delivery " + d.ID)
+		return strings.TrimSpace(d.TransportID + " delivery " + d.ID.String())
 	case d.MessageID != "":
 		return d.MessageID
 	case d.TransportID != "":
@@ -81,13 +61,13 @@ func (d delivery) key() string {
 
 var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME", "RULE", "STATUS", "BYTES", "MESSAGE ID"}
 
-func deliveryRow(d delivery) []string {
+func deliveryRow(d api.JournalEntry) []string {
 	outcome := d.Outcome
 	if d.NextTry != nil {
 		outcome += ", next try " + formatTime(*d.NextTry)
 	}
-	return []string{formatTime(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(d.Status),
-		strconv.FormatInt(d.Bytes, 10), d.key()}
+	return []string{formatTime(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(int(d.Status)),
+		strconv.FormatInt(d.Bytes, 10), deliveryKey(d)}
 }
 
 func (c *messagesList) Run(a *app) error {
@@ -119,67 +99,19 @@ type messagesShow struct {
 	connection
 }
 
-// message is the response of GET /messages/{partner}/{id}.
-type message struct {
-	Partner   string    `json:"partner"`
-	MessageID string    `json:"message_id"`
-	Kind      string    `json:"kind"`
-	FirstAt   time.Time `json:"first_at"`
-	PurgeOn   string    `json:"purge_on"`
-	KeptBy    []string  `json:"kept_by"`
-	Carried   []struct {
-		Partner   string `json:"partner"`
-		MessageID string `json:"message_id"`
-	} `json:"carried"`
-	Variants []struct {
-		SHA256   string `json:"payload_sha256"`
-		State    string `json:"state"`
-		Current  bool   `json:"current"`
-		Answer   string `json:"answer"`
-		Bytes    int64  `json:"bytes"`
-		Raw      string `json:"raw"`
-		Alert    string `json:"alert_id"`
-		Messages []struct {
-			State string `json:"state"`
-		} `json:"messages"`
-		Omitted         int `json:"messages_omitted"`
-		Acknowledgement *struct {
-			Answer json.RawMessage `json:"answer"` // the receipt item of an interchange, or a list for a transport key
-		} `json:"acknowledgement"`
-		Pending *struct {
-			Since    time.Time `json:"since"`
-			NextTry  time.Time `json:"next_try"`
-			Running  bool      `json:"running"`
-			Failures int       `json:"failures"`
-			Passing  int       `json:"passing"`
-			Failure  string    `json:"failure"`
-		} `json:"pending"`
-	} `json:"variants"`
-	Receptions []delivery   `json:"receptions"`
-	Alerts     []driftAlert `json:"alerts"`
-	Documents  []document   `json:"documents"`
-
-	Sent    []sentAcknowledgement `json:"sent_acknowledgements"`
-	Answers []sentAcknowledgement `json:"answers"`
-}
-
 func (c *messagesShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var m message
-	body, err := api.Call(a.ctx, http.MethodGet, c.path(), nil, nil, &m)
+	var m api.MessageDetail
+	body, err := a.call(c.connection, http.MethodGet, c.path(), nil, nil, &m)
 	if err != nil {
 		return err
 	}
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}
-	return m.table(a)
+	return printMessage(a, &m)
 }
 
-func (m *message) table(a *app) error {
+func printMessage(a *app, m *api.MessageDetail) error {
 	kept := "until " + m.PurgeOn
 	if len(m.KeptBy) > 0 {
 		kept += ", or longer while these reasons apply: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
@@ -196,12 +128,15 @@ func (m *message) table(a *app) error {
 	}
 	var rows [][]string
 	for _, v := range m.Variants {
-		current := ""
+		current, alert := "", ""
+		if v.Alert != nil {
+			alert = v.Alert.String()
+		}
 		if v.Current {
 			current = "current"
 		}
 		rows = append(rows, []string{shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10),
-			strconv.Itoa(len(v.Messages) + v.Omitted), current, v.Alert})
+			strconv.Itoa(len(v.Messages) + v.MessagesOmitted), current, alert})
 	}
 	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "RESPONSE", "BYTES", "MESSAGES", "", "ALERT"},
 		rows); err != nil {
@@ -226,7 +161,7 @@ func (m *message) table(a *app) error {
 	}
 	rows = nil
 	titles := deliveryTitles
-	if slices.ContainsFunc(m.Receptions, func(d delivery) bool { return d.Signer != "" }) {
+	if slices.ContainsFunc(m.Receptions, func(d api.JournalEntry) bool { return d.Signer != "" }) {
 		titles = append(slices.Clone(titles), "SIGNED BY")
 	}
 	for _, d := range m.Receptions {
@@ -235,8 +170,8 @@ func (m *message) table(a *app) error {
 	if err := a.section("Receptions", titles, rows); err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(m.Receptions, func(d delivery) bool { return d.Diagnosis != nil }); i >= 0 {
-		if err := m.Receptions[i].Diagnosis.print(a, "Latest failure"); err != nil {
+	if i := slices.IndexFunc(m.Receptions, func(d api.JournalEntry) bool { return d.Diagnosed != nil }); i >= 0 {
+		if err := printDiagnosis(a, "Latest failure", m.Receptions[i].Diagnosed); err != nil {
 			return err
 		}
 	}
@@ -254,23 +189,17 @@ func (m *message) table(a *app) error {
 	if err := a.section("Documents", documentTitles, rows); err != nil {
 		return err
 	}
-	return m.printFindings(a)
+	return printFindings(a, m)
 }
 
 // printFindings prints the message's findings, the acknowledgements sent for it, and the acknowledgements that it responds to.
-func (m *message) printFindings(a *app) error {
+func printFindings(a *app, m *api.MessageDetail) error {
 	var rows [][]string
 	for _, v := range m.Variants {
 		if v.Acknowledgement == nil || m.Kind != "interchange" || len(v.Acknowledgement.Answer) == 0 {
 			continue
 		}
-		var receipt struct {
-			Findings []struct {
-				Severity string `json:"severity"`
-				Code     string `json:"code"`
-				Message  string `json:"message"`
-			} `json:"findings"`
-		}
+		var receipt gateway.InterchangeReceipt
 		if err := json.Unmarshal(v.Acknowledgement.Answer, &receipt); err != nil {
 			return fmt.Errorf("decode the findings of %s: %w", m.MessageID, err)
 		}
@@ -283,11 +212,11 @@ func (m *message) printFindings(a *app) error {
 	}
 	for _, part := range []struct {
 		title string
-		list  []sentAcknowledgement
+		list  []api.SentAcknowledgement
 	}{{"Acknowledgements sent", m.Sent}, {"Responds to", m.Answers}} {
 		rows = nil
 		for _, s := range part.list {
-			rows = append(rows, s.row())
+			rows = append(rows, sentRow(s))
 		}
 		if err := a.section(part.title, sentTitles, rows); err != nil {
 			return err
@@ -316,11 +245,7 @@ type messagesRaw struct {
 	connection
 }
 
-func (c *messagesRaw) Run(a *app) (err error) {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
+func (c *messagesRaw) Run(a *app) error {
 	path, asked := messageRef{c.Partner, c.MessageID}.path(), filters("sha256", c.SHA256)
 	if id, err := uuid.Parse(c.MessageID); err == nil { // a message ID is never a bare UUID
 		path = "/deliveries/" + url.PathEscape(c.Partner) + "/" + id.String()
@@ -328,17 +253,5 @@ func (c *messagesRaw) Run(a *app) (err error) {
 	if c.Header {
 		asked.Set("with", "header")
 	}
-	resp, err := api.Do(a.ctx, http.MethodGet, path+"/raw", asked, "", nil)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if e := resp.Body.Close(); err == nil {
-			err = e
-		}
-	}()
-	if _, err := io.Copy(a.stdout, resp.Body); err != nil {
-		return fmt.Errorf("the download was interrupted: %w; try again", err)
-	}
-	return nil
+	return a.download(c.connection, path+"/raw", asked)
 }

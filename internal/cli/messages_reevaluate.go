@@ -1,5 +1,7 @@
 package cli
 
+import "github.com/edigw/edigw/internal/api"
+
 // messagesReEvaluate validates rejected messages again after a change of settings or an upgrade. Without a key it
 // selects those rejected under older settings.
 type messagesReEvaluate struct {
@@ -7,5 +9,5 @@ type messagesReEvaluate struct {
 }
 
 func (c *messagesReEvaluate) Run(a *app) error {
-	return c.each(a, "/messages/refused", "/messages/re-evaluate", map[string]any{})
+	return c.each(a, "/messages/refused", "/messages/re-evaluate", api.Letters{})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/outbox"
 )
@@ -26,14 +27,8 @@ type outboundCommand struct {
 	AS4              as4Command              `cmd:"" name:"as4" help:"Send AS4 messages."`
 }
 
-// outboundState is the response of GET /outgoing.
-type outboundState struct {
-	outbox.Hold
-	Waiting []outbox.Waiting `json:"waiting"`
-}
-
-// print prints the state, and the queue under the given heading.
-func (o *outboundState) print(a *app, heading string) error {
+// printOutbound prints the state, and the queue under the given heading.
+func printOutbound(a *app, o *api.OutboundDelivery, heading string) error {
 	text := "Outbound delivery is enabled.\n"
 	if o.Held {
 		text = "Outbound delivery is paused"
@@ -71,19 +66,15 @@ type outboundShow struct {
 }
 
 func (c *outboundShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var o outboundState
-	text, err := api.Call(a.ctx, http.MethodGet, "/outgoing", nil, nil, &o)
+	var o api.OutboundDelivery
+	text, err := a.call(c.connection, http.MethodGet, "/outgoing", nil, nil, &o)
 	if err != nil {
 		return err
 	}
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return o.print(a, "Queued:\n")
+	return printOutbound(a, &o, "Queued:\n")
 }
 
 type outboundPause struct {
@@ -92,15 +83,11 @@ type outboundPause struct {
 }
 
 func (c *outboundPause) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
+	var o api.OutboundDelivery
+	if _, err := a.call(c.connection, http.MethodPost, "/outgoing/hold", nil, api.OutboundPause{Reason: c.Reason}, &o); err != nil {
 		return err
 	}
-	var o outboundState
-	if _, err := api.Call(a.ctx, http.MethodPost, "/outgoing/hold", nil, map[string]string{"reason": c.Reason}, &o); err != nil {
-		return err
-	}
-	return o.print(a, "Queued:\n")
+	return printOutbound(a, &o, "Queued:\n")
 }
 
 type outboundResume struct {
@@ -109,15 +96,11 @@ type outboundResume struct {
 }
 
 func (c *outboundResume) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
+	var o api.OutboundDelivery
+	if _, err := a.call(c.connection, http.MethodPost, "/outgoing/confirm", nil, api.OutboundResumption{Note: c.Note}, &o); err != nil {
 		return err
 	}
-	var o outboundState
-	if _, err := api.Call(a.ctx, http.MethodPost, "/outgoing/confirm", nil, map[string]string{"note": c.Note}, &o); err != nil {
-		return err
-	}
-	return o.print(a, "Now being delivered:\n")
+	return printOutbound(a, &o, "Now being delivered:\n")
 }
 
 // outgoing checks that outbound delivery is not paused, and returns the result.

@@ -1,9 +1,14 @@
 package cli
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 type tasksCommand struct {
@@ -18,23 +23,11 @@ type tasksList struct {
 	listing
 }
 
-// effect is an item of GET /effects.
-type effect struct {
-	Partner  string     `json:"partner"`
-	Event    string     `json:"event_id"`
-	Target   string     `json:"target"`
-	State    string     `json:"state"`
-	Attempts int        `json:"attempts"`
-	Failure  string     `json:"failure"`
-	Created  time.Time  `json:"created_at"`
-	Next     *time.Time `json:"next_try"`
-}
-
 func (c *tasksList) Run(a *app) error {
 	return list(a, c.listing, "/effects", c.filters("partner", c.Partner, "target", c.Destination, "state", c.State),
-		[]string{"CREATED", "PARTNER", "DESTINATION", "STATE", "FAILED", "NEXT TRY", "EVENT", "FAILURE"}, func(e effect) []string {
+		[]string{"CREATED", "PARTNER", "DESTINATION", "STATE", "FAILED", "NEXT TRY", "EVENT", "FAILURE"}, func(e api.OutboundTask) []string {
 			return []string{formatTime(e.Created), e.Partner, e.Target, e.State, strconv.Itoa(e.Attempts),
-				formatOptionalTime(e.Next), e.Event, e.Failure}
+				formatOptionalTime(e.Next), e.Event.String(), e.Failure}
 		})
 }
 
@@ -56,11 +49,14 @@ type tasksResolve struct {
 }
 
 func (c *tasksResolve) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
+	return a.resolveTask(c.connection, c.Event, api.TaskResolution{Partner: c.Partner, Target: c.Destination, As: c.As, Note: c.Note})
+}
+
+// resolveTask records the outcome of the task with the given event ID.
+func (a *app) resolveTask(at connection, event string, r api.TaskResolution) (err error) {
+	if r.Event, err = uuid.Parse(event); err != nil {
+		return fmt.Errorf("invalid ID %q: expected a UUID", event)
 	}
-	asked := map[string]string{"partner": c.Partner, "event_id": c.Event, "target": c.Destination, "as": c.As, "note": c.Note}
-	_, err = api.Call(a.ctx, http.MethodPost, "/effects/resolve", nil, asked, nil)
+	_, err = a.call(at, http.MethodPost, "/effects/resolve", nil, r, nil)
 	return err
 }

@@ -56,6 +56,15 @@ func (a *app) progress(format string, args ...any) {
 // formatTime formats a time in UTC, to the second.
 func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
 
+// formatTimestamp is like formatTime, for a time that the API returns as RFC 3339 text.
+func formatTimestamp(text string) string {
+	t, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return text
+	}
+	return formatTime(t)
+}
+
 func formatDate(t *time.Time) string {
 	if t == nil {
 		return "never"

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
@@ -52,18 +53,18 @@ type partnersApply struct {
 // Run resolves env: and file: references locally and sends the result. The update is conditional on the configuration
 // that was compared, so a concurrent change makes it fail.
 func (c *partnersApply) Run(a *app) error {
-	api, specs, err := a.partnersOf(c.connection, c.File)
+	gw, specs, err := a.partnersOf(c.connection, c.File)
 	if err != nil {
 		return err
 	}
-	found, err := a.sendPartners(api, specs, http.MethodPost, "/configuration/diff", "")
+	found, err := a.sendPartners(gw, specs, http.MethodPost, "/configuration/diff", "")
 	if err != nil {
 		return err
 	}
-	if err := a.checkLostUpdates(api, specs, found.Changes, c.Overwrite); err != nil {
+	if err := a.checkLostUpdates(gw, specs, found.Changes, c.Overwrite); err != nil {
 		return err
 	}
-	answer, err := a.sendPartners(api, specs, http.MethodPut, "/partners", found.tag)
+	answer, err := a.sendPartners(gw, specs, http.MethodPut, "/partners", found.tag)
 	if err != nil {
 		return err
 	}
@@ -180,25 +181,15 @@ type partnersList struct {
 }
 
 func (c *partnersList) Run(a *app) error {
-	type partner struct {
-		ID           string                `json:"id"`
-		Name         string                `json:"name"`
-		State        string                `json:"state"`
-		Organisation string                `json:"organisation"`
-		Revision     int                   `json:"revision"`
-		Connected    string                `json:"connected_on"`
-		Identifiers  []partners.Identifier `json:"identifiers"`
-		Types        []string              `json:"types"`
-	}
 	titles := []string{"PARTNER", "NAME", "STATE", "ORGANISATION", "REVISION", "CONNECTED", "IDENTIFIERS", "TYPES"}
 	l := c.listing()
 	return list(a, l, "/partners", l.filters("organisation", c.Organisation, "state", c.State, "identifier", c.Identifier,
-		"type", c.Type), titles, func(p partner) []string {
+		"type", c.Type), titles, func(p api.PartnerItem) []string {
 		var ids []string
 		for _, id := range p.Identifiers {
 			ids = append(ids, id.String())
 		}
-		return []string{p.ID, p.Name, p.State, p.Organisation, strconv.Itoa(p.Revision), p.Connected, strings.Join(ids, " "),
+		return []string{p.ID, p.Name, p.State, p.Organisation, strconv.Itoa(int(p.Revision)), p.Connected, strings.Join(ids, " "),
 			strings.Join(p.Types, " ")}
 	})
 }
@@ -222,7 +213,7 @@ type partnersToken struct {
 }
 
 func (c *partnersToken) Run(a *app) error {
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
@@ -230,7 +221,7 @@ func (c *partnersToken) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	body, token, err := api.IssuePartnerToken(a.ctx, c.Partner, c.Label, expires)
+	body, token, err := gw.IssuePartnerToken(a.ctx, c.Partner, c.Label, expires)
 	if err != nil {
 		return err
 	}
@@ -248,12 +239,8 @@ type partnersRevoke struct {
 }
 
 func (c *partnersRevoke) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	path := "/partners/" + url.PathEscape(c.Partner) + "/tokens/" + url.PathEscape(c.Label)
-	if _, err := api.Call(a.ctx, http.MethodDelete, path, nil, nil, nil); err != nil {
+	if _, err := a.call(c.connection, http.MethodDelete, path, nil, nil, nil); err != nil {
 		return err
 	}
 	a.progress("token %s of %s has been revoked", display.Printable(c.Label), display.Printable(c.Partner))

@@ -8,11 +8,12 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/usage"
@@ -21,8 +22,7 @@ import (
 
 // configChange is the API's response to a configuration change.
 type configChange struct {
-	Changes partners.Changes `json:"changes"`
-	partners.Left
+	api.ConfigurationChanges
 	body []byte
 	tag  string // ETag of the configuration that was compared; empty for an older gateway
 }
@@ -36,8 +36,8 @@ func (a *app) partnersOf(to connection, files []string) (*client.Client, []partn
 	if len(specs) == 0 {
 		return nil, nil, usage.Errorf("no partners found in %s", strings.Join(files, ", "))
 	}
-	api, err := a.client(to)
-	return api, specs, err
+	gw, err := a.client(to)
+	return gw, specs, err
 }
 
 // sendPartners sends specs. A non-empty tag is sent as If-Match.
@@ -151,11 +151,11 @@ type partnersDiff struct {
 }
 
 func (c *partnersDiff) Run(a *app) error {
-	api, specs, err := a.partnersOf(c.connection, c.File)
+	gw, specs, err := a.partnersOf(c.connection, c.File)
 	if err != nil {
 		return err
 	}
-	answer, err := a.sendPartners(api, specs, http.MethodPost, "/configuration/diff", "")
+	answer, err := a.sendPartners(gw, specs, http.MethodPost, "/configuration/diff", "")
 	if err != nil {
 		return err
 	}
@@ -174,11 +174,7 @@ type partnersExport struct {
 }
 
 func (c *partnersExport) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	text, err := api.Call(a.ctx, http.MethodGet, "/configuration", filters("partner", c.Partner), nil, nil)
+	text, err := a.call(c.connection, http.MethodGet, "/configuration", filters("partner", c.Partner), nil, nil)
 	if err != nil {
 		return err
 	}
@@ -188,7 +184,7 @@ func (c *partnersExport) Run(a *app) error {
 
 type partnersSet struct {
 	Partner  string   `arg:"" help:"Partner ID."`
-	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"Settings to change, such as retention.payloads=60d or types=[INVOIC]. Join nested YAML keys with dots. An empty value (KEY=) restores the default."`
+	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"Settings to change, such as retention.payloads=60d or types=INVOIC,DESADV. Join nested YAML keys with dots. An empty value (KEY=) restores the default."`
 	Output   string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
@@ -209,19 +205,17 @@ func (c *partnersSet) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	path := "/partners/" + url.PathEscape(c.Partner)
-	var now struct {
-		Revision int32 `json:"revision"`
-	}
-	if _, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &now); err != nil {
+	var now api.PartnerItem
+	if _, err := gw.Call(a.ctx, http.MethodGet, path, nil, nil, &now); err != nil {
 		return err
 	}
 	var answer configChange
-	answer.body, err = api.CallBody(a.ctx, http.MethodPatch, path, nil,
+	answer.body, err = gw.CallBody(a.ctx, http.MethodPatch, path, nil,
 		"application/merge-patch+json", bytes.NewReader(text), &answer,
 		"If-Match", strconv.Quote(strconv.Itoa(int(now.Revision))))
 	if err != nil {
@@ -230,7 +224,7 @@ func (c *partnersSet) Run(a *app) error {
 	return answer.print(a, c.Output, "no changes")
 }
 
-// put sets one value in a JSON merge patch. Lists use YAML flow syntax.
+// put sets one value in a JSON merge patch. The items of a list are separated by commas, and may be in brackets.
 func put(into map[string]any, path []string, value string) error {
 	for _, key := range path[:len(path)-1] {
 		below, ok := into[key].(map[string]any)
@@ -247,13 +241,13 @@ func put(into map[string]any, path []string, value string) error {
 	if _, taken := into[last]; taken {
 		return errors.New("is set twice")
 	}
-	switch inner, isList := strings.CutPrefix(value, "["); {
+	switch inner, bracketed := strings.CutPrefix(value, "["); {
 	case value == "":
 		into[last] = nil
-	case isList:
+	case bracketed || isListSetting(path):
 		inner, closed := strings.CutSuffix(inner, "]")
-		if !closed {
-			return errors.New("a list must end with ]")
+		if closed != bracketed {
+			return errors.New("a list needs both brackets or neither")
 		}
 		list := []string{}
 		for word := range strings.SplitSeq(inner, ",") {
@@ -266,6 +260,26 @@ func put(into map[string]any, path []string, value string) error {
 		into[last] = value
 	}
 	return nil
+}
+
+// isListSetting reports whether the partner setting with these nested YAML keys is a list.
+func isListSetting(path []string) bool {
+	t := reflect.TypeFor[partners.PartnerSpec]()
+	for _, key := range path {
+		if t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		if t.Kind() != reflect.Struct {
+			return false
+		}
+		fields := reflect.VisibleFields(t)
+		i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("yaml"), ",")[0] == key })
+		if i < 0 {
+			return false
+		}
+		t = fields[i].Type
+	}
+	return t.Kind() == reflect.Slice
 }
 
 type partnersHistory struct {
@@ -290,16 +304,8 @@ func (c *partnersHistory) Run(a *app) error {
 	if c.Organisation {
 		path = "/organisations/"
 	}
-	type revision struct {
-		Number    int32                  `json:"revision"`
-		Cause     string                 `json:"cause"`
-		By        string                 `json:"applied_by"`
-		Applied   time.Time              `json:"applied_at"`
-		Fields    []partners.FieldChange `json:"fields"`
-		Effective []partners.FieldChange `json:"effective,omitempty"`
-	}
 	titles := []string{"REVISION", "APPLIED", "BY", "CAUSE", "CHANGES", "EFFECTIVE"}
-	return list(a, c.listing(), path+url.PathEscape(c.ID)+"/revisions", nil, titles, func(r revision) []string {
+	return list(a, c.listing(), path+url.PathEscape(c.ID)+"/revisions", nil, titles, func(r partners.Revision) []string {
 		var what []string
 		for _, f := range r.Fields {
 			if r.Cause != "created" {
@@ -324,17 +330,14 @@ type partnersRestore struct {
 }
 
 func (c *partnersRestore) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	var answer configChange
 	var choice url.Values
 	if c.WithCredentials {
 		choice = filters("credentials", "true")
 	}
 	path := "/partners/" + url.PathEscape(c.Partner) + "/revisions/" + strconv.Itoa(c.Revision) + "/restore"
-	if answer.body, err = api.Call(a.ctx, http.MethodPost, path, choice, nil, &answer); err != nil {
+	var err error
+	if answer.body, err = a.call(c.connection, http.MethodPost, path, choice, nil, &answer); err != nil {
 		return err
 	}
 	why := "use --with-credentials to restore it"

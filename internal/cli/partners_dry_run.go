@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,14 +10,13 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/web"
 )
 
 type partnersTest struct {
@@ -30,45 +28,15 @@ type partnersTest struct {
 	connection
 }
 
-// testResult is the response of POST /partners/{id}/test.
-type testResult struct {
-	State       string `json:"state"`
-	Certificate *struct {
-		Subject     string    `json:"subject"`
-		Fingerprint string    `json:"sha256_fingerprint"`
-		From        time.Time `json:"valid_from"`
-		Until       time.Time `json:"valid_until"`
-		Purposes    []struct {
-			Purpose string `json:"purpose"`
-			Taken   bool   `json:"taken"`
-			Label   string `json:"label"`
-			Reason  string `json:"reason"`
-			Detail  string `json:"detail"`
-		} `json:"purposes"`
-	} `json:"certificate"`
-	Delivery *struct {
-		Status  int             `json:"status"`
-		Verdict string          `json:"verdict"`
-		Outcome string          `json:"outcome"`
-		Rules   []string        `json:"rules"`
-		Detail  string          `json:"detail"`
-		Receipt json.RawMessage `json:"receipt"`
-		AS2     *web.TriedAS2   `json:"as2"`
-	} `json:"delivery"`
-}
-
 // Run reports a finding if the file would be rejected or the certificate is not accepted for any purpose.
 func (c *partnersTest) Run(a *app) error {
-	send := map[string]any{}
+	var send api.Trial
 	if c.File != "" {
 		text, err := a.readAll(c.File)
 		if err != nil {
 			return err
 		}
-		send["payload"] = text
-		if c.MessageID != "" {
-			send["message_id"] = c.MessageID
-		}
+		send.Payload, send.MessageID = text, c.MessageID
 	}
 	if c.Certificate != "" {
 		text, err := os.ReadFile(c.Certificate)
@@ -79,26 +47,22 @@ func (c *partnersTest) Run(a *app) error {
 		if err != nil {
 			return fmt.Errorf("%s %w", c.Certificate, err)
 		}
-		send["certificate"] = partners.EncodeCertificate(cert)
+		send.Certificate = partners.EncodeCertificate(cert)
 	}
-	if len(send) == 0 {
+	if c.File == "" && c.Certificate == "" {
 		return usage.Errorf("specify a file or --certificate")
 	}
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var answer testResult
-	body, err := api.Call(a.ctx, http.MethodPost, "/partners/"+url.PathEscape(c.Partner)+"/test", nil, send, &answer)
+	var answer api.TrialResult
+	body, err := a.call(c.connection, http.MethodPost, "/partners/"+url.PathEscape(c.Partner)+"/test", nil, send, &answer)
 	if err != nil {
 		return err
 	}
 	if c.Output == "json" {
 		err = a.rawJSON(body)
 	} else {
-		err = answer.print(a)
+		err = printTrial(a, &answer)
 	}
-	if err == nil && !answer.passed() {
+	if err == nil && !trialPassed(&answer) {
 		err = findings()
 	}
 	return err
@@ -112,7 +76,7 @@ func (a *app) readAll(name string) ([]byte, error) {
 	return os.ReadFile(name)
 }
 
-func (t *testResult) passed() bool {
+func trialPassed(t *api.TrialResult) bool {
 	taken := t.Certificate == nil
 	if t.Certificate != nil {
 		for _, p := range t.Certificate.Purposes {
@@ -122,7 +86,7 @@ func (t *testResult) passed() bool {
 	return taken && (t.Delivery == nil || t.Delivery.Status < 300)
 }
 
-func (t *testResult) print(a *app) error {
+func printTrial(a *app, t *api.TrialResult) error {
 	var b bytes.Buffer
 	if c := t.Certificate; c != nil {
 		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", display.Printable(c.Subject),
@@ -163,7 +127,7 @@ func (t *testResult) print(a *app) error {
 }
 
 // printAS2Test prints the MDN that the partner would receive.
-func printAS2Test(b *bytes.Buffer, v *web.TriedAS2) {
+func printAS2Test(b *bytes.Buffer, v *api.TriedAS2) {
 	if v.Failure != "" {
 		fmt.Fprintf(b, "the AS2 test could not run: %s\n", display.Printable(v.Failure))
 		return

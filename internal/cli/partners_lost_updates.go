@@ -8,21 +8,12 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 )
-
-// revision is an item of a revision list.
-type revision struct {
-	Number  int32                  `json:"revision"`
-	Cause   string                 `json:"cause"`
-	By      string                 `json:"applied_by"`
-	Applied time.Time              `json:"applied_at"`
-	Fields  []partners.FieldChange `json:"fields"`
-}
 
 // checkLostUpdates detects lost updates. If an exported file is applied after others have changed the partner, its old values
 // would silently revert their changes. undone fails in that case and names who changed what, unless overwrite is set.
@@ -68,17 +59,14 @@ func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes 
 
 // revisionsSince returns the revisions after the one that a spec was exported from, newest first. It returns none if
 // that revision is from another gateway or has been purged.
-func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec) ([]revision, error) {
+func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec) ([]partners.Revision, error) {
 	path := "/partners/"
 	if kind == "Organisation" {
 		path = "/organisations/"
 	}
-	var since []revision
+	var since []partners.Revision
 	for cursor := ""; ; {
-		var page struct {
-			Items []revision `json:"items"`
-			Next  string     `json:"next"`
-		}
+		var page api.Page[partners.Revision]
 		if _, err := c.Call(a.ctx, http.MethodGet, path+url.PathEscape(id)+"/revisions", filters("cursor", cursor), nil,
 			&page); err != nil {
 			return nil, err
@@ -100,7 +88,7 @@ func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec
 
 // changesTo returns the earliest change to key and the latest revision that changed it, or a nil revision if there is
 // none. since is ordered newest first.
-func changesTo(since []revision, key string) (first partners.FieldChange, last *revision) {
+func changesTo(since []partners.Revision, key string) (first partners.FieldChange, last *partners.Revision) {
 	for i, r := range since {
 		for _, f := range r.Fields {
 			if f.Key != key {

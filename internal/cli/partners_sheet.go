@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/web"
@@ -19,62 +19,12 @@ type partnersSheet struct {
 	connection
 }
 
-// connectionSheet is the response of GET /partners/{id}/sheet.
-type connectionSheet struct {
-	Partner      string `json:"partner"`
-	Name         string `json:"name"`
-	Organisation struct {
-		Name        string                `json:"name"`
-		Identifiers []partners.Identifier `json:"identifiers"`
-	} `json:"organisation"`
-	URL    string `json:"url"`
-	Server *struct {
-		Subject     string    `json:"subject"`
-		Fingerprint string    `json:"sha256_fingerprint"`
-		Until       time.Time `json:"valid_until"`
-	} `json:"server_certificate"`
-	AS4         *web.SheetAS4 `json:"as4"`
-	Credentials string        `json:"credentials"`
-	Tokens      []struct {
-		Label   string     `json:"label"`
-		Expires *time.Time `json:"expires_at"`
-	} `json:"tokens"`
-	Certificates []struct {
-		Label       string    `json:"label"`
-		Purposes    []string  `json:"purposes"`
-		Fingerprint string    `json:"sha256_fingerprint"`
-		From        time.Time `json:"use_from"`
-		Until       time.Time `json:"use_until"`
-		Pin         string    `json:"pin"`
-	} `json:"certificates"`
-	Ours        []web.SheetKey        `json:"our_certificates"`
-	Identifiers []partners.Identifier `json:"identifiers"`
-	SpeaksFor   []string              `json:"speaks_for"`
-	Types       []string              `json:"types"`
-	Told        struct {
-		By         string `json:"acknowledge_by"`
-		Functional string `json:"functional_acknowledgement"`
-		TA1        string `json:"ta1"`
-		Receipt    int    `json:"receipt_action"`
-		Acceptance string `json:"acceptance"`
-
-		Refusing []string `json:"refusing"`
-	} `json:"acknowledgements"`
-	Limits struct {
-		Bytes     int64 `json:"max_body_bytes"`
-		RetryDays int   `json:"retry_window_days"`
-		KnownDays int   `json:"dedup_window_days"`
-	} `json:"limits"`
-	AS2 *web.SheetAS2 `json:"as2"`
-}
+// connectionSheet adds the rendering to the response.
+type connectionSheet api.Sheet
 
 func (c *partnersSheet) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	var s connectionSheet
-	body, err := api.Call(a.ctx, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
+	body, err := a.call(c.connection, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 // ourCertificate refers to the gateway's certificate for a purpose, or says that it is missing.
@@ -97,7 +97,7 @@ var compressedMICs = map[string]string{
 }
 
 // securedAS2 describes the security and MDN options of outbound messages.
-func securedAS2(w *web.SheetAS2Send, pss bool) string {
+func securedAS2(w *api.SheetAS2Send, pss bool) string {
 	words := []string{"not signed", "not encrypted", "no MDN"}
 	if w.Signature != "none" {
 		words[0] = "signed with " + w.Signature

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/web"
 )
 
 // TestSheetShowsEverySetting changes everything that the API says of AS2 and AS4 by
@@ -17,9 +17,9 @@ func TestSheetShowsEverySetting(t *testing.T) {
 		"AS4.Errors": partners.AS4AsFault, "AS4.Token": "ski"}
 	fresh := func() *connectionSheet {
 		return &connectionSheet{
-			AS2: &web.SheetAS2{Signature: "required", Encryption: "optional", MIC: "signature", CompressedMIC: partners.AS2MICOfEntity, MDNDigest: partners.AS2Requested, RSABits: 2048,
-				Sends: &web.SheetAS2Send{Signature: "sha256", Encryption: "aes128-cbc", KeyEncryption: "rsa-oaep", MDN: "signed"}},
-			AS4: &web.SheetAS4{Agreement: "urn:agreed", Errors: partners.AS4AsSignal, Token: "bst", Sends: &web.SheetAS4Send{}}}
+			AS2: &api.SheetAS2{Signature: "required", Encryption: "optional", MIC: "signature", CompressedMIC: partners.AS2MICOfEntity, MDNDigest: partners.AS2Requested, RSABits: 2048,
+				Sends: &api.SheetAS2Send{Signature: "sha256", Encryption: "aes128-cbc", KeyEncryption: "rsa-oaep", MDN: "signed"}},
+			AS4: &api.SheetAS4{Agreement: "urn:agreed", Errors: partners.AS4AsSignal, Token: "bst", Sends: &api.SheetAS4Send{}}}
 	}
 	before := fresh().markdown()
 	var change func(name string, field func(*connectionSheet) reflect.Value)

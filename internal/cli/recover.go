@@ -25,10 +25,6 @@ type recoveryShow struct {
 
 // Run prints the report. A missing message is a finding.
 func (c *recoveryShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	query := url.Values{}
 	if c.Since != "" {
 		if _, err := time.Parse(time.RFC3339, c.Since); err != nil {
@@ -37,7 +33,7 @@ func (c *recoveryShow) Run(a *app) error {
 		query.Set("since", c.Since)
 	}
 	var r node.Report
-	text, err := api.Call(a.ctx, http.MethodGet, "/recovery", query, nil, &r)
+	text, err := a.call(c.connection, http.MethodGet, "/recovery", query, nil, &r)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/alecthomas/kong"
 
@@ -17,11 +16,12 @@ import (
 )
 
 var (
-	helpFlag     = regexp.MustCompile(`(?m)^ {2}(?:(-[a-z]), | {4})(--(\[no-\])?([a-z0-9-]+))(=)?`)
-	helpVariable = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
+	helpFlag        = regexp.MustCompile(`(?m)^ {2}(?:(-[a-z]), | {4})(--(\[no-\])?([a-z0-9-]+))(=)?`)
+	helpCommandLine = regexp.MustCompile(`(?m)^ {2}([a-z0-9]+) ([a-z-]+)`)
+	helpVariable    = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
 )
 
-// The test finds the commands of each release by shell completion, and their arguments and flags in their help.
+// The test reads the commands, arguments and flags of each release from the help of its binary.
 func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 	t.Parallel()
 	for _, release := range testkit.Releases {
@@ -36,18 +36,20 @@ func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 				return string(out)
 			}
 			commands, flags := 0, 0
-			var visit func(path []string)
-			visit = func(path []string) {
-				children := strings.Fields(run(slices.Concat([]string{"completion", "words", "--"}, path, []string{""})...))
-				for _, child := range children {
-					visit(append(slices.Clone(path), child))
+			check := func(path []string, help string) {
+				commands++
+				flags += checkReleasedCommand(t, path, help)
+			}
+			for _, name := range strings.Fields(run("completion", "words", "--", "")) {
+				help := run(name, "--help")
+				_, list, isGroup := strings.Cut(help, "\nCommands:\n")
+				if !isGroup {
+					check([]string{name}, help)
 				}
-				if len(children) == 0 {
-					commands++
-					flags += checkReleasedCommand(t, path, run(append(slices.Clone(path), "--help")...))
+				for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
+					check(m[1:], run(m[1], m[2], "--help"))
 				}
 			}
-			visit(nil)
 			if t.Logf("%d commands, %d flags", commands, flags); commands < 90 || flags < 5*commands {
 				t.Error("too few were found: the format of the help has changed")
 			}
@@ -130,18 +132,4 @@ func checkReleasedCommand(t *testing.T, path []string, help string) int {
 		}
 	}
 	return len(found)
-}
-
-// sampleValue returns a valid value for a flag or argument.
-func sampleValue(v *kong.Value) string {
-	if v.Enum != "" {
-		return v.EnumSlice()[0]
-	}
-	switch v.Target.Interface().(type) {
-	case time.Duration:
-		return "1s"
-	case time.Time:
-		return "2026-11-28T09:14:00Z"
-	}
-	return "1"
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/purge"
 )
@@ -25,15 +26,7 @@ type retentionCommand struct {
 	Holds        holdsCommand          `cmd:"" help:"Manage legal holds."`
 }
 
-// purgeStatus is the response of GET /retention/status.
-type purgeStatus struct {
-	purge.State
-	Refuses bool          `json:"refuses"`
-	Success *time.Time    `json:"last_success_at"`
-	Last    *purge.Report `json:"last_run"`
-}
-
-func (s *purgeStatus) print(a *app) error {
+func printPurgeStatus(a *app, s *api.PurgeStatus) error {
 	text := "No purge is running.\n"
 	switch {
 	case s.Run != nil:
@@ -112,19 +105,15 @@ type retentionStatus struct {
 }
 
 func (c *retentionStatus) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var s purgeStatus
-	text, err := api.Call(a.ctx, http.MethodGet, "/retention/status", nil, nil, &s)
+	var s api.PurgeStatus
+	text, err := a.call(c.connection, http.MethodGet, "/retention/status", nil, nil, &s)
 	if err != nil {
 		return err
 	}
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return s.print(a)
+	return printPurgeStatus(a, &s)
 }
 
 type retentionRuns struct {
@@ -148,12 +137,8 @@ func (c *retentionRuns) Run(a *app) error {
 				strconv.FormatInt(rows, 10), strconv.FormatInt(bytes, 10), strconv.FormatInt(stayed, 10), shorten(r.Reason, 80)}
 		})
 	}
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	var r purge.Report
-	text, err := api.Call(a.ctx, http.MethodGet, "/retention/runs/"+url.PathEscape(c.RunID), nil, nil, &r)
+	text, err := a.call(c.connection, http.MethodGet, "/retention/runs/"+url.PathEscape(c.RunID), nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -173,14 +158,14 @@ func (c *retentionPreview) Run(a *app) error {
 	if len(c.File) > 0 {
 		return previewFiles(a, c)
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	// The response starts only after all expired rows have been counted.
-	api.SetResponseTimeout(purge.PreviewEnds + 30*time.Second)
+	gw.SetResponseTimeout(purge.PreviewEnds + 30*time.Second)
 	var f purge.Foreseen
-	text, err := api.Call(a.ctx, http.MethodGet, "/retention/preview", nil, nil, &f)
+	text, err := gw.Call(a.ctx, http.MethodGet, "/retention/preview", nil, nil, &f)
 	if err != nil {
 		return err
 	}
@@ -203,12 +188,12 @@ type retentionPurge struct {
 const purgePoll = 200 * time.Millisecond
 
 func (c *retentionPurge) Run(a *app) error {
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	var r purge.Report
-	text, err := api.Call(a.ctx, http.MethodPost, "/retention/purge", nil, nil, &r)
+	text, err := gw.Call(a.ctx, http.MethodPost, "/retention/purge", nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -223,7 +208,7 @@ func (c *retentionPurge) Run(a *app) error {
 		poll = min(2*poll, 5*time.Second)
 		id := r.ID
 		r = purge.Report{}
-		if text, err = api.Call(a.ctx, http.MethodGet, "/retention/runs/"+id.String(), nil, nil, &r); err != nil {
+		if text, err = gw.Call(a.ctx, http.MethodGet, "/retention/runs/"+id.String(), nil, nil, &r); err != nil {
 			return err
 		}
 		if time.Since(printedAt) > 10*time.Second {
@@ -259,7 +244,7 @@ type retentionPause struct {
 }
 
 func (c *retentionPause) Run(a *app) error {
-	return changePurge(a, c.connection, "/retention/pause", map[string]string{"reason": c.Reason})
+	return changePurge(a, c.connection, "/retention/pause", api.PurgePause{Reason: c.Reason})
 }
 
 type retentionResume struct{ connection }
@@ -274,17 +259,13 @@ type retentionConfirmClock struct {
 }
 
 func (c *retentionConfirmClock) Run(a *app) error {
-	return changePurge(a, c.connection, "/retention/confirm-clock", map[string]string{"note": c.Note})
+	return changePurge(a, c.connection, "/retention/confirm-clock", api.ClockConfirmation{Note: c.Note})
 }
 
 func changePurge(a *app, at connection, path string, send any) error {
-	api, err := a.client(at)
-	if err != nil {
+	var s api.PurgeStatus
+	if _, err := a.call(at, http.MethodPost, path, nil, send, &s); err != nil {
 		return err
 	}
-	var s purgeStatus
-	if _, err := api.Call(a.ctx, http.MethodPost, path, nil, send, &s); err != nil {
-		return err
-	}
-	return s.print(a)
+	return printPurgeStatus(a, &s)
 }

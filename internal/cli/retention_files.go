@@ -6,34 +6,26 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
-	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
 )
 
 // previewFiles compares the current and the proposed purge for each partner whose retention the files would change.
 func previewFiles(a *app, c *retentionPreview) error {
-	api, specs, err := a.partnersOf(c.connection, c.File)
+	gw, specs, err := a.partnersOf(c.connection, c.File)
 	if err != nil {
 		return err
 	}
-	api.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
-	answer, err := a.sendPartners(api, specs, http.MethodPost, "/retention/preview", "")
+	gw.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
+	answer, err := a.sendPartners(gw, specs, http.MethodPost, "/retention/preview", "")
 	if err != nil {
 		return err
 	}
 	if c.Output == "json" {
 		return a.rawJSON(answer.body)
 	}
-	var p struct {
-		At       time.Time
-		Partners []struct {
-			Partner   string
-			Class     string
-			Fields    []partners.FieldChange
-			Now, Then []purge.Step
-		}
-	}
+	var p api.RetentionChanges
 	if err := json.Unmarshal(answer.body, &p); err != nil {
 		return fmt.Errorf("cannot decode the response: %w; check that the client and the gateway are the same version", err)
 	}
@@ -59,7 +51,7 @@ func previewFiles(a *app, c *retentionPreview) error {
 				return err
 			}
 		}
-		if err := printPreviews(a, p.At, ch.Now, ch.Then); err != nil {
+		if err := printPreviews(a, formatTime(p.At), ch.Now, ch.Then); err != nil {
 			return err
 		}
 	}
@@ -67,8 +59,8 @@ func previewFiles(a *app, c *retentionPreview) error {
 }
 
 // printPreviews prints a purge preview for the current and the proposed retention.
-func printPreviews(a *app, at time.Time, now, then []purge.Step) error {
-	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s with the current retention:\n", formatTime(at)); err != nil {
+func printPreviews(a *app, at string, now, then []purge.Step) error {
+	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s with the current retention:\n", at); err != nil {
 		return err
 	}
 	if err := printSteps(a, now); err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
@@ -43,26 +44,17 @@ func (c *holdsRelease) Run(a *app) error {
 }
 
 func changeHold(a *app, at connection, path, partner, messageID, reason string) error {
-	api, err := a.client(at)
-	if err != nil {
+	var p api.Page[dedup.LegalHold]
+	if _, err := a.call(at, http.MethodPost, path, nil,
+		api.LegalHoldRequest{Partner: partner, MessageID: messageID, Reason: reason}, &p); err != nil {
 		return err
 	}
-	var p legalHolds
-	if _, err := api.Call(a.ctx, http.MethodPost, path, nil,
-		map[string]string{"partner": partner, "message_id": messageID, "reason": reason}, &p); err != nil {
-		return err
-	}
-	return p.print(a)
+	return printHolds(a, p.Items)
 }
 
-type legalHolds struct {
-	Items []dedup.LegalHold `json:"items"`
-	Next  string            `json:"next"`
-}
-
-func (p *legalHolds) print(a *app) error {
+func printHolds(a *app, holds []dedup.LegalHold) error {
 	var rows [][]string
-	for _, h := range p.Items {
+	for _, h := range holds {
 		rows = append(rows, []string{h.Partner, display.Printable(h.MessageID), formatTime(h.At), display.Printable(h.By),
 			display.Printable(h.Reason)})
 	}
@@ -76,36 +68,22 @@ type holdsList struct {
 }
 
 func (c *holdsList) Run(a *app) error {
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	all := legalHolds{Items: []dedup.LegalHold{}}
-	for at := ""; ; {
-		ask := url.Values{}
-		if c.Partner != "" {
-			ask.Set("partner", c.Partner)
-		}
-		if at != "" {
-			ask.Set("cursor", at)
-		}
-		var p legalHolds
-		if _, err := api.Call(a.ctx, http.MethodGet, "/retention/holds", ask, nil, &p); err != nil {
-			return err
-		}
-		all.Items = append(all.Items, p.Items...)
-		if at = p.Next; at == "" {
-			break
-		}
+	all, err := allItems[dedup.LegalHold](a, gw, "/retention/holds", filters("partner", c.Partner))
+	if err != nil {
+		return err
 	}
 	if c.Output == "json" {
-		text, err := json.Marshal(all.Items)
+		text, err := json.Marshal(all)
 		if err != nil {
 			return err
 		}
 		return a.rawJSON(text)
 	}
-	return all.print(a)
+	return printHolds(a, all)
 }
 
 type retentionShow struct {
@@ -116,7 +94,7 @@ type retentionShow struct {
 }
 
 func (c *retentionShow) Run(a *app) error {
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
@@ -125,28 +103,19 @@ func (c *retentionShow) Run(a *app) error {
 		if !json.Valid([]byte(c.With)) {
 			return usage.Errorf("--with must be a JSON object of retention periods, such as '{\"payloads\": \"60d\"}'")
 		}
-		var p struct {
-			At        time.Time
-			Now, Then []purge.Step
-		}
-		api.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
-		text, err := api.Call(a.ctx, http.MethodPost, path+"/preview", nil, json.RawMessage(c.With), &p)
+		var p api.RetentionPreview
+		gw.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
+		text, err := gw.Call(a.ctx, http.MethodPost, path+"/preview", nil, json.RawMessage(c.With), &p)
 		if err != nil || c.Output == "json" {
 			if err == nil {
 				err = a.rawJSON(text)
 			}
 			return err
 		}
-		return printPreviews(a, p.At, p.Now, p.Then)
+		return printPreviews(a, formatTimestamp(p.At), p.Now, p.Then)
 	}
-	var r struct {
-		Class   string
-		Set     partners.RetentionSpec
-		InForce partners.RetentionSpec `json:"in_force"`
-		From    *time.Time
-		Origin  map[string]string
-	}
-	text, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &r)
+	var r api.PartnerRetention
+	text, err := gw.Call(a.ctx, http.MethodGet, path, nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -167,8 +136,8 @@ func (c *retentionShow) Run(a *app) error {
 		{"documents.other", r.Set.Documents.Other, r.InForce.Documents.Other},
 	} {
 		in := w.is.String()
-		if w.name != "grace" && w.is != w.set && r.From != nil {
-			in += " until " + formatTime(*r.From)
+		if w.name != "grace" && w.is != w.set && r.From != "" {
+			in += " until " + formatTimestamp(r.From)
 		}
 		rows = append(rows, []string{w.name, w.set.String(), r.Origin[w.name], in})
 	}

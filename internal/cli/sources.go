@@ -3,10 +3,8 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"reflect"
 	"slices"
 	"strconv"
@@ -14,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/partners"
@@ -58,15 +57,11 @@ func sourcePath(name string) string { return "/sources/" + url.PathEscape(name) 
 
 // post performs an action and confirms it.
 func (n *sourceNamed) post(a *app, action, done string, body any) error {
-	api, err := a.client(n.connection)
-	if err != nil {
-		return err
-	}
 	var s source.Source
-	if _, err := api.Call(a.ctx, http.MethodPost, sourcePath(n.Name)+action, nil, body, &s); err != nil {
+	if _, err := a.call(n.connection, http.MethodPost, sourcePath(n.Name)+action, nil, body, &s); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s: %s\n", s.Name, done)
+	_, err := fmt.Fprintf(a.stdout, "%s: %s\n", s.Name, done)
 	return err
 }
 
@@ -85,12 +80,8 @@ type sourcesShow struct {
 }
 
 func (c *sourcesShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
 	var s source.Source
-	text, err := api.Call(a.ctx, http.MethodGet, sourcePath(c.Name), nil, nil, &s)
+	text, err := a.call(c.connection, http.MethodGet, sourcePath(c.Name), nil, nil, &s)
 	if err != nil {
 		return err
 	}
@@ -130,13 +121,13 @@ func (c *sourcesApply) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	for i, spec := range specs {
 		var s source.Source
-		if _, err := api.Call(a.ctx, http.MethodPut, sourcePath(spec.Name), nil, spec, &s); err != nil {
+		if _, err := gw.Call(a.ctx, http.MethodPut, sourcePath(spec.Name), nil, spec, &s); err != nil {
 			if i == 0 {
 				return err
 			}
@@ -152,12 +143,7 @@ func (c *sourcesApply) Run(a *app) error {
 
 // readSources reads and validates the whole file before anything is changed.
 func (a *app) readSources(file string) (specs []source.Spec, err error) {
-	var text []byte
-	if file == "-" {
-		text, err = io.ReadAll(a.stdin)
-	} else {
-		text, err = os.ReadFile(file)
-	}
+	text, err := a.readAll(file)
 	if err != nil {
 		return nil, err
 	}
@@ -233,7 +219,7 @@ type sourcesPause struct {
 }
 
 func (c *sourcesPause) Run(a *app) error {
-	return c.post(a, "/pause", "paused", map[string]any{"reason": c.Reason})
+	return c.post(a, "/pause", "paused", api.SourcePause{Reason: c.Reason})
 }
 
 type sourcesResume struct{ sourceNamed }
@@ -243,11 +229,7 @@ func (c *sourcesResume) Run(a *app) error { return c.post(a, "/resume", "resumed
 type sourcesDelete struct{ sourceNamed }
 
 func (c *sourcesDelete) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	_, err = api.Call(a.ctx, http.MethodDelete, sourcePath(c.Name), nil, nil, nil)
+	_, err := a.call(c.connection, http.MethodDelete, sourcePath(c.Name), nil, nil, nil)
 	return err
 }
 
@@ -269,17 +251,5 @@ type sourcesRaw struct {
 }
 
 func (c *sourcesRaw) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	resp, err := api.Do(a.ctx, http.MethodGet, sourcePath(c.Name)+"/rejected/"+url.PathEscape(c.Record)+"/raw", nil, "", nil)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = resp.Body.Close() }() // the copy reports a broken download
-	if _, err := io.Copy(a.stdout, resp.Body); err != nil {
-		return fmt.Errorf("the download was interrupted: %w; try again", err)
-	}
-	return nil
+	return a.download(c.connection, api.Path("sources", c.Name, "rejected", c.Record, "raw"), nil)
 }

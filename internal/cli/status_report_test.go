@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 func TestMessageStatusAndFailuresReflectTheJournal(t *testing.T) {
@@ -20,7 +22,7 @@ func TestMessageStatusAndFailuresReflectTheJournal(t *testing.T) {
 		Items []struct {
 			Kind, Partner string
 			MessageID     string `json:"message_id"`
-			Diagnosis     diagnosis
+			Diagnosis     api.Diagnosis
 		}
 	}
 	g.must(&failures, "messages", "failures", "--kind", "rejection", "-o", "json")
@@ -36,7 +38,7 @@ func TestMessageStatusAndFailuresReflectTheJournal(t *testing.T) {
 			t.Errorf("%v omits the remedy %q:\n%s", args, f.Diagnosis.Remedy, r.out)
 		}
 	}
-	var status struct{ Receipt statusItem }
+	var status struct{ Receipt api.StatusItem }
 	g.must(&status, "messages", "status", "acme", id, "-o", "json")
 	if status.Receipt.State != "returned" {
 		t.Errorf("receipt: %+v", status.Receipt)
@@ -67,6 +69,7 @@ func TestMessageStatusListsEveryERPDelivery(t *testing.T) {
 
 func TestAcknowledgementsSendQueuesOnlyUnsentOnesOldestFirst(t *testing.T) {
 	t.Parallel()
+	const id = "019b0000-0000-7000-8000-000000000001"
 	var items []string
 	for _, d := range [][3]string{ // newest first, as in the journal
 		{"newer", "not_sent", "processed"},
@@ -84,7 +87,7 @@ func TestAcknowledgementsSendQueuesOnlyUnsentOnesOldestFirst(t *testing.T) {
 	}
 	api := newStubbedAPI(t, map[string]string{
 		"GET /messages":               `{"items": [` + strings.Join(items, ",") + `]}`,
-		"POST /acknowledgements/send": `{"event_id": "e1"}`,
+		"POST /acknowledgements/send": `{"event_id": "` + id + `"}`,
 	})
 	r := api.run(exitOK, "acknowledgements", "send", "acme", "--after", "2020-01-02T00:00:00Z")
 	want := []string{
@@ -92,7 +95,7 @@ func TestAcknowledgementsSendQueuesOnlyUnsentOnesOldestFirst(t *testing.T) {
 		`POST /acknowledgements/send {"partner":"acme","message_id":"older"}`,
 		`POST /acknowledgements/send {"partner":"acme","message_id":"newer"}`,
 	}
-	if got := api.takeRequests(); !slices.Equal(got, want) || r.out != "e1 older\ne1 newer\n" {
+	if got := api.takeRequests(); !slices.Equal(got, want) || r.out != id+" older\n"+id+" newer\n" {
 		t.Errorf("requests %q, output %q", got, r.out)
 	}
 
@@ -113,12 +116,12 @@ func TestMessageShowListsPendingRetries(t *testing.T) {
 		"variants": [{"payload_sha256": "c0ffee", "pending": {"since": "2020-01-01T00:00:00Z",
 			"next_try": "2020-01-02T00:00:00Z", "running": true, "failures": 2, "passing": 3, "failure": "timeout"}}],
 		"receptions": [{"outcome": "received", "next_try": "2020-01-03T00:00:00Z", "payload_sha256": "c0ffee"},
-			{"verdict": "refused", "transport_id": "t1", "delivery_id": "d1"}, {"verdict": "first", "transport_id": "t2"}]}`})
+			{"verdict": "refused", "transport_id": "t1", "delivery_id": "019b0000-0000-7000-8000-0000000000d1"}, {"verdict": "first", "transport_id": "t2"}]}`})
 	out := api.run(exitOK, "messages", "show", "acme", "m1").out
 	requireLineWith(t, out, "acme", "i1")
 	requireLineWith(t, out, "c0ffee", "2020-01-01", "2020-01-02", "2", "3", "timeout")
 	requireLineWith(t, out, "received", "2020-01-03", "sha256:c0ffee")
-	requireLineWith(t, out, "refused", "t1", "d1")
+	requireLineWith(t, out, "refused", "t1", "019b0000-0000-7000-8000-0000000000d1")
 	requireLineWith(t, out, "first", "t2")
 }
 

@@ -1,18 +1,15 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -34,17 +31,8 @@ type subscriptionsCommand struct {
 	Receive subscriptionsReceive `cmd:"" help:"Run a test receiver that prints webhook events."`
 }
 
-// subscriber is an item of GET /subscriptions.
-type subscriber struct {
-	outbox.Spec
-	State   string           `json:"state"`
-	Reason  string           `json:"reason"`
-	Failure string           `json:"failure"`
-	Streams []*outbox.Stream `json:"streams"`
-}
-
-// at returns the destination.
-func (s *subscriber) at() string {
+// destinationOf describes where a subscription delivers its events.
+func destinationOf(s outbox.Spec) string {
 	switch {
 	case s.Webhook != nil:
 		return s.Webhook.URL
@@ -71,17 +59,10 @@ func (c *subscriptionsList) Run(a *app) error {
 	titles := []string{"NAME", "STATE", "SENT", "FAILING", "PARKED", "TYPES", "DESTINATION", "REASON"}
 	l := c.listing()
 	return list(a, l, "/subscriptions", l.filters("state", c.State, "partner", c.Partner, "type", c.Type), titles,
-		func(s subscriber) []string {
-			sent, failing, parked := int64(0), 0, 0
-			for _, t := range s.Streams {
-				sent += t.Sent
-				parked += t.SetAside
-				if t.Attempts > 0 {
-					failing++
-				}
-			}
-			return []string{s.Name, s.State, strconv.FormatInt(sent, 10), strconv.Itoa(failing), strconv.Itoa(parked),
-				strings.Join(s.Types, ","), s.at(), s.Reason + s.Failure}
+		func(s api.Subscription) []string {
+			sums := s.Sums()
+			return []string{s.Name, s.State, fmt.Sprint(sums.Sent), fmt.Sprint(sums.Failing), fmt.Sprint(sums.SetAside),
+				strings.Join(s.Types, ","), destinationOf(s.Spec), s.Reason + s.Failure}
 		})
 }
 
@@ -101,12 +82,8 @@ type subscriptionsShow struct {
 }
 
 func (c *subscriptionsShow) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var s subscriber
-	text, err := api.Call(a.ctx, http.MethodGet, c.path(""), nil, nil, &s)
+	var s api.Subscription
+	text, err := a.call(c.connection, http.MethodGet, c.path(""), nil, nil, &s)
 	if err != nil {
 		return err
 	}
@@ -117,9 +94,9 @@ func (c *subscriptionsShow) Run(a *app) error {
 }
 
 // printSubscription prints a subscription's state.
-func (a *app) printSubscription(s *subscriber) error {
+func (a *app) printSubscription(s *api.Subscription) error {
 	if _, err := fmt.Fprintf(a.stdout, "%s: %s, %s to %s\n", s.Name, s.State, strings.Join(s.Types, ", "),
-		display.Printable(s.at())); err != nil {
+		display.Printable(destinationOf(s.Spec))); err != nil {
 		return err
 	}
 	if why := s.Reason + s.Failure; why != "" {
@@ -147,12 +124,8 @@ func (a *app) printSubscription(s *subscriber) error {
 
 // do performs an action and prints the resulting state.
 func (n *subscriptionNamed) do(a *app, more string, body map[string]any) error {
-	api, err := a.client(n.connection)
-	if err != nil {
-		return err
-	}
-	var s subscriber
-	if _, err := api.Call(a.ctx, http.MethodPost, n.path(more), nil, body, &s); err != nil {
+	var s api.Subscription
+	if _, err := a.call(n.connection, http.MethodPost, n.path(more), nil, body, &s); err != nil {
 		return err
 	}
 	return a.printSubscription(&s)
@@ -168,20 +141,20 @@ func (c *subscriptionsApply) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	for i, spec := range specs {
-		var s subscriber
-		if _, err := api.Call(a.ctx, http.MethodPut, "/subscriptions/"+url.PathEscape(spec.Name), nil, spec, &s); err != nil {
+		var s api.Subscription
+		if _, err := gw.Call(a.ctx, http.MethodPut, "/subscriptions/"+url.PathEscape(spec.Name), nil, spec, &s); err != nil {
 			if err = fmt.Errorf("subscription %s: %w", spec.Name, err); i == 0 {
 				return err
 			}
 			return &exit{exitPartly, fmt.Errorf("%w; of the %d subscriptions in the file, only those before this one were applied",
 				err, len(specs))}
 		}
-		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", s.Name, s.State, display.Printable(s.at())); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", spec.Name, s.State, display.Printable(destinationOf(spec))); err != nil {
 			return err
 		}
 	}
@@ -190,12 +163,7 @@ func (c *subscriptionsApply) Run(a *app) error {
 
 // readSubscriptions reads and validates the whole file before anything is changed.
 func (a *app) readSubscriptions(file string) (specs []outbox.Spec, err error) {
-	var text []byte
-	if file == "-" {
-		text, err = io.ReadAll(a.stdin)
-	} else {
-		text, err = os.ReadFile(file)
-	}
+	text, err := a.readAll(file)
 	if err != nil {
 		return nil, err
 	}
@@ -223,22 +191,15 @@ func (a *app) readSubscriptions(file string) (specs []outbox.Spec, err error) {
 type subscriptionsExport struct{ connection }
 
 func (c *subscriptionsExport) Run(a *app) error {
-	api, err := a.client(c.connection)
+	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	var all []json.RawMessage
-	if _, err := eachPage(a, api, fullListing{}.listing(), "/subscriptions", nil, func(items []json.RawMessage, _ []byte) error {
-		all = append(all, items...)
-		return nil
-	}); err != nil {
+	all, err := allItems[outbox.Spec](a, gw, "/subscriptions", url.Values{})
+	if err != nil {
 		return err
 	}
-	for i, item := range all {
-		var spec outbox.Spec
-		if err := json.Unmarshal(item, &spec); err != nil {
-			return err
-		}
+	for i, spec := range all {
 		text, err := yaml.MarshalWithOptions(spec, yaml.IndentSequence(true))
 		if err != nil {
 			return err
@@ -300,11 +261,7 @@ func (c *subscriptionsDismiss) Run(a *app) error {
 type subscriptionsDelete struct{ subscriptionNamed }
 
 func (c *subscriptionsDelete) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	_, err = api.Call(a.ctx, http.MethodDelete, c.path(""), nil, nil, nil)
+	_, err := a.call(c.connection, http.MethodDelete, c.path(""), nil, nil, nil)
 	return err
 }
 
@@ -314,20 +271,10 @@ type subscriptionsParked struct {
 	listing
 }
 
-// parkedEvent is an event that is parked or is queued for resending.
-type parkedEvent struct {
-	Partner  string    `json:"partner"`
-	Event    string    `json:"event_id"`
-	State    string    `json:"state"`
-	Attempts int       `json:"attempts"`
-	Failure  string    `json:"failure"`
-	Since    time.Time `json:"since"`
-}
-
 func (c *subscriptionsParked) Run(a *app) error {
 	return list(a, c.listing, "/subscriptions/"+url.PathEscape(c.Name)+"/set-aside", c.filters("partner", c.Partner),
-		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e parkedEvent) []string {
-			return []string{formatTime(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event, e.Failure}
+		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e api.ParkedEvent) []string {
+			return []string{formatTime(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event.String(), e.Failure}
 		})
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -53,7 +54,7 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 	await := func(t *testing.T, name string, done func(*outbox.Stream) bool) {
 		t.Helper()
 		waitFor(t, func() bool {
-			var s subscriber
+			var s api.Subscription
 			g.call(t, http.MethodGet, "/subscriptions/"+name, nil, &s)
 			return len(s.Streams) == 1 && done(s.Streams[0])
 		})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
@@ -36,14 +37,14 @@ func TestSubscriptionsConfiguration(t *testing.T) {
 	t.Run("apply stops at the first rejected subscription", func(t *testing.T) {
 		r := g.apply(t, "subscriptions", webhook+"---\n"+folder, exitPartly)
 		subscriptionsWantRow(t, r.out, "erp:", hook.url)
-		var list struct{ Items []subscriber }
+		var list struct{ Items []api.Subscription }
 		if g.must(&list, "subscriptions", "list", "-o", "json"); len(list.Items) != 1 || list.Items[0].Name != "erp" {
 			t.Errorf("stored: %+v", list.Items)
 		}
 	})
 	t.Run("pause and resume change the state", func(t *testing.T) {
 		subscriptionsWantRow(t, g.must(nil, "subscriptions", "pause", "erp", "--reason", "upgrade").out, "upgrade")
-		var s subscriber
+		var s api.Subscription
 		if g.must(&s, "subscriptions", "show", "erp", "-o", "json"); s.State != "paused" || s.Reason != "upgrade" {
 			t.Errorf("after pause: %+v", s)
 		}

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/user"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/usage"
@@ -35,10 +35,7 @@ type tokensCreate struct {
 
 func (c *tokensCreate) Run(a *app) error {
 	if c.Person == "" {
-		c.Person = "local"
-		if u, err := user.Current(); err == nil && u.Username != "" {
-			c.Person = u.Username
-		}
+		c.Person = currentUser()
 	}
 	expires, err := expiry(c.Expires)
 	if err != nil {
@@ -51,18 +48,12 @@ func (c *tokensCreate) Run(a *app) error {
 	if direct {
 		return c.first(a, expires)
 	}
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	send := map[string]any{"person": c.Person, "role": c.Role, "label": c.Label}
+	send := api.NewToken{Person: c.Person, Role: accounts.Role(c.Role), Label: c.Label}
 	if !expires.IsZero() {
-		send["expires_at"] = expires
+		send.Expires = &expires
 	}
-	var made struct {
-		Token string `json:"token"`
-	}
-	body, err := api.Call(a.ctx, http.MethodPost, "/tokens", nil, send, &made)
+	var made api.TokenItem
+	body, err := a.call(c.connection, http.MethodPost, "/tokens", nil, send, &made)
 	if err != nil {
 		return err
 	}
@@ -116,15 +107,8 @@ func (c *tokensCreate) first(a *app, expires time.Time) (err error) {
 		return err
 	}
 	if c.Output == "json" {
-		return a.json(struct {
-			ID      string        `json:"token_id"`
-			Person  string        `json:"person"`
-			Role    accounts.Role `json:"role"`
-			Label   string        `json:"label"`
-			Created time.Time     `json:"created_at"`
-			Expires *time.Time    `json:"expires_at,omitempty"`
-			Token   string        `json:"token"`
-		}{t.ID.String(), t.Person, t.Role, t.Label, t.Created, t.Expires, plain})
+		return a.json(api.TokenItem{ID: t.ID.String(), Person: t.Person, Role: t.Role, Label: t.Label, Created: t.Created,
+			Expires: t.Expires, Token: plain})
 	}
 	_, err = fmt.Fprintln(a.stdout, plain)
 	return err
@@ -138,24 +122,11 @@ type tokensList struct {
 }
 
 func (c *tokensList) Run(a *app) error {
-	type token struct {
-		ID       string     `json:"token_id"`
-		Person   string     `json:"person"`
-		Role     string     `json:"role"`
-		Label    string     `json:"label"`
-		Created  time.Time  `json:"created_at"`
-		Expires  *time.Time `json:"expires_at"`
-		LastUsed *time.Time `json:"last_used_at"`
-		Revoked  *time.Time `json:"revoked_at"`
-	}
 	titles := []string{"TOKEN", "USER", "ROLE", "LABEL", "CREATED", "LAST USED", "EXPIRES", "REVOKED"}
 	l := c.listing()
-	return list(a, l, "/tokens", l.filters("person", c.Person, "role", c.Role, "state", c.State), titles, func(t token) []string {
-		revoked := ""
-		if t.Revoked != nil {
-			revoked = formatTime(*t.Revoked)
-		}
-		return []string{t.ID, t.Person, t.Role, t.Label, formatTime(t.Created), formatDate(t.LastUsed), formatDate(t.Expires), revoked}
+	return list(a, l, "/tokens", l.filters("person", c.Person, "role", c.Role, "state", c.State), titles, func(t api.TokenItem) []string {
+		return []string{t.ID, t.Person, string(t.Role), t.Label, formatTime(t.Created), formatDate(t.LastUsed), formatDate(t.Expires),
+			formatOptionalTime(t.Revoked)}
 	})
 }
 
@@ -165,11 +136,7 @@ type tokensRevoke struct {
 }
 
 func (c *tokensRevoke) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	if _, err := api.Call(a.ctx, http.MethodDelete, "/tokens/"+url.PathEscape(c.Token), nil, nil, nil); err != nil {
+	if _, err := a.call(c.connection, http.MethodDelete, "/tokens/"+url.PathEscape(c.Token), nil, nil, nil); err != nil {
 		return err
 	}
 	a.progress("token %s is revoked", c.Token)

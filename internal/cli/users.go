@@ -5,8 +5,9 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -22,18 +23,6 @@ type usersCommand struct {
 	Enable   usersEnable   `cmd:"" help:"Enable a disabled user. Revoked tokens stay revoked."`
 }
 
-// person is an item of GET /users.
-type person struct {
-	Person   string     `json:"person"`
-	Role     string     `json:"role"`
-	Created  time.Time  `json:"created_at"`
-	Disabled *time.Time `json:"disabled_at"`
-	Tokens   int        `json:"tokens"`
-	Payloads string     `json:"payloads"`
-
-	AmountsWithheld bool `json:"amounts_withheld"`
-}
-
 type usersList struct {
 	Role  string `placeholder:"ROLE" help:"Filter by role."`
 	State string `placeholder:"WORD" help:"Filter by state: active or disabled."`
@@ -43,12 +32,8 @@ type usersList struct {
 func (c *usersList) Run(a *app) error {
 	titles := []string{"USER", "ROLE", "TOKENS", "ADDED", "DISABLED"}
 	l := c.listing()
-	return list(a, l, "/users", l.filters("role", c.Role, "state", c.State), titles, func(u person) []string {
-		disabled := ""
-		if u.Disabled != nil {
-			disabled = formatTime(*u.Disabled)
-		}
-		return []string{u.Person, u.Role, strconv.Itoa(u.Tokens), formatTime(u.Created), disabled}
+	return list(a, l, "/users", l.filters("role", c.Role, "state", c.State), titles, func(u api.UserItem) []string {
+		return []string{u.Person, string(u.Role), strconv.Itoa(u.Tokens), formatTime(u.Created), formatOptionalTime(u.Disabled)}
 	})
 }
 
@@ -88,33 +73,26 @@ type usersDisable struct{ userRef }
 type usersEnable struct{ userRef }
 
 func (c *usersAdd) Run(a *app) error {
-	return c.send(a, "/users", map[string]any{"person": c.Person, "role": c.Role})
+	return c.send(a, "/users", api.NewUser{Person: c.Person, Role: accounts.Role(c.Role)})
 }
 
 func (c *usersRole) Run(a *app) error {
-	return c.send(a, c.path("role"), map[string]any{"role": c.Role})
+	return c.send(a, c.path("role"), api.NewRole{Role: accounts.Role(c.Role)})
 }
 
 func (c *usersPayloads) Run(a *app) error {
-	return c.send(a, c.path("payloads"), map[string]any{"payloads": c.Right})
+	return c.send(a, c.path("payloads"), api.NewPayloadRight{Payloads: accounts.Right(c.Right)})
 }
 
 func (c *usersAmounts) Run(a *app) error {
-	return c.send(a, c.path("amounts"), map[string]any{"amounts": c.Right})
+	return c.send(a, c.path("amounts"), api.NewAmountRight{Amounts: accounts.Right(c.Right)})
 }
 
 func (c *usersUnlink) Run(a *app) error { return c.send(a, c.path("unlink"), nil) }
 
 func (c *usersLink) Run(a *app) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var link struct {
-		URL     string    `json:"url"`
-		Expires time.Time `json:"expires_at"`
-	}
-	text, err := api.Call(a.ctx, http.MethodPost, c.path("link"), nil, nil, &link)
+	var link api.UserLink
+	text, err := a.call(c.connection, http.MethodPost, c.path("link"), nil, nil, &link)
 	if err != nil {
 		return err
 	}
@@ -134,12 +112,8 @@ func (c *userRef) path(verb string) string { return "/users/" + url.PathEscape(c
 
 // send performs an action and prints the resulting user.
 func (c *userRef) send(a *app, path string, body any) error {
-	api, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	var u person
-	text, err := api.Call(a.ctx, http.MethodPost, path, nil, body, &u)
+	var u api.UserItem
+	text, err := a.call(c.connection, http.MethodPost, path, nil, body, &u)
 	if err != nil {
 		return err
 	}
@@ -151,7 +125,7 @@ func (c *userRef) send(a *app, path string, body any) error {
 		state = ", disabled"
 	}
 	if u.Payloads == "granted" || u.Payloads == "withheld" {
-		state += ", payloads " + u.Payloads
+		state += ", payloads " + string(u.Payloads)
 	}
 	if u.AmountsWithheld {
 		state += ", amounts withheld"

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -86,10 +87,10 @@ func (p *x12Partner) tells(t *testing.T, text string, status int, verdict string
 // posted lists the documents of the partner: class, number, lines and amount.
 func (p *x12Partner) posted(t *testing.T) (list []string) {
 	t.Helper()
-	var page struct{ Items []document }
+	var page struct{ Items []api.DocumentItem }
 	p.must(&page, "documents", "list", "--partner", "cedar-mill", "-o", "json")
 	for _, d := range page.Items {
-		list = append(list, strings.TrimSpace(strings.Join([]string{d.Class, d.Number, display.Plural(d.Lines, "line"), d.Amount, d.Currency}, " ")))
+		list = append(list, strings.TrimSpace(strings.Join([]string{d.Class, d.Number, display.Plural(d.Lines, "line"), d.Amount.String(), d.Currency}, " ")))
 	}
 	slices.Sort(list)
 	return list

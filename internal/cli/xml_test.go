@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,12 +29,6 @@ func TestAnUnmappedTypeIsAcceptedWithAWarning(t *testing.T) {
 
 func TestDriftShowNamesTheOriginalOfAHeldDocument(t *testing.T) {
 	t.Parallel()
-	var d driftDetail
-	if err := json.Unmarshal([]byte(`{"kind": "document", "compared_with": {"payload_sha256": "c0ffee"}}`), &d); err != nil {
-		t.Fatal(err)
-	}
-	var out strings.Builder
-	if err := d.table(&app{stdout: &out, stderr: &out}, false); err != nil || !strings.Contains(out.String(), "original c0ffee\n") {
-		t.Errorf("%s, %v", &out, err)
-	}
+	stub := newStubbedAPI(t, map[string]string{"GET /drift/a1": `{"kind": "document", "compared_with": {"payload_sha256": "c0ffee"}}`})
+	requireLineWith(t, stub.run(exitOK, "drift", "show", "a1").out, "original", "c0ffee")
 }
