@@ -124,7 +124,15 @@ var importRules = []importRule{
 	{"internal/inspect", pure, library},
 	{"internal/dropfolder", httpOnly, slices.Concat(library, []string{"internal/client"})},
 	{"internal/server", both, slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder"})},
-	{"internal/cli", both, program},
+	{"internal/backup", sqlOnly, program},
+	{"internal/demo", both, program},
+	{"internal/doctor", both, program},
+	{"internal/keyimport", httpOnly, program},
+	{"internal/partnerfile", httpOnly, program},
+	{"internal/sheet", pure, library},
+	{"internal/cli", both, slices.Concat(program, []string{
+		"internal/backup", "internal/demo", "internal/doctor", "internal/keyimport", "internal/partnerfile", "internal/sheet",
+	})},
 	{"cmd/edigw", both, slices.Concat(program, []string{"internal/cli"})},
 
 	// No product package may import the following.

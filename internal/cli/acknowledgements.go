@@ -42,7 +42,7 @@ func sentRow(s api.SentAcknowledgement) []string {
 	if s.Acceptance != "" {
 		answer += " " + s.Acceptance
 	}
-	return []string{formatTime(s.Created), s.Partner, s.Type, s.Reference, s.By, s.State, strconv.Itoa(s.Attempts), answer,
+	return []string{display.Time(s.Created), s.Partner, s.Type, s.Reference, s.By, s.State, strconv.Itoa(s.Attempts), answer,
 		s.Event.String(), s.Failure}
 }
 

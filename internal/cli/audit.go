@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type auditCommand struct {
@@ -27,7 +28,7 @@ func (c *auditList) Run(a *app) error {
 		"after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
 	return list(a, c.listing, "/audit", q, []string{"AT", "USER", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"},
 		func(e api.AuditEntry) []string {
-			return []string{formatTime(e.At), e.Person, string(e.Role), e.Action, e.Subject, e.Partner, shorten(oneLine(e.Detail), 100)}
+			return []string{display.Time(e.At), e.Person, string(e.Role), e.Action, e.Subject, e.Partner, display.Shorten(oneLine(e.Detail), 100)}
 		})
 }
 

@@ -12,10 +12,10 @@ import (
 func TestRestoreOfADamagedBackupLeavesTheDataDirectoryEmpty(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]map[string]string{
-		"truncated metadata":      {backupNoteName: `{"schema":`},
-		"metadata is a directory": {backupNoteName + "/file": ""},
-		"no database files":       {backupNoteName: `{"schema": 1}`},
-		"no manifest":             {backupNoteName: `{"schema": 1}`, "data/PG_VERSION": "15\n"},
+		"truncated metadata":      {"backup.json": `{"schema":`},
+		"metadata is a directory": {"backup.json/file": ""},
+		"no database files":       {"backup.json": `{"schema": 1}`},
+		"no manifest":             {"backup.json": `{"schema": 1}`, "data/PG_VERSION": "15\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			backup, data := t.TempDir(), t.TempDir()

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 // Whole backups and restores are package crash's.
@@ -32,29 +31,5 @@ func TestBackupRefuses(t *testing.T) {
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("it left %v, %v", left, err)
-	}
-}
-
-func TestRecoveryPointIsTheStartOfTheBackup(t *testing.T) {
-	t.Parallel()
-	begun := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
-	says := backupNote{BegunAt: begun, EndedAt: begun.Add(70 * time.Minute)}.recoveryPoint()
-	if !strings.Contains(says, "acknowledged before "+formatTime(begun)) || !strings.Contains(says, "sent since "+formatTime(begun)) || strings.Contains(says, formatTime(begun.Add(70*time.Minute))) {
-		t.Error(says)
-	}
-}
-
-func TestFreeSpaceIsCheckedBeforeACopy(t *testing.T) {
-	t.Parallel()
-	big := filepath.Join(t.TempDir(), "big")
-	if err := os.WriteFile(big, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Truncate(big, 1<<43); err != nil { // a file with a hole takes nothing of the disk
-		t.Fatal(err)
-	}
-	err := checkFreeSpace(filepath.Join(t.TempDir(), "not", "there", "yet"), filepath.Dir(big))
-	if err == nil || !strings.Contains(err.Error(), "MB are needed; nothing was changed") {
-		t.Error(err)
 	}
 }

@@ -85,7 +85,7 @@ func baselineRows(r *habits.Report) [][]string {
 	}{{"last delivery", r.Silence.Heard}, {"expected", r.Silence.ExpectedAt}, {"overdue after",
 		r.Silence.ExpectedBy}, {"silent since", r.Silence.SilentSince}} {
 		if x.at != nil {
-			rows = append(rows, []string{x.what, formatTime(*x.at)})
+			rows = append(rows, []string{x.what, display.Time(*x.at)})
 		}
 	}
 	return rows
@@ -120,7 +120,7 @@ func (c *gapsList) Run(a *app) error {
 			if g.Closed != nil {
 				missing = strings.Join(g.References, " ")
 			}
-			return []string{formatTime(g.Since), g.Partner, g.Before, shorten(missing, 60), g.After, g.Cause, g.Series, g.ID.String()}
+			return []string{display.Time(g.Since), g.Partner, g.Before, display.Shorten(missing, 60), g.After, g.Cause, g.Series, g.ID.String()}
 		})
 }
 

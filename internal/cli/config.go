@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doctor"
 	"github.com/edigw/edigw/partners/keys"
 )
 
@@ -116,9 +117,9 @@ type configCheck struct {
 
 // Run performs the checks that need no database; doctor performs the rest. A failed check is a finding.
 func (c *configCheck) Run(a *app) error {
-	d := &doctor{app: a}
+	d := &doctor.Report{}
 	if a.known.keys != nil {
-		d.pass("file", "%s", a.known.file)
+		d.Pass("file", "%s", a.known.file)
 	}
 	for _, s := range a.origins() {
 		if s.fault != nil {
@@ -126,38 +127,30 @@ func (c *configCheck) Run(a *app) error {
 			if where == "default" {
 				where = "environment"
 			}
-			d.fail(s.Key, "correct the value", "%s: %v", where, s.fault)
+			d.Fail(s.Key, "correct the value", "%s: %v", where, s.fault)
 		}
 	}
 	a.strayVariables(d)
 	if _, err := a.tables(); err != nil {
-		d.fail("tables", "see docs/reference/structure.md", "%v", err)
+		d.Fail("tables", "see docs/reference/structure.md", "%v", err)
 	}
 	if _, err := c.Guard(c.AllowTargets); err != nil {
-		d.fail("egress", "see docs/reference/events.md", "%v", err)
+		d.Fail("egress", "see docs/reference/events.md", "%v", err)
 	}
-	d.tls(c.ListenConfig)
-	d.unencrypted(c.ListenConfig)
-	d.secrets()
-	d.masterKey()
+	d.CheckExposure(c.ListenConfig, a.exposedSecrets())
+	a.checkMasterKeys(d)
 	if c.Listen == c.OpsListen && !strings.HasSuffix(c.Listen, ":0") {
-		d.fail("ops_listen", "use a different address for each listener", "%s is also the value of the listen setting", c.OpsListen)
+		d.Fail("ops_listen", "use a different address for each listener", "%s is also the value of the listen setting", c.OpsListen)
 	}
-	if len(d.list) == 0 || !slices.ContainsFunc(d.list, func(s checkResult) bool { return !s.Well }) {
-		d.pass("settings", "no problems found")
+	if d.OK() {
+		d.Pass("settings", "no problems found")
 	}
-	if err := (&doctorCommand{Output: c.Output}).print(a, d.list); err != nil {
-		return err
-	}
-	if slices.ContainsFunc(d.list, func(s checkResult) bool { return !s.Well }) {
-		return findings()
-	}
-	return nil
+	return a.printChecks(d, c.Output)
 }
 
 // strayVariables reports EDIGW_ variables that match no setting. A typo would otherwise silently leave the default in
 // effect.
-func (a *app) strayVariables(d *doctor) {
+func (a *app) strayVariables(d *doctor.Report) {
 	if a.environ == nil {
 		return
 	}
@@ -171,17 +164,17 @@ func (a *app) strayVariables(d *doctor) {
 	for _, line := range a.environ() {
 		name, _, _ := strings.Cut(line, "=")
 		if strings.HasPrefix(name, "EDIGW_") && !names[name] {
-			d.fail(name, "run `edigw system config show` to list the settings; a variable name is EDIGW_ followed by the setting's key in upper case",
+			d.Fail(name, "run `edigw system config show` to list the settings; a variable name is EDIGW_ followed by the setting's key in upper case",
 				"is set but is not a known setting")
 		}
 	}
 }
 
-// masterKey validates the master keys without printing them.
-func (d *doctor) masterKey() {
+// checkMasterKeys validates the master keys without printing them.
+func (a *app) checkMasterKeys(d *doctor.Report) {
 	values := map[string]string{}
-	for _, f := range settingsOf(d.parsed.Model) {
-		if value, _, err := d.known.find(f); err == nil {
+	for _, f := range settingsOf(a.parsed.Model) {
+		if value, _, err := a.known.find(f); err == nil {
 			values[f.Name] = value
 		}
 	}
@@ -190,6 +183,6 @@ func (d *doctor) masterKey() {
 		former = strings.Split(values["former-master-keys"], ",")
 	}
 	if _, err := keys.ParseMaster(values["master-key"], former...); err != nil {
-		d.fail("master_key", "see docs/operations/keys.md", "%v", err)
+		d.Fail("master_key", "see docs/operations/keys.md", "%v", err)
 	}
 }

@@ -112,7 +112,7 @@ func (c *messageSelection) each(a *app, list, act string, body api.Letters) erro
 			results = append(results, r)
 		}
 	}
-	progress.end()
+	progress.End()
 	if err := c.show(a, results); err != nil {
 		return err
 	}

@@ -9,23 +9,24 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/doctor"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
 // failedDoctorChecks runs doctor and returns the failed checks by name.
-func failedDoctorChecks(t *testing.T, dir string, args ...string) map[string]checkResult {
+func failedDoctorChecks(t *testing.T, dir string, args ...string) map[string]doctor.Check {
 	t.Helper()
 	r := edigw(t, "", nil, slices.Concat([]string{"doctor", "-o", "json", "--data-dir", dir,
 		"--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args)...)
-	var report struct{ Checks []checkResult }
+	var report doctor.Report
 	if err := json.Unmarshal([]byte(r.out), &report); err != nil {
 		t.Fatalf("%v: %+v", err, r)
 	}
-	failed, code := map[string]checkResult{}, exitOK
+	failed, code := map[string]doctor.Check{}, exitOK
 	for _, c := range report.Checks {
-		if !c.Well {
-			failed[c.What], code = c, exitFindings
+		if !c.OK {
+			failed[c.Name], code = c, exitFindings
 		}
 	}
 	requireExitCode(t, code, r)
@@ -51,7 +52,7 @@ func TestDoctorChecksTheDataDirectoryWithoutCreatingIt(t *testing.T) {
 	testkit.WriteFile(t, file, nil)
 	for dataDir, cause := range map[string]string{dir: token, file: file, filepath.Join(file, "below"): file} {
 		c := failedDoctorChecks(t, dataDir, "--database-url", "postgres:///?host="+dir)["data folder"]
-		if !strings.Contains(c.Text, cause) || c.Do == "" {
+		if !strings.Contains(c.Text, cause) || c.Remedy == "" {
 			t.Errorf("%s: %+v does not name %s and a remedy", dataDir, c, cause)
 		}
 	}
@@ -76,7 +77,7 @@ func TestDoctorReportsSubscriptionAndSchemaProblems(t *testing.T) {
 			t.Fatalf("%s: %v", step.name, err)
 		}
 		c, failed := failedDoctorChecks(t, dir, "--database-url", url)[step.check]
-		if failed != (step.command != "") || !strings.Contains(c.Do, step.command) {
+		if failed != (step.command != "") || !strings.Contains(c.Remedy, step.command) {
 			t.Errorf("%s: failed %t, %+v; want the command %q", step.name, failed, c, step.command)
 		}
 	}

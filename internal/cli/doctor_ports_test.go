@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/doctor"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
 )
@@ -41,18 +42,18 @@ func TestDoctorChecksThePortsInUse(t *testing.T) {
 		{"another process holds the port in the file", "EDIGW_CONFIG=" + config, unrelated, false},
 	} {
 		r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + dir, c.env}, "doctor", "-o", "json", "--database-url", "postgres:///?host="+dir)
-		var report struct{ Checks []checkResult }
+		var report doctor.Report
 		if err := json.Unmarshal([]byte(r.out), &report); err != nil {
 			t.Fatalf("%s: %v\n%s", c.name, err, r.stderr)
 		}
-		checks := map[string]checkResult{}
+		checks := map[string]doctor.Check{}
 		for _, check := range report.Checks {
-			checks[check.What] = check
+			checks[check.Name] = check
 		}
-		if got := checks["ingress port"]; got.Well != c.well || !strings.Contains(got.Text, c.address) {
+		if got := checks["ingress port"]; got.OK != c.well || !strings.Contains(got.Text, c.address) {
 			t.Errorf("%s: got %+v, want %t for %s", c.name, got, c.well, c.address)
 		}
-		if got := checks["operations port"]; !got.Well || !strings.Contains(got.Text, operations) {
+		if got := checks["operations port"]; !got.OK || !strings.Contains(got.Text, operations) {
 			t.Errorf("%s: got %+v, want true for %s", c.name, got, operations)
 		}
 	}

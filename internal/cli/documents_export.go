@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/outfile"
 	"github.com/edigw/edigw/internal/usage"
 )
 
@@ -42,7 +43,7 @@ func (c *documentsExport) Run(a *app) (err error) {
 	if stream != nil {
 		defer func() { err = errors.Join(err, stream.Close()) }()
 	}
-	if stream == nil && to.path == "" && c.Format == "ubl" && terminal(a.stdout) {
+	if stream == nil && to.Name == "" && c.Format == "ubl" && terminal(a.stdout) {
 		return usage.Errorf("refusing to write a zip file to a terminal: use -o FILE")
 	}
 	gw, err := a.client(c.connection)
@@ -60,22 +61,22 @@ func (c *documentsExport) Run(a *app) (err error) {
 	switch {
 	case stream != nil:
 		return c.pass(a, stream, c.File+": ", resp, p)
-	case to.path == "":
+	case to.Name == "":
 		return c.pass(a, a.stdout, "", resp, p)
 	}
 	return c.replace(a, to, resp, p)
 }
 
-// open resolves the output. It returns a stream for a pipe or device, a place for a regular file, and neither for
+// open resolves the output. It returns a stream for a pipe or device, a path for a regular file, and neither for
 // standard output.
-func (c *documentsExport) open(a *app) (to outputPath, stream *os.File, err error) {
-	if c.File == "" || c.File == "-" || isFile(a.stdout, c.File) {
-		return outputPath{}, nil, nil
+func (c *documentsExport) open(a *app) (to outfile.Path, stream *os.File, err error) {
+	if c.File == "" || c.File == "-" || outfile.IsFile(a.stdout, c.File) {
+		return outfile.Path{}, nil, nil
 	}
-	if to, err = resolveOutput(c.File); err != nil || to.isRegular() {
+	if to, err = outfile.Resolve(c.File); err != nil || to.IsRegular() {
 		return to, nil, err
 	}
-	stream, err = to.openStream(a.ctx)
+	stream, err = to.OpenStream(a.ctx)
 	return to, stream, err
 }
 
@@ -94,13 +95,13 @@ func (c *documentsExport) pass(a *app, w io.Writer, name string, resp *http.Resp
 }
 
 // replace writes the export to a temporary file and renames it when it is complete.
-func (c *documentsExport) replace(a *app, to outputPath, resp *http.Response, p *exportProgress) error {
-	f, err := to.replace()
+func (c *documentsExport) replace(a *app, to outfile.Path, resp *http.Response, p *exportProgress) error {
+	f, err := to.Replace()
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if err := f.discard(); err != nil {
+		if err := f.Discard(); err != nil {
 			a.progress("%v", err)
 		}
 	}()
@@ -114,7 +115,7 @@ func (c *documentsExport) replace(a *app, to outputPath, resp *http.Response, p 
 		summary, err = p.tally(resp.Trailer)
 	}
 	if err == nil {
-		err = f.commit()
+		err = f.Commit()
 	}
 	if err != nil {
 		return fmt.Errorf("the export was interrupted and %s is unchanged: %w", c.File, err)
@@ -211,7 +212,7 @@ func (p *exportProgress) end() {
 	}
 }
 
-// tally returns the summary from the response trailers, or untold if a proxy dropped them. For JSON Lines it checks
+// tally returns the summary from the response trailers, or unknownSummary if a proxy dropped them. For JSON Lines it checks
 // the count against the lines received.
 func (p *exportProgress) tally(trailer http.Header) (summary exportSummary, err error) {
 	for name, into := range map[string]*int{"Edigw-Documents": &summary.count, "Edigw-Left-Out": &summary.left} {

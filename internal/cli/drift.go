@@ -52,7 +52,7 @@ func decisionText(d *dedup.Decided) string {
 var driftTitles = []string{"OPENED", "ALERT", "PARTNER", "SEVERITY", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
 
 func driftRow(d api.AlertItem) []string {
-	return []string{formatTime(d.Opened), d.ID.String(), d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
+	return []string{display.Time(d.Opened), d.ID.String(), d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
 		d.Headline, d.MessageID}
 }
 

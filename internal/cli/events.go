@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type eventsCommand struct {
@@ -53,7 +54,7 @@ func (c *eventsList) Run(a *app) error {
 		if err := json.Unmarshal(text, &e); err != nil {
 			return fmt.Errorf("decode an event: %w", err)
 		}
-		rows = append(rows, []string{formatTime(e.Time), e.Partner, strings.TrimPrefix(e.Type, "io.edigw."), e.ID, e.Subject})
+		rows = append(rows, []string{display.Time(e.Time), e.Partner, strings.TrimPrefix(e.Type, "io.edigw."), e.ID, e.Subject})
 	}
 	if err := a.table([]string{"TIME", "PARTNER", "TYPE", "EVENT", "SUBJECT"}, rows); err != nil {
 		return err
@@ -90,7 +91,7 @@ func (c *eventsShow) Run(a *app) error {
 	}
 	var rows [][]string
 	for _, t := range shown.Attempts {
-		rows = append(rows, []string{formatTime(t.At), t.Subscription, strconv.Itoa(t.Status),
+		rows = append(rows, []string{display.Time(t.At), t.Subscription, strconv.Itoa(t.Status),
 			fmt.Sprintf("%d ms", t.TookMS), t.Failure})
 	}
 	return a.table([]string{"AT", "SUBSCRIPTION", "STATUS", "DURATION", "FAILURE"}, rows)

@@ -1,9 +1,6 @@
 package cli
 
 import (
-	"archive/zip"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/evidence"
+	"github.com/edigw/edigw/internal/outfile"
 	"github.com/edigw/edigw/internal/usage"
 )
 
@@ -31,7 +30,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 	if c.File == "-" {
 		return usage.Errorf("evidence must be written to a file, because the archive is verified after the download")
 	}
-	if _, err := resolveOutput(c.File); err != nil {
+	if _, err := outfile.Resolve(c.File); err != nil {
 		return err
 	}
 	gw, err := a.client(c.connection)
@@ -59,7 +58,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 	if err != nil {
 		return errors.Join(fmt.Errorf("the download was interrupted: %w; try again", err), f.Close())
 	}
-	found, err := checkEvidence(f, size)
+	found, err := evidence.Verify(f, size)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
@@ -70,7 +69,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		a.progress("not included: %s", display.Printable(g))
 	}
 	a.progress("%s: %s, all digests verified", c.File, display.Plural(len(found.Files), "file"))
-	_, err = fmt.Fprintf(a.stdout, "%x  manifest.json\n", found.sum)
+	_, err = fmt.Fprintf(a.stdout, "%x  manifest.json\n", found.SHA256)
 	return err
 }
 
@@ -88,60 +87,4 @@ func (c *evidenceCommand) publish(written string) error {
 		return c.errExists()
 	}
 	return os.Rename(written, c.File) // the file system has no hard links
-}
-
-// evidenceManifest is the archive's manifest.
-type evidenceManifest struct {
-	Files []struct {
-		Name   string `json:"name"`
-		SHA256 string `json:"sha256"`
-	} `json:"files"`
-	Gaps []string `json:"gaps"`
-	sum  [32]byte // of the manifest
-}
-
-// checkEvidence verifies every file against the manifest.
-func checkEvidence(r io.ReaderAt, size int64) (found evidenceManifest, err error) {
-	z, err := zip.NewReader(r, size)
-	if err != nil {
-		return found, fmt.Errorf("the download was interrupted: %w; try again", err)
-	}
-	read := func(name string, to io.Writer) error {
-		f, err := z.Open(name)
-		if err != nil {
-			return fmt.Errorf("the archive does not contain %s: %w", name, err)
-		}
-		_, err = io.Copy(to, f)
-		return errors.Join(err, f.Close())
-	}
-	var text limitedBuffer
-	if err := read("manifest.json", &text); err != nil {
-		return found, err
-	}
-	if err := json.Unmarshal(text.b, &found); err != nil {
-		return found, fmt.Errorf("manifest.json: %w", err)
-	}
-	found.sum = sha256.Sum256(text.b)
-	for _, f := range found.Files {
-		digest := sha256.New()
-		if err := read(f.Name, digest); err != nil {
-			return found, err
-		}
-		if got := fmt.Sprintf("%x", digest.Sum(nil)); got != f.SHA256 {
-			return found, fmt.Errorf("%s has digest %s, but the manifest lists %s: the file was modified in transit", f.Name, got, f.SHA256)
-		}
-	}
-	return found, nil
-}
-
-// limitedBuffer buffers up to 64 MiB. A manifest can be large, because it lists every document.
-type limitedBuffer struct{ b []byte }
-
-// Write appends b, or fails if the limit is exceeded.
-func (l *limitedBuffer) Write(b []byte) (int, error) {
-	if len(l.b)+len(b) > 64<<20 {
-		return 0, errors.New("the manifest is larger than 64 MiB")
-	}
-	l.b = append(l.b, b...)
-	return len(b), nil
 }

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/evidence"
 )
 
 func TestEvidence(t *testing.T) {
@@ -111,7 +113,7 @@ func TestEvidence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := checkEvidence(bytes.NewReader(whole[:len(whole)/2]), int64(len(whole)/2)); err == nil || !strings.Contains(err.Error(), "interrupted") {
+		if _, err := evidence.Verify(bytes.NewReader(whole[:len(whole)/2]), int64(len(whole)/2)); err == nil {
 			t.Errorf("cut: %v", err)
 		}
 		var changed bytes.Buffer
@@ -136,7 +138,7 @@ func TestEvidence(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := checkEvidence(bytes.NewReader(changed.Bytes()), int64(changed.Len())); err == nil || !strings.Contains(err.Error(), "audit.json has digest") {
+		if _, err := evidence.Verify(bytes.NewReader(changed.Bytes()), int64(changed.Len())); err == nil || !strings.Contains(err.Error(), "audit.json") {
 			t.Errorf("changed: %v", err)
 		}
 	})

@@ -1,13 +1,14 @@
 package cli
 
 import (
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strconv"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/keyimport"
 )
 
 // importsCommand imports the deduplication keys that a previous gateway has processed.
@@ -24,45 +25,23 @@ type importsRun struct {
 	connection
 }
 
-// Run reads the file twice: first for the digest that identifies the import, then to send the remaining rows.
 func (c *importsRun) Run(a *app) (err error) {
 	p, closeSource, err := a.source(c.File)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, closeSource()) }()
-	sum, total, err := countRows(c.File, p.Reader(0, p.Size()))
+	im, err := keyimport.Run(a.ctx, p, keyimport.Options{
+		File: c.File, DryRun: c.DryRun, Again: c.Again, KeepFaults: c.Output == "json", Logf: a.progress,
+		Connect: func() (*client.Client, error) { return a.client(c.connection) },
+		Progress: func(rows int) keyimport.Progress {
+			shown := a.progressOf(rows)
+			shown.word = "invalid"
+			return shown
+		},
+	})
 	if err != nil {
 		return err
-	}
-	gw, err := a.client(c.connection)
-	if err != nil {
-		return err
-	}
-	name := filepath.Base(c.File)
-	if c.File == "-" {
-		name = "standard input"
-	}
-	s := &importSender{app: a, gw: gw, connection: c.connection, keepFaults: c.Output == "json", progress: a.progressOf(int(total))}
-	asked := api.NewImport{Name: name, SHA256: hex.EncodeToString(sum[:]), DryRun: c.DryRun, Again: c.Again}
-	if err := s.begin(asked); err != nil {
-		return err
-	}
-	im := s.at
-	switch {
-	case im.Finished != nil:
-		a.progress("this file was already imported on %s; use --again to process it again", formatTime(*im.Finished))
-	case im.Rows > 0:
-		a.progress("resuming after row %d of %d", im.Rows, total)
-	}
-	if im.Finished == nil {
-		if s.rows, err = readRows(c.File, p.Reader(0, p.Size())); err != nil {
-			return err
-		}
-		if err := s.all(); err != nil {
-			return err
-		}
-		im = s.at
 	}
 	if c.Output == "json" {
 		err = a.json(im)
@@ -113,6 +92,6 @@ func (c *importsList) Run(a *app) error {
 			state += ", dry run"
 		}
 		n := func(v int64) string { return strconv.FormatInt(v, 10) }
-		return []string{formatTime(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID.String()}
+		return []string{display.Time(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID.String()}
 	})
 }

@@ -1,68 +1,11 @@
 package cli
 
 import (
-	"errors"
-	"io"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"golang.org/x/text/encoding/unicode"
-
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 )
-
-func TestKeyFileVariationsGiveTheSameRows(t *testing.T) {
-	t.Parallel()
-	const clean = "partner,kind,class,type,number,issuer_scheme,date\nacme,document,invoice,380,Rü-1,,2026\n"
-	want := []gateway.ImportRow{{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "Rü-1", Date: "2026"}}
-	replace := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(clean) }
-	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(replace(",", "\t", "\n", "\r\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, c := range map[string]struct {
-		text string
-		line int
-	}{
-		"clean":                     {clean, 2},
-		"Unicode text":              {utf16, 2},
-		"CR line ends":              {replace("\n", "\r"), 2},
-		"semicolons and a sep line": {"\ufeffsep=;\n" + replace(",", ";"), 3},
-		"spaces after commas":       {replace(",", ", "), 2},
-		"spaces before quotes":      {replace(",Rü-1", `, "Rü-1"`), 2},
-		"trailing separators":       {replace("\n", ",,\n"), 2},
-		"empty first column":        {replace("partner", ",partner", "acme", ",acme"), 2},
-		"title rows":                {"Keys of the \"old\" system,,\n\n,,\n" + clean, 5},
-		"empty rows":                {replace("date\n", "date\n,,,,,,\n  \n") + ",,,,,,\n\n", 4},
-		"headings as words":         {replace("partner", "Partner", "issuer_scheme", " Issuer Scheme "), 2},
-	} {
-		f, err := readRows("keys.csv", strings.NewReader(c.text))
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-			continue
-		}
-		var got []gateway.ImportRow
-		for {
-			row, line, err := f.next()
-			if errors.Is(err, io.EOF) {
-				break
-			} else if err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
-			if row == (gateway.ImportRow{}) {
-				continue
-			}
-			if got = append(got, row); line != c.line {
-				t.Errorf("%s: row on line %d, want %d", name, line, c.line)
-			}
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s:\n%s", name, diff)
-		}
-	}
-}
 
 func TestImportReportsRowsThatCannotMatch(t *testing.T) {
 	t.Parallel()

@@ -111,7 +111,7 @@ func (c *ingestCommand) sendAll(a *app, to *client.Ingress, files []string) []cl
 	}
 	close(next)
 	wg.Wait()
-	how.end()
+	how.End()
 	return results
 }
 

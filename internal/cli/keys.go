@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
@@ -104,13 +105,13 @@ func printKey(a *app, output string, k *keys.Key) error {
 	}
 	now := time.Now()
 	_, err := fmt.Fprintf(a.stdout, "%s for %s\n  fingerprint  %s\n  valid until  %s\n", k, strings.Join(k.Purposes, ", "),
-		partners.Fingerprint(k.Present(now).Leaf()), formatTime(k.End()))
+		partners.Fingerprint(k.Present(now).Leaf()), display.Time(k.End()))
 	if err == nil && k.From.After(now) {
-		_, err = fmt.Fprintf(a.stdout, "  signs from   %s\n", formatTime(k.From))
+		_, err = fmt.Fprintf(a.stdout, "  signs from   %s\n", display.Time(k.From))
 	}
 	if next := k.Next(now); err == nil && next != nil && next != k.Present(now) {
 		from, _ := next.Window()
-		_, err = fmt.Fprintf(a.stdout, "  then         %s from %s\n", partners.Fingerprint(next.Leaf()), formatTime(from))
+		_, err = fmt.Fprintf(a.stdout, "  then         %s from %s\n", partners.Fingerprint(next.Leaf()), display.Time(from))
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -41,7 +42,7 @@ func (c *keysList) Run(a *app) error {
 			}
 			items = append(items, t)
 			rows = append(rows, []string{t.Organisation, t.Label, strings.Join(t.Purposes, " "), t.Algorithm, t.State,
-				shorten(t.Fingerprint, 24)})
+				display.Shorten(t.Fingerprint, 24)})
 		}
 		if c.Output == "json" {
 			return a.json(struct {

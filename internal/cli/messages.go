@@ -64,9 +64,9 @@ var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME"
 func deliveryRow(d api.JournalEntry) []string {
 	outcome := d.Outcome
 	if d.NextTry != nil {
-		outcome += ", next try " + formatTime(*d.NextTry)
+		outcome += ", next try " + display.Time(*d.NextTry)
 	}
-	return []string{formatTime(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(int(d.Status)),
+	return []string{display.Time(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(int(d.Status)),
 		strconv.FormatInt(d.Bytes, 10), deliveryKey(d)}
 }
 
@@ -117,7 +117,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 		kept += ", or longer while these reasons apply: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
 	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first received at %s, kept %s\n", m.Kind,
-		display.Printable(m.MessageID), display.Printable(m.Partner), formatTime(m.FirstAt), kept); err != nil {
+		display.Printable(m.MessageID), display.Printable(m.Partner), display.Time(m.FirstAt), kept); err != nil {
 		return err
 	}
 	for _, r := range m.Carried {
@@ -135,7 +135,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 		if v.Current {
 			current = "current"
 		}
-		rows = append(rows, []string{shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10),
+		rows = append(rows, []string{display.Shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10),
 			strconv.Itoa(len(v.Messages) + v.MessagesOmitted), current, alert})
 	}
 	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "RESPONSE", "BYTES", "MESSAGES", "", "ALERT"},
@@ -145,7 +145,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 	rows = nil
 	for _, v := range m.Variants {
 		if p := v.Pending; p != nil {
-			next := formatTime(p.NextTry)
+			next := display.Time(p.NextTry)
 			if p.Running {
 				next = "running, lease ends " + next
 			}
@@ -153,7 +153,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 			if p.Passing > 0 {
 				failed += ", and " + strconv.Itoa(p.Passing) + " transient"
 			}
-			rows = append(rows, []string{shorten(v.SHA256, 20), formatTime(p.Since), next, failed, p.Failure})
+			rows = append(rows, []string{display.Shorten(v.SHA256, 20), display.Time(p.Since), next, failed, p.Failure})
 		}
 	}
 	if err := a.section("Pending", []string{"PAYLOAD SHA256", "SINCE", "NEXT TRY", "FAILED", "FAILURE"}, rows); err != nil {
@@ -204,7 +204,7 @@ func printFindings(a *app, m *api.MessageDetail) error {
 			return fmt.Errorf("decode the findings of %s: %w", m.MessageID, err)
 		}
 		for _, f := range receipt.Findings {
-			rows = append(rows, []string{shorten(v.SHA256, 20), f.Severity, f.Code, shorten(f.Message, 120)})
+			rows = append(rows, []string{display.Shorten(v.SHA256, 20), f.Severity, f.Code, display.Shorten(f.Message, 120)})
 		}
 	}
 	if err := a.section("Findings", []string{"PAYLOAD SHA256", "SEVERITY", "CODE", "MESSAGE"}, rows); err != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strconv"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/migrations"
 )
@@ -46,7 +47,7 @@ func (c *migrateSchema) Run(a *app) (err error) {
 	for _, m := range list {
 		at := ""
 		if m.Applied {
-			at = formatTime(m.AppliedAt)
+			at = display.Time(m.AppliedAt)
 		} else {
 			missing++
 		}

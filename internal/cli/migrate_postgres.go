@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/backup"
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/server"
-	"github.com/edigw/edigw/outbox"
 )
 
 type migratePostgres struct {
@@ -21,14 +19,14 @@ type migratePostgres struct {
 // Run upgrades the cluster and prints each step.
 func (c *migratePostgres) Run(a *app) error {
 	dir := server.EmbeddedDir(a.grammar.DataDir)
-	leaves := false
+	enabled := false
 	moved, err := embeddedpg.Move(a.ctx, embeddedpg.MoveOptions{
 		DataDir: dir, Bin: c.Bin, Newest: server.NewestPostgreSQL, CheckOnly: c.Check,
 		Log:  a.logger("text", c.LogLevel),
 		Say:  func(line string) { _, _ = fmt.Fprintln(a.stdout, line) }, // a closed pipe must not abort the upgrade
 		Hook: faults.Hook(a.env),
 		Carried: func(ctx context.Context, url string, former int64) (err error) {
-			leaves, err = keepOutboundEnabled(ctx, url, former)
+			enabled, err = backup.KeepOutboundEnabled(ctx, url, former)
 			return err
 		},
 	})
@@ -46,28 +44,9 @@ func (c *migratePostgres) Run(a *app) error {
 	default:
 		_, err = fmt.Fprintf(a.stdout, "Upgraded from PostgreSQL %d to %d. The old cluster is kept in %s; delete it "+
 			"after you have verified that the gateway works.\n", moved.From, moved.To, moved.Kept)
-		if err == nil && !leaves {
+		if err == nil && !enabled {
 			_, err = fmt.Fprintln(a.stdout, "Outbound delivery is still paused; see `edigw outbound show`.")
 		}
 	}
 	return err
-}
-
-// keepOutboundEnabled keeps outbound delivery enabled after the upgrade, which would otherwise look like a restore.
-func keepOutboundEnabled(ctx context.Context, url string, former int64) (leaves bool, err error) {
-	pool, err := server.Connect(ctx, url, 4, nil, nil)
-	if err != nil {
-		return false, err
-	}
-	defer pool.Close()
-	// Older schemas have no outgoing table.
-	var there bool
-	if err := pool.QueryRow(ctx, `select to_regclass('outgoing') is not null`).Scan(&there); err != nil || !there {
-		return err == nil, err
-	}
-	err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		leaves, err = outbox.CarriedTx(ctx, tx, former)
-		return err
-	})
-	return leaves, err
 }

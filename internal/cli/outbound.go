@@ -2,17 +2,13 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/http"
 	"strconv"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgxpool"
-
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
-	"github.com/edigw/edigw/outbox"
 )
 
 type outboundCommand struct {
@@ -33,7 +29,7 @@ func printOutbound(a *app, o *api.OutboundDelivery, heading string) error {
 	if o.Held {
 		text = "Outbound delivery is paused"
 		if o.Since != nil {
-			text += " since " + formatTime(*o.Since)
+			text += " since " + display.Time(*o.Since)
 		}
 		text += " by " + cmp.Or(o.By, "the gateway") + ": " + display.Printable(o.Reason) + ".\n"
 	}
@@ -101,20 +97,4 @@ func (c *outboundResume) Run(a *app) error {
 		return err
 	}
 	return printOutbound(a, &o, "Now being delivered:\n")
-}
-
-// outgoing checks that outbound delivery is not paused, and returns the result.
-func (d *doctor) outgoing(ctx context.Context, pool *pgxpool.Pool) (may bool) {
-	h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
-	switch {
-	case err != nil:
-		d.fail("outgoing", "try again", "%v", err)
-	case h.Held:
-		d.fail("outgoing", "review the queue with `edigw outbound show`, then run `edigw outbound resume`",
-			"outbound delivery is paused: %s", h.Reason)
-	default:
-		d.pass("outgoing", "outbound delivery is enabled")
-		return true
-	}
-	return false
 }

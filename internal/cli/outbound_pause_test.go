@@ -20,7 +20,7 @@ func TestPauseAndResumeOutboundDelivery(t *testing.T) {
 		}
 	}
 	requireState("[!]", "1")
-	if c := failedDoctorChecks(t, t.TempDir(), "--database-url", g.url)["outgoing"]; !strings.Contains(c.Do, "edigw outbound resume") {
+	if c := failedDoctorChecks(t, t.TempDir(), "--database-url", g.url)["outgoing"]; !strings.Contains(c.Remedy, "edigw outbound resume") {
 		t.Errorf("doctor: %+v", c)
 	}
 	if r := g.must(nil, "outbound", "show"); !strings.Contains(r.out, "--hold-outgoing") {

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type tasksCommand struct {
@@ -26,7 +27,7 @@ type tasksList struct {
 func (c *tasksList) Run(a *app) error {
 	return list(a, c.listing, "/effects", c.filters("partner", c.Partner, "target", c.Destination, "state", c.State),
 		[]string{"CREATED", "PARTNER", "DESTINATION", "STATE", "FAILED", "NEXT TRY", "EVENT", "FAILURE"}, func(e api.OutboundTask) []string {
-			return []string{formatTime(e.Created), e.Partner, e.Target, e.State, strconv.Itoa(e.Attempts),
+			return []string{display.Time(e.Created), e.Partner, e.Target, e.State, strconv.Itoa(e.Attempts),
 				formatOptionalTime(e.Next), e.Event.String(), e.Failure}
 		})
 }
@@ -36,7 +37,7 @@ func formatOptionalTime(t *time.Time) string {
 	if t == nil {
 		return ""
 	}
-	return formatTime(*t)
+	return display.Time(*t)
 }
 
 type tasksResolve struct {

@@ -53,16 +53,13 @@ func (a *app) progress(format string, args ...any) {
 	fmt.Fprintf(a.stderr, format+"\n", args...)
 }
 
-// formatTime formats a time in UTC, to the second.
-func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
-
-// formatTimestamp is like formatTime, for a time that the API returns as RFC 3339 text.
+// formatTimestamp is like display.Time, for a time that the API returns as RFC 3339 text.
 func formatTimestamp(text string) string {
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return text
 	}
-	return formatTime(t)
+	return display.Time(t)
 }
 
 func formatDate(t *time.Time) string {
@@ -70,14 +67,4 @@ func formatDate(t *time.Time) string {
 		return "never"
 	}
 	return t.UTC().Format(time.DateOnly)
-}
-
-// shorten abbreviates s to n characters, keeping both ends.
-func shorten(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n {
-		return s
-	}
-	head := (n - 1) / 2
-	return string(r[:head]) + "…" + string(r[len(r)-(n-1-head):])
 }

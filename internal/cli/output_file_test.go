@@ -3,8 +3,6 @@
 package cli
 
 import (
-	"context"
-	"errors"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
@@ -149,28 +147,4 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 			t.Errorf("exit %d: %s; %q", code, stderr.String(), read(t, "log"))
 		}
 	})
-}
-
-func TestAPipeThatNobodyReadsEndsWithTheCommand(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "pipe")
-	if err := syscall.Mkfifo(path, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	p, err := resolveOutput(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	stop()
-	if _, err := p.openStream(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("%v", err)
-	}
-	reader, err := os.OpenFile(path, os.O_RDWR, 0) // lets go of whoever waits
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := reader.Close(); err != nil {
-		t.Fatal(err)
-	}
 }

@@ -1,25 +1,23 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/http"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/partnerfile"
+	"github.com/edigw/edigw/internal/sheet"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/web"
 )
 
 type partnersCommand struct {
@@ -61,8 +59,17 @@ func (c *partnersApply) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if err := a.checkLostUpdates(gw, specs, found.Changes, c.Overwrite); err != nil {
+	undone, conflicts, err := partnerfile.LostUpdates(a.ctx, gw, specs, found.Changes)
+	if err != nil {
 		return err
+	}
+	if len(undone) > 0 && !c.Overwrite {
+		return errors.New("nothing was changed: the file would revert changes made after it was exported\n  " +
+			display.PrintableLines(strings.Join(undone, "\n  ")) +
+			"\nexport the file again and repeat your edit, or use --overwrite")
+	}
+	for _, line := range append(undone, conflicts...) {
+		a.progress("overwritten: %s", display.Printable(line))
 	}
 	answer, err := a.sendPartners(gw, specs, http.MethodPut, "/partners", found.tag)
 	if err != nil {
@@ -78,98 +85,6 @@ func (c *partnersApply) Run(a *app) error {
 		a.progress("the setting `hand_over: folder` requires a gateway started with --hand-over-dir; `edigw doctor` reports documents that are waiting to be exported")
 	}
 	return nil
-}
-
-// readPartners reads files, directories (*.yaml and *.yml) and standard input, and reports all errors together.
-func (a *app) readPartners(names []string) ([]partners.Spec, error) {
-	files, err := yamlFiles(names)
-	if err != nil {
-		return nil, err
-	}
-	reader := partners.Reader{Getenv: a.env, ReadFile: os.ReadFile}
-	var specs []partners.Spec
-	var faults partners.Faults
-	for _, name := range files {
-		var text []byte
-		if name == "-" {
-			text, err = io.ReadAll(a.stdin)
-		} else {
-			text, err = os.ReadFile(name)
-		}
-		if err != nil {
-			return nil, err
-		}
-		read, err := reader.Read(name, text)
-		if wrong := (partners.Faults)(nil); errors.As(err, &wrong) {
-			faults = append(faults, wrong...)
-		} else if err != nil {
-			return nil, err
-		}
-		specs = append(specs, read...)
-	}
-	if len(faults) > 0 {
-		return nil, fmt.Errorf("nothing was changed:\n%w", faults)
-	}
-	return specs, nil
-}
-
-func yamlFiles(names []string) ([]string, error) {
-	var files []string
-	for _, name := range names {
-		st, err := os.Stat(name)
-		if name == "-" || err == nil && !st.IsDir() {
-			files = append(files, name)
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		// WalkDir does not follow symbolic links, and the directory itself may be one.
-		folder, err := filepath.EvalSymlinks(name)
-		if err != nil {
-			return nil, err
-		}
-		err = filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-			// Kubernetes mounts a ConfigMap as links into a hidden directory, where each file would be found again.
-			if err == nil && d.IsDir() && path != folder && strings.HasPrefix(d.Name(), ".") {
-				return fs.SkipDir
-			}
-			if ext := filepath.Ext(path); err == nil && !d.IsDir() && (ext == ".yaml" || ext == ".yml") {
-				files = append(files, path)
-			}
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	return files, nil
-}
-
-// faultsInFiles maps errors in the combined YAML that was sent back to the original files.
-func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
-	var starts []int // first line of each spec in the combined text
-	line := 1
-	for _, s := range specs {
-		text, err := partners.Write([]partners.Spec{s})
-		if err != nil {
-			return p
-		}
-		starts = append(starts, line)
-		line += bytes.Count(text, []byte("\n")) + 1 // plus the document separator
-	}
-	var faults partners.Faults
-	for _, f := range p.Errors {
-		out := partners.Fault{Key: f.Key, Text: f.Detail}
-		if i, exact := slices.BinarySearch(starts, f.Line); f.Line > 0 {
-			if !exact {
-				i--
-			}
-			out.File, out.Line, out.Column = specs[max(i, 0)].File, specs[max(i, 0)].Line, 1
-		}
-		faults = append(faults, out)
-	}
-	return fmt.Errorf("nothing was changed:\n%w", faults)
 }
 
 type partnersList struct {
@@ -245,4 +160,26 @@ func (c *partnersRevoke) Run(a *app) error {
 	}
 	a.progress("token %s of %s has been revoked", display.Printable(c.Label), display.Printable(c.Partner))
 	return nil
+}
+
+type partnersSheet struct {
+	Partner string `arg:"" help:"Partner ID."`
+	Output  string `short:"o" enum:"markdown,json" default:"markdown" help:"Output format: markdown or json."`
+	connection
+}
+
+func (c *partnersSheet) Run(a *app) error {
+	var s api.Sheet
+	body, err := a.call(c.connection, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
+	if err != nil {
+		return err
+	}
+	if host := web.LoopbackHost(s.URL); host != "" && c.Output != "json" {
+		a.progress("warning: partners cannot reach the loopback address %s; start the gateway with --public-url", host)
+	}
+	if c.Output == "json" {
+		return a.rawJSON(body)
+	}
+	_, err = io.WriteString(a.stdout, sheet.Markdown(&s))
+	return err
 }

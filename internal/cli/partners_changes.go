@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/partnerfile"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 )
@@ -29,7 +30,7 @@ type configChange struct {
 
 // partnersOf reads YAML files and returns them with an API client.
 func (a *app) partnersOf(to connection, files []string) (*client.Client, []partners.Spec, error) {
-	specs, err := a.readPartners(files)
+	specs, err := partnerfile.Read(files, a.stdin, a.env)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -54,7 +55,7 @@ func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path
 	if p := (*client.Problem)(nil); errors.As(err, &p) && p.HasType("changed-meanwhile") {
 		return answer, conflictError(p)
 	} else if errors.As(err, &p) && len(p.Errors) > 0 {
-		return answer, faultsInFiles(p, specs)
+		return answer, partnerfile.LocateFaults(p, specs)
 	}
 	if err != nil {
 		return answer, err
@@ -316,8 +317,8 @@ func (c *partnersHistory) Run(a *app) error {
 		for _, f := range r.Effective {
 			effective = append(effective, partners.FieldChange{Key: f.Key, After: f.After}.String())
 		}
-		return []string{strconv.Itoa(int(r.Number)), formatTime(r.Applied), r.By, r.Cause,
-			shorten(strings.Join(what, "; "), 120), strings.Join(effective, "; ")}
+		return []string{strconv.Itoa(int(r.Number)), display.Time(r.Applied), r.By, r.Cause,
+			display.Shorten(strings.Join(what, "; "), 120), strings.Join(effective, "; ")}
 	})
 }
 

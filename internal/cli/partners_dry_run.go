@@ -90,7 +90,7 @@ func printTrial(a *app, t *api.TrialResult) error {
 	var b bytes.Buffer
 	if c := t.Certificate; c != nil {
 		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", display.Printable(c.Subject),
-			c.Fingerprint, formatTime(c.From), formatTime(c.Until))
+			c.Fingerprint, display.Time(c.From), display.Time(c.Until))
 		for _, p := range c.Purposes {
 			if p.Taken {
 				fmt.Fprintf(&b, "  %-12s accepted as %q\n", p.Purpose, display.Printable(p.Label))

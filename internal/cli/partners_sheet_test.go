@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit"
 )
 
@@ -67,7 +68,7 @@ func TestPartnersSheet(t *testing.T) {
 		}
 	})
 	t.Run("as JSON it is the API's", func(t *testing.T) {
-		var told connectionSheet
+		var told api.Sheet
 		if err := json.Unmarshal([]byte(g.must(nil, "partners", "sheet", "acme", "-o", "json").out), &told); err != nil || told.Limits.KnownDays != 400 || len(told.Ours) != 1 {
 			t.Errorf("%v %+v", err, told)
 		}

@@ -29,14 +29,14 @@ func (a *app) progressOf(total int) *progress {
 
 func (p *progress) done(ok bool) {
 	if ok {
-		p.advance(1, 0)
+		p.Advance(1, 0)
 	} else {
-		p.advance(1, 1)
+		p.Advance(1, 1)
 	}
 }
 
-// advance adds finished items, of which failed did not succeed.
-func (p *progress) advance(finished, failed int) {
+// Advance adds finished items, of which failed did not succeed.
+func (p *progress) Advance(finished, failed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.finished += finished
@@ -63,8 +63,8 @@ func (p *progress) print() {
 	fmt.Fprintln(p.w, line)
 }
 
-// end clears the progress line.
-func (p *progress) end() {
+// End clears the progress line.
+func (p *progress) End() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.terminal && p.total > 1 {
@@ -72,8 +72,8 @@ func (p *progress) end() {
 	}
 }
 
-// skip counts items that an earlier run finished, without affecting the rate.
-func (p *progress) skip(finished int) {
+// Skip counts items that an earlier run finished, without affecting the rate.
+func (p *progress) Skip(finished int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.finished, p.skipped = finished, finished

@@ -52,7 +52,7 @@ func printRecovery(a *app, r *node.Report) error {
 	var b strings.Builder
 	for _, t := range r.Returns {
 		fmt.Fprintf(&b, "%s: detected a restore to %s; before the restore, the database was last seen at %s.\n",
-			formatTime(t.FoundAt), timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
+			display.Time(t.FoundAt), timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
 	}
 	switch {
 	case len(r.Returns) == 0 && r.Since == nil:
@@ -61,7 +61,7 @@ func printRecovery(a *app, r *node.Report) error {
 		b.WriteString("The receipt log is disabled (--receipt-log-days 0), so missing messages cannot be identified.\n")
 	default:
 		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s; the database is missing %d of them.\n",
-			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
+			display.Time(*r.Since), display.Time(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
 			fmt.Fprintf(&b, "Ignored %s older than dedup_window, because such messages have probably been purged.\n",
 				display.Plural(r.Expired, "message"))
@@ -73,7 +73,7 @@ func printRecovery(a *app, r *node.Report) error {
 	for _, h := range r.Holes {
 		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s not logged). More messages may be missing: "+
 			"ask all partners to resend what they sent in that period.\n",
-			formatTime(h.From), formatTime(h.Until), display.Plural(h.Answers, "response"))
+			display.Time(h.From), display.Time(h.Until), display.Plural(h.Answers, "response"))
 	}
 	if r.Since != nil && len(r.Others) > 0 {
 		fmt.Fprintf(&b,
@@ -97,7 +97,7 @@ func printRecovery(a *app, r *node.Report) error {
 			if n := len(ids) + m.More - 3; n > 0 {
 				ids = append(ids[:min(len(ids), 3)], strconv.Itoa(n)+" more")
 			}
-			rows = append(rows, []string{p.Partner, formatTime(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
+			rows = append(rows, []string{p.Partner, display.Time(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
 		}
 		if p.More > 0 {
 			rows = append(rows, []string{p.Partner, "", strconv.Itoa(p.More) + " more", "", "", ""})
@@ -118,7 +118,7 @@ func timeOr(t *time.Time, none string) string {
 	if t == nil {
 		return none
 	}
-	return formatTime(*t)
+	return display.Time(*t)
 }
 
 // indented indents a quoted text.

@@ -33,12 +33,12 @@ func printPurgeStatus(a *app, s *api.PurgeStatus) error {
 		text = fmt.Sprintf("Run %s is in progress on %s.\n", s.Run, display.Printable(s.Node))
 	case s.JumpedFrom != nil && s.JumpedTo != nil:
 		text = fmt.Sprintf("Purging is blocked: the database clock jumped from %s to %s. If the clock is correct, "+
-			"run `edigw retention confirm-clock`.\n", formatTime(*s.JumpedFrom), formatTime(*s.JumpedTo))
+			"run `edigw retention confirm-clock`.\n", display.Time(*s.JumpedFrom), display.Time(*s.JumpedTo))
 	case s.Refuses && s.Last != nil:
 		text = "Purging is blocked: " + display.Printable(s.Last.Reason) + ".\n"
 	}
 	if s.PausedAt != nil {
-		text += fmt.Sprintf("Paused since %s by %s: %s.\n", formatTime(*s.PausedAt), display.Printable(s.PausedBy),
+		text += fmt.Sprintf("Paused since %s by %s: %s.\n", display.Time(*s.PausedAt), display.Printable(s.PausedBy),
 			display.Printable(s.PausedFor))
 	}
 	if s.OldestDue != nil {
@@ -47,7 +47,7 @@ func printPurgeStatus(a *app, s *api.PurgeStatus) error {
 	if s.Success == nil {
 		text += "No purge has completed yet.\n"
 	} else {
-		text += "The last completed purge ended at " + formatTime(*s.Success) + ".\n"
+		text += "The last completed purge ended at " + display.Time(*s.Success) + ".\n"
 	}
 	if _, err := fmt.Fprint(a.stdout, text); err != nil || s.Last == nil {
 		return err
@@ -57,7 +57,7 @@ func printPurgeStatus(a *app, s *api.PurgeStatus) error {
 
 // printRun prints the report of a run.
 func printRun(a *app, r *purge.Report) error {
-	text := fmt.Sprintf("\nRun %s, started %s by %s: %s", r.ID, formatTime(r.Started),
+	text := fmt.Sprintf("\nRun %s, started %s by %s: %s", r.ID, display.Time(r.Started),
 		display.Printable(cmp.Or(r.By, "the gateway")), r.State)
 	if r.Ended != nil {
 		text += " after " + r.Ended.Sub(r.Started).Round(time.Second).String()
@@ -133,8 +133,8 @@ func (c *retentionRuns) Run(a *app) error {
 					stayed += s.Rows
 				}
 			}
-			return []string{r.ID.String(), formatTime(r.Started), r.State, cmp.Or(r.By, "the gateway"),
-				strconv.FormatInt(rows, 10), strconv.FormatInt(bytes, 10), strconv.FormatInt(stayed, 10), shorten(r.Reason, 80)}
+			return []string{r.ID.String(), display.Time(r.Started), r.State, cmp.Or(r.By, "the gateway"),
+				strconv.FormatInt(rows, 10), strconv.FormatInt(bytes, 10), strconv.FormatInt(stayed, 10), display.Shorten(r.Reason, 80)}
 		})
 	}
 	var r purge.Report
@@ -172,7 +172,7 @@ func (c *retentionPreview) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s:\n", formatTime(f.At)); err != nil {
+	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s:\n", display.Time(f.At)); err != nil {
 		return err
 	}
 	return printSteps(a, f.Steps)

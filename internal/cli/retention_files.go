@@ -51,7 +51,7 @@ func previewFiles(a *app, c *retentionPreview) error {
 				return err
 			}
 		}
-		if err := printPreviews(a, formatTime(p.At), ch.Now, ch.Then); err != nil {
+		if err := printPreviews(a, display.Time(p.At), ch.Now, ch.Then); err != nil {
 			return err
 		}
 	}

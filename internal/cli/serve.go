@@ -70,7 +70,7 @@ func (a *app) startServer(c server.Config, log *slog.Logger) (_ *server.Server, 
 	c.DatabaseURLFile, _ = a.env("EDIGW_DATABASE_URL_FILE")
 	c.OpenTracing = a.openTracing
 	for _, problem := range a.exposedSecrets() {
-		log.Warn("a secret is readable by other users", "what", problem)
+		log.Warn("a secret is readable by other users", "what", problem.String())
 	}
 	return server.Start(a.ctx, c)
 }

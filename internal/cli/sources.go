@@ -90,7 +90,7 @@ func (c *sourcesShow) Run(a *app) error {
 	}
 	status := fmt.Sprintf("# state: %s\n# gateways: %d\n", s.State, s.Gateways)
 	if s.Paused != nil {
-		status += fmt.Sprintf("# paused by %s at %s: %s\n", display.Printable(s.PausedBy), formatTime(*s.Paused), display.Printable(s.Reason))
+		status += fmt.Sprintf("# paused by %s at %s: %s\n", display.Printable(s.PausedBy), display.Time(*s.Paused), display.Printable(s.Reason))
 	}
 	if s.Lag != nil {
 		status += fmt.Sprintf("# lag: %d\n", *s.Lag)
@@ -102,7 +102,7 @@ func (c *sourcesShow) Run(a *app) error {
 		status += fmt.Sprintf("# risk: %s\n", display.Printable(risk))
 	}
 	for _, gap := range s.Gaps {
-		status += fmt.Sprintf("# gap found at %s: %s\n", formatTime(gap.Found), display.Printable(gap.String()))
+		status += fmt.Sprintf("# gap found at %s: %s\n", display.Time(gap.Found), display.Printable(gap.String()))
 	}
 	if text, err = yaml.MarshalWithOptions(s.Spec, yaml.IndentSequence(true)); err != nil {
 		return err
@@ -241,7 +241,7 @@ type sourcesRejected struct {
 func (c *sourcesRejected) Run(a *app) error {
 	titles := []string{"RECEIVED", "RECORD", "REASON", "BYTES", "ORIGIN", "DETAIL"}
 	return list(a, c.listing, sourcePath(c.Name)+"/rejected", c.filters(), titles, func(r source.Rejected) []string {
-		return []string{formatTime(r.Received), r.ID.String(), r.Reason, strconv.FormatInt(r.Bytes, 10), r.Origin, r.Detail}
+		return []string{display.Time(r.Received), r.ID.String(), r.Reason, strconv.FormatInt(r.Bytes, 10), r.Origin, r.Detail}
 	})
 }
 

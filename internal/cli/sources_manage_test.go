@@ -14,7 +14,6 @@ import (
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/partners"
 )
 
 func TestSourcesConfigurationAndStatus(t *testing.T) {
@@ -60,9 +59,8 @@ func TestSourcesConfigurationAndStatus(t *testing.T) {
 		shown := g.must(nil, "sources", "show", "in").out
 		subscriptionsWantRow(t, shown, "#", "42")
 		subscriptionsWantRow(t, shown, "#", "broker-down")
-		d := &doctor{}
-		if d.sources(t.Context(), g.pool); len(d.list) != 1 || d.list[0].Well || !strings.Contains(d.list[0].Text, "broker-down") {
-			t.Errorf("doctor: %+v", d.list)
+		if c := failedDoctorChecks(t, t.TempDir(), "--database-url", g.url)["sources"]; !strings.Contains(c.Text, "broker-down") {
+			t.Errorf("doctor: %+v", c)
 		}
 	})
 	t.Run("applying the output of show keeps the revision and the pause", func(t *testing.T) {
@@ -117,32 +115,4 @@ func TestSourcesConfigurationAndStatus(t *testing.T) {
 		g.wantInvalid(t, http.MethodPost, "/sources/probe/test", json.RawMessage(fmt.Sprintf(body, g.closed, "")), "rabbitmq.secret")
 		g.wantInvalid(t, http.MethodPut, "/sources/probe", json.RawMessage(fmt.Sprintf(body, g.closed, "p")), "secret_values")
 	})
-}
-
-func TestSourcesDoctorComparesRetentionWithDeduplicationWindows(t *testing.T) {
-	t.Parallel()
-	const day = 24 * 60 * 60
-	all := []*partners.Partner{{ID: "hub", SpeaksFor: []string{"client"}}, {ID: "client"}, {ID: "unrelated"}}
-	all[0].Retention.DedupWindow = 30 * day * time.Second
-	all[1].Retention.DedupWindow = 10 * day * time.Second
-	for name, c := range map[string]struct {
-		retention *int64
-		exposed   []string // partners whose window is too short
-	}{
-		"unknown":                      {nil, nil},
-		"equal to the shortest window": {new(int64(10 * day)), nil},
-		"beyond a represented partner": {new(int64(10*day + 1)), []string{"client"}},
-		"unlimited":                    {new(int64(source.Forever)), []string{"hub", "client"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			d := &doctor{}
-			d.source(&source.Source{Spec: source.Spec{Name: "in", Partner: "hub"}, State: source.StateActive, Retention: c.retention}, all)
-			if len(d.list) != max(1, len(c.exposed)) || d.list[0].Well != (len(c.exposed) == 0) {
-				t.Fatalf("got %+v, want findings for %v", d.list, c.exposed)
-			}
-			for i, partner := range c.exposed {
-				subscriptionsWantRow(t, d.list[i].Text, partner)
-			}
-		})
-	}
 }

@@ -58,7 +58,7 @@ func (c *messagesFailures) Run(a *app) error {
 	for _, f := range found.Items {
 		when := ""
 		if !f.At.IsZero() {
-			when = formatTime(f.At)
+			when = display.Time(f.At)
 		}
 		if err := printDiagnosis(a, words(f.Kind+":", f.Name, f.Partner, f.MessageID, when), f.Diagnosis); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/usage"
 )
@@ -125,7 +126,7 @@ func (c *tokensList) Run(a *app) error {
 	titles := []string{"TOKEN", "USER", "ROLE", "LABEL", "CREATED", "LAST USED", "EXPIRES", "REVOKED"}
 	l := c.listing()
 	return list(a, l, "/tokens", l.filters("person", c.Person, "role", c.Role, "state", c.State), titles, func(t api.TokenItem) []string {
-		return []string{t.ID, t.Person, string(t.Role), t.Label, formatTime(t.Created), formatDate(t.LastUsed), formatDate(t.Expires),
+		return []string{t.ID, t.Person, string(t.Role), t.Label, display.Time(t.Created), formatDate(t.LastUsed), formatDate(t.Expires),
 			formatOptionalTime(t.Revoked)}
 	})
 }

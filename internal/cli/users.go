@@ -33,7 +33,7 @@ func (c *usersList) Run(a *app) error {
 	titles := []string{"USER", "ROLE", "TOKENS", "ADDED", "DISABLED"}
 	l := c.listing()
 	return list(a, l, "/users", l.filters("role", c.Role, "state", c.State), titles, func(u api.UserItem) []string {
-		return []string{u.Person, string(u.Role), strconv.Itoa(u.Tokens), formatTime(u.Created), formatOptionalTime(u.Disabled)}
+		return []string{u.Person, string(u.Role), strconv.Itoa(u.Tokens), display.Time(u.Created), formatOptionalTime(u.Disabled)}
 	})
 }
 
@@ -99,7 +99,7 @@ func (c *usersLink) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	a.progress("The link can be used once and expires at %s.", formatTime(link.Expires))
+	a.progress("The link can be used once and expires at %s.", display.Time(link.Expires))
 	_, err = fmt.Fprintln(a.stdout, link.URL)
 	return err
 }

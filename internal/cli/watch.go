@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/dropfolder"
 	"github.com/edigw/edigw/internal/faults"
+	"github.com/edigw/edigw/internal/outfile"
 	"github.com/edigw/edigw/internal/usage"
 )
 
@@ -74,12 +75,12 @@ func metricsPath(file string) (string, error) {
 	if file == "" {
 		return "", nil
 	}
-	p, err := resolveOutput(file)
+	p, err := outfile.Resolve(file)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("--metrics-file: %w", err)
-	case file == "-" || !p.isRegular():
+	case file == "-" || !p.IsRegular():
 		return "", usage.Errorf("--metrics-file: %s is not a regular file", file)
 	}
-	return p.path, nil
+	return p.Name, nil
 }

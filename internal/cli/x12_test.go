@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/display"
 )
@@ -40,7 +41,7 @@ func newX12Partner(t *testing.T) *x12Partner {
 // with settings of its own.
 func (p *x12Partner) set(settings string) {
 	p.t.Helper()
-	yaml := read(p.t, "demo/partners.yaml") + settings
+	yaml := read(p.t, "../demo/samples/partners.yaml") + settings
 	if r := edigw(p.t, yaml, []string{"EDIGW_DATA_DIR=" + p.dir}, "partners", "apply", "-f", "-"); r.code != 0 {
 		p.t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
@@ -63,9 +64,13 @@ func (p *x12Partner) post(text string) (answer x12Answer, body []byte) {
 	if err := resp.Body.Close(); err != nil {
 		p.t.Fatal(err)
 	}
-	told, err := acknowledgement(body)
-	if err != nil {
-		p.t.Fatalf("%v: %s", err, body)
+	var receipt struct{ Interchanges []gateway.InterchangeReceipt }
+	decode(p.t, string(body), &receipt)
+	var told []string
+	for _, ic := range receipt.Interchanges {
+		if ic.Acknowledgement != nil {
+			told = append(told, strings.FieldsFunc(ic.Acknowledgement.Content, func(r rune) bool { return r == '~' || r == '\n' })...)
+		}
 	}
 	told = slices.DeleteFunc(told, func(s string) bool {
 		tag, _, _ := strings.Cut(s, "*")

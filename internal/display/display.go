@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
 )
 
 // PrintableLines is like [Printable], but keeps line feeds.
@@ -39,4 +40,17 @@ func Printable(s string) string {
 		}
 		return r
 	}, s)
+}
+
+// Time formats a time in UTC, to the second.
+func Time(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
+
+// Shorten abbreviates s to n characters, keeping both ends.
+func Shorten(s string, n int) string {
+	r := []rune(s)
+	if len(r) <= n {
+		return s
+	}
+	head := (n - 1) / 2
+	return string(r[:head]) + "…" + string(r[len(r)-(n-1-head):])
 }

@@ -16,7 +16,7 @@ func FuzzOutline(f *testing.F) {
 		f.Fatal(err)
 	}
 	for _, name := range []string{"invoice.edi", "despatch.edi", "invoice.x12", "despatch.x12"} {
-		b, err := os.ReadFile("../cli/demo/" + name)
+		b, err := os.ReadFile("../demo/samples/" + name)
 		if err != nil {
 			f.Fatal(err)
 		}

@@ -1,0 +1,64 @@
+package demo
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+)
+
+// x12 sends an 810 and an 856 and shows the TA1 and 997 responses.
+func (d *demo) x12() error {
+	reference := d.run[len(d.run)-8:] // ISA13 is nine digits
+	for i, sent := range []struct{ heading, file, class string }{
+		{"5  " + x12Partner + " sends an X12 810 invoice and requests a TA1 (ISA14)", "invoice.x12", "invoice"},
+		{"6  The same partner sends an 856 ship notice (005010) without requesting a TA1", "despatch.x12", "despatch"},
+	} {
+		text, err := d.file(sent.file, reference+strconv.Itoa(i))
+		if err != nil {
+			return err
+		}
+		d.heading("%s", sent.heading)
+		answer, err := d.send(x12Partner, text)
+		if err != nil {
+			return err
+		}
+		segments, err := acknowledgement(answer.body)
+		if err != nil {
+			return err
+		}
+		for _, s := range segments {
+			d.line("   response: %s", s)
+		}
+		response := strings.Join(segments, "\n")
+		d.check(answer.status == http.StatusCreated && strings.Contains(response, "TA1*") == (i == 0) &&
+			strings.Contains(response, "AK9*A*1*1*1"),
+			"201 first: the group and its transaction set are accepted")
+		if err := d.documents(x12Partner, sent.class, d.run); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// acknowledgement returns the segments of the functional acknowledgement in a receipt.
+func acknowledgement(body []byte) ([]string, error) {
+	var receipt struct {
+		Interchanges []struct {
+			Acknowledgement struct{ Content string }
+		}
+	}
+	if err := json.Unmarshal(body, &receipt); err != nil {
+		return nil, fmt.Errorf("the response is not a receipt: %w", err)
+	}
+	var segments []string
+	for _, ic := range receipt.Interchanges {
+		for s := range strings.SplitSeq(ic.Acknowledgement.Content, "~") {
+			if s = strings.TrimSpace(s); s != "" {
+				segments = append(segments, s)
+			}
+		}
+	}
+	return segments, nil
+}

@@ -1,0 +1,77 @@
+package doctor
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
+)
+
+// outbound checks that outbound delivery is not paused, and returns the result.
+func (d *doctor) outbound(ctx context.Context, pool *pgxpool.Pool) (enabled bool) {
+	h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
+	switch {
+	case err != nil:
+		d.Fail("outgoing", "try again", "%v", err)
+	case h.Held:
+		d.Fail("outgoing", "review the queue with `edigw outbound show`, then run `edigw outbound resume`",
+			"outbound delivery is paused: %s", h.Reason)
+	default:
+		d.Pass("outgoing", "outbound delivery is enabled")
+		return true
+	}
+	return false
+}
+
+// fileExport checks for documents waiting for file export, which happens if no process has --hand-over-dir.
+func (d *doctor) fileExport(ctx context.Context, pool *pgxpool.Pool) {
+	since, err := outbox.Effects{Pool: pool}.NotBegun(ctx, targets.FolderName)
+	switch {
+	case err != nil:
+		d.Fail("hand-over", "try again", "%v", err)
+	case since > maxExportDelay:
+		d.Fail("hand-over", "start a gateway with --hand-over-dir",
+			"documents have been waiting for %s, and no process is exporting them", since.Round(time.Second))
+	default:
+		d.Pass("hand-over", "no documents are waiting")
+	}
+}
+
+// subscriptions checks for undelivered events.
+func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
+	h, err := outbox.Subscriptions{Pool: pool}.Health(ctx)
+	switch {
+	case err != nil:
+		d.Fail("subscriptions", "try again", "%v", err)
+	case h.Shut > 0:
+		d.Fail("subscriptions", "run `edigw subscriptions list` to see the reason",
+			"subscriptions with an unusable destination: %d", h.Shut)
+	case h.SetAside > 0:
+		d.Fail("subscriptions", "list the events with `edigw subscriptions parked NAME`, then resend or dismiss them",
+			"parked events, which their destination rejected: %d", h.SetAside)
+	case h.Failing > 0:
+		d.Fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
+			"delivery is failing for %d of %d pairs of subscription and partner; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
+	case h.Oldest > maxEventDelay:
+		do := "start a gateway with --event-workers set to 1 or more"
+		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)
+		switch {
+		case err != nil:
+			do += "; a long transaction can also delay events, but the check for one failed: " + err.Error()
+		case holder != "":
+			do += ". A long transaction can also delay events; the oldest open transaction is " + holder
+		}
+		d.Fail("subscriptions", do, "events have been waiting for %s", h.Oldest.Round(time.Second))
+	default:
+		d.Pass("subscriptions", "no events are waiting")
+	}
+}
+
+// maxEventDelay is the longest normal delay of an event.
+const maxEventDelay = 5 * time.Minute
+
+// maxExportDelay is the longest normal delay of a file export.
+const maxExportDelay = time.Minute
