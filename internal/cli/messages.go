@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -249,6 +250,8 @@ func (c *messagesRaw) Run(a *app) error {
 	path, asked := messageRef{c.Partner, c.MessageID}.path(), filters("sha256", c.SHA256)
 	if id, err := uuid.Parse(c.MessageID); err == nil { // a message ID is never a bare UUID
 		path = "/deliveries/" + url.PathEscape(c.Partner) + "/" + id.String()
+	} else if c.Header {
+		return errors.New("--header requires the ID of a delivery that failed verification, not a message ID")
 	}
 	if c.Header {
 		asked.Set("with", "header")

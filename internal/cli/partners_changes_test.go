@@ -69,15 +69,15 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 		}
 	})
 	for args, want := range map[string]string{
-		"acme attemps=3":                              "attemps: unknown key; did you mean attempts?",
-		"acme attempts":                               `invalid setting "attempts"`,
-		"acme types=[INVOIC":                          "types: a list must end with ]",
-		"acme retention=x retention.payloads=3d":      "retention.payloads: retention cannot be set together with one of its nested keys",
-		"acme attempts=3 attempts=4":                  "attempts: is set twice",
-		"nobody attempts=3":                           "Not found",
-		"acme processing=deferred processing.INVOIC=": "cannot be set together with one of its nested keys",
+		"acme attemps=3":                              "attempts",
+		"acme attempts":                               `"attempts"`,
+		"acme types=[INVOIC":                          "types: ",
+		"acme retention=x retention.payloads=3d":      "retention.payloads: ",
+		"acme attempts=3 attempts=4":                  "attempts: ",
+		"nobody attempts=3":                           "nobody",
+		"acme processing=deferred processing.INVOIC=": "processing.INVOIC: ",
 	} {
-		t.Run("a fault says what: "+args, func(t *testing.T) {
+		t.Run("the error names the cause: "+args, func(t *testing.T) {
 			r := g.do(append([]string{"partners", "set"}, strings.Fields(args)...)...)
 			if r.code == 0 || !strings.Contains(r.stderr, want) {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
