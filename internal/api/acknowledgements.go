@@ -6,14 +6,13 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// SentAcknowledgement is a functional acknowledgement that leaves by another way than
-// the response.
+// SentAcknowledgement is a functional acknowledgement that is sent separately from the response to a delivery.
 type SentAcknowledgement struct {
 	*outbox.Acknowledgement
-	State string `json:"state"`
+	State string `json:"state" enum:"pending,started,done,given_up,unknown"`
 }
 
-// QueuedAcknowledgement is the response of sendAcknowledgement.
+// QueuedAcknowledgement identifies an acknowledgement that has been queued for sending.
 type QueuedAcknowledgement struct {
 	Event uuid.UUID `json:"event_id"`
 }
@@ -21,6 +20,7 @@ type QueuedAcknowledgement struct {
 // AcknowledgementRequest identifies a stored functional acknowledgement.
 type AcknowledgementRequest struct {
 	Partner   string `json:"partner"`
-	MessageID string `json:"message_id"`
-	SHA256    string `json:"payload_sha256,omitempty"`
+	MessageID string `json:"message_id"` // The interchange key
+	// Defaults to the current payload
+	SHA256 string `json:"payload_sha256,omitempty" pattern:"^([0-9a-fA-F]{64})?$"`
 }

@@ -6,30 +6,33 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// DocumentItem is a document in a list: what its header says in short.
+// DocumentItem summarises a document in a list.
 type DocumentItem struct {
-	ID        uuid.UUID        `json:"document_id"`
-	Partner   string           `json:"partner"`
-	Class     string           `json:"class"`
-	Type      string           `json:"message_type"`
-	TypeCode  string           `json:"type_code"` // UNTDID 1001: 380 invoice, 381 credit note
-	Number    string           `json:"number"`
-	IssueDate string           `json:"issue_date,omitempty"`
-	State     documents.State  `json:"state"`
-	Live      bool             `json:"live"`
-	Test      bool             `json:"test"`
-	Revision  int              `json:"revision"`
-	Supplier  documents.Name   `json:"supplier,omitzero"`
-	Buyer     documents.Name   `json:"buyer,omitzero"`
-	Currency  string           `json:"currency,omitempty"`
-	Amount    documents.Number `json:"amount,omitzero"` // BT-115, where it is not said BT-112
+	ID      uuid.UUID `json:"document_id"`
+	Partner string    `json:"partner"`
+	Class   string    `json:"class" enum:"$classes"`
+	Type    string    `json:"message_type"`
+	// The UNTDID 1001 document type code, such as 380 (invoice), 381 (credit note) or 351 (despatch advice)
+	TypeCode  string          `json:"type_code"`
+	Number    string          `json:"number"`
+	IssueDate string          `json:"issue_date,omitempty" format:"date"`
+	State     documents.State `json:"state" enum:"live,held"`
+	// Whether the document is live. False for replaced, cancelled, held and test documents
+	Live     bool           `json:"live"`
+	Test     bool           `json:"test"`
+	Revision int            `json:"revision"`
+	Supplier documents.Name `json:"supplier,omitzero"`
+	Buyer    documents.Name `json:"buyer,omitzero"`
+	Currency string         `json:"currency,omitempty"`
+	// The amount due (BT-115) or, if that is absent, the total including tax (BT-112)
+	Amount    documents.Number `json:"amount,omitzero"`
 	Lines     int              `json:"line_count"`
 	Packages  int              `json:"package_count,omitempty"`
-	Warnings  int              `json:"warning_count,omitempty"`
-	Notes     int              `json:"note_count,omitempty"`
+	Warnings  int              `json:"warning_count,omitempty"` // Number of findings that are warnings
+	Notes     int              `json:"note_count,omitempty"`    // Number of findings that are notes
 	MessageID string           `json:"message_id"`
-	Received  string           `json:"received_at"`
-	Self      string           `json:"document"` // where to read more
+	Received  string           `json:"received_at" format:"date-time"`
+	Self      string           `json:"document"` // URL of the document
 
 	SupersededBy *uuid.UUID `json:"-"` // for the console
 	CancelledBy  *uuid.UUID `json:"-"`
@@ -37,6 +40,6 @@ type DocumentItem struct {
 
 // NewReport reports the ERP status of a document.
 type NewReport struct {
-	Is   documents.Reported `json:"is"`
-	Note string             `json:"note,omitempty"`
+	Is   documents.Reported `json:"is" enum:"taken,posted,paid,refused"`
+	Note string             `json:"note,omitempty" maxLength:"500"`
 }

@@ -7,18 +7,24 @@ import (
 
 // Assignment assigns a drift alert to a user.
 type Assignment struct {
-	Person string `json:"person"`
+	Person string `json:"person"` // The user to assign the alert to. Pass an empty string to unassign the alert
 }
 
 // NewDecision is a decision on a drift alert.
 type NewDecision struct {
-	Decision string `json:"decision"`
-	SHA256   string `json:"payload_sha256,omitempty"`
-	Payloads int    `json:"payloads,omitempty"`
-	Reason   string `json:"reason"`
-	Note     string `json:"note,omitempty"`
-	DryRun   bool   `json:"dry_run,omitempty"`
-	Basis    string `json:"basis,omitempty"`
+	Decision string `json:"decision" enum:"keep_original,replace,process_as_new,complete,reject_and_notify,process,reject"`
+	// The digest of the payload that the decision applies to. Required if the decision posts a payload and several
+	// payloads are undecided
+	SHA256 string `json:"payload_sha256,omitempty" pattern:"^([0-9a-fA-F]{64})?$"`
+	// The number of undecided payloads that you reviewed. If this matches the current number and payload_sha256 is
+	// omitted, the decision applies to all undecided payloads. Allowed only for decisions that do not post any
+	// documents
+	Payloads int    `json:"payloads,omitempty" minimum:"1" maximum:"2147483647"`
+	Reason   string `json:"reason" enum:"sent_by_mistake,corrected,number_reused,already_processed,wrong_content,confirmed_with_partner,our_fault,other"`
+	Note     string `json:"note,omitempty"`    // Required if reason is "other"
+	DryRun   bool   `json:"dry_run,omitempty"` // Preview the result without changing anything
+	// The basis value returned by a dry run. The decision is rejected if the state has changed since that dry run
+	Basis string `json:"basis,omitempty"`
 }
 
 // Withdrawal withdraws a proposed decision.
@@ -26,51 +32,66 @@ type Withdrawal struct {
 	Note string `json:"note,omitempty"`
 }
 
-// AlertItem is a drift in the list: what changed stands in words.
+// AlertItem summarises a drift alert.
 type AlertItem struct {
 	*dedup.Alert
-	Original string   `json:"original_sha256,omitempty"`
-	Digests  []string `json:"digests"`
-	Seen     int      `json:"digests_seen"` // how many drifted; of very many the first and the last are listed
-	Self     string   `json:"alert"`        // where to read more
-	Message  string   `json:"message"`      // the key's own page
+	Original string `json:"original_sha256,omitempty" format:"sha256"`
+	// Digests of the differing payloads. If there are more than 100, only the first 50 and the last 50 are listed
+	Digests []string `json:"digests" format:"sha256"`
+	Seen    int      `json:"digests_seen"` // Number of differing payloads
+	Self    string   `json:"alert"`        // URL of the alert
+	Message string   `json:"message"`      // URL of the message
 
-	Changes       []string `json:"changes,omitempty"`        // the facets that differ
-	PaymentChange bool     `json:"payment_change,omitempty"` // of the account or the payee; also if that cannot be ruled out
+	// The kinds of value that differ, as in the facets of a comparison. It contains not_compared, or is absent, if the
+	// list may be incomplete
+	Changes []string `json:"changes,omitempty"`
+	// Whether the bank account or the payee changed, or may have changed because the payloads were not compared
+	PaymentChange bool `json:"payment_change,omitempty"`
 
-	// Set only in lists.
+	// Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of
+	// alerts
 	Numbers        []string `json:"document_numbers,omitempty"`
-	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"`
+	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"` // Whether there are more numbers
 }
 
-// DriftDetail is a drift with the comparison of what came with what was there.
+// DriftDetail is a drift alert with a comparison of the later payload and the original.
 type DriftDetail struct {
 	AlertItem
-	Compared   string          `json:"compared_sha256"`                 // of the digests, the one compared
-	With       *MessageRef     `json:"compared_with,omitempty"`         // the original; absent where it is not known
-	Comparison *compare.Result `json:"comparison,omitempty"`            // absent where there is nothing to compare
-	Note       string          `json:"comparison_note,omitempty"`       // why
-	Incomplete bool            `json:"comparison_incomplete,omitempty"` // a decision is about more than was compared
-	Withheld   bool            `json:"values_withheld,omitempty"`       // the comparison says what changed and where, not from what to what
-	Copies     []JournalEntry  `json:"copies"`                          // of every digest, the latest first
-	Omitted    bool            `json:"copies_omitted,omitempty"`
+	Compared   string          `json:"compared_sha256" format:"sha256"` // The digest of the payload that was compared
+	With       *MessageRef     `json:"compared_with,omitempty"`         // The original; absent if it is unknown
+	Comparison *compare.Result `json:"comparison,omitempty"`            // Absent if there is nothing to compare
+	// The reason why the comparison is missing or incomplete
+	Note string `json:"comparison_note,omitempty"`
+	// Whether a decision would also affect content that was not compared. See comparison_note for details
+	Incomplete bool `json:"comparison_incomplete,omitempty"`
+	// Whether values were omitted because the user lacks permission to view payloads. The comparison still includes
+	// the location of each change
+	Withheld bool           `json:"values_withheld,omitempty"`
+	Copies   []JournalEntry `json:"copies"` // All deliveries with the same key, newest first
+	Omitted  bool           `json:"copies_omitted,omitempty"`
 
-	Suspicions   []dedup.Suspicion  `json:"suspicions,omitempty"`
+	Suspicions []dedup.Suspicion `json:"suspicions,omitempty"` // Why documents are held, for up to 200 of them
+	// A summary of the interchanges in the two payloads. Present only if the alert is for a transport ID and a payload
+	// contains several interchanges
 	Interchanges *DriftInterchanges `json:"interchanges,omitempty"`
-	Assignees    []string           `json:"assignees,omitempty"` // who could decide it; told to those who may assign it
+	// The users who can decide the alert. Shown to operators and higher roles while the alert is undecided
+	Assignees []string `json:"assignees,omitempty"`
 
 	Approvers []string `json:"-"`
 }
 
-// DriftInterchanges says which interchanges of two payloads are compared, where there are several.
+// DriftInterchanges identifies the compared interchanges of two payloads that contain several.
 type DriftInterchanges struct {
-	Differing int        `json:"differing"`
-	Same      int        `json:"same"`
-	Compared  int        `json:"compared"` // of those that differ, from 1; 0 if none does
-	Original  *ByteRange `json:"original,omitempty"`
-	Later     *ByteRange `json:"later,omitempty"`
+	Differing int `json:"differing"`
+	Same      int `json:"same"`
+	// The number of the interchange that was compared. The differing interchanges are numbered from 1; 0 means that
+	// none differ
+	Compared int        `json:"compared"`
+	Original *ByteRange `json:"original,omitempty"`
+	Later    *ByteRange `json:"later,omitempty"`
 }
 
+// ByteRange is the position of an interchange in its payload.
 type ByteRange struct {
 	Offset int64 `json:"offset"`
 	Length int64 `json:"length"`

@@ -4,15 +4,15 @@ import (
 	"time"
 )
 
-// Diagnosis is the cause of a failure with its remedy.
+// Diagnosis is the cause of a failure and its remedy. Recorded causes require permission to view payloads.
 type Diagnosis struct {
-	Cause   string `json:"cause"`
+	Cause   string `json:"cause"` // A code, such as unknown-signer
 	Summary string `json:"summary"`
 	Remedy  string `json:"remedy" amounts:"keep"`
-	Detail  string `json:"detail,omitempty" amounts:"omit"`
-	From    string `json:"from,omitempty"`
-	To      string `json:"to,omitempty"`
-	Signer  string `json:"signer,omitempty"`
+	Detail  string `json:"detail,omitempty" amounts:"omit"` // The underlying error
+	From    string `json:"from,omitempty"`                  // The AS2-From or eb:From of the request
+	To      string `json:"to,omitempty"`                    // The AS2-To or eb:To of the request
+	Signer  string `json:"signer,omitempty"`                // The certificate that the signature names; it may be unverified
 }
 
 // FailureKinds lists the kinds of failure in display order.
@@ -20,22 +20,22 @@ var FailureKinds = []string{"partner", "unknown_sender", "rejection", "unsent_ac
 
 // Failure is something that is not working, with its cause and remedy.
 type Failure struct {
-	Kind      string     `json:"kind"`
-	Partner   string     `json:"partner,omitempty"`
-	Name      string     `json:"name,omitempty"` // of the source or subscription, or the type of the acknowledgement
+	Kind      string     `json:"kind" enum:"$failures"`
+	Partner   string     `json:"partner,omitempty"` // For an unknown sender, the partner with a similar ID
+	Name      string     `json:"name,omitempty"`    // The source, subscription or type of acknowledgement
 	MessageID string     `json:"message_id,omitempty"`
 	Transport string     `json:"transport,omitempty"`
 	Remote    string     `json:"remote,omitempty"`
 	At        time.Time  `json:"at,omitzero"`
-	Count     int64      `json:"count,omitempty"` // of requests or attempts
+	Count     int64      `json:"count,omitempty"` // The number of requests or attempts
 	Diagnosis *Diagnosis `json:"diagnosis"`
 	Page      string     `json:"console_path,omitempty"`
 
 	Sendable bool `json:"-"` // the partner has a channel for its unsent acknowledgements
 }
 
-// FailureList holds up to MaxFailures of each kind.
+// FailureList holds up to 100 failures of each kind.
 type FailureList struct {
 	Items  []Failure      `json:"items"`
-	Counts map[string]int `json:"counts"` // by kind; includes failures that were found but are not listed
+	Counts map[string]int `json:"counts"` // The number of failures of each kind
 }

@@ -18,7 +18,7 @@ func (d JournalEntry) TookMS() float64 { return float64(d.Took/100) / 10 }
 // Told returns the part of the receipt that concerns this interchange.
 func (a *StoredAcknowledgement) Told() (told gateway.InterchangeReceipt) {
 	if a != nil {
-		_ = json.Unmarshal(a.Answer, &told) // that of a transport id is a list, and its receipt says the same
+		_ = json.Unmarshal(a.Answer, &told) // fails for a transport key, whose part is a list
 	}
 	return told
 }
@@ -28,97 +28,106 @@ func (d JournalEntry) AwaitsAcknowledgement() bool {
 	return d.States.Functional == "not_sent" && d.States.Processing != "superseded"
 }
 
-// MessageDetail is a key with all that is known under it.
+// MessageDetail is everything that is stored under one deduplication key.
 type MessageDetail struct {
-	Partner            string         `json:"partner"`
-	MessageID          string         `json:"message_id"`
-	Kind               string         `json:"kind"` // transport, interchange
-	Epoch              int32          `json:"epoch"`
-	FirstAt            time.Time      `json:"first_at"`
-	LastAt             time.Time      `json:"last_at"` // to the day
-	PurgeOn            string         `json:"purge_on"`
-	KeptBy             []string       `json:"kept_by"`           // what forbids purging it
-	Carried            []MessageRef   `json:"carried,omitempty"` // transport keys: the interchanges under it
+	Partner   string    `json:"partner"`
+	MessageID string    `json:"message_id"`
+	Kind      string    `json:"kind" enum:"transport,interchange"`
+	Epoch     int32     `json:"epoch"` // How many times the reference has been reused
+	FirstAt   time.Time `json:"first_at"`
+	LastAt    time.Time `json:"last_at"` // Accurate to the day
+	PurgeOn   string    `json:"purge_on" format:"date"`
+	// The reasons why the message cannot be purged
+	KeptBy             []string       `json:"kept_by" enum:"open_drift,held_message,pending,dead"`
+	Carried            []MessageRef   `json:"carried,omitempty"` // For a transport key, its interchanges
 	Variants           []Variant      `json:"variants"`
-	Receptions         []JournalEntry `json:"receptions"` // the latest first
+	Receptions         []JournalEntry `json:"receptions"` // The deliveries, newest first
 	ReceptionsOmitted  bool           `json:"receptions_omitted,omitempty"`
 	Alerts             []AlertItem    `json:"alerts"`
 	Documents          []DocumentItem `json:"documents"`
-	DocumentsContinued string         `json:"documents_continued,omitempty"` // where the rest is
+	DocumentsContinued string         `json:"documents_continued,omitempty"` // URL of the remaining documents
 
-	Sent    []SentAcknowledgement `json:"sent_acknowledgements,omitempty"` // by another way than the response, the latest first
-	Answers []SentAcknowledgement `json:"answers,omitempty"`               // those of ours that it says something of
+	// The functional acknowledgements for this message that are delivered separately from the response
+	Sent []SentAcknowledgement `json:"sent_acknowledgements,omitempty"`
+	// If this interchange is a partner's response, the acknowledgements that it refers to
+	Answers []SentAcknowledgement `json:"answers,omitempty"`
 }
 
-// MessageRef names another message.
+// MessageRef identifies another message.
 type MessageRef struct {
 	Partner   string `json:"partner"`
 	MessageID string `json:"message_id"`
-	SHA256    string `json:"payload_sha256,omitempty"`
+	SHA256    string `json:"payload_sha256,omitempty" format:"sha256"`
 	Self      string `json:"message"`
 }
 
-// Variant is one digest seen under a key.
+// Variant is one of the distinct payloads received under a deduplication key.
 type Variant struct {
 	Told gateway.Answer `json:"-"`
 
-	SHA256          string                 `json:"payload_sha256,omitempty"` // absent: imported without one
-	Content         string                 `json:"content_sha256,omitempty"`
-	State           string                 `json:"state"`
-	Current         bool                   `json:"current"`
-	Epoch           int32                  `json:"epoch"`
-	Answer          string                 `json:"answer"` // outcome that the partner was told
-	Delivery        uuid.UUID              `json:"delivery_id"`
-	Bytes           int64                  `json:"bytes"`
-	Raw             string                 `json:"raw,omitempty"` // where the payload is read; absent where none was stored
-	Alert           *uuid.UUID             `json:"alert_id,omitempty"`
-	Messages        []MessageFate          `json:"messages"`
-	MessagesOmitted int                    `json:"messages_omitted,omitempty"`
+	// Absent if the key was imported without a digest
+	SHA256          string        `json:"payload_sha256,omitempty" format:"sha256"`
+	Content         string        `json:"content_sha256,omitempty" format:"sha256"`
+	State           string        `json:"state" enum:"received,accepted,partly,rejected,dead,quarantined,refused,superseded,imported"`
+	Current         bool          `json:"current"`
+	Epoch           int32         `json:"epoch"`
+	Answer          string        `json:"answer"` // The outcome reported to the partner
+	Delivery        uuid.UUID     `json:"delivery_id"`
+	Bytes           int64         `json:"bytes"`
+	Raw             string        `json:"raw,omitempty"` // URL of the payload
+	Alert           *uuid.UUID    `json:"alert_id,omitempty"`
+	Messages        []MessageFate `json:"messages"`
+	MessagesOmitted int           `json:"messages_omitted,omitempty"`
+	// The background job that processes the pending messages
 	Pending         *PendingWork           `json:"pending,omitempty"`
-	Acknowledgement *StoredAcknowledgement `json:"acknowledgement,omitempty"` // absent where it is no longer kept
+	Acknowledgement *StoredAcknowledgement `json:"acknowledgement,omitempty"` // Absent if it has been purged
 
-	States MessageStates `json:"-"` // of an interchange, but for its acknowledgement
+	States MessageStates `json:"-"` // validation and processing of an interchange
 }
 
-// MessageFate is where one message of an interchange stands.
+// MessageFate is the state of one message in an interchange.
 type MessageFate struct {
-	SHA256   string `json:"message_sha256"`
-	State    string `json:"state"`
+	SHA256   string `json:"message_sha256" format:"sha256"`
+	State    string `json:"state" enum:"posted,absorbed,held,refused,dead,pending,discarded,undecided"`
 	Attempts uint8  `json:"attempts,omitempty"`
 }
 
-// StoredAcknowledgement is what was answered, as it was stored.
+// StoredAcknowledgement is the stored response to a delivery.
 type StoredAcknowledgement struct {
-	Status      int16           `json:"status,omitempty"`
-	ContentType string          `json:"content_type,omitempty"`
-	Receipt     string          `json:"receipt,omitempty"` // the bytes as sent
-	Answer      json.RawMessage `json:"answer,omitempty"`  // an interchange's part of the receipt
-	Functional  string          `json:"functional,omitempty"`
+	Status      int16  `json:"status,omitempty"`
+	ContentType string `json:"content_type,omitempty"`
+	Receipt     string `json:"receipt,omitempty"` // The receipt as sent
+	// The part of the receipt that applies to this interchange
+	Answer     json.RawMessage `json:"answer,omitempty" type:"object,array"`
+	Functional string          `json:"functional,omitempty"`
 }
 
-// JournalEntryDetail is a line of the journal with what it was answered.
+// JournalEntryDetail is a journal entry with the response that the partner received.
 type JournalEntryDetail struct {
-	Delivery JournalEntry           `json:"delivery"`
-	Answer   *StoredAcknowledgement `json:"acknowledgement,omitempty"` // findings quote the payload: for who may see that
+	Delivery JournalEntry `json:"delivery"`
+	// The acknowledgement, in the same format as in a payload variant. Present only if the acknowledgement is still
+	// stored and the user has permission to view payloads
+	Answer *StoredAcknowledgement `json:"acknowledgement,omitempty"`
 }
 
-// MessageEvents are the events and notices about a key, the earliest first.
+// MessageEvents lists the events and notices about a message, oldest first.
 type MessageEvents struct {
 	Items   []MessageEvent `json:"items"`
-	Omitted bool           `json:"omitted,omitempty"` // there are later ones
+	Omitted bool           `json:"omitted,omitempty"` // Whether later events were omitted
 }
 
+// MessageEvent identifies an event or notice about a message.
 type MessageEvent struct {
 	ID   uuid.UUID `json:"event_id"`
 	Type string    `json:"type"`
 	At   time.Time `json:"at"`
 }
 
-// MaxFollowed bounds the alerts, transport ids and acknowledgements of a key that are each read
-// by statements of their own: the latest.
+// MaxFollowed limits how many of a message's latest alerts, transport IDs and acknowledgements are each read with a
+// query of their own.
 const MaxFollowed = 10
 
-// AuditSubjects are the names under which the audit log speaks of a key.
+// AuditSubjects returns the subjects under which the audit log records actions on the message.
 func (m *MessageDetail) AuditSubjects() []string {
 	subjects := []string{m.MessageID}
 	for _, a := range m.Alerts[:min(len(m.Alerts), MaxFollowed)] {
@@ -127,29 +136,32 @@ func (m *MessageDetail) AuditSubjects() []string {
 	return subjects
 }
 
-// MessageStates say where a content stands now, whatever was answered when it came. They are
-// apart since each can go wrong alone: what is valid may be dead, what is processed unacknowledged.
+// MessageStates are the current states of delivered content, which can differ from the outcome reported on arrival.
+// Validation, processing and acknowledgement can each fail independently.
 type MessageStates struct {
-	Validation      string `json:"validation"`
-	Processing      string `json:"processing"`
-	Acknowledgement string `json:"acknowledgement"` // "delivered" means only that none is queued or failed
-	Receipt         string `json:"receipt,omitempty"`
-	Functional      string `json:"functional_acknowledgement,omitempty"`
+	Validation string `json:"validation" enum:"valid,partly,invalid,undecided,unverified"`
+	Processing string `json:"processing" enum:"processed,partly,pending,held,decided,dead,superseded,none"`
+	// `delivered` means only that no acknowledgement is queued or has failed
+	Acknowledgement string `json:"acknowledgement" enum:"delivered,pending,failed"`
+	Receipt         string `json:"receipt,omitempty" enum:"returned,delivered,pending,failed,unknown,none"`
+	Functional      string `json:"functional_acknowledgement,omitempty" enum:"returned,delivered,pending,failed,not_sent,unknown,none"`
 }
 
-// CurrentState is what a line of the journal does not know itself.
+// CurrentState is the part of a journal entry that can change after the delivery.
 type CurrentState struct {
-	States         MessageStates `json:"states,omitzero"`
-	Numbers        []string      `json:"document_numbers,omitempty"` // of documents under its key
-	NumbersOmitted bool          `json:"document_numbers_omitted,omitempty"`
+	// The current validation, processing and acknowledgement states of the delivered content
+	States MessageStates `json:"states,omitzero"`
+	// The numbers of up to three documents received under the same key
+	Numbers        []string `json:"document_numbers,omitempty"`
+	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"`
 
 	Diagnosed *Diagnosis `json:"diagnosis,omitempty"`
 
-	Key            string `json:"-"` // "" where it took none, or that is purged
+	Key            string `json:"-"` // the deduplication key; "" if there is none or it was purged
 	FunctionalType string `json:"-"` // 997, CONTRL and so on; "" if there is none
 }
 
-// Content names what a line is about.
+// Content returns the deduplication key and digest of the entry's payload.
 func (d JournalEntry) Content() (a dedup.Asked) {
 	copy(a.SHA256[:], d.Delivery.SHA256)
 	a.Ref = dedup.Ref{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID, dedup.DigestKey(a.SHA256))}
@@ -160,43 +172,44 @@ func (d JournalEntry) Content() (a dedup.Asked) {
 type MessageStatus struct {
 	Receipt    StatusItem   `json:"receipt"`
 	Functional StatusItem   `json:"functional_acknowledgement"`
-	ERP        []StatusItem `json:"erp"`                 // one item per destination, or one that says why there is none
-	Diagnosis  *Diagnosis   `json:"diagnosis,omitempty"` // why the message is rejected or dead
+	ERP        []StatusItem `json:"erp"`                 // One item per destination, or one that says why there is none
+	Diagnosis  *Diagnosis   `json:"diagnosis,omitempty"` // Why the message is rejected or dead
 }
 
 // StatusItem is the state of one delivery.
 type StatusItem struct {
-	State       string     `json:"state"`
+	State       string     `json:"state" enum:"returned,delivered,pending,retrying,paused,failed,not_sent,unknown,none"`
 	Type        string     `json:"type,omitempty"`    // MDN, 997, CONTRL and so on
-	Channel     string     `json:"channel,omitempty"` // the transport, or the name of the destination
+	Channel     string     `json:"channel,omitempty"` // The transport or the name of the destination
 	Explanation string     `json:"explanation,omitempty" amounts:"keep"`
 	Failure     string     `json:"failure,omitempty" amounts:"omit"`
 	Remedy      string     `json:"remedy,omitempty" amounts:"keep"`
 	At          *time.Time `json:"delivered_at,omitempty"`
 
-	// Set if POST /acknowledgements/send can send the functional acknowledgement now.
-	MessageID string `json:"message_id,omitempty"`
-	SHA256    string `json:"payload_sha256,omitempty"`
+	MessageID string `json:"message_id,omitempty"` // Present if the acknowledgement can be sent now
+	SHA256    string `json:"payload_sha256,omitempty" format:"sha256"`
 
 	Subscription bool `json:"-"` // Channel names a subscription
 }
 
-// JournalEntry is a line of the journal: an interchange of a delivery.
+// JournalEntry records one interchange of a delivery.
 type JournalEntry struct {
 	*journal.Delivery
-	SHA256 string `json:"payload_sha256,omitempty"`
-	Self   string `json:"message,omitempty"` // where to read more; "" of what failed verification
+	SHA256 string `json:"payload_sha256,omitempty" format:"sha256"`
+	Self   string `json:"message,omitempty"` // URL of the message; absent if verification failed
 
-	NextTry *time.Time `json:"next_try,omitempty"` // of what is pending still
+	NextTry *time.Time `json:"next_try,omitempty"` // The time of the next attempt, if processing is pending
 	CurrentState
 }
 
-// PendingWork is the work that pending messages of a payload wait for.
+// PendingWork is the background job that processes the pending messages of a payload.
 type PendingWork struct {
-	Since    time.Time `json:"since"`
-	NextTry  time.Time `json:"next_try"`
-	Running  bool      `json:"running"` // a worker has it; the next try is the end of its lease
-	Failures int       `json:"failures"`
-	Passing  int       `json:"passing"`           // runs in a row that failed on what passes
-	Failure  string    `json:"failure,omitempty"` // the last one
+	Since   time.Time `json:"since"`
+	NextTry time.Time `json:"next_try"`
+	// Whether a worker is running the job. If true, next_try is the time when the worker's lease expires
+	Running  bool `json:"running"`
+	Failures int  `json:"failures"`
+	// The number of consecutive transient failures. These do not count as attempts
+	Passing int    `json:"passing"`
+	Failure string `json:"failure,omitempty"` // The latest error
 }

@@ -8,34 +8,36 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// OutboundTask is something an event causes outside the database.
+// OutboundTask is one unit of outbound delivery, such as sending an acknowledgement or exporting a file.
 type OutboundTask struct {
 	*outbox.Effect
-	State string     `json:"state"`
-	Next  *time.Time `json:"next_try,omitempty"` // of one that is still tried
+	State string     `json:"state" enum:"pending,started,done,given_up,unknown"`
+	Next  *time.Time `json:"next_try,omitempty"` // The time of the next attempt, if any
 }
 
 // TaskResolution resolves an outbound task that failed or has an unknown result.
 type TaskResolution struct {
 	Partner string    `json:"partner"`
 	Event   uuid.UUID `json:"event_id"`
-	Target  string    `json:"target,omitempty"`
-	As      string    `json:"as"`
-	Note    string    `json:"note"`
+	// The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only
+	// one destination. Acknowledgements and MDNs can be resent in any state
+	Target string `json:"target,omitempty"`
+	As     string `json:"as" enum:"done,repeat"`
+	Note   string `json:"note" minLength:"1"` // How the result of the delivery was verified
 }
 
-// OutboundDelivery is whether anything may leave, and what would.
+// OutboundDelivery is the state of outbound delivery and its backlog.
 type OutboundDelivery struct {
 	outbox.Hold
-	Waiting []outbox.Waiting `json:"waiting"`
+	Waiting []outbox.Waiting `json:"waiting"` // The backlog
 }
 
 // OutboundPause pauses outbound delivery.
 type OutboundPause struct {
-	Reason string `json:"reason"`
+	Reason string `json:"reason" minLength:"1"` // The reason for the hold, which is shown to operators
 }
 
 // OutboundResumption resumes outbound delivery.
 type OutboundResumption struct {
-	Note string `json:"note"`
+	Note string `json:"note" minLength:"1"` // An explanation of why it is safe to resume outbound delivery
 }

@@ -6,25 +6,29 @@ import (
 
 // Outline is part of a payload, split into segments. Offsets are in bytes from the start of the payload.
 type Outline struct {
-	Bytes           int64             `json:"bytes"`  // size of the whole payload
-	Parsed          bool              `json:"parsed"` // false if the payload is too large to parse and is shown as text
-	Segments        []OutlineSegment  `json:"segments"`
-	Next            int64             `json:"next_offset,omitempty"`
-	Findings        []gateway.Finding `json:"findings,omitempty"` // for the whole payload
+	Bytes int64 `json:"bytes"` // The size of the whole payload in bytes
+	// false if the payload is too large to parse and is shown as text
+	Parsed   bool             `json:"parsed"`
+	Segments []OutlineSegment `json:"segments"`
+	// The byte offset of the next page of segments; absent at the end of the payload
+	Next int64 `json:"next_offset,omitempty"`
+	// Findings for the whole payload, in the same format as the findings in a receipt
+	Findings        []gateway.Finding `json:"findings,omitempty" type:"object"`
 	FindingsOmitted int               `json:"findings_omitted,omitempty"`
 }
 
 // OutlineSegment is a segment, or text between segments.
 type OutlineSegment struct {
-	Offset   int64             `json:"offset"`
-	Length   int64             `json:"length"`           // including trailing line ends
-	Number   int               `json:"number,omitempty"` // position in its message
-	Depth    int               `json:"depth"`            // nesting depth; 0 for the envelope
-	Tag      string            `json:"tag,omitempty"`
-	Name     string            `json:"name,omitempty"`
+	Offset int64  `json:"offset"`
+	Length int64  `json:"length"`           // The length in bytes, including trailing line breaks
+	Number int    `json:"number,omitempty"` // The position of the segment in its message
+	Depth  int    `json:"depth"`            // Nesting depth; 0 for the envelope
+	Tag    string `json:"tag,omitempty"`    // The segment tag; absent for text outside a segment
+	Name   string `json:"name,omitempty"`
+	// The raw text, split into fragments. A fragment is marked if a finding refers to it
 	Text     []OutlineText     `json:"text"`
 	Values   []OutlineValue    `json:"values,omitempty"`
-	Findings []gateway.Finding `json:"findings,omitempty"`
+	Findings []gateway.Finding `json:"findings,omitempty" type:"object"`
 }
 
 // OutlineText is raw text, with control characters replaced by their Unicode symbols.

@@ -6,8 +6,8 @@ const (
 	MaxLimit     = 500
 )
 
-// Page is a list and where it goes on.
+// Page is one page of a list.
 type Page[T any] struct {
 	Items []T    `json:"items"`
-	Next  string `json:"next,omitempty"` // cursor of the following page; absent on the last
+	Next  string `json:"next,omitempty"` // The cursor of the next page; absent on the last page
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Path is the path of these parts, each escaped: of a page, or of a route below Prefix.
+// Path joins the escaped parts to the path of a console page, or of a route below Prefix.
 func Path(parts ...any) string {
 	var b strings.Builder
 	for _, p := range parts {
@@ -16,10 +16,10 @@ func Path(parts ...any) string {
 	return b.String()
 }
 
-// WithQuery sets parameters of an address, names and values in turn; an empty value takes one away.
+// WithQuery sets query parameters of a URL, given as names and values in turn. An empty value removes the parameter.
 func WithQuery(address string, pairs ...any) string {
 	path, raw, _ := strings.Cut(address, "?")
-	query, _ := url.ParseQuery(raw) // what cannot be read is left out
+	query, _ := url.ParseQuery(raw) // invalid parameters are dropped
 	for pair := range slices.Chunk(pairs, 2) {
 		query.Set(fmt.Sprint(pair[0]), fmt.Sprint(pair[1]))
 	}

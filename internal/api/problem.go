@@ -4,7 +4,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 )
 
-// About names the fields or parameters that are at fault.
+// About records the form fields or parameters that caused the problem.
 func (p *Problem) About(fields ...string) *Problem {
 	p.Fields = fields
 	return p
@@ -13,25 +13,25 @@ func (p *Problem) About(fields ...string) *Problem {
 // ProblemBase is the prefix of every problem type. docs/reference/api.md lists the types.
 const ProblemBase = "https://edigw.dev/problems/"
 
-// Problem is an error as it is told (RFC 9457).
+// Problem is an error response (RFC 9457).
 type Problem struct {
-	Type      string  `json:"type"`
-	Title     string  `json:"title"`
-	Status    int     `json:"status"`
-	Detail    string  `json:"detail,omitempty"`
-	Faults    []Fault `json:"errors,omitempty"`
-	RowsDone  *int64  `json:"rows_done,omitempty"`  // of an import
-	RequestID string  `json:"request_id,omitempty"` // of the log line, where the fault is ours
+	Type   string  `json:"type"`
+	Title  string  `json:"title"`
+	Status int     `json:"status"`
+	Detail string  `json:"detail,omitempty"`
+	Faults []Fault `json:"errors,omitempty"`
+	// The number of rows already processed; present in not-the-next-row errors
+	RowsDone  *int64 `json:"rows_done,omitempty"`
+	RequestID string `json:"request_id,omitempty" format:"uuid"` // Identifies an internal error in the log
 
 	RetryAfter string   `json:"-"` // in seconds
-	Fields     []string `json:"-"` // at fault, beside those of Faults: the console marks them
+	Fields     []string `json:"-"` // form fields to mark, besides those of Faults
 
-	Shown bool          `json:"-"` // a token was, of whatever kind
+	Shown bool          `json:"-"` // the request had a bearer token
 	Needs accounts.Role `json:"-"` // the role that would be enough
 }
 
-// Challenge is WWW-Authenticate (RFC 6750 §3). Whoever showed no token is not told
-// that it was wrong.
+// Challenge returns the WWW-Authenticate header (RFC 6750 §3). It has no error code if the request had no token.
 func (p *Problem) Challenge(code string) string {
 	if !p.Shown {
 		return `Bearer realm="edigw"`
@@ -39,7 +39,7 @@ func (p *Problem) Challenge(code string) string {
 	return `Bearer realm="edigw", error="` + code + `"`
 }
 
-// Fault is one thing wrong in a partner's YAML.
+// Fault is one error in a request body or configuration.
 type Fault struct {
 	Line   int    `json:"line,omitempty"`
 	Column int    `json:"column,omitempty"`

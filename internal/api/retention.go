@@ -7,64 +7,69 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// LegalHoldRequest names a message and says why something is done about it.
+// LegalHoldRequest places or releases the legal hold on a message.
 type LegalHoldRequest struct {
-	Partner   string `json:"partner"`
-	MessageID string `json:"message_id"`
-	Reason    string `json:"reason"`
+	Partner   string `json:"partner" minLength:"1" maxLength:"200"`
+	MessageID string `json:"message_id" minLength:"1" maxLength:"200"`
+	// The reason for placing or releasing the hold, which is shown to operators and stored in the audit log
+	Reason string `json:"reason" minLength:"1" maxLength:"500"`
 }
 
-// PartnerRetention is how long what is kept of a partner is kept.
+// PartnerRetention holds a partner's retention periods.
 type PartnerRetention struct {
 	Partner string                 `json:"partner"`
-	Class   string                 `json:"class,omitempty"` // that it names
-	Set     partners.RetentionSpec `json:"set"`             // as the configuration says
-	InForce partners.RetentionSpec `json:"in_force"`        // by which is purged: a shorter window has its grace
-	From    string                 `json:"from,omitempty"`  // when all that is set is in force
-	Origin  map[string]string      `json:"origin"`          // of each window: default, organisation, partner, or class and its name
-	Grace   string                 `json:"grace,omitempty"` // how long a window that is made shorter now goes on as it was
+	Class   string                 `json:"class,omitempty"` // The partner's retention class, if any
+	Set     partners.RetentionSpec `json:"set"`             // The configured periods
+	InForce partners.RetentionSpec `json:"in_force"`        // The periods in effect, given the grace period
+	// The time when the configured periods take full effect; absent if they are already in effect
+	From string `json:"from,omitempty" format:"date-time"`
+	// The source of each period: default, organisation, partner, or class and its name
+	Origin map[string]string `json:"origin" pattern:"^(default|organisation|partner|class [a-z0-9][a-z0-9._-]*)$"`
+	// How long the previous value would stay in effect if a retention period were shortened now
+	Grace string `json:"grace,omitempty"`
 }
 
-// RetentionPreview is what a purge would do as it is, and what under the windows asked for,
-// their grace left out.
+// RetentionPreview compares a purge under the current retention periods with one under new periods, ignoring the grace
+// period.
 type RetentionPreview struct {
 	Partner string                 `json:"partner"`
-	At      string                 `json:"at"`
+	At      string                 `json:"at" format:"date-time"`
 	Set     partners.RetentionSpec `json:"set"`
 	Now     []purge.Step           `json:"now"`
 	Then    []purge.Step           `json:"then"`
 }
 
-// PurgeStatus is how the purge stands, and what its last run did.
+// PurgeStatus is the state of the purge and its latest run.
 type PurgeStatus struct {
 	purge.State
-	Refuses bool          `json:"refuses"` // until a person has looked
-	Success *time.Time    `json:"last_success_at,omitempty"`
-	Last    *purge.Report `json:"last_run,omitempty"` // its steps are those of all partners together
+	// Whether the purge is blocked until an operator intervenes; see last_run or clock_jumped_from
+	Refuses bool          `json:"refuses"`
+	Success *time.Time    `json:"last_success_at,omitempty"` // The time when the latest complete purge run ended
+	Last    *purge.Report `json:"last_run,omitempty"`        // Its steps are totals over all partners
 }
 
 // PurgePause pauses the purge.
 type PurgePause struct {
-	Reason string `json:"reason"`
+	// The reason for the pause, which is shown to operators and stored in the audit log
+	Reason string `json:"reason" minLength:"1" maxLength:"500"`
 }
 
 // ClockConfirmation confirms the database clock after a time jump.
 type ClockConfirmation struct {
-	Note string `json:"note"`
+	Note string `json:"note" minLength:"1" maxLength:"500"` // How the clock was verified; stored in the audit log
 }
 
-// RetentionChanges is what a change of the configuration would purge of each partner whose
-// windows it alters.
+// RetentionChanges previews the purge for each partner whose retention periods a new configuration would change.
 type RetentionChanges struct {
 	At       time.Time         `json:"at"`
 	Partners []RetentionChange `json:"partners"`
 }
 
-// RetentionChange is that of one partner: what a purge would do as it is, and what under the
-// windows that it would have, their grace left out.
+// RetentionChange compares a purge under one partner's current retention periods with one under its new periods,
+// ignoring the grace period.
 type RetentionChange struct {
 	Partner string                 `json:"partner"`
-	Class   string                 `json:"class,omitempty"`
+	Class   string                 `json:"class,omitempty"` // The resulting retention class, if any
 	Fields  []partners.FieldChange `json:"fields"`
 	Set     partners.RetentionSpec `json:"set"`
 	Now     []purge.Step           `json:"now"`

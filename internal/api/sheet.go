@@ -69,16 +69,17 @@ type SheetKey struct {
 	PEM         string    `json:"pem"`
 }
 
-// Sheet is what a partner has to know to connect.
+// Sheet is the connection sheet: everything that a partner needs in order to connect.
 type Sheet struct {
-	Partner      string                `json:"partner"`
-	Name         string                `json:"name"`
-	State        string                `json:"state"`
-	Organisation SheetOrganisation     `json:"organisation"`
-	URL          string                `json:"url"`
+	Partner      string            `json:"partner"`
+	Name         string            `json:"name"`
+	State        string            `json:"state" enum:"active,paused"`
+	Organisation SheetOrganisation `json:"organisation"`
+	URL          string            `json:"url"`
+	// AS4 settings; absent if the partner does not use AS4
 	AS4          *SheetAS4             `json:"as4,omitempty"`
 	Server       *SheetServer          `json:"server_certificate,omitempty"`
-	Credentials  string                `json:"credentials"`
+	Credentials  string                `json:"credentials" enum:"any,token,certificate,both"`
 	Tokens       []SheetToken          `json:"tokens"`
 	Certificates []SheetCertificate    `json:"certificates"`
 	Ours         []SheetKey            `json:"our_certificates"`
@@ -87,35 +88,41 @@ type Sheet struct {
 	Types        []string              `json:"types"`
 	Told         SheetAcknowledgements `json:"acknowledgements"`
 	Limits       SheetLimits           `json:"limits"`
-	AS2          *SheetAS2             `json:"as2,omitempty"` // nil where the partner does not send over it
+	// AS2 settings; present only if both the partner and the organisation have an AS2 name
+	AS2 *SheetAS2 `json:"as2,omitempty"`
 }
 
+// SheetOrganisation is the receiving organisation.
 type SheetOrganisation struct {
 	ID          string                `json:"id"`
 	Name        string                `json:"name"`
 	Identifiers []partners.Identifier `json:"identifiers"`
 }
 
+// SheetServer is the TLS certificate of the ingress.
 type SheetServer struct {
 	Subject     string    `json:"subject"`
 	Fingerprint string    `json:"sha256_fingerprint"`
 	Until       time.Time `json:"valid_until"`
 }
 
+// SheetToken is a valid token of the partner, without its secret.
 type SheetToken struct {
 	Label   string     `json:"label"`
 	Expires *time.Time `json:"expires_at,omitempty"`
 }
 
+// SheetCertificate is a current or future certificate of the partner.
 type SheetCertificate struct {
 	Label       string    `json:"label"`
 	Purposes    []string  `json:"purposes"`
 	Fingerprint string    `json:"sha256_fingerprint"`
 	From        time.Time `json:"use_from"`
 	Until       time.Time `json:"use_until"`
-	Pin         string    `json:"pin"`
+	Pin         string    `json:"pin" enum:"certificate,key"`
 }
 
+// SheetAcknowledgements describes how the partner's messages are acknowledged.
 type SheetAcknowledgements struct {
 	By         string `json:"acknowledge_by"`
 	Functional string `json:"functional_acknowledgement"`
@@ -123,11 +130,10 @@ type SheetAcknowledgements struct {
 	Receipt    int    `json:"receipt_action"`
 	Acceptance string `json:"acceptance"`
 
-	// Refusing are the findings in documents that refuse a message, by their codes, beside
-	// those that always do.
-	Refusing []string `json:"refusing"`
+	Refusing []string `json:"refusing"` // The codes of the document findings that cause a message to be rejected
 }
 
+// SheetLimits holds the limits that apply to the partner.
 type SheetLimits struct {
 	Bytes     int64 `json:"max_body_bytes"`
 	RetryDays int   `json:"retry_window_days"`
@@ -139,20 +145,26 @@ type SheetLimits struct {
 // MDN.
 type SheetAS2 struct {
 	URL        string   `json:"url"`
-	From       []string `json:"as2_from"`
-	To         []string `json:"as2_to"`
-	Signature  string   `json:"signature"`
-	Encryption string   `json:"encryption"`
-	MDNHosts   []string `json:"mdn_hosts"`
+	From       []string `json:"as2_from"` // The partner's AS2 names
+	To         []string `json:"as2_to"`   // The organisation's AS2 names
+	Signature  string   `json:"signature" enum:"required,optional"`
+	Encryption string   `json:"encryption" enum:"required,optional,authenticated"`
+	MDNHosts   []string `json:"mdn_hosts"` // Hosts allowed as asynchronous MDN destinations
 
-	OldAlgorithms []string      `json:"old_algorithms"` // accepted legacy algorithms
-	RSABits       int           `json:"rsa_bits"`       // minimum size of an RSA signing key
-	Expired       bool          `json:"expired_certificates_accepted"`
-	MIC           string        `json:"mic"`            // whether the MIC uses the signature's algorithm or the requested one
-	CompressedMIC string        `json:"compressed_mic"` // one of partners.AS2CompressedMICs
-	MDNDigest     string        `json:"mdn_digest"`     // digest algorithm of the MDN signature
-	PSS           bool          `json:"rsa_pss"`        // the gateway's RSA keys sign with RSASSA-PSS
-	Sends         *SheetAS2Send `json:"we_send,omitempty"`
+	OldAlgorithms []string `json:"old_algorithms"` // Accepted legacy algorithms
+	RSABits       int      `json:"rsa_bits"`       // The minimum size of an RSA signing key, in bits
+	// Whether signatures made with an expired partner certificate are accepted
+	Expired bool `json:"expired_certificates_accepted"`
+	// Whether the MIC of a signed message uses the signature's algorithm or the algorithm requested by the partner
+	MIC string `json:"mic" enum:"signature,requested"`
+	// The data over which the MIC of a compressed, unsigned message is computed
+	CompressedMIC string `json:"compressed_mic" enum:"entity,body,compressed"`
+	// Digest algorithm of MDN signatures
+	MDNDigest string `json:"mdn_digest" enum:"requested,sha256,sha384,sha512,sha1"`
+	// Whether the gateway uses RSASSA-PSS when it signs MDNs and messages with an RSA key
+	PSS bool `json:"rsa_pss"`
+	// Outbound settings; absent if the gateway does not send to the partner
+	Sends *SheetAS2Send `json:"we_send,omitempty"`
 }
 
 // SheetAS2Send describes outbound AS2 to the partner.
@@ -164,28 +176,32 @@ type SheetAS2Send struct {
 	Encryption    string `json:"encryption"`
 	KeyEncryption string `json:"key_encryption"`
 	Compression   bool   `json:"compression"`
-	MDN           string `json:"mdn"`
-	MDNTo         string `json:"mdn_to,omitempty"` // empty for a synchronous MDN
+	MDN           string `json:"mdn"` // The kind of MDN that the gateway requests (the as2.send.mdn setting)
+	// The URL to which asynchronous MDNs are sent; absent if MDNs are synchronous
+	MDNTo string `json:"mdn_to,omitempty"`
 }
 
 // SheetAS4 holds the AS4 settings for the partner's inbound messages.
 type SheetAS4 struct {
 	URL           string                `json:"url"`
-	Profile       string                `json:"profile"`
+	Profile       string                `json:"profile" enum:"edelivery-1.15,edelivery-2.0,peppol"`
 	From          partners.AS4Party     `json:"from"`
 	To            partners.AS4Party     `json:"to"`
 	Agreement     string                `json:"agreement,omitempty"`
 	AgreementType string                `json:"agreement_type,omitempty"`
 	Services      []partners.AS4Service `json:"services"`
 	Signatures    []string              `json:"signatures"`
-	RSABits       int                   `json:"rsa_bits"`  // minimum size of an RSA signing key
-	Encrypted     bool                  `json:"encrypted"` // encryption is required
+	RSABits       int                   `json:"rsa_bits"`  // The minimum size of an RSA signing key, in bits
+	Encrypted     bool                  `json:"encrypted"` // Whether payload parts must be encrypted
 	MPC           string                `json:"mpc"`
-	SHA1          bool                  `json:"sha1"` // SHA-1 is accepted
-	CBC           bool                  `json:"cbc"`  // AES-CBC is accepted
-	Errors        string                `json:"errors"`
-	Token         string                `json:"token"` // how the gateway references its certificate; one of partners.AS4Tokens
-	Sends         *SheetAS4Send         `json:"we_send,omitempty"`
+	SHA1          bool                  `json:"sha1"` // Whether SHA-1 signatures are accepted
+	CBC           bool                  `json:"cbc"`  // Whether CBC encryption is accepted
+	// How errors are returned: as an error signal only, or with a SOAP Fault
+	Errors string `json:"errors" enum:"signal,fault"`
+	// How the gateway's signatures reference the signing certificate
+	Token string `json:"token" enum:"bst,pkipath,ski,issuer-serial"`
+	// Outbound settings; absent if the gateway does not send to the partner
+	Sends *SheetAS4Send `json:"we_send,omitempty"`
 }
 
 // SheetAS4Send describes outbound AS4 to the partner.

@@ -10,14 +10,17 @@ import (
 
 // SubscriptionSpec is the body that creates, updates or tests a subscription.
 type SubscriptionSpec struct {
-	outbox.Spec
+	outbox.Spec `required:"false"`
+	// Values of the secrets named `stored:NAME` in the settings, and of webhook headers (`header:` and the header name
+	// in lower case). They are stored encrypted and never returned. An omitted secret keeps its value, unless the
+	// address or TLS settings have changed.
 	SecretValues map[string]string `json:"secret_values,omitempty"`
 }
 
 // ConnectionTest is the result of testing a subscription or source.
 type ConnectionTest struct {
 	OK      bool   `json:"ok"`
-	Failure string `json:"failure,omitempty"`
+	Failure string `json:"failure,omitempty"` // The cause of the failure
 }
 
 // BackfillResult is the result of a backfill.
@@ -42,22 +45,23 @@ func (s Subscription) Sums() (sums struct{ Sent, SetAside, Failing int64 }) {
 	return sums
 }
 
-// Subscription is who is told of events, with how far each partner's have come.
+// Subscription is a subscription with its progress for each partner.
 type Subscription struct {
 	*outbox.Subscription
-	State   string           `json:"state"` // active, paused, held: nothing leaves at all; or failing: a process cannot open its target
+	// "held" means that all outbound delivery is paused, and "failing" that the destination is unusable
+	State   string           `json:"state" enum:"active,paused,held,failing"`
 	Streams []*outbox.Stream `json:"streams"`
 }
 
-// asked is what a person wants of a subscription.
+// SubscriptionRequest selects the partner or event that an action on a subscription applies to.
 type SubscriptionRequest struct {
-	Partner string    `json:"partner"`
-	Event   uuid.UUID `json:"event_id"`
-	Reason  string    `json:"reason"`
+	Partner string    `json:"partner" required:"false"`
+	Event   uuid.UUID `json:"event_id" required:"false"`
+	Reason  string    `json:"reason" required:"false"`
 }
 
-// ParkedEvent is an event that stands beside its stream.
+// ParkedEvent is an event that is parked, or queued to be resent.
 type ParkedEvent struct {
 	*outbox.Aside
-	State string `json:"state"`
+	State string `json:"state" enum:"to_be_sent,set_aside"`
 }

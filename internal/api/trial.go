@@ -7,54 +7,61 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// Trial is what would happen with a payload, or a certificate, of a partner.
+// Trial is a payload or certificate to test in a dry run.
 type Trial struct {
-	Payload     []byte `json:"payload,omitempty"`     // base64
-	MessageID   string `json:"message_id,omitempty"`  // Idempotency-Key, if it would be sent under one
-	Certificate string `json:"certificate,omitempty"` // PEM, or DER in base64
+	// The payload in base64
+	Payload     []byte `json:"payload,omitempty" pattern:"^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$"`
+	MessageID   string `json:"message_id,omitempty"`  // The Idempotency-Key value to use in the test
+	Certificate string `json:"certificate,omitempty"` // The certificate in PEM format or as base64-encoded DER
 }
 
-// TrialResult is the answer to a trial; nothing of it was done.
+// TrialResult is the result of a dry run.
 type TrialResult struct {
 	Partner     string            `json:"partner"`
-	State       string            `json:"state"`
+	State       string            `json:"state" enum:"active,paused"`
 	Certificate *TrialCertificate `json:"certificate,omitempty"`
 	Delivery    *TrialDelivery    `json:"delivery,omitempty"`
 }
 
+// TrialCertificate describes a tested certificate.
 type TrialCertificate struct {
-	Subject     string         `json:"subject"`
-	Fingerprint string         `json:"sha256_fingerprint"`
-	KeyPin      string         `json:"key_sha256"` // of its SubjectPublicKeyInfo, base64
-	From        time.Time      `json:"valid_from"`
-	Until       time.Time      `json:"valid_until"`
-	Purposes    []TrialPurpose `json:"purposes"`
+	Subject     string `json:"subject"`
+	Fingerprint string `json:"sha256_fingerprint"`
+	// The base64-encoded digest of the certificate's SubjectPublicKeyInfo
+	KeyPin   string         `json:"key_sha256"`
+	From     time.Time      `json:"valid_from"`
+	Until    time.Time      `json:"valid_until"`
+	Purposes []TrialPurpose `json:"purposes"`
 }
 
+// TrialPurpose reports whether a certificate would be accepted for one purpose.
 type TrialPurpose struct {
 	Purpose string `json:"purpose"`
 	Taken   bool   `json:"taken"`
-	Label   string `json:"label,omitempty"` // of the partner's certificate that it is
+	Label   string `json:"label,omitempty"` // Label of the matching partner certificate
 	Reason  string `json:"reason,omitempty"`
 	Detail  string `json:"detail,omitempty"`
 }
 
+// TrialDelivery is the outcome that a payload would have.
 type TrialDelivery struct {
-	Status  int             `json:"status"` // of plain HTTP
+	Status  int             `json:"status"` // The status code that would be returned over plain HTTP
 	Verdict gateway.Verdict `json:"verdict,omitempty"`
 	Outcome string          `json:"outcome"`
-	Rules   []string        `json:"rules,omitempty"`   // rows of the outcome table
-	Detail  string          `json:"detail,omitempty"`  // where it would be refused without a key
-	Receipt json.RawMessage `json:"receipt,omitempty"` // what the partner would be told; its ids are made up
-	AS2     *TriedAS2       `json:"as2,omitempty"`     // of a partner who has names there
+	Rules   []string        `json:"rules,omitempty"` // The rules applied; see docs/reference/outcomes.md
+	// The reason why the delivery would be rejected before deduplication
+	Detail string `json:"detail,omitempty"`
+	// The receipt that the partner would get, with placeholder IDs
+	Receipt json.RawMessage `json:"receipt,omitempty"`
+	AS2     *TriedAS2       `json:"as2,omitempty"` // The AS2 result, if the partner has AS2 names
 }
 
 // TriedAS2 is the result of an AS2 dry run.
 type TriedAS2 struct {
 	Steps       []string `json:"steps,omitempty"`       // descriptions of the steps and their results
-	Disposition string   `json:"disposition,omitempty"` // of the MDN
+	Disposition string   `json:"disposition,omitempty"` // MDN disposition
 	Signed      bool     `json:"mdn_signed"`
-	Errors      []string `json:"errors,omitempty"` // of the MDN
-	Sound       bool     `json:"sound"`            // the MDN is positive and its MIC matches
+	Errors      []string `json:"errors,omitempty"` // MDN error fields
+	Sound       bool     `json:"sound"`            // Whether the MDN is positive and its MIC matches
 	Failure     string   `json:"failure,omitempty"`
 }

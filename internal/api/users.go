@@ -30,45 +30,50 @@ func (t TokenItem) State() string {
 	return accounts.TokenValid
 }
 
-// TokenItem is what is told of an API token.
+// TokenItem describes an API token.
 type TokenItem struct {
-	ID       string        `json:"token_id"`
+	ID string `json:"token_id" format:"uuid"`
+	// The user who owns the token. A decision proposed with one token cannot be approved with another token of the
+	// same user
 	Person   string        `json:"person"`
-	Role     accounts.Role `json:"role"`
+	Role     accounts.Role `json:"role" enum:"$roles"`
 	Label    string        `json:"label"`
 	Created  time.Time     `json:"created_at"`
 	Expires  *time.Time    `json:"expires_at,omitempty"`
-	LastUsed *time.Time    `json:"last_used_at,omitempty"` // to the minute
+	LastUsed *time.Time    `json:"last_used_at,omitempty"` // Accurate to the minute
 	Revoked  *time.Time    `json:"revoked_at,omitempty"`
-	Token    string        `json:"token,omitempty"` // its text, where it was just made
+	// The secret token value, returned only when the token is created
+	Token string `json:"token,omitempty" pattern:"^edigw_t_"`
 }
 
 // NewToken creates an API token.
 type NewToken struct {
-	Person  string        `json:"person"`
-	Role    accounts.Role `json:"role"`
-	Label   string        `json:"label"`
+	Person  string        `json:"person" minLength:"1" maxLength:"100"`
+	Role    accounts.Role `json:"role" enum:"$roles"`
+	Label   string        `json:"label" minLength:"1" maxLength:"60"`
 	Expires *time.Time    `json:"expires_at,omitempty"`
 }
 
-// UserItem is a person who may act.
+// UserItem describes a user.
 type UserItem struct {
-	Person   string         `json:"person"`
-	Role     accounts.Role  `json:"role"`
-	Created  time.Time      `json:"created_at"`
-	Disabled *time.Time     `json:"disabled_at,omitempty"`
-	Tokens   int            `json:"tokens"` // that prove the person now
-	Payloads accounts.Right `json:"payloads"`
-	Password bool           `json:"has_password"`
+	Person   string        `json:"person"` // The user name (case-insensitive)
+	Role     accounts.Role `json:"role" enum:"$roles"`
+	Created  time.Time     `json:"created_at"`
+	Disabled *time.Time    `json:"disabled_at,omitempty"`
+	Tokens   int           `json:"tokens" minimum:"0"` // Number of valid tokens
+	// Whether the user may view payloads. With "by_role", access is allowed if the user is an operator or has a higher
+	// role
+	Payloads accounts.Right `json:"payloads" enum:"by_role,granted,withheld"`
+	Password bool           `json:"has_password"` // Whether the user can sign in to the console with a password
 
-	AmountsWithheld bool   `json:"amounts_withheld,omitempty"`
-	Issuer          string `json:"oidc_issuer,omitempty"`
-	Subject         string `json:"oidc_subject,omitempty"`
+	AmountsWithheld bool   `json:"amounts_withheld,omitempty"` // Present if amounts are withheld from the user
+	Issuer          string `json:"oidc_issuer,omitempty"`      // The issuer of the user's single sign-on identity
+	Subject         string `json:"oidc_subject,omitempty"`     // The subject of the user's single sign-on identity
 
 	SignsIn bool `json:"-"`
 }
 
-// UserLink lets a person choose a password for the console, once.
+// UserLink is a single-use link with which a user sets their console password.
 type UserLink struct {
 	Person  string    `json:"person"`
 	URL     string    `json:"url"`
@@ -77,21 +82,23 @@ type UserLink struct {
 
 // NewUser creates a user.
 type NewUser struct {
-	Person string        `json:"person"`
-	Role   accounts.Role `json:"role"`
+	Person string        `json:"person" minLength:"1" maxLength:"100"`
+	Role   accounts.Role `json:"role" enum:"$roles"`
 }
 
 // NewRole changes a user's role.
 type NewRole struct {
-	Role accounts.Role `json:"role"`
+	Role accounts.Role `json:"role" enum:"$roles"`
 }
 
 // NewPayloadRight changes a user's access to payloads.
 type NewPayloadRight struct {
-	Payloads accounts.Right `json:"payloads"`
+	// Whether the user may view payloads. With "by_role", access is allowed if the user is an operator or has a higher
+	// role
+	Payloads accounts.Right `json:"payloads" enum:"by_role,granted,withheld"`
 }
 
 // NewAmountRight changes a user's access to amounts.
 type NewAmountRight struct {
-	Amounts accounts.Right `json:"amounts"`
+	Amounts accounts.Right `json:"amounts" enum:"granted,withheld"`
 }

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"mime"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,15 +18,7 @@ func (c *call) acceptable() error {
 	if len(fields) == 0 {
 		return nil
 	}
-	d, err := openAPIDocument()
-	if err != nil {
-		return err
-	}
-	op := d.operations[c.route.Method+" "+c.route.Path]
-	if op == nil {
-		return nil
-	}
-	gives := op.gives()
+	gives := slices.Sorted(slices.Values(c.route.response.mediaTypes))
 	for _, t := range gives {
 		t, _, _ = strings.Cut(t, ";") // whatever its parameters
 		if accepts(strings.Join(fields, ","), t) {

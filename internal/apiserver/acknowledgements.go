@@ -6,22 +6,39 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/status"
 	"github.com/edigw/edigw/outbox"
 )
 
+var acknowledgementRoutes = []Route{{
+	Method: http.MethodGet, Path: "/acknowledgements", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listAcknowledgements", do: (*call).listAcknowledgements, Query: acknowledgementFilters,
+	summary:  "List functional acknowledgements that are sent separately rather than in the response to a delivery",
+	response: ok[api.Page[api.SentAcknowledgement]]("A page, newest first"),
+}, {
+	Method: http.MethodPost, Path: "/acknowledgements/send", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "sendAcknowledgement", do: (*call).sendAcknowledgement,
+	summary: "Send a stored functional acknowledgement over the partner's current channel",
+	description: "For an acknowledgement that was stored while the partner had no channel. The stored bytes are " +
+		"queued once; a second request is refused with 409.",
+	request:  jsonBody[api.AcknowledgementRequest](`{"partner": "acme", "message_id": "unb:9520001000010:14:9520002000019:14:1"}`),
+	response: replies[api.QueuedAcknowledgement](http.StatusAccepted, "The acknowledgement is queued"),
+}}
+
 // acceptances are what a partner's answer says: edi.Acceptance.
 var acceptances = []string{"unknown", "received", "accepted", "accepted with errors", "partly accepted", "rejected"}
 
 var acknowledgementFilters = append([]Parameter{
-	{"partner", Text, nil},
-	{"message_id", Text, nil},
-	{"reference", Text, nil},
-	{"state", Text, []string{"undelivered"}},
-	{"acceptance", Text, acceptances},
-	{"answer_message_id", Text, nil},
+	partnerFilter,
+	messageIDFilter,
+	{"reference", Text, nil, "Filter by the control reference of the outgoing interchange"},
+	{"state", Text, []string{"undelivered"}, "Return only acknowledgements whose delivery has not been confirmed"},
+	{"acceptance", Text, acceptances, "Filter by the overall result of the partner's responses to the acknowledgement"},
+	{"answer_message_id", Text, nil, "Filter by the key of the interchange in which the partner responded to the " +
+		"acknowledgement"},
 }, paging...)
 
 // listAcknowledgements gives them, the latest first.

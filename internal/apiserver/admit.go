@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -30,7 +29,7 @@ func (c *call) admit() error {
 			return err
 		}
 	}
-	if c.who.Payloads == accounts.Withheld && slices.Contains(ofDocuments, rt.Path) {
+	if c.who.Payloads == accounts.Withheld && rt.exposes == wholeDocuments {
 		if !c.who.SeesAmounts() {
 			return amountsWithheld()
 		}
@@ -44,25 +43,10 @@ func (c *call) admit() error {
 	return err
 }
 
-// ofPayloads are the routes that give what stands in payloads: the right to see them decides
-// there, which is the role's unless it was granted or withheld.
-var ofPayloads = []string{
-	"/messages/{partner}/{message_id}/raw",
-	"/messages/{partner}/{message_id}/segments",
-	"/messages/{partner}/{message_id}/evidence",
-	"/deliveries/{partner}/{delivery_id}/raw",
-	"/sources/{source}/rejected/{record_id}/raw",
-}
-
-// ofDocuments are the routes by which programs take documents and events. The role is enough,
-// unless the right to see payloads is withheld. Pages may still ask them: they leave the values out.
-var ofDocuments = []string{"/documents/export", "/documents/{document_id}", "/documents/{document_id}/report",
-	"/documents/{document_id}/attachments/{attachment}", "/events", "/events/{partner}/{event_id}"}
-
 // allowed refuses who is known and may not.
 func (c *call) allowed() error {
 	rt := c.route
-	switch reads := slices.Contains(ofPayloads, rt.Path); {
+	switch reads := rt.exposes == wholePayloads; {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
 		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the %s role, but the token has the %s role", rt.Role, c.who.Role)}

@@ -7,19 +7,18 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// amountRule states what a route does for a user whose amounts are withheld. Every route has one in amountRules.
+// amountRule states what a route does for a user whose amounts are withheld. Routes that issue credentials,
+// change rights or direct documents elsewhere count as revealing, because the user could lift the restriction with them.
 type amountRule int
 
 const (
-	// revealsAmounts refuses the request. It is the zero value, so a route without a rule is refused as well.
-	revealsAmounts amountRule = iota
+	// revealsAmounts refuses the request. A route without a rule is refused as well.
+	revealsAmounts amountRule = iota + 1
 	// redactsAmounts passes the response through withoutAmounts. A response that bypasses reply is refused.
 	redactsAmounts
 	// noAmounts leaves the response unchanged. It is for routes that return nothing taken from a payload.
 	noAmounts
 )
-
-func (rt *Route) amountRule() amountRule { return amountRules[rt.Method+" "+rt.Path] }
 
 func amountsWithheld() *api.Problem {
 	return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed",
@@ -36,8 +35,8 @@ func (c *call) run() error {
 	_, forPage := c.w.(*Recorder)
 	// The results of a search by amount reveal amounts, even if the results do not contain them.
 	byAmount := slices.ContainsFunc(c.route.Query, func(p Parameter) bool { return p.Kind == Decimal && c.text[p.Name] != "" })
-	switch rule := c.route.amountRule(); {
-	case rule == revealsAmounts, byAmount, !forPage && slices.Contains(ofDocuments, c.route.Path):
+	switch rule := c.route.amounts; {
+	case rule != noAmounts && rule != redactsAmounts, byAmount, !forPage && c.route.exposes == wholeDocuments:
 		return amountsWithheld()
 	case rule == noAmounts:
 		return c.route.do(c)

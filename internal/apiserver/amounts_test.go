@@ -3,7 +3,6 @@ package apiserver
 import (
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -12,27 +11,12 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-func TestEveryRouteDeclaresItsAmounts(t *testing.T) {
-	t.Parallel()
-	unused := maps.Clone(amountRules)
-	for _, rt := range Routes {
-		name := rt.Method + " " + rt.Path
-		if _, ok := unused[name]; !ok {
-			t.Errorf("add %q to amountRules", name)
-		}
-		delete(unused, name)
-	}
-	if len(unused) > 0 {
-		t.Errorf("amountRules lists routes that do not exist: %v", unused)
-	}
-}
-
 func TestARouteCannotBypassRedaction(t *testing.T) {
 	t.Parallel()
 	write := func(c *call) error { _, _ = c.w.Write([]byte("119.00")); return nil }
 	for name, rt := range map[string]Route{
 		"undeclared":          {Method: "GET", Path: "/new", do: write},
-		"writes its own body": {Method: "GET", Path: "/documents", do: write},
+		"writes its own body": {Method: "GET", Path: "/documents", amounts: redactsAmounts, do: write},
 	} {
 		w := httptest.NewRecorder()
 		err := (&call{route: &rt, w: w, who: accounts.Identity{Role: accounts.Admin, AmountsWithheld: true}}).run()

@@ -282,7 +282,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 		described = op.Responses["default"]
 	}
 	if described.Ref != "" {
-		b, err := json.Marshal(document.find(described.Ref))
+		b, err := json.Marshal(member(document.root, strings.Split(described.Ref, "/")[1:]...))
 		if err == nil {
 			err = json.Unmarshal(b, &described)
 		}

@@ -11,8 +11,20 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
+var auditRoutes = []Route{{
+	Method: http.MethodGet, Path: "/audit", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "listAudit", do: (*call).listAudit, Query: auditFilters,
+	summary:  "List audit entries, newest first",
+	response: ok[api.Page[api.AuditEntry]]("A page"),
+}}
+
 var auditFilters = append([]Parameter{
-	{"person", Text, nil}, {"action", Text, nil}, {"subject", Text, nil}, {"partner", Text, nil}, {"after", Time, nil}, {"before", Time, nil},
+	{"person", Text, nil, ""},
+	{"action", Text, nil, "Filter by action, such as drift.decided"},
+	{"subject", Text, nil, "Filter by the ID or name of the affected object"},
+	partnerFilter,
+	{"after", Time, nil, "Return only entries recorded at or after this time"},
+	{"before", Time, nil, "Return only entries recorded before this time"},
 }, paging...)
 
 // listAudit gives who did what to what, the latest first.

@@ -12,9 +12,27 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
+var baselineRoutes = []Route{{
+	Method: http.MethodGet, Path: "/partners/{partner}/habits", Role: accounts.Viewer, amounts: noAmounts,
+	id: "partnerHabits", do: (*call).partnerHabits,
+	summary:  "Get a partner's traffic baseline and recommended settings",
+	response: ok[habits.Report]("The traffic baseline and the amount of data used to calculate it"),
+}, {
+	Method: http.MethodGet, Path: "/gaps", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listGaps", do: (*call).listGaps, Query: gapFilters,
+	summary:  "List gaps in control references, newest first",
+	response: ok[api.Page[habits.Gap]]("A page"),
+}, {
+	Method: http.MethodPost, Path: "/gaps/{partner}/{gap_id}/dismiss", Role: accounts.Operator, amounts: noAmounts,
+	id: "dismissGap", do: (*call).dismissGap,
+	summary:  "Dismiss a gap",
+	request:  jsonBody[api.GapDismissal](`{"reason": "The partner used this reference for a test that was never sent"}`),
+	response: noContent("The gap is closed"),
+}}
+
 var gapFilters = append([]Parameter{
-	{"partner", Text, nil},
-	{"state", Text, []string{"open", "closed"}},
+	partnerFilter,
+	{"state", Text, []string{"open", "closed"}, ""},
 }, paging...)
 
 // partnerHabits says what a partner usually does, and what that speaks for.

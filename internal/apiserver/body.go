@@ -9,6 +9,7 @@ import (
 	"mime"
 	"net/http"
 	"os"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,11 +49,14 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 	return text, nil
 }
 
-// decode reads a JSON body, which must be as openapi.yaml describes it.
+// decode validates a JSON body and reads it into the type that the route declares.
 func (c *call) decode(into any) error { return c.decodeUpTo(MaxBody, into) }
 
 // decodeUpTo is decode with a limit of its own, in bytes.
 func (c *call) decodeUpTo(limit int64, into any) error {
+	if declared := c.route.request.body; reflect.TypeOf(into).Elem() != declared {
+		return fmt.Errorf("%s %s declares a body of type %v, but decodes into %T", c.route.Method, c.route.Path, declared, into)
+	}
 	text, err := c.body(limit, "application/json")
 	if err != nil {
 		return err
@@ -100,11 +104,11 @@ func (c *call) fits(text []byte) (value any, err error) {
 	if err != nil {
 		return nil, err
 	}
-	op := d.operations[c.route.Method+" "+c.route.Path]
-	if op == nil || op.RequestBody == nil {
-		return nil, fmt.Errorf("openapi.yaml describes no body for %s %s", c.route.Method, c.route.Path)
+	schema := d.requestSchema(c.route)
+	if schema == nil {
+		return nil, fmt.Errorf("openapi.json has no body for %s %s; regenerate it", c.route.Method, c.route.Path)
 	}
-	found, err := d.validate(op.RequestBody.Content["application/json"].Schema, value)
+	found, err := d.validate(schema, value)
 	if err != nil {
 		return nil, err
 	}

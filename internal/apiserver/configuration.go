@@ -9,15 +9,77 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners"
 )
 
+var configurationRoutes = []Route{{
+	Method: http.MethodPatch, Path: "/partners/{partner}", Role: accounts.Admin, amounts: noAmounts,
+	id: "patchPartner", do: (*call).patchPartner,
+	summary: "Change individual settings of a partner",
+	description: "Accepts a JSON merge patch (RFC 7396) of the partner's configuration. A null value resets a " +
+		"setting to its default. The If-Match header must contain the partner's ETag. Returns 428 if the header " +
+		"is missing, and 412 if the partner has changed since the ETag was retrieved.",
+	ifMatch:  precondition{etagFrom: "GET /partners/{partner}", required: true},
+	request:  mergePatchBody(`{"on_drift": "hold", "retention": {"payloads": "60d"}}`),
+	response: ok[api.ConfigurationChanges]("The changes"),
+}, {
+	Method: http.MethodGet, Path: "/partners/{partner}/revisions", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listPartnerRevisions", do: (*call).listPartnerRevisions, Query: paging,
+	summary:  "List a partner's configuration revisions, newest first",
+	response: ok[api.Page[partners.Revision]]("A page"),
+}, {
+	Method: http.MethodGet, Path: "/partners/{partner}/revisions/{revision}", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showPartnerRevision", do: (*call).showPartnerRevision,
+	summary:  "Get a partner's configuration at a given revision",
+	response: ok[api.ConfigurationRevision]("The configuration"),
+}, {
+	Method: http.MethodPost, Path: "/partners/{partner}/revisions/{revision}/restore", Role: accounts.Admin,
+	amounts: noAmounts,
+	id:      "restorePartner", do: (*call).restorePartner, Query: restoreChoices,
+	summary: "Restore an earlier revision as a new revision",
+	description: "By default, the current tokens and certificates are kept. The response lists the labels of any " +
+		"tokens and certificates that were not restored.",
+	ifMatch:  precondition{etagFrom: "GET /configuration"},
+	response: ok[api.ConfigurationChanges]("The changes"),
+}, {
+	Method: http.MethodGet, Path: "/organisations", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listOrganisations", do: (*call).listOrganisations, Query: paging,
+	summary:  "List receiving organisations, ordered by ID",
+	response: ok[api.Page[api.Organisation]]("A page"),
+}, {
+	Method: http.MethodGet, Path: "/organisations/{organisation}/revisions", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listOrganisationRevisions", do: (*call).listOrganisationRevisions, Query: paging,
+	summary:     "List an organisation's configuration revisions, newest first",
+	description: "Returns 404 if no revisions have been recorded for the organisation.",
+	response:    ok[api.Page[partners.Revision]]("A page"),
+}, {
+	Method: http.MethodGet, Path: "/configuration", Role: accounts.Admin, amounts: noAmounts,
+	id: "exportConfiguration", do: (*call).exportConfiguration, Query: configurationFilters,
+	summary: "Export partners and organisations as YAML",
+	description: "The export can be applied again without causing any changes. It includes the digests of tokens " +
+		"declared in YAML, but not tokens issued by the gateway.",
+	response: ok[string]("The YAML").as("application/yaml").withETag("The version of the whole configuration"),
+}, {
+	Method: http.MethodPost, Path: "/configuration/diff", Role: accounts.Admin, amounts: noAmounts,
+	id: "diffConfiguration", do: (*call).diffConfiguration,
+	summary:  "Preview the changes that a YAML configuration would make",
+	request:  yamlBody("kind: Organisation\nid: north\n"),
+	response: ok[api.ConfigurationChanges]("The changes that would be made").withETag("The configuration version used for the comparison"),
+}}
+
 // configurationFilters are those of GET /configuration.
-var configurationFilters = []Parameter{{"partner", Text, nil}, {"revision", Whole, nil}}
+var configurationFilters = []Parameter{
+	{"partner", Text, nil, "Export only this partner and its organisation"},
+	{"revision", Whole, nil, "The partner revision to export; use together with the partner parameter. The export " +
+		"contains the partner's current tokens and certificates. Applying the export restores the revision"},
+}
 
 // restoreChoices are those of POST …/restore.
-var restoreChoices = []Parameter{{"credentials", Text, []string{"true"}}}
+var restoreChoices = []Parameter{
+	{"credentials", Text, []string{"true"}, "Also restore tokens and certificates. Revoked tokens stay revoked"},
+}
 
 // exportConfiguration gives YAML that changes nothing when it is applied. It has
 // the digests of declared tokens, which is why it is not for everybody.

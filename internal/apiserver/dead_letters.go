@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -13,7 +14,45 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-var letterFilters = append([]Parameter{{"partner", Text, nil}, {"message_id", Text, nil}}, paging...)
+var deadLetterRoutes = []Route{{
+	Method: http.MethodGet, Path: "/messages/refused", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listRefused", do: (*call).listRefused, Query: letterFilters,
+	summary: "List payloads that contain messages rejected under earlier settings",
+	response: ok[api.Page[api.RefusedLetter]]("A page of payloads, ordered by partner and key. The limit "+
+		"parameter counts the message keys examined, not the payloads returned, so a page may be empty").
+		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
+}, {
+	Method: http.MethodPost, Path: "/messages/re-evaluate", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "reevaluateMessages", do: (*call).replayLetters,
+	summary: "Re-evaluate rejected messages under the current settings, and replay dead letters in the same payloads",
+	request: jsonBody[api.Letters](`{"letters": [{"partner": "acme",
+			"message_id": "unb:9520001000010:14:9520002000019:14:REF000709"}]}`),
+	response: ok[api.Page[api.ReplayResult]]("The result for each message"),
+}, {
+	Method: http.MethodGet, Path: "/deadletters", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listDeadLetters", do: (*call).listDeadLetters, Query: letterFilters,
+	summary: "List payloads that contain dead letters, ordered by partner and key",
+	response: ok[api.Page[api.DeadLetter]]("A page of payloads. The limit parameter counts message keys, "+
+		"and each key may have several payloads").
+		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
+}, {
+	Method: http.MethodPost, Path: "/deadletters/replay", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "replayDeadLetters", do: (*call).replayLetters,
+	summary: "Replay dead letters, and re-evaluate rejected messages in the same payloads under the current settings",
+	request: jsonBody[api.Letters](`{"letters": [{"partner": "acme",
+			"message_id": "unb:9520001000010:14:9520002000019:14:REF000709"}]}`),
+	response: ok[api.Page[api.ReplayResult]]("The result for each message"),
+}, {
+	Method: http.MethodPost, Path: "/deadletters/discard", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "discardDeadLetters", do: (*call).discardDeadLetters,
+	summary: "Discard dead letters and record the reason",
+	request: jsonBody[api.Letters](`{"letters": [{"partner": "acme",
+			"message_id": "unb:9520001000010:14:9520002000019:14:REF000709"}], "reason": "our_fault",
+			"dry_run": true}`),
+	response: ok[api.Page[api.ReplayResult]]("The result for each message"),
+}}
+
+var letterFilters = append([]Parameter{partnerFilter, messageIDFilter}, paging...)
 
 func letterOf(k *dedup.Key, v *dedup.Variant) api.Letter {
 	return api.Letter{Partner: k.Partner, MessageID: k.ID, SHA256: hexOf(v.SHA256), State: v.State.String(),

@@ -79,7 +79,11 @@ func (c *call) decideDrift() error {
 	return c.ruled(c.api.Gateway.Decide(c.ctx(), d))
 }
 
-var approvalChoices = []Parameter{{"proposed_at", Time, nil}, {"dry_run", Text, []string{"true", "false"}}}
+var approvalChoices = []Parameter{
+	{"proposed_at", Time, nil, "The `at` timestamp of the proposal to approve. If the current proposal has a " +
+		"different timestamp, nothing is approved"},
+	{"dry_run", Text, []string{"true", "false"}, "Preview the result without changing anything"},
+}
 
 // proposalSeen is when the proposal was made that is meant; nil if none is named.
 func (c *call) proposalSeen() *time.Time {

@@ -10,40 +10,103 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/docclass"
 )
 
+var documentRoutes = []Route{{
+	Method: http.MethodGet, Path: "/documents", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listDocuments", do: (*call).listDocuments, Query: documentFilters,
+	summary: "List invoices and despatch advices, newest first",
+	description: "If no partner is given, all partners are searched one after another. The filters number, " +
+		"number_prefix, message_id, order_reference, sscc and batch use an index. Any filter other than these, " +
+		"class, live, issue_from and issue_to must be combined with one of the indexed filters, or with a range " +
+		"of at most 366 days that starts at received_from or issue_from (its end defaults to now); otherwise the " +
+		"request fails with status 422. If no index applies, or if a very large number of documents match a " +
+		"prefix, order reference, SSCC or batch, at most 50,000 documents are examined per page. A page may then " +
+		"be short or empty and still include a next cursor.",
+	response: ok[api.Page[api.DocumentItem]]("A page").
+		linked("item", "showDocument", "document_id", "/items/0/document_id"),
+}, {
+	Method: http.MethodGet, Path: "/documents/export", Role: accounts.Consumer,
+	amounts: revealsAmounts, exposes: wholeDocuments,
+	id: "exportDocuments", do: (*call).exportDocuments, Query: exportFilters,
+	summary: "Export all matching documents in one streamed response",
+	description: "Documents are ordered by partner, then from oldest to newest. Each document that exists when the " +
+		"export starts appears once; documents that arrive later are omitted. If the export fails, the " +
+		"connection is closed without completing the response. The export is recorded in the audit log before the " +
+		"first byte is sent, and its totals are recorded before the last byte is sent. The trailers " +
+		"Edigw-Documents and Edigw-Left-Out give the number of documents exported and the number that could not " +
+		"be converted to UBL. A UBL export stops when it reaches 100,000 invoices or its manifest reaches 32 MiB. " +
+		"To continue, pass the value of the Edigw-Next trailer in the after parameter. HTTP/1.0 is not " +
+		"supported.",
+	response: file("The documents", "application/jsonl", "text/csv; charset=utf-8", "application/zip"),
+}, {
+	Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer,
+	amounts: redactsAmounts, exposes: wholeDocuments,
+	id: "showDocument", do: (*call).showDocument, Query: documentRange,
+	summary: "Get a document with its lines and packages",
+	description: "A large document is streamed. If the transfer fails, the connection is closed before the " +
+		"response ends. To read a document in pages, use `offset` and `count`; `line_count` and `package_count` " +
+		"always describe the whole document.",
+	response: ok[documents.Stored]("The document"),
+}, {
+	Method: http.MethodPost, Path: "/documents/{document_id}/report", Role: accounts.Consumer,
+	amounts: revealsAmounts, exposes: wholeDocuments,
+	id: "reportDocument", do: (*call).reportDocument,
+	summary: "Report the ERP status of a document",
+	description: `A drift decision cannot replace or cancel a document that has been reported as "posted" or ` +
+		`"paid", unless the document is later reported as "refused". The same status can be reported more than ` +
+		"once.",
+	request:  jsonBody[api.NewReport](`{"is": "posted", "note": "Journal entry 2026/4711"}`),
+	response: ok[documents.Stored]("The document"),
+}, {
+	Method: http.MethodGet, Path: "/documents/{document_id}/attachments/{attachment}", Role: accounts.Consumer,
+	amounts: revealsAmounts, exposes: wholeDocuments,
+	id: "downloadAttachment", do: (*call).downloadAttachment,
+	summary: "Download a file that an XML document embeds",
+	description: "The file is decoded from the stored payload, so it is available until the payload is purged. The " +
+		"download is recorded in the audit log.",
+	response: file("The file", "application/octet-stream"),
+}}
+
 // documentConditions are what documents are searched by; documents.Filter says which of
 // them an index serves.
 var documentConditions = []Parameter{
-	{"partner", Text, nil},
-	{"number", Text, nil},
-	{"number_prefix", Text, nil},
-	{"ignore_case", Text, []string{"true"}},
-	{"class", Text, docclass.Names()},
-	{"type_code", Text, nil},
-	{"message_id", Text, nil},
-	{"order_reference", Text, nil},
-	{"line_order", Text, nil},
-	{"item", Text, nil},
-	{"sscc", Text, nil},
-	{"batch", Text, nil},
-	{"supplier", Text, nil},
-	{"buyer", Text, nil},
-	{"issue_from", Day, nil},
-	{"issue_to", Day, nil},
-	{"received_from", Time, nil},
-	{"received_to", Time, nil},
-	{"currency", Text, nil},
-	{"amount_from", Decimal, nil},
-	{"amount_to", Decimal, nil},
-	{"state", Text, []string{string(documents.StateLive), string(documents.StateHeld)}},
-	{"live", Text, []string{"true"}},
-	{"report", Text, []string{documents.NoReport, string(documents.Taken), string(documents.Posted), string(documents.Paid), string(documents.Refused)}},
-	{"finding", Text, nil},
+	partnerFilter,
+	{"number", Text, nil, ""},
+	{"number_prefix", Text, nil, "Filter by document number prefix. An index is used if the prefix is at least " +
+		"three bytes long"},
+	{"ignore_case", Text, []string{"true"}, "Match number_prefix in any letter case"},
+	{"class", Text, docclass.Names(), ""},
+	{"type_code", Text, nil, "Filter by UNTDID 1001 document type code, such as 380 or 381"},
+	messageIDFilter,
+	{"order_reference", Text, nil, "Filter by the order reference in the document header. An index is used for " +
+		"references of up to 140 bytes"},
+	{"line_order", Text, nil, "Filter by the order reference of a line item"},
+	{"item", Text, nil, "Filter by the GTIN, supplier item number or buyer item number of a line item"},
+	{"sscc", Text, nil, "Return only despatch advices that contain the logistic unit with this SSCC"},
+	{"batch", Text, nil, "Return only documents that have this batch or lot number on a line, on a package or in " +
+		"the header"},
+	{"supplier", Text, nil, "Filter by supplier ID or by part of the supplier name (case-insensitive)"},
+	{"buyer", Text, nil, "Filter by buyer ID or by part of the buyer name (case-insensitive)"},
+	{"issue_from", Day, nil, "Return only documents issued on or after this date"},
+	{"issue_to", Day, nil, "Return only documents issued on or before this date"},
+	{"received_from", Time, nil, "Return only documents received at or after this time"},
+	{"received_to", Time, nil, "Return only documents received before this time"},
+	{"currency", Text, nil, ""},
+	{"amount_from", Decimal, nil, "Return only documents whose amount due is at least this value. For documents " +
+		"without an amount due, the total including tax is used"},
+	{"amount_to", Decimal, nil, "Return only documents whose amount due is at most this value. For documents " +
+		"without an amount due, the total including tax is used"},
+	{"state", Text, []string{string(documents.StateLive), string(documents.StateHeld)}, ""},
+	{"live", Text, []string{"true"}, "Return only live documents, excluding replaced, cancelled, held and test documents"},
+	{"report", Text, []string{documents.NoReport, string(documents.Taken), string(documents.Posted), string(documents.Paid), string(documents.Refused)},
+		"Filter by the latest status reported by the ERP system"},
+	{"finding", Text, nil, "Return only documents that have a finding with this code"},
 }
 
 var documentFilters = slices.Concat(documentConditions, paging)

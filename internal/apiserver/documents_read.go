@@ -14,7 +14,10 @@ import (
 )
 
 // documentRange selects some of the lines, packages and segments of a document.
-var documentRange = []Parameter{{"offset", Whole, nil}, {"count", Whole, nil}}
+var documentRange = []Parameter{
+	{"offset", Whole, nil, "The number of lines, packages and segments to skip"},
+	{"count", Whole, nil, "The most lines, packages and segments to return, of each. The default is all of them."},
+}
 
 // apiStyle is the JSON that API.write produces.
 var apiStyle = docread.Style{Indent: "  ", EscapeHTML: true}

@@ -13,25 +13,80 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/locale"
 	"github.com/edigw/edigw/internal/status"
 	"github.com/edigw/edigw/journal"
 )
 
+var driftRoutes = []Route{{
+	Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listDrift", do: (*call).listDrift, Query: DriftFilters,
+	summary: "List drift alerts, newest first",
+	response: ok[api.Page[api.AlertItem]]("A page").
+		linked("item", "showDrift", "alert_id", "/items/0/alert_id"),
+}, {
+	Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showDrift", do: (*call).showDrift,
+	Query: []Parameter{
+		{"digest", Digest, nil, "The digest of the payload to compare. Defaults to the payload of the proposed " +
+			"decision. If there is no proposal, defaults to the latest undecided payload or, failing that, the latest " +
+			"payload"},
+		{"interchange", Whole, nil, "If several interchanges differ, the number of the one to compare. The differing " +
+			"interchanges are numbered from 1. Defaults to 1"},
+	},
+	summary: "Get a drift alert with a segment-level comparison",
+	description: "Operators and higher roles can see payload values, and their access is recorded in the audit " +
+		"log. Viewers see only the class, severity, summary and counts, and the kind and location of each change. " +
+		"For viewers, the before, after and item fields and the segment text are omitted or empty.",
+	response: ok[api.DriftDetail]("The drift alert"),
+}, {
+	Method: http.MethodPost, Path: "/drift/{alert_id}/assign", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "assignDrift", do: (*call).assignDrift,
+	summary: "Assign or unassign an undecided drift alert",
+	request: jsonBody[api.Assignment](`{"person": "dora"}`),
+	response: ok[gateway.Ruling]("The updated alert").
+		or(http.StatusAccepted, "The updated alert, which has a proposed decision that is still awaiting approval"),
+}, {
+	Method: http.MethodPost, Path: "/drift/{alert_id}/decide", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "decideDrift", do: (*call).decideDrift,
+	summary: "Submit a decision on a drift alert",
+	request: jsonBody[api.NewDecision](`{"decision": "keep_original", "reason": "sent_by_mistake",
+			"note": "Confirmed by telephone"}`),
+	response: ok[gateway.Ruling]("The decision was applied").
+		or(http.StatusAccepted, "The decision awaits approval by a second user; nothing else was changed"),
+}, {
+	Method: http.MethodPost, Path: "/drift/{alert_id}/approve", Role: accounts.Approver, amounts: redactsAmounts,
+	id: "approveDrift", do: (*call).approveDrift, Query: approvalChoices,
+	summary:  "Approve a decision proposed by another user",
+	response: ok[gateway.Ruling]("The decision was applied"),
+}, {
+	Method: http.MethodPost, Path: "/drift/{alert_id}/withdraw", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "withdrawDrift", do: (*call).withdrawDrift,
+	Query: []Parameter{
+		{"proposed_at", Time, nil, "The `at` timestamp of the proposal to withdraw. If the current proposal has a " +
+			"different timestamp, nothing is withdrawn"},
+	},
+	summary:  "Withdraw a proposed decision",
+	request:  jsonBody[api.Withdrawal](`{"note": "The partner is investigating"}`),
+	response: ok[gateway.Ruling]("The updated alert"),
+}}
+
 // maxCompared bounds the payloads compared while somebody waits, in bytes.
 const maxCompared = 32 << 20
 
 var DriftFilters = append([]Parameter{
-	{"partner", Text, nil},
-	{"message_id", Text, nil},
-	{"state", Text, []string{dedup.Undecided, "open", "in_review", "awaiting_approval", "resolved", "auto_resolved"}},
-	{"kind", Text, []string{dedup.KindTransport, dedup.KindInterchange, dedup.KindDocument}},
-	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}},
-	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}},
-	{"assignee", Text, nil},
-	{"not_proposed_by", Text, nil},
-	{"alert_id", ID, nil},
+	partnerFilter,
+	messageIDFilter,
+	{"state", Text, []string{dedup.Undecided, "open", "in_review", "awaiting_approval", "resolved", "auto_resolved"},
+		`Filter by state. The value "undecided" matches "open", "in_review" and "awaiting_approval"`},
+	{"kind", Text, []string{dedup.KindTransport, dedup.KindInterchange, dedup.KindDocument}, ""},
+	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}, ""},
+	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}, ""},
+	{"assignee", Text, nil, ""},
+	{"not_proposed_by", Text, nil, "Omit alerts for which this user has proposed a decision that is awaiting approval"},
+	{"alert_id", ID, nil, "Return only the alert with this ID. Its payloads are not loaded or compared"},
 }, paging...)
 
 func alertOf(a *dedup.Alert) api.AlertItem {

@@ -7,15 +7,31 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/outbox"
 )
 
+var eventRoutes = []Route{{
+	Method: http.MethodGet, Path: "/events", Role: accounts.Viewer, amounts: revealsAmounts, exposes: wholeDocuments,
+	id: "listEvents", do: (*call).listEvents, Query: feedFilters,
+	summary: "Read events in order from a cursor, without gaps",
+	response: ok[api.EventPage](`A page of events. Use the "next" cursor to continue, even if ` +
+		"the page is empty"),
+}, {
+	Method: http.MethodGet, Path: "/events/{partner}/{event_id}", Role: accounts.Viewer,
+	amounts: redactsAmounts, exposes: wholeDocuments,
+	id: "showEvent", do: (*call).showEvent,
+	summary:  "Get an event with its delivery attempts",
+	response: ok[api.EventDetail]("The event"),
+}}
+
 var feedFilters = []Parameter{
-	{"after", Cursor, nil},
-	{"partner", Text, nil},
-	{"type", Text, nil},
-	{"limit", Limit, nil},
+	{"after", Cursor, nil, `The value of "next" from the previous response. Omit it to start at the oldest event`},
+	partnerFilter,
+	{"type", Text, nil, "A comma-separated list of event types, such as document.created or document.*. Notices, " +
+		"such as alert.*, are returned only if you list them explicitly"},
+	{"limit", Limit, nil, "Page size"},
 }
 
 // listEvents is the pull feed: the events after a cursor, which passes no event over

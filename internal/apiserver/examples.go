@@ -7,34 +7,25 @@ import (
 	"strings"
 )
 
-// answersText holds an answer of each operation that gives JSON, by "METHOD path
-// status": real ones, which a test makes and holds the file against. They are examples
-// in the document.
+// examplesText holds a JSON response of each operation, by "METHOD path status". The tests of this package record the
+// responses from a running server.
 //
-//go:embed answers.json
-var answersText []byte
+//go:embed examples.json
+var examplesText []byte
 
-// withAnswers puts the examples into the document's responses, and gives its text. One
-// that there is no response for is a fault of the file.
-func withAnswers(root any, text []byte) ([]byte, error) {
-	var answers map[string]any
-	if err := json.Unmarshal(text, &answers); err != nil {
-		return nil, fmt.Errorf("answers.json: %w", err)
+// withExamples adds the examples to the responses of an OpenAPI document, and returns the document as JSON.
+func withExamples(document any, text []byte) ([]byte, error) {
+	var examples map[string]any
+	if err := json.Unmarshal(text, &examples); err != nil {
+		return nil, fmt.Errorf("examples.json: %w", err)
 	}
-	for name, example := range answers {
-		parts := strings.Fields(name)
-		if len(parts) != 3 {
-			return nil, fmt.Errorf("answers.json: %q must consist of a method, a path and a status code", name)
+	for name, example := range examples {
+		method, rest, _ := strings.Cut(name, " ")
+		path, status, _ := strings.Cut(rest, " ")
+		media := member(document, "paths", path, strings.ToLower(method), "responses", status, "content", "application/json")
+		if media, ok := media.(map[string]any); ok { // otherwise the example is stale, which a test reports
+			media["example"] = example
 		}
-		at := root
-		for _, key := range []string{"paths", parts[1], strings.ToLower(parts[0]), "responses", parts[2], "content", "application/json"} {
-			m, ok := at.(map[string]any)
-			if !ok || m[key] == nil {
-				return nil, fmt.Errorf("answers.json: the OpenAPI document has no key %q for the example %q", key, name)
-			}
-			at = m[key]
-		}
-		at.(map[string]any)["example"] = example
 	}
-	return json.Marshal(root)
+	return json.Marshal(document)
 }

@@ -22,11 +22,21 @@ import (
 
 // exportFilters are the conditions of the list, and how the documents are written.
 var exportFilters = slices.Concat(documentConditions, []Parameter{
-	{"format", Text, []string{"jsonl", "csv", "ubl"}},
-	{"rows", Text, []string{"documents", "lines"}},
-	{"cells", Text, []string{"guarded", "as-sent"}},
-	{"after", ID, nil},
-	{"include_tests", Text, []string{"true"}},
+	{"format", Text, []string{"jsonl", "csv", "ubl"}, `The export format. "jsonl" (the default) has one document ` +
+		`per line, as described by /schemas/document.json. "csv" has a header row (RFC 4180, UTF-8). "ubl" is a ` +
+		"zip file that contains a UBL 2.1 file for each invoice, and a manifest.jsonl file that lists the data " +
+		"that could not be represented in UBL"},
+	{"rows", Text, []string{"documents", "lines"}, "Whether a CSV export has one row per document (the default) or " +
+		"one row per line item"},
+	{"cells", Text, []string{"guarded", "as-sent"}, `How CSV values are escaped. With "guarded" (the default), an ` +
+		"apostrophe is inserted before text that a spreadsheet would treat as a formula. This applies at the " +
+		`start of a value and after a semicolon, tab or line break. With "as-sent", no apostrophes are inserted`},
+	{"after", ID, nil, "Resume the export after the document with this ID. The export continues with the remaining " +
+		"documents of the same partner, followed by the remaining partners. An incomplete export returns this ID " +
+		"in the Edigw-Next trailer"},
+	{"include_tests", Text, []string{"true"}, "Also export test documents, which are omitted by default. In JSON, " +
+		`their test field is true. In CSV, their state is "test". In UBL, they contain a note and are placed in ` +
+		"the test/ folder."},
 })
 
 // exportFormat is a form in which documents leave together.

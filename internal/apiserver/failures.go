@@ -3,10 +3,21 @@ package apiserver
 import (
 	"net/http"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 )
 
-var failureFilters = []Parameter{{"kind", Text, api.FailureKinds}}
+var failureRoutes = []Route{{
+	Method: http.MethodGet, Path: "/failures", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listFailures", do: (*call).listFailures, Query: failureFilters,
+	summary: "List current failures with their causes and remedies",
+	description: "Returns up to 100 failures of each kind. Rejections and unknown senders cover the last 24 hours. " +
+		"Unknown senders and requests that left no journal entry are known only to the gateway process that " +
+		"refused them.",
+	response: ok[api.FailureList]("The failures, ordered by kind"),
+}}
+
+var failureFilters = []Parameter{{"kind", Text, api.FailureKinds, "Return only failures of this kind"}}
 
 func (c *call) listFailures() error {
 	list, err := c.status().Failures(c.ctx(), c.text["kind"])

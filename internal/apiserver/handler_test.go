@@ -121,14 +121,11 @@ func TestBodiesAreAsDescribed(t *testing.T) {
 		})
 	}
 	t.Run("a key that stands twice is refused by every route that takes JSON", func(t *testing.T) {
-		d, err := openAPIDocument()
-		if err != nil {
-			t.Fatal(err)
-		}
+		operations, _ := described(t)
 		parameter := regexp.MustCompile(`\{[a-z_]+\}`)
 		asked := 0
 		for _, rt := range Routes {
-			op := d.operations[rt.Method+" "+rt.Path]
+			op := operations[rt.Method+" "+rt.Path]
 			if op == nil || op.RequestBody == nil {
 				continue
 			}

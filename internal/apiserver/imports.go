@@ -6,10 +6,48 @@ import (
 	"net/http"
 	"unicode/utf8"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 )
+
+var importRoutes = []Route{{
+	Method: http.MethodGet, Path: "/imports", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "listImports", do: (*call).listImports, Query: importFilters,
+	summary: "List imports of deduplication keys, newest first",
+	response: ok[api.Page[api.ImportItem]]("A page").
+		linked("item", "showImport", "import_id", "/items/0/import_id"),
+}, {
+	Method: http.MethodPost, Path: "/imports", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "beginImport", do: (*call).beginImport,
+	summary: "Start or resume importing deduplication keys from a file",
+	description: "Files are identified by digest, not by name. Submitting the same content again resumes the " +
+		"existing import at row rows_done + 1. A dry run always starts a new import and stores no keys.",
+	request: jsonBody[api.NewImport](`{"name": "keys.csv",
+			"file_sha256": "0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f",
+			"dry_run": true}`),
+	response: ok[api.ImportItem]("An import of this file already exists. If it is unfinished, "+
+		"continue at row rows_done + 1").
+		or(http.StatusCreated, "The import was started"),
+}, {
+	Method: http.MethodGet, Path: "/imports/{import_id}", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "showImport", do: (*call).showImport,
+	summary:  "Get the progress of an import",
+	response: ok[api.ImportItem]("The import"),
+}, {
+	Method: http.MethodPost, Path: "/imports/{import_id}/rows", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "importRows", do: (*call).importRows,
+	summary: "Import the next rows of a file",
+	description: "The rows are imported in one transaction. If they are not the next rows expected, nothing is " +
+		"changed and the request fails with a not-the-next-row error that includes rows_done. If a response is " +
+		"lost, use rows_done to find where to continue.",
+	request: jsonBody[api.ImportRows](`{"first_row": 1, "rows": [{"partner": "acme", "kind": "interchange",
+			"syntax": "edifact", "sender": "9520001000010", "sender_qualifier": "14",
+			"recipient": "9520002000019", "recipient_qualifier": "14", "reference": "000708"}],
+			"last": true}`),
+	response: ok[api.ImportedRows]("The progress of the import, with a list of any invalid rows"),
+}}
 
 // maxImportRows bounds a chunk of rows, in bytes of JSON.
 const maxImportRows = 4 << 20
@@ -23,9 +61,9 @@ func importOf(im dedup.Import) api.ImportItem {
 }
 
 var importFilters = append([]Parameter{
-	{"person", Text, nil},
-	{"state", Text, []string{"unfinished", "finished"}},
-	{"file_sha256", Digest, nil},
+	{"person", Text, nil, "Filter by the user who started the import"},
+	{"state", Text, []string{"unfinished", "finished"}, ""},
+	{"file_sha256", Digest, nil, "Filter by the SHA-256 digest of the imported file"},
 }, paging...)
 
 // listImports gives imports, the latest first.

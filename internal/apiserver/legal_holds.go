@@ -13,7 +13,39 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-var holdFilters = append([]Parameter{{"partner", Text, nil}}, paging...)
+var retentionRoutes = []Route{{
+	Method: http.MethodGet, Path: "/retention/holds", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listLegalHolds", do: (*call).listLegalHolds, Query: holdFilters,
+	summary:  "List messages under a legal hold",
+	response: ok[api.Page[dedup.LegalHold]]("A page of holds"),
+}, {
+	Method: http.MethodPost, Path: "/retention/holds", Role: accounts.Admin, amounts: noAmounts,
+	id: "addLegalHold", do: (*call).addLegalHold,
+	summary: "Place a legal hold on a message and its data",
+	request: jsonBody[api.LegalHoldRequest](`{"partner": "muster-kaffee",
+			"message_id": "unb:9520001000010:14:9520002000019:14:0001", "reason": "Tax audit for 2026"}`),
+	response: ok[api.Page[dedup.LegalHold]]("The partner's holds"),
+}, {
+	Method: http.MethodPost, Path: "/retention/holds/end", Role: accounts.Admin, amounts: noAmounts,
+	id: "endLegalHold", do: (*call).endLegalHold,
+	summary: "Release the legal hold on a message",
+	request: jsonBody[api.LegalHoldRequest](`{"partner": "muster-kaffee",
+			"message_id": "unb:9520001000010:14:9520002000019:14:0001", "reason": "The audit is over"}`),
+	response: ok[api.Page[dedup.LegalHold]]("The partner's remaining holds"),
+}, {
+	Method: http.MethodGet, Path: "/partners/{partner}/retention", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showRetention", do: (*call).showRetention,
+	summary:  "Get a partner's configured and effective retention periods",
+	response: ok[api.PartnerRetention]("The retention periods"),
+}, {
+	Method: http.MethodPost, Path: "/partners/{partner}/retention/preview", Role: accounts.Operator, amounts: noAmounts,
+	id: "previewRetention", do: (*call).previewRetention,
+	summary:  "Preview what a purge would delete under different retention periods",
+	request:  jsonBody[map[string]any](`{"payloads": "60d"}`),
+	response: ok[api.RetentionPreview]("The previews under the current and the new periods"),
+}}
+
+var holdFilters = append([]Parameter{partnerFilter}, paging...)
 
 // listLegalHolds lists messages that a person keeps from being purged.
 func (c *call) listLegalHolds() error {

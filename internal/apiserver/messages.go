@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -16,22 +17,112 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
+var messageRoutes = []Route{{
+	Method: http.MethodGet, Path: "/messages", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listMessages", do: (*call).listMessages, Query: MessageFilters,
+	summary:     "List journal entries, newest first",
+	description: "Returns one item for each interchange in each delivery. A retry counts as a separate delivery.",
+	response: ok[api.Page[api.JournalEntry]]("A page").
+		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showMessage", do: (*call).showMessage,
+	summary:  "Get a message with its payload variants, deliveries, alerts, documents and acknowledgements",
+	response: ok[api.MessageDetail]("The message"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/raw", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "rawMessage", do: (*call).rawMessage,
+	Query: []Parameter{
+		payloadVariant,
+		{"document_id", ID, nil, "Select the payload variant from which this document was made, instead of giving its digest"},
+	},
+	summary: "Download a payload as received",
+	description: "The payload is always returned as an attachment. Requires permission to view payloads. The " +
+		"download is recorded in the audit log.",
+	response: file("The payload", "application/octet-stream"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/segments", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "messageSegments", do: (*call).messageSegments,
+	Query: []Parameter{
+		payloadVariant,
+		{"offset", Whole, nil, "Byte offset at which to start, taken from next_offset or a finding"},
+	},
+	summary: "Get part of a payload as parsed segments with their findings",
+	description: "Returns up to 300 segments or 32 KiB, parsed with the partner's current settings. A payload over " +
+		"8 MiB is returned as text only. Requires permission to view payloads. Access is recorded in the audit " +
+		"log.",
+	response: ok[api.Outline]("The segments"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/events", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listMessageEvents", do: (*call).listMessageEvents,
+	summary: "List the events and notices about a message, oldest first",
+	description: "Returns up to 200 events. An event is included if it was written within five seconds of a " +
+		"delivery, drift alert, acknowledgement or audit entry for the message.",
+	response: ok[api.MessageEvents]("The events"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/status", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showMessageStatus", do: (*call).showMessageStatus, Query: []Parameter{payloadVariant},
+	summary:  "Get the state of a message's transport receipt, functional acknowledgement and ERP delivery",
+	response: ok[api.MessageStatus]("The three states"),
+}, {
+	Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showDelivery", do: (*call).showDelivery,
+	Query: []Parameter{
+		{"seq", Whole, nil, "The index of the interchange in the delivery. If there is no journal entry for the partner " +
+			"at this index, the partner's next entry in the delivery is returned"},
+	},
+	summary:  "Get a journal entry and the response sent to the partner",
+	response: ok[api.JournalEntryDetail]("The entry"),
+}, {
+	Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}/raw", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "rawDelivery", do: (*call).rawDelivery,
+	Query: []Parameter{
+		{"with", Text, []string{"header"}, `Set to "header" to prepend the request's MIME headers, so that OpenSSL and ` +
+			"other tools can verify and decrypt the download"},
+	},
+	summary: "Download a request that failed verification",
+	description: "Returns the request body of a refused delivery exactly as received, still signed and encrypted. " +
+		"The body is available until it is purged, and is always returned as an attachment. The download is " +
+		"recorded in the audit log.",
+	response: file("The request body", "application/octet-stream"),
+}, {
+	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/evidence", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "evidenceOf", do: (*call).evidenceOf,
+	summary: "Download the evidence for a message as a zip file",
+	description: "Contains the payloads as received, the receipts as sent, journal entries, documents, drift " +
+		"alerts, audit entries, and manifest.json with the SHA-256 digest of each file. An interrupted download " +
+		"is not a valid zip file. The download and the digest of its manifest are recorded in the audit log.",
+	response: file("The zip file", "application/zip"),
+}}
+
 // Transports lists the channels that a delivery can arrive on. Each is also the prefix of its transport keys.
 var Transports = []string{"http", "as2", "as4", "kafka", "rabbitmq", "sftp"}
 
 var MessageFilters = append([]Parameter{
-	{"partner", Text, nil},
-	{"message_id", Text, nil},
-	{"transport", Text, slices.Concat(Transports, []string{"worker"})},
-	{"verdict", Text, verdicts},
-	{"outcome", Text, Outcomes},
-	{"document", Text, nil},
-	{"reference", Text, nil},
-	{"match", Text, []string{"exact", "prefix"}},
-	{"sha256", Digest, nil},
-	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}},
-	{"after", Time, nil},
-	{"before", Time, nil},
+	partnerFilter,
+	messageIDFilter,
+	{"transport", Text, slices.Concat(Transports, []string{"worker"}), ""},
+	{"verdict", Text, verdicts, "Filter by how the delivery was classified, for example as a duplicate. The value " +
+		`"refused" means that the delivery failed verification`},
+	{"outcome", Text, Outcomes, "Filter by the outcome reported to the partner"},
+	{"document", Text, nil, "Return only interchanges that contain a document with this number"},
+	{"reference", Text, nil, "Filter by document number (also of rejected documents), order number, SSCC, batch " +
+		"number, file name, alert ID, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference. " +
+		"If more than 500 documents or 2,000 file names match, only some are considered, and the response has " +
+		"the header Edigw-Truncated"},
+	{"match", Text, []string{"exact", "prefix"}, `With "prefix", reference matches document and order numbers in ` +
+		"any letter case and, if it has at least three characters, by their start"},
+	{"sha256", Digest, nil, "Filter by the digest of the interchange as received (payload_sha256 in the response). " +
+		"If the received file contained anything besides the interchange, this is not the digest of the file"},
+	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}, "Filter by acknowledgement state: " +
+		"delivered (separately or in the response), pending (still being retried) or failed (delivery failed or " +
+		"its result is unknown). If an entry has several acknowledgements, the worst state applies"},
+	{"after", Time, nil, "Return only entries received at or after this time"},
+	{"before", Time, nil, "Return only entries received before this time"},
 }, paging...)
 
 // verdicts and outcomes are the words of the outcome table, and of what failed verification.

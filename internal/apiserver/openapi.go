@@ -4,110 +4,64 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
-
-	"github.com/goccy/go-yaml"
 )
 
-//go:embed openapi.yaml
+var schemaRoutes = []Route{{
+	Method: http.MethodGet, Path: "/openapi.json", amounts: noAmounts,
+	id: "openAPI", do: (*call).openAPI,
+	summary:  "Get the OpenAPI document",
+	response: ok[map[string]any]("OpenAPI 3.1"),
+}, {
+	Method: http.MethodGet, Path: schemaPath, amounts: noAmounts,
+	id: "documentSchema", do: (*call).documentSchema,
+	summary: "Get the JSON Schema for business documents",
+	description: "The schema uses JSON Schema draft 2020-12. Each field has a description, and its title, if any, " +
+		"is its EN 16931 business term.",
+	response: ok[map[string]any]("The schema").as("application/schema+json"),
+}, {
+	Method: http.MethodGet, Path: "/schemas/events.json", amounts: noAmounts,
+	id: "eventSchema", do: (*call).eventSchema,
+	summary: "Get the JSON Schemas for event data",
+	description: "One JSON Schema (draft 2020-12) for each event type, under $defs. The dataschema attribute of an " +
+		"event is the $id of its schema.",
+	response: ok[map[string]any]("The schemas").as("application/schema+json"),
+}}
+
+// openAPIText is generated from Routes and the types of package api by the tests of this package.
+//
+//go:embed openapi.json
 var openAPIText []byte
 
-// document is openapi.yaml: what the API says of itself, and what it holds every
-// request against, so that the two cannot differ.
+// document is the OpenAPI document. Request bodies are validated against it, so the two cannot disagree.
 type document struct {
-	json []byte
+	json []byte // as served, with the response examples
 	schemas
-	operations map[string]*operation // by name, like GET /partners
 }
 
-// operation is what the document says of one route.
-type operation struct {
-	OperationID string               `json:"operationId"`
-	Role        string               `json:"x-role"`
-	Security    *[]map[string]any    `json:"security"`
-	Parameters  []map[string]any     `json:"parameters"`
-	RequestBody *requestBody         `json:"requestBody"`
-	Responses   map[string]*response `json:"responses"`
+var openAPIDocument = sync.OnceValues(func() (d *document, err error) {
+	d = &document{}
+	if err := json.Unmarshal(openAPIText, &d.root); err != nil {
+		return nil, fmt.Errorf("openapi.json: %w", err)
+	}
+	d.json, err = withExamples(d.root, examplesText)
+	return d, err
+})
+
+// requestSchema returns the schema of a route's JSON body, or nil.
+func (d *document) requestSchema(rt *Route) any {
+	return member(d.root, "paths", rt.Path, strings.ToLower(rt.Method), "requestBody", "content", "application/json", "schema")
 }
 
-type requestBody struct {
-	Content map[string]struct {
-		Schema  any `json:"schema"`
-		Example any `json:"example"`
-	} `json:"content"`
-}
-
-type response struct {
-	Ref     string `json:"$ref"`
-	Content map[string]struct {
-		Schema any `json:"schema"`
-	} `json:"content"`
-}
-
-// openAPIDocument is read once; that it can be is a test's business.
-var openAPIDocument = sync.OnceValues(func() (*document, error) { return readDocument(openAPIText) })
-
-func readDocument(text []byte) (*document, error) {
-	d := &document{operations: map[string]*operation{}}
-	var err error
-	if d.json, err = yaml.YAMLToJSON(text); err != nil {
-		return nil, err
+// member follows names through nested JSON objects. It returns nil if one is missing.
+func member(value any, names ...string) any {
+	for _, name := range names {
+		object, _ := value.(map[string]any)
+		value = object[name]
 	}
-	if err := json.Unmarshal(d.json, &d.root); err != nil {
-		return nil, err
-	}
-	if d.json, err = withAnswers(d.root, answersText); err != nil {
-		return nil, err
-	}
-	var paths struct {
-		Paths map[string]map[string]json.RawMessage `json:"paths"`
-	}
-	if err := json.Unmarshal(d.json, &paths); err != nil {
-		return nil, err
-	}
-	for path, item := range paths.Paths {
-		var shared []map[string]any
-		if raw, ok := item["parameters"]; ok {
-			if err := json.Unmarshal(raw, &shared); err != nil {
-				return nil, fmt.Errorf("%s: %w", path, err)
-			}
-		}
-		for method, raw := range item {
-			if method == "parameters" {
-				continue
-			}
-			op := &operation{}
-			if err := json.Unmarshal(raw, op); err != nil {
-				return nil, fmt.Errorf("%s %s: %w", method, path, err)
-			}
-			op.Parameters = append(op.Parameters, shared...)
-			for i, p := range op.Parameters {
-				if ref, ok := p["$ref"].(string); ok {
-					op.Parameters[i], _ = d.find(ref).(map[string]any) // nil where it is not there: a test asks
-				}
-			}
-			d.operations[strings.ToUpper(method)+" "+path] = op
-		}
-	}
-	return d, nil
-}
-
-// gives lists the media types of an operation's good answers, none where they
-// have no body.
-func (op *operation) gives() []string {
-	types := map[string]bool{}
-	for status, r := range op.Responses {
-		if strings.HasPrefix(status, "2") {
-			for t := range r.Content {
-				types[t] = true
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(types))
+	return value
 }
 
 func (c *call) openAPI() error {

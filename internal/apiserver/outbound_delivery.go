@@ -11,6 +11,28 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+var outboundDeliveryRoutes = []Route{{
+	Method: http.MethodGet, Path: "/outgoing", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showOutgoing", do: (*call).showOutgoing,
+	summary: "Get the state and backlog of outbound delivery",
+	response: ok[api.OutboundDelivery]("The outbound delivery state, which is shared by all gateway " +
+		"processes"),
+}, {
+	Method: http.MethodPost, Path: "/outgoing/hold", Role: accounts.Operator, amounts: noAmounts,
+	id: "holdOutgoing", do: (*call).holdOutgoing,
+	summary:  "Put outbound delivery on hold, allowing requests in progress to finish",
+	request:  jsonBody[api.OutboundPause](`{"reason": "The ERP system is being restored from a backup"}`),
+	response: ok[api.OutboundDelivery]("The updated state"),
+}, {
+	Method: http.MethodPost, Path: "/outgoing/confirm", Role: accounts.Admin, amounts: noAmounts,
+	id: "confirmOutgoing", do: (*call).confirmOutgoing,
+	summary: "Resume outbound delivery",
+	description: "After a database restore, this request also confirms that the restored database is the " +
+		"production database. The backlog is returned in the response and recorded in the audit log.",
+	request:  jsonBody[api.OutboundResumption](`{"note": "The original gateway has been shut down"}`),
+	response: ok[api.OutboundDelivery]("The updated state and the backlog"),
+}}
+
 func (c *call) outgoingNow() (o api.OutboundDelivery, err error) {
 	if o.Hold, err = c.api.Outgoing.Standing(c.ctx()); err != nil {
 		return o, err

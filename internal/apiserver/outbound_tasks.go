@@ -7,15 +7,31 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/outbox"
 )
 
+var outboundTaskRoutes = []Route{{
+	Method: http.MethodGet, Path: "/effects", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listEffects", do: (*call).listEffects, Query: effectFilters,
+	summary: "List outbound delivery tasks, newest first",
+	response: ok[api.Page[api.OutboundTask]]("A page of delivery tasks. The filter state=stuck matches tasks " +
+		"in the given_up or unknown state"),
+}, {
+	Method: http.MethodPost, Path: "/effects/resolve", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "resolveEffect", do: (*call).resolveEffect,
+	summary: "Resolve a delivery task that failed permanently or has an unknown result",
+	request: jsonBody[api.TaskResolution](`{"partner": "acme", "event_id": "01980c3e-1b2c-7d3e-8f40-5162738495a6",
+			"target": "folder", "as": "done", "note": "The file is in the folder"}`),
+	response: noContent("Resolved"),
+}}
+
 var effectFilters = append([]Parameter{
-	{"partner", Text, nil},
-	{"target", Text, nil},
-	{"state", Text, []string{"pending", "started", "done", "given_up", "unknown", "stuck"}},
+	partnerFilter,
+	{"target", Text, nil, ""},
+	{"state", Text, []string{"pending", "started", "done", "given_up", "unknown", "stuck"}, ""},
 }, paging...)
 
 func effectOf(e *outbox.Effect) api.OutboundTask {

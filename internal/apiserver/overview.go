@@ -16,6 +16,14 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+var overviewRoutes = []Route{{
+	Method: http.MethodGet, Path: "/overview", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showOverview", do: (*call).showOverview,
+	summary: "Get an overview of outstanding work, traffic in the last 24 hours, and process health",
+	response: ok[api.Overview]("The overview. Drift counts are current; other counts may be up " +
+		"to ten seconds old"),
+}}
+
 const overviewNotice = 30 * 24 * time.Hour
 
 // overviews keeps the last one, so that the work does not grow with those who watch.

@@ -12,7 +12,7 @@ import (
 )
 
 // withHealth asks for PartnerHealth, which costs a look into each partner's journal.
-var withHealth = Parameter{"with", Text, []string{"health"}}
+var withHealth = Parameter{"with", Text, []string{"health"}, "Include connection health"}
 
 // healthOf reads it; standings are those of all partners.
 func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*api.PartnerHealth, error) {

@@ -7,10 +7,72 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners"
 )
+
+var partnerRoutes = []Route{{
+	Method: http.MethodGet, Path: "/partners", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listPartners", do: (*call).listPartners, Query: partnerFilters,
+	summary: "List partners, ordered by ID",
+	response: ok[api.Page[api.PartnerItem]]("A page").
+		linked("item", "showPartner", "partner", "/items/0/id"),
+}, {
+	Method: http.MethodPut, Path: "/partners", Role: accounts.Admin, amounts: noAmounts,
+	id: "applyPartners", do: (*call).applyPartners, Query: applyChoices,
+	summary: "Create or update partners and organisations from YAML",
+	description: "Accepts one or more YAML documents, as described in docs/reference/partners.md. Partners that " +
+		"are not in the YAML are left unchanged. If there is any error, nothing is applied. Tokens given as env " +
+		"or file references are rejected; the CLI resolves these references before sending the request. To guard " +
+		"against concurrent changes, set If-Match to the ETag from GET /configuration or POST " +
+		"/configuration/diff. If the configuration has changed since then, the request fails with status 412 and " +
+		"the errors field lists the changes.",
+	ifMatch:  precondition{etagFrom: "GET /configuration"},
+	request:  yamlBody("kind: Partner\nid: acme\nname: ACME\norganisation: north\nidentifiers: [{qualifier: \"14\", id: \"9520001000010\"}]\n"),
+	response: ok[api.ConfigurationChanges]("The changes"),
+}, {
+	Method: http.MethodGet, Path: "/partners/{partner}", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showPartner", do: (*call).showPartner, Query: []Parameter{withHealth},
+	summary:  "Get a partner with its settings and tokens",
+	response: ok[api.PartnerDetail]("The partner").withETag("The partner's revision"),
+}, {
+	Method: http.MethodGet, Path: "/partners/{partner}/sheet", Role: accounts.Viewer, amounts: noAmounts,
+	id: "partnerSheet", do: (*call).partnerSheet,
+	summary:  "Get the connection details for a partner: URLs, IDs, certificates, acknowledgements and limits",
+	response: ok[api.Sheet]("The connection details"),
+}, {
+	Method: http.MethodPost, Path: "/partners/{partner}/our-keys", Role: accounts.Admin, amounts: noAmounts,
+	id: "supplyKeys", do: (*call).supplyKeys,
+	summary: "Create the gateway keys required by a partner's AS2 and AS4 settings",
+	description: "Creates a key for each purpose that does not have one yet. If an existing key is incompatible " +
+		"with the partner's AS4 profile, the request is rejected and no key is created. Requires a master key. " +
+		"Private keys are never returned.",
+	response: noContent("All keys exist; their certificates are in the partner's connection details"),
+}, {
+	Method: http.MethodPost, Path: "/partners/{partner}/test", Role: accounts.Operator, amounts: revealsAmounts,
+	id: "tryPartner", do: (*call).tryPartner,
+	summary: "Test a payload or certificate in a dry run",
+	description: "Evaluates the payload as if the partner had just sent it over plain HTTP, including duplicate " +
+		"and drift detection. Nothing is stored. For a certificate, the response shows whether it would be " +
+		"accepted for each purpose.",
+	request:  jsonBody[api.Trial](`{"payload": "VU5CK1VOT0M6MytBOjE0K0I6MTQrMjYxMTI5OjEwMTUrUjEnVU5aKzArUjEn"}`),
+	response: ok[api.TrialResult]("The result of the dry run"),
+}, {
+	Method: http.MethodPost, Path: "/partners/{partner}/tokens", Role: accounts.Admin, amounts: noAmounts,
+	id: "issuePartnerToken", do: (*call).issuePartnerToken,
+	summary: "Issue a partner token for plain HTTP",
+	request: jsonBody[api.NewPartnerToken](`{"label": "warehouse", "expires_at": "2099-12-31T00:00:00Z"}`),
+	response: replies[api.IssuedPartnerToken](http.StatusCreated, "The token, which is shown only once").
+		linked("revoke", "revokePartnerToken", "partner", "/partner", "label", "/label"),
+}, {
+	Method: http.MethodDelete, Path: "/partners/{partner}/tokens/{label}", Role: accounts.Admin, amounts: noAmounts,
+	id: "revokePartnerToken", do: (*call).revokePartnerToken,
+	summary:     "Revoke a partner token permanently",
+	description: "After the token is revoked, any partner YAML that still declares it is rejected.",
+	response:    noContent("Revoked"),
+}}
 
 func itemOf(p *partners.Partner) api.PartnerItem {
 	state := "paused"
@@ -24,10 +86,11 @@ func itemOf(p *partners.Partner) api.PartnerItem {
 }
 
 var partnerFilters = append([]Parameter{
-	{"organisation", Text, nil},
-	{"state", Text, []string{"active", "paused"}},
-	{"identifier", Text, nil},
-	{"type", Text, nil},
+	{"organisation", Text, nil, ""},
+	{"state", Text, []string{"active", "paused"}, ""},
+	{"identifier", Text, nil, "Filter by the partner's interchange ID, with or without the qualifier (for example, " +
+		"14:9520001000010)"},
+	{"type", Text, nil, "Return only partners that are allowed to send this message type"},
 	withHealth,
 }, paging...)
 
@@ -134,7 +197,10 @@ func withoutTokens(spec partners.PartnerSpec) (json.RawMessage, error) {
 }
 
 // applyChoices are those of PUT /partners.
-var applyChoices = []Parameter{{"managed_by", Text, []string{partners.ByFile, partners.ByConsole}}}
+var applyChoices = []Parameter{
+	{"managed_by", Text, []string{partners.ByFile, partners.ByConsole}, "Whether these partners and organisations " +
+		"will be managed in a file (the default) or in the console"},
+}
 
 // applyPartners takes YAML, one or several documents; with If-Match only if the
 // configuration is what it was when it was read.

@@ -15,11 +15,13 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// profileRoute serves runtime profiles if API.Profiling is set. It is not part of the versioned API, and has no entry
-// in amountRules, so users whose amounts are withheld are refused. Package net/http/pprof is not used because it
+// profileRoute serves runtime profiles if API.Profiling is set. It is not part of the versioned API.
+// Package net/http/pprof is not used because it
 // registers itself on the default mux and serves the command line, which may contain secrets.
-var profileRoute = Route{http.MethodGet, "/debug/pprof/{profile}", accounts.Admin,
-	[]Parameter{{"seconds", Whole, nil}}, (*call).profile}
+var profileRoute = Route{
+	Method: http.MethodGet, Path: "/debug/pprof/{profile}", Role: accounts.Admin, amounts: revealsAmounts,
+	do: (*call).profile, Query: []Parameter{{Name: "seconds", Kind: Whole}},
+}
 
 const maxProfileSeconds = 300
 

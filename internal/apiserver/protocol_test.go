@@ -82,12 +82,7 @@ func TestProtocol(t *testing.T) {
 		}
 	})
 	t.Run("a parameter that no route knows is refused by all of them", func(t *testing.T) {
-		d, err := openAPIDocument()
-		if err != nil {
-			t.Fatal(err)
-		}
 		for _, rt := range Routes {
-			op := d.operations[rt.Method+" "+rt.Path]
 			path := strings.NewReplacer("{partner}", "acme", "{organisation}", "north", "{message_id}", "x", "{revision}", "1", "{label}", "l", "{subscription}", "s", "{person}", "p", "{name}", "n", "{section}", "s").Replace(rt.Path)
 			for strings.Contains(path, "{") {
 				from, to := strings.Index(path, "{"), strings.Index(path, "}")
@@ -95,7 +90,7 @@ func TestProtocol(t *testing.T) {
 			}
 			a := r.Ask(admin, rt.Method, path+"?nothing=1", "{}", "Content-Type", "application/json")
 			if p := a.Problem(t); a.Status != http.StatusBadRequest || p.Type != "unknown-parameter" || !strings.Contains(p.Detail, `"nothing"`) {
-				t.Errorf("%s (%s): %d %s", op.OperationID, path, a.Status, a.Body)
+				t.Errorf("%s (%s): %d %s", rt.id, path, a.Status, a.Body)
 			}
 		}
 	})

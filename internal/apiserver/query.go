@@ -41,9 +41,21 @@ type Parameter struct {
 	Name   string
 	Kind   Kind
 	Values []string // allowed values; nil means any
+
+	Description string // for the OpenAPI document
 }
 
-var paging = []Parameter{{"cursor", Cursor, nil}, {"limit", Limit, nil}}
+// Parameters that many routes share.
+var (
+	partnerFilter   = Parameter{"partner", Text, nil, "Partner ID"}
+	messageIDFilter = Parameter{"message_id", Text, nil, "Filter by interchange key or transport key"}
+	payloadVariant  = Parameter{"sha256", Digest, nil, "The digest of the payload variant. Defaults to the current variant"}
+)
+
+var paging = []Parameter{
+	{"cursor", Cursor, nil, `The value of "next" from the previous page`},
+	{"limit", Limit, nil, "Page size"},
+}
 
 // query holds the parameters of a request, each checked.
 type query struct {

@@ -3,9 +3,24 @@ package apiserver
 import (
 	"net/http"
 	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/node"
 )
 
-var recoveryFilters = []Parameter{{"since", Time, nil}}
+var recoveryRoutes = []Route{{
+	Method: http.MethodGet, Path: "/recovery", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showRecovery", do: (*call).showRecovery, Query: recoveryFilters,
+	summary: "List acknowledged messages that are missing after a restore",
+	description: "Checks the receipt log, which is stored outside the database and shared by all gateways that use " +
+		"the same data directory. Messages that have been resent are omitted. If no restore was detected, the " +
+		"check runs only when `since` is given.",
+	response: ok[node.Report]("The missing messages, by partner"),
+}}
+
+var recoveryFilters = []Parameter{
+	{"since", Time, nil, "Check messages acknowledged since this time. By default, the check starts at each restore point"},
+}
 
 // showRecovery says what was acknowledged and does not stand in a database that went back.
 func (c *call) showRecovery() error {

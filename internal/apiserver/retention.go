@@ -15,6 +15,64 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
+var purgeRoutes = []Route{{
+	Method: http.MethodGet, Path: "/retention/status", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showPurge", do: (*call).showPurge,
+	summary:  "Get the purge status and the latest purge run",
+	response: ok[api.PurgeStatus]("The status"),
+}, {
+	Method: http.MethodGet, Path: "/retention/runs", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listPurgeRuns", do: (*call).listPurgeRuns, Query: paging,
+	summary:  "List purge runs, newest first, with totals over all partners",
+	response: ok[api.Page[purge.Report]]("A page of runs"),
+}, {
+	Method: http.MethodGet, Path: "/retention/runs/{run_id}", Role: accounts.Viewer, amounts: noAmounts,
+	id: "showPurgeRun", do: (*call).showPurgeRun,
+	summary:  "Get a purge run with the rows deleted and kept for each partner",
+	response: ok[purge.Report]("The run"),
+}, {
+	Method: http.MethodGet, Path: "/retention/preview", Role: accounts.Operator, amounts: noAmounts,
+	id: "previewPurge", do: (*call).previewPurge,
+	summary: "Preview what a purge would delete and keep",
+	description: "Returns exact counts by applying the purge rules to a single database snapshot. The preview " +
+		"reads all expired data. If counting takes more than five minutes, the request fails with status 503.",
+	response: ok[purge.Foreseen]("The preview"),
+}, {
+	Method: http.MethodPost, Path: "/retention/preview", Role: accounts.Operator, amounts: noAmounts,
+	id: "previewConfiguration", do: (*call).previewConfiguration,
+	summary: "Preview how a YAML configuration change would affect the purge",
+	description: "Lists each partner whose own or inherited retention periods would change. For each partner, the " +
+		"response has two purge previews: one for the current periods, and one for the new periods once the grace " +
+		"period has ended. Nothing is changed. To apply the YAML only if the configuration has not changed since " +
+		"the preview, pass the returned ETag to PUT /partners in If-Match.",
+	request:  yamlBody("kind: Organisation\nid: north\nretention: {payloads: 60d}\n"),
+	response: ok[api.RetentionChanges]("The preview").withETag("The configuration version used for the preview"),
+}, {
+	Method: http.MethodPost, Path: "/retention/confirm-clock", Role: accounts.Admin, amounts: noAmounts,
+	id: "confirmClock", do: (*call).confirmClock,
+	summary:  "Confirm that the database clock is correct after a time jump",
+	request:  jsonBody[api.ClockConfirmation](`{"note": "The gateway was shut down for a week; the clock matches our time server"}`),
+	response: ok[api.PurgeStatus]("The updated purge status"),
+}, {
+	Method: http.MethodPost, Path: "/retention/purge", Role: accounts.Admin, amounts: noAmounts,
+	id: "beginPurge", do: (*call).beginPurge,
+	summary:     "Start a purge run in the gateway process that handles the request",
+	description: "Returns the initial report of the run. Use GET /retention/runs/{run_id} to track its progress.",
+	response: replies[purge.Report](http.StatusAccepted, "The run").
+		linked("run", "showPurgeRun", "run_id", "/run_id"),
+}, {
+	Method: http.MethodPost, Path: "/retention/pause", Role: accounts.Operator, amounts: noAmounts,
+	id: "pausePurge", do: (*call).pausePurge,
+	summary:  "Pause the purge after its current transaction",
+	request:  jsonBody[api.PurgePause](`{"reason": "The auditors are copying the archive this week"}`),
+	response: ok[api.PurgeStatus]("The updated status"),
+}, {
+	Method: http.MethodPost, Path: "/retention/resume", Role: accounts.Admin, amounts: noAmounts,
+	id: "resumePurge", do: (*call).resumePurge,
+	summary:  "Resume the purge",
+	response: ok[api.PurgeStatus]("The updated status"),
+}}
+
 // showPurge says how the purge stands, in all processes.
 func (c *call) showPurge() error {
 	s, err := c.api.Purger.Standing(c.ctx())

@@ -30,16 +30,6 @@ type violation struct {
 
 func (v violation) String() string { return v.At + ": " + v.Detail }
 
-// find resolves a reference such as #/components/schemas/Token. It returns nil if there is no such member.
-func (s *schemas) find(ref string) any {
-	at := s.root
-	for part := range strings.SplitSeq(strings.TrimPrefix(ref, "#/"), "/") {
-		m, _ := at.(map[string]any)
-		at = m[part]
-	}
-	return at
-}
-
 // compile compiles a schema that may refer to the components of the document.
 func (s *schemas) compile(schema any) (*jsonschema.Schema, error) {
 	text, err := json.Marshal(schema)
@@ -52,7 +42,7 @@ func (s *schemas) compile(schema any) (*jsonschema.Schema, error) {
 	const url = "urn:edigw:openapi"
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
-	if err := c.AddResource(url, map[string]any{"allOf": []any{schema}, "components": s.find("#/components")}); err != nil {
+	if err := c.AddResource(url, map[string]any{"allOf": []any{schema}, "components": member(s.root, "components")}); err != nil {
 		return nil, err
 	}
 	compiled, err := c.Compile(url)

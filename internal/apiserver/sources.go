@@ -17,6 +17,61 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
+var sourceRoutes = []Route{{
+	Method: http.MethodGet, Path: "/sources", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listSources", do: (*call).listSources, Query: paging,
+	summary:  "List sources and their status, ordered by name",
+	response: ok[api.Page[source.Source]]("A page"),
+}, {
+	Method: http.MethodGet, Path: "/sources/{source}", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showSource", do: (*call).showSource,
+	summary:  "Get a source",
+	response: ok[source.Source]("The source"),
+}, {
+	Method: http.MethodPut, Path: "/sources/{source}", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "putSource", do: (*call).putSource,
+	summary: "Create or update a source",
+	request: jsonBody[api.SourceSpec](`{"partner": "muster-kaffee", "kafka": {"brokers": ["kafka.example:9092"],
+			"topic": "edi.in", "tls": true, "user": "edigw", "secret": "kafka"}}`),
+	response: ok[source.Source]("The updated source"),
+}, {
+	Method: http.MethodDelete, Path: "/sources/{source}", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "deleteSource", do: (*call).deleteSource,
+	summary:  "Delete a source, keeping its rejected records",
+	response: noContent("Deleted"),
+}, {
+	Method: http.MethodPost, Path: "/sources/{source}/test", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "testSource", do: (*call).testSource,
+	summary:     "Test the settings of a source without saving them",
+	description: "Logs in and looks up the topics, queues or directory. Nothing is received.",
+	request: jsonBody[api.SourceSpec](`{"partner": "muster-kaffee", "kafka": {"brokers": ["kafka.example:9092"],
+			"topic": "edi.in", "tls": true, "user": "edigw", "secret": "kafka"}}`),
+	response: ok[api.ConnectionTest]("The result"),
+}, {
+	Method: http.MethodPost, Path: "/sources/{source}/pause", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "pauseSource", do: (*call).pauseSource,
+	summary:  "Pause receiving from a source",
+	request:  jsonBody[api.SourcePause](`{"reason": "Broker upgrade"}`),
+	response: ok[source.Source]("The updated source"),
+}, {
+	Method: http.MethodPost, Path: "/sources/{source}/resume", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "resumeSource", do: (*call).resumeSource,
+	summary:  "Resume a source",
+	response: ok[source.Source]("The updated source"),
+}, {
+	Method: http.MethodGet, Path: "/sources/{source}/rejected", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listRejectedRecords", do: (*call).listRejectedRecords, Query: paging,
+	summary:  "List rejected broker records",
+	response: ok[api.Page[source.Rejected]]("A page, newest first"),
+}, {
+	Method: http.MethodGet, Path: "/sources/{source}/rejected/{record_id}/raw", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "rawRejectedRecord", do: (*call).rawRejectedRecord,
+	summary:     "Download a rejected record",
+	description: "The download is recorded in the audit log.",
+	response:    file("The record as it was received", "application/octet-stream"),
+}}
+
 func (c *call) listSources() error {
 	list, err := c.api.Sources.List(c.ctx())
 	if err != nil {

@@ -15,6 +15,80 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+var subscriptionRoutes = []Route{{
+	Method: http.MethodGet, Path: "/subscriptions", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listSubscriptions", do: (*call).listSubscriptions, Query: subscriptionFilters,
+	summary:  "List subscriptions and their progress, ordered by name",
+	response: ok[api.Page[api.Subscription]]("A page"),
+}, {
+	Method: http.MethodGet, Path: "/subscriptions/{subscription}", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "showSubscription", do: (*call).showSubscription,
+	summary:  "Get a subscription",
+	response: ok[api.Subscription]("The subscription").withETag("The subscription's revision"),
+}, {
+	Method: http.MethodPut, Path: "/subscriptions/{subscription}", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "putSubscription", do: (*call).putSubscription,
+	summary: "Create or update a subscription, keeping its position in the event stream",
+	description: "If the If-Match header is set and does not match the subscription's ETag, the request fails with " +
+		"status 412 and nothing is changed.",
+	ifMatch: precondition{etagFrom: "GET /subscriptions/{subscription}"},
+	request: jsonBody[api.SubscriptionSpec](`{"types": ["document.*"], "from": "now",
+			"webhook": {"url": "https://erp.example/edigw", "secrets": ["erp"]}}`),
+	response: ok[api.Subscription]("The updated subscription").withETag("The subscription's revision"),
+}, {
+	Method: http.MethodDelete, Path: "/subscriptions/{subscription}", Role: accounts.Admin, amounts: redactsAmounts,
+	id: "deleteSubscription", do: (*call).deleteSubscription,
+	summary:     "Delete a subscription and its state",
+	description: "If the If-Match header is set, it must match the subscription's ETag; otherwise nothing is deleted.",
+	ifMatch:     precondition{etagFrom: "GET /subscriptions/{subscription}"},
+	response:    noContent("Deleted"),
+}, {
+	Method: http.MethodGet, Path: "/subscriptions/{subscription}/set-aside", Role: accounts.Viewer, amounts: redactsAmounts,
+	id: "listSetAside", do: (*call).listSetAside, Query: asideFilters,
+	summary:  "List parked events and pending resends",
+	response: ok[api.Page[api.ParkedEvent]]("A page of events, newest first"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/test", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "testSubscription", do: (*call).testSubscription,
+	summary:     "Test the settings of a subscription without saving them",
+	description: "Sends an event of type `io.edigw.connection.test`, or for a folder writes and deletes a hidden file.",
+	request:     jsonBody[api.SubscriptionSpec](`{"webhook": {"url": "https://erp.example/edigw", "secrets": ["erp"]}}`),
+	response:    ok[api.ConnectionTest]("The result"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/backfill", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "backfillSubscription", do: (*call).backfillSubscription,
+	summary: "Queue the document events that precede a subscription",
+	description: "Queues the retained events from `since` onwards, at most 100,000 per request. No event is queued " +
+		"twice.",
+	request:  jsonBody[api.BackfillRequest](`{"since": "2026-01-01T00:00:00Z"}`),
+	response: ok[api.BackfillResult]("The number of queued events"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/pause", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "pauseSubscription", do: (*call).pauseSubscription,
+	summary:  "Pause a subscription for all partners or for one partner",
+	request:  jsonBody[api.SubscriptionRequest](`{"partner": "acme", "reason": "ERP migration"}`),
+	response: ok[api.Subscription]("The updated subscription"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/resume", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "resumeSubscription", do: (*call).resumeSubscription,
+	summary:  "Resume a subscription from its current position",
+	request:  jsonBody[api.SubscriptionRequest](`{"partner": "acme"}`),
+	response: ok[api.Subscription]("The updated subscription"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/resend", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "resendEvents", do: (*call).resendEvents,
+	summary:  "Resend one event, or all parked events",
+	request:  jsonBody[api.SubscriptionRequest](`{"partner": "acme"}`),
+	response: ok[api.Subscription]("The updated subscription"),
+}, {
+	Method: http.MethodPost, Path: "/subscriptions/{subscription}/dismiss", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "dismissEvent", do: (*call).dismissEvent,
+	summary: "Dismiss a parked event",
+	request: jsonBody[api.SubscriptionRequest](`{"partner": "acme", "event_id": "01980c3e-1b2c-7d3e-8f40-5162738495a6",
+			"reason": "Booked by hand"}`),
+	response: ok[api.Subscription]("The updated subscription"),
+}}
+
 func subscriptionOf(s *outbox.Subscription, streams []*outbox.Stream, held bool) api.Subscription {
 	out := api.Subscription{Subscription: s, State: "active", Streams: []*outbox.Stream{}}
 	switch {
@@ -34,9 +108,10 @@ func subscriptionOf(s *outbox.Subscription, streams []*outbox.Stream, held bool)
 }
 
 var subscriptionFilters = append([]Parameter{
-	{"state", Text, []string{"active", "paused", "held", "failing"}},
-	{"partner", Text, nil},
-	{"type", Text, nil},
+	{"state", Text, []string{"active", "paused", "held", "failing"}, ""},
+	{"partner", Text, nil, "Return only subscriptions to this partner's events"},
+	{"type", Text, nil, "Return only subscriptions to this event type (such as document.created), or to any type " +
+		"that matches this pattern (such as document.*)"},
 }, paging...)
 
 // listSubscriptions gives those that fit, by name: of a partner, and of a type,
@@ -243,7 +318,7 @@ func SubscriptionProblem(err error) error {
 	return secretProblem(err)
 }
 
-var asideFilters = append([]Parameter{{"partner", Text, nil}}, paging...)
+var asideFilters = append([]Parameter{partnerFilter}, paging...)
 
 func (c *call) listSetAside() error {
 	name, err := c.path("subscription")

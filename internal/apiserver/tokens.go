@@ -11,14 +11,35 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
+var tokenRoutes = []Route{{
+	Method: http.MethodGet, Path: "/tokens", Role: accounts.Admin, amounts: noAmounts,
+	id: "listTokens", do: (*call).listTokens, Query: tokenFilters,
+	summary:  "List API tokens, including revoked ones, newest first",
+	response: ok[api.Page[api.TokenItem]]("A page"),
+}, {
+	Method: http.MethodPost, Path: "/tokens", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "createToken", do: (*call).createToken,
+	summary: "Create an API token for a user",
+	request: jsonBody[api.NewToken](`{"person": "dora", "role": "viewer", "label": "dashboard",
+			"expires_at": "2099-12-31T00:00:00Z"}`),
+	response: replies[api.TokenItem](http.StatusCreated, "The token, which is shown only once").
+		linked("revoke", "revokeToken", "token_id", "/token_id"),
+}, {
+	Method: http.MethodDelete, Path: "/tokens/{token_id}", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "revokeToken", do: (*call).revokeToken,
+	summary:  "Revoke an API token permanently",
+	response: noContent("Revoked"),
+}}
+
 func tokenOf(t accounts.Token) api.TokenItem {
 	return api.TokenItem{ID: t.ID.String(), Person: t.Person, Role: t.Role, Label: t.Label, Created: t.Created, Expires: t.Expires, LastUsed: t.LastUsed, Revoked: t.Revoked}
 }
 
 var tokenFilters = append([]Parameter{
-	{"person", Text, nil},
-	{"role", Text, Roles},
-	{"state", Text, []string{accounts.TokenValid, accounts.TokenExpired, accounts.TokenRevoked}},
+	{"person", Text, nil, ""},
+	{"role", Text, Roles, ""},
+	{"state", Text, []string{accounts.TokenValid, accounts.TokenExpired, accounts.TokenRevoked},
+		"Filter by token state. A revoked token counts as revoked even if it has also expired"},
 }, paging...)
 
 // listTokens gives tokens, the latest first.

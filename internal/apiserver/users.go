@@ -7,6 +7,70 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
+var userRoutes = []Route{{
+	Method: http.MethodGet, Path: "/users", Role: accounts.Admin, amounts: noAmounts,
+	id: "listUsers", do: (*call).listUsers, Query: userFilters,
+	summary:  "List users, including disabled ones, ordered by name",
+	response: ok[api.Page[api.UserItem]]("A page"),
+}, {
+	Method: http.MethodPost, Path: "/users", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "addUser", do: (*call).addUser,
+	summary: "Add a user",
+	request: jsonBody[api.NewUser](`{"person": "vera", "role": "viewer"}`),
+	response: replies[api.UserItem](http.StatusCreated, "The user").
+		linked("disable", "disableUser", "person", "/person"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/role", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "setUserRole", do: (*call).setUserRole,
+	summary: "Change a user's role",
+	description: "The user's existing tokens are limited to the permissions of the new role. The last " +
+		"administrator cannot be demoted.",
+	request:  jsonBody[api.NewRole](`{"role": "operator"}`),
+	response: ok[api.UserItem]("The user"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/payloads", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "setUserPayloads", do: (*call).setUserPayloads,
+	summary:  "Grant or deny a user permission to view payloads",
+	request:  jsonBody[api.NewPayloadRight](`{"payloads": "granted"}`),
+	response: ok[api.UserItem]("The user"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/amounts", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "setUserAmounts", do: (*call).setUserAmounts,
+	summary: "Withhold amounts from a user, or restore access to them",
+	description: "Applies at once to the user's sessions and tokens. While amounts are withheld, responses omit " +
+		"them, and numbers in findings, drift summaries and other text are masked. Operations that could reveal " +
+		"amounts return 403. These include reading payloads, documents and events, searching by amount, dry runs, " +
+		"and changing users, tokens, sources and subscriptions. Amounts cannot be withheld from the last " +
+		"administrator.",
+	request:  jsonBody[api.NewAmountRight](`{"amounts": "withheld"}`),
+	response: ok[api.UserItem]("The user"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/unlink", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "unlinkUser", do: (*call).unlinkUser,
+	summary: "Remove a user's single sign-on identity",
+	description: "Ends the sessions that the identity started. The identity can then be linked to another user. To " +
+		"deny a person access, disable the user instead.",
+	response: ok[api.UserItem]("The user"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/link", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "createUserLink", do: (*call).createUserLink,
+	summary:     "Create a link for a user to set their console password",
+	description: "The link expires after one day and can be used only once. It replaces any earlier link.",
+	response:    replies[api.UserLink](http.StatusCreated, "The link, which is shown only once"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/disable", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "disableUser", do: (*call).disableUser,
+	summary:     "Disable a user",
+	description: "Takes effect immediately and revokes the user's tokens. The last administrator cannot be disabled.",
+	response:    ok[api.UserItem]("The user"),
+}, {
+	Method: http.MethodPost, Path: "/users/{person}/enable", Role: accounts.Admin, amounts: revealsAmounts,
+	id: "enableUser", do: (*call).enableUser,
+	summary:     "Enable a disabled user",
+	description: "Tokens that were revoked when the user was disabled stay revoked.",
+	response:    ok[api.UserItem]("The user"),
+}}
+
 func UserOf(u accounts.User) api.UserItem {
 	return api.UserItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens, Payloads: u.Payloads, Password: u.Password != "",
 		AmountsWithheld: u.AmountsWithheld, Issuer: u.Issuer, Subject: u.Subject, SignsIn: u.CanSignIn()}
@@ -16,8 +80,8 @@ func UserOf(u accounts.User) api.UserItem {
 var Roles = []string{string(accounts.Viewer), string(accounts.Consumer), string(accounts.Operator), string(accounts.Approver), string(accounts.Admin)}
 
 var userFilters = append([]Parameter{
-	{"role", Text, Roles},
-	{"state", Text, []string{"active", "disabled"}},
+	{"role", Text, Roles, ""},
+	{"state", Text, []string{"active", "disabled"}, ""},
 }, paging...)
 
 // listUsers gives people, by name.

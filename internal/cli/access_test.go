@@ -178,7 +178,7 @@ func (d *doors) readRequests() {
 					body = plain
 				}
 				if body == "" {
-					d.t.Errorf("%s: openapi.yaml gives no example of the request: what could be sent here?", name)
+					d.t.Errorf("%s: openapi.json gives no example of the request: what could be sent here?", name)
 				}
 				if strings.HasSuffix(name, "/test") { // a connection test must stay on loopback, where the allow-list stops it
 					body = strings.NewReplacer("kafka.example", "127.0.0.1", "erp.example", "127.0.0.1").Replace(body)

@@ -3,7 +3,6 @@ package apiserver
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -15,8 +14,6 @@ import (
 
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
-
-var update = flag.Bool("update", false, "write answers.json anew")
 
 // answersMade are the first good JSON answers of the operations, as examples.
 type answersMade map[string]any
@@ -57,7 +54,7 @@ func shortened(v any) any {
 	return v
 }
 
-// check holds answers.json against what was answered now: the same operations, and the
+// check holds examples.json against what was answered now: the same operations, and the
 // same shape; and against the document.
 func (m answersMade) check(t *testing.T) {
 	t.Helper()
@@ -69,11 +66,11 @@ func (m answersMade) check(t *testing.T) {
 		if err := e.Encode(m); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile("answers.json", b.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile("examples.json", b.Bytes(), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	text, err := os.ReadFile("answers.json")
+	text, err := os.ReadFile("examples.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,9 +78,9 @@ func (m answersMade) check(t *testing.T) {
 	if err := json.Unmarshal(text, &shown); err != nil {
 		t.Fatal(err)
 	}
-	const hint = "run `go test ./web -run TestAnswersFitTheirSchemas -update` to regenerate the file"
+	const hint = "run `go test ./internal/apiserver -run TestAnswersFitTheirSchemas -update` to regenerate the file"
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(m)), slices.Sorted(maps.Keys(shown))); diff != "" {
-		t.Errorf("answered (-) and in answers.json (+); %s:\n%s", hint, diff)
+		t.Errorf("answered (-) and in examples.json (+); %s:\n%s", hint, diff)
 	}
 	operations, document := described(t)
 	for name, example := range shown {
@@ -97,7 +94,7 @@ func (m answersMade) check(t *testing.T) {
 			t.Errorf("the example of %s: %s", name, f)
 		}
 		if diff := cmp.Diff(shape(m[name]), shape(example)); diff != "" {
-			t.Errorf("%s is answered in another shape (-) than answers.json shows (+); %s:\n%s", name, hint, diff)
+			t.Errorf("%s is answered in another shape (-) than examples.json shows (+); %s:\n%s", name, hint, diff)
 		}
 	}
 }
