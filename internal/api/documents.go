@@ -40,6 +40,7 @@ type DocumentItem struct {
 
 // NewReport reports the ERP status of a document.
 type NewReport struct {
+	// The ERP status; "posted" means booked
 	Is   documents.Reported `json:"is" enum:"taken,posted,paid,refused"`
 	Note string             `json:"note,omitempty" maxLength:"500"`
 }

@@ -67,7 +67,7 @@ type DriftDetail struct {
 	// Whether values were omitted because the user lacks permission to view payloads. The comparison still includes
 	// the location of each change
 	Withheld bool           `json:"values_withheld,omitempty"`
-	Copies   []JournalEntry `json:"copies"` // All deliveries with the same key, newest first
+	Copies   []JournalEntry `json:"copies"` // All deliveries with the same deduplication key, newest first
 	Omitted  bool           `json:"copies_omitted,omitempty"`
 
 	Suspicions []dedup.Suspicion `json:"suspicions,omitempty"` // Why documents are held, for up to 200 of them

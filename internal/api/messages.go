@@ -151,7 +151,7 @@ type MessageStates struct {
 type CurrentState struct {
 	// The current validation, processing and acknowledgement states of the delivered content
 	States MessageStates `json:"states,omitzero"`
-	// The numbers of up to three documents received under the same key
+	// The numbers of up to three documents received under the same deduplication key
 	Numbers        []string `json:"document_numbers,omitempty"`
 	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"`
 

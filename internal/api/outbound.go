@@ -19,7 +19,7 @@ type OutboundTask struct {
 type TaskResolution struct {
 	Partner string    `json:"partner"`
 	Event   uuid.UUID `json:"event_id"`
-	// The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only
+	// The destination of the outbound task. Optional when resending an acknowledgement or MDN, because these have only
 	// one destination. Acknowledgements and MDNs can be resent in any state
 	Target string `json:"target,omitempty"`
 	As     string `json:"as" enum:"done,repeat"`
@@ -34,7 +34,7 @@ type OutboundDelivery struct {
 
 // OutboundPause pauses outbound delivery.
 type OutboundPause struct {
-	Reason string `json:"reason" minLength:"1"` // The reason for the hold, which is shown to operators
+	Reason string `json:"reason" minLength:"1"` // The reason for the pause, which is shown to operators
 }
 
 // OutboundResumption resumes outbound delivery.

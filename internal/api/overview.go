@@ -10,11 +10,11 @@ import (
 // Overview summarises outstanding work, recent traffic and process health.
 type Overview struct {
 	Drift        dedup.Desk `json:"drift"`        // Alert counts for the authenticated user
-	DeadLetters  int        `json:"dead_letters"` // The number of message keys that have a dead letter
+	DeadLetters  int        `json:"dead_letters"` // The number of deduplication keys that have a dead letter
 	Undelivered  int        `json:"undelivered_acknowledgements"`
 	StuckEffects int        `json:"stuck_effects"`
 	SetAside     int        `json:"events_set_aside"`
-	// The number of event streams whose next event could not be delivered, plus the number of unusable destinations
+	// The number of unusable destinations, plus the partners of each subscription whose next event failed
 	Failing int `json:"failing_streams"`
 	Gaps    int `json:"gaps"` // The number of open gaps, excluding gaps in test interchanges
 

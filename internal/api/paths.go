@@ -34,7 +34,7 @@ func WithQuery(address string, pairs ...any) string {
 	return path + "?" + query.Encode()
 }
 
-// MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no message key.
+// MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no deduplication key.
 func MessagePage(d JournalEntry) string {
 	switch d.Key {
 	case "":

@@ -34,7 +34,7 @@ var acceptances = []string{"unknown", "received", "accepted", "accepted with err
 var acknowledgementFilters = append([]Parameter{
 	partnerFilter,
 	messageIDFilter,
-	{"reference", Text, nil, "Filter by the control reference of the outgoing interchange"},
+	{"reference", Text, nil, "Filter by the control reference of the outbound interchange"},
 	{"state", Text, []string{"undelivered"}, "Return only acknowledgements whose delivery has not been confirmed"},
 	{"acceptance", Text, acceptances, "Filter by the overall result of the partner's responses to the acknowledgement"},
 	{"answer_message_id", Text, nil, "Filter by the key of the interchange in which the partner responded to the " +

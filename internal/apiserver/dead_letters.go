@@ -18,8 +18,8 @@ var deadLetterRoutes = []Route{{
 	Method: http.MethodGet, Path: "/messages/refused", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "listRefused", do: (*call).listRefused, Query: letterFilters,
 	summary: "List payloads that contain messages rejected under earlier settings",
-	response: ok[api.Page[api.RefusedLetter]]("A page of payloads, ordered by partner and key. The limit "+
-		"parameter counts the message keys examined, not the payloads returned, so a page may be empty").
+	response: ok[api.Page[api.RefusedLetter]]("A page of payloads, ordered by partner and deduplication key. The limit "+
+		"parameter counts the deduplication keys examined, not the payloads returned, so a page may be empty").
 		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
 }, {
 	Method: http.MethodPost, Path: "/messages/re-evaluate", Role: accounts.Operator, amounts: redactsAmounts,
@@ -31,8 +31,8 @@ var deadLetterRoutes = []Route{{
 }, {
 	Method: http.MethodGet, Path: "/deadletters", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "listDeadLetters", do: (*call).listDeadLetters, Query: letterFilters,
-	summary: "List payloads that contain dead letters, ordered by partner and key",
-	response: ok[api.Page[api.DeadLetter]]("A page of payloads. The limit parameter counts message keys, "+
+	summary: "List payloads that contain dead letters, ordered by partner and deduplication key",
+	response: ok[api.Page[api.DeadLetter]]("A page of payloads. The limit parameter counts deduplication keys, "+
 		"and each key may have several payloads").
 		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
 }, {

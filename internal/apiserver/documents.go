@@ -58,7 +58,7 @@ var documentRoutes = []Route{{
 	amounts: revealsAmounts, exposes: wholeDocuments,
 	id: "reportDocument", do: (*call).reportDocument,
 	summary: "Report the ERP status of a document",
-	description: `A drift decision cannot replace or cancel a document that has been reported as "posted" or ` +
+	description: `A drift decision cannot replace or cancel a document that has been reported as "posted" (booked) or ` +
 		`"paid", unless the document is later reported as "refused". The same status can be reported more than ` +
 		"once.",
 	request:  jsonBody[api.NewReport](`{"is": "posted", "note": "Journal entry 2026/4711"}`),

@@ -20,7 +20,7 @@ var outboundDeliveryRoutes = []Route{{
 }, {
 	Method: http.MethodPost, Path: "/outgoing/hold", Role: accounts.Operator, amounts: noAmounts,
 	id: "holdOutgoing", do: (*call).holdOutgoing,
-	summary:  "Put outbound delivery on hold, allowing requests in progress to finish",
+	summary:  "Pause outbound delivery, allowing requests in progress to finish",
 	request:  jsonBody[api.OutboundPause](`{"reason": "The ERP system is being restored from a backup"}`),
 	response: ok[api.OutboundDelivery]("The updated state"),
 }, {
@@ -67,7 +67,7 @@ func (c *call) holdOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required; it is shown to other operators while outbound delivery is on hold"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required; it is shown to other operators while outbound delivery is paused"}
 	}
 	if err := c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "outgoing.held", Subject: "outgoing"}, asked, outbox.HoldAll(c.who.Person, asked.Reason)); err != nil {
 		return err

@@ -16,13 +16,13 @@ import (
 var outboundTaskRoutes = []Route{{
 	Method: http.MethodGet, Path: "/effects", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "listEffects", do: (*call).listEffects, Query: effectFilters,
-	summary: "List outbound delivery tasks, newest first",
-	response: ok[api.Page[api.OutboundTask]]("A page of delivery tasks. The filter state=stuck matches tasks " +
+	summary: "List outbound tasks, newest first",
+	response: ok[api.Page[api.OutboundTask]]("A page of outbound tasks. The filter state=stuck matches tasks " +
 		"in the given_up or unknown state"),
 }, {
 	Method: http.MethodPost, Path: "/effects/resolve", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "resolveEffect", do: (*call).resolveEffect,
-	summary: "Resolve a delivery task that failed permanently or has an unknown result",
+	summary: "Resolve an outbound task that failed permanently or has an unknown result",
 	request: jsonBody[api.TaskResolution](`{"partner": "acme", "event_id": "01980c3e-1b2c-7d3e-8f40-5162738495a6",
 			"target": "folder", "as": "done", "note": "The file is in the folder"}`),
 	response: noContent("Resolved"),
@@ -95,7 +95,7 @@ func (c *call) resolveEffect() error {
 	case errors.As(err, &no):
 		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: no.Error()}
 	case errors.Is(err, outbox.ErrNotStuck):
-		detail := "the delivery task cannot be resolved: it does not exist, is finished, or is still being retried"
+		detail := "the outbound task cannot be resolved: it does not exist, is finished, or is still being retried"
 		if asked.Target == "" {
 			detail = "this partner has no separately delivered acknowledgement with this ID, or the acknowledgement is currently being sent"
 		}

@@ -40,16 +40,16 @@ var partnerRoutes = []Route{{
 }, {
 	Method: http.MethodGet, Path: "/partners/{partner}/sheet", Role: accounts.Viewer, amounts: noAmounts,
 	id: "partnerSheet", do: (*call).partnerSheet,
-	summary:  "Get the connection details for a partner: URLs, IDs, certificates, acknowledgements and limits",
-	response: ok[api.Sheet]("The connection details"),
+	summary:  "Get the connection sheet for a partner: URLs, IDs, certificates, acknowledgements and limits",
+	response: ok[api.Sheet]("The connection sheet"),
 }, {
 	Method: http.MethodPost, Path: "/partners/{partner}/our-keys", Role: accounts.Admin, amounts: noAmounts,
 	id: "supplyKeys", do: (*call).supplyKeys,
-	summary: "Create the gateway keys required by a partner's AS2 and AS4 settings",
+	summary: "Create the private keys required by a partner's AS2 and AS4 settings",
 	description: "Creates a key for each purpose that does not have one yet. If an existing key is incompatible " +
 		"with the partner's AS4 profile, the request is rejected and no key is created. Requires a master key. " +
 		"Private keys are never returned.",
-	response: noContent("All keys exist; their certificates are in the partner's connection details"),
+	response: noContent("All private keys exist; their certificates are in the partner's connection sheet"),
 }, {
 	Method: http.MethodPost, Path: "/partners/{partner}/test", Role: accounts.Operator, amounts: revealsAmounts,
 	id: "tryPartner", do: (*call).tryPartner,

@@ -173,7 +173,7 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("message %s has no payload with the requested digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
-		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request each interchange in the delivery separately"}
+		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this deduplication key; request each interchange in the delivery separately"}
 	}
 	return v, nil
 }

@@ -28,7 +28,7 @@ var subscriptionRoutes = []Route{{
 }, {
 	Method: http.MethodPut, Path: "/subscriptions/{subscription}", Role: accounts.Admin, amounts: revealsAmounts,
 	id: "putSubscription", do: (*call).putSubscription,
-	summary: "Create or update a subscription, keeping its position in the event stream",
+	summary: "Create or update a subscription, keeping its position in the sequence of events",
 	description: "If the If-Match header is set and does not match the subscription's ETag, the request fails with " +
 		"status 412 and nothing is changed.",
 	ifMatch: precondition{etagFrom: "GET /subscriptions/{subscription}"},

@@ -143,7 +143,7 @@ type Check struct {
 	Only bool
 }
 
-// Front describes the ingress as it appears in the connection details given to a partner.
+// Front describes the ingress as it appears in the connection sheet given to a partner.
 type Front struct {
 	URL         func() string            // public URL of the ingress
 	Certificate func() *x509.Certificate // server certificate; nil without TLS or if a proxy terminates it

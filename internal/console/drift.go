@@ -63,7 +63,7 @@ func unbroken(text string) string {
 	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
 }
 
-// Key returns the message key, escaped for display.
+// Key returns the deduplication key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
 // Pick identifies the alert and its latest payload, so that a decision does not apply to a newer payload that the user

@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// partnersOurCertificate downloads a certificate from the connection details: the whole chain as PEM, or the
+// partnersOurCertificate downloads a certificate from the connection sheet: the whole chain as PEM, or the
 // end-entity certificate as DER.
 func (v *visit) partnersOurCertificate() error {
 	s, err := get[api.Sheet](v, at("partners", v.param("partner"), "sheet"))

@@ -40,7 +40,7 @@ var severities = []string{"none", "returned", "delivered", "unknown", "pending",
 
 func isWorse(a, b string) bool { return slices.Index(severities, a) > slices.Index(severities, b) }
 
-// taskState names the state of a delivery task.
+// taskState names the state of an outbound task.
 func taskState(s outbox.State) string {
 	switch s {
 	case outbox.Done:
@@ -97,7 +97,7 @@ func (r Reader) addDeliveryStates(ctx context.Context, lines []api.JournalEntry,
 	return nil
 }
 
-// receiptState returns the state of d's transport receipt. queued is that of its delivery task, or 0.
+// receiptState returns the state of d's transport receipt. queued is that of its outbound task, or 0.
 func receiptState(d *journal.Delivery, queued outbox.State) string {
 	overHTTP := slices.Contains([]string{"http", "as2", "as4"}, d.Transport)
 	switch {

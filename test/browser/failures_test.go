@@ -205,7 +205,7 @@ func (s *site) keyPair(name string) tls.Certificate {
 	return pair
 }
 
-// ourCertificate returns the gateway's certificate from a partner's connection details, and writes it to ours.pem.
+// ourCertificate returns the gateway's certificate from a partner's connection sheet, and writes it to ours.pem.
 func (s *site) ourCertificate(partner string) *x509.Certificate {
 	_, sheet := s.request("GET", s.console+"/api/v1/partners/"+partner+"/sheet", s.admin, "")
 	text := regexp.MustCompile(`-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----`).FindString(sheet)

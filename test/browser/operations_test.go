@@ -36,7 +36,7 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 
 	badMorning(s, far)
-	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbox item", "1 parked event",
+	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbound task", "1 parked event",
 		"1 certificate to renew", "1 silent partner", "1 gap in numbering", "Processing failed 2"} {
 		b.awaits(text) // the page is not loaded again
 	}
@@ -122,12 +122,12 @@ func steersOutbox(b *browser, far *farEnd) {
 	givenUp(b.site)
 	b.open("/outbox")
 	b.errand("#sending", "The ERP is being restored")
-	b.sees("On hold", "ada: The ERP is being restored")
+	b.sees("Outbound delivery paused", "ada: The ERP is being restored")
 	b.look("outbox")
 	b.errand("tbody details:last-child", "They confirmed it by phone")
-	b.sees("Marked as delivered", "There are no items in this state")
+	b.sees("Marked as delivered", "There are no outbound tasks in this state")
 	b.errand("#sending", "The ERP is back")
-	b.lacks("On hold")
+	b.lacks("Outbound delivery paused")
 
 	b.follow("a[href^='/outbox/subscriptions/']")
 	b.errand("#whole", "Their mapping is being fixed")

@@ -214,7 +214,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 		s.apply(file)
 		eval[bool](b, `(s) => !!document.querySelector(s).closest("details")?.toggleAttribute("open")`, button)
 		b.follow(button)
-		b.sees("cannot be changed here", "From a file, read-only")
+		b.sees("cannot be changed here", "Managed in a file")
 		if forms := b.text("main form"); b.status != http.StatusConflict || forms != "" {
 			t.Errorf("%s of a partner from a file: %d, with the forms %q", tab, b.status, forms)
 		}
@@ -231,7 +231,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 
 	b.open("/partners/papierwerk")
 	b.submit("#state")
-	b.sees("is paused.", "From a file, read-only")
+	b.sees("is paused.", "Managed in a file")
 	b.open("/partners")
 	b.sees("Receiving", "No messages yet", "Certificate expires in 12 days")
 	b.look("partners")
@@ -241,7 +241,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.click("#take-over summary")
 	b.look("partner-take-over")
 	b.follow("#take-over [value=partner]")
-	b.sees("papierwerk is now managed in the console", "Managed here")
+	b.sees("papierwerk is now managed in the console", "Managed in the console")
 	b.click("#take-over summary")
 	b.follow("#take-over [value=organisation]")
 	b.lacks("instead of in a file")

@@ -3,7 +3,7 @@ compared.original_too_large: "the original is too large to compare here (the lim
 compared.too_large: "the new payload is too large to compare here (the limit is {0} bytes); save both payloads with `edigw messages raw` and compare them with `edigw diff`"
 compared.withheld: "only the locations of the changes are shown; access to the values requires permission to view payloads"
 compared.no_digest: "this alert has no payload with digest {0}"
-compared.key_gone: "the message key has been purged"
+compared.key_gone: "the deduplication key has been purged"
 compared.payload_unknown: "the new payload is no longer stored"
 compared.payload_gone: "the new payload has been purged"
 compared.no_original: "no earlier document with this number is stored, so there is nothing to compare"

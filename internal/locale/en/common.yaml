@@ -29,7 +29,7 @@ section.drift: Drift
 section.messages: Messages
 section.deadletters: Dead letters
 section.acknowledgements: Acknowledgements
-section.outbox: Outbox
+section.outbox: Outbound delivery
 section.partners: Partners
 section.retention: Retention
 section.users: Users

@@ -13,12 +13,12 @@ messages.exact: Exact match
 messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
-messages.unknown: This partner has no message with this key. It may have been purged.
+messages.unknown: This partner has no message with this deduplication key. It may have been purged.
 
 messages.message: Message
 messages.number: Document number
 messages.no_number: No document
-messages.key: Key
+messages.key: Deduplication key
 messages.quoted: Document or order number, SSCC, batch, file name or ID
 messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
@@ -63,7 +63,7 @@ messages.outcome: Outcome
 messages.outcome.accepted: Accepted
 messages.outcome.partly: Partly accepted
 messages.outcome.rejected: Rejected
-messages.outcome.quarantined: Quarantined
+messages.outcome.quarantined: Held
 messages.outcome.received: Received for later processing
 messages.outcome.dead: Dead letter
 messages.outcome.refused: Refused
@@ -111,7 +111,7 @@ messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents
 messages.carried: Interchanges
 messages.in_all: "{0} in all"
-messages.kept: Key kept until
+messages.kept: Deduplication key kept until
 messages.kept_longer: or later if work on the message is unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you permission to see them.
 messages.more: This page is truncated. Download the evidence for the full record.
@@ -156,12 +156,12 @@ messages.parsed: Parsed
 messages.text: Raw text
 messages.unparsed: This payload ({0}) is too large to parse here, so it is shown as text. To see its structure, download it and run “edigw inspect”.
 messages.so_far: Up to {0} of {1}
-messages.no_content: No payload is stored under this key. The payload has been purged or was never stored here.
+messages.no_content: No payload is stored under this deduplication key. The payload has been purged or was never stored here.
 
 messages.reception: Delivery
 messages.refused: Delivery that failed verification
 messages.refused_cause: Error sent to the partner
-messages.refused_agreed: View this partner's connection details
+messages.refused_agreed: View this partner's connection sheet
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can resend the message with the same ID.
 messages.all_receptions: Only the latest deliveries are listed. Show all deliveries
 messages.no_receptions: No deliveries of this message are recorded in the journal.
@@ -213,6 +213,6 @@ messages.document.amount: Amount
 messages.document.packages: Packages
 messages.document.sscc: SSCC
 messages.report.taken: Taken
-messages.report.posted: Posted
+messages.report.posted: Booked
 messages.report.paid: Paid
 messages.report.refused: Refused

@@ -24,7 +24,7 @@ overview.expected: A delivery was expected by
 overview.first: First steps
 overview.first.done: Done
 overview.first.message: Receive the first message
-overview.first.message_how: Send the partner its connection details. This page is updated when a message arrives.
+overview.first.message_how: Send the partner its connection sheet. This page is updated when a message arrives.
 overview.first.partner: Set up a partner
 overview.first.partner_how: An administrator adds the partner and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
@@ -42,14 +42,14 @@ overview.need.critical.one: critical drift
 overview.need.critical.other: critical drifts
 overview.need.dead.one: dead letter
 overview.need.dead.other: dead letters
-overview.need.failing.one: failing event stream
-overview.need.failing.other: failing event streams
+overview.need.failing.one: failing subscription
+overview.need.failing.other: failing subscriptions
 overview.need.gaps.one: gap in numbering
 overview.need.gaps.other: gaps in numbering
 overview.need.silent.one: silent partner
 overview.need.silent.other: silent partners
-overview.need.stuck.one: stuck outbox item
-overview.need.stuck.other: stuck outbox items
+overview.need.stuck.one: stuck outbound task
+overview.need.stuck.other: stuck outbound tasks
 overview.need.undecided.one: undecided drift
 overview.need.undecided.other: undecided drifts
 overview.need.undelivered.one: undelivered acknowledgement
@@ -58,11 +58,11 @@ overview.needs: Needs attention
 overview.no_certificates: No certificates need to be renewed in the next 30 days.
 overview.no_deliveries: Nothing has arrived in the last 24 hours.
 overview.no_silent: No partner has been silent for longer than expected.
-overview.our_key: "Our key for {0}"
+overview.our_key: "Our private key for {0}"
 overview.outcome.accepted: Accepted
 overview.outcome.dead: Processing failed
 overview.outcome.partly: Partly accepted
-overview.outcome.quarantined: Quarantined
+overview.outcome.quarantined: Held
 overview.outcome.received: Received for later processing
 overview.outcome.refused: Failed verification
 overview.outcome.rejected: Rejected
@@ -152,28 +152,28 @@ acks.resend.why: Reason for resending
 
 outbox.attempts.one: "{0} failed attempt"
 outbox.attempts.other: "{0} failed attempts"
-outbox.confirm: Resume sending
-outbox.confirm.done: Sending has resumed.
+outbox.confirm: Resume outbound delivery
+outbox.confirm.done: Outbound delivery has resumed.
 outbox.confirm.why: How did you verify that it is safe to send the backlog from this database?
-outbox.effects: Documents and acknowledgements
-outbox.empty: There are no items in this state.
+outbox.effects: Outbound tasks
+outbox.empty: There are no outbound tasks in this state.
 outbox.events_for: "Events for {0}"
-outbox.held: Nothing will be sent until an administrator resumes sending.
-outbox.hold: Hold all sending
-outbox.hold.done: Sending is on hold. Receiving continues.
-outbox.hold.why: Reason for the hold (only an administrator can resume sending)
+outbox.held: Nothing will be sent until an administrator resumes outbound delivery.
+outbox.hold: Pause outbound delivery
+outbox.hold.done: Outbound delivery is paused. Receiving continues.
+outbox.hold.why: Reason for pausing (only an administrator can resume outbound delivery)
 outbox.idle: Nothing is waiting to be sent.
 outbox.lead: "Everything that the gateway sends: documents, acknowledgements and events."
 outbox.mark: Mark as delivered
-outbox.mark.why: How did you confirm that this item was delivered?
+outbox.mark.why: How did you verify that this task was delivered?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
 outbox.no_subscriptions: There are no subscriptions. An administrator can add a destination under Connections.
 outbox.add_destination: Add a destination
 outbox.repeat: Send again
-outbox.repeat.why: How did you confirm that this item was not delivered?
+outbox.repeat.why: How did you verify that this task was not delivered?
 outbox.resolved.done: Marked as delivered.
-outbox.resolved.repeat: The item is queued to be sent again.
+outbox.resolved.repeat: The task is queued to be sent again.
 outbox.sending: Sending
 outbox.state.done: Delivered
 outbox.state.given_up: Given up
@@ -182,19 +182,19 @@ outbox.state.started: In progress
 outbox.state.stuck: Needs an operator
 outbox.state.undelivered: Not delivered
 outbox.state.unknown: May have arrived
-outbox.subscriptions: Event subscriptions
+outbox.subscriptions: Subscriptions
 outbox.target.acknowledgement-as2: Acknowledgement over AS2
 outbox.target.acknowledgement-as4: Acknowledgement over AS4
 outbox.target.acknowledgement-folder: Acknowledgement file
 outbox.target.acknowledgement-source: Reply to a source
 outbox.target.acknowledgement-webhook: Acknowledgement by webhook
 outbox.target.as2-mdn: MDN over AS2
-outbox.target.folder: Document file
+outbox.target.folder: File export
 outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Parked
-subscription.aside_lead: Events that the destination repeatedly rejected. They have been set aside so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
+subscription.aside_lead: Events that the destination repeatedly rejected. They are parked so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
 subscription.dismiss.why: Why are you dismissing this event?
@@ -219,7 +219,7 @@ subscription.resume: Resume
 subscription.sent: Sent
 subscription.state.active: Active
 subscription.state.failing: Failing
-subscription.state.held: On hold
+subscription.state.held: Outbound delivery paused
 subscription.state.paused: Paused
 subscription.state.set_aside: Parked
 subscription.state.to_be_sent: Queued

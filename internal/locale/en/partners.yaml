@@ -7,8 +7,8 @@ partners.identifier: Identifier
 partners.in_all: "{0} in all"
 partners.last: Last delivery
 partners.kept: Configuration
-partners.managed.file: From a file, read-only
-partners.managed.console: Managed here
+partners.managed.file: Managed in a file
+partners.managed.console: Managed in the console
 partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or use the Status tab to manage the partner in the console instead. Administrators can still pause the partner and manage its tokens here.
 partners.read_only: The configuration of {0} is managed in a file and cannot be changed here. Change the file and apply it again.
 partners.take_over: Manage this partner in the console instead of in a file
@@ -35,7 +35,7 @@ partners.tab.settings: Settings
 partners.tab.certificates: Certificates
 partners.tab.tokens: Tokens
 partners.tab.retention: Retention
-partners.tab.sheet: Connection details
+partners.tab.sheet: Connection sheet
 partners.tab.test: Test
 partners.tab.yaml: YAML
 partners.tab.revisions: Revisions
@@ -43,7 +43,7 @@ partners.tab.revisions: Revisions
 partners.add: Add a partner
 partners.add_lead: Everything except the partner ID and the organisation ID can be changed later.
 partners.create: Create the partner
-partners.created: The partner was created. Complete any missing items listed below, then send the partner its connection details.
+partners.created: The partner was created. Complete any missing items listed below, then send the partner its connection sheet.
 partners.created_without_token: The partner was created, but its token could not be issued ({0}). Issue a token below.
 partners.new_organisation: A new organisation…
 partners.first_organisation: This is the first partner, so enter the details of your own company too.
@@ -92,7 +92,7 @@ partners.option.preset.edelivery: Access point of an eDelivery network
 partners.option.preset.van: Value-added network (VAN) that delivers on behalf of other senders
 partners.field.organisation: Our organisation
 partners.field.our.name: Our company's name
-partners.hint.our.name: Shown in the connection details.
+partners.hint.our.name: Shown in the connection sheet.
 partners.field.our.id: Organisation ID
 partners.hint.our.id: Lower-case letters, digits and hyphens.
 partners.field.our.identifiers: Our identifiers
@@ -172,16 +172,16 @@ partners.times: "{0} times"
 partners.open_message: Open the message
 partners.unseen: Is a message from this partner missing?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
-partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection details.
+partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection sheet.
 partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. They are shown only by the gateway process that refused them, and only until that process restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
-partners.no_key: "{0} is missing a key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. A self-signed certificate for the key, valid for two years, will then appear in the connection details."
+partners.no_key: "{0} is missing a private key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. A self-signed certificate for the key, valid for two years, will then appear in the connection sheet."
 partners.no_key_import: If your partners already use one of your certificates, import its private key with “edigw keys import” instead.
 partners.no_key_peppol: The Peppol network accepts only certificates that it has issued. Import your certificate with “edigw keys import”, or create a key here and generate a certificate request for it with “edigw keys request”.
-partners.make_key: Create our key
-partners.key_made: Our key is ready. Next, download our certificate below and send it to the partner with these details.
-partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
+partners.make_key: Create our private key
+partners.key_made: Our private key is ready. Next, download our certificate below and send it to the partner with this sheet.
+partners.other_keys: "Our AS4 private keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
 partners.no_way: This partner cannot connect yet. Set up a token, a client certificate, AS2 names for both the partner and your organisation, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, the gateway refuses its messages and does not store them. The partner must resend those messages after you resume it.
@@ -226,9 +226,9 @@ partners.cause.decryption-failed: The message could not be decrypted, or its sig
 partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
 partners.cause.unknown-sender: No active partner has this pair of AS4 party IDs and types.
 partners.cause.failed-authentication: The signature could not be verified. Check that the fingerprint of the partner's signing certificate matches the one configured here.
-partners.cause.failed-decryption: The message could not be decrypted with any of our keys.
+partners.cause.failed-decryption: The message could not be decrypted with any of our private keys.
 partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
-partners.cause.processing-mode-mismatch: The message header does not match the connection details.
+partners.cause.processing-mode-mismatch: The message header does not match the connection sheet.
 
 partners.purposes: Used for
 partners.purpose.tls_client: TLS client authentication

@@ -82,7 +82,7 @@ purge.clock: Confirm the clock
 purge.clock.done: The clock has been confirmed as correct.
 purge.clock.why: How did you verify that the database clock is correct?
 purge.counted: These counts are based on the retention periods currently in force. Nothing has been removed.
-purge.due: Purge due date of the oldest expired message key
+purge.due: Purge due date of the oldest expired deduplication key
 purge.ended: Ended
 purge.excluded: Expired data that is kept, and why
 purge.final: Purged data cannot be recovered.
@@ -98,7 +98,7 @@ purge.kind.drift_copies: Drift fingerprints
 purge.kind.events: Events
 purge.kind.evidence: Signature evidence
 purge.kind.guards: Document keys
-purge.kind.keys: Message keys
+purge.kind.keys: Deduplication keys
 purge.kind.message_states: Message states
 purge.kind.payloads: Payloads
 purge.kind.sent_acknowledgements: Sent acknowledgements
@@ -114,12 +114,12 @@ purge.preview: Preview a purge
 purge.previewed: Preview of a purge
 purge.reason.dead_message: A dead letter is waiting to be replayed or discarded
 purge.reason.held_message: A message is held for review
-purge.reason.key_stands: The related message key has not been purged yet
+purge.reason.key_stands: The related deduplication key has not been purged yet
 purge.reason.legal_hold: Under a legal hold
 purge.reason.open_drift: A drift is undecided
 purge.reason.pending: A message is waiting to be processed
 purge.reason.undelivered_acknowledgement: An acknowledgement has not been delivered
-purge.reason.undelivered_effect: An item is still in the outbox
+purge.reason.undelivered_effect: An outbound task is unfinished
 purge.reason.undelivered_event: A subscriber rejected the event
 purge.reason.unread_event: The event has not yet been sent to a subscriber
 purge.reason.window_in_force: A longer retention period is in force
@@ -155,8 +155,8 @@ holds.empty: No individual message is under a legal hold. A hold on all of a par
 holds.end: Release
 holds.end.done: The hold has been released. The message will be purged when its retention period ends.
 holds.end.why: Reason for releasing the hold (the next purge may then remove the message)
-holds.key: Message key
-holds.key_hint: Copy the key from the message's page.
+holds.key: Deduplication key
+holds.key_hint: Copy the deduplication key from the message's page.
 holds.submit: Place the hold
-holds.unfilled: Enter the message key and a reason.
+holds.unfilled: Enter the deduplication key and a reason.
 holds.title: Legal holds

@@ -69,8 +69,8 @@ partners.egress: "{0}. To allow it, restart the gateway with “--allow-targets 
 partners.unacknowledged: This partner receives no 997, 999 or CONTRL, because they cannot be returned in an AS2 or AS4 response.
 partners.unacknowledged.link: Choose where to send them
 partners.unencryptable: Acknowledgements cannot be sent, because the partner has no certificate for AS2 encryption. Add one on the Certificates tab, or turn off their encryption on the Settings tab.
-partners.loopback: "{0} is a loopback address, which partners cannot reach. Before sending the connection details, set the gateway's external URL with “--public-url”, and make sure that “--listen” or a proxy accepts outside connections."
+partners.loopback: "{0} is a loopback address, which partners cannot reach. Before sending the connection sheet, set the gateway's external URL with “--public-url”, and make sure that “--listen” or a proxy accepts outside connections."
 partners.download.pem: Download as PEM
 partners.download.der: Download as DER (.cer)
-partners.download.unknown: This certificate is no longer in use. Open the connection details again.
+partners.download.unknown: This certificate is no longer in use. Open the connection sheet again.
 partners.sheet.try: Test a sample file

@@ -127,10 +127,10 @@ remedy.other: Pass the error on to the partner, and ask it to correct the reques
 remedy.retried: The gateway retries automatically.
 remedy.resend: Then resend it from Acknowledgements.
 remedy.unknown-signer: Ask the partner for its current signing certificate, confirm the fingerprint with the partner, and add it under the partner's Certificates. The partner can then resend the message.
-remedy.wrong-recipient-certificate: Send the partner our current certificate from the connection details, and ask it to encrypt with that certificate and resend the message.
-remedy.undecryptable: Ask the partner to resend the message. If it fails again, compare the partner's copy of our certificate with the connection details.
+remedy.wrong-recipient-certificate: Send the partner our current certificate from the connection sheet, and ask it to encrypt with that certificate and resend the message.
+remedy.undecryptable: Ask the partner to resend the message. If it fails again, compare the partner's copy of our certificate with the connection sheet.
 remedy.decryption-failed: Check that the partner encrypts with our current certificate and that its signing certificate is registered here. Users who may see payloads can see the recorded cause.
-remedy.failed-decryption: Send the partner our current certificate from the connection details, and ask it to encrypt with that certificate and resend the message.
+remedy.failed-decryption: Send the partner our current certificate from the connection sheet, and ask it to encrypt with that certificate and resend the message.
 remedy.authentication-failed: Compare the partner's signing certificate with the one under the partner's Certificates, and add it if it has changed.
 remedy.failed-authentication: Compare the partner's signing certificate with the one under the partner's Certificates. If they match, look for a proxy that alters the message.
 remedy.integrity-check-failed: Ask the partner to resend with binary transfer encoding, and look for a proxy that alters the message.
@@ -139,9 +139,9 @@ remedy.unknown-certificate: Ask the partner for its current certificate, confirm
 remedy.certificate-not-yet-valid: Ask the partner to use its previous certificate until the new one becomes valid.
 remedy.certificate-not-for-this: Ask the partner for a certificate whose key usage allows this purpose.
 remedy.key-too-short: Ask the partner for a certificate with a key of at least 2048 bits.
-remedy.insufficient-message-security: Ask the partner to sign and encrypt as the connection details specify, or change the partner's AS2 settings.
-remedy.policy-noncompliance: Ask the partner to sign and encrypt as the connection details specify, or change the partner's AS4 settings.
-remedy.processing-mode-mismatch: Ask the partner to use the service, action, roles and agreement in the connection details, or change the partner's AS4 settings.
+remedy.insufficient-message-security: Ask the partner to sign and encrypt as the connection sheet specifies, or change the partner's AS2 settings.
+remedy.policy-noncompliance: Ask the partner to sign and encrypt as the connection sheet specifies, or change the partner's AS4 settings.
+remedy.processing-mode-mismatch: Ask the partner to use the service, action, roles and agreement in the connection sheet, or change the partner's AS4 settings.
 remedy.unknown-trading-partner: Ask the partner to correct its AS2 IDs, which are case-sensitive, or add the ID to the partner's AS2 names. Ignore senders that you do not know.
 remedy.unknown-sender: Ask the partner to correct its party IDs and their types, or change the partner's AS4 settings. Ignore senders that you do not know.
 remedy.as2-recipient: Ask the partner to correct AS2-To, which is case-sensitive, or add the ID to our organisation's AS2 names.
@@ -149,7 +149,7 @@ remedy.as4-recipient: Ask the partner to correct the recipient's party ID and ty
 remedy.as4-sender-type: Ask the partner to correct its party type, or change “Their party type” in the partner's settings.
 remedy.now-known: Ask the partner to resend the message, unless it has already done so.
 remedy.paused: Resume the partner on its Status page, and ask it to resend.
-remedy.no-credentials: Send the partner its connection details, which show the Authorization header.
+remedy.no-credentials: Send the partner its connection sheet, which shows the Authorization header.
 remedy.token-needed: Issue a token under the partner's Tokens, and send it to the partner.
 remedy.unknown-token: Issue a new token under the partner's Tokens, and send it to the partner.
 remedy.other-partner: Ask the partner to use its own token and URL.
