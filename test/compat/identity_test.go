@@ -17,8 +17,8 @@ func TestIdentityRulesFindDocumentsOfEveryRelease(t *testing.T) {
 			"GS*IN*W00*BUYER*20261222*0900*1*X*004010~\nST*810*0001~\nBIG*20261221*1001*****DI*" + purpose + "~\nN1*RE*" + vendor + "~\nTDS*" + total +
 			"~\nSE*5*0001~\nGE*1*1~\nIEA*1*000000001~\n"
 	}
-	citing := func(number, function string) string {
-		return invoic(number+"-NEW", "+9'", "+"+function+"'", ":0900+", later, "NAD+", "RFF+IV:"+number+"'\nNAD+", "UNT+7", "UNT+8", "20.00", "25.00")
+	citing := func(number, function, total string) string {
+		return invoic(number+"-NEW", "+9'", "+"+function+"'", ":0900+", later, "NAD+", "RFF+IV:"+number+"'\nNAD+", "UNT+7", "UNT+8", "20.00", total)
 	}
 	cases := []struct {
 		name, before, after, state string
@@ -31,8 +31,8 @@ func TestIdentityRulesFindDocumentsOfEveryRelease(t *testing.T) {
 		{"redated to January", invoic("JAN"), invoic("JAN", "20261221", "20270104"), "held", 1, ""},
 		{"another type", invoic("TYPE"), invoic("TYPE", "+380+", "+388+"), "held", 1, ""},
 		{"another vendor's cancellation", x810("00", "Quillon*92*V31", "10000"), x810("01", "Tarnbrook*92*V58", "2700"), "posted", 1, "original-not-found"},
-		{"replacement with its own number", invoic("OLD"), citing("OLD", "5"), "posted", 1, ""},
-		{"cancellation with its own number", invoic("VOID"), citing("VOID", "1"), "posted", 0, ""},
+		{"replacement with its own number", invoic("OLD"), citing("OLD", "5", "25.00"), "posted", 1, ""},
+		{"cancellation with its own number", invoic("VOID"), citing("VOID", "1", "20.00"), "posted", 0, ""},
 		{"credit note", invoic("CREDIT"), invoic("CREDIT", "+380+", "+381+"), "posted", 2, ""},
 		{"twin", invoic("TWIN-A", "20.00", "31.00"), invoic("TWIN-B", "20.00", "31.00"), "posted", 2, "possible-duplicate"},
 		{"new account", invoic("BANK-A", "4711", "4712", "Supply'", account, "Fernlow", "Oakes", "UNT+7", "UNT+8"),
