@@ -69,6 +69,7 @@ var importRules = []importRule{
 	{"columns", sqlOnly, nil},
 	{"months", sqlOnly, nil},
 	{"internal/pgtx", sqlOnly, nil},
+	{"internal/pgrows", sqlOnly, nil},
 	{"internal/pgconnect", both, []string{"internal/pgtx"}}, // it dials the sockets for pgx
 
 	{"documents/roles", pure, []string{"edi"}},
@@ -77,12 +78,12 @@ var importRules = []importRule{
 	{"documents", sqlOnly, []string{"edi", "columns", "months"}},
 	{"dedup", sqlOnly, []string{"edi", "columns", "months"}},
 	{"journal", sqlOnly, []string{"edi", "columns", "months", "internal/pgtx"}},
-	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months"}},
+	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months", "internal/pgrows"}},
 	{"partners", sqlOnly, []string{"edi", "cms", "jsontext", "documents/checks", "documents/roles"}},
 
 	{"receiptlog", pure, nil},
-	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog"}},
-	{"habits", sqlOnly, stores},
+	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/pgrows"}},
+	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/pgrows"})},
 
 	{"internal/partitions", sqlOnly, []string{"journal"}},
 	{"internal/identity", pure, []string{"compare", "documents"}},
@@ -91,7 +92,7 @@ var importRules = []importRule{
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"months"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/pgrows"})},
 
 	{"proxy", httpOnly, nil},
 	{"entity", pure, nil},

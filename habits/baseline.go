@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -39,11 +40,7 @@ func lockBaseline(ctx context.Context, tx pgx.Tx, partner string, now time.Time)
 		on conflict do nothing`, partner, uuid.Nil, now); err != nil {
 		return h, fmt.Errorf("create a baseline: %w", err)
 	}
-	rows, err := tx.Query(ctx, `select `+baselineColumns+` from habit where partner_id = $1 for update`, partner)
-	if err != nil {
-		return h, fmt.Errorf("read a baseline: %w", err)
-	}
-	if h, err = pgx.CollectExactlyOneRow(rows, scanBaseline); err != nil {
+	if h, err = pgrows.One(ctx, tx, scanBaseline, `select `+baselineColumns+` from habit where partner_id = $1 for update`, partner); err != nil {
 		return h, fmt.Errorf("read a baseline: %w", err)
 	}
 	return h, nil
@@ -69,16 +66,11 @@ type position struct {
 }
 
 func (w *Watcher) readPositions(ctx context.Context) (map[string]position, error) {
-	rows, err := w.Pool.Query(ctx, `select partner_id, delivery_id, seq, silence, expected_by is not null from habit`)
-	if err != nil {
-		return nil, fmt.Errorf("read baseline positions: %w", err)
-	}
 	known := map[string]position{}
 	var s position
-	if _, err := pgx.ForEachRow(rows, []any{&s.Partner, &s.ID, &s.Seq, &s.silence, &s.hasDeadline}, func() error {
-		known[s.Partner] = s
-		return nil
-	}); err != nil {
+	dest := []any{&s.Partner, &s.ID, &s.Seq, &s.silence, &s.hasDeadline}
+	if err := pgrows.Each(ctx, w.Pool, dest, func() { known[s.Partner] = s },
+		`select partner_id, delivery_id, seq, silence, expected_by is not null from habit`); err != nil {
 		return nil, fmt.Errorf("read baseline positions: %w", err)
 	}
 	return known, nil

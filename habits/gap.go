@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -84,16 +85,12 @@ func (s Store) Gaps(ctx context.Context, f GapFilter) ([]*Gap, error) {
 	if f.Before != nil {
 		id, partner = &f.Before.ID, f.Before.Partner
 	}
-	rows, err := s.Pool.Query(ctx, `
+	list, err := pgrows.All(ctx, s.Pool, scanGap, `
 		select `+gapColumns+` from sequence_gap
 		where ($1 = '' or partner_id = $1 collate "C") and ($2 = '' or (closed_at is null) = ($2 = 'open'))
 			and ($3::uuid is null or (gap_id, partner_id) < ($3, $4 collate "C"))
 		order by gap_id desc, partner_id desc
 		limit $5`, f.Partner, f.State, id, partner, f.Limit)
-	if err != nil {
-		return nil, fmt.Errorf("list gaps: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanGap)
 	if err != nil {
 		return nil, fmt.Errorf("list gaps: %w", err)
 	}
@@ -104,14 +101,10 @@ func (s Store) Gaps(ctx context.Context, f GapFilter) ([]*Gap, error) {
 // does not exist or is already closed.
 func Dismiss(p *partners.Partner, id uuid.UUID, operator, reason string, now time.Time, event uuid.UUID) outbox.Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
-		rows, err := tx.Query(ctx, `
+		g, err := pgrows.One(ctx, tx, scanGap, `
 			update sequence_gap set closed_at = $3, cause = 'dismissed', closed_by = $4, reason = $5
 			where partner_id = $1 and gap_id = $2 and closed_at is null
 			returning `+gapColumns, p.ID, id, now, operator, strings.TrimSpace(reason))
-		if err != nil {
-			return fmt.Errorf("dismiss gap %s: %w", id, err)
-		}
-		g, err := pgx.CollectExactlyOneRow(rows, scanGap)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return ErrNoGap
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -22,11 +23,7 @@ func (w *Watcher) openDueGaps(ctx context.Context, p *partners.Partner, now time
 		if _, err := lockBaseline(ctx, tx, p.ID, now); err != nil { // serialises changes to the partner's series
 			return err
 		}
-		rows, err := tx.Query(ctx, `select series, state from habit_series where partner_id = $1 and due_at <= $2`, p.ID, now)
-		if err != nil {
-			return fmt.Errorf("read series: %w", err)
-		}
-		due, err := collectSeries(rows)
+		due, err := readSeries(ctx, tx, p.ID, `due_at <= $2`, now)
 		if err != nil {
 			return err
 		}
@@ -98,15 +95,11 @@ func (list gaps) find(r Reference) *Gap {
 
 // lockOpenGaps returns the open gaps of the given series. It locks them, because an operator may be dismissing one.
 func lockOpenGaps(ctx context.Context, tx pgx.Tx, partner string, series []string) (gaps, error) {
-	rows, err := tx.Query(ctx, `
+	list, err := pgrows.All(ctx, tx, scanGap, `
 		select `+gapColumns+` from sequence_gap
 		where partner_id = $1 and series = any($2) and closed_at is null
 		order by gap_id
 		for update`, partner, series)
-	if err != nil {
-		return nil, fmt.Errorf("read gaps: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanGap)
 	if err != nil {
 		return nil, fmt.Errorf("read gaps: %w", err)
 	}

@@ -115,7 +115,7 @@ func (w *Watcher) recordReferences(ctx context.Context, tx pgx.Tx, p *partners.P
 		return nil
 	}
 	sorted := slices.Sorted(maps.Keys(names))
-	series, err := readSeries(ctx, tx, p.ID, sorted)
+	series, err := readSeries(ctx, tx, p.ID, `series = any($2)`, sorted)
 	if err != nil {
 		return err
 	}

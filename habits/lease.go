@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 const (
@@ -49,11 +51,7 @@ func (w *Watcher) acquireLease(ctx context.Context) (outages []Span, newOutage b
 			w.lease, leaseTerm.Seconds(), now); err != nil {
 			return err
 		}
-		rows, err := tx.Query(ctx, `select began_at, ended_at from habit_outage order by began_at`)
-		if err != nil {
-			return err
-		}
-		outages, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Span])
+		outages, err = pgrows.All(ctx, tx, pgx.RowToStructByPos[Span], `select began_at, ended_at from habit_outage order by began_at`)
 		return err
 	})
 	if err != nil {

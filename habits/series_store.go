@@ -6,31 +6,9 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
-
-// readSeries returns those of the named series that are stored.
-func readSeries(ctx context.Context, tx pgx.Tx, partner string, names []string) (map[string]*Series, error) {
-	rows, err := tx.Query(ctx, `select series, state from habit_series where partner_id = $1 and series = any($2)`, partner, names)
-	if err != nil {
-		return nil, fmt.Errorf("read series: %w", err)
-	}
-	return collectSeries(rows)
-}
-
-func collectSeries(rows pgx.Rows) (map[string]*Series, error) {
-	found := map[string]*Series{}
-	_, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (struct{}, error) {
-		var name string
-		var s Series
-		err := row.Scan(&name, &s)
-		found[name] = &s
-		return struct{}{}, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read series: %w", err)
-	}
-	return found, nil
-}
 
 func saveSeries(ctx context.Context, tx pgx.Tx, partner, name string, s *Series, at time.Time) error {
 	var due *time.Time
@@ -60,4 +38,16 @@ func pruneSeries(ctx context.Context, tx pgx.Tx, partner string) error {
 		return fmt.Errorf("delete old series: %w", err)
 	}
 	return nil
+}
+
+// readSeries returns those of a partner's series that meet a condition on $2, by name.
+func readSeries(ctx context.Context, tx pgx.Tx, partner, condition string, arg any) (map[string]*Series, error) {
+	found := map[string]*Series{}
+	var name string
+	var s *Series
+	if err := pgrows.Each(ctx, tx, []any{&name, &s}, func() { found[name], s = s, nil },
+		`select series, state from habit_series where partner_id = $1 and `+condition, partner, arg); err != nil {
+		return nil, fmt.Errorf("read series: %w", err)
+	}
+	return found, nil
 }

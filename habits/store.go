@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -73,11 +74,7 @@ const maxReportedSeries = 50
 
 // Of returns the baseline of a partner.
 func (s Store) Of(ctx context.Context, p *partners.Partner) (*Report, error) {
-	rows, err := s.Pool.Query(ctx, `select `+baselineColumns+` from habit where partner_id = $1`, p.ID)
-	if err != nil {
-		return nil, fmt.Errorf("read a baseline: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanBaseline)
+	list, err := pgrows.All(ctx, s.Pool, scanBaseline, `select `+baselineColumns+` from habit where partner_id = $1`, p.ID)
 	if err != nil {
 		return nil, fmt.Errorf("read a baseline: %w", err)
 	}
@@ -85,21 +82,15 @@ func (s Store) Of(ctx context.Context, p *partners.Partner) (*Report, error) {
 	if len(list) > 0 {
 		h = list[0]
 	}
-	rows, err = s.Pool.Query(ctx, `
+	series, at := map[string]*Series{}, map[string]time.Time{}
+	var name string
+	var state *Series
+	var last time.Time
+	add := func() { series[name], at[name], state = state, last.UTC(), nil }
+	err = pgrows.Each(ctx, s.Pool, []any{&name, &state, &last}, add, `
 		select series, state, last_at from habit_series where partner_id = $1
 		order by state ? 'strands' desc, last_at desc limit $2`, p.ID, maxReportedSeries)
 	if err != nil {
-		return nil, fmt.Errorf("read series: %w", err)
-	}
-	series, at := map[string]*Series{}, map[string]time.Time{}
-	if _, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (_ struct{}, err error) {
-		var name string
-		var x Series
-		var last time.Time
-		err = row.Scan(&name, &x, &last)
-		series[name], at[name] = &x, last.UTC()
-		return struct{}{}, err
-	}); err != nil {
 		return nil, fmt.Errorf("read series: %w", err)
 	}
 
@@ -133,14 +124,10 @@ type Standing struct {
 
 // Standings returns the Standing of every partner that has a baseline.
 func (s Store) Standings(ctx context.Context) ([]Standing, error) {
-	rows, err := s.Pool.Query(ctx, `
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Standing], `
 		select h.partner_id, h.silent_since is not null, h.expected_by, coalesce(g.count, 0)
 		from habit h left join (
 			select partner_id, count(*) as count from sequence_gap where closed_at is null and not test group by partner_id) as g on g.partner_id = h.partner_id`)
-	if err != nil {
-		return nil, fmt.Errorf("read baseline metrics: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Standing])
 	if err != nil {
 		return nil, fmt.Errorf("read baseline metrics: %w", err)
 	}

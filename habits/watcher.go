@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -108,11 +109,7 @@ func (w *Watcher) Pass(ctx context.Context) error {
 
 // forPartners calls do for each configured partner that the query find returns. The query's parameter is now.
 func (w *Watcher) forPartners(ctx context.Context, byID map[string]*partners.Partner, find string, now time.Time, do func(context.Context, *partners.Partner, time.Time) error) error {
-	rows, err := w.Pool.Query(ctx, find, now)
-	if err != nil {
-		return fmt.Errorf("update baselines: %w", err)
-	}
-	ids, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	ids, err := pgrows.All(ctx, w.Pool, pgx.RowTo[string], find, now)
 	if err != nil {
 		return fmt.Errorf("update baselines: %w", err)
 	}

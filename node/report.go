@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/receiptlog"
 )
 
@@ -162,19 +163,16 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 	return rep, nil
 }
 
-func (r Recovery) readHistory(ctx context.Context, rep *Report) error {
-	rows, err := r.Pool.Query(ctx, `
+// readHistory adds the recent restores and the other gateways to the report.
+func (r Recovery) readHistory(ctx context.Context, rep *Report) (err error) {
+	since := r.Now().Add(-historyPeriod)
+	rep.Returns, err = pgrows.All(ctx, r.Pool, pgx.RowToStructByPos[Return], `
 		select return_id, node_id, found_at, back_to, seen_at from node_return
-		where found_at > $1 order by found_at desc limit 100`, r.Now().Add(-historyPeriod))
+		where found_at > $1 order by found_at desc limit 100`, since)
 	if err == nil {
-		rep.Returns, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Return])
-	}
-	if err == nil {
-		rows, err = r.Pool.Query(ctx, `select node_id, marked_at from node where node_id <> $1 and marked_at > $2 order by marked_at desc limit 100`,
-			rep.Node, r.Now().Add(-historyPeriod))
-	}
-	if err == nil {
-		rep.Others, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Other])
+		rep.Others, err = pgrows.All(ctx, r.Pool, pgx.RowToStructByPos[Other], `
+			select node_id, marked_at from node
+			where node_id <> $1 and marked_at > $2 order by marked_at desc limit 100`, rep.Node, since)
 	}
 	if err != nil {
 		return fmt.Errorf("read the restore history: %w", err)

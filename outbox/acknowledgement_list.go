@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"github.com/google/uuid"
@@ -11,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // AcknowledgementFilter selects the results of Acknowledgements.List. Empty fields match everything.
@@ -123,7 +123,12 @@ func (s Acknowledgements) loadAnswers(ctx context.Context, page []*Acknowledgeme
 	if len(by) == 0 {
 		return nil
 	}
-	rows, err := s.Pool.Query(ctx, `
+	var x Answer
+	add := func() {
+		by[x.Event].Answers = append(by[x.Event].Answers, x)
+		x = Answer{} // the next row must not reuse Told
+	}
+	err := pgrows.Each(ctx, s.Pool, []any{&x.Event, &x.Kind, &x.Acceptance, &x.Told, &x.MessageID, &x.At, &x.Part}, add, `
 		select x.event_id, x.kind, x.acceptance, x.told, x.answer_id, x.created_at, x.part
 		from unnest($1::text[], $2::uuid[]) as a (partner_id, event_id)
 			cross join lateral (
@@ -131,19 +136,6 @@ func (s Acknowledgements) loadAnswers(ctx context.Context, page []*Acknowledgeme
 				where partner_id = a.partner_id and event_id = a.event_id
 				order by created_at desc, seq desc limit $3) as x
 		order by x.event_id, x.created_at desc, x.seq desc`, partner, event, maxAnswersListed)
-	if err != nil {
-		return fmt.Errorf("list responses: %w", err)
-	}
-	var x Answer
-	var details json.RawMessage
-	_, err = pgx.ForEachRow(rows, []any{&x.Event, &x.Kind, &x.Acceptance, &details, &x.MessageID, &x.At, &x.Part}, func() error {
-		x.Told = Told{}
-		if err := json.Unmarshal(details, &x.Told); err != nil {
-			return err
-		}
-		by[x.Event].Answers = append(by[x.Event].Answers, x)
-		return nil
-	})
 	if err != nil {
 		return fmt.Errorf("list responses: %w", err)
 	}

@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Answer is a partner's response to a functional acknowledgement that the gateway sent.
@@ -54,27 +54,18 @@ type Sent struct {
 // SentAs returns the latest acknowledgement sent to the partner under each of the given control references. The
 // references must be numbers without leading zeros.
 func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references []string) (map[string]Sent, error) {
-	rows, err := pool.Query(ctx, `
+	found := map[string]Sent{}
+	var s Sent
+	dest := []any{&s.Event, &s.Reference, &s.Group, &s.Message, &s.Type, &s.MessageID, &s.Groups}
+	add := func() {
+		found[s.Reference] = s
+		s.Groups = nil // the next row must not reuse the slice
+	}
+	if err := pgrows.Each(ctx, pool, dest, add, `
 		select distinct on (reference) event_id, reference, group_reference, message_reference, type, message_id, groups
 		from functional_acknowledgement
 		where partner_id = $1 and reference = any($2)
-		order by reference, created_at desc, event_id desc`, partner, references)
-	if err != nil {
-		return nil, fmt.Errorf("look up acknowledgements sent to %s: %w", partner, err)
-	}
-	found := map[string]Sent{}
-	var s Sent
-	var groups []byte
-	if _, err := pgx.ForEachRow(rows, []any{&s.Event, &s.Reference, &s.Group, &s.Message, &s.Type, &s.MessageID, &groups}, func() error {
-		s.Groups = nil
-		if groups != nil {
-			if err := json.Unmarshal(groups, &s.Groups); err != nil {
-				return err
-			}
-		}
-		found[s.Reference] = s
-		return nil
-	}); err != nil {
+		order by reference, created_at desc, event_id desc`, partner, references); err != nil {
 		return nil, fmt.Errorf("look up acknowledgements sent to %s: %w", partner, err)
 	}
 	return found, nil
@@ -82,21 +73,14 @@ func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references 
 
 // AnswersNoted returns the Answer.Seq values of the responses already recorded for an interchange.
 func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID string, sha256 [32]byte) (map[int]bool, error) {
-	rows, err := pool.Query(ctx, `
-		select seq from functional_answer
-		where partner_id = $1 and answer_id = $2 and answer_sha256 = $3`, partner, messageID, sha256[:])
-	if err != nil {
-		return nil, fmt.Errorf("look up the acknowledgements recorded from interchange %s: %w", messageID, err)
-	}
-	noted := map[int]bool{}
+	recorded := map[int]bool{}
 	var seq int
-	if _, err := pgx.ForEachRow(rows, []any{&seq}, func() error {
-		noted[seq] = true
-		return nil
-	}); err != nil {
+	if err := pgrows.Each(ctx, pool, []any{&seq}, func() { recorded[seq] = true }, `
+		select seq from functional_answer
+		where partner_id = $1 and answer_id = $2 and answer_sha256 = $3`, partner, messageID, sha256[:]); err != nil {
 		return nil, fmt.Errorf("look up the acknowledgements recorded from interchange %s: %w", messageID, err)
 	}
-	return noted, nil
+	return recorded, nil
 }
 
 // QueueAnswers queues the statements that record a partner's responses. Each response is recorded only once, and each

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Progress is the delivery state of the acknowledgements that were queued for one key. A zero State means that there
@@ -22,7 +23,7 @@ type Progress struct {
 // restricts the result to the acknowledgements of that payload.
 func ReadProgress(ctx context.Context, q Querier, partners, ids []string, digests [][]byte) ([]Progress, error) {
 	// The outbound task is deleted some time after it is done.
-	list, err := queryAll(ctx, q, pgx.RowToStructByPos[Progress], `
+	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Progress], `
 		select p.unsent, p.receipt, p.functional, p.type
 		from unnest($1::text[], $2::text[], $3::bytea[]) with ordinality as k (partner_id, message_id, sha256, n) cross join lateral (
 			select coalesce(max(state) filter (where state <> 3), 0)::int2 as unsent,
@@ -51,7 +52,7 @@ func (s Acknowledgements) Progress(ctx context.Context, partners, ids []string, 
 // partners and ids parameters are parallel slices that specify the keys. A non-nil digest restricts the result to the
 // acknowledgements of that payload.
 func (s Acknowledgements) Unsent(ctx context.Context, partners, ids []string, digests [][]byte) ([]State, error) {
-	states, err := queryAll(ctx, s.Pool, pgx.RowTo[State], `
+	states, err := pgrows.All(ctx, s.Pool, pgx.RowTo[State], `
 		select (
 			select coalesce(max(e.state), 0)::int2
 			from functional_acknowledgement a cross join lateral (
@@ -91,4 +92,9 @@ func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, re
 		return nil, fmt.Errorf("list outstanding acknowledgements: %w", err)
 	}
 	return list, nil
+}
+
+// Querier is a pool, connection or transaction.
+type Querier interface {
+	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }

@@ -51,10 +51,6 @@ func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, er
 		return nil, err
 	}
 	for _, s := range subscriptions {
-		of := partners
-		if len(s.Partners) > 0 {
-			of = slices.DeleteFunc(slices.Clone(partners), func(p string) bool { return !slices.Contains(s.Partners, p) })
-		}
 		w := Waiting{Subscription: s.Name, Paused: s.Paused != nil}
 		err := o.Pool.QueryRow(ctx, `
 			select coalesce(sum(e.n), 0), coalesce(bool_or(e.n >= $4), false), coalesce(extract(epoch from now() - min(e.oldest)), 0)
@@ -65,7 +61,7 @@ func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, er
 						select o.created_at from outbox o
 						where o.partner_id = p.id and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, $5)) and o.type = any($3)
 						order by o.xid, o.event_id limit $4) as x) as e
-			where s.name = $1`, s.Name, of, s.Wants(), maxCounted, uuid.Nil).Scan(&w.Count, &w.More, &w.Oldest)
+			where s.name = $1`, s.Name, s.selectPartners(partners), s.Wants(), maxCounted, uuid.Nil).Scan(&w.Count, &w.More, &w.Oldest)
 		if err != nil {
 			return nil, fmt.Errorf("measure the backlog of subscription %s: %w", s.Name, err)
 		}

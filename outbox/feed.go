@@ -12,6 +12,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Feed reads the events of all partners in the order of the transactions that wrote them.
@@ -42,7 +44,7 @@ type FeedPage struct {
 // orders the partners by their next event and reads from at most Limit of them. If that many partners have events, the
 // page ends no later than the next event of the last such partner.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
-	all, err := queryAll(ctx, f.Pool, scanRecord, `
+	all, err := pgrows.All(ctx, f.Pool, scanRecord, `
 		with recursive partner_ids as (
 			(select o.partner_id as id from outbox o where $1 = '' or o.partner_id = $1 order by o.partner_id limit 1)
 			union all
@@ -143,7 +145,7 @@ func (f Feed) About(ctx context.Context, partner string, subjects []string, duri
 		r := &Record{Partner: partner}
 		return r, row.Scan(&r.ID, &r.Kind, &r.Type, &r.Subject, &r.At)
 	}
-	list, err := queryAll(ctx, f.Pool, scan, `
+	list, err := pgrows.All(ctx, f.Pool, scan, `
 		select e.event_id, e.kind, e.type, e.subject, e.created_at
 		from unnest($2::uuid[], $3::uuid[]) as s (first, next) cross join lateral (
 			select event_id, kind, type, subject, created_at from outbox

@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Place is the position of an event in the feed. Events are ordered by the transaction that wrote them, then by ID.
@@ -66,7 +69,7 @@ func scanRecord(row pgx.CollectableRow) (*Record, error) {
 // readAfter reads a partner's events after a position, in order. It stops before any event that a running transaction
 // could still precede. Events that have none of the given types get a nil Body, so that the cursor can pass them.
 func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Place, types []string, limit int) ([]*Record, error) {
-	list, err := queryAll(ctx, pool, scanRecord, `
+	list, err := pgrows.All(ctx, pool, scanRecord, `
 		select `+recordColumns+`, case when type = any($4) then body end
 		from outbox o
 		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < pg_snapshot_xmin(pg_current_snapshot())
@@ -79,13 +82,13 @@ func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Pl
 
 // readEvent returns one event, or ErrNoSuchEvent.
 func readEvent(ctx context.Context, pool *pgxpool.Pool, partner string, id uuid.UUID) (*Record, error) {
-	list, err := queryAll(ctx, pool, scanRecord, `
-		select `+recordColumns+`, body from outbox o where partner_id = $1 and event_id = $2`, partner, id)
+	r, err := pgrows.One(ctx, pool, scanRecord, `
+		select `+recordColumns+`, body from outbox o where partner_id = $1 and event_id = $2 limit 1`, partner, id)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return nil, ErrNoSuchEvent
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read event %s: %w", id, err)
 	}
-	if len(list) == 0 {
-		return nil, ErrNoSuchEvent
-	}
-	return list[0], nil
+	return r, nil
 }

@@ -126,9 +126,7 @@ func TestCopyingTheDatabasePausesDelivery(t *testing.T) {
 	p := newStreamRig(t, webhookSpec())
 	p.detectsRestore()
 	// create database … template copies files: the row has the xmin that it was written with.
-	if _, err := p.pool.Exec(t.Context(), `update outgoing set database_oid = database_oid::int8 + 1, row_xid = pg_current_xact_id()::xid`); err != nil {
-		t.Fatal(err)
-	}
+	p.exec(`update outgoing set database_oid = database_oid::int8 + 1, row_xid = pg_current_xact_id()::xid`)
 	p.write("acme", "1")
 	p.run()
 	p.wantArrived()
@@ -141,9 +139,7 @@ func TestMovingToAnotherClusterPausesDelivery(t *testing.T) {
 	p := newStreamRig(t, webhookSpec())
 	p.detectsRestore()
 	// pg_upgrade copies files and keeps oids: only the system identifier changes.
-	if _, err := p.pool.Exec(t.Context(), `update outgoing set system_identifier = system_identifier + 1, row_xid = pg_current_xact_id()::xid`); err != nil {
-		t.Fatal(err)
-	}
+	p.exec(`update outgoing set system_identifier = system_identifier + 1, row_xid = pg_current_xact_id()::xid`)
 	p.write("acme", "1")
 	if !p.detectsRestore() || !p.paused() {
 		t.Error("delivery is not paused")
@@ -161,9 +157,7 @@ func TestRestoreIsDetectedWithoutTheSystemIdentifier(t *testing.T) {
 		`create role outgoing_test`,
 		`grant all on all tables in schema public to outgoing_test`,
 	} {
-		if _, err := p.pool.Exec(ctx, sql); err != nil {
-			t.Fatal(err)
-		}
+		p.exec(sql)
 	}
 	config := p.pool.Config()
 	config.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
@@ -182,9 +176,7 @@ func TestRestoreIsDetectedWithoutTheSystemIdentifier(t *testing.T) {
 	if q.detectsRestore() || q.paused() {
 		t.Fatal("delivery is paused in a new database")
 	}
-	if _, err := p.pool.Exec(ctx, `update outgoing set held_since = null`); err != nil { // rewrites the row, as a restore does
-		t.Fatal(err)
-	}
+	p.exec(`update outgoing set held_since = null`) // rewrites the row, as a restore does
 	if !q.detectsRestore() {
 		t.Error("the restore was not detected")
 	}

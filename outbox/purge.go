@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/months"
 )
 
@@ -29,10 +30,7 @@ type Needed struct {
 // NeededIn runs while the lock for dropping the partition is held, so it must be quick. It therefore reads the outbox
 // in lateral subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
 func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured []string, afterPartner string, after uuid.UUID, limit int) ([]Needed, error) {
-	scan := func(row pgx.CollectableRow) (n Needed, err error) {
-		return n, row.Scan(&n.Partner, &n.ID, &n.Reason, &n.Bytes)
-	}
-	list, err := queryAll(ctx, q, scan, `
+	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Needed], `
 		with passed as materialized (
 			select p.id, slowest.xid, slowest.event_id
 			from unnest($2::text[]) as p (id) cross join lateral (
@@ -81,7 +79,9 @@ func MoveEvents(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID,
 
 // NeededOf reports which of a partner's events, in any partition, cannot be purged.
 func NeededOf(ctx context.Context, q months.Querier, partner string, configured bool, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
-	rows, err := q.Query(ctx, `
+	needed := map[uuid.UUID]bool{}
+	var id uuid.UUID
+	err := pgrows.Each(ctx, q, []any{&id}, func() { needed[id] = true }, `
 		select event_id from effect where partner_id = $1 and event_id = any($2) and state <> 3
 		union
 		select event_id from subscription_event where partner_id = $1 and event_id = any($2)
@@ -92,14 +92,6 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 			and (coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? $1)
 			and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))`, partner, ids, configured)
 	if err != nil {
-		return nil, fmt.Errorf("find the events that must be retained for partner %s: %w", partner, err)
-	}
-	needed := map[uuid.UUID]bool{}
-	var id uuid.UUID
-	if _, err = pgx.ForEachRow(rows, []any{&id}, func() error {
-		needed[id] = true
-		return nil
-	}); err != nil {
 		return nil, fmt.Errorf("find the events that must be retained for partner %s: %w", partner, err)
 	}
 	return needed, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -36,7 +37,7 @@ func (r *Relay) Source() lease.Source {
 // duePartners returns the partners that have a due task, are not in backoff and are below their Share. The recursive
 // query reads one index entry for each partner.
 func (r *Relay) duePartners(ctx context.Context) ([]string, error) {
-	list, err := queryAll(ctx, r.Pool, pgx.RowTo[string], `
+	list, err := pgrows.All(ctx, r.Pool, pgx.RowTo[string], `
 		with recursive first (partner_id, due_at) as (
 			(select partner_id, due_at from effect where target = $1 and state in (1, 2) order by partner_id, due_at limit 1)
 			union all
@@ -72,8 +73,9 @@ func (r *Relay) take(ctx context.Context, partner string, term time.Duration) (l
 // contacted from then on. It returns nil while the partner is in backoff. When the backoff ends, the process that moves
 // effect_pause.due_at forward gets the only probe.
 func (r *Relay) acquire(ctx context.Context, partner string, term time.Duration) (*leasedTask, error) {
-	p := &leasedTask{relay: r, term: term}
-	rows, err := r.Pool.Query(ctx, `
+	t := &leasedTask{relay: r, term: term}
+	scan := func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row, &t.previous, &t.partnerFailures) }
+	task, err := pgrows.One(ctx, r.Pool, scan, `
 		with pause as materialized (
 			select failures, due_at from effect_pause where target = $1 and partner_id = $2),
 		due as materialized ( -- otherwise the planner may run it again for each row, and lease several tasks
@@ -92,17 +94,14 @@ func (r *Relay) acquire(ctx context.Context, partner string, term time.Duration)
 		where e.partner_id = $2 and e.event_id = due.event_id and e.target = $1
 			and (not exists (select from pause) or exists (select from probe))
 		returning `+taskColumns+`, due.state, coalesce((select failures from probe), 0)`, r.Target.Name, partner, r.NewID(), term, r.Target.Place)
-	if err != nil {
-		return nil, fmt.Errorf("acquire an outbound task for partner %s: %w", partner, err)
-	}
-	p.task, err = pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row, &p.previous, &p.partnerFailures) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("acquire an outbound task for partner %s: %w", partner, err)
 	}
-	return p, nil
+	t.task = task
+	return t, nil
 }
 
 func (r *Relay) hook(point string) {

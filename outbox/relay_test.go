@@ -99,16 +99,12 @@ func (r *rig) makeDue() {
 // endBackoff ends the backoff of every partner.
 func (r *rig) endBackoff() {
 	r.t.Helper()
-	if _, err := r.pool.Exec(context.Background(), `update effect_pause set due_at = now()`); err != nil {
-		r.t.Fatal(err)
-	}
+	r.exec(`update effect_pause set due_at = now()`)
 }
 
 func (r *rig) makeTasksDue() {
 	r.t.Helper()
-	if _, err := r.pool.Exec(context.Background(), `update effect set due_at = now() where state in (1, 2)`); err != nil {
-		r.t.Fatal(err)
-	}
+	r.exec(`update effect set due_at = now() where state in (1, 2)`)
 }
 
 // wantTask checks the state, failed attempts and deliveries of the only task.
@@ -176,9 +172,7 @@ func TestRelay(t *testing.T) {
 	t.Run("an unstarted task whose event was purged is given up", func(t *testing.T) {
 		r := newRig(t)
 		id := r.enqueue("acme")
-		if _, err := r.pool.Exec(context.Background(), `delete from outbox where event_id = $1`, id); err != nil {
-			t.Fatal(err)
-		}
+		r.exec(`delete from outbox where event_id = $1`, id)
 		r.do(r.take())
 		r.wantTask(outbox.GivenUp, 0, 0)
 	})
@@ -276,13 +270,9 @@ func TestRelay(t *testing.T) {
 		if n, err := effects.Forget(t.Context()); n != 0 || err != nil {
 			t.Errorf("forgot %d whose event is kept, %v", n, err)
 		}
-		if _, err := r.pool.Exec(t.Context(), `update effect set event_month = '2020-01-01'`); err != nil {
-			t.Fatal(err)
-		}
+		r.exec(`update effect set event_month = '2020-01-01'`)
 		stuck := r.enqueue("acme")
-		if _, err := r.pool.Exec(t.Context(), `update effect set event_month = '2020-01-01', state = 5 where event_id = $1`, stuck); err != nil {
-			t.Fatal(err)
-		}
+		r.exec(`update effect set event_month = '2020-01-01', state = 5 where event_id = $1`, stuck)
 		if n, err := effects.Forget(t.Context()); n != 1 || err != nil {
 			t.Errorf("forgot %d, %v, want the one that is done", n, err)
 		}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // RestoredReason is the reason given for pausing outbound delivery after a restore.
@@ -128,18 +130,14 @@ func (o Outgoing) recordOrigin(ctx context.Context, tx pgx.Tx) error {
 
 // renumberEvents moves the events and cursors of another cluster before every new event of this cluster.
 func renumberEvents(ctx context.Context, tx pgx.Tx) error {
-	rows, err := tx.Query(ctx, `
-		select t.partner_id, t.subscription,
-			(select min(o.event_id::text) from outbox o where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id))
-		from subscription_stream t for update`)
-	if err != nil {
-		return err
-	}
 	type stream struct {
 		Partner, Name string
-		Unsent        *string // the lowest event ID after the cursor
+		Unsent        *uuid.UUID // the lowest event ID after the cursor
 	}
-	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[stream])
+	list, err := pgrows.All(ctx, tx, pgx.RowToStructByPos[stream], `
+		select t.partner_id, t.subscription,
+			(select min(o.event_id::text)::uuid from outbox o where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id))
+		from subscription_stream t for update`)
 	if err != nil {
 		return err
 	}
@@ -148,11 +146,7 @@ func renumberEvents(ctx context.Context, tx pgx.Tx) error {
 	for _, s := range list {
 		at := uuid.Max
 		if s.Unsent != nil {
-			id, err := uuid.Parse(*s.Unsent)
-			if err != nil {
-				return err
-			}
-			at = previousID(id)
+			at = previousID(*s.Unsent)
 		}
 		b.Queue(`
 			update subscription_stream set xid = $3, event_id = $4, lease_id = null, due_at = now()

@@ -25,9 +25,7 @@ func TestARestoredFeedLosesNoEvent(t *testing.T) {
 		t.Fatalf("a restore was wrongly detected: %v", err)
 	}
 	// Only the second partner's event has a transaction ID ahead of this cluster.
-	if _, err := p.pool.Exec(ctx, `update outbox set xid = (xid::text::bigint + 1000000)::text::xid8 where partner_id = 'bolt'`); err != nil {
-		t.Fatal(err)
-	}
+	p.exec(`update outbox set xid = (xid::text::bigint + 1000000)::text::xid8 where partner_id = 'bolt'`)
 	if was, err := (outbox.Outgoing{Pool: p.pool}).Look(ctx); !was || err != nil {
 		t.Fatalf("the restore was not detected without a subscription: %v", err)
 	}
@@ -60,9 +58,7 @@ func TestARestoredDatabaseLosesNoEvent(t *testing.T) {
 		`update outbox set xid = (xid::text::bigint + 1000000)::text::xid8`,
 		`update subscription_stream set xid = (xid::text::bigint + 1000000)::text::xid8`,
 	} {
-		if _, err := p.pool.Exec(ctx, sql); err != nil {
-			t.Fatal(err)
-		}
+		p.exec(sql)
 	}
 	p.write("acme", "4")
 	if was, err := (outbox.Outgoing{Pool: p.pool}).Look(ctx); !was || err != nil {
@@ -109,9 +105,7 @@ func TestNoEventIsSentBeforeTheRestoreCheckSucceeds(t *testing.T) {
 	p := newStreamRig(t, webhookSpec())
 	rename := func(from, to string) {
 		t.Helper()
-		if _, err := p.pool.Exec(ctx, `alter table `+from+` rename to `+to); err != nil {
-			t.Fatal(err)
-		}
+		p.exec(`alter table ` + from + ` rename to ` + to)
 	}
 	rename("outbox", "outbox_elsewhere") // makes the check fail
 	var opened atomic.Int32

@@ -58,9 +58,7 @@ func TestUpgradeKeepsDeliveryPaused(t *testing.T) {
 		p := newStreamRig(t, webhookSpec())
 		p.detectsRestore()
 		former := p.simulateUpgrade()
-		if _, err := p.pool.Exec(ctx, `update outgoing set reason = ''`); err != nil { // rewrites the row, as a restore does
-			t.Fatal(err)
-		}
+		p.exec(`update outgoing set reason = ''`) // rewrites the row, as a restore does
 		if p.markMoved(former) || !p.detectsRestore() || !p.paused() {
 			t.Error("delivery is not paused")
 		}

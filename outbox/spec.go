@@ -182,3 +182,11 @@ func matchingTypes(pattern string) (list []string) {
 	}
 	return list
 }
+
+// selectPartners returns those of the configured partners that the subscription applies to.
+func (s *Spec) selectPartners(configured []string) []string {
+	if len(s.Partners) == 0 {
+		return configured
+	}
+	return slices.DeleteFunc(slices.Clone(configured), func(p string) bool { return !slices.Contains(s.Partners, p) })
+}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -13,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -74,16 +74,8 @@ func (s *Streams) Source() lease.Source {
 	return lease.Source{Name: "subscription " + s.Spec.Name, Due: s.duePartners, Take: s.take}
 }
 
-// partners returns the configured partners that the subscription selects.
-func (s *Streams) partners() []string {
-	if len(s.Spec.Partners) == 0 {
-		return s.Partners()
-	}
-	return slices.DeleteFunc(slices.Clone(s.Partners()), func(p string) bool { return !slices.Contains(s.Spec.Partners, p) })
-}
-
 func (s *Streams) duePartners(ctx context.Context) ([]string, error) {
-	list, err := queryAll(ctx, s.Pool, pgx.RowTo[string], `
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowTo[string], `
 		select p.id
 		from subscription s cross join unnest($2::text[]) as p (id)
 			left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
@@ -92,7 +84,7 @@ func (s *Streams) duePartners(ctx context.Context) ([]string, error) {
 				or (select true from outbox o where o.partner_id = p.id -- the order prevents a scan of all the partner's events
 					and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))
 					and o.xid < pg_snapshot_xmin(pg_current_snapshot())
-					order by o.xid, o.event_id limit 1))`, s.Spec.Name, s.partners())
+					order by o.xid, o.event_id limit 1))`, s.Spec.Name, s.Spec.selectPartners(s.Partners()))
 	if err != nil {
 		return nil, fmt.Errorf("look up events for subscription %s: %w", s.Spec.Name, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Attempt is an entry for the delivery log.
@@ -54,7 +56,7 @@ func (s Subscriptions) Attempts(ctx context.Context, partner string, event uuid.
 	scan := func(row pgx.CollectableRow) (a LoggedAttempt, err error) {
 		return a, row.Scan(&a.Subscription, &a.Event, &a.At, &a.Status, &a.TookMS, &a.Failure, &a.Answer)
 	}
-	list, err := queryAll(ctx, s.Pool, scan, `
+	list, err := pgrows.All(ctx, s.Pool, scan, `
 		select subscription, event_id, at, status, took_ms, failure, answer
 		from subscription_attempt where partner_id = $1 and event_id = $2
 		order by attempt_id desc limit 500`, partner, event)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // AsideState is the state of a parked event: an event that has been taken out of its stream so that later events can
@@ -69,7 +71,7 @@ func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, err
 		var a Aside
 		return &a, row.Scan(&a.Partner, &a.Subscription, &a.Event, &a.State, &a.Attempts, &a.Failure, &a.Since)
 	}
-	list, err := queryAll(ctx, s.Pool, scan, `
+	list, err := pgrows.All(ctx, s.Pool, scan, `
 		select partner_id, subscription, event_id, state, attempts, failure, since
 		from subscription_event
 		where ($1 = '' or partner_id = $1) and ($2 = '' or subscription = $2) and (event_id, partner_id, subscription) < ($3, $4, $5)

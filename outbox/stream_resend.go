@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -19,18 +20,14 @@ const resendBatch = 20
 // blocks neither the others nor the stream.
 func (l *leasedStream) resendRequested(ctx context.Context) error {
 	s := l.streams
-	rows, err := s.Pool.Query(ctx, `
-		select event_id, attempts from subscription_event
-		where partner_id = $1 and subscription = $2 and state = 1 and due_at <= now()
-		order by since, event_id limit $3`, l.partner, s.Spec.Name, resendBatch)
-	if err != nil {
-		return fmt.Errorf("read the events to be resent for %s: %w", l, err)
-	}
-	type again struct {
+	type queued struct {
 		ID       uuid.UUID
 		Attempts int
 	}
-	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[again])
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[queued], `
+		select event_id, attempts from subscription_event
+		where partner_id = $1 and subscription = $2 and state = 1 and due_at <= now()
+		order by since, event_id limit $3`, l.partner, s.Spec.Name, resendBatch)
 	if err != nil {
 		return fmt.Errorf("read the events to be resent for %s: %w", l, err)
 	}

@@ -240,8 +240,8 @@ func (l *leasedStream) update(ctx context.Context, sql string, args ...any) erro
 	return l.commit(ctx, &b, l.queueLeased(&b, sql, args...))
 }
 
-// queueLeased queues a statement whose first three parameters are the partner, subscription and lease. The result is
-// set to true if the statement affects no row, which means that the lease was lost.
+// queueLeased queues a statement whose first three parameters are the partner, subscription and lease. If it affects no
+// row, the lease was lost, and commit returns lease.ErrLost.
 func (l *leasedStream) queueLeased(b *pgx.Batch, sql string, args ...any) *bool {
 	lost := false
 	b.Queue(sql, append([]any{l.partner, l.streams.Spec.Name, l.lease}, args...)...).Exec(func(tag pgconn.CommandTag) error {

@@ -157,9 +157,7 @@ func (p *streamRig) run() {
 func (p *streamRig) makeDue() {
 	p.t.Helper()
 	for _, sql := range []string{`update subscription_stream set due_at = now()`, `update subscription_event set due_at = now()`} {
-		if _, err := p.pool.Exec(context.Background(), sql); err != nil {
-			p.t.Fatal(err)
-		}
+		p.exec(sql)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Subscription is a configured consumer of events and notices, with its state.
@@ -51,7 +53,7 @@ func scanSubscription(row pgx.CollectableRow) (*Subscription, error) {
 
 // List returns all subscriptions, ordered by name.
 func (s Subscriptions) List(ctx context.Context) ([]*Subscription, error) {
-	list, err := queryAll(ctx, s.Pool, scanSubscription, `select `+subscriptionColumns+` from subscription s order by s.name`)
+	list, err := pgrows.All(ctx, s.Pool, scanSubscription, `select `+subscriptionColumns+` from subscription s order by s.name`)
 	if err != nil {
 		return nil, fmt.Errorf("list subscriptions: %w", err)
 	}
@@ -60,11 +62,7 @@ func (s Subscriptions) List(ctx context.Context) ([]*Subscription, error) {
 
 // Get returns one subscription, or ErrNoSubscription.
 func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, error) {
-	rows, err := s.Pool.Query(ctx, `select `+subscriptionColumns+` from subscription s where s.name = $1`, name)
-	if err != nil {
-		return nil, fmt.Errorf("subscription %s: %w", name, err)
-	}
-	sub, err := pgx.CollectExactlyOneRow(rows, scanSubscription)
+	sub, err := pgrows.One(ctx, s.Pool, scanSubscription, `select `+subscriptionColumns+` from subscription s where s.name = $1`, name)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, ErrNoSubscription
 	}
@@ -99,17 +97,12 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 // DeleteTx deletes a subscription and its state, or returns ErrNoSubscription. The delivery log, which may have
 // millions of rows, is kept until its entries expire.
 func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
-	for _, sql := range []string{
-		`delete from subscription where name = $1`,
-		`delete from subscription_stream where subscription = $1`,
-		`delete from subscription_event where subscription = $1`,
-	} {
-		tag, err := tx.Exec(ctx, sql, name)
-		if err != nil {
+	if err := execOnSubscription(ctx, tx, name, `delete from subscription where name = $1`); err != nil {
+		return err
+	}
+	for _, table := range []string{"subscription_stream", "subscription_event"} {
+		if _, err := tx.Exec(ctx, `delete from `+table+` where subscription = $1`, name); err != nil {
 			return fmt.Errorf("delete subscription %s: %w", name, err)
-		}
-		if tag.RowsAffected() == 0 && sql == `delete from subscription where name = $1` {
-			return ErrNoSubscription
 		}
 	}
 	return nil

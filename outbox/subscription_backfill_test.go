@@ -11,9 +11,9 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-func (p *streamRig) exec(sql string) {
+func (p *streamRig) exec(sql string, args ...any) {
 	p.t.Helper()
-	if _, err := p.pool.Exec(p.t.Context(), sql); err != nil {
+	if _, err := p.pool.Exec(p.t.Context(), sql, args...); err != nil {
 		p.t.Fatal(err)
 	}
 }

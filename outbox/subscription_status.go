@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Stream is the delivery progress of one partner's events in one subscription.
@@ -34,7 +36,7 @@ func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, err
 		var t Stream
 		return &t, row.Scan(&t.Partner, &t.Subscription, &t.Sent, &t.SentAt, &t.Attempts, &t.Failure, &t.FailingSince, &t.Next, &t.Paused, &t.SetAside, &t.Queued, &t.OldestUnsent)
 	}
-	list, err := queryAll(ctx, s.Pool, scan, `
+	list, err := pgrows.All(ctx, s.Pool, scan, `
 		select t.partner_id, t.subscription, t.sent, t.sent_at, t.attempts, t.failure, t.failing_since,
 			case when t.attempts > 0 then t.due_at end, t.paused_at,
 			(select count(*) from subscription_event e where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 2),
@@ -130,7 +132,7 @@ func (s Subscriptions) Handovers(ctx context.Context, partner string, events []u
 			names = append(names, sub.Name)
 		}
 	}
-	list, err := queryAll(ctx, s.Pool, pgx.RowToStructByPos[Handover], `
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Handover], `
 		select s.name, '', x.state,
 			case when x.state = 'delivered' then ''
 				else coalesce(nullif(e.failure, ''), nullif(a.failure, ''), case when x.state in ('retrying', 'paused')

@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Awaited manages tasks whose target reports the result asynchronously.
@@ -23,13 +25,9 @@ func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error 
 
 // Find returns a task in any state, or nil if it does not exist or its event has been purged.
 func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
-	rows, err := s.Pool.Query(ctx, `
+	e, err := pgrows.One(ctx, s.Pool, func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row) }, `
 		select `+taskColumns+` from effect e
 		where e.partner_id = $1 and e.event_id = $2 and e.target = $3`, r.Partner, r.Event, r.Target)
-	if err != nil {
-		return nil, fmt.Errorf("look up %s: %w", r.Event, err)
-	}
-	e, err := pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}

@@ -147,9 +147,7 @@ func TestAsynchronousResults(t *testing.T) {
 	})
 	t.Run("an operator can repeat a waiting acknowledgement", func(t *testing.T) {
 		r, _, ref := awaiting(t)
-		if _, err := r.pool.Exec(ctx, `update effect set target = 'acknowledgement-as2'`); err != nil {
-			t.Fatal(err)
-		}
+		r.exec(`update effect set target = 'acknowledgement-as2'`)
 		r.relay.Target.Name = outbox.AcknowledgementAS2
 		r.do(r.take())
 		ref.Target = ""

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // EffectAttempt is one attempt to carry out an outbound task.
@@ -39,7 +41,7 @@ func (s Effects) Attempts(ctx context.Context, r EffectRef) ([]EffectAttempt, er
 		a.At = a.At.UTC()
 		return a, err
 	}
-	list, err := queryAll(ctx, s.Pool, scan, `
+	list, err := pgrows.All(ctx, s.Pool, scan, `
 		select at, address, failure from effect_attempt
 		where partner_id = $1 and event_id = $2 and target = $3
 		order by at, attempt_id`, r.Partner, r.Event, r.Target)

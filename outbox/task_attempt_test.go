@@ -64,9 +64,7 @@ func TestAttemptLogRecordsTheAddress(t *testing.T) {
 		}
 	})
 	t.Run("attempts are deleted with their task", func(t *testing.T) {
-		if _, err := r.pool.Exec(t.Context(), `update effect set event_month = '2020-01-01' where event_id = $1`, id); err != nil {
-			t.Fatal(err)
-		}
+		r.exec(`update effect set event_month = '2020-01-01' where event_id = $1`, id)
 		if _, err := (outbox.Effects{Pool: r.pool}).Forget(t.Context()); err != nil {
 			t.Fatal(err)
 		}

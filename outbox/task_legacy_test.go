@@ -33,9 +33,9 @@ func reply(eventType, replyType, target string, body any) outbox.Event {
 		Acknowledges: &outbox.Acknowledgement{Type: replyType, MessageID: "m1"}}
 }
 
-func (r *rig) exec(sql string) {
+func (r *rig) exec(sql string, args ...any) {
 	r.t.Helper()
-	if _, err := r.pool.Exec(r.t.Context(), sql); err != nil {
+	if _, err := r.pool.Exec(r.t.Context(), sql, args...); err != nil {
 		r.t.Fatal(err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // Effects reads outbound tasks.
@@ -95,7 +96,7 @@ type Standing struct {
 func (s Effects) Open(ctx context.Context) ([]Standing, error) {
 	const count = `select target, state, count(*), now() - min(created_at), ` + taskKindSQL + ` from effect e`
 	// Each half matches a partial index.
-	list, err := queryAll(ctx, s.Pool, pgx.RowToStructByPos[Standing], count+` where state in (1, 2) group by 1, 2, 5
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Standing], count+` where state in (1, 2) group by 1, 2, 5
 		union all `+count+` where state in (4, 5) group by 1, 2, 5`)
 	if err != nil {
 		return nil, fmt.Errorf("count outbound tasks: %w", err)

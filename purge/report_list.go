@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
 )
 
 // ErrNoRun reports that a run does not exist or its report has expired.
@@ -16,15 +18,11 @@ var ErrNoRun = errors.New("purge run not found")
 // Runs lists the runs that started before the given run, newest first. The counts for each step are summed over all
 // partners.
 func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Report, error) {
-	rows, err := p.Pool.Query(ctx, `
+	list, err := pgrows.All(ctx, p.Pool, scanRun, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
 		from purge_run
 		where $1::uuid = '00000000-0000-0000-0000-000000000000' or (started_at, run_id) < (select b.started_at, b.run_id from purge_run b where b.run_id = $1::uuid)
 		order by started_at desc, run_id desc limit $2`, before, limit)
-	if err != nil {
-		return nil, fmt.Errorf("list purge runs: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanRun)
 	if err != nil {
 		return nil, fmt.Errorf("list purge runs: %w", err)
 	}
@@ -34,18 +32,13 @@ func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Repor
 		list[i].Steps = []Step{}
 		ids[i], of[list[i].ID] = list[i].ID, &list[i]
 	}
-	rows, err = p.Pool.Query(ctx, `
+	var run uuid.UUID
+	var s Step
+	add := func() { of[run].Steps = append(of[run].Steps, s) }
+	err = pgrows.Each(ctx, p.Pool, []any{&run, &s.Kind, &s.Reason, &s.Rows, &s.Bytes}, add, `
 		select run_id, kind, reason, sum(rows)::bigint, sum(bytes)::bigint
 		from purge_step where run_id = any($1) group by run_id, kind, reason order by run_id, kind, reason`, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read purge steps: %w", err)
-	}
-	var run uuid.UUID
-	var s Step
-	if _, err := pgx.ForEachRow(rows, []any{&run, &s.Kind, &s.Reason, &s.Rows, &s.Bytes}, func() error {
-		of[run].Steps = append(of[run].Steps, s)
-		return nil
-	}); err != nil {
 		return nil, fmt.Errorf("read purge steps: %w", err)
 	}
 	return list, nil
@@ -57,12 +50,8 @@ func scanRun(row pgx.CollectableRow) (r Report, err error) {
 
 // Get returns a run with its steps by partner. The error wraps ErrNoRun if there is no such run.
 func (p *Purger) Get(ctx context.Context, run uuid.UUID) (*Report, error) {
-	rows, err := p.Pool.Query(ctx, `
+	report, err := pgrows.One(ctx, p.Pool, scanRun, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason from purge_run where run_id = $1`, run)
-	if err != nil {
-		return nil, fmt.Errorf("read purge run %s: %w", run, err)
-	}
-	report, err := pgx.CollectExactlyOneRow(rows, scanRun)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("run %s: %w", run, ErrNoRun)
 	}
@@ -78,13 +67,9 @@ func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Re
 	if before.IsZero() {
 		before = time.Now().AddDate(1000, 0, 0)
 	}
-	rows, err := p.Pool.Query(ctx, `
+	list, err := pgrows.All(ctx, p.Pool, scanRun, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
 		from purge_run where started_at < $1 order by started_at desc limit $2`, before, limit)
-	if err != nil {
-		return nil, fmt.Errorf("list purge runs: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scanRun)
 	if err != nil {
 		return nil, fmt.Errorf("list purge runs: %w", err)
 	}
@@ -97,12 +82,8 @@ func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Re
 }
 
 func (p *Purger) stepsOf(ctx context.Context, run uuid.UUID) ([]Step, error) {
-	rows, err := p.Pool.Query(ctx, `
+	steps, err := pgrows.All(ctx, p.Pool, pgx.RowToStructByPos[Step], `
 		select partner_id, kind, reason, rows, bytes from purge_step where run_id = $1 order by partner_id, kind, reason`, run)
-	if err != nil {
-		return nil, fmt.Errorf("read purge run %s: %w", run, err)
-	}
-	steps, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Step])
 	if err != nil {
 		return nil, fmt.Errorf("read purge run %s: %w", run, err)
 	}

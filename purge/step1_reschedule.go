@@ -2,7 +2,6 @@ package purge
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgrows"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/partners"
 )
@@ -35,47 +35,28 @@ type rescheduleState struct {
 
 // changedPartners returns, in order, the partners whose periods differ from those last applied, and the state of every
 // partner. Without a stored state, a partner's first configuration counts as applied. It also sets r.rescheduled.
-func (r *run) changedPartners(ctx context.Context) ([]string, map[string]rescheduleState, error) {
-	rows, err := r.Pool.Query(ctx, `select partner_id, windows, toward, step, after from purge_settled`)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read retention changes: %w", err)
-	}
-	known := map[string]rescheduleState{}
-	r.rescheduled = map[string]bool{}
+func (r *run) changedPartners(ctx context.Context) (changed []string, states map[string]rescheduleState, err error) {
+	states, r.rescheduled = map[string]rescheduleState{}, map[string]bool{}
 	var partner string
 	var s rescheduleState
-	var from, to []byte
-	if _, err := pgx.ForEachRow(rows, []any{&partner, &from, &to, &s.phase, &s.after}, func() error {
-		s.to = nil
-		if to != nil {
-			if err := json.Unmarshal(to, &s.to); err != nil {
-				return err
-			}
-		}
-		s.from = partners.Retention{}
-		if err := json.Unmarshal(from, &s.from); err != nil {
-			return err
-		}
-		known[partner], r.rescheduled[partner] = s, true
-		return nil
-	}); err != nil {
+	add := func() { states[partner], r.rescheduled[partner], s = s, true, rescheduleState{} }
+	if err := pgrows.Each(ctx, r.Pool, []any{&partner, &s.from, &s.to, &s.phase, &s.after}, add,
+		`select partner_id, windows, toward, step, after from purge_settled`); err != nil {
 		return nil, nil, fmt.Errorf("read retention changes: %w", err)
 	}
-	var list []string
 	for _, id := range r.partnerIDs() {
 		p := r.rules.Partners[id]
-		s, found := known[id]
+		s, found := states[id]
 		if !found {
 			s.from = p.First()
 			s.from.LegalHold = false
-			known[id] = s
+			states[id] = s
 		}
 		if s.to != nil || s.from != periodsOf(p) {
-			list = append(list, id)
-			r.rescheduled[id] = true
+			changed, r.rescheduled[id] = append(changed, id), true
 		}
 	}
-	return list, known, nil
+	return changed, states, nil
 }
 
 // reschedule is step 1. For each partner whose periods have changed, it gives keys and documents new purge dates, and
@@ -129,18 +110,10 @@ func (r *run) reschedulePartner(ctx context.Context, partner string, s reschedul
 	to := periodsOf(r.rules.Partners[partner])
 	if s.to == nil || *s.to != to {
 		s.phase, s.after = "", ""
-		fromJSON, err := json.Marshal(s.from)
-		if err != nil {
-			return err
-		}
-		toJSON, err := json.Marshal(to)
-		if err != nil {
-			return err
-		}
 		if err := r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
 			_, err := tx.Exec(ctx, `
 				insert into purge_settled (partner_id, windows, toward) values ($1, $2, $3)
-				on conflict (partner_id) do update set toward = excluded.toward, step = '', after = ''`, partner, fromJSON, toJSON)
+				on conflict (partner_id) do update set toward = excluded.toward, step = '', after = ''`, partner, s.from, to)
 			return false, err
 		}); err != nil {
 			return fmt.Errorf("start applying the retention change for partner %s: %w", partner, err)
