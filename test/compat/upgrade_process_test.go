@@ -25,12 +25,12 @@ type process struct {
 }
 
 // serve starts binary on the database and waits until it is ready.
-func serve(t *testing.T, binary, database string, token func(partner string) string) *process {
+func serve(t *testing.T, binary, database string, token func(partner string) string, env ...string) *process {
 	t.Helper()
 	p := &process{t: t, binary: binary, dir: t.TempDir(), partnerToken: token}
 	cmd := exec.Command(binary, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0",
 		"--data-dir", p.dir, "--log-format", "json", "--database-connections", "8")
-	cmd.Env = []string{"TMPDIR=" + os.TempDir(), "EDIGW_DATABASE_URL=" + database}
+	cmd.Env = append(env, "TMPDIR="+os.TempDir(), "EDIGW_DATABASE_URL="+database)
 	stderr, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()
