@@ -70,10 +70,6 @@ func TestMentionedCommandsExist(t *testing.T) {
 		commands[m[1]+" "+m[2]] = true
 		isGroup[m[1]] = isGroup[m[1]] || m[2] != ""
 	}
-	_, former, _ := strings.Cut(readPage(t, "docs/reference/cli.md").text, "\n## Former names\n")
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z0-9]+) ?([a-z]*)`").FindAllStringSubmatch(former, -1) {
-		commands[m[1]+" "+m[2]], isGroup[m[1]] = true, isGroup[m[1]]
-	}
 	for _, p := range pages(t) {
 		if p.path == "docs/reference/digests.md" {
 			continue // its hash prefixes look like commands
