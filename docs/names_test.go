@@ -57,19 +57,41 @@ func TestListsAreComplete(t *testing.T) {
 
 var (
 	makeTarget     = regexp.MustCompile("(?m)(?:^|`)make ([a-z]+(?:-[a-z0-9]+)*)\\b")
-	commandMention = regexp.MustCompile("(?m)(?:^|`)(?:bin/|\\./)?edigw ([a-z0-9]+)(?: ([a-z]+(?:-[a-z]+)*))?")
-	commandHeading = regexp.MustCompile("(?m)^#+ `?edigw ([a-z0-9]+)(?: ([a-z]+(?:-[a-z]+)*))?")
+	commandMention = regexp.MustCompile("(?m)(?:^|`|\\$\\(|[|&] |=\\S+ |bin/|\\./)edigw((?: [a-z][a-z0-9-]*)+)")
+	commandHeading = regexp.MustCompile("(?m)^#+ edigw (.+)$")
 )
 
-// TestMentionedCommandsExist covers the commands and make targets that TestCommands does not run.
+// commandTree maps each command path in the CLI reference, such as "access users", to whether it has subcommands.
+type commandTree map[string]bool
+
+func readCommandTree(t *testing.T) commandTree {
+	t.Helper()
+	tree := commandTree{}
+	for _, m := range commandHeading.FindAllStringSubmatch(readPage(t, "docs/reference/cli.md").text, -1) {
+		words := strings.Fields(m[1])
+		for i := range words {
+			path := strings.Join(words[:i+1], " ")
+			tree[path] = tree[path] || i < len(words)-1
+		}
+	}
+	return tree
+}
+
+// has reports whether words name a command or a group. The words after a command are its arguments.
+func (tree commandTree) has(words []string) bool {
+	for i := range words {
+		if isGroup, ok := tree[strings.Join(words[:i+1], " ")]; !ok || !isGroup {
+			return ok
+		}
+	}
+	return true
+}
+
+// TestMentionedCommandsExist covers the commands and make targets that TestCommands does not run. It also rejects
+// former command names, which still work but are not in the tree.
 func TestMentionedCommandsExist(t *testing.T) {
 	t.Parallel()
-	makefile := readFile(t, "Makefile")
-	commands, isGroup := map[string]bool{}, map[string]bool{"help": false}
-	for _, m := range commandHeading.FindAllStringSubmatch(readPage(t, "docs/reference/cli.md").text, -1) {
-		commands[m[1]+" "+m[2]] = true
-		isGroup[m[1]] = isGroup[m[1]] || m[2] != ""
-	}
+	makefile, commands := readFile(t, "Makefile"), readCommandTree(t)
 	for _, p := range pages(t) {
 		if p.path == "docs/reference/digests.md" {
 			continue // its hash prefixes look like commands
@@ -81,8 +103,8 @@ func TestMentionedCommandsExist(t *testing.T) {
 			}
 		}
 		for _, m := range commandMention.FindAllStringSubmatch(code, -1) {
-			if group, ok := isGroup[m[1]]; !ok || group && m[2] != "" && !commands[m[1]+" "+m[2]] {
-				t.Errorf("%s: unknown command edigw %s %s", p.path, m[1], m[2])
+			if !commands.has(strings.Fields(m[1])) {
+				t.Errorf("%s: unknown or former command edigw%s", p.path, m[1])
 			}
 		}
 		for _, m := range makeTarget.FindAllStringSubmatch(code, -1) {
