@@ -72,7 +72,7 @@ func pages(t *testing.T) []*page {
 }
 
 var (
-	fence           = regexp.MustCompile("^```([^ `]*) *(.*)$")
+	fence           = regexp.MustCompile("^ *```([^ `]*) *(.*)$")
 	attribute       = regexp.MustCompile(`([a-z-]+)(?:=(?:"([^"]*)"|(\S+)))?`)
 	directive       = regexp.MustCompile(`(?m)^<!-- (after|database|peer): (\S+) -->$`)
 	knownAttributes = []string{"background", "stopped", "eventually", "exit", "no-run", "file", "same"}
@@ -94,7 +94,7 @@ func readPage(t *testing.T, path string) *page {
 	var text, code strings.Builder
 	for i, line := range strings.Split(p.source, "\n") {
 		switch m := fence.FindStringSubmatch(line); {
-		case open != nil && line == "```":
+		case open != nil && strings.TrimLeft(line, " ") == "```":
 			open.text = code.String()
 			p.add(open)
 			open = nil
