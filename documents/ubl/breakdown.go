@@ -1,6 +1,7 @@
 package ubl
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/shopspring/decimal"
@@ -45,14 +46,22 @@ func (g *taxGroups) add(t documents.Tax) {
 // lineTaxes returns the breakdown of the tax amounts that the lines state.
 func (o *out) lineTaxes() []documents.Tax {
 	var groups taxGroups
+	kind := o.schemeOf(nil)
+	isTax := func(a documents.Amount) bool {
+		return a.Role == "tax" && cmp.Or(a.Currency, o.d.Currency) == o.d.Currency
+	}
 	isSum := func(t documents.Tax) bool { return t.Type == allTaxes && t.Amount.Valid() }
 	for i := range o.d.Lines {
 		l := &o.d.Lines[i]
 		if l.Detail == nil || o.tree.omits(i) {
 			continue
 		}
-		summed := slices.ContainsFunc(l.Detail.Taxes, isSum)
-		for _, t := range l.Detail.Taxes {
+		taxes := l.Detail.Taxes
+		if at := slices.IndexFunc(l.Detail.Amounts, isTax); at >= 0 && !sumOfTaxes(taxes).Valid() { // of the line's own rate
+			taxes = []documents.Tax{{Type: kind, Category: l.TaxCategory, Rate: l.TaxRate, Amount: l.Detail.Amounts[at].Amount}}
+		}
+		summed := slices.ContainsFunc(taxes, isSum)
+		for _, t := range taxes {
 			if !t.Amount.Valid() || summed && !isSum(t) {
 				continue
 			}

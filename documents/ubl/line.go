@@ -227,8 +227,7 @@ func (o *out) price(l *documents.Line, rest *documents.LineDetail, i int) {
 func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (less, gross documents.Number) {
 	for j := range rest.AllowanceCharges {
 		if d := discount(&rest.AllowanceCharges[j]); d.Valid() {
-			less = d
-			break
+			less = documents.NumberOf(less.Decimal().Add(d.Decimal()))
 		}
 	}
 	for j := range rest.Prices {
