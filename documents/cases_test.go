@@ -203,7 +203,7 @@ func TestFindings(t *testing.T) {
 		{"a line that does not multiply", invoicText("PRI+AAA:11.00"), []string{"warning line-amount"}},
 		{"a price basis counts", invoicText("PRI+AAA:100.00::::"), []string{"warning line-amount"}},
 		{"a price per ten", invoicText("PRI+AAA:100.00:::10:PCE"), nil},
-		{"a negative price", invoicText("PRI+AAA:-10.00", "QTY+47:-10"), []string{"warning negative-price"}},
+		{"a negative price", invoicText("PRI+AAA:-10.00", "QTY+47:-10"), []string{"note negative-price"}},
 		{"no digit before the mark", invoicText("PRI+AAA:.10", "QTY+47:1000"), []string{"warning invalid-number"}},
 		{"a partial function", invoicText("BGM+380+RG-44+4"), []string{"warning partial-function"}},
 		{"a date in another format than it says", invoicText("DTM+137:20261127:203"), []string{"warning date-format"}},

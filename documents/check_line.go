@@ -2,7 +2,7 @@ package documents
 
 import "github.com/edigw/edigw/edi"
 
-// checkPrices: an item's price is not negative (BR-27, BR-28); quantities are.
+// checkPrices notes negative prices. EDIFACT and X12 allow them, but the UBL export will violate BR-27 or BR-28.
 func (m *mapping) checkPrices() {
 	for i := range m.doc.Lines {
 		l := &m.doc.Lines[i]
@@ -13,7 +13,7 @@ func (m *mapping) checkPrices() {
 			}
 		}
 		if negative {
-			m.warnAt("negative-price", m.inLine(i, priceSpots), "line %s: the price is negative", m.lineName(i))
+			m.noteAt("negative-price", m.inLine(i, priceSpots), "line %s: the price is negative", m.lineName(i))
 		}
 	}
 }

@@ -110,8 +110,11 @@ func (t *tracing) fields(references []Reference, parties []Party, identifiers []
 		case id.Scheme == "BX" || id.Scheme == "NB":
 		case kind == batchValue:
 			t.batch(id.Scheme, id.Value)
-		case kind == labelValue || id.Scheme == packageScheme:
-			t.listed = t.label(id.Value) && id.Scheme == "AW" || t.listed
+		case kind == labelValue, t.ic.Syntax == "x12" && id.Scheme == "GM":
+			t.typed(labelValue, id.Scheme, id.Value)
+			t.listed = t.listed || id.Scheme == "AW"
+		case id.Scheme == packageScheme:
+			t.label(id.Value)
 		default:
 			t.text(id.Value)
 		}
@@ -174,11 +177,12 @@ func (t *tracing) text(text string) {
 	if number := batchInPhrase(text); number != "" {
 		t.batch("text", number)
 	}
-	if len(text) < len(noSSCC) {
-		return
-	}
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" \n:;,=#()", r) }) {
-		t.value(word)
+	for start, end := 0, 0; start+len(noSSCC) <= len(text); start = end + 1 {
+		end = len(text)
+		if n := strings.IndexAny(text[start:], " \n:;,=#()"); n >= 0 {
+			end = start + n
+		}
+		t.value(text[start:end])
 	}
 }
 

@@ -93,7 +93,7 @@ func TestBatchesAndSSCCsAreFoundAnywhere(t *testing.T) {
 		{"INVOIC", "LIN+1'PAC'PCI+36E+K1:K2'PCI+33E+§1", "§1 K1 K2", ""},
 		{"856", "1**S|2*1*P MAN*GM*00§2*00§1|3*2*I LIN**VN*A", "§1 §2", ""},
 		{"856", "1**S|2*1*P MAN*CP*1Z9**GM*§1 MAN*L*§2**ZZ*§3|3*2*I LIN**VN*A", "§1 §2 §3", ""},
-		{"856", "1**S MAN*L*X*§3|2*1*P MAN*GM*§1*GM*§2|3*2*I LIN**VN*A", "§1 §2 §3", ""},
+		{"856", "1**S MAN*L*X*§3|2*1*P MAN*GM*§1*GM*§2|3*2*I LIN**VN*A", "§1 §2 §3", "note"},
 		{"810", "IT1*1*1*EA*1~MAN*GM*00§1", "§1", ""},
 		// Other qualifiers and elements.
 		{"DESADV", "CPS+1'PAC+1'GIN+BJ+§1'GIN+AW+§2+§3'LIN+1", "§1 §2 §3", ""},
@@ -111,6 +111,7 @@ func TestBatchesAndSSCCsAreFoundAnywhere(t *testing.T) {
 		{"DESADV", "LIN+1'GIN+BX+1:5000", "1 5000", "warning"},
 		// Values that are reported instead.
 		{"856", "1**S|2*1*P REF*LA*77|3*2*I LIN**VN*A", "", "note"},
+		{"DESADV", "CPS+1'PAC+2'GIN+ML+77+78'LIN+1", "", "note"},
 		{"856", "1**S REF*CN*§1|2*1*I LIN**VN*A", "", "note"},
 		{"856", "1**S REF*CN*§1|2*1*P MAN*GM*§1|3*2*I LIN**VN*A", "§1", ""},
 		{"INVOIC", "RFF+MG:§1'LIN+1", "", "note"},

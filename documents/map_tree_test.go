@@ -318,7 +318,7 @@ func TestLevelsOf856(t *testing.T) {
 			  line 2 of PO-1
 			8 [1]
 			  line 3 of PO-2
-			`, slices.Repeat([]string{"warning level-parent"}, 8)},
+			`, slices.Repeat([]string{"note level-parent"}, 8)},
 		{"no HL02, S, T, P, O, I", levels856("0003", "1**S", "2**T", "3**P", "4**O PRF*PO-1", "5**I LIN*1*VN*A", "6**P", "7**O PRF*PO-2", "8**I LIN*2*VN*B", "9**T", "10**P"), `
 			2 [3]
 			  3 [1]
@@ -327,7 +327,7 @@ func TestLevelsOf856(t *testing.T) {
 			    line 2 of PO-2
 			9 [3]
 			  10 [1]
-			`, slices.Repeat([]string{"warning level-parent"}, 9)},
+			`, slices.Repeat([]string{"note level-parent"}, 9)},
 		{"no HL02 and no structure: packages that follow items are theirs", levels856("", "1**S", "2**O PRF*PO-1", "3**I LIN*1*VN*A", "4**P", "5**I LIN*2*VN*B", "6**P"), `
 			4 [1] of line 1
 			  line 1 of PO-1
@@ -349,7 +349,7 @@ func TestLevelsOf856(t *testing.T) {
 		{"no numbers at all", levels856("0001", "**S", "**O PRF*PO-1", "**P", "**I LIN*1*VN*A"), `
 			- [1]
 			  line 1 of PO-1
-			`, slices.Repeat([]string{"warning level-parent"}, 3)},
+			`, slices.Repeat([]string{"note level-parent"}, 3)},
 		{"numbers that start anew with each order", levels856("0001", "1**S", "2*1*O PRF*PO-1", "3*2*I LIN*1*VN*A", "2*1*O PRF*PO-2", "3*2*I LIN*2*VN*B"), `
 			line 1 of PO-1
 			line 2 of PO-2

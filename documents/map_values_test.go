@@ -55,7 +55,7 @@ func TestMappedValues(t *testing.T) {
 		{"a second batch in PIA", "24", edit{"QTY", "PIA+1+K1:NB'PIA+1+K2:NB'QTY"},
 			"lines.0.detail.batches.0.number=K1;lines.0.detail.batches.1.number=K2", ""},
 		{"labels and batch in GIR", "14", nil, "packages.0.detail.identifiers.0.value=880101;packages.0.detail.identifiers.0.scheme=ML;" +
-			"packages.0.detail.identifiers.2.value=880102;lines.0.batch=K2611;lines.0.detail=;order_reference=PO-310", ""},
+			"packages.0.detail.identifiers.2.value=880102;lines.0.batch=K2611;lines.0.detail=;order_reference=PO-310", "note value-unmapped"},
 
 		{"order number in LIN", "15", nil, "order_reference=PO-310;lines.0.order_reference=PO-310;lines.0.detail.items=", ""},
 		{"PRF precedes the consumer's order", "16", edit{"Q-8", "Q-8*ON*WEB-1"}, "lines.0.order_reference=PO-310", ""},

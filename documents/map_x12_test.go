@@ -92,7 +92,7 @@ func TestFindingsX12(t *testing.T) {
 		"part of an invoice":          {invoice810(t, "PO-7734", "PO-7734****04"), []string{"warning partial-function"}},
 		"CTT01 counts items":          {notice856(t, "CTT*3", "CTT*1"), []string{}},
 		"CTT01 counts nothing":        {notice856(t, "CTT*3", "CTT*7"), []string{"warning line-count"}},
-		"HL02 is missing":             {notice856(t, "HL*3*2*I", "HL*3**I"), []string{"warning level-parent"}},
+		"HL02 is missing":             {notice856(t, "HL*3*2*I", "HL*3**I"), []string{"note level-parent"}},
 		"HL02 points forward":         {notice856(t, "HL*2*1*O", "HL*2*3*O"), []string{"warning level-parent"}},
 		"a level of its own parent":   {notice856(t, "HL*2*1*O", "HL*2*2*O"), []string{"warning level-parent"}},
 		"HL01 twice":                  {notice856(t, "HL*3*2*I", "HL*1*2*I"), []string{"warning level-repeated"}},

@@ -33,6 +33,8 @@ type x856 struct {
 	levelParties map[int][]int // indexes in Detail.Parties, by level
 	releases     int           // the number of levels with a release number
 
+	structured bool // BSN05 names a known structure
+
 	begun bool
 	bsnAt edi.Location
 	lines int

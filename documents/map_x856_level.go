@@ -32,7 +32,7 @@ var structures = map[string]string{
 // not known.
 func (m *x856) structure(code string) {
 	order, ok := structures[code]
-	if !ok {
+	if m.structured = ok; !ok {
 		if order = m.usual; order == "" {
 			order = structures["0001"]
 		}
@@ -124,7 +124,11 @@ func (m *x856) openLevel(s *segment) {
 		if len(m.levels) > 0 && m.rankOf(l.kind) != 1 {
 			// QUIRK: HL02 is left out by senders whose order of levels says it all.
 			l.parent = m.above(l.kind)
-			m.warn("level-parent", s.Location(2, 1), "HL02 is missing; the position of this level was inferred from its level code %s", shorten(l.kind))
+			report := m.warn
+			if m.structured { // HL02 is optional, and the declared structure leaves no doubt
+				report = m.note
+			}
+			report("level-parent", s.Location(2, 1), "HL02 is missing; the position of this level was inferred from its level code %s", shorten(l.kind))
 		}
 	}
 	switch {

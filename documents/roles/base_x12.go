@@ -35,7 +35,7 @@ var BaseX12 = Entries{
 		{"CN", "transport_document", 1}, {"2I", "transport_document", 1},
 		{"VX", "tax_id", 1}, {"GT", "tax_id", 1}, {"TJ", "tax_id", 1},
 		{"LT", "batch", 1}, {"BT", "batch", 1},
-		{"LA", "package_label", 1},
+		{"LA", "package_label", 1}, {"LS", "package_label", 1},
 		{"SE", "serial", 1},
 		{"LI", "line", 1},
 		{"DP", "department", 1},

@@ -78,7 +78,7 @@ var business = []situation{
 			{name: "95.88", steps: []step{{send: "91-tds-implied-b.edi", want: []string{"422 first invalid-interchange", "000000761 rejected", "810 refused",
 				"warning 6 element-characters, segment 5 TDS", "error 6 invalid-number, segment 5 TDS", "AK1*IN*761", "AK2*810*0001", "AK3*TDS*5**8", "AK4*1**6", "AK5*R*5", "AK9*R*1*1*0"}, stored: nothing, mend: []string{"95.88", "9588"}}}},
 			{name: "5 and -12050", steps: []step{{send: "91-tds-implied-c.edi", want: []string{"201 first", "000000762 accepted", "810 INV-52 posted", "810 INV-53 posted",
-				"warning negative-price, segment 4 IT1", "note negative-total, segment 5 TDS", "AK1*IN*762", "AK2*810*0001", "AK5*A", "AK2*810*0002", "AK5*A", "AK9*A*2*2*2"},
+				"note negative-price, segment 4 IT1", "note negative-total, segment 5 TDS", "AK1*IN*762", "AK2*810*0001", "AK5*A", "AK2*810*0002", "AK5*A", "AK9*A*2*2*2"},
 				stored: both(invoice810("INV-52", "0.005", "0.05"), invoice810("INV-53", "-12.05", "-120.50"))}}},
 			{name: "a charge of 350", steps: []step{{send: "91-tds-implied-d.edi", want: accepted810("000000763", "INV-54"), stored: invoice810("INV-54", "10", "103.50")}},
 				run: chargeIs("3.50")}}},
