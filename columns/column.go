@@ -195,11 +195,13 @@ func (c *Column) JSON(raw []byte) {
 
 // Marshal adds v as jsonb.
 func (c *Column) Marshal(v any) {
-	raw, err := json.Marshal(v)
-	if err != nil {
+	var raw bytes.Buffer
+	e := json.NewEncoder(&raw)
+	e.SetEscapeHTML(false) // the server stores the same value, and an escape takes six bytes
+	if err := e.Encode(v); err != nil {
 		c.fail(fmt.Errorf("encode JSON: %w", err))
 	}
-	c.JSON(raw)
+	c.JSON(raw.Bytes())
 }
 
 // nulEscape finds the JSON escape of NUL, which jsonb refuses; -1 if there is none.

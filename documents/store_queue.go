@@ -42,13 +42,27 @@ type Row struct {
 	Fingerprint int64     // equal for invoices that differ only in their number; 0 if there is none
 }
 
-// linesAtOnce bounds the arrays of one statement; a longer document takes several
-// statements in the same round trip.
-const linesAtOnce = 20_000
+// A statement for lines or packages ends at either limit, so a long document takes several.
+const (
+	linesAtOnce       = 20_000
+	detailBytesAtOnce = 4 << 20
+)
 
-// Queue adds three statements to b. They insert one partner's documents, lines and packages. Every Document in rows
-// must have a distinct ID. If Queue returns an error, nothing was queued.
+// Queue adds statements to b that insert one partner's documents, lines and packages. Every Document in rows must have
+// a distinct ID. If Queue returns an error, nothing was queued.
 func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
+	var next pgx.Batch // so that an error leaves b as it was
+	if err := QueueInParts(&next, partnerID, rows, func() error { return nil }); err != nil {
+		return err
+	}
+	b.QueuedQueries = append(b.QueuedQueries, next.QueuedQueries...)
+	return nil
+}
+
+// QueueInParts is like Queue, but calls flush after each full statement. If flush sends and empties b, the encoded rows
+// of a long document, of which the driver makes two more copies, are never all in memory. After an error, the
+// transaction must be rolled back.
+func QueueInParts(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -57,17 +71,15 @@ func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
 			return fmt.Errorf("queue documents: row %d has no document or no document ID", i)
 		}
 	}
-	var next pgx.Batch // so that an error leaves b as it was
-	if err := queueDocuments(&next, partnerID, rows); err != nil {
+	if err := queueDocuments(b, partnerID, rows); err != nil {
 		return fmt.Errorf("queue documents: %w", err)
 	}
-	if err := queueLines(&next, partnerID, rows); err != nil {
+	if err := queueLines(b, partnerID, rows, flush); err != nil {
 		return fmt.Errorf("queue lines: %w", err)
 	}
-	if err := queuePackages(&next, partnerID, rows); err != nil {
+	if err := queuePackages(b, partnerID, rows, flush); err != nil {
 		return fmt.Errorf("queue packages: %w", err)
 	}
-	b.QueuedQueries = append(b.QueuedQueries, next.QueuedQueries...)
 	return nil
 }
 
@@ -184,14 +196,17 @@ type lineColumns struct {
 	count int
 }
 
-func queueLines(b *pgx.Batch, partnerID string, rows []Row) error {
+func queueLines(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
 	c := &lineColumns{}
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Lines {
 			c.add(d.ID, at+1, &d.Lines[at])
-			if c.count == linesAtOnce {
+			if c.count == linesAtOnce || c.rest.EncodedLen() >= detailBytesAtOnce {
 				if err := c.queue(b, partnerID); err != nil {
+					return err
+				}
+				if err := flush(); err != nil {
 					return err
 				}
 				c = &lineColumns{}
@@ -251,43 +266,64 @@ select $1::text, unnest($2::uuid[]), unnest($3::int[]), unnest($4::int[]), unnes
 const packageColumnNames = `document_id, package, parent, hierarchy_id, hierarchy_parent, level, type, quantity,
   sscc, sscc_valid, marks, gross_weight, weight_unit, rest`
 
-func queuePackages(b *pgx.Batch, partnerID string, rows []Row) error {
-	var id, position, parent, hierarchyID, hierarchyParent, level, kind, quantity, sscc, valid, marks, weight, unit, rest columns.Column
-	count := 0
+// packageColumns holds packages until there are enough for a statement.
+type packageColumns struct {
+	id, position, parent, hierarchyID, hierarchyParent, level, kind, quantity, sscc, valid, marks, weight, unit, rest columns.Column
+	count                                                                                                             int
+}
+
+func queuePackages(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
+	c := &packageColumns{}
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Packages {
-			p := &d.Packages[at]
-			count++
-			id.UUID(d.ID)
-			position.Int4(int32(at + 1))
-			addPosition(&parent, p.Parent)
-			hierarchyID.TextOrNull(p.HierarchyID)
-			hierarchyParent.TextOrNull(p.HierarchyParent)
-			level.TextOrNull(p.Level)
-			kind.TextOrNull(p.Type)
-			addNumber(&quantity, p.Quantity)
-			sscc.TextOrNull(p.SSCC)
-			if p.SSCC == "" {
-				valid.Null()
-			} else {
-				valid.Bool(p.SSCCValid)
-			}
-			marks.TextOrNull(p.Marks)
-			addNumber(&weight, p.GrossWeight)
-			unit.TextOrNull(p.WeightUnit)
-			if p.Detail == nil {
-				rest.Null()
-			} else {
-				rest.Marshal(p.Detail)
+			c.add(d.ID, at+1, &d.Packages[at])
+			if c.count == linesAtOnce || c.rest.EncodedLen() >= detailBytesAtOnce {
+				if err := c.queue(b, partnerID); err != nil {
+					return err
+				}
+				if err := flush(); err != nil {
+					return err
+				}
+				c = &packageColumns{}
 			}
 		}
 	}
-	if count == 0 {
+	if c.count == 0 {
 		return nil
 	}
-	return queue(b, insertPackages, partnerID, &id, &position, &parent, &hierarchyID, &hierarchyParent, &level, &kind, &quantity,
-		&sscc, &valid, &marks, &weight, &unit, &rest)
+	return c.queue(b, partnerID)
+}
+
+func (c *packageColumns) add(id uuid.UUID, position int, p *Package) {
+	c.count++
+	c.id.UUID(id)
+	c.position.Int4(int32(position))
+	addPosition(&c.parent, p.Parent)
+	c.hierarchyID.TextOrNull(p.HierarchyID)
+	c.hierarchyParent.TextOrNull(p.HierarchyParent)
+	c.level.TextOrNull(p.Level)
+	c.kind.TextOrNull(p.Type)
+	addNumber(&c.quantity, p.Quantity)
+	c.sscc.TextOrNull(p.SSCC)
+	if p.SSCC == "" {
+		c.valid.Null()
+	} else {
+		c.valid.Bool(p.SSCCValid)
+	}
+	c.marks.TextOrNull(p.Marks)
+	addNumber(&c.weight, p.GrossWeight)
+	c.unit.TextOrNull(p.WeightUnit)
+	if p.Detail == nil {
+		c.rest.Null()
+	} else {
+		c.rest.Marshal(p.Detail)
+	}
+}
+
+func (c *packageColumns) queue(b *pgx.Batch, partnerID string) error {
+	return queue(b, insertPackages, partnerID, &c.id, &c.position, &c.parent, &c.hierarchyID, &c.hierarchyParent, &c.level,
+		&c.kind, &c.quantity, &c.sscc, &c.valid, &c.marks, &c.weight, &c.unit, &c.rest)
 }
 
 // queue queues a statement unless a column of it has an error.

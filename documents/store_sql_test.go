@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -192,6 +193,28 @@ func TestQueue(t *testing.T) {
 		var lines int
 		if err := pool.QueryRow(ctx, `select count(distinct line) from document_line where partner_id = 'long' and document_id = $1`, d.ID).Scan(&lines); err != nil || lines != linesAtOnce+1 {
 			t.Errorf("%d lines, %v", lines, err)
+		}
+	})
+	t.Run("a long document is sent in bounded parts and is complete", func(t *testing.T) {
+		d := row(t, "invoic-credit-d01b.edi").Document
+		long := Line{Detail: &LineDetail{Texts: []Text{{Text: strings.Repeat(">", detailBytesAtOnce/2)}}}}
+		d.Lines, d.Packages = slices.Repeat([]Line{long}, 5), make([]Package, linesAtOnce+1)
+		d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
+		var b pgx.Batch
+		var parts []int // statements
+		flush := func() error {
+			sent := b
+			b, parts = pgx.Batch{}, append(parts, sent.Len())
+			return pool.SendBatch(ctx, &sent).Close()
+		}
+		if err := errors.Join(QueueInParts(&b, "parts", []Row{{Document: d, State: StateLive, MessageID: "unb:parts"}}, flush), flush()); err != nil {
+			t.Fatal(err)
+		}
+		var lines, packages int
+		err := pool.QueryRow(ctx, `select (select count(*) from document_line where partner_id = 'parts' and rest is not null),
+			(select count(*) from document_package where partner_id = 'parts')`).Scan(&lines, &packages)
+		if err != nil || lines != d.LineCount || packages != d.PackageCount || !slices.Equal(parts, []int{2, 1, 2, 1}) {
+			t.Errorf("%d lines and %d packages in parts of %v statements, %v", lines, packages, parts, err)
 		}
 	})
 	for name, spoil := range map[string]func(*Document){

@@ -78,11 +78,11 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 			events = g.appendCreated(events, &d)
 		}
 		if posted += len(chunk); tx.Hook != nil && len(chunk) > 0 {
-			queueDocuments(tx, chunk[:1])
+			queueDocuments(ctx, tx, chunk[:1])
 			tx.Point(ctx, "first document")
 			chunk = chunk[1:]
 		}
-		if queueDocuments(tx, chunk); !full {
+		if queueDocuments(ctx, tx, chunk); !full {
 			return nil
 		}
 		tx.Check(outbox.QueueEvents(tx.Batch, events))
@@ -105,14 +105,15 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 	return events
 }
 
-// queueDocuments queues one statement per table and partner.
-func queueDocuments(tx *pgtx.Tx, chunk []postedDocument) {
+// queueDocuments queues one statement per table and partner. The lines and packages of a long document take several,
+// which are sent as they fill.
+func queueDocuments(ctx context.Context, tx *pgtx.Tx, chunk []postedDocument) {
 	rows := map[string][]documents.Row{}
 	for _, d := range chunk {
 		rows[d.r.p.owner.ID] = append(rows[d.r.p.owner.ID], d.Row)
 	}
 	for _, partner := range slices.Sorted(maps.Keys(rows)) {
-		tx.Check(documents.Queue(tx.Batch, partner, rows[partner]))
+		tx.Check(documents.QueueInParts(tx.Batch, partner, rows[partner], func() error { return tx.Flush(ctx) }))
 	}
 }
 

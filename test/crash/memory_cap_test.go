@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,13 +17,16 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	ubl "github.com/edigw/edigw/bench/invoic"
+	benchsite "github.com/edigw/edigw/bench/site"
 )
 
 const (
 	memoryCap               = 512 << 20
 	mostLines, mostPackages = 324_900, 449_900
+	xmlLines                = 150_000
 )
 
 // longMessage returns an interchange with one message, which has a header, n items and a summary.
@@ -50,6 +54,47 @@ func longDespatchAdvice(p partner) string {
 	return longMessage(p, "DESADV", "351+LONG", mostPackages, func(i int) string { return fmt.Sprintf("CPS+%d'PAC+1++CT'", i) }, "")
 }
 
+// longXMLInvoice returns invoice n with xmlLines further lines, whose text is near the limit for a document.
+func longXMLInvoice(n int64) string {
+	var lines strings.Builder
+	note := strings.Repeat(`"`, 170) // twice as long in the stored JSON
+	for i := range xmlLines {
+		fmt.Fprintf(&lines, `<cac:InvoiceLine><cbc:ID>%d</cbc:ID><cbc:Note>%s</cbc:Note><cbc:InvoicedQuantity unitCode="H87">1`+
+			`</cbc:InvoicedQuantity><cbc:LineExtensionAmount currencyID="EUR">0</cbc:LineExtensionAmount></cac:InvoiceLine>`, i+2, note)
+	}
+	return strings.Replace(string(ubl.UBL(n, 1, nil)), "</Invoice>", lines.String()+"</Invoice>", 1)
+}
+
+// killAbove kills the program, as a container's limit would, once its resident memory has exceeded limit bytes. It
+// reads the kernel's high-water mark, so it misses no peak between two readings.
+//
+// A cgroup would need privileges. RLIMIT_DATA also counts address space that Go has returned to the system.
+func (p *program) killAbove(t *testing.T, limit int64) {
+	var supervisor sync.WaitGroup
+	t.Cleanup(supervisor.Wait)
+	supervisor.Go(func() {
+		for ; t.Context().Err() == nil; time.Sleep(10 * time.Millisecond) {
+			if peak, err := benchsite.PeakMemory(p.process.Pid); err != nil || peak > limit {
+				t.Errorf("killing the gateway at a peak RSS of %d MiB: %v", peak>>20, errors.Join(err, p.process.Kill()))
+				return
+			}
+		}
+	})
+}
+
+// answering returns a request that reports 200 if it gets the wanted status, for atOnce with requests of several kinds.
+func answering(want int, request func() (answer, error)) func() (answer, error) {
+	return func() (answer, error) {
+		a, err := request()
+		if a.status == want {
+			a.status = http.StatusOK
+		} else if err == nil && a.status == http.StatusOK {
+			err = fmt.Errorf("want status %d", want)
+		}
+		return a, err
+	}
+}
+
 // atOnce runs requests concurrently. Each must get the wanted status or 503, and at least one the wanted status. It
 // returns the responses with that status.
 func atOnce(t *testing.T, want int, requests ...func() (answer, error)) (good []answer) {
@@ -66,6 +111,10 @@ func atOnce(t *testing.T, want int, requests ...func() (answer, error)) (good []
 			good = append(good, a)
 		case errs[i] != nil || a.status != http.StatusServiceUnavailable || a.header.Get("Retry-After") == "":
 			t.Errorf("request %d: got %d %.300s, %v; want %d or 503", i, a.status, a.body, errs[i], want)
+		case a.took > patience:
+			t.Errorf("request %d: got 503 only after %s", i, a.took)
+		default:
+			t.Logf("request %d got 503 after %s", i, a.took.Round(time.Millisecond))
 		}
 	}
 	if len(good) == 0 {
@@ -75,13 +124,13 @@ func atOnce(t *testing.T, want int, requests ...func() (answer, error)) (good []
 	return good
 }
 
-// The test checks the peak RSS, which is what a container's limit applies to. A cgroup would need privileges, and
-// RLIMIT_DATA also counts address space that Go has returned to the system, which varies from run to run.
+// The gateway has the default memory settings, for which the manual asks for 512 MiB.
 func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 	t.Parallel()
-	site, dir := newSite(t, 7), t.TempDir()
-	site.apply(t, strings.ReplaceAll(partnersYAML(7), "types: [INVOIC]\n", ""))
+	site, dir := newSite(t, 9), t.TempDir()
+	site.apply(t, strings.ReplaceAll(partnersYAML(9), "types: [INVOIC]\n", ""))
 	gateway := startIn(t, dir, "EDIGW_DATABASE_URL="+site.url, "GOMAXPROCS=2")
+	gateway.killAbove(t, memoryCap)
 	var access struct{ Token string }
 	if file, err := os.ReadFile(filepath.Join(dir, "api.json")); err != nil || json.Unmarshal(file, &access) != nil {
 		t.Fatalf("read the API token: %v", err)
@@ -118,9 +167,10 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 	// The small invoices come from the sender of a large one, and from a partner that sends nothing else.
 	unharmed := []func(*testing.T){invoicer.deliverAllTheTime(t, gateway), site.partner(t).deliverAllTheTime(t, gateway)}
 
+	tooManyCharges := strings.Replace(string(ubl.UBL(1, 1, nil)), "<cac:InvoiceLine>",
+		strings.Repeat("<cac:AllowanceCharge/>", 1_490_000)+"<cac:InvoiceLine>", 1)
 	workload("XML with 1,490,000 charges", func(t *testing.T) {
-		payload := strings.Replace(string(ubl.UBL(1, 1, nil)), "<cac:InvoiceLine>", strings.Repeat("<cac:AllowanceCharge/>", 1_490_000)+"<cac:InvoiceLine>", 1)
-		refused := atOnce(t, http.StatusUnprocessableEntity, deliver(site.partner(t), payload), deliver(site.partner(t), payload))
+		refused := atOnce(t, http.StatusUnprocessableEntity, deliver(site.partner(t), tooManyCharges), deliver(site.partner(t), tooManyCharges))
 		if !strings.Contains(refused[0].body, `"document-too-large"`) {
 			t.Errorf("got %.500s", refused[0].body)
 		}
@@ -130,6 +180,9 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 			`</cbc:AllowanceChargeReason><cbc:Amount currencyID="EUR">0</cbc:Amount></cac:AllowanceCharge>`
 		payload := strings.Replace(string(ubl.UBL(2, 1, nil)), "<cac:TaxTotal>", strings.Repeat(charge, 50_000)+"<cac:TaxTotal>", 1)
 		atOnce(t, http.StatusCreated, deliver(invoicer, payload))
+	})
+	workload("XML with 150,000 lines", func(t *testing.T) {
+		atOnce(t, http.StatusCreated, deliver(invoicer, longXMLInvoice(3)))
 	})
 	workload("four large deliveries", func(t *testing.T) {
 		second, third, fourth := site.partner(t), site.partner(t), site.partner(t)
@@ -184,6 +237,13 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 		if len(answers) != 2 || strings.Count(answers[0].body, "\r\n") != 1+mostLines || strings.Count(answers[1].body, `"line_no"`) != mostLines {
 			t.Error("an export is missing or incomplete")
 		}
+	})
+	workload("deliveries, reads and an export at once", func(t *testing.T) {
+		first, second := site.partner(t), site.partner(t)
+		atOnce(t, http.StatusOK, answering(http.StatusCreated, deliver(first, longInvoice(first))),
+			answering(http.StatusCreated, deliver(second, longDespatchAdvice(second))),
+			answering(http.StatusUnprocessableEntity, deliver(second, tooManyCharges)),
+			get("/documents/"+id), get("/api/v1/documents/"+id), get(export+"&format=ubl"))
 	})
 
 	for _, check := range unharmed {
