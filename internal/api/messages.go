@@ -12,22 +12,6 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// TookMS returns the response time in milliseconds.
-func (d JournalEntry) TookMS() float64 { return float64(d.Took/100) / 10 }
-
-// Told returns the part of the receipt that concerns this interchange.
-func (a *StoredAcknowledgement) Told() (told gateway.InterchangeReceipt) {
-	if a != nil {
-		_ = json.Unmarshal(a.Answer, &told) // fails for a transport key, whose part is a list
-	}
-	return told
-}
-
-// AwaitsAcknowledgement reports whether d has a functional acknowledgement that was not sent and is still current.
-func (d JournalEntry) AwaitsAcknowledgement() bool {
-	return d.States.Functional == "not_sent" && d.States.Processing != "superseded"
-}
-
 // MessageDetail is everything that is stored under one deduplication key.
 type MessageDetail struct {
 	Partner   string    `json:"partner"`
@@ -51,6 +35,15 @@ type MessageDetail struct {
 	Sent []SentAcknowledgement `json:"sent_acknowledgements,omitempty"`
 	// If this interchange is a partner's response, the acknowledgements that it refers to
 	Answers []SentAcknowledgement `json:"answers,omitempty"`
+}
+
+// AuditSubjects returns the subjects under which the audit log records actions on the message.
+func (m *MessageDetail) AuditSubjects() []string {
+	subjects := []string{m.MessageID}
+	for _, a := range m.Alerts[:min(len(m.Alerts), MaxFollowed)] {
+		subjects = append(subjects, a.ID.String())
+	}
+	return subjects
 }
 
 // MessageRef identifies another message.
@@ -102,6 +95,14 @@ type StoredAcknowledgement struct {
 	Functional string          `json:"functional,omitempty"`
 }
 
+// Told returns the part of the receipt that concerns this interchange.
+func (a *StoredAcknowledgement) Told() (told gateway.InterchangeReceipt) {
+	if a != nil {
+		_ = json.Unmarshal(a.Answer, &told) // fails for a transport key, whose part is a list
+	}
+	return told
+}
+
 // JournalEntryDetail is a journal entry with the response that the partner received.
 type JournalEntryDetail struct {
 	Delivery JournalEntry `json:"delivery"`
@@ -127,15 +128,6 @@ type MessageEvent struct {
 // query of their own.
 const MaxFollowed = 10
 
-// AuditSubjects returns the subjects under which the audit log records actions on the message.
-func (m *MessageDetail) AuditSubjects() []string {
-	subjects := []string{m.MessageID}
-	for _, a := range m.Alerts[:min(len(m.Alerts), MaxFollowed)] {
-		subjects = append(subjects, a.ID.String())
-	}
-	return subjects
-}
-
 // MessageStates are the current states of delivered content, which can differ from the outcome reported on arrival.
 // Validation, processing and acknowledgement can each fail independently.
 type MessageStates struct {
@@ -159,13 +151,6 @@ type CurrentState struct {
 
 	Key            string `json:"-"` // the deduplication key; "" if there is none or it was purged
 	FunctionalType string `json:"-"` // 997, CONTRL and so on; "" if there is none
-}
-
-// Content returns the deduplication key and digest of the entry's payload.
-func (d JournalEntry) Content() (a dedup.Asked) {
-	copy(a.SHA256[:], d.Delivery.SHA256)
-	a.Ref = dedup.Ref{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID, dedup.DigestKey(a.SHA256))}
-	return a
 }
 
 // MessageStatus reports the three deliveries that follow a message. Each can fail on its own.
@@ -200,6 +185,21 @@ type JournalEntry struct {
 
 	NextTry *time.Time `json:"next_try,omitempty"` // The time of the next attempt, if processing is pending
 	CurrentState
+}
+
+// TookMS returns the response time in milliseconds.
+func (d JournalEntry) TookMS() float64 { return float64(d.Took/100) / 10 }
+
+// AwaitsAcknowledgement reports whether d has a functional acknowledgement that was not sent and is still current.
+func (d JournalEntry) AwaitsAcknowledgement() bool {
+	return d.States.Functional == "not_sent" && d.States.Processing != "superseded"
+}
+
+// Content returns the deduplication key and digest of the entry's payload.
+func (d JournalEntry) Content() (a dedup.Asked) {
+	copy(a.SHA256[:], d.Delivery.SHA256)
+	a.Ref = dedup.Ref{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID, dedup.DigestKey(a.SHA256))}
+	return a
 }
 
 // PendingWork is the background job that processes the pending messages of a payload.

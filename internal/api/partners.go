@@ -26,13 +26,6 @@ type ConfigurationRevision struct {
 	Effective []partners.FieldChange `json:"effective,omitempty"`
 }
 
-// State returns "valid", "expired" or "revoked".
-func (t PartnerToken) State() string {
-	var as TokenItem
-	as.Expires, as.Revoked = t.Expires, t.Revoked
-	return as.State()
-}
-
 // Organisation is a company for which the gateway receives documents.
 type Organisation struct {
 	ID        string `json:"id"`
@@ -91,6 +84,13 @@ type PartnerToken struct {
 	Created  time.Time  `json:"created_at"`
 	Expires  *time.Time `json:"expires_at,omitempty"`
 	Revoked  *time.Time `json:"revoked_at,omitempty"`
+}
+
+// State returns "valid", "expired" or "revoked".
+func (t PartnerToken) State() string {
+	var as TokenItem
+	as.Expires, as.Revoked = t.Expires, t.Revoked
+	return as.State()
 }
 
 // NewPartnerToken creates a token with which a partner authenticates over plain HTTP.

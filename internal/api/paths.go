@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// Prefix is the path prefix of every route.
+const Prefix = "/api/v1"
+
 // Path joins the escaped parts to the path of a console page, or of a route below Prefix.
 func Path(parts ...any) string {
 	var b strings.Builder
@@ -34,7 +37,7 @@ func WithQuery(address string, pairs ...any) string {
 	return path + "?" + query.Encode()
 }
 
-// MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no deduplication key.
+// MessagePage returns the console path of the entry's message, or "" if the entry has no deduplication key.
 func MessagePage(d JournalEntry) string {
 	switch d.Key {
 	case "":
@@ -45,18 +48,17 @@ func MessagePage(d JournalEntry) string {
 	return Path("messages", d.Partner, d.Key)
 }
 
-// DeliveryPage returns the URL of the delivery.
+// DeliveryPage returns the console path of a journal entry.
 func DeliveryPage(d JournalEntry) string {
 	return WithQuery(Path("deliveries", d.Partner, d.ID), "seq", d.Seq)
 }
 
+// DocumentsPath returns the URL of the list of a message's documents.
 func DocumentsPath(partner, messageID string) string {
 	return Prefix + "/documents?partner=" + url.QueryEscape(partner) + "&message_id=" + url.QueryEscape(messageID)
 }
 
+// MessagePath returns the URL of a message in the API.
 func MessagePath(partner, messageID string) string {
 	return Prefix + "/messages/" + url.PathEscape(partner) + "/" + url.PathEscape(messageID)
 }
-
-// Prefix is the path prefix of every route.
-const Prefix = "/api/v1"

@@ -4,12 +4,6 @@ import (
 	"github.com/edigw/edigw/accounts"
 )
 
-// About records the form fields or parameters that caused the problem.
-func (p *Problem) About(fields ...string) *Problem {
-	p.Fields = fields
-	return p
-}
-
 // ProblemBase is the prefix of every problem type. docs/reference/api.md lists the types.
 const ProblemBase = "https://edigw.dev/problems/"
 
@@ -31,6 +25,12 @@ type Problem struct {
 	Needs accounts.Role `json:"-"` // the role that would be enough
 }
 
+// About records the form fields or parameters that caused the problem.
+func (p *Problem) About(fields ...string) *Problem {
+	p.Fields = fields
+	return p
+}
+
 // Challenge returns the WWW-Authenticate header (RFC 6750 §3). It has no error code if the request had no token.
 func (p *Problem) Challenge(code string) string {
 	if !p.Shown {
@@ -39,6 +39,9 @@ func (p *Problem) Challenge(code string) string {
 	return `Bearer realm="edigw", error="` + code + `"`
 }
 
+// Error returns the type and detail.
+func (p *Problem) Error() string { return p.Type + ": " + p.Detail }
+
 // Fault is one error in a request body or configuration.
 type Fault struct {
 	Line   int    `json:"line,omitempty"`
@@ -46,9 +49,6 @@ type Fault struct {
 	Key    string `json:"key,omitempty"`
 	Detail string `json:"detail"`
 }
-
-// Error returns the type and detail.
-func (p *Problem) Error() string { return p.Type + ": " + p.Detail }
 
 // Titles maps each problem type of the API to its title.
 var Titles = map[string]string{

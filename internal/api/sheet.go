@@ -8,6 +8,40 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
+// SheetKey is a gateway certificate to be given to partners. Its key is either in use or scheduled to start signing.
+// Partners can encrypt messages with the certificate immediately.
+type SheetKey struct {
+	Label       string    `json:"label"`
+	Purposes    []string  `json:"purposes"`
+	Fingerprint string    `json:"sha256_fingerprint"`
+	From        time.Time `json:"use_from"`
+	Until       time.Time `json:"use_until"`
+	PEM         string    `json:"pem"`
+}
+
+// Sheet is the connection sheet: everything that a partner needs in order to connect.
+type Sheet struct {
+	Partner      string            `json:"partner"`
+	Name         string            `json:"name"`
+	State        string            `json:"state" enum:"active,paused"`
+	Organisation SheetOrganisation `json:"organisation"`
+	URL          string            `json:"url"`
+	// AS4 settings; absent if the partner does not use AS4
+	AS4          *SheetAS4             `json:"as4,omitempty"`
+	Server       *SheetServer          `json:"server_certificate,omitempty"`
+	Credentials  string                `json:"credentials" enum:"any,token,certificate,both"`
+	Tokens       []SheetToken          `json:"tokens"`
+	Certificates []SheetCertificate    `json:"certificates"`
+	Ours         []SheetKey            `json:"our_certificates"`
+	Identifiers  []partners.Identifier `json:"identifiers"`
+	SpeaksFor    []string              `json:"speaks_for"`
+	Types        []string              `json:"types"`
+	Told         SheetAcknowledgements `json:"acknowledgements"`
+	Limits       SheetLimits           `json:"limits"`
+	// AS2 settings; present only if both the partner and the organisation have an AS2 name
+	AS2 *SheetAS2 `json:"as2,omitempty"`
+}
+
 // KeysOfOtherProfile reports whether all AS4 signing keys, or all decryption keys, have a type that the partner's
 // profile does not use. eDelivery 2.0 uses elliptic curves; the other profiles use RSA.
 func (s Sheet) KeysOfOtherProfile() bool {
@@ -56,40 +90,6 @@ func (s Sheet) Unacknowledged() bool {
 func (s Sheet) Unencryptable() bool {
 	return s.Told.By == "as2" && s.AS2 != nil && s.AS2.Sends != nil && s.AS2.Sends.Encryption != "none" &&
 		!slices.ContainsFunc(s.Certificates, func(c SheetCertificate) bool { return slices.Contains(c.Purposes, partners.AS2Encrypt) })
-}
-
-// SheetKey is a gateway certificate to be given to partners. Its key is either in use or scheduled to start signing.
-// Partners can encrypt messages with the certificate immediately.
-type SheetKey struct {
-	Label       string    `json:"label"`
-	Purposes    []string  `json:"purposes"`
-	Fingerprint string    `json:"sha256_fingerprint"`
-	From        time.Time `json:"use_from"`
-	Until       time.Time `json:"use_until"`
-	PEM         string    `json:"pem"`
-}
-
-// Sheet is the connection sheet: everything that a partner needs in order to connect.
-type Sheet struct {
-	Partner      string            `json:"partner"`
-	Name         string            `json:"name"`
-	State        string            `json:"state" enum:"active,paused"`
-	Organisation SheetOrganisation `json:"organisation"`
-	URL          string            `json:"url"`
-	// AS4 settings; absent if the partner does not use AS4
-	AS4          *SheetAS4             `json:"as4,omitempty"`
-	Server       *SheetServer          `json:"server_certificate,omitempty"`
-	Credentials  string                `json:"credentials" enum:"any,token,certificate,both"`
-	Tokens       []SheetToken          `json:"tokens"`
-	Certificates []SheetCertificate    `json:"certificates"`
-	Ours         []SheetKey            `json:"our_certificates"`
-	Identifiers  []partners.Identifier `json:"identifiers"`
-	SpeaksFor    []string              `json:"speaks_for"`
-	Types        []string              `json:"types"`
-	Told         SheetAcknowledgements `json:"acknowledgements"`
-	Limits       SheetLimits           `json:"limits"`
-	// AS2 settings; present only if both the partner and the organisation have an AS2 name
-	AS2 *SheetAS2 `json:"as2,omitempty"`
 }
 
 // SheetOrganisation is the receiving organisation.

@@ -33,6 +33,14 @@ type BackfillRequest struct {
 	Since time.Time `json:"since,omitzero"`
 }
 
+// Subscription is a subscription with its progress for each partner.
+type Subscription struct {
+	*outbox.Subscription
+	// "held" means that all outbound delivery is paused, and "failing" that the destination is unusable
+	State   string           `json:"state" enum:"active,paused,held,failing"`
+	Streams []*outbox.Stream `json:"streams"`
+}
+
 // Sums returns the totals of the subscription's streams.
 func (s Subscription) Sums() (sums struct{ Sent, SetAside, Failing int64 }) {
 	for _, t := range s.Streams {
@@ -43,14 +51,6 @@ func (s Subscription) Sums() (sums struct{ Sent, SetAside, Failing int64 }) {
 		}
 	}
 	return sums
-}
-
-// Subscription is a subscription with its progress for each partner.
-type Subscription struct {
-	*outbox.Subscription
-	// "held" means that all outbound delivery is paused, and "failing" that the destination is unusable
-	State   string           `json:"state" enum:"active,paused,held,failing"`
-	Streams []*outbox.Stream `json:"streams"`
 }
 
 // SubscriptionRequest selects the partner or event that an action on a subscription applies to.

@@ -6,30 +6,6 @@ import (
 	"github.com/edigw/edigw/accounts"
 )
 
-// SeesPayloads reports whether the user's role and permissions allow them to view payloads.
-func (u UserItem) SeesPayloads() bool {
-	return accounts.Identity{Role: u.Role, Payloads: u.Payloads, AmountsWithheld: u.AmountsWithheld}.SeesPayloads()
-}
-
-// Amounts returns the user's access to amounts.
-func (u UserItem) Amounts() accounts.Right {
-	if u.AmountsWithheld {
-		return accounts.Withheld
-	}
-	return accounts.Granted
-}
-
-// State returns "valid", "expired" or "revoked".
-func (t TokenItem) State() string {
-	switch {
-	case t.Revoked != nil:
-		return accounts.TokenRevoked
-	case t.Expires != nil && !t.Expires.After(time.Now()):
-		return accounts.TokenExpired
-	}
-	return accounts.TokenValid
-}
-
 // TokenItem describes an API token.
 type TokenItem struct {
 	ID string `json:"token_id" format:"uuid"`
@@ -44,6 +20,17 @@ type TokenItem struct {
 	Revoked  *time.Time    `json:"revoked_at,omitempty"`
 	// The secret token value, returned only when the token is created
 	Token string `json:"token,omitempty" pattern:"^edigw_t_"`
+}
+
+// State returns "valid", "expired" or "revoked".
+func (t TokenItem) State() string {
+	switch {
+	case t.Revoked != nil:
+		return accounts.TokenRevoked
+	case t.Expires != nil && !t.Expires.After(time.Now()):
+		return accounts.TokenExpired
+	}
+	return accounts.TokenValid
 }
 
 // NewToken creates an API token.
@@ -71,6 +58,19 @@ type UserItem struct {
 	Subject         string `json:"oidc_subject,omitempty"`     // The subject of the user's single sign-on identity
 
 	SignsIn bool `json:"-"`
+}
+
+// SeesPayloads reports whether the user's role and permissions allow them to view payloads.
+func (u UserItem) SeesPayloads() bool {
+	return accounts.Identity{Role: u.Role, Payloads: u.Payloads, AmountsWithheld: u.AmountsWithheld}.SeesPayloads()
+}
+
+// Amounts returns the user's access to amounts.
+func (u UserItem) Amounts() accounts.Right {
+	if u.AmountsWithheld {
+		return accounts.Withheld
+	}
+	return accounts.Granted
 }
 
 // UserLink is a single-use link with which a user sets their console password.

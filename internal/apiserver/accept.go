@@ -10,9 +10,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// acceptable refuses a request that takes none of the types that the route gives
-// (RFC 9110 §12.5.1). What is wrong is told as a problem all the same: no answer
-// at all would help nobody (§15.5.7 lets us).
+// acceptable rejects a request whose Accept header excludes all media types of the route (RFC 9110 §12.5.1). The error
+// is sent as a problem regardless, which §15.5.7 permits.
 func (c *call) acceptable() error {
 	fields := c.r.Header.Values("Accept")
 	if len(fields) == 0 {
@@ -28,12 +27,12 @@ func (c *call) acceptable() error {
 	if len(gives) == 0 {
 		return nil
 	}
-	return &api.Problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + strings.Join(gives, " or ") + ", which the Accept header does not allow"}
+	return &api.Problem{Status: http.StatusNotAcceptable, Type: "not-acceptable",
+		Detail: "the response type is " + strings.Join(gives, " or ") + ", which the Accept header does not allow"}
 }
 
-// accepts reports whether a list of media ranges takes a type. Of the ranges that
-// fit the most specific one decides, and q=0 is no. What cannot be read is left out,
-// as if it were not there.
+// accepts reports whether a list of media ranges includes a type. The most specific matching range decides, and q=0
+// excludes the type. Invalid ranges are ignored.
 func accepts(ranges, mediaType string) bool {
 	kind, _, _ := strings.Cut(mediaType, "/")
 	best, takes, read := -1, false, false

@@ -16,9 +16,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// admit lets a request in: its token proves who asks, the role is enough, the
-// answer can be taken, and every parameter is known. A stranger learns nothing about
-// parameters.
+// admit authenticates and authorises a request, and then checks its Accept header and parameters. In this order, an
+// unauthenticated client learns nothing about the parameters.
 func (c *call) admit() error {
 	rt := c.route
 	if rt.Role != "" {
@@ -33,7 +32,8 @@ func (c *call) admit() error {
 		if !c.who.SeesAmounts() {
 			return amountsWithheld()
 		}
-		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this user is not allowed to view payloads, including full documents and events; an administrator can grant that right"}
+		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed",
+			Detail: "this user is not allowed to view payloads, including full documents and events; an administrator can grant that right"}
 	}
 	if err := c.acceptable(); err != nil {
 		return err
@@ -43,17 +43,19 @@ func (c *call) admit() error {
 	return err
 }
 
-// allowed refuses who is known and may not.
+// allowed checks the role and rights of an authenticated user.
 func (c *call) allowed() error {
 	rt := c.route
 	switch reads := rt.exposes == wholePayloads; {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
-		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the %s role, but the token has the %s role", rt.Role, c.who.Role)}
+		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role,
+			Detail: fmt.Sprintf("this operation requires the %s role, but the token has the %s role", rt.Role, c.who.Role)}
 	case reads && !c.who.SeesAmounts():
 		return amountsWithheld()
 	case reads:
-		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this operation requires the right to view payloads, which an administrator can grant"}
+		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed",
+			Detail: "this operation requires the right to view payloads, which an administrator can grant"}
 	}
 	return nil
 }
@@ -113,7 +115,7 @@ func PathParameter(r *http.Request, name string) (string, error) {
 	return v, nil
 }
 
-// pathID gives a part of the path that is an id. What is none names nothing.
+// pathID returns a path parameter that is a UUID. Any other value is reported as not found.
 func (c *call) pathID(name string) (uuid.UUID, error) {
 	v, err := c.path(name)
 	if err != nil {

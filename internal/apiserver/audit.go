@@ -48,7 +48,8 @@ func (c *call) listAudit() error {
 	}
 	items := make([]api.AuditEntry, len(list))
 	for i, e := range list {
-		items[i] = api.AuditEntry{ID: e.ID, At: e.At, Person: e.Who, Role: e.Role, Action: e.Action, Subject: e.Subject, Partner: e.Partner, Detail: e.Detail}
+		items[i] = api.AuditEntry{ID: e.ID, At: e.At, Person: e.Who, Role: e.Role, Action: e.Action,
+			Subject: e.Subject, Partner: e.Partner, Detail: e.Detail}
 	}
 	return c.reply(http.StatusOK, pageOf(&c.query, items, func(e api.AuditEntry) string {
 		return e.At.Format(time.RFC3339Nano) + "\t" + e.ID.String()

@@ -85,7 +85,8 @@ func (c *call) dismissGap() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required: explain why the references are missing; the reason is stored with the gap and in the audit log"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "reason is required: explain why the references are missing; the reason is stored with the gap and in the audit log"}
 	}
 	p, err := c.api.Partners.Get(c.ctx(), partner)
 	if err != nil {

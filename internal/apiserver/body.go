@@ -19,8 +19,8 @@ import (
 	"github.com/edigw/edigw/jsontext"
 )
 
-// MaxBody is read of a body at most, in bytes, but where a route says otherwise: a
-// configuration has partners.MaxText, so that whatever was exported can be applied.
+// MaxBody is the default size limit of a request body, in bytes. A configuration may have partners.MaxText, so that
+// every export can be applied again.
 const MaxBody = 64 << 10
 
 // body reads the request's body, which must be of one of the types.
@@ -82,12 +82,11 @@ func badBody(format string, args ...any) *api.Problem {
 	return &api.Problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: fmt.Sprintf(format, args...)}
 }
 
-// maxViolations are told of one body; where there are more the first ones say enough.
+// maxViolations limits the validation errors that are reported for one body.
 const maxViolations = 20
 
-// fits holds a JSON body against the schema of the route. The reader of Go would
-// take null for anything, keys in another case and values that are left out. It
-// gives the value.
+// fits validates a JSON body against the route's schema and returns its value. Package json alone would accept null for
+// any field, names in another case, and missing fields.
 func (c *call) fits(text []byte) (value any, err error) {
 	if !utf8.Valid(text) {
 		return nil, badBody("the JSON is not valid UTF-8")
@@ -133,8 +132,7 @@ func (c *call) fits(text []byte) (value any, err error) {
 	return nil, p
 }
 
-// findNUL says where in a JSON value a character stands that no text of ours, and
-// none of the database's, may hold.
+// findNUL returns the location of a NUL character in a JSON value. PostgreSQL cannot store it in text.
 func findNUL(value any, at string) (string, bool) {
 	switch v := value.(type) {
 	case string:
@@ -155,7 +153,7 @@ func findNUL(value any, at string) (string, bool) {
 	return "", false
 }
 
-// strict reads one JSON value, all of it.
+// strict decodes exactly one JSON value and rejects unknown fields.
 func strict(text []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()

@@ -100,7 +100,7 @@ func (c *call) exportConfiguration() error {
 		return err
 	}
 	h := c.w.Header()
-	h.Set("ETag", Etag(number))
+	h.Set("ETag", ETag(number))
 	h.Set("Content-Type", "application/yaml")
 	h.Set("Content-Length", strconv.Itoa(len(text)))
 	c.w.WriteHeader(http.StatusOK)
@@ -154,7 +154,7 @@ func (c *call) diffConfiguration() error {
 	if err != nil {
 		return err
 	}
-	c.w.Header().Set("ETag", Etag(number))
+	c.w.Header().Set("ETag", ETag(number))
 	return c.replyChanges(changes, partners.Left{})
 }
 
@@ -264,7 +264,8 @@ func (c *call) patchPartner() error {
 		return err
 	}
 	if !given {
-		return &api.Problem{Status: http.StatusPreconditionRequired, Type: "precondition-required", Detail: "If-Match is required; set it to the ETag of the revision that you are editing"}
+		return &api.Problem{Status: http.StatusPreconditionRequired, Type: "precondition-required",
+			Detail: "If-Match is required; set it to the ETag of the revision that you are editing"}
 	}
 	patch, err := c.body(partners.MaxText, "application/merge-patch+json", "application/json")
 	if err != nil {
@@ -275,7 +276,8 @@ func (c *call) patchPartner() error {
 	}
 	changes, err := c.api.PatchPartner(c.ctx(), c.who, id, int32(min(revision, math.MaxInt32)), patch)
 	if errors.Is(err, partners.ErrMoved) {
-		return &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; fetch the current revision and repeat the change"}
+		return &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
+			Detail: "nothing was changed: " + err.Error() + "; fetch the current revision and repeat the change"}
 	}
 	if err != nil {
 		return err
@@ -283,9 +285,8 @@ func (c *call) patchPartner() error {
 	return c.replyChanges(changes, partners.Left{})
 }
 
-// Etag is an entity tag: a partner's revision, or the number of the whole
-// configuration.
-func Etag[N int32 | int64](n N) string { return fmt.Sprintf(`"%d"`, n) }
+// ETag formats a revision or configuration version as an entity tag.
+func ETag[N int32 | int64](n N) string { return fmt.Sprintf(`"%d"`, n) }
 
 // matched is the number in If-Match (RFC 9110 §13.1.1): a change that was made on
 // nothing in particular would undo what somebody else changed meanwhile. from is
@@ -297,13 +298,13 @@ func (c *call) matched(from string) (n int64, given bool, err error) {
 	}
 	if strings.TrimSpace(strings.Join(shown, "")) == "" { // an empty list, which is true of no state (RFC 9110 §5.6.1, §13.1.1)
 		return 0, false, &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
-			Detail: fmt.Sprintf("If-Match is empty, so nothing was changed; send the ETag from %s, such as %s", from, Etag(int64(3)))}
+			Detail: fmt.Sprintf("If-Match is empty, so nothing was changed; send the ETag from %s, such as %s", from, ETag(int64(3)))}
 	}
 	text, ok := strings.CutPrefix(strings.TrimSpace(shown[0]), `"`)
 	text, end := strings.CutSuffix(text, `"`)
 	n, err = strconv.ParseInt(text, 10, 64)
-	if len(shown) > 1 || !ok || !end || err != nil || n < 0 || Etag(n) != strings.TrimSpace(shown[0]) {
-		return 0, false, badParameter("If-Match must be one ETag from %s, such as %s, not %q", from, Etag(int64(3)), strings.Join(shown, ", "))
+	if len(shown) > 1 || !ok || !end || err != nil || n < 0 || ETag(n) != strings.TrimSpace(shown[0]) {
+		return 0, false, badParameter("If-Match must be one ETag from %s, such as %s, not %q", from, ETag(int64(3)), strings.Join(shown, ", "))
 	}
 	return n, true, nil
 }

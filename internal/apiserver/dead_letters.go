@@ -122,7 +122,7 @@ func (c *call) listRefused() error {
 	return c.reply(http.StatusOK, out)
 }
 
-// MaxLetters bounds what one request replays: each is a transaction.
+// MaxLetters limits the payloads in one replay request. Each takes a transaction.
 const MaxLetters = 100
 
 // replayLetters runs dead messages again, and judges refused ones again: both in
@@ -163,12 +163,15 @@ func (c *call) eachLetter(do func(gateway.Letter, *api.Letters) (*gateway.Replay
 		var no *gateway.Refusal
 		switch {
 		case errors.As(c.discreet(err), &no):
-			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner, MessageID: l.MessageID, Code: string(no.Code), Why: no.Why}})
+			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner,
+				MessageID: l.MessageID, Code: string(no.Code), Why: no.Why}})
 		case errors.Is(err, gateway.ErrBusy):
-			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner, MessageID: l.MessageID, Code: "busy", Why: []string{locale.Say("replayed.busy")}}})
+			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner,
+				MessageID: l.MessageID, Code: "busy", Why: []string{locale.Say("replayed.busy")}}})
 		case err != nil: // of this letter: the ones before it are done, and must be told
 			c.api.Log.ErrorContext(c.ctx(), "failed to perform the requested action on a dead letter", "partner", l.Partner, "message_id", l.MessageID, "err", err)
-			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner, MessageID: l.MessageID, Code: "failed", Why: []string{locale.Say("replayed.failed")}}})
+			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner,
+				MessageID: l.MessageID, Code: "failed", Why: []string{locale.Say("replayed.failed")}}})
 		default:
 			out.Items = append(out.Items, api.ReplayResult{Replayed: did, Diagnosed: c.status().Recorded(did.Diagnosis)})
 		}

@@ -176,7 +176,7 @@ func digestOf(text string) ([]byte, error) {
 	return d, nil
 }
 
-// RefusalProblem tells why nothing was changed.
+// RefusalProblem converts the refusal of an operator's decision to a problem.
 func RefusalProblem(r *gateway.Refusal) *api.Problem {
 	p := &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + r.Error()}
 	switch r.Code {

@@ -258,7 +258,8 @@ func (c *call) digestOfDocument(k *dedup.Key, id uuid.UUID) (digest []byte, err 
 		}
 	}
 	if digest == nil {
-		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "message " + k.ID + " has no stored payload that contains document " + id.String()}
+		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: "message " + k.ID + " has no stored payload that contains document " + id.String()}
 	}
 	return digest, nil
 }

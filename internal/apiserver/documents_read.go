@@ -22,6 +22,7 @@ var documentRange = []Parameter{
 // apiStyle is the JSON that API.write produces.
 var apiStyle = docread.Style{Indent: "  ", EscapeHTML: true}
 
+// DocumentReader returns a reader of stored documents that keeps within the gateway's memory budget.
 func (a *Server) DocumentReader() docread.Reader {
 	return docread.Reader{Store: a.Documents, Budget: a.Gateway}
 }

@@ -76,6 +76,7 @@ var driftRoutes = []Route{{
 // maxCompared bounds the payloads compared while somebody waits, in bytes.
 const maxCompared = 32 << 20
 
+// DriftFilters are the parameters of GET /drift.
 var DriftFilters = append([]Parameter{
 	partnerFilter,
 	messageIDFilter,
@@ -90,7 +91,8 @@ var DriftFilters = append([]Parameter{
 }, paging...)
 
 func alertOf(a *dedup.Alert) api.AlertItem {
-	out := api.AlertItem{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(), Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
+	out := api.AlertItem{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(),
+		Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
 	out.Changes = a.Review().Changes
 	out.PaymentChange = mayChangePayment(a, out.Changes)
 	if len(a.Original) == 32 {

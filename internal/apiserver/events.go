@@ -61,7 +61,8 @@ func (c *call) listEvents() error {
 	if err != nil {
 		return err
 	}
-	out := api.EventPage{Items: make([]json.RawMessage, len(read.Events)), Next: base64.RawURLEncoding.EncodeToString([]byte(read.Next.String())), More: read.More}
+	out := api.EventPage{Items: make([]json.RawMessage, len(read.Events)),
+		Next: base64.RawURLEncoding.EncodeToString([]byte(read.Next.String())), More: read.More}
 	for i, r := range read.Events {
 		out.Items[i] = r.AppendCloudEvent(nil)
 	}

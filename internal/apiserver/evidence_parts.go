@@ -37,7 +37,8 @@ func (e *evidence) message() error {
 		Variants  []api.Variant    `json:"variants"`
 	}{e.key.Partner, e.key.ID, e.key.FirstAt.UTC(), e.key.PurgeOn.Format("2006-01-02"), keptBy(e.key.Hold()), nil, variants}
 	for _, c := range e.key.Carried {
-		out.Carried = append(out.Carried, api.MessageRef{Partner: c.Partner, MessageID: c.ID, SHA256: hexOf(c.SHA256), Self: api.MessagePath(c.Partner, c.ID)})
+		out.Carried = append(out.Carried, api.MessageRef{Partner: c.Partner, MessageID: c.ID, SHA256: hexOf(c.SHA256),
+			Self: api.MessagePath(c.Partner, c.ID)})
 	}
 	return e.json("message.json", "the state of each payload received with this message ID, and the response to each payload", out)
 }

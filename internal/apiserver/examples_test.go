@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -54,11 +53,20 @@ func shortened(v any) any {
 	return v
 }
 
-// check holds examples.json against what was answered now: the same operations, and the
-// same shape; and against the document.
+// check compares the operations and shapes in examples.json with the recorded responses, and validates each example.
 func (m answersMade) check(t *testing.T) {
 	t.Helper()
+	var shown map[string]any
+	if err := json.Unmarshal(examplesText, &shown); err != nil {
+		t.Fatal(err)
+	}
 	if *update {
+		for name, recorded := range m {
+			if slices.Equal(shape(recorded), shape(shown[name])) { // IDs and times differ on every run
+				m[name] = shown[name]
+			}
+		}
+		shown = m
 		var b bytes.Buffer
 		e := json.NewEncoder(&b)
 		e.SetEscapeHTML(false)
@@ -66,17 +74,7 @@ func (m answersMade) check(t *testing.T) {
 		if err := e.Encode(m); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile("examples.json", b.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	text, err := os.ReadFile("examples.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var shown map[string]any
-	if err := json.Unmarshal(text, &shown); err != nil {
-		t.Fatal(err)
+		checkGenerated(t, "examples.json", b.Bytes())
 	}
 	const hint = "run `go test ./internal/apiserver -run TestAnswersFitTheirSchemas -update` to regenerate the file"
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(m)), slices.Sorted(maps.Keys(shown))); diff != "" {

@@ -113,12 +113,14 @@ func (c *call) exportDocuments() error {
 	}
 	mediaType, _, _ := strings.Cut(format.contentType, ";")
 	if taken := c.r.Header.Values("Accept"); len(taken) > 0 && !accepts(strings.Join(taken, ","), mediaType) {
-		return &api.Problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use the \"format\" parameter to choose another type"}
+		return &api.Problem{Status: http.StatusNotAcceptable, Type: "not-acceptable",
+			Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use the \"format\" parameter to choose another type"}
 	}
 	if !c.r.ProtoAtLeast(1, 1) {
 		// Whoever reads until the connection ends cannot know that it broke (RFC 9112 §8).
-		return &api.Problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked", Detail: "over " + c.r.Proto + ", the client cannot detect an incomplete export: " +
-			"use HTTP/1.1 or later (in nginx, `proxy_http_version 1.1`)"}
+		return &api.Problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked",
+			Detail: "over " + c.r.Proto + ", the client cannot detect an incomplete export: " +
+				"use HTTP/1.1 or later (in nginx, `proxy_http_version 1.1`)"}
 	}
 	partners, err := c.partners()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// methods are those that somebody may ask with (RFC 9110 §9, RFC 5789).
+// methods are the HTTP methods that routes can have (RFC 9110 §9, RFC 5789).
 var methods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
 
 // Router returns the router of the operations listener, with the API, the health checks and the metrics. If unknownPage
@@ -26,7 +26,8 @@ func (a *Server) Router(unknownPage http.HandlerFunc) *chi.Mux {
 			unknownPage(w, r)
 			return
 		}
-		a.Render(w, r, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no route for " + r.URL.Path + "; /api/v1/openapi.json lists the routes"})
+		a.Render(w, r, &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: "no route for " + r.URL.Path + "; /api/v1/openapi.json lists the routes"})
 	})
 	mux.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
 		if unknownPage != nil && isForPeople(r) { // the address of a form that was sent, opened again
@@ -39,7 +40,8 @@ func (a *Server) Router(unknownPage http.HandlerFunc) *chi.Mux {
 			w.WriteHeader(http.StatusNoContent)
 			return
 		}
-		a.Render(w, r, &api.Problem{Status: http.StatusMethodNotAllowed, Type: "method-not-allowed", Detail: r.Method + " is not allowed here; use " + strings.Join(offered, ", ") + "; /api/v1/openapi.json lists the routes"})
+		a.Render(w, r, &api.Problem{Status: http.StatusMethodNotAllowed, Type: "method-not-allowed",
+			Detail: r.Method + " is not allowed here; use " + strings.Join(offered, ", ") + "; /api/v1/openapi.json lists the routes"})
 	})
 	mux.Get("/livez", a.livez)
 	mux.Get("/readyz", a.readyz)
@@ -53,7 +55,7 @@ func (a *Server) Router(unknownPage http.HandlerFunc) *chi.Mux {
 	return mux
 }
 
-// offered lists the methods that the request's path knows.
+// offered lists the methods that are allowed on the request's path.
 func offered(mux *chi.Mux, r *http.Request) []string {
 	path := r.URL.RawPath
 	if path == "" {
@@ -68,11 +70,10 @@ func offered(mux *chi.Mux, r *http.Request) []string {
 	return append(list, http.MethodOptions)
 }
 
-// requestIDKey is where a request's id is in its context.
+// requestIDKey is the context key of the request ID.
 type requestIDKey struct{}
 
-// headers are those of every answer: it is for programs, and for nobody's cache.
-// X-Request-Id names it in the log.
+// headers is middleware that assigns a request ID and sets the headers that prevent caching, framing and type sniffing.
 func headers(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		id := uuid.NewString()
@@ -86,14 +87,13 @@ func headers(next http.Handler) http.Handler {
 	})
 }
 
-// RequestID names a request in its answer and in the log.
+// RequestID returns the ID that identifies a request in its response and in the log.
 func RequestID(r *http.Request) string {
 	id, _ := r.Context().Value(requestIDKey{}).(string) // headers put it there
 	return id
 }
 
-// handle is the one way in to a route: who, may he, are the parameters known;
-// then the work, and the one place where its error is rendered.
+// handle returns the handler of a route. It admits the request, runs the route and renders any error.
 func (a *Server) handle(rt *Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		c := &call{api: a, route: rt, w: w, r: r}
@@ -107,7 +107,7 @@ func (a *Server) handle(rt *Route) http.HandlerFunc {
 	}
 }
 
-// isForPeople reports whether a browser asks for a page.
+// isForPeople reports whether a browser requests a console page.
 func isForPeople(r *http.Request) bool {
 	return r.Method == http.MethodGet && !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
 }

@@ -53,7 +53,8 @@ var importRoutes = []Route{{
 const maxImportRows = 4 << 20
 
 func importOf(im dedup.Import) api.ImportItem {
-	item := api.ImportItem{ID: im.ID, Name: im.Name, SHA256: hexOf(im.FileSHA256), Person: im.Person, DryRun: im.DryRun, Started: im.Started, Rows: im.Rows, ImportCounts: im.Counts}
+	item := api.ImportItem{ID: im.ID, Name: im.Name, SHA256: hexOf(im.FileSHA256), Person: im.Person,
+		DryRun: im.DryRun, Started: im.Started, Rows: im.Rows, ImportCounts: im.Counts}
 	if !im.Finished.IsZero() {
 		item.Finished = &im.Finished
 	}
@@ -104,9 +105,11 @@ func (c *call) beginImport() error {
 	sum, err := hex.DecodeString(asked.SHA256)
 	switch {
 	case err != nil || len(sum) != 32:
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "file_sha256 must be the SHA-256 digest of the file, as 64 hex digits"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "file_sha256 must be the SHA-256 digest of the file, as 64 hex digits"}
 	case asked.Name == "" || utf8.RuneCountInString(asked.Name) > 200 || !printableText(asked.Name):
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "name must be the name of the imported file (1 to 200 printable characters)"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "name must be the name of the imported file (1 to 200 printable characters)"}
 	}
 	im, opened, err := c.api.BeginImport(c.ctx(), c.who, dedup.Import{FileSHA256: [32]byte(sum), Name: asked.Name, DryRun: asked.DryRun}, asked.Again)
 	if err != nil {
@@ -139,7 +142,8 @@ func (c *call) importRows() error {
 		return err
 	}
 	if len(asked.Rows) > gateway.MaxImportRows {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("the request has %d rows; the limit is %d", len(asked.Rows), gateway.MaxImportRows)}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: fmt.Sprintf("the request has %d rows; the limit is %d", len(asked.Rows), gateway.MaxImportRows)}
 	}
 	im, faults, err := c.api.ImportRows(c.ctx(), c.who, id, gateway.ImportRows{First: asked.First, Rows: asked.Rows, Last: asked.Last})
 	if err != nil {

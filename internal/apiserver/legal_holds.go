@@ -97,7 +97,8 @@ func (c *call) endLegalHold() error {
 func (c *call) holdsOr(err error, partner string) error {
 	switch {
 	case errors.Is(err, dedup.ErrHeldAlready), errors.Is(err, dedup.ErrNotHeld):
-		return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + err.Error(), Fields: []string{"message_id"}}
+		return &api.Problem{Status: http.StatusConflict, Type: "not-decided",
+			Detail: "nothing was changed: " + err.Error(), Fields: []string{"message_id"}}
 	case errors.Is(err, dedup.ErrNoSuchKey):
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error(), Fields: []string{"message_id"}}
 	case err != nil:
@@ -160,5 +161,6 @@ func (c *call) previewRetention() error {
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, api.RetentionPreview{Partner: id, At: then.At.UTC().Format("2006-01-02T15:04:05Z"), Set: set.Spec(), Now: stepsOf(now, id), Then: stepsOf(then, id)})
+	return c.reply(http.StatusOK, api.RetentionPreview{Partner: id, At: then.At.UTC().Format("2006-01-02T15:04:05Z"),
+		Set: set.Spec(), Now: stepsOf(now, id), Then: stepsOf(then, id)})
 }

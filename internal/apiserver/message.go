@@ -45,7 +45,8 @@ func (c *call) gatherMessage() (*api.MessageDetail, error) {
 		m.Kind = "transport"
 	}
 	for _, carried := range k.Carried {
-		m.Carried = append(m.Carried, api.MessageRef{Partner: carried.Partner, MessageID: carried.ID, SHA256: hexOf(carried.SHA256), Self: api.MessagePath(carried.Partner, carried.ID)})
+		m.Carried = append(m.Carried, api.MessageRef{Partner: carried.Partner, MessageID: carried.ID,
+			SHA256: hexOf(carried.SHA256), Self: api.MessagePath(carried.Partner, carried.ID)})
 	}
 	if m.Variants, err = c.variants(k); err != nil {
 		return nil, err
@@ -97,7 +98,8 @@ func (c *call) variants(k *dedup.Key) ([]api.Variant, error) {
 	for i, v := range k.Variants {
 		list[i] = variantOf(k, v)
 		if a := acks[v.Ack.ID]; a != nil {
-			list[i].Acknowledgement = &api.StoredAcknowledgement{Status: a.Status, ContentType: a.ContentType, Receipt: string(a.Receipt), Answer: a.Answer, Functional: string(a.Functional)}
+			list[i].Acknowledgement = &api.StoredAcknowledgement{Status: a.Status, ContentType: a.ContentType,
+				Receipt: string(a.Receipt), Answer: a.Answer, Functional: string(a.Functional)}
 		}
 	}
 	return list, c.status().AddPending(c.ctx(), k, list)
@@ -171,7 +173,8 @@ func (c *call) showMessageStatus() error {
 	i := slices.IndexFunc(m.Variants, func(v api.Variant) bool { return v.Current })
 	if c.digest != nil {
 		if i = slices.IndexFunc(m.Variants, func(v api.Variant) bool { return v.SHA256 == hex.EncodeToString(c.digest) }); i < 0 {
-			return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("this message has no payload with digest %x", c.digest)}
+			return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+				Detail: fmt.Sprintf("this message has no payload with digest %x", c.digest)}
 		}
 	}
 	s, err := c.status().Deliveries(c.ctx(), m, m.Variants[max(i, 0)])

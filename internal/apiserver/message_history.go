@@ -25,7 +25,8 @@ func (c *call) showDelivery() error {
 		return err
 	}
 	if d == nil {
-		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("partner %s has no matching journal entry for delivery %s", partner, id)}
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: fmt.Sprintf("partner %s has no matching journal entry for delivery %s", partner, id)}
 	}
 	lines := []api.JournalEntry{status.EntryOf(d)}
 	if err := c.status().AddStates(c.ctx(), lines); err != nil {
@@ -38,7 +39,8 @@ func (c *call) showDelivery() error {
 			return err
 		}
 		if a := acks[*d.Ack]; a != nil {
-			out.Answer = &api.StoredAcknowledgement{Status: a.Status, ContentType: a.ContentType, Receipt: string(a.Receipt), Answer: a.Answer, Functional: string(a.Functional)}
+			out.Answer = &api.StoredAcknowledgement{Status: a.Status, ContentType: a.ContentType,
+				Receipt: string(a.Receipt), Answer: a.Answer, Functional: string(a.Functional)}
 		}
 	}
 	return c.reply(http.StatusOK, out)

@@ -67,7 +67,8 @@ func (c *call) holdOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required; it is shown to other operators while outbound delivery is paused"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "reason is required; it is shown to other operators while outbound delivery is paused"}
 	}
 	if err := c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "outgoing.held", Subject: "outgoing"}, asked, outbox.HoldAll(c.who.Person, asked.Reason)); err != nil {
 		return err
@@ -83,7 +84,8 @@ func (c *call) confirmOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Note) == "" {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note is required: explain why it is safe to resume outbound delivery from this database; the note is stored in the audit log"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "note is required: explain why it is safe to resume outbound delivery from this database; the note is stored in the audit log"}
 	}
 	was, err := c.outgoingNow()
 	if err != nil {

@@ -140,7 +140,8 @@ func (a *Server) readPartners(ctx context.Context, o *api.Overview, now time.Tim
 	ends, err := a.Expiries(ctx, now)
 	for _, e := range ends {
 		if e.At.Sub(now) < overviewNotice {
-			o.Certificates = append(o.Certificates, api.OverviewCertificate{Whose: e.Whose, Ours: e.Ours, Label: e.Label, At: e.At.UTC(), Ended: !e.At.After(now)})
+			o.Certificates = append(o.Certificates, api.OverviewCertificate{Whose: e.Whose, Ours: e.Ours,
+				Label: e.Label, At: e.At.UTC(), Ended: !e.At.After(now)})
 		}
 	}
 	slices.SortStableFunc(o.Certificates, func(a, b api.OverviewCertificate) int { return a.At.Compare(b.At) })

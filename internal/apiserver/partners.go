@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -163,9 +164,10 @@ func (c *call) showPartner() error {
 		return err
 	}
 	for _, t := range tokens {
-		detail.Tokens = append(detail.Tokens, api.PartnerToken{ID: t.ID.String(), Label: t.Label, Declared: t.Declared, Created: t.Created.UTC(), Expires: t.Expires, Revoked: t.Revoked})
+		detail.Tokens = append(detail.Tokens, api.PartnerToken{ID: t.ID.String(), Label: t.Label,
+			Declared: t.Declared, Created: t.Created.UTC(), Expires: t.Expires, Revoked: t.Revoked})
 	}
-	c.w.Header().Set("ETag", Etag(p.Revision))
+	c.w.Header().Set("ETag", ETag(p.Revision))
 	return c.reply(http.StatusOK, detail)
 }
 
@@ -213,7 +215,7 @@ func (c *call) applyPartners() error {
 	if err != nil {
 		return err
 	}
-	changes, err := c.api.Apply(c.ctx(), c.who, text, on, OrWord(c.text["managed_by"], partners.ByFile))
+	changes, err := c.api.Apply(c.ctx(), c.who, text, on, cmp.Or(c.text["managed_by"], partners.ByFile))
 	if err != nil {
 		return toldMoved(err)
 	}
@@ -232,7 +234,8 @@ func (c *call) madeOn() (*int64, error) {
 // toldMoved says what came between, where that is the error.
 func toldMoved(err error) error {
 	if moved := (*partners.MovedError)(nil); errors.As(err, &moved) {
-		p := &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; fetch the current version and try again"}
+		p := &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
+			Detail: "nothing was changed: " + err.Error() + "; fetch the current version and try again"}
 		for _, m := range moved.Since {
 			m.Fields = withoutDigests(m.Fields)
 			p.Faults = append(p.Faults, api.Fault{Key: m.Kind + " " + m.ID, Detail: m.String()})

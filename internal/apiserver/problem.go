@@ -19,7 +19,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// AsProblem says how an error is told. Whatever has no type of its own is ours.
+// AsProblem converts an error to a problem. An error of unknown type is an internal error.
 func AsProblem(err error) *api.Problem {
 	var told *api.Problem
 	var no *gateway.Refusal
@@ -36,9 +36,11 @@ func AsProblem(err error) *api.Problem {
 	case errors.As(err, &row):
 		return &api.Problem{Status: http.StatusConflict, Type: "not-the-next-row", Detail: row.Error(), RowsDone: &row.Rows}
 	case errors.Is(err, gateway.ErrBusy):
-		return &api.Problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on the message is in progress; try again"}
+		return &api.Problem{Status: http.StatusConflict, Type: "busy",
+			Detail: "a copy of the message is being received, or another decision on the message is in progress; try again"}
 	case errors.Is(err, gateway.ErrCrowded):
-		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "busy", Detail: "the gateway is busy with other large documents; try again shortly"}
+		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "busy",
+			Detail: "the gateway is busy with other large documents; try again shortly"}
 	case errors.As(err, &faults):
 		p := &api.Problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: "nothing was changed: " + faults.Error()}
 		for _, f := range faults {
@@ -46,7 +48,8 @@ func AsProblem(err error) *api.Problem {
 		}
 		return p
 	case errors.As(err, &tooLarge):
-		return &api.Problem{Status: http.StatusRequestEntityTooLarge, Type: "too-large", Detail: "the limit is " + strconv.FormatInt(tooLarge.Limit, 10) + " bytes"}
+		return &api.Problem{Status: http.StatusRequestEntityTooLarge, Type: "too-large",
+			Detail: "the limit is " + strconv.FormatInt(tooLarge.Limit, 10) + " bytes"}
 	case errors.Is(err, partners.ErrUnknown), errors.Is(err, accounts.ErrUnknown), errors.Is(err, dedup.ErrNoAlert), errors.Is(err, dedup.ErrNoImport), errors.Is(err, purge.ErrNoRun), errors.Is(err, documents.ErrNotFound):
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
 	case errors.As(err, &refuses):
@@ -60,14 +63,16 @@ func AsProblem(err error) *api.Problem {
 	case errors.Is(err, accounts.ErrUnfit):
 		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: err.Error()}
 	case errors.Is(err, journal.ErrPurged):
-		return &api.Problem{Status: http.StatusGone, Type: "no-longer-kept", Detail: "the payload has been purged under the partner's retention settings; its digest and outcome are still available"}
+		return &api.Problem{Status: http.StatusGone, Type: "no-longer-kept",
+			Detail: "the payload has been purged under the partner's retention settings; its digest and outcome are still available"}
 	case errors.As(err, &network), errors.Is(err, context.DeadlineExceeded), gateway.IsMomentary(err):
 		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "the database did not respond in time; try again"}
 	}
-	return &api.Problem{Status: http.StatusInternalServerError, Type: "failed", Detail: "an internal error occurred; search the log for the request ID"}
+	return &api.Problem{Status: http.StatusInternalServerError, Type: "failed",
+		Detail: "an internal error occurred; search the log for the request ID"}
 }
 
-// Render tells an error. What is ours is logged, and only its id told.
+// Render writes an error as a problem. An internal error is logged, and the client gets only the request ID.
 func (a *Server) Render(w http.ResponseWriter, r *http.Request, err error) {
 	p := *AsProblem(err)
 	h := w.Header()
@@ -112,7 +117,7 @@ func (a *Server) write(w http.ResponseWriter, r *http.Request, status int, v any
 	}
 }
 
-// reply sends what a route found.
+// reply sends a successful response, redacted if amounts are withheld from the user.
 func (c *call) reply(status int, v any) (err error) {
 	c.comparing.free() // a slow client must not hold it
 	w := c.w

@@ -61,9 +61,11 @@ func (c *call) rawDelivery() error {
 	case err != nil:
 		return err
 	case d == nil:
-		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("partner %s has no delivery with ID %s that failed verification", partner, id)}
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: fmt.Sprintf("partner %s has no delivery with ID %s that failed verification", partner, id)}
 	case d.Payload == nil:
-		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request was not stored: it was too large, or the partner's daily quarantine limit had been reached"}
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: "the request was not stored: it was too large, or the partner's daily quarantine limit had been reached"}
 	}
 	body := stored{partner, *d.Payload, *d.PayloadIn, 0, d.Bytes, d.SHA256}
 	if c.text["with"] == "header" {
@@ -81,7 +83,8 @@ func (c *call) attachRequest(subject string, p stored) error {
 	}
 	i := slices.IndexFunc(list, func(x journal.ExhibitReader) bool { return x.Name == gateway.RequestExhibit })
 	if i < 0 {
-		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request's headers were not stored; download the body without them instead"}
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: "the request's headers were not stored; download the body without them instead"}
 	}
 	text, err := io.ReadAll(list[i])
 	if err != nil {
@@ -170,10 +173,12 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		v = k.Find([32]byte(digest))
 	}
 	if v == nil || v.NoDigest {
-		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("message %s has no payload with the requested digest", k.ID)}
+		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: fmt.Sprintf("message %s has no payload with the requested digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
-		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this deduplication key; request each interchange in the delivery separately"}
+		return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: "no payload is stored under this deduplication key; request each interchange in the delivery separately"}
 	}
 	return v, nil
 }

@@ -132,7 +132,8 @@ func (c *call) previewPurge() error {
 // that are set there. One is counted at a time: each reads all that is due.
 func (c *call) foreseePurge(set map[string]partners.Retention) (*purge.Foreseen, error) {
 	if !c.api.foreseeing.TryLock() {
-		return nil, &api.Problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "another preview is running; try again when it has finished", RetryAfter: "30"}
+		return nil, &api.Problem{Status: http.StatusServiceUnavailable, Type: "unavailable",
+			Detail: "another preview is running; try again when it has finished", RetryAfter: "30"}
 	}
 	defer c.api.foreseeing.Unlock()
 	f, err := c.api.Purger.Preview(c.ctx(), set)

@@ -50,10 +50,11 @@ func (c *call) previewConfiguration() error {
 		}
 		told.At = then.At.UTC()
 		for _, ch := range changes {
-			told.Partners = append(told.Partners, api.RetentionChange{Partner: ch.Partner, Class: ch.Class, Fields: ch.Fields, Set: ch.Spec, Now: stepsOf(now, ch.Partner), Then: stepsOf(then, ch.Partner)})
+			told.Partners = append(told.Partners, api.RetentionChange{Partner: ch.Partner, Class: ch.Class,
+				Fields: ch.Fields, Set: ch.Spec, Now: stepsOf(now, ch.Partner), Then: stepsOf(then, ch.Partner)})
 		}
 	}
-	c.w.Header().Set("ETag", Etag(number))
+	c.w.Header().Set("ETag", ETag(number))
 	return c.reply(http.StatusOK, told)
 }
 

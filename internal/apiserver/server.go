@@ -27,7 +27,7 @@ type Server struct {
 // New returns a server that works on the given services.
 func New(services *backend.Services) *Server { return &Server{Services: services} }
 
-// call is one request on its way through a route.
+// call is the state of one API request.
 type call struct {
 	api   *Server
 	route *Route

@@ -15,5 +15,6 @@ var settingsRoutes = []Route{{
 }}
 
 func (c *call) showSettings() error {
-	return c.reply(http.StatusOK, api.ProcessSettings{Version: c.api.Version, Ingress: c.api.Front.URL(), Console: c.api.ConsoleURL(), Settings: c.api.Settings()})
+	return c.reply(http.StatusOK, api.ProcessSettings{Version: c.api.Version, Ingress: c.api.Front.URL(),
+		Console: c.api.ConsoleURL(), Settings: c.api.Settings()})
 }

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"time"
@@ -32,9 +33,11 @@ func (c *call) partnerSheet() error {
 		Partner: p.ID, Name: p.Name, State: itemOf(p).State, URL: front.URL() + "/in/" + p.ID, Credentials: p.Credentials,
 		Identifiers: append([]partners.Identifier{}, p.Identifiers...), SpeaksFor: append([]string{}, p.SpeaksFor...), Types: append([]string{}, p.Types...),
 		Tokens: []api.SheetToken{}, Certificates: []api.SheetCertificate{}, Ours: []api.SheetKey{},
-		Told: api.SheetAcknowledgements{By: p.Policy.Acknowledge, Functional: OrWord(p.Policy.Form, "by_version"), TA1: OrWord(p.Policy.TA1, "requested"),
+		Told: api.SheetAcknowledgements{By: p.Policy.Acknowledge, Functional: cmp.Or(p.Policy.Form, "by_version"),
+			TA1:     cmp.Or(p.Policy.TA1, "requested"),
 			Receipt: int(p.Policy.ReceiptAction), Acceptance: p.Policy.Acceptance, Refusing: append([]string{}, p.Policy.Checks.Refusing()...)},
-		Limits: api.SheetLimits{Bytes: front.MaxBody, RetryDays: DaysOf(p.Retention.RetryWindow), KnownDays: DaysOf(p.Retention.DedupWindow), Share: p.Share},
+		Limits: api.SheetLimits{Bytes: front.MaxBody, RetryDays: DaysOf(p.Retention.RetryWindow),
+			KnownDays: DaysOf(p.Retention.DedupWindow), Share: p.Share},
 	}
 	if i := slices.IndexFunc(organisations, func(o partners.OrganisationSpec) bool { return o.ID == p.Organisation }); i >= 0 {
 		o := organisations[i]
@@ -57,7 +60,8 @@ func (c *call) partnerSheet() error {
 			if cert.PinsKey {
 				pin = "key"
 			}
-			s.Certificates = append(s.Certificates, api.SheetCertificate{Label: cert.Label, Purposes: cert.Purposes, Fingerprint: partners.Fingerprint(cert.X509), From: from.UTC(), Until: until.UTC(), Pin: pin})
+			s.Certificates = append(s.Certificates, api.SheetCertificate{Label: cert.Label, Purposes: cert.Purposes,
+				Fingerprint: partners.Fingerprint(cert.X509), From: from.UTC(), Until: until.UTC(), Pin: pin})
 		}
 	}
 	ours, err := front.Keys(c.ctx(), p.Organisation)
@@ -68,11 +72,5 @@ func (c *call) partnerSheet() error {
 	return c.reply(http.StatusOK, s)
 }
 
-func OrWord(s, word string) string {
-	if s == "" {
-		return word
-	}
-	return s
-}
-
+// DaysOf returns the number of whole days in d.
 func DaysOf(d time.Duration) int { return int(d / (24 * time.Hour)) }

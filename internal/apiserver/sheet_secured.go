@@ -15,8 +15,9 @@ func overAS2(p *partners.Partner, ours []string, url string) *api.SheetAS2 {
 	if p.AS2.MICRequested {
 		mic = "requested"
 	}
-	s := &api.SheetAS2{URL: url + "/as2", From: p.AS2.Names, To: ours, Signature: has[p.AS2.SignatureRequired], Encryption: has[p.AS2.EncryptionNeeded],
-		MDNHosts: append([]string{}, p.AS2.MDNHosts...), OldAlgorithms: append([]string{}, p.AS2.OldAlgorithms...), RSABits: p.FewestRSA(partners.AS2Sign),
+	s := &api.SheetAS2{URL: url + "/as2", From: p.AS2.Names, To: ours, Signature: has[p.AS2.SignatureRequired],
+		Encryption: has[p.AS2.EncryptionNeeded],
+		MDNHosts:   append([]string{}, p.AS2.MDNHosts...), OldAlgorithms: append([]string{}, p.AS2.OldAlgorithms...), RSABits: p.FewestRSA(partners.AS2Sign),
 		Expired: p.AS2.ExpiredAccepted, MIC: mic, CompressedMIC: p.AS2.CompressedMIC, MDNDigest: p.AS2.MDNDigest, PSS: p.AS2.PSS}
 	if p.AS2.CBCRefused {
 		s.Encryption = "authenticated"
@@ -25,7 +26,9 @@ func overAS2(p *partners.Partner, ours []string, url string) *api.SheetAS2 {
 		if v.From == "" { // the one name there is
 			v.From = ours[0]
 		}
-		s.Sends = &api.SheetAS2Send{URL: v.URL, From: v.From, To: v.To, Signature: v.Signature, Encryption: v.Encryption, KeyEncryption: v.KeyEncryption, Compression: v.Compression, MDN: v.MDN, MDNTo: v.MDNTo}
+		s.Sends = &api.SheetAS2Send{URL: v.URL, From: v.From, To: v.To, Signature: v.Signature,
+			Encryption: v.Encryption, KeyEncryption: v.KeyEncryption, Compression: v.Compression, MDN: v.MDN,
+			MDNTo: v.MDNTo}
 	}
 	return s
 }

@@ -170,7 +170,7 @@ func (c *call) tellSubscription(name string, status int) error {
 	if err != nil {
 		return err
 	}
-	c.w.Header().Set("ETag", Etag(int64(s.Revision)))
+	c.w.Header().Set("ETag", ETag(int64(s.Revision)))
 	return c.reply(status, subscriptionOf(s, streams, hold.Held))
 }
 
@@ -279,7 +279,8 @@ func (c *call) resendEvents() error {
 			return outbox.ResendAll(name, a.Partner, &n), nil
 		}
 		if a.Partner == "" {
-			return nil, &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner is required with event_id; to resend all parked events, omit event_id"}
+			return nil, &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+				Detail: "partner is required with event_id; to resend all parked events, omit event_id"}
 		}
 		return outbox.Resend(name, a.Partner, a.Event), nil
 	})
@@ -288,7 +289,8 @@ func (c *call) resendEvents() error {
 func (c *call) dismissEvent() error {
 	return c.onSubscription("event.dismissed", func(name string, a api.SubscriptionRequest) (outbox.Change, error) {
 		if a.Event == uuid.Nil || a.Partner == "" || strings.TrimSpace(a.Reason) == "" {
-			return nil, &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required to dismiss an event"}
+			return nil, &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+				Detail: "partner, event_id and reason are required to dismiss an event"}
 		}
 		return outbox.Dismiss(name, a.Partner, a.Event), nil
 	})
@@ -299,13 +301,15 @@ func (c *call) change(action, name, partner string, do outbox.Change, detail any
 	return SubscriptionProblem(c.api.Change(c.ctx(), c.who, accounts.Entry{Action: action, Subject: name, Partner: partner}, detail, do))
 }
 
-// SubscriptionProblem is how an error of the outbox is told.
+// SubscriptionProblem maps the errors of package outbox to problems.
 func SubscriptionProblem(err error) error {
 	if wrong, ok := errors.AsType[*outbox.SpecFault](err); ok {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: wrong.Error(), Faults: []api.Fault{{Key: wrong.Key, Detail: wrong.Text}}}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration",
+			Detail: wrong.Error(), Faults: []api.Fault{{Key: wrong.Key, Detail: wrong.Text}}}
 	}
 	if moved, ok := errors.AsType[*outbox.MovedError](err); ok {
-		return &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + moved.Error() + "; fetch the current version and try again"}
+		return &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
+			Detail: "nothing was changed: " + moved.Error() + "; fetch the current version and try again"}
 	}
 	for _, e := range []error{outbox.ErrNoSubscription, outbox.ErrNoSuchEvent, outbox.ErrNotSetAside} {
 		if errors.Is(err, e) {

@@ -32,7 +32,8 @@ var tokenRoutes = []Route{{
 }}
 
 func tokenOf(t accounts.Token) api.TokenItem {
-	return api.TokenItem{ID: t.ID.String(), Person: t.Person, Role: t.Role, Label: t.Label, Created: t.Created, Expires: t.Expires, LastUsed: t.LastUsed, Revoked: t.Revoked}
+	return api.TokenItem{ID: t.ID.String(), Person: t.Person, Role: t.Role, Label: t.Label, Created: t.Created,
+		Expires: t.Expires, LastUsed: t.LastUsed, Revoked: t.Revoked}
 }
 
 var tokenFilters = append([]Parameter{

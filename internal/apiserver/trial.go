@@ -26,7 +26,8 @@ func (c *call) tryPartner() error {
 		return err
 	}
 	if len(asked.Payload) == 0 && asked.Certificate == "" {
-		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "nothing to test: send a payload, a certificate or both"}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "nothing to test: send a payload, a certificate or both"}
 	}
 	p, err := c.api.Partners.Get(c.ctx(), id)
 	if err != nil {
@@ -65,7 +66,8 @@ func tryCertificate(p *partners.Partner, cert *x509.Certificate, now time.Time) 
 
 func (c *call) tryPayload(p *partners.Partner, asked api.Trial) (*api.TrialDelivery, error) {
 	if !p.Active { // it would not get in
-		return &api.TrialDelivery{Status: http.StatusUnauthorized, Outcome: "refused", Detail: "the partner is paused, so all its deliveries are rejected"}, nil
+		return &api.TrialDelivery{Status: http.StatusUnauthorized, Outcome: "refused",
+			Detail: "the partner is paused, so all its deliveries are rejected"}, nil
 	}
 	r, err := c.api.Foresee(c.ctx(), p, asked.MessageID, asked.Payload)
 	if no := (*gateway.Rejection)(nil); errors.As(err, &no) {

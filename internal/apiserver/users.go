@@ -71,12 +71,14 @@ var userRoutes = []Route{{
 	response:    ok[api.UserItem]("The user"),
 }}
 
+// UserOf converts a user to its API form.
 func UserOf(u accounts.User) api.UserItem {
-	return api.UserItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens, Payloads: u.Payloads, Password: u.Password != "",
+	return api.UserItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens,
+		Payloads: u.Payloads, Password: u.Password != "",
 		AmountsWithheld: u.AmountsWithheld, Issuer: u.Issuer, Subject: u.Subject, SignsIn: u.CanSignIn()}
 }
 
-// Roles are those of people and of their tokens.
+// Roles lists the roles of users and tokens.
 var Roles = []string{string(accounts.Viewer), string(accounts.Consumer), string(accounts.Operator), string(accounts.Approver), string(accounts.Admin)}
 
 var userFilters = append([]Parameter{

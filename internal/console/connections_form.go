@@ -333,7 +333,7 @@ func (s *connectionSide) submit(v *visit) error {
 		if v.postedField("revision") != strconv.Itoa(f.Revision) {
 			return objection(http.StatusConflict, "connection.changed")
 		}
-		headers = []string{"If-Match", apiserver.Etag(int64(f.Revision))}
+		headers = []string{"If-Match", apiserver.ETag(int64(f.Revision))}
 	} else if _, err := get[any](v, route); err == nil {
 		return objection(http.StatusConflict, "connection.exists", name).About("name")
 	} else if apiserver.AsProblem(err).Status != http.StatusNotFound {

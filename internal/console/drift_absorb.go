@@ -56,7 +56,7 @@ func (v *visit) driftMakeRule(id string) (string, error) {
 	case r.InFile:
 		return "", objection(http.StatusConflict, "drift.error.in_file", r.YAML())
 	}
-	_, err = ask[any](v, http.MethodPatch, at("partners", a.Partner), r, "If-Match", apiserver.Etag(p.Revision))
+	_, err = ask[any](v, http.MethodPatch, at("partners", a.Partner), r, "If-Match", apiserver.ETag(p.Revision))
 	return say("drift.done.rule", wordOf("drift.class", a.Class), a.Partner), err
 }
 

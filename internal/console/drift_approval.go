@@ -72,7 +72,7 @@ func (v *visit) driftDecideAlone() error {
 	case d.InFile():
 		return objection(http.StatusConflict, "drift.error.in_file", `four_eyes: "off"`)
 	}
-	_, err = ask[any](v, http.MethodPatch, at("partners", d.Partner), map[string]any{"four_eyes": "off"}, "If-Match", apiserver.Etag(d.Owner.Revision))
+	_, err = ask[any](v, http.MethodPatch, at("partners", d.Partner), map[string]any{"four_eyes": "off"}, "If-Match", apiserver.ETag(d.Owner.Revision))
 	if err == nil && d.State == "awaiting_approval" {
 		_, err = v.driftPost(link(at("drift", d.ID, "withdraw"), "proposed_at", d.ProposedAt()), map[string]any{"note": say("drift.alone.withdrawn")})
 	}

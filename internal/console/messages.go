@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/hex"
 	"net/http"
 	"slices"
@@ -150,7 +151,7 @@ func (v *visit) messageReception() error {
 		return err
 	}
 	if r.Answer != nil {
-		subject := apiserver.OrWord(r.Delivery.MessageID, "delivery:"+v.param("delivery_id"))
+		subject := cmp.Or(r.Delivery.MessageID, "delivery:"+v.param("delivery_id"))
 		if err := v.recordLook(r.Delivery.Partner, subject, "delivery_id", r.Delivery.ID); err != nil {
 			return err
 		}

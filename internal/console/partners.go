@@ -139,7 +139,7 @@ func (v *visit) partnersSetState() error {
 		return err
 	}
 	state := v.field("state")
-	if _, err := ask[any](v, http.MethodPatch, at("partners", p.ID), map[string]any{"state": state}, "If-Match", apiserver.Etag(p.Revision)); err != nil {
+	if _, err := ask[any](v, http.MethodPatch, at("partners", p.ID), map[string]any{"state": state}, "If-Match", apiserver.ETag(p.Revision)); err != nil {
 		return err
 	}
 	return v.done(at("partners", p.ID), say("partners.now."+state, p.Name))

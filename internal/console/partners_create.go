@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
@@ -143,7 +144,7 @@ func (d *partnersDraft) organisation() (string, error) {
 		return "", err
 	}
 	const ourName = "our.as2.names"
-	id, overAS2 := apiserver.OrWord(d.field("organisation"), d.field("our.id")), d.field("transport") == "as2"
+	id, overAS2 := cmp.Or(d.field("organisation"), d.field("our.id")), d.field("transport") == "as2"
 	i := slices.IndexFunc(all, func(o api.Organisation) bool { return o.ID == id })
 	if d.ourAS2Name = d.field(ourName); d.ourAS2Name == "" && i >= 0 && len(all[i].Configuration.AS2.Names) > 0 {
 		d.ourAS2Name = all[i].Configuration.AS2.Names[0]
@@ -165,7 +166,7 @@ func (d *partnersDraft) organisation() (string, error) {
 	switch o, name := all[i].Configuration, d.field(ourName); {
 	case name == "" && len(o.AS2.Names) > 0, slices.Contains(o.AS2.Names, name):
 	case all[i].ManagedBy == partners.ByFile:
-		d.wrong(ourName, say("partners.as2_name_in_file", id, apiserver.OrWord(strings.Join(o.AS2.Names, ", "), "–")))
+		d.wrong(ourName, say("partners.as2_name_in_file", id, cmp.Or(strings.Join(o.AS2.Names, ", "), "–")))
 	default:
 		d.needs(ourName)
 		o.AS2.Names = append(o.AS2.Names, name)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/pem"
@@ -56,7 +57,7 @@ func (v *visit) partnersCertificate() (*x509.Certificate, error) {
 // partnersCertificateEntry is an item of certificates; without a label it is called by the
 // year in which it begins and the start of its fingerprint.
 func partnersCertificateEntry(cert *x509.Certificate, label string, purposes []string) map[string]any {
-	label = apiserver.OrWord(label, cert.NotBefore.Format("2006-")+hexOf(sha256.Sum256(cert.Raw))[:6])
+	label = cmp.Or(label, cert.NotBefore.Format("2006-")+hexOf(sha256.Sum256(cert.Raw))[:6])
 	return map[string]any{"label": label, "certificate": partners.EncodeCertificate(cert), "purposes": append([]string{}, purposes...)}
 }
 

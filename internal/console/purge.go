@@ -87,11 +87,13 @@ func (v *visit) addLegalHold() error {
 	if blank := v.blank("message_id", "reason"); len(blank) > 0 {
 		return objection(http.StatusUnprocessableEntity, "holds.unfilled").About(blank...)
 	}
-	return v.errand("/retention/holds", api.LegalHoldRequest{Partner: v.field("for"), MessageID: v.field("message_id"), Reason: v.field("reason")}, "/retention/holds", say("holds.add.done"))
+	return v.errand("/retention/holds", api.LegalHoldRequest{Partner: v.field("for"),
+		MessageID: v.field("message_id"), Reason: v.field("reason")}, "/retention/holds", say("holds.add.done"))
 }
 
 func (v *visit) endLegalHold() error {
-	return v.errand("/retention/holds/end", api.LegalHoldRequest{Partner: v.field("of"), MessageID: v.r.PostForm.Get("key"), Reason: v.field("why")}, "/retention/holds", say("holds.end.done"))
+	return v.errand("/retention/holds/end", api.LegalHoldRequest{Partner: v.field("of"),
+		MessageID: v.r.PostForm.Get("key"), Reason: v.field("why")}, "/retention/holds", say("holds.end.done"))
 }
 
 func (v *visit) retentionPartners() error {

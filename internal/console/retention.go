@@ -243,7 +243,7 @@ func (v *visit) changeRetention() error {
 		return err
 	}
 	route := at("partners", r.Partner)
-	if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"retention": patch}, "If-Match", apiserver.Etag(r.Revision)); err != nil {
+	if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"retention": patch}, "If-Match", apiserver.ETag(r.Revision)); err != nil {
 		return err
 	}
 	return v.done(route+"/retention", say("retention.saved"))

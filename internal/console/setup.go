@@ -212,7 +212,7 @@ func (v *visit) setupPartners(list []api.PartnerItem, days partners.Days, fourEy
 		case p.ManagedBy == partners.ByFile || v.field("existing") == "":
 			differing = append(differing, p.ID)
 		default:
-			if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"four_eyes": fourEyes}, "If-Match", apiserver.Etag(p.Revision)); err != nil {
+			if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"four_eyes": fourEyes}, "If-Match", apiserver.ETag(p.Revision)); err != nil {
 				return "", err
 			}
 		}

@@ -15,8 +15,8 @@ import (
 //go:embed en
 var textFiles embed.FS
 
-// All returns all texts by key. The directory en has one file for each group of pages.
-// {0}, {1} stand for values, in whatever order a language needs them.
+// All returns all texts by key. The directory en has one file for each group of pages. In a text, {0} and {1} are
+// placeholders for arguments.
 var All = sync.OnceValues(func() (map[string]string, error) {
 	all := map[string]string{}
 	return all, fs.WalkDir(textFiles, "en", func(file string, d fs.DirEntry, err error) error {
@@ -41,6 +41,7 @@ var All = sync.OnceValues(func() (map[string]string, error) {
 	})
 })
 
+// Text returns a text with its arguments filled in, or the key and an error if there is no such text.
 func Text(key string, args ...any) (string, error) {
 	all, err := All()
 	if err != nil {
@@ -60,13 +61,13 @@ func Text(key string, args ...any) (string, error) {
 	return strings.NewReplacer(pairs...).Replace(text), nil
 }
 
-// Say gives a text with its values.
+// Say is like Text, but ignores the error. A test of package console checks the keys.
 func Say(key string, args ...any) string {
-	text, _ := Text(key, args...) // its key then; a test holds the keys against the texts
+	text, _ := Text(key, args...)
 	return text
 }
 
-// Count gives key.one or key.other, with the number as {0}.
+// Count returns the text key.one or key.other, with n as {0}.
 func Count(key string, n any, args ...any) string {
 	count, form := Number(n), ".other"
 	if count == "1" {
@@ -75,8 +76,8 @@ func Count(key string, n any, args ...any) string {
 	return Say(key+form, append([]any{count}, args...)...)
 }
 
-// Word gives the text group.value, and a value that has none as it is: a newer process may
-// have written it.
+// Word returns the text group.value. A value without a text, which a newer release may have stored, is returned as it
+// is, with spaces for underscores.
 func Word(group string, value any) string {
 	text, err := Text(group + "." + fmt.Sprint(value))
 	if err != nil {
@@ -85,7 +86,7 @@ func Word(group string, value any) string {
 	return text
 }
 
-// Number writes a number with its thousands apart: 1 670.76.
+// Number formats a number with thousands separators, as in 1 670.76.
 func Number(number any) string {
 	text := fmt.Sprint(number)
 	whole, _, _ := strings.Cut(text, ".")

@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+// SentAcknowledgements lists the acknowledgements that are sent separately from the response, with their states.
 func (r Reader) SentAcknowledgements(ctx context.Context, f outbox.AcknowledgementFilter) ([]api.SentAcknowledgement, error) {
 	list, err := r.Acknowledgements.List(ctx, f)
 	if err != nil {
@@ -32,7 +33,7 @@ func (r Reader) SentAcknowledgements(ctx context.Context, f outbox.Acknowledgeme
 	return items, nil
 }
 
-// MaxAcknowledgements bounds them beside a message; the list has all.
+// MaxAcknowledgements limits the acknowledgements that are shown with a message.
 const MaxAcknowledgements = 50
 
 // severities orders the states from best to worst.

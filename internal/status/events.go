@@ -14,8 +14,8 @@ const (
 	eventReach       = 5 * time.Second // an event is looked for so long before and after a step
 )
 
-// EventsOf looks for events around each recorded step of a key, since an event is written in the transaction of its
-// cause.
+// EventsOf returns the events about a message. It searches around the time of each recorded step, because an event is
+// written in the transaction of its cause.
 func (r Reader) EventsOf(ctx context.Context, m *api.MessageDetail) (api.MessageEvents, error) {
 	var during []outbox.Stretch
 	around := func(took time.Duration, times ...time.Time) {

@@ -375,5 +375,5 @@ func (r Reader) TurnedAway(partner string) []gateway.TurnedAway {
 	return list
 }
 
-// NotAccepted reports whether a delivery failed verification, or nothing in it was sound.
+// NotAccepted reports whether a delivery failed verification or was rejected as a whole.
 func NotAccepted(d *journal.Delivery) bool { return d.Verdict == "refused" || d.Outcome == "rejected" }

@@ -10,10 +10,11 @@ import (
 )
 
 func pendingOf(j *dedup.Job) *api.PendingWork {
-	return &api.PendingWork{Since: j.Since.UTC(), NextTry: j.DueAt.UTC(), Running: j.Lease != uuid.Nil, Failures: j.Failures, Passing: j.Passing, Failure: j.Failure}
+	return &api.PendingWork{Since: j.Since.UTC(), NextTry: j.DueAt.UTC(), Running: j.Lease != uuid.Nil,
+		Failures: j.Failures, Passing: j.Passing, Failure: j.Failure}
 }
 
-// AddPending says of each payload under k what it waits for.
+// AddPending sets the pending background job of each variant of k.
 func (r Reader) AddPending(ctx context.Context, k *dedup.Key, list []api.Variant) error {
 	if k.Hold()&dedup.HoldPending == 0 {
 		return nil
@@ -32,8 +33,7 @@ func (r Reader) AddPending(ctx context.Context, k *dedup.Key, list []api.Variant
 	return nil
 }
 
-// AddNextTries says of lines of the journal what was received then and is pending
-// still.
+// AddNextTries sets the time of the next attempt in the journal entries whose processing is still pending.
 func (r Reader) AddNextTries(ctx context.Context, lines []api.JournalEntry) error {
 	received := map[string][]string{} // keys, by partner
 	for _, d := range lines {

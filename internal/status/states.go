@@ -13,11 +13,11 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// MaxNumbers of documents are named in a line of the journal.
+// MaxNumbers limits the document numbers in a journal entry or alert.
 const MaxNumbers = 3
 
-// AddStates says of lines of the journal where they stand. The number of its statements does not
-// depend on that of the lines.
+// AddStates sets the current states, diagnoses and document numbers of journal entries. The number of queries does not
+// depend on the number of entries.
 func (r Reader) AddStates(ctx context.Context, lines []api.JournalEntry) error {
 	if len(lines) == 0 {
 		return nil
@@ -71,7 +71,8 @@ func (r Reader) AddStates(ctx context.Context, lines []api.JournalEntry) error {
 	return err
 }
 
-// unsentToSpeakers says, by the place of a line that another partner delivered, how far the MDN to that one is.
+// unsentToSpeakers returns, by the index of each entry that another partner delivered, the state of the MDN to that
+// partner.
 func (r Reader) unsentToSpeakers(ctx context.Context, lines []api.JournalEntry) (map[int]outbox.State, error) {
 	speakers, err := r.Partners.Speakers(ctx)
 	var partners, ids []string
@@ -105,8 +106,8 @@ func (r Reader) unsentToSpeakers(ctx context.Context, lines []api.JournalEntry) 
 	return states, err
 }
 
-// StatesOf reads validation and processing from a variant's state and the fates of its messages,
-// or from an outcome alone, which has the same words.
+// StatesOf derives the validation and processing states from a variant's state and the states of its messages. It also
+// accepts an outcome without messages, because outcomes have the same names.
 func StatesOf(state string, messages []dedup.MessageState) api.MessageStates {
 	fates := map[dedup.Fate]int{}
 	for i := range messages {
@@ -157,6 +158,7 @@ func acknowledgementState(unsent outbox.State) string {
 	return "delivered"
 }
 
+// EntryOf converts a journal row to its API form, without the states that AddStates sets.
 func EntryOf(d *journal.Delivery) api.JournalEntry {
 	out := api.JournalEntry{Delivery: d, SHA256: hex.EncodeToString(d.SHA256)}
 	switch {

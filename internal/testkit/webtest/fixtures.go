@@ -33,7 +33,7 @@ const (
 	KeyOf4 = "unb:9520001000010:14:9520002000019:14:4"
 )
 
-// Filled is a rig in which something of everything has happened.
+// Filled returns a rig with accepted, duplicate, rejected and unreadable deliveries, and a drift of each kind.
 func Filled(t *testing.T) *Rig {
 	r := New(t)
 	first := Invoice{Reference: "1", Number: "RE-1", Total: "119.00"}
@@ -63,6 +63,7 @@ func (offlineConnections) NewSigningSecret() string { return "whsec_generated" }
 
 func (offlineConnections) ExportDir() string { return "" }
 
+// One returns the text that a query selects.
 func (r *Rig) One(sql string) (text string) {
 	r.T.Helper()
 	if err := r.Pool.QueryRow(r.T.Context(), sql).Scan(&text); err != nil {
@@ -93,7 +94,7 @@ func (r *Rig) ExportedColumn(query, name string) string {
 	return strings.Join(cells, "|")
 }
 
-// Stock puts n invoices into the tables, as they are posted, and gives their ids.
+// Stock stores n posted invoices and returns their IDs.
 func (r *Rig) Stock(partner string, n int, change func(i int, d *documents.Document)) (ids []string) {
 	r.T.Helper()
 	var euro documents.Number
@@ -120,8 +121,8 @@ func (r *Rig) Stock(partner string, n int, change func(i int, d *documents.Docum
 	return ids
 }
 
-// Exported asks for an export as a consumer, over a real connection, and gives the
-// answer and why reading it ended early.
+// Exported requests an export as a consumer over a real connection. It returns the response and any error in reading
+// it.
 func (r *Rig) Exported(query string) (resp *http.Response, body string, broke error) {
 	r.T.Helper()
 	s := httptest.NewServer(r.Handler)
@@ -172,7 +173,7 @@ func (r *Rig) Unacknowledged() {
 	}
 }
 
-// WithVAN is a rig in which bolt speaks for acme, and has the day in its own keys.
+// WithVAN returns a rig in which bolt delivers on behalf of acme, and whose control references are unique per day.
 func WithVAN(t *testing.T) *Rig {
 	r := New(t)
 	text := strings.Replace(Configuration, "name: North\n", "name: North\nas2: {names: [NORTH]}\n", 1) + "speaks_for: [acme]\ncontrol_reference: unique_per_day\n"
@@ -183,7 +184,7 @@ func WithVAN(t *testing.T) *Rig {
 	return r
 }
 
-// FindsLines holds a search against the partner, document numbers and acknowledgement of its lines.
+// FindsLines checks the partner, document numbers and acknowledgement state of the entries that a search finds.
 func (r *Rig) FindsLines(query string, want ...string) {
 	r.T.Helper()
 	var p api.Page[api.JournalEntry]
@@ -197,8 +198,7 @@ func (r *Rig) FindsLines(query string, want ...string) {
 	}
 }
 
-// Quarantined has the gateway refuse a message under acme's name that is not its, and
-// gives the delivery's id.
+// Quarantined delivers a message in acme's name that fails verification, and returns the delivery ID.
 func Quarantined(t *testing.T, r *Rig) string {
 	t.Helper()
 	text := []byte("sealed by somebody else")

@@ -76,7 +76,7 @@ func (r *Rig) recovery() node.Recovery {
 	return node.Recovery{Pool: r.Pool, Dir: l.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: func() time.Time { return at.Add(24 * time.Hour) }}
 }
 
-// Rig is the API on a database of its own, with a gateway that fills it.
+// Rig is a database with the services of the API and a gateway that fills it. The caller sets Handler.
 type Rig struct {
 	T         *testing.T
 	Pool      *pgxpool.Pool
@@ -106,6 +106,7 @@ organisation: north
 identifiers: [{qualifier: "14", id: "9520001000027"}]
 `
 
+// New returns a rig with the partners of Configuration and a token for each role.
 func New(t *testing.T) *Rig {
 	t.Helper()
 	r := &Rig{T: t, Pool: pgtest.New(t), Tokens: map[accounts.Role]string{}}
@@ -333,7 +334,7 @@ func (r *Rig) Receive(partner, id, text string) *gateway.Receipt {
 	return rc
 }
 
-// Response is what the API said.
+// Response is a recorded response.
 type Response struct {
 	Status int
 	Header http.Header
