@@ -9,9 +9,9 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// sentAcknowledgements returns the outbox events for functional acknowledgements that are not returned in the
-// response. Test interchanges are acknowledged like any other.
-func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
+// acknowledgementsToSend returns the outbox events for functional acknowledgements that are not returned in the
+// response. An outbox.Relay sends and retries them after the commit. Test interchanges are acknowledged like any other.
+func (g *Gateway) acknowledgementsToSend(pl *plan) []outbox.Event {
 	var list []outbox.Event
 	for _, r := range pl.results {
 		if r.functional == nil {

@@ -58,7 +58,7 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 				"documents": len(r.posts), "delivery_id": pl.in.id})
 		}
 	}
-	events = slices.Concat(events, g.sentAcknowledgements(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
+	events = slices.Concat(events, g.acknowledgementsToSend(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
 	liveKeys := pl.liveKeys()
 	for _, x := range pl.supersede {
 		if !x.test {

@@ -13,15 +13,16 @@
 //  1. [ReferenceOf] splits each interchange key into a number and a [Series]: the syntax, addresses and prefix that
 //     the references have in common (reference.go).
 //  2. When twelve numbers of a series are nearly consecutive, they form a [Strand], which stands for one counter at
-//     the sender (strand.go). Random references never form one, so they never cause a gap.
+//     the sender (strand.go). Random references never form one, and numbers that contain the date are ignored.
 //  3. The number 22 advances the strand past 20 and 21, which are recorded as [Missing] (Series.add in series.go).
-//     A jump of more than 60 steps records nothing; it is treated as the start of another counter.
+//     A jump of more than 60 steps records nothing as missing; four such numbers in a row form another strand.
 //  4. Interchanges may arrive out of order, so the numbers get time to arrive: between 30 minutes and 48 hours,
 //     depending on the delays seen so far ([Series.Settle]).
 //  5. When that time is up, the numbers are looked up among the deduplication keys, in case their journal rows were
-//     missed. Those still absent become one [Gap], with a sequence.gap event (openDueGaps in gap_detect.go).
-//  6. The gap closes when its last number arrives (recordReferences in ingest.go), or when an operator dismisses it
-//     ([Dismiss]). Either writes a sequence.gap_closed event.
+//     missed. Those still absent become one [Gap], with a sequence.gap event (openDueGaps in gap_detect.go), unless
+//     they have been missing for more than 31 days.
+//  6. The gap closes when all its numbers have arrived (recordReferences in ingest.go), or when an operator dismisses
+//     it ([Dismiss]). Either writes a sequence.gap_closed event.
 //
 // Gaps in test interchanges are recorded but cause no events.
 //

@@ -23,12 +23,12 @@ type Repeats struct {
 	At      time.Time `json:"at"`      // arrival time of that duplicate
 }
 
-func (r *Repeats) add(gap time.Duration, at time.Time) {
-	if gap < 0 {
+func (r *Repeats) add(delay time.Duration, at time.Time) {
+	if delay < 0 {
 		return // a concurrent duplicate that was journalled before the original
 	}
 	r.Count++
-	if s := int64(gap / time.Second); s > r.Longest || r.At.IsZero() {
+	if s := int64(delay / time.Second); s > r.Longest || r.At.IsZero() {
 		r.Longest, r.At = s, at
 	}
 }
@@ -44,13 +44,13 @@ type Reuse struct {
 
 const earlyReuse = 7 * 24 * time.Hour
 
-func (r *Reuse) add(gap time.Duration, at time.Time) {
-	if gap < earlyReuse {
+func (r *Reuse) add(interval time.Duration, at time.Time) {
+	if interval < earlyReuse {
 		r.Soon++
 		return
 	}
 	r.Count++
-	if s := int64(gap / time.Second); r.Shortest == 0 || s < r.Shortest {
+	if s := int64(interval / time.Second); r.Shortest == 0 || s < r.Shortest {
 		r.Shortest, r.At = s, at
 	}
 }

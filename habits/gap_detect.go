@@ -81,10 +81,10 @@ func (w *Watcher) openGap(ctx context.Context, tx pgx.Tx, p *partners.Partner, n
 	return writeEvent(ctx, tx, gapEvent(g, w.NewID(), eventMonth(now, p)))
 }
 
-type gaps []*Gap
+type openGaps []*Gap
 
 // find returns the open gap in which a reference is missing, or nil.
-func (list gaps) find(r Reference) *Gap {
+func (list openGaps) find(r Reference) *Gap {
 	for _, g := range list {
 		if g.Series == r.Series && g.Closed == nil && slices.Contains(g.missing, r.Number) {
 			return g
@@ -94,7 +94,7 @@ func (list gaps) find(r Reference) *Gap {
 }
 
 // lockOpenGaps returns the open gaps of the given series. It locks them, because an operator may be dismissing one.
-func lockOpenGaps(ctx context.Context, tx pgx.Tx, partner string, series []string) (gaps, error) {
+func lockOpenGaps(ctx context.Context, tx pgx.Tx, partner string, series []string) (openGaps, error) {
 	list, err := pgrows.All(ctx, tx, scanGap, `
 		select `+gapColumns+` from sequence_gap
 		where partner_id = $1 and series = any($2) and closed_at is null

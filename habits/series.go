@@ -17,7 +17,7 @@ type Series struct {
 	Loose   []Seen    `json:"loose,omitempty"` // recent numbers that fit no strand
 	Width   int       `json:"width,omitempty"`
 	Wraps   []Wrap    `json:"wraps,omitempty"` // recent restarts
-	Numbers int       `json:"numbers"`         // numbers received
+	Numbers int       `json:"numbers"`         // numbers received, including duplicates
 	Late    []int64   `json:"late,omitempty"`  // recent delays of out-of-order numbers, in seconds
 }
 
@@ -58,8 +58,8 @@ const (
 // Counts reports whether the sender uses sequential references.
 func (s *Series) Counts() bool { return len(s.Strands) > 0 }
 
-// add records a number. Numbers must be added in order of arrival. The first case that applies is used: the number was
-// missing, continues a strand, restarts a strand that is near its limit, is a duplicate, or fits no strand.
+// add records a number. Numbers must be added in order of arrival. The first case that applies is used: the number
+// contains the date, was missing, continues a strand, wraps a strand around, is a duplicate, or fits no strand.
 func (s *Series) add(n int64, width int, at time.Time) {
 	s.Numbers++
 	if containsDate(n, at) {
@@ -127,8 +127,9 @@ func (s *Series) recordDelay(d time.Duration) {
 	}
 }
 
-// Settle returns how long a number may be missing before it counts as lost: twice the usual delay of out-of-order
-// numbers. An isolated late arrival is ignored, since the interchange was probably lost and then resent.
+// Settle returns how long a number may be missing before it counts as lost: twice the longest recent delay of an
+// out-of-order number. The longest eighth of the delays and one more are ignored, since those interchanges were
+// probably lost and then resent.
 func (s *Series) Settle() time.Duration {
 	late := slices.Sorted(slices.Values(s.Late))
 	late = late[:max(0, len(late)-1-len(late)/8)]

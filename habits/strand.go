@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// Strand is a run of consecutive numbers.
+// Strand is one counter at the sender: a run of numbers that are Step apart.
 type Strand struct {
 	Low   int64     `json:"low"`  // first number seen since the last restart
 	Head  int64     `json:"head"` // highest number seen
 	Step  int64     `json:"step"`
-	Since time.Time `json:"since"` // arrival time of Low
-	Last  time.Time `json:"last"`  // time of the latest arrival
-	Wait  []Missing `json:"wait,omitempty"`
+	Since time.Time `json:"since"`          // arrival time of Low
+	Last  time.Time `json:"last"`           // time of the latest arrival
+	Wait  []Missing `json:"wait,omitempty"` // skipped numbers that are not yet part of a Gap
 }
 
 // Missing is a skipped number that may still arrive.

@@ -25,7 +25,7 @@ type Watcher struct {
 	Now      func() time.Time // database time
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
-	Batch    int // deliveries per transaction; 0 means 500
+	Batch    int // journal rows per transaction; 0 means 500
 
 	lease   uuid.UUID
 	renewed time.Time

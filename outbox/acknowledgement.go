@@ -56,8 +56,8 @@ func (b *AcknowledgementBody) Bytes() []byte {
 	return []byte(b.Content)
 }
 
-// Acknowledgement is a functional acknowledgement or application advice that is delivered separately from the
-// transport response.
+// Acknowledgement is the record of a functional acknowledgement, application advice or transport receipt that is
+// delivered separately from the transport response.
 type Acknowledgement struct {
 	Partner    string     `json:"partner"`
 	Event      uuid.UUID  `json:"event_id"`

@@ -10,8 +10,8 @@ type Acknowledged struct {
 }
 
 // QueueAcknowledgeAgain queues a resend of the latest functional acknowledgement and the latest application advice of
-// each interchange. The original bytes are sent. An acknowledgement is resent only if its last delivery was abandoned
-// or has an unknown result. Deliveries in progress, and rows locked by another transaction, are left alone.
+// each interchange. The original bytes are sent. An acknowledgement is resent only if its task is GivenUp or Unknown
+// and is not locked by another transaction. Unlike QueueResolve, this does not end the partner's backoff.
 func QueueAcknowledgeAgain(b *pgx.Batch, list []Acknowledged) {
 	if len(list) == 0 {
 		return

@@ -75,8 +75,8 @@ type Outstanding struct {
 	Failed             bool // delivery was abandoned or its result is unknown; if false, it is still being retried
 }
 
-// Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If tried is
-// set, the result also includes acknowledgements that are still being retried.
+// Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If retrying
+// is set, the result also includes those that are Pending or Started, even before their first attempt.
 func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, retrying bool, limit int) ([]Outstanding, error) {
 	states := []State{GivenUp, Unknown}
 	if retrying {

@@ -17,24 +17,26 @@
 // [Pending] task for the partner's channel, such as [AcknowledgementAS2]. Every attempt sends those bytes under the
 // same event ID, so the partner can recognise a repeat.
 //
-// A relay leases the task and commits it as [Started] before it calls Target.Send (Relay.acquire in relay.go). The
+// A relay leases the task and commits it as [Started] before it calls Target.Send (Relay.leaseTask in relay.go). The
 // result decides the next state (leasedTask.Do in relay_attempt.go):
 //
 //	Send returns     Meaning                         Next state                  After the last attempt
 //	nil              delivered                       Done
 //	ErrNotDone       certainly not delivered         Pending, after a backoff    GivenUp
 //	ErrFinal         content rejected permanently    GivenUp
-//	ErrUnexplained   rejected without a reason       Pending, 12 times at most   GivenUp
+//	ErrUnexplained   rejected without a reason       Pending; the 12th is final  GivenUp
 //	*Later           an asynchronous MDN is due      Started, until it is due    Unknown
 //	any other error  possibly delivered              Started, after a backoff    Unknown
 //
 // A task also stays Started if its process dies, and becomes due when the lease expires. Before a Started task is
 // sent again, Target.Ask is asked whether it arrived. The network channels answer [NotDone], because a repeat is
 // harmless; the folder looks for its file. Once an attempt may have arrived, later failures keep the task Started
-// ([Step.End]), so that it ends as [Unknown] and not as [GivenUp]. [Awaited.Settle] records an asynchronous MDN.
+// ([Step.End]), so that it ends as [Unknown]; only ErrFinal still ends it as [GivenUp]. [Awaited.Settle] records an
+// asynchronous MDN, which may also return the task to Pending.
 //
-// Each Target sets its number of attempts and its exponential backoff; AS2 makes 200 attempts, 5 seconds to 15 minutes
-// apart. A failure also delays the partner's other tasks for that target (relay_backoff.go).
+// Each Target sets its number of attempts and its exponential backoff. AS2 makes 200 attempts, with a delay that doubles
+// from 5 seconds to 15 minutes, less a random part of up to half. A failure also delays the partner's other tasks for
+// that target (relay_backoff.go; its table effect_pause is unrelated to pausing outbound delivery).
 //
 // A GivenUp or Unknown task writes the Target.Failed event. It starts again only if an operator repeats it
 // ([QueueResolve]) or the partner resends the interchange ([QueueAcknowledgeAgain]).

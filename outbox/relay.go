@@ -60,7 +60,7 @@ func (r *Relay) take(ctx context.Context, partner string, term time.Duration) (l
 	if !r.active.acquire(partner, r.Share) {
 		return nil, nil
 	}
-	p, err := r.acquire(ctx, partner, term)
+	p, err := r.leaseTask(ctx, partner, term)
 	if p == nil {
 		r.active.release(partner)
 		return nil, err
@@ -69,10 +69,10 @@ func (r *Relay) take(ctx context.Context, partner string, term time.Duration) (l
 	return p, nil
 }
 
-// acquire leases the partner's longest-due task and marks it Started in the same statement, because the target may be
+// leaseTask leases the partner's longest-due task and marks it Started in the same statement, because the target may be
 // contacted from then on. It returns nil while the partner is in backoff. When the backoff ends, the process that moves
 // effect_pause.due_at forward gets the only probe.
-func (r *Relay) acquire(ctx context.Context, partner string, term time.Duration) (*leasedTask, error) {
+func (r *Relay) leaseTask(ctx context.Context, partner string, term time.Duration) (*leasedTask, error) {
 	t := &leasedTask{relay: r, term: term}
 	scan := func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row, &t.previous, &t.partnerFailures) }
 	task, err := pgrows.One(ctx, r.Pool, scan, `

@@ -40,7 +40,7 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 	}()
 	defer func() {
 		if e := recover(); e != nil {
-			err = t.retryUnknown(ctx, fmt.Errorf("panic: %v\n%s", e, debug.Stack()))
+			err = t.retryInDoubt(ctx, fmt.Errorf("panic: %v\n%s", e, debug.Stack()))
 		}
 	}()
 
@@ -81,7 +81,7 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 	case errors.Is(err, ErrNotDone):
 		return t.retry(ctx, Pending, GivenUp, err)
 	}
-	return t.retryUnknown(ctx, err)
+	return t.retryInDoubt(ctx, err)
 }
 
 // reconcile asks the target for the result of an earlier attempt, and reports whether to send the task again. If not,
@@ -119,9 +119,9 @@ func (t *leasedTask) awaitResult(ctx context.Context, later *Later) error {
 	return t.release(ctx, state, `attempts = $6, due_at = now() + $7, failure = left($8, 1000)`, n, later.In, firstLine(later))
 }
 
-// retryUnknown handles an attempt that may have arrived. The task stays Started, so the next attempt first asks the
-// target for the result.
-func (t *leasedTask) retryUnknown(ctx context.Context, err error) error {
+// retryInDoubt handles an attempt that may have arrived. The task stays Started, so the next attempt first asks the
+// target for the result. It ends as Unknown if the target cannot be asked or no attempt is left.
+func (t *leasedTask) retryInDoubt(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}

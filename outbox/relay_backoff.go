@@ -55,7 +55,7 @@ const (
 
 // updateBackoff maintains effect_pause, a circuit breaker for each partner and target that all processes share. After a
 // failure, none of the partner's tasks is due until the backoff ends; then one task is sent as a probe (see
-// Relay.acquire). A success closes the breaker, a failure lengthens the backoff, and an inconclusive probe lets the
+// Relay.leaseTask). A success closes the breaker, a failure lengthens the backoff, and an inconclusive probe lets the
 // next one start at once.
 //
 // The failures parameter is the number of consecutive failures before this attempt. A healthy partner has no row and

@@ -28,8 +28,8 @@ type Target struct {
 	// Failed, if not nil, returns the event to write when a task is abandoned or its result is unknown.
 	Failed func(s *Step) *Event
 
-	Attempts int           // number of failed attempts after which a task is abandoned; 0 means 12
-	First    time.Duration // first retry delay, doubled each time; 0 means 2 seconds
+	Attempts int           // attempts after which a task ends as GivenUp or Unknown; 0 means 12
+	First    time.Duration // first retry delay, doubled each time (see lease.Backoff); 0 means 2 seconds
 	Most     time.Duration // maximum retry delay; 0 means an hour
 }
 
@@ -68,11 +68,11 @@ func (l *Later) Error() string { return l.Why.Error() }
 // Unwrap returns Why.
 func (l *Later) Unwrap() error { return l.Why }
 
-// Step is an outbound task in progress, together with its event.
+// Step is one attempt at an outbound task: the task together with its event.
 type Step struct {
 	Effect
 	Caused
-	// Doubtful is set if the result of an earlier attempt is unknown.
+	// Doubtful is set if an earlier attempt may have arrived, that is, if the task was already Started.
 	Doubtful bool
 
 	data    taskData
@@ -110,9 +110,9 @@ const (
 	Refused                   // the content is permanently rejected
 )
 
-// End wraps err in the error that Send should return for a failure of the given class. If an earlier attempt may have
-// been accepted, a TryOn failure is reported as an unknown result, because the new failure does not prove that the
-// earlier attempt failed.
+// End wraps err in the error that Send should return for a failure of the given class; it does not end the task. If an
+// earlier attempt may have been accepted, a TryOn failure is reported as an unknown result, because the new failure
+// does not prove that the earlier attempt failed.
 func (s *Step) End(err error, class Ending) error {
 	switch {
 	case err == nil:

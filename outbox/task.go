@@ -20,7 +20,7 @@ const (
 	Pending State = 1 // not delivered; waiting for its first or next attempt
 	Started State = 2 // the target may have been reached
 	Done    State = 3 // delivered
-	GivenUp State = 4 // all attempts failed and nothing was delivered; requires operator action
+	GivenUp State = 4 // rejected permanently, or every attempt certainly failed; requires operator action
 	Unknown State = 5 // the result is unknown; requires operator action
 )
 
@@ -86,7 +86,7 @@ type Effect struct {
 	DueAt    time.Time  `json:"-"` // time of the next attempt, or of lease expiry while the task is in progress
 	Lease    uuid.UUID  `json:"-"`
 	Place    string     `json:"-"`        // the value of Target.Place when the task was started; empty until then
-	Attempts int        `json:"attempts"` // failed attempts
+	Attempts int        `json:"attempts"` // attempts that failed or had to wait for an asynchronous result
 	Failure  string     `json:"failure,omitempty"`
 	Created  time.Time  `json:"created_at"`
 	Started  *time.Time `json:"started_at,omitempty"`
@@ -176,8 +176,8 @@ func QueueResolve(b *pgx.Batch, r EffectRef, repeat bool, resolved func(was Stat
 	}
 }
 
-// Forget deletes, in batches, the finished tasks whose event has been purged. Tasks that require operator action are
-// kept.
+// Forget deletes, in batches, the Done tasks whose event's purge month has ended, even if the purge has not yet dropped
+// that month.
 func (s Effects) Forget(ctx context.Context) (n int64, err error) {
 	for {
 		tag, err := s.Pool.Exec(ctx, `

@@ -17,6 +17,9 @@
 //
 // # How a month is purged while one payload in it is held
 //
+// A payload is held while its deduplication key has a hold (an open drift, or a held, pending or dead message), or
+// while an operator keeps its message or partner under legal hold. [Hold] places only the latter kind.
+//
 // The gateway writes a payload that is held on arrival straight to the held partition. But suppose that May has ended,
 // and that one payload in its partition belongs to a message against which a drift was opened later. Step 5 does the
 // following (purgePartition in step5_partitions.go):
@@ -28,10 +31,12 @@
 //     (step5_retained.go).
 //  3. It counts the remaining rows, without a lock.
 //  4. It locks the table and checks that the version is unchanged and that no hold points into May. If so, it drops
-//     the partition and records the counts in the same transaction. If a hold has appeared, it starts again.
+//     the partition and records the counts in the same transaction. If a hold has appeared, it starts again; after
+//     five restarts it leaves May for the next run. A month in the default partition is deleted in batches instead.
 //
-// The payload stays in the held partition until its hold ends. The gateway moves it to a monthly partition when it
-// releases the key, and step 6 does so after a legal hold. It is dropped with that month.
+// The payload stays in the held partition until its hold ends, and then moves to a monthly partition and is dropped
+// with it. When the key's hold ends, the gateway moves it, and its retention period starts again (Gateway.Release).
+// Step 6 moves the rows that no key points to there, and counts their period from their creation.
 //
 // # Safety
 //

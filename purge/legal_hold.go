@@ -17,7 +17,7 @@ import (
 // dedup.ErrNoSuchKey.
 func Hold(h dedup.LegalHold) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
-		// Every transaction of a run locks this row first; see renewLease.
+		// A run locks this row before it changes any data; see renewLease.
 		if _, err := tx.Exec(ctx, `select from purge for share`); err != nil {
 			return fmt.Errorf("place a legal hold on message %s of partner %s: %w", h.MessageID, h.Partner, err)
 		}

@@ -90,6 +90,20 @@ func readBatch(ctx context.Context, tx pgx.Tx, kind, partner string, month time.
 	return rows[:max(1, rowsWithin(rows, maxBatchBytes))], nil
 }
 
+// eachRowPage passes a partner's rows to each, in pages of the given size. A zero month means all months.
+func eachRowPage(ctx context.Context, q months.Querier, table months.Table, partner string, month time.Time, size int, each func([]months.Row) error) error {
+	for after := uuid.Nil; ; {
+		rows, err := table.Page(ctx, q, partner, month, after, size)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		after = rows[len(rows)-1].ID
+		if err := each(rows); err != nil || len(rows) < size {
+			return err
+		}
+	}
+}
+
 // hasPassed reports whether a month has ended.
 func (r *run) hasPassed(month time.Time) bool { return month.Before(months.Of(r.rules.Now, 0)) }
 

@@ -192,7 +192,6 @@ func (r *run) previewDocuments(ctx context.Context, tx pgx.Tx, changed []string)
 }
 
 func (r *run) previewPartitions(ctx context.Context, tx pgx.Tx, changed []string) error {
-	current := months.Of(r.rules.Now, 0)
 	for _, t := range monthlyTables {
 		type place struct {
 			partner string
@@ -200,15 +199,7 @@ func (r *run) previewPartitions(ctx context.Context, tx pgx.Tx, changed []string
 		}
 		out := map[place]months.Has{} // rows that leave an expired month because their period was extended
 		for _, partner := range changed {
-			for after := uuid.Nil; ; {
-				rows, err := t.table.Page(ctx, tx, partner, time.Time{}, after, previewPageSize)
-				if err != nil {
-					return err
-				}
-				if len(rows) == 0 {
-					break
-				}
-				after = rows[len(rows)-1].ID
+			if err := eachRowPage(ctx, tx, t.table, partner, time.Time{}, previewPageSize, func(rows []months.Row) error {
 				moves, expired, err := r.planRelocation(ctx, tx, partner, t.kind, rows)
 				if err != nil {
 					return err
@@ -217,10 +208,13 @@ func (r *run) previewPartitions(ctx context.Context, tx pgx.Tx, changed []string
 					r.tally.add(partner, t.kind, "", g.size)
 				}
 				for _, m := range moves {
-					if m.from.Before(current) {
+					if r.hasPassed(m.from) {
 						out[place{partner, m.from}] = out[place{partner, m.from}].Plus(m.size)
 					}
 				}
+				return nil
+			}); err != nil {
+				return err
 			}
 		}
 		passed, err := months.Passed(ctx, tx, t.table, r.rules.Now)
@@ -269,7 +263,7 @@ func (r *run) previewRetained(ctx context.Context, tx pgx.Tx, kind string, p mon
 		}
 	}
 	if isPayloadKind(kind) {
-		if err := r.eachHeldKeyPage(ctx, tx, p.Month, r.relocatedPartners(), func(keys []dedup.Placed) error {
+		if err := eachHeldKeyPage(ctx, tx, p.Month, r.relocatedPartners(), func(keys []dedup.Placed) error {
 			page, err := r.rowsOfKeys(ctx, tx, p.Table, p.Month, keys, payloadsOf)
 			visit(page, func(retained, months.Row) bool { return false })
 			return err

@@ -35,9 +35,9 @@ var Kinds = []string{
 const (
 	Running = "running"
 	Done    = "done"
-	Refused = "refused" // nothing was done; see Report.Reason
+	Refused = "refused" // blocked before or during the run; see Report.Reason
 	Failed  = "failed"
-	Stopped = "stopped" // interrupted by a pause, a shutdown or the loss of the lease
+	Stopped = "stopped" // incomplete after a pause, a shutdown, the loss of the lease or ErrBusy
 )
 
 // Report is the result of a run.
@@ -54,7 +54,7 @@ type Report struct {
 }
 
 // tally counts deleted and kept rows. Its keys are Steps without Rows and Bytes.
-type tally map[Step]months.Has // Step without Rows and Bytes
+type tally map[Step]months.Has
 
 func (t tally) add(partner, kind, reason string, h months.Has) {
 	if h.Rows == 0 {

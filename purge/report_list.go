@@ -18,9 +18,7 @@ var ErrNoRun = errors.New("purge run not found")
 // Runs lists the runs that started before the given run, newest first. The counts for each step are summed over all
 // partners.
 func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Report, error) {
-	list, err := pgrows.All(ctx, p.Pool, scanRun, `
-		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
-		from purge_run
+	list, err := pgrows.All(ctx, p.Pool, scanRun, selectRuns+`
 		where $1::uuid = '00000000-0000-0000-0000-000000000000' or (started_at, run_id) < (select b.started_at, b.run_id from purge_run b where b.run_id = $1::uuid)
 		order by started_at desc, run_id desc limit $2`, before, limit)
 	if err != nil {
@@ -44,14 +42,15 @@ func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Repor
 	return list, nil
 }
 
+const selectRuns = `select run_id, started_at, ended_at, state, node, started_by, resumes, reason from purge_run`
+
 func scanRun(row pgx.CollectableRow) (r Report, err error) {
 	return r, row.Scan(&r.ID, &r.Started, &r.Ended, &r.State, &r.Node, &r.By, &r.Resumes, &r.Reason)
 }
 
 // Get returns a run with its steps by partner. The error wraps ErrNoRun if there is no such run.
 func (p *Purger) Get(ctx context.Context, run uuid.UUID) (*Report, error) {
-	report, err := pgrows.One(ctx, p.Pool, scanRun, `
-		select run_id, started_at, ended_at, state, node, started_by, resumes, reason from purge_run where run_id = $1`, run)
+	report, err := pgrows.One(ctx, p.Pool, scanRun, selectRuns+` where run_id = $1`, run)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("run %s: %w", run, ErrNoRun)
 	}
@@ -67,9 +66,7 @@ func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Re
 	if before.IsZero() {
 		before = time.Now().AddDate(1000, 0, 0)
 	}
-	list, err := pgrows.All(ctx, p.Pool, scanRun, `
-		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
-		from purge_run where started_at < $1 order by started_at desc limit $2`, before, limit)
+	list, err := pgrows.All(ctx, p.Pool, scanRun, selectRuns+` where started_at < $1 order by started_at desc limit $2`, before, limit)
 	if err != nil {
 		return nil, fmt.Errorf("list purge runs: %w", err)
 	}

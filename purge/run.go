@@ -62,8 +62,8 @@ func (r *run) runSteps(ctx context.Context) error {
 // and grace periods end.
 const rulesMaxAge = time.Minute
 
-// refreshRules reloads the rules if they are outdated, and then returns a *Refusal if the purge must not run. It is
-// called before every transaction.
+// refreshRules reloads the rules if they are outdated. It returns a *Refusal if the purge must not run, but checks that
+// only when it reloads, so a pause of outbound delivery may go unnoticed for rulesMaxAge.
 func (r *run) refreshRules(ctx context.Context) error {
 	counter, err := partners.Counter(ctx, r.Pool)
 	if err != nil {
@@ -80,12 +80,12 @@ func (r *run) refreshRules(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	hold, err := outbox.Outgoing{Pool: r.Pool}.Standing(ctx)
+	pause, err := outbox.Outgoing{Pool: r.Pool}.Standing(ctx)
 	if err != nil {
 		return err
 	}
-	if hold.Held {
-		return &Refusal{fmt.Sprintf("outbound delivery is paused (%s): resume it before purging", hold.Reason)}
+	if pause.Held {
+		return &Refusal{fmt.Sprintf("outbound delivery is paused (%s): resume it before purging", pause.Reason)}
 	}
 	r.rules, r.loadedAt = rules{all}, read
 	return nil

@@ -87,11 +87,8 @@ func (r *run) deleteKeys(ctx context.Context, tx pgx.Tx, refs []dedup.Ref, t tal
 		return err
 	}
 	has, err := dedup.DeleteKeys(ctx, tx, refs)
-	if err != nil {
-		return err
-	}
 	t.addDeleted(has)
-	return nil
+	return err
 }
 
 // deleteAcknowledgements deletes the acknowledgement records of the given keys. A preview only counts them.

@@ -29,7 +29,7 @@ func (r *run) moveOutRetained(ctx context.Context, kind string, p months.Partiti
 // that point into the given month, and all keys of the relocated partners. The keys then point to the held partition,
 // so the check before the drop has to find only the keys that gained a hold later.
 func (r *run) moveHeldPayloads(ctx context.Context, month time.Time, relocated []string) error {
-	return r.eachHeldKeyPage(ctx, r.Pool, month, relocated, func(keys []dedup.Placed) error {
+	return eachHeldKeyPage(ctx, r.Pool, month, relocated, func(keys []dedup.Placed) error {
 		err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 			batch, err := r.limitKeys(ctx, tx, keys)
 			if err != nil {
@@ -87,16 +87,16 @@ func (r *run) movePayloadsOf(ctx context.Context, tx pgx.Tx, t tally, keys []ded
 			return err
 		}
 		for _, k := range page {
-			if err := r.moveRetained(ctx, tx, t, kind, k); err != nil {
+			if err := r.moveAndCount(ctx, tx, t, kind, k); err != nil {
 				return err
 			}
 		}
 	}
-	return r.recordMoved(ctx, tx, keys, locked, func(k *dedup.Placed) (payloads, acks []uuid.UUID) { return k.Payloads, nil })
+	return r.repointKeys(ctx, tx, keys, locked, func(k *dedup.Placed) (payloads, acks []uuid.UUID) { return k.Payloads, nil })
 }
 
-// recordMoved makes the locked keys point to the held partition for the rows that moved returns.
-func (r *run) recordMoved(ctx context.Context, tx pgx.Tx, keys []dedup.Placed, locked map[dedup.Ref]bool, moved func(*dedup.Placed) (payloads, acks []uuid.UUID)) error {
+// repointKeys makes the locked keys point to the held partition for the rows that moved returns.
+func (r *run) repointKeys(ctx context.Context, tx pgx.Tx, keys []dedup.Placed, locked map[dedup.Ref]bool, moved func(*dedup.Placed) (payloads, acks []uuid.UUID)) error {
 	for i := 0; i < len(keys); {
 		partner := keys[i].Partner
 		var names []string
@@ -115,8 +115,8 @@ func (r *run) recordMoved(ctx context.Context, tx pgx.Tx, keys []dedup.Placed, l
 	return nil
 }
 
-// moveRetained moves rows to k.to. Rows that leave an expired month are reported as kept.
-func (r *run) moveRetained(ctx context.Context, tx pgx.Tx, t tally, kind string, k retained) error {
+// moveAndCount moves rows to k.to. Rows that leave an expired month are reported as kept.
+func (r *run) moveAndCount(ctx context.Context, tx pgx.Tx, t tally, kind string, k retained) error {
 	from := map[time.Time][]uuid.UUID{}
 	for _, row := range k.rows {
 		if row.Month.Equal(k.to) {
@@ -181,7 +181,7 @@ func (r *run) moveBatch(ctx context.Context, kind string, page []retained) error
 			return false, err
 		}
 		for _, k := range page {
-			if err := r.moveRetained(ctx, tx, t, kind, k); err != nil {
+			if err := r.moveAndCount(ctx, tx, t, kind, k); err != nil {
 				return false, err
 			}
 			if kind != kindPayloads || k.key == nil {
@@ -191,14 +191,15 @@ func (r *run) moveBatch(ctx context.Context, kind string, page []retained) error
 			if err != nil {
 				return false, err
 			}
-			if err := r.moveRetained(ctx, tx, t, kindEvidence, retained{partner: k.partner, reason: k.reason, rows: evidence, to: k.to}); err != nil {
+			if err := r.moveAndCount(ctx, tx, t, kindEvidence, retained{partner: k.partner, reason: k.reason, rows: evidence, to: k.to}); err != nil {
 				return false, err
 			}
 		}
-		return false, r.recordMoved(ctx, tx, keys, locked, func(k *dedup.Placed) (payloads, acks []uuid.UUID) {
-			if kind == kindPayloads {
+		return false, r.repointKeys(ctx, tx, keys, locked, func(k *dedup.Placed) (payloads, acks []uuid.UUID) {
+			switch kind {
+			case kindPayloads:
 				return own[k.Ref], nil
-			} else if kind == kindAcknowledgements {
+			case kindAcknowledgements:
 				return nil, own[k.Ref]
 			}
 			return nil, nil

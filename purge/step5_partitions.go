@@ -50,8 +50,8 @@ func (r *run) purgePartitions(ctx context.Context) error {
 	return nil
 }
 
-// dropRetries limits how often purgePartition starts again after errRetained.
-const dropRetries = 5
+// maxPartitionRestarts limits how often purgePartition starts again after errRetained.
+const maxPartitionRestarts = 5
 
 // purgePartition moves the rows that must be kept out of an expired month, then drops it. If a hold or a retention
 // change appears in between, it starts again.
@@ -88,7 +88,7 @@ func (r *run) purgePartition(ctx context.Context, kind string, p months.Partitio
 		if err == nil {
 			r.hook("dropped")
 		}
-		if !errors.Is(err, errRetained) || try >= dropRetries {
+		if !errors.Is(err, errRetained) || try >= maxPartitionRestarts {
 			return err
 		}
 	}
@@ -100,26 +100,26 @@ type version struct {
 	holds   dedup.HoldsMark
 }
 
-func (r *run) readVersion(ctx context.Context, q months.Querier) (m version, err error) {
-	if m.counter, err = partners.Counter(ctx, q); err == nil {
-		m.holds, err = dedup.MarkHolds(ctx, q)
+func (r *run) readVersion(ctx context.Context, q months.Querier) (v version, err error) {
+	if v.counter, err = partners.Counter(ctx, q); err == nil {
+		v.holds, err = dedup.MarkHolds(ctx, q)
 	}
-	return m, err
+	return v, err
 }
 
 // countTimeout is generous, because counting reads a whole partition. It locks no rows.
 const countTimeout = time.Hour
 
 // countPartition returns the rows and bytes of a partition, by partner.
-func (r *run) countPartition(ctx context.Context, p months.Partition) (has map[string]months.Has, err error) {
+func (r *run) countPartition(ctx context.Context, p months.Partition) (sizes map[string]months.Has, err error) {
 	err = pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, fmt.Sprintf(`set local statement_timeout = %d; set local enable_seqscan = on`, countTimeout.Milliseconds())); err != nil {
 			return err
 		}
-		has, err = p.Count(ctx, tx)
+		sizes, err = p.Count(ctx, tx)
 		return err
 	})
-	return has, err
+	return sizes, err
 }
 
 // dropPartition drops a partition and reports its sizes, given by partner, as deleted. Under the lock, it returns
@@ -156,8 +156,8 @@ func (r *run) dropPartition(ctx context.Context, kind string, p months.Partition
 
 // deleteFromDefault deletes a month that has no partition of its own from the default partition, in batches. There is
 // no table lock, so each batch is checked for new holds both before and after its deletion.
-func (r *run) deleteFromDefault(ctx context.Context, kind string, p months.Partition, counter int64, of []string) error {
-	for _, partner := range of {
+func (r *run) deleteFromDefault(ctx context.Context, kind string, p months.Partition, counter int64, partnerIDs []string) error {
+	for _, partner := range partnerIDs {
 		if err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 			if r.rules.Counter != counter { // a period may have been extended
 				return false, errRetained

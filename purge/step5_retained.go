@@ -20,7 +20,7 @@ type retained struct {
 	reason  string
 	key     *dedup.Placed // the key that points to the rows, if any
 	rows    []months.Row
-	to      time.Time
+	to      time.Time // the partition to move them to
 }
 
 // relocatedPartners returns the partners whose rows may be in another month than their keys record, because their
@@ -38,24 +38,25 @@ func (r *run) relocatedPartners() (list []string) {
 	return list
 }
 
-// eachHeldKeyPage passes the keys that moveHeldPayloads covers to each, one page at a time.
-func (r *run) eachHeldKeyPage(ctx context.Context, q months.Querier, month time.Time, relocated []string, each func([]dedup.Placed) error) error {
+// eachKeyPage passes the keys that read returns to each, one page at a time.
+func eachKeyPage(read func(after dedup.Ref) ([]dedup.Placed, error), each func([]dedup.Placed) error) error {
 	for after := (dedup.Ref{}); ; {
-		keys, err := dedup.HeldIn(ctx, q, month, relocated, after, pageSize)
-		if err != nil {
+		keys, err := read(after)
+		if err != nil || len(keys) == 0 {
 			return err
-		}
-		if len(keys) == 0 {
-			return nil
 		}
 		after = keys[len(keys)-1].Ref
-		if err := each(keys); err != nil {
+		if err := each(keys); err != nil || len(keys) < pageSize {
 			return err
 		}
-		if len(keys) < pageSize {
-			return nil
-		}
 	}
+}
+
+// eachHeldKeyPage passes the keys that moveHeldPayloads covers to each, one page at a time.
+func eachHeldKeyPage(ctx context.Context, q months.Querier, month time.Time, relocated []string, each func([]dedup.Placed) error) error {
+	return eachKeyPage(func(after dedup.Ref) ([]dedup.Placed, error) {
+		return dedup.HeldIn(ctx, q, month, relocated, after, pageSize)
+	}, each)
 }
 
 // eachRetained passes the rows of a partition that must be kept to each, one page at a time, except for the payloads
@@ -66,20 +67,10 @@ func (r *run) eachRetained(ctx context.Context, q months.Querier, kind string, p
 		if !r.rules.legalHold(partner) {
 			continue
 		}
-		for after := uuid.Nil; ; {
-			rows, err := p.Table.Page(ctx, q, partner, p.Month, after, pageSize)
-			if err != nil {
-				return err
-			}
-			if len(rows) > 0 {
-				after = rows[len(rows)-1].ID
-				if err := each([]retained{{partner: partner, reason: LegalHold, rows: rows, to: months.Held}}); err != nil {
-					return err
-				}
-			}
-			if len(rows) < pageSize {
-				break
-			}
+		if err := eachRowPage(ctx, q, p.Table, partner, p.Month, pageSize, func(rows []months.Row) error {
+			return each([]retained{{partner: partner, reason: LegalHold, rows: rows, to: months.Held}})
+		}); err != nil {
+			return err
 		}
 	}
 	if p.Table == outbox.Table {
@@ -120,15 +111,8 @@ func (r *run) eachUndeliveredEvent(ctx context.Context, q months.Querier, p mont
 
 // eachUnderLegalHold finds the rows of messages under legal hold, including messages whose key has been purged.
 func (r *run) eachUnderLegalHold(ctx context.Context, q months.Querier, kind string, p months.Partition, each func([]retained) error) error {
-	for after := (dedup.Ref{}); ; {
-		keys, err := dedup.HeldLegally(ctx, q, after, pageSize)
-		if err != nil {
-			return err
-		}
-		if len(keys) == 0 {
-			return nil
-		}
-		after = keys[len(keys)-1].Ref
+	read := func(after dedup.Ref) ([]dedup.Placed, error) { return dedup.HeldLegally(ctx, q, after, pageSize) }
+	return eachKeyPage(read, func(keys []dedup.Placed) (err error) {
 		owned := map[dedup.Ref][]uuid.UUID{}
 		for i := range keys {
 			k := &keys[i]
@@ -148,18 +132,11 @@ func (r *run) eachUnderLegalHold(ctx context.Context, q months.Querier, kind str
 			}
 		}
 		page, err := r.rowsOfKeys(ctx, q, p.Table, p.Month, keys, func(k *dedup.Placed) []uuid.UUID { return owned[k.Ref] })
-		if err != nil {
+		if err != nil || len(page) == 0 {
 			return err
 		}
-		if len(page) > 0 {
-			if err := each(page); err != nil {
-				return err
-			}
-		}
-		if len(keys) < pageSize {
-			return nil
-		}
-	}
+		return each(page)
+	})
 }
 
 func payloadsOf(k *dedup.Placed) []uuid.UUID { return k.Payloads }

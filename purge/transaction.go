@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// errRulesChanged makes inBatches repeat a transaction whose rules were outdated.
+// errRulesChanged makes inBatches repeat a transaction whose rules were outdated, or that met a new hold.
 var errRulesChanged = errors.New("a retention setting changed during the run")
 
 // inBatches runs do in one transaction after another, until it reports that no more work is left.
