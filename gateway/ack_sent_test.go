@@ -7,11 +7,11 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func TestAcknowledgementsThatAreSent(t *testing.T) {
+func TestAcknowledgementsAreQueuedForSending(t *testing.T) {
 	t.Parallel()
 	due := `select count(*) from outbox where kind = 'acknowledgement'`
 	for by, target := range map[string]string{"webhook": "acknowledgement-webhook", "folder": "acknowledgement-folder"} {
-		t.Run("by "+by+" they are written with what they answer, once", func(t *testing.T) {
+		t.Run(by+" queues one acknowledgement for a delivery and its retry", func(t *testing.T) {
 			r := newRig(t)
 			r.policy(func(p *partners.Policy) { p.Acknowledge = by })
 			for range 2 {
@@ -20,7 +20,7 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 					t.Fatal(err)
 				}
 				if strings.Contains(string(receipt.Items[0].JSON), "UCI+1+") {
-					t.Errorf("it stands in the response too: %s", receipt.Items[0].JSON)
+					t.Errorf("the acknowledgement is also in the response: %s", receipt.Items[0].JSON)
 				}
 			}
 			if n := r.count(due); n != 1 {
@@ -39,7 +39,7 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 		})
 	}
 	for _, by := range []string{"response", "none"} {
-		t.Run("by "+by+" nothing is written for them", func(t *testing.T) {
+		t.Run(by+" queues nothing", func(t *testing.T) {
 			r := newRig(t)
 			r.policy(func(p *partners.Policy) { p.Acknowledge = by })
 			if _, err := r.deliver("acme", "t1", interchange("1", message{number: "R-1"})); err != nil {
@@ -50,7 +50,7 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 			}
 		})
 	}
-	t.Run("of deferred work they go when it has ended", func(t *testing.T) {
+	t.Run("deferred work is acknowledged after processing", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(func(p *partners.Policy) { p.Acknowledge = "folder" })
 		r.deferring()
@@ -65,7 +65,7 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 			t.Errorf("%d are due after it", n)
 		}
 	})
-	t.Run("what is refused is told so", func(t *testing.T) {
+	t.Run("a rejected interchange gets a negative acknowledgement", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(func(p *partners.Policy) { p.Acknowledge = "webhook" })
 		if _, err := r.deliver("acme", "t1", interchange("1", message{number: "R-1", bad: "count"})); err != nil {
@@ -77,20 +77,20 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 	})
 }
 
-func TestARepeatBringsAnAcknowledgementThatDidNotArrive(t *testing.T) {
+func TestDuplicateRestartsFailedAcknowledgement(t *testing.T) {
 	t.Parallel()
 	states := `select count(*) from effect where state = $1`
 	for name, c := range map[string]struct {
-		left int // state of the effect
+		left int // state of the outbound task
 		want int
 	}{
-		"given up, it goes out again":            {4, 1},
-		"not known to have arrived, it does too": {5, 1},
-		"arrived, it does not":                   {3, 3},
-		"on its way, it stays so":                {2, 2},
+		"an abandoned task is restarted":             {4, 1},
+		"a task with an unknown result is restarted": {5, 1},
+		"a delivered task is unchanged":              {3, 3},
+		"a started task is unchanged":                {2, 2},
 	} {
 		for _, bad := range []string{"", "count"} {
-			t.Run(name+map[string]string{"": "", "count": ", of what was refused"}[bad], func(t *testing.T) {
+			t.Run(name+map[string]string{"": "", "count": " for a rejected interchange"}[bad], func(t *testing.T) {
 				r := newRig(t)
 				r.policy(func(p *partners.Policy) { p.Acknowledge = "webhook" })
 				deliver := func() {

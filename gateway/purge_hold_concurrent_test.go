@@ -11,23 +11,23 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// A legal hold protects data from the moment that it is confirmed.
-func TestHeldInTheMiddle(t *testing.T) {
+// A legal hold protects all data that still exists when the hold is committed.
+func TestPurgeHonoursLateLegalHold(t *testing.T) {
 	t.Parallel()
-	t.Run("a hold waits for the transaction of a purge that is at work, and no other takes what it holds", func(t *testing.T) {
+	t.Run("a hold waits for the running purge transaction and protects the remaining data", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.purger.Batch = 1
 		_, one := a.invoice("")
 		_, two := a.invoice("")
-		a.days(35) // of the documents' 30
+		a.days(35) // documents expire after 30 days
 		held := map[string]chan error{one: make(chan error, 1), two: make(chan error, 1)}
 		a.purger.Hook = func(point string) {
 			if point != "batch" || a.count(`select count(*) from document where purge_on < now()`) != 2 {
 				return
 			}
 			a.purger.Hook = nil
-			for key, told := range held {
-				go func() { told <- a.hold(key) }()
+			for key, result := range held {
+				go func() { result <- a.hold(key) }()
 			}
 			for range 500 {
 				if a.count(`select count(*) from pg_stat_activity where wait_event_type = 'Lock' and datname = current_database()`) == 2 {
@@ -41,17 +41,17 @@ func TestHeldInTheMiddle(t *testing.T) {
 		if err != nil || r.State != purge.Done || a.purger.Hook != nil {
 			t.Fatalf("%+v, %v", r, err)
 		}
-		for key, told := range held {
-			if err := <-told; err != nil {
+		for key, result := range held {
+			if err := <-result; err != nil {
 				t.Errorf("hold %s: %v", key, err)
 			}
 		}
-		// Who had told before another transaction began finds its document there.
+		// The transaction that the holds waited for may have deleted one document, but no later one may delete the other.
 		if n := a.count(`select count(*) from document`); n != 1 && n != 2 {
 			t.Errorf("%d documents", n)
 		}
 	})
-	t.Run("of a message whose key has gone what is left can be held", func(t *testing.T) {
+	t.Run("a hold on a purged key protects its document, payload and delivery", func(t *testing.T) {
 		a := newAged(t, firstDay, strings.NewReplacer("invoice: 30d", "invoice: 200d", "payloads: 20d", "payloads: 150d", "deliveries: 40d", "deliveries: 150d").Replace(short))
 		_, key := a.invoice("")
 		a.days(60)
@@ -63,7 +63,7 @@ func TestHeldInTheMiddle(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := a.hold("unb:nobody"); !errors.Is(err, dedup.ErrNoSuchKey) {
-			t.Errorf("a message that nobody knows: %v", err)
+			t.Errorf("hold on an unknown message: %v", err)
 		}
 		var payload string
 		if err := a.Pool.QueryRow(t.Context(), `select payload_id::text from payload`).Scan(&payload); err != nil {
@@ -85,17 +85,17 @@ func TestHeldInTheMiddle(t *testing.T) {
 		}
 		for _, table := range []string{"document", "payload", "delivery"} {
 			if n := a.count(fmt.Sprintf(`select count(*) from %s where partner_id = 'acme'`, table)); n != 0 {
-				t.Errorf("%d rows of %s that nobody holds", n, table)
+				t.Errorf("%d rows of %s remain after the hold was released", n, table)
 			}
 		}
 	})
 }
 
-// A window that is made longer while a run is at work keeps what that has not taken yet.
-func TestLongerWhileItRuns(t *testing.T) {
+// A retention period that is extended during a run protects the rows that the run has not yet deleted.
+func TestPurgeHonoursRetentionExtendedMidRun(t *testing.T) {
 	t.Parallel()
 	long := strings.Replace(short, "payloads: 20d", "payloads: 200d", 1)
-	t.Run("before a month is dropped", func(t *testing.T) {
+	t.Run("an extension just before the partition drop keeps the payload", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("")
 		a.days(29)
@@ -118,7 +118,7 @@ func TestLongerWhileItRuns(t *testing.T) {
 			t.Errorf("%d payloads after 179 days of 200", n)
 		}
 	})
-	t.Run("before its months are come to", func(t *testing.T) {
+	t.Run("an extension earlier in the run keeps the payload", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("")
 		a.days(29)
@@ -136,7 +136,7 @@ func TestLongerWhileItRuns(t *testing.T) {
 			t.Errorf("row %v, payload %v", row, payload)
 		}
 	})
-	t.Run("and changed again while its rows are brought there, they come to where the last have them", func(t *testing.T) {
+	t.Run("further changes during rescheduling keep the payload", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.invoice("")
 		a.days(10)

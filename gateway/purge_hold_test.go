@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/partitions"
@@ -16,13 +14,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-func (a *aged) hold(key string) error {
-	return pgx.BeginFunc(context.Background(), a.Pool, func(tx pgx.Tx) error {
-		return purge.Hold(dedup.LegalHold{Partner: "acme", MessageID: key, Reason: "audit of 2026", By: "olga"})(context.Background(), tx)
-	})
-}
-
-// drifts sends an invoice with another sum under its reference.
+// drifts resends an invoice with a different total under the same control reference, which opens a drift.
 func (a *aged) drifts(text string) {
 	a.t.Helper()
 	if _, err := a.deliver("acme", "", strings.Replace(text, "MOA+79:100.00", "MOA+79:120.00", 1)); err != nil {
@@ -30,9 +22,9 @@ func (a *aged) drifts(text string) {
 	}
 }
 
-// What keys hold is brought to what is held before a month is dropped, so that the last look,
-// for which who receives waits, is at those alone that came to hold something since.
-func TestWhatIsHeldIsGathered(t *testing.T) {
+// Held payloads move to the held partition before the drop takes its lock. The final check, which blocks deliveries,
+// then has to examine only the keys that gained a hold since.
+func TestPurgeMovesHeldPayloadsBeforeDrop(t *testing.T) {
 	t.Parallel()
 	elsewhere := func(a *aged, moved ...string) (n int) {
 		held, err := dedup.HeldElsewhere(t.Context(), a.Pool, firstDay.AddDate(0, 0, 1-firstDay.Day()).Truncate(24*time.Hour), moved)
@@ -44,7 +36,7 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 		}
 		return n
 	}
-	t.Run("of the month that is dropped", func(t *testing.T) {
+	t.Run("payloads with an open drift leave the expired partition", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		var keys []string
 		for range 7 {
@@ -53,7 +45,7 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 			keys = append(keys, key)
 		}
 		if n := elsewhere(a); n != 7 {
-			t.Fatalf("%d payloads of seven are held elsewhere", n)
+			t.Fatalf("%d held payloads are outside the held partition, want 7", n)
 		}
 		a.days(29)
 		r := a.purge()
@@ -61,7 +53,7 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 			t.Errorf("%d payloads would be looked for under the lock", n)
 		}
 		if n := went(r, "payloads", "open_drift"); n != 7 {
-			t.Errorf("%d payloads stayed of seven: %+v", n, r.Steps)
+			t.Errorf("%d payloads were kept, want 7: %+v", n, r.Steps)
 		}
 		for _, key := range keys {
 			if row, payload, _ := a.keeps(key); !row || !payload {
@@ -69,12 +61,12 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 			}
 		}
 	})
-	t.Run("and of a partner whose windows changed, in whatever month it stands", func(t *testing.T) {
+	t.Run("a payload relocated by a retention change is found in its new partition", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		text, key := a.invoice("")
 		a.configure("acme", "9520001000010", strings.Replace(short, "payloads: 20d", "payloads: 300d", 1))
 		a.days(1)
-		a.purge() // moves the payload to November; its key says January
+		a.purge() // moves the payload to November; its key still records January
 		a.drifts(text)
 		a.configure("acme", "9520001000010", short)
 		a.days(9)
@@ -88,7 +80,7 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 			t.Errorf("row %v, payload %v of an open drift", row, payload)
 		}
 	})
-	t.Run("a payload of two keys that are held is counted once", func(t *testing.T) {
+	t.Run("a payload shared by two held keys is counted once", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		one := interchangeFrom("9520001000010:14", a.clock.Now().Format("060102:1504"), "R1", message{number: "N1"})
 		two := interchangeFrom("9520001000010:14", a.clock.Now().Format("060102:1504"), "R2", message{number: "N2"})
@@ -101,15 +93,15 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 		a.drifts(one)
 		a.drifts(two)
 		a.days(29)
-		if n := went(a.purge(), "payloads", "open_drift"); n != 1 { // purge compares with what was foreseen
-			t.Errorf("%d payloads stayed of one", n)
+		if n := went(a.purge(), "payloads", "open_drift"); n != 1 { // a.purge also checks the preview's count
+			t.Errorf("%d payloads were kept, want 1", n)
 		}
 	})
 }
 
-// A purge that is cut off goes on with the rows of a partner where it was, and keeps no
-// other partner waiting.
-func TestSettlingGoesOn(t *testing.T) {
+// A run that is cancelled while rescheduling one partner has already purged the other partners' keys, and the next
+// run completes the rescheduling.
+func TestPurgeResumesInterruptedRescheduling(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.configure("other", "9520003000003", short)
@@ -137,7 +129,7 @@ func TestSettlingGoesOn(t *testing.T) {
 	}
 	first := a.count(`select count(*) from inbox where purge_on > $1::date`, firstDay.AddDate(0, 0, 80))
 	if first == 0 || first == 9 {
-		t.Fatalf("%d keys of nine have their new day", first)
+		t.Fatalf("%d of 9 keys were rescheduled", first)
 	}
 	pages := 0
 	a.purger.Hook = func(point string) {
@@ -149,18 +141,17 @@ func TestSettlingGoesOn(t *testing.T) {
 		t.Fatalf("%+v, %v", r, err)
 	}
 	if n := a.count(`select count(*) from inbox where purge_on > $1::date`, firstDay.AddDate(0, 0, 80)); n != 9 {
-		t.Errorf("%d keys of nine have their new day", n)
+		t.Errorf("%d of 9 keys were rescheduled", n)
 	}
 	if a.count(`select count(*) from purge_settled where partner_id = 'acme' and toward is null and step = ''`) != 1 {
-		t.Error("settling did not end")
+		t.Error("rescheduling did not finish")
 	}
 }
 
-// A run that lasts for days is not one whose clock jumped; and a lease that was taken while
-// the clock was wrong is nobody's.
-func TestTimeOfARun(t *testing.T) {
+// Neither a long run nor a lease that was taken while the clock was wrong blocks the purge.
+func TestPurgeClockChecks(t *testing.T) {
 	t.Parallel()
-	t.Run("a run goes on for days", func(t *testing.T) {
+	t.Run("a run that lasts several days is not a clock jump", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.purger.Batch = 1
 		for range 4 {
@@ -179,13 +170,13 @@ func TestTimeOfARun(t *testing.T) {
 		}
 		r, err := a.purger.Run(t.Context(), "")
 		if err != nil || r.State != purge.Done || times != 4 {
-			t.Fatalf("after %d stretches of two days: %+v, %v", times, r, err)
+			t.Fatalf("after %d steps of two days: %+v, %v", times, r, err)
 		}
 		if n := a.count(`select count(*) from inbox`); n != 0 {
 			t.Errorf("%d keys are left", n)
 		}
 	})
-	t.Run("a lease from the future", func(t *testing.T) {
+	t.Run("a lease that expires implausibly late is ignored", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.exec(`insert into purge_run (run_id, state, node) values ('00000000-0000-7000-8000-000000000001', 'running', 'two')`)
 		a.exec(`update purge set run_id = '00000000-0000-7000-8000-000000000001', node = 'two', lease_until = now() + interval '1 minute'`)
@@ -199,8 +190,8 @@ func TestTimeOfARun(t *testing.T) {
 	})
 }
 
-// What never had a key, or lost it, is not remembered for longer than a key would be.
-func TestAcknowledgementsWithoutAKey(t *testing.T) {
+// The record of a delivered acknowledgement that has no deduplication key expires when a key would have.
+func TestPurgeDeletesOrphanAcknowledgements(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.policy(func(p *partners.Policy) { p.Acknowledge = "folder" })
@@ -210,29 +201,29 @@ func TestAcknowledgementsWithoutAKey(t *testing.T) {
 	a.days(39)
 	a.exec(`update effect set state = 3 where event_id = (select event_id from functional_acknowledgement where message_id = 'unb:refused')`)
 	if n := went(a.purge(), "sent_acknowledgements", ""); n != 0 {
-		t.Fatalf("%d acknowledgements went before a key would have", n)
+		t.Fatalf("%d acknowledgements were purged within the deduplication window", n)
 	}
 	a.days(4)
 	if n := went(a.purge(), "sent_acknowledgements", ""); n != 1 || a.count(`select count(*) from functional_acknowledgement`) != 1 {
-		t.Errorf("%d acknowledgements went, of the one that nobody waits for", n)
+		t.Errorf("%d acknowledgements were purged, want only the delivered one", n)
 	}
 }
 
-// A window that was made longer gives nothing back of what was purged under the one before:
-// what is dated before may have come, and is not posted a second time.
-func TestLongerAfterAPurge(t *testing.T) {
+// Extending the deduplication window does not restore purged keys. An interchange dated in the purged interval may
+// have been received before, so it is not posted again.
+func TestPurgedInvoiceIsNotRepostedAfterWindowIsExtended(t *testing.T) {
 	t.Parallel()
 	long := strings.Replace(short, "dedup_window: 40d", "dedup_window: 400d", 1)
 	a := newAged(t, firstDay, long)
 	text, key := a.invoice("")
 	a.configure("acme", "9520001000010", short)
 	a.days(90)
-	a.configure("acme", "9520001000010", strings.Replace(short, "deliveries: 40d", "deliveries: 41d", 1)) // read when the grace has passed
+	a.configure("acme", "9520001000010", strings.Replace(short, "deliveries: 40d", "deliveries: 41d", 1)) // applied after the grace period has ended
 	a.purge()
 	if a.has(key) {
 		t.Fatal("the key is there after 90 days of 40")
 	}
-	a.exec(`delete from document_key`) // as of a window that always was as short
+	a.exec(`delete from document_key`) // as if the window had always been short
 	a.configure("acme", "9520001000010", long)
 	a.days(2)
 	a.must("", text, gateway.Drift, gateway.ToldDrift, "I1")
@@ -245,8 +236,8 @@ func TestLongerAfterAPurge(t *testing.T) {
 	}
 }
 
-// While the grace of a shorter window lasts, rows are written under the one in force.
-func TestWrittenInTheGrace(t *testing.T) {
+// During the grace period of a shortened retention period, new rows are still written under the longer one.
+func TestPurgeKeepsRowsWrittenDuringGracePeriod(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, strings.Replace(short, "payloads: 20d", "payloads: 200d", 1))
 	a.days(1)
@@ -262,6 +253,6 @@ func TestWrittenInTheGrace(t *testing.T) {
 	a.days(31)
 	a.purge()
 	if n := a.count(`select count(*) from payload`); n != 0 {
-		t.Errorf("%d payloads behind the grace", n)
+		t.Errorf("%d payloads remain after the grace period", n)
 	}
 }

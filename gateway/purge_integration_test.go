@@ -10,32 +10,28 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// What stays whose day has passed, and goes when the reason is gone.
-func TestWhatStays(t *testing.T) {
+// Expired data is kept while it has a hold, and is purged after the hold ends.
+func TestPurgeKeepsExpiredDataOnHold(t *testing.T) {
 	t.Parallel()
 	gone := func(t *testing.T, a *aged, key string) {
 		t.Helper()
-		for range 4 { // looked at again by and by
+		for range 4 { // a kept key is examined again only on a later date
 			a.days(31)
 			a.purge()
 		}
 		if row, payload, n := a.keeps(key); row || payload || n != 0 {
-			t.Fatalf("row %v, payload %v and %d deliveries are there though nothing keeps them", row, payload, n)
+			t.Fatalf("row %v, payload %v and %d deliveries remain without a hold", row, payload, n)
 		}
 	}
 	kept := func(t *testing.T, a *aged, key, reason string, payload bool) {
 		t.Helper()
-		seen := int64(0)
-		for range 4 {
-			a.days(31)
-			seen += went(a.purge(), "keys", reason)
-		}
+		seen := a.months(4, "keys", reason)
 		row, has, _ := a.keeps(key)
 		if !row || payload && !has || seen == 0 {
-			t.Fatalf("row %v, payload %v; the report says %d times that it stays by %s", row, has, seen, reason)
+			t.Fatalf("row %v, payload %v; reported %d times as kept for %s", row, has, seen, reason)
 		}
 	}
-	t.Run("a message that a person holds stays with its payload and its deliveries", func(t *testing.T) {
+	t.Run("a legal hold on a message keeps its key, payload and deliveries until released", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("t1")
 		a.legally(key, true)
@@ -49,7 +45,7 @@ func TestWhatStays(t *testing.T) {
 		}
 		gone(t, a, key)
 	})
-	t.Run("all of a partner under legal hold stays, what came before it too", func(t *testing.T) {
+	t.Run("a legal hold on a partner keeps earlier and later data until released", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("t1")
 		a.configure("acme", "9520001000010", short[:len(short)-1]+", legal_hold: true}")
@@ -67,13 +63,10 @@ func TestWhatStays(t *testing.T) {
 		gone(t, a, key)
 		gone(t, a, later)
 	})
-	t.Run("an open drift stays, with both payloads", func(t *testing.T) {
+	t.Run("an open drift keeps its key and a payload until resolved", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		text, key := a.invoice("")
-		other := strings.Replace(text, "MOA+79:100.00", "MOA+79:120.00", 1)
-		if _, err := a.deliver("acme", "", other); err != nil {
-			t.Fatal(err)
-		}
+		a.drifts(text)
 		kept(t, a, key, "open_drift", false)
 		if n := a.count(`select count(*) from payload`); n == 0 {
 			t.Error("the payload of an open drift is gone")
@@ -81,7 +74,7 @@ func TestWhatStays(t *testing.T) {
 		a.decide(gateway.KeepOriginal)
 		gone(t, a, key)
 	})
-	t.Run("a dead message stays until it is discarded", func(t *testing.T) {
+	t.Run("a dead message keeps its key and payload", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.fail = func(string) bool { return true }
 		_, key := a.invoice("")
@@ -89,10 +82,10 @@ func TestWhatStays(t *testing.T) {
 	})
 }
 
-func TestWindowsInForce(t *testing.T) {
+func TestPurgeAppliesRetentionChanges(t *testing.T) {
 	t.Parallel()
 	long := `retention: {dedup_window: 100d, retry_window: 10d, payloads: 90d, acknowledgements: 90d, deliveries: 100d}`
-	t.Run("a longer window keeps what is here at once", func(t *testing.T) {
+	t.Run("a longer period applies to existing data immediately", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("t1")
 		a.days(19)
@@ -100,15 +93,15 @@ func TestWindowsInForce(t *testing.T) {
 		a.days(60)
 		a.purge()
 		if row, payload, n := a.keeps(key); !row || !payload || n == 0 {
-			t.Fatalf("after 79 days of 90 and 100 the row is there: %v, the payload: %v, deliveries: %d", row, payload, n)
+			t.Fatalf("after 79 days of 90 and 100 key exists: %v, the payload: %v, deliveries: %d", row, payload, n)
 		}
 		a.days(23)
 		a.purge()
 		if a.has(key) {
-			t.Error("a key of 100 days is there after 102")
+			t.Error("a key with a 100-day window remains on day 102")
 		}
 	})
-	t.Run("a shorter one after its grace", func(t *testing.T) {
+	t.Run("a shorter period applies after the grace period", func(t *testing.T) {
 		a := newAged(t, firstDay, long)
 		_, key := a.invoice("t1")
 		a.days(60)
@@ -116,15 +109,15 @@ func TestWindowsInForce(t *testing.T) {
 		a.days(6)
 		a.purge()
 		if row, payload, _ := a.keeps(key); !row || !payload {
-			t.Fatal("what was to be kept for 90 days went within the grace of a change")
+			t.Fatal("data was purged during the grace period")
 		}
 		a.days(2)
 		r := a.purge()
 		if row, payload, _ := a.keeps(key); row || payload {
-			t.Fatalf("it is there after the grace: %+v", r.Steps)
+			t.Fatalf("data remains after the grace period: %+v", r.Steps)
 		}
 	})
-	t.Run("twice changed within the grace, nothing goes before the longest", func(t *testing.T) {
+	t.Run("a second change does not end the first grace period early", func(t *testing.T) {
 		a := newAged(t, firstDay, long)
 		_, key := a.invoice("t1")
 		a.days(60)
@@ -134,10 +127,10 @@ func TestWindowsInForce(t *testing.T) {
 		a.days(2)
 		a.purge()
 		if !a.has(key) {
-			t.Fatal("a key went six days after its window was made shorter, of seven")
+			t.Fatal("the key was purged on day 6 of a 7-day grace period")
 		}
 	})
-	t.Run("a stored window that is not understood refuses the purge", func(t *testing.T) {
+	t.Run("an unrecognised stored retention setting blocks the purge", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("t1")
 		a.days(60)

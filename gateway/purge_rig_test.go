@@ -20,7 +20,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// aged is a gateway whose time a test sets, with its purge.
+// aged is a gateway and a purger on a clock that the test controls.
 type aged struct {
 	*rig
 	clock     *pgtest.Clock
@@ -33,7 +33,7 @@ type aged struct {
 // partitionedClock returns a database with a stopped clock and the partitions of the following months.
 var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
 
-// newAged begins on a day with partner acme, whose retention is what is given in YAML.
+// newAged sets the clock to at and configures partner acme with the given retention YAML.
 func newAged(t *testing.T, at time.Time, retention string) *aged {
 	t.Helper()
 	clock := partitionedClock(t, at)
@@ -44,14 +44,14 @@ func newAged(t *testing.T, at time.Time, retention string) *aged {
 	a.directory = &partners.Directory{Store: a.store}
 	a.purger = &purge.Purger{Pool: clock.Pool, Partners: a.store, NewID: clock.NewID, Node: "one", Log: a.Log}
 	a.by = map[string]*partners.Partner{}
-	if _, err := a.Pool.Exec(t.Context(), `update purge set seen_at = now()`); err != nil { // it was migrated in our time
+	if _, err := a.Pool.Exec(t.Context(), `update purge set seen_at = now()`); err != nil { // the migration recorded the real time
 		t.Fatal(err)
 	}
 	a.configure("acme", "9520001000010", retention)
 	return a
 }
 
-// configure applies a partner as its file says.
+// configure creates or updates a partner with the given YAML settings.
 func (a *aged) configure(id, gln, settings string) {
 	a.t.Helper()
 	specs, err := partners.Reader{}.Read("year.yaml", []byte(fmt.Sprintf(`kind: Organisation
@@ -86,10 +86,10 @@ types: [INVOIC, DESADV]
 	a.conf++
 }
 
-// at moves the clock, and makes the months that begin to be needed.
+// at advances the clock to t and creates the partitions needed by then.
 func (a *aged) at(t time.Time) {
 	a.t.Helper()
-	for day := a.clock.Now(); ; { // nobody is away for so long that the clock seems to jump
+	for day := a.clock.Now(); ; { // advance in steps too small to count as a clock jump
 		if err := a.purger.Look(context.Background()); err != nil {
 			a.t.Fatal(err)
 		}
@@ -107,7 +107,7 @@ func (a *aged) at(t time.Time) {
 
 func (a *aged) days(n int) { a.t.Helper(); a.at(a.clock.Now().AddDate(0, 0, n)) }
 
-// invoice sends a new one and gives its text and key.
+// invoice delivers a new invoice and returns its text and deduplication key.
 func (a *aged) invoice(transportID string) (text, key string) {
 	a.t.Helper()
 	a.sent++
@@ -120,11 +120,11 @@ func (a *aged) invoice(transportID string) (text, key string) {
 	return text, "unb:9520001000010:14:9520002000019:14:" + ref
 }
 
-// foresees previews, purges, and expects that what went is what was foreseen, to the row.
+// purge runs a preview and then the purge, and requires their row counts to match.
 func (a *aged) purge() *purge.Report {
 	a.t.Helper()
 	ctx := context.Background()
-	foreseen, err := a.purger.Preview(ctx, nil)
+	preview, err := a.purger.Preview(ctx, nil)
 	if err != nil {
 		a.t.Fatal(err)
 	}
@@ -132,13 +132,13 @@ func (a *aged) purge() *purge.Report {
 	if err != nil || r.State != purge.Done {
 		a.t.Fatalf("purge: %+v, %v", r, err)
 	}
-	if diff := cmp.Diff(foreseen.Steps, r.Steps, cmpopts.IgnoreFields(purge.Step{}, "Bytes")); diff != "" {
-		a.t.Fatalf("%s: what was foreseen, and what went (-foreseen +went):\n%s", a.clock, diff)
+	if diff := cmp.Diff(preview.Steps, r.Steps, cmpopts.IgnoreFields(purge.Step{}, "Bytes")); diff != "" {
+		a.t.Fatalf("%s: row counts differ (-preview +run):\n%s", a.clock, diff)
 	}
 	return r
 }
 
-// went is how many rows of a kind went, or stayed for a reason.
+// went returns the number of rows of a kind that r reports as kept for reason, or as deleted if reason is empty.
 func went(r *purge.Report, kind, reason string) (n int64) {
 	for _, s := range r.Steps {
 		if s.Kind == kind && s.Reason == reason {
@@ -153,28 +153,30 @@ func (a *aged) has(key string) bool {
 	return a.count(`select count(*) from inbox where message_id = $1`, key) == 1
 }
 
-// legally holds a message, or releases it.
+// legally places a legal hold on a message, or releases it if held is false.
 func (a *aged) legally(key string, held bool) {
 	a.t.Helper()
 	ctx := context.Background()
-	if err := pgx.BeginFunc(ctx, a.Pool, func(tx pgx.Tx) (err error) {
-		done := false
-		if held {
-			done, err = true, purge.Hold(dedup.LegalHold{Partner: "acme", MessageID: key, Reason: "audit of 2026", By: "olga"})(ctx, tx)
-		} else {
-			done, err = dedup.ReleaseTx(ctx, tx, dedup.Ref{Partner: "acme", ID: key})
-		}
-		if err == nil && !done {
-			err = fmt.Errorf("nothing was done")
-		}
-		return err
-	}); err != nil {
+	var err error
+	if held {
+		err = a.hold(key)
+	} else {
+		err = pgx.BeginFunc(ctx, a.Pool, func(tx pgx.Tx) error { return dedup.Release(dedup.Ref{Partner: "acme", ID: key})(ctx, tx) })
+	}
+	if err != nil {
 		a.t.Fatal(err)
 	}
 }
 
-// keeps reports how much of a message is there: its row, its payload read as a message page
-// does, and rows of its deliveries.
+// hold places a legal hold on a message. Unlike legally, it may be called from any goroutine.
+func (a *aged) hold(key string) error {
+	return pgx.BeginFunc(context.Background(), a.Pool, func(tx pgx.Tx) error {
+		return purge.Hold(dedup.LegalHold{Partner: "acme", MessageID: key, Reason: "audit of 2026", By: "olga"})(context.Background(), tx)
+	})
+}
+
+// keeps reports whether a message's inbox row exists and its payload can be read through that row, and counts its
+// journal rows.
 func (a *aged) keeps(key string) (row, payload bool, deliveries int) {
 	a.t.Helper()
 	deliveries = a.count(`select count(*) from delivery where message_id = $1`, key)

@@ -19,22 +19,22 @@ var firstDay = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 
 const short = `retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d, documents: {invoice: 30d}}`
 
-func TestWhatIsDueGoes(t *testing.T) {
+func TestPurgeDeletesExpiredData(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	_, key := a.invoice("t1")
-	a.days(41) // a row may be a day behind
+	a.days(41) // purge dates are whole days, so a key may outlive its window by one
 	a.purge()
 	if !a.has(key) {
-		t.Fatal("a key went on the last day of its window")
+		t.Fatal("the key was purged on the last day of its window")
 	}
 	if n := a.count(`select count(*) from document`); n != 0 {
-		t.Fatalf("%d documents are there after 41 days of 30", n)
+		t.Fatalf("%d documents remain on day 41 of a 30-day period", n)
 	}
 	a.days(1)
 	r := a.purge()
 	if a.has(key) || went(r, "keys", "") != 2 {
-		t.Fatalf("a key of 40 days is there after 42: %+v", r.Steps)
+		t.Fatalf("a key with a 40-day window remains on day 42: %+v", r.Steps)
 	}
 	a.days(60)
 	r = a.purge()
@@ -45,8 +45,9 @@ func TestWhatIsDueGoes(t *testing.T) {
 	}
 }
 
-// Case 98b: the clock forward 400 days, a purge, and back.
-func TestTheClockJumped(t *testing.T) {
+// After the clock jumps forward 400 days, the purge is refused until an operator confirms the time, even if the clock
+// is set back.
+func TestPurgeRefusedUntilClockJumpIsConfirmed(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	_, key := a.invoice("t1")
@@ -60,7 +61,7 @@ func TestTheClockJumped(t *testing.T) {
 		}
 	}
 	jump(firstDay.AddDate(0, 0, 400))
-	jump(firstDay.AddDate(0, 0, 401)) // going on does not make it right
+	jump(firstDay.AddDate(0, 0, 401)) // a normal step after the jump does not clear it
 	jump(firstDay.AddDate(0, 0, 1))
 	if !a.has(key) {
 		t.Fatal("a key is lost")
@@ -78,11 +79,37 @@ func TestTheClockJumped(t *testing.T) {
 	a.days(60)
 	a.purge()
 	if a.has(key) {
-		t.Error("a key of 40 days is there after 61")
+		t.Error("a key with a 40-day window remains on day 61")
 	}
 }
 
-func TestOneNodePurges(t *testing.T) {
+// The clock is checked in every transaction of a run, not only at its start.
+func TestPurgeStopsWhenClockJumpsMidRun(t *testing.T) {
+	t.Parallel()
+	a := newAged(t, firstDay, short)
+	a.invoice("")
+	a.days(60)
+	_, key := a.invoice("") // not yet expired
+	a.purger.Hook = func(point string) {
+		if point == "committed" {
+			a.purger.Hook = nil
+			a.clock.Set(a.clock.Now().AddDate(1, 0, 0))
+			a.configure("other", "9520003000003", short) // makes the run reload its rules, including the date
+		}
+	}
+	r, err := a.purger.Run(t.Context(), "")
+	if err != nil || r.State != purge.Refused {
+		t.Errorf("the run is %+v, %v", r, err)
+	}
+	if row, payload, _ := a.keeps(key); !row || !payload {
+		t.Errorf("key exists: %v, its payload: %v", row, payload)
+	}
+	if r, err = a.purger.Run(t.Context(), ""); err != nil || r.State != purge.Refused {
+		t.Errorf("the next run is %+v, %v", r, err)
+	}
+}
+
+func TestPurgeLeaseExcludesOtherNodesUntilItExpires(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	var keys []string
@@ -91,7 +118,7 @@ func TestOneNodePurges(t *testing.T) {
 		keys = append(keys, key)
 	}
 	a.days(60)
-	foreseen, err := a.purger.Preview(t.Context(), nil)
+	preview, err := a.purger.Preview(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,11 +131,11 @@ func TestOneNodePurges(t *testing.T) {
 	first.Hook = func(point string) {
 		if point == "committed" && a.count(`select count(*) from inbox`) < 60 {
 			if r, err := other.Run(t.Context(), ""); !errors.Is(err, purge.ErrElsewhere) {
-				t.Errorf("a second node purges beside the first: %+v, %v", r, err)
+				t.Errorf("a second node ran concurrently: %+v, %v", r, err)
 			}
 			if batches++; batches == 3 {
 				kill()
-				runtime.Goexit() // as a process that is killed
+				runtime.Goexit() // simulate a killed process
 			}
 		}
 	}
@@ -139,14 +166,14 @@ func TestOneNodePurges(t *testing.T) {
 			sum[purge.Step{Partner: s.Partner, Kind: s.Kind, Reason: s.Reason}] += s.Rows
 		}
 	}
-	for _, s := range foreseen.Steps {
+	for _, s := range preview.Steps {
 		if got := sum[purge.Step{Partner: s.Partner, Kind: s.Kind, Reason: s.Reason}]; got != s.Rows {
-			t.Errorf("%s %s: %d went in both runs, %d were foreseen", s.Kind, s.Reason, got, s.Rows)
+			t.Errorf("%s %s: the two runs counted %d rows, the preview %d", s.Kind, s.Reason, got, s.Rows)
 		}
 	}
 }
 
-func TestPausedInTheMiddle(t *testing.T) {
+func TestPurgePausesAndResumesMidRun(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	for range 10 {
@@ -184,8 +211,8 @@ func TestPausedInTheMiddle(t *testing.T) {
 	}
 }
 
-// A message whose key is purged at that moment is processed exactly once.
-func TestReceivedWhilePurged(t *testing.T) {
+// An invoice that is resent while its deduplication key is being purged never has two live documents.
+func TestPurgeConcurrentWithResendsPostsNoDuplicate(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	var texts []string
@@ -204,7 +231,7 @@ func TestReceivedWhilePurged(t *testing.T) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		for range 2 { // of those that are gone, that are being purged, and that are not yet
+		for range 2 { // the stride mixes keys that are purged, being purged and not yet purged
 			if next < len(texts) {
 				text := texts[(next*7)%len(texts)]
 				next++
@@ -228,9 +255,8 @@ func TestReceivedWhilePurged(t *testing.T) {
 	}
 }
 
-// What a shorter window has moved, a longer one gives back: a payload is kept as long as the
-// windows in force say, whatever they were in between.
-func TestWindowsThereAndBack(t *testing.T) {
+// Rows that a shorter retention period moved to an earlier partition move back when the period is restored.
+func TestPurgeHonoursRetentionShortenedThenRestored(t *testing.T) {
 	t.Parallel()
 	long := `retention: {dedup_window: 100d, retry_window: 10d, payloads: 90d, acknowledgements: 90d, deliveries: 100d}`
 	a := newAged(t, firstDay, long)
@@ -238,22 +264,22 @@ func TestWindowsThereAndBack(t *testing.T) {
 	a.days(5)
 	a.configure("acme", "9520001000010", `retention: {dedup_window: 60d, retry_window: 10d, payloads: 50d, acknowledgements: 50d, deliveries: 60d}`)
 	a.days(9)
-	a.purge() // settles it under the shorter windows
+	a.purge() // reschedules the rows under the shorter periods
 	a.configure("acme", "9520001000010", long)
 	for range 7 {
 		a.days(10)
 		a.purge()
 	}
 	if row, payload, n := a.keeps(key); !row || !payload || n == 0 {
-		t.Fatalf("after 84 days of 90 and 100 the row is there: %v, the payload: %v, deliveries: %d", row, payload, n)
+		t.Fatalf("after 84 days of 90 and 100 key exists: %v, the payload: %v, deliveries: %d", row, payload, n)
 	}
 	if n := a.count(`select count(*) from acknowledgement`); n == 0 {
-		t.Error("its answers went after 84 days of 90")
+		t.Error("the acknowledgements were purged on day 84 of 90")
 	}
 }
 
-// An event is kept as long as the longest window that may be its own says.
-func TestShorterPayloadsKeepAcknowledgements(t *testing.T) {
+// An event may fall under the payload or the acknowledgement period, so it is kept for the longer of the two.
+func TestPurgeKeepsEventsWhenOnlyPayloadRetentionIsShortened(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, `retention: {payloads: 90d, acknowledgements: 90d}`)
 	a.invoice("t1")

@@ -12,8 +12,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// months purges each of the next n months and gives how many rows of a kind stayed for a
-// reason, of all of them.
+// months purges once a month for n months, and returns the sum of went over those runs.
 func (a *aged) months(n int, kind, reason string) (stayed int64) {
 	a.t.Helper()
 	for range n {
@@ -23,8 +22,8 @@ func (a *aged) months(n int, kind, reason string) (stayed int64) {
 	return stayed
 }
 
-// A document that is gone is known still as long as its guard is.
-func TestADocumentThatIsGoneIsKnown(t *testing.T) {
+// A purged document is still recognised as long as its document key exists.
+func TestPurgedDocumentIsStillDeduplicated(t *testing.T) {
 	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.policy(alone)
@@ -47,18 +46,18 @@ func TestADocumentThatIsGoneIsKnown(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := a.posted(); n != 0 {
-		t.Fatalf("an invoice with other content was posted beside one that is gone: %d", n)
+		t.Fatalf("an invoice with other content was posted although its purged original is known: %d", n)
 	}
 	a.decide(gateway.Replace)
 	if n := a.posted(); n != 1 {
-		t.Fatalf("%d invoices stand after a person replaced the one that is gone", n)
+		t.Fatalf("%d live invoices after an operator replaced the purged one", n)
 	}
 }
 
-func TestDropping(t *testing.T) {
+func TestPurgeDropsPartitionsUnderConcurrentUse(t *testing.T) {
 	t.Parallel()
-	// Its payload's month has passed on day 29, its key's window has not.
-	t.Run("what comes to be held while its month is made ready stays", func(t *testing.T) {
+	// On day 29 the payload's partition has expired, but its deduplication key has not.
+	t.Run("a payload that gains a hold just before the drop is kept", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		text, key := a.invoice("")
 		a.days(29)
@@ -66,19 +65,17 @@ func TestDropping(t *testing.T) {
 		a.purger.Hook = func(point string) {
 			if point == "drop" && !once {
 				once = true
-				if _, err := a.deliver("acme", "", strings.Replace(text, "MOA+79:100.00", "MOA+79:120.00", 1)); err != nil {
-					t.Error(err)
-				}
+				a.drifts(text)
 			}
 		}
 		if r, err := a.purger.Run(t.Context(), ""); err != nil || r.State != purge.Done || !once {
 			t.Fatalf("%+v, %v", r, err)
 		}
 		if row, payload, _ := a.keeps(key); !row || !payload {
-			t.Errorf("the key is there: %v, the payload of an open drift: %v", row, payload)
+			t.Errorf("key exists: %v, the payload of an open drift: %v", row, payload)
 		}
 	})
-	t.Run("who reads a month keeps it until the next run, and no other", func(t *testing.T) {
+	t.Run("a reader postpones only the partition that it has locked", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.invoice("")
 		a.days(29)
@@ -102,10 +99,10 @@ func TestDropping(t *testing.T) {
 		}
 		a.purge()
 		if a.count(`select count(*) from payload`) != 0 {
-			t.Error("the month is there though nobody reads it")
+			t.Error("the partition remains after the reader finished")
 		}
 	})
-	t.Run("what is received meanwhile is received, once each", func(t *testing.T) {
+	t.Run("deliveries during the drop are posted exactly once", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		for range 5 {
 			a.invoice("")
@@ -120,7 +117,7 @@ func TestDropping(t *testing.T) {
 		next := make(chan string, 2*len(texts))
 		for _, text := range texts {
 			next <- text
-			next <- text // each comes twice
+			next <- text // deliver each invoice twice
 		}
 		close(next)
 		var wg sync.WaitGroup
