@@ -90,7 +90,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#partner", "id", "papierwerk", "our.as2.names", "NORDHANDEL")
 	b.sees("belongs to partner muster-kaffee")
 	b.submit("#partner", "identifiers", "14:9520001000027")
-	b.sees("Certificate expires in 12 days", "is missing a key")
+	b.sees("Certificate expires in 12 days", "is missing a private key")
 	b.submit("#our-keys")
 	b.sees("restarted with a master key")
 	b.look("partner-no-key")
@@ -124,7 +124,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.lacks("Ended")
 	b.open("/partners/papierwerk/sheet")
 	b.sees(s.ingress+"/as2", "(AS2-To) NORDHANDEL", "Your certificate “successor”", "BEGIN CERTIFICATE")
-	b.lacks("is missing a key")
+	b.lacks("is missing a private key")
 	b.look("partner-sheet")
 
 	b.open("/partners/_new")
