@@ -59,7 +59,17 @@ func AsWritten() *pgx.Batch {
 // Page reads one page of a list using a generic plan that scans the index matching the statement's ORDER BY clause. To
 // find a few rows through another index and then sort them, select those rows in a subquery with "offset 0".
 func Page[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args []any, scan pgx.RowToFunc[T]) (list []T, err error) {
+	return page(ctx, pool, AsWritten(), sql, args, scan)
+}
+
+// PageWithBitmaps is Page with bitmap scans enabled, because a GIN index supports no others.
+func PageWithBitmaps[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args []any, scan pgx.RowToFunc[T]) ([]T, error) {
 	b := AsWritten()
+	b.Queue(`select set_config('enable_bitmapscan', 'on', true)`)
+	return page(ctx, pool, b, sql, args, scan)
+}
+
+func page[T any](ctx context.Context, pool *pgxpool.Pool, b *pgx.Batch, sql string, args []any, scan pgx.RowToFunc[T]) (list []T, err error) {
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {
 		list, err = pgx.CollectRows(rows, scan)
 		return err

@@ -66,7 +66,7 @@ func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
 	var ds []*Delivery
 	var err error
 	if f.Number != "" {
-		ds, err = r.listByNumber(ctx, sql, s.Args)
+		ds, err = columns.PageWithBitmaps(ctx, r.Pool, sql, s.Args, scanDelivery)
 	} else {
 		ds, err = columns.Page(ctx, r.Pool, sql, s.Args, scanDelivery)
 	}

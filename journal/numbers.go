@@ -61,15 +61,3 @@ func (f *Filter) numberQuery() string {
 // hasNumber matches the expression of the index delivery_numbers against a numberQuery.
 const hasNumber = `document_numbers is not null
 	and array_to_tsvector(array_remove(string_to_array(upper(document_numbers || E'\n' || order_numbers), E'\n'), '')) @@ upper(?::text)::tsquery`
-
-// listByNumber is columns.Page with bitmap scans enabled, because a GIN index supports no others.
-func (r Reader) listByNumber(ctx context.Context, sql string, args []any) (list []*Delivery, err error) {
-	b := columns.AsWritten()
-	b.Queue(`select set_config('enable_bitmapscan', 'on', true)`)
-	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {
-		list, err = pgx.CollectRows(rows, scanDelivery)
-		return err
-	})
-	err = r.Pool.SendBatch(ctx, b).Close()
-	return list, err
-}

@@ -162,6 +162,8 @@ var unbounded = []search{
 	{"/documents?class=despatch", nothing},
 	{"/documents?number_prefix=INV-9999", "number like 'INV-9999%'"},
 	{"/documents?order_reference=PO-300", ofKey},
+	{"/documents?batch=none", nothing},
+	{"/documents?sscc=395200010000000018", nothing},
 	{"/documents?issue_from=2025-02-10&issue_to=2025-02-10", "issue_date = '2025-02-10'"},
 	{"/documents?issue_from=2025-02-01&issue_to=2025-02-28&partner=p0", p0 + " and issue_date between '2025-02-01' and '2025-02-28'"},
 	{"/documents?issue_from=2025-02-01&issue_to=2025-02-10&class=despatch", nothing},
