@@ -111,9 +111,9 @@ var Interchanges = []Row{
 		Answer: "return the response stored for the transport ID",
 		fits:   func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
 	{Name: "I1", id: ruleOutsideWindow, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange is dated " +
+		Found: "D is unknown; K is unknown or has only variants that this rule held; the interchange is dated " +
 			"before the start of `dedup_window`, but not before the partner was created",
-		Then:   "quarantine the interchange and open an alert of class `original_purged`",
+		Then:   "hold the interchange and open an alert of class `original_purged`",
 		Answer: "respond as specified by `on_drift`",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.outsideWindow()
@@ -157,7 +157,7 @@ var Interchanges = []Row{
 		Answer: "return the stored response, or the problem `replaced` if every earlier response to D had status 503",
 		fits:   func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
 	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
-		Found:  "D is quarantined",
+		Found:  "D is held",
 		Then:   "add the delivery to the existing alert",
 		Answer: "return the stored response",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
@@ -211,7 +211,7 @@ var Interchanges = []Row{
 		}},
 	{Name: "I12", id: ruleReuse, Verdict: Reuse, Effect: Process, Reply: ByOutcome,
 		Found: "D and its content digest are unknown; K has been unused for longer than `reuse_after` (off by " +
-			"default); and nothing under K is quarantined, dead, pending or held",
+			"default); and nothing under K is held, dead or pending",
 		Then:   "start a new epoch and process the interchange",
 		Answer: "report the result of processing",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
@@ -220,7 +220,7 @@ var Interchanges = []Row{
 		}},
 	{Name: "I13", id: ruleDrift, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
 		Found:  "D is unknown",
-		Then:   "quarantine the interchange and open an alert",
+		Then:   "hold the interchange and open an alert",
 		Answer: "respond as specified by `on_drift`",
 		fits:   func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
 }

@@ -48,7 +48,7 @@ var Transports = []TransportRow{
 		id:    ruleNewTransportID,
 		fits:  func(_ *TransportArrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
 	{Name: "T2",
-		Found: "D is quarantined as transport drift and awaits a decision",
+		Found: "D is held as transport drift and awaits a decision",
 		Then:  JoinTransport,
 		Text:  "add the delivery to the existing alert, and return the stored response",
 		id:    ruleKnownTransportDrift,
@@ -56,7 +56,7 @@ var Transports = []TransportRow{
 			return v != nil && v.State == dedup.Quarantined
 		}},
 	{Name: "T2b",
-		Found: "D was quarantined as transport drift and then rejected",
+		Found: "D was held as transport drift and then rejected",
 		Then:  StoredAnswer,
 		Text:  "treat the delivery as a duplicate, and return the stored response",
 		id:    ruleRejectedTransportDrift,
@@ -99,7 +99,7 @@ var Transports = []TransportRow{
 	{Name: "T6",
 		Found: "no earlier rule matches",
 		Then:  TransportDrift,
-		Text:  "quarantine the payload as transport drift, without processing it or creating interchange keys",
+		Text:  "hold the payload as transport drift, without processing it or creating interchange keys",
 		id:    ruleTransportDrift,
 		fits:  func(_ *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return true }},
 }

@@ -68,7 +68,7 @@ This page lists the effect of every delivery and the response to it. It is gener
 - A **key** combines a partner with a transport ID or interchange identifier. Each permitted reuse of a control
   reference starts a new **epoch** of the key.
 - A **variant** is one payload under a key, identified by its [digest](digests.md). Its state is received (processing
-  is pending), accepted, partly (partly accepted), rejected, dead, quarantined (undecided drift), refused
+  is pending), accepted, partly (partly accepted), rejected, dead, quarantined (held as an undecided drift), refused
   (rejected drift), superseded or imported.
 - The state of a **message** (UNH to UNT, or ST to SE) is posted, absorbed (a duplicate), held (for review), refused
   (invalid), dead (its handler failed) or pending.

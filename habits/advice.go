@@ -132,7 +132,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 // describeEvidence summarises the traffic on which the advice is based.
 func describeEvidence(e *Evidence) string {
 	if e.Deliveries == 0 {
-		return "nothing has been received yet"
+		return "no deliveries have been counted yet"
 	}
 	text := fmt.Sprintf("%d deliveries on %d days, from %s to %s", e.Deliveries, e.Days, e.First.Format(time.DateOnly), e.Last.Format(time.DateOnly))
 	if e.Deliveries < minDeliveries || e.Days < minDays {

@@ -14,7 +14,7 @@ type documentSearch struct {
 	NumberPrefix   string `placeholder:"TEXT" help:"Filter by the start of the document number."`
 	MessageID      string `name:"message-id" placeholder:"KEY" help:"Filter by the deduplication key of the interchange that carried the document."`
 	OrderReference string `placeholder:"NUMBER" help:"Filter by the order number in the document header."`
-	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter despatch advices by logistic unit (SSCC)."`
+	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter by logistic unit (SSCC)."`
 	Batch          string `placeholder:"NUMBER" help:"Filter by the batch or lot number of any line or package."`
 	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`

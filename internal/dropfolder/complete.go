@@ -45,6 +45,9 @@ func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err 
 		return Unfinished, err
 	case decoded != nil:
 		defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
+		if head, err := p.Slice(0, 2); err != nil || p.Size()%2 == 1 && (string(head) == "\xFF\xFE" || string(head) == "\xFE\xFF") {
+			return Unfinished, err // the second byte of the last UTF-16 character is missing
+		}
 		p = decoded.Payload
 	}
 	onlyText := true
@@ -118,8 +121,10 @@ func endsWithSegment(tag string) func(*edi.Payload, *edi.Interchange) (bool, err
 		case bytes.IndexByte(after, d.Terminator) >= 0:
 			return true, nil
 		}
-		// QUIRK: some senders omit the last terminator.
-		return ic.ControlReference != "" && bytes.HasSuffix(trailer, append([]byte{d.Element}, ic.ControlReference...)), nil
+		// QUIRK: some senders omit the last terminator. Unless padding takes its place, it may still arrive.
+		padded := len(after) > 1 || ic.Offset+ic.Length < p.Size()
+		return padded && ic.ControlReference != "" &&
+			bytes.HasSuffix(trailer, append([]byte{d.Element}, ic.ControlReference...)), nil
 	}
 }
 

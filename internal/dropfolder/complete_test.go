@@ -52,19 +52,16 @@ func TestEveryPrefixOfAFileIsUnfinished(t *testing.T) {
 			return out.Bytes(), err
 		}
 	}
-	for encoding, c := range map[string]struct {
-		encode func([]byte) ([]byte, error)
-		unit   int // bytes after the control reference, which are optional
-	}{
-		"plain":    {func(b []byte) ([]byte, error) { return b, nil }, 1},
-		"BOM":      {func(b []byte) ([]byte, error) { return append([]byte("\ufeff"), b...), nil }, 1},
-		"UTF-16LE": {wide(unicode.LittleEndian), 3}, "UTF-16BE": {wide(unicode.BigEndian), 2},
-		"gzip": {compress(gzip.BestSpeed), 0}, "stored gzip": {compress(gzip.NoCompression), 0},
+	for encoding, encode := range map[string]func([]byte) ([]byte, error){
+		"plain":    func(b []byte) ([]byte, error) { return b, nil },
+		"BOM":      func(b []byte) ([]byte, error) { return append([]byte("\ufeff"), b...), nil },
+		"UTF-16LE": wide(unicode.LittleEndian), "UTF-16BE": wide(unicode.BigEndian),
+		"gzip": compress(gzip.BestSpeed), "stored gzip": compress(gzip.NoCompression),
 	} {
 		for name, file := range files {
 			t.Run(name+" "+encoding, func(t *testing.T) {
 				t.Parallel()
-				content, err := c.encode(file)
+				content, err := encode(file)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -72,9 +69,6 @@ func TestEveryPrefixOfAFileIsUnfinished(t *testing.T) {
 					t.Errorf("the whole file: got %d, want Complete", got)
 				}
 				end := len(content)
-				if file[0] != '<' {
-					end -= c.unit
-				}
 				for n := range end {
 					if n > 300 && n < end-300 && n%97 != 0 {
 						continue
@@ -92,13 +86,14 @@ func TestInspect(t *testing.T) {
 	t.Parallel()
 	for content, want := range map[string]Completeness{
 		edifactFile + strings.Repeat(" ", 79) + "\x1a":                          Complete,
-		strings.TrimSuffix(edifactFile, "'"):                                    Complete,
+		strings.TrimSuffix(edifactFile, "'") + "\r\n":                           Complete,
 		strings.Replace(edifactFile, "UNZ+1+1001", "UN\r\nZ+1+10\r\n01", 1):     Complete,
 		strings.Replace(edifactFile, "UNZ+1+1001", "UNZ+2+7", 1):                Complete,
 		"From: the VAN\n" + edifactFile + "\nEnd of the transmission\n":         Complete,
 		xmlFile + "\r\n<!-- signed --><?done?>\n":                               Complete,
 		`<?xml version="1.0" encoding="ISO-8859-1"?><Order xmlns="x"></Order >`: Complete,
 
+		strings.TrimSuffix(edifactFile, "'"):    Unfinished,
 		edifactFile + "\nUN":                    Unfinished,
 		edifactFile + "\nISA":                   Unfinished,
 		edifactFile + "\n" + edifactFile[:60]:   Unfinished,

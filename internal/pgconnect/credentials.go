@@ -2,6 +2,7 @@ package pgconnect
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"slices"
@@ -55,6 +56,9 @@ func (c *credentials) read() (_ *pgconn.Config, err error) {
 	if c.urlFile != "" {
 		if url, err = readURL(c.urlFile); err != nil {
 			return nil, err
+		}
+		if strings.TrimSpace(url) == "" {
+			return nil, fmt.Errorf("%s is empty; write the database URL to it", c.urlFile)
 		}
 	}
 	fresh, err := pgconn.ParseConfig(url)

@@ -107,7 +107,7 @@ partners.option.on_drift.reject: Tell the partner that the message was rejected
 partners.option.on_drift.hold: Tell the partner that the message was received
 partners.field.absorb: Drift accepted without review
 partners.hint.absorb: The drift classes to treat as duplicates. Enter “formatting”, “envelope” or both, separated by a comma. Leave empty to review every drift.
-partners.field.four_eyes: Approval by a second person
+partners.field.four_eyes: Dual approval
 partners.hint.four_eyes: Applies to decisions that post, replace or cancel an invoice.
 partners.option.four_eyes.invoices: Required for invoices
 partners.option.four_eyes.off: Not required
