@@ -28,12 +28,15 @@ var unlocated = map[string]string{
 	"begin":                                "a transaction's begin",
 	"commit":                               "a transaction's end",
 	"rollback":                             "a transaction's end",
-	"select current_setting('synchronous_standby_names') <> ''": "whether COMMIT waits for a standby",
-	"set local lock_timeout = '20ms'":                           "a setting of the transaction",
-	"reset lock_timeout":                                        "a setting of the session",
-	"savepoint attempt":                                         "isolates a document that the database rejects",
-	"release savepoint attempt":                                 "isolates a document that the database rejects",
-	"rollback to savepoint attempt; release savepoint attempt":  "isolates a document that the database rejects",
+	"select current_setting('synchronous_standby_names') <> ''":                                                      "whether COMMIT waits for a standby",
+	"select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true)": "planner settings",
+	"select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)":                  "planner settings",
+
+	"set local lock_timeout = '20ms'":                          "a setting of the transaction",
+	"reset lock_timeout":                                       "a setting of the session",
+	"savepoint attempt":                                        "isolates a document that the database rejects",
+	"release savepoint attempt":                                "isolates a document that the database rejects",
+	"rollback to savepoint attempt; release savepoint attempt": "isolates a document that the database rejects",
 }
 
 // searchesOrganisation matches the two lookups that must span partners: for duplicates by number, and for the
