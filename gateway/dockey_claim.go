@@ -286,8 +286,8 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	slices.SortFunc(c.guards, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
 	dedup.QueueGuards(b, c.guards, func(r dedup.GuardRef) { c.byKey[r].claimed = true })
 	dedup.QueueKnownGuards(b, c.former, func(r dedup.GuardRef) { c.byKey[r].related = true })
-	// Without statistics, the estimates of these lookups grow with the table. The planner would then plan every execution
-	// anew, and collect all invoices with a fingerprint in order to return one.
+	// Without statistics, the estimates of these lookups grow with the table. The planner would then replan every
+	// execution, and collect all invoices with a fingerprint in order to return one.
 	b.Queue(`select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true)`)
 	defer b.Queue(`select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)`)
 	documents.QueueCandidates(b, c.numbers, func(i int, d *documents.Candidate) {

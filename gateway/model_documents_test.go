@@ -116,7 +116,7 @@ func (w *world) post(r *wanted, i int) {
 			w.events["document.superseded"]++
 		}
 		row.cancelled = row.cancels
-	case known && !old.stands(): // void since, and sent anew
+	case known && !old.stands(): // sent again after it became void
 	case holdsKnown, old.amount == d.amount, !w.canReread(old):
 		m.fate = held
 		r.held = append(r.held, i)

@@ -61,7 +61,7 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 // calls say, of the events that wait for a person, what that person has to do.
 var calls = map[string]struct{ subject, text string }{
 	outbox.AlertOpened: {"decision needed", "This message may be a duplicate or a modified version of an earlier " +
-		"message.\r\nIt is on hold until an operator makes a decision."},
+		"message.\r\nIt is held until an operator makes a decision."},
 	outbox.AlertProposed: {"approval needed", "A decision has been proposed. It takes effect when a second user approves it."},
 }
 
