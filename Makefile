@@ -151,6 +151,9 @@ torture-planted: setup ## Check that the torture test detects each deliberate bu
 year: setup ## Simulate a year of retention and plot the table sizes to docs/images/year.svg
 	$(LONG_TEST) -run '^TestYear$$' ./gateway -year-plot $(CURDIR)/docs/images/year.svg
 
+false-holds: setup ## Send a simulated year of over 100,000 distinct invoices, and count those that are held
+	$(LONG_TEST) -run '^TestDistinctInvoicesOfAYearAreNotHeld$$' ./gateway -all-vendors
+
 api-fuzz: setup ## Test the API against its OpenAPI document, generating API_FUZZ requests per operation
 	@test/install schemathesis
 	$(LONG_TEST) -run '^TestTheDocumentAgainstSchemathesis$$' ./internal/cli -api-fuzz $(API_FUZZ)

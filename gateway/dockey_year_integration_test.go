@@ -3,6 +3,7 @@
 package gateway_test
 
 import (
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -115,11 +116,16 @@ func (v *vendor) issue(r *rand.Rand, day time.Time, order *int) (bodies []string
 	return bodies
 }
 
-// TestDistinctInvoicesOfAYearAreNotHeld sends the 100,000 invoices of 2026. The vendors that reset their counters have
-// also sent those of 2025, so that their numbers recur.
+var allVendors = flag.Bool("all-vendors", false, "send the invoices of every simulated vendor, not of every third")
+
+// TestDistinctInvoicesOfAYearAreNotHeld sends the invoices of 2026, which are over 100,000 with -all-vendors. The
+// vendors that reset their counters have also sent those of 2025, so that their numbers recur.
 func TestDistinctInvoicesOfAYearAreNotHeld(t *testing.T) {
 	t.Parallel()
-	const wanted = 100_000
+	wanted, every := 30_000, 3
+	if *allVendors {
+		wanted, every = 100_000, 1
+	}
 	r, random := newRig(t), rand.New(rand.NewPCG(36, 2026))
 	firstDay := time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC)
 	r.now = firstDay
@@ -132,8 +138,8 @@ func TestDistinctInvoicesOfAYearAreNotHeld(t *testing.T) {
 	pending := make([][]string, simulatedPartners)
 	sent, history, order, reference := 0, 0, 0, 0
 	for day := firstDay; day.Year() < 2027; day = day.AddDate(0, 0, 1) {
-		for _, v := range vendors {
-			if bodies := v.issue(random, day, &order); day.Year() == 2026 || v.resets {
+		for i, v := range vendors {
+			if bodies := v.issue(random, day, &order); i%every == 0 && (day.Year() == 2026 || v.resets) {
 				pending[v.partner] = append(pending[v.partner], bodies...)
 			}
 		}

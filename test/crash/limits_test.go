@@ -33,8 +33,15 @@ func TestDelimitersFillNoMemory(t *testing.T) {
 		for i, mark := range []string{"+", ":", "'", "A'"} {
 			wg.Go(func() {
 				head, tail, _ := strings.Cut(sender.interchange(fmt.Sprintf("REF%d", i), "RG-1"), "BGM+")
-				body := endless(head+"BGM+", mark, size, "'BGM+"+tail)
-				a, err := postedWithin(5*patience, sender.request(t, gateway, body)) // one partner's large payloads take turns
+				post := func() (answer, error) {
+					return postedWithin(5*patience, sender.request(t, gateway, endless(head+"BGM+", mark, size, "'BGM+"+tail)))
+				}
+				a, err := post()
+				// Large payloads take turns, and one that waits too long must be retried.
+				for end := time.Now().Add(10 * patience); err == nil && a.status == http.StatusServiceUnavailable && time.Now().Before(end); {
+					time.Sleep(time.Second)
+					a, err = post()
+				}
 				if err != nil {
 					t.Errorf("%q: %v", mark, err)
 					return
