@@ -70,10 +70,8 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	if err != nil {
 		return FeedPage{}, fmt.Errorf("read the feed: %w", err)
 	}
-	if len(all) == 0 {
-		if err := f.checkCursor(ctx, a.After); err != nil {
-			return FeedPage{}, err
-		}
+	if err := f.checkCursor(ctx, a.After); err != nil {
+		return FeedPage{}, err
 	}
 	page := FeedPage{Next: a.After, More: len(all) == a.Limit}
 	for _, r := range all {
@@ -89,10 +87,25 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 var ErrAhead = errors.New("the cursor is ahead of the database, which was restored from a backup: start from " +
 	"the beginning and skip the event IDs that you already have")
 
-// checkCursor returns ErrAhead if p lies beyond every transaction of the cluster.
+// checkCursor returns ErrAhead if p is from before a restore. Either it lies beyond every transaction of the cluster,
+// or the restored cluster has reused its transaction IDs: its event is missing, and a newer event precedes it.
 func (f Feed) checkCursor(ctx context.Context, p Place) error {
+	if p == (Place{}) {
+		return nil
+	}
 	var ahead bool
-	if err := f.Pool.QueryRow(ctx, `select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot())`, p.XID).Scan(&ahead); err != nil {
+	if err := f.Pool.QueryRow(ctx, `
+		with recursive partner_ids as (
+			(select o.partner_id as id from outbox o order by o.partner_id limit 1)
+			union all
+			select (select o.partner_id from outbox o where o.partner_id > p.id order by o.partner_id limit 1)
+			from partner_ids p where p.id is not null)
+		select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot())
+			or coalesce($3 and bool_or(e.event_id > $2::uuid) and not bool_or(e.event_id = $2::uuid), false)
+		from partner_ids p cross join lateral (
+			select event_id from outbox
+			where partner_id = p.id and (xid, event_id) <= ($1::xid8, $2::uuid)
+			order by xid desc, event_id desc limit 1) as e`, p.XID, p.ID, p.ID != uuid.Nil).Scan(&ahead); err != nil {
 		return fmt.Errorf("read the feed: %w", err)
 	}
 	if ahead {

@@ -3,6 +3,7 @@ package outbox_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -130,4 +131,36 @@ func TestNoEventIsSentBeforeTheRestoreCheckSucceeds(t *testing.T) {
 	}
 	rename("outbox_elsewhere", "outbox")
 	<-open // the check succeeds, and the subscription opens
+}
+
+func TestFeedRejectsACursorWhoseTransactionIDWasReused(t *testing.T) {
+	p := newStreamRig(t, webhookSpec())
+	read := func(after outbox.Place) (outbox.FeedPage, error) {
+		return outbox.Feed{Pool: p.pool}.Read(t.Context(), outbox.FeedFilter{Types: outbox.Types, Limit: 10, After: after})
+	}
+	var cursor outbox.Place
+	newest := func() {
+		t.Helper()
+		err := p.pool.QueryRow(t.Context(), `select xid, event_id from outbox order by event_id desc limit 1`).Scan(&cursor.XID, &cursor.ID)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	p.write("acme", "1")
+	p.write("acme", "2")
+	newest()
+	if _, err := read(cursor); err != nil {
+		t.Fatalf("a current cursor: %v", err)
+	}
+	p.exec(fmt.Sprintf(`delete from outbox where event_id = '%s'`, cursor.ID))
+	if _, err := read(cursor); err != nil {
+		t.Fatalf("the cursor of a missing event, which skips nothing: %v", err)
+	}
+	// The restored cluster writes a new event under a transaction ID that the cursor has passed.
+	p.write("acme", "3")
+	p.exec(fmt.Sprintf(`update outbox set xid = '%d' where event_id > '%s'`, cursor.XID-1, cursor.ID))
+	p.write("acme", "4")
+	if _, err := read(cursor); !errors.Is(err, outbox.ErrAhead) {
+		t.Errorf("a cursor that skips an event: %v, want ErrAhead", err)
+	}
 }
