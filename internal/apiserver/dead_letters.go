@@ -139,8 +139,8 @@ func (c *call) discardDeadLetters() error {
 	})
 }
 
-// eachLetter does one after the other, each in its own transaction; one that is
-// refused, or fails, does not keep the others, nor what came of them from being told.
+// eachLetter applies do to each dead letter in its own transaction. A refusal or failure does not stop the others,
+// and the response reports every result.
 func (c *call) eachLetter(do func(gateway.Letter, *api.Letters) (*gateway.Replayed, error)) error {
 	var asked api.Letters
 	if err := c.decode(&asked); err != nil {
@@ -168,7 +168,7 @@ func (c *call) eachLetter(do func(gateway.Letter, *api.Letters) (*gateway.Replay
 		case errors.Is(err, gateway.ErrBusy):
 			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner,
 				MessageID: l.MessageID, Code: "busy", Why: []string{locale.Say("replayed.busy")}}})
-		case err != nil: // of this letter: the ones before it are done, and must be told
+		case err != nil: // the earlier letters are committed, so their results must still be returned
 			c.api.Log.ErrorContext(c.ctx(), "failed to perform the requested action on a dead letter", "partner", l.Partner, "message_id", l.MessageID, "err", err)
 			out.Items = append(out.Items, api.ReplayResult{Refused: &api.LetterRefusal{Partner: l.Partner,
 				MessageID: l.MessageID, Code: "failed", Why: []string{locale.Say("replayed.failed")}}})

@@ -76,8 +76,7 @@ func (c *call) holdOutgoing() error {
 	return c.showOutgoing()
 }
 
-// confirmOutgoing lets everything leave; what waited then stands in the answer and in the
-// audit log.
+// confirmOutgoing resumes outbound delivery. The response and the audit log record the backlog.
 func (c *call) confirmOutgoing() error {
 	var asked api.OutboundResumption
 	if err := c.decode(&asked); err != nil {

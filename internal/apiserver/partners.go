@@ -231,7 +231,7 @@ func (c *call) madeOn() (*int64, error) {
 	return &n, nil
 }
 
-// toldMoved says what came between, where that is the error.
+// toldMoved describes the concurrent change, if err reports one.
 func toldMoved(err error) error {
 	if moved := (*partners.MovedError)(nil); errors.As(err, &moved) {
 		p := &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",

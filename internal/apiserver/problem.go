@@ -78,7 +78,7 @@ func (a *Server) Render(w http.ResponseWriter, r *http.Request, err error) {
 	h := w.Header()
 	if p.Status >= 500 && p.Type != "busy" {
 		if r.Context().Err() != nil {
-			return // the client has gone; nobody is there to be told
+			return // the client has disconnected
 		}
 		p.RequestID = RequestID(r)
 		a.Log.ErrorContext(r.Context(), "request failed", "request_id", p.RequestID, "method", r.Method, "path", r.URL.Path, "err", err)

@@ -22,7 +22,7 @@ var recoveryFilters = []Parameter{
 	{"since", Time, nil, "Check messages acknowledged since this time. By default, the check starts at each restore point"},
 }
 
-// showRecovery says what was acknowledged and does not stand in a database that went back.
+// showRecovery lists the acknowledged deliveries that are missing from a restored database.
 func (c *call) showRecovery() error {
 	var since *time.Time
 	if t, asked := c.times["since"]; asked {
