@@ -208,7 +208,7 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	b.follow("#sign-out")
 	eventually(t, "a mail arrives", func() bool { return len(mails) > 0 })
 	mail, began := <-mails, time.Now()
-	if !strings.Contains(mail, "Subject: edigw: muster-kaffee: decision needed on RE-20931") || !strings.Contains(mail, "It is on hold") {
+	if !strings.Contains(mail, "Subject: edigw: muster-kaffee: decision needed on RE-20931") || !strings.Contains(mail, "It is held") {
 		t.Errorf("the mail does not say what is asked:\n%s", mail)
 	}
 
