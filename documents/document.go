@@ -13,6 +13,9 @@ const (
 	ClassInvoice  = docclass.Invoice  // invoices, credit notes, debit notes
 	ClassDespatch = docclass.Despatch // despatch advices
 	ClassGeneric  = docclass.Generic  // stored without a mapping
+
+	ClassOrder         = docclass.Order         // purchase orders
+	ClassOrderResponse = docclass.OrderResponse // the supplier's answers to an order
 )
 
 // Document is one business document. Its fields are database columns, except for Detail, which holds the remaining
@@ -88,6 +91,7 @@ type Detail struct {
 	Counts        []Quantity        `json:"counts,omitempty"`         // control totals: CNT
 	Invoice       *Invoice          `json:"invoice,omitempty"`
 	Despatch      *Despatch         `json:"despatch,omitempty"`
+	Order         *Order            `json:"order,omitempty"`    // Details that only orders and order responses have.
 	Findings      []Finding         `json:"findings,omitempty"` // the notes and warnings that the receipt reported
 	Other         []json.RawMessage `json:"other,omitempty"`    // segments that are not mapped to a field; see appendSegment
 	Unmapped      []Unmapped        `json:"unmapped,omitempty"` // values outside the lines and packages that no field holds

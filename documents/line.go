@@ -2,7 +2,7 @@ package documents
 
 import "encoding/json"
 
-// Line is one item of an invoice or despatch advice (BG-25). Its fields are database columns, except for Detail.
+// Line is one item of a document (BG-25). Its fields are database columns, except for Detail.
 type Line struct {
 	No             string      `json:"line_no,omitempty"` // line number (1082) as sent; may be missing or repeated
 	SubOf          string      `json:"sub_of,omitempty"`  // the number of the parent line
@@ -11,7 +11,7 @@ type Line struct {
 	SupplierItem   string      `json:"supplier_item,omitempty"`
 	BuyerItem      string      `json:"buyer_item,omitempty"`
 	Description    string      `json:"description,omitempty"` // BT-153
-	Quantity       Number      `json:"quantity,omitzero"`     // BT-129 invoiced; despatched
+	Quantity       Number      `json:"quantity,omitzero"`     // BT-129 invoiced; despatched; ordered; confirmed
 	Unit           string      `json:"unit,omitempty"`
 	Ordered        Number      `json:"ordered_quantity,omitzero"`
 	Price          Number      `json:"price,omitzero"`       // BT-146, net
@@ -65,6 +65,12 @@ type LineDetail struct {
 	Kind string `json:"kind,omitempty"`
 	// InformationalCharges are allowances and charges that are not added to the line amount or deducted from it.
 	InformationalCharges []AllowanceCharge `json:"informational_charges,omitempty"`
+
+	// The supplier's answer to the line in an order response: "accepted", "changed", "rejected", "received",
+	// "backordered" or "added".
+	Status string `json:"status,omitempty"`
+	// The parts of an ordered or confirmed quantity that have their own date, destination or status.
+	Schedules []Schedule `json:"schedules,omitempty"`
 }
 
 // The kinds of line that do not count towards the totals (Factur-X EXTENDED, BT-X-8).
@@ -116,7 +122,8 @@ func (d *LineDetail) empty() bool {
 		d.Amounts == nil && d.AllowanceCharges == nil && d.Taxes == nil && d.Dates == nil && d.References == nil &&
 		d.Texts == nil && d.Parties == nil && d.Terms == nil && d.Measures == nil && d.Identifiers == nil &&
 		d.Variances == nil && d.Level == "" && d.Configuration == "" && d.Locations == nil && d.Origin == "" && d.RawUnit == "" && d.Other == nil &&
-		d.NetAmountCurrency == "" && d.PriceCurrency == "" && d.Unmapped == nil && d.Kind == "" && d.InformationalCharges == nil
+		d.NetAmountCurrency == "" && d.PriceCurrency == "" && d.Unmapped == nil && d.Kind == "" && d.InformationalCharges == nil &&
+		d.Status == "" && d.Schedules == nil
 }
 
 // Currencies returns the currencies of the line's net amount and price. Each is empty if it is the invoice currency.

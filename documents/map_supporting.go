@@ -27,6 +27,8 @@ func (d *Document) Supporting() []Supporting {
 		return d.Detail.Invoice.Supporting
 	case d.Detail.Despatch != nil:
 		return d.Detail.Despatch.Supporting
+	case d.Detail.Order != nil:
+		return d.Detail.Order.Supporting
 	}
 	return nil
 }

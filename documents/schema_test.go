@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/schemagen"
 )
 
@@ -43,7 +44,7 @@ var (
 	}
 	// fieldSchemas are more specific than the types of their fields.
 	fieldSchemas = map[string]schemagen.Object{
-		"documents.Document.Class":    obj("enum", []string{ClassInvoice, ClassDespatch, ClassGeneric}),
+		"documents.Document.Class":    obj("enum", docclass.Names()),
 		"documents.Document.Segments": obj("type", "array", "items", obj("$ref", "#/$defs/Segment")),
 	}
 	numberSchema = obj("description", "A decimal with the digits and scale it was sent with, such as 100.00. It is a string, because many parsers read a JSON number as a float.",

@@ -16,6 +16,7 @@ const (
 	UBLInvoice        = "UBL-INVOICE"
 	UBLCreditNote     = "UBL-CREDITNOTE"
 	UBLDespatchAdvice = "UBL-DESPATCHADVICE"
+	UBLOrder          = "UBL-ORDER"
 	CIIInvoice        = "CII-INVOICE"
 )
 

@@ -13,9 +13,11 @@ import (
 
 // The names of the classes.
 const (
-	Invoice  = "invoice"
-	Despatch = "despatch"
-	Generic  = "generic"
+	Invoice       = "invoice"
+	Despatch      = "despatch"
+	Order         = "order"
+	OrderResponse = "order_response"
+	Generic       = "generic"
 )
 
 // The values of the partner setting known_document.
@@ -46,6 +48,9 @@ type Class struct {
 	// Former is the class under which earlier releases stored these message types, if it was another. Documents keep
 	// the stored key of that class, so that every release recognises the documents of the others.
 	Former string
+
+	// OptIn classes are mapped only for partners that have chosen them. Their types are not accepted by default.
+	OptIn bool
 }
 
 // All lists the classes.
@@ -55,6 +60,10 @@ var All = []Class{
 	{Name: Despatch, Types: []string{"DESADV", "856", edi.UBLDespatchAdvice},
 		Issuers: []string{"supplier", "ship_from", "consignor"}, Cites: []string{"despatch_advice", "delivery_note"},
 		OnKnown: Note},
+	{Name: Order, Types: []string{"ORDERS", "850", edi.UBLOrder}, Issuers: []string{"buyer", "ordered_by"},
+		OnKnown: Hold, Former: Generic, OptIn: true},
+	{Name: OrderResponse, Types: []string{"ORDRSP", "855"}, Issuers: []string{"supplier"},
+		OnKnown: Note, Former: Generic, OptIn: true},
 	{Name: Generic},
 }
 
@@ -86,11 +95,13 @@ func Names() []string {
 	return names
 }
 
-// MappedTypes returns every message type that has a class, sorted.
+// MappedTypes returns the message types that are mapped for every partner, sorted.
 func MappedTypes() []string {
 	var types []string
 	for i := range All {
-		types = append(types, All[i].Types...)
+		if !All[i].OptIn {
+			types = append(types, All[i].Types...)
+		}
 	}
 	slices.Sort(types)
 	return types
