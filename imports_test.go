@@ -81,6 +81,8 @@ var importRules = []importRule{
 	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months", "internal/pgrows"}},
 	{"partners", sqlOnly, []string{"edi", "cms", "jsontext", "documents/checks", "documents/roles"}},
 
+	{"internal/outbound/channel", pure, []string{"outbox", "partners"}},
+
 	{"receiptlog", pure, nil},
 	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/pgrows"}},
 	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/pgrows"})},

@@ -37,6 +37,7 @@ type Partner struct {
 	Certificates []*Certificate // ordered by label; see CertificatesFor and Recognises
 	AS2          AS2
 	AS4          *AS4 // nil if AS4 is not used
+	Send         Sending
 }
 
 // The credentials that a partner must present on plain HTTP.
