@@ -228,25 +228,44 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 	return after, append(faults, after.conflicts(specs)...)
 }
 
-// refused gives the addresses that nothing may be sent to, of those that are new: one that
-// stands as it was is no fault of who changes something else.
+// refused applies the egress policy to new addresses. An unchanged address does not block changes to other settings.
 func (s *Store) refused(before *configuration, specs []Spec) (faults Faults) {
-	if s.Refuses == nil {
-		return nil
-	}
 	for _, spec := range specs {
-		p := spec.Partner
-		if p == nil || p.AcknowledgeURL == nowhere || p.AcknowledgeURL == "" {
+		if spec.Partner == nil {
 			continue
 		}
-		if old := before.partners[p.ID]; old != nil && old.spec.AcknowledgeURL == p.AcknowledgeURL {
-			continue
+		var old map[string]string
+		if p := before.partners[spec.Partner.ID]; p != nil {
+			old = p.spec.egressAddresses()
 		}
-		if err := s.Refuses(p.AcknowledgeURL); err != nil {
-			faults = append(faults, spec.fault("acknowledge_url", "%v", err))
+		for key, address := range sorted(spec.Partner.egressAddresses()) {
+			check := s.Refuses
+			if key == sftpHostKey {
+				check = s.RefusesServer
+			}
+			if check == nil || address == "" || address == old[key] {
+				continue
+			}
+			if err := check(address); err != nil {
+				faults = append(faults, spec.fault(key, "%v", err))
+			}
 		}
 	}
 	return faults
+}
+
+const sftpHostKey = "send.sftp.host"
+
+// egressAddresses returns, by setting, the addresses that are checked when the configuration is applied.
+func (s *PartnerSpec) egressAddresses() map[string]string {
+	addresses := map[string]string{"acknowledge_url": unless(s.AcknowledgeURL, nowhere)}
+	if s.Send != nil && s.Send.HTTP != nil {
+		addresses["send.http.url"] = s.Send.HTTP.URL
+	}
+	if s.Send != nil && s.Send.SFTP != nil {
+		addresses[sftpHostKey] = s.Send.SFTP.Host
+	}
+	return addresses
 }
 
 func (s Spec) name() (kind, id string) {

@@ -77,6 +77,7 @@ func (c *configuration) conflicts(specs []Spec) (faults Faults) {
 			faults = append(faults, u.checkAddresses(spec)...)
 			faults = append(faults, u.checkTokens(spec)...)
 			faults = append(faults, c.checkAS2(spec)...)
+			faults = append(faults, c.checkSender(spec)...)
 		}
 	}
 	return faults

@@ -74,6 +74,10 @@ func TestReferenceOfPartners(t *testing.T) {
 				"as4.to.":              "kind: Partner\nas4:\n  to:\n    ",
 				"as4.reply.":           "kind: Partner\nas4:\n  reply:\n    ",
 				"as4.properties[].":    "kind: Partner\nas4:\n  properties:\n    - name: x\n      ",
+				"send.":                "kind: Partner\nsend:\n  ",
+				"send.as4.":            "kind: Partner\nsend:\n  as4:\n    ",
+				"send.http.":           "kind: Partner\nsend:\n  http:\n    ",
+				"send.sftp.":           "kind: Partner\nsend:\n  sftp:\n    ",
 				"as4.services[].":      "kind: Partner\nas4:\n  services:\n    - service: x\n      ",
 			},
 		} {
@@ -128,6 +132,11 @@ func defaultsByKey(s partners.PartnerSpec) map[string]string {
 			key, f := prefix+name, v.Field(i)
 			switch {
 			case name == "-": // no key of the YAML
+			case key == "send":
+				walk("send.", reflect.ValueOf(partners.SendDefaults()))
+			case key == "send.by":
+				rows[key] = "required"
+			case strings.HasPrefix(key, "send.") && f.Kind() != reflect.Bool && f.IsZero(): // optional
 			case f.Kind() == reflect.Struct:
 				walk(key+".", f)
 			case f.Kind() == reflect.Slice && f.Len() == 0:

@@ -97,6 +97,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 		field{"http", d.http(&s.HTTP)},
 		field{"as2", d.as2(&s.AS2, overAS2)},
 		field{"as4", d.as4(&s.AS4, as4)},
+		field{"send", d.send(&s.Send)},
 	)
 	d.require(body, seen, "id", "expected the partner's ID, like `id: acme`")
 	d.require(body, seen, "organisation", "expected the ID of the organisation that this partner sends to")
@@ -117,6 +118,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 	d.acknowledged(s, seen)
 	d.overAS2(&s.AS2, overAS2)
 	d.agreedOnAS4(&s.AS4, seen["as4"], as4)
+	d.checkChannel(s, seen["send"])
 	d.longEnough(s, purposes)
 	if slices.Contains(s.SpeaksFor, s.ID) && s.ID != "" {
 		d.fault(seen["speaks_for"], "speaks_for", "must not list the partner itself, which can always deliver its own interchanges")

@@ -95,6 +95,7 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 		".AS2.Send.URL": "none", ".AS2.Send.From": oneOf("only", "~"), ".AS2.Send.To": oneOf("only", "ACME-AS2"), ".AS2.Send.Signature": oneOf("sha256", "none"),
 		".AS2.Send.Encryption": oneOf("aes256-gcm", "none"), ".AS2.Send.KeyEncryption": oneOf("rsa-pkcs1", "rsa-oaep"), ".AS2.Send.Compression": rapid.Bool().Draw(t, "compression"), ".AS2.Send.MDN": oneOf("signed", "unsigned", "none"),
 		".HTTP.Credentials": oneOf("any", "token", "certificate", "both"), ".Certificates": anyCertificates(t),
+		".Send": rapid.SampledFrom([]*partners.SendSpec{nil, new(partners.SendDefaults()), variedSend()}).Draw(t, "send"),
 	}
 	maps.Copy(set, anyAS4(t))
 	for key := range leaves(*p) {

@@ -131,6 +131,7 @@ func TestRead(t *testing.T) {
 				Unsigned: "certificate", UnsignedBody: "accept", Unencrypted: "accept", Signatures: []string{"rsa-sha512", "ed25519"}, SHA1: "accept", CBC: "accept",
 				Errors: "fault", Token: "ski", Compression: "none", URL: "https://varied.example/as4", Reply: partners.AS4Service{"urn:varied:answers", "urn:varied:process", "Acknowledge"},
 				Properties: []partners.AS4Property{{"originalSender", "iso6523-actorid-upis", "0088:4012345000009"}, {"finalRecipient", "none", "Müller & Söhne"}}},
+			Send: variedSend(),
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
@@ -172,7 +173,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:153 partner small",
+			"testdata/varied.yaml:178 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

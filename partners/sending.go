@@ -28,4 +28,29 @@ type Sending struct {
 	// HoldUnknown leaves a message for an operator if an attempt may have arrived, instead of repeating it under the
 	// same identifiers.
 	HoldUnknown bool
+
+	AS4  AS4Service // eb:Service and eb:Action of documents
+	HTTP *HTTPSend  // nil if not configured
+	SFTP *SFTPSend  // nil if not configured
+}
+
+// HTTPSend holds the settings of the HTTP channel. An empty secret name disables that credential.
+type HTTPSend struct {
+	URL           string `yaml:"url" json:"url"`
+	TokenSecret   string `yaml:"token_secret,omitempty" json:"token_secret,omitempty"`     // bearer token
+	SigningSecret string `yaml:"signing_secret,omitempty" json:"signing_secret,omitempty"` // Standard Webhooks secret
+}
+
+// SFTPSend holds the settings of the SFTP channel.
+type SFTPSend struct {
+	Host     string   `yaml:"host" json:"host"` // host:port
+	HostKeys []string `yaml:"host_keys" json:"host_keys"`
+
+	User             string `yaml:"user" json:"user"`
+	PrivateKeySecret string `yaml:"private_key_secret,omitempty" json:"private_key_secret,omitempty"`
+	PassphraseSecret string `yaml:"passphrase_secret,omitempty" json:"passphrase_secret,omitempty"`
+	PasswordSecret   string `yaml:"password_secret,omitempty" json:"password_secret,omitempty"`
+
+	Directory string `yaml:"directory" json:"directory"`
+	Upload    string `yaml:"upload" json:"upload"` // "rename" or "direct"
 }

@@ -93,6 +93,7 @@ type PartnerSpec struct {
 	HTTP         HTTPSpec          `yaml:"http" json:"http"`
 	AS2          AS2Spec           `yaml:"as2" json:"as2"`
 	AS4          AS4Spec           `yaml:"as4" json:"as4"`
+	Send         *SendSpec         `yaml:"send,omitempty" json:"send,omitempty"` // nil if the partner has no send section
 }
 
 // KnownDocument sets, for each document class, what happens when a known document number arrives with different
@@ -410,5 +411,6 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 		Certificates: certificatesOf(s.Certificates),
 		AS2:          s.AS2.over(nil),
 		AS4:          s.AS4.value(),
+		Send:         s.Send.value(),
 	}
 }

@@ -25,7 +25,9 @@ type Store struct {
 	Now  func() time.Time // clock for tokens and expiry; nil means time.Now. Revisions use database time
 	// Refuses, if not nil, checks a configured URL against the egress policy.
 	Refuses func(address string) error
-	NewID   func() uuid.UUID // nil means UUIDv7
+	// RefusesServer is like Refuses, for an address of the form host:port.
+	RefusesServer func(address string) error
+	NewID         func() uuid.UUID // nil means UUIDv7
 }
 
 // As returns a store that records person as the author of its changes.

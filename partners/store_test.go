@@ -205,8 +205,12 @@ func TestApply(t *testing.T) {
 				t.Fatal(path, err)
 			}
 			revision++
-			if len(changes) != 1 || changes[0].ID != "varied" || changes[0].Revision != revision || len(changes[0].Fields) != 1 {
-				t.Errorf("%s: got %+v, want revision %d and one field", path, changes, revision)
+			fields := 1
+			if path == ".Send" { // the whole section is removed
+				fields = 29
+			}
+			if len(changes) != 1 || changes[0].ID != "varied" || changes[0].Revision != revision || len(changes[0].Fields) != fields {
+				t.Errorf("%s: got %+v, want revision %d and %d fields", path, changes, revision, fields)
 			}
 		}
 		setLeaf(spec, ".AS4.Profile", defaults[".AS4.Profile"])

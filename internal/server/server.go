@@ -194,7 +194,7 @@ func (s *Server) openDatabase(ctx context.Context) (err error) {
 // loadPartners reads the partner directory and the private keys.
 func (s *Server) loadPartners(ctx context.Context, master *keys.Master) error {
 	pool, now := s.database.Pool, s.clock.Now
-	store := &partners.Store{Pool: pool, Now: now, Refuses: s.egress.Refuse}
+	store := &partners.Store{Pool: pool, Now: now, Refuses: s.egress.Refuse, RefusesServer: s.egress.RefuseServer}
 	s.partitions = newPartitionPlanner(pool, now, s.log)
 	s.Admin = &Admin{
 		pool: pool, partners: store, log: s.log, clock: &s.clock,

@@ -149,6 +149,31 @@ as4:
   properties:
     - {name: originalSender, type: iso6523-actorid-upis, value: "0088:4012345000009"}
     - {name: finalRecipient, value: Müller & Söhne}
+send:
+  by: sftp
+  from: {qualifier: "14", id: "4012345000009"}
+  to: {qualifier: ZZ, id: VARIED}
+  application_sender: "0042"
+  application_recipient: VARIED AP
+  charset: UNOB
+  test: true
+  format: x12-005010
+  first_control_number: 600000000
+  renumber: true
+  expect_acknowledgement: always
+  acknowledge_within: 90m
+  on_unknown: hold
+  as4: {service: "urn:varied:documents", type: urn:varied:process, action: Deliver}
+  http: {url: "https://varied.example/in/north", token_secret: varied-token, signing_secret: varied-2026}
+  sftp:
+    host: sftp.varied.example:2222
+    host_keys: ["SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"]
+    user: north
+    private_key_secret: varied-key
+    passphrase_secret: varied-passphrase
+    password_secret: varied-password
+    directory: /inbox/
+    upload: direct
 ---
 kind: Partner
 id: small

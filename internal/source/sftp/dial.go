@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/edigw/edigw/internal/sshkey"
 )
 
 // stallTimeout is how long a server may take to complete the login, and then to send the next part of a response.
@@ -43,7 +45,7 @@ func (a *Account) connect(ctx context.Context) (*conn, error) {
 	}
 	var pinned, preferred []string
 	for _, text := range a.HostKeys {
-		fingerprint, typ, err := parseHostKey(text)
+		fingerprint, typ, err := sshkey.Parse(text)
 		if err != nil {
 			return nil, fmt.Errorf("host_keys: %w", err)
 		}

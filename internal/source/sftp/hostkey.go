@@ -2,13 +2,13 @@ package sftp
 
 import (
 	"cmp"
-	"encoding/base64"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/edigw/edigw/internal/sshkey"
 )
 
 // hostKeyAlgorithms lists the accepted host key algorithms in order of preference.
@@ -57,19 +57,6 @@ func (e *HostKeyError) Error() string {
 
 // CheckHostKey returns an error unless text is a SHA-256 fingerprint, a public key or a line of known_hosts.
 func CheckHostKey(text string) error {
-	_, _, err := parseHostKey(text)
+	_, _, err := sshkey.Parse(text)
 	return err
-}
-
-// parseHostKey returns the fingerprint of a pinned key, and its type if that is known.
-func parseHostKey(text string) (fingerprint, typ string, err error) {
-	text = strings.TrimSpace(text)
-	if digest, ok := strings.CutPrefix(strings.TrimRight(text, "="), "SHA256:"); ok {
-		if b, err := base64.RawStdEncoding.DecodeString(digest); err == nil && len(b) == 32 {
-			return "SHA256:" + digest, "", nil
-		}
-	} else if key, _, _, rest, err := ssh.ParseAuthorizedKey([]byte(text)); err == nil && len(rest) == 0 && text[0] != '@' {
-		return ssh.FingerprintSHA256(key), key.Type(), nil
-	}
-	return "", "", errors.New("expected a fingerprint like SHA256:… or one public key like ssh-ed25519 AAAA…")
 }
