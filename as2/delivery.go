@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/unwrap"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
@@ -78,6 +79,9 @@ func (o *opened) payload(d *gateway.Delivery) {
 		if p.EDI {
 			isEDI = func(p Part) bool { return p.EDI }
 		}
+	}
+	for i, p := range parts { // other PDFs remain attachments
+		parts[i].EDI = p.EDI || !isEDI(p) && unwrap.EmbedsInvoice(p.Body)
 	}
 	var sums [][32]byte
 	var list [][]byte

@@ -10,6 +10,7 @@ import (
 const (
 	FormatGzip  = "gzip"
 	FormatUTF16 = "UTF-16"
+	FormatPDF   = "PDF"
 )
 
 // FormatXML is the Value of a CodeFormat finding about an XML file that is not a supported document.
@@ -27,8 +28,8 @@ type foreignFormat struct {
 
 const (
 	sendPlain    = "send the EDIFACT, X12 or XML file itself, uncompressed or compressed with gzip"
-	sendEDI      = "only EDIFACT, X12, UBL and CII are supported"
-	sendEmbedded = sendEDI + "; for Factur-X or ZUGFeRD, send the XML file that the PDF embeds"
+	sendEDI      = "only EDIFACT, X12, UBL, CII and Factur-X are supported"
+	sendAlone    = "send a Factur-X or ZUGFeRD PDF as a file of its own"
 	sendAsText   = "convert it to ASCII, ISO 8859 or UTF-8"
 	ebcdicISA    = "\xC9\xE2\xC1"
 	ebcdicUNA    = "\xE4\xD5\xC1"
@@ -53,7 +54,7 @@ var (
 		{name: "EBCDIC", what: "EBCDIC text with no declared code page", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
 		{name: "TRADACOMS", what: "a TRADACOMS transmission", remedy: sendEDI, magic: []string{"STX=ANA"}},
-		{name: "PDF", what: "a PDF file", remedy: sendEmbedded, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
+		{name: FormatPDF, what: "a PDF file", remedy: sendAlone, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
 		{name: "PNG", what: "a PNG image", remedy: sendEDI, magic: []string{"\x89PNG"}, attachment: true, trailer: "IEND"},
 		{name: "JPEG", what: "a JPEG image", remedy: sendEDI, magic: []string{"\xFF\xD8\xFF"}, attachment: true, trailer: "\xFF\xD9"},
 		{name: "OLE", what: "an office document", remedy: sendEDI, magic: []string{"\xD0\xCF\x11\xE0"}, attachment: true},

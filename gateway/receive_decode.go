@@ -1,221 +1,221 @@
 package gateway
 
 import (
-	"bufio"
-	"compress/flate"
-	"compress/gzip"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/internal/unwrap"
 )
 
-// Limits on what an undeclared gzip payload may expand to.
-const (
-	maxDecoded      = 256 << 20
-	maxDecodedRatio = 200      // decoded bytes per received byte
-	minDecoded      = 16 << 20 // bytes allowed whatever the ratio
-	maxDecodings    = 3        // layers, such as UTF-16 inside gzip
-)
+// Unwrapped is a payload without its encodings and containers, such as gzip, UTF-16 and PDF.
+type Unwrapped struct {
+	Payload *edi.Payload // the text that the offsets of interchanges refer to
 
-// Decode decodes a payload that contains gzip data or UTF-16 interchanges, so that Walk reads the same text that
-// Receive would read. The caller must close the result. Decode returns nil if p needs no decoding, and an *edi.Error if
-// p is damaged or expands beyond the size limit.
-func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
-	d := decoder{formats: formats, read: o, spool: &Spool{}, limit: decodedLimit(p.Size(), 0)}
-	text, _, err := d.decode(p, nil)
-	return text, err
-}
-
-// decodedLimit returns the size that a payload of the given size may expand to. maxBody is the
-// transport's limit, or 0.
-func decodedLimit(size, maxBody int64) int64 {
-	limit := min(maxDecoded, max(minDecoded, size*maxDecodedRatio))
-	if maxBody > 0 {
-		limit = min(limit, maxBody)
-	}
-	return max(limit, 2*size) // converting UTF-16 to UTF-8 can add half
-}
-
-// decodable reports whether fault is about data that a decoder can turn into text.
-func decodable(fault *edi.Error) bool {
-	return fault != nil && fault.Code == edi.CodeFormat && (fault.Value == edi.FormatGzip || fault.Value == edi.FormatUTF16)
-}
-
-// decoder removes the encodings that a sender applied without declaring them.
-type decoder struct {
+	text    *unwrap.Text // nil if nothing was wrapped
 	formats []Format
 	read    Reading
-	readAs  func(sender edi.Party) Reading // of an interchange's owner; nil means read
 	spool   *Spool
-	partner *partners.Partner // whose share of the spool is used
-	limit   int64             // of the decoded text
-
-	// keepReceived puts the received bytes before the decoded text. Both are then stored as one
-	// payload: the delivery and its evidence refer to the first half, and the interchanges to the
-	// second, so that nothing has to be decoded again for drift comparison, replay or deferred work.
-	keepReceived bool
+	spooled []*Spooled
 }
 
-// encoded is a range of a payload that needs decoding.
-type encoded struct {
-	format   string
-	from, to int64
+// Unwrap returns the text that Receive would read from p. The caller must close the result. Unwrap returns an
+// *edi.Error if an encoding is damaged or expands beyond the size limit.
+func Unwrap(p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
+	u := &Unwrapped{Payload: p, formats: formats, read: o, spool: &Spool{}}
+	if err := u.unwrap(nil, unwrap.Options{}, func(edi.Party) Reading { return o }); err != nil {
+		return nil, err
+	}
+	return u, nil
 }
 
-// decode returns the decoded form of received and the offsets at which its parts end, or nil if
-// nothing in it is encoded.
-func (d *decoder) decode(received *edi.Payload, ends []int64) (text *Spooled, _ []int64, err error) {
-	p, from, prefix := received, int64(0), int64(0)
-	if d.keepReceived {
-		prefix = received.Size()
+// Decode is Unwrap for a caller that passes the text to the function Walk. It returns nil if p needs no decoding.
+// The result does not record where one embedded file ends and the next begins, so prefer Unwrap.
+func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
+	u, err := Unwrap(p, formats, o)
+	if err != nil || u.text == nil {
+		return nil, err
 	}
-	for range maxDecodings {
-		var ranges []encoded
-		if ranges, err = d.find(p, from, ends); err != nil || len(ranges) == 0 {
-			break
-		}
-		var next *Spooled
-		next, ends, err = d.take(received.Reader(0, prefix), prefix, p, from, ends, ranges)
-		if text != nil {
-			_ = text.Close() // an unlinked file: there is nothing to recover
-		}
-		if text = next; err != nil {
-			break
-		}
-		p, from = text.Payload, prefix
+	defer func() { _ = u.Close() }() // unlinked files: there is nothing to recover
+	if u.Payload.Size() == 0 && len(u.text.Parts) > 0 {
+		return nil, u.text.Parts[0].Fault
 	}
-	if err != nil && text != nil {
-		return nil, nil, errors.Join(err, text.Close())
-	}
-	return text, ends, err
+	last := u.spooled[len(u.spooled)-1]
+	u.spooled = u.spooled[:len(u.spooled)-1]
+	return last, nil
 }
 
-// find lists the encoded ranges of p from offset from on.
-func (d *decoder) find(p *edi.Payload, from int64, ends []int64) (ranges []encoded, err error) {
-	o, previous := d.read, from
+// unwrap replaces u.Payload, whose MIME parts end at the given offsets, by its unwrapped text. readAs returns the
+// settings of an interchange's sender. After an error, u need not be closed.
+func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(sender edi.Party) Reading) (err error) {
+	o.Split, o.Spool = u.split, u.take
+	o.Charset = func(head []byte) edi.Charset { return u.charset(head, readAs) }
+	if u.text, err = unwrap.Unwrap(u.Payload, ends, o); err != nil {
+		_ = u.Close() // unlinked files: there is nothing to recover
+		return err
+	}
+	if u.text != nil {
+		u.Payload = u.text.Payload
+	}
+	return nil
+}
+
+func (u *Unwrapped) split(p *edi.Payload, from int64, do func(*edi.Interchange, *edi.Error) error) error {
+	o := u.read
 	o.Undigested = true
-	err = walkParts(p, from, ends, d.formats, o, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error {
-		if i, _ := slices.BinarySearch(ends, ic.Offset+1); i > 0 {
-			previous = max(previous, ends[i-1])
-		}
-		if decodable(fault) {
-			r := encoded{fault.Value, ic.Offset, ic.Offset + ic.Length}
-			if r.format == edi.FormatUTF16 { // its first bytes may have been skipped as padding
-				r.from = previous
-			}
-			ranges = append(ranges, r)
-		}
-		previous = ic.Offset + ic.Length
-		return nil
-	})
+	err := walkParts(p, from, nil, u.formats, o, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error { return do(ic, fault) })
 	if errors.Is(err, ErrTooMany) { // reported when the text is read
-		return nil, nil
-	}
-	return ranges, err
-}
-
-// take spools prefix bytes of head, followed by p from offset from on with the ranges decoded.
-func (d *decoder) take(head io.Reader, prefix int64, p *edi.Payload, from int64, ends []int64, ranges []encoded) (*Spooled, []int64, error) {
-	r, w := io.Pipe()
-	out := &countingWriter{w: w}
-	var decodedEnds []int64
-	write := func() error {
-		if _, err := io.Copy(out, head); err != nil {
-			return err
-		}
-		for _, end := range append(slices.Clone(ends), p.Size()) {
-			for ; len(ranges) > 0 && ranges[0].to <= end; ranges = ranges[1:] {
-				if _, err := io.Copy(out, p.Reader(from, ranges[0].from-from)); err != nil {
-					return err
-				}
-				if err := d.write(out, p, ranges[0]); err != nil {
-					return err
-				}
-				from = ranges[0].to
-			}
-			if _, err := io.Copy(out, p.Reader(from, end-from)); err != nil {
-				return err
-			}
-			from, decodedEnds = end, append(decodedEnds, out.n)
-		}
 		return nil
 	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = w.CloseWithError(write()) // always returns nil
-	}()
-	text, err := d.spool.Take(d.partner, r, -1, prefix+d.limit)
-	_ = r.Close() // stops the writer; always returns nil
-	<-done
-	if errors.Is(err, ErrTooLarge) {
-		err = &edi.Error{Code: edi.CodeFormat, Severity: edi.SeverityError, Value: edi.FormatGzip,
-			Text: fmt.Sprintf("the gzip data expands to more than %d bytes; send it uncompressed or in several deliveries", d.limit)}
-	}
-	return text, decodedEnds, err
+	return err
 }
 
-// write decodes one range.
-func (d *decoder) write(w io.Writer, p *edi.Payload, r encoded) error {
-	if r.format == edi.FormatUTF16 {
-		return edi.DecodeUTF16(w, p, r.from, r.to, d.charset)
+// take buffers r until u is closed.
+func (u *Unwrapped) take(r io.Reader, limit int64) (*edi.Payload, error) {
+	s, err := u.spool.Take(nil, r, -1, limit)
+	if err != nil {
+		return nil, err
 	}
-	return gunzip(w, p.Reader(r.from, r.to-r.from))
+	u.spooled = append(u.spooled, s)
+	return s.Payload, nil
 }
 
 // charset returns the character set in which the interchange that starts with head will be read.
-func (d *decoder) charset(head []byte) edi.Charset {
+func (u *Unwrapped) charset(head []byte, readAs func(edi.Party) Reading) edi.Charset {
 	p := edi.Bytes(head)
-	if f, err := formatAt(p, d.formats, 0); err == nil && f.Charset != nil {
+	if f, err := formatAt(p, u.formats, 0); err == nil && f.Charset != nil {
 		// A faulty header is reported when the decoded text is read.
-		if ic, _ := f.Split(p, 0, d.read); ic != nil {
-			if d.readAs != nil {
-				return f.Charset(ic, d.readAs(ic.Sender))
-			}
-			return f.Charset(ic, d.read)
+		if ic, _ := f.Split(p, 0, u.read); ic != nil {
+			return f.Charset(ic, readAs(ic.Sender))
 		}
 	}
 	utf8, _ := edi.NamedCharset("UTF-8")
 	return utf8
 }
 
-// gunzip decompresses the gzip members at the start of r and copies whatever follows
-// them, so that every byte is accounted for later.
-func gunzip(w io.Writer, r io.Reader) error {
-	in := bufio.NewReader(r)
-	var z gzip.Reader
-	for {
-		if magic, _ := in.Peek(3); string(magic) != "\x1F\x8B\x08" { // a read error recurs in Copy
-			_, err := io.Copy(w, in)
-			return err
+// Close releases the buffers of u. It does not close the payload that was unwrapped.
+func (u *Unwrapped) Close() (err error) {
+	for _, s := range u.spooled {
+		err = errors.Join(err, s.Close())
+	}
+	u.spooled = nil
+	return err
+}
+
+// Walk is the function Walk for the unwrapped text. After the interchanges, it passes each container that yielded no
+// document to do, with the reason as the fault.
+func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
+	if u.text == nil {
+		return Walk(u.Payload, u.formats, u.read, do)
+	}
+	var some, bare bool // there is an interchange; there is one that did not come from a PDF
+	err := walkParts(u.Payload, u.text.Start, u.ends(), u.formats, u.read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+		if fault == nil || !fault.Outside() {
+			some, bare = true, bare || u.sourceOf(ic) == nil
 		}
-		err := z.Reset(in)
-		if err == nil {
-			z.Multistream(false)
-			_, err = io.Copy(w, &z)
+		return do(f, ic, fault)
+	})
+	for _, part := range u.text.Parts {
+		if err != nil || part.Fault == nil {
+			continue
 		}
-		if _, corrupt := errors.AsType[flate.CorruptInputError](err); corrupt ||
-			errors.Is(err, gzip.ErrChecksum) || errors.Is(err, gzip.ErrHeader) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return &edi.Error{Code: edi.CodeFormat, Severity: edi.SeverityError, Value: edi.FormatGzip,
-				Text: "the gzip data is damaged or truncated; send the file again, in binary mode"}
+		ic, fault := &edi.Interchange{Offset: part.End}, *part.Fault
+		if ic.PayloadSHA256, err = part.Source.Payload.Digest(part.Source.Offset, part.Source.Length); err != nil {
+			break
 		}
-		if err != nil {
-			return err
+		// A PDF beside a document is usually its printed form, or the terms of business.
+		if fault.Value == edi.FormatPDF && (bare || some && fault.Code == unwrap.CodeNoInvoice) {
+			fault.Code, fault.Offset = edi.CodeFormat, part.End
+			fault.Severity = surroundingSeverity(&fault, u.read)
 		}
+		err = do(&u.formats[0], ic, &fault)
+	}
+	return err
+}
+
+// ends returns the end offsets of the parts.
+func (u *Unwrapped) ends() []int64 {
+	ends := make([]int64, len(u.text.Parts))
+	for i, part := range u.text.Parts {
+		ends[i] = part.End
+	}
+	return ends
+}
+
+// sourceOf returns the PDF that ic was embedded in, or nil.
+func (u *Unwrapped) sourceOf(ic *edi.Interchange) *unwrap.Source {
+	i, _ := slices.BinarySearchFunc(u.text.Parts, ic.Offset+1, func(p unwrap.Part, at int64) int { return cmp.Compare(p.End, at) })
+	if i == len(u.text.Parts) {
+		return nil
+	}
+	return u.text.Parts[i].Source
+}
+
+// findParts sets in.parts and returns the findings about harmless bytes around them. It unwraps the payload if that is
+// necessary.
+func (g *Gateway) findParts(in *deliveryState) (stray []*edi.Error, err error) {
+	container, err := unwrap.StartsWithContainer(in.Payload, in.Parts)
+	if err != nil {
+		return nil, err
+	}
+	if !container {
+		err = walkParts(in.Payload, 0, in.Parts, g.Formats, readingOf(in.Partner), in.collectParts(&stray))
+		if err != nil || !slices.ContainsFunc(stray, unwrap.Handles) &&
+			!slices.ContainsFunc(in.parts, func(p *part) bool { return unwrap.Handles(p.fault) }) {
+			return stray, err
+		}
+	}
+	return g.findUnwrappedParts(in)
+}
+
+// collectParts empties in.parts, and returns a function for Walk that fills it and stray.
+func (in *deliveryState) collectParts(stray *[]*edi.Error) func(*Format, *edi.Interchange, *edi.Error) error {
+	in.parts = nil
+	read := readingOf(in.Partner)
+	return func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+		if fault != nil && fault.Severity < edi.SeverityError {
+			*stray = append(*stray, fault)
+			return nil
+		}
+		in.parts = append(in.parts, &part{payload: in.Payload, format: f, read: read, owner: in.Partner, ic: ic, fault: fault})
+		return nil
 	}
 }
 
-type countingWriter struct {
-	w io.Writer
-	n int64
+// findUnwrappedParts is findParts for a payload with wrapped data. It replaces in.Delivery by a copy whose payload has
+// the unwrapped text behind the received bytes.
+func (g *Gateway) findUnwrappedParts(in *deliveryState) (stray []*edi.Error, err error) {
+	received := in.Payload
+	u := &Unwrapped{Payload: received, formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir})}
+	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true},
+		func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) })
+	if fault := edi.AsError(err); fault != nil {
+		in.parts = nil
+		return []*edi.Error{fault}, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("unwrap the payload: %w", err)
+	}
+	if u.text == nil {
+		err = walkParts(received, 0, in.Parts, g.Formats, u.read, in.collectParts(&stray))
+		return stray, err
+	}
+	decoded := *in.Delivery
+	decoded.Payload, decoded.Parts = u.Payload, u.ends()
+	in.Delivery, in.decoded, in.textStart = &decoded, u, received.Size()
+	if err := u.Walk(in.collectParts(&stray)); err != nil || len(in.parts) == 0 {
+		return stray, err
+	}
+	slices.SortStableFunc(stray, func(a, b *edi.Error) int { return cmp.Compare(a.Offset, b.Offset) })
+	if u.text.Format != edi.FormatPDF {
+		in.parts[0].notes = []*edi.Error{{Code: codeDecoded, Severity: edi.SeverityNote,
+			Text: fmt.Sprintf("the payload contains %s data; offsets and interchange digests refer to the decoded text", u.text.Format)}}
+	}
+	return stray, in.attachPDFs(received)
 }
 
-func (c *countingWriter) Write(b []byte) (int, error) {
-	n, err := c.w.Write(b)
-	c.n += int64(n)
-	return n, err
-}
+// codeDecoded is the code of the note that a document was unwrapped.
+const codeDecoded = "payload-decoded"

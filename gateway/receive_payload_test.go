@@ -150,7 +150,7 @@ func TestOtherFormatsAreRefusedByName(t *testing.T) {
 		{asUTF16("\uFEFF"+readingFile(t, "26e-ubl.xml"), binary.LittleEndian), edi.CodeFormat, "XML"},
 		{`<?xml version="1.0"?><data>UNA:+.? '` + good + `</data>`, edi.CodeFormat, "XML"},
 		{"STX=ANA:1+9520310000016+9520320000013+261210+41++INVFIL'MHD=1+INVFIL:9'MTR=2'END=1'", edi.CodeFormat, "TRADACOMS"},
-		{"%PDF-1.7\n%\xE2\xE3\xCF\xD3\n", edi.CodeFormat, "PDF"},
+		{"%PDF-1.7\n%\xE2\xE3\xCF\xD3\n", "pdf-unreadable", "PDF"},
 		{base64.StdEncoding.EncodeToString([]byte(good)), edi.CodeFormat, "base64"},
 		{zipped[:len(zipped)-12], edi.CodeFormat, "gzip"},
 		{asGzip(good + strings.Repeat(" ", 17<<20)), edi.CodeFormat, "gzip"},

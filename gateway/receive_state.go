@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -29,7 +28,7 @@ type deliveryState struct {
 	key                dedup.Ref // the transport key, or the payload digest if there is no interchange; otherwise zero
 	parts              []*part
 	spooled            *Spooled           // a stored payload that was read back; nil if the transport owns the payload
-	decoded            *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
+	decoded            *Unwrapped         // received bytes and unwrapped text; nil unless the payload was wrapped
 	identityFile       *identityFile      // nil while documents are kept in memory
 	textStart          int64              // offset of the decoded text in Payload
 	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
@@ -154,9 +153,6 @@ func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
 	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(), receivedParts: d.Parts,
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	stray, err := g.findParts(in)
-	if err == nil && slices.ContainsFunc(in.parts, func(p *part) bool { return decodable(p.fault) }) {
-		stray, err = g.findDecodedParts(in)
-	}
 	if err != nil {
 		in.close()
 		if errors.Is(err, ErrTooMany) {
@@ -177,48 +173,6 @@ func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
 		in.key = dedup.Ref{Partner: d.Partner.ID, ID: dedup.PayloadKey(d.SHA256)}
 	}
 	return in, nil
-}
-
-// findParts sets in.parts and returns the findings about harmless bytes around them.
-func (g *Gateway) findParts(in *deliveryState) (stray []*edi.Error, err error) {
-	in.parts = nil
-	read := readingOf(in.Partner)
-	err = walkParts(in.Payload, in.textStart, in.Parts, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
-		if fault != nil && fault.Severity < edi.SeverityError {
-			stray = append(stray, fault)
-			return nil
-		}
-		in.parts = append(in.parts, &part{payload: in.Payload, format: f, read: read, owner: in.Partner, ic: ic, fault: fault})
-		return nil
-	})
-	return stray, err
-}
-
-// findDecodedParts is findParts for a payload that contains gzip or UTF-16 data. It replaces
-// in.Delivery by a copy whose payload has the decoded text behind the received bytes.
-func (g *Gateway) findDecodedParts(in *deliveryState) (stray []*edi.Error, err error) {
-	size := in.Payload.Size()
-	d := decoder{formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}),
-		limit: decodedLimit(size, in.MaxBody), keepReceived: true,
-		readAs: func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) }}
-	text, ends, err := d.decode(in.Payload, in.Parts)
-	if fault := edi.AsError(err); fault != nil {
-		in.parts = nil
-		return []*edi.Error{fault}, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("decode the payload: %w", err)
-	}
-	first := in.parts[slices.IndexFunc(in.parts, func(p *part) bool { return decodable(p.fault) })].fault
-	decoded := *in.Delivery
-	decoded.Payload, decoded.Parts = text.Payload, ends
-	in.Delivery, in.decoded, in.textStart = &decoded, text, size
-	if stray, err = g.findParts(in); err != nil || len(in.parts) == 0 {
-		return stray, err
-	}
-	in.parts[0].notes = []*edi.Error{{Code: "payload-decoded", Severity: edi.SeverityNote,
-		Text: fmt.Sprintf("the payload contains %s data; offsets and interchange digests refer to the decoded text", first.Value)}}
-	return stray, nil
 }
 
 // isDecoded reports whether in.Payload has decoded text behind the bytes that were received.
@@ -242,11 +196,12 @@ func (in *deliveryState) close() {
 		_ = in.identityFile.Close() // an unlinked file: there is nothing to recover
 		in.identityFile = nil
 	}
-	for _, s := range [...]**Spooled{&in.spooled, &in.decoded} {
-		if *s != nil {
-			_ = (*s).Close() // an unlinked file: there is nothing to recover
-			*s = nil
-		}
+	if in.spooled != nil {
+		_ = in.spooled.Close() // likewise
+		in.spooled = nil
+	}
+	if in.decoded != nil {
+		_ = in.decoded.Close() // likewise
 	}
 }
 

@@ -21,7 +21,7 @@ var ErrTooMany = errors.New("too many interchanges")
 // bytes are an end-of-file mark, in which case it is a note.
 //
 // An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means that p could not
-// be read. Walk does not decode gzip or UTF-16; see Decode.
+// be read. Walk does not open encodings or containers; see Unwrap.
 func Walk(p *edi.Payload, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
 	return walkParts(p, 0, nil, formats, o, do)
 }

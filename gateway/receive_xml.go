@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
@@ -76,44 +75,4 @@ func addresseeOf(d *documents.Document) edi.Party {
 		}
 	}
 	return edi.Party{}
-}
-
-// Earlier releases rejected every XML payload as unreadable, and stored that response under the transport ID or, without
-// one, under the payload key. A retry still gets it until the settings or rules change, as rule T3 requires.
-
-// formerPayloadKey returns the key of such a response if the delivery has no transport ID, and otherwise nothing.
-func (in *deliveryState) formerPayloadKey() []dedup.Ref {
-	if in.key.ID != "" || !in.onlyXML() {
-		return nil
-	}
-	return []dedup.Ref{{Partner: in.Partner.ID, ID: dedup.PayloadKey(in.SHA256)}}
-}
-
-func (in *deliveryState) onlyXML() bool {
-	return len(in.parts) > 0 && !slices.ContainsFunc(in.parts, func(p *part) bool { return p.ic.Syntax != edi.SyntaxXML })
-}
-
-// keepFormerRejection makes the delivery one unreadable part again if such a response is stored for it.
-func (in *deliveryState) keepFormerRejection() {
-	if !in.onlyXML() {
-		return
-	}
-	key := in.key
-	if former := in.formerPayloadKey(); former != nil {
-		if first := in.parts[0]; in.variant(first.key, first.ic.PayloadSHA256) != nil {
-			return // it has since been read under a transport ID
-		}
-		key = former[0]
-	}
-	v := in.variant(key, in.SHA256)
-	if v == nil || Answer(v.Answer) != ToldUnreadable || len(v.Messages) != 1 || in.parts[0].fault != nil {
-		return
-	}
-	if m := v.Messages[0]; m.Fate == dedup.RefusedMsg && !m.Revision.Before(in.unkeyed) {
-		in.key = key
-		in.parts = []*part{{payload: in.Payload, owner: in.Partner,
-			ic: &edi.Interchange{Length: in.receivedSize(), PayloadSHA256: m.SHA256},
-			fault: &edi.Error{Code: edi.CodeFormat, Severity: edi.SeverityError, Value: edi.FormatXML,
-				Text: "the payload was rejected before XML was supported; send it again under a new message ID"}}}
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/internal/cli"
 	"github.com/edigw/edigw/internal/tracing/otlp"
+	"github.com/edigw/edigw/internal/unwrap/pdf"
 )
 
 // version is set at link time with -X main.version=VERSION.
@@ -20,6 +21,7 @@ var version string
 const gcPercent = 600
 
 func main() {
+	pdf.Isolate()
 	tuneGC()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The first signal starts a graceful shutdown. Restoring the default handler lets a second one end the process.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/unwrap"
 )
 
 // Completeness is what the content of a file shows about its upload.
@@ -21,7 +22,7 @@ const (
 	// Text is plain text without any interchange. It can be rejected at once, but it might be a banner that an
 	// interchange will follow, so the file must not be deleted yet.
 	Text
-	// Complete content ends with the trailer of an interchange or the end tag of an XML document.
+	// Complete content ends with the trailer of an interchange or a PDF, or the end tag of an XML document.
 	Complete
 )
 
@@ -37,21 +38,25 @@ var hasTrailer = map[string]func(*edi.Payload, *edi.Interchange) (bool, error){
 // An error means that p could not be read.
 func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err error) {
 	reading := gateway.Reading{Undigested: true}
-	decoded, err := gateway.Decode(p, formats, reading)
+	if complete, err := unwrap.IsCompletePDF(p); complete || err != nil { // the gateway judges its content
+		return completeIf(complete), err
+	}
+	text, err := gateway.Unwrap(p, formats, reading)
 	switch {
 	case edi.AsError(err) != nil: // such as truncated gzip data
 		return Unfinished, nil
 	case err != nil:
 		return Unfinished, err
-	case decoded != nil:
-		defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
+	}
+	defer func() { _ = text.Close() }() // unlinked files: there is nothing to recover
+	if text.Payload != p {
 		if head, err := p.Slice(0, 2); err != nil || p.Size()%2 == 1 && (string(head) == "\xFF\xFE" || string(head) == "\xFE\xFF") {
 			return Unfinished, err // the second byte of the last UTF-16 character is missing
 		}
-		p = decoded.Payload
+		p = text.Payload
 	}
 	onlyText := true
-	err = gateway.Walk(p, formats, reading, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		switch {
 		case fault != nil && fault.Code == edi.CodeEndMark:
 			return nil
@@ -78,6 +83,13 @@ func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err 
 		return Unfinished, nil
 	}
 	return state, err
+}
+
+func completeIf(complete bool) Completeness {
+	if complete {
+		return Complete
+	}
+	return Unfinished
 }
 
 // tailOf returns up to n bytes from the end of an interchange.

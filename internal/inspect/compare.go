@@ -49,18 +49,16 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 
 // readSides parses every interchange of p. Messages that are identical in others are not kept in memory.
 func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.Interchange, err error) {
-	decoded, err := gateway.Decode(p, formats.All(nil), gateway.Reading{})
+	text, err := gateway.Unwrap(p, formats.All(nil), gateway.Reading{})
 	if fault := edi.AsError(err); fault != nil {
 		return []*compare.Interchange{compare.Unreadable(fault.Error())}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	if decoded != nil {
-		defer func() { err = errors.Join(err, decoded.Close()) }()
-		p = decoded.Payload
-	}
-	err = gateway.Walk(p, formats.All(nil), gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	defer func() { err = errors.Join(err, text.Close()) }()
+	p = text.Payload
+	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			if fault.Severity >= edi.SeverityError {
 				sides = append(sides, compare.Unreadable(fault.Error()))

@@ -37,15 +37,13 @@ func (r *factReader) documents(ic *edi.Interchange) (list []mapped, err error) {
 	}
 	r.byOffset = map[int64][]mapped{}
 	p, all, handlers := r.payload, formats.All(nil), documents.Handlers()
-	decoded, err := gateway.Decode(p, all, gateway.Reading{})
+	text, err := gateway.Unwrap(p, all, gateway.Reading{})
 	if err != nil {
 		return nil, err
 	}
-	if decoded != nil {
-		defer func() { err = errors.Join(err, decoded.Close()) }()
-		p = decoded.Payload
-	}
-	err = gateway.Walk(p, all, gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	defer func() { err = errors.Join(err, text.Close()) }()
+	p = text.Payload
+	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return nil
 		}

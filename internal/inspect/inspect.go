@@ -75,7 +75,7 @@ func Inspect(w io.Writer, p *edi.Payload, o Options, out Output) (errorCount int
 	if out.Segments || out.Tree {
 		in.detail, in.tree = o.Tables, out.Tree
 	}
-	if err := in.decodeAndRead(formats.All(o.Tables)); err != nil {
+	if err := in.read(formats.All(o.Tables)); err != nil {
 		return 0, err
 	}
 	return in.errors, r.findings(in.found, in.errors, in.omitted)
@@ -111,25 +111,22 @@ func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
 	return in
 }
 
-// decodeAndRead is read for a file that may be gzip or UTF-16.
-func (in *inspector) decodeAndRead(formats []gateway.Format) (err error) {
-	decoded, err := gateway.Decode(in.p, formats, in.reading)
+// read unwraps and parses the whole payload.
+func (in *inspector) read(formats []gateway.Format) (err error) {
+	text, err := gateway.Unwrap(in.p, formats, in.reading)
 	if fault := edi.AsError(err); fault != nil {
 		return in.addFindings(nil, fault)
 	}
 	if err != nil {
 		return err
 	}
-	if decoded != nil {
-		defer func() { err = errors.Join(err, decoded.Close()) }()
-		in.p = decoded.Payload
-	}
-	return in.read(formats)
+	defer func() { err = errors.Join(err, text.Close()) }()
+	in.p = text.Payload
+	return in.finish(text.Walk(in.interchange))
 }
 
-// read parses the whole payload.
-func (in *inspector) read(formats []gateway.Format) error {
-	err := gateway.Walk(in.p, formats, in.reading, in.interchange)
+// finish adds the findings about the payload as a whole, given the result of walking it.
+func (in *inspector) finish(err error) error {
 	if errors.Is(err, gateway.ErrTooMany) {
 		in.errors++ // listed first, because it explains why parsing stopped
 		in.found = slices.Insert(in.found, 0, Finding{Finding: gateway.FindingOf(gateway.TooMany())})

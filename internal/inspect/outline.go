@@ -43,7 +43,7 @@ func Outliner(tables *structure.Tables) func(*partners.Partner, []byte, int64) (
 			gateway.Reading{Tolerance: p.Policy.Reading,
 				UnreliableMessageReferences: p.Policy.MessageReference == "unreliable", Undigested: true}, o)
 		in.policy, in.roles, in.body, o.guide = p.Policy.Checks, p.Policy.Roles, o.body, in.reading.Guide
-		if err := in.read(formats.All(tables)); err != nil {
+		if err := in.finish(gateway.Walk(in.p, formats.All(tables), in.reading, in.interchange)); err != nil {
 			return nil, err
 		}
 		out := &web.Outline{}

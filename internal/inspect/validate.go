@@ -42,7 +42,7 @@ func Validate(name string, p *edi.Payload, o Options) (*Validation, error) {
 	v := &Validation{File: name, Findings: []Finding{}}
 	in := newInspector(p, o.Reading, (*messageCounter)(v))
 	in.policy, in.roles = o.Checks, o.Roles
-	if err := in.decodeAndRead(formats.All(o.Tables)); err != nil {
+	if err := in.read(formats.All(o.Tables)); err != nil {
 		return nil, err
 	}
 	v.Findings, v.Errors, v.Omitted, v.Refused = append(v.Findings, in.found...), in.errors, in.omitted, in.errors > 0

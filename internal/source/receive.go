@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/unwrap"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -219,7 +220,7 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 	case ic.Sender.ID == "" && len(e.Spec.Partners) == 1:
 		return e.Spec.Partners[0], nil
 	case ic.Sender.ID == "":
-		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the XML document has no SBDH that names its sender; " +
+		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the XML document or PDF has no SBDH that names its sender; " +
 			"add one, select the partner with partner_header, or give the partner a source of its own"}
 	}
 	if owner := g.SenderOf(ic); owner != nil {
@@ -236,36 +237,34 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", ic.Sender.ID, ic.Sender.Qualifier)}
 }
 
-// firstInterchange returns the first interchange of a payload that names a sender or is an XML document, or nil.
+// firstInterchange returns the first interchange of a payload that names a sender, or is an XML document or a PDF that
+// yields none. The result is nil if there is no such interchange.
 func firstInterchange(payload *edi.Payload, formats []gateway.Format) (first *edi.Interchange, err error) {
 	reading := gateway.Reading{Undigested: true}
 	found := errors.New("found")
-	find := func(p *edi.Payload) error {
-		err := gateway.Walk(p, formats, reading, func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
-			if ic.Sender.ID == "" && (ic.Syntax != edi.SyntaxXML || fault != nil) {
-				return nil
-			}
-			first = ic
-			return found
-		})
-		if errors.Is(err, found) || errors.Is(err, gateway.ErrTooMany) {
+	find := func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		refusedPDF := fault != nil && fault.Value == edi.FormatPDF && fault.Severity >= edi.SeverityError
+		if ic.Sender.ID == "" && (ic.Syntax != edi.SyntaxXML || fault != nil) && !refusedPDF {
 			return nil
 		}
-		return err
+		first = ic
+		return found
 	}
-	if err := find(payload); first != nil || err != nil {
-		return first, err
+	container, err := unwrap.StartsWithContainer(payload, nil)
+	if err == nil && !container {
+		err = gateway.Walk(payload, formats, reading, find)
 	}
-	decoded, err := gateway.Decode(payload, formats, reading) // gzip or UTF-16
-	if decoded == nil {
-		if edi.AsError(err) != nil {
-			return nil, nil
+	if err == nil {
+		var text *gateway.Unwrapped
+		if text, err = gateway.Unwrap(payload, formats, reading); err == nil {
+			err = text.Walk(find)
+			_ = text.Close() // unlinked files: there is nothing to recover
 		}
-		return nil, err
 	}
-	defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
-	err = find(decoded.Payload)
-	return first, err
+	if errors.Is(err, found) || errors.Is(err, gateway.ErrTooMany) || edi.AsError(err) != nil {
+		return first, nil
+	}
+	return nil, err
 }
 
 // sleep waits for d and reports whether ctx is still live.

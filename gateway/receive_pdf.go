@@ -1,0 +1,56 @@
+package gateway
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
+)
+
+// PDFExhibit returns the name of the exhibit that holds the PDF in which an XML invoice was embedded. digest is that of
+// the invoice's interchange.
+func PDFExhibit(digest [32]byte) string { return "invoice-" + hexOf(digest)[:32] + ".pdf" }
+
+// attachPDFs adds the PDF of each embedded invoice to the evidence of the delivery, so that it can be downloaded without
+// being parsed again. The exhibit only refers to the received bytes, unless the PDF was itself wrapped.
+func (in *deliveryState) attachPDFs(received *edi.Payload) error {
+	in.Evidence = slices.Clip(in.Evidence) // the transport owns the array
+	for _, p := range in.parts {
+		source := in.decoded.sourceOf(p.ic)
+		if source == nil || p.fault != nil {
+			continue
+		}
+		p.notes = append(p.notes, &edi.Error{Code: codeDecoded, Severity: edi.SeverityNote,
+			Text: fmt.Sprintf("the invoice is the attachment %q of a PDF; locations and the interchange digest refer to that XML", source.File)})
+		x := Exhibit{Name: PDFExhibit(p.ic.PayloadSHA256), MediaType: "application/pdf", Body: edi.Bytes(nil)}
+		switch {
+		case slices.ContainsFunc(in.Evidence, func(other Exhibit) bool { return other.Name == x.Name }):
+			continue
+		case source.Payload == received:
+			x.Stretches = []journal.Stretch{{Offset: source.Offset, Length: source.Length}}
+		default:
+			var err error
+			if x.Body, err = in.decoded.take(source.Payload.Reader(source.Offset, source.Length), source.Length); err != nil {
+				return fmt.Errorf("spool a PDF: %w", err)
+			}
+		}
+		in.Evidence = append(in.Evidence, x)
+	}
+	return nil
+}
+
+// hasPDF reports whether an invoice of the delivery was embedded in a PDF.
+func (in *deliveryState) hasPDF() bool {
+	return in.decoded != nil && slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault == nil && in.decoded.sourceOf(p.ic) != nil })
+}
+
+// bringsPDF reports whether the delivery must be stored even if its invoices are duplicates: the pages of its PDF may
+// differ from those of the original, or the original may have been bare XML. A retry under a transport ID brings nothing.
+func (in *deliveryState) bringsPDF() bool {
+	if !in.hasPDF() {
+		return false
+	}
+	v := in.variant(in.key, in.SHA256)
+	return v == nil || v.DeliveryID == in.id
+}

@@ -1,0 +1,150 @@
+package pdf
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu/model"
+	"github.com/pdfcpu/pdfcpu/pkg/pdfcpu/types"
+)
+
+// attachment is an embedded file.
+type attachment struct {
+	name   string
+	stream *types.StreamDict
+}
+
+// attachments lists the files in the catalog's EmbeddedFiles name tree (ISO 32000-1 §7.7.4) and its associated files
+// (ISO 32000-2 §14.13), each once. An entry that cannot be read is an error, because it might be an invoice.
+func attachments(table *model.XRefTable) ([]attachment, error) {
+	catalog, err := table.Catalog()
+	if err != nil {
+		return nil, err
+	}
+	if catalog == nil {
+		return nil, errors.New("no document catalog")
+	}
+	w := walker{table: table, seen: map[int]bool{}}
+	names, err := table.DereferenceDict(catalog["Names"])
+	if err == nil {
+		err = w.node(names["EmbeddedFiles"], 1)
+	}
+	if err == nil {
+		err = w.associated(catalog["AF"])
+	}
+	return w.files, err
+}
+
+// walker collects attachments.
+type walker struct {
+	table *model.XRefTable
+	seen  map[int]bool // by object number
+	nodes int
+	files []attachment
+}
+
+// visited reports whether o refers to an object that was passed to visited before.
+func (w *walker) visited(o types.Object) bool {
+	ref, ok := o.(types.IndirectRef)
+	if !ok {
+		return false
+	}
+	seen := w.seen[ref.ObjectNumber.Value()]
+	w.seen[ref.ObjectNumber.Value()] = true
+	return seen
+}
+
+// node walks a node of the name tree (ISO 32000-1 §7.9.6).
+func (w *walker) node(o types.Object, depth int) error {
+	if o == nil || w.visited(o) {
+		return nil
+	}
+	if w.nodes++; depth > maxTreeDepth || w.nodes > maxTreeNodes {
+		return exceeds("the attachment list of the PDF has more than %d levels or %d nodes", maxTreeDepth, maxTreeNodes)
+	}
+	node, err := w.table.DereferenceDict(o)
+	if err != nil {
+		return err
+	}
+	pairs, err := w.table.DereferenceArray(node["Names"])
+	if err != nil {
+		return err
+	}
+	for i := 1; i < len(pairs); i += 2 {
+		if err := w.file(pairs[i]); err != nil {
+			return err
+		}
+	}
+	kids, err := w.table.DereferenceArray(node["Kids"])
+	if err != nil {
+		return err
+	}
+	for _, kid := range kids {
+		if err := w.node(kid, depth+1); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// associated walks the AF entry.
+func (w *walker) associated(o types.Object) error {
+	value, err := w.table.Dereference(o)
+	if err != nil {
+		return err
+	}
+	list, ok := value.(types.Array)
+	if !ok { // QUIRK: a single file without the array
+		return w.file(o)
+	}
+	for _, entry := range list {
+		if err := w.file(entry); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// file adds the streams of a file specification (ISO 32000-1 §7.11.3). A reference to an external file has none.
+func (w *walker) file(o types.Object) error {
+	if w.visited(o) {
+		return nil
+	}
+	value, err := w.table.Dereference(o)
+	spec, ok := value.(types.Dict)
+	if !ok {
+		return err
+	}
+	streams, err := w.table.DereferenceDict(spec["EF"])
+	if err != nil {
+		return err
+	}
+	for _, key := range [...]string{"UF", "F"} {
+		if streams[key] == nil || w.visited(streams[key]) {
+			continue
+		}
+		stream, _, err := w.table.DereferenceStreamDict(streams[key])
+		if err != nil {
+			return err
+		}
+		if stream == nil {
+			return fmt.Errorf("the content of attachment %s is missing", w.name(spec))
+		}
+		if len(w.files) == maxAttachments {
+			return exceeds("the PDF has more than %d attachments", maxAttachments)
+		}
+		w.files = append(w.files, attachment{w.name(spec), stream})
+	}
+	return nil
+}
+
+// name returns the name of a file without its directory, or "" if it has none.
+func (w *walker) name(spec types.Dict) string {
+	for _, key := range [...]string{"UF", "F"} {
+		if name, err := w.table.DereferenceText(spec[key]); err == nil && name != "" { // the name is only informative
+			return fmt.Sprintf("%.100s", strings.ToValidUTF8(name[strings.LastIndexAny(name, `/\`)+1:], "?"))
+		}
+	}
+	return ""
+}
