@@ -35,6 +35,8 @@ func (m *mapping) check() {
 		m.checkQuantities()
 		m.checkRepeatedLines()
 		m.checkCoverage()
+	case ClassOrder, ClassOrderResponse:
+		m.checkOrder()
 	}
 }
 
@@ -50,7 +52,7 @@ func (m *mapping) checkCurrency() {
 		worth = d.Lines[i].NetAmount.Valid() || d.Lines[i].Price.Valid()
 	}
 	if worth {
-		m.warnAt("currency-missing", m.head, "the invoice has no currency (CUX)")
+		m.warnAt("currency-missing", m.head, "the document has no currency (CUX)")
 	}
 }
 

@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -139,6 +140,27 @@ func (c *coverage) line(i int, l *Line) {
 			case p.Price.Valid():
 				c.add(roles.Prices, p.Qualifier, i, "price")
 			}
+		}
+	}
+}
+
+// orderLine collects the quantities and prices of an order or response line that no field took. If the line needs a
+// quantity and has none at all, it reports that at once.
+func (c *coverage) orderLine(i int, l *Line, needsQuantity bool) {
+	noQuantity, detail := "", cmp.Or(l.Detail, &LineDetail{})
+	if needsQuantity && !l.Quantity.Valid() && l.SubOf == "" {
+		if noQuantity = "quantity"; len(detail.Quantities) == 0 && !l.NetAmount.Valid() {
+			c.m.warnAt("quantity-unmapped", c.m.inLine(i, nil), "line %s has no ordered quantity", c.m.lineName(i))
+		}
+	}
+	for _, q := range detail.Quantities {
+		if q.Role == "" || noQuantity != "" && len(q.Qualifier) <= 3 {
+			c.add(roles.Quantities, q.Qualifier, i, noQuantity)
+		}
+	}
+	for _, p := range detail.Prices {
+		if p.Role == "" && p.Qualifier != "" && !l.Price.Valid() {
+			c.add(roles.Prices, p.Qualifier, i, "price")
 		}
 	}
 }

@@ -406,6 +406,8 @@ var elsewhere = map[string]string{
 	"attachment-invalid":    "TestFaultsAreLocated of package xmldoc",
 	"invalid-indicator":     "TestFaultsAreLocated of package xmldoc",
 	"elements-omitted":      "TestUnmappedElementsAreBounded of package xmldoc",
+	"order-missing":         "TestOrdersAndResponsesAreMapped",
+	"status-unknown":        "TestOrdersAndResponsesAreMapped",
 	"lines-missing":         "TestPartnerDialects",
 	"amount-unmapped":       "TestPartnerDialects",
 	"quantity-unmapped":     "TestPartnerDialects",

@@ -105,7 +105,7 @@ func TestKeysKeepTheirYears(t *testing.T) {
 		{"none that says a day", "DTM+137:202611:610", "", ""},
 		{"nor one that is not written as it says", "DTM+137:2026-11-27:205", "", ""},
 	} {
-		for kind, text := range map[string][]byte{"an invoice": invoicText(), "a despatch advice": change(t, invoicText(), "INVOIC:", "DESADV:", "BGM+380", "BGM+351"), "another": change(t, invoicText(), "INVOIC:", "ORDERS:", "BGM+380", "BGM+220")} {
+		for kind, text := range map[string][]byte{"an invoice": invoicText(), "a despatch advice": change(t, invoicText(), "INVOIC:", "DESADV:", "BGM+380", "BGM+351"), "another": change(t, invoicText(), "INVOIC:", "ORDCHG:", "BGM+380", "BGM+220")} {
 			if kind != "an invoice" && strings.Contains(c.dates, "DTM+3:") {
 				continue
 			}

@@ -1,5 +1,5 @@
-// Package documents maps INVOIC, DESADV, 810, 856, UBL and CII messages to one syntax-neutral model, checks the result and
-// stores it.
+// Package documents maps invoices, despatch advices, orders and order responses in EDIFACT, X12, UBL and CII to one
+// syntax-neutral model, checks the result and stores it.
 //
 // An invoice follows the business terms of EN 16931-1, such as BT-1 (invoice number) and BG-25 (invoice line). A
 // despatch advice uses the same types and adds a tree of packages. Both use the UNTDID code lists, so that EDIFACT and

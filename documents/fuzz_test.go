@@ -17,7 +17,7 @@ var ours = edi.Delimiters{Component: ':', Element: '+', Decimal: '.', Release: '
 // messages are the segments of the messages in testdata, envelopes cut off.
 func messages(t testing.TB) [][]string {
 	var all [][]string
-	for _, name := range []string{"invoic-d96a.edi", "invoic-credit-d01b.edi", "desadv-d96a.edi"} {
+	for _, name := range []string{"invoic-d96a.edi", "invoic-credit-d01b.edi", "desadv-d96a.edi", "mapping/40-orders.edi", "mapping/42-ordrsp.edi"} {
 		text := latin1(string(testdata(t, name)))
 		var segments []string
 		for _, s := range bytes.SplitAfter([]byte(text[bytes.Index([]byte(text), []byte("UNH")):]), []byte("'")) {
@@ -33,7 +33,7 @@ func messages(t testing.TB) [][]string {
 // mapAll maps a body of EDIFACT by every mapper of its syntax.
 func mapAll(t interface{ Fatalf(string, ...any) }, text []byte) {
 	ic := &edi.Interchange{Syntax: "edifact", Delimiters: ours, Sender: edi.Party{ID: "S"}, Messages: []edi.Message{{Type: &edi.MessageType{Type: "X"}, Group: -1}}}
-	held(t, ic, text, "BGM", plainly(mapInvoic), plainly(mapDesadv), Generic)
+	held(t, ic, text, "BGM", plainly(mapInvoic), plainly(mapDesadv), plainly(mapOrders), plainly(mapOrdrsp), Generic)
 	held(t, ic, text, "BGM", by("en16931", mapInvoic), by("edifact-d96a", mapInvoic), by("eancom", mapDesadv))
 }
 
@@ -44,6 +44,8 @@ func mapAllX12(t interface{ Fatalf(string, ...any) }, text []byte) {
 		Messages: []edi.Message{{Type: &edi.MessageType{Type: "X", Release: "004010"}}}}
 	held(t, ic, text, "BIG", plainly(mapX810), by("retail-x12", mapX810))
 	held(t, ic, text, "BSN", plainly(mapX856), by("retail-x12", mapX856))
+	held(t, ic, text, "BEG", plainly(mapX850))
+	held(t, ic, text, "BAK", plainly(mapX855))
 	held(t, ic, text, "", Generic)
 }
 
@@ -55,7 +57,7 @@ func held(t interface{ Fatalf(string, ...any) }, ic *edi.Interchange, text []byt
 	var numbers []string
 	for _, s := range b.Segments {
 		if s.Is(tag) {
-			numbers = append(numbers, trimBlanks(s.Get(2, 1)))
+			numbers = append(numbers, trimBlanks(s.Get(max(2, openings[tag].number), 1)))
 		}
 	}
 	for _, m := range mappers {
@@ -168,7 +170,8 @@ func FuzzMap(f *testing.F) {
 
 // sets are transaction sets, envelopes cut off.
 func sets(t testing.TB) (all [][]byte) {
-	for _, text := range [][]byte{invoice810(t), notice856(t), testdata(t, "invoice-810-004010.edi"), testdata(t, "ship-notice-856-005010.edi")} {
+	for _, text := range [][]byte{invoice810(t), notice856(t), testdata(t, "invoice-810-004010.edi"), testdata(t, "ship-notice-856-005010.edi"),
+		testdata(t, "mapping/41-order.x12"), testdata(t, "mapping/43-acknowledgement.x12")} {
 		_, set, _ := bytes.Cut(text, []byte("ST*"))
 		set, _, _ = bytes.Cut(append([]byte("ST*"), set...), []byte("GE*"))
 		all = append(all, set)

@@ -16,10 +16,20 @@ const guardVersion = 1
 // date. The gateway lists the revisions of a document under it, and recognises the document by it after a purge. The
 // key of a document without a number is derived from its content.
 func (d *Document) GuardKey() [32]byte {
+	if d.KeyedByContent() {
+		return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, "", "", d.content[:])
+	}
 	if d.Number == "" { // such as a CONTRL or a 997; its key never changed, since the content includes the date
 		return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, "", d.formerKeyDate(), d.content[:])
 	}
 	return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, d.Number, d.IssueDate, nil)
+}
+
+// KeyedByContent reports whether the number and date of d serve only to find it, and are not part of its identity. That
+// is so for a generic X12 document: earlier releases stored it without them, and many types, such as the 860 and the
+// 214, use one number for a series of messages.
+func (d *Document) KeyedByContent() bool {
+	return d.Class == ClassGeneric && FormatOf(d.MessageType) == FormatX12
 }
 
 func documentKey(isTest bool, issuer Identifier, class, typeCode, number, date string, content []byte) [32]byte {
@@ -100,8 +110,15 @@ const (
 	RevisionPartial
 )
 
-// Revision interprets the document's message function code.
-func (d *Document) Revision() Revision { return revisionOf(d.Function) }
+// Revision interprets the document's message function code. In an order response, the code for a change refers to the
+// order, so the response itself is an original.
+func (d *Document) Revision() Revision {
+	r := revisionOf(d.Function)
+	if r == RevisionPartial && d.Class == ClassOrderResponse {
+		return RevisionOriginal
+	}
+	return r
+}
 
 func revisionOf(function string) Revision {
 	switch function {

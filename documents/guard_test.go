@@ -55,7 +55,7 @@ func TestGuardKey(t *testing.T) {
 		})
 	}
 	t.Run("without a number it is what it says", func(t *testing.T) {
-		unnumbered := change(t, base, "+INVOIC:", "+ORDERS:", "+RG-44+", "++")
+		unnumbered := change(t, base, "+INVOIC:", "+RECADV:", "+RG-44+", "++")
 		if key(unnumbered) != key(change(t, unnumbered, "REF1", "REF2")) {
 			t.Error("another interchange brings another document")
 		}

@@ -10,7 +10,7 @@ import (
 // A segment of four bytes can open a party, a tax or a charge of several hundred. A document may therefore take
 // maxExpansion times the size of its message in memory, or freeExpansion bytes if that is more.
 const (
-	maxExpansion  = 20
+	maxExpansion  = 21
 	freeExpansion = 128 << 20
 
 	segmentExpansion = 2 << 10 // roughly the most that one segment adds to Document.footprint

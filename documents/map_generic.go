@@ -1,13 +1,16 @@
 package documents
 
-import "github.com/edigw/edigw/edi"
+import (
+	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/edi"
+)
 
 // maxIndexed bounds, in bytes, what goes into an index.
 const maxIndexed = 140
 
-// Generic maps a message that has no handler to a document. The document holds the number from BGM, if there is one,
-// and the message's segments, each as an array of its tag and elements. Generic rejects a message only if the text is
-// not valid in the declared character set.
+// Generic maps a message that has no handler to a document. The document holds the message's segments, each as an
+// array of its tag and elements, and the number, date and orders where the standard fixes their place. Generic rejects
+// a message only if the text is not valid in the declared character set.
 func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) {
 	m := begin(ic, i, ClassGeneric, nil)
 	d := m.doc
@@ -26,7 +29,9 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 					"index; it is stored only in the segments", len(d.Number))
 				d.Number = ""
 			}
-			d.Function = s.get(3, 1)
+			if d.Function = s.get(3, 1); d.TypeCode == "ORDERS" {
+				m.citeOrder("BGM", d.Number)
+			}
 			if code := s.get(1, 1); code != "" {
 				d.TypeCode += " " + code
 			}
@@ -34,6 +39,11 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 		if at < 20 && s.tag == "DTM" && s.get(1, 1) == "137" {
 			date, _ := parseDate(s.get(1, 2), s.get(1, 3))
 			m.issuedOn(date)
+		}
+		if ic.Syntax == "x12" {
+			m.genericX12(s, at)
+		} else if s.tag == "RFF" && m.role(roles.References, s.get(1, 1)) == "order" {
+			m.citeOrder(s.get(1, 1), trimBlanks(s.get(1, 2)))
 		}
 		if at > 0 {
 			segments = append(segments, ',')

@@ -29,7 +29,7 @@ type sample struct {
 	segments   [][][]string // by segment, element and component; element 0 is the tag
 }
 
-// samples returns the invoices and despatch advices of testdata.
+// samples returns the EDIFACT and X12 messages of testdata.
 func samples(t *testing.T) (list []sample) {
 	for _, pattern := range []string{"*.edi", "alike/*", "wild/*", "mapping/*"} {
 		files, _ := filepath.Glob("testdata/" + pattern) // the patterns are valid
@@ -81,7 +81,7 @@ func (m sample) text() []byte {
 	release := strings.NewReplacer("?", "??", "+", "?+", ":", "?:", "'", "?'")
 	if m.x12 {
 		head = "ISA*00*          *00*          *ZZ*A              *ZZ*B              *261210*0900*U*00401*000000001*0*P*>~" +
-			"GS*" + map[string]string{"810": "IN", "856": "SH"}[m.kind] + "*A*B*20261210*0900*1*X*004010~"
+			"GS*" + map[string]string{"810": "IN", "856": "SH", "850": "PO", "855": "PR"}[m.kind] + "*A*B*20261210*0900*1*X*004010~"
 		tail, element, component, end, release = "GE*1*1~IEA*1*000000001~", "*", ">", "~", strings.NewReplacer()
 	}
 	b := []byte(head)
@@ -128,7 +128,7 @@ func TestNoValueIsLost(t *testing.T) {
 	t.Parallel()
 	const rounds = 3000
 	all := samples(t)
-	for seed, kind := range []string{"INVOIC", "DESADV", "810", "856"} {
+	for seed, kind := range []string{"INVOIC", "DESADV", "810", "856", "ORDERS", "ORDRSP", "850", "855"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			messages := slices.DeleteFunc(slices.Clone(all), func(m sample) bool { return m.kind != kind })

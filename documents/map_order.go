@@ -4,7 +4,7 @@ import "slices"
 
 // settleOrders fills empty order references from the less usual places: a reference that follows a party, and an item
 // number of type ON or PO (UNCL 7143, X12 element 235). The latter ranks last because drop-ship guides use ON for the
-// consumer's order. A despatch advice whose lines all cite one order gets that order.
+// consumer's order. A despatch advice or order response whose lines all cite one order gets that order.
 func (m *mapping) settleOrders() {
 	d := m.doc
 	for i := 0; i < len(d.Detail.Parties) && d.OrderReference == ""; i++ {
@@ -28,7 +28,7 @@ func (m *mapping) settleOrders() {
 			only, several = l.OrderReference, several || only != "" && only != l.OrderReference
 		}
 	}
-	if d.Class == ClassDespatch && !several {
+	if d.Class != ClassInvoice && !several {
 		d.OrderReference = only
 	}
 }

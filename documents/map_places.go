@@ -41,7 +41,7 @@ func (m *mapping) noteAt(code string, at somewhere, format string, args ...any) 
 }
 
 // headTags open a document.
-var headTags = [...]string{"BGM", "BIG", "BSN"}
+var headTags = [...]string{"BGM", "BIG", "BSN", "BEG", "BAK"}
 
 // head is where the document is opened; the message itself where nothing opens it.
 func (m *mapping) head() edi.Location {
@@ -98,9 +98,9 @@ type spot struct {
 // Where lines say what they are worth, how many, at what price and until when, and
 // documents when they are due and what their allowances and charges come to.
 var (
-	amountSpots   = []spot{{"MOA", "203", 1, 2}, {"PAM", "", 5, 1}, {"AMT", "1", 2, 1}, {"IT1", "", 4, 1}}
+	amountSpots   = []spot{{"MOA", "203", 1, 2}, {"PAM", "", 5, 1}, {"AMT", "1", 2, 1}, {"IT1", "", 4, 1}, {"PO1", "", 4, 1}}
 	quantitySpots = []spot{{"QTY", "12", 1, 2}, {"QTY", "46", 1, 2}, {"QTY", "47", 1, 2}, {"SN1", "", 2, 1}, {"IT1", "", 2, 1}}
-	priceSpots    = []spot{{"PRI", "AAA", 1, 2}, {"PRI", "", 1, 2}, {"IT1", "", 4, 1}}
+	priceSpots    = []spot{{"PRI", "AAA", 1, 2}, {"PRI", "", 1, 2}, {"IT1", "", 4, 1}, {"PO1", "", 4, 1}}
 	expirySpots   = []spot{{"DTM", "361", 1, 2}, {"DTM", "36", 1, 2}, {"DTM", "", 2, 1}}
 	dueSpots      = []spot{{"DTM", "13", 1, 2}, {"ITD", "", 6, 1}}
 	netSpots      = []spot{{"MOA", "131", 1, 2}}

@@ -119,7 +119,7 @@ func measureTree(root edi.Element) (lines, packages int, bytes int64) {
 	}
 	for e := range root.Descendants() {
 		switch name := e.Name(); name {
-		case "InvoiceLine", "SubInvoiceLine", "CreditNoteLine", "SubCreditNoteLine", "DespatchLine",
+		case "InvoiceLine", "SubInvoiceLine", "CreditNoteLine", "SubCreditNoteLine", "DespatchLine", "OrderLine",
 			"IncludedSupplyChainTradeLineItem":
 			if lines, bytes = lines+1, bytes+lineBytes; e.Size() > 1 {
 				bytes += lineDetailBytes

@@ -36,7 +36,7 @@ func mapUBLInvoice(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Docum
 		m.invoice.AllowanceCharges = append(m.invoice.AllowanceCharges, m.ublAllowance(e))
 	}
 	m.ublTaxes()
-	m.ublTotals()
+	m.ublTotals("LegalMonetaryTotal")
 	line := root.Name() + "Line"
 	m.makeLines(root, line)
 	for e := range root.All(line) {
@@ -350,9 +350,9 @@ func (m *xmlMapping) ublSubtotal(e edi.Element) Tax {
 	return t
 }
 
-// ublTotals reads BG-22.
-func (m *xmlMapping) ublTotals() {
-	t, e := &m.doc.Totals, m.one(m.root, "LegalMonetaryTotal")
+// ublTotals reads BG-22 from the element with the given name.
+func (m *xmlMapping) ublTotals(name string) {
+	t, e := &m.doc.Totals, m.one(m.root, name)
 	t.Lines = m.total(totalLines, m.one(e, "LineExtensionAmount"))
 	if !m.profile.BaseAsNetTotal {
 		t.TaxExclusive = m.total(totalTaxExclusive, m.one(e, "TaxExclusiveAmount"))

@@ -89,7 +89,11 @@ func (m *x856) segment(s *segment, _ int) {
 	case "TD1":
 		m.td1(s)
 	case "TD5":
-		m.td5(s)
+		if m.line != nil || m.pack() != nil {
+			m.other(s)
+		} else {
+			m.despatch.Transport = append(m.despatch.Transport, td5(s))
+		}
 	case "TD3":
 		m.td3(s)
 	case "MAN":
@@ -313,7 +317,7 @@ func packageTypeOf(code string) string {
 }
 
 // td5 reads TD5, the carrier: 02 and 03 its code, 04 mode, 05 routing.
-func (m *x856) td5(s *segment) {
+func td5(s *segment) Transport {
 	t := Transport{Stage: transportStage(s.get(1, 1)), Mode: transportMode(s.get(4, 1)), Carrier: Identifier{Value: trimBlanks(s.get(3, 1))}, Name: trimBlanks(s.get(5, 1)), Service: s.get(12, 1)}
 	if t.Stage == "" {
 		s.unread(1, 1)
@@ -321,11 +325,7 @@ func (m *x856) td5(s *segment) {
 	if t.Carrier.Value != "" {
 		t.Carrier.Scheme, t.Carrier.Raw = carrierScheme(s.get(2, 1))
 	}
-	if m.line != nil || m.pack() != nil {
-		m.other(s)
-		return
-	}
-	m.despatch.Transport = append(m.despatch.Transport, t)
+	return t
 }
 
 // transportMode gives the code of 8067 for one of X12's 91, else the code as sent.

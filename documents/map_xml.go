@@ -177,7 +177,7 @@ func (m *xmlMapping) ownCurrency(e edi.Element) string {
 func (m *xmlMapping) amount(e edi.Element, path ...string) Number {
 	e = m.one(e, path...)
 	if currency := m.foreign(e); currency != "" {
-		m.warn("currency-mismatch", e.Location(), "%s is in %s, but the invoice currency is %s", e.Name(),
+		m.warn("currency-mismatch", e.Location(), "%s is in %s, but the document currency is %s", e.Name(),
 			shorten(currency), shorten(m.doc.Currency))
 	}
 	return m.decimal(e)
@@ -195,7 +195,7 @@ func (m *xmlMapping) total(kind totalKind, e edi.Element) Number {
 		return n
 	}
 	m.invoice.ForeignTotals = append(m.invoice.ForeignTotals, Amount{Role: totalWords[kind], Amount: n, Currency: m.ownCurrency(e)})
-	m.warn("currency-mismatch", e.Location(), "%s is in %s, but the invoice currency is %s", e.Name(), shorten(currency),
+	m.warn("currency-mismatch", e.Location(), "%s is in %s, but the document currency is %s", e.Name(), shorten(currency),
 		shorten(m.doc.Currency))
 	return Number{}
 }
@@ -328,10 +328,14 @@ func (m *xmlMapping) identify(p *Party, e edi.Element) {
 
 // addParty appends p unless it is empty.
 func (m *xmlMapping) addParty(p Party) {
-	if p.ID.Value+p.Name+p.TaxID+p.Endpoint.Value+p.City+p.Postcode+p.Country+p.Region != "" ||
-		len(p.Street)+len(p.References)+len(p.Contacts)+len(p.Accounts) > 0 {
+	if !p.empty() {
 		m.doc.Detail.Parties = append(m.doc.Detail.Parties, p)
 	}
+}
+
+func (p *Party) empty() bool {
+	return p.ID.Value+p.Name+p.TaxID+p.Endpoint.Value+p.City+p.Postcode+p.Country+p.Region == "" &&
+		len(p.Street)+len(p.References)+len(p.Contacts)+len(p.Accounts) == 0
 }
 
 // payee returns the party whose accounts are to be paid: the payee if there is one, or else the supplier.
@@ -466,7 +470,7 @@ func (m *xmlMapping) finish(check func()) (*Document, []*edi.Error) {
 	if m.refused > 0 {
 		return m.end()
 	}
-	if d.IssueDate == "" && m.invoice == nil { // BR-03 covers an invoice
+	if d.IssueDate == "" && d.Class != ClassInvoice { // BR-03 covers an invoice
 		m.warn("issue-date-missing", m.at, "the document has no issue date")
 	}
 	notable := m.keepUnmapped()
@@ -495,7 +499,7 @@ func findElement(e edi.Element, spots []spot) edi.Element {
 	case slices.Equal(spots, amountSpots):
 		names = []string{"LineExtensionAmount", "LineTotalAmount"}
 	case slices.Equal(spots, quantitySpots):
-		names = []string{"InvoicedQuantity", "CreditedQuantity", "DeliveredQuantity", "BilledQuantity"}
+		names = []string{"InvoicedQuantity", "CreditedQuantity", "DeliveredQuantity", "BilledQuantity", "Quantity"}
 	case slices.Equal(spots, priceSpots):
 		names = []string{"PriceAmount", "NetPriceProductTradePrice"}
 	case slices.Equal(spots, expirySpots):

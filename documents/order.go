@@ -26,6 +26,11 @@ type Order struct {
 	Taxes            []Tax             `json:"taxes,omitempty"`             // The expected taxes, by category and rate.
 	DefaultTaxes     []Tax             `json:"default_taxes,omitempty"`     // The taxes of lines that state none.
 	Supporting       []Supporting      `json:"supporting,omitempty"`        // The documents that accompany the order.
+
+	// Totals that were sent only in a currency other than that of the order.
+	ForeignTotals []Amount `json:"foreign_totals,omitempty"`
+	// Allowances and charges that do not change the totals.
+	InformationalCharges []AllowanceCharge `json:"informational_charges,omitempty"`
 }
 
 // The values of Order.Status, LineDetail.Status and Schedule.Status.

@@ -86,7 +86,7 @@ func TestDocumentsFitTheSchema(t *testing.T) {
 		})
 	}
 	t.Run("a message that is kept without a mapping", func(t *testing.T) {
-		_, all := read(t, interchange([]string{"UNH+1+ORDERS:D:96A:UN:EAN008", "BGM+220+PO-7?+1+9", "DTM+137:20261127:102", "FTX+AAI+++sagt \"Ja\"?: C?:\\temp"}))
+		_, all := read(t, interchange([]string{"UNH+1+ORDCHG:D:96A:UN:EAN008", "BGM+220+PO-7?+1+9", "DTM+137:20261127:102", "FTX+AAI+++sagt \"Ja\"?: C?:\\temp"}))
 		if err := fits(t, stored(all[0].doc)); err != nil {
 			t.Error(err)
 		}

@@ -91,6 +91,7 @@ func (m *mapping) kindOfReference(qualifier string) valueKind {
 
 // kindsX12 lists the elements of each kind by segment.
 var kindsX12 = map[string][labelValue + 1][]int{
+	"ACK": {quantityValue: {2}, dateValue: {5}},
 	"AMT": {amountValue: {2}},
 	"BAL": {amountValue: {3}},
 	"BIG": {dateValue: {1, 3}, orderValue: {4, 5}},
@@ -105,10 +106,12 @@ var kindsX12 = map[string][labelValue + 1][]int{
 	"MAN": {labelValue: {2, 3, 5, 6}},
 	"N9":  {dateValue: {4}},
 	"PAM": {amountValue: {5}, quantityValue: {2}},
+	"PO3": {amountValue: {4}, quantityValue: {6}},
 	"PO4": {quantityValue: {1, 14}},
 	"PRF": {orderValue: {1, 2}, dateValue: {4}},
 	"QTY": {quantityValue: {2}},
 	"SAC": {amountValue: {5, 7, 8}, quantityValue: {10, 11}},
+	"SCH": {quantityValue: {1}, dateValue: {6, 9}},
 	"SDQ": {quantityValue: {4, 6, 8, 10, 12, 14, 16, 18, 20, 22}},
 	"SLN": {amountValue: {6}, quantityValue: {4}},
 	"SN1": {quantityValue: {2, 4, 5}},

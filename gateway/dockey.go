@@ -194,11 +194,11 @@ func (p post) cancelledEarlier(gd *dedup.Guard) bool {
 }
 
 // postsBeside reports whether a suspect is posted as an additional document. The partner's known_document setting
-// allows that only for its own originals that are about other goods. A message that may be a plain repeat of a document
-// that can no longer be read again is always held.
+// allows that only for its own originals that are about other goods, or are part of a series. A message that may be a
+// plain repeat of a document that can no longer be read again is always held.
 func (x *message) postsBeside(m match) bool {
 	return x.r.p.owner.Policy.OnKnownDocument[x.class().Name] == docclass.Note && m.with != nil && m.with.Partner == m.own.Partner &&
-		!x.revises() && m.result.OtherGoods && m.result.Suspicion != identity.Correction &&
+		!x.revises() && (m.result.OtherGoods || x.class().Series) && m.result.Suspicion != identity.Correction &&
 		!(m.with.facts.Unverified && x.facts.DaysFrom(m.with.facts) == 0)
 }
 

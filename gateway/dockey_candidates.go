@@ -92,7 +92,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
 			claimed = append(claimed, x.ownRef())
 		}
-		if x.facts.Number == "" {
+		if !x.facts.Numbered() {
 			return nil
 		}
 		if former, differs := x.profile.FormerKey(); differs {

@@ -258,7 +258,7 @@ func (c *keyClaims) claim(pl *plan, x *message, group *numberGroup) {
 	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{x.content}, []uuid.UUID{x.documentID()}, x.stamp()
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
 	group.related = x.waived() // it must be absorbed or refused, never posted
-	if x.facts.Number == "" {
+	if !x.facts.Numbered() {
 		return
 	}
 	if key, differs := x.profile.FormerKey(); differs {

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
@@ -40,7 +41,20 @@ func (x *message) importProbes() [][32]byte {
 	if plain, differs := x.plainProfile(); differs {
 		keys = append(keys, plain.ImportProbes(sender.Qualifier, sender.ID)...)
 	}
+	if generic, ok := x.genericProfile(); ok {
+		keys = append(keys, generic.ImportProbes(sender.Qualifier, sender.ID)...)
+	}
 	return keys
+}
+
+// genericProfile returns the profile that an EDIFACT message would have without its class, because its number may have
+// been imported as that of a generic document.
+func (x *message) genericProfile() (p documents.Profile, ok bool) {
+	if p = x.profile; x.class().Former != docclass.Generic || p.Format != documents.FormatEDIFACT {
+		return p, false
+	}
+	p.Class, p.TypeCode = docclass.Generic, strings.TrimSpace(x.r.p.ic.Messages[x.i].Type.Type+" "+p.TypeCode)
+	return p, true
 }
 
 // plainProfile returns the message's profile with its number and type as a former gateway most likely listed them.
@@ -72,20 +86,24 @@ func (x *message) importedAs() documents.ImportedKeys {
 	if plain, differs := x.plainProfile(); differs {
 		as.Probable = append(as.Probable, plain.ImportedAs(sender.Qualifier, sender.ID, aliases...).Probable...)
 	}
+	if generic, ok := x.genericProfile(); ok {
+		former := generic.ImportedAs(sender.Qualifier, sender.ID, aliases...)
+		as.Probable = append(as.Probable, former.Probable...)
+	}
 	return as
 }
 
 // wasImported reports whether the message's number was imported for any issuer (certain), or under a spelling, an
 // issuer or an original that may be the message's (probable).
 func (m *matcher) wasImported(x *message) (certain, probable bool) {
-	if len(m.imported) == 0 || x.facts.Number == "" {
+	if len(m.imported) == 0 || !x.facts.Numbered() {
 		return false, false
 	}
 	as := x.importedAs()
 	for partner := range x.partners {
 		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
 		lacks := func(key [32]byte) bool { return !has(key) }
-		certain = certain || has(as.AnyIssuer) || has(x.key) || !slices.ContainsFunc(as.BySender, lacks)
+		certain = certain || has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks)
 		probable = probable || slices.ContainsFunc(as.Probable, has)
 	}
 	return certain, probable

@@ -160,9 +160,12 @@ func typeCodeOf(class, s string) (string, error) {
 	case documents.ClassDespatch:
 		valid = valid && code != "380" && code != "381"
 		expected = "a UNCL 1001 code, such as 351 for a despatch advice (also in X12)"
-	default:
+	case documents.ClassGeneric:
 		valid = genericTypeCode.MatchString(code)
 		expected = "the message type, followed in EDIFACT by the BGM code, such as ORDERS 220"
+	default:
+		valid = valid && docclass.OfType(code) == nil
+		expected = "a UNCL 1001 code, such as 220 for an order or 231 for an order response (also in X12)"
 	}
 	switch {
 	case code == "":

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // prepareInterchanges does the CPU work that the expected verdicts need, without holding a database connection: it
@@ -270,8 +271,12 @@ func unsupported(p *part, m *edi.Message, b *edi.Body) *edi.Error {
 	default:
 		at = b.Segments[0].Location(2, 1)
 	}
+	text := fmt.Sprintf("Message type %s is not accepted from %s; the accepted types are %v.", m.Type.Type, p.owner.ID, p.owner.Types)
+	if class := docclass.OfType(m.Type.Type); class != nil && class.OptIn {
+		text += fmt.Sprintf(" To accept it, the receiver adds %s to the partner's documents.opt_in setting.", class.Name)
+	}
 	return &edi.Error{Code: unsupportedType, Standard: standardCode(p.ic, "14", "1"), Severity: edi.SeverityError,
-		Text: fmt.Sprintf("Message type %s is not accepted from %s; the accepted types are %v.", m.Type.Type, p.owner.ID, p.owner.Types), Location: at}
+		Text: text, Location: at}
 }
 
 const unsupportedType = "unsupported-message-type"
@@ -300,9 +305,9 @@ func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Docume
 		}
 	}()
 	m := &p.ic.Messages[i]
-	for h := range g.Handlers {
-		if g.Handlers[h].Type == m.Type.Type {
-			doc, errs = g.Handlers[h].Map(p.ic, i, b, &documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks})
+	for n := range g.Handlers {
+		if h := &g.Handlers[n]; h.Type == m.Type.Type && (!h.OptIn || slices.Contains(p.owner.Policy.OptIn, h.Class)) {
+			doc, errs = h.Map(p.ic, i, b, &documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks})
 			return doc, errs, nil
 		}
 	}

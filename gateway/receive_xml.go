@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -67,10 +68,15 @@ func (g *Gateway) checkReceiver(p *part, addressee edi.Party) {
 		Location: edi.Location{Offset: p.ic.Offset}})
 }
 
-// addresseeOf returns the buyer's electronic address (BT-49), unless that is missing or an e-mail address.
+// addresseeOf returns the electronic address of the buyer (BT-49) or, in an order, of the supplier, unless that is
+// missing or an e-mail address.
 func addresseeOf(d *documents.Document) edi.Party {
+	role := "buyer"
+	if docclass.Of(d.Class).FromBuyer() {
+		role = "supplier"
+	}
 	for i := range d.Detail.Parties {
-		if p := &d.Detail.Parties[i]; p.Role == "buyer" && p.Endpoint.Scheme != "EM" {
+		if p := &d.Detail.Parties[i]; p.Role == role && p.Endpoint.Scheme != "EM" {
 			return edi.Party{ID: p.Endpoint.Value, Qualifier: p.Endpoint.Scheme}
 		}
 	}

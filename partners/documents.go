@@ -12,12 +12,16 @@ import (
 	"github.com/goccy/go-yaml/token"
 
 	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // DocumentsSpec configures the mapping of a partner's documents: an implementation guide profile and exceptions to it.
 type DocumentsSpec struct {
 	Profile string    `yaml:"profile" json:"profile"`
 	Roles   RolesSpec `yaml:"roles" json:"roles"`
+
+	// OptIn lists the optional document classes that are accepted and mapped, such as order.
+	OptIn []string `yaml:"opt_in,omitempty" json:"opt_in,omitempty"`
 }
 
 // RolesSpec overrides the roles that the profile assigns to qualifiers.
@@ -71,6 +75,7 @@ func (r Roles) MarshalJSON() ([]byte, error) {
 
 // normalise makes specs that mean the same equal.
 func (s *DocumentsSpec) normalise() {
+	sortSet(&s.OptIn)
 	for _, list := range roles.Lists {
 		if r := s.Roles.of(list.Kind); len(*r) == 0 {
 			*r = nil
@@ -98,9 +103,12 @@ func (d *document) documents(into *DocumentsSpec) func(ast.Node, string) {
 		d.mapping(n, path,
 			field{"profile", d.documentProfile(&into.Profile)},
 			field{"roles", d.roles(&into.Roles)},
+			field{"opt_in", d.list(&into.OptIn, optInClass, or(docclass.OptIns()))},
 		)
 	}
 }
+
+var optInClass = regexp.MustCompile("^(" + strings.Join(docclass.OptIns(), "|") + ")$")
 
 func (d *document) documentProfile(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {

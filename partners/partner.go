@@ -75,9 +75,10 @@ type Policy struct {
 	TransportID            string            // "unique" or "unreliable"
 	ReuseAfter             time.Duration     // 0 means off
 	KeyIncludesApplication bool              // UNB 0026 is part of the key
-	OnKnownDocument        map[string]string // maps a document class ("invoice" or "despatch") to "hold" or "note"
+	OnKnownDocument        map[string]string // maps a document class to "hold" or "note"
 	Checks                 Checks            // the effect of each document finding
 	Roles                  *roles.Set        // documents: the roles of qualifiers
+	OptIn                  []string          // documents.opt_in: the optional classes that are mapped; Partner.Types includes their types
 	Form                   string            // functional_acknowledgement: "997", "999", or "" to choose by group version
 	TA1                    string            // ta1: "always", "never", or "" to send a TA1 only on request or when the envelope is rejected
 	Acknowledge            string            // acknowledge_by: "response", "webhook", "folder", "as2", "as4" or "none"

@@ -82,8 +82,8 @@ func (d *document) processing(into *Processing, at map[string]*token.Token) func
 // type that is never accepted is a mistake.
 func (d *document) processed(s *PartnerSpec, at map[string]*token.Token) {
 	for _, key := range slices.Sorted(maps.Keys(at)) {
-		if key != otherKeys && !slices.Contains(s.Types, key) {
-			d.fault(at[key], join("processing", key), "is not one of the partner's message types %v", s.Types)
+		if key != otherKeys && !slices.Contains(s.acceptedTypes(), key) {
+			d.fault(at[key], join("processing", key), "is not one of the partner's message types %v", s.acceptedTypes())
 		}
 	}
 }

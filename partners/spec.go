@@ -373,7 +373,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 		Organisation: s.Organisation,
 		Identifiers:  s.Identifiers,
 		SpeaksFor:    s.SpeaksFor,
-		Types:        s.Types,
+		Types:        s.acceptedTypes(),
 		Share:        s.Share,
 		Rate:         rate,
 		Policy: Policy{
@@ -394,6 +394,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 			OnKnownDocument:        s.KnownDocument.actions(),
 			Checks:                 s.Checks,
 			Roles:                  s.Documents.set(),
+			OptIn:                  s.Documents.OptIn,
 			Form:                   unless(s.FunctionalAcknowledgement, byVersion),
 			TA1:                    unless(s.TA1, requested),
 			Acknowledge:            s.AcknowledgeBy,

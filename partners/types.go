@@ -15,6 +15,16 @@ var xmlTypes = slices.DeleteFunc(defaultTypes(), func(t string) bool { return le
 // defaultTypes returns every mapped message type, sorted.
 func defaultTypes() []string { return docclass.MappedTypes() }
 
+// acceptedTypes returns the listed message types and those of the classes that the partner has opted in to.
+func (s *PartnerSpec) acceptedTypes() []string {
+	types := s.Types
+	for _, class := range s.Documents.OptIn {
+		types = slices.Concat(types, docclass.Of(class).Types)
+		sortSet(&types)
+	}
+	return types
+}
+
 // byClass returns the released fields of k by the name of their class.
 func (k *KnownDocument) byClass() map[string]*string {
 	return map[string]*string{docclass.Invoice: &k.Invoice, docclass.Despatch: &k.Despatch}

@@ -138,6 +138,7 @@ var Lists = [kinds]List{
 		{"delivered", "delivered"},
 		{"despatched", "despatched"},
 		{"ordered", "ordered"},
+		{"confirmed", "confirmed in an order response"},
 		{"per_package", "in one package"},
 		{"free", "free of charge"},
 		{"received", "received"},

@@ -45,6 +45,10 @@ type Class struct {
 	// OnKnown is the default of known_document. It is empty if the class has no such setting; its documents are held.
 	OnKnown string
 
+	// Series is set if an issuer may send several documents under one number, each of which counts. With the action
+	// Note, any difference then makes an additional document.
+	Series bool
+
 	// Former is the class under which earlier releases stored these message types, if it was another. Documents keep
 	// the stored key of that class, so that every release recognises the documents of the others.
 	Former string
@@ -63,7 +67,7 @@ var All = []Class{
 	{Name: Order, Types: []string{"ORDERS", "850", edi.UBLOrder}, Issuers: []string{"buyer", "ordered_by"},
 		OnKnown: Hold, Former: Generic, OptIn: true},
 	{Name: OrderResponse, Types: []string{"ORDRSP", "855"}, Issuers: []string{"supplier"},
-		OnKnown: Note, Former: Generic, OptIn: true},
+		OnKnown: Note, Series: true, Former: Generic, OptIn: true},
 	{Name: Generic},
 }
 
@@ -84,6 +88,29 @@ func (c *Class) KeyClass() string {
 		return c.Former
 	}
 	return c.Name
+}
+
+// FromBuyer reports whether the buyer issues c's documents to the supplier.
+func (c *Class) FromBuyer() bool { return len(c.Issuers) > 0 && c.Issuers[0] == "buyer" }
+
+// OfType returns the class to which a message type is mapped, or nil.
+func OfType(messageType string) *Class {
+	for i := range All {
+		if slices.Contains(All[i].Types, messageType) {
+			return &All[i]
+		}
+	}
+	return nil
+}
+
+// OptIns returns the names of the classes that a partner can opt in to.
+func OptIns() (names []string) {
+	for i := range All {
+		if All[i].OptIn {
+			names = append(names, All[i].Name)
+		}
+	}
+	return names
 }
 
 // Names returns the names of all classes.

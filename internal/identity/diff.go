@@ -28,6 +28,7 @@ func (f field) change(before, after string) compare.Change {
 
 var (
 	accountField   = field{"parties.accounts", "BT-84", "bank account", compare.Account}
+	deliveryField  = field{"dates.delivery", "BT-72", "delivery date", compare.Date}
 	issueDateField = field{"issue_date", "BT-2", "issue date", compare.Date}
 )
 
@@ -81,11 +82,15 @@ func Diff(a, b *Facts) []compare.Change {
 	text(field{"type_code", "BT-3", "document type", compare.Document}, a.TypeCode, b.TypeCode)
 	text(field{"number", "BT-1", "number", compare.Reference}, a.Number, b.Number)
 	text(issueDateField, a.Date, b.Date)
+	issuer, recipient := field{"supplier", "BG-4", "supplier", compare.Payee}, field{"buyer", "BG-7", "buyer", compare.Party}
+	if docclass.Of(a.Class).FromBuyer() {
+		issuer, recipient = recipient, field{"supplier", "BG-4", "supplier", compare.Party}
+	}
 	supplier := relate(&a.supplier, &b.supplier, true).relation
 	report(supplier == otherParty || supplier == likelyOther && (a.supplier.vat != "" && b.supplier.vat != "" || !overlap(a.accounts, b.accounts)),
-		field{"supplier", "BG-4", "supplier", compare.Payee}, a.supplier.label, b.supplier.label)
+		issuer, a.supplier.label, b.supplier.label)
 	report(relate(&x.buyer, &y.buyer, true).relation <= likelyOther || compareVAT(x.buyer.vat, y.buyer.vat) == differ,
-		field{"buyer", "BG-7", "buyer", compare.Party}, x.buyer.label, y.buyer.label)
+		recipient, x.buyer.label, y.buyer.label)
 	text(field{"due_date", "BT-9", "due date", compare.Date}, x.dueDate, y.dueDate)
 	report(compareText(a.order, b.order) == differ, field{"order_reference", "BT-13", "order", compare.Reference}, x.orderText, y.orderText)
 	report(compareText(compact(x.paymentRef), compact(y.paymentRef)) == differ,
@@ -93,6 +98,13 @@ func Diff(a, b *Facts) []compare.Change {
 	report(compareText(a.deliveries, b.deliveries) == differ && !overlap(strings.Fields(a.deliveries), strings.Fields(b.deliveries)),
 		field{"despatch_advice", "BT-16", "delivery", compare.Reference}, a.deliveries, b.deliveries)
 	text(field{"period", "BG-14", "billing period", compare.Date}, a.period, b.period)
+	if p, q := x.order, y.order; p != nil && q != nil {
+		text(field{"currency", "BT-5", "currency", compare.Currency}, a.currency, b.currency)
+		text(field{"order.status", "status", "status", compare.Document}, p.status, q.status)
+		text(deliveryField, p.delivery, q.delivery)
+		report(relate(&p.place, &q.place, true).relation <= likelyOther,
+			field{"parties.delivery", "BG-13", "place of delivery", compare.Party}, p.place.label, q.place.label)
+	}
 	if len(x.ssccs) > 0 && len(y.ssccs) > 0 {
 		before, after := join(missing(x.ssccs, y.ssccs)), join(missing(y.ssccs, x.ssccs))
 		report(before != after, field{"packages.sscc", "SSCC", "SSCC", compare.Package}, before, after)

@@ -25,16 +25,19 @@ func ParseSummary(b []byte) (f *Facts, rest []byte, err error) {
 
 // fields passes every field of a summary to c.
 func (f *Facts) fields(c *codec) {
-	test, revision := 0, int(f.Revision)
+	test, byContent, revision := 0, 0, int(f.Revision)
 	if f.Test {
 		test = 1
 	}
-	c.numbers(&test, &revision, &f.LineCount)
+	if f.byContent {
+		byContent = 1
+	}
+	c.numbers(&test, &byContent, &revision, &f.LineCount)
 	content, undated := string(f.Content[:]), string(f.Undated[:])
 	c.texts(&content, &undated, &f.Class, &f.TypeCode, &f.Number, &f.Date, (*string)(&f.Format), &f.Sender, &f.Sent, &f.Cut,
-		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period)
+		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period, &f.release)
 	if c.reading {
-		f.Test, f.Revision = test == 1, documents.Revision(revision)
+		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, documents.Revision(revision)
 		copy(f.Content[:], content)
 		copy(f.Undated[:], undated)
 	}

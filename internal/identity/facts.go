@@ -32,9 +32,11 @@ type Facts struct {
 	Unverified bool   // the document may have been mapped by older rules, and its payload cannot be read again
 
 	messageType, currency     string
-	supplier, issuer, payee   party
+	supplier, issuer, payee   party    // supplier is the party that numbers the document: in an order, the buyer
 	due, gross, net           string   // totals, without trailing zeros
 	order, deliveries, period string   // normalised
+	release                   string   // the call-off of an order; normalised
+	byContent                 bool     // see documents.Document.KeyedByContent
 	accounts                  []string // for payment; sorted and distinct
 	cites                     []citation
 
@@ -52,13 +54,20 @@ const maxNumber = 140
 
 // body holds the facts that only a whole document has.
 type body struct {
-	buyer                 party
+	buyer                 party       // the recipient, which for an order is the supplier
+	order                 *orderFacts // nil in other documents
 	totals                documents.Totals
 	dueDate, otherDates   string
 	orderText, paymentRef string
 	means, debited, ssccs []string // sorted and distinct
 	lines                 []line
 	paymentText           string // see paymentTextOf
+}
+
+// orderFacts holds the facts that only orders and order responses have.
+type orderFacts struct {
+	delivery, status string
+	place            party
 }
 
 // Summarise returns the facts that are in the header of d. It reads only the columns of d, and its parties, references
@@ -72,7 +81,10 @@ func Summarise(d *documents.Document) *Facts {
 		due: plain(d.Totals.Payable), gross: plain(d.Totals.TaxInclusive), net: plain(d.Totals.TaxExclusive),
 		order: reference(d.OrderReference), period: periodOf(d)}
 	f.messageType, _, _ = strings.Cut(d.MessageType, " ")
-	if f.supplier.empty() { // the mapper may have derived it from another party, such as the message sender
+	if f.byContent = d.KeyedByContent(); d.Class == docclass.Generic {
+		f.order = "" // it serves only to find the document
+	}
+	if f.supplier.empty() && !class.FromBuyer() { // the mapper may have derived it from another party, such as the message sender
 		f.supplier.add(&documents.Party{Name: d.Supplier.Name, ID: documents.Identifier{Value: d.Supplier.ID}})
 	}
 	f.accounts, _ = accountsOf(d)
@@ -85,6 +97,8 @@ func Summarise(d *documents.Document) *Facts {
 			if f.refersBack() {
 				f.cite(r)
 			}
+		case r.Role == "order_release" && class.FromBuyer():
+			f.release = cmp.Or(f.release, strings.TrimPrefix(reference(r.Number), "0"))
 		case r.Role == "despatch_advice" || r.Role == "delivery_note":
 			deliveries = append(deliveries, reference(r.Number))
 		}
@@ -112,6 +126,13 @@ func Of(d *documents.Document) *Facts {
 	f := Summarise(d)
 	b := &body{buyer: partyOf(d, "buyer", "invoicee"), totals: d.Totals, dueDate: d.DueDate, orderText: d.OrderReference,
 		lines: linesOf(d), paymentText: paymentTextOf(d)}
+	if docclass.Of(d.Class).FromBuyer() {
+		b.buyer = partyOf(d, "supplier")
+	}
+	if o := d.Detail.Order; o != nil {
+		b.order = &orderFacts{delivery: cmp.Or(o.ConfirmedDelivery, o.RequestedDelivery), status: o.Status,
+			place: partyOf(d, "delivery", "ship_to", "consignee")}
+	}
 	if t := &b.totals; !t.Payable.Valid() && t.TaxInclusive.Valid() {
 		t.Payable = documents.NumberOf(t.TaxInclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
 	}

@@ -145,7 +145,9 @@ func (p *pair) difference() (Result, bool) {
 	case p.oppositeEffects():
 		return different("other-effect", "One is a debit, a credit or not payable, and the other is not."), true
 	case p.otherSupplier():
-		return different("other-supplier", "The suppliers differ."), true
+		return different("other-supplier", "The "+l.issuerWord()+"s differ."), true
+	case e.release != l.release && e.Class == l.Class && !l.refersBack():
+		return different("other-release", "The documents are different releases of one order."), true
 	case l.refersBack() || p.link > respelled: // a correction is never a new use of the number
 		return Result{}, false
 	case docclass.IsDebitNote(e.TypeCode) != docclass.IsDebitNote(l.TypeCode) && p.totals() == differ:
@@ -214,7 +216,7 @@ func (p *pair) reused() bool {
 func (p *pair) corrects() bool {
 	e, l := p.e, p.l
 	if !l.Corrects() || p.scope != OwnPartner || p.supplier.relation != sameParty || p.movesPayment() ||
-		e.Format != l.Format { // the clocks of two channels cannot order revisions
+		e.release != l.release && e.Class == l.Class || e.Format != l.Format { // the clocks of two channels cannot order revisions
 		return false
 	}
 	if p.supplier.indirect && (compareText(e.order, l.order) == differ || l.Revision == documents.RevisionCancel && p.totals() == differ) {
@@ -265,7 +267,7 @@ func (p *pair) repeats(changes []compare.Change) bool {
 		return l.Revision == documents.RevisionCopy && p.supplier.relation == sameParty && redated && p.near() &&
 			e.Undated == l.Undated && e.Undated != [32]byte{} && e.body.otherDates == l.body.otherDates
 	}
-	if len(changes) > 0 || p.completes() {
+	if len(changes) > 0 || p.completes() || docclass.Of(l.Class).Series {
 		return false
 	}
 	return p.supplier.relation == sameParty || overlap(e.accounts, l.accounts) ||

@@ -26,11 +26,16 @@ func (f *Facts) DocumentKey(o Owner, n int) uuid.UUID {
 	if f.Class == docclass.Generic || docclass.IsDebitNote(f.TypeCode) || f.side() == docclass.Unknown && docclass.Of(f.Class).Payable {
 		kind = f.TypeCode
 	}
-	number := reference(f.Number)
-	if number == "" {
+	number, year := reference(f.Number), yearOf(f.Date)
+	switch {
+	case f.byContent:
+		number, year = string(f.Content[:]), ""
+	case number == "":
 		number = string(f.Content[:])
+	case f.release != "":
+		number += "/" + f.release
 	}
-	sum := f.digest("document", o, f.Class, kind, f.supplierNames(o)[0], number, yearOf(f.Date), strconv.Itoa(n))
+	sum := f.digest("document", o, f.Class, kind, f.supplierNames(o)[0], number, year, strconv.Itoa(n))
 	key := uuid.UUID(sum[:16])
 	key[6], key[8] = key[6]&0x0f|0x80, key[8]&0x3f|0x80 // version 8 (RFC 9562)
 	return key

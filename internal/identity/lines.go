@@ -16,6 +16,7 @@ type line struct {
 	value                             documents.Number
 	quantity                          string // of an invoice line; unsigned, because a credit may have its sign on the price
 	batch                             string
+	price, delivery                   string // of a line of an order or response; the price is per unit
 }
 
 func linesOf(d *documents.Document) (lines []line) {
@@ -30,9 +31,40 @@ func linesOf(d *documents.Document) (lines []line) {
 		if payable {
 			x.value, x.quantity, x.batch = netAmount(l), strings.TrimPrefix(plain(l.Quantity), "-"), ""
 		}
+		if d.Detail.Order != nil {
+			x.price, x.delivery = unitPrice(l), deliveryOf(l)
+		}
 		lines = append(lines, x)
 	}
 	return lines
+}
+
+func unitPrice(l *documents.Line) string {
+	if l.Price.Valid() && l.PriceBasis.Sign() > 0 {
+		return l.Price.Decimal().Div(l.PriceBasis.Decimal()).String()
+	}
+	return plain(l.Price)
+}
+
+// deliveryOf lists the requested delivery dates of a line, and its schedules.
+func deliveryOf(l *documents.Line) string {
+	if l.Detail == nil {
+		return ""
+	}
+	var parts []string
+	for _, date := range l.Detail.Dates {
+		if date.Role == "requested_delivery" {
+			parts = append(parts, date.Day())
+		}
+	}
+	for _, s := range l.Detail.Schedules {
+		part := plain(s.Quantity) + " " + s.Location.Value
+		if len(s.Dates) > 0 {
+			part += " " + s.Dates[0].Day()
+		}
+		parts = append(parts, strings.Join(strings.Fields(part), " "))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // netAmount returns the line's net amount. An 810 rarely states one, so it is calculated where quantity and price
@@ -67,6 +99,7 @@ var (
 	amountField   = field{"lines.net_amount", "BT-131", "net amount", compare.Amount}
 	quantityField = field{"lines.quantity", "BT-129", "quantity", compare.Quantity}
 	itemField     = field{"lines.gtin", "BT-157", "item", compare.Item}
+	priceField    = field{"lines.price", "BT-146", "price", compare.Price}
 	batchField    = field{"lines.batch", "lot", "lot", compare.Item}
 )
 
@@ -108,6 +141,10 @@ func diffLines(a, b *Facts) (changes []compare.Change) {
 			report(quantityField, y.no, x.quantity, y.quantity)
 		case differs(x.batch, y.batch):
 			report(batchField, y.no, x.batch, y.batch)
+		case differs(x.price, y.price):
+			report(priceField, y.no, x.price, y.price)
+		case differs(x.delivery, y.delivery):
+			report(deliveryField, y.no, x.delivery, y.delivery)
 		}
 	}
 	for i := range before {

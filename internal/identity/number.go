@@ -10,10 +10,13 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
+// Numbered reports whether the document is identified by a number, rather than by its content.
+func (f *Facts) Numbered() bool { return f.Number != "" && !f.byContent }
+
 // Numbers returns the normalised forms of the document's number, and of the numbers of the documents that it corrects.
-// It is empty if the document has no number.
+// It is empty unless the document is Numbered.
 func (f *Facts) Numbers() []string {
-	if f.Number == "" {
+	if !f.Numbered() {
 		return nil
 	}
 	list := documents.NumberForms(f.Number)

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // minIdentifier is the length from which equal identifiers show that two parties are the same, whatever their
@@ -167,7 +168,7 @@ func (p *pair) supplierRelation() evidence {
 		return r
 	}
 	r := relate(&e.supplier, &l.supplier, sameSender)
-	direct := func(s *party) bool { return s.role == "supplier" || s.role == "issuer" }
+	direct := func(s *party) bool { return s.role == "supplier" || s.role == "issuer" || s.role == "buyer" }
 	r.indirect = !direct(&e.supplier) && !direct(&l.supplier)
 	if r.relation >= likelySame {
 		return r
@@ -260,4 +261,12 @@ func normalName(name string) string {
 		words = words[:len(words)-1]
 	}
 	return strings.Join(words, "")
+}
+
+// issuerWord names the party that numbers the document.
+func (f *Facts) issuerWord() string {
+	if docclass.Of(f.Class).FromBuyer() {
+		return "buyer"
+	}
+	return "supplier"
 }

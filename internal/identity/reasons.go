@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 func (p *pair) suspicion() Suspicion {
@@ -30,7 +31,7 @@ func (p *pair) agreements() []Reason {
 	e, l := p.e, p.l
 	list := []Reason{p.link.reason(e.Number, l.Number)}
 	if p.supplier.relation >= likelySame && !p.supplier.anonymous {
-		list = append(list, Reason{"same-supplier", "The suppliers have the same " + p.supplier.by + "."})
+		list = append(list, Reason{"same-supplier", "The " + l.issuerWord() + "s have the same " + p.supplier.by + "."})
 	}
 	add := func(holds bool, code, text string) {
 		if holds {
@@ -39,7 +40,7 @@ func (p *pair) agreements() []Reason {
 	}
 	add(compareText(e.Date, l.Date) == agree, "same-date", "The issue dates are equal.")
 	add(p.totals() == agree, "same-total", "The totals are equal.")
-	add(compareText(e.order, l.order) == agree, "same-order", "Both refer to the same order.")
+	add(compareText(e.order, l.order) == agree && !docclass.Of(l.Class).FromBuyer(), "same-order", "Both refer to the same order.")
 	add(p.lines() == agree, "same-lines", "The lines are equal.")
 	return list
 }
@@ -54,10 +55,10 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	}
 	add(p.scope != OwnPartner, "other-partner", "The earlier document was received from another partner.")
 	add(e.Format != l.Format, "other-format", "The earlier document is %s, and this one is %s.", e.Format, l.Format)
-	add(p.supplier.relation == unknownParty, "supplier-unknown", "The suppliers have no identifier or name that can be compared.")
-	add(p.supplier.relation == likelySame, "supplier-unclear", "The suppliers are not identified in the same way.")
-	add(p.supplier.relation <= likelyOther, "supplier-differs", "The suppliers differ, but that alone does not show that the documents do.")
-	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its supplier.")
+	add(p.supplier.relation == unknownParty, "supplier-unknown", "The %ss have no identifier or name that can be compared.", l.issuerWord())
+	add(p.supplier.relation == likelySame, "supplier-unclear", "The %ss are not identified in the same way.", l.issuerWord())
+	add(p.supplier.relation <= likelyOther, "supplier-differs", "The %ss differ, but that alone does not show that the documents do.", l.issuerWord())
+	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its %s.", l.issuerWord())
 	add(l.Corrects() && p.contradictsOriginal(), "other-goods", "This correction seems to be about other goods than the earlier document.")
 	add(p.completes(), "summary", "The earlier document has no lines, and this one has.")
 	add(!p.near(), "dates-apart", "The issue dates are %d days apart.", p.days)

@@ -74,7 +74,7 @@ func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) 
 		if pairs := pairDocuments(before, after); len(pairs) < len(before)+len(after) {
 			r := identity.Comparison(from, to, pairs)
 			if len(before)+len(after) < len(x.Messages)+len(y.Messages) {
-				r.Partial = "messages other than valid invoices and despatch advices were not compared"
+				r.Partial = "messages other than valid documents of a mapped type were not compared"
 				r.Headline += " (" + r.Partial + ")"
 			}
 			return r, nil

@@ -76,7 +76,7 @@ func unsupportedText(h head) string {
 	case h.name.Local == "CrossIndustryDocument":
 		what = "a ZUGFeRD 1 CrossIndustryDocument"
 	}
-	return "the data is " + what + "; the supported XML documents are UBL 2.1 Invoice, CreditNote and DespatchAdvice, " +
+	return "the data is " + what + "; the supported XML documents are UBL 2.1 Invoice, CreditNote, DespatchAdvice and Order, " +
 		"and UN/CEFACT CrossIndustryInvoice D16B"
 }
 

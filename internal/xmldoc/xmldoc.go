@@ -68,6 +68,7 @@ var (
 		{ublSpace + "Invoice-2", "Invoice", edi.MessageType{Type: edi.UBLInvoice}, ublComponents},
 		{ublSpace + "CreditNote-2", "CreditNote", edi.MessageType{Type: edi.UBLCreditNote}, ublComponents},
 		{ublSpace + "DespatchAdvice-2", "DespatchAdvice", edi.MessageType{Type: edi.UBLDespatchAdvice}, ublComponents},
+		{ublSpace + "Order-2", "Order", edi.MessageType{Type: edi.UBLOrder}, ublComponents},
 		{ciiSpace + "CrossIndustryInvoice:100", "CrossIndustryInvoice", edi.MessageType{Type: edi.CIIInvoice}, ciiComponents},
 	}
 )

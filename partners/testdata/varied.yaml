@@ -45,6 +45,7 @@ known_document: {invoice: note, despatch: hold}
 checks: {default: note, line-repeated: off}
 documents:
   profile: retail-x12
+  opt_in: [order]
   roles:
     parties: {CN: none}
     references: {ON: customer_reference}

@@ -1,0 +1,105 @@
+package gateway_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/partners"
+)
+
+// orderMessage returns an input of package documents as the nth interchange of its sender, with pairs of text replaced.
+func orderMessage(t *testing.T, file string, n int, edits ...string) string {
+	t.Helper()
+	b, err := os.ReadFile("../documents/testdata/" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := strings.NewReplacer(edits...).Replace(string(b))
+	for pattern, with := range map[string]string{
+		`(?m)^(UN[BZ]\+.*\+)\d+'`: fmt.Sprintf("${1}%d'", n),
+		`\*00000\d{4}([*~])`:      fmt.Sprintf("*%09d$1", n),
+		`([:*])0800([+*])`:        fmt.Sprintf("${1}08%02d$2", n),
+		`</Order>`:                "</Order>" + strings.Repeat("\n", n),
+	} {
+		text = regexp.MustCompile(pattern).ReplaceAllString(text, with)
+	}
+	return text
+}
+
+func TestOrderIdentity(t *testing.T) {
+	t.Parallel()
+	const (
+		orders, x850, ubl = "mapping/40-orders.edi", "mapping/41-order.x12", "xml/order.xml"
+		ordrsp, x855      = "mapping/42-ordrsp.edi", "mapping/43-acknowledgement.x12"
+		held, beside      = "held document-held", "posted document-known"
+		generic, mapped   = false, true
+	)
+	type step struct {
+		optedIn bool
+		file    string
+		edits   string // pairs, separated by |
+		want    string
+	}
+	more, x860 := "1200|1500", "ST*850|ST*860|GS*PO|GS*PC|BEG*00*SA|BCH*04*SA"
+	for name, c := range map[string]struct {
+		steps []step
+		live  int
+	}{
+		"ORDERS is absorbed, held, replaced and cancelled": {[]step{{mapped, orders, "", "posted"}, {mapped, orders, "", "absorbed"},
+			{mapped, orders, more, held}, {mapped, orders, more + "|2001+9|2001+5", "posted"}, {mapped, orders, "2001+9|2001+1", "posted"}}, 0},
+		"an 850 is absorbed, held and replaced": {[]step{{mapped, x850, "", "posted"}, {mapped, x850, "", "absorbed"},
+			{mapped, x850, "BEG*00|BEG*07", "absorbed"}, {mapped, x850, more, held}, {mapped, x850, more + "|BEG*00|BEG*05", "posted"},
+			{mapped, x850, more + "|BEG*00|BEG*05", "absorbed"}}, 1},
+		"an 850 is cancelled":       {[]step{{mapped, x850, "", "posted"}, {mapped, x850, "BEG*00|BEG*01", "posted"}}, 0},
+		"a partial change is held":  {[]step{{mapped, x850, "", "posted"}, {mapped, x850, "BEG*00|BEG*04", held}}, 1},
+		"a changed UBL order":       {[]step{{mapped, ubl, "", "posted"}, {mapped, ubl, "", "absorbed"}, {mapped, ubl, more, held}}, 1},
+		"another supplier is drift": {[]step{{mapped, x850, "", "posted"}, {mapped, x850, "Nordhandel AG*UL*9520002000019|Oakes*UL*9520003000018", held}}, 1},
+		"another buyer's number": {[]step{{mapped, x850, "", "posted"},
+			{mapped, x850, "Muster Kaffee GmbH*UL*9520001000010|Oakes*UL*9520003000018|311.00|9", "posted"}}, 2},
+		"releases of one order": {[]step{{mapped, x850, "PO-2001*|PO-2001*1", "posted"}, {mapped, x850, "PO-2001*|PO-2001*2", "posted"},
+			{mapped, x850, "PO-2001*|PO-2001*2|" + more, held}, {mapped, x850, "PO-2001*|PO-2001*1|BEG*00|BEG*01", "posted"}}, 1},
+		"one order in three formats": {[]step{{mapped, orders, "", "posted"}, {mapped, x850, "", "absorbed"}, {mapped, ubl, "", "absorbed"},
+			{mapped, ubl, "0.18|0.20", held}, {mapped, x850, "20261202|20261209", held}}, 1},
+		"several ORDRSP": {[]step{{mapped, ordrsp, "", "posted"}, {mapped, ordrsp, "20261126|20261127", beside},
+			{mapped, ordrsp, "AB-1+4|AB-1+27", beside}, {mapped, ordrsp, "", "absorbed"}}, 3},
+		"several 855": {[]step{{mapped, x855, "", "posted"}, {mapped, x855, "20261210|20261217", beside},
+			{mapped, x855, "BAK*00|BAK*04", beside}, {mapped, x855, "20261210|20261217", "absorbed"}, {mapped, x850, "", "posted"}}, 4},
+		"ORDERS before opting in": {[]step{{generic, orders, "", "posted"}, {mapped, orders, "", "absorbed"}, {mapped, orders, more, held},
+			{mapped, orders, more + "|2001+9|2001+5", "posted"}}, 1},
+		"an 850 before opting in": {[]step{{generic, x850, "", "posted"}, {mapped, x850, "", "absorbed"}, {mapped, x850, more, held},
+			{mapped, x850, "BEG*00|BEG*01", "posted"}}, 0},
+		"an 855 before opting in": {[]step{{generic, x855, "", "posted"}, {mapped, x855, "", "absorbed"}, {mapped, x855, "IR|IA", beside}}, 2},
+		"after opting out": {[]step{{mapped, x850, "", "posted"}, {mapped, ordrsp, "", "posted"}, {generic, x850, "", "absorbed"},
+			{generic, ordrsp, "", "absorbed"}}, 2},
+		"generic X12 is identified by content": {[]step{{mapped, x850, x860, "posted"}, {mapped, x850, x860 + "|" + more, "posted"},
+			{mapped, x850, x860, "absorbed"}, {generic, x850, "", "posted"}, {generic, x850, more, "posted"}}, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newIdentityRig(t)
+			r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+			for i, s := range c.steps {
+				r.set("acme", noAddress, func(p *partners.Partner) {
+					p.Types, p.Policy.OptIn = []string{"ORDERS", "850", edi.UBLOrder, "ORDRSP", "855", "860"}, nil
+					p.Policy.OnKnownDocument = map[string]string{docclass.OrderResponse: docclass.Of(docclass.OrderResponse).OnKnown}
+					if s.optedIn {
+						p.Policy.OptIn = docclass.OptIns()
+					}
+				})
+				edits := strings.FieldsFunc(s.edits, func(r rune) bool { return r == '|' })
+				if got := r.keyOutcome("acme", orderMessage(t, s.file, i+1, edits...)); got != s.want {
+					t.Errorf("step %d: %q, want %q", i+1, got, s.want)
+				}
+			}
+			const live = `from document where superseded_by is null and cancelled_by is null and function_code <> '1'`
+			if n, keys := r.count(`select count(*) `+live), r.count(`select count(distinct erp_key) `+live); n != c.live || keys != n {
+				t.Errorf("%d live documents with %d document keys, want %d", n, keys, c.live)
+			}
+		})
+	}
+}
