@@ -45,6 +45,7 @@ var (
 	})
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
+		"internal/outbound/channel", "internal/source/sftp",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
 		"internal/sso", "internal/partitions", "internal/api",
@@ -100,15 +101,16 @@ var importRules = []importRule{
 	{"entity", pure, nil},
 	{"wire", httpOnly, nil},
 	{"httpin", httpOnly, slices.Concat(core, []string{"proxy", "wire"})},
-	{"as2", httpOnly, slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})},
+	{"as2", httpOnly, slices.Concat(core, []string{"cms", "entity", "proxy", "wire", "internal/outbound/channel"})},
 	{"as4/infoset", pure, nil},
 	{"internal/xmldoc", pure, []string{"edi", "as4/infoset"}},
 	{"as4/c14n", pure, []string{"as4/infoset"}},
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
-	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
+	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire", "internal/outbound/channel"})},
 	{"internal/rabbitmq", httpOnly, []string{"outbox"}},
 	{"internal/kafka", httpOnly, nil},
-	{"targets", httpOnly, slices.Concat(core, []string{"internal/kafka", "internal/rabbitmq"})},
+	{"targets", httpOnly, slices.Concat(core, []string{"internal/kafka", "internal/rabbitmq", "wire", "internal/outbound/channel"})},
+	{"internal/source/sftp", httpOnly, slices.Concat(core, []string{"internal/dropfolder", "internal/outbound/channel"})},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
 	{"internal/source", httpOnly, slices.Concat(core, []string{
 		"httpin", "internal/dropfolder", "internal/kafka", "internal/pgtx", "internal/rabbitmq", "targets",

@@ -21,18 +21,81 @@ type Composed struct {
 	Body        []byte
 }
 
-// bytes serialises the entity with its header, for nesting in another.
-func (c Composed) bytes() []byte {
-	var b bytes.Buffer
-	b.Grow(len(c.Body) + 256)
+// header returns the MIME header, with the empty line that ends it.
+func (c Composed) header() string {
+	var b strings.Builder
 	for _, f := range [][2]string{{"Content-Type", c.ContentType}, {"Content-Transfer-Encoding", c.Encoding}, {"Content-Disposition", c.Disposition}} {
 		if f[1] != "" {
 			b.WriteString(f[0] + ": " + f[1] + "\r\n")
 		}
 	}
-	b.WriteString("\r\n")
-	b.Write(c.Body)
-	return b.Bytes()
+	return b.String() + "\r\n"
+}
+
+// bytes serialises the entity with its header, for nesting in another.
+func (c Composed) bytes() []byte { return append([]byte(c.header()), c.Body...) }
+
+// streamed is a MIME entity whose body is produced while it is written. Every call of body writes the same bytes.
+type streamed struct {
+	fields Composed // without Body
+	size   int64
+	body   cms.Content
+}
+
+func (c Composed) streamed() streamed {
+	return streamed{Composed{c.ContentType, c.Disposition, c.Encoding, nil}, int64(len(c.Body)), cms.InMemory(c.Body)}
+}
+
+// composed reads the entity into memory.
+func (s streamed) composed() (Composed, error) {
+	b := bytes.NewBuffer(make([]byte, 0, s.size))
+	err := s.body(b)
+	s.fields.Body = b.Bytes()
+	return s.fields, err
+}
+
+// between returns the entity with text added before and after its body.
+func (s streamed) between(before, after string) streamed {
+	return streamed{s.fields, int64(len(before)+len(after)) + s.size, func(w io.Writer) error {
+		if _, err := io.WriteString(w, before); err != nil {
+			return err
+		}
+		if err := s.body(w); err != nil {
+			return err
+		}
+		_, err := io.WriteString(w, after)
+		return err
+	}}
+}
+
+// nested returns an entity without fields whose body is s with its header.
+func (s streamed) nested() streamed {
+	whole := s.between(s.fields.header(), "")
+	whole.fields = Composed{}
+	return whole
+}
+
+// maxBuffered is the size up to which a request body is built in memory. net/http then writes it together with the
+// header, so a server that responds without reading it does not break the connection first.
+const maxBuffered = 256 << 10
+
+// open returns the body of a request. The caller must close it.
+func (s streamed) open() (io.ReadCloser, error) {
+	if s.size <= maxBuffered {
+		c, err := s.composed()
+		return io.NopCloser(bytes.NewReader(c.Body)), err
+	}
+	r, w := io.Pipe()
+	go func() { _ = w.CloseWithError(s.body(w)) }() // always returns nil
+	return r, nil
+}
+
+// pkcs7 returns the application/pkcs7-mime entity for a CMS structure (RFC 8551 §3.2).
+func pkcs7(s cms.Stream, filename string) streamed {
+	return streamed{Composed{
+		ContentType: `application/pkcs7-mime; smime-type=` + string(s.Kind) + `; name="` + filename + `"`,
+		Disposition: `attachment; filename="` + filename + `"`, Encoding: "binary",
+	}, s.Size, s.Write}
 }
 
 // Wrapping selects how a payload is compressed, signed and encrypted before it is sent (RFC 4130 §5.2).
@@ -56,84 +119,102 @@ func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, erro
 // wrap is like Wrap but returns every acceptable MIC, the standard one first. An unsigned compressed message has
 // several (AS2CompressedMICs).
 func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, error) {
-	c := content
-	var also [][]byte
-	checked := content.Body // the MIC of a plain message excludes the header
-	var err error
-	compress := func() {
-		if err != nil {
-			return
-		}
-		checked = c.bytes()
-		var der []byte
-		if der, err = cms.Compress(checked); err == nil {
-			c = Composed{`application/pkcs7-mime; smime-type=compressed-data; name="smime.p7z"`, `attachment; filename="smime.p7z"`, "binary", der}
-		}
-		if w.Signature == nil {
-			also = [][]byte{content.Body, c.bytes(), der}
-		}
-	}
-	if w.Compress && !w.CompressAfter {
-		compress()
-	}
-	hash := asked
-	if w.Signature != nil && err == nil {
-		signed := c.bytes()
-		hash = w.hash()
-		c, err = sign(*w.Signature, signed)
-		if w.Compress && w.CompressAfter {
-			compress()
-		}
-		checked = signed
-	} else if w.Compress && w.CompressAfter {
-		compress()
-	}
-	if w.Envelope != nil && err == nil {
-		whole := c.bytes()
-		if w.Signature == nil && !w.Compress {
-			checked = whole
-		}
-		var der []byte
-		if der, err = w.Envelope.Encrypt(whole); err == nil {
-			kind := cms.KindOf(der)
-			c = Composed{`application/pkcs7-mime; smime-type=` + string(kind) + `; name="smime.p7m"`, `attachment; filename="smime.p7m"`, "binary", der}
-		}
-	}
+	s, mics, err := w.stream(content.streamed(), asked)
 	if err != nil {
-		return Composed{}, nil, fmt.Errorf("compose message: %w", err)
+		return Composed{}, nil, err
 	}
-	var mics []MIC
-	for _, text := range append([][]byte{checked}, also...) {
-		mic, err := micOver(hash, digestName(hash), func(to io.Writer) error { _, err := to.Write(text); return err })
+	c, err := s.composed()
+	return c, mics, err
+}
+
+// stream is like wrap, but does not hold the content in memory. It reads the content to compute the signature and the
+// MICs, and again whenever the result is written.
+func (w Wrapping) stream(content streamed, asked crypto.Hash) (s streamed, mics []MIC, err error) {
+	defer func() {
 		if err != nil {
-			return Composed{}, nil, fmt.Errorf("compose message: %w", err)
+			err = fmt.Errorf("compose message: %w", err)
+		}
+	}()
+	s = content
+	compressLast := w.CompressAfter && w.Signature != nil
+	if w.Compress && !compressLast {
+		if s, err = compress(s); err != nil {
+			return s, nil, err
+		}
+	}
+	var checked []streamed // what the MICs of an unsigned message may cover
+	switch {
+	case w.Signature != nil:
+		var mic MIC
+		if s, mic, err = signStream(*w.Signature, s.nested()); err != nil {
+			return s, nil, err
+		}
+		mics = []MIC{mic}
+	case w.Compress:
+		checked = []streamed{content.nested(), content, s.nested(), s}
+	case w.Envelope != nil:
+		checked = []streamed{content.nested()}
+	default:
+		checked = []streamed{content} // the MIC of a plain message excludes the header
+	}
+	for _, text := range checked {
+		mic, err := micOver(asked, digestName(asked), text.body)
+		if err != nil {
+			return s, nil, err
 		}
 		mics = append(mics, mic)
 	}
-	return c, mics, nil
+	if w.Compress && compressLast {
+		if s, err = compress(s); err != nil {
+			return s, nil, err
+		}
+	}
+	if w.Envelope == nil {
+		return s, mics, nil
+	}
+	whole := s.nested()
+	encrypted, err := w.Envelope.EncryptStream(whole.size, whole.body)
+	return pkcs7(encrypted, "smime.p7m"), mics, err
+}
+
+func compress(s streamed) (streamed, error) {
+	compressed, err := cms.CompressStream(s.nested().body)
+	return pkcs7(compressed, "smime.p7z"), err
 }
 
 func (w Wrapping) hash() crypto.Hash { return w.Signature.HashFunc() }
 
-// sign wraps an entity in multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3). The signature is base64-encoded because
-// some products require it.
+// sign is like signStream, for an entity in memory.
 func sign(s cms.Signature, entity []byte) (Composed, error) {
-	der, err := s.Sign(cms.InMemory(entity))
+	signed, _, err := signStream(s, Composed{Body: entity}.streamed())
 	if err != nil {
-		return Composed{}, fmt.Errorf("sign: %w", err)
+		return Composed{}, err
 	}
-	boundary := boundaryOf(entity)
-	var b bytes.Buffer
-	b.Grow(len(entity) + len(der)*3/2 + 512)
-	b.WriteString("--" + boundary + "\r\n")
-	b.Write(entity)
-	b.WriteString("\r\n--" + boundary + "\r\n" +
-		"Content-Type: application/pkcs7-signature; name=\"smime.p7s\"\r\n" +
-		"Content-Transfer-Encoding: base64\r\n" +
-		"Content-Disposition: attachment; filename=\"smime.p7s\"\r\n\r\n")
-	b.WriteString(lines(der))
-	b.WriteString("\r\n--" + boundary + "--\r\n")
-	return Composed{ContentType: fmt.Sprintf(`multipart/signed; protocol="application/pkcs7-signature"; micalg=%s; boundary="%s"`, digestName(s.HashFunc()), boundary), Body: b.Bytes()}, nil
+	return signed.composed()
+}
+
+// signStream wraps a nested entity in multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3), and returns its MIC. The
+// signature is base64-encoded because some products require it.
+func signStream(s cms.Signature, entity streamed) (streamed, MIC, error) {
+	sum := sha256.New()
+	mic, digests := sum, []io.Writer{sum}
+	if s.HashFunc() != crypto.SHA256 && s.HashFunc().Available() { // Sign rejects an unknown algorithm
+		mic = s.HashFunc().New()
+		digests = append(digests, mic)
+	}
+	der, err := s.Sign(func(w io.Writer) error { return entity.body(io.MultiWriter(append(digests, w)...)) })
+	if err != nil {
+		return streamed{}, MIC{}, fmt.Errorf("sign: %w", err)
+	}
+	boundary := "edigw-" + hex.EncodeToString(sum.Sum(nil)[:16]) // an entity cannot contain its own digest
+	signed := entity.between("--"+boundary+"\r\n", "\r\n--"+boundary+"\r\n"+
+		"Content-Type: application/pkcs7-signature; name=\"smime.p7s\"\r\n"+
+		"Content-Transfer-Encoding: base64\r\n"+
+		"Content-Disposition: attachment; filename=\"smime.p7s\"\r\n\r\n"+
+		lines(der)+"\r\n--"+boundary+"--\r\n")
+	name := digestName(s.HashFunc())
+	signed.fields.ContentType = fmt.Sprintf(`multipart/signed; protocol="application/pkcs7-signature"; micalg=%s; boundary="%s"`, name, boundary)
+	return signed, MIC{mic.Sum(nil), name}, nil
 }
 
 // boundaryOf derives a boundary from the digest of text, so it is deterministic and does not occur in text.

@@ -29,6 +29,11 @@ func (d Disposition) Positive() bool {
 	return d.Kind == "processed" && (d.Modifier == "" || strings.HasPrefix(d.Modifier, "warning"))
 }
 
+// duplicate reports whether the partner had already processed the message (RFC 4130 §7.5.3).
+func (d Disposition) duplicate() bool {
+	return d.Positive() && strings.Contains(d.Modifier, "duplicate")
+}
+
 // ParseDisposition parses a Disposition value.
 //
 // QUIRK: ParseDisposition accepts any letter case and spacing, a missing action mode, and a modifier that is not

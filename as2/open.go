@@ -304,7 +304,10 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	case errors.Is(err, ErrNoRoom):
 		return crowded
 	case err == nil:
-		o.report = o.m.Report
+		if o.report = o.m.Report; o.report != nil && size <= maxAnswer {
+			body, err = o.spooled.Payload.Slice(0, size) // again, because Open may have overwritten it
+			o.m.received = mdnEntity(r.Header, body)
+		}
 	}
 	return err
 }

@@ -57,6 +57,8 @@ type Opened struct {
 	checked []byte // the bytes that the MIC covers; nil means the body
 	digest  []byte // of checked, using Hash, if the message is signed
 	micalg  string // the signed entity's name for Hash
+
+	received []byte // an MDN as it arrived; see mdnEntity
 }
 
 // Part is one attachment of a message.

@@ -24,6 +24,11 @@ func (d Disposition) refusal() error {
 	return ErrUnexplained
 }
 
+// isRejection reports whether err stems from a verified MDN that does not confirm the message.
+func isRejection(err error) bool {
+	return errors.Is(err, ErrRefused) || errors.Is(err, ErrShut) || errors.Is(err, ErrUnexplained)
+}
+
 // ending maps the error of a send attempt to an outbox result.
 func ending(err error) outbox.Ending {
 	switch {

@@ -1,7 +1,6 @@
 package as2
 
 import (
-	"bytes"
 	"context"
 	"crypto"
 	"errors"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/wire"
 )
@@ -37,6 +37,11 @@ type Outgoing struct {
 	Filename  string
 	Subject   string
 	Content   []byte
+	Date      time.Time // keep it the same on retries; zero means now
+
+	// Stream, if not nil, replaces Content. It is called several times, and must write the same Size bytes each time.
+	Stream cms.Content
+	Size   int64
 
 	// Expect is called before sending a message that requests an asynchronous MDN (mdn_to). It receives the MICs that
 	// the MDN may report. If Expect is nil, a synchronous MDN is requested.
@@ -51,6 +56,7 @@ type Sent struct {
 	Notification *Notification // nil if no MDN was requested
 	Signed       bool          // the MDN is signed with one of the partner's certificates
 	Certificate  string        // label of the certificate that signed the MDN
+	Evidence     []byte        // the response as a MIME entity, if it should contain the MDN
 }
 
 // Errors returned by Sender.Send, for use with errors.Is.
@@ -72,6 +78,9 @@ var (
 	ErrAwaited = errors.New("the message was delivered; waiting for the asynchronous MDN")
 )
 
+// errOtherMIC accompanies ErrRefused if the partner processed the message but reports a different MIC.
+var errOtherMIC = errors.New("MIC mismatch")
+
 // Send makes one attempt to send a message. If the partner responded, Sent describes the response even when there is an
 // error. An error that wraps none of the sentinel errors listed with [ErrRefused] means that the message was not
 // delivered. The message may be resent after any error except ErrRefused.
@@ -85,6 +94,9 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 		if err := o.Expect(checks); err != nil {
 			return nil, err
 		}
+	}
+	if r.Body, err = r.GetBody(); err != nil {
+		return nil, fmt.Errorf("compose message: %w", err)
 	}
 	leaving, left := wire.Left(ctx)
 	resp, err := s.Client.Do(r.WithContext(leaving))
@@ -117,7 +129,13 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	if later && !strings.HasPrefix(outerEntity(resp.Header, nil).ContentType().Word, "multipart/") {
 		return sent, ErrAwaited
 	}
+	sent.Evidence = mdnEntity(resp.Header, body)
 	return sent, s.judge(p, o, sent, resp.Header, body)
+}
+
+// mdnEntity returns an MDN as a MIME entity, whose signature can be verified again.
+func mdnEntity(header http.Header, body []byte) []byte {
+	return channel.Entity(header, body, "AS2-From", "AS2-To", "Message-ID")
 }
 
 // judge decodes an MDN and verifies it against the sent message (RFC 4130 §7).
@@ -154,15 +172,17 @@ func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, 
 		return fmt.Errorf("%w: the MDN (disposition: %.200s) has no Original-Message-ID", ErrUnproven, n.Disposition)
 	case !positive:
 		return fmt.Errorf("%w: %.200s %.500s", n.Disposition.refusal(), n.Disposition, strings.Join(n.Errors, " "))
+	case n.MIC.Digest == nil && n.Original != "" && n.Disposition.duplicate():
+		// QUIRK: pyas2lib recognises a repeat before it decrypts it, so it reports no MIC.
 	case n.MIC.Digest == nil && signed:
 		return fmt.Errorf("%w: the MDN has no Received-content-MIC", ErrUnproven)
 	case n.MIC.Digest != nil && !slices.ContainsFunc(checks, n.MIC.Equal):
-		return fmt.Errorf("%w: MIC mismatch: the MDN reports %s, expected %s", ErrRefused, n.MIC, checks[0])
+		return fmt.Errorf("%w: %w: the MDN reports %s, expected %s", ErrRefused, errOtherMIC, n.MIC, checks[0])
 	}
 	return nil
 }
 
-// compose builds the request and returns the acceptable MICs.
+// compose builds the request, with GetBody in place of Body, and returns the acceptable MICs.
 func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (*http.Request, []MIC, error) {
 	how := p.AS2.Send
 	if how.URL == "" {
@@ -172,27 +192,34 @@ func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (
 	if err != nil {
 		return nil, nil, err
 	}
-	content := Composed{ContentType: o.Type, Body: o.Content, Encoding: "binary"}
+	content := Composed{ContentType: o.Type, Body: o.Content, Encoding: "binary"}.streamed()
+	if o.Stream != nil {
+		content.size, content.body = o.Size, o.Stream
+	}
 	if o.Filename != "" {
-		content.Disposition = `attachment; filename="` + strings.NewReplacer(`\`, `_`, `"`, `_`).Replace(ascii(o.Filename, 200)) + `"`
+		content.fields.Disposition = `attachment; filename="` + strings.NewReplacer(`\`, `_`, `"`, `_`).Replace(ascii(o.Filename, 200)) + `"`
 	}
 	asked := crypto.SHA256
-	c, checks, err := w.wrap(content, asked)
+	body, checks, err := w.stream(content, asked)
 	if err != nil {
 		return nil, nil, err
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, how.URL, bytes.NewReader(c.Body))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, how.URL, nil)
 	if err != nil {
 		return nil, nil, fmt.Errorf("send to %s: %w", p.ID, err)
 	}
-	id := o.MessageID
+	r.ContentLength, r.GetBody = body.size, body.open
+	c, id, date := body.fields, o.MessageID, o.Date
+	if date.IsZero() {
+		date = s.now()
+	}
 	if !strings.HasPrefix(id, "<") {
 		id = "<" + id + ">"
 	}
 	for _, f := range [][2]string{
 		{"AS2-Version", version}, {"AS2-From", NameOf(how.From).Raw}, {"AS2-To", NameOf(how.To).Raw}, {"Message-ID", id}, {"Subject", ascii(o.Subject, 200)},
 		{"MIME-Version", "1.0"}, {"Content-Type", c.ContentType}, {"Content-Disposition", c.Disposition}, {"Content-Transfer-Encoding", c.Encoding},
-		{"Date", s.now().UTC().Format(http.TimeFormat)}, {"EDIINT-Features", features}, {"User-Agent", product},
+		{"Date", date.UTC().Format(http.TimeFormat)}, {"EDIINT-Features", features}, {"User-Agent", product},
 	} {
 		if f[1] != "" {
 			r.Header[f[0]] = []string{f[1]} // keep the RFC 4130 spelling

@@ -2,12 +2,12 @@ package as4
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -25,41 +25,15 @@ type Acknowledgements struct {
 	Now     func() time.Time
 }
 
-// acknowledgementAttempts covers about two days at intervals of 15 minutes.
-const acknowledgementAttempts = 200
-
-// Target returns the outbox target.
+// Target returns the outbox target, which sends through a [Channel].
 func (a *Acknowledgements) Target() outbox.Target {
-	return outbox.Target{Name: outbox.AcknowledgementAS4, Send: a.send, Most: 15 * time.Minute, Attempts: acknowledgementAttempts,
-		// Resending is safe because the MessageId stays the same.
-		Ask: func(context.Context, *outbox.Step) (outbox.Outcome, error) { return outbox.NotDone, nil }}
-}
-
-func (a *Acknowledgements) send(ctx context.Context, s *outbox.Step) error {
-	answer, err := a.push(ctx, s)
-	if ctx.Err() != nil {
-		return err
-	}
-	return s.End(err, endingOf(answer, err))
-}
-
-func (a *Acknowledgements) push(ctx context.Context, s *outbox.Step) (*Answered, error) {
-	p := a.Partner(s.Partner)
-	if p == nil {
-		return nil, fmt.Errorf("%w: unknown partner %s", ErrNotConfigured, s.Partner)
-	}
-	var body outbox.AcknowledgementBody
-	if err := json.Unmarshal(s.Body, &body); err != nil {
-		return nil, fmt.Errorf("acknowledgement %s: %w", s.Event, err)
-	}
-	payload := Bytes(body.Bytes(), a.Type(body.Syntax))
-	payload.Compress = p.AS4 != nil && p.AS4.Compression == "gzip"
-	c, signers, err := Pusher{a.Signers, a.Now}.Compose(ctx, p, Outgoing{MessageID: s.Event.String() + "@edigw", At: s.At, Conversation: s.Event.String(), Payloads: []Payload{payload}})
-	if err != nil {
-		return nil, err
-	}
-	if err := a.Private(p.AS4.URL); err != nil {
-		return nil, err
-	}
-	return Sender{HTTP: a.HTTP, SHA1: p.AS4.SHA1 == partners.AS4Accept}.Send(ctx, p.AS4.URL, c, signers)
+	return channel.Acknowledgements{
+		Channel: &Channel{Pusher: Pusher{a.Signers, a.Now}, Private: a.Private, HTTP: a.HTTP, mediaType: a.Type},
+		Partner: func(id string) (*partners.Partner, error) {
+			if p := a.Partner(id); p != nil {
+				return p, nil
+			}
+			return nil, fmt.Errorf("%w: unknown partner %s", ErrNotConfigured, id)
+		},
+	}.Target(outbox.AcknowledgementAS4)
 }

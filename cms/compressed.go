@@ -3,7 +3,6 @@ package cms
 import (
 	"bytes"
 	"compress/zlib"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -125,16 +124,11 @@ func (c *Compressed) tooLong(most int64) error {
 
 // Compress creates a CompressedData in DER.
 func Compress(content []byte) ([]byte, error) {
-	var packed bytes.Buffer
-	w := zlib.NewWriter(&packed)
-	_, err := w.Write(content)
-	if err := errors.Join(err, w.Close()); err != nil {
-		return nil, fmt.Errorf("compress: %w", err)
+	s, err := CompressStream(InMemory(content))
+	if err != nil {
+		return nil, err
 	}
-	text := packed.Bytes()
-	octets := appendHeader(nil, byte(tagOctetString), len(text))
-	inner := appendHeader(nil, byte(contextSpecific)|constructed, len(octets)+len(text))
-	kind := element(byte(tagOID), oidData)
-	head := appendHeader(nil, byte(tagSequence)|constructed, len(kind)+len(inner)+len(octets)+len(text))
-	return contentInfo(oidCompressed, integer(0), sequence(element(byte(tagOID), oidZlib)), head, kind, inner, octets, text), nil
+	der := bytes.NewBuffer(make([]byte, 0, s.Size))
+	err = s.Write(der)
+	return der.Bytes(), err
 }

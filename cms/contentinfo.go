@@ -77,14 +77,17 @@ func contentInfo(id []byte, fields ...[]byte) []byte {
 	return out
 }
 
-// startContent begins a ContentInfo whose content has fields of length bytes, which
-// follow: there is room for them. RFC 5652 §3.
+// startContent returns contentHeader with capacity for the fields.
 func startContent(id []byte, length int) []byte {
+	header := contentHeader(id, length)
+	return append(make([]byte, 0, len(header)+length), header...)
+}
+
+// contentHeader returns a ContentInfo up to the fields of its content, which have the given length (RFC 5652 §3).
+func contentHeader(id []byte, length int) []byte {
 	inner := headerSize(length) + length
 	kind := element(byte(tagOID), id)
-	outer := len(kind) + headerSize(inner) + inner
-	out := make([]byte, 0, headerSize(outer)+outer)
-	out = appendHeader(out, byte(tagSequence)|constructed, outer)
+	out := appendHeader(nil, byte(tagSequence)|constructed, len(kind)+headerSize(inner)+inner)
 	out = append(out, kind...)
 	out = appendHeader(out, byte(contextSpecific)|constructed, inner)
 	return appendHeader(out, byte(tagSequence)|constructed, length)

@@ -31,8 +31,32 @@ func (e Envelope) Encrypt(content []byte) (der []byte, err error) {
 			err = fmt.Errorf("encrypt: %w", err)
 		}
 	}()
+	k, err := e.newKey()
+	if err != nil {
+		return nil, err
+	}
+	if k.cipher.mode.authenticates() {
+		return sealAuthenticated(k.key, k.cipher, k.recipients, content)
+	}
+	block, err := k.cipher.new(k.key)
+	if err != nil {
+		return nil, err
+	}
+	return sealCBC(block, k.cipher, integer(k.version), k.recipients, content)
+}
+
+// contentKey is a content encryption key with its RecipientInfos.
+type contentKey struct {
+	cipher     cipherOf
+	key        []byte
+	recipients []byte
+	version    byte // of an EnvelopedData
+}
+
+// newKey generates a key and encrypts it for each recipient.
+func (e Envelope) newKey() (contentKey, error) {
 	if len(e.Recipients) == 0 {
-		return nil, errors.New("there is no recipient")
+		return contentKey{}, errors.New("there is no recipient")
 	}
 	var c cipherOf
 	for _, known := range ciphers {
@@ -41,7 +65,7 @@ func (e Envelope) Encrypt(content []byte) (der []byte, err error) {
 		}
 	}
 	if c.id == nil {
-		return nil, fmt.Errorf("%w: the content encryption %q", ErrUnsupported, e.Encryption)
+		return contentKey{}, fmt.Errorf("%w: the content encryption %q", ErrUnsupported, e.Encryption)
 	}
 	key := make([]byte, c.key)
 	rand.Read(key) // never fails
@@ -50,20 +74,13 @@ func (e Envelope) Encrypt(content []byte) (der []byte, err error) {
 	for _, to := range e.Recipients {
 		info, plain, err := e.recipient(to, key, c)
 		if err != nil {
-			return nil, fmt.Errorf("to %s: %w", to, err)
+			return contentKey{}, fmt.Errorf("to %s: %w", to, err)
 		}
 		if infos = append(infos, info); !plain {
 			version = 2 // RFC 5652 §6.1
 		}
 	}
-	if c.mode.authenticates() {
-		return sealAuthenticated(key, c, setOf(infos...), content)
-	}
-	block, err := c.new(key)
-	if err != nil {
-		return nil, err
-	}
-	return sealCBC(block, c, integer(version), setOf(infos...), content)
+	return contentKey{c, key, setOf(infos...), version}, nil
 }
 
 // recipient writes a RecipientInfo. plain is one of version 0.

@@ -42,6 +42,8 @@ var (
 	// ErrUnexplained means that the target rejected the content without saying whether the rejection is permanent. The
 	// task is abandoned after repeated rejections.
 	ErrUnexplained = errors.New("rejected without a reason")
+	// ErrInconclusive means that no further attempt can establish the result. The task ends as Unknown.
+	ErrInconclusive = errors.New("the result is unknown")
 )
 
 // Outcome is a target's answer to a query about a started task.

@@ -1,9 +1,11 @@
 package targets
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -12,7 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -23,8 +25,8 @@ import (
 // A hidden file holds the folder's ID, which is recorded when a task starts. This prevents a process that uses a
 // different folder from wrongly concluding that the file was never written.
 //
-// A file is first written under a hidden name that contains the lease ID, then hard-linked into place. Ask deletes
-// such hidden files before it looks for the delivered file, so a suspended process cannot complete the link later.
+// A file is first written under a hidden name, then renamed. Ask deletes such hidden files before it looks for the
+// delivered file, so a suspended process cannot complete the rename later.
 type Folder struct {
 	Dir string
 	// Content returns the content of the file. If it returns outbox.ErrNotDone, the attempt is counted as failed.
@@ -116,126 +118,49 @@ const folderAttempts = 200
 
 const taken = "taken"
 
-func (f *Folder) dir(s *outbox.Step) string { return filepath.Join(f.Dir, s.Partner) }
-
-func (f *Folder) final(s *outbox.Step) string {
-	ending := f.Ending
-	if ending == "" {
-		ending = ".json"
-	}
-	return filepath.Join(f.dir(s), s.Event.String()+ending)
+// task returns the file of a task and its message, without content.
+func (f *Folder) task(s *outbox.Step) (channel.File, *channel.Message) {
+	name := s.Event.String() + cmp.Or(f.Ending, ".json")
+	s.Toward(f.path(s.Partner, name))
+	return f.file(s.Partner, name, true), &channel.Message{ID: s.Event, Doubtful: s.Doubtful, Still: s.Still}
 }
 
-// toward notes the path, from the root where the system tells it.
-func (f *Folder) toward(s *outbox.Step) {
-	path, err := filepath.Abs(f.final(s))
-	if err != nil {
-		path = f.final(s)
-	}
-	s.Toward(path)
-}
-
-// hidden is what the names of files begin with that are on their way.
-func hidden(s *outbox.Step) string { return "." + s.Event.String() + "." }
-
-// send puts the file into its place. Before it is linked nothing has happened.
 func (f *Folder) send(ctx context.Context, s *outbox.Step) error {
-	f.toward(s)
-	if err := f.same(); err != nil {
-		return fmt.Errorf("%w: %w", outbox.ErrNotDone, err)
-	}
+	file, m := f.task(s)
 	body, err := f.Content(ctx, s)
 	if err != nil {
 		return fmt.Errorf("%w: %w", outbox.ErrNotDone, err)
 	}
-	if err := os.MkdirAll(filepath.Join(f.dir(s), taken), 0o770); err != nil {
-		return fmt.Errorf("%w: %w", outbox.ErrNotDone, err)
-	}
-	there, err := f.there(s)
-	if there {
-		return syncFolder(f.dir(s))
-	}
-	if err != nil {
-		return fmt.Errorf("%w: %w", outbox.ErrNotDone, err)
-	}
-	part := filepath.Join(f.dir(s), hidden(s)+s.Lease.String()+".part")
-	if err := writeSynced(part, body); err != nil {
-		return fmt.Errorf("%w: %w", outbox.ErrNotDone, errors.Join(err, removed(part)))
-	}
-	f.reached("file written")
-	if err := s.Still(ctx); err != nil {
-		return errors.Join(err, removed(part))
-	}
-	f.reached("before link")
-	err = os.Link(part, f.final(s))
-	switch {
-	case errors.Is(err, fs.ErrNotExist): // whoever took the lease has deleted it
-		return lease.ErrLost
-	case errors.Is(err, fs.ErrExist):
-	case err != nil:
-		return fmt.Errorf("%w: %w", outbox.ErrNotDone, errors.Join(err, removed(part)))
-	}
-	return errors.Join(removed(part), syncFolder(f.dir(s)))
+	m.SetContent(body)
+	return file.Send(ctx, m)
 }
 
-// ask tells whether the file is there or was taken, once nobody can put it there
-// any more but the one who asks.
-func (f *Folder) ask(_ context.Context, s *outbox.Step) (outbox.Outcome, error) {
-	f.toward(s)
-	if err := f.same(); err != nil {
-		return outbox.CannotKnow, err
-	}
-	entries, err := os.ReadDir(f.dir(s))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return outbox.CannotKnow, err
-	}
-	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), hidden(s)) {
-			if err := removed(filepath.Join(f.dir(s), e.Name())); err != nil {
-				return outbox.CannotKnow, err
-			}
-		}
-	}
-	there, err := f.there(s)
-	switch {
-	case err != nil:
-		return outbox.CannotKnow, err
-	case !there:
+// ask has a file written again unless it is in its place or in the taken folder.
+func (f *Folder) ask(ctx context.Context, s *outbox.Step) (outbox.Outcome, error) {
+	file, m := f.task(s)
+	outcome, err := file.Ask(ctx, m)
+	if outcome == outbox.CannotKnow && err == nil {
 		return outbox.NotDone, nil
 	}
-	return outbox.WasDone, syncFolder(f.dir(s))
+	return outcome, err
 }
 
-// there reports whether the file stands in its place, or was taken.
-func (f *Folder) there(s *outbox.Step) (bool, error) {
-	final := f.final(s)
-	for _, path := range []string{final, filepath.Join(f.dir(s), taken, filepath.Base(final))} { // in the order in which it goes
-		if _, err := os.Lstat(path); err == nil {
-			return true, nil
-		} else if !errors.Is(err, fs.ErrNotExist) {
-			return false, err
-		}
-	}
-	return false, nil
-}
-
-func (f *Folder) reached(point string) {
-	if f.Hook != nil {
-		f.Hook(point)
-	}
-}
-
-// writeSynced writes a new file and waits until it is on the disk.
+// writeSynced is like createSynced, for content in memory.
 func writeSynced(path string, body []byte) error {
+	_, err := createSynced(path, func(w io.Writer) error { _, err := w.Write(body); return err })
+	return err
+}
+
+// createSynced writes a new file and waits until it is on the disk.
+func createSynced(path string, content func(io.Writer) error) (created bool, err error) {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o660)
 	if err != nil {
-		return err
+		return false, err
 	}
-	_, err = file.Write(body)
-	if err == nil {
+	if err = content(file); err == nil {
 		err = file.Sync()
 	}
-	return errors.Join(err, file.Close())
+	return true, errors.Join(err, file.Close())
 }
 
 // removed deletes a file, which may be gone.

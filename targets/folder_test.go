@@ -67,7 +67,7 @@ func TestFoldersAreToldApart(t *testing.T) {
 	t.Run("what is on its way is found in a folder of any name", func(t *testing.T) {
 		f := &Folder{Dir: dir}
 		s := step(uuid.New(), nil)
-		part := filepath.Join(dir, "acme", hidden(s)+"x.part")
+		part := filepath.Join(dir, "acme", "."+s.Event.String()+".x.part")
 		if err := errors.Join(os.MkdirAll(filepath.Dir(part), 0o700), os.WriteFile(part, nil, 0o600)); err != nil {
 			t.Fatal(err)
 		}

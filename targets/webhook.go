@@ -144,70 +144,94 @@ func (w *Webhook) post(ctx context.Context, r *outbox.Record, a *outbox.Attempt)
 		}
 		r = &extended
 	}
-	p := posting{url: w.URL, id: r.ID.String(), contentType: outbox.CloudEventType + "; charset=utf-8", at: a.At, body: r.AppendCloudEvent(nil), keys: keys,
-		traceparent: r.TraceHeader(), secret: headers}
-	a.Status, a.Answer, err = p.send(ctx, w.client)
+	body := r.AppendCloudEvent(nil)
+	p := posting{
+		url: w.URL, id: r.ID.String(), contentType: outbox.CloudEventType + "; charset=utf-8", at: a.At, keys: keys, secret: headers,
+		size: int64(len(body)), open: func() io.Reader { return bytes.NewReader(body) },
+	}
+	if parent := r.TraceHeader(); parent != "" {
+		p.header = http.Header{http.CanonicalHeaderKey(tracing.Header): {parent}}
+	}
+	resp, err := p.send(ctx, w.client)
+	a.Status, a.Answer = resp.status, answerText(resp.body)
 	return err
 }
 
-// posting is something on its way to an address.
+// posting is an outbound POST request.
 type posting struct {
 	url, id, contentType string
-	traceparent          string // may be empty
 	at                   time.Time
-	body                 []byte
-	keys                 [][]byte    // it is signed with; none: it is not
-	secret               http.Header // additional headers, whose values must not be logged
+	size                 int64
+	open                 func() io.Reader // returns the body from its start
+	keys                 [][]byte         // signing keys; empty means unsigned
+	header               http.Header      // additional headers
+	secret               http.Header      // additional headers, whose values must not be logged
 }
 
-// send posts it and gives what was answered. The error is as judged says.
-func (p *posting) send(ctx context.Context, client *http.Client) (status int, answer string, err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, p.url, bytes.NewReader(p.body))
+// response is the answer to a posting, with secrets redacted. Its status is 0 if there was none.
+type response struct {
+	status int
+	header http.Header
+	body   []byte // at most answerRead bytes
+}
+
+// send makes the request. If there is a response, the error is that of judged.
+func (p *posting) send(ctx context.Context, client *http.Client) (response, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, p.url, p.open())
 	if err != nil {
-		return 0, "", err
+		return response{}, err
 	}
-	sign(req.Header, p.id, p.at, p.body, p.keys)
+	req.ContentLength = p.size
+	if err := signStream(req.Header, p.id, p.at, p.open, p.keys); err != nil {
+		return response{}, err
+	}
 	req.Header.Set("Content-Type", p.contentType)
 	req.Header.Set("User-Agent", "edigw")
 	maps.Copy(req.Header, p.secret)
-	if p.traceparent != "" {
-		req.Header.Set(tracing.Header, p.traceparent)
+	maps.Copy(req.Header, p.header)
+	if p.header.Get("Idempotency-Key") != "" {
+		req.GetBody = nil // otherwise net/http repeats a request that may have arrived, and does not report it
 	}
 	resp, err := client.Do(req)
 	if err != nil {
 		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err // without the address, whose query may be a secret
 		}
-		return 0, "", err
+		return response{}, err
 	}
-	defer func() { _ = resp.Body.Close() }() // what matters of it was read
-	text, err := io.ReadAll(io.LimitReader(resp.Body, answerRead))
+	defer func() { _ = resp.Body.Close() }()                     // read-only
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, answerRead)) // the status decides, even if the body is cut off
 	if len(p.secret) > 0 {
 		text = []byte(redact(string(text), p.secret))
 		resp.Header.Set("Location", redact(resp.Header.Get("Location"), p.secret))
 	}
-	if err != nil && resp.StatusCode/100 == 2 {
-		return resp.StatusCode, answerText(text), nil // it has taken it; the rest of what it says is of no use
-	}
-	return resp.StatusCode, answerText(text), judged(resp)
+	return response{resp.StatusCode, resp.Header, text}, judged(resp)
 }
 
-// sign sets the headers of Standard Webhooks: what is signed is id.timestamp.body.
+// sign is like signStream, for a body in memory.
 func sign(h http.Header, id string, at time.Time, body []byte, keys [][]byte) {
+	_ = signStream(h, id, at, func() io.Reader { return bytes.NewReader(body) }, keys) // reading cannot fail
+}
+
+// signStream sets the headers of Standard Webhooks. Each signature covers id.timestamp.body.
+func signStream(h http.Header, id string, at time.Time, open func() io.Reader, keys [][]byte) error {
+	h.Set("webhook-id", id)
+	if len(keys) == 0 {
+		return nil
+	}
 	timestamp := strconv.FormatInt(at.Unix(), 10)
 	signatures := make([]string, len(keys))
 	for i, key := range keys {
 		mac := hmac.New(sha256.New, key)
-		_, _ = io.WriteString(mac, id+"."+timestamp+".") // a hash takes all
-		_, _ = mac.Write(body)                           // a hash takes all
+		_, _ = io.WriteString(mac, id+"."+timestamp+".") // a hash never fails
+		if _, err := io.Copy(mac, open()); err != nil {
+			return err
+		}
 		signatures[i] = "v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))
-	}
-	h.Set("webhook-id", id)
-	if len(keys) == 0 {
-		return
 	}
 	h.Set("webhook-timestamp", timestamp)
 	h.Set("webhook-signature", strings.Join(signatures, " "))
+	return nil
 }
 
 // judged says what an answer means. Only what names this very event's content as the

@@ -13,6 +13,7 @@ import (
 	"github.com/beevik/etree"
 
 	"github.com/edigw/edigw/as4/infoset"
+	"github.com/edigw/edigw/internal/gcmstream"
 )
 
 // Content encryption algorithms (XML Encryption 1.1 §5.2).
@@ -180,7 +181,7 @@ func decryptPart(p *Part, x encrypted, key []byte) (fault, err error) {
 		if _, err := io.CopyN(io.Discard, in, gcmNonce); err != nil {
 			return nil, errors.Join(err, in.Close())
 		}
-		return &reader{cipher.StreamReader{S: gcmStream(block, nonce[:]), R: io.LimitReader(in, length)}, in}, nil
+		return &reader{cipher.StreamReader{S: gcmstream.NewCTR(block, nonce[:]), R: io.LimitReader(in, length)}, in}, nil
 	}
 	return nil, nil
 }

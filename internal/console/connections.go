@@ -29,7 +29,7 @@ var connectionPages = slices.Concat(
 )
 
 // connectionSettings are the process settings that the page of connections shows to administrators.
-var connectionSettings = []string{"allow_targets", "export_dir", "hand_over_dir", "acknowledgement_dir", "secrets_dir"}
+var connectionSettings = []string{"allow_targets", "export_dir", "hand_over_dir", "acknowledgement_dir", "send_dir", "secrets_dir"}
 
 // MayConnect reports whether the user may configure sources and destinations, which can send amounts elsewhere.
 func (s screen) MayConnect() bool { return s.May(accounts.Admin) && s.Who.SeesAmounts() }

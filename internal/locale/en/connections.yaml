@@ -14,6 +14,7 @@ connections.not_set: Not set
 connections.setting.allow_targets: Allowed private hosts (--allow-targets)
 connections.setting.export_dir: Parent of folder destinations (--export-dir)
 connections.setting.hand_over_dir: File export folder for partners with “hand_over” (--hand-over-dir)
+connections.setting.send_dir: Outbound documents (--send-dir)
 connections.setting.acknowledgement_dir: Acknowledgement files (--acknowledgement-dir)
 connections.setting.secrets_dir: Secret files (--secrets-dir)
 

@@ -21,7 +21,10 @@ type Message struct {
 	Syntax    string // edifact, x12 or xml
 	Type      string // type of the first message, such as INVOIC or 997
 	Reference string // interchange control reference; may be empty for XML
-	Size      int64
+	// Acknowledgement is set for the gateway's own acknowledgements. A second copy of one does no harm, so channels
+	// retry them after failures that end the sending of a document.
+	Acknowledgement bool
+	Size            int64
 	// Open returns the content from its start. It may be called several times in one attempt.
 	Open func() io.Reader
 
@@ -59,6 +62,7 @@ type Channel interface {
 	//	outbox.ErrNotDone      this attempt certainly had no effect
 	//	outbox.ErrFinal        the partner rejected the content
 	//	outbox.ErrUnexplained  the partner rejected the message without a reason
+	//	outbox.ErrInconclusive the message may have arrived, and must not be repeated automatically
 	//	any other error        the message may have arrived
 	Send(ctx context.Context, p *partners.Partner, m *Message) (Receipt, error)
 
@@ -70,5 +74,5 @@ type Channel interface {
 
 // Settle records an asynchronous receipt for the message with the given ID, and reports whether that message exists
 // and awaits such a receipt. It calls verify with the message's Notes. The error of verify has the meaning that it has
-// for Channel.Send, except that only ErrFinal and ErrUnexplained change the message's status.
+// for Channel.Send, except that only nil, ErrFinal, ErrUnexplained and ErrInconclusive change the message's status.
 type Settle func(ctx context.Context, partner string, id uuid.UUID, verify func(notes []string) (Receipt, error)) (found bool, err error)

@@ -162,11 +162,16 @@ func (c *conn) Rename(from, to string) error {
 
 // Remove implements dropfolder.FS. The file need not exist.
 func (c *conn) Remove(name string) error {
-	err := c.on("delete", name, func() error { return c.client.Remove(name) })
+	err := c.withdraw(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
+}
+
+// withdraw is like Remove, but fails if the file is gone.
+func (c *conn) withdraw(name string) error {
+	return c.on("delete", name, func() error { return c.client.Remove(name) })
 }
 
 // ReadFile implements dropfolder.FS.
@@ -212,12 +217,17 @@ func (c *conn) WriteFile(name string, data []byte) error { return c.write(name, 
 var errAfterOpen = errors.New("after the file was opened")
 
 func (c *conn) write(name string, flag int, data []byte) error {
+	return c.stream(name, flag, func(w io.Writer) error { _, err := w.Write(data); return err })
+}
+
+// stream creates a file and writes the content to it sequentially.
+func (c *conn) stream(name string, flag int, content func(io.Writer) error) error {
 	var f *pkgsftp.File
 	err := c.on("write", name, func() (err error) {
 		if f, err = c.client.OpenFile(name, os.O_WRONLY|os.O_CREATE|flag); err != nil {
 			return err
 		}
-		_, err = f.Write(data)
+		err = content(struct{ io.Writer }{f})
 		if _, ok := c.client.HasExtension("fsync@openssh.com"); ok && err == nil {
 			err = f.Sync()
 		}

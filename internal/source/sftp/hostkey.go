@@ -52,7 +52,7 @@ func (e *HostKeyError) Error() string {
 	}
 	return fmt.Sprintf("the host key of %s is not in host_keys, so the gateway did not log in. Either the key was "+
 		"replaced or the connection is being intercepted. Ask the server's operator to confirm the fingerprint, then "+
-		"put it in host_keys and run `edigw sources apply`. The server presented %s", e.Address, strings.Join(keys, ", "))
+		"put it in host_keys and apply the source or partner again. The server presented %s", e.Address, strings.Join(keys, ", "))
 }
 
 // CheckHostKey returns an error unless text is a SHA-256 fingerprint, a public key or a line of known_hosts.

@@ -52,20 +52,11 @@ func NewUploader(account *Account, directory string) *Uploader {
 // identify the content: if a file of that name and size exists, an earlier attempt is taken to have succeeded, and
 // written is false. After an error other than ErrUncertain and ErrStranded, the server has received nothing.
 func (u *Uploader) Upload(ctx context.Context, name string, data []byte) (written bool, err error) {
-	select {
-	case u.turn <- struct{}{}:
-		defer func() { <-u.turn }()
-	case <-ctx.Done():
-		return false, ctx.Err()
+	c, release, err := u.acquire(ctx)
+	if err != nil {
+		return false, err
 	}
-	if u.conn == nil || !u.idle.Stop() || u.conn.broken() {
-		if err := u.connect(ctx); err != nil {
-			return false, err
-		}
-	}
-	c := u.conn
-	defer context.AfterFunc(ctx, c.close)()
-	defer func() { u.idle = time.AfterFunc(idleTimeout, c.close) }()
+	defer release()
 
 	final := path.Join(u.directory, name)
 	// An upload-only directory may refuse stat, with any status.
@@ -80,12 +71,32 @@ func (u *Uploader) Upload(ctx context.Context, name string, data []byte) (writte
 	return err == nil, err
 }
 
-func writeAndRename(c *conn, temporary, final string, data []byte) error {
-	withdraw := func() error { // unlike conn.remove, it fails if the file is gone
-		return c.on("delete", temporary, func() error { return c.client.Remove(temporary) })
+// acquire waits for the connection, and opens it if necessary. If ctx ends before release is called, the connection is
+// closed.
+func (u *Uploader) acquire(ctx context.Context) (c *conn, release func(), err error) {
+	select {
+	case u.turn <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
 	}
+	if u.conn == nil || !u.idle.Stop() || u.conn.broken() {
+		if err := u.connect(ctx); err != nil {
+			<-u.turn
+			return nil, nil, err
+		}
+	}
+	c = u.conn
+	stop := context.AfterFunc(ctx, c.close)
+	return c, func() {
+		u.idle = time.AfterFunc(idleTimeout, c.close)
+		stop()
+		<-u.turn
+	}, nil
+}
+
+func writeAndRename(c *conn, temporary, final string, data []byte) error {
 	if err := c.WriteFile(temporary, data); err != nil {
-		if errors.Is(err, errAfterOpen) && withdraw() == nil {
+		if errors.Is(err, errAfterOpen) && c.withdraw(temporary) == nil {
 			return err
 		}
 		return explainWrite(err)
@@ -95,7 +106,7 @@ func writeAndRename(c *conn, temporary, final string, data []byte) error {
 		return nil
 	}
 	const remedy = "allow renaming in reply_directory, or set `reply_upload: direct`"
-	if withdraw() == nil {
+	if c.withdraw(temporary) == nil {
 		return fmt.Errorf("%w; %s", err, remedy)
 	}
 	switch _, statErr := c.Lstat(temporary); {

@@ -1,0 +1,124 @@
+package as2
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// Channel sends outbound messages according to the partner's as2.send settings. The Message-ID is derived from the
+// message's ID, so the partner can recognise a retry.
+type Channel struct {
+	channel.Repeatable
+	Sender *Sender
+	// Settle records the asynchronous MDN of a document; see Notify.
+	Settle channel.Settle
+
+	mediaType func(syntax string) string // nil means channel.MediaType
+}
+
+// messageIDSuffix is the suffix of outbound Message-IDs.
+const messageIDSuffix = "@edigw"
+
+// mdnWait is the timeout for an asynchronous MDN, after which the message is resent. Other products wait 16 to 30
+// minutes.
+const mdnWait = 30 * time.Minute
+
+// Send implements channel.Channel.
+func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Message) (channel.Receipt, error) {
+	receipt := channel.Receipt{Address: channel.Address(p.AS2.Send.URL)}
+	request, cancel := m.WithTimeout(ctx)
+	defer cancel()
+	sent, err := c.Sender.Send(request, p, c.outgoing(ctx, m))
+	status := 0
+	if sent != nil {
+		status, receipt.Evidence, receipt.Signed = sent.Status, sent.Evidence, sent.Signed
+		receipt.Confirmed = err == nil && sent.Notification != nil
+	}
+	switch {
+	case errors.Is(err, ErrAwaited):
+		return receipt, &outbox.Later{In: mdnWait, Why: err}
+	case err == nil, ctx.Err() != nil:
+		return receipt, err
+	case m.Acknowledgement:
+	case errors.Is(err, ErrUnproven), errors.Is(err, errOtherMIC):
+		// The partner has probably processed the document, and many products would process a repeat too.
+		return receipt, channel.Inconclusive(err)
+	case isRejection(err), channel.RejectsRequest(status):
+		return receipt, m.End(err, outbox.Refused)
+	}
+	return receipt, m.End(err, ending(err))
+}
+
+func (c *Channel) outgoing(ctx context.Context, m *channel.Message) Outgoing {
+	o := Outgoing{
+		MessageID: m.ID.String() + messageIDSuffix, Type: channel.MediaType(m.Syntax), Filename: m.Filename(),
+		Subject: strings.TrimSpace(m.Type + " " + m.Reference), Date: m.Created, Stream: m.WriteContent, Size: m.Size,
+	}
+	if c.mediaType != nil {
+		o.Type = c.mediaType(m.Syntax)
+	}
+	if m.Remember != nil {
+		o.Expect = func(checks []MIC) error {
+			var notes []string
+			for _, mic := range checks {
+				notes = append(notes, mic.String())
+			}
+			return m.Remember(ctx, notes)
+		}
+	}
+	return o
+}
+
+// Notify implements Handler.Notify for documents. Because anyone can post an MDN, an unsigned MDN has no effect if a
+// signed MDN was requested.
+func (c *Channel) Notify(ctx context.Context, p *partners.Partner, n *Notification, m *Opened) (awaited bool, why, err error) {
+	id, ok := originalID(n)
+	if !ok {
+		return false, nil, nil
+	}
+	awaited, err = c.Settle(ctx, p.ID, id, func(notes []string) (channel.Receipt, error) {
+		checks := micsOf(notes)
+		if len(checks) == 0 {
+			why = fmt.Errorf("%w: no asynchronous MDN was requested", ErrUnproven)
+			return channel.Receipt{}, why
+		}
+		why = acknowledges(p, n, m.Signed, id.String()+messageIDSuffix, checks)
+		receipt := channel.Receipt{Address: channel.Address(p.AS2.Send.URL), Confirmed: why == nil, Evidence: m.received, Signed: m.Signed}
+		switch {
+		case !isRejection(why):
+			return receipt, why
+		case errors.Is(why, errOtherMIC):
+			return receipt, channel.Inconclusive(why)
+		}
+		return receipt, fmt.Errorf("%w: %w", outbox.ErrFinal, why)
+	})
+	return awaited, why, err
+}
+
+// originalID returns the ID of the outbound message that an MDN refers to. It fails for another system's message, and
+// for one sent by `edigw outbound as2 send`.
+func originalID(n *Notification) (uuid.UUID, bool) {
+	original, _ := ParseMessageID(n.Original)
+	text, ours := strings.CutSuffix(original.Plain, messageIDSuffix)
+	id, err := uuid.Parse(text)
+	return id, ours && err == nil
+}
+
+// micsOf returns the MICs among the notes of a message.
+func micsOf(notes []string) (checks []MIC) {
+	for _, note := range notes {
+		if mic, err := ParseMIC(note); err == nil && strings.Contains(note, ",") {
+			checks = append(checks, mic)
+		}
+	}
+	return checks
+}

@@ -1,0 +1,103 @@
+package channel
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// MediaType returns the media type of a syntax: edifact, x12 (both RFC 1767) or xml (RFC 7303).
+func MediaType(syntax string) string {
+	switch syntax {
+	case "x12":
+		return "application/EDI-X12"
+	case "xml":
+		return "application/xml"
+	}
+	return "application/EDIFACT"
+}
+
+// Filename returns the name that accompanies the message in a request, such as INVOIC-42.edi. Without a control
+// reference it is UniqueFilename.
+func (m *Message) Filename() string {
+	if m.Reference == "" {
+		return m.UniqueFilename()
+	}
+	return m.filename(m.Reference)
+}
+
+// UniqueFilename returns a name that no other message has, such as INVOIC-42-<ID>.edi.
+func (m *Message) UniqueFilename() string { return m.filename(m.Reference, m.ID.String()) }
+
+// filename joins the type and the parts. They may come from a submitted document, so it keeps only safe characters.
+func (m *Message) filename(parts ...string) string {
+	safe := func(r rune) rune {
+		if r == '-' || '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' {
+			return r
+		}
+		return '_'
+	}
+	var kept []string
+	for _, part := range append([]string{m.Type}, parts...) {
+		if part = strings.Map(safe, part); part != "" {
+			kept = append(kept, part[:min(len(part), 40)])
+		}
+	}
+	if m.Syntax == "xml" {
+		return strings.Join(kept, "-") + ".xml"
+	}
+	return strings.Join(kept, "-") + ".edi"
+}
+
+// WriteContent writes the content to w. It fails if the content does not have m.Size bytes, so that a truncated message
+// is never signed or published.
+func (m *Message) WriteContent(w io.Writer) error {
+	n, err := io.Copy(w, m.Open())
+	if err == nil && n != m.Size {
+		return fmt.Errorf("message %s has %d bytes instead of %d", m.ID, n, m.Size)
+	}
+	return err
+}
+
+// SetContent makes b the content of the message.
+func (m *Message) SetContent(b []byte) {
+	m.Size, m.Open = int64(len(b)), func() io.Reader { return bytes.NewReader(b) }
+}
+
+// The timeout of a request is baseTimeout plus the time that the content takes at minRate.
+const (
+	baseTimeout = time.Minute
+	minRate     = 128 << 10 // bytes per second
+)
+
+// WithTimeout returns the context for a request that carries the message.
+func (m *Message) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, baseTimeout+time.Duration(m.Size/minRate)*time.Second)
+}
+
+// Address returns a URL without the parts that may be secret.
+func Address(address string) string {
+	u, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	u.User, u.RawQuery, u.Fragment = nil, "", ""
+	return u.String()
+}
+
+// Entity returns a MIME entity with the body and the content fields of an HTTP message, and any further named fields.
+func Entity(header interface{ Get(name string) string }, body []byte, fields ...string) []byte {
+	var b bytes.Buffer
+	for _, name := range append(fields, "Date", "Content-Type", "Content-Transfer-Encoding", "Content-Disposition") {
+		if value := header.Get(name); value != "" {
+			b.WriteString(name + ": " + value + "\r\n")
+		}
+	}
+	b.WriteString("\r\n")
+	b.Write(body)
+	return b.Bytes()
+}

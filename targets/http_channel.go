@@ -1,0 +1,109 @@
+package targets
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/wire"
+)
+
+// HTTPChannel posts outbound messages to the URL in the partner's send.http settings. The body is the message itself,
+// and Idempotency-Key and webhook-id carry its ID.
+type HTTPChannel struct {
+	channel.Repeatable
+	Secret func(name string) (string, error)
+	Guard  *Guard
+	Client *http.Client // from Guard.Client
+	Now    func() time.Time
+}
+
+// Send implements channel.Channel.
+func (c *HTTPChannel) Send(ctx context.Context, p *partners.Partner, m *channel.Message) (receipt channel.Receipt, err error) {
+	settings := p.Send.HTTP
+	if settings == nil {
+		return receipt, m.End(fmt.Errorf("partner %s has no send.http.url", p.ID), outbox.TryOn)
+	}
+	receipt.Address = channel.Address(settings.URL)
+	post, err := c.posting(settings, m)
+	if err != nil {
+		return receipt, m.End(err, outbox.TryOn)
+	}
+	request, cancel := m.WithTimeout(ctx)
+	defer cancel()
+	request, left := wire.Left(request)
+	resp, err := post.send(request, c.Client)
+	if resp.status != 0 {
+		resp.header.Set("Status", strconv.Itoa(resp.status)) // as in RFC 3875 §6.3.3
+		receipt.Confirmed, receipt.Evidence = err == nil, channel.Entity(resp.header, resp.body, "Status")
+	}
+	if err == nil || ctx.Err() != nil {
+		return receipt, err
+	}
+	if text := answerText(resp.body); text != "" {
+		err = fmt.Errorf("%w: %q", err, text)
+	}
+	switch status := resp.status; {
+	case m.Acknowledgement:
+		return receipt, m.End(err, acknowledgementEnding(status))
+	case status == 0 && left(), wire.Taken(status), status == http.StatusConflict: // 409: an earlier copy is in progress
+		return receipt, m.End(err, outbox.Lost)
+	case channel.RejectsRequest(status):
+		return receipt, m.End(rejection(resp), outbox.Refused)
+	}
+	return receipt, m.End(err, outbox.TryOn)
+}
+
+// rejection describes a response that rejects a document. The error of judged is worded for subscriptions.
+func rejection(r response) error {
+	return fmt.Errorf("the server returned %d %s: %q", r.status, http.StatusText(r.status), answerText(r.body))
+}
+
+func (c *HTTPChannel) posting(settings *partners.HTTPSend, m *channel.Message) (*posting, error) {
+	if err := c.Guard.Private(settings.URL); err != nil {
+		return nil, err
+	}
+	p := &posting{
+		url: settings.URL, id: m.ID.String(), contentType: channel.MediaType(m.Syntax), at: c.Now(),
+		size: m.Size, open: m.Open,
+	}
+	if !m.Acknowledgement {
+		p.header = http.Header{
+			"Idempotency-Key":     {`"` + p.id + `"`},
+			"Content-Disposition": {`attachment; filename="` + m.Filename() + `"`},
+		}
+	}
+	if name := settings.SigningSecret; name != "" {
+		text, err := c.Secret(name)
+		if err != nil {
+			return nil, err
+		}
+		key, err := webhookKey(name, text)
+		if err != nil {
+			return nil, err
+		}
+		p.keys = [][]byte{key}
+	}
+	if name := settings.TokenSecret; name != "" {
+		token, err := c.Secret(name)
+		if err != nil {
+			return nil, err
+		}
+		p.secret = http.Header{"Authorization": {"Bearer " + token}}
+	}
+	return p, nil
+}
+
+// acknowledgementEnding classifies the status that an acknowledgement received. No status is final, because a proxy
+// returns the same statuses for limits of its own.
+func acknowledgementEnding(status int) outbox.Ending {
+	if status == http.StatusRequestEntityTooLarge || status == http.StatusUnprocessableEntity {
+		return outbox.Unexplained
+	}
+	return outbox.TryOn
+}
