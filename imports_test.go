@@ -38,7 +38,8 @@ type importRule struct {
 var (
 	stores  = []string{"documents", "dedup", "journal", "outbox", "partners"}
 	content = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles"}
-	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/identity"}, stores, content)
+	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission", "internal/docread", "internal/identity",
+		"internal/outbound", "internal/outbound/submit"}, stores, content)
 	webBase = slices.Concat(core, []string{
 		"documents/ubl", "habits", "internal/api", "internal/backend", "internal/source", "internal/source/store",
 		"internal/sso", "internal/xmldoc", "node", "proxy", "wire",
@@ -84,8 +85,13 @@ var importRules = []importRule{
 
 	{"internal/outbound/channel", pure, []string{"outbox", "partners"}},
 
+	{"internal/outbound/submit", pure, slices.Concat(core, []string{"edifact", "x12", "documents/ubl", "internal/formats"})},
+	{"internal/outbound", sqlOnly, slices.Concat(stores, content, []string{
+		"columns", "months", "internal/identity", "internal/pgrows", "internal/pgtx",
+	})},
+
 	{"receiptlog", pure, nil},
-	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/pgrows"}},
+	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/outbound", "internal/pgrows"}},
 	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/pgrows"})},
 
 	{"internal/partitions", sqlOnly, []string{"journal"}},
@@ -93,9 +99,9 @@ var importRules = []importRule{
 	{"internal/admission", pure, []string{"edi", "partners"}},
 	{"internal/docread", pure, []string{"documents", "internal/admission"}},
 	// The gateway receives formats and transports as values.
-	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/pgtx"})},
+	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/outbound", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/pgrows"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/outbound", "internal/pgrows"})},
 
 	{"proxy", httpOnly, nil},
 	{"entity", pure, nil},

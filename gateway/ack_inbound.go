@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -30,6 +32,9 @@ type inboundAck struct {
 	result    edi.Acceptance
 	judgement *edi.Judgement // the judgement that applies to sent; not nil if found
 	part      string         // see outbox.Answer.Part
+
+	verdicts   *outbound.Answer // nil unless it can refer to a submitted document
+	outboundID uuid.UUID        // of the submitted document that it refers to, if any
 }
 
 // Limits on the inbound acknowledgements kept per interchange. Outbound interchanges are small, so genuine replies to
@@ -93,7 +98,7 @@ func subjectsOf(a *edi.Answer) []*inboundAck {
 		return nil
 	}
 	whole := func(names []string, group string) []*inboundAck {
-		return []*inboundAck{{answer: *a, names: names, group: group}}
+		return []*inboundAck{{answer: *a, names: names, group: group, verdicts: outbound.AnswerOf(a)}}
 	}
 	first := &a.Judgements[0]
 	switch a.Kind {
@@ -148,7 +153,7 @@ const maxCounted = 18 // digits
 func outboundReferencesOfGroup(reference string) []string {
 	names := outboundReference(reference)
 	if len(names) == 1 && len(names[0]) == 9 {
-		names = append(names, outboundReference(names[0][1:])...)
+		names = append(append(names, outboundReference(names[0][1:])...), "5"+names[0][1:]) // see journal.ReservedFrom
 	}
 	return names
 }
@@ -212,8 +217,13 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) 
 				break
 			}
 		}
-		if !h.found && len(h.answer.Findings) == 0 {
-			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s refers to %s, which does not match any acknowledgement sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
+	}
+	if err := g.matchDocumentAnswers(ctx, in, p); err != nil {
+		return err
+	}
+	for _, h := range p.inboundAcks {
+		if !h.found && h.outboundID == uuid.Nil && len(h.answer.Findings) == 0 {
+			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s refers to %s, which does not match anything sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
 		}
 	}
 	p.matched = true
@@ -258,15 +268,20 @@ func (r *result) answersOf() (list []*inboundAck) {
 		return nil
 	}
 	for _, h := range r.p.inboundAcks {
-		taken := r.row.Effect.works() && r.answer.positive()
-		if h.answer.Message >= 0 {
-			_, taken = slices.BinarySearch(r.posts, int32(h.answer.Message))
-		}
-		if h.found && !h.recorded && taken {
+		if h.found && !h.recorded && r.takes(h) {
 			list = append(list, h)
 		}
 	}
 	return list
+}
+
+// takes reports whether this delivery posts the message of h, or accepts the interchange if h is a TA1.
+func (r *result) takes(h *inboundAck) bool {
+	if h.answer.Message < 0 {
+		return r.row.Effect.works() && r.answer.positive()
+	}
+	_, posted := slices.BinarySearch(r.posts, int32(h.answer.Message))
+	return posted
 }
 
 // queueAnswers records the partners' replies to outbound acknowledgements.

@@ -18,6 +18,14 @@ type Extent struct {
 	MessageBytes    int64 // of the longest message
 }
 
+// StreamedMemory estimates the bytes needed to map the messages of ic one at a time. e must be the extent of ic.
+func (e Extent) StreamedMemory(ic *edi.Interchange) int64 {
+	if ic.Syntax == edi.SyntaxXML {
+		e.MessageBytes = min(e.MessageBytes, maxXMLText)
+	}
+	return ic.Length/streamedDivisor + e.MessageSegments*segmentBytes + e.MessageBytes*messageFactor
+}
+
 // Estimates of the memory that a delivery needs between prepare and COMMIT.
 const (
 	// retainedFactor is the memory per payload byte when documents are retained: the payload, its documents

@@ -45,6 +45,7 @@ func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 	tx.Point(ctx, "acknowledgement")
 	tx.Check(outbox.QueueEvents(tx.Batch, events))
 	tx.Check(queueAnswers(tx.Batch, results))
+	queueDocumentAnswers(tx.Batch, results)
 	journal.QueueDeliveries(tx.Batch, all.deliveries)
 }
 

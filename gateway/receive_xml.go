@@ -18,7 +18,7 @@ func (g *Gateway) interchangeOwner(in *deliveryState, ic *edi.Interchange) *part
 	if ic.Syntax != edi.SyntaxXML {
 		return g.Sender(ic.Sender)
 	}
-	for _, address := range addressesOf(ic.Sender) {
+	for _, address := range AddressesOf(ic.Sender) {
 		if owner := g.Sender(address); owner != nil {
 			return owner
 		}
@@ -26,9 +26,9 @@ func (g *Gateway) interchangeOwner(in *deliveryState, ic *edi.Interchange) *part
 	return in.Partner
 }
 
-// addressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under
+// AddressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under
 // the EDIFACT and X12 qualifiers for the same scheme.
-func addressesOf(p edi.Party) []edi.Party {
+func AddressesOf(p edi.Party) []edi.Party {
 	if p.ID == "" {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (g *Gateway) checkReceiver(p *part, addressee edi.Party) {
 		receiver, severity = cmp.Or(receiver, addressee), edi.SeverityError
 	}
 	ours := func(a edi.Party) bool { return g.IsOurs(p.owner.Organisation, a) }
-	if receiver.ID == "" || slices.ContainsFunc(addressesOf(receiver), ours) {
+	if receiver.ID == "" || slices.ContainsFunc(AddressesOf(receiver), ours) {
 		return
 	}
 	p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: checks.RecipientUnknown, Severity: severity,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -50,7 +51,7 @@ func (g *Gateway) nextControlNumber(ctx context.Context, partner string) (string
 	if ctx.Value(dryRunKey{}) == true {
 		return "999999999", nil
 	}
-	n, err := g.Numbers.Next(ctx, partner, "interchange")
+	n, err := g.Numbers.Next(ctx, partner, journal.AcknowledgementScope)
 	return strconv.FormatInt(n, 10), err
 }
 

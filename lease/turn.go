@@ -73,8 +73,11 @@ func (t *turns) done(partner string, none bool) {
 	if t.running[partner]--; t.running[partner] == 0 {
 		delete(t.running, partner)
 	}
-	if i := slices.Index(t.due, partner); none && i >= 0 {
+	switch i, listed := slices.BinarySearch(t.due, partner); {
+	case none && listed:
 		t.due = slices.Delete(t.due, i, i+1)
+	case !none && !listed: // in an ordered queue, finishing a job makes the next one due
+		t.due = slices.Insert(t.due, i, partner)
 	}
 }
 

@@ -432,7 +432,8 @@ CREATE TABLE public.effect (
     ended_at timestamp with time zone,
     place text DEFAULT ''::text NOT NULL,
     kind smallint DEFAULT 0 NOT NULL,
-    data jsonb
+    data jsonb,
+    "position" bigint
 );
 
 CREATE TABLE public.effect_attempt (
@@ -678,6 +679,60 @@ CREATE TABLE public.organisation_revision (
     spec jsonb NOT NULL,
     applied_by text DEFAULT ''::text NOT NULL,
     applied_at timestamp with time zone NOT NULL
+);
+
+CREATE TABLE public.outbound_chunk (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    content_id uuid NOT NULL,
+    seq integer NOT NULL,
+    body bytea NOT NULL
+);
+ALTER TABLE ONLY public.outbound_chunk ALTER COLUMN body SET COMPRESSION lz4;
+
+CREATE TABLE public.outbound_document (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid NOT NULL,
+    seq integer NOT NULL,
+    group_index integer NOT NULL,
+    message_reference text NOT NULL COLLATE pg_catalog."C",
+    number_form text NOT NULL COLLATE pg_catalog."C",
+    other_form text COLLATE pg_catalog."C",
+    content_sha256 bytea NOT NULL,
+    header jsonb NOT NULL,
+    acceptance text DEFAULT ''::text NOT NULL
+);
+
+CREATE TABLE public.outbound_entry (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid NOT NULL,
+    entry_id uuid NOT NULL,
+    created_at timestamp with time zone DEFAULT clock_timestamp() NOT NULL,
+    entry jsonb NOT NULL,
+    evidence bytea,
+    pending boolean DEFAULT false NOT NULL
+);
+
+CREATE TABLE public.outbound_message (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid NOT NULL,
+    idempotency_key text NOT NULL COLLATE pg_catalog."C",
+    submitted_sha256 bytea NOT NULL,
+    content_sha256 bytea NOT NULL,
+    created_at timestamp with time zone NOT NULL,
+    class text NOT NULL,
+    status text NOT NULL COLLATE pg_catalog."C",
+    needs_attention boolean NOT NULL,
+    due_at timestamp with time zone,
+    finished_at timestamp with time zone,
+    content_id uuid,
+    description jsonb NOT NULL,
+    progress jsonb NOT NULL
+);
+
+CREATE TABLE public.outbound_reference (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    reference text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid NOT NULL
 );
 
 CREATE TABLE public.outbox (
@@ -1198,6 +1253,24 @@ ALTER TABLE ONLY public.organisation
 ALTER TABLE ONLY public.organisation_revision
     ADD CONSTRAINT organisation_revision_pkey PRIMARY KEY (organisation_id, revision);
 
+ALTER TABLE ONLY public.outbound_chunk
+    ADD CONSTRAINT outbound_chunk_pkey PRIMARY KEY (partner_id, content_id, seq);
+
+ALTER TABLE ONLY public.outbound_document
+    ADD CONSTRAINT outbound_document_pkey PRIMARY KEY (partner_id, outbound_id, seq);
+
+ALTER TABLE ONLY public.outbound_entry
+    ADD CONSTRAINT outbound_entry_pkey PRIMARY KEY (partner_id, outbound_id, entry_id);
+
+ALTER TABLE ONLY public.outbound_message
+    ADD CONSTRAINT outbound_message_partner_id_idempotency_key_key UNIQUE (partner_id, idempotency_key);
+
+ALTER TABLE ONLY public.outbound_message
+    ADD CONSTRAINT outbound_message_pkey PRIMARY KEY (partner_id, outbound_id);
+
+ALTER TABLE ONLY public.outbound_reference
+    ADD CONSTRAINT outbound_reference_pkey PRIMARY KEY (partner_id, reference, outbound_id);
+
 ALTER TABLE ONLY public.outbox
     ADD CONSTRAINT outbox_pkey PRIMARY KEY (partner_id, event_id, purge_month);
 
@@ -1493,6 +1566,8 @@ CREATE INDEX effect_open ON public.effect USING btree (event_id NULLS FIRST, par
 
 CREATE INDEX effect_open_month ON public.effect USING btree (event_month) WHERE (state <> 3);
 
+CREATE INDEX effect_queue ON public.effect USING btree (target, partner_id, "position") WHERE (("position" IS NOT NULL) AND ((state + 0) = ANY (ARRAY[1, 2])));
+
 CREATE INDEX effect_stuck ON public.effect USING btree (partner_id, event_id) WHERE (state = ANY (ARRAY[4, 5]));
 
 CREATE INDEX effect_target ON public.effect USING btree (((target || ''::text)), event_id NULLS FIRST, partner_id);
@@ -1528,6 +1603,22 @@ CREATE INDEX inbox_unfinished ON public.inbox USING btree (partner_id, message_i
 CREATE INDEX job_due ON public.job USING btree (partner_id, due_at);
 
 CREATE UNIQUE INDEX key_import_file ON public.key_import USING btree (file_sha256) WHERE (NOT dry_run);
+
+CREATE INDEX outbound_document_number ON public.outbound_document USING btree (number_form, partner_id);
+
+CREATE INDEX outbound_document_other_number ON public.outbound_document USING btree (other_form, partner_id) WHERE (other_form IS NOT NULL);
+
+CREATE INDEX outbound_entry_pending ON public.outbound_entry USING btree (created_at) WHERE pending;
+
+CREATE INDEX outbound_message_attention ON public.outbound_message USING btree (outbound_id) WHERE needs_attention;
+
+CREATE INDEX outbound_message_due ON public.outbound_message USING btree (due_at) WHERE (due_at IS NOT NULL);
+
+CREATE INDEX outbound_message_finished ON public.outbound_message USING btree (partner_id, ((content_id IS NULL)), class, finished_at) WHERE (finished_at IS NOT NULL);
+
+CREATE INDEX outbound_message_latest ON public.outbound_message USING btree (outbound_id);
+
+CREATE INDEX outbound_message_status ON public.outbound_message USING btree (status, outbound_id);
 
 CREATE INDEX outbox_order ON ONLY public.outbox USING btree (partner_id, xid, event_id);
 

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/receiptlog"
@@ -125,6 +126,9 @@ func (m *Mark) handleRestore(ctx context.Context, conn *pgx.Conn, k *durableStat
 			return err
 		}
 		if err := journal.SkipTx(ctx, tx, append(m.Numbers(), k.checkpoint.Numbers...)); err != nil {
+			return err
+		}
+		if err := outbound.RestoredTx(ctx, tx); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, `

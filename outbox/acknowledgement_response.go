@@ -152,3 +152,14 @@ func QueueAnswers(b *pgx.Batch, partner string, list []Answer) error {
 		where a.partner_id = $1 and a.event_id = w.event_id`, partner, locked)
 	return nil
 }
+
+// ReferenceUsed reports whether a recorded acknowledgement was sent to the partner under the given control reference,
+// which must have no leading zeros.
+func ReferenceUsed(ctx context.Context, q rowQuerier, partner, reference string) (used bool, err error) {
+	err = q.QueryRow(ctx, `select exists (select from functional_acknowledgement where partner_id = $1 and reference = $2)`,
+		partner, reference).Scan(&used)
+	if err != nil {
+		return false, fmt.Errorf("look up acknowledgements sent to %s: %w", partner, err)
+	}
+	return used, nil
+}

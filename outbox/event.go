@@ -38,6 +38,22 @@ const (
 	SequenceGapClosed = "sequence.gap_closed" // the missing interchanges arrived, or an operator closed the gap
 )
 
+// Events about submitted documents. Each reports the status that follows the prefix. A bare asterisk does not select
+// them, so that a subscription to everything received gets nothing about documents that were sent.
+const (
+	OutboundPrefix    = "outbound."
+	OutboundAccepted  = "outbound.accepted"
+	OutboundCancelled = "outbound.cancelled"
+	OutboundDelivered = "outbound.delivered"
+	OutboundFailed    = "outbound.failed"
+	OutboundHeld      = "outbound.held"
+	OutboundOverdue   = "outbound.overdue"
+	OutboundQueued    = "outbound.queued"
+	OutboundRejected  = "outbound.rejected"
+	OutboundSent      = "outbound.sent"
+	OutboundUnknown   = "outbound.unknown"
+)
+
 // Notices to partners. They tell a partner that a message will not be processed, in cases where no acknowledgement has
 // reported the rejection.
 const (
@@ -58,7 +74,8 @@ const (
 var Types = []string{
 	AcknowledgementFailed, AlertClosed, AlertDecided, AlertJoined, AlertOpened, AlertProposed, CertificateExpiring,
 	DocumentCreated, DocumentSuperseded, DriftDecided, DriftOpened, MessageProcessed, MessageReceived,
-	NoticeDiscarded, NoticeRefused, PartnerHeard, PartnerSilent, SequenceGap, SequenceGapClosed,
+	NoticeDiscarded, NoticeRefused, OutboundAccepted, OutboundCancelled, OutboundDelivered, OutboundFailed, OutboundHeld,
+	OutboundOverdue, OutboundQueued, OutboundRejected, OutboundSent, OutboundUnknown, PartnerHeard, PartnerSilent, SequenceGap, SequenceGapClosed,
 }
 
 // Event is an outbox row to be written. Consumers use its ID as an idempotency key.

@@ -74,13 +74,17 @@ func (r *Relay) take(ctx context.Context, partner string, term time.Duration) (l
 // effect_pause.due_at forward gets the only probe.
 func (r *Relay) leaseTask(ctx context.Context, partner string, term time.Duration) (*leasedTask, error) {
 	t := &leasedTask{relay: r, term: term}
+	candidates := `state in (1, 2)`
+	if r.Target.Ordered { // only the head of the queue, which is not due while it is leased or waits for a retry
+		candidates = `state + 0 in (1, 2) and event_id = (select event_id from effect where ` + inQueue + ` order by position limit 1)`
+	}
 	scan := func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row, &t.previous, &t.partnerFailures) }
 	task, err := pgrows.One(ctx, r.Pool, scan, `
 		with pause as materialized (
 			select failures, due_at from effect_pause where target = $1 and partner_id = $2),
 		due as materialized ( -- otherwise the planner may run it again for each row, and lease several tasks
 			select event_id, state from effect
-			where target = $1 and partner_id = $2 and state in (1, 2) and due_at <= now() and `+deliveryEnabled+`
+			where target = $1 and partner_id = $2 and `+candidates+` and due_at <= now() and `+deliveryEnabled+`
 				and not exists (select from pause where due_at > now())
 			order by due_at limit 1
 			for update skip locked),

@@ -18,6 +18,7 @@ type leasedTask struct {
 	task     *Effect
 	previous State // the state before the lease: Pending, or Started if an earlier attempt may have arrived
 	step     *Step // nil until the event has been read
+	cause    error // why this attempt failed
 	term     time.Duration
 
 	partnerFailures int    // consecutive failures of the partner's target before this attempt
@@ -73,6 +74,8 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 		return t.finish(ctx, Done, nil)
 	case async:
 		return t.awaitResult(ctx, later)
+	case errors.Is(err, ErrInconclusive):
+		return t.finish(ctx, Unknown, err)
 	case errors.Is(err, ErrFinal):
 		t.health = failing // the partner may reject its other tasks too, so try them one at a time
 		return t.finish(ctx, GivenUp, err)
@@ -160,7 +163,7 @@ func (t *leasedTask) retryUnexplained(ctx context.Context, cause error) error {
 // retry counts a failed attempt and schedules another after a backoff, in state next. If no attempt is left, the task
 // ends in state last.
 func (t *leasedTask) retry(ctx context.Context, next, last State, cause error) error {
-	t.health = failing
+	t.health, t.cause = failing, cause
 	n, limit := t.task.Attempts+1, t.relay.Target.maxAttempts()
 	if n >= limit {
 		next = last
@@ -174,7 +177,7 @@ func (t *leasedTask) retry(ctx context.Context, next, last State, cause error) e
 func (t *leasedTask) finish(ctx context.Context, s State, cause error) error {
 	failure := t.task.Failure
 	if cause != nil {
-		failure = firstLine(cause)
+		failure, t.cause = firstLine(cause), cause
 		t.relay.Log.Error("outbound task requires operator action", "effect", t, "state", s, "err", cause)
 	}
 	return t.release(ctx, s, `failure = left($6, 1000), ended_at = case when $5::int2 = 3 then now() end`, failure)
@@ -184,6 +187,9 @@ func (t *leasedTask) finish(ctx context.Context, s State, cause error) error {
 // operator action, the Target.Failed event is written in the same transaction.
 func (t *leasedTask) release(ctx context.Context, s State, set string, args ...any) error {
 	set, args = `state = $5::int2, lease_id = null, `+set, append([]any{int16(s)}, args...)
+	if t.relay.Target.Record != nil && t.step != nil {
+		return t.record(ctx, s, set, args)
+	}
 	var event *Event
 	if (s == GivenUp || s == Unknown) && t.step != nil && t.relay.Target.Failed != nil {
 		event = t.relay.Target.Failed(t.step)
@@ -196,6 +202,23 @@ func (t *leasedTask) release(ctx context.Context, s State, set string, args ...a
 			return err
 		}
 		return writeEvent(ctx, tx, *event)
+	})
+}
+
+// record is release for a target that has a Record function. A successful attempt is recorded even if the lease has
+// been lost, because the delivery took place.
+func (t *leasedTask) record(ctx context.Context, s State, set string, args []any) error {
+	if s == GivenUp || s == Unknown {
+		args[0] = int16(Done)
+	}
+	return pgx.BeginFunc(ctx, t.relay.Pool, func(tx pgx.Tx) error {
+		if err := t.relay.Target.Record(ctx, tx, t.step, s, t.cause); err != nil {
+			return err
+		}
+		if err := t.update(ctx, tx, set, args...); s != Done || !errors.Is(err, lease.ErrLost) {
+			return err
+		}
+		return nil
 	})
 }
 

@@ -171,12 +171,13 @@ func (s *Spec) Wants() []string {
 	return slices.Compact(list)
 }
 
-// matchingTypes returns the types that match a pattern. A bare asterisk matches all events but no notices.
+// matchingTypes returns the types that match a pattern. A bare asterisk matches the events about received
+// messages and the gateway, but no notices and no events about submitted documents.
 func matchingTypes(pattern string) (list []string) {
 	prefix, all := strings.CutSuffix(pattern, "*")
 	for _, typ := range Types {
-		notice := strings.HasPrefix(typ, "alert.") || strings.HasPrefix(typ, "notice.")
-		if typ == pattern || all && (pattern == "*" && !notice || strings.HasSuffix(prefix, ".") && strings.HasPrefix(typ, prefix)) {
+		explicit := strings.HasPrefix(typ, "alert.") || strings.HasPrefix(typ, "notice.") || strings.HasPrefix(typ, OutboundPrefix)
+		if typ == pattern || all && (pattern == "*" && !explicit || strings.HasSuffix(prefix, ".") && strings.HasPrefix(typ, prefix)) {
 			list = append(list, typ)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/lease"
 )
 
@@ -27,6 +29,14 @@ type Target struct {
 
 	// Failed, if not nil, returns the event to write when a task is abandoned or its result is unknown.
 	Failed func(s *Step) *Event
+	// Record, if not nil, keeps the result of a task elsewhere. It runs first in the transaction that ends an attempt,
+	// and receives the task's new state and the cause of a failure. A task that would be GivenUp or Unknown is then
+	// stored as Done, because nobody has to resolve the task itself.
+	Record func(ctx context.Context, tx pgx.Tx, s *Step, state State, cause error) error
+
+	// Ordered makes each partner's tasks run one at a time, in the order of QueueDocumentTask. A task that is being
+	// retried delays those behind it.
+	Ordered bool
 
 	Attempts int           // attempts after which a task ends as GivenUp or Unknown; 0 means 12
 	First    time.Duration // first retry delay, doubled each time (see lease.Backoff); 0 means 2 seconds
@@ -76,6 +86,8 @@ type Step struct {
 	Caused
 	// Doubtful is set if an earlier attempt may have arrived, that is, if the task was already Started.
 	Doubtful bool
+	// Result is for the target to pass details from Send or Ask to Record.
+	Result any
 
 	data    taskData
 	still   func(ctx context.Context) error

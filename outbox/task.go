@@ -52,6 +52,7 @@ const (
 	TaskEvent           TaskKind = iota // acts on an event, for example by exporting its document to a folder
 	TaskAcknowledgement                 // sends a functional acknowledgement or an application advice
 	TaskReceipt                         // sends a transport receipt, such as an asynchronous MDN
+	TaskDocument                        // sends a submitted document; package outbound keeps its status
 )
 
 // IsReply reports whether the task answers a partner's message. Replies are safe to send twice.
@@ -73,6 +74,7 @@ const (
 	isAcknowledgement = taskKindSQL + ` = 1`
 	isReceipt         = taskKindSQL + ` = 2`
 	isReply           = taskKindSQL + ` in (1, 2)`
+	notDocument       = `e.kind <> 3`
 )
 
 // Effect is an outbound task: the work that one event causes at one target. The event ID is its idempotency key.

@@ -28,7 +28,7 @@ type EffectFilter struct {
 	Limit           int
 }
 
-// List returns the matching tasks, newest event first.
+// List returns the matching tasks, newest event first. It omits the tasks of submitted documents.
 func (s Effects) List(ctx context.Context, f EffectFilter) ([]*Effect, error) {
 	var search columns.Search
 	sql := f.statement(&search)
@@ -50,6 +50,7 @@ func (f EffectFilter) statement(s *columns.Search) string {
 		s.Is(`e.target || ''`, f.Target)
 	}
 	s.If(len(f.States) > 0, `true`+inStates(f.States))
+	s.If(true, notDocument)
 	s.Is(`e.partner_id`, f.Partner)
 	s.Is(`e.target`, f.Target)
 	if b := f.Before; b != nil {

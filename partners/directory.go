@@ -49,6 +49,7 @@ type view struct {
 	byAS4         map[as4Pair]*Partner
 	tokens        map[[32]byte]Token
 	organisations map[string]map[Identifier]bool
+	addresses     map[string][]Identifier // of each organisation, as configured
 }
 
 // Load reads the configuration and replaces the snapshot.
@@ -67,6 +68,7 @@ func (d *Directory) Load(ctx context.Context) error {
 		byAS4:         map[as4Pair]*Partner{},
 		tokens:        map[[32]byte]Token{},
 		organisations: map[string]map[Identifier]bool{},
+		addresses:     map[string][]Identifier{},
 	}
 	now := d.Store.now()
 	for id, p := range c.partners {
@@ -101,7 +103,7 @@ func (d *Directory) Load(ctx context.Context) error {
 		}
 	}
 	for id, o := range c.organisations {
-		v.organisations[id] = map[Identifier]bool{}
+		v.organisations[id], v.addresses[id] = map[Identifier]bool{}, o.Identifiers
 		for _, address := range o.Identifiers {
 			folded, _ := address.caseless()
 			v.organisations[id][folded] = true
@@ -238,6 +240,14 @@ func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	ids, known := v.organisations[organisation]
 	folded, _ := Identifier{Qualifier: p.Qualifier, ID: p.ID}.caseless()
 	return known && (len(ids) == 0 || ids[folded])
+}
+
+// Addresses returns the identifiers of an organisation, in the configured order.
+func (d *Directory) Addresses(organisation string) []Identifier {
+	if v := d.current.Load(); v != nil {
+		return v.addresses[organisation]
+	}
+	return nil
 }
 
 // MaySpeakFor reports whether one partner may deliver interchanges on behalf of another. The transport argument is the

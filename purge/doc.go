@@ -6,7 +6,7 @@
 //  1. Reschedule the data of partners whose retention periods have changed.
 //  2. Delete expired deduplication keys, with their variants, alerts and acknowledgement records.
 //  3. Delete expired stored keys ("guards" in reports).
-//  4. Delete expired documents and drift copies.
+//  4. Delete expired documents, drift copies and outbound messages.
 //  5. Drop the expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events.
 //  6. Release rows from the held partition whose hold has ended.
 //  7. Delete old purge reports.

@@ -83,6 +83,9 @@ func (r *run) previewSteps(ctx context.Context, tx pgx.Tx, changed []string) err
 	if err := r.previewOrphanAcknowledgements(ctx, tx); err != nil {
 		return err
 	}
+	if err := r.previewOutbound(ctx, tx); err != nil {
+		return err
+	}
 	return r.previewPartitions(ctx, tx, changed)
 }
 

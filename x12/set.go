@@ -1,6 +1,7 @@
 package x12
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
@@ -49,6 +50,16 @@ func (s *scan) functional(i int, seg *edi.Segment) {
 var functionalIDs = map[string]string{
 	"810": "IN", "856": "SH", "850": "PO", "855": "PR", "860": "PC", "820": "RA", "846": "IB", "830": "PS", "862": "SS",
 	"997": "FA", "999": "FA", "824": "AG", "861": "RC", "867": "PT", "832": "SC", "940": "OW", "945": "SW", "204": "SM", "214": "QM", "210": "IM",
+}
+
+// FunctionalID returns the GS01 for a transaction set, or "" if it is not known.
+func FunctionalID(set string) string { return cmp.Or(functionalIDs[set], uncheckedFunctionalIDs[set]) }
+
+// uncheckedFunctionalIDs are used for writing, but received groups are not checked against them.
+var uncheckedFunctionalIDs = map[string]string{
+	"180": "AN", "270": "HS", "271": "HB", "753": "RF", "754": "RG", "811": "CI", "812": "CD", "816": "OR", "834": "BE",
+	"835": "HP", "837": "HC", "840": "RQ", "843": "RR", "852": "PD", "864": "TX", "865": "CA", "869": "RS", "870": "RS",
+	"875": "OG", "880": "GP", "943": "AR", "944": "RE", "947": "AW", "990": "GF",
 }
 
 // kind is what the last ST said and meant.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
@@ -123,6 +124,9 @@ func prepareRestored(ctx context.Context, url string, m Metadata, log *slog.Logg
 	}
 	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 		if err := journal.SkipTx(ctx, tx, nil); err != nil {
+			return err
+		}
+		if err := outbound.RestoredTx(ctx, tx); err != nil {
 			return err
 		}
 		if err := node.RestoredTx(ctx, tx, m.BegunAt); err != nil {

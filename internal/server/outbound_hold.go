@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -51,7 +52,12 @@ func (s *Server) prepareOutgoing(ctx context.Context) error {
 // outboundControl returns the outbound hold. After a restore, it advances control numbers past any that may have been
 // used.
 func outboundControl(pool *pgxpool.Pool) outbox.Outgoing {
-	return outbox.Outgoing{Pool: pool, Restored: func(ctx context.Context, tx pgx.Tx) error { return journal.SkipTx(ctx, tx, nil) }}
+	return outbox.Outgoing{Pool: pool, Restored: func(ctx context.Context, tx pgx.Tx) error {
+		if err := journal.SkipTx(ctx, tx, nil); err != nil {
+			return err
+		}
+		return outbound.RestoredTx(ctx, tx)
+	}}
 }
 
 // logIfHeld logs an error if outbound delivery is paused.

@@ -28,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/internal/sso"
 	"github.com/edigw/edigw/internal/tracing"
@@ -60,16 +61,17 @@ type Server struct {
 	tokenID uuid.UUID     // of Access.Token; zero if there is none
 	failed  chan error
 
-	database   *Database
-	notDurable atomic.Bool // the server's settings could lose a commit
-	clock      gateway.Clock
-	registry   *prometheus.Registry
-	metrics    *gateway.Metrics
-	gateway    *gateway.Gateway
-	egress     *targets.Guard
-	proxies    proxy.Rule
-	traces     tracing.Provider
-	tracer     trace.Tracer // nil if tracing is off
+	database    *Database
+	notDurable  atomic.Bool // the server's settings could lose a commit
+	clock       gateway.Clock
+	registry    *prometheus.Registry
+	metrics     *gateway.Metrics
+	gateway     *gateway.Gateway
+	egress      *targets.Guard
+	submissions *submit.Service
+	proxies     proxy.Rule
+	traces      tracing.Provider
+	tracer      trace.Tracer // nil if tracing is off
 
 	ingress, operations         *listener
 	spoolVolume, databaseVolume *volume // databaseVolume is nil for a remote database
@@ -138,6 +140,9 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.newGateway(); err != nil {
 		return err
 	}
+	if err := s.newSubmissions(); err != nil {
+		return err
+	}
 	receive, err := s.openReceiptLog()
 	if err != nil {
 		return err
@@ -161,6 +166,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.prepareSubscriptions(); err != nil {
 		return err
 	}
+	s.prepareDocuments(nil)
 	sources := s.prepareSources(receive)
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()

@@ -1,0 +1,19 @@
+// Package outbound stores submitted documents and tracks them until the partner has accepted or rejected them. It
+// promises one interchange per submission, the same identifiers and bytes on every attempt, and a status that claims
+// no more than is known.
+//
+// The life of a [Message], by file:
+//
+//	submit/      recognises, envelopes and validates a submission (prepare.go), and maps stored messages again
+//	accept.go    commits the idempotency key, the control numbers, the final bytes and the task together
+//	duplicate.go holds a submission that repeats a document number
+//	numbers.go   assigns or checks the control numbers
+//	send.go      runs the task on a channel (package channel) through an outbox.Relay, and records each attempt
+//	answer.go    matches and applies the partner's 997, 999, TA1 or CONTRL
+//	monitor.go   applies acknowledgements and deadlines in the background
+//	action.go    release, cancel, resend, reissue and close
+//	purge.go     retention
+//
+// Every change of a stored message goes through Store.change, which derives the status and writes the event. Locks are
+// taken in this order: the partner's queue (lockQueue), the message, its task.
+package outbound

@@ -1,0 +1,88 @@
+package outbound
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgrows"
+)
+
+// Get returns a message, or ErrNotFound.
+func (s *Store) Get(ctx context.Context, id uuid.UUID) (*Message, error) {
+	return load(ctx, s.Pool, `m.outbound_id = $1`, id)
+}
+
+// Filter selects the results of List. Empty fields match everything.
+type Filter struct {
+	Partner          string
+	Status           Status
+	NeedsAttention   bool
+	Number           string    // of any document, ignoring case, punctuation and leading zeros
+	Key              string    // idempotency key; requires Partner
+	ControlReference string    // of the interchange or an X12 group; requires Partner
+	Before           uuid.UUID // cursor: return only older messages
+	Limit            int
+}
+
+// List returns the matching messages, newest first.
+func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
+	var q columns.Search
+	q.Is(`m.partner_id`, f.Partner)
+	q.Is(`m.status`, string(f.Status))
+	q.Is(`m.idempotency_key`, f.Key)
+	q.If(f.NeedsAttention, `m.needs_attention`)
+	if f.Number != "" {
+		forms := documents.NumberForms(f.Number)
+		q.If(true, `m.outbound_id = any(array(select outbound_id from outbound_document where number_form = any(?) or other_form = any(?)))`, forms, forms)
+	}
+	if f.ControlReference != "" {
+		q.If(true, `m.outbound_id = any(array(select outbound_id from outbound_reference where partner_id = ? and reference = ?))`,
+			f.Partner, normalReference(f.ControlReference))
+	}
+	if f.Before != uuid.Nil {
+		q.If(true, `m.outbound_id < ?`, f.Before)
+	}
+	sql := `select ` + messageColumns + ` from outbound_message m` + q.Where() + q.Bind(` order by m.outbound_id desc limit ?`, f.Limit)
+	list, err := columns.Page(ctx, s.Pool, sql, q.Args, scanMessage)
+	if err != nil {
+		return nil, fmt.Errorf("list outbound messages: %w", err)
+	}
+	return list, nil
+}
+
+// Documents returns up to limit documents of m, starting at the given index. They have no lines; submit.Service.Read
+// maps whole documents.
+func (s *Store) Documents(ctx context.Context, m *Message, from, limit int) ([]Document, error) {
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Document], `
+		select seq, group_index, message_reference, acceptance, content_sha256, header from outbound_document
+		where partner_id = $1 and outbound_id = $2 and seq >= $3 order by seq limit $4`, m.Partner, m.ID, from, limit)
+	if err != nil {
+		return nil, fmt.Errorf("read the documents of outbound message %s: %w", m.ID, err)
+	}
+	return list, nil
+}
+
+// Backlog counts the messages in one status that are being sent or need attention.
+type Backlog struct {
+	Status         Status
+	NeedsAttention bool
+	Count          int
+	Oldest         time.Duration // since the oldest was submitted
+}
+
+// Backlog counts the messages that are being sent or need attention.
+func (s *Store) Backlog(ctx context.Context) ([]Backlog, error) {
+	const count = `select status, needs_attention, count(*), now() - min(created_at) from outbound_message where `
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Backlog], count+`needs_attention group by 1, 2
+		union all `+count+`status in ('queued', 'unknown') and (progress->'sending')::bool group by 1, 2`)
+	if err != nil {
+		return nil, fmt.Errorf("count outbound messages: %w", err)
+	}
+	return list, nil
+}

@@ -1,0 +1,186 @@
+package outbound
+
+import (
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/edi"
+)
+
+// Status summarises what is known about a message.
+type Status string
+
+// The statuses.
+const (
+	Held      Status = "held"      // it may repeat an earlier document; an operator must release or cancel it
+	Queued    Status = "queued"    // it is waiting for its first or next attempt
+	Sent      Status = "sent"      // it was transferred, but the partner has confirmed nothing
+	Delivered Status = "delivered" // the partner's system confirmed receipt
+	Accepted  Status = "accepted"  // a functional acknowledgement accepted every document
+	Rejected  Status = "rejected"  // a receipt or a functional acknowledgement rejected it, or part of it
+	Overdue   Status = "overdue"   // an expected receipt or functional acknowledgement is late
+	Unknown   Status = "unknown"   // it may or may not have arrived
+	Failed    Status = "failed"    // every attempt failed; it has not arrived
+	Cancelled Status = "cancelled" // an operator withdrew it before it arrived
+)
+
+// Statuses lists every status.
+var Statuses = []Status{Held, Queued, Sent, Delivered, Accepted, Rejected, Overdue, Unknown, Failed, Cancelled}
+
+// Message is one submitted interchange or XML document.
+type Message struct {
+	Partner string    `json:"partner"`
+	ID      uuid.UUID `json:"outbound_id"`
+	Key     string    `json:"idempotency_key"`
+	Created time.Time `json:"created_at"`
+	Status  Status    `json:"status"`
+	// NeedsAttention is set while an operator has to act.
+	NeedsAttention bool `json:"needs_attention"`
+	// Due is the deadline of the receipt or acknowledgement that is awaited.
+	Due *time.Time `json:"due_at,omitempty"`
+	Description
+	Progress
+
+	content         *uuid.UUID // nil once the content has been purged
+	submittedSHA256 []byte
+	contentSHA256   []byte
+	detail          detail
+	task            task
+}
+
+// Purged reports whether the content and the evidence have been deleted at the end of their retention period.
+func (m *Message) Purged() bool { return m.content == nil }
+
+// Description is what a message contains. It changes only when a held message gets its control numbers.
+type Description struct {
+	Syntax        string `json:"syntax"`          // edifact, x12 or xml
+	Type          string `json:"type"`            // of the first document, such as INVOIC or 850
+	Class         string `json:"class,omitempty"` // of the documents; empty if they have several
+	Number        string `json:"number"`          // of the first document
+	DocumentCount int    `json:"document_count"`
+	Test          bool   `json:"test"`
+
+	Sender           edi.Party `json:"sender"`
+	Recipient        edi.Party `json:"recipient"`
+	ControlReference string    `json:"control_reference,omitempty"` // empty until the gateway has assigned it
+	Groups           []Group   `json:"groups,omitempty"`
+
+	Size   int64  `json:"size"`
+	SHA256 string `json:"sha256"` // of the bytes that are sent
+
+	ExpectsAcknowledgement bool `json:"expects_acknowledgement"`
+
+	Origin    string     `json:"origin"` // how it was submitted: api, console, folder or the name of a source
+	By        string     `json:"submitted_by,omitempty"`
+	ReissueOf *uuid.UUID `json:"reissue_of,omitempty"`
+}
+
+// Group is a functional group of a message.
+type Group struct {
+	FunctionalID string `json:"functional_id"`
+	Reference    string `json:"reference"`
+}
+
+// detail is the part of the description that is not published.
+type detail struct {
+	Slots  []Slot `json:"slots,omitempty"`
+	Assign bool   `json:"assign,omitempty"` // the gateway assigns the control numbers
+}
+
+// Progress is what has happened to a message.
+type Progress struct {
+	// Transport is the result of sending alone: held, queued, sent, delivered, rejected, unknown, failed or cancelled.
+	Transport Status `json:"transport_status"`
+	// Sending is set while further attempts will be made.
+	Sending  bool   `json:"sending"`
+	Channel  string `json:"channel,omitempty"`
+	Attempts int    `json:"attempts"`
+	Failure  string `json:"failure,omitempty"` // of the last attempt
+
+	SentAt      *time.Time `json:"sent_at,omitempty"`
+	DeliveredAt *time.Time `json:"delivered_at,omitempty"`
+	ReceiptDue  *time.Time `json:"receipt_due_at,omitempty"` // set while an asynchronous MDN is awaited
+
+	// Acceptance is the result of the functional acknowledgements: received, accepted, accepted with errors, partly
+	// accepted, rejected or unknown. It is empty until they cover every document or reject one.
+	Acceptance         string     `json:"acceptance,omitempty"`
+	AcknowledgedAt     *time.Time `json:"acknowledged_at,omitempty"`
+	AcknowledgementDue *time.Time `json:"acknowledgement_due_at,omitempty"` // set while one is awaited
+	Errors             []string   `json:"errors,omitempty"`                 // reported by the last acknowledgement
+
+	Hold       *Hold      `json:"hold,omitempty"`
+	ReplacedBy *uuid.UUID `json:"replaced_by,omitempty"` // the reissued or corrected message
+	ClosedAt   *time.Time `json:"closed_at,omitempty"`   // when an operator marked the present status as handled
+}
+
+// Hold explains why a message was held.
+type Hold struct {
+	Earlier uuid.UUID `json:"earlier_outbound_id"`
+	Number  string    `json:"number"`
+	Reasons []string  `json:"reasons"`
+}
+
+// task is the part of the progress that is not published.
+type task struct {
+	Event          uuid.UUID `json:"task,omitzero"`
+	Notes          []string  `json:"notes,omitempty"`            // see channel.Message.Remember
+	MayHaveArrived bool      `json:"may_have_arrived,omitempty"` // an attempt succeeded or ended in doubt
+	Repeated       bool      `json:"repeated,omitempty"`         // another attempt succeeded after that
+}
+
+// derive sets the fields that follow from the progress.
+func (m *Message) derive(now time.Time) {
+	m.Due = m.ReceiptDue
+	if due := m.AcknowledgementDue; due != nil && (m.Due == nil || due.Before(*m.Due)) {
+		m.Due = due
+	}
+	late := m.Due != nil && !now.Before(*m.Due)
+	switch m.Status = m.Transport; {
+	case m.Acceptance == edi.Rejected.String(), m.Acceptance == edi.PartlyAccepted.String():
+		m.Status = Rejected
+	case m.Acceptance == edi.Accepted.String(), m.Acceptance == edi.AcceptedWithErrors.String():
+		m.Status = Accepted
+	case late && (m.Transport == Sent || m.Transport == Delivered):
+		m.Status = Overdue
+	}
+	if late {
+		m.Due = nil
+	}
+	switch m.Status {
+	case Held, Rejected, Overdue, Unknown, Failed:
+		m.NeedsAttention = !m.Sending && m.ClosedAt == nil && m.ReplacedBy == nil
+	default:
+		m.NeedsAttention = false
+	}
+}
+
+// finished reports whether nothing more is expected, so that the retention period can start.
+func (m *Message) finished() bool { return !m.Sending && !m.NeedsAttention && m.Due == nil }
+
+// announced returns the status for events. A doubt that the next attempt may resolve is not announced.
+func (m *Message) announced() Status {
+	if m.Status == Unknown && m.Sending {
+		return Queued
+	}
+	return m.Status
+}
+
+// Refusal reports a submission or action that cannot be carried out. Nothing has been stored.
+type Refusal struct {
+	Code     string
+	Detail   string       // cause and remedy
+	Findings []*edi.Error // for CodeInvalid
+}
+
+// Error returns the detail.
+func (r *Refusal) Error() string { return r.Detail }
+
+// The codes of refusals.
+const (
+	CodeInvalid       = "invalid-document"       // the content is not valid, or cannot be sent to this partner
+	CodeKeyReused     = "idempotency-key-reused" // the key was used for other content
+	CodeNumberReused  = "control-number-reused"
+	CodeNotConfigured = "sending-not-configured" // the partner is unknown, or its settings do not allow sending
+	CodeWrongStatus   = "wrong-status"           // the action does not apply to the message in its present status
+)

@@ -1,0 +1,68 @@
+package outbound
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/pgrows"
+	"github.com/edigw/edigw/partners"
+)
+
+// Monitor calls Update every second until ctx ends. It also reserves the control numbers of partners that start to
+// receive documents. Any number of processes may run it.
+func (s *Store) Monitor(ctx context.Context, all func() []*partners.Partner, log *slog.Logger) {
+	failing := false
+	periodic.Run(ctx, time.Second, func() {
+		err := s.Update(ctx)
+		for _, p := range all() {
+			if err == nil && p.Send.By != "" {
+				err = s.reserveNumbers(ctx, p.ID)
+			}
+		}
+		if err != nil && !failing && ctx.Err() == nil {
+			log.Error("failed to update the status of outbound messages", "err", err)
+		}
+		failing = err != nil
+	})
+}
+
+// Update applies the acknowledgements that have arrived, and marks messages whose deadline has passed as overdue.
+func (s *Store) Update(ctx context.Context) error {
+	type ref struct {
+		Partner string
+		ID      uuid.UUID
+	}
+	const batch = 500
+	for {
+		list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[ref], `
+			(select partner_id, outbound_id from outbound_entry where pending order by created_at limit $1)
+			union all
+			(select partner_id, outbound_id from outbound_message where due_at <= $2 order by due_at limit $1)`, batch, s.now())
+		if err != nil {
+			return fmt.Errorf("look up due outbound messages: %w", err)
+		}
+		var failure error // one message must not keep the others from being updated
+		for _, r := range list {
+			err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+				_, err := s.change(ctx, tx, r.Partner, r.ID, func(m *Message, b *pgx.Batch) error { return s.applyAnswers(ctx, tx, m, b) })
+				if errors.Is(err, ErrNotFound) { // purged since the answer was matched
+					_, err = tx.Exec(ctx, `delete from outbound_entry where partner_id = $1 and outbound_id = $2`, r.Partner, r.ID)
+				}
+				return err
+			})
+			if err != nil {
+				failure = fmt.Errorf("update outbound message %s: %w", r.ID, err)
+			}
+		}
+		if failure != nil || len(list) < batch {
+			return failure
+		}
+	}
+}

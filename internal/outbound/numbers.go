@@ -1,0 +1,217 @@
+package outbound
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// Slot is the place of a control number in the content: UNB and UNZ 0020, ISA13 and IEA02, or GS06 and GE02.
+type Slot struct {
+	Offset int64 `json:"offset"`
+	Length int64 `json:"length"`
+	Group  int   `json:"group"` // index into Description.Groups, or -1 for the interchange
+}
+
+const syntaxX12 = "x12"
+
+// maxNumber returns the highest control number that a syntax can carry.
+func maxNumber(syntax string) int64 {
+	if syntax == syntaxX12 {
+		return 999_999_999
+	}
+	return 99_999_999_999_999
+}
+
+// normalReference removes the leading zeros of a control number, which acknowledgements may drop or add.
+func normalReference(reference string) string {
+	if reference = strings.TrimSpace(reference); reference != "" && edi.Digits(reference) {
+		return strings.TrimLeft(reference[:len(reference)-1], "0") + reference[len(reference)-1:]
+	}
+	return reference
+}
+
+func sameAddress(a, b edi.Party) bool {
+	return strings.EqualFold(a.ID, b.ID) && strings.EqualFold(a.Qualifier, b.Qualifier)
+}
+
+// numberedGroups returns the groups whose references must be unique beyond their interchange. A 997 names only GS06.
+func (m *Message) numberedGroups() []Group {
+	if m.Syntax == syntaxX12 {
+		return m.Groups
+	}
+	return nil
+}
+
+// withReference returns the partner's messages that have an interchange or group with one of the control numbers,
+// newest first.
+func withReference(ctx context.Context, q querier, partner string, references []string) ([]*Message, error) {
+	rows, err := q.Query(ctx, `
+		select `+messageColumns+`
+		from (select distinct outbound_id from outbound_reference where partner_id = $1 and reference = any($2)) as r
+			cross join lateral (select * from outbound_message where partner_id = $1 and outbound_id = r.outbound_id limit 1) as m
+		order by m.outbound_id desc`, partner, references)
+	if err != nil {
+		return nil, fmt.Errorf("look up control numbers: %w", err)
+	}
+	return pgx.CollectRows(rows, scanMessage)
+}
+
+func (m *Message) references() []string {
+	list := []string{normalReference(m.ControlReference)}
+	for _, g := range m.numberedGroups() {
+		list = append(list, normalReference(g.Reference))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// clash describes a control number of m that an earlier message between the same addresses has used. It returns "" if
+// there is none. A message that never left has not used its numbers.
+func clash(ctx context.Context, q querier, m *Message) (string, error) {
+	earlier, err := withReference(ctx, q, m.Partner, m.references())
+	for _, e := range earlier {
+		if e.Syntax != m.Syntax || !sameAddress(e.Sender, m.Sender) || !sameAddress(e.Recipient, m.Recipient) || e.Status == Cancelled {
+			continue
+		}
+		if normalReference(e.ControlReference) == normalReference(m.ControlReference) {
+			return fmt.Sprintf("The control number %s was used by outbound message %s", m.ControlReference, e.ID), nil
+		}
+		for _, g := range m.numberedGroups() {
+			if m.ExpectsAcknowledgement && e.groupIndex(g.FunctionalID, g.Reference) >= 0 {
+				return fmt.Sprintf("The group control number %s (GS06) was used by outbound message %s, so a 997 could not "+
+					"tell them apart", g.Reference, e.ID), nil
+			}
+		}
+	}
+	return "", err
+}
+
+// groupIndex returns the index of the group with the given reference, or -1. An empty functionalID matches any.
+func (m *Message) groupIndex(functionalID, reference string) int {
+	return slices.IndexFunc(m.Groups, func(g Group) bool {
+		return normalReference(g.Reference) == normalReference(reference) && (functionalID == "" || g.FunctionalID == functionalID)
+	})
+}
+
+// checkOwnNumbers returns a *Refusal if a finished interchange has a control number that is not free.
+func (s *Store) checkOwnNumbers(ctx context.Context, tx querier, m *Message) error {
+	if m.ControlReference == "" {
+		return nil
+	}
+	cause, err := clash(ctx, tx, m)
+	if err != nil {
+		return err
+	}
+	if cause == "" && m.Syntax == edi.SyntaxXML {
+		return nil
+	}
+	if m.Syntax == edi.SyntaxXML {
+		return &Refusal{Code: CodeNumberReused, Detail: cause + ". Give the document a new InstanceIdentifier."}
+	}
+	reference := normalReference(m.ControlReference)
+	if n, err := strconv.ParseInt(reference, 10, 64); cause == "" && err == nil && n >= journal.ReservedFrom && n < journal.ReservedUntil {
+		cause = fmt.Sprintf("The control numbers from %d to %d are reserved for acknowledgements", journal.ReservedFrom, journal.ReservedUntil-1)
+	}
+	if cause == "" {
+		used, err := outbox.ReferenceUsed(ctx, tx, m.Partner, reference)
+		if err != nil || !used {
+			return err
+		}
+		cause = fmt.Sprintf("The control number %s was used by an acknowledgement to this partner", m.ControlReference)
+	}
+	return &Refusal{Code: CodeNumberReused, Detail: cause + ". Submit the interchange with a new number, or set " +
+		"send.renumber for the partner so that the gateway assigns the numbers."}
+}
+
+// assignNumbers gives m the next control numbers of its sender and recipient. It passes over numbers that finished
+// interchanges have used.
+func (s *Store) assignNumbers(ctx context.Context, tx querier, p *partners.Partner, m *Message) error {
+	pair := strings.ToUpper(fmt.Sprintf("%s %q:%q %q:%q", m.Syntax, m.Sender.ID, m.Sender.Qualifier, m.Recipient.ID, m.Recipient.Qualifier))
+	next := func(counter string) (int64, error) {
+		n, err := s.Numbers.Consecutive(ctx, tx, m.Partner, counter+" "+pair, p.Send.FirstControlNumber)
+		if used, ok := errors.AsType[*journal.NumberUsedError](err); ok {
+			return 0, &Refusal{Code: CodeNotConfigured, Detail: fmt.Sprintf("Acknowledgements to partner %s may have used the "+
+				"control numbers below %d. Set send.first_control_number to at least that number, or remove it.", p.ID, used.Lowest)}
+		}
+		if err == nil && n > maxNumber(m.Syntax) {
+			return 0, &Refusal{Code: CodeNotConfigured, Detail: fmt.Sprintf("The next control number for partner %s is %d, "+
+				"but the syntax allows at most %d. Agree on another sender identifier with the partner.", p.ID, n, maxNumber(m.Syntax))}
+		}
+		return n, err
+	}
+	m.Groups = slices.Clone(m.Groups)
+	for {
+		n, err := next("documents")
+		if err != nil {
+			return err
+		}
+		if m.ControlReference = strconv.FormatInt(n, 10); m.Syntax == syntaxX12 {
+			m.ControlReference = fmt.Sprintf("%09d", n)
+		}
+		for i := range m.numberedGroups() {
+			if n, err = next("groups"); err != nil {
+				return err
+			}
+			m.Groups[i].Reference = strconv.FormatInt(n, 10)
+		}
+		if cause, err := clash(ctx, tx, m); cause == "" || err != nil {
+			return err
+		}
+	}
+}
+
+// fillSlots returns content with the control numbers of m in its slots, and moves the slots to their new places.
+func (m *Message) fillSlots(content io.Reader) io.Reader {
+	var parts []io.Reader
+	var read, shift int64
+	slots := slices.Clone(m.detail.Slots)
+	for i, slot := range slots {
+		value := m.ControlReference
+		if slot.Group >= 0 {
+			value = m.Groups[slot.Group].Reference
+		}
+		parts = append(parts, io.LimitReader(content, slot.Offset-read), skip{content, slot.Length}, strings.NewReader(value))
+		read = slot.Offset + slot.Length
+		slots[i].Offset, slots[i].Length = slot.Offset+shift, int64(len(value))
+		shift += int64(len(value)) - slot.Length
+	}
+	m.detail.Slots = slots
+	return io.MultiReader(append(parts, content)...)
+}
+
+// skip is an empty reader that discards n bytes of another.
+type skip struct {
+	from io.Reader
+	n    int64
+}
+
+func (s skip) Read([]byte) (int, error) {
+	if _, err := io.CopyN(io.Discard, s.from, s.n); err != nil {
+		return 0, fmt.Errorf("skip a control number: %w", err)
+	}
+	return 0, io.EOF
+}
+
+// reserveNumbers moves the partner's acknowledgements out of the range of its documents, once in each process.
+func (s *Store) reserveNumbers(ctx context.Context, partner string) error {
+	if _, done := s.reserved.Load(partner); done {
+		return nil
+	}
+	if err := s.Numbers.Reserve(ctx, partner); err != nil {
+		return err
+	}
+	s.reserved.Store(partner, true)
+	return nil
+}

@@ -1,0 +1,98 @@
+package outbound
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/pgrows"
+	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/partners"
+)
+
+// Purge is the type of PurgeContent and PurgeMessages.
+type Purge func(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error)
+
+// Partners returns the partners that have outbound messages. It reads one index entry for each.
+func Partners(ctx context.Context, q months.Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+		with recursive p (id) as (
+			select min(partner_id) from outbound_message
+			union all
+			select (select min(partner_id) from outbound_message where partner_id > p.id) from p where p.id is not null)
+		select id from p where id is not null`)
+	if err != nil {
+		return nil, fmt.Errorf("list the partners with outbound messages: %w", err)
+	}
+	return list, nil
+}
+
+// PurgeContent deletes the content and evidence of up to limit of a partner's messages that finished more than the
+// payload retention period ago. Unless remove is set, it only counts them.
+func PurgeContent(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
+	const expired = `
+		select outbound_id, content_id, (description->'size')::int8 as size from outbound_message
+		where partner_id = $1 and (content_id is null) = false and finished_at < $2 limit $3`
+	sql := `with expired as (` + expired + `)`
+	if remove {
+		sql = `
+			with expired as (` + expired + ` for update skip locked),
+			chunks as (delete from outbound_chunk where partner_id = $1 and content_id = any(array(select content_id from expired))),
+			evidence as (
+				update outbound_entry set evidence = null
+				where partner_id = $1 and outbound_id = any(array(select outbound_id from expired)) and evidence is not null),
+			marked as (
+				update outbound_message set content_id = null
+				where partner_id = $1 and outbound_id = any(array(select outbound_id from expired)))`
+	}
+	return count(ctx, q, sql, partner, now.Add(-r.Payloads), limit)
+}
+
+// PurgeMessages deletes up to limit of a partner's messages whose documents' retention period and deduplication window
+// have both ended. It deletes only messages whose content has been purged. Unless remove is set, it only counts the
+// messages that a run would delete.
+func PurgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
+	var classes []string
+	var cutoffs []time.Time
+	add := func(class string, keep time.Duration) {
+		classes, cutoffs = append(classes, class), append(cutoffs, now.Add(-max(keep, r.DedupWindow, r.Payloads)))
+	}
+	var longest time.Duration
+	for _, class := range docclass.Names() {
+		if keep := r.Document(class); keep > 0 { // 0 means forever
+			add(class, keep)
+			longest = max(longest, keep)
+		}
+	}
+	if len(classes) == len(docclass.All) {
+		add("", longest) // a message with documents of several classes
+	}
+	const expired = `
+		select m.outbound_id, pg_column_size(m.description) + pg_column_size(m.progress) as size, array(
+			select g->>'reference' from jsonb_array_elements(coalesce(m.description->'groups', '[]')) as g
+			union all select m.description->>'control_reference') as numbers
+		from unnest($2::text[], $3::timestamptz[]) as c (class, cutoff)
+			join outbound_message m on m.partner_id = $1 and m.class = c.class and m.finished_at < c.cutoff`
+	sql := `with expired as (` + expired + ` limit $4)`
+	if remove {
+		const ofExpired = ` where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))`
+		sql = `
+			with expired as (` + expired + ` where (m.content_id is null) = true limit $4 for update of m skip locked),
+			documents as (delete from outbound_document` + ofExpired + `),
+			entries as (delete from outbound_entry` + ofExpired + `),
+			numbers as (delete from outbound_reference` + ofExpired + ` and reference = any(array(
+				select regexp_replace(btrim(n), '^0+(?=[0-9]+$)', '') from expired, unnest(numbers) as n))),
+			messages as (delete from outbound_message` + ofExpired + `)`
+	}
+	return count(ctx, q, sql, partner, classes, cutoffs, limit)
+}
+
+func count(ctx context.Context, q months.Querier, with string, args ...any) (h months.Has, err error) {
+	if err := q.QueryRow(ctx, with+` select count(*), coalesce(sum(size), 0) from expired`, args...).Scan(&h.Rows, &h.Bytes); err != nil {
+		return h, fmt.Errorf("purge outbound messages: %w", err)
+	}
+	return h, nil
+}

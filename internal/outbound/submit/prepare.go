@@ -1,0 +1,157 @@
+package submit
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"slices"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/partners"
+)
+
+// job is the preparation of one submission.
+type job struct {
+	*Service
+	partner  *partners.Partner // nil until the envelope has selected it
+	findings []*edi.Error
+	open     []io.Closer
+	spooled  []*gateway.Spooled
+
+	// locate converts an offset in the enveloped text to one in the submitted text. It is nil if they are the same.
+	locate func(offset int64) int64
+}
+
+func (j *job) close() {
+	for _, c := range j.open {
+		_ = c.Close() // unnamed temporary files: there is nothing to recover
+	}
+}
+
+// leadSize is the number of bytes from which the kind of content is recognised.
+const leadSize = 512
+
+// prepare recognises the content, completes it to an interchange or XML document, and validates it.
+func (j *job) prepare(ctx context.Context, body *gateway.Spooled) (*outbound.Prepared, error) {
+	if body.Blank {
+		return nil, invalid("The submission is empty. Submit an EDIFACT or X12 interchange, bare messages or an XML document.")
+	}
+	text, err := j.decode(body.Payload)
+	if err != nil {
+		return nil, err
+	}
+	start, head, err := edi.Lead(text, 0, leadSize)
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	messages := recogniseBare(text, start, head)
+	if messages != nil {
+		if text, err = j.wrap(messages); err != nil {
+			return nil, err
+		}
+	}
+
+	in, err := j.validate(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	in.SubmittedSHA256 = body.SHA256
+	in.Assign = in.Syntax != edi.SyntaxXML && (messages != nil || in.Partner.Send.Renumber)
+	if in.Assign && len(in.Slots) == 0 {
+		return nil, invalid("The control numbers cannot be replaced, because the envelope has line breaks inside its segments. " +
+			"Submit the interchange without them.")
+	}
+	return in, nil
+}
+
+// decode removes gzip compression and converts UTF-16. Other containers, such as PDF, are left for validation to
+// reject, because sending only their contents would lose the rest.
+func (j *job) decode(p *edi.Payload) (*edi.Payload, error) {
+	head, err := p.Slice(0, min(p.Size(), 2))
+	if err != nil {
+		return nil, err
+	}
+	marks := []string{"\x1f\x8b", "\xff\xfe", "\xfe\xff"}
+	if !slices.Contains(marks, string(head)) && bytes.IndexByte(head, 0) < 0 {
+		return p, nil
+	}
+	decoded, err := gateway.Decode(p, j.Formats, gateway.Reading{})
+	if fault := edi.AsError(err); fault != nil {
+		return nil, j.refuse(fault)
+	}
+	if err != nil || decoded == nil {
+		return p, err
+	}
+	j.open = append(j.open, decoded)
+	return decoded.Payload, nil
+}
+
+// selectPartner checks that the interchange is addressed to the partner, or finds the partner by its address.
+func (j *job) selectPartner(ic *edi.Interchange) error {
+	addressee := j.Directory.BySender(ic.Recipient)
+	if ic.Syntax == edi.SyntaxXML {
+		for _, address := range gateway.AddressesOf(ic.Recipient) {
+			if addressee = j.Directory.BySender(address); addressee != nil {
+				break
+			}
+		}
+	}
+	switch p := j.partner; {
+	case p == nil && ic.Recipient.ID == "":
+		return notConfigured("The document does not name its recipient in an envelope. Name the partner in the submission.")
+	case p == nil && addressee == nil:
+		return notConfigured("No partner has the recipient address %s. Add it to a partner's identifiers.", address(ic.Recipient))
+	case p == nil:
+		j.partner = addressee
+	case j.locate != nil: // the gateway wrote the envelope from the partner's settings
+		return nil
+	case addressee != nil && addressee.ID != p.ID && !slices.Contains(p.SpeaksFor, addressee.ID):
+		return invalid("The recipient %s is partner %s, not %s. Correct the envelope or the partner.", address(ic.Recipient), addressee.ID, p.ID)
+	case addressee == nil && ic.Syntax != edi.SyntaxXML && !is(p.Send.To, ic.Recipient):
+		return invalid("The recipient %s is not an address of partner %s. Correct the envelope, or add the address to the "+
+			"partner's identifiers.", address(ic.Recipient), p.ID)
+	}
+	p := j.partner
+	if err := checkChannel(p); err != nil {
+		return err
+	}
+	if ic.Syntax != edi.SyntaxXML && !j.Directory.IsOurs(p.Organisation, ic.Sender) && !is(p.Send.From, ic.Sender) {
+		return invalid("The sender %s is not an address of organisation %s. Correct the envelope, or add the address to the "+
+			"organisation's identifiers.", address(ic.Sender), p.Organisation)
+	}
+	return nil
+}
+
+func checkChannel(p *partners.Partner) error {
+	if p.Send.By == "" {
+		return notConfigured("Partner %s has no channel for documents. Set send.by in its settings.", p.ID)
+	}
+	return nil
+}
+
+func is(id partners.Identifier, p edi.Party) bool {
+	return id.ID == p.ID && id.Qualifier == p.Qualifier
+}
+
+func address(p edi.Party) string {
+	if p.Qualifier == "" {
+		return p.ID
+	}
+	return p.ID + ":" + p.Qualifier
+}
+
+// expectsAcknowledgement reports whether the partner should answer ic with a 997, 999 or CONTRL.
+func expectsAcknowledgement(p *partners.Partner, ic *edi.Interchange) bool {
+	acknowledged := slices.ContainsFunc(ic.Messages, func(m edi.Message) bool {
+		return !slices.Contains([]string{"997", "999", "CONTRL"}, m.Type.Type)
+	})
+	switch {
+	case ic.Syntax == edi.SyntaxXML, !acknowledged, p.Send.ExpectAcknowledgement == "never":
+		return false
+	case p.Send.ExpectAcknowledgement == "always":
+		return true
+	}
+	return ic.Syntax == syntaxX12 || ic.AckRequested
+}

@@ -1,0 +1,71 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/internal/outbound"
+)
+
+var (
+	outboundWaiting = prometheus.NewDesc("edigw_outbound_waiting",
+		"Submitted messages that are still being sent, across all processes.", nil, nil)
+	outboundOldest = prometheus.NewDesc("edigw_outbound_oldest_seconds",
+		"Age of the oldest submitted message that is still being sent.", nil, nil)
+	outboundAttention = prometheus.NewDesc("edigw_outbound_attention",
+		"Submitted messages that need an operator's attention.", []string{"status"}, nil)
+)
+
+func (s *Server) registerSendingMetrics() error {
+	submissions := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_submissions_total",
+		Help: "Submissions of documents for sending, by result."}, []string{"partner", "result"})
+	s.submissions.Observe = func(partner, result string) { submissions.WithLabelValues(partner, result).Inc() }
+	err := errors.Join(s.registry.Register(submissions),
+		s.registry.Register(sendingCollector{s.submissions.Store, s.collectFailed("sending")}))
+	if err != nil {
+		return fmt.Errorf("register metrics: %w", err)
+	}
+	return nil
+}
+
+// sendingCollector reports the backlog of submitted documents.
+type sendingCollector struct {
+	store *outbound.Store
+	fail  func(error)
+}
+
+// Describe implements prometheus.Collector.
+func (c sendingCollector) Describe(to chan<- *prometheus.Desc) {
+	to <- outboundWaiting
+	to <- outboundOldest
+	to <- outboundAttention
+}
+
+// Collect implements prometheus.Collector.
+func (c sendingCollector) Collect(to chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
+	defer cancel()
+	backlog, err := c.store.Backlog(ctx)
+	if err != nil {
+		c.fail(err)
+		return
+	}
+	waiting, oldest := 0, time.Duration(0)
+	attention := map[outbound.Status]int{outbound.Held: 0, outbound.Rejected: 0, outbound.Overdue: 0, outbound.Unknown: 0, outbound.Failed: 0}
+	for _, b := range backlog {
+		if b.NeedsAttention {
+			attention[b.Status] += b.Count
+		} else {
+			waiting, oldest = waiting+b.Count, max(oldest, b.Oldest)
+		}
+	}
+	to <- prometheus.MustNewConstMetric(outboundWaiting, prometheus.GaugeValue, float64(waiting))
+	to <- prometheus.MustNewConstMetric(outboundOldest, prometheus.GaugeValue, oldest.Seconds())
+	for status, n := range attention {
+		to <- prometheus.MustNewConstMetric(outboundAttention, prometheus.GaugeValue, float64(n), string(status))
+	}
+}
