@@ -62,13 +62,27 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 var calls = map[string]struct{ subject, text string }{
 	outbox.AlertOpened: {"decision needed", "This message may be a duplicate or a modified version of an earlier " +
 		"message.\r\nIt is held until an operator makes a decision."},
-	outbox.AlertProposed: {"approval needed", "A decision has been proposed. It takes effect when a second user approves it."},
+	outbox.AlertProposed:    {"approval needed", "A decision has been proposed. It takes effect when a second user approves it."},
+	outbox.OutboundHeld:     {"submission held", "This submission may repeat an earlier document. It is not sent until an operator releases it."},
+	outbox.OutboundRejected: {"document rejected", "The partner rejected this message, or part of it."},
+	outbox.OutboundOverdue:  {"acknowledgement overdue", "The partner has not acknowledged this message in time. Ask whether it arrived."},
+	outbox.OutboundUnknown:  {"delivery unknown", "This message may or may not have arrived. Ask the partner before you send it again."},
+	outbox.OutboundFailed:   {"delivery failed", "This message has not arrived, and no further attempt will be made."},
 }
 
 // documentsOf gives the numbers of an alert's documents behind a prefix; "" where it names none.
 func documentsOf(r *outbox.Record, prefix string) string {
-	var of struct{ Documents []string }
-	if r.Type != outbox.AlertOpened || json.Unmarshal(r.Body, &of) != nil || len(of.Documents) == 0 {
+	var of struct {
+		Documents []string
+		Number    string // of an outbound message
+	}
+	if r.Type != outbox.AlertOpened && !strings.HasPrefix(r.Type, outbox.OutboundPrefix) || json.Unmarshal(r.Body, &of) != nil {
+		return ""
+	}
+	if of.Number != "" {
+		of.Documents = append(of.Documents, of.Number)
+	}
+	if len(of.Documents) == 0 {
 		return ""
 	}
 	return prefix + shortText(strings.Join(of.Documents, ", "), 40)
