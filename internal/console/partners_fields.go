@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edigw/edigw/partners"
@@ -47,6 +48,14 @@ func partnersOptions(name string) (options []string) {
 		return []string{"response", "as2", "as4", "webhook", "folder", "none"}
 	case "as2.send.encryption":
 		return []string{"aes128-cbc", "aes192-cbc", "aes256-cbc", "aes128-gcm", "aes192-gcm", "aes256-gcm", "3des", "none"}
+	case "send.by":
+		return []string{"none", "as2", "as4", "http", "sftp", "folder"}
+	case "send.format":
+		return []string{"none", "eancom-d96a", "eancom-d01b", "x12-004010", "x12-005010", "peppol-ubl"}
+	case "send.expect_acknowledgement":
+		return []string{"auto", "always", "never"}
+	case "send.on_unknown":
+		return []string{"retry", "hold"}
 	case "as2.signature":
 		return []string{"required", "optional"}
 	case "as2.encryption":
@@ -118,6 +127,14 @@ func partnersValue(key, typed string) any {
 func (p partnersView) Setting(key string) string {
 	var texts []string
 	switch key {
+	case "send.by":
+		if p.Spec.Send == nil {
+			return partners.SendDefaults().By
+		}
+	case "send.first_control_number":
+		if s := p.Spec.Send; s != nil && s.FirstControlNumber > 0 {
+			return strconv.FormatInt(s.FirstControlNumber, 10)
+		}
 	case "as2.names":
 		return strings.Join(p.Spec.AS2.Names, "\n")
 	case "identifiers":
@@ -162,6 +179,7 @@ func (p partnersView) Groups() []partnersGroup {
 		{"as2", []string{"as2.names", "as2.signature", "as2.encryption", "as2.mdn_hosts"}},
 		{"as4", []string{"as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}},
 		{"acknowledgements", p.acknowledgementKeys()},
+		{"sending", p.sendingKeys()},
 		{"http", []string{"http.credentials"}},
 	}, func(g partnersGroup) bool { return g.Name == "as4" && p.Spec.AS4.Profile == partners.AS4None })
 }
@@ -197,5 +215,6 @@ func (v *visit) partnersSave() error {
 	if len(d.faults) > 0 {
 		return d.faults
 	}
+	dropClearedChannels(patch)
 	return v.partnersPatch(patch, "settings")
 }

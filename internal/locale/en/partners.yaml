@@ -67,6 +67,44 @@ partners.group.handling: How messages are handled
 partners.group.http: HTTP
 partners.group.as2: AS2
 partners.group.as4: AS4
+partners.group.sending: Documents sent to the partner
+partners.field.send.by: Channel for documents
+partners.hint.send.by: AS2 and AS4 use the partner's URL for acknowledgements. Enter the SFTP account in the YAML.
+partners.option.send.by.none: None
+partners.option.send.by.as2: AS2
+partners.option.send.by.as4: AS4
+partners.option.send.by.http: HTTP POST
+partners.option.send.by.sftp: SFTP upload
+partners.option.send.by.folder: The folder set by --send-dir
+partners.field.send.http.url: URL for documents
+partners.hint.send.http.url: Only for HTTP.
+partners.field.send.http.token_secret: Secret with the bearer token
+partners.hint.send.http.token_secret: The name of a file in --secrets-dir, not the token itself.
+partners.field.send.as4.service: Service for documents
+partners.hint.send.as4.service: Only for AS4. The eb:Service that the partner expects.
+partners.field.send.as4.action: Action for documents
+partners.hint.send.as4.action: Only for AS4. The eb:Action that the partner expects.
+partners.field.send.format: Format
+partners.hint.send.format: Documents submitted as JSON are written in this format.
+partners.option.send.format.none: Not chosen
+partners.option.send.format.eancom-d96a: EANCOM D.96A
+partners.option.send.format.eancom-d01b: EANCOM D.01B
+partners.option.send.format.x12-004010: X12 004010
+partners.option.send.format.x12-005010: X12 005010
+partners.option.send.format.peppol-ubl: Peppol UBL
+partners.field.send.first_control_number: First control number
+partners.hint.send.first_control_number: Set this to continue the numbers of a previous system.
+partners.field.send.expect_acknowledgement: Expect a 997, 999 or CONTRL
+partners.hint.send.expect_acknowledgement: A missing acknowledgement makes the message overdue.
+partners.option.send.expect_acknowledgement.auto: For X12, and if EDIFACT requests one
+partners.option.send.expect_acknowledgement.always: Always
+partners.option.send.expect_acknowledgement.never: Never
+partners.field.send.acknowledge_within: Acknowledgement deadline
+partners.hint.send.acknowledge_within: For example 90m, 24h or 3d.
+partners.field.send.on_unknown: If a response is lost
+partners.hint.send.on_unknown: Hold the message if the partner does not detect duplicates.
+partners.option.send.on_unknown.retry: Retry with the same identifiers
+partners.option.send.on_unknown.hold: Hold for an operator
 partners.transport.http: HTTP
 partners.transport.as2: AS2
 partners.transport.as4: AS4

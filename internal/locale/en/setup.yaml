@@ -44,7 +44,7 @@ partners.option.acknowledge_by.none: Never (the partner expects none)
 partners.field.acknowledge_url: Their webhook URL
 partners.hint.acknowledge_url: Only if acknowledgements are sent to the partner's webhook.
 partners.field.as2.send.url: Their AS2 URL
-partners.hint.as2.send.url: The 997, 999 or CONTRL is sent to this URL. Without it, the partner receives only the MDN.
+partners.hint.as2.send.url: Documents and the 997, 999 or CONTRL are sent to this URL. Without it, the partner receives only the MDN.
 partners.field.as2.send.from: Send from our AS2 name
 partners.hint.as2.send.from: Required if your organisation has several AS2 names.
 partners.field.as2.send.to: Send to their AS2 name
