@@ -270,6 +270,7 @@ func (s *Store) Settle(ctx context.Context, partner string, id uuid.UUID, verify
 				return ErrNotFound
 			}
 			receipt, result := verify(m.task.Notes)
+			inconclusive := errors.Is(result, outbox.ErrInconclusive)
 			e := Entry{Kind: EntryReceipt, Channel: m.Channel, Signed: receipt.Signed, Text: failureText(result)}
 			switch {
 			case result == nil && m.Transport == Delivered:
@@ -279,12 +280,12 @@ func (s *Store) Settle(ctx context.Context, partner string, id uuid.UUID, verify
 				if m.delivered(s.now()); m.AcknowledgementDue == nil {
 					m.awaitAcknowledgement(s.Partner(partner), s.now())
 				}
-			case !errors.Is(result, outbox.ErrFinal) && !errors.Is(result, outbox.ErrUnexplained):
+			case !inconclusive && !errors.Is(result, outbox.ErrFinal) && !errors.Is(result, outbox.ErrUnexplained):
 				return errUnchanged // anyone can post an invalid receipt
 			case m.Transport == Rejected, m.Transport == Delivered:
 				return errUnchanged
 			default:
-				if e.Result = Rejected; m.task.Repeated || m.Transport == Unknown {
+				if e.Result = Rejected; inconclusive || m.task.Repeated || m.Transport == Unknown {
 					e.Result = Unknown // it may reject only the repeat
 				}
 				m.Transport, m.Failure, m.ReceiptDue, m.AcknowledgementDue = e.Result, e.Text, nil, nil
@@ -321,6 +322,11 @@ func RestoredTx(ctx context.Context, tx pgx.Tx) error {
 				'failure', 'The database was restored, and the message may have been sent since the backup.')
 		where status = 'queued'`); err != nil {
 		return fmt.Errorf("mark outbound messages as possibly sent: %w", err)
+	}
+	// A note that no file has been written yet is no longer proof.
+	if _, err := tx.Exec(ctx, `
+		update outbound_message set progress = progress #- '{task,notes}' where progress @> '{"sending": true}'`); err != nil {
+		return fmt.Errorf("discard the notes of outbound messages: %w", err)
 	}
 	return outbox.DoubtDocumentsTx(ctx, tx)
 }

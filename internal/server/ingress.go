@@ -39,7 +39,7 @@ func (s *Server) newAS2Handler(receive receiveFunc) *as2.Handler {
 	g, c := s.gateway, &s.config
 	return &as2.Handler{
 		ByName: s.Admin.directory.ByAS2, Client: s.proxies.Of, UnknownBy403: c.UnknownAS2 == "403",
-		Keys: s.keyring().AS2Keys, Notify: s.as2Acknowledgements().Notify, Leads: startsInterchange(g.Formats),
+		Keys: s.keyring().AS2Keys, Notify: s.notifyAS2(s.submissions.Store.Settle), Leads: startsInterchange(g.Formats),
 		Receive: receive, Admit: g.AdmitUnproved, Reserve: g.ReserveUnproved, Spool: g.Spool,
 		Limits:  as2.Limits{MaxBody: c.MaxBody, Memory: c.as2Memory()},
 		Metrics: s.metrics, Now: s.clock.Now, Log: s.log,

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/lease"
@@ -24,7 +23,11 @@ func (s *Server) newSubmissions() error {
 }
 
 // prepareDocuments creates the workers that send submitted documents, and starts tracking their status.
-func (s *Server) prepareDocuments(channels map[string]channel.Channel) {
+func (s *Server) prepareDocuments() error {
+	channels, err := s.channels()
+	if err != nil {
+		return err
+	}
 	store := s.submissions.Store
 	relay := &outbox.Relay{Pool: store.Pool, Target: store.Target(channels), NewID: store.NewID, Log: s.log, Share: 1,
 		Hook: func(point string) { s.hook("document " + point) }}
@@ -32,4 +35,5 @@ func (s *Server) prepareDocuments(channels map[string]channel.Channel) {
 	store.Wake, store.Hook = workers.Wake, s.hook
 	s.workers = append(s.workers, workers)
 	s.jobs.Go(func(ctx context.Context) { store.Monitor(ctx, s.Admin.directory.Partners, s.log) })
+	return nil
 }

@@ -166,7 +166,9 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.prepareSubscriptions(); err != nil {
 		return err
 	}
-	s.prepareDocuments(nil)
+	if err := s.prepareDocuments(); err != nil {
+		return err
+	}
 	sources := s.prepareSources(receive)
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
