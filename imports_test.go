@@ -97,6 +97,7 @@ var importRules = []importRule{
 	{"internal/partitions", sqlOnly, []string{"journal"}},
 	{"internal/identity", pure, []string{"compare", "documents"}},
 	{"internal/admission", pure, []string{"edi", "partners"}},
+	{"internal/docwrite", pure, []string{"edi", "edifact", "x12", "structure", "internal/xmldoc", "documents", "documents/ubl"}},
 	{"internal/docread", pure, []string{"documents", "internal/admission"}},
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/outbound", "internal/pgtx"})},

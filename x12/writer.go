@@ -112,6 +112,9 @@ func usage(test bool) string {
 	return "P"
 }
 
+// Bytes returns the text written so far.
+func (w *Writer) Bytes() []byte { return w.out }
+
 // Segment writes one segment. Repeating an element is an error unless the interchange has a repetition separator
 // (00402 and later).
 func (w *Writer) Segment(tag string, elements ...Element) {

@@ -10,8 +10,13 @@ import (
 // their order, and a CreditNote has its due date with the payment means.
 func (o *out) head() {
 	x, d := o.x, o.d
-	x.leaf("CustomizationID", customization)
-	x.leaf("ProfileID", o.process())
+	if o.peppol {
+		x.leaf("CustomizationID", peppolCustomization)
+		x.leaf("ProfileID", peppolProcess)
+	} else {
+		x.leaf("CustomizationID", customization)
+		x.leaf("ProfileID", o.process())
+	}
 	x.leaf("ID", d.Number)
 	x.leaf("IssueDate", d.IssueDate)
 	taxPoint := o.day("BT-7", "tax_point")

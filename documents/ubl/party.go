@@ -114,6 +114,9 @@ func (o *out) trader(p *documents.Party, who, nameTerm, countryTerm string, sell
 	}
 	contact, email := o.contact(p, who)
 	endpoint := cmp.Or(p.Endpoint, documents.Identifier{Value: email, Scheme: "EM"})
+	if o.peppol {
+		endpoint = peppolEndpoint(p)
+	}
 	x.group("Party", func() {
 		x.leaf("EndpointID", endpoint.Value, "schemeID", endpoint.Scheme)
 		o.identifier(p.ID, "")

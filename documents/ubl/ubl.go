@@ -7,7 +7,8 @@
 // output is always valid against the UBL 2.1 schema; if a document cannot be expressed as valid UBL, nothing is
 // written. Conformance to the EN 16931 business rules depends on the sender's data.
 //
-// The package does not read UBL or write despatch advices.
+// WritePeppol is the strict variant for documents that are sent to a partner. The package does not read UBL or write
+// despatch advices.
 package ubl
 
 import (
@@ -31,10 +32,18 @@ const customization = "urn:cen.eu:en16931:2017"
 // If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
 // output is incomplete.
 func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
+	return newOut(w, d).write()
+}
+
+func newOut(w io.Writer, d *documents.Document) *out {
 	o := &out{x: newWriter(w), d: d, invoice: d.Detail.Invoice, credit: d.IsCredit(), guide: guideOf(d)}
 	if o.invoice == nil {
 		o.invoice = &documents.Invoice{}
 	}
+	return o
+}
+
+func (o *out) write() ([]Remark, error) {
 	if err := o.fit(); err != nil {
 		return nil, err
 	}
@@ -57,7 +66,7 @@ func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
 		o.leftOutOfDocument()
 	})
 	if err != nil {
-		return nil, fmt.Errorf("write invoice %s as UBL: %w", d.Number, err)
+		return nil, fmt.Errorf("write invoice %s as UBL: %w", o.d.Number, err)
 	}
 	o.verify(&o.x.audit)
 	return o.list, nil
@@ -70,6 +79,7 @@ type out struct {
 	d       *documents.Document
 	invoice *documents.Invoice
 	credit  bool               // a CreditNote, not an Invoice
+	peppol  bool               // declare Peppol BIS Billing 3.0
 	guide   guide              // how the sender uses what guides leave open
 	sums    sums               // what was derived
 	nets    []documents.Number // of each line, where one had to be derived; else nil
