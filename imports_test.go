@@ -85,7 +85,7 @@ var importRules = []importRule{
 
 	{"internal/outbound/channel", pure, []string{"outbox", "partners"}},
 
-	{"internal/outbound/submit", pure, slices.Concat(core, []string{"edifact", "x12", "documents/ubl", "internal/formats"})},
+	{"internal/outbound/submit", pure, slices.Concat(core, []string{"edifact", "x12", "internal/docwrite", "internal/formats"})},
 	{"internal/outbound", sqlOnly, slices.Concat(stores, content, []string{
 		"columns", "months", "internal/identity", "internal/pgrows", "internal/pgtx",
 	})},

@@ -32,6 +32,7 @@ type bare struct {
 	syntax     string
 	delimiters edi.Delimiters
 	lineEnd    string // follows each terminator
+	test       bool   // the envelope must mark them as test data
 
 	set, version string // X12 only: ST01 of the first set, and GS08 if the message determines it
 }
@@ -170,7 +171,7 @@ func chooseAddress(configured partners.Identifier, list []partners.Identifier, s
 func (j *job) edifactEnvelope(b *bare, from, to edi.Party) (*envelope, error) {
 	send := &j.partner.Send
 	e := edifact.Envelope{SyntaxID: cmp.Or(send.Charset, "UNOC"), Sender: from, Recipient: to, Prepared: j.Store.Now().UTC(),
-		Reference: placeholder, AckRequested: send.ExpectAcknowledgement == "always", Test: send.Test, Delimiters: b.delimiters}
+		Reference: placeholder, AckRequested: send.ExpectAcknowledgement == "always", Test: send.Test || b.test, Delimiters: b.delimiters}
 	if e.SyntaxID > "UNOF" { // introduced by syntax version 4, which has a repetition separator
 		e.SyntaxVersion, b.delimiters.Repetition = "4", '*'
 		e.Delimiters = b.delimiters
@@ -202,7 +203,7 @@ func (j *job) x12Envelope(b *bare, from, to edi.Party) (*envelope, error) {
 	}
 	version = cmp.Or(b.version, version)
 	w, err := x12.NewWriter(x12.Envelope{Version: version[:5], Sender: from, Recipient: to, Prepared: j.Store.Now().UTC(),
-		Reference: placeholder, Test: send.Test, LineEnd: b.lineEnd, Delimiters: b.delimiters})
+		Reference: placeholder, Test: send.Test || b.test, LineEnd: b.lineEnd, Delimiters: b.delimiters})
 	if err != nil {
 		return nil, notConfigured("Cannot write the envelope for partner %s: %v. Correct send.from or send.to.", j.partner.ID, err)
 	}

@@ -36,7 +36,7 @@ const leadSize = 512
 // prepare recognises the content, completes it to an interchange or XML document, and validates it.
 func (j *job) prepare(ctx context.Context, body *gateway.Spooled) (*outbound.Prepared, error) {
 	if body.Blank {
-		return nil, invalid("The submission is empty. Submit an EDIFACT or X12 interchange, bare messages or an XML document.")
+		return nil, invalid("The submission is empty. Submit an EDIFACT or X12 interchange, bare messages, or an XML or JSON document.")
 	}
 	text, err := j.decode(body.Payload)
 	if err != nil {
@@ -47,6 +47,11 @@ func (j *job) prepare(ctx context.Context, body *gateway.Spooled) (*outbound.Pre
 		return nil, err
 	}
 	messages := recogniseBare(text, start, head)
+	if isJSON(head) {
+		if text, messages, err = j.convertJSON(ctx, text, start); err != nil {
+			return nil, err
+		}
+	}
 	if messages != nil {
 		if text, err = j.wrap(messages); err != nil {
 			return nil, err
