@@ -18,7 +18,7 @@ type Role string
 // The roles, from least to most privileged.
 const (
 	Viewer   Role = "viewer"   // has read access
-	Consumer Role = "consumer" // exports documents and reports their ERP status
+	Consumer Role = "consumer" // exports documents, reports their ERP status and submits documents for sending
 	Operator Role = "operator" // reviews drift, replays, proposes decisions
 	Approver Role = "approver" // approves decisions proposed by another user
 	Admin    Role = "admin"    // manages partners, retention and tokens

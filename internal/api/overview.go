@@ -18,6 +18,9 @@ type Overview struct {
 	Failing int `json:"failing_streams"`
 	Gaps    int `json:"gaps"` // The number of open gaps, excluding gaps in test interchanges
 
+	OutboundQueued    int `json:"outbound_queued"`          // The number of outbound messages that are being sent
+	OutboundAttention int `json:"outbound_needs_attention"` // The number of outbound messages on which an operator has to act
+
 	Failures map[string]int `json:"failures"` // The number of failures of each kind; see GET /failures
 
 	// Certificates that expire within 30 days and have no replacement

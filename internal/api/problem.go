@@ -2,6 +2,8 @@ package api
 
 import (
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound"
 )
 
 // ProblemBase is the prefix of every problem type. docs/reference/api.md lists the types.
@@ -14,6 +16,8 @@ type Problem struct {
 	Status int     `json:"status"`
 	Detail string  `json:"detail,omitempty"`
 	Faults []Fault `json:"errors,omitempty"`
+	// The errors in a submitted document, with their locations; present in invalid-document errors
+	Findings []gateway.Finding `json:"findings,omitempty"`
 	// The number of rows already processed; present in not-the-next-row errors
 	RowsDone  *int64 `json:"rows_done,omitempty"`
 	RequestID string `json:"request_id,omitempty" format:"uuid"` // Identifies an internal error in the log
@@ -72,4 +76,10 @@ var Titles = map[string]string{
 	"no-longer-kept":        "The data has been purged",
 	"unavailable":           "Database timeout",
 	"failed":                "Internal error",
+
+	outbound.CodeInvalid:       "Invalid document",
+	outbound.CodeKeyReused:     "Idempotency key already used",
+	outbound.CodeNumberReused:  "Control number already used",
+	outbound.CodeNotConfigured: "Sending is not configured",
+	outbound.CodeWrongStatus:   "The action does not apply in this status",
 }

@@ -227,6 +227,12 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 	for _, d := range docs.Items {
 		calls["GET /documents/{document_id}"] = append(calls["GET /documents/{document_id}"], struct{ method, path, contentType, body string }{"GET", "/documents/" + d.ID, "", ""})
 	}
+	for name, paths := range outboundCalls(r) {
+		method, _, _ := strings.Cut(name, " ")
+		for _, c := range paths {
+			calls[name] = append(calls[name], struct{ method, path, contentType, body string }{method, c.path, "application/json", c.body})
+		}
+	}
 	examples := answersMade{}
 	for _, rt := range Routes {
 		name := rt.Method + " " + rt.Path
@@ -239,7 +245,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			}
 			good := 0
 			for _, c := range calls[name] {
-				headers := []string{"Content-Type", c.contentType}
+				headers := []string{"Content-Type", c.contentType, "Idempotency-Key", "example"}
 				if c.method == http.MethodPatch {
 					headers = append(headers, "If-Match", r.Ask(admin, "GET", c.path, "").Header.Get("ETag"))
 				}

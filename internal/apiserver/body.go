@@ -29,9 +29,8 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 	if err != nil || !slices.Contains(types, sent) {
 		return nil, &api.Problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body with `Content-Type: %s`, not %q", types[0], c.r.Header.Get("Content-Type"))}
 	}
-	if coded := c.r.Header.Get("Content-Encoding"); coded != "" && !strings.EqualFold(coded, "identity") {
-		c.w.Header().Set("Accept-Encoding", "identity") // RFC 9110 §12.5.3
-		return nil, &api.Problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body uncompressed, without `Content-Encoding: %s`", coded)}
+	if err := c.requireUncompressed(); err != nil {
+		return nil, err
 	}
 	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err != nil {
@@ -42,11 +41,23 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 			return nil, err
 		}
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return nil, badBody("timed out reading the body: at least %d KiB must arrive every %v; send the request again", paceBytes>>10, DefaultPace)
+			return nil, slowBody()
 		}
 		return nil, &api.Problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: "the body is truncated"}
 	}
 	return text, nil
+}
+
+func (c *call) requireUncompressed() error {
+	if coded := c.r.Header.Get("Content-Encoding"); coded != "" && !strings.EqualFold(coded, "identity") {
+		c.w.Header().Set("Accept-Encoding", "identity") // RFC 9110 §12.5.3
+		return &api.Problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body uncompressed, without `Content-Encoding: %s`", coded)}
+	}
+	return nil
+}
+
+func slowBody() *api.Problem {
+	return badBody("timed out reading the body: at least %d KiB must arrive every %v; send the request again", paceBytes>>10, DefaultPace)
 }
 
 // decode validates a JSON body and reads it into the type that the route declares.

@@ -114,7 +114,7 @@ func responseOf(g *schemaGenerator, rt Route, status int) schemagen.Object {
 	var content schemagen.Object
 	for _, mediaType := range r.mediaTypes {
 		media := obj()
-		if r.body != nil {
+		if r.body != nil && mediaType != octetStream {
 			media = obj("schema", g.Schema(r.body))
 		}
 		content = content.With(mediaType, media)
@@ -190,6 +190,11 @@ func parametersOf(rt Route) (list []any) {
 			schema = obj("type", "string", "enum", p.Values)
 		}
 		list = append(list, obj("name", p.Name, "in", "query", "description", p.Description, "schema", schema))
+	}
+	if rt.idempotent {
+		list = append(list, obj("name", "Idempotency-Key", "in", "header", "required", true,
+			"description", "Identifies the submission among those for the same partner. It may be quoted. A dry run needs none",
+			"schema", obj("type", "string", "minLength", 1), "example", "PO-1001"))
 	}
 	if m := rt.ifMatch; m.etagFrom != "" {
 		list = append(list, obj("name", "If-Match", "in", "header", "required", m.required,

@@ -121,6 +121,19 @@ func (a *Server) readQueues(ctx context.Context, o *api.Overview) (err error) {
 			o.StuckEffects += s.Count
 		}
 	}
+	if a.Submissions != nil {
+		backlog, err := a.Submissions.Store.Backlog(ctx)
+		if err != nil {
+			return err
+		}
+		for _, b := range backlog {
+			if b.NeedsAttention {
+				o.OutboundAttention += b.Count
+			} else {
+				o.OutboundQueued += b.Count
+			}
+		}
+	}
 	health, err := a.Subscriptions.Health(ctx)
 	o.SetAside, o.Failing = health.SetAside, health.Failing+health.Shut
 	return err

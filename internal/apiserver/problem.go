@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
@@ -23,6 +24,7 @@ import (
 func AsProblem(err error) *api.Problem {
 	var told *api.Problem
 	var no *gateway.Refusal
+	var notSent *outbound.Refusal
 	var row *gateway.NotTheNextRow
 	var refuses *purge.Refusal
 	var faults partners.Faults
@@ -33,6 +35,8 @@ func AsProblem(err error) *api.Problem {
 		return told
 	case errors.As(err, &no):
 		return RefusalProblem(no)
+	case errors.As(err, &notSent):
+		return outboundProblem(notSent)
 	case errors.As(err, &row):
 		return &api.Problem{Status: http.StatusConflict, Type: "not-the-next-row", Detail: row.Error(), RowsDone: &row.Rows}
 	case errors.Is(err, gateway.ErrBusy):
@@ -50,7 +54,8 @@ func AsProblem(err error) *api.Problem {
 	case errors.As(err, &tooLarge):
 		return &api.Problem{Status: http.StatusRequestEntityTooLarge, Type: "too-large",
 			Detail: "the limit is " + strconv.FormatInt(tooLarge.Limit, 10) + " bytes"}
-	case errors.Is(err, partners.ErrUnknown), errors.Is(err, accounts.ErrUnknown), errors.Is(err, dedup.ErrNoAlert), errors.Is(err, dedup.ErrNoImport), errors.Is(err, purge.ErrNoRun), errors.Is(err, documents.ErrNotFound):
+	case errors.Is(err, partners.ErrUnknown), errors.Is(err, accounts.ErrUnknown), errors.Is(err, dedup.ErrNoAlert), errors.Is(err, dedup.ErrNoImport), errors.Is(err, purge.ErrNoRun), errors.Is(err, documents.ErrNotFound),
+		errors.Is(err, outbound.ErrNotFound):
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
 	case errors.As(err, &refuses):
 		return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: "the purge is blocked: " + err.Error()}

@@ -13,7 +13,7 @@ var Routes = slices.Concat(
 	schemaRoutes, partnerRoutes, configurationRoutes, baselineRoutes, messageRoutes, deadLetterRoutes, driftRoutes,
 	outboundTaskRoutes, overviewRoutes, failureRoutes, settingsRoutes, outboundDeliveryRoutes, recoveryRoutes,
 	retentionRoutes, purgeRoutes, acknowledgementRoutes, eventRoutes, sourceRoutes, subscriptionRoutes,
-	documentRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,
+	documentRoutes, outboundMessageRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,
 )
 
 // Route declares one API operation. The router, the access checks, the OpenAPI document and the route table in
@@ -31,6 +31,7 @@ type Route struct {
 	summary     string
 	description string
 	ifMatch     precondition
+	idempotent  bool    // the route reads an Idempotency-Key header
 	request     request // zero if the route takes no body
 	response    response
 }
@@ -75,6 +76,13 @@ func yamlBody(example string) request {
 	return request{"application/yaml", reflect.TypeFor[string](), example}
 }
 
+const octetStream = "application/octet-stream"
+
+// fileBody declares a body that the handler streams, whatever its Content-Type.
+func fileBody(example string) request {
+	return request{octetStream, reflect.TypeFor[string](), example}
+}
+
 // response describes the successful responses of a route. Any route can also return a problem.
 type response struct {
 	statuses   map[int]string // descriptions by status code
@@ -111,6 +119,12 @@ func noContent(description string) response {
 // or adds another status code with the same body.
 func (r response) or(status int, description string) response {
 	r.statuses[status] = description
+	return r
+}
+
+// orFile adds a file as an alternative to the JSON body.
+func (r response) orFile() response {
+	r.mediaTypes = append(r.mediaTypes, octetStream)
 	return r
 }
 

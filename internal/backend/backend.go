@@ -18,6 +18,8 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/internal/sso"
@@ -46,6 +48,7 @@ type Services struct {
 	Habits           habits.Store
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
 	Purger           *purge.Purger    // reports the purge status and computes purge previews
+	Submissions      *submit.Service  // accepts documents for sending, and stores the outbound messages
 
 	// Apply applies partner YAML and writes the audit entry in one transaction. It records managedBy (partners.ByFile
 	// or partners.ByConsole) for each partner and organisation in the YAML. If the YAML is invalid, the error is of
@@ -88,6 +91,9 @@ type Services struct {
 	// Change runs the given change and writes the audit entry in one transaction. The error is an *outbox.SpecFault if
 	// a subscription is invalid.
 	Change func(ctx context.Context, by accounts.Identity, e accounts.Entry, detail any, do outbox.Change) error
+	// ActOnOutbound carries out an action on an outbound message and writes the audit entry in one transaction. See
+	// outbound.Store.Act for the result.
+	ActOnOutbound func(ctx context.Context, by accounts.Identity, m *outbound.Message, action outbound.Action, note string) (*outbound.Message, error)
 	// DismissGap returns the change that closes a gap in a partner's control references.
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
 	// RefuseTarget returns an *outbox.SpecFault if the egress policy forbids a subscription's target.

@@ -95,12 +95,13 @@ func TestEveryRouteEnforcesItsRole(t *testing.T) {
 		t.Run(name+" as its document says", func(t *testing.T) {
 			at, token := api+d.path(rt, true), "Bearer "+d.roles[least]
 			a := d.ask(rt.Method, at, sent.contentType, sent.body, token)
-			if a.Status == http.StatusPreconditionRequired {
+			if a.Status == http.StatusPreconditionRequired || name == "POST /outbound/messages" {
 				r, err := http.NewRequestWithContext(t.Context(), rt.Method, at, strings.NewReader(sent.body))
 				if err != nil {
 					t.Fatal(err)
 				}
 				r.Header = http.Header{"Authorization": {token}, "Content-Type": {sent.contentType}, "If-Match": {d.ask("GET", at, "", "", token).Header.Get("ETag")}}
+				r.Header.Set("Idempotency-Key", "example")
 				a = d.send(r)
 			}
 			if a.Status >= 300 && a.Status != http.StatusNotFound && a.Status != http.StatusConflict && a.Status != http.StatusUnprocessableEntity {

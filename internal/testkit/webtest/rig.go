@@ -221,6 +221,7 @@ func New(t *testing.T) *Rig {
 		Now: func() time.Time { return time.Now().UTC() }, NewID: func() uuid.UUID { return uuid.Must(uuid.NewV7()) },
 	}
 	r.Services.Gateway = r.Gateway
+	r.enableSending()
 	for _, role := range accounts.Roles {
 		plain, _, err := people.FirstToken(ctx, accounts.Identity{Person: "test", Role: accounts.Admin}, accounts.NewToken{Person: "p. " + string(role), Role: role, Label: "test"})
 		if err != nil {
