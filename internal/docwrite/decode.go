@@ -15,9 +15,13 @@ import (
 	"github.com/edigw/edigw/internal/draft"
 )
 
-// maxEntries limits the entries of all lists together, because an empty line takes three bytes in JSON and hundreds in
-// memory.
-const maxEntries = 200_000
+const (
+	// maxEntries limits the entries of all lists together, because an empty line takes three bytes in JSON and hundreds
+	// in memory.
+	maxEntries = 200_000
+	// maxListLength limits each list other than the lines and packages, because some are searched for each entry.
+	maxListLength = 10_000
+)
 
 // decoder reads JSON more strictly than encoding/json: names are case-sensitive and may not repeat. It also reports
 // every faulty field with its full path, rather than only the first.
@@ -173,6 +177,9 @@ func (d *decoder) list(v reflect.Value, at *path) error {
 		if d.entries++; d.entries > maxEntries {
 			return errors.Join(errStop, d.report(at, draft.TooLong, "the document has more than %d list entries; "+
 				"split it, or send it as EDI", maxEntries))
+		}
+		if i == maxListLength && at.parent != nil {
+			return errors.Join(errStop, d.report(at, draft.TooLong, "the list has more than %d entries; split the document", maxListLength))
 		}
 		v.Grow(1)
 		v.SetLen(i + 1)

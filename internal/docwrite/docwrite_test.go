@@ -104,7 +104,7 @@ func TestProblemsNameTheirFields(t *testing.T) {
 		{"missing fields", "invoice", d01b, []string{"number", "currency", "totals", "lines.1.quantity"},
 			[]string{"currency missing", "lines[1].quantity missing", "number missing", "totals.payable missing"}},
 		{"missing buyer", "order", d96a, []string{"buyer"}, []string{"buyer missing"}},
-		{"prices without a currency", "order", d96a, []string{"currency"}, []string{"currency inconsistent"}},
+		{"prices without a currency", "order", d96a, []string{"currency"}, []string{"currency missing"}},
 		{"missing unit", "order", x4010, []string{"lines.0.unit"}, []string{"lines[0].unit missing"}},
 		{"impossible date", "order", x4010, []string{`issue_date="2026-02-30"`}, []string{"issue_date invalid"}},
 		{"unwritten class", "order", d96a, []string{`class="order_response"`}, []string{"class no-place"}},
@@ -114,6 +114,7 @@ func TestProblemsNameTheirFields(t *testing.T) {
 		{"credit without its type", "invoice", d96a, []string{`effect="credit"`}, []string{"type_code inconsistent"}},
 
 		{"long number", "invoice", x4010, []string{"number=" + long(23)}, []string{"number too-long"}},
+		{"long number in Peppol", "invoice", peppol, []string{"number=" + long(71)}, []string{"number too-long"}},
 		{"long name in the short form", "order", d96a, []string{"supplier.name=" + long(36)}, []string{"supplier.name too-long"}},
 		{"long description", "order", d96a, []string{"lines.1.description=" + long(71)}, []string{"lines[1].description too-long"}},
 		{"long description that fits", "order", d01b, []string{"lines.1.description=" + long(256)}, nil},
@@ -169,12 +170,13 @@ func TestProblemsNameTheirFields(t *testing.T) {
 
 func TestMalformedJSONIsRejected(t *testing.T) {
 	for input, want := range map[string]string{
-		`{"class": "order"`:                                     " invalid",
-		`{"class": "order"} {}`:                                 " invalid",
-		`[{"class": "order"}]`:                                  " invalid",
-		"{\"number\": \"\xe4\"}":                                " invalid",
-		`{"number": "1", "number": "2"}`:                        "number invalid",
-		`{"lines": [` + strings.Repeat("{},", 200_000) + `{}]}`: "lines too-long",
+		`{"class": "order"`:                                                  " invalid",
+		`{"class": "order"} {}`:                                              " invalid",
+		`[{"class": "order"}]`:                                               " invalid",
+		"{\"number\": \"\xe4\"}":                                             " invalid",
+		`{"number": "1", "number": "2"}`:                                     "number invalid",
+		`{"lines": [` + strings.Repeat("{},", 200_000) + `{}]}`:              "lines too-long",
+		`{"detail": {"parties": [` + strings.Repeat("{},", 10_000) + `{}]}}`: "detail.parties too-long",
 	} {
 		if diff := cmp.Diff([]string{want}, problems(t, []byte(input), docwrite.Target{Format: d96a})); diff != "" {
 			t.Errorf("%.40s: %s", input, diff)

@@ -133,9 +133,10 @@ func (j *job) reportFinding(e *edi.Error, composed *draft.Message) {
 	source := map[string]any{
 		"line-total": &t.Lines, "allowance-total": &t.Allowances, "charge-total": &t.Charges, "tax-total": &t.Tax,
 		"tax-exclusive-total": &t.TaxExclusive, "tax-inclusive-total": total, "invoice-total": total, "payable-total": &t.Payable,
-		"currency-missing": &j.doc.Currency,
+		"currency-missing": &j.doc.Currency, "document-number-too-long": &j.doc.Number,
 	}[e.Code]
-	j.report(cmp.Or(source, composed.Source(e.Location), j.sourceOfElement(e.Path)), draft.Inconsistent, "%s; correct the document", e.Text)
+	code := cmp.Or(map[string]draft.Code{"document-number-too-long": draft.TooLong, "currency-missing": draft.Missing}[e.Code], draft.Inconsistent)
+	j.report(cmp.Or(source, composed.Source(e.Location), j.sourceOfElement(e.Path)), code, "%s; correct the document", e.Text)
 }
 
 // elementPath matches the first two steps below the root of an XML path, with their positions.

@@ -16,10 +16,10 @@ import (
 
 const (
 	// maxJSONSize is the size of the largest JSON document, in bytes. Unlike EDI, it is converted in memory.
-	maxJSONSize = 16 << 20
+	maxJSONSize = 8 << 20
 	// jsonMemory is the memory that the conversion needs for each byte of JSON: the document, its segments, and the
 	// document that is read back.
-	jsonMemory = 40
+	jsonMemory = 64
 )
 
 // isJSON reports whether content that starts with head is a JSON object or array.
