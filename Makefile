@@ -135,6 +135,10 @@ drill-restore: setup ## Destroy a test database and restore it by each documente
 drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
 	go run ./bench/sources -what drill $(ARGS)
 
+drill-mail: setup ## Receive 2,000 emails from Dovecot with two gateways that are killed repeatedly
+	@test/install dovecot
+	go test -count=1 -tags integration -v ./test/sources -run TestMailIsPostedOnceDespiteKills -mails 2000 -mail-kills 12 $(ARGS)
+
 drill-cluster: setup ## Run deploy/cluster on loopback and force PostgreSQL failovers under load, ten by default (for fewer: ARGS='-failovers 3 -deliveries 3000')
 	@test/install cluster
 	go run ./bench/cluster $(ARGS)

@@ -64,7 +64,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 	exported["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
 	exported["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
 	// It has no source either.
-	for _, name := range []string{"lag", "failing", "paused", "last_gap_timestamp_seconds"} {
+	for _, name := range []string{"lag", "failing", "paused", "last_gap_timestamp_seconds", "unresolved_mail"} {
 		exported["edigw_source_"+name] = "gauge source"
 	}
 	exported["edigw_source_records_total"] = "counter result source"

@@ -46,7 +46,7 @@ func (pl *plan) placePayload() {
 	in := pl.in
 	pl.payloads = pl.payloads[:0]
 	whole := dedup.Stored{ID: in.payloadID, Month: month(in.now, in.Partner, in.Partner.Retention.Payloads)}
-	keep := in.bringsPDF()
+	keep := in.bringsOriginal()
 	for _, r := range pl.results {
 		switch {
 		case r.p != nil && r.p.owner.ID != in.Partner.ID:

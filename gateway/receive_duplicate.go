@@ -15,7 +15,7 @@ import (
 // answerDuplicate returns the stored receipt if every interchange of the delivery is accepted or superseded (rule I2),
 // and nil otherwise. This is the only rule that may be applied without locks, because acceptance is final.
 func (g *Gateway) answerDuplicate(ctx context.Context, in *deliveryState) (*Receipt, error) {
-	if len(in.alsoLock) > 0 || !in.isAcceptedDuplicate() || in.bringsPDF() {
+	if len(in.alsoLock) > 0 || !in.isAcceptedDuplicate() || in.bringsOriginal() {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, pgtx.AcquireTimeout)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/unwrap"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -45,10 +46,15 @@ func (in *deliveryState) hasPDF() bool {
 	return in.decoded != nil && slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault == nil && in.decoded.sourceOf(p.ic) != nil })
 }
 
-// bringsPDF reports whether the delivery must be stored even if its invoices are duplicates: the pages of its PDF may
+// isEmail reports whether the delivery is an email, whose text and other attachments only the stored original has.
+func (in *deliveryState) isEmail() bool {
+	return in.decoded != nil && in.decoded.text.Format == unwrap.FormatEmail
+}
+
+// bringsOriginal reports whether the delivery must be stored even if its invoices are duplicates: the pages of its PDF may
 // differ from those of the original, or the original may have been bare XML. A retry under a transport ID brings nothing.
-func (in *deliveryState) bringsPDF() bool {
-	if !in.hasPDF() {
+func (in *deliveryState) bringsOriginal() bool {
+	if !in.hasPDF() && !in.isEmail() {
 		return false
 	}
 	v := in.variant(in.key, in.SHA256)

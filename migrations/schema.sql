@@ -989,7 +989,14 @@ CREATE TABLE public.source_record (
     reason text NOT NULL,
     detail text NOT NULL,
     payload bytea NOT NULL,
-    received_at timestamp with time zone DEFAULT now() NOT NULL
+    received_at timestamp with time zone DEFAULT now() NOT NULL,
+    mail jsonb,
+    partner text DEFAULT ''::text NOT NULL,
+    unread_sha256 bytea,
+    resolved_at timestamp with time zone,
+    resolution text DEFAULT ''::text NOT NULL,
+    resolved_by text DEFAULT ''::text NOT NULL,
+    note text DEFAULT ''::text NOT NULL
 );
 
 CREATE TABLE public.source_status (
@@ -1633,6 +1640,8 @@ CREATE UNIQUE INDEX private_key_label ON public.private_key USING btree (organis
 CREATE INDEX purge_run_started ON public.purge_run USING btree (started_at);
 
 CREATE INDEX sequence_gap_open ON public.sequence_gap USING btree (partner_id, series) WHERE (closed_at IS NULL);
+
+CREATE INDEX source_record_unresolved_mail ON public.source_record USING btree (source, received_at) WHERE ((mail IS NOT NULL) AND (resolved_at IS NULL));
 
 CREATE INDEX subscription_attempt_at ON public.subscription_attempt USING btree (at);
 

@@ -16,7 +16,7 @@ type Diagnosis struct {
 }
 
 // FailureKinds lists the kinds of failure in display order.
-var FailureKinds = []string{"partner", "unknown_sender", "rejection", "unsent_acknowledgement", "acknowledgement", "subscription", "source"}
+var FailureKinds = []string{"partner", "unknown_sender", "rejection", "unsent_acknowledgement", "acknowledgement", "subscription", "source", "mail"}
 
 // Failure is something that is not working, with its cause and remedy.
 type Failure struct {

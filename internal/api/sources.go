@@ -1,11 +1,13 @@
 package api
 
 import (
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/internal/source"
 )
 
 // SourceSpec is the body that creates, updates or tests a source. It requires either partner or partners, and exactly
-// one of kafka, rabbitmq and sftp.
+// one of kafka, rabbitmq, sftp and imap.
 type SourceSpec struct {
 	source.Spec `required:"false"`
 	// Values of the secrets named `stored:NAME` in the settings, and of webhook headers (`header:` and the header name
@@ -17,4 +19,24 @@ type SourceSpec struct {
 // SourcePause pauses a source.
 type SourcePause struct {
 	Reason string `json:"reason" required:"false"`
+}
+
+// MailAssignment assigns an email to one of its source's partners.
+type MailAssignment struct {
+	Partner string `json:"partner"`
+}
+
+// AssignedMail is the result of an assignment.
+type AssignedMail struct {
+	// The email. If it has no resolution, its reason says why it still needs an operator.
+	Record source.Rejected `json:"record"`
+	// The delivery in the journal. It is absent if the email holds no structured document.
+	Delivery *uuid.UUID `json:"delivery_id,omitempty"`
+	// The number of documents that were posted. Duplicates and held documents do not count.
+	Posted int `json:"posted"`
+}
+
+// RecordDismissal resolves a rejected record without receiving it.
+type RecordDismissal struct {
+	Reason string `json:"reason" minLength:"1" maxLength:"500"`
 }

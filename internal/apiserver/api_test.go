@@ -151,8 +151,14 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"POST /sources/{source}/resume":                  {{"POST", "/sources/invoices/resume", "", ""}},
 		"GET /sources/{source}/rejected":                 {{"GET", "/sources/invoices/rejected", "", ""}},
 		"GET /sources/{source}/rejected/{record_id}/raw": {{"GET", "/sources/invoices/rejected/" + rejectedRecord(t, r) + "/raw", "", ""}},
-		"GET /subscriptions":                             {{"GET", "/subscriptions", "", ""}},
-		"GET /subscriptions/{subscription}":              {{"GET", "/subscriptions/other", "", ""}, {"GET", "/subscriptions/nothing", "", ""}},
+		"POST /sources/{source}/rejected/{record_id}/assign": {
+			{"POST", "/sources/mail/rejected/" + r.KeepMail("a letter") + "/assign", "application/json", `{"partner":"acme"}`},
+		},
+		"POST /sources/{source}/rejected/{record_id}/dismiss": {
+			{"POST", "/sources/mail/rejected/" + r.KeepMail("news") + "/dismiss", "application/json", `{"reason":"Newsletter"}`},
+		},
+		"GET /subscriptions":                {{"GET", "/subscriptions", "", ""}},
+		"GET /subscriptions/{subscription}": {{"GET", "/subscriptions/other", "", ""}, {"GET", "/subscriptions/nothing", "", ""}},
 		"PUT /subscriptions/{subscription}": {
 			{"PUT", "/subscriptions/erp", "application/json", `{"types":["document.*"],"webhook":{"url":"https://erp.example/","secrets":["erp"]}}`},
 			{"PUT", "/subscriptions/erp", "application/json", `{"name":"other","webhook":{"url":"https://erp.example/","secrets":["erp"]}}`},

@@ -100,7 +100,7 @@ var messageRoutes = []Route{{
 }}
 
 // Transports lists the channels that a delivery can arrive on. Each is also the prefix of its transport keys.
-var Transports = []string{"http", "as2", "as4", "kafka", "rabbitmq", "sftp"}
+var Transports = []string{"http", "as2", "as4", "kafka", "rabbitmq", "sftp", "imap"}
 
 // MessageFilters are the parameters of GET /messages.
 var MessageFilters = append([]Parameter{

@@ -43,7 +43,7 @@ var sourceRoutes = []Route{{
 	Method: http.MethodPost, Path: "/sources/{source}/test", Role: accounts.Admin, amounts: revealsAmounts,
 	id: "testSource", do: (*call).testSource,
 	summary:     "Test the settings of a source without saving them",
-	description: "Logs in and looks up the topics, queues or directory. Nothing is received.",
+	description: "Logs in and looks up the topics, queues, directory or folder. Nothing is received.",
 	request: jsonBody[api.SourceSpec](`{"partner": "muster-kaffee", "kafka": {"brokers": ["kafka.example:9092"],
 			"topic": "edi.in", "tls": true, "user": "edigw", "secret": "kafka"}}`),
 	response: ok[api.ConnectionTest]("The result"),
@@ -60,8 +60,11 @@ var sourceRoutes = []Route{{
 	response: ok[source.Source]("The updated source"),
 }, {
 	Method: http.MethodGet, Path: "/sources/{source}/rejected", Role: accounts.Viewer, amounts: redactsAmounts,
-	id: "listRejectedRecords", do: (*call).listRejectedRecords, Query: paging,
-	summary:  "List rejected broker records",
+	id: "listRejectedRecords", do: (*call).listRejectedRecords,
+	Query: slices.Concat([]Parameter{
+		{"state", Text, []string{"unresolved", "resolved"}, "Which records to list. The default is unresolved"},
+	}, paging),
+	summary:  "List rejected broker records and emails",
 	response: ok[api.Page[source.Rejected]]("A page, newest first"),
 }, {
 	Method: http.MethodGet, Path: "/sources/{source}/rejected/{record_id}/raw", Role: accounts.Operator,
@@ -70,6 +73,19 @@ var sourceRoutes = []Route{{
 	summary:     "Download a rejected record",
 	description: "The download is recorded in the audit log.",
 	response:    file("The record as it was received", "application/octet-stream"),
+}, {
+	Method: http.MethodPost, Path: "/sources/{source}/rejected/{record_id}/assign", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "assignMail", do: (*call).assignMail,
+	summary:     "Assign an email to a partner, and receive it",
+	description: "The email stays unresolved if part of it is rejected or left unread. Repeating the request posts nothing twice.",
+	request:     jsonBody[api.MailAssignment](`{"partner": "muster-kaffee"}`),
+	response:    ok[api.AssignedMail]("The result"),
+}, {
+	Method: http.MethodPost, Path: "/sources/{source}/rejected/{record_id}/dismiss", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "dismissRejectedRecord", do: (*call).dismissRejectedRecord,
+	summary:  "Dismiss a rejected record or email",
+	request:  jsonBody[api.RecordDismissal](`{"reason": "Newsletter"}`),
+	response: ok[source.Rejected]("The resolved record"),
 }}
 
 func (c *call) listSources() error {
@@ -198,19 +214,22 @@ func (c *call) listRejectedRecords() error {
 	if err != nil {
 		return err
 	}
-	list, err := c.api.Sources.Rejected(c.ctx(), name, before, c.limit+1)
+	list, err := c.api.Sources.Rejected(c.ctx(), name, c.text["state"] == "resolved", before, c.limit+1)
 	if err != nil {
 		return err
+	}
+	for _, r := range list {
+		c.withholdSubject(r)
 	}
 	return c.reply(http.StatusOK, pageOf(&c.query, list, func(r *source.Rejected) string { return r.ID.String() }))
 }
 
 func (c *call) rawRejectedRecord() error {
-	name, err := c.path("source")
+	name, id, err := c.recordInPath()
 	if err != nil {
 		return err
 	}
-	id, err := c.pathID("record_id")
+	r, err := c.rejectedRecord(name, id)
 	if err != nil {
 		return err
 	}
@@ -220,12 +239,16 @@ func (c *call) rawRejectedRecord() error {
 	}
 	sum := sha256.Sum256(payload)
 	record := stored{length: int64(len(payload)), sha256: sum[:]} // it belongs to no partner
-	digest, err := c.recordRead("source-record:"+id.String(), record)
+	digest, err := c.recordRead(recordSubject(id), record)
 	if err != nil {
 		return err
 	}
 	record.partner = name // names the file
-	c.attachment(record, digest, ".bin", record.length)
+	extension := ".bin"
+	if r.Mail != nil {
+		extension = ".eml"
+	}
+	c.attachment(record, digest, extension, record.length)
 	_, _ = c.w.Write(payload) // the client has disconnected
 	return nil
 }
@@ -238,6 +261,9 @@ func SourceProblem(err error) error {
 	}
 	if errors.Is(err, source.ErrNotFound) || errors.Is(err, source.ErrNoRecord) {
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
+	}
+	if errors.Is(err, source.ErrRecordState) {
+		return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: err.Error()}
 	}
 	return secretProblem(err)
 }

@@ -34,7 +34,7 @@ type grammar struct {
 
 	Partners      partnersCommand      `cmd:"" section:"Connections" help:"Manage trading partners."`
 	Keys          keysCommand          `cmd:"" section:"Connections" help:"Manage private keys and their certificates."`
-	Sources       sourcesCommand       `cmd:"" section:"Connections" help:"Receive from Kafka, RabbitMQ, SFTP and folders."`
+	Sources       sourcesCommand       `cmd:"" section:"Connections" help:"Receive from Kafka, RabbitMQ, SFTP, mailboxes and folders."`
 	Subscriptions subscriptionsCommand `cmd:"" section:"Connections" help:"Deliver events by webhook, broker, folder or email."`
 	Outbound      outboundCommand      `cmd:"" section:"Connections" help:"Control outbound delivery, acknowledgements and events."`
 

@@ -25,8 +25,10 @@ type sourcesCommand struct {
 	Pause    sourcesPause    `cmd:"" help:"Stop receiving from a source."`
 	Resume   sourcesResume   `cmd:"" help:"Resume a source."`
 	Delete   sourcesDelete   `cmd:"" help:"Delete a source."`
-	Rejected sourcesRejected `cmd:"" help:"List rejected broker records."`
+	Rejected sourcesRejected `cmd:"" help:"List rejected broker records, and emails that need an operator."`
 	Raw      sourcesRaw      `cmd:"" help:"Print a rejected record as it was received."`
+	Assign   sourcesAssign   `cmd:"" help:"Assign an email to a partner, and receive it."`
+	Dismiss  sourcesDismiss  `cmd:"" help:"Dismiss rejected records or emails."`
 	Watch    watchCommand    `cmd:"" help:"Submit files as they appear in a local directory."`
 }
 
@@ -94,6 +96,9 @@ func (c *sourcesShow) Run(a *app) error {
 	}
 	if s.Lag != nil {
 		status += fmt.Sprintf("# lag: %d\n", *s.Lag)
+	}
+	if s.UnresolvedMail > 0 {
+		status += fmt.Sprintf("# unresolved emails: %d\n", s.UnresolvedMail)
 	}
 	if s.LastError != "" {
 		status += fmt.Sprintf("# last error at %s: %s\n", formatOptionalTime(s.LastErrorAt), display.Printable(s.LastError))
@@ -234,13 +239,17 @@ func (c *sourcesDelete) Run(a *app) error {
 }
 
 type sourcesRejected struct {
-	Name string `arg:"" help:"Source name."`
+	Name  string `arg:"" help:"Source name."`
+	State string `enum:"unresolved,resolved" default:"unresolved" help:"Which records to list: unresolved or resolved."`
 	listing
 }
 
 func (c *sourcesRejected) Run(a *app) error {
 	titles := []string{"RECEIVED", "RECORD", "REASON", "BYTES", "ORIGIN", "DETAIL"}
-	return list(a, c.listing, sourcePath(c.Name)+"/rejected", c.filters(), titles, func(r source.Rejected) []string {
+	return list(a, c.listing, sourcePath(c.Name)+"/rejected", c.filters("state", c.State), titles, func(r source.Rejected) []string {
+		if r.Resolved != nil {
+			r.Detail = strings.TrimSuffix(strings.TrimSuffix(r.Resolution+" by "+r.ResolvedBy, " by ")+": "+r.Note, ": ")
+		}
 		return []string{display.Time(r.Received), r.ID.String(), r.Reason, strconv.FormatInt(r.Bytes, 10), r.Origin, r.Detail}
 	})
 }

@@ -38,7 +38,7 @@ func words(parts ...string) string {
 }
 
 type messagesFailures struct {
-	Kind   string `placeholder:"WORD" help:"Filter by kind: partner, unknown_sender, rejection, unsent_acknowledgement, acknowledgement, subscription or source."`
+	Kind   string `placeholder:"WORD" help:"Filter by kind: partner, unknown_sender, rejection, unsent_acknowledgement, acknowledgement, subscription, source or mail."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

@@ -2,6 +2,8 @@ package console
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,6 +24,7 @@ const (
 	inputNumber    = "number"
 	inputList      = "list"  // separated by commas or line breaks
 	inputLines     = "lines" // one entry per line
+	inputPairs     = "pairs" // a key and its value on each line
 	inputPEM       = "pem"
 	inputCheckbox  = "checkbox"
 	inputSelect    = "select"
@@ -66,7 +69,7 @@ func (s *connectionSide) home(name string) string { return s.pages + at(name) }
 var (
 	destinations = &connectionSide{"subscriptions", "subscription", "/outbox/subscriptions",
 		[]string{"webhook", "folder", "kafka", "rabbitmq", "mail"}, destinationFields}
-	sources = &connectionSide{"sources", "source", "/connections/sources", []string{"sftp", "kafka", "rabbitmq"}, sourceFields}
+	sources = &connectionSide{"sources", "source", "/connections/sources", []string{"sftp", "imap", "kafka", "rabbitmq"}, sourceFields}
 )
 
 // signingKey is the setting that holds a webhook's signing secrets.
@@ -128,6 +131,17 @@ func sourceFields(kind string) []connectionField {
 			advanced("sftp.reply_upload", inputSelect, "rename", "direct"),
 			advanced("sftp.poll", inputText), advanced("sftp.settle", inputText), advanced("sftp.ready", inputCheckbox),
 		}
+	case "imap": // it has neither trustworthy headers nor replies
+		return []connectionField{
+			basic("partners", inputList), basic("imap.senders", inputPairs),
+			basic("imap.host", inputText), basic("imap.tls", inputSelect, "tls", "starttls"),
+			basic("imap.user", inputText), basic("imap.password_secret", inputSecret),
+			basic("imap.token_url", inputText), basic("imap.client_id", inputText), basic("imap.client_secret", inputSecret),
+			basic("imap.folder", inputText),
+			advanced("imap.after", inputSelect, "move", "flag"), advanced("imap.move_to", inputText), advanced("imap.poll", inputText),
+			advanced("imap.authserv_id", inputText), advanced("imap.trust_mailbox", inputCheckbox), advanced("imap.dns_server", inputText),
+			advanced("imap.scope", inputText), advanced("imap.token_secret", inputSecret), advanced("imap.ca", inputPEM),
+		}
 	case "kafka":
 		fields = brokerFields(kind, basic("kafka.topic", inputText), basic("kafka.from", inputSelect, "beginning", "now"),
 			basic("kafka.dead_letter_topic", inputText), basic("kafka.reply_topic", inputText), advanced("kafka.group", inputText))
@@ -188,6 +202,33 @@ func (t settingsTree) strings(key string) (list []string) {
 		}
 	}
 	return list
+}
+
+// pairs returns a setting that is an object of strings, in the form of an inputPairs.
+func (t settingsTree) pairs(key string) string {
+	object, _ := t.get(key).(map[string]any) // nil if it is not set
+	var lines []string
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		lines = append(lines, fmt.Sprint(name, " ", object[name]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// parsePairs reads an inputPairs. It returns false if a line is malformed or repeats a key.
+func parsePairs(text string) (map[string]string, bool) {
+	pairs := map[string]string{}
+	for line := range strings.Lines(text) {
+		words := strings.Fields(line)
+		if len(words) == 0 {
+			continue
+		}
+		key := strings.TrimSuffix(words[0], ":") // as in YAML
+		if len(words) != 2 || pairs[key] != "" {
+			return nil, false
+		}
+		pairs[key] = words[1]
+	}
+	return pairs, true
 }
 
 // newSettings returns the initial values of the form for a new connection.

@@ -128,6 +128,8 @@ func (s *connectionSide) showWith(v *visit, test *api.ConnectionTest) error {
 			in.Value = strings.Join(f.settings.strings(field.Key), ", ")
 		case field.Input == inputLines:
 			in.Value = strings.Join(f.settings.strings(field.Key), "\n")
+		case field.Input == inputPairs:
+			in.Value = f.settings.pairs(field.Key)
 		case field.Input == inputNumber && value != nil:
 			in.Value = fmt.Sprintf("%.0f", value)
 		case value != nil:
@@ -190,6 +192,11 @@ func (f *connectionForm) read(v *visit) (values map[string]string, err error) {
 				}
 			}
 			value = entries
+		case inputPairs:
+			var ok bool
+			if value, ok = parsePairs(text); !ok {
+				return nil, objection(http.StatusUnprocessableEntity, "connection.not_pairs", field.text("field", f.side)).About(field.Key)
+			}
 		case inputNumber:
 			if value, err = strconv.Atoi(cmp.Or(text, "0")); err != nil {
 				return nil, objection(http.StatusUnprocessableEntity, "connection.not_a_number", field.text("field", f.side)).About(field.Key)

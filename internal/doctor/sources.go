@@ -31,6 +31,9 @@ func (d *doctor) sources(ctx context.Context, pool *pgxpool.Pool) {
 	}
 }
 
+// mailWaitLimit is how long an email may wait for an operator before the check fails.
+const mailWaitLimit = 7 * 24 * time.Hour
+
 func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 	before := len(d.Checks)
 	if s.State == source.StateFailing {
@@ -42,6 +45,10 @@ func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 	}
 	for _, risk := range s.Risks {
 		d.Fail("sources", "change the setting at the broker", "source %s can lose messages: %s", s.Name, display.Printable(risk))
+	}
+	if s.UnresolvedSince != nil && time.Since(*s.UnresolvedSince) > mailWaitLimit {
+		d.Fail("sources", "list them with `edigw sources rejected "+s.Name+"`, and assign or dismiss each",
+			"source %s has emails that wait for an operator: %d, the oldest since %s", s.Name, s.UnresolvedMail, display.Time(*s.UnresolvedSince))
 	}
 	senders := slices.Clone(s.PartnerIDs())
 	for _, p := range all {

@@ -41,6 +41,9 @@ func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err 
 	if complete, err := unwrap.IsCompletePDF(p); complete || err != nil { // the gateway judges its content
 		return completeIf(complete), err
 	}
+	if complete, err := unwrap.IsCompleteEmail(p); complete || err != nil {
+		return completeIf(complete), err
+	}
 	text, err := gateway.Unwrap(p, formats, reading)
 	switch {
 	case edi.AsError(err) != nil: // such as truncated gzip data

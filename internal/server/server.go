@@ -170,6 +170,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 		return err
 	}
 	sources := s.prepareSources(receive)
+	api.ReceiveMail = sources.Host.ReceiveMail
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
 	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), api.Handler()); err != nil {

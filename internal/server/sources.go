@@ -13,7 +13,7 @@ import (
 // replyWorkers is the number of concurrent senders of replies to sources.
 const replyWorkers = 8
 
-// prepareSources creates the runner for brokers and remote directories, and the workers that send their replies.
+// prepareSources creates the runner for brokers, remote directories and mailboxes, and the workers that send their replies.
 func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	c, sources := &s.config, store.Store{Pool: s.database.Pool}
 	connections := s.connections()
@@ -21,7 +21,8 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 		return connections.secrets(web.SourceSecrets(spec, nil))
 	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Host: &source.Host{
-		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Gaps: sources, SecretsOf: secretsOf, Guard: s.egress,
+		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Received: sources.Received, Gaps: sources,
+		SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,
 	}}
 	s.addAcknowledgementRelay(runner.Target(), replyWorkers)
@@ -43,11 +44,13 @@ var (
 	sourcePaused = prometheus.NewDesc("edigw_source_paused", "1 if a source is paused.", []string{"source"}, nil)
 	sourceGap    = prometheus.NewDesc("edigw_source_last_gap_timestamp_seconds",
 		"Unix time at which messages were last found missing from a source, or 0.", []string{"source"}, nil)
+	sourceMail = prometheus.NewDesc("edigw_source_unresolved_mail",
+		"Emails of a source that wait for an operator to assign or dismiss them.", []string{"source"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (c sourceCollector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{sourceLag, sourceFailing, sourcePaused, sourceGap} {
+	for _, d := range []*prometheus.Desc{sourceLag, sourceFailing, sourcePaused, sourceGap, sourceMail} {
 		to <- d
 	}
 }
@@ -74,6 +77,7 @@ func (c sourceCollector) Collect(to chan<- prometheus.Metric) {
 			lastGap = float64(s.Gaps[0].Found.Unix())
 		}
 		to <- prometheus.MustNewConstMetric(sourceGap, prometheus.GaugeValue, lastGap, s.Name)
+		to <- prometheus.MustNewConstMetric(sourceMail, prometheus.GaugeValue, float64(s.UnresolvedMail), s.Name)
 		if s.Lag != nil {
 			to <- prometheus.MustNewConstMetric(sourceLag, prometheus.GaugeValue, float64(*s.Lag), s.Name)
 		}

@@ -1,5 +1,5 @@
-// Package source receives interchanges that the gateway fetches itself: from message brokers and from remote
-// directories.
+// Package source receives interchanges that the gateway fetches itself: from message brokers, remote directories
+// and mailboxes.
 //
 // A [Spec] configures one source. Its type-specific block opens a [Connector], which moves bytes and knows nothing
 // about EDI. A connector passes each [Record] to its [Env]: a broker through [Env.Consume], which retries, copies dead

@@ -21,7 +21,9 @@ type Host struct {
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
 	// Reject stores a record that the gateway did not. Storing the same record again adds no copy.
 	Reject func(context.Context, *Rejected) error
-	Gaps   GapStore
+	// Received resolves the rejected records with the content of an email that has now been received.
+	Received func(ctx context.Context, source string, content []byte, partner string) error
+	Gaps     GapStore
 	// Secret returns a named secret; see targets.Secrets. Call it for each connection, so that secrets can be rotated.
 	Secret func(name string) (string, error)
 	// SecretsOf, if not nil, returns the function that replaces Secret for one revision of a source.

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -181,7 +182,7 @@ func (e *Env) checkOnlyPartner() error {
 
 // selectPartner returns the active partner that a record belongs to.
 func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner, error) {
-	id := e.Spec.Partner
+	id := cmp.Or(r.partner, e.Spec.Partner)
 	switch {
 	case e.Spec.PartnerHeader != "":
 		if id = r.header(e.Spec.PartnerHeader); id == "" {

@@ -40,6 +40,7 @@ type Record struct {
 	DeadLetter func(ctx context.Context, headers []Header) error
 
 	turn    *gateway.Turn            // set by Consume
+	partner string                   // the authenticated sender of an email
 	inspect func(*edi.Payload) error // may decline a file once it is buffered; nil for a broker message
 }
 

@@ -82,7 +82,7 @@ func newRig(t *testing.T) *rig {
 		ConfigRevision: func() int32 { return 1 }, Numbers: &journal.Numbers{Pool: pool}, Later: later,
 		Now: clock.Now, NewID: clock.NewID, Wait: time.Minute, Patience: 2 * time.Minute,
 	}
-	r.Host = &source.Host{Gateway: g, Receive: g.Receive, Reject: r.store.Reject, Gaps: r.store, MaxBody: 1 << 20, Log: log}
+	r.Host = &source.Host{Gateway: g, Receive: g.Receive, Reject: r.store.Reject, Received: r.store.Received, Gaps: r.store, MaxBody: 1 << 20, Log: log}
 	return r
 }
 

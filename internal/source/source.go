@@ -27,6 +27,10 @@ type Source struct {
 	LastErrorAt *time.Time `json:"last_error_at,omitempty"`
 	Risks       []string   `json:"risks,omitempty"` // settings of the broker that can lose messages
 	Gaps        []Gap      `json:"gaps,omitempty"`  // the latest ones, newest first
+
+	// UnresolvedMail counts the emails that wait for an operator, the oldest of them since UnresolvedSince.
+	UnresolvedMail  int        `json:"unresolved_mail,omitempty"`
+	UnresolvedSince *time.Time `json:"unresolved_since,omitempty"`
 }
 
 // The values of Source.State.
@@ -37,7 +41,8 @@ const (
 	StateWaiting = "waiting" // no gateway has connected yet
 )
 
-// Rejected is a broker record that is stored outside the journal, because it has no partner or could not be processed.
+// Rejected is a broker record or email that is stored outside the journal, because it has no partner or could not be
+// processed completely.
 type Rejected struct {
 	ID       uuid.UUID `json:"record_id"`
 	Source   string    `json:"source"`
@@ -47,12 +52,32 @@ type Rejected struct {
 	Bytes    int64     `json:"bytes"`
 	Received time.Time `json:"received_at"`
 	Payload  []byte    `json:"-"`
+
+	Mail    *MailHeader `json:"mail,omitempty"`
+	Partner string      `json:"partner,omitempty"` // of an email that is authenticated or assigned
+	// Unread identifies the attachments of an email with ReasonUnreadAttachment. Once an operator has dismissed them,
+	// such as a partner's terms of business, they are not listed again for that partner.
+	Unread []byte `json:"-"`
+
+	Resolved   *time.Time `json:"resolved_at,omitempty"`
+	Resolution string     `json:"resolution,omitempty"`
+	ResolvedBy string     `json:"resolved_by,omitempty"`
+	Note       string     `json:"note,omitempty"` // the reason for a dismissal
 }
+
+// The values of Rejected.Resolution.
+const (
+	Assigned  = "assigned"
+	Dismissed = "dismissed"
+	Received  = "received" // the source fetched the email again, and accepted it
+)
 
 // Errors of a Store.
 var (
 	ErrNotFound = errors.New("no such source")
 	ErrNoRecord = errors.New("the rejected record does not exist or has been deleted")
+	// ErrRecordState is wrapped by the error for an action that the rejected record does not allow.
+	ErrRecordState = errors.New("the record was not changed")
 )
 
 // Store is the part of package store that running sources need.

@@ -14,6 +14,7 @@ type Blocks struct {
 	Kafka    *KafkaSpec    `json:"kafka,omitempty" yaml:"kafka,omitempty"`
 	RabbitMQ *RabbitMQSpec `json:"rabbitmq,omitempty" yaml:"rabbitmq,omitempty"`
 	SFTP     *SFTPSpec     `json:"sftp,omitempty" yaml:"sftp,omitempty"`
+	IMAP     *IMAPSpec     `json:"imap,omitempty" yaml:"imap,omitempty"`
 }
 
 // types lists the source types.
@@ -22,6 +23,7 @@ func (b *Blocks) types() []sourceType {
 		{"kafka", b.Kafka != nil, b.Kafka},
 		{"rabbitmq", b.RabbitMQ != nil, b.RabbitMQ},
 		{"sftp", b.SFTP != nil, b.SFTP},
+		{"imap", b.IMAP != nil, b.IMAP},
 	}
 }
 

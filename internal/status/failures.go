@@ -51,7 +51,7 @@ func (r Reader) Failures(ctx context.Context, kind string) (*api.FailureList, er
 	find := map[string]func(context.Context) error{
 		"partner": s.failingPartners, "unknown_sender": s.unknownSenders, "rejection": s.rejections,
 		"unsent_acknowledgement": s.unsentAcknowledgements, "acknowledgement": s.failingAcknowledgements,
-		"subscription": s.failingSubscriptions, "source": s.stalledSources,
+		"subscription": s.failingSubscriptions, "source": s.stalledSources, "mail": s.unresolvedMail,
 	}
 	for _, k := range api.FailureKinds {
 		if kind != "" && kind != k {
@@ -360,6 +360,20 @@ func (s *failureSearch) stalledSources(ctx context.Context) error {
 		}
 		f.Diagnosis = DiagnosisOf(&d)
 		s.add(f)
+	}
+	return err
+}
+
+// unresolvedMail finds the sources with emails that wait for an operator.
+func (s *failureSearch) unresolvedMail(ctx context.Context) error {
+	list, err := s.Sources.List(ctx)
+	for _, src := range list {
+		if src.UnresolvedMail == 0 {
+			continue
+		}
+		d := journal.Diagnosis{Cause: "mail-unresolved", Detail: locale.Say("failures.mail", locale.Number(int64(src.UnresolvedMail)))}
+		s.add(api.Failure{Kind: "mail", Name: src.Name, Transport: src.Type(), Remote: src.Traits().Address,
+			At: orZero(src.UnresolvedSince), Diagnosis: DiagnosisOf(&d), Page: api.Path("connections", "sources", src.Name)})
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 var unwrappers = []unwrapper{
 	{name: edi.FormatGzip, unwrap: gunzip},
 	{name: edi.FormatUTF16, unwrap: decodeUTF16},
+	{name: FormatEmail, unwrap: unwrapEmail, locate: locateEmail}, // before PDF, which may follow a short text
 	{name: edi.FormatPDF, unwrap: unwrapPDF, locate: locatePDF},
 }
 

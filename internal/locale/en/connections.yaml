@@ -1,6 +1,6 @@
 # Sources and destinations.
 section.connections: Connections
-connections.lead: Destinations receive documents and events, for example in your ERP. Sources are brokers and SFTP servers from which the gateway fetches interchanges.
+connections.lead: Destinations receive documents and events, for example in your ERP. Sources are brokers, SFTP servers and mailboxes from which the gateway fetches interchanges.
 connections.destinations: Destinations
 connections.sources: Sources
 connections.no_destinations: There are no destinations.
@@ -24,6 +24,7 @@ connection.kind.kafka: Kafka
 connection.kind.rabbitmq: RabbitMQ
 connection.kind.mail: Email
 connection.kind.sftp: SFTP
+connection.kind.imap: Mailbox
 connection.title.subscription: "Add a destination: {0}"
 connection.title.source: "Add a source: {0}"
 connection.title.edit: "Edit {0}"
@@ -33,6 +34,7 @@ connection.lead.subscription.kafka: Each event is written to an existing topic.
 connection.lead.subscription.rabbitmq: Each event is published to an existing queue or exchange.
 connection.lead.subscription.mail: Events are summarised in one email per partner.
 connection.lead.source.sftp: The gateway polls a directory on an SFTP server and receives each file.
+connection.lead.source.imap: The gateway polls a mailbox over IMAP and receives the invoices attached to each email. It never replies.
 connection.lead.source.kafka: The gateway receives each record of a topic.
 connection.lead.source.rabbitmq: The gateway receives each message of a queue.
 connection.settings: Settings
@@ -45,6 +47,7 @@ connection.changed: These settings were changed by someone else while you were e
 connection.exists: "The name {0} is already in use. Choose another name."
 connection.unknown_kind: This version of the gateway cannot edit this kind of connection.
 connection.not_a_number: "{0}: enter a whole number."
+connection.not_pairs: "{0}: enter two words on each line, and list each first word only once."
 connection.unknown_partner: "There is no partner with the ID “{0}”."
 connection.no_partner: Enter the ID of at least one partner.
 connection.enter_again: The address or its security settings have changed. Enter the marked secrets again; a saved secret is never sent to another address.
@@ -96,6 +99,8 @@ connection.option.scram-sha-256: SCRAM-SHA-256
 connection.option.scram-sha-512: SCRAM-SHA-512
 connection.option.archive: Move it to the archive directory
 connection.option.delete: Delete it
+connection.option.move: Move it to another folder
+connection.option.flag: Flag it and leave it in its folder
 connection.option.rename: Under a temporary name first
 connection.option.direct: Directly
 connection.option.beginning: The oldest record, including earlier documents
@@ -189,6 +194,34 @@ connection.hint.sftp.poll: "Default: 1m."
 connection.field.sftp.settle: Time for which a file must be unchanged
 connection.hint.sftp.settle: "Default: 30s."
 connection.field.sftp.ready: Wait for a NAME.ready marker file
+connection.field.imap.host: Server
+connection.hint.imap.host: Host with an optional port, such as outlook.office365.com.
+connection.field.imap.tls: Encryption
+connection.field.imap.password_secret: Password
+connection.hint.imap.password_secret: Enter either a password or the three OAuth settings. Microsoft 365 requires OAuth.
+connection.field.imap.token_url: OAuth token endpoint
+connection.hint.imap.token_url: Such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token.
+connection.field.imap.client_id: OAuth client ID
+connection.field.imap.client_secret: OAuth client secret
+connection.field.imap.scope: OAuth scope
+connection.hint.imap.scope: Leave empty for Microsoft 365.
+connection.field.imap.token_secret: OAuth access token
+connection.hint.imap.token_secret: A fixed token instead of the other credentials. The gateway cannot renew it.
+connection.field.imap.senders: Senders
+connection.hint.imap.senders: One address or domain per line, followed by a partner ID, such as “acme.example acme”. Other email waits for an operator.
+connection.field.imap.folder: Folder
+connection.hint.imap.folder: "Default: INBOX. Emails that are already there are received too."
+connection.field.imap.after: After an email is stored
+connection.field.imap.move_to: Folder for stored emails
+connection.hint.imap.move_to: "Default: Processed."
+connection.field.imap.poll: Poll interval
+connection.hint.imap.poll: "Default: 1m."
+connection.field.imap.authserv_id: Trusted mail server
+connection.hint.imap.authserv_id: The name at the start of your server’s Authentication-Results field, or “microsoft-365”. Leave empty to accept only DKIM signatures.
+connection.field.imap.trust_mailbox: Trust every email in this folder
+connection.hint.imap.trust_mailbox: Turns authentication off. Anyone who can send to the mailbox can then submit invoices as a partner.
+connection.field.imap.dns_server: DNS server for DKIM keys
+connection.hint.imap.dns_server: "An IP address. Default: the system’s resolver."
 connection.field.partner_header: Header that names the partner
 connection.hint.partner_header: By default, the sender of the interchange selects the partner.
 connection.field.id_header: Header that holds the message ID
@@ -211,6 +244,26 @@ source.no_rejected: There are no rejected records.
 source.record: Record
 source.reason: Reason
 source.received: Received
+source.mail: Emails for an operator
+source.mail.lead: Anyone can write any From address. Before you assign an email, confirm that the partner sent it, especially if it has new bank details.
+source.no_mail: No emails are waiting.
+source.resolved: Resolved records
+source.no_resolved: No records have been resolved in the last 90 days.
+source.show_resolved: Show resolved records
+source.show_unresolved: Show unresolved records
+source.no_sender: No single sender
+source.actions: Actions
+source.download: Download
+source.assign: Assign
+source.assign.choose: Choose a partner
+source.assign.done: "The email is assigned to {0}. Documents posted: {1}."
+source.assign.unresolved: "Documents posted: {0}. The email is still unresolved: {1}"
+source.dismiss: Dismiss
+source.dismiss.why: Reason
+source.dismiss.done: The record is dismissed.
+source.resolution.assigned: Assigned
+source.resolution.dismissed: Dismissed
+source.resolution.received: Received later
 subscription.folder: "Folder {0}"
 subscription.content: Content
 subscription.with_document: The event and the whole document

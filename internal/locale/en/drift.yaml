@@ -129,6 +129,7 @@ drift.transport.as4: AS4
 drift.transport.kafka: Kafka
 drift.transport.rabbitmq: RabbitMQ
 drift.transport.sftp: SFTP
+drift.transport.imap: Email
 drift.verdict.first: first delivery
 drift.verdict.duplicate: exact duplicate
 drift.verdict.drift: drift

@@ -44,6 +44,7 @@ messages.transport.as4: AS4
 messages.transport.kafka: Kafka
 messages.transport.rabbitmq: RabbitMQ
 messages.transport.sftp: SFTP
+messages.transport.imap: Email
 messages.transport.worker: Deferred processing
 messages.transport.webhook: Webhook
 messages.transport.folder: Folder

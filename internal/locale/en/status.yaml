@@ -13,6 +13,7 @@ failures.kind.unsent_acknowledgement: Acknowledgements not sent
 failures.kind.acknowledgement: Failing acknowledgements
 failures.kind.subscription: Failing destinations
 failures.kind.source: Stalled sources
+failures.kind.mail: Unresolved email
 failures.about.partner: The latest attempt in the name of each of these partners failed. A successful delivery clears the entry.
 failures.about.unknown_sender: AS2 and AS4 IDs that matched no active partner in the last 24 hours. Anyone can send any ID. Each gateway process keeps its own list until it restarts.
 failures.about.rejection: Deliveries that were rejected, wholly or in part, in the last 24 hours.
@@ -20,6 +21,7 @@ failures.about.unsent_acknowledgement: Each of these partners has one or more re
 failures.about.acknowledgement: Acknowledgements and receipts that could not be delivered to the partner.
 failures.about.subscription: Subscriptions whose destination is not accepting events.
 failures.about.source: Sources that are not consuming records or files.
+failures.about.mail: Mailboxes with emails that wait for an operator. Any of them may hold an invoice that has not been posted.
 failures.from: Sender ID
 failures.to: Recipient ID
 failures.signer: Signed by
@@ -34,6 +36,7 @@ failures.send_all.done.one: 1 acknowledgement is queued for delivery.
 failures.send_all.done.other: "{0} acknowledgements are queued for delivery."
 failures.send_all.limit: Only the latest {0} deliveries were examined. For older ones, use “edigw outbound acknowledgements send --after”.
 failures.backlog: "Records or files waiting: {0}"
+failures.mail: "Emails waiting: {0}"
 
 overview.need.partner.one: failing partner
 overview.need.partner.other: failing partners
@@ -45,6 +48,8 @@ overview.need.unsent_acknowledgement.one: partner with unsent acknowledgements
 overview.need.unsent_acknowledgement.other: partners with unsent acknowledgements
 overview.need.source.one: stalled source
 overview.need.source.other: stalled sources
+overview.need.mail.one: mailbox with unresolved email
+overview.need.mail.other: mailboxes with unresolved email
 overview.check.shutdown: Accepting requests
 overview.all_failures: All failures, with causes and remedies
 
@@ -122,6 +127,7 @@ partners.cause.source-paused: The source is paused.
 partners.cause.source-not-running: No gateway process is running this source.
 partners.cause.source-gap: The broker removed messages before they were read.
 partners.cause.source-stalled: Records or files are waiting, but none has been consumed for 15 minutes.
+partners.cause.mail-unresolved: Emails were not authenticated, or could not be read completely.
 
 remedy.other: Pass the error on to the partner, and ask it to correct the request and send it again.
 remedy.retried: The gateway retries automatically.
@@ -182,3 +188,4 @@ remedy.source-paused: Resume the source before the broker's retention period end
 remedy.source-not-running: Check that a gateway process is running and can reach the broker or server.
 remedy.source-gap: Ask the sender to repeat the messages, and correct the broker setting that removed them.
 remedy.source-stalled: Check the broker for another consumer that holds the records, or the server for files that never become ready.
+remedy.mail-unresolved: Open the source, and assign each email to a partner or dismiss it.

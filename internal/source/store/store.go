@@ -49,8 +49,11 @@ func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error)
 			(select risks from source_status where source = s.name and revision = s.revision and risks is not null
 				order by reported_at desc limit 1),
 			(select json_agg(g order by found_at desc, missing) from (
-				select missing, cause, found_at from source_gap where source = s.name order by found_at desc limit 100) g)
+				select missing, cause, found_at from source_gap where source = s.name order by found_at desc limit 100) g),
+			m.unresolved, m.since
 		from source s, lateral (
+			select count(*) as unresolved, min(received_at) as since
+			from source_record where source = s.name and mail is not null and resolved_at is null) m, lateral (
 			select count(*) filter (where running_until > now()) as gateways,
 				coalesce(bool_or(failing and running_until > now()), false) as failing,
 				coalesce(bool_and(stalled) filter (where running_until > now()), false) as stalled,
@@ -75,7 +78,8 @@ func scanSource(row pgx.CollectableRow) (*source.Source, error) {
 	var s source.Source
 	var failing bool
 	if err := row.Scan(&s.Spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
-		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps); err != nil {
+		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps,
+		&s.UnresolvedMail, &s.UnresolvedSince); err != nil {
 		return nil, err
 	}
 	switch {

@@ -222,6 +222,7 @@ func New(t *testing.T) *Rig {
 	}
 	r.Services.Gateway = r.Gateway
 	r.enableSending()
+	r.Services.ReceiveMail = r.receiveMail
 	for _, role := range accounts.Roles {
 		plain, _, err := people.FirstToken(ctx, accounts.Identity{Person: "test", Role: accounts.Admin}, accounts.NewToken{Person: "p. " + string(role), Role: role, Label: "test"})
 		if err != nil {

@@ -1,0 +1,79 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
+
+func TestOperatorResolvesMail(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	const home = "/connections/sources/mail"
+	invoice := home + "/rejected/" + r.KeepMail(webtest.Invoice{Reference: "1", Number: "RE-1", Total: "119.00"}.Text())
+	letter := home + "/rejected/" + r.KeepMail("Hello")
+	session := r.sessionOf(accounts.Operator, 0, 0)
+	page := r.browse(session, "GET", home, nil).Body
+	if !strings.Contains(page, invoice+"/assign") || !strings.Contains(page, letter+"/dismiss") || !strings.Contains(page, "&lt;b&gt;Invoice") {
+		t.Fatalf("page:\n%s", page)
+	}
+	if a := r.browse(session, "GET", letter+"/raw", nil); !strings.HasSuffix(a.Body, "Hello") {
+		t.Errorf("download: %d %s", a.Status, a.Body)
+	}
+	for _, c := range []struct {
+		path string
+		form url.Values
+		want int
+	}{
+		{letter + "/dismiss", url.Values{"why": {""}}, http.StatusUnprocessableEntity},
+		{letter + "/assign", url.Values{"sender": {"acme"}}, http.StatusSeeOther}, // it stays unresolved
+		{letter + "/dismiss", url.Values{"why": {"a letter"}}, http.StatusSeeOther},
+		{invoice + "/assign", url.Values{"sender": {"acme"}}, http.StatusSeeOther},
+		{invoice + "/assign", url.Values{"sender": {"acme"}}, http.StatusConflict},
+	} {
+		if a := r.browse(session, "POST", c.path, c.form); a.Status != c.want {
+			t.Errorf("%s %v: status %d, want %d", c.path, c.form, a.Status, c.want)
+		}
+	}
+	for query, want := range map[string]int{"": 0, "?state=resolved": 2} {
+		if got := strings.Count(r.browse(session, "GET", home+query, nil).Body, "<tr data-row>"); got != want {
+			t.Errorf("%q lists %d emails, want %d", query, got, want)
+		}
+	}
+}
+
+func TestMailboxFormEditsSenders(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.KeepMail("Hello")
+	const edit = "/connections/sources/mail/edit"
+	session := r.sessionOf(accounts.Admin, 0, 0)
+	if page := r.browse(session, "GET", edit, nil).Body; !strings.Contains(page, ">acme.example acme</textarea>") {
+		t.Fatalf("form:\n%s", page)
+	}
+	for _, c := range []struct {
+		senders string
+		want    int
+	}{
+		{"acme.example", http.StatusUnprocessableEntity}, {"acme.example cove", http.StatusUnprocessableEntity},
+		{"acme.example acme\r\n\r\nAP@bolt.example: bolt", http.StatusSeeOther},
+	} {
+		form := url.Values{"revision": {"1"}, "partners": {"acme, bolt"}, "imap.host": {"imap.example"}, "imap.user": {"invoices"}, "imap.senders": {c.senders}}
+		if a := r.browse(session, "POST", edit, form); a.Status != c.want {
+			t.Errorf("%q: %d %s", c.senders, a.Status, a.Body)
+		}
+	}
+	s, err := r.Services.Sources.Get(t.Context(), "mail")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(map[string]string{"acme.example": "acme", "ap@bolt.example": "bolt"}, s.IMAP.Senders); diff != "" {
+		t.Errorf("senders (-want +got):\n%s", diff)
+	}
+}

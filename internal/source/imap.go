@@ -1,0 +1,271 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/internal/source/imap"
+	"github.com/edigw/edigw/internal/source/mailauth"
+	"github.com/edigw/edigw/internal/unwrap/email"
+	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/outbox"
+)
+
+const (
+	tokenTimeout = 30 * time.Second
+	// lastMailRetry is the longest delay between attempts for one email.
+	lastMailRetry = 10 * time.Minute
+	// keyLookupPeriod is how long an email waits for a DNS failure to end before it counts as unauthenticated.
+	keyLookupPeriod = time.Hour
+)
+
+// imapConnector polls a folder of a mailbox. It connects for each poll, which also reads the credentials again.
+type imapConnector struct {
+	env      *Env
+	spec     *IMAPSpec
+	interval time.Duration
+	account  *imap.Account
+	tokens   *imap.Tokens // nil without client credentials
+	verifier *mailauth.Verifier
+	retries  map[imap.ID]*mailRetry
+}
+
+// mailRetry is the state of an email that could not be processed.
+type mailRetry struct {
+	first, next              time.Time
+	attempts, internalErrors int
+	err                      error
+}
+
+func (m *IMAPSpec) open(env *Env) (Connector, error) {
+	interval, err := time.ParseDuration(m.Poll)
+	if err != nil {
+		return nil, err
+	}
+	secure, err := m.tlsConfig()
+	if err != nil {
+		return nil, err
+	}
+	resolver := net.DefaultResolver
+	if m.DNSServer != "" {
+		resolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return env.Guard.DialContext(ctx, network, m.DNSServer)
+		}}
+	}
+	secret := func() (string, error) { return env.Secret(cmp.Or(m.PasswordSecret, m.TokenSecret, m.ClientSecret)) }
+	c := &imapConnector{
+		env: env, spec: m, interval: interval,
+		verifier: &mailauth.Verifier{LookupTXT: resolver.LookupTXT, Server: m.AuthServID},
+		account: &imap.Account{
+			Address: m.Host, StartTLS: m.TLS == startTLS, TLS: secure, Dial: env.Guard.DialContext, User: m.User,
+			OAuth: m.PasswordSecret == "", Credential: func(context.Context) (string, error) { return secret() },
+		},
+	}
+	if m.ClientSecret != "" {
+		if err := env.Guard.Private(m.TokenURL); err != nil { // --allow-targets may have changed
+			return nil, err
+		}
+		c.tokens = &imap.Tokens{
+			URL: m.TokenURL, ClientID: m.ClientID, Scopes: strings.Fields(m.Scope), Secret: secret, Client: env.Guard.Client(tokenTimeout),
+		}
+		c.account.Credential = c.tokens.Get
+	}
+	return c, nil
+}
+
+func (m *IMAPSpec) tlsConfig() (*tls.Config, error) {
+	host, _, err := net.SplitHostPort(m.Host)
+	if err != nil {
+		return nil, err
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: host}
+	if m.CA == "" {
+		return config, nil
+	}
+	issuers, err := outbox.Certificates(m.CA)
+	config.RootCAs = x509.NewCertPool()
+	for _, issuer := range issuers {
+		config.RootCAs.AddCert(issuer)
+	}
+	return config, err
+}
+
+// Run implements Connector. It reports failures itself and retries at the poll interval, because rapid failed logins
+// can get the account locked.
+func (c *imapConnector) Run(ctx context.Context) error {
+	for {
+		switch err := c.poll(ctx); {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			c.env.Fail(remoteError{err})
+		default:
+			c.env.Healthy()
+		}
+		if !sleep(ctx, c.interval) {
+			return ctx.Err()
+		}
+	}
+}
+
+func (c *imapConnector) openFolder(ctx context.Context) (*imap.Folder, error) {
+	folder, err := c.account.Open(ctx, c.spec.Folder, c.spec.MoveTo)
+	if c.tokens != nil && errors.Is(err, imap.ErrLogin) {
+		c.tokens.Discard()
+	}
+	return folder, err
+}
+
+// poll processes the pending emails, oldest first. One that fails is retried with backoff, and does not block the others.
+func (c *imapConnector) poll(ctx context.Context) error {
+	if err := c.env.checkOnlyPartner(); err != nil {
+		return err
+	}
+	folder, err := c.openFolder(ctx)
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	pending, err := folder.Pending(ctx)
+	if err != nil {
+		return err
+	}
+	lag := int64(len(pending))
+	c.env.SetLag(lag)
+	retries := map[imap.ID]*mailRetry{}
+	for _, id := range pending {
+		if r := c.retries[id]; r != nil {
+			retries[id] = r
+		}
+	}
+	if c.retries = retries; len(retries) == 0 {
+		c.env.Healthy() // a poll can take long
+	}
+	var failure error
+	for _, id := range pending {
+		r := cmp.Or(retries[id], &mailRetry{first: time.Now()})
+		if time.Now().After(r.next) {
+			if err := c.process(ctx, folder, id, r); err != nil {
+				return err
+			}
+		}
+		if r.err != nil {
+			retries[id], failure = r, cmp.Or(failure, r.err)
+			continue
+		}
+		lag--
+		c.env.backlog.progress()
+		c.env.SetLag(lag)
+	}
+	return failure
+}
+
+// process makes one attempt to store an email and then to finish it. It records a failure of that email in r, and
+// returns an error only if the poll cannot continue.
+func (c *imapConnector) process(ctx context.Context, folder *imap.Folder, id imap.ID, r *mailRetry) error {
+	m, err := folder.Fetch(ctx, id, min(c.env.MaxBody, email.MaxBytes))
+	if err != nil && !errors.Is(err, imap.ErrUnavailable) {
+		return err
+	}
+	if m != nil {
+		if err = c.store(ctx, m, r); err != nil {
+			err = fmt.Errorf("email with UID %d: %w", id.UID, err)
+		}
+	}
+	if r.err = err; err != nil {
+		r.attempts++
+		r.next = time.Now().Add(lease.Backoff(r.attempts, time.Second, lastMailRetry))
+		if m == nil || errors.Is(err, mailauth.ErrTemporary) || !c.env.isTransient(ctx, err) {
+			return ctx.Err()
+		}
+		return err // the next email would fail too
+	}
+	if m == nil {
+		return nil
+	}
+	if c.env.Hook != nil {
+		c.env.Hook("imap committed")
+	}
+	return folder.Finish(ctx, id)
+}
+
+// store makes an email durable, as a delivery, as a rejected record or as both.
+func (c *imapConnector) store(ctx context.Context, m *imap.Message, r *mailRetry) error {
+	mail := newMail(m.Content)
+	if m.Truncated {
+		return c.env.keepMail(ctx, mail, &RefusedError{Reason: ReasonTooLarge, Detail: fmt.Sprintf(
+			"the email is larger than %d bytes, so only its start is stored; the whole email is in folder %q",
+			min(c.env.MaxBody, email.MaxBytes), cmp.Or(c.spec.MoveTo, c.spec.Folder))})
+	}
+	if r.internalErrors >= c.env.poisonAttempts {
+		return c.env.keepMail(ctx, mail, &RefusedError{Reason: ReasonFailed, Detail: r.err.Error()})
+	}
+	partner, unassigned, err := c.authenticate(ctx, mail, time.Since(r.first) < keyLookupPeriod)
+	if err != nil {
+		return err
+	}
+	if unassigned != nil {
+		return c.env.keepMail(ctx, mail, unassigned)
+	}
+	if err = c.env.storeMail(ctx, mail, partner); err != nil && !c.env.isTransient(ctx, err) {
+		r.internalErrors++
+	}
+	return err
+}
+
+// authenticate returns the partner that sent an email, or else the reason why it has none. With wait, a DNS failure is
+// an error instead of a reason.
+func (c *imapConnector) authenticate(ctx context.Context, m *mail, wait bool) (partner string, _ *RefusedError, _ error) {
+	if partner = c.spec.partnerOf(m.From); len(c.spec.Senders) == 0 { // valid only for a trusted mailbox with one partner
+		partner = c.env.Spec.PartnerIDs()[0]
+	}
+	switch {
+	case partner == "" && m.From == "":
+		return "", &RefusedError{Reason: ReasonUnauthenticated, Detail: "the email does not have exactly one From address"}, nil
+	case partner == "":
+		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "neither the From address nor its domain is listed in imap.senders"}, nil
+	case m.Automatic:
+		return "", &RefusedError{Reason: ReasonUnauthenticated,
+			Detail: "the email is a bounce or an automatic reply, so someone else may have written its attachments"}, nil
+	case c.spec.TrustMailbox:
+		return partner, nil, nil
+	}
+	switch err := c.verifier.Verify(ctx, &m.Header, m.content); {
+	case err == nil:
+		return partner, nil, nil
+	case ctx.Err() != nil:
+		return "", nil, ctx.Err()
+	case wait && errors.Is(err, mailauth.ErrTemporary):
+		return "", nil, err
+	default:
+		return "", &RefusedError{Reason: ReasonUnauthenticated, Detail: fmt.Sprintf("it claims to be from partner %s, but %v", partner, err)}, nil
+	}
+}
+
+func (c *imapConnector) check(ctx context.Context) error {
+	folder, err := c.openFolder(ctx)
+	if err != nil {
+		return remoteError{err}
+	}
+	folder.Close()
+	return nil
+}
+
+// Reply implements Connector. Email is never answered, because a reply would go to an address that anyone can forge.
+func (c *imapConnector) Reply(context.Context, Reply) error {
+	return fmt.Errorf("%w: a mailbox has no reply destination", outbox.ErrFinal)
+}
+
+// Close implements Connector.
+func (c *imapConnector) Close() {
+	if c.tokens != nil {
+		c.tokens.Client.CloseIdleConnections()
+	}
+}

@@ -1,0 +1,145 @@
+//go:build integration
+
+package sources_test
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/internal/testkit/dovecot"
+	"github.com/edigw/edigw/internal/testkit/mailtest"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
+)
+
+var (
+	mailCount = flag.Int("mails", 60, "number of emails in TestMailIsPostedOnceDespiteKills")
+	mailKills = flag.Int("mail-kills", 2, "number of kills in TestMailIsPostedOnceDespiteKills")
+)
+
+// addMailSource adds the source "mail", which authenticates the domain muster.example.
+func (g *gateway) addMailSource(server *dovecot.Server) {
+	g.t.Helper()
+	g.apply("partners", as2Partners)
+	g.secret("imap", server.Password+"\n")
+	g.apply("sources", fmt.Sprintf(
+		"{name: mail, partner: %s, imap: {host: %q, ca: %q, user: %q, password_secret: imap, poll: 1s, dns_server: %q, senders: {muster.example: %[1]s}}}",
+		partner, server.Address, server.CA, dovecot.User, mailtest.StartDNS(g.t, "muster.example").Address))
+}
+
+func invoiceMail(number, iban string) []byte {
+	return mailtest.Mail("billing@muster.example", number, mailtest.File(number+".pdf", pdftest.Hybrid(mailtest.CII(number, iban))))
+}
+
+func awaitMoved(t *testing.T, server *dovecot.Server, n int) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("%d emails are moved", n), func() bool {
+		return len(server.Messages("Processed")) == n && len(server.Messages("")) == 0
+	})
+}
+
+func TestInvoiceOverAS2AndByMailIsLiveOnce(t *testing.T) {
+	t.Parallel()
+	server, g := dovecot.Start(t), newGateway(t)
+	g.addMailSource(server)
+	overAS2 := func(reference int, number string) {
+		g.post("/as2", []byte(mailtest.INVOIC(reference, number, mailtest.IBAN)), http.Header{
+			"As2-Version": {"1.2"}, "As2-From": {"MUSTER"}, "As2-To": {"NORDHANDEL"}, "Message-Id": {"<" + number + "@muster.example>"},
+			"Content-Type": {"application/EDIFACT"}, "Disposition-Notification-To": {"edi@muster.example"},
+		})
+	}
+	signed := func(number, iban string) []byte { return mailtest.Sign(t, "muster.example", invoiceMail(number, iban)) }
+	overAS2(1, "RE-1")
+	server.Deliver(signed("RE-1", mailtest.IBAN), signed("RE-2", mailtest.IBAN))
+	awaitMoved(t, server, 2)
+	overAS2(2, "RE-2")
+	g.awaitCount(4, "delivery where outcome = 'accepted'")
+	g.awaitCount(2, "outbox where type = 'document.created'")
+	g.awaitCount(0, "drift_alert")
+
+	// A forged email opens no alert, until an operator assigns it.
+	server.Deliver(signed("RE-1", mailtest.OtherIBAN), invoiceMail("RE-2", mailtest.OtherIBAN), invoiceMail("RE-3", mailtest.IBAN))
+	awaitMoved(t, server, 5)
+	criticalAlerts := func() int {
+		var list struct{ Items []struct{ Severity string } }
+		check(t, json.Unmarshal(g.run("", "drift", "list", "-o", "json"), &list))
+		return len(slices.DeleteFunc(list.Items, func(a struct{ Severity string }) bool { return a.Severity != "critical" }))
+	}
+	if n := criticalAlerts(); n != 1 {
+		t.Errorf("%d critical alerts, want 1", n)
+	}
+	g.awaitCount(5, "delivery")
+
+	var kept struct {
+		Items []struct {
+			ID string `json:"record_id"`
+		}
+	}
+	check(t, json.Unmarshal(g.run("", "sources", "rejected", "mail", "-o", "json"), &kept))
+	if len(kept.Items) != 2 {
+		t.Fatalf("unresolved emails: %+v", kept.Items)
+	}
+	_, err := g.db.Exec(t.Context(), `update source_record set received_at = received_at - interval '8 days'`)
+	check(t, err)
+	if !g.doctorFails("source mail has emails") {
+		t.Error("doctor does not report the emails")
+	}
+	g.run("", "sources", "assign", "mail", kept.Items[0].ID, "--partner", partner)
+	g.run("", "sources", "dismiss", "mail", kept.Items[1].ID, "--reason", "forged")
+	g.awaitCount(3, "document where state = 'live'")
+	g.awaitCount(0, "source_record where resolved_at is null")
+	g.awaitCount(1, "drift_alert")
+}
+
+// The long form is `make drill-mail`.
+func TestMailIsPostedOnceDespiteKills(t *testing.T) {
+	t.Parallel()
+	const lease = "EDIGW_WORK_LEASE=2s"
+	server, first := dovecot.Start(t), newGateway(t, lease, "EDIGW_FAULT=imap committed=kill@5")
+	for n := range *mailCount {
+		server.Deliver(mailtest.Sign(t, "muster.example", invoiceMail(fmt.Sprintf("RE-%05d", n), mailtest.IBAN)))
+	}
+	first.addMailSource(server)
+	eventually(t, "the first gateway dies between a commit and the move", first.exited)
+	first.awaitCount(5, "document")
+
+	second := &gateway{t: t, db: first.db, dir: t.TempDir()}
+	second.env = append(slices.Clone(first.env), "EDIGW_LISTEN="+reserve(t), "EDIGW_OPS_LISTEN="+reserve(t), "EDIGW_DATA_DIR="+second.dir+"/data")
+	second.start(lease)
+	defer second.kill()
+	first.start(lease)
+	for kill := 1; kill < *mailKills; kill++ {
+		eventually(t, "more invoices are posted", func() bool { return first.count("document") >= kill**mailCount / *mailKills })
+		for _, g := range []*gateway{first, second} {
+			if strings.Contains(g.fullLog(), "source started") { // it holds the lease, or has held it
+				g.kill()
+				g.start(lease)
+			}
+		}
+	}
+	awaitMoved(t, server, *mailCount)
+	for _, rows := range []string{"document", "(select distinct number from document where state = 'live') d", "outbox where type = 'document.created'"} {
+		first.awaitCount(*mailCount, rows)
+	}
+	first.awaitCount(0, "drift_alert")
+	first.awaitCount(0, "source_record")
+	duplicates := first.count("delivery where verdict = 'duplicate'")
+	if duplicates == 0 {
+		t.Error("no email was received again")
+	}
+	t.Logf("%d emails, %d restarts, %d duplicates", *mailCount, first.starts+second.starts-2, duplicates)
+}
+
+// fullLog returns the log of the current process.
+func (g *gateway) fullLog() string {
+	g.t.Helper()
+	text, err := os.ReadFile(filepath.Join(g.dir, fmt.Sprintf("%d.log", g.starts)))
+	check(g.t, err)
+	return string(text)
+}
