@@ -130,7 +130,7 @@ func (d *dialect) facetEDIFACT(s *Segment, at place, element, component int) Fac
 
 func (d *dialect) facetX12(s *Segment, at place, element int) Facet {
 	switch s.Tag {
-	case "BIG", "BSN", "BEG":
+	case "BIG", "BSN", "BEG", "BAK":
 		return headX12(s.Tag, element)
 	case "TDS": // TDS01 total, TDS02 basis of the terms discount, TDS03 discounted amount due
 		switch element {
@@ -198,6 +198,15 @@ func headX12(tag string, element int) Facet {
 		case 1:
 			return Function
 		case 3, 4:
+			return Date
+		}
+	case "BAK":
+		switch element {
+		case 1:
+			return Function
+		case 2:
+			return Other
+		case 4, 9:
 			return Date
 		}
 	case "BEG":

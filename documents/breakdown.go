@@ -104,11 +104,12 @@ func (c *calculation) bestReading(tolerance Number) (best lineReading, bestSteps
 // basis has an amount only if the document states its line total. As in Breakdown, the stated totals decide whether
 // such percentages compound.
 func (d *Document) Adjustments() (list []Adjustment) {
-	if d.Detail.Invoice == nil || len(d.Detail.Invoice.AllowanceCharges) == 0 {
+	terms := d.Terms()
+	if terms == nil || len(terms.AllowanceCharges) == 0 {
 		return nil
 	}
 	summary := Document{Totals: d.Totals, Lines: []Line{{NetAmount: d.Totals.Lines}}}
-	summary.Detail.Invoice = &Invoice{AllowanceCharges: d.Detail.Invoice.AllowanceCharges}
+	summary.Detail.Invoice = &Invoice{AllowanceCharges: terms.AllowanceCharges}
 	for _, s := range summary.Breakdown().Steps {
 		if s.Adjustment != nil {
 			list = append(list, Adjustment{s.Figure, s.Adjustment})
@@ -196,7 +197,7 @@ type lineSum struct {
 }
 
 func (d *Document) calculation() *calculation {
-	return &calculation{doc: d, invoice: cmp.Or(d.Detail.Invoice, &Invoice{}), places: d.amountPlaces()}
+	return &calculation{doc: d, invoice: cmp.Or(d.Terms(), &Invoice{}), places: d.amountPlaces()}
 }
 
 func (c *calculation) addLines(lines []Line) {

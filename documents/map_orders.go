@@ -66,11 +66,33 @@ func (m *orders) segment(s *segment, at int) {
 		if m.place == placeReference && isDeliveryRole(m.role(roles.Dates, s.peek(1, 1))) {
 			m.place = placeOpen
 		}
+	case "CUX":
+		if m.line == nil {
+			m.place = placeOpen
+			m.cux(s)
+			m.doc.Currency = orderCurrency(m.invoice.Currencies)
+			return
+		}
 	case "SCC", "DOC", "STG", "APR", "CCI":
 		m.openOther(s)
 		return
 	}
 	m.invoic.segment(s, at)
+}
+
+// orderCurrency returns the currency of an order's prices, which need not be the one in which it will be invoiced.
+func orderCurrency(list []Currency) string {
+	for _, matches := range [...]func(Currency) bool{
+		func(c Currency) bool { return c.Function == "9" },  // 6343: order currency
+		func(c Currency) bool { return c.Function == "10" }, // pricing currency
+		func(c Currency) bool { return c.Usage == "2" },     // 6347: reference currency
+		func(c Currency) bool { return c.Usage != "6" },     // anything but the tax currency
+	} {
+		if at := slices.IndexFunc(list, matches); at >= 0 {
+			return list[at].Code
+		}
+	}
+	return ""
 }
 
 func isDeliveryRole(role string) bool {

@@ -28,6 +28,7 @@ func TestOrdersAndResponsesAreMapped(t *testing.T) {
 		{"a split by store", "40", edit{"0.18'", "0.18'LOC+7+S1::92'QTY+11:700'LOC+7+S2::92'QTY+11:500'DTM+2:20261127:102'"},
 			"lines.0.quantity=1200;lines.0.detail.schedules.1.location.value=S2;lines.0.detail.schedules.1.quantity=500;" +
 				"lines.0.detail.schedules.1.dates.0.value=2026-11-27", ""},
+		{"another invoicing currency", "40", edit{"2:EUR:9", "2:GBP:9+3:EUR:4+1.2"}, "currency=GBP", ""},
 		{"an order date", "40", edit{"DTM+137", "DTM+4"}, "issue_date=2026-11-18", ""},
 		{"a delivery date after a reference", "40", edit{"DTM+2:20261125:102'FTX", "FTX", "K-77'", "K-77'DTM+2:20261126:102'"},
 			"detail.order.requested_delivery=2026-11-26", ""},
@@ -37,6 +38,7 @@ func TestOrdersAndResponsesAreMapped(t *testing.T) {
 
 		{"850", "41", nil, order + ";totals.payable=311.00;detail.order.raw_type=SA", ""},
 		{"a release", "41", edit{"SA*PO-2001*", "RL*PO-2001*7"}, "type_code=226;detail.references.0.role=order_release", ""},
+		{"a padded currency", "41", edit{"*EUR", "*EUR "}, "currency=EUR", ""},
 		{"stores", "41", edit{"PO1*2", "SDQ*EA*92*S1*700*S2*500~PO1*2"},
 			"lines.0.quantity=1200;lines.0.detail.schedules.1.location.value=S2;lines.0.detail.schedules.1.quantity=500", ""},
 		{"a note under N9", "41", edit{"N1*BY", "N9*L1*NOTES~MSG*Call first~N1*BY"}, "detail.texts.0.text=Call first", ""},

@@ -183,7 +183,7 @@ func invoiceType(code string) (string, bool) {
 
 // cur reads CUR02. Where several are named the buyer's or seller's first counts.
 func (m *x810) cur(s *segment) {
-	code := s.get(2, 1)
+	code := trimBlanks(s.get(2, 1))
 	if m.line != nil && code != "" && m.doc.Currency != "" && code != m.doc.Currency {
 		m.line.detail().PriceCurrency, m.line.Detail.NetAmountCurrency = code, code
 	}

@@ -267,3 +267,17 @@ func TestUBLDespatchMayLeaveDuringItsDeliveryPeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestUBLOrderIsMapped(t *testing.T) {
+	t.Parallel()
+	d, findings := mapXML(t, xmlInput(t, "order.xml"))
+	first, schedules := d.Lines[0], d.Lines[1].Detail.Schedules
+	got := fmt.Sprintln(d.Class, d.TypeCode, d.Number, d.OrderReference, d.IssueDate, d.Issuer.Value, d.Supplier.Name, d.Currency,
+		d.Totals.Payable, d.Detail.Order.RequestedDelivery, first.GTIN, first.SupplierItem, first.Quantity, first.Unit, first.Price,
+		schedules[1].Quantity, schedules[1].Dates[0].Value)
+	const want = "order 220 PO-2001 PO-2001 2026-11-18 9520001000010 Nordhandel AG EUR 311.00 2026-11-25 " +
+		"9520000002015 BAG-500 1200 H87 0.18 40 2026-12-02\n"
+	if got != want || findings != nil || d.Detail.Unmapped != nil || d.Detail.Invoice != nil {
+		t.Errorf("got %swith findings %v and detail %+v", got, findings, d.Detail)
+	}
+}

@@ -54,3 +54,18 @@ type Schedule struct {
 	Status    string `json:"status,omitempty"`
 	RawStatus string `json:"raw_status,omitempty"` // The code of the answer as sent (ACK01).
 }
+
+// Terms returns the payment terms, taxes, allowances and charges of an invoice, order or order response, in the form
+// of an invoice. It returns nil for other documents. The caller must not modify the result.
+func (d *Document) Terms() *Invoice {
+	o := d.Detail.Order
+	if o == nil {
+		return d.Detail.Invoice
+	}
+	return &Invoice{Currencies: o.Currencies, PaymentMeans: o.PaymentMeans, Terms: o.Terms, Supporting: o.Supporting,
+		AllowanceCharges: o.AllowanceCharges, InformationalCharges: o.InformationalCharges, Taxes: o.Taxes,
+		DefaultTaxes: o.DefaultTaxes, ForeignTotals: o.ForeignTotals}
+}
+
+// HasBreakdown reports whether the lines of d add up to an amount. Those of a response may cover only part of an order.
+func (d *Document) HasBreakdown() bool { return d.Class == ClassInvoice || d.Class == ClassOrder }

@@ -100,7 +100,8 @@ func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part 
 	case WithDetail:
 		rest = `d.detail, null::jsonb`
 	case WithAdjustments:
-		rest = `case when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
+		rest = `case when d.detail -> 'order' is not null then jsonb_build_object('order', d.detail -> 'order')
+  when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -279,6 +280,8 @@ type Format struct {
 	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error
 	// Again returns a function that parses individual messages of a scanned interchange a second time.
 	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
+	// Nest sets Detail.Tree of d, the generic document of message i, if there is a table for its type. It may be nil.
+	Nest func(ic *edi.Interchange, i int, b *edi.Body, o Reading, d *documents.Document) error
 	// Charset returns the character set in which the values of an interchange are read. UTF-16 text is converted to
 	// that character set, or to UTF-8 if Charset is nil.
 	Charset func(ic *edi.Interchange, o Reading) edi.Charset

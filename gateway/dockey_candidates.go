@@ -302,6 +302,9 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 		if err == nil {
 			d, _, err = m.g.mapMessage(part, p.i, body)
 		}
+		if d == nil && err == nil {
+			d = formerlyGeneric(part, p.i, body)
+		}
 		if d == nil {
 			return nil, errors.Join(fmt.Errorf("read message %d of %s again", p.i+1, part.key.ID), err)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // A partner's checks may reject a document that was posted before they were tightened. A repeat of it must still be
@@ -31,6 +32,17 @@ func (p *part) noteWaivable(i int, found []*edi.Error) {
 	p.waivable[i] = slices.DeleteFunc(slices.Clone(found), func(e *edi.Error) bool {
 		return checks.Of(p.owner.Policy.Checks, e.Code) == checks.Off
 	})
+}
+
+// formerlyGeneric returns the generic form of a message that its mapper rejects, if it could have been posted in that
+// form before the partner opted in to its class. Otherwise it returns nil.
+func formerlyGeneric(p *part, i int, b *edi.Body) *documents.Document {
+	class := docclass.OfType(p.ic.Messages[i].Type.Type)
+	if class == nil || class.Former != docclass.Generic || b.XML != nil {
+		return nil
+	}
+	d, _ := documents.Generic(p.ic, i, b)
+	return d
 }
 
 // waiversPerBatch bounds the document keys that are read at once.
@@ -82,7 +94,7 @@ func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []wai
 		if err != nil {
 			return err
 		}
-		if messages[k], refs[k] = x, x.ownRef(); x.facts.Number == "" {
+		if messages[k], refs[k] = x, x.ownRef(); !x.facts.Numbered() {
 			continue
 		}
 		for _, number := range x.facts.Lookups() {

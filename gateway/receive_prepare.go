@@ -249,12 +249,14 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 	p.addFindings(i, errs)
 	if edi.Worst(found) >= edi.SeverityError || doc == nil {
-		return messageResult{status: dedup.RefusedMsg}, nil
+		if doc, sound, found = formerlyGeneric(p, i, b), nil, nil; doc == nil {
+			return messageResult{status: dedup.RefusedMsg}, nil
+		}
 	}
 	doc.ID = documentID(p.base, i)
 	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.ids.classIndex(doc.Class), mapped: true,
 		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
-	if sound == nil { // rejected by the partner's checks
+	if sound == nil { // rejected, unless it repeats a posted document
 		j.status = dedup.RefusedMsg
 		p.noteWaivable(i, found)
 	}
@@ -311,8 +313,10 @@ func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Docume
 			return doc, errs, nil
 		}
 	}
-	doc, errs = documents.Generic(p.ic, i, b)
-	return doc, errs, nil
+	if doc, errs = documents.Generic(p.ic, i, b); doc != nil && p.format.Nest != nil {
+		err = p.format.Nest(p.ic, i, b, p.read, doc)
+	}
+	return doc, errs, err
 }
 
 // documentID derives the ID of message i's document by putting i into the low bits of base. A second pass therefore

@@ -129,6 +129,8 @@ func (n *foundNumbers) add(b *edi.Body) {
 			n.documents = append(n.documents, s.Get(2, 1))
 		case "BIG":
 			n.documents, n.orders = append(n.documents, s.Get(2, 1)), append(n.orders, s.Get(4, 1))
+		case "BEG", "BAK":
+			n.documents = append(n.documents, s.Get(3, 1))
 		case "PRF":
 			n.orders = append(n.orders, s.Get(1, 1))
 		case "RFF":

@@ -20,7 +20,7 @@ import (
 var documentRoutes = []Route{{
 	Method: http.MethodGet, Path: "/documents", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "listDocuments", do: (*call).listDocuments, Query: documentFilters,
-	summary: "List invoices and despatch advices, newest first",
+	summary: "List documents, newest first",
 	description: "If no partner is given, all partners are searched one after another. The filters number, " +
 		"number_prefix, message_id, order_reference, sscc and batch use an index. Any filter other than these, " +
 		"class, live, issue_from and issue_to must be combined with one of the indexed filters, or with a range " +

@@ -160,11 +160,12 @@ func csvState(d *documents.Stored) string {
 
 // foreignTotals lists the totals that were sent only in another currency, such as "payable 1110.00 SEK".
 func foreignTotals(d *documents.Stored) string {
-	if d.Detail.Invoice == nil {
+	terms := d.Terms()
+	if terms == nil {
 		return ""
 	}
 	var list []string
-	for _, a := range d.Detail.Invoice.ForeignTotals {
+	for _, a := range terms.ForeignTotals {
 		list = append(list, a.Role+" "+a.Amount.String()+" "+a.Currency)
 	}
 	return strings.Join(list, ", ")
@@ -208,10 +209,10 @@ type csvExport struct {
 }
 
 func newCSVExport(e *export, lines bool) *csvExport {
-	w := &csvExport{e: e, columns: slices.Concat(documentColumns, []csvColumn{foreignTotalsColumn}, adjustmentColumns), lines: lines, guarded: e.text["cells"] != "as-sent"}
+	w := &csvExport{e: e, columns: slices.Concat(documentColumns, []csvColumn{foreignTotalsColumn}, adjustmentColumns, orderColumns), lines: lines, guarded: e.text["cells"] != "as-sent"}
 	if lines {
 		w.columns = slices.Concat(documentColumns, lineColumns, []csvColumn{foreignTotalsColumn}, lineCurrencyColumns,
-			adjustmentColumns, lineAdjustmentColumns)
+			adjustmentColumns, lineAdjustmentColumns, orderColumns, lineOrderColumns)
 	}
 	return w
 }
@@ -234,7 +235,7 @@ func (w *csvExport) write(d *documents.Stored) error {
 		return w.document(row)
 	}
 	var figures []documents.BreakdownLine
-	if d.Class == documents.ClassInvoice {
+	if d.HasBreakdown() {
 		figures = d.Breakdown().Lines
 	}
 	for i := range d.Lines {

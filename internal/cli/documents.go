@@ -15,7 +15,7 @@ import (
 )
 
 type documentsCommand struct {
-	List documentsList `cmd:"" help:"Search invoices and despatch advices, newest first."`
+	List documentsList `cmd:"" help:"Search documents, newest first."`
 	Show documentsShow `cmd:"" help:"Show a document with its lines and packages."`
 
 	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`

@@ -16,7 +16,7 @@ type documentSearch struct {
 	OrderReference string `placeholder:"NUMBER" help:"Filter by the order number in the document header."`
 	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter by logistic unit (SSCC)."`
 	Batch          string `placeholder:"NUMBER" help:"Filter by the batch or lot number of any line or package."`
-	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
+	Class          string `placeholder:"WORD" help:"Filter by document class, such as invoice, despatch or order."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
 	ReceivedFrom   string `placeholder:"TIME" help:"Select documents received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
 	ReceivedTo     string `placeholder:"TIME" help:"Select documents received up to this UTC date (inclusive) or time (exclusive)."`

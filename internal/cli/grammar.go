@@ -29,7 +29,7 @@ type grammar struct {
 	Ingest   ingestCommand   `cmd:"" section:"Files" help:"Submit files to the gateway over HTTP."`
 
 	Messages  messagesCommand  `cmd:"" section:"Received messages" help:"Search messages; handle dead letters, gaps and imports."`
-	Documents documentsCommand `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
+	Documents documentsCommand `cmd:"" section:"Received messages" help:"Search and export invoices, despatch advices and orders."`
 	Drift     driftCommand     `cmd:"" section:"Received messages" help:"Review messages that reuse an ID with different content."`
 
 	Partners      partnersCommand      `cmd:"" section:"Connections" help:"Manage trading partners."`

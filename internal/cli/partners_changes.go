@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/partnerfile"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
@@ -136,6 +137,14 @@ func (c configChange) warnOfUnmappedTypes(a *app) {
 			types = slices.DeleteFunc(types, func(t string) bool {
 				acknowledgement := t == "CONTRL" || t == "997" || t == "999"
 				return acknowledgement || slices.Contains(mapped, t) || strings.Contains(f.Before, strconv.Quote(t))
+			})
+			types = slices.DeleteFunc(types, func(t string) bool {
+				class := docclass.OfType(t)
+				if class != nil {
+					a.progress("note: partner %s: type %s is mapped only if documents.opt_in includes %s; otherwise it is stored "+
+						"as a generic document", display.Printable(ch.ID), t, class.Name)
+				}
+				return class != nil
 			})
 			if len(types) > 0 {
 				a.progress("warning: partner %s: no mapping for type %s; the mapped types are %s",

@@ -34,9 +34,9 @@ type packageNode struct {
 
 func newDocumentView(p docread.Page, rows docread.Range) documentView {
 	view := documentView{Stored: p.Stored, Rows: p.Breakdown.Lines, Steps: p.Breakdown.Steps, Range: rows}
-	if p.Class != documents.ClassInvoice {
+	if !p.HasBreakdown() {
 		for i := range p.Lines {
-			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &p.Lines[i]})
+			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &p.Lines[i], Figure: documents.Figure{Value: p.Lines[i].NetAmount}})
 		}
 	}
 	view.Truncated = len(p.Lines) < p.LineCount || len(p.Packages) < p.PackageCount

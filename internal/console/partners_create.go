@@ -26,7 +26,7 @@ var partnersTransports = map[string]struct {
 }
 
 // partnersNewFields are those of partner_new.html, in its order.
-var partnersNewFields = []string{"name", "id", "identifiers", "types", "preset", "organisation", "our.name", "our.id", "our.identifiers",
+var partnersNewFields = []string{"name", "id", "identifiers", "types", "documents.opt_in", "preset", "organisation", "our.name", "our.id", "our.identifiers",
 	"as2.names", "our.as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile",
 	"as4.url", "as4.reply.service", "as4.reply.action", "certificates"}
 
@@ -198,5 +198,5 @@ func (d *partnersDraft) partner(organisation string, cert *x509.Certificate) err
 		document["certificates"] = []any{partnersCertificateEntry(cert, "", purposes)}
 	}
 	d.acknowledge(document)
-	return d.add(document, "", append([]string{"id", "name", "identifiers", "types", "preset"}, transport.keys...)...)
+	return d.add(document, "", append([]string{"id", "name", "identifiers", "types", "documents.opt_in", "preset"}, transport.keys...)...)
 }

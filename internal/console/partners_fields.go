@@ -117,7 +117,7 @@ func partnersValue(key, typed string) any {
 		return lines
 	case typed == "":
 		return nil
-	case key == "types", key == "absorb", key == "as2.mdn_hosts":
+	case key == "types", key == "documents.opt_in", key == "absorb", key == "as2.mdn_hosts":
 		return strings.Fields(strings.ReplaceAll(typed, ",", " "))
 	}
 	return typed
@@ -174,7 +174,7 @@ type partnersGroup struct {
 // Groups returns the settings shown in the form. All other settings can be edited as YAML.
 func (p partnersView) Groups() []partnersGroup {
 	return slices.DeleteFunc([]partnersGroup{
-		{"who", []string{"name", "identifiers", "types", "silence"}},
+		{"who", []string{"name", "identifiers", "types", "documents.opt_in", "silence"}},
 		{"handling", []string{"on_drift", "absorb", "four_eyes", "acceptance", "control_reference"}},
 		{"as2", []string{"as2.names", "as2.signature", "as2.encryption", "as2.mdn_hosts"}},
 		{"as4", []string{"as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}},

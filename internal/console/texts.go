@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/locale"
 	"github.com/edigw/edigw/internal/status"
 )
@@ -30,8 +31,9 @@ var templateFuncs = template.FuncMap{
 	"documentKind": documentKind, "interchangeTabs": interchangeTabs, "partnerSigns": partnerSigns, "loopbackHost": LoopbackHost,
 	"messagePage": api.MessagePage, "receptionPage": api.DeliveryPage, "stateBadges": stateBadges, "deliveryBadges": deliveryBadges,
 	"statusTone": statusTone, "destinationPage": destinationPage, "acknowledgementRemedy": status.AcknowledgementRemedy,
-	"faultLabel": faultLabel,
-	"roleLabel":  roleLabel, "adjustmentLabel": adjustmentLabel,
+	"documentClasses": docclass.Names,
+	"faultLabel":      faultLabel,
+	"roleLabel":       roleLabel, "adjustmentLabel": adjustmentLabel,
 	"list":  func(values ...any) []any { return values },
 	"join":  func(between string, list []string) string { return strings.Join(list, between) },
 	"has":   slices.Contains[[]string],

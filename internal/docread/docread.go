@@ -98,7 +98,7 @@ var All = Range{Count: 1 << 30}
 // Page is a document with its detail and a range of its lines and packages, but without segments.
 type Page struct {
 	*documents.Stored
-	Breakdown documents.Breakdown // of an invoice, unless the range is empty; its steps cover all lines
+	Breakdown documents.Breakdown // of an invoice or order, unless the range is empty; its steps cover all lines
 }
 
 // renderFactor allows for the HTML that is made of a page's rows.
@@ -129,7 +129,7 @@ func (r Reader) page(ctx context.Context, partner string, id uuid.UUID, rows Ran
 	var packagesErr error
 	d.Lines, err = r.Store.Lines(ctx, d, rows.Offset, rows.Count)
 	d.Packages, packagesErr = r.Store.Packages(ctx, d, rows.Offset, rows.Count)
-	if err = errors.Join(err, packagesErr); err == nil && d.Class == documents.ClassInvoice && rows.Count > 0 {
+	if err = errors.Join(err, packagesErr); err == nil && d.HasBreakdown() && rows.Count > 0 {
 		p.Breakdown, err = r.Store.Breakdown(ctx, d)
 	}
 	p.Stored = d

@@ -26,6 +26,7 @@ func EDIFACT(tables *structure.Tables) gateway.Format {
 	})
 	f.Name, f.Leads, f.Acknowledge, f.Advise = "edifact", edifact.Leads, edifact.Acknowledge, edifact.Advise
 	f.NeverAcknowledged, f.Measure = []string{"CONTRL"}, measureSegments("UNH")
+	f.Nest = nester(tables)
 	return f
 }
 
@@ -39,7 +40,7 @@ func X12(tables *structure.Tables) gateway.Format {
 	})
 	// NeverAcknowledged stays empty: x12.Acknowledge skips 997 and 999 groups itself and acknowledges the others.
 	f.Name, f.Leads, f.Acknowledge, f.Advise = "x12", x12.Leads, x12.Acknowledge, x12.Advise
-	f.Measure = measureSegments("ST")
+	f.Measure, f.Nest = measureSegments("ST"), nester(tables)
 	return f
 }
 

@@ -283,6 +283,8 @@ func documentNumber(b *edi.Body) string {
 		switch s.Tag() {
 		case "BGM", "BIG", "BSN":
 			return s.Get(2, 1)
+		case "BEG", "BAK":
+			return s.Get(3, 1)
 		}
 	}
 	return ""

@@ -1,6 +1,6 @@
 # The list of documents, and a document's page.
 section.documents: Documents
-documents.lead: Invoices and despatch advices that were accepted, newest first.
+documents.lead: Documents that were accepted, newest first.
 documents.rejected: Show rejected messages
 documents.none: No document has arrived yet.
 documents.none_found: No document matches. These filters are case-sensitive; the search box at the top of the page is not.
@@ -15,6 +15,8 @@ documents.issue_to: Issued on or before
 documents.live.true: Live only
 documents.class.invoice: Invoice or credit note
 documents.class.despatch: Despatch advice
+documents.class.order: Order
+documents.class.order_response: Order response
 documents.class.generic: Other
 documents.type.381: Credit note
 documents.type.383: Debit note
@@ -84,6 +86,13 @@ documents.sub_line: Part of line {0}
 documents.batch: Batch {0}
 documents.best_before: Best before {0}
 documents.serials: Serial numbers {0}
+documents.order_status: Response
+documents.order_status.accepted: Accepted
+documents.order_status.changed: Accepted with changes
+documents.order_status.rejected: Rejected
+documents.order_status.received: Received, not yet decided
+documents.order_status.backordered: On back order
+documents.order_status.added: Added by the supplier
 documents.ordered: "{0} ordered"
 documents.gross_price: Gross price {0}
 documents.of: of {0}

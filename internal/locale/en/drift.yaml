@@ -84,8 +84,13 @@ drift.type.INVOIC: Invoice
 drift.type.810: Invoice
 drift.type.DESADV: Despatch advice
 drift.type.856: Ship notice
+drift.type.ORDERS: Order
+drift.type.850: Order
+drift.type.ORDRSP: Order response
+drift.type.855: Order response
 drift.type.UBL-INVOICE: Invoice
 drift.type.UBL-CREDITNOTE: Credit note
+drift.type.UBL-ORDER: Order
 drift.type.UBL-DESPATCHADVICE: Despatch advice
 drift.type.CII-INVOICE: Invoice
 drift.package: Package {0}

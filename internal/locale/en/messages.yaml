@@ -24,6 +24,8 @@ messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
 messages.id: ID
 messages.type: Type
+messages.type.220: Order (220)
+messages.type.231: Order response (231)
 messages.type.351: Despatch advice (351)
 messages.type.380: Commercial invoice (380)
 messages.type.381: Credit note (381)
@@ -189,6 +191,8 @@ messages.no_documents: No document is stored for this message.
 
 messages.class.invoice: Invoice
 messages.class.despatch: Despatch advice
+messages.class.order: Order
+messages.class.order_response: Order response
 messages.class.generic: Document
 messages.document.live: Live
 messages.document.held: Held

@@ -120,7 +120,9 @@ partners.hint.id: Lower-case letters, digits and hyphens, for example acme-foods
 partners.field.identifiers: Identifiers
 partners.hint.identifiers: "The sender IDs used in UNB or ISA, one per line. Put the qualifier first, for example 14:9520001000010 or ZZ:ACME."
 partners.field.types: Message types
-partners.hint.types: Separated by commas. Other types are rejected.
+partners.hint.types: Separated by commas. Other types are rejected, except those of the optional classes.
+partners.field.documents.opt_in: Optional document classes
+partners.hint.documents.opt_in: Enter “order” to accept and map ORDERS, 850 and UBL orders, and “order_response” for ORDRSP and 855. Separate them by commas.
 partners.field.preset: Kind of partner
 partners.hint.preset: Sets the defaults for how strictly messages are parsed.
 partners.option.preset.standard: Standard (suitable for most partners)

@@ -30,7 +30,7 @@ retention.means.dedup_window: How long duplicates are recognised after the origi
 retention.means.deliveries: The journal entry recorded for each delivery.
 retention.means.documents.despatch: Despatch advices, including their lines and packages.
 retention.means.documents.invoice: Invoices and credit notes, including their lines.
-retention.means.documents.other: Documents of any other type.
+retention.means.documents.other: Orders, order responses and documents of any other type.
 retention.means.grace: How long the old value still applies after a retention period is shortened.
 retention.means.legal_hold: Prevents any of this partner's data from being purged.
 retention.means.payloads: The messages exactly as they were received. They are needed to compare payloads when a drift occurs.

@@ -169,7 +169,7 @@ remedy.internal-error: Fix the reported error, and check System on the overview.
 remedy.rejected: Send the partner the error, and ask it to correct the message and resend it. The message's page shows all findings.
 remedy.sender-not-allowed: If the sender address is the partner's own, add it under “Identifiers” in the partner's settings. Otherwise, ask the partner to correct the interchange header. The partner must then resend the message.
 remedy.recipient-unknown: Ask the partner to correct the recipient, or add the identifier to our organisation and re-evaluate the message.
-remedy.unsupported-message-type: Add the type to the partner's settings and re-evaluate the message, or ask the partner to stop sending it.
+remedy.unsupported-message-type: Add the type to the partner's settings and re-evaluate the message, or ask the partner to stop sending it. For orders and order responses, add the class under “Optional document classes” (documents.opt_in) instead.
 remedy.handler-failed: This is a fault in the gateway. Report it with the details, install the fix, and replay the dead letter.
 remedy.storage-failed: Fix the reported database error, then replay the dead letter.
 remedy.processing-failed: Fix the reported error. If the message has become a dead letter, replay it.
