@@ -199,6 +199,9 @@ bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per
 bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
+bench-as2-send: setup ## Compare the rate of durable sending over AS2 with that of OpenAS2's folder sending (for a shorter run: ARGS='-rounds 1')
+	go run ./bench/as2 -send-rate $(ARGS)
+
 bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
 
@@ -234,6 +237,9 @@ big: setup ## Measure peak memory for a 1 GiB payload over HTTP
 
 big-as4: setup ## Measure peak memory for a signed and encrypted 1 GiB payload over AS4
 	go run ./bench/big -as4 $(ARGS)
+
+big-as2-send: setup ## Measure peak memory for submitting 1 GiB and sending it over AS2, signed and encrypted
+	go run ./bench/as2 -send-bytes 1073741824 $(ARGS)
 
 big-invoices: setup ## Measure peak memory for one interchange of 10,000 invoices
 	go run ./bench/big -invoices 10000 $(ARGS)

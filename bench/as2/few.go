@@ -34,12 +34,23 @@ edigw to pyas2: compressed, signed sha256, encrypted aes128-cbc, MDN signed
 edigw to pyas2: signed sha256, encrypted none, MDN unsigned
 edigw acknowledges to pyas2: signed sha256, encrypted none, MDN signed brought
 edigw acknowledges to phase2: signed sha256, encrypted aes128-cbc, MDN signed brought
+document to openas2: signed sha256, encrypted aes128-cbc, MDN signed
+document to openas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
+document to phase2: signed sha256, encrypted aes128-cbc, MDN signed
+document to phase2: signed sha256, encrypted aes256-cbc, MDN signed, async
+document to pyas2: signed sha256, encrypted aes128-cbc, MDN signed
+document to pyas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
 `
 
 // fetched are the arguments of the script that fetches the peers.
 func (r *run) fetched() []string {
-	if r.short {
-		return []string{r.dir, "pyas2", "phase2"}
+	switch {
+	case r.short:
+		return []string{r.dir, "pyas2", "phase2", "openas2"}
+	case r.sendRate:
+		return []string{r.dir, "openas2"}
+	case r.bigSize > 0:
+		return []string{r.dir, "none"}
 	}
 	return []string{r.dir}
 }

@@ -8,18 +8,23 @@
 //     its MDN by the sender's own check of signature and MIC;
 //   - edigw sends to the receivers of phase2, pyas2lib, OpenAS2 and libas2, and judges
 //     their MDNs; functional acknowledgements leave by themselves, and the receivers bring
-//     their MDNs to edigw's /as2.
+//     their MDNs to edigw's /as2;
+//   - documents submitted through the API reach OpenAS2, phase2 and pyas2lib, and OpenSSL
+//     verifies the stored MDNs.
 //
 // Usage:
 //
 //	go run ./bench/as2 [-peers-only] [-short] [-by pyas2] [-dir bin/peers]
 //	go run ./bench/as2 -rate [-rounds 5]
+//	go run ./bench/as2 -send-rate [-rounds 5] [-messages 400]
+//	go run ./bench/as2 -send-bytes 1073741824
 //
 // With -peers-only the peers receive, which shows that they and their keys are as
 // they should be before anyone is measured with them. With -short a few combinations
-// stand for the others (few.go), as every change has to pass; OpenAS2 and libas2 are
+// stand for the others (few.go), as every change has to pass; libas2 is
 // not fetched then. With -rate edigw, phase2 and pyas2lib receive the same messages by
-// turns (package rate).
+// turns (package rate). With -send-rate edigw and OpenAS2 send the same documents to one
+// receiver. With -send-bytes edigw sends one large interchange, and its peak memory is reported.
 package main
 
 import (
@@ -50,18 +55,24 @@ func main() {
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
+	flag.BoolVar(&r.sendRate, "send-rate", false, "measure how fast edigw and OpenAS2 send the same documents")
+	flag.Int64Var(&r.bigSize, "send-bytes", 0, "measure the memory that edigw needs to send an interchange of this size")
 	flag.Parse()
 	part := r.withGateway
 	switch {
 	case *measured:
 		part = r.measureRates
+	case r.sendRate:
+		part = r.measureSending
+	case r.bigSize > 0:
+		part = r.measureBigSending
 	case *peersOnly:
 		part = r.peersOnly
 	}
 	if r.short {
 		r.Choice = peers.Chosen(few)
 	}
-	if r.short && (*peersOnly || *measured || r.by != "") {
+	if r.short && (*peersOnly || *measured || r.sendRate || r.bigSize > 0 || r.by != "") {
 		fmt.Fprintln(os.Stderr, "as2: -short is one choice of what is done, -peers-only, -rate and -by are others: give one of them")
 		os.Exit(2)
 	}
@@ -84,6 +95,8 @@ type run struct {
 	rounds     int    // of -rate
 	messages   int    // in one of them
 	limit      string // path of pg-limit
+	sendRate   bool
+	bigSize    int64 // bytes that -send-bytes sends
 }
 
 // do fetches the peers, makes keys and plays a part.

@@ -25,8 +25,8 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	servers["openas2"] = r.openAS2Receives(ports)
 	if !r.short {
-		servers["openas2"] = r.openAS2Receives(ports)
 		if servers["libas2"], err = r.receiver(ctx, "libas2", func(folder string) []string {
 			return node(r.dir, "libas2_server.js", r.keys, sender, receiver, folder)
 		}); err != nil {
@@ -89,7 +89,7 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 // bothWays has edigw send to the receivers, and OpenAS2, which is one of them, to edigw.
 func (r *run) bothWays(ctx context.Context, g *gateway, servers map[string]*server, ports openAS2Ports) (err error) {
 	var o *sendingOpenAS2
-	if !r.short && (r.by == "" || r.by == "openas2" || r.by == "edigw") {
+	if r.by == "" || r.by == "openas2" || r.by == "edigw" {
 		var received []string
 		for i := range ours() {
 			received = append(received, strings.ToUpper(partnerSentTo(i)))
@@ -97,13 +97,17 @@ func (r *run) bothWays(ctx context.Context, g *gateway, servers map[string]*serv
 		for _, a := range r.acknowledgedTo(servers) {
 			received = append(received, a.name())
 		}
+		for _, s := range submissions() {
+			received = append(received, strings.ToUpper(s.partner()))
+		}
 		if o, err = r.startOpenAS2ToGateway(ctx, g, received, ports); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, o.stop()) }()
 	}
 	if r.by == "" || r.by == "edigw" {
-		if err := errors.Join(r.edigwToPeers(ctx, g, servers), r.edigwAcknowledges(ctx, g, servers)); err != nil {
+		if err := errors.Join(r.edigwToPeers(ctx, g, servers), r.edigwAcknowledges(ctx, g, servers),
+			r.edigwSendsDocuments(ctx, g, servers)); err != nil {
 			return err
 		}
 	}

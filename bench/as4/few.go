@@ -26,4 +26,6 @@ edigw to phase4: rsa: by Peppol's agreement and types; encrypted; compressed
 edigw to phase4: rsa: the test service; no payload
 edigw to phase4: ed25519: encrypted; compressed; signer by ski
 edigw to phase4: p256: encrypted; compressed
+document to phase4: rsa: signed; encrypted; compressed
+document to phase4: ed25519: signed; encrypted; compressed
 `

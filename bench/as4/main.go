@@ -8,7 +8,7 @@
 //   - what a receiver has understood is held against what was sent, byte for byte, and
 //     its receipt by phase4's own check against what phase4 signed.
 //
-//   - edigw sends to phase4's servlet in the same way.
+//   - edigw sends to phase4's servlet in the same way, and delivers documents submitted through its API.
 //
 // Usage:
 //
@@ -142,7 +142,7 @@ func (r *run) peersOnly(ctx context.Context) (err error) {
 
 // withGateway has phase4 and edigw send to each other.
 func (r *run) withGateway(ctx context.Context) (err error) {
-	g, err := r.startGateway(ctx)
+	g, err := r.startGateway(ctx, "EDIGW_ALLOW_TARGETS=127.0.0.1")
 	if err != nil {
 		return err
 	}

@@ -68,6 +68,7 @@ func (r *run) edigwToPhase4(ctx context.Context, g *gateway) (err error) {
 		}
 		r.Says(name, failure)
 	}
+	r.edigwSendsDocuments(ctx, g, s)
 	return nil
 }
 

@@ -67,6 +67,12 @@ func (k *Keyed) Run(ctx context.Context, arguments ...string) ([]byte, error) {
 	return out, err
 }
 
+// Apply applies a partner file through the running gateway, so that it takes effect at once.
+func (k *Keyed) Apply(ctx context.Context, file string) error {
+	_, err := k.Run(ctx, "--data-dir", k.Running.DataDir(), "partners", "apply", "-f", file)
+	return err
+}
+
 // Close stops the gateway and closes the site.
 func (k *Keyed) Close(ctx context.Context) error {
 	var errs []error
