@@ -43,6 +43,7 @@ var (
 	webBase = slices.Concat(core, []string{
 		"documents/ubl", "habits", "internal/api", "internal/backend", "internal/source", "internal/source/store",
 		"internal/sso", "internal/xmldoc", "node", "proxy", "wire",
+		"internal/matching", "internal/matching/chain",
 	})
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
@@ -50,6 +51,7 @@ var (
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
 		"internal/sso", "internal/partitions", "internal/api",
+		"internal/matching", "internal/matching/chain",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -77,7 +79,7 @@ var importRules = []importRule{
 	{"documents/roles", pure, []string{"edi"}},
 	{"documents/checks", pure, nil},
 	{"documents/ubl", pure, []string{"documents"}},
-	{"documents", sqlOnly, []string{"edi", "columns", "months"}},
+	{"documents", sqlOnly, []string{"edi", "columns", "months", "internal/pgrows"}},
 	{"dedup", sqlOnly, []string{"edi", "columns", "months"}},
 	{"journal", sqlOnly, []string{"edi", "columns", "months", "internal/pgtx"}},
 	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months", "internal/pgrows"}},
@@ -89,6 +91,8 @@ var importRules = []importRule{
 	{"internal/outbound", sqlOnly, slices.Concat(stores, content, []string{
 		"columns", "months", "internal/identity", "internal/pgrows", "internal/pgtx",
 	})},
+	{"internal/matching/chain", pure, []string{"documents"}},
+	{"internal/matching", sqlOnly, slices.Concat(stores, []string{"edi", "months", "internal/outbound", "internal/pgrows"})},
 
 	{"receiptlog", pure, nil},
 	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/outbound", "internal/pgrows"}},
@@ -102,7 +106,7 @@ var importRules = []importRule{
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/outbound", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/outbound", "internal/pgrows"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/matching", "internal/outbound", "internal/pgrows"})},
 
 	{"proxy", httpOnly, nil},
 	{"entity", pure, nil},

@@ -67,7 +67,7 @@ func (m *mapping) lineName(i int) string {
 // Finding is a note or warning that is stored with a document.
 type Finding struct {
 	Severity string       `json:"severity"`          // note, warning
-	Code     string       `json:"code"`              // one of checks.All
+	Code     string       `json:"code"`              // one of checks.All, or a warning of order matching
 	Message  string       `json:"message"`           // one sentence, with the offending values
 	Location edi.Location `json:"location,omitzero"` // position in the payload
 }

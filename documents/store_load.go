@@ -138,6 +138,31 @@ order by d.document_id`, partner, ids)
 }
 
 func loadLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
+	return scanLines(ctx, q, partner, ids, after, last, func(id uuid.UUID, l *Line) {
+		if d := of[id]; d != nil {
+			d.Lines = append(d.Lines, *l)
+		}
+	})
+}
+
+// Headers returns those of the given documents that exist, oldest first, with their detail but without rows.
+func Headers(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]Stored, error) {
+	list, err := load(ctx, q, partner, ids, WithDetail)
+	if err != nil {
+		return nil, fmt.Errorf("documents of %s: %w", partner, err)
+	}
+	return list, nil
+}
+
+// EachLine passes the lines of the given documents to visit, in order, without holding them all in memory.
+func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, visit func(document uuid.UUID, l *Line)) error {
+	if err := scanLines(ctx, q, partner, ids, 0, math.MaxInt32, visit); err != nil {
+		return fmt.Errorf("lines of documents of %s: %w", partner, err)
+	}
+	return nil
+}
+
+func scanLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, after, last int, visit func(uuid.UUID, *Line)) error {
 	rows, err := q.Query(ctx, `
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
@@ -163,9 +188,7 @@ order by document_id, line`, partner, ids, after, last)
 		if err != nil {
 			return err
 		}
-		if d := of[id]; d != nil {
-			d.Lines = append(d.Lines, l)
-		}
+		visit(id, &l)
 	}
 	return rows.Err()
 }

@@ -639,6 +639,44 @@ CREATE TABLE public.legal_hold (
     CONSTRAINT legal_hold_reason_check CHECK ((reason <> ''::text))
 );
 
+CREATE TABLE public.match_cursor (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    xid xid8 NOT NULL,
+    event_id uuid NOT NULL,
+    written_xid xid NOT NULL
+);
+
+CREATE TABLE public.match_document (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    class text NOT NULL COLLATE pg_catalog."C",
+    number text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid,
+    line_count integer NOT NULL,
+    summary jsonb NOT NULL,
+    lines json NOT NULL
+);
+ALTER TABLE ONLY public.match_document ALTER COLUMN lines SET COMPRESSION lz4;
+
+CREATE TABLE public.match_link (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    order_number text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    order_id uuid NOT NULL,
+    state text NOT NULL,
+    findings jsonb NOT NULL,
+    totals jsonb,
+    incomplete boolean DEFAULT false NOT NULL,
+    closed boolean DEFAULT false NOT NULL
+);
+
+CREATE TABLE public.match_reference (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    class text NOT NULL COLLATE pg_catalog."C",
+    number text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL
+);
+
 CREATE TABLE public.message_state (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     message_id text NOT NULL COLLATE pg_catalog."C",
@@ -1245,6 +1283,18 @@ ALTER TABLE ONLY public.key_import
 ALTER TABLE ONLY public.legal_hold
     ADD CONSTRAINT legal_hold_pkey PRIMARY KEY (partner_id, message_id);
 
+ALTER TABLE ONLY public.match_cursor
+    ADD CONSTRAINT match_cursor_pkey PRIMARY KEY (partner_id);
+
+ALTER TABLE ONLY public.match_document
+    ADD CONSTRAINT match_document_pkey PRIMARY KEY (partner_id, document_id);
+
+ALTER TABLE ONLY public.match_link
+    ADD CONSTRAINT match_link_pkey PRIMARY KEY (partner_id, order_number, document_id);
+
+ALTER TABLE ONLY public.match_reference
+    ADD CONSTRAINT match_reference_pkey PRIMARY KEY (partner_id, class, number, document_id);
+
 ALTER TABLE ONLY public.message_state
     ADD CONSTRAINT message_state_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, seq);
 
@@ -1519,6 +1569,8 @@ CREATE INDEX document_number ON public.document USING btree (partner_id, number)
 
 CREATE INDEX document_order ON public.document USING btree (partner_id, order_reference) WHERE (octet_length(order_reference) <= 140);
 
+CREATE INDEX document_order_partner ON public.document USING btree (partner_id) WHERE ((class = 'order'::text) AND (NOT test));
+
 CREATE INDEX document_package_batches ON public.document_package USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
 
 CREATE INDEX document_package_range ON public.document_package USING btree (partner_id, sscc) WHERE ((rest ->> 'sscc_to'::text) IS NOT NULL);
@@ -1611,7 +1663,17 @@ CREATE INDEX job_due ON public.job USING btree (partner_id, due_at);
 
 CREATE UNIQUE INDEX key_import_file ON public.key_import USING btree (file_sha256) WHERE (NOT dry_run);
 
+CREATE INDEX match_document_number ON public.match_document USING btree (partner_id, class, number);
+
+CREATE INDEX match_document_outbound ON public.match_document USING btree (partner_id, outbound_id) WHERE (outbound_id IS NOT NULL);
+
+CREATE INDEX match_link_document ON public.match_link USING btree (partner_id, document_id);
+
+CREATE INDEX match_reference_document ON public.match_reference USING btree (partner_id, document_id);
+
 CREATE INDEX outbound_document_number ON public.outbound_document USING btree (number_form, partner_id);
+
+CREATE INDEX outbound_document_order_partner ON public.outbound_document USING btree (partner_id) WHERE (((header ->> 'class'::text) = 'order'::text) AND ((header ->> 'test'::text) = 'false'::text));
 
 CREATE INDEX outbound_document_other_number ON public.outbound_document USING btree (other_form, partner_id) WHERE (other_form IS NOT NULL);
 

@@ -36,6 +36,9 @@ const (
 	PartnerHeard      = "partner.heard"       // a partner reported as silent has delivered again
 	SequenceGap       = "sequence.gap"        // numbers are missing from a sequence of control references
 	SequenceGapClosed = "sequence.gap_closed" // the missing interchanges arrived, or an operator closed the gap
+
+	MatchMismatch = "match.mismatch" // an invoice differs from its order or despatch advices
+	MatchResolved = "match.resolved" // a reported invoice no longer differs, or no longer counts
 )
 
 // Events about submitted documents. Each reports the status that follows the prefix. A bare asterisk does not select
@@ -73,7 +76,7 @@ const (
 // Types lists the event and notice types that can be subscribed to.
 var Types = []string{
 	AcknowledgementFailed, AlertClosed, AlertDecided, AlertJoined, AlertOpened, AlertProposed, CertificateExpiring,
-	DocumentCreated, DocumentSuperseded, DriftDecided, DriftOpened, MessageProcessed, MessageReceived,
+	DocumentCreated, DocumentSuperseded, DriftDecided, DriftOpened, MatchMismatch, MatchResolved, MessageProcessed, MessageReceived,
 	NoticeDiscarded, NoticeRefused, OutboundAccepted, OutboundCancelled, OutboundDelivered, OutboundFailed, OutboundHeld,
 	OutboundOverdue, OutboundQueued, OutboundRejected, OutboundSent, OutboundUnknown, PartnerHeard, PartnerSilent, SequenceGap, SequenceGapClosed,
 }

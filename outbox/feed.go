@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -81,6 +82,26 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 		}
 	}
 	return page, nil
+}
+
+// Unread returns the partners that have an event after their cursor. It omits a partner whose events have the
+// transaction IDs of another cluster, until [Outgoing.Look] has renumbered them.
+func (f Feed) Unread(ctx context.Context, cursors map[string]Place) ([]string, error) {
+	var partners, xids []string
+	var ids []uuid.UUID
+	for partner, p := range cursors {
+		partners, xids, ids = append(partners, partner), append(xids, strconv.FormatUint(p.XID, 10)), append(ids, p.ID)
+	}
+	list, err := pgrows.All(ctx, f.Pool, pgx.RowTo[string], `
+		select c.partner_id from unnest($1::text[], $2::text[], $3::uuid[]) as c (partner_id, xid, event_id) cross join lateral (
+			select xid, event_id from outbox where partner_id = c.partner_id collate "C"
+			order by xid desc, event_id desc limit 1) as last
+		where (last.xid, last.event_id) > (c.xid::xid8, c.event_id) and last.xid <= pg_snapshot_xmax(pg_current_snapshot())
+		order by 1`, partners, xids, ids)
+	if err != nil {
+		return nil, fmt.Errorf("look for unread events: %w", err)
+	}
+	return list, nil
 }
 
 // ErrAhead reports a cursor that is ahead of everything in the database, which happens after a restore.

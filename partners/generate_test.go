@@ -81,6 +81,7 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 		".AcknowledgeBy": by, ".AdviseBy": advise, ".AcknowledgeURL": address, ".AcknowledgeSecret": secret,
 		".FunctionalAcknowledgement": oneOf("by_version", "997", "999"), ".TA1": oneOf("requested", "always", "never"),
 		".Processing": anyProcessing(t), ".HandOver": oneOf("none", "folder"), ".Silence": rapid.SampledFrom([]partners.Silence{partners.SilenceAuto, partners.SilenceOff, 1, 72, 9600}).Draw(t, "silence"),
+		".PriceTolerance":  partners.Percent(rapid.IntRange(0, 10000).Draw(t, "tolerance")),
 		".Reading.Charset": oneOf("declared", "UTF-8", "DETECT"), ".Reading.DefaultCharset": oneOf("none", "ISO-8859-15"),
 		".Reading.ByteOrderMark": oneOf("accept", "refuse"), ".Reading.BlankLines": oneOf("accept", "refuse"), ".Reading.Padding": oneOf("accept", "refuse"),
 		".Reading.LeadingZeros": oneOf("accept", "refuse"), ".Reading.SurroundingText": oneOf("accept", "refuse"), ".Reading.LineWraps": oneOf("accept", "refuse"),

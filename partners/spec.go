@@ -74,6 +74,7 @@ type PartnerSpec struct {
 	KeyIncludesApplication bool          `yaml:"key_includes_application" json:"key_includes_application"`
 	KnownDocument          KnownDocument `yaml:"known_document" json:"known_document"`
 	Checks                 Checks        `yaml:"checks" json:"checks"`
+	PriceTolerance         Percent       `yaml:"price_tolerance" json:"price_tolerance"`
 	Documents              DocumentsSpec `yaml:"documents" json:"documents"`
 
 	// X12 acknowledgement settings.
@@ -259,6 +260,7 @@ func Defaults() PartnerSpec {
 		MessageReference:          "unique",
 		TransportID:               "unique",
 		KnownDocument:             defaultKnownDocument(),
+		PriceTolerance:            2 * onePercent,
 		Documents:                 DocumentsSpec{Profile: roles.Automatic},
 		FunctionalAcknowledgement: byVersion,
 		TA1:                       requested,
@@ -403,6 +405,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 			AcknowledgeSecret:      unless(s.AcknowledgeSecret, nowhere),
 			Processing:             s.Processing,
 			HandOver:               s.HandOver,
+			PriceTolerance:         s.PriceTolerance,
 			Silence:                s.Silence,
 			Reading:                s.Reading.tolerance(),
 			Previous:               previous,

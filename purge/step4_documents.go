@@ -2,6 +2,8 @@ package purge
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/months"
 )
 
@@ -34,10 +37,27 @@ func (r *run) purgeDocumentsExcept(ctx context.Context, except []string) error {
 		if len(expired) == 0 {
 			return true, nil
 		}
+		if err := forgetMatches(ctx, tx, expired); err != nil {
+			return false, err
+		}
 		has, err := documents.Goes(ctx, tx, expired, true)
 		t.addDeleted(has)
 		return true, err
 	})
+}
+
+// forgetMatches deletes what matching has stored about the documents.
+func forgetMatches(ctx context.Context, tx pgx.Tx, expired []documents.Due) error {
+	ids := map[string][]uuid.UUID{}
+	for _, d := range expired {
+		ids[d.Partner] = append(ids[d.Partner], d.ID)
+	}
+	for _, partner := range slices.Sorted(maps.Keys(ids)) {
+		if err := matching.Forget(ctx, tx, partner, ids[partner]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // postponed lists a partner's kept documents with their new purge dates. A nil date means never.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound"
 )
 
@@ -13,7 +14,7 @@ import (
 var outboundKinds = []struct {
 	name  string
 	purge outbound.Purge
-}{{"outbound_content", outbound.PurgeContent}, {"outbound_messages", outbound.PurgeMessages}}
+}{{"outbound_content", outbound.PurgeContent}, {"outbound_messages", outbound.PurgeMessages(matching.ForgetSent)}}
 
 // outboundBatch is the number of messages deleted in one transaction. It is small because one message can be large.
 const outboundBatch = 100

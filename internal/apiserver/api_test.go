@@ -180,6 +180,8 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			{"GET", r.receiveWithAttachment([]byte("scan")) + "/attachments/1", "", ""},
 			{"GET", "/documents/" + docs.Items[0].ID + "/attachments/1", "", ""},
 		},
+		"GET /documents/{document_id}/chain":         {{"GET", "/documents/" + r.Overbill(10).String() + "/chain", "", ""}, {"GET", "/documents/" + uuid.NewString() + "/chain", "", ""}},
+		"GET /outbound/messages/{outbound_id}/chain": {{"GET", "/outbound/messages/" + sentOrder(r) + "/chain", "", ""}, {"GET", "/outbound/messages/" + uuid.NewString() + "/chain", "", ""}},
 		"POST /documents/{document_id}/report": {
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"posted","note":"booked"}`},
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"taken"}`},
@@ -357,4 +359,11 @@ func TestParametersAreStrict(t *testing.T) {
 			}
 		})
 	}
+}
+
+// sentOrder submits and links an order for the supplier of Overbill, and returns the ID of its message.
+func sentOrder(r *rig) string {
+	m := r.Send(webtest.Supplier(0), webtest.Trade{Type: "ORDERS", Number: "PO-2", Quantity: 5})
+	r.Match()
+	return m.ID.String()
 }

@@ -13,7 +13,7 @@ var Routes = slices.Concat(
 	schemaRoutes, partnerRoutes, configurationRoutes, baselineRoutes, messageRoutes, deadLetterRoutes, driftRoutes,
 	outboundTaskRoutes, overviewRoutes, failureRoutes, settingsRoutes, outboundDeliveryRoutes, recoveryRoutes,
 	retentionRoutes, purgeRoutes, acknowledgementRoutes, eventRoutes, sourceRoutes, subscriptionRoutes,
-	documentRoutes, outboundMessageRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,
+	documentRoutes, outboundMessageRoutes, chainRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,
 )
 
 // Route declares one API operation. The router, the access checks, the OpenAPI document and the route table in

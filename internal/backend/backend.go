@@ -18,6 +18,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/source"
@@ -45,6 +46,7 @@ type Services struct {
 	Subscriptions    outbox.Subscriptions
 	Acknowledgements outbox.Acknowledgements
 	Sources          store.Store
+	Matching         matching.Store
 	Habits           habits.Store
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
 	Purger           *purge.Purger    // reports the purge status and computes purge previews

@@ -18,6 +18,8 @@ type documentsCommand struct {
 	List documentsList `cmd:"" help:"Search documents, newest first."`
 	Show documentsShow `cmd:"" help:"Show a document with its lines and packages."`
 
+	Chain documentsChain `cmd:"" help:"Show the order, despatch advices and invoices linked to a document."`
+
 	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`
 	Schema documentsSchema `cmd:"" help:"Print the JSON Schema for documents."`
 

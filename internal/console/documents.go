@@ -98,7 +98,11 @@ func (v *visit) documentPage() error {
 	if err != nil {
 		return err
 	}
-	return v.show("document", newDocumentView(d, rows))
+	view := newDocumentView(d, rows)
+	if view.Chain, err = v.chain(at("documents", d.ID), d.ID); err != nil {
+		return err
+	}
+	return v.show("document", view)
 }
 
 // documentDownload sends one document as the interchange that contained it, or as JSON, CSV or UBL.

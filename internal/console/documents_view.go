@@ -23,6 +23,7 @@ type documentView struct {
 	Tree      []*packageNode
 	Truncated bool // there are rows on other pages
 	Range     docread.Range
+	Chain     chainView
 }
 
 // packageNode is a package with its direct contents.

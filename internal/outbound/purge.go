@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/docclass"
@@ -13,7 +14,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Purge is the type of PurgeContent and PurgeMessages.
+// Purge deletes one kind of a partner's expired data; see PurgeContent.
 type Purge func(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error)
 
 // Partners returns the partners that have outbound messages. It reads one index entry for each.
@@ -51,10 +52,16 @@ func PurgeContent(ctx context.Context, q months.Querier, partner string, r partn
 	return count(ctx, q, sql, partner, now.Add(-r.Payloads), limit)
 }
 
-// PurgeMessages deletes up to limit of a partner's messages whose documents' retention period and deduplication window
+// Forget deletes other packages' data about messages, in the transaction that purges them.
+type Forget func(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error
+
+// PurgeMessages returns the Purge for the records of messages.
+func PurgeMessages(forget Forget) Purge { return forget.purgeMessages }
+
+// purgeMessages deletes up to limit of a partner's messages whose documents' retention period and deduplication window
 // have both ended. It deletes only messages whose content has been purged. Unless remove is set, it only counts the
 // messages that a run would delete.
-func PurgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
+func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
 	var classes []string
 	var cutoffs []time.Time
 	add := func(class string, keep time.Duration) {
@@ -76,18 +83,28 @@ func PurgeMessages(ctx context.Context, q months.Querier, partner string, r part
 			union all select m.description->>'control_reference') as numbers
 		from unnest($2::text[], $3::timestamptz[]) as c (class, cutoff)
 			join outbound_message m on m.partner_id = $1 and m.class = c.class and m.finished_at < c.cutoff`
-	sql := `with expired as (` + expired + ` limit $4)`
-	if remove {
-		const ofExpired = ` where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))`
-		sql = `
-			with expired as (` + expired + ` where (m.content_id is null) = true limit $4 for update of m skip locked),
-			documents as (delete from outbound_document` + ofExpired + `),
-			entries as (delete from outbound_entry` + ofExpired + `),
-			numbers as (delete from outbound_reference` + ofExpired + ` and reference = any(array(
-				select regexp_replace(btrim(n), '^0+(?=[0-9]+$)', '') from expired, unnest(numbers) as n))),
-			messages as (delete from outbound_message` + ofExpired + `)`
+	if !remove {
+		return count(ctx, q, `with expired as (`+expired+` limit $4)`, partner, classes, cutoffs, limit)
 	}
-	return count(ctx, q, sql, partner, classes, cutoffs, limit)
+	const ofExpired = ` where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))`
+	var h months.Has
+	var ids []uuid.UUID
+	err := q.QueryRow(ctx, `
+		with expired as (`+expired+` where (m.content_id is null) = true limit $4 for update of m skip locked),
+		documents as (delete from outbound_document`+ofExpired+`),
+		entries as (delete from outbound_entry`+ofExpired+`),
+		numbers as (delete from outbound_reference`+ofExpired+` and reference = any(array(
+			select regexp_replace(btrim(n), '^0+(?=[0-9]+$)', '') from expired, unnest(numbers) as n))),
+		messages as (delete from outbound_message`+ofExpired+`)
+		select count(*), coalesce(sum(size), 0), array_agg(outbound_id) from expired`,
+		partner, classes, cutoffs, limit).Scan(&h.Rows, &h.Bytes, &ids)
+	if err != nil {
+		return h, fmt.Errorf("purge outbound messages: %w", err)
+	}
+	if len(ids) == 0 {
+		return h, nil
+	}
+	return h, forget(ctx, q, partner, ids)
 }
 
 func count(ctx context.Context, q months.Querier, with string, args ...any) (h months.Has, err error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/inspect"
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
@@ -53,7 +54,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		Journal: journal.Reader{Pool: pool}, Habits: habits.Store{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool},
 		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
-		Sources: store.Store{Pool: pool},
+		Sources: store.Store{Pool: pool}, Matching: matching.Store{Pool: pool},
 
 		// Audited changes.
 		Apply: admin.Apply, PatchPartner: admin.patchPartner, RestorePartner: admin.restorePartner,

@@ -28,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/internal/sso"
@@ -272,6 +273,9 @@ func (s *Server) startMaintenance() {
 	s.jobs.Go(s.gateway.KeepReleasing)
 	traffic := &habits.Watcher{Pool: pool, Partners: directory.Partners, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log}
 	s.jobs.Go(traffic.Run)
+	matcher := &matching.Matcher{Pool: pool, Partner: directory.Partner, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+		Outbound: s.submissions.Store, ReadSent: s.submissions.Read}
+	s.jobs.Go(matcher.Run)
 }
 
 // Pool returns the server's database connection pool.

@@ -63,6 +63,7 @@ acknowledge_url: https://varied.example/edi
 acknowledge_secret: varied-2026
 hand_over: folder
 silence: 72h
+price_tolerance: 0.5%
 reading:
   charset: utf-8
   default_charset: ISO-8859-15

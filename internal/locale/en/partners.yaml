@@ -141,6 +141,8 @@ partners.field.our.as2.names: Our AS2 name
 partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has an AS2 name.
 partners.field.silence: Report silence after
 partners.hint.silence: Enter a duration (such as “72h”), “auto” to let the gateway learn the partner's usual schedule, or “off” to never report silence.
+partners.field.price_tolerance: Price tolerance
+partners.hint.price_tolerance: An invoice is reported if a price differs from the order by more than this percentage, such as “2%”.
 partners.field.on_drift: When a control reference is reused with different content
 partners.hint.on_drift: With either option, the message is held for drift review.
 partners.option.on_drift.reject: Tell the partner that the message was rejected

@@ -32,6 +32,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/backend"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/source"
 	sourcestore "github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
@@ -122,8 +123,8 @@ func New(t *testing.T) *Rig {
 		Journal: journal.Reader{Pool: r.Pool}, Documents: documents.Store{Pool: r.Pool}, Jobs: dedup.Jobs{Pool: r.Pool}, Effects: outbox.Effects{Pool: r.Pool},
 		Feed: outbox.Feed{Pool: r.Pool}, Outgoing: outbox.Outgoing{Pool: r.Pool}, Acknowledgements: outbox.Acknowledgements{Pool: r.Pool}, Subscriptions: outbox.Subscriptions{Pool: r.Pool}, Change: r.change,
 		Sources: sourcestore.Store{Pool: r.Pool}, RefuseSource: func(*source.Spec) error { return nil },
-		Connections: offlineConnections{},
-		Apply:       r.ApplyOn, RefuseTarget: func(s *outbox.Spec) error {
+		Connections: offlineConnections{}, Matching: matching.Store{Pool: r.Pool},
+		Apply: r.ApplyOn, RefuseTarget: func(s *outbox.Spec) error {
 			if s.Webhook != nil && strings.HasPrefix(s.Webhook.URL, "http:") {
 				return &outbox.SpecFault{Name: s.Name, Key: "webhook.url", Text: "is not https"}
 			}

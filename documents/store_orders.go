@@ -1,0 +1,64 @@
+package documents
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/pgrows"
+)
+
+// PartnersWithOrders returns the partners from which an order has been received. It reads one index entry for each.
+func PartnersWithOrders(ctx context.Context, q Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+with recursive ordering (id) as (
+  select min(partner_id) from document where class = 'order' and not test
+  union all
+  select (select min(partner_id) from document where class = 'order' and not test and partner_id > o.id)
+  from ordering o where o.id is not null)
+select id from ordering where id is not null`)
+	if err != nil {
+		return nil, fmt.Errorf("find the partners that have orders: %w", err)
+	}
+	return list, nil
+}
+
+// OrderIsIndexed reports whether CitingOrders can find documents by this order number.
+func OrderIsIndexed(number string) bool { return len(number) <= maxIndexed }
+
+// CitingOrders returns the partner's documents of the given classes whose header cites one of the orders. It omits test
+// documents.
+func CitingOrders(ctx context.Context, q Querier, partner string, orders, classes []string) ([]uuid.UUID, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `
+select d.document_id from unnest($2::text[]) as o (number) cross join lateral (
+  select document_id, class, test from document
+  where partner_id = $1 and order_reference = o.number and octet_length(order_reference) <= 140 offset 0) as d
+where d.class = any($3) and not d.test
+order by 1`, partner, orders, classes)
+	if err != nil {
+		return nil, fmt.Errorf("find the documents of orders of %s: %w", partner, err)
+	}
+	return list, nil
+}
+
+// QueueReplaceFindings replaces those findings of a stored document that have one of the codes. It serves checks that
+// run after the document was received.
+func QueueReplaceFindings(b *pgx.Batch, partner string, id uuid.UUID, codes []string, findings []Finding) error {
+	added, err := json.Marshal(append([]Finding{}, findings...))
+	if err != nil {
+		return fmt.Errorf("encode the findings of document %s: %w", id, err)
+	}
+	b.Queue(`
+update document d set detail = (
+  select case when kept.list || $4::jsonb = '[]' then d.detail - 'findings'
+    else jsonb_set(d.detail, '{findings}', kept.list || $4::jsonb) end
+  from (
+    select coalesce(jsonb_agg(f.finding order by f.n), '[]') as list
+    from jsonb_array_elements(d.detail -> 'findings') with ordinality as f (finding, n)
+    where f.finding ->> 'code' <> all($3)) as kept)
+where d.partner_id = $1 and d.document_id = $2`, partner, id, codes, string(added))
+	return nil
+}

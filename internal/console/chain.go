@@ -1,0 +1,51 @@
+package console
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/api"
+)
+
+// chainItems is the number of an order's items that a page lists.
+const chainItems = 200
+
+// chainView is the data of the template "chain".
+type chainView struct {
+	api.Chain
+	Current uuid.UUID // the document or outbound message that the page shows
+	Details bool      // the user may see quantities and findings
+}
+
+// chain reads the chain of the resource at path, whose ID is current.
+func (v *visit) chain(path string, current uuid.UUID) (chainView, error) {
+	c, err := get[api.Chain](v, path+"/chain")
+	return chainView{c, current, v.who.SeesPayloads()}, err
+}
+
+// IsCurrent reports whether d is what the page shows.
+func (c chainView) IsCurrent(d api.ChainDocument) bool {
+	return d.ID == c.Current || d.Outbound != nil && *d.Outbound == c.Current
+}
+
+// Kind names the type of d.
+func (chainView) Kind(d api.ChainDocument) string { return documentKind(d.Class, d.TypeCode) }
+
+// Result summarises the findings of d as the last part of a text key, or returns "" if d was not compared.
+func (chainView) Result(d api.ChainDocument) string {
+	switch {
+	case slices.ContainsFunc(d.Findings, func(f api.ChainFinding) bool { return f.Severity == "warning" }):
+		return "differs"
+	case len(d.Findings) > 0:
+		return "partly"
+	case d.Class == "invoice" && d.State == "live":
+		return "matches"
+	}
+	return ""
+}
+
+// Items returns the items of o that the page lists.
+func (chainView) Items(o api.ChainOrder) []api.ChainItem {
+	return o.Items[:min(len(o.Items), chainItems)]
+}

@@ -1,0 +1,54 @@
+package console
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/matching/chain"
+)
+
+// Not parallel: an open transaction in any database of the server holds back the event feed.
+func TestChainIsShownAccordingToRights(t *testing.T) {
+	const price = "87654321" // the second invoice bills twice as much
+	r := newRig(t)
+	path := "/documents/" + r.Overbill(87654321).String()
+	order := "/documents/" + r.One(`select document_id::text from document where class = 'order'`)
+
+	var c api.Chain
+	r.Get(accounts.Viewer, path+"/chain", &c)
+	if len(c.Orders) != 1 || len(c.Orders[0].Documents) != 4 || c.Orders[0].Items[0].Invoiced.String() != "20" {
+		t.Fatalf("chain: %+v", c)
+	}
+	findings := c.Orders[0].Documents[3].Findings
+	if len(findings) != 3 || findings[2].Code != chain.PriceDiffers || findings[2].Expected.String() != price+".00" {
+		t.Fatalf("findings: %+v", findings)
+	}
+
+	expect := func(who string, role accounts.Role, details bool) {
+		t.Helper()
+		session := r.sessionOf(role, 0, 0)
+		for page, other := range map[string]string{path: order, order: path} {
+			a := r.browse(session, "GET", page, nil)
+			if a.Status != http.StatusOK || !strings.Contains(a.Body, `href="`+other+`"`) {
+				t.Errorf("%s: %s has status %d, or no link to %s", who, page, a.Status, other)
+			}
+			if strings.Contains(a.Body, price) != details || strings.Contains(a.Body, "chain-items") != details {
+				t.Errorf("%s: %s should show prices and quantities: %t", who, page, details)
+			}
+		}
+	}
+	expect("operator", accounts.Operator, true)
+	expect("viewer", accounts.Viewer, false)
+
+	if a := r.Ask(r.Tokens[accounts.Admin], "POST", "/users/p.%20operator/amounts", `{"amounts": "withheld"}`, "Content-Type", "application/json"); a.Status != http.StatusOK {
+		t.Fatalf("%d %s", a.Status, a.Body)
+	}
+	expect("operator without amounts", accounts.Operator, false)
+	if a := r.Ask(r.Tokens[accounts.Operator], "GET", path+"/chain", ""); a.Status != http.StatusForbidden {
+		t.Errorf("the API answers %d to a user without amounts", a.Status)
+	}
+	r.nothingFailed()
+}

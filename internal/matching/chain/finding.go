@@ -1,0 +1,110 @@
+package chain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/edigw/edigw/documents"
+)
+
+// The codes of warnings, which report that an invoice differs from its order.
+const (
+	ExceedsOrder    = "quantity-exceeds-order"
+	ExceedsDespatch = "quantity-exceeds-despatch"
+	NotOrdered      = "item-not-ordered"
+	PriceDiffers    = "price-differs"
+)
+
+// WarningCodes lists the codes of warnings.
+var WarningCodes = []string{ExceedsOrder, ExceedsDespatch, NotOrdered, PriceDiffers}
+
+// The codes of notes, which say what could not be compared.
+const (
+	OrderNotCompared    = "order-not-compared"
+	LineNotCompared     = "line-not-compared"
+	QuantityNotCompared = "quantity-not-compared"
+	DespatchNotCompared = "despatch-not-compared"
+	PriceNotCompared    = "price-not-compared"
+	NotCounted          = "not-counted"
+	QuantityRaised      = "quantity-raised"
+	ChainIncomplete     = "chain-incomplete"
+)
+
+// The severities.
+const (
+	Warning = "warning"
+	Note    = "note"
+)
+
+// Finding is a difference between a document and its order, or something that could not be compared.
+type Finding struct {
+	Severity  string           `json:"severity"`
+	Code      string           `json:"code"`
+	Line      string           `json:"line,omitempty"`       // the line's number, or its position if it has none
+	OrderLine string           `json:"order_line,omitempty"` // likewise
+	Expected  documents.Number `json:"expected,omitzero"`    // the ordered or despatched quantity, or the order's price
+	Actual    documents.Number `json:"actual,omitzero"`      // the quantity invoiced so far, or the invoiced price
+	Message   string           `json:"message"`
+}
+
+// Warnings returns the warnings among findings.
+func Warnings(findings []Finding) []Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.Severity != Warning })
+}
+
+// News reports whether after has a kind of warning that before lacks. The kinds are price and quantity, so that the
+// same excess is not reported again when a despatch advice confirms it.
+func News(before, after []Finding) bool {
+	for _, price := range []bool{true, false} {
+		ofKind := func(f Finding) bool { return f.Severity == Warning && (f.Code == PriceDiffers) == price }
+		if slices.ContainsFunc(after, ofKind) && !slices.ContainsFunc(before, ofKind) {
+			return true
+		}
+	}
+	return false
+}
+
+// maxPerCode limits the findings of one document that have the same code.
+const maxPerCode = 50
+
+// member is a document while it is being compared.
+type member struct {
+	*Document
+	state    State
+	lines    []*Line // those that belong to the order
+	findings []Finding
+	counts   map[string]int // findings by code
+}
+
+// add records a finding about l, or about the whole document if l is nil.
+func (m *member) add(l *Line, f Finding, format string, args ...any) {
+	if m.counts == nil {
+		m.counts = map[string]int{}
+	}
+	if m.counts[f.Code]++; m.counts[f.Code] > maxPerCode {
+		return
+	}
+	f.Severity, f.Message = Note, fmt.Sprintf(format, args...)
+	if slices.Contains(WarningCodes, f.Code) {
+		f.Severity = Warning
+	}
+	if l != nil {
+		f.Line = l.label()
+		f.Message = "line " + f.Line + ": " + f.Message
+	}
+	m.findings = append(m.findings, f)
+}
+
+func (m *member) note(l *Line, code, format string, args ...any) {
+	m.add(l, Finding{Code: code}, format, args...)
+}
+
+// sortedFindings returns the warnings and then the notes.
+func (m *member) sortedFindings() []Finding {
+	slices.SortStableFunc(m.findings, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+	return m.findings
+}
+
+func (l *Line) label() string { return cmp.Or(l.No, strconv.Itoa(l.Position)) }

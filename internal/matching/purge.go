@@ -1,0 +1,52 @@
+package matching
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/months"
+)
+
+// Forget deletes what matching has stored about a partner's purged documents. tx is the transaction that deletes them.
+// The findings of the remaining documents are kept, and their orders are no longer compared by quantity.
+func Forget(ctx context.Context, tx months.Querier, partner string, ids []uuid.UUID) error {
+	if err := waitForLock(ctx, tx, partner); err != nil {
+		return err
+	}
+	_, err := tx.Exec(ctx, `
+		with marked as (
+			update match_link l set incomplete = true, closed = l.closed or l.order_id = any($2)
+			from (
+				select distinct order_number, order_id from match_link
+				where partner_id = $1 and document_id = any($2) and (state = 'live' or document_id = order_id)) as purged
+			where l.partner_id = $1 and l.order_number = purged.order_number and l.order_id = purged.order_id
+				and l.document_id <> all($2)),
+		links as (delete from match_link where partner_id = $1 and document_id = any($2)),
+		cited as (delete from match_reference where partner_id = $1 and document_id = any($2))
+		delete from match_document where partner_id = $1 and document_id = any($2)`, partner, ids)
+	if err != nil {
+		return fmt.Errorf("purge the order links of partner %s: %w", partner, err)
+	}
+	return nil
+}
+
+// ForgetSent is like Forget for the documents of purged outbound messages.
+func ForgetSent(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error {
+	if err := waitForLock(ctx, tx, partner); err != nil {
+		return err
+	}
+	ids, err := sentIDs(ctx, tx, partner, messages...)
+	if err != nil || len(ids) == 0 {
+		return err
+	}
+	return Forget(ctx, tx, partner, ids)
+}
+
+func waitForLock(ctx context.Context, tx months.Querier, partner string) error {
+	if _, err := tx.Exec(ctx, `select pg_advisory_xact_lock(`+lockKey+`)`, partner); err != nil {
+		return fmt.Errorf("lock the order links of partner %s: %w", partner, err)
+	}
+	return nil
+}
