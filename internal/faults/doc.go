@@ -12,7 +12,8 @@
 //     the response sent);
 //   - for a file in a drop folder, "watch taken", "watch hashed", "watch answered", "watch told" (receipt or reason
 //     written) and "watch moved";
-//   - for a file on an SFTP server, "sftp committed", "sftp checked" (found unchanged) and "sftp staged" (renamed).
+//   - for a file on an SFTP server, "sftp committed", "sftp checked" (found unchanged) and "sftp staged" (renamed);
+//   - for an email, "imap committed" (stored, but not yet moved or flagged).
 //
 // The actions are kill (SIGKILL), exit, panic and stop:DURATION (sleep). An action runs once, and is announced on
 // standard error first. The suffix *N runs it N times, and @N delays it until the point is reached for the Nth time.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -42,6 +43,7 @@ type mailRetry struct {
 	first, next              time.Time
 	attempts, internalErrors int
 	err                      error
+	stored                   bool // only moving or flagging it has failed
 }
 
 func (m *IMAPSpec) open(env *Env) (Connector, error) {
@@ -170,54 +172,69 @@ func (c *imapConnector) poll(ctx context.Context) error {
 // process makes one attempt to store an email and then to finish it. It records a failure of that email in r, and
 // returns an error only if the poll cannot continue.
 func (c *imapConnector) process(ctx context.Context, folder *imap.Folder, id imap.ID, r *mailRetry) error {
-	m, err := folder.Fetch(ctx, id, min(c.env.MaxBody, email.MaxBytes))
-	if err != nil && !errors.Is(err, imap.ErrUnavailable) {
-		return err
-	}
-	if m != nil {
-		if err = c.store(ctx, m, r); err != nil {
-			err = fmt.Errorf("email with UID %d: %w", id.UID, err)
+	failed := func(err error, onlyThisEmail bool) error {
+		if !onlyThisEmail {
+			return err
 		}
-	}
-	if r.err = err; err != nil {
 		r.attempts++
-		r.next = time.Now().Add(lease.Backoff(r.attempts, time.Second, lastMailRetry))
-		if m == nil || errors.Is(err, mailauth.ErrTemporary) || !c.env.isTransient(ctx, err) {
-			return ctx.Err()
+		r.err, r.next = err, time.Now().Add(lease.Backoff(r.attempts, time.Second, lastMailRetry))
+		return ctx.Err()
+	}
+	if !r.stored {
+		m, err := folder.Fetch(ctx, id, c.sizeLimit())
+		if err != nil {
+			return failed(err, errors.Is(err, imap.ErrRefused))
 		}
-		return err // the next email would fail too
+		if m == nil { // someone else has removed it
+			r.err = nil
+			return nil
+		}
+		if err := c.store(ctx, m, r); err != nil {
+			waitsForKey := errors.Is(err, mailauth.ErrTemporary)
+			internal := !waitsForKey && !c.env.isTransient(ctx, err)
+			if internal {
+				r.internalErrors++
+			}
+			return failed(fmt.Errorf("email with UID %d: %w", id.UID, err), waitsForKey || internal)
+		}
+		if r.stored = true; c.env.Hook != nil {
+			c.env.Hook("imap committed")
+		}
 	}
-	if m == nil {
-		return nil
+	if err := folder.Finish(ctx, id); err != nil {
+		return failed(err, errors.Is(err, imap.ErrRefused))
 	}
-	if c.env.Hook != nil {
-		c.env.Hook("imap committed")
-	}
-	return folder.Finish(ctx, id)
+	r.err = nil
+	return nil
 }
 
+func (c *imapConnector) sizeLimit() int64 { return min(c.env.MaxBody, email.MaxBytes) }
+
 // store makes an email durable, as a delivery, as a rejected record or as both.
-func (c *imapConnector) store(ctx context.Context, m *imap.Message, r *mailRetry) error {
+func (c *imapConnector) store(ctx context.Context, m *imap.Message, r *mailRetry) (err error) {
+	defer func() { // or one email from anyone would crash one gateway after another
+		if cause := recover(); cause != nil {
+			c.env.Log.Error("reading an email panicked", "err", cause, "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic: %v", cause)
+		}
+	}()
 	mail := newMail(m.Content)
 	if m.Truncated {
 		return c.env.keepMail(ctx, mail, &RefusedError{Reason: ReasonTooLarge, Detail: fmt.Sprintf(
 			"the email is larger than %d bytes, so only its start is stored; the whole email is in folder %q",
-			min(c.env.MaxBody, email.MaxBytes), cmp.Or(c.spec.MoveTo, c.spec.Folder))})
+			c.sizeLimit(), cmp.Or(c.spec.MoveTo, c.spec.Folder))})
 	}
 	if r.internalErrors >= c.env.poisonAttempts {
 		return c.env.keepMail(ctx, mail, &RefusedError{Reason: ReasonFailed, Detail: r.err.Error()})
 	}
 	partner, unassigned, err := c.authenticate(ctx, mail, time.Since(r.first) < keyLookupPeriod)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if unassigned != nil {
+	case unassigned != nil:
 		return c.env.keepMail(ctx, mail, unassigned)
 	}
-	if err = c.env.storeMail(ctx, mail, partner); err != nil && !c.env.isTransient(ctx, err) {
-		r.internalErrors++
-	}
-	return err
+	return c.env.storeMail(ctx, mail, partner)
 }
 
 // authenticate returns the partner that sent an email, or else the reason why it has none. With wait, a DNS failure is

@@ -4,5 +4,11 @@ package source
 
 import "context"
 
-// PollMailbox polls an IMAP connector once.
-func PollMailbox(ctx context.Context, c Connector) error { return c.(*imapConnector).poll(ctx) }
+// PollMailbox polls an IMAP connector once, as if every backoff had ended.
+func PollMailbox(ctx context.Context, c Connector) error {
+	mailbox := c.(*imapConnector)
+	for _, r := range mailbox.retries {
+		r.next = r.first
+	}
+	return mailbox.poll(ctx)
+}

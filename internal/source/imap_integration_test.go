@@ -223,8 +223,31 @@ func TestMailStaysInTheFolderUntilItIsStored(t *testing.T) {
 		t.Fatalf("the email must wait for the database: %v", err)
 	}
 	m.Receive = m.Gateway.Receive
-	m.eventually("the retry succeeds", func() bool { return poll() == nil })
+	m.check(poll())
 	equal(t, "posted", []string{"A1"}, m.posted())
+}
+
+func TestMailThatFailsBlocksNoOther(t *testing.T) {
+	t.Parallel()
+	m := newMailbox(t)
+	m.spec.IMAP.MoveTo = "no/such/name" // Maildir does not allow it
+	m.server.Deliver(m.signed("poison", hybridFile("A1")), m.signed("2", hybridFile("A2")), m.signed("3", hybridFile("A3")))
+	m.Receive = func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
+		if content, _ := d.Payload.InMemory(); bytes.Contains(content, []byte("poison")) {
+			panic("poison")
+		}
+		return m.Gateway.Receive(ctx, d)
+	}
+	poll := m.open()
+	m.eventually("the email is given up", func() bool {
+		if poll() == nil {
+			t.Fatal("the source is healthy, although it cannot move emails")
+		}
+		return len(m.unresolved()) == 1
+	})
+	equal(t, "records", []string{source.ReasonFailed}, m.column(`select reason from source_record`))
+	equal(t, "posted", []string{"A2", "A3"}, m.posted())
+	equal(t, "deliveries", []string{"first", "first"}, m.column(`select verdict::text from delivery`))
 }
 
 func TestDismissedAttachmentIsNotListedAgain(t *testing.T) {

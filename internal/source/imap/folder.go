@@ -87,8 +87,16 @@ type Message struct {
 // truncatedBytes is how much of an oversized message is downloaded. It is meant to hold the header.
 const truncatedBytes = 64 << 10
 
-// ErrUnavailable is wrapped by an error that concerns only one message, after which the folder is still usable.
-var ErrUnavailable = errors.New("the server did not return the message")
+// ErrRefused is wrapped by an error that concerns only one message, after which the folder is still usable.
+var ErrRefused = errors.New("the server refused")
+
+// markRefusal adds ErrRefused to a negative response.
+func markRefusal(err error) error {
+	if _, refused := errors.AsType[*imap.Error](err); refused {
+		return fmt.Errorf("%w: %w", ErrRefused, err)
+	}
+	return err
+}
 
 // Fetch downloads a message of up to limit bytes without marking it as read. It returns nil if the message is gone.
 func (f *Folder) Fetch(ctx context.Context, id ID, limit int64) (m *Message, err error) {
@@ -109,18 +117,15 @@ func (f *Folder) Fetch(ctx context.Context, id ID, limit int64) (m *Message, err
 			return err
 		}
 		if content == nil {
-			return ErrUnavailable
+			return fmt.Errorf("%w: the response has no body", ErrRefused)
 		}
 		if m = (&Message{content, size > limit || int64(len(content)) > limit}); m.Truncated {
 			m.Content = content[:min(len(content), truncatedBytes)]
 		}
 		return nil
 	})
-	if _, refused := errors.AsType[*imap.Error](err); refused {
-		err = fmt.Errorf("%w: %w", ErrUnavailable, err)
-	}
 	if err != nil {
-		return nil, fmt.Errorf("download the message with UID %d: %w", id.UID, err)
+		return nil, fmt.Errorf("download the message with UID %d: %w", id.UID, markRefusal(err))
 	}
 	return m, nil
 }
@@ -147,20 +152,21 @@ func (f *Folder) Finish(ctx context.Context, id ID) error {
 		if f.moveTo == "" {
 			add := &imap.StoreFlags{Op: imap.StoreFlagsAdd, Silent: true, Flags: []imap.Flag{Keyword}}
 			if err := f.conn.Store(set, add, nil).Close(); err != nil {
-				return fmt.Errorf("flag the message with UID %d: %w", id.UID, err)
+				return fmt.Errorf("flag the message with UID %d: %w", id.UID, markRefusal(err))
 			}
 			return nil
 		}
 		_, err := f.conn.Move(set, f.moveTo).Wait()
 		if _, refused := errors.AsType[*imap.Error](err); refused { // not every server says TRYCREATE
 			if createErr := f.conn.Create(f.moveTo, nil).Wait(); createErr != nil {
-				return fmt.Errorf("move the message with UID %d to folder %q: %w; create the folder: %w", id.UID, f.moveTo, err, createErr)
+				err = fmt.Errorf("%w; create the folder: %w", err, createErr)
+			} else {
+				_ = f.conn.Subscribe(f.moveTo).Wait() // only makes it visible in mail programs
+				_, err = f.conn.Move(set, f.moveTo).Wait()
 			}
-			_ = f.conn.Subscribe(f.moveTo).Wait() // only makes it visible in mail programs
-			_, err = f.conn.Move(set, f.moveTo).Wait()
 		}
 		if err != nil {
-			return fmt.Errorf("move the message with UID %d to folder %q: %w", id.UID, f.moveTo, err)
+			return fmt.Errorf("move the message with UID %d to folder %q: %w", id.UID, f.moveTo, markRefusal(err))
 		}
 		return nil
 	})

@@ -33,6 +33,10 @@ var ErrTemporary = errors.New("the DKIM key could not be looked up")
 const (
 	maxSignatures = 8
 	lookupTimeout = 10 * time.Second
+
+	// Verification searches all fields for each name in a signature, so its time is the product of these.
+	maxFields         = 1000
+	maxSignatureBytes = 8 << 10
 )
 
 // Verify returns nil if the message, whose header is h, comes from the domain of h.From. Otherwise the error says why
@@ -49,19 +53,22 @@ func (v *Verifier) Verify(ctx context.Context, h *email.Header, message []byte) 
 		}
 	}
 	if v.Server == "" {
-		return v.verifySignatures(ctx, domain, message)
+		return v.verifySignatures(ctx, h, domain, message)
 	}
 	verdict := v.checkResults(h, domain)
 	if verdict == nil {
 		return nil
 	}
-	if err := v.verifySignatures(ctx, domain, message); err != nil {
+	if err := v.verifySignatures(ctx, h, domain, message); err != nil {
 		return fmt.Errorf("%w, and %w", verdict, err)
 	}
 	return nil
 }
 
-func (v *Verifier) verifySignatures(ctx context.Context, domain string, message []byte) error {
+func (v *Verifier) verifySignatures(ctx context.Context, h *email.Header, domain string, message []byte) error {
+	if h.Len() > maxFields || slices.ContainsFunc(h.Values("DKIM-Signature"), func(s string) bool { return len(s) > maxSignatureBytes }) {
+		return fmt.Errorf("the email has more than %d header fields, or a DKIM signature of more than %d bytes", maxFields, maxSignatureBytes)
+	}
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	lookup := func(name string) ([]string, error) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +50,7 @@ func TestOnlyAnAlignedValidSignatureAuthenticates(t *testing.T) {
 		"changed body":         {bytes.Replace(signed, []byte("Please"), []byte("Pleas3"), 1), false},
 		"second From":          {mailtest.WithFields(signed, "From: ceo@eu.acme.example"), false},
 		"second Content-Type":  {mailtest.WithFields(signed, "Content-Type: text/plain"), false},
+		"too many fields":      {mailtest.WithFields(signed, slices.Repeat([]string{"X: y"}, maxFields)...), false},
 		"two addresses":        {mailtest.Sign(t, "acme.example", mailtest.Mail("a@acme.example, b@acme.example", "s")), false},
 		"untrusted server":     {mailtest.WithFields(unsigned, "Authentication-Results: mx; dmarc=pass header.from=eu.acme.example"), false},
 		"non-ASCII look-alike": {mailtest.Sign(t, "k.acme.example", mailtest.Mail("a@\u212A.acme.example", "s")), false},

@@ -28,6 +28,9 @@ type Header struct {
 // Values returns the unfolded values of the fields with the given name, topmost first.
 func (h *Header) Values(name string) []string { return h.fields.Values(name) }
 
+// Len returns the number of fields.
+func (h *Header) Len() int { return h.fields.Len() }
+
 // ReadHeader reads the header of a message, which may be truncated behind it. The error is an *Error, and is returned
 // with the fields that precede the damage.
 func ReadHeader(message []byte) (Header, error) {
