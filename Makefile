@@ -223,6 +223,9 @@ bench-indexes: setup build ## Measure the database CPU time that the search inde
 bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU time and memory for large UBL invoices
 	go run ./bench/receive -what xml $(ARGS)
 
+bench-pdf: setup ## Compare receiving a hybrid PDF with receiving its XML, and measure the memory for a large PDF
+	go run ./bench/receive -what pdf $(ARGS)
+
 bench-keys: setup ## Measure how stored keys affect the receive rate. The default, 10 million keys, needs 15 GB of disk space (for fewer: ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 

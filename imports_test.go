@@ -156,7 +156,7 @@ var importRules = []importRule{
 	{"internal/testkit/webtest", both, slices.Concat(library, []string{"internal/backend", "pgtest"})},
 	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"entity", "internal/testkit", "internal/testkit/broker"})},
+	{"bench", both, slices.Concat(program, []string{"entity", "internal/testkit", "internal/testkit/pdftest", "internal/testkit/broker"})},
 	{"test/eventschema", sqlOnly, []string{"outbox"}},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},
 }

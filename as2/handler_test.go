@@ -22,6 +22,7 @@ import (
 
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -357,6 +358,16 @@ func TestServe(t *testing.T) {
 		}
 		if _, memory := in.got[0].Payload.InMemory(); memory {
 			t.Error("it is in memory")
+		}
+	})
+	t.Run("a hybrid PDF beside an interchange is processed, and a plain PDF is an attachment", func(t *testing.T) {
+		in := newIngress(t, unsigned)
+		const part = "\r\n--b\r\nContent-Type: application/pdf; name=a.pdf\r\n\r\n"
+		hybrid, plain := string(pdftest.Hybrid("<Invoice/>")), string(pdftest.PDF{}.Bytes())
+		in.send(Composed{ContentType: "multipart/related; boundary=b",
+			Body: []byte("--b\r\n" + string(edifact.bytes()) + part + plain + part + hybrid + "\r\n--b--\r\n")})
+		if in.payloads[0] != string(edifact.Body)+hybrid || len(in.got[0].Evidence) != 1 {
+			t.Errorf("got %q, %+v", in.payloads, in.got[0].Evidence)
 		}
 	})
 	t.Run("several attachments are one payload in parts, and those that are no EDI are kept beside it", func(t *testing.T) {

@@ -112,6 +112,21 @@ var limitConstants = map[string]string{
 	"Bytes before the business document": "internal/xmldoc.maxHeader",
 	"SBDH sender, receiver or instance identifier in bytes (`invalid-sbdh`)": "internal/xmldoc.maxEnvelope",
 
+	"PDF size":         "internal/unwrap/pdf.maxSize",
+	"PDFs per payload": "internal/unwrap.maxPDFs",
+	"PDFs of a payload that may exceed a limit before the rest are rejected unopened": "internal/unwrap.maxOversizedPDFs",
+	"Attachments per PDF":                                                      "internal/unwrap/pdf.maxAttachments",
+	"Levels of the attachment name tree":                                       "internal/unwrap/pdf.maxTreeDepth",
+	"Nodes of the attachment name tree":                                        "internal/unwrap/pdf.maxTreeNodes",
+	"Decompressed size of an object stream, or of all invoices in a PDF":       "internal/unwrap/pdf.maxDecoded",
+	"Bytes of an attachment within which an invoice's root element must begin": "internal/unwrap/pdf.headSize",
+	"PDF objects (`pdf-unreadable`)":                                           "internal/unwrap/pdf.maxObjects",
+	"Nesting of PDF arrays and dictionaries (`pdf-unreadable`)":                "internal/unwrap/pdf.maxNesting",
+	"CPU time to read a PDF":                                                   "internal/unwrap/pdf.maxCPU",
+	"Memory of a worker, in addition to twice the size of the PDF":             "internal/unwrap/pdf.baseMemory",
+	"Worker processes":                                                         "internal/unwrap/pdf.maxWorkers",
+	"Size above which PDFs are read one at a time":                             "internal/unwrap/pdf.largeSize",
+
 	"UNB, UNG, UNH, ISA, GS or ST segment": "edifact.MaxHeader x12.MaxHeader",
 }
 

@@ -17,7 +17,7 @@ func (d *Document) Effect() string {
 	case total.Sign() >= 0:
 	case effect == docclass.Debit:
 		effect = docclass.Credit
-	case effect == docclass.Credit && (format == FormatUBL || format == FormatCII):
+	case effect == docclass.Credit && format.IsXML():
 		// In EN 16931 this is a debit, but many senders mean a credit, as they do in EDIFACT and X12.
 		effect = docclass.Unknown
 	}

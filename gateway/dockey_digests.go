@@ -72,7 +72,7 @@ func (p *part) setOrigin(f *identity.Facts) {
 // sentOn returns the day on which a document was sent. stamp begins with the date of its interchange. XML often has no
 // envelope, so the day of receipt serves.
 func sentOn(format documents.Format, stamp string, received time.Time) string {
-	if format == documents.FormatUBL || format == documents.FormatCII || len(stamp) < 8 {
+	if format.IsXML() || len(stamp) < 8 {
 		return received.UTC().Format(time.DateOnly)
 	}
 	return writtenDay(stamp[:8])

@@ -113,8 +113,12 @@ func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Erro
 	}
 	var some, bare bool // there is an interchange; there is one that did not come from a PDF
 	err := walkParts(u.Payload, u.text.Start, u.ends(), u.formats, u.read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
-		if fault == nil || !fault.Outside() {
-			some, bare = true, bare || u.sourceOf(ic) == nil
+		switch source := u.sourceOf(ic); {
+		case fault == nil || !fault.Outside():
+			some, bare = true, bare || source == nil
+		case source != nil && fault.Code == edi.CodeText:
+			fault.Code, fault.Value = edi.CodeFormat, edi.FormatXML
+			fault.Text = fmt.Sprintf("the PDF's attachment %q is XML, but not a UBL or CII invoice; check its namespace", source.File)
 		}
 		return do(f, ic, fault)
 	})
@@ -122,10 +126,7 @@ func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Erro
 		if err != nil || part.Fault == nil {
 			continue
 		}
-		ic, fault := &edi.Interchange{Offset: part.End}, *part.Fault
-		if ic.PayloadSHA256, err = part.Source.Payload.Digest(part.Source.Offset, part.Source.Length); err != nil {
-			break
-		}
+		ic, fault := &edi.Interchange{Offset: part.End, PayloadSHA256: part.Source.SHA256}, *part.Fault
 		// A PDF beside a document is usually its printed form, or the terms of business.
 		if fault.Value == edi.FormatPDF && (bare || some && fault.Code == unwrap.CodeNoInvoice) {
 			fault.Code, fault.Offset = edi.CodeFormat, part.End

@@ -1,17 +1,27 @@
 package gateway
 
 import (
+	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/unwrap"
 	"github.com/edigw/edigw/journal"
 )
 
-// PDFExhibit returns the name of the exhibit that holds the PDF in which an XML invoice was embedded. digest is that of
-// the invoice's interchange.
-func PDFExhibit(digest [32]byte) string { return "invoice-" + hexOf(digest)[:32] + ".pdf" }
+// pdfExhibitPrefix returns how the name of a PDF's exhibit begins, given the digest of the invoice that it embeds. The
+// digest of the PDF follows.
+func pdfExhibitPrefix(invoice [32]byte) string { return "invoice-" + hexOf(invoice)[:32] + "-" }
+
+// PDFOf reports whether the exhibit with the given name is a PDF that embeds the interchange with the given digest. If
+// so, it returns the digest of the PDF.
+func PDFOf(exhibit string, invoice [32]byte) (digest []byte, ok bool) {
+	name, ok := strings.CutPrefix(exhibit, pdfExhibitPrefix(invoice))
+	digest, err := hex.DecodeString(strings.TrimSuffix(name, ".pdf"))
+	return digest, ok && err == nil
+}
 
 // attachPDFs adds the PDF of each embedded invoice to the evidence of the delivery, so that it can be downloaded without
 // being parsed again. The exhibit only refers to the received bytes, unless the PDF was itself wrapped.
@@ -24,7 +34,8 @@ func (in *deliveryState) attachPDFs(received *edi.Payload) error {
 		}
 		p.notes = append(p.notes, &edi.Error{Code: codeDecoded, Severity: edi.SeverityNote,
 			Text: fmt.Sprintf("the invoice is the attachment %q of a PDF; locations and the interchange digest refer to that XML", source.File)})
-		x := Exhibit{Name: PDFExhibit(p.ic.PayloadSHA256), MediaType: "application/pdf", Body: edi.Bytes(nil)}
+		x := Exhibit{Name: pdfExhibitPrefix(p.ic.PayloadSHA256) + hexOf(source.SHA256) + ".pdf", MediaType: "application/pdf",
+			Body: edi.Bytes(nil)}
 		switch {
 		case slices.ContainsFunc(in.Evidence, func(other Exhibit) bool { return other.Name == x.Name }):
 			continue

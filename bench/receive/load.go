@@ -36,6 +36,7 @@ type load struct {
 	Lenient bool // "try again" is counted and does not end the run
 
 	UBLLines int // if positive, the site's only partner sends UBL invoices with this many lines
+	PDFSize  int // if positive, those invoices are embedded in PDFs of this many bytes
 }
 
 // figures are what came of it.
@@ -106,7 +107,7 @@ func (l load) client(end time.Time, number func() (int64, bool)) (took []time.Du
 	defer func() { err = errors.Join(err, conn.Close()) }()
 	from := []interface{ request(n, key int64) []byte }{newEnvelope(theOne, l.Address)}
 	if l.UBLLines > 0 {
-		from[0] = newUBLRequest(l.Address, l.UBLLines)
+		from[0] = newUBLRequest(l.Address, l.UBLLines, l.PDFSize)
 	}
 	if l.Senders > 0 {
 		from = from[:0]

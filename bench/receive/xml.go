@@ -25,7 +25,10 @@ const (
 )
 
 // xml compares receiving UBL with receiving the same INVOIC, and measures how its cost grows with size.
-func (b *bench) xml(ctx context.Context) (err error) {
+func (b *bench) xml(ctx context.Context) error { return b.withSite(ctx, b.xmlRates, b.xmlMemory) }
+
+// withSite runs each measurement against a gateway process of its own, on one new site.
+func (b *bench) withSite(ctx context.Context, measurements ...func(context.Context) error) (err error) {
 	if b.site, err = site.Open(ctx, nil); err != nil {
 		return err
 	}
@@ -35,7 +38,10 @@ func (b *bench) xml(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return errors.Join(b.withGateway(ctx, b.xmlRates), b.withGateway(ctx, b.xmlMemory))
+	for _, measure := range measurements {
+		err = errors.Join(err, b.withGateway(ctx, measure))
+	}
+	return err
 }
 
 // withGateway runs measure against a new gateway process.
@@ -142,10 +148,14 @@ type ublRequest struct {
 	numbers [2]int // offsets of the digits of the instance identifier and the invoice number
 }
 
-func newUBLRequest(address string, lines int) *ublRequest {
+// newUBLRequest embeds the invoice in a PDF if pdfSize is positive.
+func newUBLRequest(address string, lines, pdfSize int) *ublRequest {
 	const number = "RE000000000000"
-	body := invoic.UBL(0, lines, nil)
-	head := strings.Replace(requestHead(theOne, address, len(body)), "application/EDIFACT", "application/xml", 1)
+	body, mediaType := invoic.UBL(0, lines, nil), "application/xml"
+	if pdfSize > 0 {
+		body, mediaType = hybridPDF(body, pdfSize), "application/pdf"
+	}
+	head := strings.Replace(requestHead(theOne, address, len(body)), "application/EDIFACT", mediaType, 1)
 	text := append([]byte(head), body...)
 	return &ublRequest{text, strings.Index(head, keyTemplate) + 1,
 		[2]int{bytes.Index(text, []byte(number)) + 2, bytes.LastIndex(text, []byte(number)) + 2}}

@@ -57,6 +57,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 	forged := webtest.Quarantined(t, r.Rig)
 	expires := time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
 
+	inPDF, _ := r.receivePDF("")
 	calls := map[string][]struct{ method, path, contentType, body string }{
 		"GET /openapi.json":                         {{"GET", "/openapi.json", "", ""}},
 		"GET /partners":                             {{"GET", "/partners", "", ""}, {"GET", "/partners?with=health", "", ""}},
@@ -182,6 +183,8 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		},
 		"GET /documents/{document_id}/chain":         {{"GET", "/documents/" + r.Overbill(10).String() + "/chain", "", ""}, {"GET", "/documents/" + uuid.NewString() + "/chain", "", ""}},
 		"GET /outbound/messages/{outbound_id}/chain": {{"GET", "/outbound/messages/" + sentOrder(r) + "/chain", "", ""}, {"GET", "/outbound/messages/" + uuid.NewString() + "/chain", "", ""}},
+		"GET /documents/{document_id}/pdfs":          {{"GET", inPDF + "/pdfs", "", ""}},
+		"GET /documents/{document_id}/pdf":           {{"GET", inPDF + "/pdf", "", ""}, {"GET", "/documents/" + docs.Items[0].ID + "/pdf", "", ""}},
 		"POST /documents/{document_id}/report": {
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"posted","note":"booked"}`},
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"taken"}`},

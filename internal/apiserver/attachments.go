@@ -86,7 +86,7 @@ func (c *call) payloadOf(d *documents.Stored) (stored, error) {
 	}
 	if k == nil {
 		return stored{}, &api.Problem{Status: http.StatusGone, Type: "no-longer-kept",
-			Detail: "the payload that contains the attachment has been purged"}
+			Detail: "the payload of the document has been purged"}
 	}
 	digest, err := c.digestOfDocument(k, d.ID)
 	if err != nil {

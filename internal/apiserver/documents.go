@@ -71,6 +71,22 @@ var documentRoutes = []Route{{
 	description: "The file is decoded from the stored payload, so it is available until the payload is purged. The " +
 		"download is recorded in the audit log.",
 	response: file("The file", "application/octet-stream"),
+}, {
+	Method: http.MethodGet, Path: "/documents/{document_id}/pdfs", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listDocumentPDFs", do: (*call).listDocumentPDFs,
+	summary: "List the hybrid PDFs in which a document arrived",
+	description: "The list has the PDF of the first delivery and those of the latest 20 deliveries of the same XML, " +
+		"oldest first. A PDF is listed until its payload is purged.",
+	response: ok[api.Page[api.DocumentPDF]]("The PDFs"),
+}, {
+	Method: http.MethodGet, Path: "/documents/{document_id}/pdf", Role: accounts.Consumer,
+	amounts: revealsAmounts, exposes: wholeDocuments,
+	id: "downloadDocumentPDF", do: (*call).downloadDocumentPDF,
+	Query:   []Parameter{{"sha256", Digest, nil, "The digest of the PDF. Defaults to the oldest PDF"}},
+	summary: "Download the hybrid PDF in which a document arrived",
+	description: "The PDF is always returned as an attachment, and is available until its payload is purged. The " +
+		"download is recorded in the audit log.",
+	response: file("The PDF", "application/octet-stream"),
 }}
 
 // documentConditions are what documents are searched by; documents.Filter says which of

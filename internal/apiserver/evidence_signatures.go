@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/gateway"
 )
 
 // signatures writes what proves who sent each payload: the exhibits that its transport
@@ -22,7 +24,11 @@ func (e *evidence) signatures() error {
 		}
 		for _, x := range list {
 			name := "signatures/" + hexOf(v.SHA256) + "/" + plainName.ReplaceAllString(x.Name, "_")
-			err := e.file(name, "signature evidence for payload "+hexOf(v.SHA256)+" (content type: "+x.MediaType+")", x)
+			what := "signature evidence for payload " + hexOf(v.SHA256) + " (content type: " + x.MediaType + ")"
+			if digest, ok := gateway.PDFOf(x.Name, v.SHA256); ok {
+				name, what = fmt.Sprintf("pdfs/%x/%x.pdf", v.SHA256, digest), "the PDF that embeds payload "+hexOf(v.SHA256)
+			}
+			err := e.file(name, what, x)
 			if isPurged(err) {
 				e.gap("%s is incomplete: part of it has been purged", name)
 				continue

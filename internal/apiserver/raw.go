@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -129,6 +130,9 @@ func (c *call) attach(subject string, p stored, ending string) error {
 	if err != nil {
 		return err
 	}
+	if bytes.HasPrefix(first, []byte("%PDF-")) { // a rejected PDF, which an operator will want to open
+		ending = ".pdf"
+	}
 	c.attachment(p, digest, ending, p.length)
 	for at := int64(0); ; {
 		if _, err := c.w.Write(first); err != nil {
@@ -150,11 +154,15 @@ func (c *call) attach(subject string, p stored, ending string) error {
 // digest.
 func (c *call) recordRead(subject string, p stored) (digest string, err error) {
 	digest = hex.EncodeToString(p.sha256)
-	detail, err := json.Marshal(map[string]any{"payload_sha256": digest, "bytes": p.length})
+	return digest, c.recordPayloadRead(subject, p.partner, map[string]any{"payload_sha256": digest, "bytes": p.length})
+}
+
+func (c *call) recordPayloadRead(subject, partner string, fields map[string]any) error {
+	detail, err := json.Marshal(fields)
 	if err != nil {
-		return "", err
+		return err
 	}
-	return digest, c.api.Record(c.ctx(), accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: "payload.read", Subject: subject, Partner: p.partner, Detail: detail})
+	return c.api.Record(c.ctx(), accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: "payload.read", Subject: subject, Partner: partner, Detail: detail})
 }
 
 // attachment begins the answer with bytes of a partner's.

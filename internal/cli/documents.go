@@ -24,6 +24,7 @@ type documentsCommand struct {
 	Schema documentsSchema `cmd:"" help:"Print the JSON Schema for documents."`
 
 	Attachment documentsAttachment `cmd:"" help:"Write a file that an XML document embeds to standard output."`
+	PDF        documentsPDF        `cmd:"" name:"pdf" help:"Write the hybrid PDF in which a document arrived to standard output."`
 
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 }

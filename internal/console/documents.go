@@ -22,6 +22,7 @@ var documentsPages = []Page{
 	{Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer, do: (*visit).documentPage},
 	{Method: http.MethodGet, Path: "/documents/{document_id}/download", Role: accounts.Viewer, do: (*visit).documentDownload},
 	{Method: http.MethodGet, Path: "/documents/{document_id}/attachments/{attachment}", Role: accounts.Viewer, do: (*visit).documentAttachment},
+	{Method: http.MethodGet, Path: "/documents/{document_id}/pdf", Role: accounts.Viewer, do: (*visit).documentPDF},
 }
 
 // documentsFields are the API filters that the list's form offers.
@@ -102,6 +103,9 @@ func (v *visit) documentPage() error {
 	if view.Chain, err = v.chain(at("documents", d.ID), d.ID); err != nil {
 		return err
 	}
+	if view.PDFs, err = v.documentPDFs(d.Stored); err != nil {
+		return err
+	}
 	return v.show("document", view)
 }
 
@@ -168,4 +172,23 @@ func (v *visit) documentAttachment() error {
 		return v.payloadsWithheld()
 	}
 	return v.download(at("documents", v.param("document_id"), "attachments", v.param("attachment")))
+}
+
+// documentPDFs lists the PDFs that the page offers. There are none once the document's message has been purged.
+func (v *visit) documentPDFs(d *documents.Stored) ([]api.DocumentPDF, error) {
+	if !v.who.SeesPayloads() || !documents.FormatOf(d.MessageType).IsXML() {
+		return nil, nil
+	}
+	page, err := get[api.Page[api.DocumentPDF]](v, at("documents", d.ID, "pdfs"))
+	if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusGone || p.Status == http.StatusNotFound) {
+		return nil, nil
+	}
+	return page.Items, err
+}
+
+func (v *visit) documentPDF() error {
+	if !v.who.SeesPayloads() {
+		return v.payloadsWithheld()
+	}
+	return v.download(v.filtered(at("documents", v.param("document_id"), "pdf"), "sha256"))
 }

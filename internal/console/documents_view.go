@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/docread"
 )
 
@@ -24,6 +25,7 @@ type documentView struct {
 	Truncated bool // there are rows on other pages
 	Range     docread.Range
 	Chain     chainView
+	PDFs      []api.DocumentPDF
 }
 
 // packageNode is a package with its direct contents.

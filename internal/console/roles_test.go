@@ -105,6 +105,7 @@ var leastRoles = map[string]accounts.Role{
 	"POST /welcome":                                     "",
 
 	"GET /documents/{document_id}/attachments/{attachment}": accounts.Operator,
+	"GET /documents/{document_id}/pdf":                      accounts.Operator,
 
 	"GET /connections":                                                accounts.Viewer,
 	"GET /connections/destinations/_new":                              accounts.Admin,

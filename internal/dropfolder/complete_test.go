@@ -3,6 +3,7 @@ package dropfolder
 import (
 	"bytes"
 	"compress/gzip"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
 )
 
 const (
@@ -124,5 +126,21 @@ func TestFormatWithoutATrailerCheckIsNeverComplete(t *testing.T) {
 	all[0].Name = "added"
 	if state, err := Inspect(edi.Bytes([]byte(edifactFile)), all); state != Unfinished || err != nil {
 		t.Errorf("got %d, %v; want Unfinished", state, err)
+	}
+}
+
+func TestPDFIsCompleteOnlyWithItsTrailer(t *testing.T) {
+	t.Parallel()
+	const firstPage = "%PDF-1.7\n1 0 obj\n<< /Linearized 1 /L 300 >>\nendobj\nstartxref\n0\n%%EOF\n"
+	linearised := fmt.Appendf(nil, "%-277s2 0 obj startxref 9 %%%%EOF", firstPage)
+	for _, content := range [][]byte{pdftest.Hybrid(xmlFile), pdftest.PDF{}.Bytes(), linearised} {
+		if got := inspect(t, content); got != Complete {
+			t.Errorf("the whole file: got %d, want Complete", got)
+		}
+		for n := range len(bytes.TrimSpace(content)) {
+			if got := inspect(t, content[:n]); got != Unfinished {
+				t.Fatalf("%q: got %d, want Unfinished", content[:n], got)
+			}
+		}
 	}
 }

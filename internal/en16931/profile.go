@@ -90,6 +90,10 @@ var profiles = []*Profile{
 		rules: everyRule, extended: true,
 		except: rules("BR-27 BR-28 BR-S-10 BR-Z-10 BR-AF-10 BR-AG-10 BR-O-02 BR-O-03 BR-O-04 BR-O-11 BR-O-12 BR-O-13 BR-O-14"),
 	},
+	{ // It predates EN 16931, and its amount due is optional.
+		Name: "ZUGFeRD 1.0", declaredBy: []string{"urn:ferd:crossindustrydocument:invoice:1p0"},
+		rules: essentials, except: rules("BR-15"), Arithmetic: true,
+	},
 	{Name: "XRechnung extension", declaredBy: []string{":extension:xrechnung"}, rules: everyRule, thirdParty: true},
 	{Name: "PINT EU", declaredBy: []string{"urn:peppol:pint:billing-1@eu-"}, rules: everyRule},
 	{

@@ -16,7 +16,8 @@ func formatOf(s *compare.Interchange) documents.Format {
 	if s.Fault != "" || len(s.Messages) == 0 {
 		return ""
 	}
-	return documents.FormatOf(s.Messages[0].Type.Type)
+	t := s.Messages[0].Type
+	return documents.FormatOf(t.Type + " " + t.Version + "." + t.Release)
 }
 
 // mapped is an invoice or despatch advice of an interchange.

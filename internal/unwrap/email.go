@@ -84,8 +84,7 @@ func unwrapEmail(out *output, in input) error {
 		if refusal.TooLarge {
 			code = CodeEmailLimit
 		}
-		out.refuse(in, &edi.Error{Code: code, Severity: edi.SeverityError, Value: FormatEmail, Text: refusal.Text})
-		return nil
+		return out.refuse(in, &edi.Error{Code: code, Severity: edi.SeverityError, Value: FormatEmail, Text: refusal.Text})
 	}
 	if err != nil {
 		return err
@@ -100,8 +99,7 @@ func unwrapEmail(out *output, in input) error {
 			return err
 		}
 	}
-	r.report(in)
-	return nil
+	return r.report(in)
 }
 
 func (r *emailReader) read(a email.Attachment) error {
@@ -141,10 +139,16 @@ func (r *emailReader) readPDF(a email.Attachment) error {
 	if err != nil {
 		return r.skip(a, err)
 	}
+	container, err := in.source()
+	if err != nil {
+		return err
+	}
 	for _, invoice := range invoices {
+		source := container
+		source.File = invoice.Name
 		// Unlike bare XML, a repeated invoice is written again, so that its PDF is stored with the document.
 		r.seen[sha256.Sum256(invoice.XML)] = true
-		if err := r.write(invoice.XML, &Source{Payload: in.payload, Offset: in.from, Length: in.size(), File: invoice.Name}); err != nil {
+		if err := r.write(invoice.XML, &source); err != nil {
 			return err
 		}
 	}
@@ -183,7 +187,7 @@ func (r *emailReader) write(document []byte, pdf *Source) error {
 const maxListed = 5
 
 // report refuses an email without a document, or else warns of each attachment that could be a further invoice.
-func (r *emailReader) report(in input) {
+func (r *emailReader) report(in input) error {
 	if r.documents == 0 {
 		text := "the email has no attachment with a structured invoice"
 		r.unread = slices.DeleteFunc(r.unread, func(a unreadAttachment) bool {
@@ -192,14 +196,17 @@ func (r *emailReader) report(in input) {
 		for _, a := range r.unread[:min(len(r.unread), maxListed)] {
 			text += ". " + a.String()
 		}
-		r.out.refuse(in, &edi.Error{Code: CodeEmailWithoutInvoice, Severity: edi.SeverityError, Value: FormatEmail, Text: text})
-		return
+		return r.out.refuse(in, &edi.Error{Code: CodeEmailWithoutInvoice, Severity: edi.SeverityError, Value: FormatEmail, Text: text})
 	}
 	for _, a := range r.unread {
 		if !a.Kind.Incidental() && !(a.plainPDF && r.copies.Claim(a.Attachment)) {
-			r.out.refuse(whole(a.Content), &edi.Error{Code: CodeAttachmentUnread, Severity: edi.SeverityWarning, Value: FormatEmail, Text: a.String()})
+			fault := &edi.Error{Code: CodeAttachmentUnread, Severity: edi.SeverityWarning, Value: FormatEmail, Text: a.String()}
+			if err := r.out.refuse(whole(a.Content), fault); err != nil {
+				return err
+			}
 		}
 	}
+	return nil
 }
 
 // String names the attachment and the reason.

@@ -37,9 +37,11 @@ func (out *output) Write(b []byte) (int, error) {
 func (out *output) endFile() { out.endPart(Part{}) }
 
 // refuse records why the container in yields no document. The rest of the payload is still processed.
-func (out *output) refuse(in input, fault *edi.Error) {
+func (out *output) refuse(in input, fault *edi.Error) error {
+	source, err := in.source()
 	out.endFile()
-	out.endPart(Part{Source: &Source{Payload: in.payload, Offset: in.from, Length: in.size()}, Fault: fault})
+	out.endPart(Part{Source: &source, Fault: fault})
+	return err
 }
 
 // endPart ends the current part with the attributes of p. An empty part is kept only for its fault.

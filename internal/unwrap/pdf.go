@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"strconv"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/unwrap/pdf"
@@ -25,9 +26,12 @@ type pdfCounts struct{ opened, oversized int }
 func unwrapPDF(out *output, in input) error {
 	invoices, err := out.pdfs.invoices(in)
 	if fault := edi.AsError(err); fault != nil {
-		out.refuse(in, fault)
-		return nil
+		return out.refuse(in, fault)
 	}
+	if err != nil {
+		return err
+	}
+	container, err := in.source()
 	if err != nil {
 		return err
 	}
@@ -35,7 +39,9 @@ func unwrapPDF(out *output, in input) error {
 		if _, err := out.Write(invoice.XML); err != nil {
 			return err
 		}
-		out.endPart(Part{Source: &Source{Payload: in.payload, Offset: in.from, Length: in.size(), File: invoice.Name}})
+		source := container
+		source.File = invoice.Name
+		out.endPart(Part{Source: &source})
 	}
 	return nil
 }
@@ -78,6 +84,16 @@ func IsCompletePDF(p *edi.Payload) (bool, error) {
 		from, to, err := locatePDF(in)
 		if to == from || err != nil {
 			return false, err
+		}
+		head, err := input{p, from, to}.head(pdfLead)
+		if err != nil {
+			return false, err
+		}
+		if m := linearisedLength.FindSubmatch(head); m != nil { // such a file has a trailer near its start too
+			const lineEnd = 2                                                                  // may be missing
+			if length, _ := strconv.ParseInt(string(m[1]), 10, 64); to-from < length-lineEnd { // 18 digits cannot fail
+				return false, nil
+			}
 		}
 		if _, complete, err := pdfEnd(input{p, from, to}); !complete || to == p.Size() {
 			return complete, err
@@ -122,6 +138,8 @@ func locatePDF(in input) (from, to int64, err error) {
 
 var (
 	interchangeEnd = regexp.MustCompile(`(UNZ|IEA)\W\d+\W\w`)
+	// linearisedLength matches the file length in a linearisation dictionary (ISO 32000-1 §F.3.3).
+	linearisedLength = regexp.MustCompile(`/Linearized[^>]*/L\s+(\d{1,18})`)
 	// revisionEnd matches the text before the %%EOF that ends a revision (ISO 32000-1 §7.5.5).
 	revisionEnd = regexp.MustCompile(`startxref[\s\x00]+\d+[\s\x00]*$`)
 	// continuation matches the text after a %%EOF that is not the last: an incremental update, the body of a linearised

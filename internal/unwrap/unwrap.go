@@ -47,6 +47,12 @@ func (in input) reader() io.Reader { return in.payload.Reader(in.from, in.size()
 // head returns up to n bytes from the start of the range.
 func (in input) head(n int64) ([]byte, error) { return in.payload.Slice(in.from, min(n, in.size())) }
 
+// source describes the range as the origin of a part.
+func (in input) source() (Source, error) {
+	digest, err := in.payload.Digest(in.from, in.size())
+	return Source{Payload: in.payload, Offset: in.from, Length: in.size(), SHA256: digest}, err
+}
+
 // Limits on unwrapping one payload.
 const (
 	maxLayers = 3 // such as UTF-16 inside gzip
@@ -103,6 +109,7 @@ type Part struct {
 type Source struct {
 	Payload        *edi.Payload // the received payload, or a spooled layer if the container was itself wrapped
 	Offset, Length int64
+	SHA256         [32]byte
 	File           string // name of the part within the container; untrusted
 }
 

@@ -24,6 +24,9 @@ type parser struct {
 	foreignStored int // bytes of foreign names in memory
 	foreignBytes  int // bytes of all their occurrences, each of which is digested
 	files         int
+
+	zugferd1 bool     // elements get their D16B names
+	open     []string // the names of the open elements by depth, if zugferd1 is set
 }
 
 var readers = sync.Pool{New: func() any { return infoset.NewReader(nil, limits) }}
@@ -82,6 +85,11 @@ func (p *parser) start(name string, item *infoset.Item) {
 			kept.Name = p.foreign(a.Space, a.Local)
 		}
 		p.attributes, p.extra = append(p.attributes, kept), p.extra+len(a.Value)
+	}
+	if p.zugferd1 {
+		depth := p.tree.Depth()
+		name = zugferd1Name(p.open[depth], name)
+		p.open = append(p.open[:depth+1], name)
 	}
 	p.tree.Start(name, p.attributes, p.location(p.r.Position()))
 }
@@ -191,6 +199,9 @@ func (p *parser) head() (h head, err error) {
 	h.name, h.at = name(), p.location(p.r.Position())
 	if h.kind = kindOf(h.name); h.kind != nil {
 		p.spaces = h.kind.components
+		if p.zugferd1 = h.kind.space == zugferd1Space; p.zugferd1 {
+			p.open = make([]string, p.tree.Depth()+1)
+		}
 		p.start(item.Local, &item)
 	}
 	return h, nil
@@ -231,18 +242,22 @@ func (p *parser) document() (head, error) {
 }
 
 // parse reads the whole input.
-func (p *parser) parse() (*edi.XML, error) {
+func (p *parser) parse() (*edi.XML, *kind, error) {
 	h, err := p.document()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if _, err := p.nextTag(); !errors.Is(err, io.EOF) { // the reader reports any further tag as an error
-		return nil, err
+		return nil, nil, err
 	}
 	x := &edi.XML{Root: p.tree.Root()}
 	if h.enveloped {
-		x.Header, x.Root = x.Root.Child(headerName), x.Root.Child(h.kind.root)
+		root := h.kind.root
+		if p.zugferd1 {
+			root = zugferd1Name("", root)
+		}
+		x.Header, x.Root = x.Root.Child(headerName), x.Root.Child(root)
 	}
 	x.Content, x.Undated = digests(x.Root)
-	return x, nil
+	return x, h.kind, nil
 }

@@ -11,7 +11,7 @@ import (
 // calls visit if the document is well-formed. An error means that the payload cannot be read, or comes from visit.
 func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error) error {
 	ic.Messages, ic.Errors, ic.MessageErrors, ic.Complete = nil, nil, nil, false
-	x, err := parse(p, ic)
+	x, k, err := parse(p, ic)
 	if fault := edi.AsError(err); fault != nil {
 		ic.Errors, ic.ContentSHA256 = []*edi.Error{fault}, ic.PayloadSHA256
 		return nil
@@ -19,13 +19,8 @@ func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error)
 	if err != nil {
 		return err
 	}
-	m := edi.Message{Reference: "1", Offset: ic.Offset, Length: ic.Length, SHA256: ic.PayloadSHA256,
+	m := edi.Message{Type: &k.typ, Reference: "1", Offset: ic.Offset, Length: ic.Length, SHA256: ic.PayloadSHA256,
 		Segments: int32(x.Root.Size()), Group: -1}
-	for i := range kinds {
-		if kinds[i].root == x.Root.Name() {
-			m.Type = &kinds[i].typ
-		}
-	}
 	ic.Messages, ic.Segments, ic.Complete = []edi.Message{m}, x.Root.Size()+x.Header.Size(), true
 	test := x.Root.Child("ExchangedDocumentContext", "TestIndicator", "Indicator").Text()
 	ic.Test = m.Type.Type == edi.CIIInvoice && (test == "true" || test == "1")
@@ -43,7 +38,7 @@ func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error)
 // Again returns a function that parses the message of a scanned interchange a second time.
 func Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error) {
 	return func(int) (*edi.Body, error) {
-		x, err := parse(p, ic)
+		x, _, err := parse(p, ic)
 		if err != nil {
 			return nil, err
 		}
@@ -51,12 +46,12 @@ func Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error) {
 	}
 }
 
-func parse(payload *edi.Payload, ic *edi.Interchange) (*edi.XML, error) {
+func parse(payload *edi.Payload, ic *edi.Interchange) (*edi.XML, *kind, error) {
 	p := newParser(payload, ic.Offset, ic.Length)
 	defer p.close()
 	size, err := markupSize(payload, ic)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	p.tree.Grow(size)
 	return p.parse()

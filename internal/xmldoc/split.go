@@ -73,11 +73,9 @@ func unsupportedText(h head) string {
 		what = "an XML document with the root element " + h.name.Local + " and no namespace"
 	case h.name.Space == ublSpace+h.name.Local+"-2":
 		what = "a UBL " + h.name.Local
-	case h.name.Local == "CrossIndustryDocument":
-		what = "a ZUGFeRD 1 CrossIndustryDocument"
 	}
 	return "the data is " + what + "; the supported XML documents are UBL 2.1 Invoice, CreditNote, DespatchAdvice and Order, " +
-		"and UN/CEFACT CrossIndustryInvoice D16B"
+		"UN/CEFACT CrossIndustryInvoice D16B, and ZUGFeRD 1.0"
 }
 
 // length returns the length of the document at offset from, without trailing padding. The document is parsed only if

@@ -70,6 +70,7 @@ var (
 		{ublSpace + "DespatchAdvice-2", "DespatchAdvice", edi.MessageType{Type: edi.UBLDespatchAdvice}, ublComponents},
 		{ublSpace + "Order-2", "Order", edi.MessageType{Type: edi.UBLOrder}, ublComponents},
 		{ciiSpace + "CrossIndustryInvoice:100", "CrossIndustryInvoice", edi.MessageType{Type: edi.CIIInvoice}, ciiComponents},
+		{zugferd1Space, "CrossIndustryDocument", edi.MessageType{Type: edi.CIIInvoice, Version: "D", Release: "13B"}, zugferd1Components},
 	}
 )
 

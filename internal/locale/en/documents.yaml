@@ -36,6 +36,8 @@ documents.export: Export, without test documents
 documents.download: Download
 documents.print: Print
 documents.format.original: Original
+documents.format.pdf: PDF
+documents.later_pdfs: "The same XML also arrived in other PDFs, whose pages may differ:"
 documents.format.json: JSON
 documents.format.jsonl: JSON Lines
 documents.format.csv: CSV

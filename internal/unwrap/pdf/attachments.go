@@ -25,8 +25,8 @@ func attachments(table *model.XRefTable) ([]attachment, error) {
 	if catalog == nil {
 		return nil, errors.New("no document catalog")
 	}
-	w := walker{table: table, seen: map[int]bool{}}
-	names, err := table.DereferenceDict(catalog["Names"])
+	w := &walker{table: table, seen: map[int]bool{}}
+	names, err := entry[types.Dict](w, catalog["Names"])
 	if err == nil {
 		err = w.node(names["EmbeddedFiles"], 1)
 	}
@@ -55,6 +55,28 @@ func (w *walker) visited(o types.Object) bool {
 	return seen
 }
 
+// resolve follows a reference. A reference to an object that was deleted or never existed is null (ISO 32000-1 §7.3.10).
+// pdfcpu also returns null for an object that it could not parse, which resolve reports instead.
+func (w *walker) resolve(o types.Object) (types.Object, error) {
+	value, err := w.table.Dereference(o)
+	if ref, ok := o.(types.IndirectRef); ok && value == nil && err == nil {
+		if e := w.table.Table[ref.ObjectNumber.Value()]; e != nil && !e.Free {
+			return nil, fmt.Errorf("object %d of the attachment list cannot be read", ref.ObjectNumber.Value())
+		}
+	}
+	return value, err
+}
+
+// entry resolves o to a dictionary or an array, which is nil if o is null.
+func entry[T types.Dict | types.Array](w *walker, o types.Object) (T, error) {
+	value, err := w.resolve(o)
+	typed, ok := any(value).(T)
+	if !ok && value != nil {
+		return nil, errors.New("an object of the attachment list has the wrong type")
+	}
+	return typed, err
+}
+
 // node walks a node of the name tree (ISO 32000-1 §7.9.6).
 func (w *walker) node(o types.Object, depth int) error {
 	if o == nil || w.visited(o) {
@@ -63,11 +85,11 @@ func (w *walker) node(o types.Object, depth int) error {
 	if w.nodes++; depth > maxTreeDepth || w.nodes > maxTreeNodes {
 		return exceeds("the attachment list of the PDF has more than %d levels or %d nodes", maxTreeDepth, maxTreeNodes)
 	}
-	node, err := w.table.DereferenceDict(o)
+	node, err := entry[types.Dict](w, o)
 	if err != nil {
 		return err
 	}
-	pairs, err := w.table.DereferenceArray(node["Names"])
+	pairs, err := entry[types.Array](w, node["Names"])
 	if err != nil {
 		return err
 	}
@@ -76,7 +98,7 @@ func (w *walker) node(o types.Object, depth int) error {
 			return err
 		}
 	}
-	kids, err := w.table.DereferenceArray(node["Kids"])
+	kids, err := entry[types.Array](w, node["Kids"])
 	if err != nil {
 		return err
 	}
@@ -90,7 +112,7 @@ func (w *walker) node(o types.Object, depth int) error {
 
 // associated walks the AF entry.
 func (w *walker) associated(o types.Object) error {
-	value, err := w.table.Dereference(o)
+	value, err := w.resolve(o)
 	if err != nil {
 		return err
 	}
@@ -98,8 +120,8 @@ func (w *walker) associated(o types.Object) error {
 	if !ok { // QUIRK: a single file without the array
 		return w.file(o)
 	}
-	for _, entry := range list {
-		if err := w.file(entry); err != nil {
+	for _, spec := range list {
+		if err := w.file(spec); err != nil {
 			return err
 		}
 	}
@@ -111,12 +133,12 @@ func (w *walker) file(o types.Object) error {
 	if w.visited(o) {
 		return nil
 	}
-	value, err := w.table.Dereference(o)
+	value, err := w.resolve(o)
 	spec, ok := value.(types.Dict)
 	if !ok {
 		return err
 	}
-	streams, err := w.table.DereferenceDict(spec["EF"])
+	streams, err := entry[types.Dict](w, spec["EF"])
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ var workers atomic.Pointer[pool]
 // process is such a child, Isolate serves the parent and exits. Children start on demand and end with their parent.
 func Isolate() {
 	if len(os.Args) == 2 && os.Args[1] == workerArgument {
-		os.Exit(serve(os.Stdin, os.Stdout, read))
+		os.Exit(serve(os.Stdin, os.Stdout, read, maxCPU))
 	}
 	workers.Store(newPool(min(runtime.GOMAXPROCS(0), maxWorkers)))
 }

@@ -60,8 +60,6 @@ func classify(err error) error {
 		return exceeds("reading the PDF takes too long")
 	case errors.Is(err, filter.ErrDecodeLimitExceeded):
 		return exceeds("a stream in the PDF expands to more than %d bytes", maxDecoded)
-	case errors.Is(err, model.ErrMaxRecursionDepthExceeded):
-		return exceeds("the objects of the PDF are nested more than %d deep", maxNesting)
 	case errors.Is(err, pdfcpu.ErrWrongPassword), errors.Is(err, pdfcpu.ErrEncrypted),
 		errors.Is(err, pdfcpu.ErrOwnerPasswordRequired), errors.Is(err, pdfcpu.ErrUnsupportedEncryptionFeature):
 		return Refusal(CodeUnreadable, "the PDF is protected by a password or certificate; send it without that protection")

@@ -43,7 +43,7 @@ const (
 )
 
 // serve runs the worker and returns its exit status.
-func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeker) ([]Invoice, error)) int {
+func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeker) ([]Invoice, error), cpu time.Duration) int {
 	// A terminal or service manager signals the whole group, but the parent still has deliveries to finish.
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	runtime.GOMAXPROCS(1)
@@ -64,7 +64,7 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 		if _, err := io.ReadFull(in, file[:size]); err != nil {
 			return exitBroken
 		}
-		stop := watch(baseMemory + 2*size)
+		stop := watch(baseMemory+2*size, cpu)
 		invoices, err := parse(context.Background(), bytes.NewReader(file[:size]))
 		stop()
 		r := response{Invoices: invoices, Retire: memoryInUse() > retireAbove}
@@ -82,9 +82,9 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 // watch ends the process if it exceeds the limits before stop is called. It measures CPU time rather than elapsed time,
 // so that a busy machine does not cause a refusal. Resource limits of the kernel would not do: they count CPU time over
 // the life of the process, and address space that Go has only reserved.
-func watch(memory int64) (stop func()) {
+func watch(memory int64, cpu time.Duration) (stop func()) {
 	debug.SetMemoryLimit(memory - baseMemory/2) // garbage alone must not reach the limit
-	deadline := cpuTime() + maxCPU
+	deadline := cpuTime() + cpu
 	var stopped atomic.Bool
 	var check func()
 	check = func() {

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
+)
+
+const (
+	typicalPDF = 150_000
+	largePDF   = 50_000_000
+	// pdfObjects is the number of small objects in the typical PDF, such as fonts and structure elements.
+	pdfObjects = 60
+)
+
+// hybridPDF returns a PDF of about the given size that embeds xml without compression, so that a request can change the
+// invoice number in place.
+func hybridPDF(xml []byte, size int) []byte {
+	p := pdftest.PDF{Files: []pdftest.File{{Name: "xrechnung.xml", Content: xml, Plain: true}}}
+	for i := range pdfObjects {
+		p.Objects = append(p.Objects, fmt.Sprintf("<< /Type /StructElem /S /P /K [%d] /Lang (de-DE) >>", i))
+	}
+	p.Image = size - len(p.Bytes())
+	return p.Bytes()
+}
+
+// pdf compares receiving a hybrid PDF with receiving its XML, and measures the memory for a large PDF.
+func (b *bench) pdf(ctx context.Context) error {
+	return b.withSite(ctx, b.pdfRates, func(ctx context.Context) error {
+		peak, err := b.pdfMemory(ctx)
+		fmt.Printf("peak memory of the gateway and its PDF worker for a PDF of %d MB: %d MiB (target: at most 256)\n", largePDF/1_000_000, peak>>20)
+		return err
+	})
+}
+
+func (b *bench) pdfRates(ctx context.Context) error {
+	var rates [2][]float64
+	next := int64(2) // 1 is the large invoice
+	for round := range b.rounds + 1 {
+		for i, size := range [...]int{0, typicalPDF} {
+			m, err := b.measure(ctx, load{Address: b.gateway.Address, Clients: xmlClients, Seconds: b.seconds, From: next, Status: 201,
+				UBLLines: 20, PDFSize: size})
+			if err != nil {
+				return err
+			}
+			if next += m.Messages + xmlClients; round > 0 { // the first round warms up
+				rates[i] = append(rates[i], float64(m.Messages)/m.Seconds)
+			}
+		}
+	}
+	middle := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
+	bare, hybrid := middle(rates[0]), middle(rates[1])
+	fmt.Printf("XML of 20 lines: %.0f invoices/s; in a PDF of %d kB: %.0f invoices/s\nPDF rate / XML rate: %.2f (target: at least 0.3)\n",
+		bare, typicalPDF/1000, hybrid, hybrid/bare)
+	return nil
+}
+
+// pdfMemory posts and downloads a large PDF. It returns the sum of the peak memory of the gateway and of its worker.
+func (b *bench) pdfMemory(ctx context.Context) (int64, error) {
+	file := hybridPDF(invoic.UBL(1, 20, nil), largePDF)
+	posted := make(chan error, 1)
+	go func() { posted <- post(ctx, b.gateway.Address, file) }()
+	var worker int64 // it exits after a large PDF, so it is sampled meanwhile
+	for len(posted) == 0 {
+		children, _ := site.Children(b.gateway.Pid) // a failure shows as no sample at all
+		for _, pid := range children {
+			peak, _ := site.PeakMemory(pid) // it may have exited
+			worker = max(worker, peak)
+		}
+		time.Sleep(time.Millisecond)
+	}
+	if err := <-posted; err != nil {
+		return 0, err
+	}
+	if worker == 0 {
+		return 0, errors.New("no PDF worker was seen")
+	}
+	var id string
+	if err := b.site.Pool.QueryRow(ctx, `select document_id::text from document where number = 'RE000000000001'`).Scan(&id); err != nil {
+		return 0, err
+	}
+	sum := sha256.New()
+	download := exec.CommandContext(ctx, b.program, "documents", "pdf", id, "--data-dir", b.gateway.DataDir())
+	download.Stdout, download.Stderr = sum, os.Stderr
+	if err := download.Run(); err != nil {
+		return 0, fmt.Errorf("download the PDF: %w", err)
+	}
+	if want := sha256.Sum256(file); !bytes.Equal(sum.Sum(nil), want[:]) {
+		return 0, errors.New("the downloaded PDF differs from the one that was sent")
+	}
+	gateway, err := site.PeakMemory(b.gateway.Pid)
+	return gateway + worker, err
+}

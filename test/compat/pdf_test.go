@@ -1,0 +1,31 @@
+//go:build integration
+
+package compat_test
+
+import (
+	"net/http"
+	"testing"
+
+	ubl "github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
+)
+
+func TestPDFRejectedBeforeAnUpgradeCanBeSentAgain(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testkit.PreviousRelease)
+	unkeyed, keyed := string(pdftest.Hybrid(string(ubl.UBL(1, 2, nil)))), string(pdftest.Hybrid(string(ubl.UBL(2, 2, nil))))
+	first, stored := s.previous.send(partner, "", unkeyed), s.previous.send(partner, "key", keyed)
+	if first.status != http.StatusUnprocessableEntity || stored.status != http.StatusUnprocessableEntity {
+		t.Fatalf("the release answered %+v and %+v", first, stored)
+	}
+	current := s.upgrade()
+	if r := current.send(partner, "key", keyed); r != stored {
+		t.Errorf("the retry got\n%+v\nwant the stored response\n%+v", r, stored)
+	}
+	for key, payload := range map[string]string{"": unkeyed, "new key": keyed} {
+		if r := current.send(partner, key, payload); r.state != "posted" {
+			t.Errorf("with key %q: %+v", key, r)
+		}
+	}
+}
