@@ -54,7 +54,7 @@ cross join lateral (
     order by document_id desc
     limit $5) p
   join document d on d.partner_id = $1 and d.document_id = p.document_id
-  where d.number <> k.number collate "C" and d.class <> '`+ClassInvoice+`'
+  where d.number <> k.number collate "C" and d.class = '`+ClassDespatch+`'
     and d.state = 'live' and d.superseded_by is null and d.cancelled_by is null and d.test = $2 and d.function_code not in ('1', '17')
     and d.received_at > now() - interval '1 year'
   order by d.document_id desc

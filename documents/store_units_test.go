@@ -28,7 +28,7 @@ func TestCarriedIsBounded(t *testing.T) {
 		if _, err := pool.Exec(t.Context(), `
 			with d as (
 				insert into document (partner_id, document_id, class, type_code, number, state, message_id, message_sha256, received_at)
-				select 'acme', k.id, 'despatch_advice', '351', 'LS-' || k.at, 'live', 'unb:1', '\x00', k.received
+				select 'acme', k.id, 'despatch', '351', 'LS-' || k.at, 'live', 'unb:1', '\x00', k.received
 				from unnest($2::uuid[], $3::timestamptz[]) with ordinality k (id, received, at))
 			insert into document_package (partner_id, document_id, package, sscc) select 'acme', id, 1, $1 from unnest($2::uuid[]) id`, sscc, ids, times); err != nil {
 			t.Fatal(err)
