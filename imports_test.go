@@ -53,7 +53,7 @@ var (
 		"internal/sso", "internal/partitions", "internal/api",
 		"internal/matching", "internal/matching/chain",
 	}, core)
-	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
+	program = slices.Concat(library, []string{"internal/client", "internal/client/sending", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
 
 // importRules lists every package. A package under internal/ that is not listed is a leaf: it follows leafRule, and

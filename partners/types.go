@@ -15,9 +15,14 @@ var xmlTypes = slices.DeleteFunc(defaultTypes(), func(t string) bool { return le
 // defaultTypes returns every mapped message type, sorted.
 func defaultTypes() []string { return docclass.MappedTypes() }
 
-// acceptedTypes returns the listed message types and those of the classes that the partner has opted in to.
+// acceptedTypes returns the listed message types and those of the classes that the partner has opted in to. A partner
+// that is sent documents may also answer them.
 func (s *PartnerSpec) acceptedTypes() []string {
 	types := s.Types
+	if s.Send != nil {
+		types = slices.Concat(types, []string{"997", "999", "CONTRL"})
+		sortSet(&types)
+	}
 	for _, class := range s.Documents.OptIn {
 		types = slices.Concat(types, docclass.Of(class).Types)
 		sortSet(&types)

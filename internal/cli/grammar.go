@@ -27,6 +27,7 @@ type grammar struct {
 	Validate validateCommand `cmd:"" section:"Files" help:"Validate EDI files."`
 	Diff     diffCommand     `cmd:"" section:"Files" help:"Compare two EDI files segment by segment."`
 	Ingest   ingestCommand   `cmd:"" section:"Files" help:"Submit files to the gateway over HTTP."`
+	Send     sendCommand     `cmd:"" section:"Files" help:"Send files to a partner, exactly once."`
 
 	Messages  messagesCommand  `cmd:"" section:"Received messages" help:"Search messages; handle dead letters, gaps and imports."`
 	Documents documentsCommand `cmd:"" section:"Received messages" help:"Search and export invoices, despatch advices and orders."`
@@ -36,7 +37,7 @@ type grammar struct {
 	Keys          keysCommand          `cmd:"" section:"Connections" help:"Manage private keys and their certificates."`
 	Sources       sourcesCommand       `cmd:"" section:"Connections" help:"Receive from Kafka, RabbitMQ, SFTP, mailboxes and folders."`
 	Subscriptions subscriptionsCommand `cmd:"" section:"Connections" help:"Deliver events by webhook, broker, folder or email."`
-	Outbound      outboundCommand      `cmd:"" section:"Connections" help:"Control outbound delivery, acknowledgements and events."`
+	Outbound      outboundCommand      `cmd:"" section:"Connections" help:"Track sent messages; control outbound delivery."`
 
 	Access    accessCommand    `cmd:"" section:"Administration" help:"Manage users and API tokens; read the audit log."`
 	Retention retentionCommand `cmd:"" section:"Administration" help:"Manage retention, purges and legal holds."`

@@ -16,6 +16,7 @@ type outboundCommand struct {
 	Pause  outboundPause  `cmd:"" help:"Pause all outbound delivery."`
 	Resume outboundResume `cmd:"" help:"Resume outbound delivery."`
 
+	Messages         outboundMessagesCommand `cmd:"" help:"Track, resend and reissue the messages sent to partners."`
 	Tasks            tasksCommand            `cmd:"" help:"List and resolve outbound tasks."`
 	Acknowledgements acknowledgementsCommand `cmd:"" help:"List and resend acknowledgements such as CONTRL and 997."`
 	Events           eventsCommand           `cmd:"" help:"Read the event feed."`

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/display"
 )
 
@@ -22,7 +23,8 @@ type Problem struct {
 		Key    string `json:"key"`
 		Detail string `json:"detail"`
 	} `json:"errors"`
-	RequestID string `json:"request_id"`
+	Findings  []gateway.Finding `json:"findings,omitempty"`
+	RequestID string            `json:"request_id"`
 }
 
 func (p *Problem) Error() string {
