@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -20,7 +21,8 @@ type demoCommand struct {
 	server.ListenConfig
 }
 
-// Run starts a gateway and sends it the samples. Unless --data-dir is set, its data is deleted on exit.
+// Run starts a gateway and sends it the samples. A second gateway plays the partner to which the first one sends. Unless
+// --data-dir is set, their data is deleted on exit.
 func (c *demoCommand) Run(a *app) (err error) {
 	if a.grammar.dataDirDefault {
 		dir, err := demoDir()
@@ -31,23 +33,30 @@ func (c *demoCommand) Run(a *app) (err error) {
 		a.grammar.DataDir = dir
 	}
 	flags := server.ListenConfig{Listen: freeAddress(c.Listen), OpsListen: freeAddress(c.OpsListen)}
-	master, err := demo.MasterKey(a.grammar.DataDir)
+	config, err := demo.Config(a.grammar.DataDir, flags)
 	if err != nil {
 		return err
 	}
-	s, err := a.startServer(server.Config{
-		ListenConfig:    flags,
-		MasterKeyConfig: server.MasterKeyConfig{MasterKey: master},
-		DatabaseConfig:  server.DatabaseConfig{DatabaseConnections: 20},
-		IntakeConfig:    server.IntakeConfig{MaxBody: 64 << 20, SpoolCap: 1 << 30},
-		WorkerConfig:    server.WorkerConfig{Workers: 1},
-	}, a.logger("text", c.LogLevel))
+	log := a.logger("text", c.LogLevel)
+	var supplier *server.Server
+	started := make(chan error)
+	go func() { // at the same time, because each gateway creates a database
+		var err error
+		supplier, err = demo.StartSupplier(a.ctx, config.DataDir, a.env, log)
+		started <- err
+	}()
+	s, err := a.startServer(config, log)
+	err = cmp.Or(err, <-started)
+	for _, running := range []*server.Server{s, supplier} {
+		if running != nil {
+			defer func() { err = errors.Join(err, running.Stop(10*time.Second)) }()
+		}
+	}
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.Stop(10*time.Second)) }()
 	failures, err := demo.Run(a.ctx, s, demo.Options{
-		DataDir: a.grammar.DataDir, Out: a.stdout, Color: a.color(c.Color), NextSteps: !c.Once,
+		DataDir: a.grammar.DataDir, Supplier: supplier, Out: a.stdout, Color: a.color(c.Color), NextSteps: !c.Once,
 	})
 	switch {
 	case err != nil:

@@ -30,6 +30,7 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -40,9 +41,9 @@ type secured struct {
 	ours           *x509.Certificate
 }
 
-// MasterKey returns the master key in dir, creating it if necessary, so that a later demo in the same directory can
+// masterKey returns the master key in dir, creating it if necessary, so that a later demo in the same directory can
 // decrypt the same private keys.
-func MasterKey(dir string) (string, error) {
+func masterKey(dir string) (string, error) {
 	path := filepath.Join(dir, "demo-master.key")
 	text, err := os.ReadFile(path)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -61,7 +62,7 @@ func MasterKey(dir string) (string, error) {
 
 // prepareSecured creates the gateway's key and the AS2 and AS4 partners.
 func (d *demo) prepareSecured(by accounts.Identity) error {
-	ours, err := d.ownKey(by)
+	ours, err := d.ownKey(d.Server, buyerPartner, by)
 	if err != nil {
 		return err
 	}
@@ -93,10 +94,9 @@ func (d *demo) prepareSecured(by accounts.Identity) error {
 	return err
 }
 
-// ownKey returns the gateway's certificate, creating the key if necessary.
-func (d *demo) ownKey(by accounts.Identity) (*x509.Certificate, error) {
-	const organisation = "nordhandel"
-	ring := d.Keys()
+// ownKey returns the certificate of a gateway's organisation, creating the key if necessary.
+func (d *demo) ownKey(gateway *server.Server, organisation string, by accounts.Identity) (*x509.Certificate, error) {
+	ring := gateway.Keys()
 	s, err := ring.Signer(organisation, keys.AS2Sign, time.Now())
 	switch {
 	case err == nil:
@@ -105,11 +105,11 @@ func (d *demo) ownKey(by accounts.Identity) (*x509.Certificate, error) {
 		return nil, err
 	}
 	var made *keys.Key
-	err = pgx.BeginFunc(d.ctx, d.Pool(), func(tx pgx.Tx) (err error) {
+	err = pgx.BeginFunc(d.ctx, gateway.Pool(), func(tx pgx.Tx) (err error) {
 		made, err = ring.Store.CreateTx(d.ctx, tx,
 			keys.New{Organisation: organisation, Label: "demo",
 				Purposes:  []string{keys.AS2Sign, keys.AS2Decrypt, keys.AS4Sign, keys.AS4Decrypt},
-				Algorithm: "rsa-2048", CommonName: "edi.nordhandel.example", Valid: 365 * 24 * time.Hour, By: by.Person})
+				Algorithm: "rsa-2048", CommonName: "edi." + organisation + ".example", Valid: 365 * 24 * time.Hour, By: by.Person})
 		return err
 	})
 	if err != nil {

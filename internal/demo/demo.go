@@ -1,4 +1,5 @@
 // Package demo sends sample messages from five partners to a running gateway, and shows and checks its responses.
+// The gateway then sends an order to a second gateway, which plays a supplier.
 package demo
 
 import (
@@ -44,7 +45,8 @@ const (
 
 // Options configure a run.
 type Options struct {
-	DataDir   string // of the gateway
+	DataDir   string         // of the gateway
+	Supplier  *server.Server // from StartSupplier
 	Out       io.Writer
 	Color     bool
 	NextSteps bool // finish with instructions for trying the gateway manually
@@ -76,6 +78,8 @@ type demo struct {
 	tokens   map[string]string // by partner
 	failures int
 	secured
+
+	buyer, supplier side // the demo's own gateway and the second one
 }
 
 // prepare creates the partners and their tokens.
@@ -95,7 +99,10 @@ func (d *demo) prepare() error {
 			return err
 		}
 	}
-	return d.prepareSecured(by)
+	if err := d.prepareSecured(by); err != nil {
+		return err
+	}
+	return d.connectSupplier(by)
 }
 
 // file returns a sample with this run's reference and document number.
@@ -158,7 +165,7 @@ func (d *demo) show() error {
 	if err := d.documents(despatchPartner, "despatch", d.run); err != nil {
 		return err
 	}
-	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4} {
+	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4, d.sendOrder} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -313,6 +320,7 @@ func (d *demo) printNextSteps() error {
 	d.line("  export EDIGW_DATA_DIR=%s INGRESS=%s TOKEN=%s", quoted(d.options.DataDir), ingress, d.tokens[invoicePartner])
 	d.line("  curl -i -H \"Authorization: Bearer $TOKEN\" --data-binary @%s $INGRESS", quoted(sample))
 	d.line("  edigw drift list")
+	d.line("  edigw outbound messages list")
 	return nil
 }
 
