@@ -24,7 +24,7 @@ QUICK_JVM := JAVA_TOOL_OPTIONS="$${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 
 
 ##@ Run
 
-demo: setup build ## Start a gateway with five partners, send sample messages and show the responses
+demo: setup build ## Start a gateway, receive and send sample messages, and show the responses
 	bin/edigw demo $(ARGS)
 
 run: setup build ## Start the gateway (ARGS='--data-dir ...')
