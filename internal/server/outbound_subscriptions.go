@@ -15,8 +15,8 @@ import (
 // SubscriptionConfig controls event delivery.
 type SubscriptionConfig struct {
 	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
-	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions and sources, one file per secret."`
-	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions, sources and partners, one file per secret."`
+	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events, acknowledgements and documents, such as erp.north.example,10.1.0.0/16."`
 	ExportDir    string   `setting:"" placeholder:"DIR" help:"Parent directory of folder destinations."`
 	OutboundProxyConfig
 }
