@@ -31,6 +31,9 @@ func markedRig(t *testing.T) *rig {
 	r.Receive("acme", "", marked("2", "RE-1", "98765434.10"))
 	r.Receive("acme", "m/5", strings.Replace(marked("5", "RE-5", "98765435.10"), "MOA+79:98765435", "MOA+79:98765436", 1)) // wrong sum
 	r.Receive("acme", "m/6", marked("6", "RE-6", "98765437.1x"))                                                           // not a number
+	r.MustApply(webtest.Buyer)
+	r.Submit("1", webtest.BareInvoice("OUT-1", "98765438.10"))
+	r.Dispatch("the total 98765438.10 is too high")
 	alert := r.One(`select alert_id::text from drift_alert where kind = 'interchange'`)
 	if a := r.Ask(r.Tokens[accounts.Operator], "POST", "/drift/"+alert+"/decide",
 		`{"decision": "replace", "reason": "other", "note": "98765432.10 is correct"}`, "Content-Type", "application/json"); a.Status != http.StatusAccepted {
@@ -47,6 +50,8 @@ func (r *rig) everyPath(pattern string) []string {
 		"{alert_id}":    `select alert_id from drift_alert`,
 		"{document_id}": `select document_id from document`,
 		"{delivery_id}": `select delivery_id from delivery`,
+		"{outbound_id}": `select outbound_id from outbound_message`,
+		"{entry_id}":    `select entry_id from outbound_entry`,
 		"{event_id}":    `select event_id from outbox`,
 	} {
 		if !strings.Contains(pattern, name) {
@@ -132,7 +137,7 @@ func TestWithheldAmountsAppearNowhere(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"GET /documents", "GET /drift", "GET /messages/acme/", "GET /deliveries/", "GET /events/",
-		"GET /documents/export", "page /drift/", "page /documents/", "page /messages/"} {
+		"GET /documents/export", "page /drift/", "page /documents/", "page /messages/", "GET /outbound/messages/", "page /sent/"} {
 		if !slices.ContainsFunc(showing, func(request string) bool { return strings.HasPrefix(request, want) }) {
 			t.Errorf("%s shows no amount by default, so the test proves nothing about it", want)
 		}

@@ -42,6 +42,7 @@ func (v *visit) overview() error {
 		{"dead", o.DeadLetters, "bad", "/deadletters"},
 		failing("partner", "bad"), failing("source", "bad"), failing("rejection", "warn"),
 		failing("unknown_sender", "warn"), failing("unsent_acknowledgement", "warn"), failing("mail", "warn"),
+		{"sent", o.OutboundAttention, "bad", "/sent?needs_attention=true"},
 		{"undelivered", o.Undelivered, "warn", "/acknowledgements?state=undelivered"},
 		{"stuck", o.StuckEffects, "bad", "/outbox#effects"},
 		{"failing", o.Failures["subscription"], "bad", "/failures?kind=subscription"},

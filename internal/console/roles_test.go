@@ -107,6 +107,14 @@ var leastRoles = map[string]accounts.Role{
 	"GET /documents/{document_id}/attachments/{attachment}": accounts.Operator,
 	"GET /documents/{document_id}/pdf":                      accounts.Operator,
 
+	"GET /sent":                                   accounts.Viewer,
+	"GET /sent/new":                               accounts.Consumer,
+	"POST /sent/new":                              accounts.Consumer,
+	"GET /sent/{outbound_id}":                     accounts.Viewer,
+	"POST /sent/{outbound_id}":                    accounts.Operator,
+	"GET /sent/{outbound_id}/content":             accounts.Operator,
+	"GET /sent/{outbound_id}/evidence/{entry_id}": accounts.Operator,
+
 	"GET /connections":                                                accounts.Viewer,
 	"GET /connections/destinations/_new":                              accounts.Admin,
 	"GET /connections/destinations/{subscription}/edit":               accounts.Admin,

@@ -160,6 +160,7 @@ var sections = []section{
 	{Name: "drift", Path: "/drift", Key: "d", Role: accounts.Viewer},
 	{Name: "messages", Path: "/messages", Key: "m", Role: accounts.Viewer},
 	{Name: "documents", Path: "/documents", Key: "i", Role: accounts.Viewer},
+	{Name: "sent", Path: "/sent", Key: "e", Role: accounts.Viewer},
 	{Name: "deadletters", Path: "/deadletters", Key: "l", Role: accounts.Viewer},
 	{Name: "acknowledgements", Path: "/acknowledgements", Key: "k", Role: accounts.Viewer},
 	{Name: "outbox", Path: "/outbox", Key: "b", Role: accounts.Viewer},

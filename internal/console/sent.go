@@ -1,0 +1,179 @@
+package console
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound"
+)
+
+var sentPages = []Page{
+	{Method: http.MethodGet, Path: "/sent", Role: accounts.Viewer, do: (*visit).sentList, again: (*visit).sentFilters},
+	{Method: http.MethodGet, Path: "/sent/new", Role: accounts.Consumer, do: (*visit).sendForm},
+	{Method: http.MethodPost, Path: "/sent/new", Role: accounts.Consumer, do: (*visit).send, again: (*visit).sendForm},
+	{Method: http.MethodGet, Path: "/sent/{outbound_id}", Role: accounts.Viewer, Live: true, do: (*visit).sentMessage},
+	{Method: http.MethodPost, Path: "/sent/{outbound_id}", Role: accounts.Operator, do: (*visit).actOnSent, again: (*visit).sentMessage},
+	{Method: http.MethodGet, Path: "/sent/{outbound_id}/content", Role: accounts.Viewer, do: (*visit).sentContent},
+	{Method: http.MethodGet, Path: "/sent/{outbound_id}/evidence/{entry_id}", Role: accounts.Viewer, do: (*visit).sentEvidence},
+}
+
+// sentListView is the filter form and the outbound messages that it found.
+type sentListView struct {
+	queueView[*outbound.Message]
+	Statuses []outbound.Status
+}
+
+func (v *visit) sentList() error {
+	q, err := queueOf[*outbound.Message](v, "/outbound/messages", "status", "needs_attention", "number", "control_reference")
+	if err != nil {
+		return err
+	}
+	return v.show("sent", sentListView{q, outbound.Statuses})
+}
+
+// sentFilters shows the list's form after a filter was refused.
+func (v *visit) sentFilters() (err error) {
+	view := sentListView{Statuses: outbound.Statuses}
+	if view.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
+		return err
+	}
+	return v.show("sent", view)
+}
+
+func (v *visit) sendForm() error {
+	known, err := getAll[api.PartnerItem](v, "/partners")
+	if err != nil {
+		return err
+	}
+	return v.show("sent_new", struct {
+		Partners []api.PartnerItem
+		Limit    int64
+	}{known, maxForm})
+}
+
+// send submits the form's file or text. The default key is that of `edigw send`, so the same content is sent once,
+// however often the form is submitted or filled in again.
+func (v *visit) send() error {
+	content, err := v.partnersGiven("content")
+	if err != nil {
+		return err
+	}
+	if len(content) == 0 {
+		return objection(http.StatusUnprocessableEntity, "sent.new.empty").About("content")
+	}
+	key := v.field("key")
+	if key == "" {
+		key = fmt.Sprintf("sha256:%x", sha256.Sum256(content))
+	}
+	s, err := ask[api.Submission](v, http.MethodPost, link("/outbound/messages", "partner", v.field("partner")), content, "Idempotency-Key", key)
+	if err != nil {
+		return err
+	}
+	notice := say("sent.new.done")
+	switch {
+	case s.Repeated:
+		notice = caution + say("sent.new.repeated")
+	case s.Status == outbound.Held:
+		notice = ""
+	}
+	for _, w := range s.Warnings[:min(len(s.Warnings), 3)] {
+		notice += caution + say("sent.new.warning", w.Message)
+	}
+	return v.done(at("sent", s.ID), notice)
+}
+
+// sentView is the page of an outbound message.
+type sentView struct {
+	api.OutboundMessageDetail
+	Paused bool // the message is waiting while outbound delivery is paused
+}
+
+func (v *visit) sentRoute(below ...any) string {
+	return at("outbound", "messages", v.param("outbound_id")) + at(below...)
+}
+
+func (v *visit) sentMessage() (err error) {
+	var view sentView
+	if view.OutboundMessageDetail, err = get[api.OutboundMessageDetail](v, v.filtered(v.sentRoute(), "documents_from")); err != nil {
+		return err
+	}
+	if view.Sending {
+		delivery, err := get[api.OutboundDelivery](v, "/outgoing")
+		if err != nil {
+			return err
+		}
+		view.Paused = delivery.Held
+	}
+	return v.show("sent_message", view)
+}
+
+// Sentence states the status in plain words.
+func (m sentView) Sentence() string {
+	key := string(m.Status)
+	switch {
+	case m.Status == outbound.Queued && m.Attempts > 0:
+		key = "retrying"
+	case m.Status == outbound.Unknown && m.Sending:
+		key = "unknown_retrying"
+	case m.Status == outbound.Delivered && m.AcknowledgementDue != nil:
+		key = "awaiting"
+	case m.Status == outbound.Overdue && m.Transport == outbound.Delivered:
+		key = "overdue_acknowledgement"
+	case m.Acceptance == "partly accepted", m.Acceptance == "accepted with errors":
+		key = m.Acceptance
+	}
+	return say("sent.sentence."+key, m.Partner)
+}
+
+// NeedsNote reports whether the note of an action is required.
+func (m sentView) NeedsNote(a outbound.Action) bool { return slices.Contains(m.NoteRequired, a) }
+
+// NextDocument returns the index of the first document that the page does not show, or 0 if it shows the last.
+func (m sentView) NextDocument() int {
+	if n := len(m.Documents); n > 0 && m.Documents[n-1].Index+1 < m.DocumentCount {
+		return m.Documents[n-1].Index + 1
+	}
+	return 0
+}
+
+func (v *visit) actOnSent() error {
+	action := outbound.Action(v.field("act"))
+	if !slices.Contains(outbound.Actions, action) {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	m, err := post[*outbound.Message](v, v.sentRoute(action), api.OutboundAction{Note: v.field("note")})
+	if err != nil {
+		return err
+	}
+	return v.done(at("sent", m.ID), wordOf("sent.done", action))
+}
+
+func (v *visit) sentContent() error { return v.downloadSent("content") }
+
+func (v *visit) sentEvidence() error { return v.downloadSent("evidence", v.param("entry_id")) }
+
+func (v *visit) downloadSent(below ...any) error {
+	if !v.who.SeesPayloads() {
+		return v.payloadsWithheld()
+	}
+	return v.download(v.sentRoute(below...))
+}
+
+// sentTone returns the CSS class for the status of an outbound message or an attempt, or for an acceptance.
+func sentTone(status any) string {
+	switch fmt.Sprint(status) {
+	case "delivered", "accepted", "received":
+		return "good"
+	case "rejected", "failed", "partly accepted":
+		return "bad"
+	case "held", "overdue", "unknown", "accepted with errors":
+		return "warn"
+	case "queued", "sent":
+		return "info"
+	}
+	return ""
+}
