@@ -139,6 +139,9 @@ drill-mail: setup ## Receive 2,000 emails from Dovecot with two gateways that ar
 	@test/install dovecot
 	go test -count=1 -tags integration -v ./test/sources -run TestMailIsPostedOnceDespiteKills -mails 2000 -mail-kills 12 $(ARGS)
 
+drill-send: setup ## Send 20,000 submissions through two gateways to a third while processes, the network and PostgreSQL fail
+	@$(LONG_TEST) ./test/crash -run '^TestSendingDrill$$' -submissions 20000 | grep -vE '^=== |^PASS$$'
+
 drill-cluster: setup ## Run deploy/cluster on loopback and force PostgreSQL failovers under load, ten by default (for fewer: ARGS='-failovers 3 -deliveries 3000')
 	@test/install cluster
 	go run ./bench/cluster $(ARGS)

@@ -258,6 +258,22 @@ groups:
           summary: 'Outbound delivery is paused'
           description: 'Either the database was restored from a backup, or an operator paused outbound delivery.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
+      - alert: EdigwOutboundNeedsAttention
+        expr: 'max by (status) (edigw_outbound_attention) > 0'
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A submitted document needs an operator'
+          description: 'Submitted messages have the status {{ $labels.status }}, and nothing further will happen to them without an operator.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutboundNeedsAttention.md
+      - alert: EdigwOutboundLate
+        expr: 'max(edigw_outbound_oldest_seconds) > 3600'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A submitted document has been waiting for an hour'
+          description: 'The oldest message that is still being sent was submitted more than an hour ago.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutboundLate.md
       - alert: EdigwAcknowledgementsStuck
         expr: 'sum by (by) (max by (by, job) (edigw_acknowledgements_stuck)) > 0'
         for: 5m

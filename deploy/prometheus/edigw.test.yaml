@@ -558,6 +558,48 @@ tests:
       - alertname: EdigwOutgoingHeld
         eval_time: 20m
         exp_alerts: []
+  - name: EdigwOutboundNeedsAttention, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_outbound_attention{status="overdue",job="edigw",instance="a:8081"}', values: '1x20'}
+    alert_rule_test:
+      - alertname: EdigwOutboundNeedsAttention
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {status: 'overdue', severity: 'critical'}
+            exp_annotations:
+              summary: 'A submitted document needs an operator'
+              description: 'Submitted messages have the status overdue, and nothing further will happen to them without an operator.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutboundNeedsAttention.md
+  - name: EdigwOutboundNeedsAttention, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_outbound_attention{status="overdue",job="edigw",instance="a:8081"}', values: '0+0x20'}
+    alert_rule_test:
+      - alertname: EdigwOutboundNeedsAttention
+        eval_time: 10m
+        exp_alerts: []
+  - name: EdigwOutboundLate, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_outbound_oldest_seconds{job="edigw",instance="a:8081"}', values: '4000x20'}
+    alert_rule_test:
+      - alertname: EdigwOutboundLate
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: 'warning'}
+            exp_annotations:
+              summary: 'A submitted document has been waiting for an hour'
+              description: 'The oldest message that is still being sent was submitted more than an hour ago.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutboundLate.md
+  - name: EdigwOutboundLate, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_outbound_oldest_seconds{job="edigw",instance="a:8081"}', values: '0+0x20'}
+    alert_rule_test:
+      - alertname: EdigwOutboundLate
+        eval_time: 10m
+        exp_alerts: []
   - name: EdigwAcknowledgementsStuck, fires
     interval: 1m
     input_series:

@@ -15,7 +15,8 @@ import (
 // watchCommand submits the files that appear in a directory.
 type watchCommand struct {
 	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID. With --partner, the directory itself contains the files."`
-	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner."`
+	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner or, with --send, as addressed to it."`
+	Send         bool          `help:"Submit the files for sending to the partner, instead of receiving them from it. Files are submitted through the API, one at a time and oldest first."`
 	Once         bool          `help:"Send the existing files and then exit. This is useful with cron."`
 	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before the file is sent."`
 	Ready        bool          `help:"Send a file NAME only when the marker file NAME.ready exists in the same directory."`
@@ -37,6 +38,8 @@ func (c *watchCommand) Run(a *app) (err error) {
 	switch {
 	case c.PartnerToken != "" && c.Partner == "":
 		return usage.Errorf("--partner-token requires --partner")
+	case c.Send && (c.PartnerToken != "" || c.Ingress != ""):
+		return usage.Errorf("--send uses the API: pass --api and --token instead of --ingress and --partner-token")
 	case c.MetricsListen != "" && c.Once:
 		return usage.Errorf("--metrics-listen cannot be used with --once; use --metrics-file")
 	case c.Settle < 0 || c.Poll <= 0:
@@ -56,7 +59,7 @@ func (c *watchCommand) Run(a *app) (err error) {
 	summary, err := dropfolder.Watch(a.ctx, dropfolder.Options{
 		Dir:     c.Dir,
 		Ingress: client.IngressOptions{Partner: c.Partner, URL: c.Ingress, Token: c.PartnerToken, API: a.endpoint(c.connection)},
-		Once:    c.Once, Retries: c.Retries, Jobs: c.Jobs, Poll: c.Poll, Settle: c.Settle, Ready: c.Ready,
+		Send:    c.Send, Once: c.Once, Retries: c.Retries, Jobs: c.Jobs, Poll: c.Poll, Settle: c.Settle, Ready: c.Ready,
 		MetricsListen: c.MetricsListen, MetricsFile: metrics,
 		Log: a.logger(c.LogFormat, c.LogLevel), Hook: faults.Hook(a.env),
 	})

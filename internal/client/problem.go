@@ -25,6 +25,8 @@ type Problem struct {
 	} `json:"errors"`
 	Findings  []gateway.Finding `json:"findings,omitempty"`
 	RequestID string            `json:"request_id"`
+
+	Body []byte `json:"-"` // the response as received
 }
 
 func (p *Problem) Error() string {
@@ -47,7 +49,7 @@ func readProblem(resp *http.Response) error {
 	if err := errors.Join(err, resp.Body.Close()); err != nil {
 		return fmt.Errorf("read the %s response: %w", resp.Status, err)
 	}
-	p := &Problem{}
+	p := &Problem{Body: text}
 	if json.Unmarshal(text, p) != nil || p.Title == "" {
 		return fmt.Errorf("%s returned %s, which is not an edigw response; check the address", resp.Request.URL.Host, resp.Status)
 	}

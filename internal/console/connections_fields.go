@@ -152,7 +152,7 @@ func sourceFields(kind string) []connectionField {
 	if kind != "sftp" {
 		fields = append(fields, advanced("partner_header", inputText), advanced("id_header", inputText))
 	}
-	return slices.Concat([]connectionField{basic("partners", inputList)}, fields, []connectionField{advanced("replies", inputList)})
+	return slices.Concat([]connectionField{basic("direction", inputSelect, "inbound", "outbound"), basic("partners", inputList)}, fields, []connectionField{advanced("replies", inputList)})
 }
 
 // settingsTree is the JSON form of a subscription's or source's spec.

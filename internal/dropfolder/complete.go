@@ -44,6 +44,9 @@ func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err 
 	if complete, err := unwrap.IsCompleteEmail(p); complete || err != nil {
 		return completeIf(complete), err
 	}
+	if state, recognised, err := inspectSubmission(p); recognised {
+		return state, err
+	}
 	text, err := gateway.Unwrap(p, formats, reading)
 	switch {
 	case edi.AsError(err) != nil: // such as truncated gzip data

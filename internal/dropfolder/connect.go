@@ -1,13 +1,29 @@
 package dropfolder
 
 import (
+	"context"
 	"time"
 
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/client"
 )
 
 // tokenRefreshAge is the age at which a temporary token is replaced. It expires after a day.
 const tokenRefreshAge = 12 * time.Hour
+
+// poster submits files on behalf of one partner, or for sending to one; see client.Ingress and client.Submitter.
+type poster interface {
+	Post(ctx context.Context, p *edi.Payload, key string, s *client.Result) (wait time.Duration, err error)
+	Close() error
+}
+
+func (w *watcher) open(partner string) (poster, error) {
+	o := w.options.Ingress
+	if o.Partner = partner; w.options.Send {
+		return client.NewSubmitter(o.API, partner)
+	}
+	return client.OpenIngress(w.sendCtx, o)
+}
 
 // connect opens the ingress for the folder's partner, unless it is open and its token is fresh.
 func (f *folder) connect(w *watcher) error {
@@ -16,9 +32,7 @@ func (f *folder) connect(w *watcher) error {
 	if f.ingress != nil && time.Since(f.connectedAt) < tokenRefreshAge {
 		return nil
 	}
-	o := w.options.Ingress
-	o.Partner = f.partner
-	ingress, err := client.OpenIngress(w.sendCtx, o)
+	ingress, err := w.open(f.partner)
 	if err != nil {
 		return err
 	}
@@ -32,7 +46,7 @@ func (f *folder) connect(w *watcher) error {
 }
 
 // currentIngress returns the ingress that connect opened.
-func (f *folder) currentIngress() *client.Ingress {
+func (f *folder) currentIngress() poster {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.ingress

@@ -89,6 +89,9 @@ func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err 
 	// new content under an old name is a new message.
 	d.sent = Content{Name: d.name, Size: before.Size(), ModTime: before.ModTime(), SHA256: digest.Sum(nil)}
 	messageID := "file-" + hex.EncodeToString(d.sent.SHA256)
+	if w.options.Send { // the key that `edigw send` uses
+		messageID = "sha256:" + hex.EncodeToString(d.sent.SHA256)
+	}
 	p := edi.File(f, d.sent.Size)
 	wait, err := d.folder.currentIngress().Post(w.sendCtx, p, messageID, &s)
 	if e := p.Close(); e != nil {

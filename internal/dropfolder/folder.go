@@ -12,8 +12,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/edigw/edigw/internal/client"
 )
 
 // folder is one partner's directory. A file is claimed by moving it into this run's directory below .edigw. A rename
@@ -48,7 +46,7 @@ type folder struct {
 	next int
 
 	mu          sync.Mutex
-	ingress     *client.Ingress
+	ingress     poster
 	connectedAt time.Time // when the token was obtained
 }
 

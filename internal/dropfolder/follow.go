@@ -55,6 +55,9 @@ func (w *watcher) drain(f *folder) {
 			for _, d := range f.waiting {
 				pause = min(pause, time.Until(d.due))
 			}
+			if w.options.Send { // files that are due may be waiting behind a retry
+				pause = max(pause, minRetryDelay/10)
+			}
 		}
 		w.wait(f, pause)
 	}
@@ -78,7 +81,12 @@ func (w *watcher) release(f *folder) {
 }
 
 // jobs returns the number of concurrent uploads per partner.
-func (w *watcher) jobs() int { return max(1, w.options.Jobs) }
+func (w *watcher) jobs() int {
+	if w.options.Send {
+		return 1
+	}
+	return max(1, w.options.Jobs)
+}
 
 // sendDue starts the uploads that are due, oldest first, up to the concurrency limit.
 func (w *watcher) sendDue(f *folder, now time.Time) {
@@ -86,6 +94,9 @@ func (w *watcher) sendDue(f *folder, now time.Time) {
 		b *claimedFile) int {
 		return cmp.Or(a.mtime.Compare(b.mtime), cmp.Compare(a.path, b.path))
 	})
+	if w.options.Send && slices.ContainsFunc(f.waiting, func(d *claimedFile) bool { return d.tries > 0 && d.due.After(now) }) {
+		return // a later file must not overtake one that is being retried
+	}
 	f.waiting = slices.DeleteFunc(f.waiting, func(d *claimedFile) bool {
 		if f.sending == w.jobs() || d.due.After(now) {
 			return false

@@ -47,6 +47,8 @@ type Options struct {
 	// Dir belongs to Ingress.Partner. If no partner is given, it contains one directory per partner ID.
 	Dir     string
 	Ingress client.IngressOptions
+	// Send submits the files through Ingress.API for sending to the partner, one at a time and oldest first.
+	Send bool
 
 	Once    bool          // send the files that are present and return
 	Retries int           // retries per file with Once; otherwise there is no limit

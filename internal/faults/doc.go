@@ -12,6 +12,8 @@
 //     the response sent);
 //   - for a file in a drop folder, "watch taken", "watch hashed", "watch answered", "watch told" (receipt or reason
 //     written) and "watch moved";
+//   - for a submitted document, "submission written", "submission committed", "document effect started" and
+//     "document effect sent";
 //   - for a file on an SFTP server, "sftp committed", "sftp checked" (found unchanged) and "sftp staged" (renamed);
 //   - for an email, "imap committed" (stored, but not yet moved or flagged).
 //

@@ -2,6 +2,7 @@ package outbound
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -85,7 +86,7 @@ func (s *Store) storeDocuments(ctx context.Context, tx querier, m *Message, all 
 	}
 	for _, id := range corrected {
 		if _, err := s.change(ctx, tx, m.Partner, id, func(old *Message, _ *pgx.Batch) error {
-			old.ReplacedBy = &m.ID
+			old.ReplacedBy = cmp.Or(old.ReplacedBy, &m.ID)
 			return nil
 		}); err != nil {
 			return err

@@ -22,7 +22,7 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Host: &source.Host{
 		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Received: sources.Received, Gaps: sources,
-		SecretsOf: secretsOf, Guard: s.egress,
+		Submit: s.submissions.Submit, SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,
 	}}
 	s.addAcknowledgementRelay(runner.Target(), replyWorkers)

@@ -44,7 +44,7 @@ func (e *Env) Consume(ctx context.Context, records <-chan *Record) {
 	cancelled := ctx.Done()
 	for records != nil || len(s.window) > 0 {
 		intake := records
-		if len(s.window) == maxWindow {
+		if len(s.window) == maxWindow || len(s.window) > 0 && e.Spec.Direction == Outbound { // submissions have no turns
 			intake = nil
 		}
 		var oldest <-chan struct{}

@@ -41,6 +41,9 @@ var (
 func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	ctx, span := e.trace(ctx, r)
 	defer span.End()
+	if e.Spec.Direction == Outbound {
+		return e.submit(ctx, r)
+	}
 	start := time.Now()
 	defer e.Metrics.Enter(e.Spec.Type())()
 	line := &gateway.Line{

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound"
 )
 
 // Record is one broker message or file.
@@ -51,6 +52,8 @@ type Result struct {
 	Reason  string
 	Partner string           // empty if none could be selected
 	Receipt *gateway.Receipt // nil for a rejected record
+
+	Submitted *outbound.Message // set instead of Receipt by an outbound source
 }
 
 // Reason codes that the HTTP endpoint does not have.

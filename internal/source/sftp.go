@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -107,6 +108,10 @@ func (c *sftpConnector) receive(ctx context.Context, f sftp.File) (sftp.Result, 
 	}
 	if err != nil {
 		return sftp.Result{}, err
+	}
+	if result.Submitted != nil {
+		receipt, err := json.Marshal(result.Submitted)
+		return sftp.Result{Stored: true, Receipt: receipt}, err
 	}
 	response := result.Receipt.Rendered
 	if response.Status >= http.StatusBadRequest {

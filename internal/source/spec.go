@@ -13,6 +13,9 @@ import (
 type Spec struct {
 	Name string `json:"name" yaml:"name"`
 
+	// Direction is Outbound for a source whose records are documents to send. Its partners are their recipients.
+	Direction string `json:"direction,omitempty" yaml:"direction,omitempty"`
+
 	// Either Partner or Partners is set. One of Partners is selected by PartnerHeader or, without it, by the sender of
 	// the record's first interchange.
 	Partner       string   `json:"partner,omitempty" yaml:"partner,omitempty"`
@@ -80,6 +83,9 @@ func (s *Spec) Complete() error {
 		return fault(names[0], "exactly one of %s must be set; found %d", strings.Join(names, ", "), len(set))
 	}
 	if err := s.sourceType().block.complete(s, fault); err != nil {
+		return err
+	}
+	if err := s.completeDirection(fault); err != nil {
 		return err
 	}
 	return s.completeReplies(fault)

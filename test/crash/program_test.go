@@ -198,3 +198,10 @@ func eventually(t testing.TB, what string, holds func() bool) {
 		}
 	}
 }
+
+// forgetLog discards the log of a gateway that has ended.
+func (p *program) forgetLog() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.log = bytes.Buffer{}
+}

@@ -225,6 +225,10 @@ connection.hint.imap.dns_server: "An IP address. Default: the system’s resolve
 connection.field.partner_header: Header that names the partner
 connection.hint.partner_header: By default, the sender of the interchange selects the partner.
 connection.field.id_header: Header that holds the message ID
+connection.field.direction: Direction
+connection.hint.direction: An outbound source submits its records for sending to the partners.
+connection.option.inbound: Inbound
+connection.option.outbound: Outbound
 connection.field.replies: Replies
 connection.hint.replies: “acknowledgements” (default), “receipts” or both, separated by a comma.
 

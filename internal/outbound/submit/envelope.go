@@ -295,7 +295,8 @@ func (c *copier) copy(to io.Writer) error {
 			if r, size, err = in.ReadRune(); err != nil {
 				return err
 			}
-			if encoded = c.charset.Append(encoded[:0], r); c.charset.ASCII || len(encoded) == 1 && encoded[0] == '?' {
+			// Append writes a question mark for a missing character. Bytes below 0xA0 are read as Windows-1252, but not standard.
+			if encoded = c.charset.Append(encoded[:0], r); c.charset.ASCII || len(encoded) == 1 && encoded[0] < 0xa0 {
 				return &edi.Error{Code: "character-not-in-charset", Severity: edi.SeverityError, Location: edi.Location{Offset: c.read, Segment: segment},
 					Text: fmt.Sprintf("the character %q is not in the partner's character set; replace it, or set send.charset to UNOW if the partner accepts UTF-8", r)}
 			}

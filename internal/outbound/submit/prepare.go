@@ -1,10 +1,13 @@
 package submit
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"io"
 	"slices"
+
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
@@ -83,6 +86,9 @@ func (j *job) decode(p *edi.Payload) (*edi.Payload, error) {
 		return p, nil
 	}
 	decoded, err := gateway.Decode(p, j.Formats, gateway.Reading{})
+	if decoded == nil && (string(head) == marks[1] || string(head) == marks[2]) { // it converts only interchanges
+		decoded, err = j.bareUTF16(p)
+	}
 	if fault := edi.AsError(err); fault != nil {
 		return nil, j.refuse(fault)
 	}
@@ -91,6 +97,16 @@ func (j *job) decode(p *edi.Payload) (*edi.Payload, error) {
 	}
 	j.open = append(j.open, decoded)
 	return decoded.Payload, nil
+}
+
+// bareUTF16 converts p, which starts with a byte order mark, to UTF-8. It returns nil for XML, which declares its
+// encoding and is sent as it is.
+func (j *job) bareUTF16(p *edi.Payload) (*gateway.Spooled, error) {
+	text := bufio.NewReader(unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().Reader(p.Reader(0, p.Size())))
+	if head, _ := text.Peek(leadSize); bytes.HasPrefix(bytes.TrimSpace(head), []byte("<")) { // Take reports a read error
+		return nil, nil
+	}
+	return j.Spool.Take(j.partner, text, -1, MaxSize, j.spooled...)
 }
 
 // selectPartner checks that the interchange is addressed to the partner, or finds the partner by its address.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -52,10 +53,15 @@ var Results = []string{"queued", "held", "repeated", "refused"}
 type Request struct {
 	// Partner is the recipient's ID. If it is empty, the recipient in the envelope selects the partner.
 	Partner string
+	// Among, if not empty, lists the partners that the envelope may select.
+	Among []string
 	// Key is the idempotency key. If it is empty, the digest of the content is the key.
 	Key  string
 	Body io.Reader
 	Size int64 // of Body, or -1 if unknown
+
+	// Inspect, if not nil, may decline Body once it has been read. Submit returns its error.
+	Inspect func(*edi.Payload) error
 
 	Origin, By string // see outbound.Description
 
@@ -109,6 +115,11 @@ func (s *Service) submit(ctx context.Context, r Request) (*Result, error) {
 	}
 	job := &job{Service: s, partner: p, open: []io.Closer{body}, spooled: []*gateway.Spooled{body}}
 	defer job.close()
+	if r.Inspect != nil {
+		if err := r.Inspect(body.Payload); err != nil {
+			return nil, err
+		}
+	}
 
 	if p != nil && r.Key != "" && r.Preview == nil {
 		if m, err := s.Store.Repeated(ctx, p.ID, r.Key, body.SHA256); m != nil || err != nil {
@@ -118,6 +129,9 @@ func (s *Service) submit(ctx context.Context, r Request) (*Result, error) {
 	in, err := job.prepare(ctx, body)
 	if err != nil {
 		return nil, err
+	}
+	if len(r.Among) > 0 && !slices.Contains(r.Among, in.Partner.ID) {
+		return nil, invalid("The recipient is partner %s, which is not one of the partners of %s.", in.Partner.ID, r.Origin)
 	}
 	in.Origin, in.By, in.Key = r.Origin, r.By, r.Key
 	if r.Key == "" {

@@ -74,13 +74,24 @@ func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error)
 	return list, nil
 }
 
+// storedSpec is a spec as it is stored. The connection settings of an outbound source have their own key. An earlier
+// release therefore finds a source of an unknown type and leaves it alone, instead of receiving its documents.
+type storedSpec struct {
+	source.Spec
+	OutboundBlocks *source.Blocks `json:"outbound,omitempty"`
+}
+
 func scanSource(row pgx.CollectableRow) (*source.Source, error) {
 	var s source.Source
 	var failing bool
-	if err := row.Scan(&s.Spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
+	var stored storedSpec
+	if err := row.Scan(&stored, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
 		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps,
 		&s.UnresolvedMail, &s.UnresolvedSince); err != nil {
 		return nil, err
+	}
+	if s.Spec = stored.Spec; stored.OutboundBlocks != nil {
+		s.Blocks = *stored.OutboundBlocks
 	}
 	switch {
 	case s.Paused != nil:
@@ -101,7 +112,11 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec source.Spec) error {
 	if err := spec.Complete(); err != nil {
 		return err
 	}
-	text, err := json.Marshal(spec)
+	stored := storedSpec{Spec: spec}
+	if spec.Direction == source.Outbound {
+		stored.OutboundBlocks, stored.Blocks = new(spec.Blocks), source.Blocks{}
+	}
+	text, err := json.Marshal(stored)
 	if err != nil {
 		return fmt.Errorf("encode source %s: %w", spec.Name, err)
 	}

@@ -1,0 +1,298 @@
+//go:build integration && linux
+
+package crash_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+var drillSubmissions = flag.Int("submissions", 400, "number of submissions in TestSendingDrill")
+
+// sendingDrill is an ERP that submits documents to two gateways, which send them to a third. Its ledger holds only what
+// the ERP was told, and is compared with the receiver's database.
+type sendingDrill struct {
+	*drillNetwork
+	t *testing.T
+
+	mu     sync.Mutex
+	ledger map[int]drillAnswer // the first answer for each document
+	done   atomic.Int64        // submissions that have been answered
+	claims atomic.Int64        // statuses that were checked while faults were injected
+}
+
+// drillAnswer is an outbound message as the API describes it.
+type drillAnswer struct {
+	ID        string `json:"outbound_id"`
+	Number    string `json:"number"`
+	Status    string `json:"status"`
+	Reference string `json:"control_reference"`
+	SHA256    string `json:"sha256"`
+}
+
+// drillDocument returns the partner, number and text of document n. The two partners get both syntaxes.
+func drillDocument(n int) (partner, number, text string) {
+	partner, number = []string{"by-as2", "by-http"}[n%2], fmt.Sprint("D-", n)
+	if n/2%2 == 0 {
+		return partner, number, fmt.Sprintf("UNH+1+INVOIC:D:96A:UN:EAN008'BGM+380+%s+9'DTM+137:20261127:102'NAD+SU+9520002000019::9'"+
+			"NAD+BY+9520001000010::9'CUX+2:EUR:4'LIN+1++9520000001018:EN'QTY+47:%d:PCE'MOA+203:%[2]d.00'PRI+AAA:1.00'UNS+S'"+
+			"MOA+79:%[2]d.00'MOA+77:%[2]d.00'UNT+14+1'", number, n+1)
+	}
+	return partner, number, fmt.Sprintf("ST*810*0001~BIG*20261127*%s~CUR*SE*USD~N1*SE*North*92*1~IT1*1*%d*EA*1.00**VN*RC-1~TDS*%[2]d00~CTT*1~SE*8*0001~", number, n+1)
+}
+
+// TestSendingDrill is `make drill-send`. A fifth of the submissions repeat an earlier one.
+func TestSendingDrill(t *testing.T) {
+	t.Parallel()
+	total := *drillSubmissions
+	documents := total - total/5
+	d := &sendingDrill{drillNetwork: newDrillNetwork(t), t: t, ledger: map[int]drillAnswer{}}
+
+	random := rand.New(rand.NewPCG(40, 1))
+	work := make(chan int, total)
+	for i, next := 0, 0; i < total; i++ {
+		if i%5 == 4 { // mostly a recent one, which may still be in progress
+			work <- max(0, next-1-random.IntN([]int{4, next}[random.IntN(2)]))
+		} else {
+			work <- next
+			next++
+		}
+	}
+	close(work)
+
+	// The ERP stays a little ahead of the receiver, so that the faults hit submission and sending alike.
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	var received, allowed atomic.Int64
+	for range 8 {
+		running.Go(func() {
+			for n := range work {
+				for int64(n) > min(received.Load()+200, allowed.Load()) && ctx.Err() == nil {
+					time.Sleep(5 * time.Millisecond)
+				}
+				d.submit(ctx, n)
+			}
+		})
+	}
+	running.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+			d.shortenRetryDelays(ctx)
+			d.checkClaims(ctx)
+			var n int64
+			if d.receiver.pool.QueryRow(ctx, `select count(*) from document where class = 'invoice'`).Scan(&n) == nil {
+				received.Store(n)
+			}
+		}
+	})
+
+	faults := d.faults(t)
+	rounds := max(1, documents/(len(faults)*250))
+	for i := range rounds * len(faults) {
+		mark := int64(documents * (i + 1) / (rounds*len(faults) + 1))
+		allowed.Store(mark + int64(documents/(rounds*len(faults)+1)))
+		d.await("progress between faults", func() (int64, bool) { return received.Load(), received.Load() >= mark-10 })
+		faults[i%len(faults)](random)
+	}
+	allowed.Store(int64(documents))
+	d.await("every submission is answered", func() (int64, bool) { return d.done.Load(), d.done.Load() == int64(total) })
+	d.await("every message is finished", func() (n int64, all bool) {
+		err := d.senders.pool.QueryRow(ctx, `
+			select count(*) from outbound_message where status = case partner_id when 'by-as2' then 'accepted' else 'delivered' end`).Scan(&n)
+		return n, err == nil && n == int64(documents)
+	})
+	stop()
+	running.Wait()
+
+	d.compare(documents)
+	if d.link.lost.Load() == 0 || d.claims.Load() == 0 {
+		t.Errorf("%d responses were lost and %d statuses checked, so the drill showed nothing", d.link.lost.Load(), d.claims.Load())
+	}
+	t.Logf("%d submissions of %d documents; %d process and database faults, %d lost responses, %d failed requests; %d statuses checked under faults",
+		total, documents, rounds*len(faults), d.link.lost.Load(), d.link.failed.Load(), d.claims.Load())
+}
+
+// faults returns one function for each kind of fault. Each returns when the failed part runs again.
+func (d *sendingDrill) faults(t *testing.T) []func(*rand.Rand) {
+	crash := func(s *drillSide) {
+		s.signal(t, syscall.SIGKILL)
+		<-s.server.Exited()
+		if err := s.server.Stop(t.Context()); err != nil { // releases the directory
+			t.Fatal(err)
+		}
+		s.again(t)
+	}
+	points := []string{"document effect sent", "submission committed", "document effect started", "submission written"}
+	next := 0
+	return []func(*rand.Rand){
+		func(r *rand.Rand) { // the new process kills itself at a chosen step, and is replaced by the next fault
+			d.senders.restart(t, 0, fmt.Sprintf("EDIGW_FAULT=%s=kill@%d", points[next%len(points)], 1+r.IntN(3)))
+			next++
+		},
+		func(*rand.Rand) { d.receiver.restart(t, 0) },
+		func(*rand.Rand) {
+			d.senders.restart(t, 0)
+			d.senders.restart(t, 1)
+		},
+		func(*rand.Rand) { crash(d.senders) },
+		func(*rand.Rand) { d.toggleAsynchronousMDNs(t) },
+		func(*rand.Rand) { crash(d.receiver) },
+	}
+}
+
+// await waits until poll reports success, for as long as its count keeps changing.
+func (d *sendingDrill) await(what string, poll func() (progress int64, ok bool)) {
+	d.t.Helper()
+	for last, since := int64(-1), time.Now(); ; time.Sleep(50 * time.Millisecond) {
+		n, ok := poll()
+		switch {
+		case ok:
+			return
+		case n != last:
+			last, since = n, time.Now()
+		case time.Since(since) > 4*patience || d.t.Failed():
+			var open string
+			err := d.senders.pool.QueryRow(context.Background(), `
+				select coalesce(string_agg(partner_id || ' ' || status || ' ' || progress::text, e'\n'), '')
+				from (select * from outbound_message where finished_at is null order by 2 limit 5) m`).Scan(&open)
+			d.t.Fatalf("stuck at %d while waiting until %s (%v):\n%s", n, what, err, open)
+		}
+	}
+}
+
+func (d *sendingDrill) call(ctx context.Context, method, path, key, body string, into any) (status int, text []byte, err error) {
+	r, err := http.NewRequestWithContext(ctx, method, d.senders.any().operations+"/api/v1/outbound/messages"+path, strings.NewReader(body))
+	if err != nil {
+		return 0, nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+d.token)
+	if key != "" {
+		r.Header.Set("Idempotency-Key", key)
+	}
+	response, err := (&http.Client{Timeout: patience}).Do(r)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer response.Body.Close()
+	if text, err = io.ReadAll(response.Body); err == nil && response.StatusCode < 300 {
+		err = json.Unmarshal(text, into)
+	}
+	return response.StatusCode, text, err
+}
+
+// submit repeats a submission until it is answered, as an ERP does. Every answer for a document must be the same.
+func (d *sendingDrill) submit(ctx context.Context, n int) {
+	partner, number, text := drillDocument(n)
+	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+		var a drillAnswer
+		status, body, err := d.call(ctx, http.MethodPost, "?partner="+partner, "erp/"+number, text, &a)
+		if err != nil || status == http.StatusServiceUnavailable {
+			continue
+		}
+		d.mu.Lock()
+		first, known := d.ledger[n]
+		if a.Status = ""; status >= 300 || a.Reference == "" || known && first != a {
+			d.t.Errorf("document %s: status %d, %s; the first answer was %+v", number, status, body, first)
+		}
+		d.ledger[n] = a
+		d.mu.Unlock()
+		d.done.Add(1)
+		return
+	}
+}
+
+// checkClaims compares the newest statuses with the receiver. A message that is said to have arrived must be there
+// already. Nothing in the drill justifies any other final status.
+func (d *sendingDrill) checkClaims(ctx context.Context) {
+	var page struct{ Items []drillAnswer }
+	if status, _, err := d.call(ctx, http.MethodGet, "?limit=300", "", "", &page); err != nil || status != http.StatusOK {
+		return
+	}
+	var claimed []string
+	for _, m := range page.Items {
+		switch m.Status {
+		case "delivered", "accepted":
+			claimed = append(claimed, m.Number)
+		case "queued", "sent", "unknown":
+		default:
+			d.t.Errorf("document %s is %s", m.Number, m.Status)
+		}
+	}
+	var missing []string
+	err := d.receiver.pool.QueryRow(ctx, `
+		select array(select unnest($1::text[]) except select number from document where number = any($1) and state = 'live')`, claimed).Scan(&missing)
+	if err == nil && len(missing) > 0 {
+		d.t.Errorf("the sender reports %v as delivered, but the receiver does not have them", missing)
+	}
+	if err == nil {
+		d.claims.Add(int64(len(claimed)))
+	}
+}
+
+// shortenRetryDelays keeps the backoff, which grows to minutes, from dominating the drill.
+func (d *sendingDrill) shortenRetryDelays(ctx context.Context) {
+	for _, s := range []*drillSide{d.senders, d.receiver} {
+		_, _ = s.pool.Exec(ctx, `update effect set due_at = now() where state in (1, 2) and lease_id is null and due_at > now()`) // it may be down
+		_, _ = s.pool.Exec(ctx, `delete from effect_pause`)
+	}
+}
+
+// compare checks the receiver against the ledger: each document once, with the promised bytes and control number, and
+// each sequence of control numbers complete and in order.
+func (d *sendingDrill) compare(documents int) {
+	t := d.t
+	type posted struct{ Partner, Key, Number, State, SHA256 string }
+	rows, err := d.receiver.pool.Query(t.Context(), `
+		select d.partner_id, d.message_id, d.number, d.state, encode(i.payload_sha256, 'hex')
+		from document d join inbox i using (partner_id, message_id) where d.class = 'invoice' order by d.document_id`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[posted])
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen, last := map[int]bool{}, map[string]int{}
+	for _, p := range list {
+		n, _ := strconv.Atoi(strings.TrimPrefix(p.Number, "D-")) // the ledger's number is compared below
+		at := strings.LastIndex(p.Key, ":")
+		series, reference := p.Key[:at], p.Key[at+1:]
+		promised := d.ledger[n]
+		if seen[n] || p.State != "live" || promised.Number != p.Number || promised.Reference != reference || promised.SHA256 != p.SHA256 {
+			t.Errorf("the receiver has %+v (seen before: %v); the ERP was told %+v", p, seen[n], promised)
+		}
+		if number, err := strconv.Atoi(reference); err != nil || number != last[series]+1 {
+			t.Errorf("in %s, %s follows %d", series, reference, last[series])
+		}
+		seen[n] = true
+		last[series]++
+	}
+	if len(seen) != documents || len(d.ledger) != documents || len(last) != 4 {
+		t.Errorf("the receiver has %d documents in %d series and the ledger %d, want %d in 4", len(seen), len(last), len(d.ledger), documents)
+	}
+	for side, sql := range map[*drillSide]string{
+		d.receiver: `select count(*) from drift_alert`,
+		d.senders: `select count(*) - (select count(*) from outbound_message) + (select count(*) from document where class = 'invoice')
+			from outbox where type = 'outbound.queued'`,
+	} {
+		var n int
+		if err := side.pool.QueryRow(t.Context(), sql).Scan(&n); err != nil || n != 0 {
+			t.Errorf("%s gives %d, %v", sql, n, err)
+		}
+	}
+}
