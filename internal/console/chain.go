@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 )
 
@@ -15,13 +16,19 @@ const chainItems = 200
 type chainView struct {
 	api.Chain
 	Current uuid.UUID // the document or outbound message that the page shows
+	Class   string    // of its documents
 	Details bool      // the user may see quantities and findings
 }
 
 // chain reads the chain of the resource at path, whose ID is current.
-func (v *visit) chain(path string, current uuid.UUID) (chainView, error) {
+func (v *visit) chain(path string, current uuid.UUID, class string) (chainView, error) {
 	c, err := get[api.Chain](v, path+"/chain")
-	return chainView{c, current, v.who.SeesPayloads()}, err
+	return chainView{c, current, class, v.who.SeesPayloads()}, err
+}
+
+// Unlinked reports whether the page shows an invoice that cites no order, although the partner has orders.
+func (c chainView) Unlinked() bool {
+	return c.Active && c.Class == documents.ClassInvoice && len(c.Orders)+len(c.MissingOrders) == 0
 }
 
 // IsCurrent reports whether d is what the page shows.
@@ -39,7 +46,7 @@ func (chainView) Result(d api.ChainDocument) string {
 		return "differs"
 	case len(d.Findings) > 0:
 		return "partly"
-	case d.Class == "invoice" && d.State == "live":
+	case d.Class == documents.ClassInvoice && d.State == "live":
 		return "matches"
 	}
 	return ""

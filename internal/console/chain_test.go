@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/matching/chain"
+	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
 // Not parallel: an open transaction in any database of the server holds back the event feed.
@@ -49,6 +50,23 @@ func TestChainIsShownAccordingToRights(t *testing.T) {
 	expect("operator without amounts", accounts.Operator, false)
 	if a := r.Ask(r.Tokens[accounts.Operator], "GET", path+"/chain", ""); a.Status != http.StatusForbidden {
 		t.Errorf("the API answers %d to a user without amounts", a.Status)
+	}
+	r.nothingFailed()
+}
+
+func TestSentOrderAndReceivedInvoiceLinkToEachOther(t *testing.T) {
+	r := newRig(t)
+	const s, number = webtest.Supplier(0), "<i>PO"
+	r.MustApply(s.Configuration())
+	sent := "/sent/" + r.Send(s, webtest.Trade{Type: "ORDERS", Number: number, Quantity: 1}).ID.String()
+	r.Receive(s.ID(), "", webtest.Trade{Type: "INVOIC", Number: "INV-1", Header: "RFF+ON:" + number + "'", Quantity: 2}.Text(s))
+	r.Match()
+	received, session := "/documents/"+r.One(`select document_id::text from document`), r.sessionOf(accounts.Operator, 0, 0)
+	for page, other := range map[string]string{sent: received, received: sent} {
+		a := r.browse(session, "GET", page, nil)
+		if a.Status != http.StatusOK || !strings.Contains(a.Body, `href="`+other+`"`) || strings.Contains(a.Body, number) {
+			t.Errorf("%s has status %d, no link to %s, or an unescaped order number:\n%s", page, a.Status, other, a.Body)
+		}
 	}
 	r.nothingFailed()
 }

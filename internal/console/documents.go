@@ -100,7 +100,7 @@ func (v *visit) documentPage() error {
 		return err
 	}
 	view := newDocumentView(d, rows)
-	if view.Chain, err = v.chain(at("documents", d.ID), d.ID); err != nil {
+	if view.Chain, err = v.chain(at("documents", d.ID), d.ID, d.Class); err != nil {
 		return err
 	}
 	if view.PDFs, err = v.documentPDFs(d.Stored); err != nil {

@@ -90,6 +90,7 @@ func (v *visit) send() error {
 type sentView struct {
 	api.OutboundMessageDetail
 	Paused bool // the message is waiting while outbound delivery is paused
+	Chain  chainView
 }
 
 func (v *visit) sentRoute(below ...any) string {
@@ -107,6 +108,9 @@ func (v *visit) sentMessage() (err error) {
 			return err
 		}
 		view.Paused = delivery.Held
+	}
+	if view.Chain, err = v.chain(v.sentRoute(), view.ID, view.Class); err != nil {
+		return err
 	}
 	return v.show("sent_message", view)
 }

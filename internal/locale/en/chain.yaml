@@ -20,6 +20,7 @@ chain.confirmed: "{0} confirmed"
 chain.despatched: Despatched
 chain.invoiced: Invoiced less credits
 chain.missing: This document has not been compared with order {0}. The order is not on record, or matching has not finished yet.
+chain.unlinked: This invoice is not linked to any order, so its quantities and prices have not been compared.
 chain.some_documents: Showing {0} of the order's {1} documents.
 chain.some_items: Showing {0} of the order's {1} items.
 chain.some_orders: Showing the first {0} orders.
