@@ -1,5 +1,5 @@
 // Package demo sends sample messages from five partners to a running gateway, and shows and checks its responses.
-// The gateway then sends an order to a second gateway, which plays a supplier.
+// The gateway then sends orders to a second gateway, which plays a supplier, and matches the invoices that come back.
 package demo
 
 import (
@@ -165,7 +165,7 @@ func (d *demo) show() error {
 	if err := d.documents(despatchPartner, "despatch", d.run); err != nil {
 		return err
 	}
-	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4, d.sendOrder} {
+	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4, d.sendOrder, d.matchInvoices} {
 		if err := part(); err != nil {
 			return err
 		}

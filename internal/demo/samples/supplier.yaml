@@ -5,11 +5,10 @@ name: Blue Ridge Roasters
 organisation: nordhandel
 identifiers:
   - {qualifier: ZZ, id: BLUERIDGE}
-types: ["810", "856"]
 certificates:
   - {label: demo, purposes: [as2_sign, as2_encrypt], certificate: @CERTIFICATE@}
 as2:
   names: [BLUERIDGE-AS2]
   send: {url: "@URL@"}
 acknowledge_by: as2
-send: {by: as2}
+send: {by: as2, format: eancom-d96a}

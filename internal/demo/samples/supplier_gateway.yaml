@@ -11,6 +11,7 @@ id: nordhandel
 name: Nordhandel AG
 organisation: blue-ridge
 identifiers:
+  - {qualifier: "14", id: "9520002000019"}
   - {qualifier: ZZ, id: NORDHANDEL}
 documents: {opt_in: [order]}
 certificates:
@@ -19,4 +20,4 @@ as2:
   names: [NORDHANDEL-AS2]
   send: {url: "@URL@"}
 acknowledge_by: as2
-send: {by: as2}
+send: {by: as2, format: eancom-d96a}
