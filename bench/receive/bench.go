@@ -26,6 +26,8 @@ type bench struct {
 	against string // a second binary to measure in the same rounds, or empty
 	keys    int64
 
+	measured string // the indexes for -what indexes
+
 	site    *site.Site
 	gateway *site.Gateway
 	bare    string // address of the bare handler

@@ -28,7 +28,7 @@ var indexLoads = []struct {
 	filename bool
 }{{1, false}, {1, true}, {4, false}, {12, false}}
 
-// indexes measures the database CPU that searchIndexes add to an invoice. The effect is smaller than the variation
+// indexes measures the database CPU that the indexes in b.measured add to an invoice. The effect is smaller than the variation
 // between two seconds or two servers. Two gateways therefore get alternate requests, and the indexes move to the other
 // server after every block of requests.
 func (b *bench) indexes(ctx context.Context) error {
@@ -40,7 +40,7 @@ func (b *bench) indexes(ctx context.Context) error {
 		var create string
 		if err := sides[0].site.Pool.QueryRow(ctx, `
 			select string_agg(replace(pg_get_indexdef(name::regclass), ' ON ONLY ', ' ON '), '; ')
-			from string_to_table($1, ', ') as name`, searchIndexes).Scan(&create); err != nil {
+			from string_to_table($1, ', ') as name`, b.measured).Scan(&create); err != nil {
 			return err
 		}
 		t := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -48,7 +48,7 @@ func (b *bench) indexes(ctx context.Context) error {
 		for _, l := range indexLoads {
 			added := make([]float64, b.rounds)
 			for block := range 2 * b.rounds {
-				ratio, err := indexBlock(ctx, inTurn(sides, block), create, l.invoices, l.filename)
+				ratio, err := indexBlock(ctx, inTurn(sides, block), b.measured, create, l.invoices, l.filename)
 				if err != nil {
 					return err
 				}
@@ -62,12 +62,12 @@ func (b *bench) indexes(ctx context.Context) error {
 }
 
 // indexBlock gives only the first side the indexes, and returns its CPU time as a ratio to that of the second.
-func indexBlock(ctx context.Context, sides []*bench, create string, invoices int, filename bool) (float64, error) {
+func indexBlock(ctx context.Context, sides []*bench, names, create string, invoices int, filename bool) (float64, error) {
 	const replanned = 8 // requests until the statements have generic plans again
 	var backends [2][]int
 	for i, sql := range []string{create, ""} {
 		pool := sides[i].site.Pool
-		if _, err := pool.Exec(ctx, "drop index if exists "+searchIndexes+"; "+sql); err != nil {
+		if _, err := pool.Exec(ctx, "drop index if exists "+names+"; "+sql); err != nil {
 			return 0, err
 		}
 		const gateway = `select array_agg(pid) from pg_stat_activity where application_name like 'edigw%'`

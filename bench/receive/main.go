@@ -65,6 +65,7 @@ func run(ctx context.Context, args []string) error {
 	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, indexes, xml, pdf, keys, purge, compare")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost")
 	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm and compare; storm needs -tags faults")
+	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {

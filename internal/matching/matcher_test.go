@@ -319,3 +319,63 @@ func TestPurgeRemovesSummariesAndKeepsFindings(t *testing.T) {
 	forget("INV-4", "INV-5", "INV-7", "PO-1")
 	equal(t, "rows", r.rows(), "0")
 }
+
+func TestInvoiceForSeveralOrdersIsReportedForEach(t *testing.T) {
+	r := newRig(t)
+	long := strings.Repeat("X", 150) // longer than the index of order references allows
+	second := "LIN+2++9520000001018:EN'QTY+47:3:PCE'MOA+203:0'PRI+AAA:20'RFF+ON:" + long + "'"
+	r.step(order, trade{Type: "INVOIC", Number: "INV-3", Header: ofOrder, Quantity: 11, Line: second})
+	equal(t, "warnings for one order", r.warnings("INV-3"), []string{chain.ExceedsOrder})
+
+	r.step(trade{Type: "ORDERS", Number: "PO-2", Quantity: 3}, trade{Type: "INVOIC", Number: "INV-4", Header: ofOrder, Quantity: 1,
+		Line: strings.Replace(second, long, "PO-2", 1)})
+	equal(t, "chains", r.chainOf("INV-4"), []string{
+		"PO-1 live 10///12", "INV-3 live quantity-exceeds-order despatch-not-compared", "INV-4 live quantity-exceeds-order despatch-not-compared",
+		"PO-2 live 3///3", "INV-4 live price-differs despatch-not-compared",
+	})
+	equal(t, "warnings for both", r.warnings("INV-4"), []string{chain.ExceedsOrder, chain.PriceDiffers})
+	equal(t, "events", r.events(), "match.mismatch INV-3, match.mismatch INV-4, match.mismatch INV-4")
+}
+
+func TestOversizedChainIsLinkedAndKeepsItsWarnings(t *testing.T) {
+	r := newRig(t)
+	r.step(order, invoice(3, 11))
+	r.MustExec(`update match_document set line_count = 1000000`)
+	r.step(trade{Type: "INVOIC", Number: "INV-4", Day: 4, Line: ofOrder, Quantity: 1})
+	equal(t, "chain", r.chainOf("INV-4"), []string{"PO-1 live", "INV-3 live quantity-exceeds-order chain-incomplete", "INV-4 live chain-incomplete"})
+	equal(t, "events", r.events(), "match.mismatch INV-3")
+}
+
+// The plans are made while the tables are empty, and again once they have statistics.
+func TestSearchForOrdersReadsNoInvoices(t *testing.T) {
+	r := newRig(t)
+	ctx := t.Context()
+	tx, err := r.Pool.Begin(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = tx.Rollback(ctx) }() // it has written nothing
+	rowsRead := func(prepare string) (n int) {
+		t.Helper()
+		const read = `select sum(pg_stat_get_xact_tuples_returned(oid))::int from pg_class where relname like 'document%'`
+		var before int
+		_, err := tx.Exec(ctx, prepare)
+		if err == nil {
+			err = tx.QueryRow(ctx, read).Scan(&before)
+		}
+		for i := 0; i < 8 && err == nil; i++ {
+			_, err = documents.PartnersWithOrders(ctx, tx)
+		}
+		if err == nil {
+			err = tx.QueryRow(ctx, read).Scan(&n)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return n - before
+	}
+	rowsRead(`set local enable_seqscan = off`) // as in the gateway's sessions
+	r.Stock("acme", 300, func(int, *documents.Document) {})
+	equal(t, "rows read with the first plan", rowsRead(`select`), 0)
+	equal(t, "rows read with statistics", rowsRead(`analyze document`), 0)
+}
