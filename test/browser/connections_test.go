@@ -82,6 +82,7 @@ func connectionsTour(t *testing.T) {
 	connectsWebhook(b, far)
 	connectsFolder(b, export)
 	connectsSource(b, far)
+	resolvesMail(b)
 	b.open("/connections")
 	b.sees("Read-only", export, "127.0.0.1")
 	b.look("connections")
@@ -94,7 +95,7 @@ func connectionsTour(t *testing.T) {
 	if strings.Contains(read(t, filepath.Join(s.dir, "log")), erpToken) {
 		t.Error("the log contains the header value")
 	}
-	for _, page := range []string{"/outbox/subscriptions/erp", "/connections/sources/mailbox"} {
+	for _, page := range []string{"/outbox/subscriptions/erp", "/connections/sources/mailbox", "/connections/sources/invoices"} {
 		b.open(page)
 		b.click("#remove summary")
 		b.submit("#remove form")

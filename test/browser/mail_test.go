@@ -1,0 +1,35 @@
+//go:build integration && linux
+
+package browser_test
+
+import (
+	"github.com/edigw/edigw/internal/testkit/dovecot"
+	"github.com/edigw/edigw/internal/testkit/mailtest"
+)
+
+// resolvesMail adds a mailbox, and assigns one unsigned email and dismisses another.
+func resolvesMail(b *browser) {
+	server := dovecot.Start(b.t)
+	invoice := mailtest.File("invoice.edi", []byte(sample(b.t, "invoice.edi", "4799", "20999")))
+	server.Deliver(mailtest.Mail("news@shop.example", "<b>Offers</b>"), mailtest.Mail("billing@muster.example", "Invoice 20999", invoice))
+	b.open("/connections/sources/_new?kind=imap")
+	b.click("#connection summary")
+	b.testConnection("rejected the login", "name", "invoices", "partners", "muster-kaffee", "imap.senders", "muster.example muster-kaffee",
+		"imap.host", server.Address, "imap.ca", server.CA, "imap.user", dovecot.User, "imap.password_secret", "wrong",
+		"imap.dns_server", mailtest.StartDNS(b.t).Address)
+	b.testConnection("The test succeeded", "imap.password_secret", server.Password)
+	b.look("connection-imap")
+	b.submit("#connection")
+	eventually(b.t, "both emails are listed", func() bool { return b.site.count(`select count(*) from source_record`) == 2 })
+
+	b.open("/failures?kind=mail")
+	b.follow("[data-row] h3 a")
+	b.sees("<b>Offers</b>", "unauthenticated", "unknown-partner")
+	b.click("[data-row] summary")
+	b.look("source-mail")
+	b.submit("details.errand[open] form", "sender", "muster-kaffee")
+	b.sees("Documents posted: 1")
+	b.errand("[data-row] details:last-of-type", "Advertising")
+	b.open("/connections/sources/invoices?state=resolved")
+	b.sees("Assigned", "ada: Advertising")
+}
