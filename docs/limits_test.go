@@ -127,6 +127,14 @@ var limitConstants = map[string]string{
 	"Worker processes":                                                         "internal/unwrap/pdf.maxWorkers",
 	"Size above which PDFs are read one at a time":                             "internal/unwrap/pdf.largeSize",
 
+	"Email size, or the expanded size of its gzip attachments (`email-attachment-unread`)": "internal/unwrap/email.MaxBytes",
+	"Header of an email": "internal/unwrap/email.MaxHeaderBytes",
+	"Parts of an email, including those of forwarded emails": "internal/unwrap/email.MaxParts",
+	"Levels of nested parts":                                 "internal/unwrap/email.MaxDepth",
+	"DKIM signatures that are checked":                       "internal/source/mailauth.maxSignatures",
+	"Size of a DKIM signature (`unauthenticated`)":           "internal/source/mailauth.maxSignatureBytes",
+	"Header fields of a signed email (`unauthenticated`)":    "internal/source/mailauth.maxFields",
+
 	"UNB, UNG, UNH, ISA, GS or ST segment": "edifact.MaxHeader x12.MaxHeader",
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/unwrap"
 )
 
-// Unwrapped is a payload without its encodings and containers, such as gzip, UTF-16 and PDF.
+// Unwrapped is a payload without its encodings and containers, such as gzip, UTF-16, PDF and email.
 type Unwrapped struct {
 	Payload *edi.Payload // the text that the offsets of interchanges refer to
 
