@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/test/eventschema"
@@ -183,7 +184,7 @@ func (r *rig) purge(after time.Duration) (counts [2]int64) {
 	r.t.Helper()
 	const day = 24 * time.Hour
 	retention := partners.Retention{Payloads: 30 * day, DedupWindow: 90 * day, Invoices: 365 * day}
-	for i, purge := range []outbound.Purge{outbound.PurgeContent, outbound.PurgeMessages} {
+	for i, purge := range []outbound.Purge{outbound.PurgeContent, outbound.PurgeMessages(matching.ForgetSent)} {
 		preview, err := purge(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, false)
 		r.check(err)
 		deleted, err := purge(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, true)
