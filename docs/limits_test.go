@@ -38,6 +38,7 @@ var limitConstants = map[string]string{
 	"Time to receive each 32 KiB of a body":                             "wire.DefaultPace",
 	"Request headers":                                                   "internal/server.maxHeaderBytes",
 	"API request body, unless the route allows more":                    "internal/apiserver.MaxBody",
+	"Submission for sending":                                            "internal/outbound/submit.MaxSize",
 	"Distinct API tokens tried per minute from one address":             "internal/apiserver.maxTries",
 	"Concurrent authenticated deliveries":                               "gateway.maxDeliveries",
 	"Concurrent unauthenticated deliveries":                             "gateway.maxUnauthenticated",

@@ -53,6 +53,7 @@ sent.paused: Nothing is sent while outbound delivery is paused.
 sent.due: "Response due by:"
 sent.failure: "Last attempt:"
 sent.errors: "The partner reported these errors:"
+sent.repeats_itself: The message contains document {0} more than once.
 sent.earlier: Open the earlier message
 sent.replaced_by: Open the message that replaced this one
 sent.reissue_of: Open the message of which this is a reissue
@@ -85,11 +86,11 @@ sent.level.interchange: Interchange
 sent.level.group: Group
 sent.level.message: Message
 
-sent.action.release: Release
-sent.action.cancel: Cancel
+sent.action.release: Release the message
+sent.action.cancel: Cancel the message
 sent.action.resend: Resend (same identifiers)
 sent.action.reissue: Reissue (new identifiers)
-sent.action.close: Close
+sent.action.close: Close the message
 sent.explain.release: The message is sent as a new interchange. Release it only if the partner should process it in addition to the earlier one.
 sent.explain.cancel: The message is never sent. If it already has a control number, that number remains unused.
 sent.explain.resend: The same bytes are sent again with the same control number and message ID, so a partner that already has them can recognise the copy. Choose this if the message may not have arrived.
@@ -115,7 +116,7 @@ sent.note: Note for the audit log
 sent.note_optional: Note for the audit log (optional)
 
 sent.new: Send a document
-sent.new.lead: Submit a finished EDIFACT or X12 interchange, an XML document, or bare messages, for which the gateway writes the envelope.
+sent.new.lead: Submit a finished EDIFACT or X12 interchange, an XML or JSON document, or bare messages, for which the gateway writes the envelope.
 sent.new.by_envelope: The recipient in the envelope
 sent.new.partner_hint: Choose the partner if the document has no envelope.
 sent.new.file: File
