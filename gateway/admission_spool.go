@@ -68,6 +68,10 @@ type Spooled struct {
 	guest        *Guest            // set if the sender was not authenticated
 	siblings     []*Spooled        // other payloads of the same delivery
 	memory, disk *admission.Lease
+
+	// estimate is the likely size of a payload that the gateway itself assembles. If it is set, the buffer is allocated
+	// at once, and SHA256 may be left zero.
+	estimate int64
 }
 
 // Take buffers all of r and counts the bytes against the share of partner p, which may be nil. expect is the declared
@@ -114,6 +118,9 @@ func (in *Spooled) read(r io.Reader, expect, limit int64) error {
 	switch size := int64(len(head)); {
 	case size > limit:
 		return ErrTooLarge
+	case err == io.EOF && size <= s.threshold() && in.estimate > 0:
+		in.Payload = edi.Bytes(head)
+		return nil
 	case err == io.EOF && size <= s.threshold():
 		in.Blank, in.SHA256 = isBlank(head), sha256.Sum256(head)
 		in.Payload = edi.Bytes(head).Hashed(in.SHA256)
@@ -137,6 +144,9 @@ func (in *Spooled) buffer(r io.Reader, expect, limit int64) ([]byte, error) {
 			size = min(max(4*filled, freeBuffer), limit)
 			if expect >= filled {
 				size = min(size, expect+1)
+			}
+			if in.estimate > filled {
+				size = min(in.estimate, limit)
 			}
 			free := size <= freeBuffer && len(in.siblings) == 0
 			if !free && !in.reserveMemory(size, in.budget().Uploads) {

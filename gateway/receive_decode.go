@@ -20,6 +20,8 @@ type Unwrapped struct {
 	read    Reading
 	spool   *Spool
 	spooled []*Spooled
+
+	estimate int64 // see Spooled.estimate
 }
 
 // Unwrap returns the text that Receive would read from p. The caller must close the result. Unwrap returns an
@@ -75,7 +77,7 @@ func (u *Unwrapped) split(p *edi.Payload, from int64, do func(*edi.Interchange, 
 
 // take buffers r until u is closed.
 func (u *Unwrapped) take(r io.Reader, limit int64) (*edi.Payload, error) {
-	s, err := u.spool.Take(nil, r, -1, limit)
+	s, err := u.spool.take(&Spooled{estimate: u.estimate}, r, -1, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +192,8 @@ func (in *deliveryState) collectParts(stray *[]*edi.Error) func(*Format, *edi.In
 // the unwrapped text behind the received bytes.
 func (g *Gateway) findUnwrappedParts(in *deliveryState) (stray []*edi.Error, err error) {
 	received := in.Payload
-	u := &Unwrapped{Payload: received, formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir})}
+	u := &Unwrapped{Payload: received, formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}),
+		estimate: received.Size() + freeBuffer}
 	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true},
 		func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) })
 	if fault := edi.AsError(err); fault != nil {

@@ -44,45 +44,66 @@ func (b *bench) pdf(ctx context.Context) error {
 }
 
 func (b *bench) pdfRates(ctx context.Context) error {
-	var rates [2][]float64
+	kinds := [...]struct {
+		name                             string
+		size                             int
+		rate, gateway, workers, database []float64 // per round; CPU time in microseconds per invoice
+	}{{name: "XML, 20 lines"}, {name: "in a 150 kB PDF", size: typicalPDF}}
 	next := int64(2) // 1 is the large invoice
 	for round := range b.rounds + 1 {
-		for i, size := range [...]int{0, typicalPDF} {
+		for i := range kinds {
+			k := &kinds[i]
+			before, err := site.TreeCPU(b.gateway.Pid)
+			if err != nil {
+				return err
+			}
 			m, err := b.measure(ctx, load{Address: b.gateway.Address, Clients: xmlClients, Seconds: b.seconds, From: next, Status: 201,
-				UBLLines: 20, PDFSize: size})
+				UBLLines: 20, PDFSize: k.size})
+			if err != nil {
+				return fmt.Errorf("%s: %w", k.name, err)
+			}
+			after, err := site.TreeCPU(b.gateway.Pid)
 			if err != nil {
 				return err
 			}
 			if next += m.Messages + xmlClients; round > 0 { // the first round warms up
-				rates[i] = append(rates[i], float64(m.Messages)/m.Seconds)
+				n := float64(m.Messages)
+				k.rate = append(k.rate, n/m.Seconds)
+				k.gateway = append(k.gateway, float64(m.gateway.Microseconds())/n)
+				k.workers = append(k.workers, float64((after-before-m.gateway).Microseconds())/n)
+				k.database = append(k.database, float64(m.database.Microseconds())/n)
 			}
 		}
 	}
 	middle := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
-	bare, hybrid := middle(rates[0]), middle(rates[1])
-	fmt.Printf("XML of 20 lines: %.0f invoices/s; in a PDF of %d kB: %.0f invoices/s\nPDF rate / XML rate: %.2f (target: at least 0.3)\n",
-		bare, typicalPDF/1000, hybrid, hybrid/bare)
+	fmt.Printf("%-16s %12s %16s %16s %16s\n", "", "invoices/s", "gateway CPU, µs", "worker CPU, µs", "database CPU, µs")
+	for _, k := range kinds {
+		fmt.Printf("%-16s %12.0f %16.0f %16.0f %16.0f\n", k.name, middle(k.rate), middle(k.gateway), middle(k.workers), middle(k.database))
+	}
+	fmt.Printf("PDF rate / XML rate: %.2f (target: at least 0.3)\n", middle(kinds[1].rate)/middle(kinds[0].rate))
 	return nil
 }
 
-// pdfMemory posts and downloads a large PDF. It returns the sum of the peak memory of the gateway and of its worker.
+// pdfMemory posts and downloads a large PDF. It returns the peak memory of the gateway and its worker together.
 func (b *bench) pdfMemory(ctx context.Context) (int64, error) {
 	file := hybridPDF(invoic.UBL(1, 20, nil), largePDF)
 	posted := make(chan error, 1)
 	go func() { posted <- post(ctx, b.gateway.Address, file) }()
-	var worker int64 // it exits after a large PDF, so it is sampled meanwhile
+	var together int64 // the worker exits once it has read a large PDF, so it is sampled meanwhile
 	for len(posted) == 0 {
 		children, _ := site.Children(b.gateway.Pid) // a failure shows as no sample at all
 		for _, pid := range children {
-			peak, _ := site.PeakMemory(pid) // it may have exited
-			worker = max(worker, peak)
+			gateway, _ := site.PeakMemory(b.gateway.Pid)         // a failure recurs below
+			if worker, err := site.PeakMemory(pid); err == nil { // otherwise it has exited
+				together = max(together, gateway+worker)
+			}
 		}
 		time.Sleep(time.Millisecond)
 	}
 	if err := <-posted; err != nil {
 		return 0, err
 	}
-	if worker == 0 {
+	if together == 0 {
 		return 0, errors.New("no PDF worker was seen")
 	}
 	var id string
@@ -98,6 +119,6 @@ func (b *bench) pdfMemory(ctx context.Context) (int64, error) {
 	if want := sha256.Sum256(file); !bytes.Equal(sum.Sum(nil), want[:]) {
 		return 0, errors.New("the downloaded PDF differs from the one that was sent")
 	}
-	gateway, err := site.PeakMemory(b.gateway.Pid)
-	return gateway + worker, err
+	alone, err := site.PeakMemory(b.gateway.Pid)
+	return max(together, alone), err
 }

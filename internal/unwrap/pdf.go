@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/edigw/edigw/edi"
@@ -151,10 +152,18 @@ var (
 func pdfEnd(in input) (end int64, complete bool, err error) {
 	const window, context = 256 << 10, 64
 	p := in.payload.Until(in.to)
+	content, inMemory := p.InMemory()
+	var buffer []byte
 	for at := in.from; at < in.to; at += window {
-		chunk, err := p.Slice(at, min(window+int64(len(pdfTrailer))-1, in.to-at))
-		if err != nil {
-			return 0, false, err
+		var chunk []byte
+		if n := int(min(window+int64(len(pdfTrailer))-1, in.to-at)); inMemory {
+			chunk = content[at:][:n]
+		} else {
+			buffer = slices.Grow(buffer[:0], n)
+			chunk = buffer[:n]
+			if _, err := p.ReadAt(chunk, at); err != nil {
+				return 0, false, fmt.Errorf("read spool: %w", err)
+			}
 		}
 		for i := 0; ; {
 			n := bytes.Index(chunk[i:], []byte(pdfTrailer))

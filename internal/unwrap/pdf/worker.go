@@ -83,7 +83,7 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 // so that a busy machine does not cause a refusal. Resource limits of the kernel would not do: they count CPU time over
 // the life of the process, and address space that Go has only reserved.
 func watch(memory int64, cpu time.Duration) (stop func()) {
-	debug.SetMemoryLimit(memory - baseMemory/2) // garbage alone must not reach the limit
+	debug.SetMemoryLimit(memory - baseMemory*2/3) // garbage alone must not reach the limit
 	deadline := cpuTime() + cpu
 	var stopped atomic.Bool
 	var check func()
