@@ -124,7 +124,7 @@ var importRules = []importRule{
 	{"internal/source/sftp", httpOnly, slices.Concat(core, []string{"internal/dropfolder", "internal/outbound/channel"})},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
 	{"internal/source", httpOnly, slices.Concat(core, []string{
-		"httpin", "internal/dropfolder", "internal/kafka", "internal/pgtx", "internal/rabbitmq", "targets",
+		"httpin", "internal/dropfolder", "internal/kafka", "internal/outbound/channel", "internal/pgtx", "internal/rabbitmq", "targets",
 	})},
 	{"internal/sso", httpOnly, []string{"accounts"}},
 	{"internal/api", pure, slices.Concat(core, []string{"internal/source"})},

@@ -137,17 +137,21 @@ var limitConstants = map[string]string{
 	"Header fields of a signed email (`unauthenticated`)":    "internal/source/mailauth.maxFields",
 
 	"UNB, UNG, UNH, ISA, GS or ST segment": "edifact.MaxHeader x12.MaxHeader",
+
+	"Submission size (status 413)":              "internal/outbound/submit.MaxSize",
+	"Groups per submission":                     "internal/outbound/submit.maxGroups",
+	"Idempotency key of a submission, in bytes": "internal/outbound/submit.maxKeyLength",
 }
 
 // limitSources lists the files whose input limits must all be on the page. The values are exempt constants: they
 // limit output, a cache, a memory estimate, or a small part of something that is limited as a whole.
 var limitSources = map[string][]string{
-	"as2/*.go":                  {"maxErrors", "maxAnswer", "maxRecipientsShown"},
+	"as2/*.go":                  {"maxErrors", "maxAnswer", "maxRecipientsShown", "maxBuffered"},
 	"as4/*.go":                  {"maxTold", "maxDetail", "maxProperties", "DefaultMaxUnproved"}, // see TestMemoryBudgetIsDocumented
 	"as4/infoset/*.go":          {"maxInterned"},
 	"as4/c14n/*.go":             nil,
 	"as4/wssec/*.go":            {"longest"},
-	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
+	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole", "maxKept"},
 	"entity/*.go":               {"maxParameters", "maxPadding", "longestLabel"},
 	"wire/*.go":                 {"maxReadingHeader"},
 	"httpin/*.go":               {"maxItemBytes", "maxErrors"},

@@ -60,6 +60,13 @@ func (n *Numbers) Reserve(ctx context.Context, partner string) error {
 
 // reserve returns the values of floorScope and skippedScope, and creates them if necessary.
 func reserve(ctx context.Context, tx RowQuerier, partner string) (floor, skipped int64, err error) {
+	const read = `
+		select f.next, s.next from control_number f, control_number s
+		where f.partner_id = $1 and f.scope = $2 and s.partner_id = $1 and s.scope = $3`
+	// Usually they exist, and a long submission then does not lock the counter that receiving uses.
+	if err := tx.QueryRow(ctx, read, partner, floorScope, skippedScope).Scan(&floor, &skipped); !errors.Is(err, pgx.ErrNoRows) {
+		return floor, skipped, err
+	}
 	var next int64
 	if err := tx.QueryRow(ctx, `
 		insert into control_number as c (partner_id, scope, next) values ($1, $2, 1)
@@ -73,9 +80,7 @@ func reserve(ctx context.Context, tx RowQuerier, partner string) (floor, skipped
 		partner, floorScope, next, skippedScope, AcknowledgementScope, ReservedFrom+1); err != nil {
 		return 0, 0, err
 	}
-	err = tx.QueryRow(ctx, `
-		select max(next) filter (where scope = $2), max(next) filter (where scope = $3)
-		from control_number where partner_id = $1`, partner, floorScope, skippedScope).Scan(&floor, &skipped)
+	err = tx.QueryRow(ctx, read, partner, floorScope, skippedScope).Scan(&floor, &skipped)
 	return floor, skipped, err
 }
 

@@ -1,16 +1,18 @@
 package source
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/partners"
 )
 
 // A reply is retried for about two days, like other acknowledgements.
@@ -31,64 +33,59 @@ func (e *Env) requestReplies(d *gateway.Delivery) {
 
 // Target returns the outbox target that sends replies to the sources' reply destinations.
 func (r *Runner) Target() outbox.Target {
-	return outbox.Target{
-		Name: outbox.AcknowledgementSource, Send: r.sendReply, Attempts: replyAttempts, Most: lastReplyRetry,
-		// A reply that may have arrived is sent again with the same ID.
-		Ask: func(context.Context, *outbox.Step) (outbox.Outcome, error) { return outbox.NotDone, nil },
-	}
+	target := channel.Acknowledgements{Channel: replyChannel{Runner: r}, Logged: true,
+		Partner: func(id string) (*partners.Partner, error) { return &partners.Partner{ID: id}, nil }, // no setting applies
+	}.Target(outbox.AcknowledgementSource)
+	target.Attempts, target.Most = replyAttempts, lastReplyRetry
+	return target
 }
 
-func (r *Runner) sendReply(ctx context.Context, step *outbox.Step) error {
-	name, reply, err := replyOf(step)
-	if err != nil {
-		return step.End(err, outbox.Refused)
-	}
-	r.mu.Lock()
-	in := r.instances[name]
-	r.mu.Unlock()
+// replyChannel is the channel back to the source that a message came from.
+type replyChannel struct {
+	*Runner
+	channel.Repeatable
+}
+
+// Send implements channel.Channel.
+func (c replyChannel) Send(ctx context.Context, p *partners.Partner, m *channel.Message) (channel.Receipt, error) {
+	name := m.Reply.Source
+	c.mu.Lock()
+	in := c.instances[name]
+	c.mu.Unlock()
 	if in == nil || !in.Traits().Replies {
-		return r.noDestination(ctx, step, name)
+		return channel.Receipt{}, c.noDestination(ctx, m)
 	}
-	step.Toward("source " + name)
+	receipt := channel.Receipt{Address: "source " + name}
 	in.use.RLock()
 	defer in.use.RUnlock()
 	if in.connector == nil {
-		return step.End(fmt.Errorf("source %s is not available in this process", name), outbox.TryOn)
+		return receipt, m.End(fmt.Errorf("source %s is not available in this process", name), outbox.TryOn)
+	}
+	body, err := io.ReadAll(m.Open())
+	if err != nil {
+		return receipt, m.End(err, outbox.TryOn)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(in.ctx, cancel)()
-	err = in.connector.Reply(ctx, reply)
+	err = in.connector.Reply(ctx, Reply{ID: m.ID, Partner: p.ID, Type: m.Type, MessageID: m.Reply.MessageID,
+		ContentType: cmp.Or(m.Reply.MediaType, channel.MediaType(m.Syntax)), Body: body, Doubtful: m.Doubtful})
 	if _, unsent := errors.AsType[unsentError](err); unsent {
-		return step.End(err, outbox.TryOn)
+		return receipt, m.End(err, outbox.TryOn)
 	}
-	return err
+	return receipt, err
 }
 
 // noDestination ends an attempt for a source that has no reply destination in this process. The reply is given up
 // unless the process is merely behind the stored configuration.
-func (r *Runner) noDestination(ctx context.Context, step *outbox.Step, name string) error {
-	s, err := r.Store.Get(ctx, name)
+func (c replyChannel) noDestination(ctx context.Context, m *channel.Message) error {
+	name := m.Reply.Source
+	s, err := c.Store.Get(ctx, name)
 	switch {
 	case errors.Is(err, ErrNotFound) || err == nil && s.Type() != "" && !s.Traits().Replies:
-		return step.End(fmt.Errorf("source %s was deleted or no longer has a reply destination", name), outbox.Refused)
+		return m.End(fmt.Errorf("source %s was deleted or no longer has a reply destination", name), outbox.Refused)
 	case err == nil:
 		err = fmt.Errorf("source %s has not started in this process", name)
 	}
-	return step.End(err, outbox.TryOn)
-}
-
-// replyOf decodes a delivery task and returns the name of its source.
-func replyOf(step *outbox.Step) (source string, _ Reply, _ error) {
-	reply := Reply{ID: step.Event, Partner: step.Partner, Doubtful: step.Doubtful}
-	if step.Type == outbox.ReceiptDue {
-		var body outbox.ReceiptBody
-		err := json.Unmarshal(step.Body, &body)
-		reply.Type, reply.MessageID, reply.ContentType, reply.Body = body.Type, body.MessageID, body.ContentType, body.Content
-		return body.Address, reply, err
-	}
-	var body outbox.AcknowledgementBody
-	err := json.Unmarshal(step.Body, &body)
-	reply.Type, reply.MessageID, reply.ContentType, reply.Body = body.Type, body.MessageID, targets.MediaType(body.Syntax), body.Bytes()
-	return body.Source, reply, err
+	return m.End(err, outbox.TryOn)
 }

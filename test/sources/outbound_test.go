@@ -137,7 +137,7 @@ func TestWatchSubmitsAFolderOldestFirst(t *testing.T) {
 		at := time.Now().Add(time.Duration(i-10) * time.Second)
 		check(t, os.Chtimes(filepath.Join(dir, f.name), at, at))
 	}
-	watch := []string{"watch", dir, "--send", "--partner", "customer", "--once", "--settle", "10ms"}
+	watch := []string{"sources", "watch", dir, "--send", "--partner", "customer", "--once", "--settle", "10ms"}
 	if out, err := g.command(watch...).CombinedOutput(); err == nil {
 		t.Errorf("watch succeeded although a file is invalid:\n%s", out)
 	}

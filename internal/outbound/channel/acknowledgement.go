@@ -49,15 +49,25 @@ func (a Acknowledgements) send(ctx context.Context, s *outbox.Step) error {
 	return err
 }
 
-// Acknowledgement returns the message for an attempt at an acknowledgement task. Its Remember is nil.
+// Acknowledgement returns the message for an attempt at an acknowledgement or receipt task. Its Remember is nil.
 func Acknowledgement(s *outbox.Step) (*Message, error) {
+	if s.Type == outbox.ReceiptDue {
+		var body outbox.ReceiptBody
+		if err := json.Unmarshal(s.Body, &body); err != nil {
+			return nil, fmt.Errorf("receipt %s: %w", s.Event, err)
+		}
+		m := &Message{ID: s.Event, Created: s.At, Type: body.Type, Acknowledgement: true, Doubtful: s.Doubtful, Still: s.Still,
+			Reply: Reply{MessageID: body.MessageID, Source: body.Address, MediaType: body.ContentType}}
+		m.SetContent(body.Content)
+		return m, nil
+	}
 	var body outbox.AcknowledgementBody
 	if err := json.Unmarshal(s.Body, &body); err != nil {
 		return nil, fmt.Errorf("acknowledgement %s: %w", s.Event, err)
 	}
 	m := &Message{
 		ID: s.Event, Created: s.At, Syntax: body.Syntax, Type: body.Type, Reference: body.Reference, Acknowledgement: true,
-		Doubtful: s.Doubtful, Notes: body.Checks, Still: s.Still,
+		Doubtful: s.Doubtful, Notes: body.Checks, Still: s.Still, Reply: Reply{MessageID: body.MessageID, Source: body.Source},
 	}
 	m.SetContent(body.Bytes())
 	return m, nil

@@ -24,6 +24,7 @@ type Message struct {
 	// Acknowledgement is set for the gateway's own acknowledgements. A second copy of one does no harm, so channels
 	// retry them after failures that end the sending of a document.
 	Acknowledgement bool
+	Reply           Reply // zero for a document
 	Size            int64
 	// Open returns the content from its start. It may be called several times in one attempt.
 	Open func() io.Reader
@@ -38,6 +39,13 @@ type Message struct {
 	// Still returns an error if another process may have taken over the message. Call it immediately before an
 	// irreversible step, and return its error unchanged.
 	Still func(ctx context.Context) error
+}
+
+// Reply describes the received message that an acknowledgement answers.
+type Reply struct {
+	MessageID string // its key
+	Source    string // the source that it came from, if the acknowledgement goes back there
+	MediaType string // set if the acknowledgement is a transport receipt rather than an interchange
 }
 
 // Receipt is what an attempt produced. A channel returns it with an error too, because a rejection is evidence.
