@@ -55,9 +55,11 @@ func (m *mapping) compareAt(c comparison, said Number, code string, at somewhere
 	}
 }
 
-// brief is a sum for a sentence: digits behind the second place only where they were
-// sent.
+// brief prepares a sum for a message. It rounds a calculated value to two decimal places, and shows an empty sum as 0.
 func brief(n Number) Number {
+	if !n.Valid() {
+		return Number{valid: true}
+	}
 	if n.scale > 4 {
 		return NumberOf(n.Decimal().Round(2))
 	}

@@ -146,6 +146,9 @@ func (d *decoder) object(v reflect.Value, at *path) error {
 		case seen[i]:
 			err = errors.Join(d.Decode(new(json.RawMessage)), d.report(&path{parent: at, name: name},
 				draft.Invalid, "the field occurs more than once; keep one"))
+		case specialLeaves[fields[i].key]:
+			seen[i] = true
+			err = d.specialLeaf(v.FieldByIndex(fields[i].index), &path{parent: at, name: name})
 		default:
 			seen[i] = true
 			err = d.value(v.FieldByIndex(fields[i].index), &path{parent: at, name: name})
@@ -154,8 +157,43 @@ func (d *decoder) object(v reflect.Value, at *path) error {
 			return err
 		}
 	}
+	if i := slices.IndexFunc(fields, func(f field) bool { return f.key == "AllowanceCharge.Charge" }); i >= 0 && !seen[i] {
+		if err := d.report(&path{parent: at, name: fields[i].json}, draft.Missing, chargeRequired); err != nil {
+			return err
+		}
+	}
 	_, err := d.Token()
 	return err
+}
+
+// specialLeaves are the fields whose Go type does not say what the JSON may hold: a boolean that has no default, and
+// integers that the model stores as text.
+var specialLeaves = set("AllowanceCharge.Charge PaymentTerm.Count PaymentTerm.Day")
+
+const chargeRequired = "the field is required; use true for a charge or false for an allowance"
+
+func (d *decoder) specialLeaf(v reflect.Value, at *path) error {
+	var value any
+	if err := d.Decode(&value); err != nil {
+		return err
+	}
+	if v.Kind() == reflect.Bool {
+		charge, ok := value.(bool)
+		if v.SetBool(charge); value == nil {
+			return d.report(at, draft.Missing, chargeRequired)
+		} else if !ok {
+			return d.report(at, draft.Invalid, "expected true or false")
+		}
+		return nil
+	}
+	if n, ok := value.(json.Number); ok && strings.Trim(string(n), "0123456789") == "" {
+		value = string(n)
+	}
+	text, ok := value.(string)
+	if v.SetString(text); !ok && value != nil {
+		return d.report(at, draft.Invalid, "expected a whole number such as 30")
+	}
+	return nil
 }
 
 // knownFields lists the fields of a struct that a user would write.

@@ -9,6 +9,8 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/draft"
 )
 
 // This file lists every way in which the document that was read back may differ from the input. A field that is not
@@ -154,6 +156,11 @@ func isPriceDiscount(l *documents.Line, a *documents.AllowanceCharge) bool {
 func (c *comparison) restate() {
 	want, got := c.doc, c.read
 	if want.Issuer == (documents.Identifier{}) { // it follows from the parties
+		got.Issuer = want.Issuer
+	}
+	if fromEnvelope(got.Issuer) { // the placeholder that the message was verified with
+		c.report(&want.Issuer, draft.Missing, "in %s the issuer is identified by the id of its party, which has none; give the "+
+			"%s the id %s, or remove this field", c.title, docclass.Of(want.Class).Issuers[0], quote(want.Issuer.Value))
 		got.Issuer = want.Issuer
 	}
 	if c.standard == documents.FormatUBL && want.Function == "9" { // every UBL document is an original

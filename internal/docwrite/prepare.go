@@ -47,13 +47,18 @@ func (j *job) prepare() {
 	j.expandParty("supplier", &d.Supplier)
 	j.expandParty("buyer", &d.Buyer)
 	walk(d, func(n node) { j.translate(n.pointer()) })
-	if strings.HasPrefix(d.Issuer.Scheme, "unb:") || strings.HasPrefix(d.Issuer.Scheme, "isa:") { // from the envelope
+	if fromEnvelope(d.Issuer) {
 		d.Issuer = documents.Identifier{}
 	}
 	if d.MessageType != "" { // each reader has its own names for the schemes of tax numbers and the like
 		d.Issuer.Scheme = ""
 	}
 	d.MessageType = ""
+}
+
+// fromEnvelope reports whether an issuer is the interchange sender, which readers use if no party has an identifier.
+func fromEnvelope(issuer documents.Identifier) bool {
+	return strings.HasPrefix(issuer.Scheme, "unb:") || strings.HasPrefix(issuer.Scheme, "isa:")
 }
 
 // expandParty adds a party for the supplier or buyer field, unless the list already has that party or the role.

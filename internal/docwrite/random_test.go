@@ -135,7 +135,7 @@ func (g *generator) order(d *documents.Document) {
 			} else {
 				s.Dates = []documents.Date{{Role: "requested_delivery", Value: g.day(2026)}}
 			}
-			l.Detail.Schedules = append(l.Detail.Schedules, s)
+			l.Quantity, l.Detail.Schedules = withPart(l, len(l.Detail.Schedules), s.Quantity), append(l.Detail.Schedules, s)
 		}
 	}
 }
@@ -226,7 +226,15 @@ func (g *generator) despatch(d *documents.Document) {
 			if !g.x12 {
 				b.BestBefore = g.maybe(g.day(2027))
 			}
-			l.Detail.Batches = append(l.Detail.Batches, b)
+			l.Quantity, l.Detail.Batches = withPart(l, len(l.Detail.Batches), b.Quantity), append(l.Detail.Batches, b)
 		}
 	}
+}
+
+// withPart returns the quantity of a line that has n lots or schedules and gets another.
+func withPart(l *documents.Line, n int, part documents.Number) documents.Number {
+	if n == 0 {
+		return part
+	}
+	return documents.NumberOf(l.Quantity.Decimal().Add(part.Decimal()))
 }

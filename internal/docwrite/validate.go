@@ -17,6 +17,9 @@ import (
 // the characters of the text.
 func (j *job) validate() {
 	j.requireFields()
+	for i := range j.doc.Lines {
+		j.checkParts(&j.doc.Lines[i])
+	}
 	walk(j.doc, func(n node) {
 		switch {
 		case ignored[n.key] || strings.HasPrefix(n.key, "Finding.") || strings.HasPrefix(n.key, "Unmapped."):
