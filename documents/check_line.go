@@ -249,3 +249,21 @@ func (m *mapping) checkQuantities() {
 		}
 	}
 }
+
+// AdjustedAmount returns the line's amount after its allowances and charges, and the part of that amount that is
+// charges. If the line states no amount, it is calculated from the quantity and price. It is absent if the line has no
+// allowance or charge with a value, or if the net price already reflects them.
+func (l *Line) AdjustedAmount() (amount, charges Number) {
+	if l.Detail == nil || len(l.Detail.AllowanceCharges) == 0 {
+		return Number{}, Number{}
+	}
+	goods, gross := l.pricing().goods(), l.grossPricing().goods()
+	a := adjust(l.Detail.AllowanceCharges, goods, l.Quantity)
+	switch {
+	case l.NetAmount.Valid():
+		return l.NetAmount, a.charges
+	case !goods.Valid() || !a.settled.Valid() || gross.Valid() && !near(gross, goods, Number{}):
+		return Number{}, Number{}
+	}
+	return goods.plus(a.settled), a.charges
+}

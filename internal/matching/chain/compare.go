@@ -221,6 +221,7 @@ func compareGroup(group []*member, o Options) []Total {
 		return nil
 	}
 	ord := newOrder(head)
+	ord.replaces(head, group[1:])
 	for _, m := range byClass[docclass.Order] {
 		ord.amend(m)
 	}

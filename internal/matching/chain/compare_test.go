@@ -82,7 +82,24 @@ func parse(t *testing.T, position int, text string) *chain.Document {
 			case "amount":
 				l.NetAmount = number(value)
 			case "allowance", "charge":
-				l.Detail.AllowanceCharges = []documents.AllowanceCharge{{Charge: key == "charge"}}
+				a := documents.AllowanceCharge{Charge: key == "charge"}
+				if percent, ok := strings.CutSuffix(value, "%"); ok {
+					a.Percent = number(percent)
+				} else if value != "" {
+					a.Amount = number(value)
+				}
+				l.Detail.AllowanceCharges = append(l.Detail.AllowanceCharges, a)
+			case "no":
+				l.No = value
+			case "ordered":
+				l.Ordered = number(value)
+			case "IA", "BP", "IB", "IH", "IR":
+				part := documents.Schedule{RawStatus: key, Status: map[string]string{
+					"IA": "accepted", "BP": "changed", "IB": "backordered", "IH": "received", "IR": "rejected"}[key]}
+				if value != "" {
+					part.Quantity = number(value)
+				}
+				l.Detail.Schedules = append(l.Detail.Schedules, part)
 			case "order":
 				l.OrderReference = value
 			case "line":
@@ -203,6 +220,40 @@ func TestFindingsAreTheSameInEveryOrder(t *testing.T) {
 		{"charge is not a price", po + "| invoice 1; A 10 charge amount=120", ""},
 		{"other currency", po + "| invoice 1 currency=USD; A 11", "1/1 quantity-exceeds-order 11>10, 1/1 price-not-compared"},
 		{"order without a price", "order PO; A 10 price= | invoice 1; A 10", "1/1 price-not-compared"},
+
+		{"discount on an ordered gross price", "order PO; A 10 price= gross=10 allowance=10% | invoice 1; A 1 price=9 | invoice 2; A 1",
+			"2/1 price-differs 100.00>90.00"},
+		{"discount as an amount", "order PO; A 10 allowance=10 | invoice 1; A 5 allowance=10% | invoice 2; A 5", "2/1 price-differs 100.00>90.00"},
+		{"discount that the net price includes", "order PO; A 10 price=9 gross=10 allowance=10% | invoice 1; A 10 price=9", ""},
+		{"charges beside a discount", "order PO; A 10 allowance=10 charge=20 | invoice 1; A 5 price=9 | invoice 2; A 5 price=9 charge=3 amount=48", ""},
+		{"discount in an amendment", po + "| order PO function=4; A 20 allowance=10% | invoice 1; A 20 price=9", ""},
+		{"higher of two prices for everything", "order PO; A 10; A 140 price=8 | invoice 1; A 150 line=1", "1/1 price-differs 10.00>8.00"},
+		{"higher of two prices twice", "order PO; A 10; A 140 price=8 | invoice 1; A 10 | invoice 2; A 130 price=8 | invoice 3; A 10",
+			"3/1 price-differs 10.00>8.00"},
+		{"two prices after a credit", "order PO; A 10; A 140 price=8 | invoice 1; A 150 | credit C; A 140 | invoice 2; A 140 price=8", ""},
+		{"debit note for a price difference", po + "| invoice 1; A 10 price=9.9 | invoice 2 type=383 invoice=1; A 10 price=0.1", "2/1 not-counted"},
+		{"debit note above the ordered price", po + "| invoice 1; A 10 | invoice 2 type=383; A 10 price=1", "2/1 price-differs 11.00>10.00, 2/1 not-counted"},
+		{"debit note that is credited", po + "| invoice 1; A 10 | invoice 2 type=383; A 10 price=1 | credit C invoice=2; A 10 price=1", "C/1 not-counted"},
+		{"debit note for goods", po + "| invoice 1; A 10 | invoice 2 type=383; A 1", "2/1 quantity-exceeds-order 11>10"},
+
+		{"response before a lower replacement", "order PO sent; A 10 | response R date=2026-03-02; A 10 | order PO sent function=5 date=2026-03-04; A 5 | " +
+			"invoice 1; A 10", "R response-outdated, 1/1 quantity-exceeds-order 10>5"},
+		{"response before a higher replacement", "order PO sent; A 10 | response R date=2026-03-02; A 8 | order PO sent function=5 date=2026-03-04; A 15 | " +
+			"invoice 1; A 15", "R response-outdated"},
+		{"response after a replacement", "order PO sent; A 10 | order PO sent function=5 date=2026-03-04; A 15 | response R date=2026-03-05; A 10 | " +
+			"invoice 1; A 15", "1/1 quantity-exceeds-order 15>10"},
+		{"replacement repeats the order date", "order PO state=superseded; A 10 | response R date=2026-03-02; A 10 | order PO function=5; A 15 | " +
+			"invoice 1; A 15", "R response-outdated"},
+		{"response before an amendment", "order PO; A 10; B 10 | response R; A 10; B 8 | order PO function=4 date=2026-03-04; A 5 | invoice 1; A 6; B 9",
+			"R response-outdated, 1/1 quantity-exceeds-order 6>5, 1/2 quantity-exceeds-order 9>8"},
+		{"acknowledged back order", po + "| response R; A 6 status=changed IA=6 IB=3 IR=1 | invoice 1; A 10", "1/1 quantity-exceeds-order 10>9"},
+		{"back order and rejection", po + "| response R; A - status=changed IB=6 IR=4 | invoice 1; A 7", "1/1 quantity-exceeds-order 7>6"},
+		{"part on hold", po + "| response R; A 6 status=changed IA=6 IH=4 | invoice 1; A 10", ""},
+		{"balance backordered", po + "| response R; A 6 ordered=10 status=changed BP=6 | invoice 1; A 10", ""},
+		{"back order without a quantity", po + "| response R; A 6 ordered=10 status=changed IA=6 IB | invoice 1; A 10", ""},
+		{"changed despatch advice", po + "| despatch D; A 6 | despatch D; A 5 | invoice 1; A 10", "D despatch-repeated, 1/1 quantity-exceeds-despatch 10>5"},
+		{"pages of a despatch advice", "order PO; A 10; B 5 | despatch D; A 4 | despatch D; B 5 | despatch D; A 3 no=2 | despatch D function=2; A 3 | " +
+			"invoice 1; A 10; B 5", ""},
 
 		{"invoice for several orders", po + "| invoice 1 order=; A 11 order=PO; A 50 order=Q; B 1 order=Q", "1/1 quantity-exceeds-order 11>10"},
 		{"several orders only in the header", po + "| invoice 1 order=Q,PO; A 50", "1/1 line-not-compared"},

@@ -94,7 +94,8 @@ type Line struct {
 	Gross      *Price     `json:"gross,omitempty"`
 	Currency   string     `json:"currency,omitempty"` // of the prices, if it is not the document's
 	// Amount is the net line amount. It is set only if the line has no net price, or has allowances or charges.
-	Amount documents.Number `json:"amount,omitzero"`
+	Amount  documents.Number `json:"amount,omitzero"`
+	Charges documents.Number `json:"charges,omitzero"` // the part of Amount that is charges
 }
 
 // Quantity is a number of units.
@@ -202,6 +203,12 @@ func (d *Document) Add(lines []documents.Line) {
 		}
 		if l.NetAmount.Valid() && (s.Net == nil || len(detail.AllowanceCharges) > 0) && detail.NetAmountCurrency == s.Currency {
 			s.Amount = documents.NumberOf(l.NetAmount.Decimal().Abs())
+		}
+		if amount, charges := l.AdjustedAmount(); amount.Valid() && (s.Amount.Valid() || !l.NetAmount.Valid()) {
+			s.Amount, s.Charges = documents.NumberOf(amount.Decimal().Abs()), charges
+		}
+		if d.Class == docclass.OrderResponse {
+			s.countParts(l)
 		}
 		weight := one
 		if l.NetAmount.Valid() {

@@ -30,6 +30,8 @@ const (
 	NotCounted          = "not-counted"
 	QuantityRaised      = "quantity-raised"
 	ChainIncomplete     = "chain-incomplete"
+	ResponseOutdated    = "response-outdated"
+	DespatchRepeated    = "despatch-repeated"
 )
 
 // The severities.

@@ -20,6 +20,8 @@ type billed struct {
 	quantity decimal.Decimal // in base units, less the credits that cite the invoice
 	measured bool            // quantity is known
 	credited bool            // in full
+
+	surcharge decimal.Decimal // added to the price by debit notes, in the order's price basis
 }
 
 // bill compares the invoices, which are sorted by Sequence. If incomplete is true, it compares only their prices.
@@ -27,7 +29,7 @@ type billed struct {
 // A credit first reduces the invoices that it cites. The remainder frees quantity for all invoices, including earlier
 // ones, so that a credit note settles the excess that it was issued for.
 func (o *order) bill(invoices []*member, tolerance decimal.Decimal, incomplete bool) {
-	var debits, credits []*billed
+	var debits, credits, debitNotes []*billed
 	byPool := map[*pool][]*billed{}
 	for _, m := range invoices {
 		if !m.billsGoods() {
@@ -43,19 +45,38 @@ func (o *order) bill(invoices []*member, tolerance decimal.Decimal, incomplete b
 			case b == nil:
 			case m.credits(l):
 				credits = append(credits, b)
+			case m.TypeCode == debitNote:
+				debits, debitNotes = append(debits, b), append(debitNotes, b)
 			default:
 				debits, byPool[b.line.pool] = append(debits, b), append(byPool[b.line.pool], b)
 			}
+		}
+	}
+	adjustments := map[*billed]bool{}
+	for _, b := range debitNotes {
+		c := b.againstOrder(tolerance)
+		adjustments[b] = c.actual.LessThan(c.expected) && b.adjustsPrice(byPool[b.line.pool], tolerance)
+		if !adjustments[b] {
+			byPool[b.line.pool] = append(byPool[b.line.pool], b)
 		}
 	}
 	for _, c := range credits {
 		if c.measured {
 			c.credit(byPool[c.line.pool], tolerance)
 		}
+		for _, b := range debitNotes {
+			if adjustments[b] && b.line.pool == c.line.pool && c.cites(b) && c.quantity.Equal(b.quantity) && c.samePrice(b, tolerance) {
+				b.credited = true
+			}
+		}
 	}
 	previous := map[*pool]*history{}
 	for _, b := range debits {
 		if b.credited {
+			continue
+		}
+		if adjustments[b] {
+			o.checkSurcharge(b, byPool[b.line.pool], tolerance)
 			continue
 		}
 		if p := b.line.pool; b.measured && b.quantity.IsPositive() {
@@ -67,7 +88,7 @@ func (o *order) bill(invoices []*member, tolerance decimal.Decimal, incomplete b
 				o.checkQuantity(b, h)
 			}
 		}
-		o.checkPrice(b, tolerance)
+		o.checkPrice(b, tolerance, incomplete)
 	}
 }
 
@@ -111,25 +132,60 @@ func (o *order) assign(m *member, l *Line) *billed {
 
 // credit deducts the credit line c from the invoice lines for the same item.
 func (c *billed) credit(debits []*billed, tolerance decimal.Decimal) {
-	// A credit for a price difference repeats the quantity, but the goods stay with the buyer.
-	currency := c.currency()
-	if c.againstOrder(tolerance).verdict == differs && !slices.ContainsFunc(debits, func(b *billed) bool {
-		return comparePrices(c.Line, currency, b.Line, b.currency(), tolerance).verdict == agrees
-	}) {
+	if c.adjustsPrice(debits, tolerance) {
 		c.invoice.add(c.Line, Finding{Code: NotCounted, OrderLine: c.line.label()},
 			"the credited price is neither the ordered nor an invoiced price, so the line is a price adjustment and frees no quantity")
 		return
 	}
 	left := c.quantity
 	for _, b := range debits {
-		cited := b.invoice == c.invoice || slices.Contains(c.Cites, b.invoice.Self()) ||
-			len(c.Cites) == 0 && slices.Contains(c.invoice.Cites, b.invoice.Self())
-		if taken := decimal.Min(left, b.quantity); cited && taken.IsPositive() {
+		if taken := decimal.Min(left, b.quantity); c.cites(b) && taken.IsPositive() {
 			left, b.quantity = left.Sub(taken), b.quantity.Sub(taken)
 			b.credited = b.quantity.IsZero()
 		}
 	}
 	c.line.pool.invoiced = c.line.pool.invoiced.Sub(left)
+	c.release(left, tolerance)
+}
+
+const debitNote = "383" // UNTDID 1001
+
+// adjustsPrice reports whether c, a line of a credit or debit note, is for a price difference. Such a line repeats the
+// quantity although no goods move, at a price that was neither ordered nor invoiced.
+func (c *billed) adjustsPrice(debits []*billed, tolerance decimal.Decimal) bool {
+	return c.againstOrder(tolerance).verdict == differs &&
+		!slices.ContainsFunc(debits, func(b *billed) bool { return c.samePrice(b, tolerance) })
+}
+
+func (c *billed) samePrice(b *billed, tolerance decimal.Decimal) bool {
+	return comparePrices(c.Line, c.currency(), b.Line, b.currency(), tolerance).verdict == agrees
+}
+
+// cites reports whether c refers to the invoice of b, or is part of it.
+func (c *billed) cites(b *billed) bool {
+	return b.invoice == c.invoice || slices.Contains(c.Cites, b.invoice.Self()) ||
+		len(c.Cites) == 0 && slices.Contains(c.invoice.Cites, b.invoice.Self())
+}
+
+// checkSurcharge adds the price difference that b debits to the price of the invoice that it cites, or else of the
+// first invoice for the item, and reports a sum above the order's price.
+func (o *order) checkSurcharge(b *billed, debits []*billed, tolerance decimal.Decimal) {
+	b.invoice.add(b.Line, Finding{Code: NotCounted, OrderLine: b.line.label()},
+		"the debited price is neither the ordered nor an invoiced price, so the line is a price adjustment and bills no quantity")
+	if len(debits) == 0 {
+		return
+	}
+	base := debits[max(0, slices.IndexFunc(debits, b.cites))]
+	c, added := base.againstOrder(tolerance), b.againstOrder(tolerance)
+	if c.verdict == incomparable || !c.per.Value.Equal(added.per.Value) || c.per.Unit != added.per.Unit {
+		return
+	}
+	base.surcharge = base.surcharge.Add(added.actual)
+	if sum := c.actual.Add(base.surcharge); sum.Sub(c.expected).Round(9).GreaterThan(c.expected.Mul(tolerance).Div(hundred)) {
+		f := Finding{Code: PriceDiffers, OrderLine: b.line.label(), Expected: money(c.expected), Actual: money(sum)}
+		b.invoice.add(b.Line, f, "the debit raises the price in invoice %s to %s per %s %s, but order %s states %s (tolerance %s%%)",
+			base.invoice.Number, f.Actual, rounded(c.per.Value), cmp.Or(c.per.Unit, "piece"), o.number, f.Expected, tolerance)
+	}
 }
 
 func (b *billed) currency() string { return cmp.Or(b.Currency, b.invoice.Currency) }
@@ -182,6 +238,9 @@ func (o *order) checkQuantity(b *billed, h *history) {
 	case p.despatchUnknown || o.unidentified:
 		b.invoice.add(b.Line, Finding{Code: DespatchNotCompared, OrderLine: b.line.label()},
 			"the despatched quantity is unknown, because a despatch advice could not be compared with the order")
+	case p.repeated != "":
+		report(ExceedsDespatch, p.despatched, "has %s despatched, counting only the last version of despatch advice "+
+			strings.ReplaceAll(p.repeated, "%", "%%"))
 	default:
 		report(ExceedsDespatch, p.despatched, "has %s despatched")
 	}

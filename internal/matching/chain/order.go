@@ -13,6 +13,7 @@ import (
 // order is an order with its amendments and responses applied.
 type order struct {
 	number string
+	date   string
 	lines  []*orderLine
 	byNo   map[string][]*orderLine
 	byItem map[Item][]*orderLine // by each identifier on its own
@@ -20,7 +21,8 @@ type order struct {
 	pools  []*pool
 
 	despatches   int
-	unidentified bool // a despatched line could be for any item
+	advices      map[string]*advice // by year and number
+	unidentified bool               // a despatched line could be for any item
 }
 
 // orderLine is a line of the order. Quantities are in base units.
@@ -30,6 +32,7 @@ type orderLine struct {
 	items              []Item // the ordered item, and substitutes that a response names
 	ordered, confirmed decimal.Decimal
 	pool               *pool
+	revision           *revision // nil unless a replacement or an amendment stated the line
 
 	answer         *Line // the last response line that states a price
 	answerCurrency string
@@ -42,11 +45,17 @@ type pool struct {
 	open  bool // a line states no quantity
 
 	ordered, confirmed, despatched, invoiced decimal.Decimal
-	despatchUnknown                          bool // a despatched quantity could not be converted
+	despatchUnknown                          bool   // a despatched quantity could not be converted
+	repeated                                 string // the number of a despatch advice of which only the last version counts
+
+	tiers []*tier // see priceTiers
 }
 
 func newOrder(m *member) *order {
-	o := &order{number: m.Number, byNo: map[string][]*orderLine{}, byItem: map[Item][]*orderLine{}}
+	o := &order{
+		number: m.Number, date: m.IssueDate,
+		byNo: map[string][]*orderLine{}, byItem: map[Item][]*orderLine{}, advices: map[string]*advice{},
+	}
 	for _, l := range m.lines {
 		o.add(m, l)
 	}
@@ -151,6 +160,7 @@ func (o *order) amend(m *member) {
 			continue
 		}
 		line := found[0]
+		before := line.ordered
 		if quantity, ok := l.quantityFor(line.Line); m.Function == "3" || l.Status == documents.StatusRejected { // deletion
 			line.ordered = decimal.Zero
 		} else if ok {
@@ -159,9 +169,17 @@ func (o *order) amend(m *member) {
 			m.noteUnit(l, line)
 		}
 		line.confirmed = line.ordered
+		if !before.Equal(line.ordered) {
+			line.revise(m, o.date, before)
+		}
 		if l.priced() {
 			changed := *line.Line
-			changed.Net, changed.Gross, changed.Amount = l.Net, l.Gross, documents.Number{}
+			changed.Net, changed.Gross, changed.Amount, changed.Charges = l.Net, l.Gross, documents.Number{}, documents.Number{}
+			if quantity, ok := l.quantityFor(line.Line); ok && l.effective() != nil && quantity.IsPositive() {
+				own, _ := changed.quantityFor(&changed) // the quantity that its amount refers to
+				changed.Amount = documents.NumberOf(l.Amount.Decimal().Mul(own).Div(quantity))
+				changed.Charges = documents.NumberOf(l.Charges.Decimal().Mul(own).Div(quantity))
+			}
 			line.Line, line.currency = &changed, cmp.Or(l.Currency, m.Currency, line.currency)
 		}
 	}
@@ -170,6 +188,17 @@ func (o *order) amend(m *member) {
 // respond applies a response. A confirmed quantity replaces the ordered one. A confirmed price does not, because the
 // buyer has not agreed to it.
 func (o *order) respond(m *member) {
+	before := make([]decimal.Decimal, len(o.lines))
+	for i, line := range o.lines {
+		before[i] = line.confirmed
+	}
+	o.applyResponse(m)
+	for i, confirmed := range before {
+		o.lines[i].discardOutdated(m, confirmed)
+	}
+}
+
+func (o *order) applyResponse(m *member) {
 	for _, line := range o.lines {
 		switch {
 		case m.Status == documents.StatusRejected:
@@ -272,6 +301,7 @@ func (o *order) despatch(m *member) {
 	o.despatches++
 	// A line that could not be assigned to an order may hold any of the goods.
 	o.unidentified = o.unidentified || len(m.Lines) == 0 || m.counts[LineNotCompared] > 0
+	quantities := map[*pool]decimal.Decimal{}
 	for _, l := range m.lines {
 		found, absent := o.find(l, l.OrderLine)
 		if len(found) == 0 {
@@ -289,7 +319,9 @@ func (o *order) despatch(m *member) {
 			quantity = quantity.Neg()
 		}
 		line.pool.despatched = line.pool.despatched.Add(quantity)
+		quantities[line.pool] = quantities[line.pool].Add(quantity)
 	}
+	o.discardEarlierAdvice(m, quantities)
 }
 
 // noteUnit explains why l's quantity cannot be compared with the order line's.

@@ -41,6 +41,14 @@ func (l *Line) effective() *Price {
 	return &Price{l.Amount.Decimal(), l.Quantities[0]}
 }
 
+func (l *Line) withoutCharges() *Line {
+	bare := *l
+	if bare.Charges = (documents.Number{}); l.Amount.Valid() {
+		bare.Amount = documents.NumberOf(l.Amount.Decimal().Sub(l.Charges.Decimal()))
+	}
+	return &bare
+}
+
 // comparePrices compares the price of l with that of the order line o.
 //
 // The prices agree if they do after allowances and charges, so a net price matches a gross price with its discount.
@@ -59,6 +67,11 @@ func comparePrices(l *Line, currency string, o *Line, orderCurrency string, tole
 		return comparePair(l, l.Gross, o, expected, tolerance)
 	}
 	final := comparePair(l, cmp.Or(l.effective(), actual), o, cmp.Or(o.effective(), expected), tolerance)
+	if final.verdict == differs && o.effective() != nil && (l.Charges.Sign() > 0 || o.Charges.Sign() > 0) {
+		if c := comparePrices(l.withoutCharges(), currency, o.withoutCharges(), orderCurrency, tolerance); c.verdict == agrees {
+			return c
+		}
+	}
 	if final.verdict == agrees || actual == nil || expected == nil || final.verdict == differs && o.effective() != nil {
 		return final
 	}
@@ -110,9 +123,14 @@ func (b *billed) againstOrder(tolerance decimal.Decimal) priceComparison {
 	return best
 }
 
-func (o *order) checkPrice(b *billed, tolerance decimal.Decimal) {
+// checkPrice compares the price of b. If incomplete is true, the quantities invoiced at each price are unknown.
+func (o *order) checkPrice(b *billed, tolerance decimal.Decimal, incomplete bool) {
 	line := b.line
 	switch c := b.againstOrder(tolerance); c.verdict {
+	case agrees:
+		if !incomplete {
+			o.checkTiers(b, tolerance)
+		}
 	case incomparable:
 		b.invoice.add(b.Line, Finding{Code: PriceNotCompared, OrderLine: line.label()}, "%s", c.obstacle)
 	case differs:

@@ -1,0 +1,42 @@
+package chain
+
+import (
+	"cmp"
+
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/documents"
+)
+
+// countParts raises the quantity of a response line to the sum of the parts that the supplier has not rejected. The
+// source line counts only the parts that are accepted now, without those that are backordered or on hold.
+func (l *Line) countParts(source *documents.Line) {
+	const balanceBackordered = "BP" // ACK01: the stated quantity is shipped, and the rest follows
+	var kept, rejected decimal.Decimal
+	stated, rest, unit := false, false, source.Unit
+	parts := cmp.Or(source.Detail, &noDetail).Schedules
+	for _, part := range parts {
+		if part.Status == "" {
+			continue
+		}
+		if unit = cmp.Or(unit, part.Unit); unitOf(cmp.Or(part.Unit, unit)) != unitOf(unit) {
+			return
+		}
+		if part.Status == documents.StatusRejected {
+			rejected = rejected.Add(part.Quantity.Decimal())
+			continue
+		}
+		kept, stated = kept.Add(part.Quantity.Decimal()), stated || part.Quantity.Valid()
+		rest = rest || part.RawStatus == balanceBackordered || !part.Quantity.Valid() && len(parts) > 1
+	}
+	if rest && source.Ordered.Valid() {
+		kept, stated = decimal.Max(kept, source.Ordered.Decimal().Sub(rejected)), true
+	}
+	switch {
+	case !stated:
+	case len(l.Quantities) == 0:
+		l.Quantities = []Quantity{{kept, unit}}
+	case kept.GreaterThan(l.Quantities[0].Value):
+		l.Quantities, l.Amount = []Quantity{{kept, unit}}, documents.Number{} // the amount was for the smaller quantity
+	}
+}
