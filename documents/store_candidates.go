@@ -49,10 +49,14 @@ const (
 	joinedNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
 	splitNumber  = `regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+', '', 'g')`
 	hasSplit     = `number ~ '[0-9][^0-9A-Za-z]+0'`
+
+	// Earlier releases stored an 850 without its number, which is BEG03 in its segments.
+	formerNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(left(segments -> 1 ->> 3, 140) collate "C"), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
+	isFormer850  = `number = '' and class = 'generic' and type_code = '850'`
 )
 
 // Candidate is a stored document that was found by its number. Its Document has no lines or packages, and only the
-// parties, references and dates of its detail.
+// parties, references and dates of its detail. An 850 that was stored without its number also has its Segments.
 type Candidate struct {
 	Document
 	Partner       string
@@ -90,27 +94,29 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 			d.supplier_id, d.supplier_name, d.order_reference, d.currency, d.payable, d.tax_inclusive, d.tax_exclusive,
 			d.line_count, d.package_count, d.detail->'parties', d.detail->'references', d.detail->'dates', d.message_id, d.message_index,
 			d.message_sha256, d.stamp, d.received_at, coalesce(d.erp_key, d.document_id), d.lineage_key,
-			d.superseded_by is null and d.cancelled_by is null
+			d.superseded_by is null and d.cancelled_by is null, d.segments
 		from unnest((select $1::text[])) with ordinality as k (form, place)
 		cross join lateral (
-			select `+candidateColumns+` from document where `+joinedNumber+` = k.form collate "C"
+			select `+candidateColumns+`, null::jsonb as segments from document where `+joinedNumber+` = k.form collate "C"
 			union all
-			select `+candidateColumns+` from document where `+hasSplit+` and `+splitNumber+` = k.form collate "C"
+			select `+candidateColumns+`, null from document where `+hasSplit+` and `+splitNumber+` = k.form collate "C"
 			union all
-			select `+candidateColumns+` from document where cited_number = k.form collate "C"
+			select `+candidateColumns+`, null from document where cited_number = k.form collate "C"
+			union all
+			select `+candidateColumns+`, segments from document where `+isFormer850+` and `+formerNumber+` = k.form collate "C"
 			offset 0) d`, &form,
 	).Query(func(rows pgx.Rows) error {
 		defer rows.Close()
 		for rows.Next() {
 			var place int
 			var c Candidate
-			var parties, references, dates, digest, lineage []byte
+			var parties, references, dates, digest, lineage, segments []byte
 			t := &c.Totals
 			if err := rows.Scan(&place, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
 				&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
 				orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
 				&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
-				&c.Received, &c.Key, &lineage, &c.Live); err != nil {
+				&c.Received, &c.Key, &lineage, &c.Live, &segments); err != nil {
 				return err
 			}
 			for _, part := range [...]struct {
@@ -124,6 +130,7 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 					return err
 				}
 			}
+			c.Segments = segments
 			copy(c.MessageSHA256[:], digest)
 			copy(c.Lineage[:], lineage)
 			c.Live = c.Live && c.Revision() != RevisionCancel

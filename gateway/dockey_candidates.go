@@ -51,7 +51,10 @@ type candidate struct {
 	reread        bool // its payload was read again, or that was tried
 }
 
-func newCandidate(d *documents.Candidate) *candidate {
+func (g *Gateway) newCandidate(d *documents.Candidate) *candidate {
+	if key, ok := g.numberFormerOrder(&d.Document); ok {
+		d.Lineage = key
+	}
 	c := &candidate{Partner: d.Partner, ID: d.ID, key: d.Key, facts: identity.Summarise(&d.Document), wasLive: d.Live,
 		rows: d.LineCount + d.PackageCount, stamp: d.Stamp, messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256}
 	c.facts.Sender, c.facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.facts.Format, d.Stamp, d.Received)
@@ -121,7 +124,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	probed := slices.Collect(maps.Keys(probes))
 	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
 	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
-		c, group := newCandidate(d), groupOf[i]
+		c, group := m.g.newCandidate(d), groupOf[i]
 		if m.candidates[group] = append(m.candidates[group], c); own[groupPartner{d.Partner, group}] {
 			profile := d.Profile()
 			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
@@ -254,6 +257,7 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 		load := func(ids []uuid.UUID) error {
 			stored, err := documents.Load(ctx, s.Conn, partner, ids)
 			for i := range stored {
+				m.g.numberFormerOrder(&stored[i].Document)
 				for _, c := range candidates[stored[i].ID] {
 					whole := identity.Of(&stored[i].Document)
 					whole.Content, whole.Sender, whole.Sent = c.facts.Content, c.facts.Sender, c.facts.Sent

@@ -305,7 +305,7 @@ func (g *Gateway) mayRelate(x *message, d *documents.Candidate) bool {
 	if !ok {
 		return false
 	}
-	c := newCandidate(d)
+	c := g.newCandidate(d)
 	return d.Key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.facts, x.facts, scope).Verdict != identity.Different
 }
 

@@ -106,3 +106,31 @@ func TestOrderIdentity(t *testing.T) {
 		})
 	}
 }
+
+func TestOrderThatWasStoredWithoutItsNumberIsRecognised(t *testing.T) {
+	t.Parallel()
+	const file = "mapping/41-order.x12"
+	r := newIdentityRig(t)
+	r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"850"} })
+	send := func(n int, want string, edits ...string) {
+		t.Helper()
+		edits = append(edits, "Nordhandel", "Südhandel")
+		if got := r.keyOutcome("acme", orderMessage(t, file, n, edits...)); got != want {
+			t.Errorf("message %d: %q, want %q", n, got, want)
+		}
+	}
+	send(1, "posted")
+	if _, err := r.Pool.Exec(t.Context(), `update document set number = '', issue_date = null, order_reference = null,
+		erp_key = null, lineage_key = null, detail = '{}'`); err != nil { // as earlier releases stored it
+		t.Fatal(err)
+	}
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Policy.OptIn = docclass.OptIns() })
+	send(2, "absorbed")
+	send(3, "held document-held", "1200", "1500")
+	send(4, "posted", "1200", "1500", "BEG*00", "BEG*05")
+	if n := r.posted(); n != 1 {
+		t.Errorf("%d live orders after the replacement, want 1", n)
+	}
+	send(5, "posted", "PO-2001", "PO-2002")
+}

@@ -117,7 +117,7 @@ func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []wai
 	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].waive = true })
 	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
 		x := messages[numberOf[i]]
-		if scope, ok := g.scopeOf(x.r.p.owner, d.Partner); ok && x.mayBeMisread(newCandidate(d), scope) {
+		if scope, ok := g.scopeOf(x.r.p.owner, d.Partner); ok && x.mayBeMisread(g.newCandidate(d), scope) {
 			list[numberOf[i]].waive = true
 		}
 	})

@@ -1549,6 +1549,8 @@ CREATE INDEX document_fingerprint ON public.document USING btree (fingerprint) W
 
 CREATE INDEX document_folded_number ON public.document USING btree (partner_id, upper(("left"(number, 140) COLLATE "default")) COLLATE "C");
 
+CREATE INDEX document_former_number ON public.document USING btree (COALESCE(NULLIF(regexp_replace(regexp_replace(upper(("left"(((segments -> 1) ->> 3), 140) COLLATE "C")), '[^A-Z0-9]+'::text, ''::text, 'g'::text), '(?<![0-9])0+'::text, ''::text, 'g'::text), ''::text), '0'::text)) WHERE ((number = ''::text) AND (class = 'generic'::text) AND (type_code = '850'::text));
+
 CREATE INDEX document_issued_apart ON public.document USING btree (partner_id, issue_date, document_id) WHERE (((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) < '-1'::integer) OR ((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) > 4));
 
 CREATE INDEX document_joined_number ON public.document USING btree (COALESCE(NULLIF(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+'::text, ''::text, 'g'::text), '(?<![0-9])0+'::text, ''::text, 'g'::text), ''::text), '0'::text));
