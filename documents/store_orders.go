@@ -62,3 +62,19 @@ update document d set detail = (
 where d.partner_id = $1 and d.document_id = $2`, partner, id, codes, string(added))
 	return nil
 }
+
+// EachSSCC passes the lowest n valid SSCCs of each of the given documents to visit.
+func EachSSCC(ctx context.Context, q Querier, partner string, ids []uuid.UUID, n int, visit func(document uuid.UUID, sscc string)) error {
+	var id uuid.UUID
+	var sscc string
+	err := pgrows.Each(ctx, q, []any{&id, &sscc}, func() { visit(id, sscc) }, `
+select d.id, p.sscc from unnest($2::uuid[]) as d (id) cross join lateral (
+  select sscc from (
+    select sscc from document_package where partner_id = $1 and document_id = d.id and sscc_valid offset 0) as own
+  order by sscc limit $3) as p
+order by 1, 2`, partner, ids, n)
+	if err != nil {
+		return fmt.Errorf("read the SSCCs of documents of %s: %w", partner, err)
+	}
+	return nil
+}

@@ -63,11 +63,21 @@ func (b *batch) indexReceived(ctx context.Context, ids []uuid.UUID) error {
 
 func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]*chain.Document, error) {
 	docs, byID := make([]*chain.Document, len(headers)), map[uuid.UUID]*chain.Document{}
+	var packed []uuid.UUID
 	for i := range headers {
 		h := &headers[i]
+		if h.Class == docclass.Despatch && h.PackageCount > 0 {
+			packed = append(packed, h.ID)
+		}
 		d := chain.Summarise(&h.Document)
 		d.Key, d.Stamp, d.State = h.Key, h.Stamp, stateOf(h)
 		docs[i], byID[d.ID] = d, d
+	}
+	if packed != nil {
+		add := func(id uuid.UUID, sscc string) { byID[id].SSCCs = append(byID[id].SSCCs, sscc) }
+		if err := documents.EachSSCC(ctx, b.tx, b.partner.ID, packed, chain.MaxSSCCs, add); err != nil {
+			return nil, err
+		}
 	}
 	return docs, documents.EachLine(ctx, b.tx, b.partner.ID, slices.Collect(maps.Keys(byID)), func(id uuid.UUID, l *documents.Line) {
 		if d := byID[id]; len(d.Lines) <= maxLines { // one more is enough to show that the chain is too large

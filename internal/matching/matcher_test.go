@@ -379,3 +379,17 @@ func TestSearchForOrdersReadsNoInvoices(t *testing.T) {
 	equal(t, "rows read with the first plan", rowsRead(`select`), 0)
 	equal(t, "rows read with statistics", rowsRead(`analyze document`), 0)
 }
+
+func TestSSCCsTellPagesOfADespatchAdviceFromVersions(t *testing.T) {
+	r := newRig(t)
+	r.step(order)
+	advice := func(sscc string, quantity int) string {
+		text := trade{Type: "DESADV", Number: "LS-1", Day: 3, Header: ofOrder, Quantity: quantity}.Text(r.supplier)
+		text = strings.NewReplacer("CPS+1'", "CPS+1'PAC+1++201'PCI+33E'GIN+BJ+"+sscc+"'", "UNT+10+", "UNT+13+").Replace(text)
+		r.Receive(r.supplier.ID(), "", text)
+		r.Match()
+		return r.chainOf("PO-1")[0]
+	}
+	advice("395210000000000019", 6)
+	equal(t, "another SSCC", advice("395210000000000026", 4), "PO-1 live 10//10/0")
+}

@@ -27,6 +27,7 @@ func parse(t *testing.T, position int, text string) *chain.Document {
 	d := &documents.Document{ID: uuid.UUID{15: byte(position + 1)}, Class: kind[0], TypeCode: kind[1], Number: head[1],
 		IssueDate: "2026-03-01", Currency: "EUR", OrderReference: "PO", MessageType: "INVOIC D.96A"}
 	state, sent := chain.Live, false
+	var ssccs []string
 	for _, option := range head[2:] {
 		switch key, value, _ := strings.Cut(option, "="); key {
 		case "order":
@@ -54,6 +55,8 @@ func parse(t *testing.T, position int, text string) *chain.Document {
 			d.Supplier.ID = value
 		case "state":
 			state = chain.State(value)
+		case "sscc":
+			ssccs = append(ssccs, value)
 		case "sent":
 			sent = true
 		default:
@@ -124,6 +127,7 @@ func parse(t *testing.T, position int, text string) *chain.Document {
 		d.Lines = append(d.Lines, l)
 	}
 	s := chain.Summarise(d)
+	s.SSCCs = ssccs
 	if s.State, s.Stamp = state, fmt.Sprintf("%03d", position); sent {
 		s.Message = d.ID
 	}
@@ -252,6 +256,9 @@ func TestFindingsAreTheSameInEveryOrder(t *testing.T) {
 		{"balance backordered", po + "| response R; A 6 ordered=10 status=changed BP=6 | invoice 1; A 10", ""},
 		{"back order without a quantity", po + "| response R; A 6 ordered=10 status=changed IA=6 IB | invoice 1; A 10", ""},
 		{"changed despatch advice", po + "| despatch D; A 6 | despatch D; A 5 | invoice 1; A 10", "D despatch-repeated, 1/1 quantity-exceeds-despatch 10>5"},
+		{"pages with other SSCCs", po + "| despatch D sscc=1; A 6 | despatch D sscc=2; A 4 | invoice 1; A 10", "D despatch-repeated"},
+		{"version with the same SSCC", po + "| despatch D sscc=1; A 6 | despatch D sscc=1 sscc=2; A 8 | invoice 1; A 10",
+			"D despatch-repeated, 1/1 quantity-exceeds-despatch 10>8"},
 		{"pages of a despatch advice", "order PO; A 10; B 5 | despatch D; A 4 | despatch D; B 5 | despatch D; A 3 no=2 | despatch D function=2; A 3 | " +
 			"invoice 1; A 10; B 5", ""},
 

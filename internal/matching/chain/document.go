@@ -59,8 +59,14 @@ type Document struct {
 	Cites  []Reference `json:"cites,omitempty"`  // the invoices or despatch advices that the header cites
 	Lines  []Line      `json:"-"`
 
+	// SSCCs holds the lowest MaxSSCCs of a received despatch advice, which tell its pages from its versions.
+	SSCCs []string `json:"ssccs,omitempty"`
+
 	added int // lines passed to Add
 }
+
+// MaxSSCCs limits Document.SSCCs.
+const MaxSSCCs = 20
 
 // Reference names a document.
 type Reference struct {

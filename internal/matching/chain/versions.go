@@ -71,33 +71,45 @@ func (line *orderLine) discardOutdated(m *member, before decimal.Decimal) {
 type advice struct {
 	lineNumbers map[string]bool
 	quantities  map[*pool]decimal.Decimal
+	ssccs       []string
 }
 
 // discardEarlierAdvice deducts the quantities that m, whose own are given, states again under the number of an earlier
-// despatch advice. A continuation page is an addition, continues the line numbers, or lists other items.
+// despatch advice. A continuation page is an addition, continues the line numbers, or lists other items or other SSCCs.
 func (o *order) discardEarlierAdvice(m *member, quantities map[*pool]decimal.Decimal) {
 	key := year(m.IssueDate) + " " + m.Number
 	a := o.advices[key]
 	if a == nil {
-		a = &advice{map[string]bool{}, map[*pool]decimal.Decimal{}}
+		a = &advice{lineNumbers: map[string]bool{}, quantities: map[*pool]decimal.Decimal{}}
 		o.advices[key] = a
 	}
 	continues := m.Function == "2" || // UNTDID 1225: addition
 		!slices.ContainsFunc(m.Lines, func(l Line) bool { return l.No == "" || a.lineNumbers[trimZeros(l.No)] })
-	repeated := 0
+	sameUnits := slices.ContainsFunc(m.SSCCs, func(sscc string) bool { return slices.Contains(a.ssccs, sscc) })
+	otherUnits := !sameUnits && len(m.SSCCs) > 0 && len(a.ssccs) > 0
+	repeats := false
 	for p, quantity := range quantities {
 		if earlier, listed := a.quantities[p]; listed && !continues {
-			p.despatched, p.repeated, a.quantities[p] = p.despatched.Sub(earlier), m.Number, decimal.Zero
-			repeated++
+			if repeats = true; !otherUnits {
+				p.despatched, p.repeated, a.quantities[p] = p.despatched.Sub(earlier), m.Number, decimal.Zero
+			}
 		}
 		a.quantities[p] = a.quantities[p].Add(quantity)
 	}
 	for i := range m.Lines {
 		a.lineNumbers[trimZeros(m.Lines[i].No)] = true
 	}
-	if repeated > 0 {
-		m.note(nil, DespatchRepeated, "an earlier despatch advice has the same number and %d of the same items, and this one is "+
-			"marked neither as a replacement nor as an addition; it was taken as a changed version, so only its quantities "+
-			"count for these items. If it is a continuation page, the despatched quantity is too low", repeated)
+	a.ssccs = append(a.ssccs, m.SSCCs...)
+	const cause = "an earlier despatch advice has the same number and lists the same goods"
+	switch {
+	case !repeats:
+	case otherUnits:
+		m.note(nil, DespatchRepeated, cause+" under other SSCCs, so this one was added as a continuation page; if it is a "+
+			"changed version, the despatched quantity is too high")
+	case sameUnits:
+		m.note(nil, DespatchRepeated, cause+" and SSCCs, so this one is a changed version, and only its quantities count for them")
+	default:
+		m.note(nil, DespatchRepeated, cause+", so this one was taken as a changed version, and only its quantities count for "+
+			"them; if it is a continuation page, the despatched quantity is too low")
 	}
 }
