@@ -78,12 +78,14 @@ func (r *Relay) leaseTask(ctx context.Context, partner string, term time.Duratio
 	if r.Target.Ordered { // only the head of the queue, which is not due while it is leased or waits for a retry
 		candidates = `state + 0 in (1, 2) and event_id = (select event_id from effect where ` + inQueue + ` order by position limit 1)`
 	}
-	scan := func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row, &t.previous, &t.partnerFailures) }
+	scan := func(row pgx.CollectableRow) (*Effect, error) {
+		return scanTask(row, &t.previous, &t.takenOver, &t.partnerFailures)
+	}
 	task, err := pgrows.One(ctx, r.Pool, scan, `
 		with pause as materialized (
 			select failures, due_at from effect_pause where target = $1 and partner_id = $2),
 		due as materialized ( -- otherwise the planner may run it again for each row, and lease several tasks
-			select event_id, state from effect
+			select event_id, state, lease_id is not null as leased from effect
 			where target = $1 and partner_id = $2 and `+candidates+` and due_at <= now() and `+deliveryEnabled+`
 				and not exists (select from pause where due_at > now())
 			order by due_at limit 1
@@ -97,7 +99,7 @@ func (r *Relay) leaseTask(ctx context.Context, partner string, term time.Duratio
 		from due
 		where e.partner_id = $2 and e.event_id = due.event_id and e.target = $1
 			and (not exists (select from pause) or exists (select from probe))
-		returning `+taskColumns+`, due.state, coalesce((select failures from probe), 0)`, r.Target.Name, partner, r.NewID(), term, r.Target.Place)
+		returning `+taskColumns+`, due.state, due.leased, coalesce((select failures from probe), 0)`, r.Target.Name, partner, r.NewID(), term, r.Target.Place)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}

@@ -14,12 +14,13 @@ import (
 
 // leasedTask is one attempt at a task. It implements lease.Piece.
 type leasedTask struct {
-	relay    *Relay
-	task     *Effect
-	previous State // the state before the lease: Pending, or Started if an earlier attempt may have arrived
-	step     *Step // nil until the event has been read
-	cause    error // why this attempt failed
-	term     time.Duration
+	relay     *Relay
+	task      *Effect
+	previous  State // the state before the lease: Pending, or Started if an earlier attempt may have arrived
+	step      *Step // nil until the event has been read
+	takenOver bool  // the lease of an earlier attempt expired
+	cause     error // why this attempt failed
+	term      time.Duration
 
 	partnerFailures int    // consecutive failures of the partner's target before this attempt
 	health          health // what this attempt showed about the partner's target
@@ -54,7 +55,7 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 	case err != nil:
 		return err // the task is due again when the lease expires
 	}
-	t.step.Doubtful, t.step.still = t.previous == Started, t.checkLease
+	t.step.Doubtful, t.step.Interrupted, t.step.still = t.previous == Started, t.takenOver, t.checkLease
 	if t.step.Doubtful {
 		if resend, err := t.reconcile(ctx, t.step); !resend || err != nil {
 			return err

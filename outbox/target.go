@@ -86,6 +86,8 @@ type Step struct {
 	Caused
 	// Doubtful is set if an earlier attempt may have arrived, that is, if the task was already Started.
 	Doubtful bool
+	// Interrupted is set if the process of the previous attempt ended or stalled before it recorded a result.
+	Interrupted bool
 	// Result is for the target to pass details from Send or Ask to Record.
 	Result any
 

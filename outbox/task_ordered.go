@@ -25,7 +25,7 @@ func QueueDocumentTask(b *pgx.Batch, e Event, target string) error {
 
 // LockTask locks a task until tx ends. It returns the task's state, and whether a worker has leased it. A task that
 // has been purged is Done.
-func LockTask(ctx context.Context, tx pgx.Tx, r EffectRef) (s State, leased bool, err error) {
+func LockTask(ctx context.Context, tx rowQuerier, r EffectRef) (s State, leased bool, err error) {
 	err = tx.QueryRow(ctx, `
 		with task as (select state, lease_id from effect where partner_id = $1 and event_id = $2 and target = $3 for update)
 		select coalesce(max(state), 3::int2), count(lease_id) > 0 from task`, r.Partner, r.Event, r.Target).Scan(&s, &leased)

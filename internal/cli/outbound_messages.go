@@ -71,7 +71,14 @@ func outboundStatus(m *outbound.Message) string {
 // outboundCauses explains why a message is held, has failed or was rejected.
 func outboundCauses(m *outbound.Message) (causes []string) {
 	if h := m.Hold; h != nil && m.Status == outbound.Held {
-		causes = append(causes, fmt.Sprintf("held: %s may repeat outbound message %s: %s", h.Number, h.Earlier, strings.Join(h.Reasons, "; ")))
+		what := "outbound message " + h.Earlier.String()
+		if h.Earlier == m.ID {
+			what = "another of its documents"
+		}
+		causes = append(causes, fmt.Sprintf("held: %s may repeat %s: %s", h.Number, what, strings.Join(h.Reasons, " ")))
+	}
+	if m.Conflict != "" {
+		causes = append(causes, "conflict: "+m.Conflict)
 	}
 	if m.Failure != "" {
 		causes = append(causes, "last attempt: "+m.Failure)
@@ -160,10 +167,7 @@ func historyRow(e outbound.Entry) []string {
 	step, result, evidence, detail := e.Kind, string(e.Result), "-", strings.TrimSpace(e.Channel+" "+e.Address+" "+e.Text)
 	switch {
 	case e.Answer != nil:
-		step, detail = e.Answer.Kind, e.Answer.MessageID
-		if len(e.Answer.Verdicts) > 0 {
-			result = e.Answer.Verdicts[0].Acceptance
-		}
+		step, result, detail = e.Answer.Kind, e.Answer.Result(), e.Answer.MessageID
 	case e.Action != "":
 		step, detail = string(e.Action), strings.TrimSuffix("by "+e.By+": "+e.Text, ": ")
 	case e.HasEvidence:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
@@ -40,9 +41,9 @@ func (m *Message) obstacle(a Action) string {
 	case a == Release && m.Status != Held:
 		return "only a held message can be released"
 	case a == Cancel && m.Status != Held && m.Status != Queued && m.Status != Failed:
-		return "only a held, queued or failed message can be cancelled; close it to stop further attempts"
+		return "only a held, queued or failed message can be cancelled, because any other may have reached the partner"
 	case a == Close && (m.Status == Held || !m.NeedsAttention && (m.Status != Unknown || !m.Sending)):
-		return "only a rejected, overdue, unknown or failed message that is still open can be closed"
+		return "only a message that needs attention, or an unknown one that is being retried, can be closed"
 	case !sends:
 	case m.Status == Held:
 		return "release it instead"
@@ -126,7 +127,7 @@ func (s *Store) act(ctx context.Context, tx pgx.Tx, b *pgx.Batch, m *Message, r 
 		if m.stopSending(b); r.Action == Cancel {
 			m.Transport = Cancelled
 		} else {
-			m.ClosedAt = new(s.now())
+			m.ClosedAt, m.Conflict = new(s.now()), ""
 		}
 		return m, nil
 	}
@@ -147,6 +148,10 @@ func (s *Store) act(ctx context.Context, tx pgx.Tx, b *pgx.Batch, m *Message, r 
 
 // release queues a held message. A finished interchange gets new control numbers if its own are not free.
 func (s *Store) release(ctx context.Context, tx pgx.Tx, b *pgx.Batch, p *partners.Partner, m *Message) error {
+	if m.task.Event != uuid.Nil { // it was held after it had got its numbers; see stopReplacement
+		m.Transport = Queued
+		return s.queueTask(b, m)
+	}
 	if !m.detail.Assign && len(m.detail.Slots) > 0 {
 		err := s.checkOwnNumbers(ctx, tx, m)
 		if _, m.detail.Assign = errors.AsType[*Refusal](err); err != nil && !m.detail.Assign {

@@ -37,6 +37,18 @@ type Verdict struct {
 	Errors     []string `json:"errors,omitempty"`
 }
 
+// Result summarises the verdicts: the outermost one, unless it accepts and another rejects.
+func (a *Answer) Result() string {
+	if len(a.Verdicts) == 0 {
+		return ""
+	}
+	outer := a.Verdicts[0].Acceptance
+	if outer != edi.Rejected.String() && slices.ContainsFunc(a.Verdicts, func(v Verdict) bool { return v.Acceptance == edi.Rejected.String() }) {
+		return "rejects a part"
+	}
+	return outer
+}
+
 // Limits on one answer.
 const (
 	maxVerdicts = 5000
@@ -70,6 +82,8 @@ func AnswerOf(a *edi.Answer) *Answer {
 		acceptance := j.Acceptance
 		switch {
 		case acceptance == edi.Rejected:
+		case acceptance == edi.PartlyAccepted && j.Level == edi.LevelGroup && j.Group.Accepted == 0: // AK904
+			acceptance = edi.Rejected
 		case a.Kind == "TA1": // it judges only the envelope
 			acceptance = edi.AcceptanceReceived
 		case unreliable:
@@ -173,7 +187,7 @@ func (s *Store) applyAnswers(ctx context.Context, tx pgx.Tx, m *Message, b *pgx.
 	if err != nil {
 		return err
 	}
-	if m.Transport == Queued && state == outbox.Pending { // it has not left, so the answer is about another system's interchange
+	if m.Transport == Queued && state == outbox.Pending || m.Transport == Held { // it has not left, so the answer is about another system's interchange
 		b.Queue(`delete from outbound_entry where partner_id = $1 and outbound_id = $2 and entry ? 'acknowledgement'`, m.Partner, m.ID)
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/identity"
+	"github.com/edigw/edigw/outbox"
 )
 
 // Document is one business document of a message, reduced to what identifies it.
@@ -95,6 +97,35 @@ func (s *Store) storeDocuments(ctx context.Context, tx querier, m *Message, all 
 	return nil
 }
 
+// stopReplacement reacts to the late confirmation of a message that has been reissued or corrected. It holds the
+// latest replacement if that has not left, and otherwise marks it for an operator.
+func (s *Store) stopReplacement(ctx context.Context, tx querier, original *Message) error {
+	cause := fmt.Sprintf("Outbound message %s, which this one replaces, has since been %s.", original.ID, original.Status)
+	for next := original.ReplacedBy; next != nil; {
+		m, err := s.change(ctx, tx, original.Partner, *next, func(m *Message, b *pgx.Batch) error {
+			if m.ReplacedBy != nil || m.Status == Cancelled {
+				return nil
+			}
+			state, _, err := outbox.LockTask(ctx, tx, m.taskRef())
+			if m.Transport == Held || m.Transport == Failed || m.Transport == Queued && state == outbox.Pending {
+				m.stopSending(b)
+				m.Transport, m.Hold = Held, &Hold{Earlier: original.ID, Number: m.Number, Reasons: []string{cause}}
+			} else {
+				m.Conflict = cause + " The partner may process both; ask it to discard one."
+			}
+			return err
+		})
+		if errors.Is(err, ErrNotFound) { // purged
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		next = m.ReplacedBy
+	}
+	return nil
+}
+
 func queueDocuments(b *pgx.Batch, m *Message, list []Document) error {
 	var seq, group []int
 	var reference, form, header []string
@@ -133,6 +164,13 @@ func (c *candidate) rejected() bool {
 	return c.Status == Cancelled || c.Acceptance == edi.Rejected.String() || c.Status == Rejected && c.Acceptance == ""
 }
 
+func (c *candidate) where() string {
+	if c.Status == "" {
+		return "occurs earlier in this submission."
+	}
+	return "was submitted before."
+}
+
 // repeatedBy returns the reasons why d may repeat c, or nil if it does not. It uses the identity rule of received
 // documents. A marked replacement or cancellation is no repeat, unless it was itself submitted before.
 func (c *candidate) repeatedBy(d *Document) []string {
@@ -140,14 +178,14 @@ func (c *candidate) repeatedBy(d *Document) []string {
 		return []string{fmt.Sprintf("At least %d earlier documents have a similar number.", maxCandidates)}
 	}
 	if bytes.Equal(c.Content, d.Content) && c.Header.Test == d.Header.Test {
-		return []string{"The same document was submitted before."}
+		return []string{"The same document " + c.where()}
 	}
 	later := identity.Summarise(&d.Header)
 	result := identity.Compare(identity.Summarise(&c.Header), later, identity.OwnPartner)
 	if result.Verdict == identity.Different || later.Corrects() && c.Header.Revision() != later.Revision {
 		return nil
 	}
-	reasons := []string{fmt.Sprintf("A document with the number %q was submitted before.", c.Header.Number)}
+	reasons := []string{fmt.Sprintf("A document with the number %q %s", c.Header.Number, c.where())}
 	for _, r := range result.Reasons {
 		if r.Code != "same-number" {
 			reasons = append(reasons, r.Text)

@@ -111,7 +111,9 @@ type Progress struct {
 
 	Hold       *Hold      `json:"hold,omitempty"`
 	ReplacedBy *uuid.UUID `json:"replaced_by,omitempty"` // the reissued or corrected message
-	ClosedAt   *time.Time `json:"closed_at,omitempty"`   // when an operator marked the present status as handled
+	// Conflict is set if the partner confirmed the message that this one replaces, after this one had left.
+	Conflict string     `json:"conflict,omitempty"`
+	ClosedAt *time.Time `json:"closed_at,omitempty"` // when an operator marked the present status as handled
 }
 
 // Hold explains why a message was held.
@@ -153,6 +155,19 @@ func (m *Message) derive(now time.Time) {
 	default:
 		m.NeedsAttention = false
 	}
+	m.NeedsAttention = m.NeedsAttention || m.Conflict != ""
+}
+
+// confirmation ranks the evidence that the partner has the documents: 0 for none, 1 for a receipt, and 2 if it has
+// accepted any of them.
+func (m *Message) confirmation() int {
+	switch {
+	case m.Status == Accepted, m.Acceptance == edi.PartlyAccepted.String():
+		return 2
+	case m.Transport == Delivered && m.Status != Rejected:
+		return 1
+	}
+	return 0
 }
 
 // finished reports whether nothing more is expected, so that the retention period can start.

@@ -133,6 +133,9 @@ func (d *dispatcher) channelMessage(ctx context.Context, m *Message, step *outbo
 // ask reports what became of an attempt that may have arrived.
 func (d *dispatcher) ask(ctx context.Context, step *outbox.Step) (outbox.Outcome, error) {
 	r, err := d.route(ctx, step)
+	if r.Message != nil && (step.Interrupted || r.Transport == Queued) {
+		err = errors.Join(err, d.recordInterruption(ctx, r.Message))
+	}
 	switch {
 	case err != nil:
 		return outbox.CannotKnow, err
@@ -148,6 +151,19 @@ func (d *dispatcher) ask(ctx context.Context, step *outbox.Step) (outbox.Outcome
 		outcome = outbox.CannotKnow
 	}
 	return outcome, err
+}
+
+// recordInterruption adds the attempt that a crash or a shutdown kept from recording its own result.
+func (s *Store) recordInterruption(ctx context.Context, interrupted *Message) error {
+	cause := errors.New("the gateway stopped or lost its database during the attempt")
+	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+		_, err := s.change(ctx, tx, interrupted.Partner, interrupted.ID, func(m *Message, b *pgx.Batch) error {
+			m.Attempts++
+			s.queueEntry(b, m, Entry{Kind: EntryAttempt, Channel: m.Channel, Result: m.attemptFailed(outbox.Started, cause), Text: cause.Error()}, nil)
+			return nil
+		})
+		return err
+	})
 }
 
 // send makes one attempt, and translates its result for the relay.

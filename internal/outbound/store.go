@@ -95,7 +95,7 @@ func (s *Store) change(ctx context.Context, tx querier, partner string, id uuid.
 	if err != nil {
 		return nil, err
 	}
-	before, was := m.announced(), m.Status
+	before, was, confirmed := m.announced(), m.Status, m.confirmation()
 	var b pgx.Batch
 	if err := edit(m, &b); err != nil {
 		return nil, err
@@ -118,7 +118,10 @@ func (s *Store) change(ctx context.Context, tx querier, partner string, id uuid.
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
 		return nil, fmt.Errorf("update outbound message %s: %w", id, err)
 	}
-	return m, nil
+	if m.ReplacedBy != nil && m.confirmation() > confirmed {
+		err = s.stopReplacement(ctx, tx, m)
+	}
+	return m, err
 }
 
 // queueInsert queues the statement that stores a new message.

@@ -38,7 +38,7 @@ sent.sentence.delivered: "{0} has confirmed that this message arrived."
 sent.sentence.awaiting: "{0} has confirmed that this message arrived, but has not yet accepted or rejected it."
 sent.sentence.accepted: "{0} has accepted this message."
 sent.sentence.accepted with errors: "{0} has accepted this message, but reported errors."
-sent.sentence.partly accepted: "{0} has accepted some documents of this message and rejected the others."
+sent.sentence.partly accepted: "{0} has rejected part of this message, and may have accepted the rest."
 sent.sentence.rejected: "{0} has rejected this message."
 sent.sentence.overdue: This message was transferred, but {0} has not confirmed it in time; ask whether it arrived.
 sent.sentence.overdue_acknowledgement: This message arrived, but the functional acknowledgement from {0} is late.

@@ -262,11 +262,17 @@ func (c *copier) copy(to io.Writer) error {
 	c.read, c.written = c.start, int64(len(c.header))
 	messages, segment, betweenSegments, released := 0, 0, true, false
 	var encoded []byte
+	var segmentStart int64
+	here := func() edi.Location {
+		head, _ := c.text.Slice(segmentStart, min(3, c.text.Size()-segmentStart)) // without it, the tag is only omitted
+		tag, _, _ := bytes.Cut(head, []byte{d.Element})
+		return edi.Location{Offset: c.read, Segment: segment, Tag: strings.ToValidUTF8(string(tag), "?")}
+	}
 	for {
 		b, err := in.ReadByte()
 		if err != nil {
 			if err = ignoreEOF(err); err == nil && !betweenSegments {
-				err = &edi.Error{Code: "terminator-missing", Severity: edi.SeverityError, Location: edi.Location{Offset: c.read, Segment: segment},
+				err = &edi.Error{Code: "terminator-missing", Severity: edi.SeverityError, Location: here(),
 					Text: fmt.Sprintf("the last segment does not end with the terminator %q; the text may be incomplete", d.Terminator)}
 			}
 			if err != nil {
@@ -278,7 +284,7 @@ func (c *copier) copy(to io.Writer) error {
 		size := 1
 		encoded = append(encoded[:0], b)
 		if betweenSegments && !edi.Blank(b) && b != endOfFile && b != 0 {
-			betweenSegments = false
+			betweenSegments, segmentStart = false, c.read
 			if b == header[0] {
 				if rest, _ := in.Peek(len(header) - 1); bytes.Equal(rest, header[1:]) { // a short read is no header
 					messages, segment = messages+1, 0
@@ -297,7 +303,7 @@ func (c *copier) copy(to io.Writer) error {
 			}
 			// Append writes a question mark for a missing character. Bytes below 0xA0 are read as Windows-1252, but not standard.
 			if encoded = c.charset.Append(encoded[:0], r); c.charset.ASCII || len(encoded) == 1 && encoded[0] < 0xa0 {
-				return &edi.Error{Code: "character-not-in-charset", Severity: edi.SeverityError, Location: edi.Location{Offset: c.read, Segment: segment},
+				return &edi.Error{Code: "character-not-in-charset", Severity: edi.SeverityError, Location: here(),
 					Text: fmt.Sprintf("the character %q is not in the partner's character set; replace it, or set send.charset to UNOW if the partner accepts UTF-8", r)}
 			}
 		case released:

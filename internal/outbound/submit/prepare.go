@@ -49,6 +49,9 @@ func (j *job) prepare(ctx context.Context, body *gateway.Spooled) (*outbound.Pre
 	if err != nil && err != io.EOF {
 		return nil, err
 	}
+	if bytes.HasPrefix(head, []byte("%PDF-")) {
+		return nil, invalid("A PDF cannot be submitted. Submit the invoice as XML, EDIFACT, X12 or JSON.")
+	}
 	messages := recogniseBare(text, start, head)
 	if isJSON(head) {
 		if text, messages, err = j.convertJSON(ctx, text, start); err != nil {

@@ -40,8 +40,11 @@ func TestRollbackAfterSendingCreatesNoSecondInterchange(t *testing.T) {
 	_, err = r.act(m, outbound.Cancel)
 	r.refused(err, outbound.CodeWrongStatus)
 	r.drain()
-	r.is(m, outbound.Delivered)
 	r.sameTransfers(2)
+	history, err := r.Store.History(t.Context(), r.is(m, outbound.Delivered))
+	if err != nil || len(history) != 2 || history[0].Result != outbound.Unknown || history[1].Result != outbound.Delivered {
+		t.Errorf("the history is %+v, %v", history, err)
+	}
 }
 
 // odoo/odoo/pull/247324: an invoice in progress could be sent again.

@@ -28,6 +28,7 @@ func TestFunctionalAcknowledgementSetsTheStatus(t *testing.T) {
 		"997 with leading zeros":   {"997", "AK1*PO*0001~AK9*A*2*2*2~", outbound.Accepted, [2]string{"accepted", "accepted"}, ""},
 		"997 rejects the group":    {"997", "AK1*PO*1~AK9*R*2*2*0*5~", outbound.Rejected, [2]string{"rejected", "rejected"}, "(code 5)"},
 		"997 rejects one set":      {"997", "AK1*PO*1~AK2*850*0002~AK3*BEG*2**8~AK4*5*373*8*20261301~AK5*R*5~AK9*P*2*2*1~", outbound.Rejected, [2]string{"accepted", "rejected"}, `segment 2 BEG, element 5, data element 373, which was "20261301"`},
+		"997 accepts none in part": {"997", "AK1*PO*1~AK9*P*2*2*0~", outbound.Rejected, [2]string{"rejected", "rejected"}, ""},
 		"997 names no set":         {"997", "AK1*PO*1~AK9*P*2*2*1~", outbound.Rejected, [2]string{"partly accepted", "partly accepted"}, ""},
 		"997 names an unknown set": {"997", "AK1*PO*1~AK2*850*0009~AK5*R~AK9*P*2*2*1~", outbound.Rejected, [2]string{"partly accepted", "partly accepted"}, ""},
 		"997 for another group":    {"997", "AK1*PO*2~AK9*A*2*2*2~", outbound.Delivered, [2]string{}, ""},
@@ -142,6 +143,27 @@ func TestRejectedDocumentIsCorrectedOrReissuedOnce(t *testing.T) {
 	}
 	if first = r.is(first, outbound.Rejected); *first.ReplacedBy != second.ID {
 		t.Errorf("the first message was replaced by %s", first.ReplacedBy)
+	}
+}
+
+func TestLateAcceptanceStopsAReissue(t *testing.T) {
+	r := newRig(t, "")
+	first, second := r.submit("a", x850("0001", "PO-1"), outbound.Queued), r.submit("b", x850("0001", "PO-2"), outbound.Queued)
+	r.drain()
+	gone := r.must(second, outbound.Reissue)
+	r.drain()
+	waiting := r.must(first, outbound.Reissue)
+	r.answerX12("997", "AK1*PO*1~AK9*A*1*1*1~")
+	r.answerX12("997", "AK1*PO*2~AK9*A*1*1*1~")
+	if waiting = r.is(waiting, outbound.Held); waiting.Hold.Earlier != first.ID || r.attempt("acme") {
+		t.Errorf("the waiting reissue is %+v", waiting.Progress)
+	}
+	if gone = r.is(gone, outbound.Delivered); !gone.NeedsAttention || gone.Conflict == "" || r.must(gone, outbound.Close).NeedsAttention {
+		t.Errorf("the reissue that had left is %+v", gone.Progress)
+	}
+	r.must(waiting, outbound.Release)
+	if r.drain(); r.is(waiting, outbound.Delivered).ControlReference != "000000004" || len(r.channel.sent) != 4 {
+		t.Errorf("sent %+v", r.channel.sent)
 	}
 }
 

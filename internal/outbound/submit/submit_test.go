@@ -100,6 +100,7 @@ func TestInvalidSubmissionsAreRefusedWithTheirLocation(t *testing.T) {
 		"wrong count":                 {strings.Replace(umlauts, "UNT+15", "UNT+14", 1), "unt-count-mismatch", "14+1'"},
 		"outside the character set":   {strings.Replace(umlauts, "brühe", "€", 1), "character-not-in-charset", "€"},
 		"truncated":                   {strings.TrimSuffix(invoic("1", "RE-1"), "'"), "terminator-missing", ""},
+		"a separator in X12 text":     {strings.Replace(x850("0001", "PO-1"), "North", "A>B", 1), "separator-in-text", ">B"},
 		"two interchanges":            {unb("1", invoic("1", "RE-1")) + unb("2", invoic("1", "RE-2")), "several-interchanges", "UNB+UNOC:3+9520002000019:14+9520001000010:14+261128:0914+2"},
 		"text after the interchange":  {unb("1", invoic("1", "RE-1")) + "\nSee the attachment.", edi.CodeText, "See"},
 		"an error in a later message": {x850("0001", "PO-1") + strings.Replace(x850("0002", "PO-2"), "SE*6", "SE*7", 1), "se-count-mismatch", "7*0002"},

@@ -39,6 +39,9 @@ func (j *job) validate(ctx context.Context, text *edi.Payload) (*outbound.Prepar
 		if edi.Worst(ic.MessageErrors[i]) >= edi.SeverityError {
 			return nil
 		}
+		if j.locate != nil && ic.Syntax == syntaxX12 {
+			j.note(separatorsInText(b, ic.Delimiters)...)
+		}
 		d, findings := mapMessage(ic, i, b)
 		if j.note(findings...); d == nil {
 			return nil
@@ -81,6 +84,20 @@ func (j *job) validate(ctx context.Context, text *edi.Payload) (*outbound.Prepar
 	end, err := endOf(text, ic)
 	in.Content = text.Reader(ic.Offset, end-ic.Offset)
 	return in, err
+}
+
+// separatorsInText finds the separators of an envelope that the gateway wrote in elements that have no components or
+// repetitions. The gateway would read them as text, but the partner may split the value.
+func separatorsInText(b *edi.Body, d edi.Delimiters) (findings []*edi.Error) {
+	for i := range b.Segments {
+		if s := &b.Segments[i]; s.Joined() && len(findings) < maxFindings {
+			at := bytes.IndexFunc(s.Raw(), func(r rune) bool { return r == rune(d.Component) || d.Repetition != 0 && r == rune(d.Repetition) })
+			findings = append(findings, &edi.Error{Code: "separator-in-text", Severity: edi.SeverityError, Location: s.LocationIn(max(at, 0)),
+				Text: fmt.Sprintf("a value contains %q, which is a separator in the envelope that edigw writes; remove it, or submit "+
+					"a finished interchange with other separators", s.Raw()[max(at, 0)])})
+		}
+	}
+	return findings
 }
 
 // maxGroups bounds the functional groups of a submission.
