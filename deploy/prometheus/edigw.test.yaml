@@ -1335,6 +1335,27 @@ tests:
       - alertname: EdigwSourcePaused
         eval_time: 30m
         exp_alerts: []
+  - name: EdigwMailUnresolved, fires
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_unresolved_mail{source="invoices",job="edigw",instance="a:8081"}', values: '2x300'}
+    alert_rule_test:
+      - alertname: EdigwMailUnresolved
+        eval_time: 24h30m
+        exp_alerts:
+          - exp_labels: {source: 'invoices', severity: 'warning'}
+            exp_annotations:
+              summary: 'Emails have been waiting for an operator for a day'
+              description: 'Source invoices has emails that may hold unposted invoices. Run "edigw sources rejected invoices" to list them.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMailUnresolved.md
+  - name: EdigwMailUnresolved, is quiet if the list was emptied during the day
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_unresolved_mail{source="invoices",job="edigw",instance="a:8081"}', values: '2x140 0x10 1x150'}
+    alert_rule_test:
+      - alertname: EdigwMailUnresolved
+        eval_time: 24h30m
+        exp_alerts: []
   - name: EdigwSourceGap, fires
     interval: 1m
     input_series:

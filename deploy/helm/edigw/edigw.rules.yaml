@@ -419,6 +419,14 @@ groups:
           summary: 'Messages are missing from a source'
           description: 'The broker removed messages before source {{ $labels.source }} had read them. Run "edigw sources show {{ $labels.source }}" to see the range.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceGap.md
+      - alert: EdigwMailUnresolved
+        expr: 'max by (source) (edigw_source_unresolved_mail) > 0'
+        for: 24h
+        labels: {severity: warning}
+        annotations:
+          summary: 'Emails have been waiting for an operator for a day'
+          description: 'Source {{ $labels.source }} has emails that may hold unposted invoices. Run "edigw sources rejected {{ $labels.source }}" to list them.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMailUnresolved.md
   - name: edigw-watch
     rules:
       - alert: EdigwWatchFileWaits
