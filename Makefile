@@ -138,6 +138,7 @@ drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while 
 drill-mail: setup ## Receive 2,000 emails from Dovecot with two gateways that are killed repeatedly
 	@test/install dovecot
 	go test -count=1 -tags integration -v ./test/sources -run TestMailIsPostedOnceDespiteKills -mails 2000 -mail-kills 12 $(ARGS)
+	go test -count=1 -tags integration -v ./test/sources -run TestMailedPDFStaysWithinTheMemoryLimit -mailed-pdf 50000000
 
 drill-send: setup ## Send 20,000 submissions through two gateways to a third while processes, the network and PostgreSQL fail
 	@$(LONG_TEST) ./test/crash -run '^TestSendingDrill$$' -submissions 20000 | grep -vE '^=== |^PASS$$'

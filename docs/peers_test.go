@@ -11,7 +11,6 @@ import (
 
 	"github.com/edigw/edigw/internal/testkit/broker"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
-	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/sshd"
 )
 
@@ -84,12 +83,10 @@ func (s *sandbox) startSFTP() {
 	}
 }
 
-// startIMAP provides Dovecot on 127.0.0.1:9993, its password in secrets/invoices-imap, its certificate in imap-ca.pem,
-// and the DKIM key of examples/invoice.eml on 127.0.0.1:5353.
+// startIMAP provides Dovecot on 127.0.0.1:9993, its password in secrets/invoices-imap and its certificate in imap-ca.pem.
 func (s *sandbox) startIMAP() {
 	server := dovecot.Start(s.t)
 	s.mapPort("9993", server.Address)
-	s.mapPort("5353", mailtest.StartDNS(s.t, "muster-kaffee.example").Address)
 	secrets := filepath.Join(s.dir, "secrets")
 	err := errors.Join(os.MkdirAll(secrets, 0o700), os.WriteFile(filepath.Join(secrets, "invoices-imap"), []byte(server.Password), 0o600),
 		os.WriteFile(filepath.Join(s.dir, "imap-ca.pem"), []byte(server.CA), 0o600))

@@ -27,7 +27,16 @@ type Unwrapped struct {
 // Unwrap returns the text that Receive would read from p. The caller must close the result. Unwrap returns an
 // *edi.Error if an encoding is damaged or expands beyond the size limit.
 func Unwrap(p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
-	u := &Unwrapped{Payload: p, formats: formats, read: o, spool: &Spool{}}
+	return unwrapWith(&Spool{}, p, formats, o)
+}
+
+// Unwrap is the function Unwrap with the gateway's formats and spool.
+func (g *Gateway) Unwrap(p *edi.Payload, o Reading) (*Unwrapped, error) {
+	return unwrapWith(cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}), p, g.Formats, o)
+}
+
+func unwrapWith(spool *Spool, p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
+	u := &Unwrapped{Payload: p, formats: formats, read: o, spool: spool}
 	if err := u.unwrap(nil, unwrap.Options{}, func(edi.Party) Reading { return o }); err != nil {
 		return nil, err
 	}
@@ -121,6 +130,8 @@ func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Erro
 		case source != nil && fault.Code == edi.CodeText:
 			fault.Code, fault.Value = edi.CodeFormat, edi.FormatXML
 			fault.Text = fmt.Sprintf("the PDF's attachment %q is XML, but not a UBL or CII invoice; check its namespace", source.File)
+		case source != nil:
+			fault.Text = fmt.Sprintf("in the PDF's attachment %q, %s", source.File, fault.Text)
 		}
 		return do(f, ic, fault)
 	})
@@ -130,7 +141,7 @@ func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Erro
 		}
 		ic, fault := &edi.Interchange{Offset: part.End, PayloadSHA256: part.Source.SHA256}, *part.Fault
 		// A PDF beside a document is usually its printed form, or the terms of business.
-		if fault.Value == edi.FormatPDF && (bare || some && fault.Code == unwrap.CodeNoInvoice) {
+		if fault.Value == edi.FormatPDF && fault.Severity >= edi.SeverityError && (bare || some && fault.Code == unwrap.CodeNoInvoice) {
 			fault.Code, fault.Offset = edi.CodeFormat, part.End
 			fault.Severity = surroundingSeverity(&fault, u.read)
 		}

@@ -142,7 +142,7 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		}
 		if what == "" && it.Answer == r.Answer {
 			what = ic.Detail
-			if isXML(&ic) {
+			if isXML(&ic) || isContainer(&ic) {
 				remedy = cmp.Or(xmlAdvice[told.Problem], remedy)
 			}
 			if len(p.Errors) > listed {
@@ -246,4 +246,11 @@ func acknowledge(w http.ResponseWriter, r *gateway.Receipt) (status int, lost er
 		header.Set("Edigw-Delivery", r.Delivery.String())
 	}
 	return answer.Status, send(w, answer)
+}
+
+// isContainer reports whether an item is a PDF or an email that yielded no document.
+func isContainer(ic *gateway.InterchangeReceipt) bool {
+	return slices.ContainsFunc(ic.Findings, func(f gateway.Finding) bool {
+		return f.Refuses() && (strings.HasPrefix(f.Code, "pdf-") || strings.HasPrefix(f.Code, "email-"))
+	})
 }

@@ -95,7 +95,8 @@ func (c *call) downloadDocumentPDF() error {
 	i := slices.IndexFunc(list, func(p storedPDF) bool { return c.digest == nil || slices.Equal(p.digest, c.digest) })
 	if i < 0 {
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no such PDF is stored for document " +
-			d.ID.String() + ": the document did not arrive in that PDF, or the payload has been purged"}
+			d.ID.String() + ": the document did not arrive in that PDF, or the payload has been purged. " +
+			"If a PDF was absorbed as a duplicate of this document, export its own message with `edigw messages evidence`"}
 	}
 	content := bufio.NewReaderSize(list[i].content, 64<<10)
 	if _, err := content.Peek(1); err != nil { // a purged payload is reported before the response begins

@@ -23,7 +23,7 @@ func (c *sourcesAssign) Run(a *app) error {
 	}
 	if r := result.Record; r.Resolved == nil {
 		code := exitFailed
-		if result.Posted > 0 || r.Reason == source.ReasonUnreadAttachment {
+		if result.Posted > 0 || r.Reason == source.ReasonUnreadAttachment || r.Reason == source.ReasonWarning {
 			code = exitPartly
 		}
 		return &exit{code, fmt.Errorf("documents posted: %d; the email is still unresolved (%s): %s",

@@ -25,7 +25,7 @@ type Host struct {
 	// Reject stores a record that the gateway did not. Storing the same record again adds no copy.
 	Reject func(context.Context, *Rejected) error
 	// Received resolves the rejected records with the content of an email that has now been received.
-	Received func(ctx context.Context, source string, content []byte, partner string) error
+	Received func(ctx context.Context, source string, digest [32]byte, partner string) error
 	Gaps     GapStore
 	// Secret returns a named secret; see targets.Secrets. Call it for each connection, so that secrets can be rotated.
 	Secret func(name string) (string, error)

@@ -7,11 +7,14 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"runtime/debug"
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/source/imap"
 	"github.com/edigw/edigw/internal/source/mailauth"
 	"github.com/edigw/edigw/internal/unwrap/email"
@@ -55,16 +58,14 @@ func (m *IMAPSpec) open(env *Env) (Connector, error) {
 	if err != nil {
 		return nil, err
 	}
-	resolver := net.DefaultResolver
+	lookup := net.DefaultResolver.LookupTXT
 	if m.DNSServer != "" {
-		resolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return env.Guard.DialContext(ctx, network, m.DNSServer)
-		}}
+		lookup = lookupAt(m.DNSServer, env.Guard.DialContext)
 	}
 	secret := func() (string, error) { return env.Secret(cmp.Or(m.PasswordSecret, m.TokenSecret, m.ClientSecret)) }
 	c := &imapConnector{
 		env: env, spec: m, interval: interval,
-		verifier: &mailauth.Verifier{LookupTXT: resolver.LookupTXT, Server: m.AuthServID},
+		verifier: &mailauth.Verifier{LookupTXT: lookup, Server: m.AuthServID},
 		account: &imap.Account{
 			Address: m.Host, StartTLS: m.TLS == startTLS, TLS: secure, Dial: env.Guard.DialContext, User: m.User,
 			OAuth: m.PasswordSecret == "", Credential: func(context.Context) (string, error) { return secret() },
@@ -80,6 +81,22 @@ func (m *IMAPSpec) open(env *Env) (Connector, error) {
 		c.account.Credential = c.tokens.Get
 	}
 	return c, nil
+}
+
+// lookupAt returns a function that asks the given DNS server for TXT records.
+func lookupAt(server string, dial func(context.Context, string, string) (net.Conn, error)) func(context.Context, string) ([]string, error) {
+	resolver := &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return dial(ctx, network, server)
+	}}
+	return func(ctx context.Context, name string) ([]string, error) {
+		records, err := resolver.LookupTXT(ctx, name)
+		if failure, ok := errors.AsType[*net.DNSError](err); ok { // it names the server that the resolver meant to dial
+			named := *failure
+			named.Server = server
+			return nil, &named
+		}
+		return records, err
+	}
 }
 
 func (m *IMAPSpec) tlsConfig() (*tls.Config, error) {
@@ -181,15 +198,24 @@ func (c *imapConnector) process(ctx context.Context, folder *imap.Folder, id ima
 		return ctx.Err()
 	}
 	if !r.stored {
-		m, err := folder.Fetch(ctx, id, c.sizeLimit())
+		var m *gateway.Spooled
+		var truncated bool
+		err := folder.Fetch(ctx, id, c.sizeLimit(), func(content io.Reader, size int64, cut bool) (err error) {
+			m, err = c.env.Gateway.Spool.Take(nil, content, size, size)
+			truncated = cut
+			return err
+		})
+		if m != nil {
+			defer func() { _ = m.Close() }() // an unlinked file: there is nothing to recover
+		}
 		if err != nil {
-			return failed(err, errors.Is(err, imap.ErrRefused))
+			return failed(err, errors.Is(err, imap.ErrRefused) || errors.Is(err, gateway.ErrSpoolFull))
 		}
 		if m == nil { // someone else has removed it
 			r.err = nil
 			return nil
 		}
-		if err := c.store(ctx, m, r); err != nil {
+		if err := c.store(ctx, m.Payload, truncated, r); err != nil {
 			waitsForKey := errors.Is(err, mailauth.ErrTemporary)
 			internal := !waitsForKey && !c.env.isTransient(ctx, err)
 			if internal {
@@ -211,15 +237,18 @@ func (c *imapConnector) process(ctx context.Context, folder *imap.Folder, id ima
 func (c *imapConnector) sizeLimit() int64 { return min(c.env.MaxBody, email.MaxBytes) }
 
 // store makes an email durable, as a delivery, as a rejected record or as both.
-func (c *imapConnector) store(ctx context.Context, m *imap.Message, r *mailRetry) (err error) {
+func (c *imapConnector) store(ctx context.Context, content *edi.Payload, truncated bool, r *mailRetry) (err error) {
 	defer func() { // or one email from anyone would crash one gateway after another
 		if cause := recover(); cause != nil {
 			c.env.Log.Error("reading an email panicked", "err", cause, "stack", string(debug.Stack()))
 			err = fmt.Errorf("panic: %v", cause)
 		}
 	}()
-	mail := newMail(m.Content)
-	if m.Truncated {
+	mail, err := newMail(content)
+	if err != nil {
+		return err
+	}
+	if truncated {
 		return c.env.keepMail(ctx, mail, &RefusedError{Reason: ReasonTooLarge, Detail: fmt.Sprintf(
 			"the email is larger than %d bytes, so only its start is stored; the whole email is in folder %q",
 			c.sizeLimit(), cmp.Or(c.spec.MoveTo, c.spec.Folder))})
@@ -254,7 +283,7 @@ func (c *imapConnector) authenticate(ctx context.Context, m *mail, wait bool) (p
 	case c.spec.TrustMailbox:
 		return partner, nil, nil
 	}
-	switch err := c.verifier.Verify(ctx, &m.Header, m.content); {
+	switch err := c.verifier.Verify(ctx, &m.Header, m.reader()); {
 	case err == nil:
 		return partner, nil, nil
 	case ctx.Err() != nil:

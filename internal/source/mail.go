@@ -1,11 +1,11 @@
 package source
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -20,6 +20,7 @@ const (
 	ReasonUnauthenticated  = "unauthenticated"   // nothing proves that it comes from the partner in its From field
 	ReasonNoInvoice        = "no-invoice"        // it holds no structured document
 	ReasonUnreadAttachment = "unread-attachment" // its documents were received, but another attachment could be an invoice
+	ReasonWarning          = "warning"           // its documents were received, with a warning that none of them shows
 )
 
 // MailHeader describes a rejected record that is an email. Its sender chose the values.
@@ -38,14 +39,24 @@ type MailResult struct {
 // mail is an email that is being processed.
 type mail struct {
 	email.Header
-	content []byte
-	unread  []byte // see Rejected.Unread
+	content *edi.Payload
+	isMIME  bool // the gateway recognises it as an email
+
+	// The causes for which an accepted email is listed; see Rejected.Unread.
+	causes  []byte
+	unknown bool // a cause has no digest, so it cannot be recognised again
 }
 
-func newMail(content []byte) *mail {
-	header, _ := email.ReadHeader(content) // a damaged header has no From address
-	return &mail{Header: header, content: content}
+func newMail(content *edi.Payload) (*mail, error) {
+	head, err := content.Slice(0, min(content.Size(), email.MaxHeaderBytes))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnread, err)
+	}
+	header, _ := email.ReadHeader(head) // a damaged header has no From address
+	return &mail{Header: header, content: content, isMIME: email.Leads(head)}, nil
 }
+
+func (m *mail) reader() io.Reader { return m.content.Reader(0, m.content.Size()) }
 
 // origin has no UID, so that an email that is fetched again under another UIDVALIDITY is the same record.
 func (m *mail) origin() string {
@@ -55,7 +66,11 @@ func (m *mail) origin() string {
 // ReceiveMail receives a stored email from the partner to which an operator has assigned it. After an error, the email
 // may or may not have been received, and the call can be repeated.
 func (h *Host) ReceiveMail(ctx context.Context, spec *Spec, content []byte, partner string) (MailResult, error) {
-	result, err := h.NewEnv(spec).receiveMail(ctx, newMail(content), partner)
+	m, err := newMail(edi.Bytes(content))
+	if err != nil {
+		return MailResult{}, err
+	}
+	result, err := h.NewEnv(spec).receiveMail(ctx, m, partner)
 	if errors.Is(err, errPartnerUnavailable) {
 		return MailResult{Unresolved: &RefusedError{ReasonPartnerPaused, partner, "the partner is paused"}}, nil
 	}
@@ -74,14 +89,18 @@ func (e *Env) storeMail(ctx context.Context, m *mail, partner string) error {
 	case err != nil:
 		return err
 	case result.Unresolved == nil: // it may have been kept before, and moved back into the folder
-		return e.Received(ctx, e.Spec.Name, m.content, partner)
+		digest, err := m.content.Digest(0, m.content.Size())
+		if err != nil {
+			return err
+		}
+		return e.Received(ctx, e.Spec.Name, digest, partner)
 	}
 	return e.saveMail(ctx, m, result.Unresolved)
 }
 
 // hasOnlyQuotedText reports whether the gateway would look for an interchange in the middle of the email's text.
 func (m *mail) hasOnlyQuotedText() bool {
-	attachments, _ := email.Attachments(bytes.NewReader(m.content), int64(len(m.content))) // receiveMail reports the error
+	attachments, _ := email.Attachments(m.reader(), m.content.Size(), email.Discard) // receiveMail reports the error
 	return email.OnlyEncoded(attachments)
 }
 
@@ -96,7 +115,7 @@ func (e *Env) receiveMail(ctx context.Context, m *mail, partner string) (MailRes
 		e.Counters.record(e.Spec.Name, resultRejected)
 		return MailResult{Unresolved: &RefusedError{ReasonNoInvoice, partner, strings.Join(problems, ". ")}}, nil
 	}
-	received, err := e.Receive(ctx, &Record{Body: m.content, Origin: m.origin(), partner: partner})
+	received, err := e.Receive(ctx, &Record{Reader: m.reader(), Size: m.content.Size(), Origin: m.origin(), partner: partner})
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return MailResult{Unresolved: &RefusedError{refused.Reason, partner, refused.Detail}}, nil
 	}
@@ -104,13 +123,28 @@ func (e *Env) receiveMail(ctx context.Context, m *mail, partner string) (MailRes
 		return MailResult{}, err
 	}
 	result := MailResult{Receipt: received.Receipt}
-	switch {
-	case slices.ContainsFunc(received.Receipt.Items, isRejected) || len(received.Receipt.Items) == 0 && received.Reason != "":
-		problems = slices.Insert(problems, 0, fmt.Sprintf("a document was rejected and the sender has not been told; "+
-			"delivery %s has the findings", received.Receipt.Delivery))
-		result.Unresolved = &RefusedError{rejectionReason(received), partner, strings.Join(problems, ". ")}
-	case len(problems) > 0:
-		result.Unresolved = &RefusedError{ReasonUnreadAttachment, partner, strings.Join(problems, ". ")}
+	findings, err := findingsOf(received.Receipt)
+	if err != nil {
+		return MailResult{}, err
+	}
+	reason := ReasonWarning
+	if len(problems) > 0 {
+		reason = ReasonUnreadAttachment
+	}
+	var warnings []string
+	for _, w := range findings.unstored {
+		if !slices.Contains(problems, w.Message) {
+			warnings, m.causes = append(warnings, w.String()), append(m.causes, w.identity()...)
+		}
+	}
+	problems = append(problems, firstOf(warnings)...)
+	if slices.ContainsFunc(received.Receipt.Items, isRejected) || len(received.Receipt.Items) == 0 && received.Reason != "" {
+		reason = rejectionReason(received)
+		problems = slices.Concat([]string{fmt.Sprintf("a document of delivery %s was rejected and the sender has not been told",
+			received.Receipt.Delivery)}, firstOf(findings.errors), problems)
+	}
+	if len(problems) > 0 {
+		result.Unresolved = &RefusedError{reason, partner, strings.Join(problems, ". ")}
 	}
 	return result, nil
 }
@@ -132,35 +166,39 @@ func rejectionReason(r Result) string {
 // cannot show that, because a duplicate gets the findings of the original.
 func (e *Env) examine(m *mail) (documents bool, problems []string, err error) {
 	// Otherwise the gateway would search all of the text for interchanges, including fields that no signature covers.
-	if !email.Leads(m.content) {
+	if !m.isMIME {
 		return false, []string{"the email has a malformed header, or is not a MIME message"}, nil
 	}
-	text, err := gateway.Unwrap(edi.Bytes(m.content), e.Gateway.Formats, gateway.Reading{Undigested: true})
+	text, err := e.Gateway.Unwrap(m.content, gateway.Reading{Undigested: true})
 	if fault := edi.AsError(err); fault != nil {
 		return false, []string{fault.Text}, nil
+	}
+	if errors.Is(err, gateway.ErrSpoolFull) {
+		return false, nil, fmt.Errorf("%w: %w", errUnread, err)
 	}
 	if err != nil {
 		return false, nil, err
 	}
 	defer func() { _ = text.Close() }() // unlinked files: there is nothing to recover
-	unread, known := sha256.New(), true
 	err = text.Walk(func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
-		if fault == nil || fault.Value != unwrap.FormatEmail {
-			documents = true
-			return nil
+		ofEmail := fault != nil && fault.Value == unwrap.FormatEmail
+		documents = documents || !ofEmail
+		if ofEmail || isUnreadFile(fault) {
+			problems, m.causes = append(problems, fault.Text), append(m.causes, ic.PayloadSHA256[:]...)
+			m.unknown = m.unknown || ic.PayloadSHA256 == sha256.Sum256(nil) || ic.PayloadSHA256 == [32]byte{}
 		}
-		problems = append(problems, fault.Text)
-		unread.Write(ic.PayloadSHA256[:])
-		known = known && ic.PayloadSHA256 != sha256.Sum256(nil)
 		return nil
 	})
-	if known && len(problems) > 0 {
-		m.unread = unread.Sum(nil)
-	}
 	if errors.Is(err, gateway.ErrTooMany) { // the gateway rejects that itself
 		return true, nil, nil
 	}
 	return documents, problems, err
+}
+
+// isUnreadFile reports whether fault is a warning that a file, such as the attachment of a PDF, was skipped.
+func isUnreadFile(fault *edi.Error) bool {
+	return fault != nil && fault.Severity == edi.SeverityWarning &&
+		(fault.Code == unwrap.CodePDFAttachmentUnread || fault.Code == edi.CodeFormat)
 }
 
 // keepMail stores an email that was not passed to the gateway, for an operator.
@@ -179,12 +217,17 @@ func (e *Env) saveMail(ctx context.Context, m *mail, why *RefusedError) error {
 			return err
 		}
 	}
+	content, err := m.content.Slice(0, m.content.Size())
+	if err != nil {
+		return fmt.Errorf("%w: %w", errUnread, err)
+	}
 	r := &Rejected{
 		ID: e.Gateway.NewID(), Source: e.Spec.Name, Origin: m.origin(), Reason: why.Reason, Detail: printable(why.Detail, 4000),
-		Partner: why.Partner, Mail: &MailHeader{printable(m.From, 254), printable(m.Subject, 300)}, Payload: m.content,
+		Partner: why.Partner, Mail: &MailHeader{printable(m.From, 254), printable(m.Subject, 300)}, Payload: content,
 	}
-	if why.Reason == ReasonUnreadAttachment {
-		r.Unread = m.unread
+	if (why.Reason == ReasonUnreadAttachment || why.Reason == ReasonWarning) && !m.unknown {
+		digest := sha256.Sum256(m.causes)
+		r.Unread = digest[:]
 	}
 	e.Log.Info("email kept for an operator", "origin", r.Origin, "reason", r.Reason)
 	return e.Reject(ctx, r)

@@ -55,7 +55,7 @@ type Rejected struct {
 
 	Mail    *MailHeader `json:"mail,omitempty"`
 	Partner string      `json:"partner,omitempty"` // of an email that is authenticated or assigned
-	// Unread identifies the attachments of an email with ReasonUnreadAttachment. Once an operator has dismissed them,
+	// Unread identifies the attachments and warnings for which an accepted email is listed. Once an operator has dismissed them,
 	// such as a partner's terms of business, they are not listed again for that partner.
 	Unread []byte `json:"-"`
 

@@ -47,6 +47,9 @@ func StartProcess(cmd *exec.Cmd, log string) (*Process, error) {
 // Exited returns a channel that is closed when the process exits.
 func (p *Process) Exited() <-chan struct{} { return p.exited }
 
+// Pid returns the process ID.
+func (p *Process) Pid() int { return p.cmd.Process.Pid }
+
 // Kill sends SIGKILL and waits for the process to exit.
 func (p *Process) Kill() error {
 	if err := p.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {

@@ -51,7 +51,7 @@ func IsCompleteEmail(p *edi.Payload) (bool, error) {
 	if h, _ := email.ReadHeader(head); err != nil || !h.IsMultipart() { // a damaged header is not complete either
 		return false, err
 	}
-	list, err := email.Attachments(in.reader(), in.size())
+	list, err := email.Attachments(in.reader(), in.size(), email.Discard)
 	if _, refused := errors.AsType[*email.Error](err); refused {
 		return false, nil
 	}
@@ -71,14 +71,15 @@ type emailReader struct {
 // unreadAttachment is an attachment that yields no document.
 type unreadAttachment struct {
 	email.Attachment
-	reason   string // a clause with the cause and the remedy
-	plainPDF bool
+	reason   string   // a clause with the cause and the remedy
+	plainPDF bool     // it is a readable PDF, and none of its own attachments could be an invoice
+	digest   [32]byte // of a plain PDF
 }
 
 // unwrapEmail writes each attachment that holds a document as a part, and reports the others. One attachment never
 // prevents the others from being read.
 func unwrapEmail(out *output, in input) error {
-	list, err := email.Attachments(in.reader(), in.size())
+	list, err := email.Attachments(in.reader(), in.size(), out.Spool)
 	if refusal, ok := errors.AsType[*email.Error](err); ok {
 		code := CodeEmailUnreadable
 		if refusal.TooLarge {
@@ -106,11 +107,11 @@ func (r *emailReader) read(a email.Attachment) error {
 	if a.Kind == email.Gzip {
 		var file bytes.Buffer
 		limited := &output{w: &file, limit: r.expansion, format: edi.FormatGzip}
-		err := gunzip(limited, whole(a.Content))
+		err := gunzip(limited, whole(a))
 		if r.expansion -= limited.n; err != nil {
 			return r.skip(a, err)
 		}
-		a = email.Attachment{Name: strings.TrimSuffix(a.Name, ".gz"), Kind: email.KindOf(file.Bytes()), Content: file.Bytes()}
+		a.Name, a.Kind, a.Content = strings.TrimSuffix(a.Name, ".gz"), email.KindOf(file.Bytes()), file.Bytes()
 	}
 	switch {
 	case a.Kind == email.PDF:
@@ -128,14 +129,23 @@ func (r *emailReader) skip(a email.Attachment, err error) error {
 	if fault == nil {
 		return err
 	}
-	r.unread = append(r.unread, unreadAttachment{a, fault.Text, fault.Code == CodeNoInvoice})
+	r.unread = append(r.unread, unreadAttachment{Attachment: a, reason: fault.Text})
 	return nil
 }
 
 func (r *emailReader) readPDF(a email.Attachment) error {
-	in := whole(a.Content)
+	in := whole(a)
+	file, err := in.source()
+	if err != nil {
+		return err
+	}
+	r.copies.AddPDF(a, file.SHA256)
 	in.from = int64(bytes.Index(a.Content, []byte(pdfHeader)))
-	invoices, err := r.out.pdfs.invoices(in)
+	content, err := r.out.pdfs.read(in)
+	if fault := edi.AsError(err); fault != nil && fault.Code == CodeNoInvoice {
+		r.unread = append(r.unread, unreadAttachment{a, fault.Text, len(content.Unread) == 0, file.SHA256})
+		return nil
+	}
 	if err != nil {
 		return r.skip(a, err)
 	}
@@ -143,7 +153,7 @@ func (r *emailReader) readPDF(a email.Attachment) error {
 	if err != nil {
 		return err
 	}
-	for _, invoice := range invoices {
+	for _, invoice := range content.Invoices {
 		source := container
 		source.File = invoice.Name
 		// Unlike bare XML, a repeated invoice is written again, so that its PDF is stored with the document.
@@ -152,6 +162,7 @@ func (r *emailReader) readPDF(a email.Attachment) error {
 			return err
 		}
 	}
+	r.out.warnOfUnread(content.Unread)
 	return nil
 }
 
@@ -159,7 +170,7 @@ func (r *emailReader) readPDF(a email.Attachment) error {
 func (r *emailReader) readText(a email.Attachment) error {
 	digest := sha256.Sum256(a.Content)
 	if r.seen[digest] {
-		r.copies.Add(a.Name, a.Content)
+		r.copies.Add(a)
 		return nil
 	}
 	err := r.out.Split(edi.Bytes(a.Content), 0, func(_ *edi.Interchange, fault *edi.Error) error {
@@ -172,7 +183,7 @@ func (r *emailReader) readText(a email.Attachment) error {
 		return r.skip(a, err)
 	}
 	r.seen[digest] = true
-	r.copies.Add(a.Name, a.Content)
+	r.copies.Add(a)
 	return r.write(a.Content, nil)
 }
 
@@ -199,9 +210,9 @@ func (r *emailReader) report(in input) error {
 		return r.out.refuse(in, &edi.Error{Code: CodeEmailWithoutInvoice, Severity: edi.SeverityError, Value: FormatEmail, Text: text})
 	}
 	for _, a := range r.unread {
-		if !a.Kind.Incidental() && !(a.plainPDF && r.copies.Claim(a.Attachment)) {
+		if !a.Kind.Incidental() && !(a.plainPDF && r.copies.IsCopy(a.Attachment, a.digest)) {
 			fault := &edi.Error{Code: CodeAttachmentUnread, Severity: edi.SeverityWarning, Value: FormatEmail, Text: a.String()}
-			if err := r.out.refuse(whole(a.Content), fault); err != nil {
+			if err := r.out.refuse(whole(a.Attachment), fault); err != nil {
 				return err
 			}
 		}
@@ -217,4 +228,7 @@ func (a unreadAttachment) String() string {
 	return fmt.Sprintf("Attachment %.100q was not read: %s", a.Name, a.reason)
 }
 
-func whole(b []byte) input { return input{edi.Bytes(b), 0, int64(len(b))} }
+func whole(a email.Attachment) input {
+	p := a.Payload()
+	return input{p, 0, p.Size()}
+}

@@ -20,12 +20,15 @@ const (
 // CodeNoInvoice is the code of a Part.Fault about a PDF that is readable, but embeds no invoice.
 const CodeNoInvoice = pdf.CodeNoInvoice
 
+// CodePDFAttachmentUnread is the code of a warning about an attachment of a hybrid PDF that could be a further invoice.
+const CodePDFAttachmentUnread = "pdf-attachment-unread"
+
 // pdfCounts counts the PDFs of one payload.
 type pdfCounts struct{ opened, oversized int }
 
 // unwrapPDF writes the invoices that a PDF embeds, each as a part.
 func unwrapPDF(out *output, in input) error {
-	invoices, err := out.pdfs.invoices(in)
+	content, err := out.pdfs.read(in)
 	if fault := edi.AsError(err); fault != nil {
 		return out.refuse(in, fault)
 	}
@@ -36,7 +39,7 @@ func unwrapPDF(out *output, in input) error {
 	if err != nil {
 		return err
 	}
-	for _, invoice := range invoices {
+	for _, invoice := range content.Invoices {
 		if _, err := out.Write(invoice.XML); err != nil {
 			return err
 		}
@@ -44,28 +47,39 @@ func unwrapPDF(out *output, in input) error {
 		source.File = invoice.Name
 		out.endPart(Part{Source: &source})
 	}
+	out.warnOfUnread(content.Unread)
 	return nil
 }
 
-func (c *pdfCounts) invoices(in input) ([]pdf.Invoice, error) {
+// warnOfUnread adds a warning about each attachment of a PDF that could be a further invoice.
+func (out *output) warnOfUnread(files []pdf.Unread) {
+	for _, f := range files {
+		out.endPart(Part{Source: &Source{SHA256: f.SHA256, File: f.Name}, Fault: &edi.Error{
+			Code: CodePDFAttachmentUnread, Severity: edi.SeverityWarning, Value: edi.FormatPDF,
+			Text: fmt.Sprintf("The PDF's attachment %q was not read: it is %s. If it is an invoice, send it on its own", f.Name, f.What),
+		}})
+	}
+}
+
+func (c *pdfCounts) read(in input) (pdf.Content, error) {
 	switch c.opened++; {
 	case c.opened > maxPDFs:
-		return nil, pdf.Refusal(pdf.CodeLimit, fmt.Sprintf("the delivery has more than %d PDFs; split it", maxPDFs))
+		return pdf.Content{}, pdf.Refusal(pdf.CodeLimit, fmt.Sprintf("the delivery has more than %d PDFs; split it", maxPDFs))
 	case c.oversized >= maxOversizedPDFs:
-		return nil, pdf.Refusal(pdf.CodeLimit,
+		return pdf.Content{}, pdf.Refusal(pdf.CodeLimit,
 			"the PDF was not opened because others in the same delivery exceeded a limit; send it on its own")
 	}
 	if _, complete, err := pdfEnd(in); err != nil {
-		return nil, err
+		return pdf.Content{}, err
 	} else if !complete { // the library would repair it, and might find an earlier revision of the invoice
-		return nil, pdf.Refusal(pdf.CodeUnreadable,
+		return pdf.Content{}, pdf.Refusal(pdf.CodeUnreadable,
 			"the PDF is truncated: it does not end with %%EOF; send the whole file again, in binary mode")
 	}
-	invoices, err := pdf.Invoices(in.payload, in.from, in.size())
+	content, err := pdf.Read(in.payload, in.from, in.size())
 	if fault := edi.AsError(err); fault != nil && fault.Code == pdf.CodeLimit {
 		c.oversized++
 	}
-	return invoices, err
+	return content, err
 }
 
 // EmbedsInvoice reports whether file is a hybrid PDF. It also returns true if a local failure prevents the check, so
@@ -75,7 +89,7 @@ func EmbedsInvoice(file []byte) bool {
 	if in.from, in.to, _ = locatePDF(in); in.size() == 0 { // reading memory cannot fail
 		return false
 	}
-	_, err := new(pdfCounts).invoices(in)
+	_, err := new(pdfCounts).read(in)
 	return edi.AsError(err) == nil
 }
 

@@ -101,7 +101,7 @@ type Part struct {
 	End int64
 	// Source is set if the part is an invoice from a PDF, or if Fault is set.
 	Source *Source
-	// Fault explains why a container yielded no document. The part is then empty.
+	// Fault explains why a container, or a file in it, yielded no document. The part is then empty.
 	Fault *edi.Error
 }
 

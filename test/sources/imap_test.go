@@ -3,6 +3,7 @@
 package sources_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -12,7 +13,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
@@ -20,6 +23,7 @@ import (
 
 var (
 	mailCount = flag.Int("mails", 60, "number of emails in TestMailIsPostedOnceDespiteKills")
+	mailedPDF = flag.Int("mailed-pdf", 2_000_000, "bytes of the PDF in TestMailedPDFStaysWithinTheMemoryLimit")
 	mailKills = flag.Int("mail-kills", 2, "number of kills in TestMailIsPostedOnceDespiteKills")
 )
 
@@ -97,6 +101,86 @@ func TestInvoiceOverAS2AndByMailIsLiveOnce(t *testing.T) {
 	g.awaitCount(1, "drift_alert")
 }
 
+func TestEmailFileIsReceivedOverHTTP(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	g.apply("partners", as2Partners)
+	token := strings.TrimSpace(string(g.run("", "partners", "token", partner, "--label", "test")))
+	type receipt struct {
+		Outcome, Detail string
+		Interchanges    []struct{ Findings []struct{ Code string } }
+	}
+	post := func(status int, finding string, body []byte) (r receipt) {
+		t.Helper()
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+g.ingress+"/in/"+partner, bytes.NewReader(body))
+		check(t, err)
+		request.Header = http.Header{"Authorization": {"Bearer " + token}, "Content-Type": {"message/rfc822"}}
+		response, err := http.DefaultClient.Do(request)
+		check(t, err)
+		defer response.Body.Close()
+		check(t, json.NewDecoder(response.Body).Decode(&r))
+		if response.StatusCode != status || len(r.Interchanges) != 1 || !slices.Contains(r.Interchanges[0].Findings, struct{ Code string }{finding}) {
+			t.Fatalf("got %d %+v, want %d with %s", response.StatusCode, r, status, finding)
+		}
+		return r
+	}
+	file := pdftest.PDF{Files: []pdftest.File{
+		pdftest.Invoice(mailtest.CII("RE-1", mailtest.IBAN)), {Name: "b.edi", Content: []byte(mailtest.INVOIC(1, "RE-2", mailtest.IBAN))},
+	}}
+	message := mailtest.Mail("anyone@other.example", "RE-1", mailtest.File("a.pdf", file.Bytes())) // the token authenticates it
+	post(http.StatusCreated, "pdf-attachment-unread", message)
+	post(http.StatusOK, "pdf-attachment-unread", message)
+	g.awaitCount(1, "document where number = 'RE-1'")
+	g.awaitCount(1, "document")
+
+	scan := pdftest.PDF{}.Bytes()
+	for finding, body := range map[string][]byte{
+		"pdf-without-invoice": scan, "email-without-invoice": mailtest.Mail("a@other.example", "scan", mailtest.File("a.pdf", scan)),
+	} {
+		if r := post(http.StatusUnprocessableEntity, finding, body); strings.Contains(r.Detail, "UNB") {
+			t.Errorf("%s: the advice is about EDI: %s", finding, r.Detail)
+		}
+	}
+}
+
+// The long form is `make drill-mail`.
+func TestMailedPDFStaysWithinTheMemoryLimit(t *testing.T) {
+	t.Parallel()
+	server, g := dovecot.Start(t), newGateway(t)
+	g.addMailSource(server)
+	file := pdftest.PDF{Files: []pdftest.File{pdftest.Invoice(mailtest.CII("RE-1", mailtest.IBAN))}, Image: *mailedPDF}.Bytes()
+	server.Deliver(mailtest.Sign(t, "muster.example", mailtest.Mail("billing@muster.example", "RE-1", mailtest.File("a.pdf", file))))
+	var together int64
+	for pid, deadline := g.process.Pid(), time.Now().Add(timeout); len(server.Messages("Processed")) == 0; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatal("the email was not processed")
+		}
+		children, _ := site.Children(pid) // a process may exit at any time, which only loses a sample
+		sum := residentMemory(pid)
+		for _, child := range children {
+			worker, _ := site.PeakMemory(child)
+			sum += worker
+		}
+		together = max(together, sum)
+	}
+	alone, err := site.PeakMemory(g.process.Pid())
+	check(t, err)
+	t.Logf("PDF of %d bytes: %d MiB for the gateway, %d MiB with its worker", len(file), alone>>20, together>>20)
+	if max(alone, together) > 256<<20 {
+		t.Error("the peak memory exceeds 256 MiB")
+	}
+	g.awaitCount(1, "document where state = 'live'")
+	var posted struct {
+		Items []struct {
+			ID string `json:"document_id"`
+		}
+	}
+	check(t, json.Unmarshal(g.run("", "documents", "list", "-o", "json"), &posted))
+	if !bytes.Equal(g.run("", "documents", "pdf", posted.Items[0].ID), file) {
+		t.Error("the stored PDF differs")
+	}
+}
+
 // The long form is `make drill-mail`.
 func TestMailIsPostedOnceDespiteKills(t *testing.T) {
 	t.Parallel()
@@ -134,6 +218,14 @@ func TestMailIsPostedOnceDespiteKills(t *testing.T) {
 		t.Error("no email was received again")
 	}
 	t.Logf("%d emails, %d restarts, %d duplicates", *mailCount, first.starts+second.starts-2, duplicates)
+}
+
+// residentMemory returns the current resident size of a running process in bytes.
+func residentMemory(pid int) int64 {
+	var total, resident int64
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/statm", pid)) // site.PeakMemory reports a process that has exited
+	_, _ = fmt.Sscan(string(text), &total, &resident)
+	return resident * int64(os.Getpagesize())
 }
 
 // fullLog returns the log of the current process.

@@ -1,7 +1,7 @@
 package imap
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,11 +78,9 @@ func (f *Folder) Pending(ctx context.Context) (pending []ID, err error) {
 	return pending, err
 }
 
-// Message is a downloaded message.
-type Message struct {
-	Content   []byte
-	Truncated bool // it exceeds the limit, and Content is only its start
-}
+// Receiver consumes the size bytes of a message. If the message exceeds the limit, they are only its start, and truncated
+// is set.
+type Receiver func(content io.Reader, size int64, truncated bool) error
 
 // truncatedBytes is how much of an oversized message is downloaded. It is meant to hold the header.
 const truncatedBytes = 64 << 10
@@ -98,10 +96,11 @@ func markRefusal(err error) error {
 	return err
 }
 
-// Fetch downloads a message of up to limit bytes without marking it as read. It returns nil if the message is gone.
-func (f *Folder) Fetch(ctx context.Context, id ID, limit int64) (m *Message, err error) {
+// Fetch passes a message of up to limit bytes to receive, without marking it as read. If the message is gone, it returns
+// nil without calling receive.
+func (f *Folder) Fetch(ctx context.Context, id ID, limit int64, receive Receiver) error {
 	set := imap.UIDSetNum(imap.UID(id.UID))
-	err = f.conn.do(ctx, downloadTimeout, func() error {
+	err := f.conn.do(ctx, downloadTimeout, func() error {
 		sizes, err := f.conn.Fetch(set, &imap.FetchOptions{UID: true, RFC822Size: true}).Collect()
 		if err != nil || len(sizes) == 0 {
 			return err
@@ -112,37 +111,36 @@ func (f *Folder) Fetch(ctx context.Context, id ID, limit int64) (m *Message, err
 			section.Partial = &imap.SectionPartial{Size: truncatedBytes}
 		}
 		command := f.conn.Fetch(set, &imap.FetchOptions{UID: true, BodySection: []*imap.FetchItemBodySection{section}})
-		content, err := readBody(command, min(size, limit), limit+1)
-		if err = errors.Join(err, command.Close()); err != nil {
-			return err
+		body := bodyOf(command)
+		if body == nil {
+			return cmp.Or(command.Close(), fmt.Errorf("%w: the response has no body", ErrRefused))
 		}
-		if content == nil {
-			return fmt.Errorf("%w: the response has no body", ErrRefused)
+		length, truncated := body.Size(), size > limit || body.Size() > limit
+		if truncated {
+			length = min(length, truncatedBytes)
 		}
-		if m = (&Message{content, size > limit || int64(len(content)) > limit}); m.Truncated {
-			m.Content = content[:min(len(content), truncatedBytes)]
+		rest := &io.LimitedReader{R: body, N: length}
+		if err = receive(rest, length, truncated); err == nil && rest.N > 0 {
+			err = io.ErrUnexpectedEOF
 		}
-		return nil
+		return errors.Join(err, command.Close())
 	})
 	if err != nil {
-		return nil, fmt.Errorf("download the message with UID %d: %w", id.UID, markRefusal(err))
+		return fmt.Errorf("download the message with UID %d: %w", id.UID, markRefusal(err))
 	}
-	return m, nil
+	return nil
 }
 
-// readBody returns at most limit bytes of the body in a response, or nil if there is none.
-func readBody(command *imapclient.FetchCommand, expected, limit int64) ([]byte, error) {
+// bodyOf returns the body in a response, or nil if there is none.
+func bodyOf(command *imapclient.FetchCommand) imap.LiteralReader {
 	for response := command.Next(); response != nil; response = command.Next() {
 		for item := response.Next(); item != nil; item = response.Next() {
 			if body, ok := item.(imapclient.FetchItemDataBodySection); ok && body.Literal != nil {
-				want := min(body.Literal.Size(), limit)
-				content := bytes.NewBuffer(make([]byte, 0, min(want, expected)+bytes.MinRead))
-				_, err := io.CopyN(content, body.Literal, want)
-				return content.Bytes(), err
+				return body.Literal
 			}
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // Finish moves or flags a message, so that it is no longer pending. It creates the target folder if necessary.

@@ -5,10 +5,10 @@
 package mailauth
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,7 +41,7 @@ const (
 
 // Verify returns nil if the message, whose header is h, comes from the domain of h.From. Otherwise the error says why
 // that is not certain.
-func (v *Verifier) Verify(ctx context.Context, h *email.Header, message []byte) error {
+func (v *Verifier) Verify(ctx context.Context, h *email.Header, message io.Reader) error {
 	domain := Domain(h.From)
 	if domain == "" {
 		return errors.New("the email does not have exactly one From address with an ASCII domain")
@@ -65,7 +65,7 @@ func (v *Verifier) Verify(ctx context.Context, h *email.Header, message []byte) 
 	return nil
 }
 
-func (v *Verifier) verifySignatures(ctx context.Context, h *email.Header, domain string, message []byte) error {
+func (v *Verifier) verifySignatures(ctx context.Context, h *email.Header, domain string, message io.Reader) error {
 	if h.Len() > maxFields || slices.ContainsFunc(h.Values("DKIM-Signature"), func(s string) bool { return len(s) > maxSignatureBytes }) {
 		return fmt.Errorf("the email has more than %d header fields, or a DKIM signature of more than %d bytes", maxFields, maxSignatureBytes)
 	}
@@ -78,7 +78,7 @@ func (v *Verifier) verifySignatures(ctx context.Context, h *email.Header, domain
 		return v.LookupTXT(ctx, name+".") // the dot excludes the resolver's search list
 	}
 	// The library rejects signatures with a body length limit, with SHA-1 or with a short key.
-	signatures, err := dkim.VerifyWithOptions(bytes.NewReader(message), &dkim.VerifyOptions{LookupTXT: lookup, MaxVerifications: maxSignatures})
+	signatures, err := dkim.VerifyWithOptions(message, &dkim.VerifyOptions{LookupTXT: lookup, MaxVerifications: maxSignatures})
 	if err != nil && !errors.Is(err, dkim.ErrTooManySignatures) {
 		return fmt.Errorf("the DKIM signatures are unreadable: %w", err)
 	}

@@ -27,7 +27,7 @@ func verify(t *testing.T, server string, message []byte) error {
 		return []string{mailtest.KeyRecord()}, nil
 	}}
 	h, _ := email.ReadHeader(message)
-	return v.Verify(t.Context(), &h, message)
+	return v.Verify(t.Context(), &h, bytes.NewReader(message))
 }
 
 func TestOnlyAnAlignedValidSignatureAuthenticates(t *testing.T) {

@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 
@@ -95,8 +94,7 @@ func (s Store) Conclude(ctx context.Context, a *Assignment, result source.MailRe
 }
 
 // Received resolves the rejected records with this content, which the source has now received from a partner.
-func (s Store) Received(ctx context.Context, name string, payload []byte, partner string) error {
-	digest := sha256.Sum256(payload)
+func (s Store) Received(ctx context.Context, name string, digest [32]byte, partner string) error {
 	_, err := s.Pool.Exec(ctx, `
 		update source_record set resolved_at = now(), resolution = $3, partner = $4
 		where source = $1 and sha256 = $2 and resolved_at is null`, name, digest[:], source.Received, partner)

@@ -6,18 +6,34 @@ import (
 	"encoding/base64"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// Copies recognises the plain PDFs that are only the printable copy of a structured document in the same message. The
-// zero value is ready to use.
+// Copies recognises the plain PDFs that are only the printable copy of a structured document. The zero value is ready
+// to use.
 type Copies struct {
-	embedded  map[[32]byte]bool
 	documents []original
+	pdfs      []printout
 }
 
-// original is a document whose copy has not been found yet.
-type original struct{ stem, number string }
+// original is a structured document.
+type original struct {
+	message      int
+	stem, number string
+	embedded     [][32]byte // digests of the PDFs in it
+}
+
+// printout is a PDF, plain or hybrid.
+type printout struct {
+	message int
+	stem    string
+	digest  [32]byte
+}
+
+func printoutOf(a Attachment, digest [32]byte) printout {
+	return printout{a.Message, stem(a.Name), digest}
+}
 
 var (
 	// documentNumber matches the first ID of a UBL document, or the number in an EDIFACT or X12 invoice.
@@ -27,8 +43,8 @@ var (
 )
 
 // Add records a structured document that is not itself a PDF.
-func (c *Copies) Add(name string, document []byte) {
-	o := original{stem: stem(name)}
+func (c *Copies) Add(a Attachment) {
+	o, document := original{message: a.Message, stem: stem(a.Name)}, a.Content
 	head := document[:min(len(document), 16<<10)]
 	if _, rest, cii := bytes.Cut(head, []byte("ExchangedDocument>")); cii { // its context has IDs too
 		head = rest
@@ -36,7 +52,6 @@ func (c *Copies) Add(name string, document []byte) {
 	if m := documentNumber.FindSubmatch(head); m != nil {
 		o.number = strings.ToLower(string(bytes.Join(m[1:], nil)))
 	}
-	c.documents = append(c.documents, o)
 
 	// UBL has EmbeddedDocumentBinaryObject, and CII has AttachmentBinaryObject.
 	for rest, found := document, true; found; {
@@ -46,30 +61,37 @@ func (c *Copies) Add(name string, document []byte) {
 			text, rest, _ = bytes.Cut(rest, []byte("<"))
 			text = bytes.Join(bytes.Fields(bytes.ReplaceAll(text, []byte("&#13;"), nil)), nil)
 			if file, err := base64.StdEncoding.AppendDecode(nil, text); err == nil && bytes.HasPrefix(file, []byte("%PDF-")) {
-				if c.embedded == nil {
-					c.embedded = map[[32]byte]bool{}
-				}
-				c.embedded[sha256.Sum256(file)] = true
+				o.embedded = append(o.embedded, sha256.Sum256(file))
 			}
 		}
 	}
+	c.documents = append(c.documents, o)
 }
 
-// Claim reports whether a plain PDF is the copy of a document: it is embedded in one, has the same file name apart from
-// the extension, or is named after the document's number. A name accounts for only one PDF.
-func (c *Copies) Claim(pdf Attachment) bool {
-	if c.embedded[sha256.Sum256(pdf.Content)] {
-		return true
-	}
-	name := stem(pdf.Name)
-	for i, o := range c.documents {
-		before, after, numbered := strings.Cut(name, o.number)
-		if name != "" && name == o.stem || o.number != "" && numbered && copyName.MatchString(before+after) {
-			c.documents[i] = original{}
+// AddPDF records a PDF and its SHA-256 digest. All PDFs must be recorded before IsCopy is called.
+func (c *Copies) AddPDF(a Attachment, digest [32]byte) {
+	c.pdfs = append(c.pdfs, printoutOf(a, digest))
+}
+
+// IsCopy reports whether a plain PDF is the copy of a document. A PDF that is embedded in the document is. A file name
+// is weaker evidence, so it counts only within one message, and only if no different PDF could be that copy.
+func (c *Copies) IsCopy(a Attachment, digest [32]byte) bool {
+	pdf := printoutOf(a, digest)
+	return slices.ContainsFunc(c.documents, func(o original) bool {
+		if slices.Contains(o.embedded, pdf.digest) {
 			return true
 		}
-	}
-	return false
+		return o.names(pdf) && !slices.ContainsFunc(c.pdfs, func(other printout) bool {
+			return other.digest != pdf.digest && (o.names(other) || slices.Contains(o.embedded, other.digest))
+		})
+	})
+}
+
+// names reports whether a PDF in the same message has the document's file name, or is named after its number.
+func (o original) names(pdf printout) bool {
+	before, after, numbered := strings.Cut(pdf.stem, o.number)
+	return pdf.message == o.message &&
+		(pdf.stem != "" && pdf.stem == o.stem || o.number != "" && numbered && copyName.MatchString(before+after))
 }
 
 func stem(name string) string { return strings.ToLower(strings.TrimSuffix(name, path.Ext(name))) }

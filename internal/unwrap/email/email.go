@@ -16,6 +16,8 @@ import (
 	"strings"
 
 	"github.com/emersion/go-message"
+
+	"github.com/edigw/edigw/edi"
 )
 
 // Limits on one message. No transfer encoding expands its input, so the attachments fit in MaxBytes too.
@@ -44,15 +46,38 @@ type Attachment struct {
 	Name    string // file name; informational, and empty if there is none
 	Kind    Kind
 	Content []byte
+	Message int // 0 in the outer message; each forwarded message has a number of its own
+
+	spooled *edi.Payload // the whole of a large PDF, whose Content is only the start
+}
+
+// Payload returns the whole content.
+func (a Attachment) Payload() *edi.Payload {
+	if a.spooled != nil {
+		return a.spooled
+	}
+	return edi.Bytes(a.Content)
+}
+
+// maxHeldPDF is the size from which a PDF is spooled instead of being held in memory.
+const maxHeldPDF = 1 << 20
+
+// Spool buffers r, which has at most limit bytes. Its owner releases the buffer.
+type Spool func(r io.Reader, limit int64) (*edi.Payload, error)
+
+// Discard is a Spool for a caller that needs only the kinds of the attachments.
+func Discard(r io.Reader, _ int64) (*edi.Payload, error) {
+	_, err := io.Copy(io.Discard, r)
+	return edi.Bytes(nil), err
 }
 
 // Attachments returns the attachments of a message and of the messages in it, in order. A part that cannot be decoded
-// has the kind Damaged. The error is an *Error, unless r fails.
-func Attachments(r io.Reader, size int64) ([]Attachment, error) {
+// has the kind Damaged. The error is an *Error, unless r or spool fails. Large PDFs are passed to spool.
+func Attachments(r io.Reader, size int64, spool Spool) ([]Attachment, error) {
 	if size > MaxBytes {
 		return nil, tooLarge("is larger than %d bytes", MaxBytes)
 	}
-	var w walker
+	w := walker{spool: spool}
 	in := &checkedReader{r: io.LimitReader(r, size)}
 	if err := w.message(in, 0); err != nil || in.err != nil {
 		return nil, cmp.Or(in.err, err)
@@ -77,8 +102,11 @@ func (c *checkedReader) Read(b []byte) (int, error) {
 
 // walker collects the attachments of one message.
 type walker struct {
+	spool Spool
 	found []Attachment
 	parts int
+
+	messages, current int // the number of forwarded messages so far, and the one being read
 }
 
 // fields is the header of a message or of a part.
@@ -103,6 +131,7 @@ func (w *walker) part(h fields, body io.Reader, parent string, depth int) error 
 	contentType, disposition := h.Get("Content-Type"), h.Get("Content-Disposition")
 	media := mediaType(contentType)
 	a := Attachment{Name: decodeWords(cmp.Or(parameter(disposition, "filename"), parameter(contentType, "name"))), Kind: Damaged}
+	a.Message = w.current
 	switch {
 	case media == "multipart/encrypted":
 		w.found = append(w.found, Attachment{Name: a.Name, Kind: Encrypted})
@@ -126,18 +155,31 @@ func (w *walker) part(h fields, body io.Reader, parent string, depth int) error 
 		return nil
 	}
 	if media == "message/rfc822" || media == "message/global" || Leads(head) {
+		w.messages++
+		w.current = w.messages
 		err := w.message(content, depth+1)
+		w.current = a.Message
 		if fault, ok := errors.AsType[*Error](err); ok && !fault.TooLarge {
 			w.found = append(w.found, a)
 			return nil
 		}
 		return err
 	}
-	if a.Content, err = io.ReadAll(content); err == nil {
+	l, decoded := label{media: media, named: a.Name != "", related: parent == "multipart/related"}, &checkedReader{r: content}
+	a.Content, err = io.ReadAll(io.LimitReader(decoded, maxHeldPDF))
+	if err == nil && len(a.Content) == maxHeldPDF {
+		whole := io.MultiReader(bytes.NewReader(a.Content), decoded)
+		if kindOf(a.Content, l) != PDF {
+			a.Content, err = io.ReadAll(whole)
+		} else if a.spooled, err = w.spool(whole, MaxBytes); err != nil && decoded.err == nil {
+			return fmt.Errorf("spool an attachment: %w", err)
+		}
+	}
+	if err == nil {
 		if len(bytes.TrimSpace(a.Content)) == 0 && a.Name == "" {
 			return nil
 		}
-		a.Kind = kindOf(a.Content, label{media: media, named: a.Name != "", related: parent == "multipart/related"})
+		a.Kind = kindOf(a.Content, l)
 	}
 	w.found = append(w.found, a)
 	return nil

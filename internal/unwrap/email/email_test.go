@@ -2,6 +2,7 @@ package email_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"io"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/unwrap/email"
 )
@@ -22,7 +24,32 @@ const (
 )
 
 func attachments(message []byte) ([]email.Attachment, error) {
-	return email.Attachments(bytes.NewReader(message), int64(len(message)))
+	return email.Attachments(bytes.NewReader(message), int64(len(message)), func(r io.Reader, _ int64) (*edi.Payload, error) {
+		content, err := io.ReadAll(r)
+		return edi.Bytes(content), err
+	})
+}
+
+func TestLargePDFIsSpooled(t *testing.T) {
+	t.Parallel()
+	large := strings.Repeat("x", 2<<20)
+	message := mailtest.Mail(from, "s", mailtest.File("a.pdf", []byte(pdf+large)), mailtest.File("a.xml", []byte("<a>"+large)),
+		mailtest.File("damaged.pdf", []byte(pdf+large))+"*")
+	got, err := attachments(message)
+	if err != nil || len(got) != 4 {
+		t.Fatalf("%d attachments, %v", len(got), err)
+	}
+	if whole, _ := got[1].Payload().InMemory(); got[1].Kind != email.PDF || string(whole) != pdf+large || len(got[1].Content) >= len(large) {
+		t.Errorf("%s with %d bytes, of which %d are held", got[1].Kind, len(whole), len(got[1].Content))
+	}
+	if string(got[2].Content) != "<a>"+large || got[3].Kind != email.Damaged {
+		t.Errorf("XML with %d bytes, and %s", len(got[2].Content), got[3].Kind)
+	}
+	full := errors.New("full")
+	_, err = email.Attachments(bytes.NewReader(message), int64(len(message)), func(io.Reader, int64) (*edi.Payload, error) { return nil, full })
+	if !errors.Is(err, full) {
+		t.Errorf("a full spool: %v", err)
+	}
 }
 
 func TestAttachmentsAreRecognisedByContent(t *testing.T) {
@@ -34,20 +61,20 @@ func TestAttachmentsAreRecognisedByContent(t *testing.T) {
 		part mailtest.Part
 		want email.Attachment
 	}{
-		"PDF named xml":       {file("a.xml", pdf), email.Attachment{"a.xml", email.PDF, []byte(pdf)}},
-		"PDF without a label": {mailtest.Base64([]byte(pdf)), email.Attachment{"", email.PDF, []byte(pdf)}},
+		"PDF named xml":       {file("a.xml", pdf), email.Attachment{Name: "a.xml", Kind: email.PDF, Content: []byte(pdf)}},
+		"PDF without a label": {mailtest.Base64([]byte(pdf)), email.Attachment{Kind: email.PDF, Content: []byte(pdf)}},
 		"XML keeps its bytes": {
-			mailtest.Base64([]byte(latin1), "Content-Type: text/xml; charset=iso-8859-1"), email.Attachment{"", email.XML, []byte(latin1)},
+			mailtest.Base64([]byte(latin1), "Content-Type: text/xml; charset=iso-8859-1"), email.Attachment{Kind: email.XML, Content: []byte(latin1)},
 		},
 		"quoted-printable": {
-			"Content-Transfer-Encoding: Quoted-Printable\r\n\r\nUNB+UNOC:3+=\r\n=FC'", email.Attachment{"", email.EDI, []byte("UNB+UNOC:3+\xFC'")},
+			"Content-Transfer-Encoding: Quoted-Printable\r\n\r\nUNB+UNOC:3+=\r\n=FC'", email.Attachment{Kind: email.EDI, Content: []byte("UNB+UNOC:3+\xFC'")},
 		},
-		"encoded word in the name": {file("=?windows-1252?Q?f=FCr.pdf?=", pdf), email.Attachment{"für.pdf", email.PDF, []byte(pdf)}},
+		"encoded word in the name": {file("=?windows-1252?Q?f=FCr.pdf?=", pdf), email.Attachment{Name: "für.pdf", Kind: email.PDF, Content: []byte(pdf)}},
 		"unquoted name": {
-			mailtest.Base64([]byte(pdf), "Content-Type: application/pdf; name=RE 1.pdf"), email.Attachment{"RE 1.pdf", email.PDF, []byte(pdf)},
+			mailtest.Base64([]byte(pdf), "Content-Type: application/pdf; name=RE 1.pdf"), email.Attachment{Name: "RE 1.pdf", Kind: email.PDF, Content: []byte(pdf)},
 		},
 		"forwarded as a file": {
-			mailtest.File("a.eml", mailtest.Message(from, "s", file("a.pdf", pdf))), email.Attachment{"a.pdf", email.PDF, []byte(pdf)},
+			mailtest.File("a.eml", mailtest.Message(from, "s", file("a.pdf", pdf))), email.Attachment{Name: "a.pdf", Kind: email.PDF, Content: []byte(pdf), Message: 1},
 		},
 		"UTF-16 XML":       {file("a", "\xFF\xFE<\x00?\x00"), email.Attachment{Name: "a", Kind: email.XML}},
 		"XHTML":            {file("a", "<?xml version='1.0'?><html>"), email.Attachment{Name: "a", Kind: email.Text}},
@@ -75,7 +102,7 @@ func TestAttachmentsAreRecognisedByContent(t *testing.T) {
 		if c.want.Content == nil {
 			got[1].Content = nil
 		}
-		if diff := cmp.Diff(c.want, got[1]); diff != "" || !c.want.Kind.MayBeDocument() && c.want.Kind.Problem() == "" {
+		if diff := cmp.Diff(c.want, got[1], cmp.AllowUnexported(email.Attachment{})); diff != "" || !c.want.Kind.MayBeDocument() && c.want.Kind.Problem() == "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -107,7 +134,7 @@ func TestLimits(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	_, err := email.Attachments(strings.NewReader(""), email.MaxBytes+1)
+	_, err := email.Attachments(strings.NewReader(""), email.MaxBytes+1, email.Discard)
 	if refusal, ok := errors.AsType[*email.Error](err); !ok || !refusal.TooLarge {
 		t.Errorf("size: %v", err)
 	}
@@ -117,7 +144,7 @@ func TestReadFailureIsNotDamage(t *testing.T) {
 	t.Parallel()
 	message, failure := mailtest.Mail(from, "s", mailtest.File("a.pdf", []byte(pdf))), errors.New("disk failure")
 	r := io.MultiReader(bytes.NewReader(message[:len(message)-30]), iotest.ErrReader(failure))
-	if _, err := email.Attachments(r, int64(len(message))); !errors.Is(err, failure) {
+	if _, err := email.Attachments(r, int64(len(message)), email.Discard); !errors.Is(err, failure) {
 		t.Errorf("error %v", err)
 	}
 }
@@ -172,12 +199,18 @@ func TestCopiesOfAnInvoice(t *testing.T) {
 		{cii, "RE-10012.pdf", false}, {cii, "Storno RE-1001.pdf", false}, {cii, "terms.pdf", false}, {cii, "", false},
 	} {
 		var copies email.Copies
-		copies.Add("xrechnung.xml", []byte(c.document))
-		if got := copies.Claim(email.Attachment{Name: c.name, Content: []byte(pdf)}); got != c.want {
-			t.Errorf("%q: %t", c.name, got)
+		copies.Add(email.Attachment{Name: "xrechnung.xml", Content: []byte(c.document)})
+		file := email.Attachment{Name: c.name, Content: []byte(pdf)}
+		if copies.AddPDF(file, sha256.Sum256(file.Content)); copies.IsCopy(file, sha256.Sum256(file.Content)) != c.want {
+			t.Errorf("%q: want %t", c.name, c.want)
 		}
-		if c.want && c.document != embedding && copies.Claim(email.Attachment{Name: c.name, Content: []byte(pdf + "\n")}) {
-			t.Errorf("%q accounts for two PDFs", c.name)
+		embedded, forwarded := c.document == embedding, file
+		if forwarded.Message = 1; copies.IsCopy(forwarded, sha256.Sum256(forwarded.Content)) != embedded {
+			t.Errorf("%q in another message: want %t", c.name, embedded)
+		}
+		rival := email.Attachment{Name: "xrechnung.pdf", Content: []byte(pdf + "\n")}
+		if copies.AddPDF(rival, sha256.Sum256(rival.Content)); c.want && (copies.IsCopy(rival, sha256.Sum256(rival.Content)) || copies.IsCopy(file, sha256.Sum256(file.Content)) != embedded) {
+			t.Errorf("%q: a name decides between two PDFs", c.name)
 		}
 	}
 }
@@ -200,7 +233,7 @@ func FuzzAttachments(f *testing.F) {
 		size := 0
 		for _, a := range list {
 			size += len(a.Content)
-			copies.Add(a.Name, a.Content)
+			copies.Add(a)
 		}
 		if size > len(message) || len(list) > 2*email.MaxParts {
 			t.Errorf("%d attachments with %d bytes from %d", len(list), size, len(message))

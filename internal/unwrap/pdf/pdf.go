@@ -46,16 +46,22 @@ type Invoice struct {
 	XML  []byte
 }
 
-// Invoices returns the distinct invoices in the PDF at the given range of p, the most informative first. It returns an
-// *edi.Error if there is none or the PDF is refused. Any other error is a local failure that says nothing about the PDF.
-func Invoices(p *edi.Payload, offset, length int64) ([]Invoice, error) {
+// Content describes the attachments of a PDF.
+type Content struct {
+	Invoices []Invoice // distinct, the most informative first
+	Unread   []Unread  // also set with CodeNoInvoice
+}
+
+// Read returns the content of the PDF at the given range of p. It returns an *edi.Error if there is no invoice or the
+// PDF is refused. Any other error is a local failure that says nothing about the PDF.
+func Read(p *edi.Payload, offset, length int64) (Content, error) {
 	if length > maxSize {
-		return nil, Refusal(CodeLimit, fmt.Sprintf("the PDF has %d bytes, and the limit is %d; %s", length, maxSize, sendXML))
+		return Content{}, Refusal(CodeLimit, fmt.Sprintf("the PDF has %d bytes, and the limit is %d; %s", length, maxSize, sendXML))
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	if pool := workers.Load(); pool != nil {
-		return pool.invoices(ctx, p, offset, length)
+		return pool.read(ctx, p, offset, length)
 	}
 	return read(ctx, io.NewSectionReader(p, offset, length))
 }

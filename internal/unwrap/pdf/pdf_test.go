@@ -33,7 +33,8 @@ func file(name, content string) pdftest.File {
 func withFiles(files ...pdftest.File) pdftest.PDF { return pdftest.PDF{Files: files} }
 
 func invoicesOf(content []byte) ([]Invoice, error) {
-	return Invoices(edi.Bytes(content), 0, int64(len(content)))
+	c, err := Read(edi.Bytes(content), 0, int64(len(content)))
+	return c.Invoices, err
 }
 
 func code(err error) string {
@@ -80,6 +81,35 @@ func TestInvoicesAreFoundByTheirRootElement(t *testing.T) {
 				t.Errorf("got %.200q, %v", got, err)
 			}
 		})
+	}
+}
+
+func TestAttachmentThatCouldBeAFurtherInvoiceIsReported(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		content string
+		unread  int
+	}{
+		"EDIFACT":                   {"UNB+UNOC:3+A+B+261225:1200+1'", 1},
+		"other XML":                 {`<Fattura xmlns="urn:it"/>`, 1},
+		"archive":                   {"PK\x03\x04", 1},
+		"hybrid PDF":                {string(pdftest.Hybrid(ubl)), 1},
+		"long hybrid PDF":           {string(pdftest.PDF{Files: []pdftest.File{pdftest.Invoice(ubl)}, Image: 2 * headSize}.Bytes()), 1},
+		"hybrid PDF at third level": {string(withFiles(file("a", string(pdftest.Hybrid(ubl)))).Bytes()), 1},
+		"damaged PDF":               {"%PDF-1.7\n", 1},
+		"PDF with the same invoice": {string(pdftest.Hybrid(cii)), 0},
+		"plain PDF":                 {string(pdftest.PDF{}.Bytes()), 0},
+		"long plain PDF":            {string(pdftest.PDF{Image: 2 * headSize}.Bytes()), 0},
+		"photograph":                {"\xFF\xD8\xFF" + strings.Repeat("\x01", 2*headSize), 0},
+		"text":                      {"1;2", 0},
+		"empty":                     {"", 0},
+		"invoice":                   {ubl, 0},
+	} {
+		content := withFiles(pdftest.Invoice(cii), file("further", c.content)).Bytes()
+		got, err := Read(edi.Bytes(content), 0, int64(len(content)))
+		if err != nil || len(got.Invoices) == 0 || len(got.Unread) != c.unread || c.unread > 0 && got.Unread[0].Name != "further" {
+			t.Errorf("%s: %d invoices, unread %v, %v", name, len(got.Invoices), got.Unread, err)
+		}
 	}
 }
 
@@ -141,10 +171,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func misbehave(ctx context.Context, file io.ReadSeeker) ([]Invoice, error) {
+func misbehave(ctx context.Context, file io.ReadSeeker) (Content, error) {
 	var request [4]byte
 	if _, err := io.ReadFull(file, request[:]); err != nil {
-		return nil, err
+		return Content{}, err
 	}
 	var recurse func(depth int) int
 	recurse = func(depth int) int {
@@ -167,7 +197,7 @@ func misbehave(ctx context.Context, file io.ReadSeeker) ([]Invoice, error) {
 		time.Sleep(time.Hour)
 	}
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return nil, err
+		return Content{}, err
 	}
 	return read(ctx, file)
 }
@@ -181,7 +211,8 @@ func TestWorkerFailuresAreContained(t *testing.T) {
 		}
 	})
 	ask := func(ctx context.Context, content []byte) ([]Invoice, error) {
-		return p.invoices(ctx, edi.Bytes(content), 0, int64(len(content)))
+		c, err := p.read(ctx, edi.Bytes(content), 0, int64(len(content)))
+		return c.Invoices, err
 	}
 	works := func(after string) {
 		t.Helper()

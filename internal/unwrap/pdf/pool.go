@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
 	"sync/atomic"
 
 	"github.com/edigw/edigw/edi"
@@ -21,7 +22,7 @@ const workerArgument = "--pdf-worker"
 // workers is nil until Isolate is called.
 var workers atomic.Pointer[pool]
 
-// Isolate makes Invoices parse PDFs in child processes that run the current executable. Call it first in main: if this
+// Isolate makes Read parse PDFs in child processes that run the current executable. Call it first in main: if this
 // process is such a child, Isolate serves the parent and exits. Children start on demand and end with their parent.
 func Isolate() {
 	if len(os.Args) == 2 && os.Args[1] == workerArgument {
@@ -55,36 +56,37 @@ func acquire(ctx context.Context, slots chan struct{}) error {
 	}
 }
 
-// invoices is Invoices in a worker.
-func (p *pool) invoices(ctx context.Context, payload *edi.Payload, offset, length int64) ([]Invoice, error) {
+// read is Read in a worker.
+func (p *pool) read(ctx context.Context, payload *edi.Payload, offset, length int64) (Content, error) {
 	if length > largeSize {
 		if err := acquire(ctx, p.large); err != nil {
-			return nil, err
+			return Content{}, err
 		}
 		defer func() { <-p.large }()
+		debug.FreeOSMemory() // the worker shares the memory limit of a container with this process's garbage
 	}
 	if err := acquire(ctx, p.slots); err != nil {
-		return nil, err
+		return Content{}, err
 	}
 	defer func() { <-p.slots }()
 	select {
 	case w := <-p.idle:
-		invoices, err := p.ask(ctx, w, payload, offset, length)
+		content, err := p.ask(ctx, w, payload, offset, length)
 		if err == nil || edi.AsError(err) != nil || ctx.Err() != nil {
-			return invoices, err
+			return content, err
 		}
 		// The worker may have been killed while it was idle.
 	default:
 	}
 	w, err := startWorker()
 	if err != nil {
-		return nil, fmt.Errorf("start a PDF worker: %w", err)
+		return Content{}, fmt.Errorf("start a PDF worker: %w", err)
 	}
 	return p.ask(ctx, w, payload, offset, length)
 }
 
 // ask sends one request to w, and then keeps or ends w.
-func (p *pool) ask(ctx context.Context, w *worker, payload *edi.Payload, offset, length int64) ([]Invoice, error) {
+func (p *pool) ask(ctx context.Context, w *worker, payload *edi.Payload, offset, length int64) (Content, error) {
 	stop := context.AfterFunc(ctx, w.kill)
 	var r response
 	err := w.send(payload, offset, length)
@@ -95,12 +97,12 @@ func (p *pool) ask(ctx context.Context, w *worker, payload *edi.Payload, offset,
 	if stop() && err == nil && !r.Retire {
 		p.idle <- w
 	} else if status := w.end(); err != nil {
-		return nil, failure(sent, status, errors.Join(ctx.Err(), err))
+		return Content{}, failure(sent, status, errors.Join(ctx.Err(), err))
 	}
 	if r.Code != "" {
-		return nil, Refusal(r.Code, r.Text)
+		return r.Content, Refusal(r.Code, r.Text)
 	}
-	return r.Invoices, nil
+	return r.Content, nil
 }
 
 // failure explains why a worker did not respond. The PDF is refused only if the worker ended itself after receiving it;

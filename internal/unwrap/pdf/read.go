@@ -20,20 +20,27 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// read is Invoices in this process.
-func read(ctx context.Context, file io.ReadSeeker) (invoices []Invoice, err error) {
+// read is Read in this process.
+func read(ctx context.Context, file io.ReadSeeker) (content Content, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			invoices, err = nil, damaged(cause)
+			content, err = Content{}, damaged(cause)
 		}
 	}()
-	if invoices, err = parse(ctx, file); err != nil {
-		return nil, classify(err)
+	files, err := parse(ctx, file)
+	if err != nil {
+		return Content{}, classify(err)
 	}
-	return invoices, nil
+	content.Invoices, err = invoicesAmong(files)
+	if fault := edi.AsError(err); err == nil || fault != nil && fault.Code == CodeNoInvoice {
+		content.Unread = unreadAmong(ctx, files, content.Invoices)
+		return content, err
+	}
+	return Content{}, classify(err)
 }
 
-func parse(ctx context.Context, file io.ReadSeeker) ([]Invoice, error) {
+// parse returns the attachments of a PDF.
+func parse(ctx context.Context, file io.ReadSeeker) ([]attachment, error) {
 	conf := model.NewStatelessConfiguration() // the default one writes a configuration directory
 	conf.Limits.MaxDecodeBytes, conf.Limits.MaxStreamBytes = maxDecoded, maxSize
 	conf.Limits.MaxObjectCount, conf.Limits.MaxXRefEntries, conf.Limits.MaxObjectStreamCount = maxObjects, maxObjects, maxObjects
@@ -43,11 +50,7 @@ func parse(ctx context.Context, file io.ReadSeeker) ([]Invoice, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := attachments(doc.XRefTable)
-	if err != nil {
-		return nil, err
-	}
-	return invoicesAmong(files)
+	return attachments(doc.XRefTable)
 }
 
 // classify turns an error of pdfcpu into a finding, unless it is a local failure.
@@ -105,19 +108,25 @@ const headSize = 256 << 10
 // invoiceIn returns the content of a stream if it is an invoice, and otherwise nil. Of other files it decompresses only
 // the beginning, so their size does not matter.
 func invoiceIn(stream *types.StreamDict) ([]byte, error) {
-	head, err := stream.DecodeLengthWithLimit(headSize, maxDecoded)
-	if err != nil { // it is shorter, or the error recurs
-		if err := stream.DecodeWithLimit(maxDecoded); err != nil {
-			return nil, err
-		}
-		head = stream.Content
-	}
-	if !slices.Contains(invoiceRoots, rootName(head)) {
-		return nil, nil
+	head, err := headOf(stream)
+	if err != nil || !isInvoice(head) {
+		return nil, err
 	}
 	err = stream.DecodeWithLimit(maxDecoded)
 	return stream.Content, err
 }
+
+// headOf decompresses the beginning of a stream.
+func headOf(stream *types.StreamDict) ([]byte, error) {
+	head, err := stream.DecodeLengthWithLimit(headSize, maxDecoded)
+	if err != nil { // it is shorter, or the error recurs
+		err = stream.DecodeWithLimit(maxDecoded)
+		head = stream.Content
+	}
+	return head, err
+}
+
+func isInvoice(head []byte) bool { return slices.Contains(invoiceRoots, rootName(head)) }
 
 // rootElement matches an XML prolog and the name of the root element.
 var rootElement = regexp.MustCompile(`(?s)^(?:\s|<\?.*?\?>|<!--.*?-->)*<(?:!DOCTYPE\s+)?(?:[\w.-]+:)?([\w.-]+)`)

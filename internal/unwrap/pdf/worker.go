@@ -23,7 +23,7 @@ import (
 
 // response is the result of one request: invoices, or the code and text of a refusal.
 type response struct {
-	Invoices   []Invoice
+	Content    Content
 	Code, Text string
 	Retire     bool // the worker holds much memory, and should be replaced
 }
@@ -43,7 +43,7 @@ const (
 )
 
 // serve runs the worker and returns its exit status.
-func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeker) ([]Invoice, error), cpu time.Duration) int {
+func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeker) (Content, error), cpu time.Duration) int {
 	// A terminal or service manager signals the whole group, but the parent still has deliveries to finish.
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	runtime.GOMAXPROCS(1)
@@ -65,9 +65,9 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 			return exitBroken
 		}
 		stop := watch(baseMemory+2*size, cpu)
-		invoices, err := parse(context.Background(), bytes.NewReader(file[:size]))
+		content, err := parse(context.Background(), bytes.NewReader(file[:size]))
 		stop()
-		r := response{Invoices: invoices, Retire: memoryInUse() > retireAbove}
+		r := response{Content: content, Retire: memoryInUse() > retireAbove}
 		if fault := edi.AsError(err); fault != nil {
 			r.Code, r.Text = fault.Code, fault.Text
 		} else if err != nil {
