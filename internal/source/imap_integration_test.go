@@ -113,7 +113,7 @@ func TestEachKindOfMailIsPostedOrListed(t *testing.T) {
 		for i, content := range files {
 			p.Files = append(p.Files, pdftest.File{Name: fmt.Sprint("file-", i), Content: content})
 		}
-		return file("a.pdf", p.Bytes())
+		return file("a1.pdf", p.Bytes())
 	}
 	const pass = "Authentication-Results: mx.north.example; dmarc=pass header.from=acme.example"
 	cases := []struct {
@@ -156,13 +156,13 @@ func TestEachKindOfMailIsPostedOrListed(t *testing.T) {
 		{"gzip-bomb", signed(file("bomb.gz", gzipped(t, make([]byte, 20<<20))), hybridFile("F5")), []string{"F5"}, source.ReasonUnreadAttachment, "expands"},
 		{"other-xml", signed(file("it.xml", []byte(`<Fattura xmlns="urn:it"/>`)), hybridFile("F6")), []string{"F6"}, source.ReasonUnreadAttachment, "it.xml"},
 		{"invalid", signed(file("a.xml", cii("F7")[:900]), hybridFile("F8")), []string{"F8"}, source.ReasonPartlyRejected, "malformed-xml"},
-		{"two-forwarded", signed(mailtest.Forwarded(m.signed("a", file("invoice.xml", cii("H1")))), mailtest.Forwarded(m.signed("b", file("invoice.pdf", plain)))),
-			[]string{"H1"}, source.ReasonUnreadAttachment, "invoice.pdf"},
+		{"two-forwarded", signed(mailtest.Forwarded(m.signed("a", file("invoice-1.xml", cii("H1")))), mailtest.Forwarded(m.signed("b", file("invoice-1.pdf", plain)))),
+			[]string{"H1"}, source.ReasonUnreadAttachment, "invoice-1.pdf"},
 		{"namespace-in-pdf", signed(embedding(cii("H2"), bytes.ReplaceAll(cii("H0"), []byte("Invoice:100"), []byte("Invoice:13")))),
 			[]string{"H2"}, source.ReasonUnreadAttachment, "file-1"},
 		{"hybrid-in-pdf", signed(embedding(cii("H3"), hybrid("H0"))), []string{"H3"}, source.ReasonUnreadAttachment, "file-1"},
 		{"edifact-in-pdf", signed(embedding(cii("H4"), invoic.Long(8, 1))), []string{"H4"}, source.ReasonUnreadAttachment, "file-1"},
-		{"edifact-in-copy", signed(file("a.xml", cii("H5")), embedding(invoic.Long(8, 1))), []string{"H5"}, source.ReasonUnreadAttachment, "file-0"},
+		{"edifact-in-copy", signed(file("a1.xml", cii("H5")), embedding(invoic.Long(8, 1))), []string{"H5"}, source.ReasonUnreadAttachment, "file-0"},
 		{"plain-in-pdf", signed(embedding(cii("H6"), plain, []byte("\x89PNG"))), []string{"H6"}, "", ""},
 		{"account-in-twin", signed(embedding([]byte(mailtest.CII("H7", ""))), file("a.edi", []byte(mailtest.INVOIC(77, "H7", mailtest.IBAN)))),
 			[]string{"H7"}, source.ReasonWarning, "account-not-applied"},

@@ -74,14 +74,16 @@ func (c *Copies) AddPDF(a Attachment, digest [32]byte) {
 }
 
 // IsCopy reports whether a plain PDF is the copy of a document. A PDF that is embedded in the document is. A file name
-// is weaker evidence, so it counts only within one message, and only if no different PDF could be that copy.
+// is weaker evidence, so it must have a digit, counts only within one message, and only if no different PDF could be
+// that copy.
 func (c *Copies) IsCopy(a Attachment, digest [32]byte) bool {
 	pdf := printoutOf(a, digest)
 	return slices.ContainsFunc(c.documents, func(o original) bool {
 		if slices.Contains(o.embedded, pdf.digest) {
 			return true
 		}
-		return o.names(pdf) && !slices.ContainsFunc(c.pdfs, func(other printout) bool {
+		// Unrelated invoices share names such as invoice.pdf.
+		return o.names(pdf) && strings.ContainsAny(pdf.stem, "0123456789") && !slices.ContainsFunc(c.pdfs, func(other printout) bool {
 			return other.digest != pdf.digest && (o.names(other) || slices.Contains(o.embedded, other.digest))
 		})
 	})

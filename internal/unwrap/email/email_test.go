@@ -194,12 +194,12 @@ func TestCopiesOfAnInvoice(t *testing.T) {
 		document, name string
 		want           bool
 	}{
-		{cii, "XRechnung.PDF", true}, {cii, "Rechnung_RE-1001.pdf", true}, {embedding, "other.pdf", true},
+		{cii, "Export-7.PDF", true}, {cii, "Rechnung_RE-1001.pdf", true}, {embedding, "other.pdf", true},
 		{mailtest.INVOIC(1, "RE-1001", mailtest.IBAN), "RE-1001.pdf", true},
 		{cii, "RE-10012.pdf", false}, {cii, "Storno RE-1001.pdf", false}, {cii, "terms.pdf", false}, {cii, "", false},
 	} {
 		var copies email.Copies
-		copies.Add(email.Attachment{Name: "xrechnung.xml", Content: []byte(c.document)})
+		copies.Add(email.Attachment{Name: "export-7.xml", Content: []byte(c.document)})
 		file := email.Attachment{Name: c.name, Content: []byte(pdf)}
 		if copies.AddPDF(file, sha256.Sum256(file.Content)); copies.IsCopy(file, sha256.Sum256(file.Content)) != c.want {
 			t.Errorf("%q: want %t", c.name, c.want)
@@ -208,10 +208,20 @@ func TestCopiesOfAnInvoice(t *testing.T) {
 		if forwarded.Message = 1; copies.IsCopy(forwarded, sha256.Sum256(forwarded.Content)) != embedded {
 			t.Errorf("%q in another message: want %t", c.name, embedded)
 		}
-		rival := email.Attachment{Name: "xrechnung.pdf", Content: []byte(pdf + "\n")}
+		rival := email.Attachment{Name: "export-7.pdf", Content: []byte(pdf + "\n")}
 		if copies.AddPDF(rival, sha256.Sum256(rival.Content)); c.want && (copies.IsCopy(rival, sha256.Sum256(rival.Content)) || copies.IsCopy(file, sha256.Sum256(file.Content)) != embedded) {
 			t.Errorf("%q: a name decides between two PDFs", c.name)
 		}
+	}
+}
+
+func TestGenericFileNameDoesNotIdentifyACopy(t *testing.T) {
+	t.Parallel()
+	var copies email.Copies
+	copies.Add(email.Attachment{Name: "invoice.xml", Content: []byte(mailtest.CII("RE-1001", mailtest.IBAN))})
+	file, digest := email.Attachment{Name: "invoice.pdf", Content: []byte(pdf)}, sha256.Sum256([]byte(pdf))
+	if copies.AddPDF(file, digest); copies.IsCopy(file, digest) {
+		t.Error("invoice.pdf counts as the copy of invoice.xml")
 	}
 }
 
