@@ -40,7 +40,7 @@ func CompressStream(content Content) (Stream, error) {
 		}
 		return buffered.Flush()
 	}
-	var packed sample
+	var packed prefixBuffer
 	if err := compress(&packed); err != nil {
 		return Stream{}, fmt.Errorf("compress: %w", err)
 	}
@@ -55,13 +55,13 @@ func CompressStream(content Content) (Stream, error) {
 	return newStream(oidCompressed, fields, packed.size, compress), nil
 }
 
-// sample counts what is written, and keeps it while it does not exceed maxKept.
-type sample struct {
+// prefixBuffer counts what is written, and keeps it while it does not exceed maxKept.
+type prefixBuffer struct {
 	size int
 	kept []byte
 }
 
-func (s *sample) Write(p []byte) (int, error) {
+func (s *prefixBuffer) Write(p []byte) (int, error) {
 	if s.size += len(p); s.size <= maxKept {
 		s.kept = append(s.kept, p...)
 	}
