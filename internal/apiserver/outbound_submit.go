@@ -127,7 +127,7 @@ func (c *call) submissionProblem(err error) error {
 		return badBody("the body is truncated; send the request again with the same Idempotency-Key")
 	case noRoom, errors.Is(err, gateway.ErrSpoolFull), errors.Is(err, gateway.ErrSpoolShare), errors.Is(err, gateway.ErrNotDurable):
 		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "busy", RetryAfter: "30",
-			Detail: "nothing was stored: " + err.Error() + "; try again with the same Idempotency-Key"}
+			Detail: "the submission was not accepted: " + err.Error() + "; try again with the same Idempotency-Key"}
 	}
 	return err
 }

@@ -90,7 +90,7 @@ func (s *Store) inQueueTransaction(ctx context.Context, partner string, do func(
 	if err := tx.Flush(ctx); err != nil {
 		return fmt.Errorf("lock the queue of partner %s: %w", partner, err)
 	}
-	return do(tx)
+	return tx.Classify(do(tx))
 }
 
 func (s *Store) accept(ctx context.Context, tx *pgtx.Tx, in *Prepared) (m *Message, repeated bool, err error) {

@@ -60,10 +60,16 @@ func (tx *Tx) Flush(ctx context.Context) error {
 	if tx.err != nil || tx.Batch.Len() == 0 {
 		return tx.err
 	}
-	if tx.err = tx.send(ctx).Close(); tx.err != nil && tx.Conn.Conn().IsClosed() {
-		tx.err = errors.Join(errConnection, tx.err)
-	}
+	tx.err = tx.Classify(tx.send(ctx).Close())
 	return tx.err
+}
+
+// Classify marks the error of a statement on Conn as momentary if the connection has been lost. Call it before End.
+func (tx *Tx) Classify(err error) error {
+	if err != nil && tx.Conn.Conn().IsClosed() {
+		return errors.Join(errConnection, err)
+	}
+	return err
 }
 
 func (tx *Tx) send(ctx context.Context) pgx.BatchResults {
