@@ -245,6 +245,9 @@ big: setup ## Measure peak memory for a 1 GiB payload over HTTP
 big-as4: setup ## Measure peak memory for a signed and encrypted 1 GiB payload over AS4
 	go run ./bench/big -as4 $(ARGS)
 
+big-documents: setup ## Receive, read and export the largest documents under a memory cap; CI omits the exports
+	@$(LONG_TEST) ./test/crash -run '^TestLargeDocumentsUnderAMemoryCap$$' -all-workloads | grep -vE '^=== |^PASS$$'
+
 big-as2-send: setup ## Measure peak memory for submitting 1 GiB and sending it over AS2, signed and encrypted
 	go run ./bench/as2 -send-bytes 1073741824 $(ARGS)
 

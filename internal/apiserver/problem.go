@@ -16,7 +16,6 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
@@ -73,7 +72,7 @@ func AsProblem(err error) *api.Problem {
 		return &api.Problem{Status: http.StatusGone, Type: "no-longer-kept",
 			Detail: "the payload has been purged under the partner's retention settings; its digest and outcome are still available"}
 	case errors.As(err, &network), errors.Is(err, context.DeadlineExceeded), gateway.IsMomentary(err),
-		errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, pgtx.ErrUnknownCommit): // the database closed the connection
+		errors.Is(err, io.ErrUnexpectedEOF): // the database closed the connection
 		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "the database did not respond in time; try again"}
 	}
 	return &api.Problem{Status: http.StatusInternalServerError, Type: "failed",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
 )
 
@@ -23,6 +24,7 @@ var (
 func (s *Server) registerSendingMetrics() error {
 	submissions := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_submissions_total",
 		Help: "Submissions of documents for sending, by result."}, []string{"partner", "result"})
+	submissions.WithLabelValues(gateway.UnknownPartner, "refused") // so that the metric exists from the start
 	s.submissions.Observe = func(partner, result string) { submissions.WithLabelValues(partner, result).Inc() }
 	err := errors.Join(s.registry.Register(submissions),
 		s.registry.Register(sendingCollector{s.submissions.Store, s.collectFailed("sending")}))

@@ -26,6 +26,9 @@ func TestRemappedDocumentsAreStillDuplicates(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := filepath.Base(file)
+		if name >= "40" { // orders and responses, which no release maps
+			continue
+		}
 		payloads[name] = number.ReplaceAllString(sender.ReplaceAllString(string(text), "${1}W$2"), "${0}-"+name[:2])
 	}
 	for _, release := range testkit.Releases {

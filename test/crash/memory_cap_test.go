@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -28,6 +29,8 @@ const (
 	mostLines, mostPackages = 324_900, 449_900
 	xmlLines                = 150_000
 )
+
+var allWorkloads = flag.Bool("all-workloads", false, "also run the slowest workloads of TestLargeDocumentsUnderAMemoryCap")
 
 // longMessage returns an interchange with one message, which has a header, n items and a summary.
 func longMessage(p partner, kind, bgm string, n int, item func(i int) string, summary string) string {
@@ -163,6 +166,11 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 			t.FailNow()
 		}
 	}
+	slowWorkload := func(name string, f func(t *testing.T)) {
+		if *allWorkloads {
+			workload(name, f)
+		}
+	}
 	invoicer := site.partner(t)
 	// The small invoices come from the sender of a large one, and from a partner that sends nothing else.
 	unharmed := []func(*testing.T){invoicer.deliverAllTheTime(t, gateway), site.partner(t).deliverAllTheTime(t, gateway)}
@@ -218,7 +226,7 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 		}
 	})
 	export := "/api/v1/documents/export?number=LONG&partner=" + invoicer.id()
-	workload("two UBL exports", func(t *testing.T) {
+	slowWorkload("two UBL exports", func(t *testing.T) {
 		body := atOnce(t, http.StatusOK, get(export+"&format=ubl"), get(export+"&format=ubl"))[0].body
 		archive, err := zip.NewReader(strings.NewReader(body), int64(len(body)))
 		if err != nil {
@@ -232,13 +240,13 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 			t.Errorf("the exported invoice is incomplete: %v", err)
 		}
 	})
-	workload("a CSV download beside a JSON Lines export", func(t *testing.T) {
+	slowWorkload("a CSV download beside a JSON Lines export", func(t *testing.T) {
 		answers := atOnce(t, http.StatusOK, get("/documents/"+id+"/download?format=csv"), get(export))
 		if len(answers) != 2 || strings.Count(answers[0].body, "\r\n") != 1+mostLines || strings.Count(answers[1].body, `"line_no"`) != mostLines {
 			t.Error("an export is missing or incomplete")
 		}
 	})
-	workload("deliveries, reads and an export at once", func(t *testing.T) {
+	slowWorkload("deliveries, reads and an export at once", func(t *testing.T) {
 		first, second := site.partner(t), site.partner(t)
 		atOnce(t, http.StatusOK, answering(http.StatusCreated, deliver(first, longInvoice(first))),
 			answering(http.StatusCreated, deliver(second, longDespatchAdvice(second))),

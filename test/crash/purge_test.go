@@ -114,6 +114,7 @@ var kinds = map[string]string{
 	"guards": "document_key", "sent_acknowledgements": "functional_acknowledgement", "answers": "functional_answer",
 	"documents": "document", "document_lines": "document_line", "document_packages": "document_package",
 	"payloads": "payload", "evidence": "evidence", "acknowledgements": "acknowledgement", "deliveries": "delivery", "events": "outbox",
+	"outbound_content": "outbound_message where content_id is not null", "outbound_messages": "outbound_message",
 }
 
 // counts says how many rows there are of each kind.

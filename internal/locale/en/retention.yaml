@@ -101,6 +101,8 @@ purge.kind.guards: Document keys
 purge.kind.keys: Deduplication keys
 purge.kind.message_states: Message states
 purge.kind.payloads: Payloads
+purge.kind.outbound_content: Content of sent messages
+purge.kind.outbound_messages: Sent messages
 purge.kind.sent_acknowledgements: Sent acknowledgements
 purge.kind.variants: Variants
 purge.no_runs: The purge has not run yet.

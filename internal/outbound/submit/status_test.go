@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/purge"
 	"github.com/edigw/edigw/test/eventschema"
 )
 
@@ -206,16 +207,33 @@ func (r *rig) purge(after time.Duration) (counts [2]int64) {
 	r.t.Helper()
 	const day = 24 * time.Hour
 	retention := partners.Retention{Payloads: 30 * day, DedupWindow: 90 * day, Invoices: 365 * day}
-	for i, purge := range []outbound.Purge{outbound.PurgeContent, outbound.PurgeMessages(matching.ForgetSent)} {
-		preview, err := purge(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, false)
+	for i, run := range []outbound.Purge{outbound.PurgeContent, outbound.PurgeMessages(matching.ForgetSent)} {
+		preview, err := run(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, false)
 		r.check(err)
-		deleted, err := purge(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, true)
+		deleted, err := run(r.t.Context(), r.pool, "acme", retention, time.Now().Add(after), 100, true)
 		if r.check(err); preview.Rows != deleted.Rows {
 			r.t.Errorf("the preview counts %d, but %d were deleted", preview.Rows, deleted.Rows)
 		}
 		counts[i] = deleted.Rows
 	}
 	return counts
+}
+
+func TestPurgeRunDeletesExpiredContent(t *testing.T) {
+	r := newRig(t, "")
+	old, recent := r.submit("a", invoic("1", "RE-1"), outbound.Queued), r.submit("b", invoic("1", "RE-2"), outbound.Queued)
+	r.drain()
+	r.exec(`update outbound_message set finished_at = finished_at - interval '30 years' where idempotency_key = 'a'`)
+	p := &purge.Purger{Pool: r.pool, Partners: r.directory.Store, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
+	preview, err := p.Preview(t.Context(), nil)
+	r.check(err)
+	report, err := p.Begin(t.Context(), "operator")
+	r.check(err)
+	r.check(p.Finish(t.Context(), report))
+	want := []purge.Step{{Partner: "acme", Kind: "outbound_content", Rows: 1, Bytes: old.Size}}
+	if !slices.Equal(preview.Steps, want) || !r.is(old, outbound.Delivered).Purged() || r.is(recent, outbound.Delivered).Purged() {
+		t.Errorf("the preview is %+v, want %+v", preview.Steps, want)
+	}
 }
 
 func TestRetentionKeepsWhatIsUnfinished(t *testing.T) {

@@ -42,12 +42,10 @@ type Service struct {
 	Reserve func(ctx context.Context, bytes int64, patient bool) (release func(), err error)
 	// NoRoom returns an error while nothing can be stored durably; see gateway.Gateway.NoRoom. It may be nil.
 	NoRoom func() error
-	// Observe is called with the partner and the result of each submission; see Results. It may be nil.
+	// Observe is called with the partner and the result of each submission: queued, held, repeated or refused.
+	// It may be nil.
 	Observe func(partner, result string)
 }
-
-// Results lists the results that Service.Observe receives.
-var Results = []string{"queued", "held", "repeated", "refused"}
 
 // Request is one submission.
 type Request struct {
@@ -83,7 +81,7 @@ func (s *Service) Submit(ctx context.Context, r Request) (*Result, error) {
 	if s.Observe != nil && r.Preview == nil {
 		switch _, refused := errors.AsType[*outbound.Refusal](err); {
 		case refused && s.Directory.Partner(r.Partner) == nil:
-			s.Observe("", "refused")
+			s.Observe(gateway.UnknownPartner, "refused")
 		case refused:
 			s.Observe(r.Partner, "refused")
 		case err != nil:
