@@ -361,7 +361,7 @@ func (c *composer) tods() {
 	}
 }
 
-// cnts writes the control totals. The number of lines is always counted anew.
+// cnts writes the control totals. The number of lines is always recalculated.
 func (c *composer) cnts() {
 	c.add(&c.doc.Lines, "CNT", composite{"2", strconv.Itoa(len(c.doc.Lines))})
 	for i := range c.doc.Detail.Counts {

@@ -101,7 +101,7 @@ func (c *comparison) repeats(key string, entry any) bool {
 		plain := e.Line+e.Version+e.Text == "" && len(e.Also)+len(e.Dates) == 0
 		return plain && key == "Detail.References" && e.Role == "order" && c.orders[e.Number] ||
 			plain && l != nil && e.Role == "batch" && e.Number == l.Batch
-	case *documents.Quantity: // counted anew for each message
+	case *documents.Quantity: // recalculated for each message
 		return key == "Detail.Counts" && (e.Role == "lines" || e.Role == "levels" || e.Qualifier == hashTotal)
 	case *documents.Currency:
 		own := e.Code == d.Currency || d.Detail.Invoice != nil && e.Code == d.Detail.Invoice.TaxCurrency

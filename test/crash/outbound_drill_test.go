@@ -23,8 +23,8 @@ import (
 
 var drillSubmissions = flag.Int("submissions", 400, "number of submissions in TestSendingDrill")
 
-// sendingDrill is an ERP that submits documents to two gateways, which send them to a third. Its ledger holds only what
-// the ERP was told, and is compared with the receiver's database.
+// sendingDrill is an ERP that submits documents to two gateways, which send them to a third. Its ledger holds only the
+// API's responses, and is compared with the receiver's database.
 type sendingDrill struct {
 	*drillNetwork
 	t *testing.T
@@ -274,7 +274,7 @@ func (d *sendingDrill) compare(documents int) {
 		series, reference := p.Key[:at], p.Key[at+1:]
 		promised := d.ledger[n]
 		if seen[n] || p.State != "live" || promised.Number != p.Number || promised.Reference != reference || promised.SHA256 != p.SHA256 {
-			t.Errorf("the receiver has %+v (seen before: %v); the ERP was told %+v", p, seen[n], promised)
+			t.Errorf("the receiver has %+v (seen before: %v); the API returned %+v", p, seen[n], promised)
 		}
 		if number, err := strconv.Atoi(reference); err != nil || number != last[series]+1 {
 			t.Errorf("in %s, %s follows %d", series, reference, last[series])

@@ -58,9 +58,8 @@ func (c *connection) do(ctx context.Context, timeout time.Duration, commands fun
 
 // close logs out.
 func (c *connection) close() {
-	// Nothing depends on the response, or on a clean close.
-	_ = c.do(context.Background(), time.Second, func() error { return c.Logout().Wait() })
-	_ = c.Close()
+	_ = c.do(context.Background(), time.Second, func() error { return c.Logout().Wait() }) // the server may be gone; logging out is a courtesy
+	_ = c.Close()                                                                          // nothing is pending on the connection
 }
 
 // connect logs in.

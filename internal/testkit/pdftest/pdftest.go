@@ -44,7 +44,7 @@ func Deflate(content []byte) []byte {
 	var b bytes.Buffer
 	z, _ := zlib.NewWriterLevel(&b, zlib.BestSpeed) // the level is valid
 	_, _ = z.Write(content)                         // a buffer accepts everything
-	_ = z.Close()
+	_ = z.Close()                                   // it writes to memory, which cannot fail
 	return b.Bytes()
 }
 
