@@ -47,7 +47,8 @@ func startChild(path string, args []string, dir string, acct account, log *slog.
 
 	started := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread() // ending the thread would signal any child that it forked earlier
 		err := c.cmd.Start()
 		started <- errors.Join(err, w.Close())
 		if err != nil {

@@ -208,7 +208,8 @@ func (m *move) tool(ctx context.Context, bin binaries, name string, args []strin
 	cmd.Stdout, cmd.Stderr = w, w
 	started, ended := make(chan error), make(chan error, 1)
 	go func() {
-		runtime.LockOSThread() // never unlocked, as in startChild
+		runtime.LockOSThread() // as in startChild
+		defer runtime.UnlockOSThread()
 		err := cmd.Start()
 		started <- errors.Join(err, w.Close())
 		if err == nil {

@@ -63,7 +63,10 @@ func (s *Site) Start(ctx context.Context, path string, env ...string) (*Gateway,
 	g.cmd.SysProcAttr = diesWithUs()
 	started := make(chan error)
 	go func() {
-		runtime.LockOSThread() // Linux sends Pdeathsig when the thread ends that forked
+		// Linux sends Pdeathsig when the forking thread ends, so the thread is reserved while the child runs. It is
+		// unlocked afterwards, because Go would otherwise end it, and kill any child that it forked earlier.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
 		err := g.cmd.Start()
 		started <- err
 		if err == nil {

@@ -28,7 +28,11 @@ func inconsistentTerms(remarks []Remark) (terms []string) {
 func TestEveryExportAddsUpOrSaysSo(t *testing.T) {
 	t.Parallel()
 	exported, contradictory := 0, 0
-	err := filepath.WalkDir(testkit.Root(t, "."), func(path string, e fs.DirEntry, err error) error {
+	root := testkit.Root(t, ".")
+	err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
+		if path == filepath.Join(root, "bin") || path == filepath.Join(root, ".git") {
+			return filepath.SkipDir // not source; tools are installed into bin while the tests run
+		}
 		if err != nil || e.IsDir() || !strings.Contains(path, "testdata") ||
 			!slices.Contains([]string{".edi", ".x12", ".xml"}, filepath.Ext(path)) {
 			return err

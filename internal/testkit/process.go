@@ -30,7 +30,10 @@ func StartProcess(cmd *exec.Cmd, log string) (*Process, error) {
 	killWithParent(cmd.SysProcAttr)
 	started := make(chan error)
 	go func() {
-		runtime.LockOSThread() // Linux sends Pdeathsig when the forking thread ends
+		// Linux sends Pdeathsig when the forking thread ends, so the thread is reserved while the child runs. It is
+		// unlocked afterwards, because Go would otherwise end it, and kill any child that it forked earlier.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
 		err := cmd.Start()
 		started <- err
 		if err == nil {

@@ -68,7 +68,10 @@ func startProgram(t testing.TB, path, dataDir string, env ...string) *program {
 	p := &program{path: path, exited: make(chan struct{})}
 	ready, started := make(chan struct{}), make(chan error)
 	go func() {
-		runtime.LockOSThread() // Linux sends Pdeathsig when the thread ends that forked
+		// Linux sends Pdeathsig when the forking thread ends, so the thread is reserved while the child runs. It is
+		// unlocked afterwards, because Go would otherwise end it, and kill any child that it forked earlier.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
 		err := cmd.Start()
 		p.process = cmd.Process
 		started <- err
