@@ -148,48 +148,6 @@ func (s screen) Live() bool { return s.visit.page.Live && s.Problem == nil }
 // Theme returns "light" or "dark" if the user has chosen a theme.
 func (s screen) Theme() string { return s.visit.cookie(themeCookie) }
 
-// section is an entry of the navigation; g and its key lead there.
-type section struct {
-	Name, Path, Key string
-	Role            accounts.Role
-	Current         bool
-}
-
-var sections = []section{
-	{Name: "overview", Path: "/", Key: "o", Role: accounts.Viewer},
-	{Name: "drift", Path: "/drift", Key: "d", Role: accounts.Viewer},
-	{Name: "messages", Path: "/messages", Key: "m", Role: accounts.Viewer},
-	{Name: "documents", Path: "/documents", Key: "i", Role: accounts.Viewer},
-	{Name: "sent", Path: "/sent", Key: "e", Role: accounts.Viewer},
-	{Name: "deadletters", Path: "/deadletters", Key: "l", Role: accounts.Viewer},
-	{Name: "acknowledgements", Path: "/acknowledgements", Key: "k", Role: accounts.Viewer},
-	{Name: "outbox", Path: "/outbox", Key: "b", Role: accounts.Viewer},
-	{Name: "connections", Path: "/connections", Key: "c", Role: accounts.Viewer},
-	{Name: "partners", Path: "/partners", Key: "p", Role: accounts.Viewer},
-	{Name: "retention", Path: "/retention", Key: "r", Role: accounts.Viewer},
-	{Name: "users", Path: "/users", Key: "u", Role: accounts.Admin},
-	{Name: "tokens", Path: "/tokens", Key: "t", Role: accounts.Admin},
-	{Name: "audit", Path: "/audit", Key: "a", Role: accounts.Admin},
-	{Name: "settings", Path: "/settings", Key: "s", Role: accounts.Admin},
-}
-
-// sectionOf has the pages whose address does not begin with that of their section.
-var sectionOf = map[string]string{"deliveries": "messages", "gaps": "partners", "failures": "", "setup": "settings"}
-
-// Sections returns the sections that the user may open.
-func (s screen) Sections() (list []section) {
-	first, _, _ := strings.Cut(strings.TrimPrefix(s.visit.r.URL.Path, "/"), "/")
-	if other, ok := sectionOf[first]; ok {
-		first = other
-	}
-	for _, x := range sections {
-		if x.Current = x.Path == "/"+first; s.May(x.Role) {
-			list = append(list, x)
-		}
-	}
-	return list
-}
-
 // asset is what a page loads beside itself.
 type asset struct {
 	body    []byte

@@ -61,7 +61,7 @@
     if (!off || off.checked || event.ctrlKey || event.metaKey || event.altKey) return;
     const key = before + event.key;
     before = key === "g" ? "g " : "";
-    const target = seen("[data-key]").find((e) => e.dataset.key === key);
+    const target = [...seen("main [data-key]"), ...seen("[data-key]"), ...all("#keys [data-key]")].find((e) => e.dataset.key === key);
     if (!target && !moves.has(key)) return;
     event.preventDefault();
     if (!target) return moves.get(key)();

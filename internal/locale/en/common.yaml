@@ -30,6 +30,10 @@ section.messages: Messages
 section.deadletters: Dead letters
 section.acknowledgements: Acknowledgements
 section.outbox: Outbound delivery
+section.failures: Failures
+section.gaps: Sequence gaps
+section.organisation: Organisation
+section.administration: Administration
 section.partners: Partners
 section.retention: Retention
 section.users: Users
@@ -39,6 +43,11 @@ section.settings: Settings
 
 layout.skip: Skip to the content
 layout.sections: Sections
+layout.pages: Pages of this section
+layout.menu: Menu
+layout.group.review: Review
+layout.group.traffic: Traffic
+layout.group.configure: Configure
 layout.search: Find a message
 layout.search_hint: Number, order, file name or ID
 layout.sign_out: Sign out
