@@ -45,7 +45,7 @@ document to pyas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, 
 // fetched are the arguments of the script that fetches the peers.
 func (r *run) fetched() []string {
 	switch {
-	case r.short:
+	case r.short, r.rate:
 		return []string{r.dir, "pyas2", "phase2", "openas2"}
 	case r.sendRate:
 		return []string{r.dir, "openas2"}

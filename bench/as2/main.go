@@ -15,14 +15,14 @@
 // Usage:
 //
 //	go run ./bench/as2 [-peers-only] [-short] [-by pyas2] [-dir bin/peers]
-//	go run ./bench/as2 -rate [-rounds 5]
+//	go run ./bench/as2 -rate [-rounds 5] [-compare NAME=PATH]
 //	go run ./bench/as2 -send-rate [-rounds 5] [-messages 400]
 //	go run ./bench/as2 -send-bytes 1073741824
 //
 // With -peers-only the peers receive, which shows that they and their keys are as
 // they should be before anyone is measured with them. With -short a few combinations
 // stand for the others (few.go), as every change has to pass; libas2 is
-// not fetched then. With -rate edigw, phase2 and pyas2lib receive the same messages by
+// not fetched then. With -rate edigw, phase2, OpenAS2 and pyas2lib receive the same messages by
 // turns (package rate). With -send-rate edigw and OpenAS2 send the same documents to one
 // receiver. With -send-bytes edigw sends one large interchange, and its peak memory is reported.
 package main
@@ -50,17 +50,20 @@ func main() {
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
 	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
 	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, libas2, openssl, openas2 or edigw")
-	measured := flag.Bool("rate", false, "measure how fast edigw, phase2 and pyas2lib receive the same messages")
+	flag.BoolVar(&r.rate, "rate", false, "measure how fast edigw, phase2, OpenAS2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
+	flag.IntVar(&r.warm, "warm", 8, "warm-up rounds of -rate")
+	flag.StringVar(&r.program, "edigw", "", "edigw binary to test (default: build the working tree)")
+	flag.Var(&r.compared, "compare", "`NAME=PATH` of another edigw binary for -rate to measure; may be repeated")
 	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
 	flag.BoolVar(&r.sendRate, "send-rate", false, "measure how fast edigw and OpenAS2 send the same documents")
 	flag.Int64Var(&r.bigSize, "send-bytes", 0, "measure the memory that edigw needs to send an interchange of this size")
 	flag.Parse()
 	part := r.withGateway
 	switch {
-	case *measured:
+	case r.rate:
 		part = r.measureRates
 	case r.sendRate:
 		part = r.measureSending
@@ -72,7 +75,7 @@ func main() {
 	if r.short {
 		r.Choice = peers.Chosen(few)
 	}
-	if r.short && (*peersOnly || *measured || r.sendRate || r.bigSize > 0 || r.by != "") {
+	if r.short && (*peersOnly || r.rate || r.sendRate || r.bigSize > 0 || r.by != "") {
 		fmt.Fprintln(os.Stderr, "as2: -short is one choice of what is done, -peers-only, -rate and -by are others: give one of them")
 		os.Exit(2)
 	}
@@ -93,8 +96,12 @@ type run struct {
 	short      bool   // those of few alone, which are chosen
 	work, keys string // folders of this run
 	rounds     int    // of -rate
+	warm       int    // warm-up rounds of -rate
+	program    string // edigw binary; "" builds it
+	compared   rate.Builds
 	messages   int    // in one of them
 	limit      string // path of pg-limit
+	rate       bool
 	sendRate   bool
 	bigSize    int64 // bytes that -send-bytes sends
 }

@@ -82,34 +82,50 @@ func alias(i int) string { return fmt.Sprint("OA", i) }
 // that receive under the names of received.
 func (r *run) startOpenAS2(ctx context.Context, url string, list []variant, received []string, ports openAS2Ports) (*openAS2, error) {
 	o := &openAS2{dir: filepath.Join(r.work, "openas2"), openAS2Ports: ports}
+	return o, r.launchOpenAS2(ctx, o, sender, receiver, o.partnerships(url, list, received))
+}
+
+// startOpenAS2Receiver starts OpenAS2 with the receiver's name and key, so that it accepts the same messages as edigw.
+func (r *run) startOpenAS2Receiver(ctx context.Context, ports openAS2Ports) (*openAS2, error) {
+	o := &openAS2{dir: filepath.Join(r.work, "openas2"), openAS2Ports: ports}
+	return o, r.launchOpenAS2(ctx, o, receiver, sender, fmt.Sprintf(`<partnerships>
+<partner name=%[1]q as2_id=%[2]q x509_alias=%[1]q email="edi@brennholm.example"/>
+<partner name=%[3]q as2_id=%[4]q x509_alias=%[3]q email="edi@nordhafen.example"/>
+<partnership name="inbound"><sender name=%[1]q/><receiver name=%[3]q/></partnership>
+</partnerships>
+`, sender, senderName, receiver, plainName))
+}
+
+// launchOpenAS2 configures and starts o with the private key of party and the certificate of partner.
+func (r *run) launchOpenAS2(ctx context.Context, o *openAS2, party, partner, partnerships string) error {
 	for _, folder := range []string{o.dir, filepath.Join(o.dir, "out")} {
 		if err := os.Mkdir(folder, 0o700); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	store := filepath.Join(o.dir, "keys.p12")
-	own, other := filepath.Join(r.keys, sender), filepath.Join(r.keys, receiver)
-	_, err := openssl(ctx, "pkcs12", "-export", "-inkey", own+".key.pem", "-in", own+".cert.pem", "-name", sender, "-passout", "pass:peer12", "-out", store,
+	own, other := filepath.Join(r.keys, party), filepath.Join(r.keys, partner)
+	_, err := openssl(ctx, "pkcs12", "-export", "-inkey", own+".key.pem", "-in", own+".cert.pem", "-name", party, "-passout", "pass:peer12", "-out", store,
 		"-certpbe", "PBE-SHA1-3DES", "-keypbe", "PBE-SHA1-3DES", "-macalg", "sha1") // its Bouncy Castle reads no newer ones
 	if err != nil {
-		return nil, err
+		return err
 	}
-	keytool := exec.CommandContext(ctx, "keytool", "-J-Dkeystore.pkcs12.legacy", "-importcert", "-noprompt", "-alias", receiver, "-file", other+".cert.pem", "-keystore", store, "-storepass", "peer12")
+	keytool := exec.CommandContext(ctx, "keytool", "-J-Dkeystore.pkcs12.legacy", "-importcert", "-noprompt", "-alias", partner, "-file", other+".cert.pem", "-keystore", store, "-storepass", "peer12")
 	if out, err := keytool.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("keytool: %w: %s", err, out)
+		return fmt.Errorf("keytool: %w: %s", err, out)
 	}
 	config := strings.NewReplacer("DIR", o.dir, "PORT_OF_MDNS", fmt.Sprint(o.mdns), "PORT_OF_MESSAGES", fmt.Sprint(o.messages)).Replace(openAS2Config)
 	if err := os.WriteFile(filepath.Join(o.dir, "config.xml"), []byte(config), 0o600); err != nil {
-		return nil, err
+		return err
 	}
-	if err := os.WriteFile(filepath.Join(o.dir, "partnerships.xml"), []byte(o.partnerships(url, list, received)), 0o600); err != nil {
-		return nil, err
+	if err := os.WriteFile(filepath.Join(o.dir, "partnerships.xml"), []byte(partnerships), 0o600); err != nil {
+		return err
 	}
 	if o.process, err = peers.Start(ctx, "OpenAS2", java(r.dir, "openas2", "Run", filepath.Join(o.dir, "config.xml"))...); err != nil {
-		return nil, err
+		return err
 	}
 	_, err = o.process.Line()
-	return o, err
+	return err
 }
 
 // openAS2Config has the defaults of OpenAS2's own, but for shorter waits: a resend

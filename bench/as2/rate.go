@@ -15,7 +15,6 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/rate"
-	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
@@ -30,7 +29,7 @@ type load struct {
 // loads are messages of 4 KB and of 1 MB.
 func (r *run) loads() []load {
 	return []load{
-		{rate.Load{Name: "AS2, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5}, invoic.TwentyLines},
+		{rate.Load{Name: "AS2, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.TwentyLines},
 		{rate.Load{Name: "AS2, 1 MB: one invoice of 5,300 lines", Messages: max(rate.Clients, r.messages/16), Lines: 5300, Bar: 0.5},
 			func(n int64) []byte { return invoic.Long(n, 5300) }},
 	}
@@ -65,21 +64,37 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, stopAll(servers)) }()
+	ports, err := freeOpenAS2Ports()
+	if err != nil {
+		return err
+	}
+	o, err := r.startOpenAS2Receiver(ctx, ports)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, o.process.Stop()) }()
 	w, err := r.wrapping()
 	if err != nil {
 		return err
 	}
 	b := rate.Bench{
-		Receivers:  []rate.Receiver{{Name: "edigw", URL: "http://" + g.Running.Address + "/as2", CPU: g.Site.CPU(g.Running)}},
-		Limit:      limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
-		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 2, Only: r.load, Out: r.Out,
+		Receivers: []rate.Receiver{rate.Gateway("edigw", "/as2", g.Keyed)},
+		Limit:     limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
+		Rounds:    r.rounds, Warm: r.warm, Only: r.load, Out: r.Out,
 	}
-	for _, name := range []string{"phase2", "pyas2"} {
-		b.Receivers = append(b.Receivers, rate.Receiver{Name: name, URL: servers[name].address, Fresh: name == "phase2", CPU: func() (program, database time.Duration, err error) {
-			program, err = site.CPU(servers[name].process.Pid())
-			return program, 0, err
-		}})
+	for _, build := range r.compared {
+		other, failed := r.startProgram(ctx, build.Path, yaml, "GOMEMLIMIT=1GiB")
+		if failed != nil {
+			return fmt.Errorf("start %s: %w", build.Name, failed)
+		}
+		defer func() { err = errors.Join(err, other.Close(context.WithoutCancel(ctx))) }()
+		b.Receivers = append(b.Receivers, rate.Gateway(build.Name, "/as2", other.Keyed))
 	}
+	phase2 := rate.Peer("phase2", servers["phase2"].address, servers["phase2"].process.Pid())
+	openAS2 := rate.Peer("OpenAS2", r.openAS2Receives(ports).address, o.process.Pid())
+	pyas2 := rate.Peer("pyas2lib", servers["pyas2"].address, servers["pyas2"].process.Pid())
+	phase2.Fresh, openAS2.Fresh, pyas2.NoJIT = true, true, true
+	b.Receivers = append(b.Receivers, phase2, openAS2, pyas2)
 	var list []rate.Load
 	for _, l := range r.loads() {
 		l.Make = func(n int) (rate.Message, error) { return l.make(w, n) }

@@ -78,12 +78,17 @@ func (r *run) yaml() (string, error) {
 }
 
 // startGateway builds edigw and starts it with the partners and our keys, and with env.
-func (r *run) startGateway(ctx context.Context, env ...string) (_ *gateway, err error) {
+func (r *run) startGateway(ctx context.Context, env ...string) (*gateway, error) {
+	return r.startProgram(ctx, r.program, env...)
+}
+
+// startProgram is like startGateway for the edigw binary at program.
+func (r *run) startProgram(ctx context.Context, program string, env ...string) (_ *gateway, err error) {
 	yaml, err := r.yaml()
 	if err != nil {
 		return nil, err
 	}
-	opened, err := site.OpenKeyed(ctx, yaml, r.keys, env...)
+	opened, err := site.OpenKeyed(ctx, program, yaml, env...)
 	if err != nil {
 		return nil, err
 	}

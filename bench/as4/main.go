@@ -13,7 +13,7 @@
 // Usage:
 //
 //	go run ./bench/as4 [-peers-only] [-short] [-dir bin/peers]
-//	go run ./bench/as4 -rate [-rounds 5]
+//	go run ./bench/as4 -rate [-rounds 5] [-compare NAME=PATH]
 //
 // With -peers-only phase4's own servlet receives, which shows that the peers and
 // their keys are as they should be before anyone is measured with them. With -short a
@@ -47,6 +47,9 @@ func main() {
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
+	flag.IntVar(&r.warm, "warm", 8, "warm-up rounds of -rate")
+	flag.StringVar(&r.program, "edigw", "", "edigw binary to test (default: build the working tree)")
+	flag.Var(&r.compared, "compare", "`NAME=PATH` of another edigw binary for -rate to measure; may be repeated")
 	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
 	flag.Parse()
 	part := r.withGateway
@@ -79,6 +82,9 @@ type run struct {
 	work, keys string // folders of this run
 	rsa        int    // bits of its keys
 	rounds     int    // of -rate
+	warm       int    // warm-up rounds of -rate
+	program    string // edigw binary; "" builds it
+	compared   rate.Builds
 	messages   int    // in one of them
 	limit      string // path of pg-limit
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/rate"
-	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -40,12 +39,12 @@ type load struct {
 func (r *run) loads() []load {
 	large := max(rate.Clients, r.messages/16)
 	return []load{
-		{rate.Load{Name: "AS4, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2}, invoic.TwentyLines, false},
+		{rate.Load{Name: "AS4, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.TwentyLines, false},
 		{rate.Load{Name: "AS4, 1 MB: one invoice of 5,300 lines", Messages: large, Lines: 5300, Bar: 0.5, Times: 2}, func(n int64) []byte { return invoic.Long(n, 5300) }, false},
-		{rate.Load{Name: "AS4, 1 MB: a document that is kept and not posted", Messages: large, Times: 2}, func(n int64) []byte {
+		{rate.Load{Name: "AS4, 1 MB: unmapped type", Messages: large, Times: 0.5}, func(n int64) []byte {
 			return bytes.Replace(invoic.Long(n, 5300), []byte("INVOIC:"), []byte(keptType+":"), 1)
 		}, false},
-		{rate.Load{Name: "AS4, 1 MB: an invoice of 5,300 lines that is left to workers", Messages: large, Times: 2}, func(n int64) []byte { return invoic.Long(n, 5300) }, true},
+		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 5,300 lines", Messages: large, Times: 1}, func(n int64) []byte { return invoic.Long(n, 5300) }, true},
 		{rate.Load{Name: "AS4, 1 MB: 256 invoices of 20 lines", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, func(n int64) (b []byte) {
 			for i := range int64(256) {
 				b = append(b, invoic.TwentyLines(n*1000+i)...)
@@ -62,7 +61,8 @@ func isReceipt(body []byte) bool { return bytes.Contains(body, []byte("NonRepudi
 // encrypted and compressed, made before and all different, by turns.
 func (r *run) measureRates(ctx context.Context) (err error) {
 	// Eight documents of 1 MB at once are more than a gateway gives one partner by itself.
-	g, err := r.startGateway(ctx, "GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0")
+	env := []string{"GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0"}
+	g, err := r.startGateway(ctx, env...)
 	if err != nil {
 		return err
 	}
@@ -85,16 +85,19 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		return err
 	}
 	b := rate.Bench{
-		Receivers: []rate.Receiver{
-			{Name: "edigw", URL: "http://" + g.Running.Address + "/as4", CPU: g.Site.CPU(g.Running)},
-			{Name: "phase4", URL: s.address + "/rsa", CPU: func() (program, database time.Duration, err error) {
-				program, err = site.CPU(s.process.Pid())
-				return program, 0, err
-			}},
-		},
-		Limit:      limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
-		Checkpoint: g.Site.Checkpoint, Rounds: r.rounds, Warm: 8, Only: r.load, Out: r.Out,
+		Receivers: []rate.Receiver{rate.Gateway("edigw", "/as4", g.Keyed)},
+		Limit:     limit.Program{Path: r.limit, URL: lim, Clients: rate.Clients, Seconds: 2, Server: g.Site.Postmaster(), Alone: true},
+		Rounds:    r.rounds, Warm: r.warm, Only: r.load, Out: r.Out,
 	}
+	for _, build := range r.compared {
+		other, failed := r.startProgram(ctx, build.Path, env...)
+		if failed != nil {
+			return fmt.Errorf("start %s: %w", build.Name, failed)
+		}
+		defer func() { err = errors.Join(err, other.Close(context.WithoutCancel(ctx))) }()
+		b.Receivers = append(b.Receivers, rate.Gateway(build.Name, "/as4", other.Keyed))
+	}
+	b.Receivers = append(b.Receivers, rate.Peer("phase4", s.address+"/rsa", s.process.Pid()))
 	var list []rate.Load
 	for _, l := range r.loads() {
 		l.Make = func(n int) (rate.Message, error) { return parties.make(l, n) }

@@ -29,6 +29,25 @@ type Receiver struct {
 	Fresh bool // the program closes each connection after responding, without notifying the client
 	// CPU returns the CPU time used so far by the program and by its database.
 	CPU func() (program, database time.Duration, err error)
+	// Checkpoint is called before each measurement of a build of edigw. It is nil for a peer.
+	Checkpoint func(context.Context) error
+	// NoJIT excludes the program from the warm-up rounds. Like all receivers, it gets one unrecorded round of each load.
+	NoJIT bool
+}
+
+func (r Receiver) isPeer() bool { return r.Checkpoint == nil }
+
+// Peer returns a receiver that runs as process pid and has no database.
+func Peer(name, url string, pid int) Receiver {
+	return Receiver{Name: name, URL: url, CPU: func() (program, database time.Duration, err error) {
+		program, err = site.CPU(pid)
+		return program, 0, err
+	}}
+}
+
+// Gateway returns the receiver at the given path of a running edigw.
+func Gateway(name, path string, k *site.Keyed) Receiver {
+	return Receiver{Name: name, URL: "http://" + k.Running.Address + path, CPU: k.Site.CPU(k.Running), Checkpoint: k.Site.Checkpoint}
 }
 
 // Load is one kind of message.
@@ -42,7 +61,7 @@ type Load struct {
 	// Crypto performs only the cryptographic operations needed for one message. It is called concurrently.
 	Crypto func() error
 	// Bar is the fraction of the upper bound that the first receiver must reach. Times is the minimum ratio of the
-	// first receiver's rate to the second receiver's rate. A zero value disables the corresponding check.
+	// first receiver's rate to the fastest peer's rate. A zero value disables the corresponding check.
 	Bar, Times float64
 }
 
@@ -51,13 +70,12 @@ const Clients = 8
 
 // Bench describes a benchmark run.
 type Bench struct {
-	Receivers  []Receiver // the first receiver is edigw
-	Limit      limit.Program
-	Checkpoint func(context.Context) error // of edigw's database
-	Rounds     int
-	Warm       int    // number of warm-up rounds, which use the first load even if it is not selected
-	Only       string // a regular expression that selects loads by name; "" selects all
-	Out        io.Writer
+	Receivers []Receiver // the first receiver is edigw
+	Limit     limit.Program
+	Rounds    int
+	Warm      int    // number of warm-up rounds, which use the first load even if it is not selected
+	Only      string // a regular expression that selects loads by name; "" selects all
+	Out       io.Writer
 }
 
 // cryptoMessages are how many messages' cryptography each core does for a figure.
@@ -96,7 +114,7 @@ func (b *Bench) Run(ctx context.Context, loads []Load) error {
 	return nil
 }
 
-// round measures everything once; what warms up is not kept.
+// round measures every receiver once, and adds the measurements to r unless warms is set. r is nil during the warm-up.
 func (b *Bench) round(ctx context.Context, l Load, number *int, warms bool, r *result) error {
 	list, err := l.made(*number)
 	if err != nil {
@@ -116,6 +134,9 @@ func (b *Bench) round(ctx context.Context, l Load, number *int, warms bool, r *r
 		r.crypto, r.single, r.least = append(r.crypto, crypto), append(r.single, m.Rates[limit.Single]), append(r.least, m.CPU)
 	}
 	for i, to := range b.Receivers {
+		if r == nil && to.NoJIT {
+			continue
+		}
 		m, err := b.measure(ctx, to, list)
 		if err != nil {
 			return fmt.Errorf("%s: %w", to.Name, err)
@@ -173,8 +194,13 @@ type measurement struct {
 }
 
 func (b *Bench) measure(ctx context.Context, to Receiver, list []Message) (m measurement, err error) {
-	if err := b.Checkpoint(ctx); err != nil {
-		return m, err
+	for _, build := range b.Receivers { // so that no database writes in the background
+		if build.isPeer() {
+			continue
+		}
+		if err := build.Checkpoint(ctx); err != nil {
+			return m, err
+		}
 	}
 	program, database, err := to.CPU()
 	if err != nil {

@@ -2,6 +2,7 @@ package rate
 
 import (
 	"bytes"
+	"context"
 	"encoding/gob"
 	"io"
 	"net/http"
@@ -87,6 +88,29 @@ func TestTheGenerator(t *testing.T) {
 	})
 }
 
+func noCheckpoint(context.Context) error { return nil }
+
+func TestRatiosPairRoundsAndTheBarUsesTheFastestPeer(t *testing.T) {
+	rounds := func(rates ...int) (ms measurements) {
+		for _, n := range rates {
+			ms = append(ms, measurement{figures: figures{Messages: n, Took: time.Second}})
+		}
+		return ms
+	}
+	r := result{load: Load{Times: 2.5}, receivers: []measurements{rounds(60, 120, 90), rounds(30, 60, 45), rounds(10, 10, 10), rounds(30, 60, 10)}}
+	var b strings.Builder
+	r.printRatios(&b, []Receiver{{Name: "new", Checkpoint: noCheckpoint}, {Name: "old", Checkpoint: noCheckpoint}, {Name: "slow"}, {Name: "fast"}})
+	want := `new is 2.00 times as fast as old (2.00 to 2.00)
+new is 9.00 times as fast as slow (6.00 to 12.00)
+new is 2.00 times as fast as fast (2.00 to 9.00); the bar is 2.5: MISSED
+old is 4.50 times as fast as slow (3.00 to 6.00)
+old is 1.00 times as fast as fast (1.00 to 4.50)
+`
+	if b.String() != want {
+		t.Errorf("got\n%swant\n%s", b.String(), want)
+	}
+}
+
 func TestTheTable(t *testing.T) {
 	// On each core one of ours a second, in half a second of processor time; two of theirs.
 	of := func(rate int, program time.Duration) measurements {
@@ -96,7 +120,7 @@ func TestTheTable(t *testing.T) {
 		var b bytes.Buffer
 		r := result{load: Load{Name: "4 KB", Bar: bar, Times: times, Invoices: 2}, crypto: []time.Duration{time.Second}, single: []float64{7}, least: []time.Duration{time.Second / 2},
 			receivers: []measurements{of(int(cores()), time.Second/2), of(int(cores())*2, time.Second)}}
-		if err := r.print(&b, []Receiver{{Name: "edigw"}, {Name: "peer"}}); err != nil {
+		if err := r.print(&b, []Receiver{{Name: "edigw", Checkpoint: noCheckpoint}, {Name: "peer"}}); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()
@@ -107,12 +131,12 @@ func TestTheTable(t *testing.T) {
 		}
 	})
 	t.Run("of what nobody has to write no share is told", func(t *testing.T) {
-		if text := told(0, 0.5); strings.Contains(text, "cryptography") || strings.Contains(text, "reaches") || !strings.Contains(text, "edigw is 0.50 times as fast as peer; the bar is 0.5: reached") {
+		if text := told(0, 0.5); strings.Contains(text, "cryptography") || strings.Contains(text, "reaches") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50); the bar is 0.5: reached") {
 			t.Error(text)
 		}
 	})
 	t.Run("a bar that is missed is told", func(t *testing.T) {
-		if text := told(2.1, 0.6); !strings.Contains(text, "the bar is 2.10: MISSED") || !strings.Contains(text, "edigw is 0.50 times as fast as peer; the bar is 0.6: MISSED") {
+		if text := told(2.1, 0.6); !strings.Contains(text, "the bar is 2.10: MISSED") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50); the bar is 0.6: MISSED") {
 			t.Error(text)
 		}
 	})

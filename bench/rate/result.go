@@ -23,8 +23,10 @@ type measurements []measurement
 
 // rate is the median of messages a second.
 func (ms measurements) rate() float64 {
-	return median(ms, func(m measurement) float64 { return float64(m.Messages) / m.Took.Seconds() })
+	return median(ms, measurement.rate)
 }
+
+func (m measurement) rate() float64 { return float64(m.Messages) / m.Took.Seconds() }
 
 // each is the median of f for a message.
 func (ms measurements) each(f func(measurement) time.Duration) time.Duration {
@@ -75,15 +77,41 @@ func (r *result) print(w io.Writer, receivers []Receiver) error {
 		reached := bound.Seconds() / ours.time().Seconds()
 		fmt.Fprintf(w, "%s reaches %.2f of the most; the bar is %.2f: %s\n", receivers[0].Name, reached, r.load.Bar, word(reached >= r.load.Bar))
 	}
-	for i, ms := range r.receivers[1:] {
-		times := ours.rate() / ms.rate()
-		fmt.Fprintf(w, "%s is %.2f times as fast as %s", receivers[0].Name, times, receivers[i+1].Name)
-		if i == 0 && r.load.Times > 0 {
-			fmt.Fprintf(w, "; the bar is %.1f: %s", r.load.Times, word(times >= r.load.Times))
-		}
-		fmt.Fprintln(w)
-	}
+	r.printRatios(w, receivers)
 	return nil
+}
+
+// printRatios compares the first receiver with all others, and every other build of edigw with the peers.
+func (r *result) printRatios(w io.Writer, receivers []Receiver) {
+	fastest := -1
+	for i, to := range receivers {
+		if to.isPeer() && (fastest < 0 || r.receivers[i].rate() > r.receivers[fastest].rate()) {
+			fastest = i
+		}
+	}
+	for i, build := range receivers {
+		for j, other := range receivers {
+			if build.isPeer() || i == j || i > 0 && !other.isPeer() {
+				continue
+			}
+			ratios := r.receivers[i].ratios(r.receivers[j])
+			times := median(ratios, itself)
+			fmt.Fprintf(w, "%s is %.2f times as fast as %s (%.2f to %.2f)", build.Name, times, other.Name, slices.Min(ratios), slices.Max(ratios))
+			if i == 0 && j == fastest && r.load.Times > 0 {
+				fmt.Fprintf(w, "; the bar is %.1f: %s", r.load.Times, word(times >= r.load.Times))
+			}
+			fmt.Fprintln(w)
+		}
+	}
+}
+
+// ratios returns the rate of ms divided by the rate of other in each round.
+func (ms measurements) ratios(other measurements) []float64 {
+	list := make([]float64, len(ms))
+	for i := range ms {
+		list[i] = ms[i].rate() / other[i].rate()
+	}
+	return list
 }
 
 // time is what a message takes of each core at the rate.

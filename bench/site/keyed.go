@@ -21,11 +21,12 @@ type Keyed struct {
 	env     []string
 }
 
-// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into the given
-// folder. The env parameter holds additional environment variables for the binary, in the form name=value.
-func OpenKeyed(ctx context.Context, partners, folder string, env ...string) (_ *Keyed, err error) {
-	k := &Keyed{}
-	if k.Site, err = OpenWith(ctx, Options{Partners: partners}); err != nil {
+// OpenKeyed opens a site for the edigw binary at program, or for a build of the working tree if program is empty. A given
+// binary itself creates the schema and applies the partners given in YAML, so an earlier release runs on its own schema.
+// The env parameter holds additional environment variables for the binary, in the form name=value.
+func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ *Keyed, err error) {
+	k := &Keyed{program: program}
+	if k.Site, err = OpenWith(ctx, Options{Partners: partners, Bare: program != ""}); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -33,19 +34,38 @@ func OpenKeyed(ctx context.Context, partners, folder string, env ...string) (_ *
 			err = errors.Join(err, k.Close(context.WithoutCancel(ctx)))
 		}
 	}()
-	if k.program, err = k.Site.Build(ctx); err != nil {
-		return nil, err
+	if program == "" {
+		if k.program, err = k.Site.Build(ctx); err != nil {
+			return nil, err
+		}
 	}
 	key := make([]byte, 32)
 	if _, err := rand.Read(key); err != nil {
 		return nil, err
 	}
-	master := filepath.Join(folder, "master")
+	master := filepath.Join(k.Site.Dir, "master")
 	if err := os.WriteFile(master, []byte(base64.StdEncoding.EncodeToString(key)), 0o600); err != nil {
 		return nil, err
 	}
 	k.env = append(env, "EDIGW_MASTER_KEY_FILE="+master)
-	return k, nil
+	if program == "" {
+		return k, nil
+	}
+	return k, k.initialise(ctx, partners)
+}
+
+// initialise runs the gateway once to create the schema and apply the partners.
+func (k *Keyed) initialise(ctx context.Context, partners string) error {
+	file := filepath.Join(k.Site.Dir, "partners.yaml")
+	if err := os.WriteFile(file, []byte(partners), 0o600); err != nil {
+		return err
+	}
+	if err := k.Start(ctx); err != nil {
+		return err
+	}
+	err := errors.Join(k.Apply(ctx, file), k.Running.Stop())
+	k.Running = nil
+	return err
 }
 
 // Start starts the gateway.

@@ -52,6 +52,7 @@ type Site struct {
 type Options struct {
 	Settings map[string]string                                  // server parameters; "" removes a default
 	Volume   func(dir string) (release func() error, err error) // mounts a volume for dir/postgres
+	Bare     bool                                               // leaves the database without schema and partners
 	Partners string                                             // YAML of organisations and partners; "" means the default partner
 }
 
@@ -87,6 +88,9 @@ func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	}
 	if s.Pool, err = pgxpool.New(ctx, s.pg.Load().URL()); err != nil {
 		return nil, err
+	}
+	if o.Bare {
+		return s, nil
 	}
 	if err := migrations.Up(ctx, s.Pool, slog.New(slog.DiscardHandler)); err != nil {
 		return nil, err
