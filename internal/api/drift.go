@@ -45,6 +45,7 @@ type AlertItem struct {
 	// The kinds of value that differ, as in the facets of a comparison. It contains not_compared, or is absent, if the
 	// list may be incomplete
 	Changes []string `json:"changes,omitempty"`
+	Change  string   `json:"change,omitempty"` // The alert's group in the work queue
 	// Whether the bank account or the payee changed, or may have changed because the payloads were not compared
 	PaymentChange bool `json:"payment_change,omitempty"`
 
@@ -52,6 +53,8 @@ type AlertItem struct {
 	// alerts
 	Numbers        []string `json:"document_numbers,omitempty"`
 	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"` // Whether there are more numbers
+
+	Subject *Subject `json:"subject,omitempty"` // Present only in a list that was requested with subjects=true
 }
 
 // DriftDetail is a drift alert with a comparison of the later payload and the original.

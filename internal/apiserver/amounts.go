@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 )
 
@@ -29,6 +30,9 @@ func amountsWithheld() *api.Problem {
 // and the console.
 func (c *call) run() error {
 	defer c.comparing.free()
+	if c.route.Method != http.MethodGet && c.route.Role.AtLeast(accounts.Operator) {
+		defer c.api.problems.stale.Store(true)
+	}
 	if c.who.SeesAmounts() {
 		return c.route.do(c)
 	}

@@ -88,13 +88,14 @@ var DriftFilters = append([]Parameter{
 	{"assignee", Text, nil, ""},
 	{"not_proposed_by", Text, nil, "Omit alerts for which this user has proposed a decision that is awaiting approval"},
 	{"alert_id", ID, nil, "Return only the alert with this ID. Its payloads are not loaded or compared"},
+	{"subjects", Text, []string{"true"}, "Add the supplier, number and amount of each alert's documents"},
 }, paging...)
 
 func alertOf(a *dedup.Alert) api.AlertItem {
 	out := api.AlertItem{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(),
 		Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
 	out.Changes = a.Review().Changes
-	out.PaymentChange = mayChangePayment(a, out.Changes)
+	out.Change, out.PaymentChange = status.ChangeOf(a), status.MayChangePayment(a)
 	if len(a.Original) == 32 {
 		out.Original = hexOf([32]byte(a.Original))
 	}
@@ -105,16 +106,6 @@ func alertOf(a *dedup.Alert) api.AlertItem {
 	}
 	a.Opened, a.Updated = a.Opened.UTC(), a.Updated.UTC()
 	return out
-}
-
-// mayChangePayment reports whether accepting an alert's payload may send money to another account or payee. That cannot
-// be ruled out for a severe alert whose changes are not known, as in one that an earlier release opened.
-func mayChangePayment(a *dedup.Alert, changes []string) bool {
-	if slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee)) {
-		return true
-	}
-	unknown := len(changes) == 0 || slices.Contains(changes, dedup.NotCompared) || a.DigestsSeen() > 1
-	return unknown && a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
 }
 
 func (c *call) listDrift() error {
@@ -140,6 +131,18 @@ func (c *call) listDrift() error {
 	}
 	if err := c.addNumbers(items); err != nil {
 		return err
+	}
+	if c.text["subjects"] != "" {
+		work := make([]status.Work, len(list))
+		for i, a := range list {
+			work[i] = status.WorkOf(a)
+		}
+		if err := c.addSubjects(work); err != nil {
+			return err
+		}
+		for i := range items {
+			items[i].Subject = &work[i].Subject
+		}
 	}
 	return c.reply(http.StatusOK, pageOf(&c.query, items, func(a api.AlertItem) string { return a.ID.String() }))
 }

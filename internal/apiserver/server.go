@@ -18,6 +18,8 @@ type Server struct {
 	*backend.Services
 
 	overviews    overviews
+	problems     problemCache
+	subjects     subjectCache
 	foreseeing   sync.Mutex    // allows one purge preview at a time
 	outlining    sync.Mutex    // allows one payload to be split into segments at a time
 	tries        tries         // failed authentications

@@ -37,8 +37,7 @@ func (s *failureSearch) add(f api.Failure) {
 	}
 }
 
-// Failures finds the failures of one kind, or of all kinds if kind is empty.
-func (r Reader) Failures(ctx context.Context, kind string) (*api.FailureList, error) {
+func (r Reader) newFailureSearch(ctx context.Context) (*failureSearch, error) {
 	all, err := r.Partners.List(ctx)
 	if err != nil {
 		return nil, err
@@ -47,6 +46,15 @@ func (r Reader) Failures(ctx context.Context, kind string) (*api.FailureList, er
 		FailureList: api.FailureList{Items: []api.Failure{}, Counts: map[string]int{}}}
 	for _, p := range all {
 		s.partners[p.ID], s.ids = p, append(s.ids, p.ID)
+	}
+	return s, nil
+}
+
+// Failures finds the failures of one kind, or of all kinds if kind is empty.
+func (r Reader) Failures(ctx context.Context, kind string) (*api.FailureList, error) {
+	s, err := r.newFailureSearch(ctx)
+	if err != nil {
+		return nil, err
 	}
 	find := map[string]func(context.Context) error{
 		"partner": s.failingPartners, "unknown_sender": s.unknownSenders, "rejection": s.rejections,

@@ -1,0 +1,100 @@
+package api
+
+import (
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+)
+
+// The kinds of queue item.
+const (
+	QueueDrift     = "drift"     // a known identifier arrived with different content
+	QueueDuplicate = "duplicate" // a document is held as a suspected duplicate
+	QueueApproval  = "approval"  // a decision on either of these awaits a second user
+	QueueFailure   = "failure"
+	QueueSend      = "send"    // an outbound message is held, overdue or has failed
+	QueueMail      = "mail"    // an email waits for an operator
+	QueueWarning   = "warning" // an expiring certificate, a silent partner or a gap in control references
+)
+
+// QueueKinds lists the kinds of queue item in display order.
+var QueueKinds = []string{QueueDrift, QueueDuplicate, QueueApproval, QueueFailure, QueueSend, QueueMail, QueueWarning}
+
+// QueueRisks lists the risks of queue items, highest first.
+var QueueRisks = []string{"critical", "high", "medium", "low"}
+
+// PaymentChange is the value of the change filter that selects possible changes of a bank account or payee.
+const PaymentChange = "payment"
+
+// QueueSummary counts the items of the work queue.
+type QueueSummary struct {
+	Total    int            `json:"total"`
+	Critical int            `json:"critical"` // The number of items with critical risk
+	Counts   map[string]int `json:"counts"`   // The number of items of each kind
+}
+
+// Queue is one page of the work queue. Its counts cover the whole queue, whatever the filters.
+type Queue struct {
+	QueueSummary
+	Groups []QueueGroup `json:"groups"` // The drifts grouped by what changed, largest group first
+	// Whether the queue is too long to list in full. The remaining items appear as others are dealt with
+	Truncated bool `json:"truncated,omitempty"`
+
+	Items []QueueItem `json:"items"`
+	Next  string      `json:"next,omitempty"` // The cursor of the next page; absent on the last page
+}
+
+// QueueGroup counts the undecided drifts in which the same kinds of value changed.
+type QueueGroup struct {
+	Change string `json:"change"` // The value for the change filter
+	Count  int    `json:"count"`
+	// The number that can be decided together. It excludes payment changes and drifts with several payloads
+	Decidable int `json:"decidable"`
+	// The number of proposals by other users that can be approved together. It excludes payment changes
+	Approvable int `json:"approvable"`
+}
+
+// Subject names the documents that an alert or queue item is about.
+type Subject struct {
+	Supplier string `json:"supplier_name,omitempty"` // The supplier that the first document names, or else the partner's name
+	Number   string `json:"number,omitempty"`        // The number of the first document
+	More     int    `json:"more_documents,omitempty"`
+	// The sum of the invoices, in which credit notes are negative. Absent if they have several currencies
+	Amount   documents.Number `json:"amount,omitzero"`
+	Currency string           `json:"currency,omitempty"`
+}
+
+// QueueItem is one thing that needs a person.
+type QueueItem struct {
+	ID   string `json:"item_id"` // For a drift, a suspected duplicate or an approval, the alert ID
+	Kind string `json:"kind" enum:"drift,duplicate,approval,failure,send,mail,warning"`
+	// A code for what happened, such as business, rejection, dead_letter, overdue or certificate
+	Cause   string `json:"cause"`
+	Risk    string `json:"risk" enum:"critical,high,medium,low"`
+	Partner string `json:"partner,omitempty"`
+	Subject
+	Summary string    `json:"summary"` // What happened, in one line
+	Since   time.Time `json:"since,omitzero"`
+	Test    bool      `json:"test,omitempty"`
+	Page    string    `json:"console_path"`
+	// Whether the item can be dismissed. Other items leave the queue only when they are decided or fixed
+	Dismissible bool `json:"dismissible,omitempty"`
+
+	Change string `json:"change,omitempty"` // The group of a drift
+	// Whether the bank account or the payee changed, or may have changed
+	PaymentChange bool            `json:"payment_change,omitempty"`
+	Assignee      string          `json:"assignee,omitempty"`
+	Proposed      *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
+}
+
+// QueueDismissal removes items from the work queue.
+type QueueDismissal struct {
+	Items []string `json:"item_ids"`                        // The items to dismiss (1 to 500)
+	Note  string   `json:"note,omitempty" maxLength:"1000"` // Stored in the audit log
+}
+
+// QueueDismissed is the result of a dismissal.
+type QueueDismissed struct {
+	Dismissed int `json:"dismissed"` // The number of items dismissed. Items that had already left the queue are not counted
+}

@@ -1,0 +1,255 @@
+package apiserver
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/status"
+)
+
+// A held or rejected document is not stored, so its supplier and amount are read from the payload, once in each
+// process. That keeps the work out of the receive transaction. Items beyond the limits of one request are read by the
+// next.
+const (
+	maxSubjectPayload  = 2 << 20 // bytes
+	subjectsPerRequest = 300
+	bytesPerRequest    = 16 << 20
+	maxCachedSubjects  = 10_000
+)
+
+// subjectCache holds the subjects that have been read.
+type subjectCache struct {
+	sync.Mutex
+	known map[subjectKey]api.Subject
+}
+
+type subjectKey struct {
+	item     string
+	payloads int // of an alert
+	proposed bool
+}
+
+func (s *subjectCache) get(key subjectKey) (api.Subject, bool) {
+	s.Lock()
+	defer s.Unlock()
+	subject, known := s.known[key]
+	return subject, known
+}
+
+func (s *subjectCache) put(key subjectKey, subject api.Subject) {
+	s.Lock()
+	defer s.Unlock()
+	if s.known == nil || len(s.known) >= maxCachedSubjects {
+		s.known = map[subjectKey]api.Subject{}
+	}
+	s.known[key] = subject
+}
+
+// subjectReader reads the subjects for one request.
+type subjectReader struct {
+	*call
+	items int
+	bytes int64
+}
+
+// addSubjects sets the supplier, number and amount of items. For a user whose amounts are withheld it sets no amount,
+// so that amounts cannot affect the order either.
+func (c *call) addSubjects(items []status.Work) error {
+	partners, err := c.api.Partners.List(c.ctx())
+	if err != nil {
+		return err
+	}
+	names := map[string]string{}
+	for _, p := range partners {
+		names[p.ID] = p.Name
+	}
+	r := subjectReader{call: c}
+	for i := range items {
+		w := &items[i]
+		s, err := r.cached(w)
+		if err != nil {
+			return err
+		}
+		if s.Number == "" {
+			s.Number, s.More = w.Number, w.More
+		}
+		if !c.who.SeesAmounts() {
+			s.Amount, s.Currency = documents.Number{}, ""
+		}
+		s.Supplier = compare.Clean(fmt.Sprintf("%.140s", cmp.Or(s.Supplier, w.Supplier, names[w.Partner], w.Partner)))
+		s.Number = compare.Clean(s.Number)
+		w.Subject = s
+	}
+	return nil
+}
+
+func (r *subjectReader) cached(w *status.Work) (s api.Subject, err error) {
+	key := subjectKey{item: w.ID, proposed: w.Proposed != nil}
+	if w.Alert != nil {
+		key.payloads = w.Alert.DigestsSeen()
+	}
+	s, known := r.api.subjects.get(key)
+	if known || w.Alert == nil && w.Rejected == nil && w.Outbound == nil || r.items >= subjectsPerRequest || r.bytes >= bytesPerRequest {
+		return s, nil
+	}
+	r.items++
+	if s, err = r.read(w); errors.Is(err, gateway.ErrBusy) { // no memory is free; a later request tries again
+		r.items = subjectsPerRequest
+		return s, nil
+	}
+	if err == nil && key.payloads <= 1 { // of several payloads, a decision changes which one is at issue
+		r.api.subjects.put(key, s)
+	}
+	return s, err
+}
+
+func (r *subjectReader) read(w *status.Work) (api.Subject, error) {
+	if m := w.Outbound; m != nil {
+		if m.DocumentCount > api.MaxLimit {
+			return api.Subject{}, nil
+		}
+		sent, err := r.api.Submissions.Store.Documents(r.ctx(), m, 0, api.MaxLimit)
+		var docs []documentBrief
+		for i := range sent {
+			docs = append(docs, briefOf(&sent[i].Header))
+		}
+		s := subjectOf(docs)
+		s.Supplier = "" // the row names the recipient
+		return s, err
+	}
+	if w.Rejected != nil {
+		k, err := r.api.Inbox.Get(r.ctx(), w.Rejected.Ref)
+		if err != nil || k == nil {
+			return api.Subject{}, err
+		}
+		v := k.Find(w.Rejected.SHA256)
+		docs, err := r.documentsIn(k.Partner, v)
+		return subjectOf(preferring(docs, func(d documentBrief) bool { return d.hasFate(v, dedup.RefusedMsg) })), err
+	}
+	return r.ofAlert(w.Alert)
+}
+
+// ofAlert describes the documents that are held or, of several in a resent interchange, those that differ.
+func (r *subjectReader) ofAlert(a *dedup.Alert) (api.Subject, error) {
+	k, err := r.api.Inbox.Get(r.ctx(), dedup.Ref{Partner: a.Partner, ID: a.MessageID})
+	if err != nil || k == nil || len(a.Digests) == 0 {
+		return api.Subject{}, err
+	}
+	docs, err := r.documentsIn(a.Partner, k.Find([32]byte(atIssue(a, k))))
+	if err != nil || len(docs) <= 1 {
+		return subjectOf(docs), err
+	}
+	if a.Kind == dedup.KindDocument {
+		v := k.Find([32]byte(a.Digests[0]))
+		docs = preferring(docs, func(d documentBrief) bool { return d.class == a.HeldClass() })
+		return subjectOf(preferring(docs, func(d documentBrief) bool {
+			return d.hasFate(v, dedup.Held) || !a.Undecided() && slices.Contains(a.Documents, d.number)
+		})), nil
+	}
+	var before []documentBrief
+	if len(a.Original) == 32 {
+		before, err = r.documentsIn(a.Partner, k.Find([32]byte(a.Original)))
+	}
+	unchanged := map[[32]byte]bool{}
+	for _, d := range before {
+		unchanged[d.content] = true
+	}
+	return subjectOf(preferring(docs, func(d documentBrief) bool { return !unchanged[d.content] })), err
+}
+
+// documentsIn returns the documents of a payload, or none if it is purged, unreadable or too large.
+func (r *subjectReader) documentsIn(partner string, v *dedup.Variant) (docs []documentBrief, err error) {
+	if v == nil || v.Length > maxSubjectPayload {
+		return nil, nil
+	}
+	r.bytes += v.Length
+	defer r.comparing.free()
+	text, err := r.payload(partner, v)
+	if err != nil || text == nil {
+		return nil, err
+	}
+	unreadable := r.api.Gateway.Carries(partner, text, func(m gateway.Carried) {
+		if m.Document != nil {
+			d := briefOf(m.Document)
+			d.index = m.Index
+			docs = append(docs, d)
+		}
+	})
+	if unreadable != nil { // a sum of some of the documents would mislead
+		return nil, nil
+	}
+	return docs, nil
+}
+
+// documentBrief is the part of a document that a subject needs.
+type documentBrief struct {
+	index                             int
+	class, number, supplier, currency string
+	amount                            documents.Number // negative for a credit note; absent unless the class is payable
+	content                           [32]byte
+}
+
+func briefOf(d *documents.Document) documentBrief {
+	class := docclass.Of(d.Class)
+	b := documentBrief{class: d.Class, number: d.Number, supplier: d.Supplier.Name, currency: d.Currency, content: d.GuardContent()}
+	if class.FromBuyer() {
+		b.supplier = d.Buyer.Name
+	}
+	if class.Payable {
+		b.amount = signedAmount(d.TypeCode, d.Totals.Payable, d.Totals.TaxInclusive)
+	}
+	return b
+}
+
+// signedAmount returns the amount due, or else the total with tax. The amount of a credit note is negative.
+func signedAmount(typeCode string, payable, total documents.Number) documents.Number {
+	if payable.Valid() {
+		total = payable
+	}
+	if total.Sign() > 0 && docclass.EffectOf(typeCode) == docclass.Credit {
+		return documents.NumberOf(total.Decimal().Neg())
+	}
+	return total
+}
+
+func (d documentBrief) hasFate(v *dedup.Variant, fate dedup.Fate) bool {
+	return v != nil && d.index < len(v.Messages) && v.Messages[d.index].Fate == fate
+}
+
+// preferring returns the documents that match, or all of them if none does.
+func preferring(docs []documentBrief, matches func(documentBrief) bool) []documentBrief {
+	if !slices.ContainsFunc(docs, matches) {
+		return docs
+	}
+	return slices.DeleteFunc(docs, func(d documentBrief) bool { return !matches(d) })
+}
+
+func subjectOf(docs []documentBrief) api.Subject {
+	if len(docs) == 0 {
+		return api.Subject{}
+	}
+	s := api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}
+	sums := map[string]decimal.Decimal{}
+	for _, d := range docs {
+		if d.amount.Valid() {
+			sums[d.currency] = sums[d.currency].Add(d.amount.Decimal())
+		}
+	}
+	for currency, sum := range sums {
+		if len(sums) == 1 {
+			s.Amount, s.Currency = documents.NumberOf(sum), currency
+		}
+	}
+	return s
+}
