@@ -199,6 +199,15 @@ func TestStreams(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 	})
+	t.Run("a stream with nothing to send is not leased", func(t *testing.T) {
+		p := newStreamRig(t, webhookSpec())
+		p.write("acme", "1")
+		p.run()
+		p.wantArrived("acme 1")
+		if piece, err := p.streams.Source().Take(ctx, "acme", time.Minute); piece != nil || err != nil {
+			t.Errorf("Take returned %v, %v", piece, err)
+		}
+	})
 	t.Run("a failing event blocks only its partner's later events", func(t *testing.T) {
 		p := newStreamRig(t, webhookSpec())
 		p.write("acme", "1", "2", "3")
