@@ -59,6 +59,17 @@ func (r *Runner) Start() {
 	})
 }
 
+// Wake makes the workers look for due events now, instead of at their next poll.
+func (r *Runner) Wake() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, run := range r.running {
+		if run.workers != nil {
+			run.workers.Wake()
+		}
+	}
+}
+
 // checkRestore runs Outgoing.Look and reports whether it succeeded. No event may be sent until it has.
 func (r *Runner) checkRestore(ctx context.Context) bool {
 	wasRestored, err := Outgoing{r.Pool, r.Restored}.Look(ctx)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"time"
@@ -16,6 +17,7 @@ import (
 // demoCommand runs a temporary gateway and shows how it responds to sample deliveries.
 type demoCommand struct {
 	Once     bool   `help:"Exit after sending the sample messages. The exit status is 0 only if every response was correct."`
+	History  bool   `help:"Instead of sending the sample messages, load a month of history with twelve suppliers, so that every console page has content. The data directory must be new."`
 	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level of the gateway: debug, info, warn or error."`
 	server.ListenConfig
@@ -38,6 +40,9 @@ func (c *demoCommand) Run(a *app) (err error) {
 		return err
 	}
 	log := a.logger("text", c.LogLevel)
+	if c.History {
+		return c.runHistory(a, config, log)
+	}
 	var supplier *server.Server
 	started := make(chan error)
 	go func() { // at the same time, because each gateway creates a database
@@ -66,6 +71,35 @@ func (c *demoCommand) Run(a *app) (err error) {
 	case c.Once:
 		return nil
 	}
+	return serveDemo(a, s)
+}
+
+// runHistory loads the history and starts a gateway on it.
+func (c *demoCommand) runHistory(a *app, config server.Config, log *slog.Logger) (err error) {
+	fmt.Fprintln(a.stdout, "Loading a month of history. This takes up to a minute.")
+	if config.Log = log; c.LogLevel == "error" {
+		config.Log = slog.New(slog.DiscardHandler) // the history includes failures on purpose
+	}
+	start := func(config server.Config) (*server.Server, error) { return a.startServer(config, config.Log) }
+	history, err := demo.LoadHistory(a.ctx, config, demo.HistoryDays, start)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, history.Close()) }()
+	s, err := a.startServer(history.Config, log)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Stop(10*time.Second)) }()
+	err = history.Present(a.ctx, s, demo.Options{DataDir: config.DataDir, Out: a.stdout, NextSteps: !c.Once})
+	if err != nil || c.Once {
+		return err
+	}
+	return serveDemo(a, s)
+}
+
+// serveDemo waits until the demo is interrupted or its gateway fails.
+func serveDemo(a *app, s *server.Server) error {
 	select {
 	case <-a.ctx.Done():
 		return nil

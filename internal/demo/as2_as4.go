@@ -62,17 +62,18 @@ func masterKey(dir string) (string, error) {
 
 // prepareSecured creates the gateway's key and the AS2 and AS4 partners.
 func (d *demo) prepareSecured(by accounts.Identity) error {
-	ours, err := d.ownKey(d.Server, buyerPartner, by)
+	ours, err := ownKey(d.ctx, d.Server, buyerPartner, by)
 	if err != nil {
 		return err
 	}
 	d.ours = ours
+	from, until := time.Now(), time.Now().AddDate(0, 0, 30)
 	// AS2 uses an elliptic curve key. The eDelivery AS4 1.15 profile allows only RSA.
 	curved, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return err
 	}
-	if d.as2Key, err = selfSignedKey("linde.example", curved, x509.KeyUsageDigitalSignature|x509.KeyUsageKeyAgreement); err != nil {
+	if d.as2Key, err = selfSignedKey("linde.example", curved, x509.KeyUsageDigitalSignature|x509.KeyUsageKeyAgreement, from, until); err != nil {
 		return err
 	}
 	rsaKey, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -80,7 +81,7 @@ func (d *demo) prepareSecured(by accounts.Identity) error {
 		return err
 	}
 	if d.as4Key, err = selfSignedKey("papierhof.example", rsaKey,
-		x509.KeyUsageDigitalSignature|x509.KeyUsageKeyEncipherment); err != nil {
+		x509.KeyUsageDigitalSignature|x509.KeyUsageKeyEncipherment, from, until); err != nil {
 		return err
 	}
 	text, err := d.file("secured.yaml", d.run)
@@ -95,7 +96,7 @@ func (d *demo) prepareSecured(by accounts.Identity) error {
 }
 
 // ownKey returns the certificate of a gateway's organisation, creating the key if necessary.
-func (d *demo) ownKey(gateway *server.Server, organisation string, by accounts.Identity) (*x509.Certificate, error) {
+func ownKey(ctx context.Context, gateway *server.Server, organisation string, by accounts.Identity) (*x509.Certificate, error) {
 	ring := gateway.Keys()
 	s, err := ring.Signer(organisation, keys.AS2Sign, time.Now())
 	switch {
@@ -105,8 +106,8 @@ func (d *demo) ownKey(gateway *server.Server, organisation string, by accounts.I
 		return nil, err
 	}
 	var made *keys.Key
-	err = pgx.BeginFunc(d.ctx, gateway.Pool(), func(tx pgx.Tx) (err error) {
-		made, err = ring.Store.CreateTx(d.ctx, tx,
+	err = pgx.BeginFunc(ctx, gateway.Pool(), func(tx pgx.Tx) (err error) {
+		made, err = ring.Store.CreateTx(ctx, tx,
 			keys.New{Organisation: organisation, Label: "demo",
 				Purposes:  []string{keys.AS2Sign, keys.AS2Decrypt, keys.AS4Sign, keys.AS4Decrypt},
 				Algorithm: "rsa-2048", CommonName: "edi." + organisation + ".example", Valid: 365 * 24 * time.Hour, By: by.Person})
@@ -115,14 +116,13 @@ func (d *demo) ownKey(gateway *server.Server, organisation string, by accounts.I
 	if err != nil {
 		return nil, err
 	}
-	return made.Certificates[0].Leaf(), ring.Load(d.ctx)
+	return made.Certificates[0].Leaf(), ring.Load(ctx)
 }
 
 // selfSignedKey returns key with a self-signed certificate.
-func selfSignedKey(name string, key crypto.Signer, use x509.KeyUsage) (as2.Key, error) {
-	now := time.Now()
-	template := &x509.Certificate{SerialNumber: big.NewInt(now.UnixNano()), Subject: pkix.Name{CommonName: name},
-		NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 30), KeyUsage: use}
+func selfSignedKey(name string, key crypto.Signer, use x509.KeyUsage, from, until time.Time) (as2.Key, error) {
+	template := &x509.Certificate{SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
+		NotBefore: from.Add(-time.Hour), NotAfter: until, KeyUsage: use}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		return as2.Key{}, err

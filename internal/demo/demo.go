@@ -1,5 +1,6 @@
 // Package demo sends sample messages from five partners to a running gateway, and shows and checks its responses.
 // The gateway then sends orders to a second gateway, which plays a supplier, and matches the invoices that come back.
+// [LoadHistory] instead fills a new database with a month of trade.
 package demo
 
 import (
@@ -55,7 +56,7 @@ type Options struct {
 // Run creates the sample partners on s and sends their messages. It returns the number of responses that were not as
 // expected.
 func Run(ctx context.Context, s *server.Server, o Options) (failures int, err error) {
-	d := &demo{ctx: ctx, Server: s, options: o, run: time.Now().UTC().Format("060102150405")}
+	d := newDemo(ctx, s, o)
 	if d.api, err = client.New(client.Endpoint{DataDir: o.DataDir}); err != nil {
 		return 0, err
 	}
@@ -82,9 +83,16 @@ type demo struct {
 	buyer, supplier side // the demo's own gateway and the second one
 }
 
+func newDemo(ctx context.Context, s *server.Server, o Options) *demo {
+	return &demo{ctx: ctx, Server: s, options: o, run: time.Now().UTC().Format("060102150405")}
+}
+
+// demoUser is the author of the demo's configuration.
+var demoUser = accounts.Identity{Person: "edigw demo", Role: accounts.Admin}
+
 // prepare creates the partners and their tokens.
 func (d *demo) prepare() error {
-	by := accounts.Identity{Person: "edigw demo", Role: accounts.Admin}
+	by := demoUser
 	text, err := samples.ReadFile("samples/partners.yaml")
 	if err != nil {
 		return err

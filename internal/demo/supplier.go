@@ -70,7 +70,7 @@ func (d *demo) connectSupplier(by accounts.Identity) error {
 	if err := d.configure(by, d.supplier, "supplier_gateway.yaml", d.buyer, d.ours); err != nil {
 		return err
 	}
-	theirs, err := d.ownKey(d.supplier.Server, supplierPartner, by)
+	theirs, err := ownKey(d.ctx, d.supplier.Server, supplierPartner, by)
 	if err != nil {
 		return err
 	}

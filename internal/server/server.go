@@ -82,6 +82,7 @@ type Server struct {
 	workers                     []*lease.Workers
 	runner                      *outbox.Runner
 	purger                      *purgeScheduler
+	matcher                     *matching.Matcher
 
 	stopping  chan struct{}   // closed by Stop to end the console's live pages, which would delay the shutdown
 	sourceJob *periodic.Group // stopped first, like the listeners
@@ -272,10 +273,12 @@ func (s *Server) startMaintenance() {
 	s.jobs.Go(expiryMonitor{pool, directory.Partners, ring.Store.List, s.clock.Now, s.clock.NewID, s.log}.run)
 	s.jobs.Go(s.gateway.KeepReleasing)
 	traffic := &habits.Watcher{Pool: pool, Partners: directory.Partners, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log}
-	s.jobs.Go(traffic.Run)
-	matcher := &matching.Matcher{Pool: pool, Partner: directory.Partner, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+	if !s.config.NoBaselines {
+		s.jobs.Go(traffic.Run)
+	}
+	s.matcher = &matching.Matcher{Pool: pool, Partner: directory.Partner, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
 		Outbound: s.submissions.Store, ReadSent: s.submissions.Read}
-	s.jobs.Go(matcher.Run)
+	s.jobs.Go(s.matcher.Run)
 }
 
 // Pool returns the server's database connection pool.

@@ -1,0 +1,28 @@
+package server
+
+import (
+	"context"
+	"errors"
+)
+
+// The methods in this file do at once what the background jobs do at their next interval. The demo uses them to replay a
+// month in seconds.
+
+// SyncClock synchronises the gateway's clock with the database.
+func (s *Server) SyncClock(ctx context.Context) error { return s.clock.Measure(ctx, s.database.Pool) }
+
+// WakeSubscriptions makes the subscriptions look for new events. It does not wait for their delivery.
+func (s *Server) WakeSubscriptions() {
+	if s.runner != nil {
+		s.runner.Wake()
+	}
+}
+
+// CatchUp updates the status of outbound messages, matches documents with their orders, and checks the clock for the purge.
+func (s *Server) CatchUp(ctx context.Context) error {
+	err := errors.Join(s.submissions.Store.Update(ctx), s.purger.Look(ctx))
+	for more := true; more && err == nil; {
+		more, err = s.matcher.Pass(ctx)
+	}
+	return err
+}
