@@ -24,7 +24,7 @@ QUICK_JVM := JAVA_TOOL_OPTIONS="$${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 
 
 ##@ Run
 
-demo: setup build ## Start a gateway, receive and send sample messages, and show the responses
+demo: setup build ## Start a gateway, receive and send sample messages, and show the responses (ARGS=--history loads a month of history instead)
 	bin/edigw demo $(ARGS)
 
 run: setup build ## Start the gateway (ARGS='--data-dir ...')
@@ -102,8 +102,11 @@ bin/apidiff-$(APIDIFF):
 schema: setup ## Regenerate migrations/schema.sql
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations -write
 
-screenshots: setup chromium ## Save screenshots of every console page, in both themes and at two widths, to bin/screenshots
-	$(LONG_TEST) -run '^TestEveryPage$$' ./test/browser -screenshots $(CURDIR)/bin/screenshots
+screenshots: setup chromium build ## Save the console's main pages, with the demo's history and with no data, to bin/screenshots (ARGS='-pages queue,report' selects pages; ARGS='-readme docs/images' refreshes the README's)
+	go run ./test/screenshots $(ARGS)
+
+screenshots-tour: setup chromium ## Save every page that the browser tests visit, in both themes and at two widths, to bin/screenshots/tour
+	$(LONG_TEST) -run '^TestEveryPage$$' ./test/browser -screenshots $(CURDIR)/bin/screenshots/tour
 
 ##@ Long tests
 

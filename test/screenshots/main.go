@@ -1,0 +1,123 @@
+// Command screenshots saves the console's main pages as PNG files named PAGE-DATA-DEVICE-THEME.png: with the demo's
+// history and with no data, at desktop and phone size, in both themes. Run it with `make screenshots`.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+)
+
+var (
+	program = flag.String("program", "bin/edigw", "the edigw binary")
+	out     = flag.String("out", "bin/screenshots", "directory for the files")
+	only    = flag.String("pages", "", "comma-separated names of the pages to save (default: all)")
+	data    = flag.String("data", "history,empty", "the data to show: history, empty or both")
+	running = flag.String("running", "", "data directory of a running `edigw demo --history` to use, instead of loading the history")
+	whole   = flag.Bool("whole", false, "save the whole length of each page, not only its first screen")
+	images  = flag.String("readme", "", "directory in which to refresh the README's screenshots, such as docs/images")
+)
+
+func main() {
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "screenshots:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	selected, err := selectPages(*only)
+	if err != nil {
+		return err
+	}
+	sets := strings.Split(*data, ",")
+	if slices.ContainsFunc(sets, func(s string) bool { return s != history && s != empty }) {
+		return fmt.Errorf("-data %q: expected %s, %s or both", *data, history, empty)
+	}
+	if *images != "" && !slices.Contains(sets, history) {
+		return errors.New("-readme needs -data history")
+	}
+	if err := os.MkdirAll(*out, 0o755); err != nil {
+		return err
+	}
+	chromium, stop, err := startChromium(ctx)
+	defer stop()
+	if err != nil {
+		return err
+	}
+	var all sync.WaitGroup
+	failures := make([]error, len(sets))
+	for i, set := range sets {
+		all.Go(func() {
+			if err := saveSet(chromium, set, selected); err != nil {
+				failures[i] = fmt.Errorf("%s: %w", set, err)
+			}
+		})
+	}
+	all.Wait()
+	return errors.Join(failures...)
+}
+
+// saveSet starts a gateway with one set of data and saves its pages. A page that fails does not stop the others.
+func saveSet(ctx context.Context, set string, selected []page) (err error) {
+	g, err := startGateway(ctx, set)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, g.stop()) }()
+	link, err := g.signInLink(ctx)
+	if err != nil {
+		return err
+	}
+	b, closeBrowser, err := signIn(ctx, link)
+	defer closeBrowser()
+	if err != nil {
+		return err
+	}
+	for _, p := range selected {
+		if set == empty && p.find != nil {
+			continue
+		}
+		if failure := savePage(b, g, set, p); failure != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", p.name, failure))
+		}
+	}
+	return err
+}
+
+func savePage(b browser, g *gateway, set string, p page) (err error) {
+	path := p.path
+	if p.find != nil {
+		if path, err = p.find(b.ctx, g); err != nil {
+			return err
+		}
+	}
+	if err := b.open(g.url + path); err != nil {
+		return err
+	}
+	for _, v := range views {
+		file := filepath.Join(*out, fmt.Sprintf("%s-%s-%s-%s.png", p.name, set, v.device, v.theme))
+		if err := b.save(file, v, *whole); err != nil {
+			return err
+		}
+	}
+	if *images != "" && set == history && p.readme != "" {
+		if err := b.save(filepath.Join(*images, p.readme), views[0], false); err != nil {
+			return err
+		}
+	}
+	fmt.Printf("%-8s %-13s %s\n", set, p.name, path)
+	return nil
+}

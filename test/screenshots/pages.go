@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// page is a page of the console.
+type page struct {
+	name, path string
+	find       func(context.Context, *gateway) (path string, err error) // for a page about a record of the history
+	readme     string                                                   // the file name of its screenshot in the README
+}
+
+var pages = []page{
+	{name: "overview", path: "/", readme: "overview.png"},
+	{name: "queue", path: "/queue"},
+	{name: "drift", find: lastOf("/drift?state=open&partner=juniper-flats", "/drift/%s", "alert_id"), readme: "drift-review.png"},
+	{name: "batch", find: proposals},
+	{name: "messages", path: "/messages"},
+	{name: "message", find: lastOf("/documents?partner=muster-kaffee&class=invoice&limit=12", "/messages/%s/%s", "partner", "message_id")},
+	{name: "documents", path: "/documents"},
+	{name: "document", find: lastOf("/documents?partner=muster-kaffee&class=invoice&limit=12", "/documents/%s", "document_id")},
+	{name: "sent", path: "/sent"},
+	{name: "report", path: "/reports/prevented"},
+	{name: "failures", path: "/failures"},
+	{name: "partners", path: "/partners"},
+	{name: "partner", find: func(context.Context, *gateway) (string, error) { return "/partners/marschland", nil }},
+	{name: "organisation", path: "/organisation"},
+	{name: "connections", path: "/connections"},
+	{name: "outbox", path: "/outbox"},
+	{name: "retention", path: "/retention"},
+	{name: "users", path: "/users"},
+	{name: "audit", path: "/audit"},
+	{name: "settings", path: "/settings"},
+}
+
+// selectPages returns the pages with the given comma-separated names, or all pages if there are none.
+func selectPages(names string) (selected []page, err error) {
+	if names == "" {
+		return pages, nil
+	}
+	var known []string
+	for _, p := range pages {
+		known = append(known, p.name)
+	}
+	for name := range strings.SplitSeq(names, ",") {
+		i := slices.Index(known, name)
+		if i < 0 {
+			return nil, fmt.Errorf("unknown page %q: expected one of %s", name, strings.Join(known, ", "))
+		}
+		selected = append(selected, pages[i])
+	}
+	return selected, nil
+}
+
+// list returns the items of an API list, which must not be empty.
+func (g *gateway) list(ctx context.Context, path string) ([]map[string]any, error) {
+	var list struct{ Items []map[string]any }
+	if err := g.call(ctx, http.MethodGet, path, "", &list); err != nil {
+		return nil, err
+	}
+	if len(list.Items) == 0 {
+		return nil, fmt.Errorf("%s lists nothing", path)
+	}
+	return list.Items, nil
+}
+
+// lastOf finds the page of the last item that an API request lists, by filling format with the item's fields.
+func lastOf(request, format string, fields ...string) func(context.Context, *gateway) (string, error) {
+	return func(ctx context.Context, g *gateway) (string, error) {
+		items, err := g.list(ctx, request)
+		if err != nil {
+			return "", err
+		}
+		var values []any
+		for _, field := range fields {
+			values = append(values, url.PathEscape(fmt.Sprint(items[len(items)-1][field])))
+		}
+		return fmt.Sprintf(format, values...), nil
+	}
+}
+
+// proposals finds the page that approves all proposed decisions together.
+func proposals(ctx context.Context, g *gateway) (string, error) {
+	items, err := g.list(ctx, "/drift?state=awaiting_approval")
+	query := url.Values{}
+	for _, item := range items {
+		query.Add("alert", fmt.Sprint(item["alert_id"]))
+	}
+	return "/drift/several?" + query.Encode(), err
+}
