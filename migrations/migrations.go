@@ -40,8 +40,13 @@ func up(ctx context.Context, pool *pgxpool.Pool, fsys fs.FS, log *slog.Logger) (
 	}
 	defer func() { err = errors.Join(err, p.Close()) }()
 	applied, err := p.up(ctx)
+	var took time.Duration
 	for _, m := range applied {
-		log.Info("migration applied", "version", m.Source.Version, "file", m.Source.Path, "took", m.Duration)
+		took += m.Duration
+		log.Debug("migration applied", "version", m.Source.Version, "file", m.Source.Path, "took", m.Duration)
+	}
+	if n := len(applied); n > 0 { // one line, so that the sign-in link of a first start is easy to find
+		log.Info("migrations applied", "count", n, "first", applied[0].Source.Version, "last", applied[n-1].Source.Version, "took", took)
 	}
 	if partial, ok := errors.AsType[*goose.PartialError](err); ok && partial.Failed != nil {
 		return fmt.Errorf("migration %s: %w", partial.Failed.Source.Path, err)

@@ -23,7 +23,7 @@ func TestSeveralStartAtOnce(t *testing.T) {
 	for i := range starters {
 		pool := pgtest.Pool(t, url) // a gateway each
 		wg.Go(func() {
-			if err := migrations.Up(t.Context(), pool, slog.New(slog.NewTextHandler(&logs[i], nil))); err != nil {
+			if err := migrations.Up(t.Context(), pool, slog.New(slog.NewTextHandler(&logs[i], &slog.HandlerOptions{Level: slog.LevelDebug}))); err != nil {
 				t.Error(err)
 			}
 		})
@@ -48,6 +48,11 @@ func TestSeveralStartAtOnce(t *testing.T) {
 		}
 		if times != 1 {
 			t.Errorf("%s was applied %d times", m.File, times)
+		}
+	}
+	for i := range logs {
+		if n := bytes.Count(logs[i].Bytes(), []byte("level=INFO")); n > 1 {
+			t.Errorf("%d lines at the default level, want one summary:\n%s", n, &logs[i])
 		}
 	}
 	database, program, err := migrations.Version(t.Context(), pool)

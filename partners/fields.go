@@ -220,7 +220,7 @@ func (d *document) days(into *Days, off bool) func(ast.Node, string) {
 			return
 		}
 		if err := into.UnmarshalText([]byte(s)); err != nil || (s == "off" && !off) {
-			allowed := "a number of days from 1d to 36500d, like 30d"
+			allowed := "a period from 1d to 36500d, like 30d or 11y"
 			if off {
 				allowed += ", or off"
 			}

@@ -197,6 +197,9 @@ type TokenSpec struct {
 // Days is a duration in whole days, written in a form such as "400d". Zero is written as "off".
 type Days int
 
+// Year is the length of a year in a period such as "11y". It has 366 days, so that no period is short by its leap days.
+const Year Days = 366
+
 // String returns text such as "400d", or "off".
 func (d Days) String() string {
 	if d == 0 {
@@ -208,19 +211,24 @@ func (d Days) String() string {
 // MarshalText returns the output of String.
 func (d Days) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText parses the output of MarshalText. Values range from 1d to 36500d.
+// UnmarshalText parses the output of MarshalText, or whole years such as "11y". Values range from 1d to 36500d.
 func (d *Days) UnmarshalText(text []byte) error {
 	s := string(text)
 	if s == "off" {
 		*d = 0
 		return nil
 	}
+	unit := Days(1)
 	digits, found := strings.CutSuffix(s, "d")
-	n, err := strconv.Atoi(digits)
-	if !found || err != nil || n < 1 || n > 36500 || strconv.Itoa(n) != digits {
-		return fmt.Errorf("invalid period %q: expected a number of days, such as 30d", s)
+	if !found {
+		unit = Year
+		digits, found = strings.CutSuffix(s, "y")
 	}
-	*d = Days(n)
+	n, err := strconv.Atoi(digits)
+	if !found || err != nil || n < 1 || Days(n) > 36500/unit || strconv.Itoa(n) != digits {
+		return fmt.Errorf("invalid period %q: expected a number of days or years, such as 30d or 11y", s)
+	}
+	*d = Days(n) * unit
 	return nil
 }
 

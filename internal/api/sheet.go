@@ -19,6 +19,11 @@ type SheetKey struct {
 	PEM         string    `json:"pem"`
 }
 
+// OrganisationCertificates lists the certificates of an organisation's current and scheduled private keys.
+type OrganisationCertificates struct {
+	Items []SheetKey `json:"items"`
+}
+
 // Sheet is the connection sheet: everything that a partner needs in order to connect.
 type Sheet struct {
 	Partner      string            `json:"partner"`
@@ -53,8 +58,7 @@ func (s Sheet) ofOtherProfile(purpose string) (other bool) {
 		if s.AS4 == nil || !slices.Contains(k.Purposes, purpose) {
 			continue
 		}
-		cert, err := partners.ParseCertificate([]byte(k.PEM))
-		if err != nil || (cert.PublicKeyAlgorithm == x509.RSA) != (s.AS4.Profile == "edelivery-2.0") {
+		if s.AS4.suits(k) {
 			return false
 		}
 		other = true
@@ -62,17 +66,43 @@ func (s Sheet) ofOtherProfile(purpose string) (other bool) {
 	return other
 }
 
-// LackingKeys returns the purposes for which the partner's transports need a gateway key that does not exist.
-func (s Sheet) LackingKeys() (purposes []string) {
+// suits reports whether the profile uses keys of k's type.
+func (a *SheetAS4) suits(k SheetKey) bool {
+	cert, err := partners.ParseCertificate([]byte(k.PEM))
+	return err != nil || (cert.PublicKeyAlgorithm == x509.RSA) != (a.Profile == "edelivery-2.0")
+}
+
+// keyPurposes returns the purposes for which the partner's transports need a gateway key.
+func (s Sheet) keyPurposes() (purposes []string) {
 	if s.AS2 != nil {
 		purposes = append(purposes, "as2_sign", "as2_decrypt")
 	}
 	if s.AS4 != nil {
 		purposes = append(purposes, "as4_sign", "as4_decrypt")
 	}
-	return slices.DeleteFunc(purposes, func(purpose string) bool {
+	return purposes
+}
+
+// LackingKeys returns the purposes for which the partner's transports need a gateway key that does not exist.
+func (s Sheet) LackingKeys() []string {
+	return slices.DeleteFunc(s.keyPurposes(), func(purpose string) bool {
 		return slices.ContainsFunc(s.Ours, func(k SheetKey) bool { return slices.Contains(k.Purposes, purpose) })
 	})
+}
+
+// NeededKeys returns the gateway certificates that the partner needs, each with only the purposes that concern the
+// partner. An AS4 encryption certificate of another profile's key type is omitted if a suitable one exists.
+func (s Sheet) NeededKeys() (keys []SheetKey) {
+	needed := s.keyPurposes()
+	for _, k := range s.Ours {
+		k.Purposes = slices.DeleteFunc(slices.Clone(k.Purposes), func(purpose string) bool {
+			return !slices.Contains(needed, purpose) || purpose == "as4_decrypt" && !s.AS4.suits(k) && !s.ofOtherProfile(purpose)
+		})
+		if len(k.Purposes) > 0 {
+			keys = append(keys, k)
+		}
+	}
+	return keys
 }
 
 // OverHTTP reports whether the partner has a credential for plain HTTP.

@@ -214,6 +214,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /partners/{partner}/revisions/{revision}":          {{"GET", "/partners/acme/revisions/1", "", ""}, {"GET", "/partners/acme/revisions/99", "", ""}, {"GET", "/partners/acme/revisions/x", "", ""}},
 		"POST /partners/{partner}/revisions/{revision}/restore": {{"POST", "/partners/acme/revisions/1/restore", "", ""}, {"POST", "/partners/acme/revisions/99/restore", "", ""}},
 		"GET /organisations/{organisation}/revisions":           {{"GET", "/organisations/north/revisions", "", ""}, {"GET", "/organisations/nobody/revisions", "", ""}},
+		"GET /organisations/{organisation}/certificates":        {{"GET", "/organisations/north/certificates", "", ""}, {"GET", "/organisations/nobody/certificates", "", ""}},
 		"GET /organisations":                                    {{"GET", "/organisations", "", ""}},
 		"POST /partners/{partner}/our-keys":                     {{"POST", "/partners/acme/our-keys", "", ""}, {"POST", "/partners/nobody/our-keys", "", ""}},
 		"GET /configuration":                                    {{"GET", "/configuration", "", ""}, {"GET", "/configuration?partner=acme", "", ""}, {"GET", "/configuration?partner=nobody", "", ""}},

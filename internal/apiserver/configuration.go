@@ -49,6 +49,11 @@ var configurationRoutes = []Route{{
 	summary:  "List receiving organisations, ordered by ID",
 	response: ok[api.Page[api.Organisation]]("A page"),
 }, {
+	Method: http.MethodGet, Path: "/organisations/{organisation}/certificates", Role: accounts.Viewer, amounts: noAmounts,
+	id: "listOrganisationCertificates", do: (*call).listOrganisationCertificates,
+	summary:  "List the certificates of an organisation's private keys",
+	response: ok[api.OrganisationCertificates]("The certificates"),
+}, {
 	Method: http.MethodGet, Path: "/organisations/{organisation}/revisions", Role: accounts.Viewer, amounts: noAmounts,
 	id: "listOrganisationRevisions", do: (*call).listOrganisationRevisions, Query: paging,
 	summary:     "List an organisation's configuration revisions, newest first",
@@ -134,7 +139,7 @@ func (c *call) replyChanges(changes partners.Changes, left partners.Left) error 
 	if changes == nil {
 		changes = partners.Changes{}
 	}
-	return c.reply(http.StatusOK, api.ConfigurationChanges{Changes: changes, Left: left})
+	return c.reply(http.StatusOK, api.ConfigurationChanges{Changes: changes, Warnings: changes.Warnings(), Left: left})
 }
 
 func (c *call) diffConfiguration() error {

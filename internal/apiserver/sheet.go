@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -70,6 +71,25 @@ func (c *call) partnerSheet() error {
 	}
 	s.Ours = append(s.Ours, ours...)
 	return c.reply(http.StatusOK, s)
+}
+
+func (c *call) listOrganisationCertificates() error {
+	id, err := c.path("organisation")
+	if err != nil {
+		return err
+	}
+	organisations, err := c.api.Partners.Organisations(c.ctx())
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(organisations, func(o partners.OrganisationSpec) bool { return o.ID == id }) {
+		return fmt.Errorf("organisation %s: %w", id, partners.ErrUnknown)
+	}
+	keys, err := c.api.Front.Keys(c.ctx(), id)
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, api.OrganisationCertificates{Items: append([]api.SheetKey{}, keys...)})
 }
 
 // DaysOf returns the number of whole days in d.

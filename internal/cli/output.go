@@ -26,13 +26,16 @@ func (a *app) rawJSON(body []byte) error {
 	return err
 }
 
+// tableSpaces keeps a value with line breaks or tabs in its cell.
+var tableSpaces = strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ")
+
 // table prints rows in aligned columns. Values come from partners, so control characters are replaced.
 func (a *app) table(titles []string, rows [][]string) error {
 	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 	line := func(cells []string) error {
 		clean := make([]string, len(cells))
 		for i, c := range cells {
-			clean[i] = display.Printable(c)
+			clean[i] = display.Printable(tableSpaces.Replace(c))
 		}
 		_, err := fmt.Fprintln(w, strings.TrimRight(strings.Join(clean, "\t"), "\t"))
 		return err

@@ -85,6 +85,9 @@ func conflictError(p *client.Problem) error {
 func (c configChange) print(a *app, output, nothing string) error {
 	c.warnOfRemovedSetup(a)
 	c.warnOfUnmappedTypes(a)
+	for _, warning := range c.Warnings {
+		a.progress("warning: %s", display.Printable(warning))
+	}
 	if output == "json" {
 		return a.rawJSON(c.body)
 	}

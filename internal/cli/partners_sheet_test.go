@@ -44,8 +44,6 @@ func TestPartnersSheet(t *testing.T) {
 		"its certificate's fingerprint":  fingerprint(cert),
 		"what is pinned":                 "(the key is pinned)",
 		"the server's fingerprint":       fingerprint(certFile),
-		"our certificate":                "\"2026\" for as2_sign",
-		"our certificate itself":         "-----BEGIN CERTIFICATE-----",
 		"its token, by its label":        "- token \"warehouse\", no expiry",
 		"how long to send again":         "for up to 30 days",
 		"how it is answered in X12":      "997 or 999, depending on the version of the functional group",
@@ -60,8 +58,8 @@ func TestPartnersSheet(t *testing.T) {
 			}
 		})
 	}
-	t.Run("it holds no secret, and nothing that has ended", func(t *testing.T) {
-		for _, no := range []string{token, "PRIVATE KEY", "gone"} {
+	t.Run("it holds no secret, nothing that has ended and no certificate for another transport", func(t *testing.T) {
+		for _, no := range []string{token, "PRIVATE KEY", "gone", "BEGIN CERTIFICATE"} {
 			if strings.Contains(sheet, no) {
 				t.Errorf("%q is in\n%s", no, sheet)
 			}

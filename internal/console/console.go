@@ -28,7 +28,7 @@ type Page struct {
 }
 
 // Pages lists every console page with its required role.
-var Pages = slices.Concat(signInPages, statusPages, operationsPages, connectionPages, driftPages, messagesPages, documentsPages, sentPages, partnersPages, setupPages, peoplePages)
+var Pages = slices.Concat(signInPages, statusPages, operationsPages, connectionPages, driftPages, messagesPages, documentsPages, sentPages, partnersPages, setupPages, organisationPages, peoplePages)
 
 // consolePolicy lets a page load our own files and nothing else: no inline script or style.
 const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
@@ -79,10 +79,11 @@ type visit struct {
 	r    *http.Request
 	who  accounts.Identity
 
-	problem  *api.Problem // why the form that is shown again was refused
-	answered http.Header  // of the route that was asked last
-	part     *string      // of a live page: takes what it shows
-	releases []func()     // return the memory of the documents that were read
+	problem  *api.Problem        // why the form that is shown again was refused
+	answered http.Header         // of the route that was asked last
+	part     *string             // of a live page: takes what it shows
+	unusual  map[string][]string // by form field: the typed identifiers that need confirmation
+	releases []func()            // return the memory of the documents that were read
 }
 
 func (v *visit) ctx() context.Context { return v.r.Context() }

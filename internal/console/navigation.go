@@ -48,12 +48,13 @@ var navigation = []navigationGroup{
 	{"configure", []section{
 		{Name: "partners", Path: "/partners", Icon: "partners", Key: "p"},
 		{Name: "connections", Path: "/connections", Icon: "plug", Key: "c"},
+		{Name: "organisation", Path: "/organisation", Icon: "organisation", Key: "n", also: []string{"/setup"}},
 		{Name: "retention", Path: "/retention", Icon: "archive", Key: "r"},
 		{Name: "administration", Path: "/users", Icon: "settings", Role: accounts.Admin, tabs: []section{
 			{Name: "users", Path: "/users", Key: "u"},
 			{Name: "tokens", Path: "/tokens", Key: "t"},
 			{Name: "audit", Path: "/audit", Key: "a"},
-			{Name: "settings", Path: "/settings", Key: "s", also: []string{"/setup"}},
+			{Name: "settings", Path: "/settings", Key: "s"},
 		}},
 	}},
 }

@@ -143,6 +143,7 @@ func (d *partnersDraft) organisation() (string, error) {
 	if err != nil {
 		return "", err
 	}
+	d.defaultID("our.")
 	const ourName = "our.as2.names"
 	id, overAS2 := cmp.Or(d.field("organisation"), d.field("our.id")), d.field("transport") == "as2"
 	i := slices.IndexFunc(all, func(o api.Organisation) bool { return o.ID == id })
@@ -150,6 +151,7 @@ func (d *partnersDraft) organisation() (string, error) {
 		d.ourAS2Name = all[i].Configuration.AS2.Names[0]
 	}
 	if d.field("organisation") == "" {
+		d.checkIdentifiers("our.identifiers", nil)
 		if d.needs("our.id"); i >= 0 {
 			d.wrong("our.id", say("partners.taken", id))
 		}
@@ -176,7 +178,9 @@ func (d *partnersDraft) organisation() (string, error) {
 }
 
 func (d *partnersDraft) partner(organisation string, cert *x509.Certificate) error {
+	d.defaultID("")
 	d.needs("id", "identifiers")
+	d.checkIdentifiers("identifiers", nil)
 	if _, err := get[any](d.visit, at("partners", d.field("id"))); err == nil {
 		d.wrong("id", say("partners.taken", d.field("id")))
 	} else if apiserver.AsProblem(err).Status != http.StatusNotFound {

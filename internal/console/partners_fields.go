@@ -17,7 +17,9 @@ type partnersField struct {
 	Name, Value string
 	Options     []string // of a choice
 	Lines       bool     // one value a line
+	Need        string   // when the field is required: "always", "with_url" or ""
 	Faults      []string
+	Unusual     []unusualIdentifier
 	Invalid     template.HTMLAttr
 }
 
@@ -68,7 +70,16 @@ func partnersOptions(name string) (options []string) {
 // has the same meaning as in Field.
 func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
-		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}
+		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names" || name == "organisation.as2.names"}
+	switch {
+	case name == "as4.reply.service", name == "as4.reply.action":
+		f.Need = "with_url"
+	case s.Name == "partner_new" && slices.Contains([]string{"identifiers", "as2.names", "as4.from.id", "as4.to.id"}, name):
+		f.Need = "always"
+	}
+	for _, id := range s.visit.unusual[name] {
+		f.Unusual = append(f.Unusual, unusualIdentifier{id, s.visit.confirmedIdentifier(name, id)})
+	}
 	if s.Problem == nil {
 		return f
 	}
@@ -94,27 +105,11 @@ func partnersSet(into map[string]any, key, typed string) {
 
 // partnersValue is what was typed as YAML has it; nil is the default.
 func partnersValue(key, typed string) any {
-	lines := []string{}
-	for line := range strings.Lines(typed) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
 	switch {
 	case key == "identifiers":
-		ids := []partners.Identifier{}
-		for _, line := range lines {
-			qualifier, id, qualified := strings.Cut(line, ":")
-			if !qualified {
-				qualifier, id = "", line
-			} else if len(qualifier) > 4 && len(id) <= 4 { // copied from UNB, where 0007, an..4, comes last
-				qualifier, id = id, qualifier
-			}
-			ids = append(ids, partners.Identifier{Qualifier: strings.TrimSpace(qualifier), ID: strings.TrimSpace(id)})
-		}
-		return ids
+		return parseIdentifiers(typed)
 	case key == "as2.names":
-		return lines
+		return nonBlankLines(typed)
 	case typed == "":
 		return nil
 	case key == "types", key == "documents.opt_in", key == "absorb", key == "as2.mdn_hosts":
@@ -125,7 +120,6 @@ func partnersValue(key, typed string) any {
 
 // Setting returns the value of a dotted key in the form that partnersValue parses.
 func (p partnersView) Setting(key string) string {
-	var texts []string
 	switch key {
 	case "send.by":
 		if p.Spec.Send == nil {
@@ -138,13 +132,7 @@ func (p partnersView) Setting(key string) string {
 	case "as2.names":
 		return strings.Join(p.Spec.AS2.Names, "\n")
 	case "identifiers":
-		for _, id := range p.Identifiers {
-			if id.Qualifier == "" && strings.Contains(id.ID, ":") {
-				id.ID = ":" + id.ID
-			}
-			texts = append(texts, id.String())
-		}
-		return strings.Join(texts, "\n")
+		return formatIdentifiers(p.Identifiers)
 	}
 	var value any
 	_ = json.Unmarshal(p.Configuration, &value) // partnersOpen has read it
@@ -158,6 +146,7 @@ func (p partnersView) Setting(key string) string {
 		}
 		return text
 	}
+	var texts []string
 	list, _ := value.([]any)
 	for _, item := range list {
 		texts = append(texts, fmt.Sprint(item))
@@ -206,8 +195,11 @@ func (v *visit) partnersSave() error {
 		for _, key := range group.Keys {
 			if v.r.Form.Has(key) && strings.ReplaceAll(v.r.Form.Get(key), "\r", "") != p.Setting(key) {
 				partnersSet(patch, key, v.field(key))
-				if key == "as2.send.url" || key == "as4.url" {
+				switch key {
+				case "as2.send.url", "as4.url":
 					d.checkEgress(key)
+				case "identifiers":
+					d.checkIdentifiers(key, p.Identifiers)
 				}
 			}
 		}

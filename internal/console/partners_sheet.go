@@ -12,22 +12,33 @@ import (
 	"github.com/edigw/edigw/internal/api"
 )
 
-// partnersOurCertificate downloads a certificate from the connection sheet: the whole chain as PEM, or the
-// end-entity certificate as DER.
+// partnersOurCertificate downloads a certificate from the connection sheet.
 func (v *visit) partnersOurCertificate() error {
 	s, err := get[api.Sheet](v, at("partners", v.param("partner"), "sheet"))
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(s.Ours, func(k api.SheetKey) bool { return k.Fingerprint == v.field("sha256") })
+	return v.downloadCertificate(s.Organisation.ID, s.NeededKeys())
+}
+
+// downloadCertificate sends the certificate that the request names: the whole chain as PEM, or the end-entity
+// certificate as DER. The file name shows the transports that the certificate is for.
+func (v *visit) downloadCertificate(organisation string, keys []api.SheetKey) error {
+	i := slices.IndexFunc(keys, func(k api.SheetKey) bool { return k.Fingerprint == v.field("sha256") })
 	if i < 0 {
 		return objection(http.StatusNotFound, "partners.download.unknown")
 	}
-	body, mediaType, extension := []byte(s.Ours[i].PEM), "application/x-pem-file", "pem"
+	body, mediaType, extension := []byte(keys[i].PEM), "application/x-pem-file", "pem"
 	if block, _ := pem.Decode(body); block != nil && v.field("format") == "der" {
 		body, mediaType, extension = block.Bytes, "application/pkix-cert", "cer"
 	}
-	name := fmt.Sprintf("%s-%.6s.%s", s.Organisation.ID, strings.ReplaceAll(s.Ours[i].Fingerprint, ":", ""), extension)
+	parts := []string{organisation}
+	for _, transport := range []string{"as2", "as4"} {
+		if slices.ContainsFunc(keys[i].Purposes, func(purpose string) bool { return strings.HasPrefix(purpose, transport) }) {
+			parts = append(parts, transport)
+		}
+	}
+	name := fmt.Sprintf("%s-%.6s.%s", strings.Join(parts, "-"), strings.ReplaceAll(keys[i].Fingerprint, ":", ""), extension)
 	v.w.Header().Set("Content-Type", mediaType)
 	v.w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`) // an ID needs no quoting
 	_, _ = v.w.Write(body)                                                     // fails only if the browser has disconnected

@@ -130,7 +130,8 @@ func (v *visit) retentionPatch(r retentionView) (patch map[string]any, named map
 		}
 		var days *partners.Days
 		if typed != "" {
-			if days = new(partners.Days); typed != "off" && days.UnmarshalText([]byte(typed+"d")) != nil {
+			days = new(partners.Days)
+			if days.UnmarshalText([]byte(typed+"d")) != nil && days.UnmarshalText([]byte(strings.ToLower(v.field(w.Key)))) != nil {
 				return nil, nil, objection(http.StatusUnprocessableEntity, "retention.bad_days", wordOf("retention.window", w.Key), v.field(w.Key)).About(w.Key)
 			}
 		}

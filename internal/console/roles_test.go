@@ -115,6 +115,11 @@ var leastRoles = map[string]accounts.Role{
 	"GET /sent/{outbound_id}/content":             accounts.Operator,
 	"GET /sent/{outbound_id}/evidence/{entry_id}": accounts.Operator,
 
+	"GET /organisation":             accounts.Viewer,
+	"POST /organisation":            accounts.Admin,
+	"POST /organisation/take-over":  accounts.Admin,
+	"GET /organisation/certificate": accounts.Viewer,
+
 	"GET /connections":                                                accounts.Viewer,
 	"GET /connections/destinations/_new":                              accounts.Admin,
 	"GET /connections/destinations/{subscription}/edit":               accounts.Admin,

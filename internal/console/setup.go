@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -21,8 +22,7 @@ var setupPages = []Page{
 	{Method: http.MethodPost, Path: "/setup", Role: accounts.Admin, do: (*visit).setupSave, again: (*visit).setupForm},
 }
 
-// An archive year has 366 days, so that a period is never short by its leap days.
-const archiveYear, longestArchiveYears = 366, 15
+const archiveYear, longestArchiveYears = int(partners.Year), 15
 
 // archiveDefaults returns the retention periods that an archive depends on, with their defaults. An original can be
 // downloaded only while its deduplication key exists, and its evidence includes the responses and the journal.
@@ -46,6 +46,11 @@ func (s setupView) Archive() int {
 		return 0
 	}
 	return int(s.Configuration.Retention.Windows["payloads"])
+}
+
+// ArchiveText describes the period for which originals are kept.
+func (s setupView) ArchiveText() string {
+	return archiveInWords(cmp.Or(s.Archive(), int(archiveDefaults()["payloads"])))
 }
 
 // Approver returns the stored answer, "yes" or "no", or "" if the question has not been answered.
@@ -150,11 +155,7 @@ func (v *visit) setupSave() error {
 		o = *d.specs[0].Organisation
 	}
 	o.FourEyes, o.Retention = fourEyes, withArchive(o.Retention, partners.Days(days))
-	text, err := partners.Write([]partners.Spec{{Organisation: &o}})
-	if err != nil {
-		return err
-	}
-	if _, err := v.partnersApply(text, on); err != nil {
+	if _, err := v.applyOrganisation(o, on); err != nil {
 		return err
 	}
 	notice := say("setup.saved", archiveInWords(days)) + " " + say("setup.saved."+v.field("approver"))

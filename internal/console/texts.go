@@ -27,7 +27,7 @@ var (
 var templateFuncs = template.FuncMap{
 	"t": textOf, "tn": sayCount, "word": wordOf, "unbroken": unbroken, "splitAfter": strings.SplitAfter,
 	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented,
-	"at": at, "link": link, "icon": iconElement, "options": optionElements,
+	"at": at, "link": link, "icon": iconElement, "identifierScheme": identifierScheme, "options": optionElements,
 	"documentKind": documentKind, "interchangeTabs": interchangeTabs, "partnerSigns": partnerSigns, "loopbackHost": LoopbackHost,
 	"messagePage": api.MessagePage, "receptionPage": api.DeliveryPage, "stateBadges": stateBadges, "deliveryBadges": deliveryBadges,
 	"statusTone": statusTone, "destinationPage": destinationPage, "acknowledgementRemedy": status.AcknowledgementRemedy,

@@ -12,7 +12,7 @@ import (
 
 // ourCertificate refers to the gateway's certificate for a purpose, or says that it is missing.
 func (s *connectionSheet) ourCertificate(purpose string) string {
-	for _, k := range s.Ours {
+	for _, k := range api.Sheet(*s).NeededKeys() {
 		if slices.Contains(k.Purposes, purpose) {
 			return "our certificate \"" + k.Label + "\" below"
 		}

@@ -89,9 +89,9 @@ func (s *connectionSheet) markdown() string {
 		line("\n## Our TLS server certificate\n\n%s, valid until %s  \nSHA-256 `%s`", s.Server.Subject,
 			display.Time(s.Server.Until), s.Server.Fingerprint)
 	}
-	if len(s.Ours) > 0 {
+	if ours := api.Sheet(*s).NeededKeys(); len(ours) > 0 {
 		line("\n## Our certificates")
-		for _, k := range s.Ours {
+		for _, k := range ours {
 			line("\n\"%s\" for %s, used from %s until %s  \nSHA-256 `%s`\n", k.Label, strings.Join(k.Purposes, ", "),
 				display.Time(k.From), display.Time(k.Until), k.Fingerprint)
 			fmt.Fprintf(&b, "```\n%s```\n", k.PEM)

@@ -58,7 +58,7 @@ func TestEveryPage(t *testing.T) {
 }
 
 // look judges the page as it stands: axe-core finds nothing serious, wide and light or narrow
-// and dark, and nothing reaches out of the window.
+// and dark, nothing reaches out of the window, and on a phone the content starts on the first screen.
 func (b *browser) look(name string) {
 	b.t.Helper()
 	axe, err := os.ReadFile("../../bin/axe-core/axe.min.js")
@@ -99,6 +99,12 @@ const faults = `async (judged) => {
 	}
 	if (!judged) return found;
 	if (document.querySelector(".shell:not([data-page=account], [data-page=error]) .side:not(:has([aria-current]))")) found.push("no item of the menu is current");
+	if (innerWidth <= 360) {
+		// Headings, tabs and filters are not content. A small phone shows 640 pixels, and a line needs 40 of them.
+		const content = [...document.querySelectorAll("main :is(tbody tr, .card, .empty, .stat, .timeline, .facts, pre, [role=alert], form[method=post] label)")].find((e) => e.checkVisibility());
+		const top = (content ?? document.querySelector("main > :last-child")).getBoundingClientRect().top;
+		if (top > 600) found.push("the content starts below the first screen, at " + Math.round(top) + " px");
+	}
 	// What a rule finds has the rule's impact: those that cannot find anything serious need not run.
 	const rules = Object.fromEntries(axe._audit.rules.filter((r) => r.impact === "minor" || r.impact === "moderate").map((r) => [r.id, {enabled: false}]));
 	for (const v of (await axe.run({rules, resultTypes: ["violations"], preload: false})).violations) {
@@ -137,17 +143,37 @@ func TestAFaultyPageIsFound(t *testing.T) {
 	b.open("/sign-in")
 	eval[bool](b, `() => {
 		document.body.insertAdjacentHTML("beforeend", '<input style="color: red"><canvas width="500"></canvas>');
+		document.body.insertAdjacentHTML("afterbegin", '<canvas width="10" height="700"></canvas>');
 		setTimeout(() => { throw new Error("planted"); });
 		return true;
 	}`)
 	b.look("faulty")
 	told := ""
-	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window"} {
+	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window", "below the first screen"} {
 		eventually(t, want+" is told", func() bool {
 			for len(found) > 0 {
 				told += <-found
 			}
 			return strings.Contains(told, want)
 		})
+	}
+}
+
+func TestTheMenuOpensOnAPhoneWithoutScripts(t *testing.T) {
+	t.Parallel()
+	b := newSite(t).signedIn("ada", "viewer")
+	b.withoutScripts()
+	act(b, chromedp.EmulateViewport(narrow, 640))
+	b.open("/messages")
+	if eval[bool](b, `() => document.querySelector("#menu").checkVisibility()`) {
+		t.Error("the menu is not collapsed")
+	}
+	b.click("#open-menu")
+	if *screenshots != "" {
+		check(t, os.WriteFile(filepath.Join(*screenshots, "menu-360-light.png"), act(b, chromedp.FullScreenshot(100)), 0o644))
+	}
+	b.follow(`#menu a[href="/organisation"]`)
+	if b.at() != "/organisation" {
+		t.Errorf("the menu leads to %s", b.at())
 	}
 }

@@ -22,18 +22,26 @@ func partnersTour(t *testing.T) {
 	partnersFirstMessage(t, s, b)
 	partnersSecured(t, s, b)
 	partnersChanged(t, s, b)
+	organisationCorrected(t, s, b)
 	partnersFromFiles(t, s, b)
 }
 
 // partnersFirstMessage goes from an empty gateway to a message that is seen arriving.
 func partnersFirstMessage(t *testing.T, s *site, b *browser) {
+	b.open("/organisation")
+	b.look("organisation-empty")
 	b.open("/partners")
 	b.sees("No partners yet")
 	b.look("partners-empty")
 	b.follow("#new")
+	b.click("[name=name]")
+	b.press("Groß & Co.")
+	if id := eval[string](b, `() => document.querySelector("[name=id]").value`); id != "gross-co" {
+		t.Errorf("the suggested ID is %q, want gross-co", id)
+	}
 	b.submit("#partner", "name", "Muster Kaffee & Söhne", "id", "Muster Kaffee", "our.name", "Nordhandel AG", "our.identifiers", "14:9520002000019",
 		"certificates", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----")
-	b.sees("Partner ID: ", "Identifiers: this is required", "Organisation ID: this is required", "contains a private key")
+	b.sees("Partner ID: ", "Identifiers: this is required", "contains a private key")
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
 	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
@@ -145,6 +153,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	}
 	b.open("/partners/fjord/sheet")
 	b.sees("created for a different profile")
+	b.lacks("AS2 encryption")
 }
 
 // partnersSendSecured has OpenSSL sign as papierwerk, and encrypt to the certificate ours.
@@ -200,6 +209,19 @@ func partnersChanged(t *testing.T, s *site, b *browser) {
 	if n := s.count(`select count(*) from audit_entry where action = 'partner.restored'`); n != 1 {
 		t.Errorf("%d restores in the audit log", n)
 	}
+}
+
+// organisationCorrected follows the remedy of a rejection for an unknown recipient.
+func organisationCorrected(t *testing.T, s *site, b *browser) {
+	invoice := sample(t, "invoice.edi", "4720", "RE-20940", "+9520002000019:14+", "+NORDHANDEL:ZZZ+")
+	s.send("muster-kaffee", invoice, http.StatusForbidden)
+	b.open("/failures")
+	b.follow("[data-cause=recipient-unknown] a")
+	b.submit("#organisation", "organisation.identifiers", "14:9520002000019\nZZZ NORDHANDEL")
+	b.sees("did you mean ZZZ:NORDHANDEL?", "AS2 signatures", "AS4 signatures")
+	b.look("organisation")
+	b.submit("#organisation", "organisation.identifiers", "14:9520002000019\nZZZ:NORDHANDEL")
+	s.send("muster-kaffee", invoice, http.StatusCreated)
 }
 
 // partnersFromFiles has a file take a partner over while each form is open: it is the server

@@ -12,3 +12,18 @@ for (const zone of document.querySelectorAll(".partners-drop")) {
     });
   }
 }
+
+// An ID field follows its name field until the user edits it. Without scripts, the server derives the same ID.
+for (const prefix of ["", "our."]) {
+  const name = /** @type {HTMLInputElement} */ (document.querySelector(`.partners-new [name="${prefix}name"]`));
+  const id = /** @type {HTMLInputElement} */ (document.querySelector(`.partners-new [name="${prefix}id"]`));
+  if (!name || !id) continue;
+  /** @type {Record<string, string>} */
+  const spelledOut = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l" };
+  let suggested = "";
+  name.addEventListener("input", () => {
+    if (id.value && id.value !== suggested) return;
+    const plain = name.value.toLowerCase().replace(/[ßæœøł]/g, (c) => spelledOut[c]).normalize("NFD").replace(/\p{M}/gu, "");
+    id.value = suggested = (plain.match(/[a-z0-9]+/g) ?? []).join("-").slice(0, 40).replace(/-$/, "");
+  });
+}

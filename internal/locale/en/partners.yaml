@@ -116,9 +116,9 @@ partners.transport_means.as4: Messages are signed and encrypted, and follow an e
 partners.field.name: Name
 partners.hint.name: The name by which the company is commonly known.
 partners.field.id: Partner ID
-partners.hint.id: Lower-case letters, digits and hyphens, for example acme-foods. The ID is part of the URL.
+partners.hint.id: Lower-case letters, digits and hyphens, such as acme-foods. It is part of the URL. Leave empty to derive it from the name.
 partners.field.identifiers: Identifiers
-partners.hint.identifiers: "The sender IDs used in UNB or ISA, one per line. Put the qualifier first, for example 14:9520001000010 or ZZ:ACME."
+partners.hint.identifiers: "The sender IDs in UNB or ISA, one per line, as qualifier:ID. For example: 14:9520001000010 (a GLN) or ZZ:ACME."
 partners.field.types: Message types
 partners.hint.types: Separated by commas. Other types are rejected, except those of the optional classes.
 partners.field.documents.opt_in: Optional document classes
@@ -134,9 +134,9 @@ partners.field.organisation: Our organisation
 partners.field.our.name: Our company's name
 partners.hint.our.name: Shown in the connection sheet.
 partners.field.our.id: Organisation ID
-partners.hint.our.id: Lower-case letters, digits and hyphens.
+partners.hint.our.id: Lower-case letters, digits and hyphens. Leave empty to derive it from the name.
 partners.field.our.identifiers: Our identifiers
-partners.hint.our.identifiers: The recipient IDs used in UNB or ISA, one per line. Put the qualifier first. Leave empty to accept any recipient.
+partners.hint.our.identifiers: "The recipient IDs in UNB or ISA, one per line, as qualifier:ID. For example: 14:9520002000019 (a GLN) or ZZ:NORDHANDEL. Leave empty to accept any recipient."
 partners.field.our.as2.names: Our AS2 name
 partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has an AS2 name.
 partners.field.silence: Report silence after

@@ -2,13 +2,13 @@
 retention.admin_only: Only an administrator can save this change.
 retention.advice: "Suggested: {0}, because {1}."
 retention.anyway: Data due to be purged even without this change
-retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
+retention.bad_days: "{0}: “{1}” is not a period. Enter days from 1 to 36500, or years such as 11y."
 retention.by_partner: Retention by partner
 retention.change: "Change retention for {0}"
 retention.choose: Choose a partner to see how long its data is kept, or to preview a change.
 retention.column.in_force: In force
 retention.column.origin: Set by
-retention.column.own: Value for this partner (days)
+retention.column.own: Value for this partner
 retention.column.seen: Observed traffic
 retention.column.window: Period
 retention.days.one: "{0} day"
@@ -18,7 +18,7 @@ retention.from_file: This partner is managed in a file. You can preview a change
 retention.grace.one: "The purge continues to use the old values for a grace period of at least {0} day. During that time, you can undo the change without losing data."
 retention.grace.other: "The purge continues to use the old values for a grace period of at least {0} days. During that time, you can undo the change without losing data."
 retention.held: "A legal hold is in force: none of this partner's data is purged."
-retention.hint: Leave a field empty to use the inherited value. Type “off” to keep documents forever.
+retention.hint: Enter days, such as 400, or years, such as 11y. Leave a field empty to use the inherited value. Type “off” to keep documents forever.
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on

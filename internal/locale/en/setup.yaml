@@ -1,6 +1,6 @@
 # First-run setup, and the steps of connecting a partner.
 setup.title: Setup
-setup.lead: The answers become the defaults for your organisation's partners. You can return here from Settings.
+setup.lead: The answers become the defaults for your organisation's partners. You can return here from the Organisation page.
 setup.link: Archive period and second approver
 setup.unanswered: Original messages are deleted after 90 days unless you choose a longer period.
 setup.unknown: There is no organisation with the ID {0}.

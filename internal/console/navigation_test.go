@@ -1,0 +1,102 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+)
+
+func TestSlowOrFailingCountsDoNotStallAPage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var q queueCounts
+		expect := func(takes time.Duration, total int, err error, wantTotal int, wantWait time.Duration) {
+			t.Helper()
+			began := time.Now()
+			got := q.get(func(context.Context) (api.QueueSummary, error) {
+				time.Sleep(takes)
+				return api.QueueSummary{Total: total}, err
+			})
+			if waited := time.Since(began); got.Total != wantTotal || waited != wantWait {
+				t.Errorf("%d after %v, want %d after %v", got.Total, waited, wantTotal, wantWait)
+			}
+		}
+		expect(0, 1, nil, 1, 0)
+		expect(10*time.Second, 2, nil, 1, countsWait)
+		expect(0, 3, nil, 1, 0) // the slow load is still running
+		time.Sleep(2 * countsMaxAge)
+		expect(time.Second, 4, nil, 0, countsWait)
+		time.Sleep(time.Second)
+		expect(0, 5, errors.New("no database"), 0, 0)
+		expect(0, 6, nil, 6, 0)
+	})
+}
+
+func TestNavigationShowsTheQueueCount(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	var summary api.QueueSummary
+	if r.Get(accounts.Viewer, "/queue/summary", &summary); summary.Total == 0 {
+		t.Fatal("the queue is empty")
+	}
+	session, got := r.sessionOf(accounts.Viewer, 0, 0), ""
+	for end := time.Now().Add(time.Minute); got != strconv.Itoa(summary.Total); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the navigation counts %q, want %d", got, summary.Total)
+		}
+		got = captured(`id="count-work_queue"[^>]*>(\d+)`, r.browse(session, http.MethodGet, "/account", nil).Body)
+	}
+}
+
+func TestNavigationOffersThePagesOfEachRole(t *testing.T) {
+	t.Parallel()
+	for _, role := range accounts.Roles {
+		s := screen{Who: accounts.Identity{Role: role}, visit: &visit{r: &http.Request{URL: &url.URL{Path: "/"}}}}
+		offered, keys := map[string]bool{}, map[string]bool{}
+		for _, x := range s.Shortcuts() {
+			if keys[x.Key] {
+				t.Errorf("g %s has two targets", x.Key)
+			}
+			offered[x.Path], keys[x.Key] = true, true
+		}
+		for _, g := range navigation {
+			for _, top := range g.Sections {
+				for _, x := range append([]section{top}, top.tabs...) {
+					least, exists := leastRoles["GET "+x.Path]
+					if !exists || x.Key != "" && offered[x.Path] != role.AtLeast(least) {
+						t.Errorf("%s: exists %v, needs %s, offered to %s: %v", x.Path, exists, least, role, offered[x.Path])
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestTemplatesUseKnownIcons(t *testing.T) {
+	t.Parallel()
+	files, err := fs.Glob(consoleFiles, "templates/*.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		text, err := consoleFiles.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name := range strings.FieldsSeq(captured(`\{\{icon "([^"]+)"`, string(text))) {
+			if _, err := iconElement(name); err != nil {
+				t.Errorf("%s: %v", file, err)
+			}
+		}
+	}
+}
