@@ -43,6 +43,7 @@ type console struct {
 	opens   map[string]bool // by a page's path: whether a link can lead there
 	origins http.CrossOriginProtection
 	guesses guesses
+	counts  queueCounts
 	streams sync.Map // how many live pages each person has open
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 )
 
 // section is a link in the navigation, or one of the tabs under such a link.
@@ -13,9 +14,12 @@ type section struct {
 	Key              string        // the shortcut is g, then this key
 	Role             accounts.Role // minimum role; if empty, every user sees the link
 	Current          bool
+	Count            int    // the number of items that need attention
+	Tone             string // of the count
 
-	also []string  // other path prefixes that belong to the section
-	tabs []section // the section's pages, if it has several
+	also   []string  // other path prefixes that belong to the section
+	counts []string  // the kinds of queue item that Count includes
+	tabs   []section // the section's pages, if it has several
 }
 
 // navigationGroup lists the sections that serve one job. The first group has no name.
@@ -27,10 +31,12 @@ type navigationGroup struct {
 var navigation = []navigationGroup{
 	{"", []section{
 		{Name: "overview", Path: "/", Icon: "overview", Key: "o"},
+		{Name: "prevented_report", Path: "/reports/prevented", Icon: "shield", Key: "v"},
 	}},
 	{"review", []section{
-		{Name: "drift", Path: "/drift", Icon: "drift", Key: "d"},
-		{Name: "failures", Path: "/failures", Icon: "alert", tabs: []section{
+		{Name: "work_queue", Path: "/queue", Icon: "queue", Key: "q", counts: api.QueueKinds},
+		{Name: "drift", Path: "/drift", Icon: "drift", Key: "d", counts: []string{api.QueueDrift, api.QueueDuplicate, api.QueueApproval}},
+		{Name: "failures", Path: "/failures", Icon: "alert", counts: []string{api.QueueFailure}, tabs: []section{
 			{Name: "failures", Path: "/failures", Key: "f"},
 			{Name: "deadletters", Path: "/deadletters", Key: "l"},
 			{Name: "gaps", Path: "/gaps"},
@@ -39,7 +45,7 @@ var navigation = []navigationGroup{
 	{"traffic", []section{
 		{Name: "messages", Path: "/messages", Icon: "message", Key: "m", also: []string{"/deliveries"}},
 		{Name: "documents", Path: "/documents", Icon: "document", Key: "i"},
-		{Name: "sent", Path: "/sent", Icon: "send", Key: "e"},
+		{Name: "sent", Path: "/sent", Icon: "send", Key: "e", counts: []string{api.QueueSend}},
 		{Name: "outbox", Path: "/outbox", Icon: "outbox", tabs: []section{
 			{Name: "outbox", Path: "/outbox", Key: "b"},
 			{Name: "acknowledgements", Path: "/acknowledgements", Key: "k"},
@@ -77,10 +83,23 @@ func (s screen) allowed(sections []section) (list []section) {
 	return list
 }
 
-// Navigation returns the groups of sections that the user may open.
+// Navigation returns the groups of sections that the user may open, with their counts.
 func (s screen) Navigation() (groups []navigationGroup) {
+	summary := s.visit.navigationCounts()
 	for _, g := range navigation {
-		groups = append(groups, navigationGroup{g.Name, s.allowed(g.Sections)})
+		sections := s.allowed(g.Sections)
+		for i := range sections {
+			x := &sections[i]
+			for _, kind := range x.counts {
+				x.Count += summary.Counts[kind]
+			}
+			if x.Path == "/queue" {
+				if x.Tone = "info"; summary.Critical > 0 {
+					x.Tone = "bad"
+				}
+			}
+		}
+		groups = append(groups, navigationGroup{g.Name, sections})
 	}
 	return groups
 }

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -106,6 +105,14 @@ type queueView[T any] struct {
 	State    string // that was asked for
 }
 
+// PartnerName returns the name of the partner with the given ID, or the ID if the partner is unknown.
+func (q queueView[T]) PartnerName(id string) string {
+	if i := slices.IndexFunc(q.Partners, func(p api.PartnerItem) bool { return p.ID == id }); i >= 0 {
+		return q.Partners[i].Name
+	}
+	return id
+}
+
 func queueOf[T any](v *visit, target string, filters ...string) (q queueView[T], err error) {
 	target = v.filtered(target, append(filters, "partner")...)
 	address, err := url.Parse(target)
@@ -129,12 +136,23 @@ func showQueue[T any](v *visit, name, target string, filters ...string) error {
 }
 
 // settings shows those that somebody has set first.
+type settingsView struct {
+	api.ProcessSettings
+	Changed, Defaults []api.Setting
+}
+
 func (v *visit) settings() error {
 	s, err := get[api.ProcessSettings](v, "/settings")
 	if err != nil {
 		return err
 	}
-	rank := map[string]int{"default": 1}
-	slices.SortStableFunc(s.Settings, func(a, b api.Setting) int { return cmp.Compare(rank[a.Origin], rank[b.Origin]) })
-	return v.show("settings", s)
+	view := settingsView{ProcessSettings: s}
+	for _, setting := range s.Settings {
+		if setting.Origin == "default" {
+			view.Defaults = append(view.Defaults, setting)
+		} else {
+			view.Changed = append(view.Changed, setting)
+		}
+	}
+	return v.show("settings", view)
 }

@@ -25,6 +25,8 @@ pager.first: First page
 pager.next: Next page
 
 section.overview: Overview
+section.prevented_report: Prevented duplicates
+section.work_queue: Queue
 section.drift: Drift
 section.messages: Messages
 section.deadletters: Dead letters
@@ -44,6 +46,8 @@ section.settings: Settings
 layout.skip: Skip to the content
 layout.sections: Sections
 layout.pages: Pages of this section
+layout.open_items: open
+layout.all: All
 layout.menu: Menu
 layout.group.review: Review
 layout.group.traffic: Traffic
@@ -55,6 +59,7 @@ live.on: ● Live
 live.paused: ‖ Paused
 live.stale: ▲ Not up to date
 live.switch: Pause or resume live updates
+keys.go: Go to
 keys.title: Keyboard shortcuts
 keys.rows: Go to the next or previous row; press Enter to open it
 keys.select: Select the row

@@ -243,6 +243,9 @@ gaps.title: Gaps in numbering
 
 settings.api: API description
 settings.console: Console
+settings.changed: Configured settings
+settings.defaults.one: 1 setting has its default value
+settings.defaults.other: "{0} settings have their default values"
 settings.default: Default
 settings.flag: Command line
 settings.ingress: Partners deliver to

@@ -4,6 +4,7 @@ partners.none: No partners yet. An administrator can add a partner by completing
 partners.none_match: No partner matches these filters.
 partners.unknown: There is no partner with the ID {0}.
 partners.identifier: Identifier
+partners.identifier_hint: Find by identifier, such as 14:9520001000010
 partners.in_all: "{0} in all"
 partners.last: Last delivery
 partners.kept: Configuration
