@@ -122,7 +122,9 @@ func (d *Document) read(ic *edi.Interchange, b *edi.Body, visit func(s *segment,
 			g.special(s, i, start, messageDate)
 		}
 		if len(g.buf) >= readBlock || i == len(b.Segments)-1 {
-			g.body.Write(g.buf[g.hashed:])
+			if !d.checkOnly {
+				g.body.Write(g.buf[g.hashed:])
+			}
 			g.visit(b.Segments[first:i+1], first, visit)
 			first = i + 1
 		}

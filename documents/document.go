@@ -49,6 +49,7 @@ type Document struct {
 	units       []Unit   // Units
 	content     [32]byte // GuardContent
 	contentOnly [32]byte // ContentWithoutNumberAndDate
+	checkOnly   bool     // see Reading.CheckOnly
 }
 
 // addLine adds an empty line. Lines were counted before, so that there is room, which

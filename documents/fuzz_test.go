@@ -2,6 +2,7 @@ package documents
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -34,6 +35,7 @@ func messages(t testing.TB) [][]string {
 func mapAll(t interface{ Fatalf(string, ...any) }, text []byte) {
 	ic := &edi.Interchange{Syntax: "edifact", Delimiters: ours, Sender: edi.Party{ID: "S"}, Messages: []edi.Message{{Type: &edi.MessageType{Type: "X"}, Group: -1}}}
 	held(t, ic, text, "BGM", plainly(mapInvoic), plainly(mapDesadv), plainly(mapOrders), plainly(mapOrdrsp), Generic)
+	sameWhenOnlyChecked(t, ic, text, mapInvoic, mapDesadv, mapOrders, mapOrdrsp, eitherGeneric)
 	held(t, ic, text, "BGM", by("en16931", mapInvoic), by("edifact-d96a", mapInvoic), by("eancom", mapDesadv))
 }
 
@@ -47,6 +49,31 @@ func mapAllX12(t interface{ Fatalf(string, ...any) }, text []byte) {
 	held(t, ic, text, "BEG", plainly(mapX850))
 	held(t, ic, text, "BAK", plainly(mapX855))
 	held(t, ic, text, "", Generic)
+	sameWhenOnlyChecked(t, ic, text, mapX810, mapX856, mapX850, mapX855, eitherGeneric)
+}
+
+func eitherGeneric(ic *edi.Interchange, i int, b *edi.Body, r *Reading) (*Document, []*edi.Error) {
+	if r.CheckOnly {
+		return CheckGeneric(ic, i, b)
+	}
+	return Generic(ic, i, b)
+}
+
+// sameWhenOnlyChecked checks that Reading.CheckOnly changes neither the findings nor the header of the document.
+func sameWhenOnlyChecked(t interface{ Fatalf(string, ...any) }, ic *edi.Interchange, text []byte,
+	mappers ...func(*edi.Interchange, int, *edi.Body, *Reading) (*Document, []*edi.Error),
+) {
+	b := edi.NewBody(text, 0, 1, ic.Delimiters, nil)
+	for _, m := range mappers {
+		want, wantErrs := m(ic, 0, b, &Reading{})
+		got, errs := m(ic, 0, b, &Reading{CheckOnly: true})
+		if !reflect.DeepEqual(errs, wantErrs) || (got == nil) != (want == nil) {
+			t.Fatalf("findings %v, want %v", errs, wantErrs)
+		}
+		if got != nil && (got.Number != want.Number || got.TypeCode != want.TypeCode || got.Revision() != want.Revision()) {
+			t.Fatalf("document %+v, want %+v", got, want)
+		}
+	}
 }
 
 // held maps a body and holds what must hold for any text: no panic, a document
@@ -58,6 +85,12 @@ func held(t interface{ Fatalf(string, ...any) }, ic *edi.Interchange, text []byt
 	for _, s := range b.Segments {
 		if s.Is(tag) {
 			numbers = append(numbers, trimBlanks(s.Get(max(2, openings[tag].number), 1)))
+		}
+	}
+	for i := range b.Segments {
+		s := &b.Segments[i]
+		if got, want := appendSegment(nil, s), appendAnySegment(nil, s); !bytes.Equal(got, want) {
+			t.Fatalf("segment %q is written as %s, want %s", s.Raw(), got, want)
 		}
 	}
 	for _, m := range mappers {
@@ -102,7 +135,7 @@ func held(t interface{ Fatalf(string, ...any) }, ic *edi.Interchange, text []byt
 // TestMutations maps real messages with segments dropped, doubled, moved and taken
 // from each other, and values swapped.
 func TestMutations(t *testing.T) {
-	t.Run("EDIFACT", func(t *testing.T) { mutations(t, messages(t), "+:*?0Z-., \x00\x1b\x1d\xfc", mapAll) })
+	t.Run("EDIFACT", func(t *testing.T) { mutations(t, messages(t), "+:*?0Z-., \"\\\x00\x1b\x1d\xfc", mapAll) })
 	t.Run("X12", func(t *testing.T) {
 		var all [][]string
 		for _, text := range sets(t) {

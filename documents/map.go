@@ -60,7 +60,7 @@ func begin(ic *edi.Interchange, i int, class string, by *Reading) mapping {
 		by = &Reading{}
 	}
 	m := mapping{ic: ic, policy: by.Checks, at: unh(ic, i), measureAt: freeExpansion / segmentExpansion,
-		doc: &Document{Class: class, Test: ic.Test, MessageType: messageType(ic, i)}}
+		doc: &Document{checkOnly: by.CheckOnly, Class: class, Test: ic.Test, MessageType: messageType(ic, i)}}
 	if i >= 0 && i < len(ic.Messages) && ic.Messages[i].Type != nil {
 		m.release = ic.Messages[i].Type.Release
 		m.guide = by.Roles.For(ic.Syntax, ic.Messages[i].Type)
@@ -344,70 +344,4 @@ func join(s *segment, e, from, to int) string {
 		last = more
 	}
 	return text
-}
-
-// appendSegment appends a segment as JSON: ["BGM","380",["a","b"],…]; an element
-// with components is an array, a repeated element {"repeat":[…]}.
-func appendSegment(dst []byte, s *edi.Segment) []byte {
-	dst = appendJSON(append(dst, '['), s.Tag())
-	var element, repetition []byte // JSON, joined by commas
-	at, repetitions, components := 1, 0, 0
-	endRepetition := func() {
-		if repetitions++; repetitions > 1 {
-			element = append(element, ',')
-		}
-		if components == 1 {
-			element = append(element, repetition...)
-		} else {
-			element = append(append(append(element, '['), repetition...), ']')
-		}
-		repetition, components = repetition[:0], 0
-	}
-	endElement := func() {
-		endRepetition()
-		dst = append(dst, ',')
-		if repetitions == 1 {
-			dst = append(dst, element...)
-		} else {
-			dst = append(append(append(dst, `{"repeat":[`...), element...), "]}"...)
-		}
-		element, repetitions = element[:0], 0
-	}
-	for v := range s.Values() {
-		switch {
-		case v.Element < 1:
-			continue
-		case v.Element > at:
-			endElement()
-			at = v.Element
-		case v.Repetition > repetitions+1:
-			endRepetition()
-		}
-		if components++; components > 1 {
-			repetition = append(repetition, ',')
-		}
-		repetition = appendJSON(repetition, v.Text)
-	}
-	if components > 0 {
-		endElement()
-	}
-	return append(dst, ']')
-}
-
-const hexDigits = "0123456789abcdef"
-
-// appendJSON appends s as a JSON string. s is valid UTF-8.
-func appendJSON(dst []byte, s string) []byte {
-	dst = append(dst, '"')
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case c == '"' || c == '\\':
-			dst = append(dst, '\\', c)
-		case c < 0x20:
-			dst = append(dst, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
-		default:
-			dst = append(dst, c)
-		}
-	}
-	return append(dst, '"')
 }

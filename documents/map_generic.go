@@ -12,13 +12,24 @@ const maxIndexed = 140
 // array of its tag and elements, and the number, date and orders where the standard fixes their place. Generic rejects
 // a message only if the text is not valid in the declared character set.
 func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) {
-	m := begin(ic, i, ClassGeneric, nil)
+	return mapGeneric(ic, i, b, false)
+}
+
+// CheckGeneric is like Generic with the effect of Reading.CheckOnly.
+func CheckGeneric(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) {
+	return mapGeneric(ic, i, b, true)
+}
+
+func mapGeneric(ic *edi.Interchange, i int, b *edi.Body, checkOnly bool) (*Document, []*edi.Error) {
+	m := begin(ic, i, ClassGeneric, &Reading{CheckOnly: checkOnly})
 	d := m.doc
 	if i >= 0 && i < len(ic.Messages) && ic.Messages[i].Type != nil {
 		d.TypeCode = ic.Messages[i].Type.Type
 	}
-	segments := make([]byte, 0, 1024)
-	segments = append(segments, '[')
+	var segments []byte
+	if !checkOnly {
+		segments = append(make([]byte, 0, segmentsSize(b)), '[')
+	}
 	begun := false
 	m.read(b, func(s *segment, at int) {
 		s.read.exempt = true // Segments holds everything
@@ -45,12 +56,17 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 		} else if s.tag == "RFF" && m.role(roles.References, s.get(1, 1)) == "order" {
 			m.citeOrder(s.get(1, 1), trimBlanks(s.get(1, 2)))
 		}
+		if checkOnly {
+			return
+		}
 		if at > 0 {
 			segments = append(segments, ',')
 		}
 		segments = appendSegment(segments, s.Segment)
 	})
-	d.Segments = append(segments, ']')
+	if !checkOnly {
+		d.Segments = append(segments, ']')
+	}
 	d.Issuer = senderOf(ic)
 	return m.end()
 }

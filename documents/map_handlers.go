@@ -22,6 +22,10 @@ type Handler struct {
 type Reading struct {
 	Roles  *roles.Set        // the roles of qualifiers; nil selects a profile from the message
 	Checks map[string]string // the action for each finding code; see package checks
+
+	// CheckOnly says that the caller needs the findings and the header, but will not store the document. The findings
+	// are the same as otherwise. The document may lack its Segments, and its content digests are meaningless.
+	CheckOnly bool
 }
 
 // Handlers lists the mapped message types. Generic handles any other types that a partner is allowed to send.

@@ -180,7 +180,7 @@ func (g *Gateway) planInterchange(pl *plan, p *part) (*result, error) {
 	}
 	a.SameContentAs = p.compared.classAgainst(k)
 	r.row = Judge(a, k)
-	if r.row.Effect.Prepared() && !p.prepared {
+	if r.row.Effect.Prepared() && !p.prepared || p.checkOnly && !r.row.is(ruleFirst) {
 		return nil, errUnprepared
 	}
 	r.key = k

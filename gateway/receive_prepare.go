@@ -42,9 +42,20 @@ func (g *Gateway) prepareInterchanges(ctx context.Context, in *deliveryState) er
 	if err := g.reserveMemory(ctx, in, parts); err != nil {
 		return err
 	}
+	parse := func(p *part, checkOnly bool) error {
+		p.checkOnly = checkOnly
+		return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error { return g.parseInterchange(in, p) })
+	}
+	for _, p := range in.parts {
+		if p.checkOnly { // the delivery has restarted, perhaps because it has become a drift
+			if err := parse(p, false); err != nil {
+				return err
+			}
+		}
+	}
 	for _, p := range parts {
 		if !p.prepared {
-			if err := g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error { return g.parseInterchange(in, p) }); err != nil {
+			if err := parse(p, in.mayCheckOnly(p)); err != nil {
 				return err
 			}
 		}
@@ -61,6 +72,17 @@ func (g *Gateway) prepareInterchanges(ctx context.Context, in *deliveryState) er
 		}
 	}
 	return g.presignResponse(ctx, in)
+}
+
+// mayCheckOnly reports whether the deferred messages of p need only be validated.
+//
+// The receipt depends on mapping, whose findings can reject a message, and the key stores the digests of the
+// interchange and its messages. A document's own digests, identity and segments matter only when it is posted, which the
+// worker does from a mapping of its own, or quarantined. Rule I1b does neither to a deferred message. If another rule
+// turns out to apply, the delivery restarts and p is parsed in full.
+func (in *deliveryState) mayCheckOnly(p *part) bool {
+	return in.attempts == 1 && in.waitBudget != nil && !in.dryRun && p.owner.Policy.Processing.Any() &&
+		Judge(&p.arrival, in.keys[p.key]).is(ruleFirst)
 }
 
 // presignResponse renders and signs the expected response to a new delivery ahead of the transaction. Signing takes longer than
@@ -123,7 +145,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 		if err := p.rejectUnterminatedBefore(i); err != nil {
 			return err
 		}
-		j, doc := g.classifyMessage(p, i, b)
+		j, doc := g.classifyMessage(p, i, b, p.checkOnly && p.owner.Policy.Processing.Defers(p.ic.Messages[i].Type.Type))
 		err := p.keep(j, b, doc)
 		if doc != nil && b.XML != nil {
 			addressee = addresseeOf(doc)
@@ -207,7 +229,7 @@ func (p *part) rejectUnterminatedBefore(i int) error {
 
 // keep records the result of the next message.
 func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error {
-	if j.status == dedup.Posted {
+	if j.status == dedup.Posted && !j.checkedOnly {
 		p.noteSSCCs(len(p.results), doc)
 	}
 	p.results = append(p.results, j)
@@ -221,7 +243,7 @@ func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error
 	if p.retained {
 		p.docs = append(p.docs, doc)
 	}
-	if doc == nil {
+	if doc == nil || j.checkedOnly {
 		return p.ids.add(digests{}, nil, nil)
 	}
 	id, summary := p.identify(len(p.results)-1, b, doc)
@@ -229,8 +251,8 @@ func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error
 }
 
 // classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
-// message a dead letter.
-func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *documents.Document) {
+// message a dead letter. For checkOnly, see documents.Reading.CheckOnly.
+func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (messageResult, *documents.Document) {
 	m := &p.ic.Messages[i]
 	if p.tooMany || edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError { // tooMany rejects the whole interchange
 		return p.rejectMessage(i), nil
@@ -238,7 +260,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 	if !slices.Contains(p.owner.Types, m.Type.Type) {
 		return p.rejectMessage(i, unsupported(p, m, b)), nil
 	}
-	doc, found, err := g.mapMessage(p, i, b)
+	doc, found, err := g.runHandler(p, i, b, checkOnly)
 	if err != nil {
 		p.noteFailure(causeHandler, i, err)
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
@@ -247,6 +269,9 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 		return messageResult{status: dedup.DeadMsg}, nil
 	}
 	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
+	if checkOnly && sound == nil && doc != nil { // the rejection may be waived, which depends on the document's identity
+		return g.classifyMessage(p, i, b, false)
+	}
 	p.addFindings(i, errs)
 	if edi.Worst(found) >= edi.SeverityError || doc == nil {
 		if doc, sound, found = formerlyGeneric(p, i, b), nil, nil; doc == nil {
@@ -255,7 +280,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 	}
 	doc.ID = documentID(p.base, i)
 	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.ids.classIndex(doc.Class), mapped: true,
-		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
+		corrected: documents.IsCorrectedInvoice(doc.TypeCode), checkedOnly: checkOnly && sound != nil}
 	if sound == nil { // rejected, unless it repeats a posted document
 		j.status = dedup.RefusedMsg
 		p.noteWaivable(i, found)
@@ -300,7 +325,12 @@ func (p *part) onlyUnsupported() bool {
 
 // mapMessage runs the handler for the message's type. The caller applies the partner's policy to the findings with
 // documents.Judge.
-func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Document, errs []*edi.Error, err error) {
+func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (*documents.Document, []*edi.Error, error) {
+	return g.runHandler(p, i, b, false)
+}
+
+// runHandler is mapMessage with the choice of documents.Reading.CheckOnly.
+func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool) (doc *documents.Document, errs []*edi.Error, err error) {
 	defer func() {
 		if e := recover(); e != nil {
 			err = fmt.Errorf("panic: %v\n%s", e, debug.Stack())
@@ -309,9 +339,13 @@ func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Docume
 	m := &p.ic.Messages[i]
 	for n := range g.Handlers {
 		if h := &g.Handlers[n]; h.Type == m.Type.Type && (!h.OptIn || slices.Contains(p.owner.Policy.OptIn, h.Class)) {
-			doc, errs = h.Map(p.ic, i, b, &documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks})
+			doc, errs = h.Map(p.ic, i, b, &documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks, CheckOnly: checkOnly})
 			return doc, errs, nil
 		}
+	}
+	if checkOnly {
+		doc, errs = documents.CheckGeneric(p.ic, i, b)
+		return doc, errs, nil
 	}
 	if doc, errs = documents.Generic(p.ic, i, b); doc != nil && p.format.Nest != nil {
 		err = p.format.Nest(p.ic, i, b, p.read, doc)

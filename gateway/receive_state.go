@@ -75,6 +75,7 @@ type part struct {
 
 	measured           bool // it is included in deliveryState.extent
 	prepared           bool
+	checkOnly          bool      // deferred messages are only validated, and have no identities; see mayCheckOnly
 	retained           bool      // the mapped documents are kept in docs
 	base               uuid.UUID // seed of the document IDs
 	results            []messageResult
@@ -110,7 +111,8 @@ type messageResult struct {
 	revision uint8      // documents.Revision
 	class    uint8      // index into identities.classes, if mapped is set
 
-	mapped bool // it has a document
+	mapped      bool // it has a document
+	checkedOnly bool // the document was mapped with documents.Reading.CheckOnly, and cannot be posted
 
 	unsupported bool // the partner may not send this type
 	corrected   bool // its type is "corrected invoice"
