@@ -203,7 +203,7 @@ bench: setup ## Measure the lexer speed, the receive rate relative to the databa
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 
-bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (for a shorter run: ARGS='-rounds 1')
+bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2, OpenAS2 and pyas2lib (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
 bench-as2-send: setup ## Compare the rate of durable sending over AS2 with that of OpenAS2's folder sending (for a shorter run: ARGS='-rounds 1')
