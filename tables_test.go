@@ -74,6 +74,8 @@ var owners = map[string]string{
 	"match_reference":            "internal/matching",
 	"document":                   "documents",
 	"document_line":              "documents",
+	"document_seller":            "documents",
+	"document_seller_cursor":     "documents",
 	"supplier_account":           "documents",
 	"document_package":           "documents",
 	"partner":                    "partners",

@@ -71,6 +71,11 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 	for _, d := range ids {
 		partners, documents = append(partners, d.Partner), append(documents, d.ID)
 	}
+	if remove {
+		if err := forgetSellers(ctx, q, partners, documents); err != nil {
+			return nil, err
+		}
+	}
 	has := map[string]map[string]months.Has{}
 	for _, p := range parts {
 		sql := `

@@ -125,6 +125,7 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 		d := add(owner)
 		d.MessageID, d.Verdict, d.Outcome = messageID, string(res.verdict), res.answer.Told().Word
 		d.Rule, d.Alert, d.Diagnosis = pl.rule(res), alertOf(res.drift), res.p.deadCause(res.variant)
+		d.DocumentNumbers = res.p.unpostedNumbers(d, res.variant)
 		if res.p != nil {
 			if d.SHA256 = res.p.ic.PayloadSHA256[:]; res.p.reject != nil {
 				d.Detail = res.p.reject.Detail

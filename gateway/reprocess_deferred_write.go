@@ -98,6 +98,9 @@ func (x *deferredJob) finish(tx *pgtx.Tx, failure string) {
 	if x.v.Ack.ID != uuid.Nil {
 		d.Ack, d.AckIn = &x.v.Ack.ID, &x.v.Ack.Month
 	}
+	if len(x.in.parts) > 0 {
+		d.DocumentNumbers = x.in.parts[0].unpostedNumbers(d, x.v)
+	}
 	if !x.done() || countDead(x.v) > 0 {
 		d.Detail, d.Diagnosis = failure, x.diagnosis(failure)
 	}

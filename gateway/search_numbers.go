@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -38,6 +39,16 @@ func (g *Gateway) IndexNumbers(ctx context.Context, limit int) (int, error) {
 		}
 	}
 	return len(rows), nil
+}
+
+// unpostedNumbers returns the document numbers for the journal row d of an accepted interchange, if it has duplicate or
+// held messages. These leave no document by which a search could find the row. p and v may be nil.
+func (p *part) unpostedNumbers(d *journal.Delivery, v *dedup.Variant) []string {
+	unposted := func(m dedup.MessageState) bool { return m.Fate == dedup.Absorbed || m.Fate == dedup.Held }
+	if p == nil || v == nil || d.Outcome != dedup.Accepted.String() || Verdict(d.Verdict) == Duplicate || !slices.ContainsFunc(v.Messages, unposted) {
+		return nil
+	}
+	return slices.Clone(p.listed)
 }
 
 // payloadStart returns the start of the payload that a journal row describes, or nil if it is not stored.

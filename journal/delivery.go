@@ -39,7 +39,7 @@ type Delivery struct {
 	Signer      string     `json:"signer,omitempty"` // label of the partner certificate that signed the message
 
 	Diagnosis       *Diagnosis `json:"-"` // nil unless verification or processing failed
-	DocumentNumbers []string   `json:"-"` // of an interchange that was not accepted; see QueueSetNumbers
+	DocumentNumbers []string   `json:"-"` // if some documents were not posted; see also QueueSetNumbers
 }
 
 // QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.
@@ -50,7 +50,7 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 		return
 	}
 	var partner, id, seq, month, received, transport, transportID, messageID, sha, verdict, outcome, rule, status columns.Column
-	var bytes, took, payload, payloadIn, ack, ackIn, alert, remote, filename, detail, signer columns.Column
+	var bytes, took, payload, payloadIn, ack, ackIn, alert, remote, filename, detail, signer, numbers columns.Column
 	for _, d := range ds {
 		partner.Text(d.Partner)
 		id.UUID(d.ID)
@@ -76,17 +76,20 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 		filename.Text(clean(d.Filename, maxText))
 		detail.Text(clean(d.Detail, maxDetail))
 		textOrNull(&signer, d.Signer)
+		numbers.TextOrNull(joinNumbers(d.DocumentNumbers))
 	}
 	columns.Queue(b, `
 		insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, message_id, payload_sha256,
-			verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer)
+			verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer,
+			document_numbers, order_numbers)
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int4[]), unnest($4::date[]), unnest($5::timestamptz[]), unnest($6::text[]),
 			unnest($7::text[]), unnest($8::text[]), unnest($9::bytea[]), unnest($10::text[]), unnest($11::text[]), unnest($12::text[]),
 			unnest($13::int2[]), unnest($14::int8[]), unnest($15::int4[]), unnest($16::uuid[]), unnest($17::date[]), unnest($18::uuid[]),
-			unnest($19::date[]), unnest($20::uuid[]), unnest($21::text[]), unnest($22::text[]), unnest($23::text[]), unnest($24::text[])
+			unnest($19::date[]), unnest($20::uuid[]), unnest($21::text[]), unnest($22::text[]), unnest($23::text[]), unnest($24::text[]),
+			unnest($25::text[]), left(unnest($25::text[]), 0)
 		`+onConflict,
 		&partner, &id, &seq, &month, &received, &transport, &transportID, &messageID, &sha, &verdict, &outcome, &rule, &status,
-		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer)
+		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer, &numbers)
 	queueDiagnoses(b, ds)
 }
 

@@ -374,6 +374,17 @@ CREATE TABLE public.document_package (
 );
 ALTER TABLE ONLY public.document_package ALTER COLUMN rest SET COMPRESSION lz4;
 
+CREATE TABLE public.document_seller (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    name text NOT NULL COLLATE pg_catalog."C"
+);
+
+CREATE TABLE public.document_seller_cursor (
+    pass text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL
+);
+
 CREATE TABLE public.drift_alert (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     alert_id uuid NOT NULL,
@@ -1226,6 +1237,12 @@ ALTER TABLE ONLY public.document_package
 ALTER TABLE ONLY public.document
     ADD CONSTRAINT document_pkey PRIMARY KEY (partner_id, document_id);
 
+ALTER TABLE ONLY public.document_seller_cursor
+    ADD CONSTRAINT document_seller_cursor_pkey PRIMARY KEY (pass);
+
+ALTER TABLE ONLY public.document_seller
+    ADD CONSTRAINT document_seller_pkey PRIMARY KEY (partner_id, document_id);
+
 ALTER TABLE ONLY public.drift_alert
     ADD CONSTRAINT drift_alert_pkey PRIMARY KEY (partner_id, alert_id);
 
@@ -1580,6 +1597,8 @@ CREATE INDEX document_package_range ON public.document_package USING btree (part
 CREATE INDEX document_package_unit ON public.document_package USING btree (partner_id, sscc, document_id) WHERE (sscc IS NOT NULL);
 
 CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (purge_on IS NOT NULL);
+
+CREATE INDEX document_seller_name ON public.document_seller USING btree (partner_id, name, document_id);
 
 CREATE INDEX document_split_number ON public.document USING btree (regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+'::text, ''::text, 'g'::text)) WHERE (number ~ '[0-9][^0-9A-Za-z]+0'::text);
 

@@ -114,6 +114,7 @@ type Handover struct {
 	State        string     // delivered, pending, retrying, paused, failed, not_sent or unknown
 	Failure      string     // the latest error, if the event is not delivered
 	At           *time.Time // when it was delivered, if that is recorded
+	Event        uuid.UUID
 }
 
 // Handovers returns the state of each of the partner's document.created events at every destination that takes it:
@@ -122,13 +123,18 @@ type Handover struct {
 // A stream records only its position. An event behind that position counts as delivered if the delivery log confirms
 // it, or if it has no log entry and the subscription has not changed since the event was written.
 func (s Subscriptions) Handovers(ctx context.Context, partner string, events []uuid.UUID) ([]Handover, error) {
+	return s.handovers(ctx, slices.Repeat([]string{partner}, len(events)), events)
+}
+
+// handovers is Handovers for the events of several partners. Each event belongs to the partner with the same index.
+func (s Subscriptions) handovers(ctx context.Context, partners []string, events []uuid.UUID) ([]Handover, error) {
 	all, err := s.List(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
 	for _, sub := range all {
-		if sub.Mail == nil && slices.Contains(sub.Wants(), DocumentCreated) && (len(sub.Partners) == 0 || slices.Contains(sub.Partners, partner)) {
+		if sub.Mail == nil && slices.Contains(sub.Wants(), DocumentCreated) {
 			names = append(names, sub.Name)
 		}
 	}
@@ -137,8 +143,10 @@ func (s Subscriptions) Handovers(ctx context.Context, partner string, events []u
 			case when x.state = 'delivered' then ''
 				else coalesce(nullif(e.failure, ''), nullif(a.failure, ''), case when x.state in ('retrying', 'paused')
 					then coalesce(nullif(s.failure, ''), nullif(t.failure, ''), s.reason) end, '') end,
-			case when x.state = 'delivered' then a.at end
-		from subscription s cross join outbox o
+			case when x.state = 'delivered' then a.at end, o.event_id
+		from unnest($1::text[], $2::uuid[]) as k (partner, event) cross join lateral (
+				select partner_id, event_id, xid, created_at from outbox where partner_id = k.partner and event_id = k.event limit 1) as o
+			cross join subscription s
 			left join subscription_stream t on t.partner_id = o.partner_id and t.subscription = s.name
 			left join subscription_event e on e.partner_id = o.partner_id and e.subscription = s.name and e.event_id = o.event_id
 			left join lateral (
@@ -156,14 +164,15 @@ func (s Subscriptions) Handovers(ctx context.Context, partner string, events []u
 				when s.paused_at is not null or t.paused_at is not null then 'paused'
 				when s.failure <> '' or coalesce(e.attempts, t.attempts) > 0 then 'retrying'
 				else 'pending' end as state) as x
-		where s.name = any($3) and o.partner_id = $1 and o.event_id = any($2)
+		where s.name = any($3) and (coalesce(s.spec->'partners', '[]') = '[]' or s.spec->'partners' ? o.partner_id)
 		union all
 		select '', target,
 			case when state = 3 then 'delivered' when state = 4 then 'failed' when state = 5 then 'unknown'
 				when attempts > 0 and failure <> '' then 'retrying' else 'pending' end,
-			case when state = 3 then '' else failure end, case when state = 3 then ended_at end
-		from effect where partner_id = $1 and event_id = any($2)
-		order by 1, 2`, partner, events, names)
+			case when state = 3 then '' else failure end, case when state = 3 then ended_at end, event_id
+		from unnest($1::text[], $2::uuid[]) as k (partner, event) cross join lateral (
+			select event_id, target, state, attempts, failure, ended_at from effect where partner_id = k.partner and event_id = k.event offset 0) as e
+		order by 1, 2`, partners, events, names)
 	if err != nil {
 		return nil, fmt.Errorf("read the delivery state of events: %w", err)
 	}

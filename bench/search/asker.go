@@ -68,7 +68,8 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 	}
 	api := &web.API{Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Inbox: dedup.Inbox{Pool: pool},
 		Alerts: dedup.Alerts{Pool: pool}, Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
-		Effects: outbox.Effects{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool}, Metrics: http.NotFoundHandler(), Log: slog.Default(),
+		Effects: outbox.Effects{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
+		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Metrics: http.NotFoundHandler(), Log: slog.Default(),
 		Client: func(r *http.Request) string { return r.RemoteAddr }, ConsoleURL: func() string { return "http://127.0.0.1" }}
 	api.Gateway = &gateway.Gateway{Pool: pool}                              // a message search looks for rows that need their numbers
 	api.Record = func(context.Context, accounts.Entry) error { return nil } // exports must not change the audit searches

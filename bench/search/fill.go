@@ -18,15 +18,17 @@ import (
 
 // large are the tables that grow with the messages and that lists read. Payloads, lines,
 // receipts and events are read by no list, and stay empty.
-var large = []string{"delivery", "inbox", "document", "drift_alert", "audit_entry", "functional_acknowledgement", "effect"}
+var large = []string{"delivery", "inbox", "document", "document_seller", "drift_alert", "audit_entry", "functional_acknowledgement", "effect"}
 
 // messages says what message n is. They came evenly over the year 2025, and are kept 400
 // days. Partner p0 sends a third, over http alone; "gone" sent the first 60 and no more.
+// Partner p1 is a service provider for 212 sellers.
 // What is rare is so by a prime, so that it falls on every partner.
 const messages = `
 	create view m as
 	select n, at, month, partner_id, transport, verdict, outcome, key, sha256(int8send(n)) as digest,
 		transport || ':us:' || n as transport_id,
+		case when partner_id = 'p1' and n < 100 then 'Former Seller' when partner_id = 'p1' then 'Seller ' || n %% 211 || ' Ltd' end as seller,
 		case when transport <> 'as2' then '' when n %% 7 = 0 then 'invoice.edi' else 'inv-' || n || '.edi' end as filename,
 		encode(int8send(ms << 16 | 28672) || int8send(n), 'hex')::uuid as id
 	from (select generate_series(1, %[1]d::bigint) as n) as s,
@@ -57,10 +59,11 @@ var loads = []string{
 	select partner_id, transport_id, 1, month, array[partner_id || e'\t' || key || e'\t' || encode(digest, 'hex')], digest, 2, 1, '', id
 	from m where n % 100 = 0`,
 	`insert into document (partner_id, document_id, class, type_code, number, state, message_type, currency, payable, message_id, message_sha256, received_at,
-		order_reference, issue_date)
+		order_reference, issue_date, supplier_name)
 	select partner_id, id, 'invoice', '380', 'INV-' || n, 'live', 'INVOIC', 'EUR', 119, key, digest, at,
-		case when n % 11 = 0 then 'FRAME' else 'PO-' || n end, (at at time zone 'UTC')::date - case when n % 53 = 0 then 40 else n % 4 end::int
+		case when n % 11 = 0 then 'FRAME' else 'PO-' || n end, (at at time zone 'UTC')::date - case when n % 53 = 0 then 40 else n % 4 end::int, seller
 	from m where outcome = 'accepted'`,
+	`insert into document_seller (partner_id, document_id, name) select partner_id, id, seller from m where outcome = 'accepted' and seller is not null`,
 	`insert into drift_alert (partner_id, alert_id, kind, message_id, state, class, severity, digests, opened_at)
 	select partner_id, id, 'interchange', key, case when n % 47 = 0 then 'open' else 'resolved' end, 'business',
 		case when n % 13 = 0 then 'critical' else 'high' end, array[digest], at
@@ -142,7 +145,7 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 const fillSessions = 2
 
 func addPartners(ctx context.Context, pool *pgxpool.Pool, n int) error {
-	const partner = "---\nkind: Partner\nid: %[1]s\norganisation: us\nidentifiers: [{qualifier: ZZZ, id: %[1]s}]\n"
+	const partner = "---\nkind: Partner\nid: %[1]s\nname: Firm %[1]s Trading\norganisation: us\nidentifiers: [{qualifier: ZZZ, id: %[1]s}]\n"
 	yaml := "kind: Organisation\nid: us\nidentifiers: [{qualifier: ZZZ, id: us}]\nas2: {names: [us]}\n" + fmt.Sprintf(partner, "gone")
 	for i := range n - 1 {
 		yaml += fmt.Sprintf(partner, fmt.Sprint("p", i))

@@ -4,6 +4,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 )
 
 // DocumentItem summarises a document in a list.
@@ -32,10 +33,29 @@ type DocumentItem struct {
 	Notes     int              `json:"note_count,omitempty"`    // Number of findings that are notes
 	MessageID string           `json:"message_id"`
 	Received  string           `json:"received_at" format:"date-time"`
-	Self      string           `json:"document"` // URL of the document
+	Self      string           `json:"document"`      // URL of the document
+	ERP       *ERPStatus       `json:"erp,omitempty"` // Present if requested with with=erp
 
-	SupersededBy *uuid.UUID `json:"-"` // for the console
-	CancelledBy  *uuid.UUID `json:"-"`
+	Reported     documents.Reported `json:"-"`
+	SupersededBy *uuid.UUID         `json:"-"` // for the console
+	CancelledBy  *uuid.UUID         `json:"-"`
+}
+
+// SellerName returns the name of the supplier that issued the document, or "" if it names none. An order names its
+// recipient as the supplier.
+func (d DocumentItem) SellerName() string {
+	if d.Class == docclass.Order {
+		return ""
+	}
+	return d.Supplier.Name
+}
+
+// ERPStatus says how far a document is on its way to the ERP system.
+type ERPStatus struct {
+	// The status that the ERP system reported (taken, posted, paid or refused), or else the worst state at the
+	// destinations that the document was queued for. `none` applies to test and held documents
+	State        string       `json:"state" enum:"taken,posted,paid,refused,delivered,pending,retrying,paused,failed,not_sent,no_destination,unknown,none"`
+	Destinations []StatusItem `json:"destinations,omitempty"`
 }
 
 // NewReport reports the ERP status of a document.

@@ -151,6 +151,27 @@ type CurrentState struct {
 
 	Key            string `json:"-"` // the deduplication key; "" if there is none or it was purged
 	FunctionalType string `json:"-"` // 997, CONTRL and so on; "" if there is none
+
+	LatestAnswer uuid.UUID `json:"-"` // the ID of the latest stored response to the payload
+	Messages     int       `json:"-"` // in the payload
+	Absorbed     int       `json:"-"` // messages that were duplicates
+}
+
+// DeliverySummary says what a delivery contained and what became of it.
+type DeliverySummary struct {
+	// The outcome of this delivery, whatever happened to later deliveries of the same payload. A `retry` repeats an
+	// interchange, and a `duplicate` has known documents in a new interchange. `held` becomes `decided` after the review
+	Result string     `json:"result" enum:"accepted,partly,duplicate,partly_duplicate,retry,held,decided,deferred,rejected,dead,unverified"`
+	Count  int        `json:"document_count"`     // 0 if unknown
+	Alert  *uuid.UUID `json:"alert_id,omitempty"` // The drift or suspected duplicate
+	// The number of the document that was searched for, or else of the first
+	Number   string `json:"number,omitempty"`
+	Type     string `json:"message_type,omitempty"`
+	Class    string `json:"class,omitempty" enum:"$classes"`
+	TypeCode string `json:"type_code,omitempty"`
+	Supplier string `json:"supplier_name,omitempty"` // The seller that the stored document names
+	// The document that the delivery posted or repeated. If it has several, present only for one that was searched for
+	Document *DocumentItem `json:"document,omitempty"`
 }
 
 // MessageStatus reports the three deliveries that follow a message. Each can fail on its own.
@@ -185,6 +206,8 @@ type JournalEntry struct {
 
 	NextTry *time.Time `json:"next_try,omitempty"` // The time of the next attempt, if processing is pending
 	CurrentState
+
+	Summary *DeliverySummary `json:"summary,omitempty"` // Present if requested with with=summary
 }
 
 // TookMS returns the response time in milliseconds.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -15,6 +16,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/docclass"
+	"github.com/edigw/edigw/internal/status"
 )
 
 var documentRoutes = []Route{{
@@ -125,7 +127,12 @@ var documentConditions = []Parameter{
 	{"finding", Text, nil, "Return only documents that have a finding with this code"},
 }
 
-var documentFilters = slices.Concat(documentConditions, paging)
+var documentFilters = slices.Concat(documentConditions, []Parameter{
+	{"q", Text, nil, "Search by part of a partner's or seller's name, by document number or its start, by order number, " +
+		`by document ID, or by a name and a number, as in "muster kaffee RE-4711". If more than 20 names or 500 numbers ` +
+		"match, only some are considered, and the response has the header Edigw-Truncated"},
+	{"with", Text, []string{"erp"}, `Set to "erp" to add each document's ERP status`},
+}, paging)
 
 // documentFilter is what the parameters ask for, of no partner yet.
 func (c *call) documentFilter() (f documents.Filter, err error) {
@@ -148,26 +155,6 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 		return f, unfitParameter("%v", err)
 	}
 	return f, nil
-}
-
-func documentOf(d *documents.Stored) api.DocumentItem {
-	amount := d.Totals.Payable
-	if !amount.Valid() {
-		amount = d.Totals.TaxInclusive
-	}
-	notes := 0
-	for _, severity := range d.Severities {
-		if severity == "note" {
-			notes++
-		}
-	}
-	return api.DocumentItem{
-		Warnings: len(d.Severities) - notes, Notes: notes,
-		ID: d.ID, Partner: d.Partner, Class: d.Class, Type: d.MessageType, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate, State: d.State,
-		Live: d.Live, Test: d.Test, Revision: d.Revision, Supplier: d.Supplier, Buyer: d.Buyer, Currency: d.Currency, Amount: amount,
-		Lines: d.LineCount, Packages: d.PackageCount, MessageID: d.MessageID, Received: d.ReceivedAt.UTC().Format("2006-01-02T15:04:05.999999Z"),
-		Self: api.Prefix + "/documents/" + d.ID.String(), SupersededBy: d.SupersededBy, CancelledBy: d.CancelledBy,
-	}
 }
 
 // What a list without an index looks at, in documents: of all partners together, and
@@ -193,31 +180,56 @@ func (c *call) listDocuments() error {
 	if err != nil {
 		return err
 	}
-	if f.Plain() {
+	var found []documents.Stored
+	var until string
+	if strings.TrimSpace(c.text["q"]) != "" {
+		if partners, found, until, err = c.searchDocuments(partners, f, after); err != nil {
+			return err
+		}
+	} else if f.Plain() {
 		return c.listLatestDocuments(partners, f, after)
 	}
 	f.Limit, f.Look = c.limit, max(lookAll/max(len(partners), 1), lookOne)
 	if after != uuid.Nil {
 		f.After = after.String()
 	}
-	items, until := []api.DocumentItem{}, ""
 	for _, f.Partner = range partners {
 		p, err := c.api.Documents.List(c.ctx(), f)
 		if err != nil {
 			return err
 		}
 		until = max(until, p.Next) // as texts ids are in the same order
-		for i := range p.Documents {
-			items = append(items, documentOf(&p.Documents[i]))
-		}
+		found = append(found, p.Documents...)
 	}
+	items := documentItems(found)
 	items = slices.DeleteFunc(items, func(d api.DocumentItem) bool { return d.ID.String() < until })
 	slices.SortFunc(items, func(a, b api.DocumentItem) int { return -cmp.Compare(a.ID.String(), b.ID.String()) })
 	out := pageOf(&c.query, items, func(d api.DocumentItem) string { return d.ID.String() })
 	if out.Next == "" && until != "" {
 		out.Next = c.after(until)
 	}
-	return c.reply(http.StatusOK, out)
+	return c.replyDocuments(out)
+}
+
+func documentItems(list []documents.Stored) []api.DocumentItem {
+	items := make([]api.DocumentItem, len(list))
+	for i := range list {
+		items[i] = status.DocumentOf(&list[i])
+	}
+	return items
+}
+
+func (c *call) replyDocuments(page api.Page[api.DocumentItem]) error {
+	if c.text["with"] == "erp" {
+		items := make([]*api.DocumentItem, len(page.Items))
+		for i := range items {
+			items[i] = &page.Items[i]
+		}
+		if err := c.status().AddERP(c.ctx(), items); err != nil {
+			return err
+		}
+	}
+	return c.reply(http.StatusOK, page)
 }
 
 // listLatestDocuments needs no turns: one index has what is asked for, in order.
@@ -226,11 +238,7 @@ func (c *call) listLatestDocuments(partners []string, f documents.Filter, after 
 	if err != nil {
 		return err
 	}
-	items := make([]api.DocumentItem, len(list))
-	for i := range list {
-		items[i] = documentOf(&list[i])
-	}
-	return c.reply(http.StatusOK, pageOf(&c.query, items, func(d api.DocumentItem) string { return d.ID.String() }))
+	return c.replyDocuments(pageOf(&c.query, documentItems(list), func(d api.DocumentItem) string { return d.ID.String() }))
 }
 
 // documentsOf gives a partner's documents of that number, the newest first.
@@ -248,9 +256,7 @@ func (c *call) brought(k *dedup.Key, m *api.MessageDetail) error {
 	if err != nil {
 		return err
 	}
-	for i := range p.Documents {
-		m.Documents = append(m.Documents, documentOf(&p.Documents[i]))
-	}
+	m.Documents = documentItems(p.Documents)
 	if p.Next != "" {
 		m.DocumentsContinued = api.DocumentsPath(k.Partner, k.ID)
 	}

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -115,6 +116,10 @@ var MessageFilters = append([]Parameter{
 		"number, file name, alert ID, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference. " +
 		"If more than 500 documents or 2,000 file names match, only some are considered, and the response has " +
 		"the header Edigw-Truncated"},
+	{"q", Text, nil, "Search by anything that reference, message_id or sha256 accepts, by part of a partner's or " +
+		`seller's name, or by a name and a number, as in "muster kaffee RE-4711". Numbers match as with match=prefix, ` +
+		"unless match is exact. If more than 20 names match, only some are considered. Cannot be combined with reference"},
+	{"with", Text, []string{"summary"}, `Set to "summary" to add each delivery's own result, its document and the ERP status`},
 	{"match", Text, []string{"exact", "prefix"}, `With "prefix", reference matches document and order numbers in ` +
 		"any letter case and, if it has at least three characters, by their start"},
 	{"sha256", Digest, nil, "Filter by the digest of the interchange as received (payload_sha256 in the response). " +
@@ -146,6 +151,9 @@ func (c *call) listMessages() error {
 	if f.From, err = position(c.cursor); err != nil {
 		return err
 	}
+	if err := c.applyKeyOrDigest(&f); err != nil {
+		return err
+	}
 	c.indexLatestNumbers()
 	if id := c.text["message_id"]; id != "" {
 		if err := c.searchByKey(&f, id); err != nil {
@@ -162,7 +170,7 @@ func (c *call) listMessages() error {
 			return err
 		}
 	}
-	list, err := c.findDeliveries(f, c.text["reference"])
+	list, err := c.findDeliveries(f)
 	if err != nil {
 		return err
 	}
@@ -173,7 +181,13 @@ func (c *call) listMessages() error {
 	if err := c.status().AddStates(c.ctx(), items); err != nil {
 		return err
 	}
-	addUnacceptedNumbers(items, c.text["reference"])
+	addUnacceptedNumbers(items, cmp.Or(c.text["reference"], c.text["q"]))
+	if c.text["with"] == "summary" {
+		sought := append(strings.Fields(c.text["q"]), c.text["q"], c.text["reference"], c.text["document"])
+		if err := c.status().AddSummaries(c.ctx(), items, sought...); err != nil {
+			return err
+		}
+	}
 	if err := c.status().AddNextTries(c.ctx(), items); err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ func (c *call) searchByReference(f *journal.Filter, text string) error {
 	if interchanges, err = c.api.Inbox.Completed(c.ctx(), interchanges, api.MaxLimit); err != nil {
 		return err
 	}
-	brought, err := c.api.Documents.Search(c.ctx(), f.Partners, text, c.referenceMatch(), api.MaxLimit+1)
+	brought, err := c.api.Documents.Search(c.ctx(), f.Partners, text, c.comparison(text), api.MaxLimit+1)
 	if err != nil {
 		return err
 	}

@@ -3,9 +3,12 @@ package apiserver
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
@@ -18,20 +21,11 @@ const (
 	shortestPrefix = 3
 	// TruncatedHeader is set if a reference matches more documents or files than a search considers.
 	TruncatedHeader = "Edigw-Truncated"
+	// maxSold is the number of latest documents of a seller whose deliveries a search by name finds.
+	maxSold = 100
 	// indexedPerSearch is the number of new rejections that a request indexes itself, ahead of the background job.
 	indexedPerSearch = 20
 )
-
-// referenceMatch returns how the reference parameter is compared with document and order numbers.
-func (c *call) referenceMatch() documents.Comparison {
-	switch {
-	case c.text["match"] != "prefix":
-		return documents.MatchExact
-	case utf8.RuneCountInString(c.text["reference"]) < shortestPrefix:
-		return documents.MatchFolded
-	}
-	return documents.MatchPrefix
-}
 
 // indexLatestNumbers makes the latest rejections searchable. A failure only leaves them to the background job.
 func (c *call) indexLatestNumbers() {
@@ -43,18 +37,108 @@ func (c *call) indexLatestNumbers() {
 	}
 }
 
-// findDeliveries returns the first rows that match f and, unless it is empty, the reference. A reference can name a
-// key, a file or a document that was not accepted. Each has its own index, so the three results are merged here.
-func (c *call) findDeliveries(f journal.Filter, reference string) (list []*journal.Delivery, err error) {
-	filters := []journal.Filter{f}
-	if reference != "" {
-		byKey, byFile, byNumber := f, f, f
-		if err := c.searchByReference(&byKey, reference); err != nil {
-			return nil, err
+// applyKeyOrDigest turns the parameter q into the filter by digest or by deduplication key, if it is one of these.
+func (c *call) applyKeyOrDigest(f *journal.Filter) error {
+	text := strings.TrimSpace(c.text["q"])
+	if text != "" && c.text["reference"] != "" {
+		return AsProblem(unfitParameter("q and reference cannot be combined; use q, which finds everything that reference does")).About("q")
+	}
+	kind, _, hasKind := strings.Cut(text, ":")
+	if digest, err := hex.DecodeString(text); err == nil && len(digest) == sha256.Size && f.SHA256 == nil {
+		f.SHA256, text = digest, ""
+	} else if hasKind && slices.Contains(append([]string{"unb", "isa", "sha256"}, Transports...), kind) && c.text["message_id"] == "" {
+		c.text["message_id"], text = text, ""
+	}
+	c.text["q"] = text
+	return nil
+}
+
+// referenceFilters narrows f to a reference, which can name a key, a file or a document that was not posted. Each has
+// its own index, and so its own filter.
+func (c *call) referenceFilters(f journal.Filter, reference string) ([]journal.Filter, error) {
+	byKey, byFile, byNumber := f, f, f
+	if err := c.searchByReference(&byKey, reference); err != nil {
+		return nil, err
+	}
+	byFile.Filename = reference
+	byNumber.Number, byNumber.NumberPrefix = reference, c.comparison(reference) == documents.MatchPrefix
+	if c.text["q"] == "" {
+		return []journal.Filter{byKey, byFile, byNumber}, nil
+	}
+	// The retries of a duplicate have no numbers of their own, so they are found by its key.
+	duplicates, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: f.Partners, Number: reference,
+		NumberPrefix: byNumber.NumberPrefix, Outcome: "accepted", Limit: api.MaxLimit})
+	keys := []journal.Key{}
+	for _, d := range duplicates {
+		keys = append(keys, journal.Key{Partner: d.Partner, ID: d.MessageID})
+	}
+	searchWithin(&f, keys)
+	return []journal.Filter{byKey, byFile, byNumber, f}, err
+}
+
+// sellerFilter narrows f to the interchanges that contained the documents of r's sellers. If r names one document
+// number, it includes the partners' duplicates and rejections of that number, whose seller is not recorded.
+func (c *call) sellerFilter(f journal.Filter, r reading) (journal.Filter, error) {
+	sold, err := c.api.Documents.OfSellers(c.ctx(), r.sellers, r.reference, c.comparison(r.reference), uuid.Max, maxSold+1)
+	if err != nil {
+		return f, err
+	}
+	keys := []journal.Key{}
+	for _, d := range truncate(c, sold, maxSold) {
+		keys = append(keys, journal.Key{Partner: d.Partner, ID: d.MessageID})
+	}
+	if i := slices.IndexFunc(sold, func(d documents.Ref) bool { return r.reference != "" && strings.EqualFold(d.Number, r.reference) }); i >= 0 {
+		unposted, err := c.unacceptedKeys([]string{sold[i].Partner}, sold[i].Number)
+		if err != nil {
+			return f, err
 		}
-		byFile.Filename = reference
-		byNumber.Number, byNumber.NumberPrefix = reference, c.referenceMatch() == documents.MatchPrefix
-		filters = []journal.Filter{byKey, byFile, byNumber}
+		keys = append(keys, unposted...)
+	}
+	searchWithin(&f, keys)
+	return f, nil
+}
+
+// textFilters returns the filters whose results together match f and the parameter q or reference.
+func (c *call) textFilters(f journal.Filter) (filters []journal.Filter, err error) {
+	if reference := c.text["reference"]; reference != "" {
+		return c.referenceFilters(f, reference)
+	}
+	if c.text["q"] == "" {
+		return []journal.Filter{f}, nil
+	}
+	readings, err := c.readings(f.Partners, true)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range readings {
+		if len(r.sellers) > 0 {
+			bySeller, err := c.sellerFilter(f, r)
+			if err != nil {
+				return nil, err
+			}
+			filters = append(filters, bySeller)
+		}
+		named := f
+		if r.reference == "" { // a filter with several partners would pass over the rows of all others
+			for named.Partners = range slices.Chunk(r.partners, 1) {
+				filters = append(filters, named)
+			}
+		} else if named.Partners = r.partners; len(r.partners) > 0 {
+			more, err := c.referenceFilters(named, r.reference)
+			if err != nil {
+				return nil, err
+			}
+			filters = append(filters, more...)
+		}
+	}
+	return filters, nil
+}
+
+// findDeliveries returns the first rows that match f and the parameter q or reference.
+func (c *call) findDeliveries(f journal.Filter) (list []*journal.Delivery, err error) {
+	filters, err := c.textFilters(f)
+	if err != nil {
+		return nil, err
 	}
 	for _, f := range filters {
 		if f.Keys != nil && len(f.Keys) == 0 {
@@ -83,7 +167,7 @@ func (c *call) findDeliveries(f journal.Filter, reference string) (list []*journ
 	return list[:min(len(list), f.Limit)], nil
 }
 
-// unacceptedKeys returns the keys of the latest interchanges that had a document with this number and were not accepted.
+// unacceptedKeys returns the keys of the latest interchanges that had a document with this number and did not post it.
 func (c *call) unacceptedKeys(partners []string, number string) (keys []journal.Key, err error) {
 	found, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: partners, Number: number, Limit: api.MaxLimit})
 	for _, d := range found {

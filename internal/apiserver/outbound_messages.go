@@ -42,6 +42,7 @@ var outboundMessageRoutes = []Route{{
 	Query: append([]Parameter{
 		partnerFilter,
 		{"status", Text, statusNames(), "Filter by status"},
+		{"q", Text, nil, `Search by part of the recipient's name, by document number, or by both, as in "cedar PO-1001"`},
 		{"needs_attention", Text, []string{"true"}, "Only messages on which an operator has to act"},
 		{"number", Text, nil, "The number of any document in the message, ignoring case, punctuation and leading zeros"},
 		{"idempotency_key", Text, nil, "The key of the submission. Requires partner"},
@@ -107,7 +108,23 @@ func (c *call) listOutbound() error {
 	if f.Partner == "" && f.Key+f.ControlReference != "" {
 		return AsProblem(unfitParameter("idempotency keys and control numbers are unique only per partner; select a partner")).About("partner")
 	}
+	if strings.TrimSpace(c.text["q"]) != "" {
+		partners, err := c.partners()
+		if err != nil {
+			return err
+		}
+		readings, err := c.readings(partners, false)
+		if err != nil {
+			return err
+		}
+		for _, r := range readings {
+			f.AnyOf = append(f.AnyOf, outbound.Selection{Partners: r.partners, Number: r.reference})
+		}
+	}
 	list, err := c.api.Submissions.Store.List(c.ctx(), f)
+	if err == nil {
+		err = c.api.Submissions.Store.AddAmounts(c.ctx(), list)
+	}
 	if err != nil {
 		return err
 	}

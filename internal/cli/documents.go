@@ -30,6 +30,7 @@ type documentsCommand struct {
 }
 
 type documentsList struct {
+	Search string `placeholder:"TEXT" help:"Search by part of a supplier's name, by document or order number, or by a name and a number."`
 	documentSearch
 	listing
 }
@@ -57,7 +58,7 @@ func (c *documentsList) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	return list(a, c.listing, "/documents", c.filters(asked...), documentTitles, documentRow)
+	return list(a, c.listing, "/documents", c.filters(append(asked, "q", c.Search)...), documentTitles, documentRow)
 }
 
 type documentsShow struct {

@@ -34,6 +34,7 @@ type messagesCommand struct {
 }
 
 type messagesList struct {
+	Search    string    `placeholder:"TEXT" help:"Search by part of a supplier's name, by any reference or the start of a number, or by a name and a number."`
 	Partner   string    `placeholder:"ID" help:"Filter by partner."`
 	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by deduplication key or transport message ID."`
 	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, kafka, rabbitmq, sftp, imap, or worker for deferred processing."`
@@ -72,7 +73,7 @@ func deliveryRow(d api.JournalEntry) []string {
 }
 
 func (c *messagesList) Run(a *app) error {
-	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "transport", c.Transport, "verdict", c.Verdict,
+	q := c.filters("q", c.Search, "partner", c.Partner, "message_id", c.MessageID, "transport", c.Transport, "verdict", c.Verdict,
 		"outcome", c.Outcome, "document", c.Document, "reference", c.Reference, "sha256", c.SHA256, "acknowledgement", c.Ack, "after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
 	return list(a, c.listing, "/messages", q, deliveryTitles, deliveryRow)
 }

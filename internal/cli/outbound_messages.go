@@ -29,6 +29,7 @@ type outboundMessagesCommand struct {
 }
 
 type outboundList struct {
+	Search         string `placeholder:"TEXT" help:"Search by part of the recipient's name, by document number, or by both."`
 	Partner        string `placeholder:"ID" help:"Filter by partner."`
 	Status         string `placeholder:"WORD" help:"Filter by status: held, queued, sent, delivered, accepted, rejected, overdue, unknown, failed or cancelled."`
 	NeedsAttention bool   `help:"Show only messages on which an operator has to act."`
@@ -39,7 +40,7 @@ type outboundList struct {
 }
 
 func (c *outboundList) Run(a *app) error {
-	query := c.filters("partner", c.Partner, "status", c.Status, "number", c.Number, "idempotency_key", c.Key, "control_reference", c.Reference)
+	query := c.filters("q", c.Search, "partner", c.Partner, "status", c.Status, "number", c.Number, "idempotency_key", c.Key, "control_reference", c.Reference)
 	if c.NeedsAttention {
 		query.Set("needs_attention", "true")
 	}

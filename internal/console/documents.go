@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/apiserver"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/docread"
 )
 
@@ -25,30 +26,39 @@ var documentsPages = []Page{
 	{Method: http.MethodGet, Path: "/documents/{document_id}/pdf", Role: accounts.Viewer, do: (*visit).documentPDF},
 }
 
-// documentsFields are the API filters that the list's form offers.
-var documentsFields = []string{"partner", "number_prefix", "order_reference", "sscc", "batch", "class", "live", "issue_from", "issue_to"}
-
-// documentsView is the filter form and the documents that it found.
-type documentsView struct {
-	api.Page[api.DocumentItem]
-	Partners []api.PartnerItem
-	Filtered bool
-	Export   string // URL of the export of the filtered list
+var documentsKind = listKind{
+	filters: []listFilter{
+		{"partner", "partner", ""}, {"number_prefix", "documents.number_prefix", ""}, {"order_reference", "documents.order_number", ""},
+		{"sscc", "messages.document.sscc", ""}, {"batch", "documents.batch_number", ""}, {"class", "messages.type", "documents.class"},
+		{"live", "state", "documents.live"}, {"issue_from", "documents.issue_from", ""}, {"issue_to", "documents.issue_to", ""},
+	},
+	shortcuts: []listShortcut{
+		{"class", "invoice", "lists.invoices"}, {"class", "despatch", "lists.despatches"},
+		{"class", "order", "lists.orders"}, {"class", "order_response", "lists.responses"},
+	},
 }
 
-func (v *visit) documentsForm() error { return v.show("documents", documentsView{}) }
+// documentsView is the search form and the documents that it found.
+type documentsView struct {
+	listView[api.DocumentItem]
+	Export string // URL of the export of the filtered list; "" after a search, which the export does not support
+}
+
+func (v *visit) documentsForm() error { return v.showDocuments("") }
 
 func (v *visit) documentsList() error {
-	target := v.documentsFiltered("/documents")
-	found, err := get[api.Page[api.DocumentItem]](v, target)
-	if err != nil {
+	return v.showDocuments(v.documentsFiltered("/documents?with=erp"))
+}
+
+func (v *visit) showDocuments(target string) (err error) {
+	var view documentsView
+	if view.listView, err = loadList[api.DocumentItem](v, documentsKind, target); err != nil {
 		return err
 	}
-	known, err := getAll[api.PartnerItem](v, "/partners")
-	if err != nil {
-		return err
+	if v.field("q") == "" {
+		view.Export = v.documentsExportURL()
 	}
-	return v.show("documents", documentsView{found, known, target != "/documents", v.documentsExportURL()})
+	return v.show("documents", view)
 }
 
 // documentsExportURL is both the page and the API route that exports the filtered list.
@@ -61,7 +71,7 @@ func (v *visit) documentsFiltered(target string, others ...string) string {
 	if v.field("number_prefix") != "" {
 		target = link(target, "ignore_case", "true")
 	}
-	return v.filtered(target, slices.Concat(documentsFields, others)...)
+	return v.filtered(target, slices.Concat(documentsKind.names(), others)...)
 }
 
 func (v *visit) documentsExport() error {
@@ -104,6 +114,12 @@ func (v *visit) documentPage() error {
 		return err
 	}
 	if view.PDFs, err = v.documentPDFs(d.Stored); err != nil {
+		return err
+	}
+	if view.Timeline, err = v.timelineOf(d.Stored); err != nil {
+		return err
+	}
+	if view.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
 		return err
 	}
 	return v.show("document", view)
@@ -165,6 +181,23 @@ func documentKind(class, typeCode string) string {
 		return text
 	}
 	return wordOf("messages.class", class)
+}
+
+// listedKind is documentKind for a list. It names a generic document by its message type, and derives the class of a
+// document that was not stored from that type.
+func listedKind(class, typeCode, messageType string) string {
+	if class == "" {
+		class = unstoredClasses[messageType]
+	}
+	if class == "" || class == documents.ClassGeneric {
+		return messageType
+	}
+	return documentKind(class, typeCode)
+}
+
+var unstoredClasses = map[string]string{
+	"INVOIC": docclass.Invoice, "810": docclass.Invoice, "DESADV": docclass.Despatch, "856": docclass.Despatch,
+	"ORDERS": docclass.Order, "850": docclass.Order,
 }
 
 func (v *visit) documentAttachment() error {

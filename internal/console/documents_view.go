@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/docread"
+	"github.com/edigw/edigw/internal/status"
 )
 
 // A document's page shows documentRows lines and as many packages, or up to maxDocumentRows on request.
@@ -26,6 +27,8 @@ type documentView struct {
 	Range     docread.Range
 	Chain     chainView
 	PDFs      []api.DocumentPDF
+	Timeline  documentTimeline
+	Partners  partnerNames
 }
 
 // packageNode is a package with its direct contents.
@@ -120,6 +123,9 @@ func (n *packageNode) Name() string {
 
 // Kind names the type of the document.
 func (d documentView) Kind() string { return documentKind(d.Class, d.TypeCode) }
+
+// Item returns the document as a list shows it.
+func (d documentView) Item() api.DocumentItem { return status.DocumentOf(d.Stored) }
 
 // Unexplained reports whether the stated totals do not follow from the other amounts.
 func (d documentView) Unexplained() bool {

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
@@ -23,30 +22,43 @@ var messagesPages = []Page{
 	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
 }
 
+var messagesKind = listKind{
+	filters: []listFilter{
+		{"partner", "partner", ""}, {"transport", "messages.transport", "messages.transport"}, {"message_id", "messages.key", ""},
+		{"document", "messages.number", ""}, {"reference", "lists.reference", ""}, {"match", "lists.match", "lists.match"},
+		{"sha256", "messages.digest", ""}, {"verdict", "messages.verdict", "messages.verdict"},
+		{"outcome", "messages.outcome", "messages.outcome"}, {"acknowledgement", "messages.acknowledgement", "messages.acknowledgement"},
+		{"after", "messages.after", ""}, {"before", "messages.before", ""},
+	},
+	shortcuts: []listShortcut{
+		{"verdict", "drift", "lists.held"}, {"outcome", "rejected", "lists.rejected"},
+		{"verdict", "duplicate", "lists.retries"}, {"verdict", "refused", "lists.unverified"},
+	},
+}
+
 // messagesView is the search form and what it found.
 type messagesView struct {
-	api.Page[api.JournalEntry]
-	Partners  []api.PartnerItem // to choose from
-	Filtered  bool
-	Truncated bool // the reference matches more documents than were considered
+	listView[api.JournalEntry]
+	ByDigest bool
 }
 
 // Choices returns the filters that have a fixed set of values.
 func (messagesView) Choices() []apiserver.Parameter {
-	return slices.DeleteFunc(slices.Clone(apiserver.MessageFilters), func(p apiserver.Parameter) bool { return p.Values == nil || p.Name == "match" })
+	return slices.DeleteFunc(slices.Clone(apiserver.MessageFilters), func(p apiserver.Parameter) bool { return p.Values == nil || p.Name == "match" || p.Name == "with" })
 }
 
-func (v *visit) messagesForm() error { return v.show("messages", messagesView{}) }
+func (v *visit) messagesForm() error { return v.showMessages("") }
+
+func (v *visit) showMessages(target string) error {
+	list, err := loadList[api.JournalEntry](v, messagesKind, target)
+	if err != nil {
+		return err
+	}
+	return v.show("messages", messagesView{list, v.field("sha256") != "" || messagesIsDigest(v.field("q"))})
+}
 
 func (v *visit) messagesList() error {
-	if q := v.field("q"); q != "" {
-		name, value, err := v.messagesGuess(q)
-		if err != nil {
-			return err
-		}
-		return v.done(link(v.r.URL.RequestURI(), "q", "", "cursor", "", name, value), "")
-	}
-	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "reference", "sha256", "verdict", "outcome", "acknowledgement")
+	target := v.filtered("/messages?with=summary", messagesKind.names()...)
 	if v.field("reference") != "" && v.field("match") != "exact" {
 		target = link(target, "match", "prefix")
 	}
@@ -63,33 +75,7 @@ func (v *visit) messagesList() error {
 			target = link(target, name, t.Format(time.RFC3339Nano))
 		}
 	}
-	found, err := get[api.Page[api.JournalEntry]](v, target)
-	if err != nil {
-		return err
-	}
-	truncated := v.answered.Get(apiserver.TruncatedHeader) != ""
-	known, err := get[api.Page[api.PartnerItem]](v, link("/partners", "limit", api.MaxLimit))
-	if err != nil {
-		return err
-	}
-	return v.show("messages", messagesView{found, known.Items, target != "/messages", truncated})
-}
-
-// messagesGuess says which filter the text of the search box is meant for.
-func (v *visit) messagesGuess(q string) (name, value string, err error) {
-	if messagesIsDigest(q) {
-		return "sha256", q, nil
-	}
-	if kind, _, ok := strings.Cut(q, ":"); ok && slices.Contains(append([]string{"unb", "isa", "sha256"}, apiserver.Transports...), kind) {
-		return "message_id", q, nil
-	}
-	known, err := getAll[api.PartnerItem](v, "/partners")
-	for _, p := range known {
-		if strings.EqualFold(q, p.ID) || strings.EqualFold(q, p.Name) {
-			return "partner", p.ID, err
-		}
-	}
-	return "reference", q, err
+	return v.showMessages(target)
 }
 
 func messagesIsDigest(text string) bool {
@@ -132,7 +118,9 @@ func stateBadges(s api.MessageStates) (list []messageBadge) {
 func deliveryBadges(d api.JournalEntry) []messageBadge {
 	s := d.States
 	switch {
-	case d.Verdict == "duplicate" && s.Processing == "processed":
+	case d.Outcome == "rejected" && d.Verdict != "refused": // even if a later delivery of the payload was accepted
+		s.Validation, s.Processing = "invalid", "none"
+	case d.Verdict == "duplicate" && s.Processing == "processed", d.Absorbed > 0 && d.Absorbed == d.Messages:
 		s.Processing = "once"
 	case d.Verdict == "refused":
 		s.Acknowledgement = "refusal"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/apiserver"
@@ -26,6 +27,9 @@ type messageView struct {
 	Told      gateway.InterchangeReceipt // of that content
 
 	Status api.MessageStatus // of that content
+
+	Partners partnerNames
+	Repeats  []gateway.DocumentReceipt // the documents of that content that were duplicates
 
 	Stale bool // refused under settings that have changed since
 
@@ -52,6 +56,9 @@ func (v *visit) messagePage() (err error) {
 	}
 	m.choose(strings.ToLower(v.field("sha256")))
 	if m.Status, err = get[api.MessageStatus](v, link(m.Path+"/status", "sha256", m.Shown.SHA256)); err != nil {
+		return err
+	}
+	if m.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
 		return err
 	}
 	if m.Shown.State != "accepted" && v.who.Role.AtLeast(accounts.Operator) {
@@ -102,6 +109,11 @@ func (m *messageView) choose(digest string) {
 	}
 	m.Shown = m.Variants[max(i, 0)]
 	m.Told = m.Shown.Acknowledgement.Told()
+	for _, d := range m.Told.Documents {
+		if d.State == dedup.Absorbed.String() && len(m.Repeats) < api.MaxFollowed {
+			m.Repeats = append(m.Repeats, d)
+		}
+	}
 	m.States = m.Shown.States // the journal may be kept for a shorter time than the key
 	for _, d := range slices.Backward(m.Receptions) {
 		its := d.SHA256 == m.Shown.SHA256 || m.Kind == "transport" && d.ID == m.Shown.Delivery

@@ -33,12 +33,12 @@ func TestMessagesAreFoundByWhatIsQuoted(t *testing.T) {
 
 	session := r.sessionOf(accounts.Viewer, 0, 0)
 	for typed, want := range map[string]string{
-		"<forged>": "as2:NORTH:forged", "v:1": "RE-1", "41": "B-1", "RE-9": say("messages.none_by_number"),
+		"<forged>": `data-result="unverified"`, "v:1": "RE-1", "41": "B-1", "RE-9": say("messages.none_by_number"),
 		fmt.Sprintf("%x", webtest.SHA256(bare)): ":14:410", fmt.Sprintf("%x", webtest.SHA256(bare+"\n")): say("messages.none_by_digest"),
 	} {
-		to := r.browse(session, http.MethodGet, "/messages?q="+url.QueryEscape(typed), nil).Header.Get("Location")
+		to := "/messages?q=" + url.QueryEscape(typed)
 		if a := r.browse(session, http.MethodGet, to, nil); !strings.Contains(a.Body, want) {
-			t.Errorf("%s leads to %s: %d, without %q", typed, to, a.Status, want)
+			t.Errorf("%s: %d, without %q", to, a.Status, want)
 		}
 	}
 }

@@ -72,8 +72,7 @@ func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 
 	session := r.sessionOf(accounts.Viewer, 0, 0)
 	box := func(typed string) string {
-		to := r.browse(session, http.MethodGet, link("/messages", "q", typed), nil).Header.Get("Location")
-		return r.browse(session, http.MethodGet, to, nil).Body
+		return r.browse(session, http.MethodGet, link("/messages", "q", typed), nil).Body
 	}
 	if body := box("re-100"); !strings.Contains(body, "RE-1001") || !strings.Contains(body, "RE-1003") || strings.Contains(body, say("messages.truncated")) {
 		t.Errorf("the search box finds %s", body)

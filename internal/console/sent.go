@@ -21,27 +21,36 @@ var sentPages = []Page{
 	{Method: http.MethodGet, Path: "/sent/{outbound_id}/evidence/{entry_id}", Role: accounts.Viewer, do: (*visit).sentEvidence},
 }
 
-// sentListView is the filter form and the outbound messages that it found.
+var sentKind = listKind{
+	filters: []listFilter{
+		{"partner", "partner", ""}, {"status", "sent.status", "sent.status"}, {"needs_attention", "sent.show", "sent.show"},
+		{"number", "messages.number", ""}, {"control_reference", "sent.control", ""},
+	},
+	shortcuts: []listShortcut{
+		{"needs_attention", "true", "lists.attention"}, {"status", "queued", "sent.status.queued"},
+		{"status", "accepted", "sent.status.accepted"}, {"status", "rejected", "sent.status.rejected"},
+	},
+}
+
+// sentListView is the search form and the outbound messages that it found.
 type sentListView struct {
-	queueView[*outbound.Message]
+	listView[*outbound.Message]
 	Statuses []outbound.Status
 }
 
 func (v *visit) sentList() error {
-	q, err := queueOf[*outbound.Message](v, "/outbound/messages", "status", "needs_attention", "number", "control_reference")
-	if err != nil {
-		return err
-	}
-	return v.show("sent", sentListView{q, outbound.Statuses})
+	return v.showSent(v.filtered("/outbound/messages", sentKind.names()...))
 }
 
 // sentFilters shows the list's form after a filter was refused.
-func (v *visit) sentFilters() (err error) {
-	view := sentListView{Statuses: outbound.Statuses}
-	if view.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
+func (v *visit) sentFilters() error { return v.showSent("") }
+
+func (v *visit) showSent(target string) error {
+	list, err := loadList[*outbound.Message](v, sentKind, target)
+	if err != nil {
 		return err
 	}
-	return v.show("sent", view)
+	return v.show("sent", sentListView{list, outbound.Statuses})
 }
 
 func (v *visit) sendForm() error {

@@ -34,11 +34,12 @@ var templateFuncs = template.FuncMap{
 	"documentClasses": docclass.Names,
 	"faultLabel":      faultLabel,
 	"roleLabel":       roleLabel, "adjustmentLabel": adjustmentLabel,
-	"sentTone": sentTone,
-	"list":     func(values ...any) []any { return values },
-	"join":     func(between string, list []string) string { return strings.Join(list, between) },
-	"has":      slices.Contains[[]string],
-	"asset":    func(name string) string { return link("/assets/"+name, "v", assets()[name].version) },
+	"sentTone":       sentTone,
+	"deliveryResult": deliveryResult, "erpTone": erpTone, "listedKind": listedKind,
+	"list":  func(values ...any) []any { return values },
+	"join":  func(between string, list []string) string { return strings.Join(list, between) },
+	"has":   slices.Contains[[]string],
+	"asset": func(name string) string { return link("/assets/"+name, "v", assets()[name].version) },
 }
 
 // timeElement shows a time.Time, a pointer to one or RFC 3339 in UTC; the script makes it

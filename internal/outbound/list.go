@@ -1,8 +1,10 @@
 package outbound
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -21,6 +23,7 @@ func (s *Store) Get(ctx context.Context, id uuid.UUID) (*Message, error) {
 // Filter selects the results of List. Empty fields match everything.
 type Filter struct {
 	Partner          string
+	AnyOf            []Selection // if not nil, a message must be in one of these
 	Status           Status
 	NeedsAttention   bool
 	Number           string    // of any document, ignoring case, punctuation and leading zeros
@@ -28,6 +31,12 @@ type Filter struct {
 	ControlReference string    // of the interchange or an X12 group; requires Partner
 	Before           uuid.UUID // cursor: return only older messages
 	Limit            int
+}
+
+// Selection selects the messages to some partners or, if Number is not empty, those of them that have such a document.
+type Selection struct {
+	Partners []string
+	Number   string // compared like Filter.Number
 }
 
 // List returns the matching messages, newest first.
@@ -40,6 +49,9 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
 	if f.Number != "" {
 		forms := documents.NumberForms(f.Number)
 		q.If(true, `m.outbound_id = any(array(select outbound_id from outbound_document where number_form = any(?) or other_form = any(?)))`, forms, forms)
+	}
+	if f.AnyOf != nil {
+		q.If(true, `m.outbound_id = any(array(`+f.matching(&q)+`))`)
 	}
 	if f.ControlReference != "" {
 		q.If(true, `m.outbound_id = any(array(select outbound_id from outbound_reference where partner_id = ? and reference = ?))`,
@@ -54,6 +66,57 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
 		return nil, fmt.Errorf("list outbound messages: %w", err)
 	}
 	return list, nil
+}
+
+// matching returns a query for the IDs of the messages that are in one of f.AnyOf. For a whole partner, it returns
+// those of the requested page.
+func (f Filter) matching(q *columns.Search) string {
+	var branches []string
+	for _, m := range f.AnyOf {
+		if m.Number != "" {
+			forms := documents.NumberForms(m.Number)
+			branches = append(branches, q.Bind(`select outbound_id from outbound_document
+				where (number_form = any(?) or other_form = any(?)) and array_position(?::text[], partner_id) is not null`, forms, forms, m.Partners))
+			continue
+		}
+		limit := &f.Limit
+		if f.Status != "" || f.NeedsAttention || f.Number+f.Key+f.ControlReference != "" {
+			limit = nil // the other conditions may reject any number of messages
+		}
+		branches = append(branches, q.Bind(`select x.outbound_id from unnest(?::text[]) as p (id), lateral (
+			select outbound_id from outbound_message where partner_id = p.id and outbound_id < ? order by outbound_id desc limit ?) as x`,
+			m.Partners, cmp.Or(f.Before, uuid.Max), limit))
+	}
+	return strings.Join(branches, ` union all `)
+}
+
+// AddAmounts sets the type code of each message's first document, and the amount of messages that have one document.
+func (s *Store) AddAmounts(ctx context.Context, list []*Message) error {
+	var partners []string
+	var ids []uuid.UUID
+	for _, m := range list {
+		partners, ids = append(partners, m.Partner), append(ids, m.ID)
+	}
+	type first struct {
+		Position int
+		Header   documents.Document
+	}
+	firsts, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[first], `
+		select k.n, d.header from unnest($1::text[], $2::uuid[]) with ordinality as k (partner, id, n), lateral (
+			select header from outbound_document where partner_id = k.partner and outbound_id = k.id order by seq limit 1) as d`, partners, ids)
+	if err != nil {
+		return fmt.Errorf("read the amounts of outbound messages: %w", err)
+	}
+	for _, d := range firsts {
+		m := list[d.Position-1]
+		if m.TypeCode = d.Header.TypeCode; m.DocumentCount != 1 {
+			continue
+		}
+		if m.Amount, m.Currency = d.Header.Totals.Payable, d.Header.Currency; !m.Amount.Valid() {
+			m.Amount = d.Header.Totals.TaxInclusive
+		}
+	}
+	return nil
 }
 
 // Documents returns up to limit documents of m, starting at the given index. They have no lines; submit.Service.Read

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 )
 
@@ -41,6 +42,10 @@ type Message struct {
 	Due *time.Time `json:"due_at,omitempty"`
 	Description
 	Progress
+	// These are set only by Store.AddAmounts.
+	TypeCode string           `json:"type_code,omitempty"`
+	Amount   documents.Number `json:"amount,omitzero"`
+	Currency string           `json:"currency,omitempty"`
 
 	content         *uuid.UUID // nil once the content has been purged
 	submittedSHA256 []byte

@@ -268,6 +268,7 @@ func (s *Server) startMaintenance() {
 	s.jobs.Go(ring.Watch)
 	s.jobs.Go(s.runDailyMaintenance)
 	s.jobs.Go(s.runNumberIndexing)
+	s.jobs.Go(s.runSellerIndexing)
 	s.jobs.Go(s.partitions.run)
 	s.jobs.Go(s.watchForRestore)
 	s.jobs.Go(expiryMonitor{pool, directory.Partners, ring.Store.List, s.clock.Now, s.clock.NewID, s.log}.run)

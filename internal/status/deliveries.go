@@ -295,8 +295,7 @@ func (r Reader) erpStatus(ctx context.Context, m *api.MessageDetail) ([]api.Stat
 	}
 	var list []api.StatusItem
 	for _, h := range handovers { // ordered by destination
-		item := api.StatusItem{State: h.State, Channel: cmp.Or(h.Subscription, h.Target), Failure: h.Failure, At: h.At,
-			Remedy: locale.Optional("status.erp.remedy." + h.State), Subscription: h.Subscription != ""}
+		item := destinationOf(h)
 		if events.Omitted {
 			item.Explanation = locale.Say("status.erp.partial", len(ids))
 		}

@@ -55,6 +55,12 @@ func (r Reader) AddStates(ctx context.Context, lines []api.JournalEntry) error {
 			d.Key = k.ID
 			if v := k.Find(d.Content().SHA256); v != nil && k.Kind == dedup.Interchange {
 				d.States, origins[i].Epoch = StatesOf(v.State.String(), v.Messages), v.Epoch
+				d.LatestAnswer, d.Messages = v.Ack.ID, len(v.Messages)
+				for _, m := range v.Messages {
+					if m.Fate == dedup.Absorbed {
+						d.Absorbed++
+					}
+				}
 			} else if d.Outcome == dedup.Quarantined.String() && k.Hold()&dedup.HoldDrift == 0 && k.Kind == dedup.Transport {
 				d.States.Processing = "decided"
 			}

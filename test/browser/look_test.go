@@ -35,6 +35,7 @@ func TestEveryPage(t *testing.T) {
 		"connections": connectionsTour,
 		"onboarding":  onboardingTour,
 		"documents":   documentsTour,
+		"lists":       listsTour,
 		"sent":        sentTour,
 	}
 	left := len(tours) // by -run

@@ -80,7 +80,8 @@ func messagesTour(t *testing.T) {
 	b.sees("64 hexadecimal digits")
 	b.look("messages-error")
 	b.open("/messages")
-	b.sees("New Valid Processed Delivered", "Duplicate Valid Already done", "Drift Not validated Held for review", "New Invalid Not processed", "Valid Processed Pending", "Not verified")
+	b.sees("Muster Kaffee GmbH RE-1001 Invoice 2 536.60 EUR Accepted No subscription", "EUR Retry", "RE-1001 Invoice Held for review",
+		"RE-1002 Invoice Rejected", "No document Not verified")
 	b.look("messages")
 
 	b.pressOn("j\r")
@@ -152,23 +153,23 @@ func TestMessages(t *testing.T) {
 			rows         int
 			typed        string // into the search box, for the same
 		}{
-			{"partner", "cedar-mill", 1, "cedar mill coffee co."}, {"document", "RE-1001", 3, ""}, {"reference", "RE-1001", 3, " RE-1001 "},
+			{"partner", "cedar-mill", 1, "cedar mill coffee co."}, {"document", "RE-1001", 3, ""}, {"q", "RE-1001", 3, " RE-1001 "},
 			{"message_id", messagesKey + "4712", 1, messagesKey + "4712"}, {"sha256", digest, 2, digest},
 			{"transport", "as2", 2, ""}, {"verdict", "refused", 1, ""}, {"outcome", "rejected", 1, ""}, {"acknowledgement", "pending", 1, ""},
 			{"after", "2099-01-01T10:00", 0, ""}, {"before", "2099-01-01T10:00", 7, ""}, {"before", "2001-01-01T10:00", 0, ""},
 		} {
-			found := func() {
+			found := func(field, value string) {
 				rows := eval[int](b, `() => document.querySelectorAll("[data-row]").length`)
-				kept := eval[string](b, `(name) => document.forms.search.elements[name].value`, c.field)
-				if b.status != http.StatusOK || rows != c.rows || kept != c.value || !strings.Contains(b.at(), c.field+"="+url.QueryEscape(c.value)) {
+				kept := eval[string](b, `(name) => document.forms.search.elements[name].value`, field)
+				if b.status != http.StatusOK || rows != c.rows || kept != value || !strings.Contains(b.at(), field+"="+url.QueryEscape(value)) {
 					t.Errorf("%s: status %d, %d rows, want %d; the form has %q", b.at(), b.status, rows, c.rows, kept)
 				}
 			}
 			b.open("/messages")
 			b.submit("#search", c.field, c.value)
-			if found(); c.typed != "" {
+			if found(c.field, c.value); c.typed != "" {
 				b.open("/messages?q=" + url.QueryEscape(c.typed))
-				found()
+				found("q", c.typed)
 			}
 		}
 	})

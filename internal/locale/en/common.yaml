@@ -53,7 +53,7 @@ layout.group.review: Review
 layout.group.traffic: Traffic
 layout.group.configure: Configure
 layout.search: Find a message
-layout.search_hint: Number, order, file name or ID
+layout.search_hint: Supplier, number, order, file name or ID
 layout.sign_out: Sign out
 live.on: ● Live
 live.paused: ‖ Paused

@@ -1,9 +1,10 @@
 # The list of documents, and a document's page.
 section.documents: Documents
-documents.lead: Documents that were accepted, newest first.
+documents.lead: Accepted invoices, despatch advices and orders appear here, with their ERP status.
 documents.rejected: Show rejected messages
 documents.none: No document has arrived yet.
-documents.none_found: No document matches. These filters are case-sensitive; the search box at the top of the page is not.
+documents.none_found: No document matches.
+documents.only_accepted: Only accepted documents are listed.
 documents.none_yet: None of the documents examined so far matches. Go to the next page to search older ones.
 documents.number: Number
 documents.no_number: No number

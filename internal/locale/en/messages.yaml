@@ -1,14 +1,14 @@
 # The search for messages; the pages of a message, a reception and a document.
-messages.lead: Everything that partners have sent, newest first. Each duplicate has its own row.
+messages.lead: Every delivery from a partner appears here, with its outcome.
 messages.search: Search
 messages.clear: Clear
 messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches.
-messages.none_by_number: The start of a document or order number needs at least three characters. Other references must be complete. Try filtering by partner and time.
+messages.none_by_number: Part of a name, or the start of a number, needs at least three characters. Other references must be complete.
 messages.first_order_only: If a document has several order numbers, only its first order number is searched.
-messages.truncated: Too many documents or files match, so some may be missing. For a number, type more of it or choose a partner. For a file name, narrow the time range.
+messages.truncated: Too many names, documents or files match, so some may be missing. Type more of the name or number, or filter by partner or time.
 messages.exact: Exact match
 messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
@@ -19,7 +19,6 @@ messages.message: Message
 messages.number: Document number
 messages.no_number: No document
 messages.key: Deduplication key
-messages.quoted: Document or order number, SSCC, batch, file name or ID
 messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
 messages.id: ID
@@ -202,9 +201,7 @@ messages.document.state.cancellation: Cancellation
 messages.document.test: Test
 messages.document.superseded: A later revision has replaced this document.
 messages.document.cancelled: This document was cancelled.
-messages.document.supersedes: Previous revision
 messages.document.revision: Revision
-messages.document.report: Reported as
 messages.document.kept: Kept until
 messages.document.issued: Issue date
 messages.document.due: Due date
@@ -217,7 +214,3 @@ messages.document.price: Price
 messages.document.amount: Amount
 messages.document.packages: Packages
 messages.document.sscc: SSCC
-messages.report.taken: Taken
-messages.report.posted: Booked
-messages.report.paid: Paid
-messages.report.refused: Refused

@@ -1,6 +1,6 @@
 # The list of outbound messages, a message's page and the upload form.
 section.sent: Sent
-sent.lead: Interchanges and documents submitted for sending to partners, newest first.
+sent.lead: Documents that you send to partners appear here, with their status.
 sent.none: Nothing has been submitted yet.
 sent.show: Show
 sent.show.all: All messages

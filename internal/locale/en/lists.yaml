@@ -1,0 +1,100 @@
+# The parts that the Messages, Documents and Sent lists share, and the timeline of a document.
+lists.search.messages: Supplier, document or order number, file name or ID
+lists.search.documents: Supplier, document number or order number
+lists.search.sent: Recipient or document number
+lists.more: More filters
+lists.apply: Apply
+lists.filters: Filters
+lists.filter: "{0}: {1}"
+lists.remove: Remove this filter
+lists.elsewhere: Search in
+lists.reference: Reference
+lists.match: Match
+lists.match.exact: Exact
+lists.match.prefix: Prefix
+lists.all: All
+lists.held: Drifts
+lists.rejected: Rejected
+lists.retries: Retries
+lists.unverified: Not verified
+lists.invoices: Invoices
+lists.despatches: Despatch advices
+lists.orders: Orders
+lists.responses: Order responses
+lists.attention: Needs attention
+lists.whole_number: A document number must be complete.
+
+lists.supplier: Supplier
+lists.recipient: Recipient
+lists.via: via {0}
+lists.of_count: 1 of {0}
+lists.remarks: Remarks
+lists.acknowledgement_failed: Not acknowledged
+
+lists.duplicate_of: Duplicate of {0}
+lists.result.accepted: Accepted
+lists.result.partly: Partly accepted
+lists.result.duplicate: Duplicate
+lists.result.partly_duplicate: Partly duplicate
+lists.result.retry: Retry
+lists.result.held: Held for review
+lists.result.decided: Held, then decided
+lists.result.deferred: Deferred
+lists.result.rejected: Rejected
+lists.result.dead: Dead letter
+lists.result.unverified: Not verified
+
+lists.erp: ERP
+lists.erp.taken: Imported
+lists.erp.posted: Booked
+lists.erp.paid: Paid
+lists.erp.refused: Refused by ERP
+lists.erp.delivered: Delivered
+lists.erp.pending: Pending
+lists.erp.retrying: Failing
+lists.erp.paused: Paused
+lists.erp.failed: Failed
+lists.erp.not_sent: Not sent
+lists.erp.no_destination: No subscription
+lists.erp.unknown: Unknown
+lists.erp_means.taken: The ERP system reported that it has imported the document.
+lists.erp_means.posted: The ERP system reported that it has booked the document.
+lists.erp_means.paid: The ERP system reported that the document is paid.
+lists.erp_means.refused: The ERP system reported that it has refused or reversed the document.
+lists.erp_means.delivered: The destination confirmed the event. The ERP system has not reported a status.
+lists.erp_means.pending: The event is waiting to be delivered.
+lists.erp_means.retrying: Delivery of the event is failing, and is retried.
+lists.erp_means.paused: The subscription is paused.
+lists.erp_means.failed: Delivery of the event failed, and is no longer retried.
+lists.erp_means.not_sent: The document is older than the subscription, or its event was dismissed.
+lists.erp_means.no_destination: No subscription takes this document. The ERP system can fetch it through the API.
+lists.erp_means.unknown: The result was not recorded, or has been purged.
+
+timeline.title: Timeline
+timeline.more: Show all deliveries
+timeline.retry: Retry over {0}
+timeline.duplicate: Duplicate over {0}
+timeline.not_posted: Not processed again
+timeline.stored: Stored
+timeline.revision: Stored as revision {0}
+timeline.replaced: Replaced by a later revision
+timeline.cancelled: Cancelled
+timeline.suspected: Suspected duplicate found
+timeline.proposed: "Proposed: {0}"
+timeline.decided: "Decided: {0}"
+timeline.approved: "{0}, approved by {1}"
+timeline.receipt: Transport receipt {0}
+timeline.functional: Acknowledgement {0}
+timeline.erp.delivered: Delivered to {0}
+timeline.erp.pending: Waiting for delivery to {0}
+timeline.erp.retrying: Delivery to {0} is failing
+timeline.erp.paused: Delivery to {0} is paused
+timeline.erp.failed: Delivery to {0} failed
+timeline.erp.not_sent: Not sent to {0}
+timeline.erp.unknown: Delivery to {0} is not recorded
+timeline.erp_unknown: Delivery to the ERP is not recorded
+timeline.report.taken: Imported by the ERP
+timeline.report.posted: Booked by the ERP
+timeline.report.paid: Reported as paid by the ERP
+timeline.report.refused: Refused by the ERP
+timeline.no_report: No status reported by the ERP
