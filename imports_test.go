@@ -43,7 +43,7 @@ var (
 	webBase = slices.Concat(core, []string{
 		"documents/ubl", "habits", "internal/api", "internal/backend", "internal/source", "internal/source/store",
 		"internal/sso", "internal/xmldoc", "node", "proxy", "wire",
-		"internal/matching", "internal/matching/chain",
+		"internal/matching", "internal/matching/chain", "internal/reporting",
 	})
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
@@ -51,7 +51,7 @@ var (
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
 		"internal/sso", "internal/partitions", "internal/api",
-		"internal/matching", "internal/matching/chain",
+		"internal/matching", "internal/matching/chain", "internal/reporting",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/client/sending", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -93,6 +93,9 @@ var importRules = []importRule{
 	})},
 	{"internal/matching/chain", pure, []string{"documents"}},
 	{"internal/matching", sqlOnly, slices.Concat(stores, []string{"edi", "months", "internal/outbound", "internal/pgrows"})},
+	{"internal/reporting", sqlOnly, slices.Concat(stores, []string{
+		"columns", "compare", "documents/checks", "edi", "gateway", "internal/identity", "internal/pgrows",
+	})},
 
 	{"receiptlog", pure, nil},
 	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog", "internal/outbound", "internal/pgrows"}},
@@ -106,7 +109,7 @@ var importRules = []importRule{
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/identity", "internal/outbound", "internal/pgtx"})},
 	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/matching", "internal/outbound", "internal/pgrows"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"months", "internal/matching", "internal/outbound", "internal/pgrows", "internal/reporting"})},
 
 	{"proxy", httpOnly, nil},
 	{"entity", pure, nil},

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/journal"
@@ -65,8 +67,27 @@ type Carried struct {
 // Carries reads a payload with the partner's current settings, as Decide would, and passes every message to the
 // callback.
 func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error {
+	return g.carries(partner, edi.Bytes(text), func(int) bool { return true }, func(c Carried) error { each(c); return nil })
+}
+
+// CarriedBy is like Carries for the stored payload of a variant, which it reads through the spool. It maps only the
+// messages whose index is wanted, and stops at the first error from each. A purged payload carries nothing.
+func (g *Gateway) CarriedBy(ctx context.Context, partner string, v *dedup.Variant, wanted func(index int) bool, each func(Carried) error) error {
+	if v.Length == 0 {
+		return nil
+	}
+	body, err := g.readStored(ctx, partner, v)
+	if no, ok := errors.AsType[*Refusal](err); ok && no.Code == NoLongerKept {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return errors.Join(g.carries(partner, body.Payload, wanted, each), body.Close())
+}
+
+func (g *Gateway) carries(partner string, payload *edi.Payload, wanted func(index int) bool, each func(Carried) error) error {
 	owner := cmp.Or(g.Partner(partner), &partners.Partner{}) // defaults if it is no longer configured
-	payload, read, n := edi.Bytes(text), readingOf(owner), 0
+	read, n := readingOf(owner), 0
 	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // what cannot be decoded carries nothing
 		defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
 		payload = decoded.Payload
@@ -79,9 +100,11 @@ func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error
 			return nil
 		}
 		return f.Scan(payload, ic, read, func(i int, b *edi.Body) error {
+			if !wanted(i) {
+				return nil
+			}
 			d, _, _ := g.mapMessage(&part{owner: owner, ic: ic}, i, b) // after a failure only the type is reported
-			each(Carried{n - 1, i, ic.Messages[i].Type.Type, d})
-			return nil
+			return each(Carried{n - 1, i, ic.Messages[i].Type.Type, d})
 		})
 	})
 }

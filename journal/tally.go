@@ -20,6 +20,8 @@ type Hour struct {
 
 // Tally counts the deliveries in the last 24 hours of the journal. It caches its counts, so that a later call reads
 // only the last few minutes. It is not safe for concurrent use.
+//
+// Deprecated: The gateway now stores its counts; read them from the API routes /overview and /reports/activity.
 type Tally struct {
 	spans map[time.Time]*span // by start time
 }

@@ -991,6 +991,50 @@ CREATE TABLE public.purge_step (
     bytes bigint NOT NULL
 );
 
+CREATE TABLE public.report_count (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    daily boolean NOT NULL,
+    starts_at timestamp with time zone NOT NULL,
+    measure text NOT NULL COLLATE pg_catalog."C",
+    label text NOT NULL COLLATE pg_catalog."C",
+    count bigint NOT NULL,
+    amount numeric NOT NULL
+)
+WITH (fillfactor='80');
+
+CREATE TABLE public.report_cursor (
+    singleton boolean DEFAULT true NOT NULL,
+    counted_to timestamp with time zone NOT NULL,
+    seen_xid xid8 NOT NULL,
+    CONSTRAINT report_cursor_singleton_check CHECK (singleton)
+);
+
+CREATE TABLE public.report_invoice (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    invoice_key uuid NOT NULL,
+    category text NOT NULL COLLATE pg_catalog."C",
+    prevented_at timestamp with time zone NOT NULL,
+    sent_by text NOT NULL COLLATE pg_catalog."C",
+    reason text NOT NULL,
+    number text NOT NULL,
+    supplier text NOT NULL,
+    currency text NOT NULL COLLATE pg_catalog."C",
+    credit boolean NOT NULL,
+    amount numeric NOT NULL,
+    bank_account boolean NOT NULL,
+    document_id uuid,
+    message_id text NOT NULL COLLATE pg_catalog."C",
+    alert_id uuid
+);
+
+CREATE TABLE public.report_recount (
+    hour timestamp with time zone NOT NULL,
+    stage smallint NOT NULL,
+    due_at timestamp with time zone NOT NULL,
+    not_before timestamp with time zone NOT NULL,
+    backlog boolean NOT NULL
+);
+
 CREATE TABLE public.sequence_gap (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     gap_id uuid NOT NULL,
@@ -1402,6 +1446,18 @@ ALTER TABLE ONLY public.purge_settled
 ALTER TABLE ONLY public.purge_step
     ADD CONSTRAINT purge_step_pkey PRIMARY KEY (run_id, partner_id, kind, reason);
 
+ALTER TABLE ONLY public.report_count
+    ADD CONSTRAINT report_count_pkey PRIMARY KEY (partner_id, daily, starts_at, measure, label);
+
+ALTER TABLE ONLY public.report_cursor
+    ADD CONSTRAINT report_cursor_pkey PRIMARY KEY (singleton);
+
+ALTER TABLE ONLY public.report_invoice
+    ADD CONSTRAINT report_invoice_pkey PRIMARY KEY (partner_id, invoice_key, category);
+
+ALTER TABLE ONLY public.report_recount
+    ADD CONSTRAINT report_recount_pkey PRIMARY KEY (hour);
+
 ALTER TABLE ONLY public.sequence_gap
     ADD CONSTRAINT sequence_gap_pkey PRIMARY KEY (partner_id, gap_id);
 
@@ -1614,6 +1670,8 @@ CREATE INDEX drift_alert_assignee ON public.drift_alert USING btree ("left"(lowe
 
 CREATE INDEX drift_alert_class ON public.drift_alert USING btree (((class || ''::text)), alert_id);
 
+CREATE INDEX drift_alert_decided ON public.drift_alert USING btree (decided_at) WHERE (decided_at IS NOT NULL);
+
 CREATE INDEX drift_alert_key ON public.drift_alert USING btree (partner_id, message_id);
 
 CREATE INDEX drift_alert_kind ON public.drift_alert USING btree (((kind || ''::text)), alert_id);
@@ -1721,6 +1779,10 @@ CREATE UNIQUE INDEX partner_token_label ON public.partner_token USING btree (par
 CREATE UNIQUE INDEX private_key_label ON public.private_key USING btree (organisation_id, label) WHERE (retired_at IS NULL);
 
 CREATE INDEX purge_run_started ON public.purge_run USING btree (started_at);
+
+CREATE INDEX report_count_period ON public.report_count USING btree (daily, starts_at);
+
+CREATE INDEX report_invoice_period ON public.report_invoice USING btree (prevented_at, invoice_key, category);
 
 CREATE INDEX sequence_gap_open ON public.sequence_gap USING btree (partner_id, series) WHERE (closed_at IS NULL);
 

@@ -45,6 +45,7 @@ func (r *run) runSteps(ctx context.Context) error {
 		r.purgeDocuments,              // step 4
 		r.purgeDriftCopies,            // step 4
 		r.purgeOutbound,               // step 4
+		r.purgeFigures,                // step 4
 		r.purgePartitions,             // step 5
 		r.releaseHeld,                 // step 6
 		r.purgeReports,                // step 7

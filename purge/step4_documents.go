@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/matching"
+	"github.com/edigw/edigw/internal/reporting"
 	"github.com/edigw/edigw/months"
 )
 
@@ -113,4 +114,21 @@ func (r *run) purgeDriftCopies(ctx context.Context) error {
 		t.addDeleted(has)
 		return len(has) > 0, err
 	})
+}
+
+// purgeFigures deletes the figures of the overview and the report that are older than their partner's invoices may be.
+func (r *run) purgeFigures(ctx context.Context) error {
+	for _, id := range r.partnerIDs() {
+		if err := r.refreshRules(ctx); err != nil {
+			return err
+		}
+		p := r.rules.Partners[id]
+		if p == nil || p.InForce.LegalHold || p.InForce.Invoices == 0 {
+			continue
+		}
+		if err := reporting.Forget(ctx, r.Pool, id, day(r.rules.Now.Add(-p.InForce.Invoices))); err != nil {
+			return err
+		}
+	}
+	return nil
 }

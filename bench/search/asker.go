@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -21,9 +22,12 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/purge"
 	"github.com/edigw/edigw/web"
 )
 
@@ -32,6 +36,7 @@ type asker struct {
 	pool    *pgxpool.Pool // of one session, set up as the program's
 	handler http.Handler
 	token   string
+	gateway *gateway.Gateway
 }
 
 type statement struct {
@@ -73,13 +78,17 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 		Client: func(r *http.Request) string { return r.RemoteAddr }, ConsoleURL: func() string { return "http://127.0.0.1" }}
 	api.Gateway = &gateway.Gateway{Pool: pool}                              // a message search looks for rows that need their numbers
 	api.Record = func(context.Context, accounts.Entry) error { return nil } // exports must not change the audit searches
+	api.Gateway.Log, api.Gateway.Now = api.Log, time.Now
+	api.Purger, api.Habits = &purge.Purger{Pool: pool, Partners: api.Partners}, habits.Store{Pool: pool}
+	api.Subscriptions, api.Sources = outbox.Subscriptions{Pool: pool}, store.Store{Pool: pool}
+	api.Expiries = func(context.Context, time.Time) ([]outbox.Expiry, error) { return nil, nil }
 	token, _, err := api.Accounts.FirstToken(ctx, accounts.Identity{Person: "bench", Role: accounts.Admin},
 		accounts.NewToken{Person: "bench", Role: accounts.Admin, Label: "search"})
 	if err != nil {
 		pool.Close()
 		return nil, err
 	}
-	return &asker{pool, api.Handler(), token}, nil
+	return &asker{pool, api.Handler(), token, api.Gateway}, nil
 }
 
 func (a *asker) request(ctx context.Context, address string) ([]byte, error) {

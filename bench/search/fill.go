@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -64,9 +65,10 @@ var loads = []string{
 		case when n % 11 = 0 then 'FRAME' else 'PO-' || n end, (at at time zone 'UTC')::date - case when n % 53 = 0 then 40 else n % 4 end::int, seller
 	from m where outcome = 'accepted'`,
 	`insert into document_seller (partner_id, document_id, name) select partner_id, id, seller from m where outcome = 'accepted' and seller is not null`,
-	`insert into drift_alert (partner_id, alert_id, kind, message_id, state, class, severity, digests, opened_at)
+	`insert into drift_alert (partner_id, alert_id, kind, message_id, state, class, severity, digests, opened_at, decision, decided_at)
 	select partner_id, id, 'interchange', key, case when n % 47 = 0 then 'open' else 'resolved' end, 'business',
-		case when n % 13 = 0 then 'critical' else 'high' end, array[digest], at
+		case when n % 13 = 0 then 'critical' else 'high' end, array[digest], at,
+		case when n % 47 = 0 then '' else 'keep_original' end, case when n % 47 > 0 then at end
 	from m where n % 199 = 0`,
 	`insert into audit_entry (entry_id, at, who, role, action, subject, partner_id, detail)
 	select id, at, case when n <= 60 then 'former' else 'user' || n % 7 end, 'operator', case when n <= 60 then 'user.added' else 'payload.read' end,
@@ -107,14 +109,14 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 		return err
 	}
 	var inserts, vacuums []string
-	for _, sql := range loads {
+	for _, sql := range slices.Concat(loads, reportLoads) {
 		// With wal_level = minimal, rows are not logged if their transaction has truncated the table.
 		if table := strings.Fields(sql)[2]; table != "audit_entry" { // the audit log is append-only
 			sql = `truncate ` + table + `; ` + sql
 		}
 		inserts = append(inserts, sql)
 	}
-	for _, table := range large {
+	for _, table := range slices.Concat(large, []string{"report_count", "report_invoice"}) {
 		vacuums = append(vacuums, `vacuum (analyze) `+table)
 	}
 	var printing sync.Mutex

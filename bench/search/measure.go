@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -22,7 +23,8 @@ func measure(ctx context.Context, url string) error {
 		return err
 	}
 	defer a.pool.Close()
-	if err := a.checkScans(ctx, os.Stdout, *count, slices.Concat(searches, unbounded)); err != nil || *scans {
+	err = errors.Join(a.checkScans(ctx, os.Stdout, *count, slices.Concat(searches, unbounded)), a.checkReports(ctx, os.Stdout, *count))
+	if err != nil || *scans {
 		return err
 	}
 	fmt.Println("\n| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Index only, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|")

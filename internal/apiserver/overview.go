@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/reporting"
 	"github.com/edigw/edigw/internal/status"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -31,7 +32,6 @@ type overviews struct {
 	sync.Mutex
 	last  api.Overview
 	until time.Time
-	tally journal.Tally
 }
 
 func (c *call) showOverview() error {
@@ -177,7 +177,30 @@ func (a *Server) readJournal(ctx context.Context, o *api.Overview, now time.Time
 		}
 		o.Received = len(latest) > 0
 	}
-	o.Hours, o.Complete, err = a.overviews.tally.Day(ctx, a.Journal, ids, now, time.Second)
+	return a.readHours(ctx, o, now)
+}
+
+// readHours reads the stored counts of the last 24 hours.
+func (a *Server) readHours(ctx context.Context, o *api.Overview, now time.Time) error {
+	to := now.UTC().Truncate(time.Hour).Add(time.Hour)
+	from := to.Add(-reporting.Day)
+	for at := from; at.Before(to); at = at.Add(time.Hour) {
+		o.Hours = append(o.Hours, journal.Hour{From: at, Outcomes: map[string]int{}})
+	}
+	figures, err := a.reports().Figures(ctx, from, to, false)
+	if err != nil {
+		return err
+	}
+	for _, f := range figures {
+		h := &o.Hours[f.Start.Sub(from)/time.Hour]
+		if f.Measure == reporting.Delivery || f.Measure == reporting.Duplicate {
+			h.Outcomes[f.Label] += int(f.Count)
+		}
+		if f.Measure == reporting.Duplicate {
+			h.Duplicates += int(f.Count)
+		}
+	}
+	o.Complete, err = a.reports().Complete(ctx, reporting.Filter{From: from, To: to})
 	return err
 }
 

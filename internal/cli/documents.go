@@ -27,6 +27,8 @@ type documentsCommand struct {
 	PDF        documentsPDF        `cmd:"" name:"pdf" help:"Write the hybrid PDF in which a document arrived to standard output."`
 
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
+
+	Prevented documentsPrevented `cmd:"" help:"Report the duplicate invoices, refused changes and transport retries of a period."`
 }
 
 type documentsList struct {

@@ -135,8 +135,7 @@ func TestReviewFarDownTheList(t *testing.T) {
 
 	r.decide(path, "replace")
 	r.Ask(r.Tokens[accounts.Operator], "POST", older+"/decide", `{"decision": "replace", "reason": "corrected"}`, "Content-Type", "application/json")
-	toApprove := regexp.MustCompile(`/drift\?[^"]*awaiting_approval[^"]*`).FindString(r.open("/").Body)
-	r.shows(r.open(html.UnescapeString(toApprove)), older, "!"+path)
+	r.shows(r.open(link("/drift", "state", "awaiting_approval", "not_proposed_by", "p. admin")), older, "!"+path)
 }
 
 func TestReviewOfSeveralPayloads(t *testing.T) {

@@ -1,128 +1,164 @@
 package console
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/apiserver"
-	"github.com/edigw/edigw/journal"
 )
+
+var overviewPeriods = []string{"24h", "7d", "30d", "90d"}
 
 type overviewView struct {
 	api.Overview
-	Needs, Clear []overviewNeed
-	CheckFailed  bool
-	Chart        overviewChart
+	Queue  api.QueueSummary
+	Needs  []overviewNeed
+	Failed []api.OverviewCheck
+	// PurgeStalled is set if the last purge failed, was refused or is paused.
+	PurgeStalled bool
+
+	Period    string
+	Periods   []string
+	Counted   bool // the figures of the period are complete
+	Prevented preventedSummary
+
+	Deliveries, Invoices *chart // nil if there are none
+	Currency             string
+	Currencies           []string // the one with the most invoices first
 }
 
-// overviewNeed is one kind of work, and where it is listed.
+// overviewNeed is one kind of item in the work queue.
 type overviewNeed struct {
-	Name       string
+	Kind, Tone string
 	Count      int
-	Tone, Link string
 }
 
-func (v *visit) overview() error {
-	o, err := get[api.Overview](v, "/overview")
+func (v *visit) overview() (err error) {
+	view := overviewView{Period: "30d", Periods: overviewPeriods}
+	if slices.Contains(overviewPeriods, v.field("period")) {
+		view.Period = v.field("period")
+	}
+	if view.Overview, err = get[api.Overview](v, "/overview"); err != nil {
+		return err
+	}
+	if view.Queue, err = get[api.QueueSummary](v, "/queue/summary"); err != nil {
+		return err
+	}
+	report, err := get[api.PreventedReport](v, link("/reports/prevented", "period", view.Period))
 	if err != nil {
 		return err
 	}
-	view := overviewView{Overview: o, Chart: overviewChartOf(o.Hours)}
-	failing := func(kind, tone string) overviewNeed {
-		return overviewNeed{kind, o.Failures[kind], tone, link("/failures", "kind", kind)}
+	activity, err := get[api.Activity](v, link("/reports/activity", "period", view.Period))
+	if err != nil {
+		return err
 	}
-	for _, n := range []overviewNeed{
-		{"critical", o.Drift.Critical, "bad", "/drift?severity=critical"},
-		{"approve", o.Drift.ToApprove, "warn", link("/drift", "state", "awaiting_approval", "not_proposed_by", v.who.Person)},
-		{"assigned", o.Drift.Assigned, "info", link("/drift", "assignee", v.who.Person)},
-		{"undecided", o.Drift.Undecided, "info", "/drift"},
-		{"dead", o.DeadLetters, "bad", "/deadletters"},
-		failing("partner", "bad"), failing("source", "bad"), failing("rejection", "warn"),
-		failing("unknown_sender", "warn"), failing("unsent_acknowledgement", "warn"), failing("mail", "warn"),
-		{"sent", o.OutboundAttention, "bad", "/sent?needs_attention=true"},
-		{"undelivered", o.Undelivered, "warn", "/acknowledgements?state=undelivered"},
-		{"stuck", o.StuckEffects, "bad", "/outbox#effects"},
-		{"failing", o.Failures["subscription"], "bad", "/failures?kind=subscription"},
-		{"aside", o.SetAside, "warn", "/outbox#subscriptions"},
-		{"certificates", len(o.Certificates), "warn", "#certificates"},
-		{"silent", len(o.Silent), "warn", "#silent"},
-		{"gaps", o.Gaps, "warn", "/gaps"},
-	} {
-		if n.Count > 0 {
-			view.Needs = append(view.Needs, n)
-		} else if n.Name != "approve" || v.who.Role.AtLeast(accounts.Approver) {
-			view.Clear = append(view.Clear, n)
+	tones := map[string]string{api.QueueFailure: "bad", api.QueueSend: "bad", api.QueueApproval: "info"}
+	for _, kind := range api.QueueKinds {
+		if n := view.Queue.Counts[kind]; n > 0 {
+			view.Needs = append(view.Needs, overviewNeed{kind, cmp.Or(tones[kind], "warn"), n})
 		}
 	}
-	view.CheckFailed = slices.ContainsFunc(o.Checks, func(c api.OverviewCheck) bool { return c.Failure != "" && c.Vital })
+	view.Failed = slices.DeleteFunc(slices.Clone(view.Checks), func(c api.OverviewCheck) bool { return c.Failure == "" })
+	view.PurgeStalled = slices.Contains([]string{"failed", "refused", "paused"}, view.Purge)
+	view.Counted, view.Prevented = activity.Complete, preventedSummary{PreventedReport: report, Page: link(preventedPath, "period", view.Period)}
+	view.Deliveries, view.Currencies = deliveryChart(activity), currenciesByUse(activity)
+	if len(view.Currencies) > 0 {
+		view.Currency = view.Currencies[max(0, slices.Index(view.Currencies, v.field("currency")))]
+		view.Invoices = invoiceChart(activity, view.Currency, v.who.SeesAmounts())
+	}
 	return v.show("overview", view)
 }
 
-// overviewChart has a bar for each hour, stacked by outcome.
-type overviewChart struct {
-	Total, Duplicates int
-	Top, Half         int // of its axis
-	Since             string
-	Series            []overviewSeries // those that occur
-	Bars              []overviewBar
-	Ticks             []time.Time
+func bucketTimes(a api.Activity) (times []time.Time) {
+	for _, b := range a.Buckets {
+		times = append(times, b.From)
+	}
+	return times
 }
 
-type overviewSeries struct {
-	Outcome, Link string
-	Count         int
-}
-
-// overviewBar is an outcome's part of an hour, in percent of the chart.
-type overviewBar struct {
-	Outcome      string
-	Count        int
-	X, Y, Height string
-}
-
-func overviewChartOf(hours []journal.Hour) overviewChart {
-	c := overviewChart{Half: 1, Since: hours[0].From.Format(time.RFC3339)}
-	sums, most := map[string]int{}, 0
-	order := slices.Concat(apiserver.Outcomes, []string{"refused"})
-	for i, h := range hours {
-		sum := 0
-		for outcome, n := range h.Outcomes {
-			sum, sums[outcome] = sum+n, sums[outcome]+n
-			if !slices.Contains(order, outcome) { // a newer process wrote it
-				order = append(order, outcome)
+// deliveryChart stacks the deliveries by outcome. It returns nil if there are none.
+func deliveryChart(a api.Activity) *chart {
+	names := []string{"accepted", "received", "duplicate", "partly", "quarantined", "rejected", "dead", "refused"}
+	for _, b := range a.Buckets {
+		for _, outcome := range slices.Sorted(maps.Keys(b.Outcomes)) {
+			if !slices.Contains(names, outcome) { // a newer release wrote it
+				names = append(names, outcome)
 			}
 		}
-		c.Total, c.Duplicates, most = c.Total+sum, c.Duplicates+h.Duplicates, max(most, sum)
-		if i%4 == 0 {
-			c.Ticks = append(c.Ticks, h.From)
-		}
 	}
-	for step := 1; 2*c.Half < most; c.Half += step { // one digit, and zeros
-		if c.Half == 10*step {
-			step *= 10
-		}
-	}
-	c.Top = 2 * c.Half
-	percent := func(part, whole int) string { return fmt.Sprintf("%.2f%%", 100*float64(part)/float64(whole)) }
-	below := make([]int, len(hours))
-	for _, outcome := range order {
-		if sums[outcome] == 0 {
-			continue
-		}
+	var series []chartSeries
+	for _, name := range names {
 		filter := "outcome"
-		if outcome == "refused" {
+		if name == "duplicate" || name == "refused" {
 			filter = "verdict"
 		}
-		c.Series = append(c.Series, overviewSeries{outcome, link("/messages", filter, outcome, "after", c.Since), sums[outcome]})
-		for i, h := range hours {
-			if n := h.Outcomes[outcome]; n > 0 {
-				below[i] += n
-				c.Bars = append(c.Bars, overviewBar{outcome, n, percent(i, len(hours)), percent(c.Top-below[i], c.Top), percent(n, c.Top)})
+		s := chartSeries{Name: name, Label: wordOf("overview.outcome", name),
+			Link: link("/messages", filter, name, "after", a.Buckets[0].From.Format(time.RFC3339))}
+		var total int64
+		for _, b := range a.Buckets {
+			n := b.Outcomes[name]
+			if name == "duplicate" {
+				n = b.Duplicates
+			}
+			total, s.values, s.texts = total+n, append(s.values, float64(n)), append(s.texts, grouped(n))
+		}
+		if s.Total = grouped(total); total > 0 {
+			series = append(series, s)
+		}
+	}
+	if series == nil {
+		return nil
+	}
+	return newChart(say("overview.deliveries"), a.Step, bucketTimes(a), series)
+}
+
+// currenciesByUse returns the currencies of the invoices, the most frequent first.
+func currenciesByUse(a api.Activity) []string {
+	uses := map[string]int64{}
+	for _, b := range a.Buckets {
+		for _, c := range b.Currencies {
+			if c.Currency != "" {
+				uses[c.Currency] += c.Invoices + c.CreditNotes
 			}
 		}
 	}
-	return c
+	return slices.SortedFunc(maps.Keys(uses), func(a, b string) int { return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(a, b)) })
+}
+
+// invoiceChart shows the amounts of the invoices and credit notes in one currency, or else their numbers.
+func invoiceChart(a api.Activity, currency string, amounts bool) *chart {
+	text := func(n decimal.Decimal) string {
+		if amounts {
+			return withCurrency(documents.NumberOf(n), currency)
+		}
+		return grouped(n)
+	}
+	var series []chartSeries
+	for _, name := range []string{"invoice", "credit_note"} {
+		s, total := chartSeries{Name: name, Label: wordOf("overview.series", name)}, decimal.Zero
+		for _, b := range a.Buckets {
+			var c api.ActivityCurrency
+			if i := slices.IndexFunc(b.Currencies, func(c api.ActivityCurrency) bool { return c.Currency == currency }); i >= 0 {
+				c = b.Currencies[i]
+			}
+			count, amount := c.Invoices, c.InvoiceAmount
+			if name == "credit_note" {
+				count, amount = c.CreditNotes, c.CreditNoteAmount
+			}
+			n := decimal.NewFromInt(count)
+			if amounts {
+				n = amount.Decimal()
+			}
+			total, s.values, s.texts = total.Add(n), append(s.values, n.InexactFloat64()), append(s.texts, text(n))
+		}
+		if s.Total = text(total); name == "invoice" || total.IsPositive() {
+			series = append(series, s)
+		}
+	}
+	return newChart(say("overview.invoices_in", currency), a.Step, bucketTimes(a), series)
 }

@@ -39,6 +39,8 @@ var leastRoles = map[string]accounts.Role{
 	"GET /failures":                                     accounts.Viewer,
 	"POST /messages/{partner}/{message_id}/acknowledge": accounts.Operator,
 	"POST /partners/{partner}/acknowledge":              accounts.Operator,
+	"GET /reports/prevented":                            accounts.Viewer,
+	"GET /reports/prevented/export":                     accounts.Viewer,
 	"GET /gaps":                                         accounts.Viewer,
 	"POST /gaps/dismiss":                                accounts.Operator,
 	"GET /messages":                                     accounts.Viewer,

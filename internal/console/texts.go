@@ -32,6 +32,7 @@ var templateFuncs = template.FuncMap{
 	"messagePage": api.MessagePage, "receptionPage": api.DeliveryPage, "stateBadges": stateBadges, "deliveryBadges": deliveryBadges,
 	"statusTone": statusTone, "destinationPage": destinationPage, "acknowledgementRemedy": status.AcknowledgementRemedy,
 	"documentClasses": docclass.Names,
+	"withCurrency":    withCurrency,
 	"faultLabel":      faultLabel,
 	"roleLabel":       roleLabel, "adjustmentLabel": adjustmentLabel,
 	"sentTone":       sentTone,

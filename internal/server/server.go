@@ -31,6 +31,7 @@ import (
 	"github.com/edigw/edigw/internal/matching"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/reporting"
 	"github.com/edigw/edigw/internal/sso"
 	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
@@ -280,6 +281,7 @@ func (s *Server) startMaintenance() {
 	s.matcher = &matching.Matcher{Pool: pool, Partner: directory.Partner, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
 		Outbound: s.submissions.Store, ReadSent: s.submissions.Read}
 	s.jobs.Go(s.matcher.Run)
+	s.jobs.Go((&reporting.Aggregator{Gateway: s.gateway, Partners: directory.Partners}).Run)
 }
 
 // Pool returns the server's database connection pool.

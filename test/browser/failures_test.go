@@ -32,7 +32,7 @@ import (
 const cedarMill = `{kind: Partner, id: cedar-mill, organisation: nordhandel, identifiers: [{qualifier: ZZ, id: CEDARMILL}],
   types: ["810"], certificates: [{label: "2026", purposes: [as2_sign, as2_encrypt], certificate: %q}], %s}`
 
-// failuresTour provokes common failures, and finds the cause and remedy of each within two links of the overview.
+// failuresTour provokes common failures, and finds the cause and remedy of each.
 func failuresTour(t *testing.T) {
 	secrets := t.TempDir()
 	secret := "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()+rand.Text()))
@@ -82,7 +82,7 @@ func failuresTour(t *testing.T) {
 	b := s.signedIn("olga", "operator")
 	fingerprint := partners.Fingerprint(renewed.Leaf)
 	for _, c := range []struct {
-		name, tile, cause string
+		name, kind, cause string
 		shows             []string // the evidence and the remedy
 	}{
 		{"renewed certificate", "rejection", "unknown-signer", []string{"CN=renewed", fingerprint, "CEDARMILL-AS2", "NORDHANDEL-AS2", "add it under the partner's Certificates"}},
@@ -94,11 +94,11 @@ func failuresTour(t *testing.T) {
 		{"message type not enabled", "rejection", "unsupported-message-type", []string{"ORDERS", "Add the type"}},
 		{"wrong token", "partner", "unknown-token", []string{"The token is wrong", "Issue a new token"}},
 		{"dead letter", "dead", "storage-failed", []string{"the ledger is closed", "replay the dead letter"}},
-		{"failing webhook", "failing", "destination-failing", []string{"502", "Check that the destination is running"}},
+		{"failing webhook", "subscription", "destination-failing", []string{"502", "Check that the destination is running"}},
 		{"stalled source", "source", "source-failing", []string{"Details", "Check that the broker or server is running"}},
 		{"997 without a channel", "unsent_acknowledgement", "acknowledgement-not-sent", []string{"not sent", "set the acknowledgement channel"}},
 	} {
-		b.followTile(c.tile)
+		b.showsFailure(c.kind, c.cause)
 		shown := b.text("[data-cause=" + c.cause + "]")
 		for _, text := range c.shows {
 			if !strings.Contains(shown, text) {
@@ -117,7 +117,7 @@ func failuresTour(t *testing.T) {
 	b.submit("#status-functional form")
 	b.sees("queued for delivery")
 	eventually(t, "an attempt to send the 997 has failed", func() bool { return s.count(`select count(*) from effect where failure <> ''`) == 1 })
-	b.followTile("undelivered")
+	b.open("/acknowledgements?state=undelivered")
 	b.sees("997", dead, "Confirm the partner's AS2 URL")
 	b.open(message)
 	b.showsStatus("returned", "retrying", "retrying")
@@ -167,13 +167,16 @@ func (s *site) command(args ...string) string {
 	return string(out)
 }
 
-// followTile opens the overview, waits for a tile and follows its link.
-func (b *browser) followTile(name string) {
+// showsFailure opens the list of a kind of failure, and waits until it includes the cause.
+func (b *browser) showsFailure(kind, cause string) {
 	b.t.Helper()
-	if !comes(func() bool { b.open("/"); return b.text("#need-"+name) != "" }) {
-		b.t.Fatalf("the overview has no tile %s:\n%s", name, b.text("main"))
+	page := "/failures?kind=" + kind
+	if kind == "dead" {
+		page = "/deadletters"
 	}
-	b.follow("#need-" + name)
+	if !comes(func() bool { b.open(page); return b.text("[data-cause="+cause+"]") != "" }) {
+		b.t.Fatalf("%s does not show %s:\n%s", page, cause, b.text("main"))
+	}
 }
 
 // showsStatus checks the three delivery states on a message's page.

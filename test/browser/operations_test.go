@@ -29,6 +29,8 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 	b.sees("First steps", "Nothing needs your attention")
 	b.look("overview-empty")
+	b.open("/reports/prevented")
+	b.look("prevented-empty")
 	for _, list := range []string{"deadletters", "acknowledgements", "gaps", "outbox"} {
 		b.open("/" + list)
 		b.look(list + "-empty")
@@ -36,12 +38,12 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 
 	badMorning(s, far)
-	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbound task", "1 parked event",
-		"1 certificate to renew", "1 silent partner", "1 gap in numbering", "Processing failed 2"} {
+	for _, text := range []string{"1 drift to decide", "3 warnings", "Processing failed 2"} {
 		b.awaits(text) // the page is not loaded again
 	}
 	b.lacks("First steps")
-	b.follow("#need-dead")
+	b.follow("#need-failure")
+	b.open("/deadletters")
 	b.follow("[value=replay_shown]")
 	b.sees("2 messages still fail")
 
@@ -50,7 +52,7 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 	b.awaits("Failed verification")
 	b.look("overview")
-	b.follow("#need-undelivered")
+	b.open("/acknowledgements?state=undelivered")
 	resendsAcknowledgement(b, far)
 	replaysDeadLetters(b)
 	steersOutbox(b, far)
@@ -63,11 +65,36 @@ func operationsTour(t *testing.T) {
 	b.submit(".filters", "state", "closed")
 	b.sees("ada: The partner cancelled both")
 
+	showsReport(b)
+
 	b.open("/settings")
 	b.sees("allow_targets 127.0.0.1 $EDIGW_ALLOW_TARGETS", "database_url Secret, not shown", "log_format json Command line")
 	b.look("settings")
 	if _, told := s.request("GET", s.console+"/api/v1/settings", s.admin, ""); !strings.Contains(told, "(not shown)") || strings.Contains(told, strings.Split(s.database, "?")[0]) {
 		t.Errorf("the database's address is a secret: %s", told)
+	}
+}
+
+// showsReport resends the first invoice and refuses its change, and follows the overview's figures to the report.
+func showsReport(b *browser) {
+	s := b.site
+	s.send("muster-kaffee", sample(s.t, "invoice.edi", "4715", "20931"), http.StatusCreated)
+	s.send("muster-kaffee", sample(s.t, "invoice.edi", "4715", "20931"), http.StatusOK)
+	var alert string
+	check(s.t, s.pool.QueryRow(s.t.Context(), `select alert_id::text from drift_alert`).Scan(&alert))
+	s.api("POST", "/drift/"+alert+"/decide", `{"decision": "keep_original", "reason": "wrong_content"}`, nil)
+	b.open("/")
+	b.awaits("Duplicate invoices 1")
+	b.awaits("Refused changes 1")
+	b.follow("#period-24h")
+	b.look("overview-day")
+	b.follow("#open-report")
+	b.sees("536.60", "+100.00", "Resent in another interchange", "Increase refused")
+	b.look("prevented")
+	b.submit(".report-filters form", "currency", "EUR")
+	b.follow("#prevented-invoices .lead a")
+	if !strings.HasPrefix(b.at(), "/documents/") {
+		s.t.Errorf("the invoice leads to %s", b.at())
 	}
 }
 
@@ -221,6 +248,7 @@ func dayBefore(s *site) {
 		select 'muster-kaffee', (lpad(to_hex((extract(epoch from at) * 1000)::bigint), 12, '0') || left(md5(n::text), 20))::uuid, 0, '9999-01-01', at, 'http',
 			case when h = 9 and n < 9 then 'refused' when n % 12 = 0 then 'duplicate' else 'first' end,
 			case when h = 4 and n < 12 then 'rejected' when h % 5 = 1 and n < 5 then 'quarantined' else 'accepted' end
-		from generate_series(1, 23) as h, generate_series(1, (42 + 34 * sin(h / 3.5))::int) as n, lateral (select now() - h * interval '1 hour' as at) as t`)
+		from generate_series(1, 23) as h, generate_series(1, (42 + 34 * sin(h / 3.5))::int) as n, lateral (select now() - h * interval '1 hour' as at) as t;
+		delete from report_cursor`) // the gateway counts the history again
 	check(s.t, err)
 }

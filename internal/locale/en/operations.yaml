@@ -1,9 +1,6 @@
 # The overview, dead letters, outbound delivery, gaps and settings.
 errand.no_reason: Enter a reason. It will be recorded in the audit log.
 
-overview.calm: Nothing needs your attention.
-overview.certificates: Certificates
-overview.chart: Bar chart of deliveries per hour, by outcome. The same data is shown in the table below.
 overview.check.database: Database
 overview.check.durability: Durable commits
 overview.check.outgoing: Sending
@@ -13,14 +10,6 @@ overview.check.spool: Spool
 overview.check.volume of the database: Database disk
 overview.check.volume of the spool: Spool disk
 overview.check.writes: Writes
-overview.clear: "None at present:"
-overview.counting: The totals for earlier hours are still being calculated.
-overview.day: Deliveries in the last 24 hours
-overview.duplicates.one: "{0} was a duplicate and was not processed again"
-overview.duplicates.other: "{0} were duplicates and were not processed again"
-overview.ended: Expired
-overview.ends: Expires
-overview.expected: A delivery was expected by
 overview.first: First steps
 overview.first.done: Done
 overview.first.message: Receive the first message
@@ -29,36 +18,6 @@ overview.first.partner: Set up a partner
 overview.first.partner_how: An administrator adds the partner and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
 overview.first.users_how: Posting a changed invoice requires a second person's approval.
-overview.hour: Hour starting
-overview.need.approve.one: decision awaiting your approval
-overview.need.approve.other: decisions awaiting your approval
-overview.need.aside.one: parked event
-overview.need.aside.other: parked events
-overview.need.assigned.one: drift assigned to you
-overview.need.assigned.other: drifts assigned to you
-overview.need.certificates.one: certificate to renew
-overview.need.certificates.other: certificates to renew
-overview.need.critical.one: critical drift
-overview.need.critical.other: critical drifts
-overview.need.dead.one: dead letter
-overview.need.dead.other: dead letters
-overview.need.failing.one: failing subscription
-overview.need.failing.other: failing subscriptions
-overview.need.gaps.one: gap in numbering
-overview.need.gaps.other: gaps in numbering
-overview.need.silent.one: silent partner
-overview.need.silent.other: silent partners
-overview.need.stuck.one: stuck outbound task
-overview.need.stuck.other: stuck outbound tasks
-overview.need.undecided.one: undecided drift
-overview.need.undecided.other: undecided drifts
-overview.need.undelivered.one: undelivered acknowledgement
-overview.need.undelivered.other: undelivered acknowledgements
-overview.needs: Needs attention
-overview.no_certificates: No certificates need to be renewed in the next 30 days.
-overview.no_deliveries: Nothing has arrived in the last 24 hours.
-overview.no_silent: No partner has been silent for longer than expected.
-overview.our_key: "Our private key for {0}"
 overview.outcome.accepted: Accepted
 overview.outcome.dead: Processing failed
 overview.outcome.partly: Partly accepted
@@ -66,12 +25,6 @@ overview.outcome.quarantined: Held
 overview.outcome.received: Received for later processing
 overview.outcome.refused: Failed verification
 overview.outcome.rejected: Rejected
-overview.silent: Silent partners
-overview.system: System
-overview.table: Show as a table
-overview.total.one: "{0} delivery"
-overview.total.other: "{0} deliveries"
-overview.well: OK
 
 letters.attempts: Attempts
 letters.back: Back to dead letters

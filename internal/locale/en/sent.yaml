@@ -11,9 +11,6 @@ sent.documents_count: "{0} documents"
 sent.test: Test
 sent.replaced: Replaced
 sent.closed: Closed
-overview.need.sent.one: sent message to review
-overview.need.sent.other: sent messages to review
-overview.sending: Sending
 overview.queued.one: "{0} message is queued"
 overview.queued.other: "{0} messages are queued"
 outbox.target.document: Outbound message

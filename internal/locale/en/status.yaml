@@ -38,20 +38,7 @@ failures.send_all.limit: Only the latest {0} deliveries were examined. For older
 failures.backlog: "Records or files waiting: {0}"
 failures.mail: "Emails waiting: {0}"
 
-overview.need.partner.one: failing partner
-overview.need.partner.other: failing partners
-overview.need.unknown_sender.one: unknown sender
-overview.need.unknown_sender.other: unknown senders
-overview.need.rejection.one: rejection in 24 hours
-overview.need.rejection.other: rejections in 24 hours
-overview.need.unsent_acknowledgement.one: partner with unsent acknowledgements
-overview.need.unsent_acknowledgement.other: partners with unsent acknowledgements
-overview.need.source.one: stalled source
-overview.need.source.other: stalled sources
-overview.need.mail.one: mailbox with unresolved email
-overview.need.mail.other: mailboxes with unresolved email
 overview.check.shutdown: Accepting requests
-overview.all_failures: All failures, with causes and remedies
 
 messages.acknowledgement.sent: Delivered
 messages.acknowledgement.not_sent: Not sent

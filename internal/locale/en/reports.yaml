@@ -1,0 +1,98 @@
+# The overview, its charts, and the report of prevented duplicates.
+
+overview.calm: Nothing needs your attention.
+overview.queue_empty: The work queue is empty.
+overview.needs: Needs attention
+overview.critical: "{0} critical"
+overview.open_queue: Open the queue
+overview.all_failures: Causes of failures
+overview.need.drift.one: drift to decide
+overview.need.drift.other: drifts to decide
+overview.need.duplicate.one: suspected duplicate
+overview.need.duplicate.other: suspected duplicates
+overview.need.approval.one: decision to approve
+overview.need.approval.other: decisions to approve
+overview.need.failure.one: failure
+overview.need.failure.other: failures
+overview.need.send.one: sent message
+overview.need.send.other: sent messages
+overview.need.mail.one: unresolved email
+overview.need.mail.other: unresolved emails
+overview.need.warning.one: warning
+overview.need.warning.other: warnings
+overview.prevented: Prevented
+overview.open_report: Open the report
+overview.deliveries: Deliveries
+overview.invoices_in: "Invoices in {0}"
+overview.series.invoice: Invoices
+overview.series.credit_note: Credit notes
+overview.outcome.duplicate: Duplicate
+overview.no_deliveries: Nothing arrived in this period.
+overview.no_invoices: No invoices were posted in this period.
+overview.no_figures: No messages yet
+overview.no_figures_yet: Duplicate invoices, refused changes and volumes appear here once partners start sending.
+overview.healthy: All system checks pass
+
+chart.by_day: "Bar chart: {0}, by day. The same data is in the table below."
+chart.by_hour: "Bar chart: {0}, by hour. The same data is in the table below."
+chart.step.day: Day (UTC)
+chart.step.hour: Hour (UTC)
+chart.table: Show as a table
+
+prevented.title: Prevented duplicates
+prevented.counting: Earlier messages are still being counted, so these figures are incomplete.
+prevented.duplicates: Duplicate invoices
+prevented.duplicates.hint: Not posted a second time
+prevented.duplicates.credit_notes.one: "Includes {0} credit note, which is not in the amounts"
+prevented.duplicates.credit_notes.other: "Includes {0} credit notes, which are not in the amounts"
+prevented.changes: Refused changes
+prevented.changes.hint: Changed invoices that an operator refused
+prevented.changes.bank_accounts.one: "Includes {0} change of bank account or payee"
+prevented.changes.bank_accounts.other: "Includes {0} changes of bank account or payee"
+prevented.retries: Transport retries
+prevented.retries.hint: Answered again, without a second effect
+prevented.period: Period
+prevented.period.24h: 24 hours
+prevented.period.7d: 7 days
+prevented.period.30d: 30 days
+prevented.period.90d: 90 days
+prevented.period.month: This month
+prevented.period.last_month: Last month
+prevented.from: First day (UTC)
+prevented.to: Last day (UTC)
+prevented.partner: Partner
+prevented.all_partners: All partners
+prevented.currency: Currency
+prevented.all_currencies: All currencies
+prevented.apply: Apply
+prevented.export: Export CSV
+prevented.export_invoices: Export invoices
+prevented.by_partner: By partner
+prevented.amount: Amount
+prevented.credit_notes: Duplicate credit notes
+prevented.credit_amount: Credit amount
+prevented.increase: Refused increase
+prevented.invoices: Invoices
+prevented.category: Category
+prevented.all: All
+prevented.supplier: Supplier
+prevented.number: Number
+prevented.amount_or_increase: Amount or increase
+prevented.credit_note: Credit note
+prevented.bank_account: Bank account
+prevented.when: Prevented
+prevented.reason: What happened
+prevented.reason.resent: Resent in another interchange
+prevented.reason.other_format: Resent in another format
+prevented.reason.other_channel: Resent over another transport
+prevented.reason.confirmed: Confirmed as a duplicate
+prevented.reason.increase: Increase refused
+prevented.reason.decrease: Decrease refused
+prevented.reason.currency: Change of currency refused
+prevented.reason.cancellation: Cancellation refused
+prevented.reason.bank_account: Change of bank account refused
+prevented.reason.other: Other change refused
+prevented.no_invoices: No invoices match in this period.
+prevented.none: Nothing was prevented in this period
+prevented.none_hint: A held invoice is counted once an operator has refused it.
+prevented.rules: Days are in UTC. An invoice counts once per category, on the day it was first stopped. Open reviews are not counted.

@@ -1,0 +1,148 @@
+package reporting
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/journal"
+)
+
+// source identifies a journal row or a decision.
+type source struct {
+	id  uuid.UUID
+	seq int64 // the row's position in its delivery, or the time of the decision
+}
+
+const maxExamined = 20_000
+
+// detected describes a period that detect has examined.
+type detected struct {
+	any    bool                  // something was processed or decided
+	copies []journal.Interchange // duplicates over a new transport
+}
+
+// detect records the invoices that were stopped in the period [from, to).
+func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (found detected, err error) {
+	pool := a.Gateway.Pool
+	if a.examined == nil || len(a.examined) > maxExamined {
+		a.examined = map[source]bool{}
+	}
+	rows := journal.Reader{Pool: pool}
+	if err := rows.EachProcessed(ctx, from, to, func(page []journal.Interchange) error {
+		found.any = true
+		return a.examineProcessed(ctx, page)
+	}); err != nil {
+		return found, err
+	}
+	if found.copies, err = rows.OverNewTransport(ctx, from, to); err != nil {
+		return found, err
+	}
+	for _, d := range found.copies {
+		if err := a.examineDelivery(ctx, d, OtherChannel); err != nil {
+			return found, err
+		}
+	}
+	alerts, err := dedup.Alerts{Pool: pool}.DecidedIn(ctx, from, to)
+	if err != nil {
+		return found, err
+	}
+	for _, alert := range alerts {
+		found.any = true
+		if err := a.examineDecision(ctx, alert); err != nil {
+			return found, fmt.Errorf("examine the decision on alert %s: %w", alert.ID, err)
+		}
+	}
+	return found, nil
+}
+
+func (a *Aggregator) examineProcessed(ctx context.Context, page []journal.Interchange) error {
+	refs := make([]dedup.Ref, len(page))
+	for i, d := range page {
+		refs[i] = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
+	}
+	some, err := dedup.Inbox{Pool: a.Gateway.Pool}.MayHaveAbsorbed(ctx, refs)
+	if err != nil {
+		return err
+	}
+	wanted := make(map[dedup.Ref]bool, len(some))
+	for _, ref := range some {
+		wanted[ref] = true
+	}
+	for i, d := range page {
+		if wanted[refs[i]] {
+			if err := a.examineDelivery(ctx, d, Resent); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// examineDelivery records the duplicate invoices in an interchange. The reason is Resent or OtherChannel.
+func (a *Aggregator) examineDelivery(ctx context.Context, d journal.Interchange, reason Reason) error {
+	src := source{d.Delivery, int64(d.Seq)}
+	if a.examined[src] || len(d.SHA256) != 32 {
+		return nil
+	}
+	asked := dedup.Asked{Ref: dedup.Ref{Partner: d.Partner, ID: d.MessageID}, SHA256: [32]byte(d.SHA256)}
+	keys, err := dedup.Inbox{Pool: a.Gateway.Pool}.Several(ctx, []dedup.Ref{asked.Ref}, []dedup.Asked{asked})
+	if err != nil || keys[asked.Ref] == nil {
+		return err
+	}
+	x := &examination{Gateway: a.Gateway, key: keys[asked.Ref], at: journal.TimeOf(d.Delivery), reason: reason}
+	if x.variant = x.key.Find(asked.SHA256); x.variant == nil {
+		return nil
+	}
+	if err := x.run(ctx, x.absorbedMessages(), x.absorbed); err != nil {
+		return fmt.Errorf("examine delivery %s: %w", d.Delivery, err)
+	}
+	a.examined[src] = x.variant.State != dedup.Received && x.variant.State != dedup.Dead && x.variant.State != dedup.Partly
+	return nil
+}
+
+// examineDecision records the invoices that the decisions on an alert refused, or found to be duplicates.
+func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) error {
+	if alert.Decided == nil || alert.Test || alert.Kind == dedup.KindDocument && alert.HeldClass() != documents.ClassInvoice {
+		return nil
+	}
+	src := source{alert.ID, alert.Decided.At.UnixMicro()}
+	if a.examined[src] {
+		return nil
+	}
+	key, err := dedup.Inbox{Pool: a.Gateway.Pool}.Get(ctx, dedup.Ref{Partner: alert.Partner, ID: alert.MessageID})
+	if err != nil || key == nil {
+		return err
+	}
+	x := &examination{Gateway: a.Gateway, key: key, alert: alert, at: alert.Decided.At, reason: Resent}
+	x.suspicions = alert.Review().Suspicions
+	for _, v := range key.Variants {
+		listed := slices.ContainsFunc(alert.Digests, func(d []byte) bool { return bytes.Equal(d, v.SHA256[:]) })
+		switch x.variant = v; {
+		case !listed && (v.AlertID != alert.ID || alert.Kind == dedup.KindDocument):
+		case v.State == dedup.Refused:
+			err = x.run(ctx, func(int) bool { return true }, x.refused)
+		case alert.Kind == dedup.KindTransport: // a payload that is processed gets journal rows
+		case alert.Kind == dedup.KindDocument && refuses(alert.Decided.Decision):
+			err = x.run(ctx, x.messagesThat(func(m dedup.MessageState) bool { return m.Fate == dedup.HeldClosed }), x.refused)
+		default:
+			err = x.run(ctx, x.absorbedMessages(), x.absorbed)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	a.examined[src] = true
+	return nil
+}
+
+func refuses(decision string) bool {
+	return decision == string(gateway.KeepOriginal) || decision == string(gateway.RejectAndNotify)
+}
