@@ -3,6 +3,7 @@ package dedup
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -206,17 +207,28 @@ type Copy struct {
 
 // QueueCopies finds the drift alerts from the last 90 days that contain one of the given content digests.
 func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
+	QueueCopiesOf(b, slices.Repeat([]string{partner}, len(contents)), contents, func(_ string, c Copy) { found(c) })
+}
+
+// QueueCopiesOf is like QueueCopies for several partners. It looks for contents[i] in the alerts of partners[i].
+func QueueCopiesOf(b *pgx.Batch, partners []string, contents [][]byte, found func(partner string, c Copy)) {
+	// With "offset 0", the plan is one index lookup per digest, whatever the table's size was at planning time.
 	b.Queue(`
-		select c.content, c.alert_id, a.kind, a.message_id, a.state
-		from drift_copy c join drift_alert a on a.partner_id = c.partner_id and a.alert_id = c.alert_id
-		where c.partner_id = $1 and c.content = any($2) and c.opened_at > now() - interval '90 days'
-		order by c.alert_id`, partner, contents,
+		select w.partner_id, w.content, c.alert_id, c.kind, c.message_id, c.state
+		from (select distinct unnest($1::text[]) collate "C", unnest($2::bytea[])) as w (partner_id, content)
+		cross join lateral (
+			select c.alert_id, a.kind, a.message_id, a.state
+			from drift_copy c join drift_alert a on a.partner_id = c.partner_id and a.alert_id = c.alert_id
+			where c.partner_id = w.partner_id and c.content = w.content and c.opened_at > now() - interval '90 days'
+			offset 0) c
+		order by c.alert_id`, partners, contents,
 	).Query(func(rows pgx.Rows) error {
 		var c Copy
+		var partner string
 		var content []byte
-		_, err := pgx.ForEachRow(rows, []any{&content, &c.Alert, &c.Kind, &c.MessageID, &c.State}, func() error {
+		_, err := pgx.ForEachRow(rows, []any{&partner, &content, &c.Alert, &c.Kind, &c.MessageID, &c.State}, func() error {
 			c.Content = [32]byte(content)
-			found(c)
+			found(partner, c)
 			return nil
 		})
 		return err

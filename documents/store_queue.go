@@ -2,6 +2,7 @@ package documents
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -22,6 +23,7 @@ const (
 
 // Row is a document to insert, with its origin.
 type Row struct {
+	Partner          string // for QueueInParts; Queue takes it as an argument
 	Document         *Document
 	State            State
 	MessageID        string // interchange key
@@ -51,18 +53,22 @@ const (
 // Queue adds statements to b that insert one partner's documents, lines and packages. Every Document in rows must have
 // a distinct ID. If Queue returns an error, nothing was queued.
 func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
+	rows = slices.Clone(rows)
+	for i := range rows {
+		rows[i].Partner = partnerID
+	}
 	var next pgx.Batch // so that an error leaves b as it was
-	if err := QueueInParts(&next, partnerID, rows, func() error { return nil }); err != nil {
+	if err := QueueInParts(&next, rows, func() error { return nil }); err != nil {
 		return err
 	}
 	b.QueuedQueries = append(b.QueuedQueries, next.QueuedQueries...)
 	return nil
 }
 
-// QueueInParts is like Queue, but calls flush after each full statement. If flush sends and empties b, the encoded rows
-// of a long document, of which the driver makes two more copies, are never all in memory. After an error, the
-// transaction must be rolled back.
-func QueueInParts(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
+// QueueInParts is like Queue for the documents of any partners, and calls flush after each full statement. If flush
+// sends and empties b, the encoded rows of a long document, of which the driver makes two more copies, are never all in
+// memory. After an error, the transaction must be rolled back.
+func QueueInParts(b *pgx.Batch, rows []Row, flush func() error) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -71,13 +77,13 @@ func QueueInParts(b *pgx.Batch, partnerID string, rows []Row, flush func() error
 			return fmt.Errorf("queue documents: row %d has no document or no document ID", i)
 		}
 	}
-	if err := queueDocuments(b, partnerID, rows); err != nil {
+	if err := queueDocuments(b, rows); err != nil {
 		return fmt.Errorf("queue documents: %w", err)
 	}
-	if err := queueLines(b, partnerID, rows, flush); err != nil {
+	if err := queueLines(b, rows, flush); err != nil {
 		return fmt.Errorf("queue lines: %w", err)
 	}
-	if err := queuePackages(b, partnerID, rows, flush); err != nil {
+	if err := queuePackages(b, rows, flush); err != nil {
 		return fmt.Errorf("queue packages: %w", err)
 	}
 	return nil
@@ -86,7 +92,7 @@ func QueueInParts(b *pgx.Batch, partnerID string, rows []Row, flush func() error
 // insertDocuments takes a column of the rows in each parameter.
 const insertDocuments = `
 insert into document (partner_id, ` + documentColumnNames + `)
-select $1::text, unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[]), unnest($5::text[]), unnest($6::date[]), unnest($7::text[]),
+select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[]), unnest($5::text[]), unnest($6::date[]), unnest($7::text[]),
   unnest($8::boolean[]), unnest($9::text[]), unnest($10::int[]), unnest($11::uuid[]), unnest($12::uuid[]), unnest($13::uuid[]), unnest($14::text[]),
   unnest($15::text[]), unnest($16::text[]), unnest($17::text[]), unnest($18::text[]), unnest($19::text[]), unnest($20::text[]), unnest($21::text[]),
   unnest($22::text[]), unnest($23::text[]), unnest($24::date[]), unnest($25::numeric[]), unnest($26::numeric[]), unnest($27::numeric[]),
@@ -101,15 +107,16 @@ const documentColumnNames = `document_id, class, type_code, number, issue_date, 
   rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments,
   erp_key, lineage_key, cited_number, fingerprint`
 
-func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
+func queueDocuments(b *pgx.Batch, rows []Row) error {
 	var id, class, typeCode, number, issueDate, function, test, state, revision, supersedes, supersededBy, cancelledBy, stamp, messageType,
 		issuerID, issuerScheme, supplierID, supplierName, buyerID, buyerName, order, currency, dueDate columns.Column
 	var lineTotal, allowances, charges, exclusive, tax, inclusive, prepaid, rounding, payable columns.Column
 	var lines, packages, messageID, epoch, digest, reference, index, purgeOn, detail, segments columns.Column
-	var key, lineage, cited, fingerprint columns.Column
+	var partner, key, lineage, cited, fingerprint columns.Column
 	for i := range rows {
 		r := &rows[i]
 		d := r.Document
+		partner.Text(r.Partner)
 		id.UUID(d.ID)
 		class.Text(d.Class)
 		typeCode.Text(d.TypeCode)
@@ -170,7 +177,7 @@ func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
 			fingerprint.Int8(r.Fingerprint)
 		}
 	}
-	return queue(b, insertDocuments, partnerID, &id, &class, &typeCode, &number, &issueDate, &function, &test, &state, &revision,
+	return queue(b, insertDocuments, &partner, &id, &class, &typeCode, &number, &issueDate, &function, &test, &state, &revision,
 		&supersedes, &supersededBy, &cancelledBy, &stamp, &messageType, &issuerID, &issuerScheme, &supplierID, &supplierName, &buyerID, &buyerName,
 		&order, &currency, &dueDate, &lineTotal, &allowances, &charges, &exclusive, &tax, &inclusive, &prepaid,
 		&rounding, &payable, &lines, &packages, &messageID, &epoch, &digest, &reference, &index, &purgeOn, &detail, &segments,
@@ -180,7 +187,7 @@ func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
 // insertLines takes a column of the rows in each parameter.
 const insertLines = `
 insert into document_line (partner_id, ` + lineColumnNames + `)
-select $1::text, unnest($2::uuid[]), unnest($3::int[]), unnest($4::text[]), unnest($5::text[]), unnest($6::int[]), unnest($7::text[]),
+select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int[]), unnest($4::text[]), unnest($5::text[]), unnest($6::int[]), unnest($7::text[]),
   unnest($8::text[]), unnest($9::text[]), unnest($10::text[]), unnest($11::numeric[]), unnest($12::text[]), unnest($13::numeric[]),
   unnest($14::numeric[]), unnest($15::numeric[]), unnest($16::text[]), unnest($17::numeric[]), unnest($18::text[]), unnest($19::numeric[]),
   unnest($20::text[]), unnest($21::text[]), unnest($22::text[]), unnest($23::date[]), unnest($24::jsonb[])`
@@ -191,19 +198,19 @@ const lineColumnNames = `document_id, line, line_no, sub_of, package, gtin, supp
 
 // lineColumns holds lines until there are enough for a statement.
 type lineColumns struct {
-	id, line, no, subOf, pack, gtin, supplierItem, buyerItem, description, quantity, unit, ordered, price, basis, priceUnit, net, category, rate,
+	partner, id, line, no, subOf, pack, gtin, supplierItem, buyerItem, description, quantity, unit, ordered, price, basis, priceUnit, net, category, rate,
 	order, orderLine, batch, bestBefore, rest columns.Column
 	count int
 }
 
-func queueLines(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
+func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 	c := &lineColumns{}
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Lines {
-			c.add(d.ID, at+1, &d.Lines[at])
+			c.add(rows[i].Partner, d.ID, at+1, &d.Lines[at])
 			if c.count == linesAtOnce || c.rest.EncodedLen() >= detailBytesAtOnce {
-				if err := c.queue(b, partnerID); err != nil {
+				if err := c.queue(b); err != nil {
 					return err
 				}
 				if err := flush(); err != nil {
@@ -216,11 +223,12 @@ func queueLines(b *pgx.Batch, partnerID string, rows []Row, flush func() error) 
 	if c.count == 0 {
 		return nil
 	}
-	return c.queue(b, partnerID)
+	return c.queue(b)
 }
 
-func (c *lineColumns) add(id uuid.UUID, position int, l *Line) {
+func (c *lineColumns) add(partner string, id uuid.UUID, position int, l *Line) {
 	c.count++
+	c.partner.Text(partner)
 	c.id.UUID(id)
 	c.line.Int4(int32(position))
 	c.no.TextOrNull(l.No)
@@ -250,8 +258,8 @@ func (c *lineColumns) add(id uuid.UUID, position int, l *Line) {
 	}
 }
 
-func (c *lineColumns) queue(b *pgx.Batch, partnerID string) error {
-	return queue(b, insertLines, partnerID, &c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
+func (c *lineColumns) queue(b *pgx.Batch) error {
+	return queue(b, insertLines, &c.partner, &c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
 		&c.description, &c.quantity, &c.unit, &c.ordered, &c.price, &c.basis, &c.priceUnit, &c.net, &c.category, &c.rate,
 		&c.order, &c.orderLine, &c.batch, &c.bestBefore, &c.rest)
 }
@@ -259,7 +267,7 @@ func (c *lineColumns) queue(b *pgx.Batch, partnerID string) error {
 // insertPackages takes a column of the rows in each parameter.
 const insertPackages = `
 insert into document_package (partner_id, ` + packageColumnNames + `)
-select $1::text, unnest($2::uuid[]), unnest($3::int[]), unnest($4::int[]), unnest($5::text[]), unnest($6::text[]), unnest($7::text[]),
+select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int[]), unnest($4::int[]), unnest($5::text[]), unnest($6::text[]), unnest($7::text[]),
   unnest($8::text[]), unnest($9::numeric[]), unnest($10::text[]), unnest($11::boolean[]), unnest($12::text[]), unnest($13::numeric[]),
   unnest($14::text[]), unnest($15::jsonb[])`
 
@@ -268,18 +276,18 @@ const packageColumnNames = `document_id, package, parent, hierarchy_id, hierarch
 
 // packageColumns holds packages until there are enough for a statement.
 type packageColumns struct {
-	id, position, parent, hierarchyID, hierarchyParent, level, kind, quantity, sscc, valid, marks, weight, unit, rest columns.Column
-	count                                                                                                             int
+	partner, id, position, parent, hierarchyID, hierarchyParent, level, kind, quantity, sscc, valid, marks, weight, unit, rest columns.Column
+	count                                                                                                                      int
 }
 
-func queuePackages(b *pgx.Batch, partnerID string, rows []Row, flush func() error) error {
+func queuePackages(b *pgx.Batch, rows []Row, flush func() error) error {
 	c := &packageColumns{}
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Packages {
-			c.add(d.ID, at+1, &d.Packages[at])
+			c.add(rows[i].Partner, d.ID, at+1, &d.Packages[at])
 			if c.count == linesAtOnce || c.rest.EncodedLen() >= detailBytesAtOnce {
-				if err := c.queue(b, partnerID); err != nil {
+				if err := c.queue(b); err != nil {
 					return err
 				}
 				if err := flush(); err != nil {
@@ -292,11 +300,12 @@ func queuePackages(b *pgx.Batch, partnerID string, rows []Row, flush func() erro
 	if c.count == 0 {
 		return nil
 	}
-	return c.queue(b, partnerID)
+	return c.queue(b)
 }
 
-func (c *packageColumns) add(id uuid.UUID, position int, p *Package) {
+func (c *packageColumns) add(partner string, id uuid.UUID, position int, p *Package) {
 	c.count++
+	c.partner.Text(partner)
 	c.id.UUID(id)
 	c.position.Int4(int32(position))
 	addPosition(&c.parent, p.Parent)
@@ -321,8 +330,8 @@ func (c *packageColumns) add(id uuid.UUID, position int, p *Package) {
 	}
 }
 
-func (c *packageColumns) queue(b *pgx.Batch, partnerID string) error {
-	return queue(b, insertPackages, partnerID, &c.id, &c.position, &c.parent, &c.hierarchyID, &c.hierarchyParent, &c.level,
+func (c *packageColumns) queue(b *pgx.Batch) error {
+	return queue(b, insertPackages, &c.partner, &c.id, &c.position, &c.parent, &c.hierarchyID, &c.hierarchyParent, &c.level,
 		&c.kind, &c.quantity, &c.sscc, &c.valid, &c.marks, &c.weight, &c.unit, &c.rest)
 }
 

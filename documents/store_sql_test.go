@@ -207,7 +207,7 @@ func TestQueue(t *testing.T) {
 			b, parts = pgx.Batch{}, append(parts, sent.Len())
 			return pool.SendBatch(ctx, &sent).Close()
 		}
-		if err := errors.Join(QueueInParts(&b, "parts", []Row{{Document: d, State: StateLive, MessageID: "unb:parts"}}, flush), flush()); err != nil {
+		if err := errors.Join(QueueInParts(&b, []Row{{Partner: "parts", Document: d, State: StateLive, MessageID: "unb:parts"}}, flush), flush()); err != nil {
 			t.Fatal(err)
 		}
 		var lines, packages int

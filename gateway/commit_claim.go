@@ -64,17 +64,24 @@ func (pl *plan) conflicts() bool {
 const maxCopies = 1000
 
 // queueCopyLookup looks for drift alerts that hold an interchange or a document that the plans process, and stores the
-// matches in deliveryState.copies. It queues one statement per partner.
+// matches in deliveryState.copies.
 func queueCopyLookup(tx *pgtx.Tx, plans ...*plan) {
-	wanted := map[string]map[[32]byte][]*deliveryState{}
+	type content struct {
+		partner string
+		digest  [32]byte
+	}
+	wanted := map[content][]*deliveryState{}
+	var partners []string
+	var digests [][]byte
 	for _, pl := range plans {
 		pl.in.copies = nil
 		want := func(partner string, digest [32]byte) {
-			if wanted[partner] == nil {
-				wanted[partner] = map[[32]byte][]*deliveryState{}
+			c := content{partner, digest}
+			if wanted[c] == nil {
+				partners, digests = append(partners, partner), append(digests, digest[:])
 			}
-			if !slices.Contains(wanted[partner][digest], pl.in) {
-				wanted[partner][digest] = append(wanted[partner][digest], pl.in)
+			if !slices.Contains(wanted[c], pl.in) {
+				wanted[c] = append(wanted[c], pl.in)
 			}
 		}
 		for _, r := range pl.results {
@@ -89,17 +96,14 @@ func queueCopyLookup(tx *pgtx.Tx, plans ...*plan) {
 			}
 		}
 	}
-	for partner, byDigest := range wanted {
-		var digests [][]byte
-		for digest := range byDigest {
-			digests = append(digests, digest[:])
-		}
-		dedup.QueueCopies(tx.Batch, partner, digests, func(c dedup.Copy) {
-			for _, in := range byDigest[c.Content] {
-				in.copies = append(in.copies, foundCopy{Copy: c, partner: partner})
-			}
-		})
+	if len(wanted) == 0 {
+		return
 	}
+	dedup.QueueCopiesOf(tx.Batch, partners, digests, func(partner string, c dedup.Copy) {
+		for _, in := range wanted[content{partner, c.Content}] {
+			in.copies = append(in.copies, foundCopy{Copy: c, partner: partner})
+		}
+	})
 }
 
 // lockRows locks the rows of sorted keys. It returns ErrBusy on a lock timeout, and errRestart if a key was purged.

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -105,16 +104,14 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 	return events
 }
 
-// queueDocuments queues one statement per table and partner. The lines and packages of a long document take several,
-// which are sent as they fill.
+// queueDocuments queues one statement per table. The lines and packages of a long document take several, which are sent
+// as they fill.
 func queueDocuments(ctx context.Context, tx *pgtx.Tx, chunk []postedDocument) {
-	rows := map[string][]documents.Row{}
-	for _, d := range chunk {
-		rows[d.r.p.owner.ID] = append(rows[d.r.p.owner.ID], d.Row)
+	rows := make([]documents.Row, len(chunk))
+	for i := range chunk {
+		rows[i] = chunk[i].Row
 	}
-	for _, partner := range slices.Sorted(maps.Keys(rows)) {
-		tx.Check(documents.QueueInParts(tx.Batch, partner, rows[partner], func() error { return tx.Flush(ctx) }))
-	}
+	tx.Check(documents.QueueInParts(tx.Batch, rows, func() error { return tx.Flush(ctx) }))
 }
 
 // documentCreated is the data of the document.created event.
@@ -172,6 +169,7 @@ func (pl *plan) documentRow(r *result, i int, d *documents.Document, revisions m
 		d.KeepElsewhere(r.p.duplicateSSCCs[i])
 	}
 	row := documents.Row{
+		Partner:  r.p.owner.ID,
 		Document: withFindings(d, append(pl.payableFindings(r, i, id, revisions), r.keyFinding(i))), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
 		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
