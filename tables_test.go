@@ -78,6 +78,8 @@ var owners = map[string]string{
 	"report_recount":             "internal/reporting",
 	"document":                   "documents",
 	"document_line":              "documents",
+	"document_line_pack":         "documents",
+	"document_line_row":          "documents",
 	"document_seller":            "documents",
 	"document_seller_cursor":     "documents",
 	"supplier_account":           "documents",
@@ -126,7 +128,8 @@ func TestEveryTableHasAnOwner(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("migrations: %v, %v", files, err)
 	}
-	created := regexp.MustCompile(`(?mi)^\s*create\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?(\w+)(\s+partition\s+of)?`)
+	created := regexp.MustCompile(`(?mi)^\s*(?:create\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?|` +
+		`alter\s+table\s+\w+\s+rename\s+to\s+)(\w+)(\s+partition\s+of)?`)
 	found := map[string]bool{}
 	for _, file := range files {
 		text, err := os.ReadFile(file)

@@ -8,8 +8,7 @@
 // with.
 //
 // The package also computes the document key and content digest that identify a document, and owns the tables
-// document, document_line and document_package. The gateway decides whether a document is posted, held or treated as a
-// duplicate.
+// of documents, lines and packages. The gateway decides whether a document is posted, held or treated as a duplicate.
 //
 // Files named map_* contain the mappers, check_* the consistency checks, and store_* the SQL.
 package documents

@@ -16,9 +16,9 @@ func batchesIn(column string) string {
 // withBatch returns a FROM item with the document_id of each line, package and header that has a batch number. The
 // arguments are SQL expressions.
 func withBatch(partner, batch string) string {
-	branches := []string{`select document_id from document_line where partner_id = ` + partner + ` and batch = ` + batch +
+	branches := []string{`select document_id from document_line_row where partner_id = ` + partner + ` and batch = ` + batch +
 		` and octet_length(batch) <= 140`}
-	for _, in := range [...][2]string{{"document_line", "rest"}, {"document_package", "rest"}, {"document", "detail"}} {
+	for _, in := range [...][2]string{{"document_line_row", "rest"}, {"document_package", "rest"}, {"document", "detail"}} {
 		// The concatenation keeps the planner from reading all of the partner's rows through the primary key.
 		batches := batchesIn(in[1])
 		branches = append(branches, `select document_id from `+in[0]+` where partner_id || '' = `+partner+

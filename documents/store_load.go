@@ -162,37 +162,6 @@ func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, v
 	return nil
 }
 
-func scanLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, after, last int, visit func(uuid.UUID, *Line)) error {
-	rows, err := q.Query(ctx, `
-select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
-  price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
-  to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
-from document_line
-where partner_id = $1 and document_id = any($2) and line > $3 and line <= $4
-order by document_id, line`, partner, ids, after, last)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var id uuid.UUID
-		var l Line
-		var rest []byte
-		err := rows.Scan(&id, orEmpty{&l.No}, orEmpty{&l.SubOf}, &l.Package, orEmpty{&l.GTIN}, orEmpty{&l.SupplierItem}, orEmpty{&l.BuyerItem}, orEmpty{&l.Description},
-			&l.Quantity, orEmpty{&l.Unit}, &l.Ordered, &l.Price,
-			&l.PriceBasis, orEmpty{&l.PriceUnit}, &l.NetAmount, orEmpty{&l.TaxCategory}, &l.TaxRate,
-			orEmpty{&l.OrderReference}, orEmpty{&l.OrderLine}, orEmpty{&l.Batch}, orEmpty{&l.BestBefore}, &rest)
-		if err == nil && rest != nil {
-			err = json.Unmarshal(rest, &l.Detail)
-		}
-		if err != nil {
-			return err
-		}
-		visit(id, &l)
-	}
-	return rows.Err()
-}
-
 func loadPackages(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
 	rows, err := q.Query(ctx, `
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,

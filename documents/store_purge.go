@@ -58,9 +58,10 @@ func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func
 		select `+dueColumns+` from document d where d.partner_id = $1`, []any{partner}, page, scanDue, each)
 }
 
-// parts are the tables of a document, what hangs on it first.
-var parts = []struct{ kind, table string }{
-	{"document_lines", "document_line"}, {"document_packages", "document_package"}, {"documents", "document"},
+// parts are the tables of a document in the order of deletion. count is SQL for the number of items in row t.
+var parts = []struct{ kind, table, count string }{
+	{"document_lines", "document_line_pack", "cardinality(t.lines)"}, {"document_lines", "document_line_row", "1"},
+	{"document_packages", "document_package", "1"}, {"documents", "document", "1"},
 }
 
 // Goes returns the number of rows and bytes that purging the documents would free, by partner and kind. If remove is
@@ -79,7 +80,7 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 	has := map[string]map[string]months.Has{}
 	for _, p := range parts {
 		sql := `
-			select t.partner_id, count(*), sum(pg_column_size(t.*))::bigint
+			select t.partner_id, sum(` + p.count + `), sum(pg_column_size(t.*))::bigint
 			from ` + p.table + ` t join unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
 				on t.partner_id = k.partner_id collate "C" and t.document_id = k.document_id
 			group by 1`
@@ -88,8 +89,8 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 				with gone as (
 					delete from ` + p.table + ` t using unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
 					where t.partner_id = k.partner_id collate "C" and t.document_id = k.document_id
-					returning t.partner_id, pg_column_size(t.*) as bytes)
-				select partner_id, count(*), sum(bytes)::bigint from gone group by 1`
+					returning t.partner_id, ` + p.count + ` as items, pg_column_size(t.*) as bytes)
+				select partner_id, sum(items), sum(bytes)::bigint from gone group by 1`
 		}
 		rows, err := q.Query(ctx, sql, partners, documents)
 		if err != nil {
@@ -101,7 +102,7 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 			if has[partner] == nil {
 				has[partner] = map[string]months.Has{}
 			}
-			has[partner][p.kind] = h
+			has[partner][p.kind] = has[partner][p.kind].Plus(h)
 			return nil
 		}); err != nil {
 			return nil, fmt.Errorf("purge %s: %w", p.kind, err)

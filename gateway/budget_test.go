@@ -23,11 +23,11 @@ import (
 // counted and not timed. Where it breaks, look for the row, index or statement
 // that came in; the numbers stay.
 const (
-	budgetRows         = 30
+	budgetRows         = 11
 	budgetLockWrites   = 2 // one row of document_lock, inserted and deleted; not part of budgetRows
-	budgetIndexEntries = 60
+	budgetIndexEntries = 35
 	budgetRoundTrips   = 2        // of the transaction; the look-up before it is one more
-	budgetWAL          = 17 << 10 // bytes, of pages that are in the log already
+	budgetWAL          = 14 << 10 // bytes, of pages that are in the log already
 )
 
 func TestWriteBudget(t *testing.T) {
@@ -55,7 +55,7 @@ func TestWriteBudget(t *testing.T) {
 		if c.rows -= c.lockWrites; c.rows > budgetRows || c.entries > budgetIndexEntries {
 			t.Errorf("%d rows and %d index entries, at most %d and %d are allowed:\n%s", c.rows, c.entries, budgetRows, budgetIndexEntries, c.tables)
 		}
-		if c.rows < 27 { // inbox twice, document, lines, document_key, payload, acknowledgement, delivery, outbox
+		if c.rows < 8 { // inbox twice, document, lines, document_key, payload, acknowledgement, delivery, outbox
 			t.Errorf("only %d rows were counted: the count is wrong", c.rows)
 		}
 		if c.transaction != budgetRoundTrips || c.roundTrips != budgetRoundTrips+1 {

@@ -23,7 +23,15 @@ import (
 // contracted are the differences between two schemas that the program before
 // survives although they take something away, by the file that makes them, with the
 // reason why it does.
-var contracted = map[string]map[string]string{}
+var contracted = map[string]map[string]string{"00068_packed_lines.sql": {
+	"column document_line.partner_id was text collate C, must be given and is text collate C, may be null": viewOverTable,
+	"column document_line.document_id was uuid, must be given and is uuid, may be null":                    viewOverTable,
+	"column document_line.line was integer, must be given and is integer, may be null":                     viewOverTable,
+	"rule document_line: PRIMARY KEY (partner_id, document_id, line) is gone":                              viewOverTable,
+	"rule document_line: trigger delete_line is new on a table that was there":                             viewOverTable,
+}}
+
+const viewOverTable = "a view declares no constraints, but its inserts go to the renamed table, and none uses ON CONFLICT"
 
 // firstRelease is the last file that no gateway with deliveries ran before.
 const firstRelease = "00006_decisions.sql"
@@ -87,7 +95,7 @@ func shapeOf(t *testing.T, pool *pgxpool.Pool) shape {
 	rows, err := pool.Query(t.Context(), `
 		with ours as (
 			select c.oid, c.relname::text as name from pg_class c
-			where c.relnamespace = 'public'::regnamespace and c.relkind in ('r', 'p') and not c.relispartition and c.relname !~ '^goose')
+			where c.relnamespace = 'public'::regnamespace and c.relkind in ('r', 'p', 'v') and not c.relispartition and c.relname !~ '^goose')
 		select 'table ' || o.name, '' from ours o
 		union all
 		select 'column ' || o.name || '.' || a.attname, format_type(a.atttypid, a.atttypmod) || coalesce(' collate ' || c.collname, '')

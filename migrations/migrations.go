@@ -108,7 +108,7 @@ func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, 
 	return database, program, nil
 }
 
-var createTable = regexp.MustCompile(`(?im)^create (?:unlogged )?table (?:if not exists )?(\w+)`)
+var createTable = regexp.MustCompile(`(?im)^(?:create (?:unlogged )?table (?:if not exists )?|alter table \w+ rename to )(\w+)`)
 
 // Tables returns the names of the tables that the migrations create, and of the table that records the applied
 // migrations.

@@ -1,11 +1,56 @@
 -- What the migrations make: written by `make schema`, not by hand, and never executed.
 
+CREATE TYPE public.document_line_value AS (
+	line integer,
+	line_no text,
+	sub_of text,
+	package integer,
+	gtin text,
+	supplier_item text,
+	buyer_item text,
+	description text,
+	quantity numeric,
+	unit text,
+	ordered_quantity numeric,
+	price numeric,
+	price_basis numeric,
+	price_unit text,
+	net_amount numeric,
+	tax_category text,
+	tax_rate numeric,
+	order_reference text,
+	order_line text,
+	batch text,
+	best_before date,
+	rest jsonb
+);
+
 CREATE FUNCTION public.audit_entry_only_grows() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
 begin
     raise exception 'audit_entry only grows: % refused', lower(tg_op)
         using errcode = 'restrict_violation';
+end
+$$;
+
+CREATE FUNCTION public.document_line_delete() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+begin
+    delete from document_line_row where partner_id = old.partner_id and document_id = old.document_id and line = old.line;
+    delete from document_line_pack
+    where partner_id = old.partner_id and document_id = old.document_id and first_line = old.line;
+    return old;
+end
+$$;
+
+CREATE FUNCTION public.document_line_unpack() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+begin
+    insert into document_line_row select new.partner_id, new.document_id, l.* from unnest(new.lines) l;
+    return null;
 end
 $$;
 
@@ -321,7 +366,16 @@ CREATE TABLE public.document_key (
     purge_on date NOT NULL
 );
 
-CREATE TABLE public.document_line (
+CREATE TABLE public.document_line_pack (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    first_line integer NOT NULL,
+    lines public.document_line_value[] NOT NULL
+);
+ALTER TABLE ONLY public.document_line_pack ALTER COLUMN lines SET STORAGE MAIN;
+ALTER TABLE ONLY public.document_line_pack ALTER COLUMN lines SET COMPRESSION lz4;
+
+CREATE TABLE public.document_line_row (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     document_id uuid NOT NULL,
     line integer NOT NULL,
@@ -347,7 +401,43 @@ CREATE TABLE public.document_line (
     best_before date,
     rest jsonb
 );
-ALTER TABLE ONLY public.document_line ALTER COLUMN rest SET COMPRESSION lz4;
+ALTER TABLE ONLY public.document_line_row ALTER COLUMN rest SET COMPRESSION lz4;
+
+CREATE VIEW public.document_line AS
+ SELECT stored.partner_id,
+    stored.document_id,
+    l.line,
+    l.line_no,
+    l.sub_of,
+    l.package,
+    l.gtin,
+    l.supplier_item,
+    l.buyer_item,
+    l.description,
+    l.quantity,
+    l.unit,
+    l.ordered_quantity,
+    l.price,
+    l.price_basis,
+    l.price_unit,
+    l.net_amount,
+    l.tax_category,
+    l.tax_rate,
+    l.order_reference,
+    l.order_line,
+    l.batch,
+    l.best_before,
+    l.rest
+   FROM ( SELECT partner_id,
+            document_id,
+            lines
+           FROM public.document_line_pack
+        UNION ALL
+         SELECT partner_id,
+            document_id,
+            ARRAY[ROW(line, line_no, sub_of, package, gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price, price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch, best_before, rest)::public.document_line_value] AS "array"
+           FROM public.document_line_row) stored,
+    LATERAL unnest(stored.lines) l(line, line_no, sub_of, package, gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price, price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch, best_before, rest);
 
 CREATE TABLE public.document_lock (
     partner_id text NOT NULL COLLATE pg_catalog."C",
@@ -1269,7 +1359,10 @@ ALTER TABLE ONLY public.delivery_held
 ALTER TABLE ONLY public.document_key
     ADD CONSTRAINT document_key_pkey PRIMARY KEY (partner_id, document_key);
 
-ALTER TABLE ONLY public.document_line
+ALTER TABLE ONLY public.document_line_pack
+    ADD CONSTRAINT document_line_pack_pkey PRIMARY KEY (partner_id, document_id, first_line);
+
+ALTER TABLE ONLY public.document_line_row
     ADD CONSTRAINT document_line_pkey PRIMARY KEY (partner_id, document_id, line);
 
 ALTER TABLE ONLY public.document_lock
@@ -1634,9 +1727,9 @@ CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
 
 CREATE INDEX document_latest ON public.document USING btree (document_id NULLS FIRST) WHERE (octet_length(partner_id) > 0);
 
-CREATE INDEX document_line_batch ON public.document_line USING btree (partner_id, batch) WHERE (octet_length(batch) <= 140);
+CREATE INDEX document_line_batch ON public.document_line_row USING btree (partner_id, batch) WHERE (octet_length(batch) <= 140);
 
-CREATE INDEX document_line_batches ON public.document_line USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
+CREATE INDEX document_line_batches ON public.document_line_row USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
 
 CREATE INDEX document_message ON public.document USING btree (partner_id, message_id);
 
@@ -1884,7 +1977,13 @@ ALTER INDEX public.payload_pkey ATTACH PARTITION public.payload_default_pkey;
 
 ALTER INDEX public.payload_pkey ATTACH PARTITION public.payload_held_pkey;
 
+CREATE RULE insert_row AS
+    ON INSERT TO public.document_line DO INSTEAD  INSERT INTO public.document_line_row (partner_id, document_id, line, line_no, sub_of, package, gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price, price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch, best_before, rest)
+  VALUES (new.partner_id, new.document_id, new.line, new.line_no, new.sub_of, new.package, new.gtin, new.supplier_item, new.buyer_item, new.description, new.quantity, new.unit, new.ordered_quantity, new.price, new.price_basis, new.price_unit, new.net_amount, new.tax_category, new.tax_rate, new.order_reference, new.order_line, new.batch, new.best_before, new.rest);
+
 CREATE TRIGGER audit_entry_only_grows BEFORE DELETE OR UPDATE OR TRUNCATE ON public.audit_entry FOR EACH STATEMENT EXECUTE FUNCTION public.audit_entry_only_grows();
+
+CREATE TRIGGER delete_line INSTEAD OF DELETE ON public.document_line FOR EACH ROW EXECUTE FUNCTION public.document_line_delete();
 
 ALTER TABLE ONLY public.organisation_revision
     ADD CONSTRAINT organisation_revision_organisation_id_fkey FOREIGN KEY (organisation_id) REFERENCES public.organisation(organisation_id);

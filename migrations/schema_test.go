@@ -53,7 +53,10 @@ var (
 	settings = regexp.MustCompile(`(?m)^(SET|SELECT pg_catalog\.set_config|\\restrict|\\unrestrict).*\n`)
 	// PostgreSQL 18 names NOT NULL constraints, and shows the names that partitions inherit.
 	notNullNames = regexp.MustCompile(`CONSTRAINT \w+ (NOT NULL)`)
-	blanks       = regexp.MustCompile(`\n{2,}`)
+	// PostgreSQL 16 and later qualify fewer column names in views.
+	views      = regexp.MustCompile(`(?s)CREATE VIEW [^;]*`)
+	qualifiers = regexp.MustCompile(`\bdocument_line_\w+\.`)
+	blanks     = regexp.MustCompile(`\n{2,}`)
 )
 
 // normalise leaves out what differs between versions of pg_dump.
@@ -61,6 +64,7 @@ func normalise(dump []byte) []byte {
 	dump = comments.ReplaceAll(dump, nil)
 	dump = settings.ReplaceAll(dump, nil)
 	dump = notNullNames.ReplaceAll(dump, []byte("$1"))
+	dump = views.ReplaceAllFunc(dump, func(view []byte) []byte { return qualifiers.ReplaceAll(view, nil) })
 	dump = blanks.ReplaceAll(dump, []byte("\n\n"))
 	head := "-- What the migrations make: written by `make schema`, not by hand, and never executed.\n\n"
 	return append([]byte(head), append(bytes.TrimSpace(dump), '\n')...)

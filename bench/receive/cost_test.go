@@ -14,7 +14,7 @@ func TestCostsCoverEveryTableOfADelivery(t *testing.T) {
 		t.Fatal(err)
 	}
 	var heap int64
-	for _, table := range []string{"inbox", "payload", "acknowledgement", "delivery", "outbox", "document", "document_key", "document_line"} {
+	for _, table := range []string{"inbox", "payload", "acknowledgement", "delivery", "outbox", "document", "document_key", "document_line_pack"} {
 		if c.growth[table].heap <= 0 {
 			t.Errorf("%s did not grow: %v", table, c.growth)
 		}

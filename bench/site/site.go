@@ -182,7 +182,7 @@ func (s *Site) Database(ctx context.Context, name string) (string, error) {
 }
 
 // received are the tables that deliveries fill.
-const received = `inbox, variant, document_key, drift_alert, drift_copy, payload, evidence, job, message_state, acknowledgement, delivery, outbox, document, document_line, document_package`
+const received = `inbox, variant, document_key, drift_alert, drift_copy, payload, evidence, job, message_state, acknowledgement, delivery, outbox, document, document_line_pack, document_line_row, document_package`
 
 // Empty deletes all received data and forces a checkpoint, so that every measurement starts from the same state. It
 // retries after a deadlock with a gateway that is still journalling duplicates.

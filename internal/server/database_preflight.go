@@ -107,7 +107,7 @@ func checkOwnership(ctx context.Context, pool *pgxpool.Pool, tables []string) er
 		return fmt.Errorf("table %s belongs to role %s, but role %s must own the tables to create and drop partitions: "+
 			"connect as the owner, or transfer all tables in the schema by running this in psql as a superuser: "+
 			"`select format('alter table %%s owner to %%I', oid::regclass, %s) from pg_class "+
-			"where relkind in ('r', 'p') and relnamespace = %s::regnamespace \\gexec`",
+			"where relkind in ('r', 'p', 'v') and relnamespace = %s::regnamespace \\gexec`",
 			quote(*table), quote(*owner), quote(role), literal(role), literal(quote(*tableSchema)))
 	case schema == nil:
 		return fmt.Errorf("role %s has no usable schema in its search_path: create the schema, "+

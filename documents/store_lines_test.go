@@ -1,0 +1,92 @@
+package documents
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+)
+
+func TestPackedLines(t *testing.T) {
+	t.Parallel()
+	pool, ctx := testPool(t), t.Context()
+	count := func(t *testing.T, from string) (n int) {
+		t.Helper()
+		if err := pool.QueryRow(ctx, `select count(*) from `+from).Scan(&n); err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+	// Lines 1, 100 and 101 have a batch number, so the packs begin at 2, 102 and 201.
+	const total = 250
+	add := func(t *testing.T, partner string) uuid.UUID {
+		r := row(t, "desadv-d96a.edi")
+		d := r.Document
+		d.Lines, d.LineCount = make([]Line, total), total
+		for i := range d.Lines {
+			d.Lines[i].No = strconv.Itoa(i + 1)
+		}
+		d.Lines[0].Batch, d.Lines[99].Batch = "K1", "K2"
+		d.Lines[100].Detail = &LineDetail{Identifiers: []Identifier{{Value: "K3", Scheme: "BX"}}}
+		d.Lines[101].Detail = &LineDetail{Origin: "DE"}
+		write(t, pool, partner, r)
+		return d.ID
+	}
+	id := add(t, "acme")
+
+	t.Run("only lines with a batch number have their own row", func(t *testing.T) {
+		got := []int{count(t, "document_line_row"), count(t, "document_line_pack"), count(t, "document_line where line::text = line_no")}
+		if want := []int{3, 3, total}; !slices.Equal(got, want) {
+			t.Errorf("rows, packs and lines are %v, want %v", got, want)
+		}
+	})
+	t.Run("every page has its lines in order", func(t *testing.T) {
+		for after := range total + 1 {
+			var got, want []string
+			for n := after + 1; n <= min(after+3, total); n++ {
+				want = append(want, strconv.Itoa(n))
+			}
+			err := scanLines(ctx, pool, "acme", []uuid.UUID{id}, after, after+3, func(_ uuid.UUID, l *Line) { got = append(got, l.No) })
+			if err != nil || !slices.Equal(got, want) {
+				t.Fatalf("after %d: %v, %v", after, got, err)
+			}
+		}
+	})
+	t.Run("a purge counts lines, not packs", func(t *testing.T) {
+		due := []Due{{Partner: "purged", ID: add(t, "purged")}}
+		for _, remove := range []bool{false, true} {
+			has, err := Goes(ctx, pool, due, remove)
+			if lines := has["purged"]["document_lines"]; err != nil || lines.Rows != total || lines.Bytes == 0 {
+				t.Errorf("remove %v: %+v, %v", remove, lines, err)
+			}
+		}
+		if n := count(t, "document_line"); n != total {
+			t.Errorf("%d lines remain, want the %d of the other partner", n, total)
+		}
+	})
+	t.Run("an earlier release inserts into the view and purges through it", func(t *testing.T) {
+		old := add(t, "old")
+		_, err := pool.Exec(ctx, `insert into document_line (partner_id, document_id, line, line_no)
+			select $1::text, unnest($2::uuid[]), unnest($3::int[]), unnest($4::text[])`,
+			"old", []uuid.UUID{old, old}, []int{total + 1, total + 2}, []string{"a", "b"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows, _ := pool.Query(ctx, `
+			with gone as (
+				delete from document_line t using unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
+				where t.partner_id = k.partner_id collate "C" and t.document_id = k.document_id
+				returning t.partner_id, pg_column_size(t.*) as bytes)
+			select count(*) from gone group by partner_id`, []string{"old"}, []uuid.UUID{old})
+		gone, err := pgx.CollectRows(rows, pgx.RowTo[int])
+		if diff := cmp.Diff([]int{total + 2}, gone); err != nil || diff != "" {
+			t.Errorf("deleted lines: %s, %v", diff, err)
+		}
+		if n := count(t, "document_line"); n != total {
+			t.Errorf("%d lines remain, want the %d of the other partner", n, total)
+		}
+	})
+}
