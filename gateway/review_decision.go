@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 )
 
 // Choice is an operator's decision on a drift alert.
@@ -187,6 +188,9 @@ type Ruling struct {
 	Needs     string      `json:"needs,omitempty"`     // a human-readable description of the next step
 	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume that any required approval is given
 	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state on which the result is based
+
+	// Differences is set by a dry run. It is the change in the sum owed for live invoices, for each currency.
+	Differences []documents.Money `json:"difference_amounts,omitempty"`
 }
 
 // RefusalCode classifies a Refusal.

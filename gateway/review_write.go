@@ -55,6 +55,27 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 	}
 	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
 	x.g.audit(ctx, tx, act)
+	if x.dryRun {
+		x.readDifferences(ctx, tx)
+	}
+}
+
+// readDifferences finds by how much the decision, which has been written, changes the sum owed.
+func (x *decisionTask) readDifferences(ctx context.Context, tx *pgtx.Tx) {
+	var change documents.Change
+	for _, r := range x.pl.results {
+		for _, i := range r.posts {
+			change.Post(r.p.owner.ID, documentID(r.p.base, int(i)))
+		}
+	}
+	for _, s := range x.pl.supersede {
+		change.End(s.partner, s.old)
+	}
+	for _, d := range x.omitted() {
+		change.End(x.ref.Partner, d.ID)
+	}
+	change.QueueDifference(tx.Batch, x.alert.ID, &x.result.Differences)
+	tx.Check(tx.Flush(ctx))
 }
 
 // summarize completes the result.

@@ -1,8 +1,14 @@
 package api
 
 import (
+	"time"
+
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 )
 
 // Assignment assigns a drift alert to a user.
@@ -101,3 +107,42 @@ type ByteRange struct {
 }
 
 func (r *ByteRange) Of(text []byte) []byte { return text[r.Offset : r.Offset+r.Length] }
+
+// MaxProposals limits the proposals in one batch. Each takes a transaction.
+const MaxProposals = 100
+
+// ProposalRef identifies a proposed decision as the user saw it.
+type ProposalRef struct {
+	Alert uuid.UUID `json:"alert_id"`
+	// The `at` timestamp of the proposal. If the current proposal has a different timestamp, it is left unchanged
+	Proposed time.Time `json:"proposed_at"`
+}
+
+// BatchApproval lists the proposals to approve.
+type BatchApproval struct {
+	Proposals []ProposalRef `json:"proposals"`         // 1 to 100 proposals
+	DryRun    bool          `json:"dry_run,omitempty"` // Preview the result without changing anything
+}
+
+// BatchDecline lists the proposals to decline. Their alerts need a new decision.
+type BatchDecline struct {
+	Proposals []ProposalRef `json:"proposals"` // 1 to 100 proposals
+	Note      string        `json:"note,omitempty"`
+}
+
+// BatchResult reports what happened to each proposal of a batch.
+type BatchResult struct {
+	Items   []ProposalResult `json:"items"` // In the order of the request
+	Done    int              `json:"done"`
+	Refused int              `json:"refused"`
+	// For a dry run, the total change in the sum owed for live invoices, for each currency
+	Differences []documents.Money `json:"difference_amounts,omitempty"`
+}
+
+// ProposalResult is either the result for one proposal, or the reason why it was left unchanged.
+type ProposalResult struct {
+	Alert  uuid.UUID       `json:"alert_id"`
+	Result *gateway.Ruling `json:"result,omitempty"`
+	Code   string          `json:"code,omitempty"` // The code of the refusal, or else not-found, busy or failed
+	Why    string          `json:"why,omitempty"`
+}

@@ -41,8 +41,9 @@ type Queue struct {
 	// Whether the queue is too long to list in full. The remaining items appear as others are dealt with
 	Truncated bool `json:"truncated,omitempty"`
 
-	Items []QueueItem `json:"items"`
-	Next  string      `json:"next,omitempty"` // The cursor of the next page; absent on the last page
+	Offset int         `json:"offset"` // The number of matching items before this page
+	Items  []QueueItem `json:"items"`
+	Next   string      `json:"next,omitempty"` // The cursor of the next page; absent on the last page
 }
 
 // QueueGroup counts the undecided drifts in which the same kinds of value changed.

@@ -114,7 +114,7 @@ func (c *call) listQueue() error {
 	if err != nil {
 		return err
 	}
-	out := api.Queue{Items: []api.QueueItem{}, Groups: c.queueGroups(alerts),
+	out := api.Queue{Offset: from, Items: []api.QueueItem{}, Groups: c.queueGroups(alerts),
 		Truncated: problems.Truncated || len(alerts) == status.MaxQueuedAlerts}
 	if out.QueueSummary, err = c.queueSummary(problems); err != nil {
 		return err

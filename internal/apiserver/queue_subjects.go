@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/shopspring/decimal"
-
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
@@ -196,31 +194,17 @@ func (r *subjectReader) documentsIn(partner string, v *dedup.Variant) (docs []do
 type documentBrief struct {
 	index                             int
 	class, number, supplier, currency string
-	amount                            documents.Number // negative for a credit note; absent unless the class is payable
+	amount                            documents.Number
 	content                           [32]byte
 }
 
 func briefOf(d *documents.Document) documentBrief {
-	class := docclass.Of(d.Class)
-	b := documentBrief{class: d.Class, number: d.Number, supplier: d.Supplier.Name, currency: d.Currency, content: d.GuardContent()}
-	if class.FromBuyer() {
+	b := documentBrief{class: d.Class, number: d.Number, supplier: d.Supplier.Name, currency: d.Currency, amount: d.Owed(),
+		content: d.GuardContent()}
+	if docclass.Of(d.Class).FromBuyer() {
 		b.supplier = d.Buyer.Name
 	}
-	if class.Payable {
-		b.amount = signedAmount(d.TypeCode, d.Totals.Payable, d.Totals.TaxInclusive)
-	}
 	return b
-}
-
-// signedAmount returns the amount due, or else the total with tax. The amount of a credit note is negative.
-func signedAmount(typeCode string, payable, total documents.Number) documents.Number {
-	if payable.Valid() {
-		total = payable
-	}
-	if total.Sign() > 0 && docclass.EffectOf(typeCode) == docclass.Credit {
-		return documents.NumberOf(total.Decimal().Neg())
-	}
-	return total
 }
 
 func (d documentBrief) hasFate(v *dedup.Variant, fate dedup.Fate) bool {
@@ -240,16 +224,14 @@ func subjectOf(docs []documentBrief) api.Subject {
 		return api.Subject{}
 	}
 	s := api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}
-	sums := map[string]decimal.Decimal{}
+	var sums []documents.Money
 	for _, d := range docs {
 		if d.amount.Valid() {
-			sums[d.currency] = sums[d.currency].Add(d.amount.Decimal())
+			sums = documents.AddMoney(sums, documents.Money{Currency: d.currency, Amount: d.amount})
 		}
 	}
-	for currency, sum := range sums {
-		if len(sums) == 1 {
-			s.Amount, s.Currency = documents.NumberOf(sum), currency
-		}
+	if len(sums) == 1 {
+		s.Amount, s.Currency = sums[0].Amount, sums[0].Currency
 	}
 	return s
 }

@@ -11,7 +11,7 @@ import (
 // Routes lists every API operation. Each group is declared beside its handlers.
 var Routes = slices.Concat(
 	schemaRoutes, partnerRoutes, configurationRoutes, baselineRoutes, messageRoutes, deadLetterRoutes, driftRoutes,
-	queueRoutes,
+	proposalRoutes, queueRoutes,
 	outboundTaskRoutes, overviewRoutes, failureRoutes, settingsRoutes, outboundDeliveryRoutes, recoveryRoutes,
 	retentionRoutes, purgeRoutes, acknowledgementRoutes, eventRoutes, sourceRoutes, subscriptionRoutes,
 	documentRoutes, outboundMessageRoutes, chainRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,

@@ -111,9 +111,9 @@ func (v *visit) assignMail() error {
 	}
 	home := sources.home(v.param("source"))
 	if result.Record.Resolved == nil {
-		return v.done(home, say("source.assign.unresolved", result.Posted, result.Record.Reason))
+		return v.decided(home, say("source.assign.unresolved", result.Posted, result.Record.Reason))
 	}
-	return v.done(home, say("source.assign.done", result.Record.Partner, result.Posted))
+	return v.decided(home, say("source.assign.done", result.Record.Partner, result.Posted))
 }
 
 func (v *visit) dismissRecord() error {

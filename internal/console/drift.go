@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
+	"unicode/utf8"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/compare"
@@ -19,6 +19,8 @@ var driftPages = []Page{
 	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, Live: true, do: (*visit).driftList},
 	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftSeveral},
 	{Method: http.MethodPost, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftDecideSeveral, again: (*visit).driftSeveral},
+	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Approver, do: (*visit).driftBatch},
+	{Method: http.MethodPost, Path: "/drift/approvals", Role: accounts.Approver, do: (*visit).driftSubmitBatch, again: (*visit).driftBatch},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/raw", Role: accounts.Viewer, do: (*visit).driftDownload},
@@ -36,7 +38,15 @@ var driftQueue = []string{"partner", "state", "severity", "class", "assignee", "
 
 // driftAlong hands the filters of the page's address, and more of its parameters, on to a path.
 func (v *visit) driftAlong(path string, more ...string) string {
-	return link(v.filtered(path, slices.Concat(driftQueue, more)...), "cursor", "")
+	return link(v.filtered(path, slices.Concat(driftQueue, more, []string{trailParameter})...), "cursor", "")
+}
+
+// driftBack returns the address of the list from which a drift was opened.
+func (v *visit) driftBack() string {
+	if trail, ok := v.trail(); ok {
+		return trail.List()
+	}
+	return v.driftAlong("/drift")
 }
 
 // driftItem is an alert as pages show it.
@@ -63,6 +73,12 @@ func unbroken(text string) string {
 	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
 }
 
+// capitalised returns text with its first letter in upper case.
+func capitalised(text string) string {
+	_, size := utf8.DecodeRuneInString(text)
+	return strings.ToUpper(text[:size]) + text[size:]
+}
+
 // Key returns the deduplication key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
@@ -83,18 +99,7 @@ func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiti
 func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
 // Age returns the approximate time since the alert was opened.
-func (d driftItem) Age() string {
-	switch age := time.Since(d.Opened); {
-	case age < time.Minute:
-		return say("drift.age.now")
-	case age < time.Hour:
-		return say("drift.age.minutes", int(age.Minutes()))
-	case age < 48*time.Hour:
-		return say("drift.age.hours", int(age.Hours()))
-	default:
-		return say("drift.age.days", int(age.Hours()/24))
-	}
-}
+func (d driftItem) Age() string { return ageInWords(d.Opened) }
 
 type driftListView struct {
 	Items    []driftItem
@@ -117,7 +122,7 @@ func (v *visit) driftList() error {
 		state = ""
 	}
 	target := link(v.filtered("/drift", driftQueue...), "state", state)
-	list, err := get[api.Page[api.AlertItem]](v, target)
+	list, err := get[api.Page[api.AlertItem]](v, link(target, "subjects", true))
 	if err != nil {
 		return err
 	}
@@ -131,8 +136,15 @@ func (v *visit) driftList() error {
 }
 
 // driftAlert gives one alert without reading its payloads.
-func (v *visit) driftAlert(id string) (driftItem, error) {
-	list, err := get[api.Page[api.AlertItem]](v, link("/drift", "alert_id", id, "limit", 1))
+func (v *visit) driftAlert(id string) (driftItem, error) { return v.driftFrom("/drift", id) }
+
+// driftSubject is like driftAlert, and adds the supplier, number and amount.
+func (v *visit) driftSubject(id string) (driftItem, error) {
+	return v.driftFrom("/drift?subjects=true", id)
+}
+
+func (v *visit) driftFrom(route, id string) (driftItem, error) {
+	list, err := get[api.Page[api.AlertItem]](v, link(route, "alert_id", id, "limit", 1))
 	if err != nil {
 		return driftItem{}, err
 	}
@@ -150,7 +162,12 @@ func (v *visit) driftMayApprove(a api.AlertItem) bool {
 // driftNext is the address of the drift below this one in the list, or else of the first,
 // that is not somebody else's to deal with; "" if there is none.
 func (v *visit) driftNext() (string, error) {
-	target := link(v.driftAlong("/drift"), "limit", api.MaxLimit)
+	if trail, ok := v.trail(); ok {
+		trail.Item = strings.ToLower(v.param("alert_id"))
+		items, err := v.workItems(trail)
+		return v.nextWork(trail, items), err
+	}
+	target := link(v.filtered("/drift", driftQueue...), "limit", api.MaxLimit)
 	if !(&dedup.Alert{State: v.field("state")}).Undecided() {
 		target = link(target, "state", dedup.Undecided)
 	}
@@ -182,7 +199,7 @@ func (v *visit) driftSkip() error {
 		return err
 	}
 	if next == "" {
-		return v.done(v.driftAlong("/drift"), say("drift.no_next"))
+		return v.done(v.driftBack(), say("drift.no_next"))
 	}
 	return v.done(next, "")
 }

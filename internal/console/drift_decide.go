@@ -107,6 +107,11 @@ func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
 			said = append(said, sayCount("drift.effect."+count.what, count.n))
 		}
 	}
+	for _, m := range r.Differences {
+		if m.Amount.Sign() != 0 {
+			said = append(said, say("drift.effect.difference", differenceText(m)))
+		}
+	}
 	if left := v.driftLeftToTell(r, partner); left != "" {
 		said = append(said, left)
 	}
@@ -190,11 +195,11 @@ func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) e
 	if r.State == "resolved" || r.State == "awaiting_approval" {
 		switch next, err := v.driftNext(); {
 		case err != nil: // it is decided all the same
-			to, then = "/drift", ""
+			to, then = v.driftBack(), ""
 		case next == "":
-			to, then, said = v.driftAlong("/drift"), "", append(said, say("drift.no_next"))
+			to, then, said = v.driftBack(), "", append(said, say("drift.no_next"))
 		default:
-			to, then = next, say("drift.done.next")
+			to, then, said = next, "", append(said, say("drift.done.next"))
 		}
 	}
 	return v.done(to, strings.Join(said, " ")+caution+v.driftLeftToTell(r, partner)+" "+then)
@@ -232,6 +237,9 @@ func (v *visit) driftWithdraw() error {
 	}
 	if _, err := v.driftPost(link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
 		return err
+	}
+	if trail, ok := v.trail(); ok && trail.Kind == api.QueueApproval { // the drift is no longer in that list
+		return v.openNext(trail, say("drift.done.withdrawn"))
 	}
 	return v.done(v.driftHere(), say("drift.done.withdrawn"))
 }

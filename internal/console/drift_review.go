@@ -72,7 +72,13 @@ func (d *driftView) To(below ...any) string {
 }
 
 // List returns the URL of the list that the user came from.
-func (d *driftView) List() string { return d.v.driftAlong("/drift") }
+func (d *driftView) List() string { return d.v.driftBack() }
+
+// FromQueue reports whether the page was opened from the work queue.
+func (d *driftView) FromQueue() bool {
+	_, ok := d.v.trail()
+	return ok
+}
 
 // Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
 // most severe payload.
@@ -275,8 +281,8 @@ func (d *driftView) others() error {
 		return err
 	}
 	d.Earlier = d.v.driftItems(list.Items)
-	alike, err := d.v.driftsLike(d.driftItem)
-	d.Alike = len(alike)
+	alike, err := d.v.driftsLike(d.driftItem, "/drift")
+	d.Alike = min(len(slices.DeleteFunc(alike, func(a driftItem) bool { return a.PaymentChange })), driftMaxSeveral)
 	return err
 }
 

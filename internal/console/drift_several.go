@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 )
@@ -13,89 +14,139 @@ import (
 // driftMaxSeveral are decided at once, each in a transaction of its own.
 const driftMaxSeveral = 100
 
-// driftSeveralView is one decision on drifts of one kind and class.
+// driftSeveralView is one decision on similar drifts.
 type driftSeveralView struct {
-	Items []driftPicked
-	Form  driftForm
-	Rule  *driftRule
+	Group    string // what changed, if the drifts are a group of the queue
+	Items    []driftPicked
+	Excluded []driftPicked // payment changes that the user has not selected
+	Form     driftForm
+	Rule     *driftRule
 
-	Confirm bool
-	Effect  []string
-	Taken   int // of the items, those on which it can be, or was
-	Waiting int // of these, for a second person
-	Done    string
+	Confirm     bool
+	Effect      []string
+	Differences []documents.Money
+	Taken       int // of the items, those on which it can be, or was
+	Waiting     int // of these, for a second person
+	Done        string
 }
 
 // driftPicked is one of them.
 type driftPicked struct {
 	driftItem
 	Picked   string // as it was when it was picked
-	Selected bool
 	Obstacle string
 	Basis    string // of its preview
 }
 
-// driftsLike returns the partner's decidable drifts that have the same kind, class, severity and changes.
-func (v *visit) driftsLike(a driftItem) ([]driftItem, error) {
-	list, err := get[api.Page[api.AlertItem]](v, link("/drift", "state", dedup.Undecided, "partner", a.Partner, "kind", a.Kind, "class", a.Class, "severity", a.Severity, "limit", api.MaxLimit))
-	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Pickable() || !slices.Equal(d.Changes, a.Changes) })
-	return alike[:min(len(alike), driftMaxSeveral)], err
+// inGroup reports whether an alert belongs on the page for a group of the queue; "" is every group. An alert in which
+// only the payment details changed is on every page, so that the user sees that it is left out.
+func inGroup(a api.AlertItem, change string) bool {
+	return change == "" || a.Change == change || a.Change == api.PaymentChange || a.PaymentChange && change == api.PaymentChange
 }
 
-// driftPicks reads which drifts are meant: those that are like one, or those that were ticked.
-func (v *visit) driftPicks() (items []driftPicked, err error) {
-	if like := v.field("like"); like != "" && v.r.Method == http.MethodGet {
-		a, err := v.driftAlert(like)
-		if err != nil {
-			return nil, err
-		}
-		alike, err := v.driftsLike(a)
-		for _, d := range alike {
-			items = append(items, driftPicked{driftItem: d, Picked: d.Pick(), Selected: !d.PaymentChange})
-		}
-		return items, err
+// driftsIn returns the drifts of a list that belong to a group and can be decided together.
+func (v *visit) driftsIn(route, change string) ([]driftItem, error) {
+	list, err := getAll[api.AlertItem](v, link(route, "state", dedup.Undecided))
+	return slices.DeleteFunc(v.driftItems(list), func(d driftItem) bool { return !d.Pickable() || !inGroup(d.AlertItem, change) }), err
+}
+
+// driftsLike returns the partner's drifts of the same kind, class, severity and group. Only other payment changes are
+// like a payment change.
+func (v *visit) driftsLike(a driftItem, route string) ([]driftItem, error) {
+	change := a.Change
+	if a.PaymentChange {
+		change = api.PaymentChange
 	}
-	picks := v.r.Form["pick"]
-	if v.field("step") == "change" { // another decision may apply to those that this one left out
-		picks = slices.Concat(picks, v.r.Form["left"])
+	return v.driftsIn(link(route, "partner", a.Partner, "kind", a.Kind, "class", a.Class, "severity", a.Severity), change)
+}
+
+// preselect selects the drifts, except for payment changes.
+func (s *driftSeveralView) preselect(drifts []driftItem) {
+	for _, d := range drifts {
+		list := &s.Items
+		if d.PaymentChange {
+			list = &s.Excluded
+		}
+		if len(*list) < driftMaxSeveral {
+			*list = append(*list, driftPicked{driftItem: d, Picked: d.Pick()})
+		}
 	}
+}
+
+// driftPicks reads which drifts are meant: a group of the queue, those that are like one, or those that were ticked.
+func (v *visit) driftPicks() (s driftSeveralView, err error) {
+	const withSubjects = "/drift?subjects=true"
+	var alike []driftItem
+	like, change := v.field("like"), v.field("change")
+	if change != "" {
+		s.Group = changeLabel(change)
+	}
+	switch {
+	case v.r.Method == http.MethodGet && like != "":
+		var a driftItem
+		if a, err = v.driftAlert(like); err == nil {
+			alike, err = v.driftsLike(a, withSubjects)
+		}
+	case v.r.Method == http.MethodGet && change != "":
+		alike, err = v.driftsIn(withSubjects, change)
+	default:
+		picks := v.r.Form["pick"]
+		if v.field("step") == "change" { // another decision may apply to those that this one left out
+			picks = slices.Concat(picks, v.r.Form["left"])
+		}
+		if s.Items, err = v.driftsPicked(picks); err == nil {
+			s.Excluded, err = v.driftsPicked(slices.DeleteFunc(slices.Clone(v.r.PostForm["excluded"]),
+				func(pick string) bool { return slices.Contains(picks, pick) }))
+		}
+	}
+	s.preselect(alike)
+	return s, err
+}
+
+// driftsPicked reads the drifts that values of driftItem.Pick name, newest first.
+func (v *visit) driftsPicked(picks []string) (items []driftPicked, err error) {
 	picks = slices.Compact(slices.Sorted(slices.Values(picks)))
 	if len(picks) > driftMaxSeveral {
 		return nil, objection(http.StatusUnprocessableEntity, "drift.error.many", driftMaxSeveral)
 	}
 	for _, pick := range slices.Backward(picks) {
 		id, _, _ := strings.Cut(pick, ".")
-		d, err := v.driftAlert(id)
+		d, err := v.driftSubject(id)
 		if err != nil {
 			return nil, err
 		}
-		items = append(items, driftPicked{driftItem: d, Picked: pick, Selected: true})
+		items = append(items, driftPicked{driftItem: d, Picked: pick})
 	}
 	return items, nil
 }
 
-func (v *visit) driftSeveral() (err error) {
-	var s driftSeveralView
-	if s.Items, err = v.driftPicks(); err != nil {
+func (v *visit) driftSeveral() error {
+	s, err := v.driftPicks()
+	if err != nil {
 		return err
 	}
-	if len(s.Items) > 0 {
-		s.Form = driftFormOf(s.Items[0].AlertItem)
+	all := s.Items
+	if len(all) == 0 {
+		all = s.Excluded
+	}
+	for i, d := range all { // offer the decisions that apply to all of them
+		form := driftFormOf(d.AlertItem)
+		if i == 0 {
+			s.Form = form
+		}
+		s.Form.Choices = slices.DeleteFunc(s.Form.Choices, func(c driftChoice) bool {
+			return !slices.ContainsFunc(form.Choices, func(other driftChoice) bool { return other.Value == c.Value })
+		})
 	}
 	return v.show("drift_several", s)
 }
 
-// Unselected reports whether a drift was left unselected because it may redirect a payment.
-func (s driftSeveralView) Unselected() bool {
-	return slices.ContainsFunc(s.Items, func(d driftPicked) bool { return !d.Selected })
-}
-
-// Unlike reports whether the alerts differ in kind or class.
+// Unlike reports whether the alerts differ in class, or only some of them are about a transport ID.
 func (s driftSeveralView) Unlike() bool {
-	sorts := map[[2]string]bool{}
+	sorts := map[[2]any]bool{}
 	for _, d := range s.Items {
 		if d.Picked == d.Pick() { // else it is left out
-			sorts[[2]string{d.Kind, d.Class}] = true
+			sorts[[2]any{d.Kind == dedup.KindTransport, d.Class}] = true
 		}
 	}
 	return len(sorts) > 1
@@ -103,11 +154,12 @@ func (s driftSeveralView) Unlike() bool {
 
 // driftDecideSeveral counts what a decision would do to all of them, and takes it when that
 // is confirmed. One that is refused does not keep the others.
-func (v *visit) driftDecideSeveral() (err error) {
-	s := driftSeveralView{Confirm: v.field("step") != "confirm"}
-	if s.Items, err = v.driftPicks(); err != nil {
+func (v *visit) driftDecideSeveral() error {
+	s, err := v.driftPicks()
+	if err != nil {
 		return err
 	}
+	s.Confirm = v.field("step") != "confirm"
 	if v.field("step") == "change" || len(s.Items) == 0 || s.Unlike() {
 		return v.driftSeveral()
 	}
@@ -126,7 +178,9 @@ func (v *visit) driftDecideSeveral() (err error) {
 		}
 		return v.show("drift_several", s)
 	}
-	s.Done = sayCount("drift.several.done", s.Taken-s.Waiting)
+	if s.Taken > s.Waiting || s.Taken == 0 {
+		s.Done = sayCount("drift.several.done", s.Taken-s.Waiting)
+	}
 	if s.Waiting > 0 {
 		s.Done += " " + sayCount("drift.several.proposed", s.Waiting)
 	}
@@ -134,6 +188,9 @@ func (v *visit) driftDecideSeveral() (err error) {
 	if s.Items = slices.DeleteFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }); len(s.Items) > 0 {
 		s.Done = strings.ReplaceAll(s.Done, caution, " ") // the whole text is shown as a warning
 		return v.show("drift_several", s)
+	}
+	if s.Group != "" {
+		return v.done("/queue", s.Done)
 	}
 	return v.done("/drift", s.Done)
 }
@@ -160,6 +217,9 @@ func (s *driftSeveralView) decide(v *visit) (left string) {
 			continue
 		}
 		d.Basis = r.Basis
+		for _, m := range r.Differences {
+			s.Differences = documents.AddMoney(s.Differences, m)
+		}
 		if r.Notices > 0 && r.Advices == 0 && !slices.Contains(untold, d.Partner) {
 			untold = append(untold, d.Partner)
 		}

@@ -75,8 +75,8 @@ func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
 			}
 			paths = append(paths, r.drift("", billed(reference+n, reference+n, "119.00"), changed))
 		}
-		if all, checked := boxes(paths[0]); all != 2 || checked != 2 {
-			t.Errorf("%s: %d of %d drifts like a changed total are selected, want 2 of 2", reference, checked, all)
+		if all, checked := boxes(paths[0]); all != 3 || checked != 2 {
+			t.Errorf("%s: %d of %d drifts like a changed total are selected, want 2 of 3", reference, checked, all)
 		}
 		if all, checked := boxes(paths[2]); all != 1 || checked != 0 {
 			t.Errorf("%s: %d of %d drifts like a changed account are selected, want 0 of 1", reference, checked, all)
@@ -89,4 +89,16 @@ func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
 	if all, checked := boxes(r.drift("")); all != 3 || checked != 0 {
 		t.Errorf("%d of %d drifts with unknown changes are selected, want 0 of 3", checked, all)
 	}
+}
+
+func TestDriftPageShowsTheCauseOfAHold(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.Gateway.Formats = formats.All(nil)
+	otherID := r.drift("", twin.Invoice{Number: "N1"}.In("EDIFACT"), twin.Invoice{Number: "N1", GLN: "9520001000096"}.In("EDIFACT"))
+	r.shows(r.open(otherID), `data-suspicion="possible-duplicate"`, `data-reason="supplier-differs"`)
+
+	more := regexp.MustCompile(`(InvoicedQuantity[^>]*>)[\d.]+<`).ReplaceAllString(twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("UBL"), "${1}130<")
+	quantity := r.drift("", twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("EDIFACT"), more)
+	r.shows(r.open(quantity), "<mark>130</mark>", "!do not affect deduplication")
 }

@@ -61,6 +61,9 @@ func (v *visit) treatDeadLetters() error {
 func (v *visit) reEvaluate() error {
 	partner, key, digest := v.param("partner"), v.param("message_id"), v.field("sha256")
 	t := lettersTreated{Act: "re-evaluate", Action: link(at("messages", partner, key), "sha256", digest), Dry: v.field("confirmed") != "true"}
+	if trail, ok := v.formTrail(); ok {
+		t.Action = link(t.Action, trailParameter, trail)
+	}
 	return v.treatLetters(t, "/messages/re-evaluate", []string{partner + " " + digest + " " + key}, map[string]any{"dry_run": t.Dry})
 }
 
@@ -83,6 +86,13 @@ func (v *visit) treatLetters(t lettersTreated, route string, chosen []string, bo
 		if r.Replayed != nil {
 			t.Letters, t.Posted, t.Dead = append(t.Letters, chosen[i]), t.Posted+r.Posted, t.Dead+r.Dead
 		}
+	}
+	if _, fromQueue := v.trail(); fromQueue && !t.Dry && t.Dead == 0 && len(t.Letters) == len(chosen) {
+		notice := wordOf("queue.letters", t.Act)
+		if t.Posted > 0 {
+			notice = sayCount("letters.posted", t.Posted)
+		}
+		return v.decided(t.Action, notice)
 	}
 	return v.show("deadletters_result", t)
 }

@@ -73,7 +73,7 @@ func (s screen) Errand(text, path string, hidden ...any) errand {
 // sameView is path with the filters of the request's address, and nothing else of it: in a
 // form's action that would count as filled in.
 func (v *visit) sameView(path string) string {
-	return v.filtered(path, "partner", "state", "acceptance", "reference", "message_id")
+	return v.filtered(path, "partner", "state", "acceptance", "reference", "message_id", trailParameter)
 }
 
 // errand posts to a route, and goes back to a list as it was filtered.
@@ -84,7 +84,7 @@ func (v *visit) errand(route string, body any, back, notice string) error {
 	if _, err := post[any](v, route, body); err != nil {
 		return err
 	}
-	return v.done(v.sameView(back), notice)
+	return v.decided(v.sameView(back), notice)
 }
 
 // errandTo is one whose route takes the field why under a name of its own, or nothing.

@@ -162,7 +162,7 @@ func (v *visit) actOnSent() error {
 	if err != nil {
 		return err
 	}
-	return v.done(at("sent", m.ID), wordOf("sent.done", action))
+	return v.decided(at("sent", m.ID), wordOf("sent.done", action))
 }
 
 func (v *visit) sentContent() error { return v.downloadSent("content") }

@@ -94,7 +94,7 @@ func (v *visit) sendAllAcknowledgements() error {
 	if len(recent) > status.MaxUnsentDepth {
 		notice += " " + say("failures.send_all.limit", grouped(status.MaxUnsentDepth))
 	}
-	return v.done("/failures", notice)
+	return v.decided("/failures", notice)
 }
 
 var statusTones = map[string]string{

@@ -35,6 +35,7 @@ var templateFuncs = template.FuncMap{
 	"withCurrency":    withCurrency,
 	"faultLabel":      faultLabel,
 	"roleLabel":       roleLabel, "adjustmentLabel": adjustmentLabel,
+	"sumText": sumText, "differenceText": differenceText, "capital": capitalised,
 	"sentTone":       sentTone,
 	"deliveryResult": deliveryResult, "erpTone": erpTone, "listedKind": listedKind,
 	"list":  func(values ...any) []any { return values },

@@ -1,5 +1,7 @@
 # The list of drifts, the review of one, and a decision on several.
-drift.lead: A drift occurs when a partner reuses a known ID with different content. The new payload is held here until you make a decision.
+drift.any_partner: All partners
+drift.any_severity: All severities
+drift.any_class: All classes
 drift.mine: Assigned to me
 drift.what: What changed
 drift.assignee: Assignee
@@ -57,7 +59,7 @@ drift.told.refused: The partner received a rejection.
 drift.told.received: The partner received a positive receipt.
 drift.to_list: Back to the list
 drift.skip: Next drift
-drift.no_next: No other drift in this list needs your decision.
+drift.no_next: Nothing else in this list needs you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
@@ -217,6 +219,7 @@ drift.effect.cancelled.one: 1 document is cancelled because it is not in the new
 drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
 drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
 drift.effect.absorbed.other: "{0} messages are duplicates and are not posted again."
+drift.effect.difference: The sum owed changes by {0}.
 drift.effect.notices.one: 1 rejection notice is recorded.
 drift.effect.notices.other: "{0} rejection notices are recorded."
 drift.effect.advices.one: The partner is notified with an APERAK or 824 message.
@@ -257,6 +260,9 @@ drift.several.count: The decision applies to {0} of {1} selected drifts
 drift.several.confirm.one: Decide 1 drift
 drift.several.confirm.other: Decide {0} drifts
 drift.several.left_out: Left out
+drift.several.included: Included
+drift.several.excluded.one: 1 drift that may change bank details is left out.
+drift.several.excluded.other: "{0} drifts that may change bank details are left out."
 drift.several.alone: this drift has several payloads; review it separately
 drift.several.further: another payload arrived after you selected this drift
 drift.several.waits.one: 1 drift affects an invoice, so its decision must first be approved by a second person.
@@ -267,15 +273,15 @@ drift.several.stays.one: 1 drift will stay open because it has other undecided p
 drift.several.stays.other: "{0} drifts will stay open because they have other undecided payloads."
 drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
-drift.several.proposed.one: 1 is awaiting approval.
-drift.several.proposed.other: "{0} are awaiting approval."
+drift.several.proposed.one: 1 decision is awaiting approval.
+drift.several.proposed.other: "{0} decisions are awaiting approval."
 drift.several.untold: "These partners are not notified automatically: {0}. Contact them yourself, unless a subscription forwards rejection notices."
 drift.several.left: The drifts below were skipped.
 
 drift.done.decided: "Decided: {0} ({1}: {2})."
 drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
 drift.done.approved: "Approved and applied ({0}: {1})."
-drift.done.next: Another undecided drift is shown below.
+drift.done.next: The next item is shown below.
 drift.done.more: This drift has another payload that needs a decision.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.

@@ -17,3 +17,92 @@ queue.certificate.expired: Certificate {0} expired on {1}.
 queue.silent: An expected delivery is overdue.
 queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."
+
+queue.title: Queue
+queue.all: All
+queue.by_kind: Kind of item
+queue.kind.drift: Drifts
+queue.kind.duplicate: Suspected duplicates
+queue.kind.approval: Approvals
+queue.kind.failure: Failures
+queue.kind.send: Sends
+queue.kind.mail: Email
+queue.kind.warning: Warnings
+queue.item.drift: Drift
+queue.item.duplicate: Suspected duplicate
+queue.item.approval: Proposal
+queue.item.failure: Failure
+queue.item.send: Outbound message
+queue.item.mail: Email
+queue.item.warning: Warning
+queue.change.payment: Bank details
+queue.change.duplicate: Suspected duplicate
+queue.change.transport: Reused transport ID
+queue.change.total: Total
+queue.change.document: Document type
+queue.change.function: Message function
+queue.change.currency: Currency
+queue.change.price: Price
+queue.change.quantity: Quantity
+queue.change.tax: Tax
+queue.change.allowance: Allowance or charge
+queue.change.date: Date
+queue.change.line: Lines
+queue.change.package: Packages
+queue.change.item: Item
+queue.change.party: Party
+queue.change.reference: Reference
+queue.change.other: Other content
+queue.supplier: Supplier
+queue.number: Number
+queue.amount: Amount
+queue.what: What happened
+queue.risk: Risk
+queue.proposed: "{0} proposes: {1}"
+queue.start: Start
+queue.decide: "Decide {0} together: {1}"
+queue.approve.one: Review 1 proposal
+queue.approve.other: Review {0} proposals
+queue.dismiss: Dismiss
+queue.dismiss_all.one: Dismiss 1 item
+queue.dismiss_all.other: Dismiss {0} items
+queue.dismissed.one: 1 item was dismissed.
+queue.dismissed.other: "{0} items were dismissed."
+queue.letters.replay: The dead letters were replayed.
+queue.letters.discard: The dead letters were discarded.
+queue.letters.re-evaluate: The message was re-evaluated.
+queue.next: Next item
+queue.back: Back to the queue
+queue.place: "{0} of {1}"
+queue.left: This item has left the queue.
+queue.no_next: No other item needs you.
+queue.truncated: The queue is too long to list in full. More items appear as you deal with these.
+queue.none_matches: No item matches this filter.
+queue.show_all: Show the whole queue
+queue.empty: The queue is empty
+queue.empty_hint: Drifts, suspected duplicates, approvals and failures appear here when they need a person.
+queue.keys.start: Open the first item
+queue.keys.batch: Decide the largest group, or review proposals
+
+approvals.title: Approve proposals
+approvals.none: No proposal is waiting for you. Your own proposals need another approver.
+approvals.selected.one: 1 proposal selected
+approvals.selected.other: "{0} proposals selected"
+approvals.total: Total difference
+approvals.difference: Difference
+approvals.final: Approved decisions take effect at once and cannot be undone.
+approvals.approve.one: Approve 1
+approvals.approve.other: Approve {0}
+approvals.update: Update the total
+approvals.decline: Decline the selected proposals
+approvals.changed: Nothing has been approved yet. Check the total for your selection, then approve.
+approvals.more: More proposals are waiting. They are listed when you have dealt with these.
+approvals.none_selected: Select between 1 and {0} proposals.
+approvals.approved.one: 1 proposal was approved and applied.
+approvals.approved.other: "{0} proposals were approved and applied."
+approvals.declined.one: 1 proposal was declined. Its drift needs a new decision.
+approvals.declined.other: "{0} proposals were declined. Their drifts need a new decision."
+approvals.refused.one: "1 was left unchanged:"
+approvals.refused.other: "{0} were left unchanged:"
+approvals.busy: The message is in use. Try again.
+approvals.failed: An internal error occurred. Check the drift's state, then try again.

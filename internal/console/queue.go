@@ -1,0 +1,156 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/locale"
+)
+
+var workPages = []Page{
+	{Method: http.MethodGet, Path: "/queue", Role: accounts.Viewer, Live: true, do: (*visit).workQueue},
+	{Method: http.MethodGet, Path: "/queue/next", Role: accounts.Viewer, do: (*visit).skipWork},
+	{Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, do: (*visit).dismissWork},
+}
+
+const (
+	maxChangeChips  = 8
+	maxBatchButtons = 2
+)
+
+// workView is a page of the work queue.
+type workView struct {
+	api.Queue
+	Rows        []workRow
+	Kinds       []workChip
+	Changes     []workChip
+	Batches     []workChip // groups that can be decided together
+	Approvable  int        // proposals that the user can approve together, within the change filter
+	Dismissible []string
+}
+
+type workRow struct {
+	api.QueueItem
+	Link string
+}
+
+type workChip struct {
+	Value, Label string
+	Count        int
+}
+
+func (v *visit) workQueue() error {
+	kind, change := v.field("kind"), v.field("change")
+	q, err := get[api.Queue](v, v.filtered("/queue", "kind", "change", "partner"))
+	if err != nil {
+		return err
+	}
+	view := workView{Queue: q}
+	for i, item := range q.Items {
+		trail := workTrail{Position: q.Offset + i, Kind: kind, Change: change, Partner: v.field("partner")}
+		view.Rows = append(view.Rows, workRow{item, trail.to(item)})
+		if item.Dismissible {
+			view.Dismissible = append(view.Dismissible, item.ID)
+		}
+	}
+	for _, k := range api.QueueKinds {
+		if q.Counts[k] > 0 || k == kind {
+			view.Kinds = append(view.Kinds, workChip{k, wordOf("queue.kind", k), q.Counts[k]})
+		}
+	}
+	for _, g := range q.Groups {
+		chip := workChip{g.Change, changeLabel(g.Change), g.Count}
+		if g.Change == change || g.Change == api.PaymentChange || g.Change != api.QueueDuplicate && len(view.Changes) < maxChangeChips {
+			view.Changes = append(view.Changes, chip)
+		}
+		if change != "" && g.Change != change || v.field("partner") != "" { // the groups count all partners
+			continue
+		}
+		view.Approvable += g.Approvable
+		if chip.Count = min(g.Decidable, driftMaxSeveral); chip.Count > 1 && (kind == "" || kind == api.QueueDrift || kind == g.Change) {
+			view.Batches = append(view.Batches, chip)
+		}
+	}
+	slices.SortStableFunc(view.Batches, func(a, b workChip) int { return b.Count - a.Count })
+	view.Batches, view.Approvable = view.Batches[:min(len(view.Batches), maxBatchButtons)], min(view.Approvable, api.MaxProposals)
+	return v.show("queue", view)
+}
+
+// changeLabel names a group of drifts, such as "Price, quantity".
+func changeLabel(change string) string {
+	var words []string
+	for i, facet := range strings.Split(change, "-") {
+		word := locale.Optional("queue.change." + facet)
+		if word == "" {
+			word = wordOf("drift.class", facet)
+		}
+		if i > 0 {
+			word = strings.ToLower(word)
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, ", ")
+}
+
+var workIcons = map[string]string{
+	api.QueueDrift: "drift", api.QueueDuplicate: "duplicate", api.QueueApproval: "approval", api.QueueFailure: "alert",
+	api.QueueSend: "send", api.QueueMail: "mail", api.QueueWarning: "clock",
+}
+
+// Icon returns the name of the icon for the item's kind.
+func (r workRow) Icon() string { return workIcons[r.Kind] }
+
+// Age returns how long the item has been waiting, or "" if that is unknown.
+func (r workRow) Age() string {
+	if r.Since.IsZero() {
+		return ""
+	}
+	return ageInWords(r.Since)
+}
+
+func ageInWords(since time.Time) string {
+	switch age := time.Since(since); {
+	case age < time.Minute:
+		return say("drift.age.now")
+	case age < time.Hour:
+		return say("drift.age.minutes", int(age.Minutes()))
+	case age < 48*time.Hour:
+		return say("drift.age.hours", int(age.Hours()))
+	default:
+		return say("drift.age.days", int(age.Hours()/24))
+	}
+}
+
+// sumText formats an amount with at least two decimals and its currency. It returns "" for an absent amount.
+func sumText(amount documents.Number, currency string) string {
+	if !amount.Valid() {
+		return ""
+	}
+	d := amount.Decimal()
+	return strings.TrimSpace(grouped(d.StringFixed(max(2, -d.Exponent()))) + "\u00a0" + currency)
+}
+
+// differenceText formats a change in the sum owed, with its sign.
+func differenceText(m documents.Money) string {
+	if m.Amount.Sign() > 0 {
+		return "+" + sumText(m.Amount, m.Currency)
+	}
+	return strings.Replace(sumText(m.Amount, m.Currency), "-", "−", 1)
+}
+
+func (v *visit) dismissWork() error {
+	result, err := post[api.QueueDismissed](v, "/queue/dismiss", api.QueueDismissal{Items: append([]string{}, v.r.PostForm["item"]...)})
+	if err != nil {
+		return err
+	}
+	notice := sayCount("queue.dismissed", result.Dismissed)
+	if trail, ok := parseTrail(v.field(trailParameter)); ok {
+		return v.openNext(trail, notice)
+	}
+	return v.done(v.filtered("/queue", "kind", "partner"), notice)
+}

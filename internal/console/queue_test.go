@@ -1,0 +1,240 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"html"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
+
+// changedTotal opens a drift in which an invoice's total rose from 119.00. edits are replacements in both versions.
+func (r reviewer) changedTotal(number, total string, edits ...string) string {
+	edit := strings.NewReplacer(edits...).Replace
+	return r.drift("", edit(billed(number, number, "119.00")), edit(billed(number, number, total)))
+}
+
+func (r reviewer) changedAccount(number string) string {
+	withAccount := strings.NewReplacer("NAD+BY", "FII+RB+DE89370400440532013000'NAD+BY", "UNT+14", "UNT+15")
+	return r.drift("", billed(number, number, "119.00"), withAccount.Replace(billed(number, number, "120.00")))
+}
+
+func (r reviewer) postJSON(role accounts.Role, path string, request, response any) int {
+	r.T.Helper()
+	body, err := json.Marshal(request)
+	if err != nil {
+		r.T.Fatal(err)
+	}
+	a := r.Ask(r.Tokens[role], http.MethodPost, path, string(body), "Content-Type", "application/json")
+	if response != nil {
+		if err := json.Unmarshal([]byte(a.Body), response); err != nil {
+			r.T.Fatalf("%d %s", a.Status, a.Body)
+		}
+	}
+	return a.Status
+}
+
+func (r reviewer) propose(role accounts.Role, path string) {
+	r.T.Helper()
+	if status := r.postJSON(role, path+"/decide", api.NewDecision{Decision: "replace", Reason: "corrected"}, nil); status != http.StatusAccepted {
+		r.T.Fatalf("propose for %s: %d", path, status)
+	}
+}
+
+// queued lists the queue as "kind number amount currency", without the warnings about the rig's certificates. It
+// checks that the summary agrees.
+func (r reviewer) queued(role accounts.Role, query string) (rows []string, items []api.QueueItem) {
+	r.T.Helper()
+	var q api.Queue
+	var summary api.QueueSummary
+	r.Get(role, "/queue"+query, &q)
+	r.Get(role, "/queue/summary", &summary)
+	counts := map[string]int{}
+	for _, item := range q.Items {
+		if counts[item.Kind]++; item.Kind != api.QueueWarning {
+			items = append(items, item)
+			rows = append(rows, strings.Join(strings.Fields(fmt.Sprint(item.Kind, " ", item.Number, " ", item.Amount, " ", item.Currency)), " "))
+		}
+	}
+	for kind, n := range summary.Counts {
+		if query == "" && (counts[kind] != n || summary.Total != len(q.Items)) {
+			r.T.Errorf("the summary is %+v, but the queue has %v", summary, counts)
+		}
+	}
+	return rows, items
+}
+
+func (r reviewer) wantQueue(role accounts.Role, query string, want ...string) []api.QueueItem {
+	r.T.Helper()
+	got, items := r.queued(role, query)
+	if !slices.Equal(got, want) {
+		r.T.Fatalf("queue%s:\n got %q\nwant %q", query, got, want)
+	}
+	return items
+}
+
+func TestQueueIsOrderedByRiskAndAmount(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.changedTotal("A", "130.00")
+	r.changedTotal("B", "9000.00", "EUR", "USD")
+	r.propose(accounts.Operator, r.changedTotal("C", "500.00"))
+	r.changedAccount("D")
+	r.drift("", billed("E", "E", "119.00"), strings.Replace(billed("E", "E", "119.00"), ":0914", ":1000", 1))
+	r.drift("", billed("F", "0815", "200.00"), strings.Replace(billed("G", "815", "200.00"), "BGM+380", "BGM+388", 1))
+	r.wantQueue(accounts.Viewer, "", "drift D 120.00 EUR", "approval C 500.00 EUR", "duplicate 815 200.00 EUR",
+		"drift A 130.00 EUR", "drift B 9000.00 USD", "drift E 119.00 EUR")
+	r.wantQueue(accounts.Viewer, "?change=payment", "drift D 120.00 EUR")
+	r.wantQueue(accounts.Viewer, "?kind=drift&change=total", "drift D 120.00 EUR", "drift A 130.00 EUR", "drift B 9000.00 USD")
+
+	r.MustExec(`update account set amounts_withheld = true where person = 'p. viewer'`)
+	r.wantQueue(accounts.Viewer, "", "drift D", "drift A", "drift B", "approval C", "duplicate 815", "drift E")
+	page := r.browse(r.sessionOf(accounts.Viewer, 0, 0), http.MethodGet, "/queue", nil)
+	r.shows(page, `data-kind="approval"`, "!500.00", "!000.00", "!119.00")
+}
+
+func TestFailuresLeaveTheQueue(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	invalid := strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1)
+	r.Receive("acme", "first", invalid)
+	r.Receive("acme", "retry", invalid)
+	mail := r.KeepMail(billed("B", "RE-2", "119.00"))
+	_, items := r.queued(accounts.Viewer, "")
+	if len(items) != 2 || items[0].Cause != "rejection" || items[1].ID != mail {
+		t.Fatalf("%+v", items)
+	}
+	if status := r.postJSON(accounts.Operator, "/queue/dismiss", api.QueueDismissal{Items: []string{items[0].ID, mail}}, nil); status != http.StatusUnprocessableEntity {
+		t.Errorf("dismissing an email: %d", status)
+	}
+
+	trail := workTrail{Item: items[0].ID}.String()
+	r.shows(r.open(link(items[0].Page, trailParameter, trail)), `name="item" value="`+items[0].ID)
+	next := r.browse(r.session, http.MethodPost, link("/queue/dismiss", trailParameter, trail), url.Values{"item": {items[0].ID}}).Header.Get("Location")
+	if !strings.Contains(next, "queue=") || strings.Contains(next, items[0].ID) {
+		t.Errorf("the dismissal leads to %s", next)
+	}
+	r.Receive("acme", "another retry", invalid)
+	r.wantQueue(accounts.Viewer, "", "mail")
+
+	from := link(items[1].Page, trailParameter, workTrail{Item: mail, Kind: api.QueueMail})
+	a := r.browse(r.session, http.MethodPost, items[1].Page+"/rejected/"+mail+"/assign", url.Values{"sender": {"acme"}}, "Referer", from)
+	if got := a.Header.Get("Location"); got != "/queue?kind=mail" {
+		t.Errorf("assigning the last email leads to %q", got)
+	}
+	r.wantQueue(accounts.Viewer, "")
+}
+
+func TestDecidingOpensTheNextItemOfTheQueue(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	largest, smallest, middle := r.changedTotal("A", "900.00"), r.changedTotal("B", "200.00"), r.changedTotal("C", "500.00")
+	at := link(middle, trailParameter, workTrail{Item: strings.TrimPrefix(middle, "/drift/"), Position: 1, Kind: api.QueueDrift})
+	for _, want := range []string{smallest + "?", largest + "?", "/queue?kind=drift"} {
+		decide := strings.Replace(at, "?", "/decide?", 1)
+		preview := r.send(webtest.Response{}, decide, "decision", "keep_original")
+		if at = r.send(preview, decide, "step", "confirm").Header.Get("Location"); !strings.HasPrefix(at, want) {
+			t.Fatalf("the decision leads to %q, want %s", at, want)
+		}
+	}
+}
+
+func TestBatchApprovalChecksEachProposal(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	for _, path := range []string{
+		r.changedTotal("A", "130.00"), r.changedTotal("B", "100.00"), r.changedTotal("C", "124.50", "EUR", "USD"),
+		r.changedTotal("D", "120.00", "BGM+380", "BGM+381"), r.changedTotal("OVERTAKEN", "700.00"),
+	} {
+		r.propose(accounts.Operator, path)
+	}
+	r.propose(accounts.Approver, r.changedTotal("OWN", "800.00"))
+	renewed := r.changedTotal("RENEWED", "900.00")
+	r.propose(accounts.Operator, renewed)
+	_, items := r.queued(accounts.Approver, "?kind=approval")
+	batch := api.BatchApproval{DryRun: true}
+	for _, item := range items {
+		ref := api.ProposalRef{Proposed: item.Proposed.At}
+		if err := ref.Alert.UnmarshalText([]byte(item.ID)); err != nil {
+			t.Fatal(err)
+		}
+		batch.Proposals = append(batch.Proposals, ref)
+	}
+	r.Receive("acme", "", billed("OVERTAKEN", "OVERTAKEN", "701.00"))
+	r.postJSON(accounts.Operator, renewed+"/withdraw", api.Withdrawal{}, nil)
+	r.propose(accounts.Operator, renewed)
+
+	for _, revised := range []string{"0", "4"} {
+		var result api.BatchResult
+		r.postJSON(accounts.Approver, "/proposals/approve", batch, &result)
+		refused := map[string]string{}
+		for i, item := range result.Items {
+			if item.Code != "" {
+				refused[items[i].Number] = item.Code
+			}
+		}
+		if got := fmt.Sprint(result.Done, refused); got != "4 map[OVERTAKEN:facts-changed OWN:same-person RENEWED:facts-changed]" {
+			t.Errorf("dry run %t: %s", batch.DryRun, got)
+		}
+		// +11.00, -19.00 and a credit note that is 1.00 larger
+		if got := fmt.Sprint(result.Differences); batch.DryRun && got != "[{EUR -9.00} {USD 5.50}]" {
+			t.Errorf("total difference: %s", got)
+		}
+		if got := r.One(`select count(*)::text from document where revision = 2`); got != revised {
+			t.Errorf("dry run %t: %s documents were replaced", batch.DryRun, got)
+		}
+		batch.DryRun = false
+	}
+	batch.Proposals = append(batch.Proposals, batch.Proposals[0])
+	if status := r.postJSON(accounts.Approver, "/proposals/approve", batch, nil); status != http.StatusUnprocessableEntity {
+		t.Errorf("a repeated proposal: %d", status)
+	}
+}
+
+func TestBatchPageApprovesOnlyTheTotalThatItShowed(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	for _, path := range []string{r.changedTotal("A", "130.00"), r.changedTotal("B", "140.00"), r.changedTotal("C", "150.00"), r.changedAccount("D")} {
+		r.propose(accounts.Operator, path)
+	}
+	checked := func(page webtest.Response) (versions []string) {
+		for _, m := range regexp.MustCompile(`name="proposal" value="([^"]+)"[^>]* checked>`).FindAllStringSubmatch(page.Body, -1) {
+			versions = append(versions, html.UnescapeString(m[1]))
+		}
+		return versions
+	}
+	submit := func(page webtest.Response, act string, versions ...string) webtest.Response {
+		selection := regexp.MustCompile(`name="selection" value="(\w+)"`).FindStringSubmatch(page.Body)[1]
+		return r.browse(r.session, http.MethodPost, "/drift/approvals", url.Values{"act": {act}, "selection": {selection}, "proposal": versions})
+	}
+	states := func(want string) {
+		t.Helper()
+		if got := r.One(`select string_agg(state, ' ' order by alert_id) from drift_alert`); got != strings.ReplaceAll(want, "waiting", "awaiting_approval") {
+			t.Fatalf("states: %s, want %s", got, want)
+		}
+	}
+	page := r.open("/drift/approvals")
+	r.shows(page, "+63.00\u00a0EUR", `id="excluded"`)
+	all := checked(page)
+	if len(all) != 3 {
+		t.Fatalf("%d proposals are preselected, want 3", len(all))
+	}
+	page = submit(page, "approve", all[:2]...)
+	r.shows(page, "+32.00\u00a0EUR", `id="changed"`)
+	states("waiting waiting waiting waiting")
+
+	r.Receive("acme", "", billed("B", "B", "141.00"))
+	page = submit(page, "approve", all[:2]...)
+	r.shows(page, `id="refusals"`)
+	states("resolved open waiting waiting")
+	submit(page, "decline", checked(page)...)
+	states("resolved open open waiting")
+}

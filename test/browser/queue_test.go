@@ -1,0 +1,85 @@
+//go:build integration && linux
+
+package browser_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// queueTour has two people propose and approve 30 similar drifts, among which one changes a bank account.
+func queueTour(t *testing.T) {
+	s := newSite(t).withPartners()
+	clerk, controller := s.signedIn("dora", "operator"), s.signedIn("emil", "approver")
+	clerk.open("/queue")
+	clerk.look("queue-empty")
+
+	var bank string
+	for n := range 31 {
+		number := fmt.Sprint(21000 + n)
+		// Distinct dates and orders keep the invoices from being suspected duplicates of each other.
+		own := []string{"BE-55012", "BE-" + number, "DTM+137:20261127", fmt.Sprintf("DTM+137:202610%02d", n+1)}
+		s.send("muster-kaffee", sample(t, "invoice.edi", number, number, own...), http.StatusCreated)
+		changed := append(own, driftDearer...)
+		if n == 17 {
+			changed = append(changed, "RFF+VA:", "FII+RB+DE89370400440532013000'\nRFF+VA:", "UNT+42", "UNT+43")
+		}
+		s.send("muster-kaffee", sample(t, "invoice.edi", number, number, changed...), http.StatusUnprocessableEntity)
+		if n == 17 {
+			bank = s.driftNewest()
+		}
+	}
+	s.driftOf("papierwerk", "despatch.edi", "88120", driftFewer...)
+	s.send("papierwerk", sample(t, "despatch.edi", "88121", "88121", "UNT+24", "UNT+99"), http.StatusUnprocessableEntity)
+
+	actions := 0
+	counted := func(action func(string), selector string) { t.Helper(); actions++; action(selector) }
+	clerk.open("/")
+	counted(clerk.follow, `.side a[href="/queue"]`)
+	clerk.look("queue")
+	if rows := eval[int](clerk, `() => [...document.querySelectorAll("#queue tbody tr")].filter((r) => r.getBoundingClientRect().bottom <= innerHeight).length`); rows < 15 {
+		t.Errorf("%d rows fit into 1440 × 900, want at least 15", rows)
+	} else {
+		t.Logf("%d rows fit into 1440 × 900", rows)
+	}
+	counted(clerk.follow, `[data-batch=price]`)
+	if got := clerk.text("#excluded tbody"); !strings.Contains(got, "RE-21017") {
+		t.Errorf("left out: %s", got)
+	}
+	counted(clerk.click, `[name=decision][value=replace]`)
+	counted(func(reason string) { clerk.fill("#several", "reason", reason) }, "corrected")
+	clerk.look("queue-group")
+	counted(clerk.follow, `#several .primary`)
+	counted(clerk.follow, `[value=confirm]`)
+
+	controller.open("/")
+	counted(controller.follow, `.side a[href="/queue"]`)
+	counted(controller.follow, `#approve-batch`)
+	if got := strings.Join(strings.Fields(controller.text("#difference strong")), " "); got != "+2 570.40 EUR" { // 30 × 85.68
+		t.Errorf("total difference: %q", got)
+	}
+	controller.look("queue-approvals")
+	counted(controller.follow, `#approve`)
+
+	approved := s.count(`select count(*) from drift_alert where decided_by = 'dora' and approved_by = 'emil'`)
+	revised := s.count(`select count(*) from document where revision = 2`)
+	open := s.count(`select count(*) from drift_alert where state = 'open' and '/drift/' || alert_id = $1`, bank)
+	if t.Logf("%d actions", actions); actions > 10 || approved != 30 || revised != 30 || open != 1 {
+		t.Errorf("%d actions: %d approved, %d documents replaced, %d bank changes open", actions, approved, revised, open)
+	}
+
+	// The rest by keyboard: skip the two drifts and dismiss the rejection, which leads back to the top.
+	clerk.open("/queue")
+	if clerk.pressOn("s"); !strings.HasPrefix(clerk.at(), bank+"?") {
+		t.Fatalf("the first item is %s, want the bank change", clerk.at())
+	}
+	clerk.pressOn("s")
+	clerk.pressOn("s")
+	clerk.look("queue-rejection")
+	clerk.pressOn("d")
+	if n := s.count(`select count(*) from audit_entry where action = 'queue.dismissed'`); n != 1 || !strings.HasPrefix(clerk.at(), bank+"?") {
+		t.Errorf("%d items were dismissed, and the next is %s", n, clerk.at())
+	}
+}
