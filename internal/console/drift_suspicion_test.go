@@ -96,7 +96,7 @@ func TestDriftPageShowsTheCauseOfAHold(t *testing.T) {
 	r := newReviewer(t)
 	r.Gateway.Formats = formats.All(nil)
 	otherID := r.drift("", twin.Invoice{Number: "N1"}.In("EDIFACT"), twin.Invoice{Number: "N1", GLN: "9520001000096"}.In("EDIFACT"))
-	r.shows(r.open(otherID), `data-suspicion="possible-duplicate"`, `data-reason="supplier-differs"`)
+	r.shows(r.open(otherID), `data-suspicion="possible-duplicate"`, `data-reason="supplier-unclear"`)
 
 	more := regexp.MustCompile(`(InvoicedQuantity[^>]*>)[\d.]+<`).ReplaceAllString(twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("UBL"), "${1}130<")
 	quantity := r.drift("", twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("EDIFACT"), more)

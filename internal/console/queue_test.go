@@ -130,6 +130,11 @@ func TestFailuresLeaveTheQueue(t *testing.T) {
 	if got := a.Header.Get("Location"); got != "/queue?kind=mail" {
 		t.Errorf("assigning the last email leads to %q", got)
 	}
+	unsent := r.wantQueue(accounts.Viewer, "", "failure")[0] // email cannot carry the invoice's CONTRL
+	if unsent.Cause != "unsent_acknowledgement" {
+		t.Errorf("%+v", unsent)
+	}
+	r.postJSON(accounts.Operator, "/queue/dismiss", api.QueueDismissal{Items: []string{unsent.ID}}, nil)
 	r.wantQueue(accounts.Viewer, "")
 }
 

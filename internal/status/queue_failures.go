@@ -107,7 +107,8 @@ func (s *problemSearch) connectionFailures(ctx context.Context) error {
 		case "unknown_sender":
 			item.Risk, item.Supplier, item.Page = "low", f.Diagnosis.From, api.WithQuery("/failures", "kind", f.Kind)
 		case "unsent_acknowledgement":
-			item.Page = api.WithQuery("/failures", "kind", f.Kind)
+			// It is one condition of the partner, whichever message is the latest.
+			item.Page, identity = api.WithQuery("/failures", "kind", f.Kind), []any{f.Kind, f.Partner}
 		case "subscription", "source":
 			item.Risk, item.Supplier = "high", f.Name
 			if item.Dismissible = slices.Contains(dismissibleCauses, f.Diagnosis.Cause); item.Dismissible {
