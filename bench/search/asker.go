@@ -23,6 +23,8 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -82,6 +84,7 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 	api.Purger, api.Habits = &purge.Purger{Pool: pool, Partners: api.Partners}, habits.Store{Pool: pool}
 	api.Subscriptions, api.Sources = outbox.Subscriptions{Pool: pool}, store.Store{Pool: pool}
 	api.Expiries = func(context.Context, time.Time) ([]outbox.Expiry, error) { return nil, nil }
+	api.Submissions = &submit.Service{Store: &outbound.Store{Pool: pool}}
 	token, _, err := api.Accounts.FirstToken(ctx, accounts.Identity{Person: "bench", Role: accounts.Admin},
 		accounts.NewToken{Person: "bench", Role: accounts.Admin, Label: "search"})
 	if err != nil {

@@ -23,7 +23,7 @@ func measure(ctx context.Context, url string) error {
 		return err
 	}
 	defer a.pool.Close()
-	err = errors.Join(a.checkScans(ctx, os.Stdout, *count, slices.Concat(searches, unbounded)), a.checkReports(ctx, os.Stdout, *count))
+	err = errors.Join(a.checkScans(ctx, os.Stdout, *count, slices.Concat(searches, unbounded, queueSearches)), a.checkReports(ctx, os.Stdout, *count))
 	if err != nil || *scans {
 		return err
 	}

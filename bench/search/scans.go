@@ -44,6 +44,9 @@ func (a *asker) checkScans(ctx context.Context, out io.Writer, messages int, lis
 		if strings.HasPrefix(s.address, "/documents?") && strings.Contains(s.address, "class=") {
 			limit += 2 * documentsLook // once in the primary key and once in the table
 		}
+		if slices.Contains(queueSearches, s) {
+			limit += queueLook
+		}
 		if read.sequential != nil || read.rows > limit {
 			failed = append(failed, fmt.Errorf("%s %w: %+v", s.address, errScan, read))
 		}

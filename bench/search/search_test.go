@@ -87,6 +87,11 @@ func TestListsReadLittle(t *testing.T) {
 			t.Error(err)
 		}
 	})
+	t.Run("the queue scans no table", func(t *testing.T) {
+		if err := a.checkScans(ctx, t.Output(), 30_000, queueSearches); err != nil {
+			t.Error(err)
+		}
+	})
 	t.Run("a scan through an index is seen", func(t *testing.T) {
 		if _, err := pool.Exec(ctx, `drop index document_folded_number`); err != nil {
 			t.Fatal(err)

@@ -62,7 +62,7 @@ func driftTour(t *testing.T) {
 	invoice := s.driftNewest()
 	s.send("muster-kaffee", sample(t, "invoice.edi", "20940", "20877", "20261227", "20261211"), http.StatusCreated)
 	document := s.driftNewest()
-	b.awaits("total 2 536.60 → 2 622.28 EUR, 1 price")
+	b.awaits("Total 2 536.60 → 2 622.28 EUR, 1 price")
 	b.open("/drift")
 	b.look("drift-list")
 	b.keepsWhole("88141", narrow)
