@@ -37,6 +37,10 @@ var reportRequests = []string{
 	"/reports/prevented/invoices?period=90d", "/reports/prevented/export?period=month&rows=invoices",
 }
 
+// unsentLook covers the search for unsent acknowledgements, which examines the latest 5,000 journal rows and probes an
+// index for each, whatever the size of the database.
+const unsentLook = 12_000
+
 // checkReports runs the requests of the overview and the report, and the background passes behind them. It fails if one
 // reads more rows of the large tables than a few hours of messages have. The pages include the report's own tables.
 func (a *asker) checkReports(ctx context.Context, out io.Writer, messages int) error {
@@ -53,7 +57,11 @@ func (a *asker) checkReports(ctx context.Context, out io.Writer, messages int) e
 		if err == nil {
 			read, err = a.explain(ctx, trips)
 		}
-		if err == nil && (len(trips) == 0 || read.sequential != nil || read.rows > 3000+10*messages/(365*24)) {
+		limit := 3000 + 10*messages/(365*24)
+		if strings.Contains(name, "/overview") {
+			limit += unsentLook
+		}
+		if err == nil && (len(trips) == 0 || read.sequential != nil || read.rows > limit) {
 			err = fmt.Errorf("%w: %d statements read %+v", errScan, len(trips), read)
 		}
 		if err != nil {
