@@ -214,7 +214,7 @@ func partnersChanged(t *testing.T, s *site, b *browser) {
 // organisationCorrected follows the remedy of a rejection for an unknown recipient.
 func organisationCorrected(t *testing.T, s *site, b *browser) {
 	invoice := sample(t, "invoice.edi", "4720", "RE-20940", "+9520002000019:14+", "+NORDHANDEL:ZZZ+")
-	s.send("muster-kaffee", invoice, http.StatusForbidden)
+	s.send("muster-kaffee", invoice, http.StatusUnprocessableEntity)
 	b.open("/failures")
 	b.follow("[data-cause=recipient-unknown] a")
 	b.submit("#organisation", "organisation.identifiers", "14:9520002000019\nZZZ NORDHANDEL")
