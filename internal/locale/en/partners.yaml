@@ -7,7 +7,9 @@ partners.identifier: Identifier
 partners.identifier_hint: Find by identifier, such as 14:9520001000010
 partners.in_all: "{0} in all"
 partners.last: Last delivery
-partners.kept: Configuration
+partners.kept: Managed in
+partners.managed_in.file: File
+partners.managed_in.console: Console
 partners.managed.file: Managed in a file
 partners.managed.console: Managed in the console
 partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or use the Status tab to manage the partner in the console instead. Administrators can still pause the partner and manage its tokens here.
