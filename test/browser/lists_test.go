@@ -50,7 +50,7 @@ func listsTour(t *testing.T) {
 
 	b.open("/")
 	actions := []func(){
-		func() { b.press("/") },
+		func() { b.click("[role=search] input") },
 		func() { b.pressOn("muster kaffee\r") },
 		func() { b.follow("[data-row] a:has([data-erp=delivered])") },
 	}
