@@ -73,7 +73,7 @@ func TestNavigationOffersThePagesOfEachRole(t *testing.T) {
 			for _, top := range g.Sections {
 				for _, x := range append([]section{top}, top.tabs...) {
 					least, exists := leastRoles["GET "+x.Path]
-					if exists && x.Key != "" && offered[x.Path] != role.AtLeast(least) {
+					if !exists || x.Key != "" && offered[x.Path] != role.AtLeast(least) {
 						t.Errorf("%s: exists %v, needs %s, offered to %s: %v", x.Path, exists, least, role, offered[x.Path])
 					}
 				}
