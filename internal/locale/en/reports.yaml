@@ -30,7 +30,7 @@ overview.outcome.duplicate: Duplicate
 overview.no_deliveries: Nothing arrived in this period.
 overview.no_invoices: No invoices were posted in this period.
 overview.no_figures: No messages yet
-overview.no_figures_yet: Duplicate invoices, refused changes and volumes appear here once partners start sending.
+overview.no_figures_yet: Duplicates, refused changes and volumes will appear here.
 overview.healthy: All system checks pass
 
 chart.by_day: "Bar chart: {0}, by day. The same data is in the table below."
