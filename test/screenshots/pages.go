@@ -20,7 +20,7 @@ var pages = []page{
 	{name: "overview", path: "/", readme: "overview.png"},
 	{name: "queue", path: "/queue"},
 	{name: "drift", find: lastOf("/drift?state=open&partner=juniper-flats", "/drift/%s", "alert_id"), readme: "drift-review.png"},
-	{name: "batch", find: proposals},
+	{name: "batch", path: "/drift/approvals"},
 	{name: "messages", path: "/messages"},
 	{name: "message", find: lastOf("/documents?partner=muster-kaffee&class=invoice&limit=12", "/messages/%s/%s", "partner", "message_id")},
 	{name: "documents", path: "/documents"},
@@ -83,14 +83,4 @@ func lastOf(request, format string, fields ...string) func(context.Context, *gat
 		}
 		return fmt.Sprintf(format, values...), nil
 	}
-}
-
-// proposals finds the page that approves all proposed decisions together.
-func proposals(ctx context.Context, g *gateway) (string, error) {
-	items, err := g.list(ctx, "/drift?state=awaiting_approval")
-	query := url.Values{}
-	for _, item := range items {
-		query.Add("alert", fmt.Sprint(item["alert_id"]))
-	}
-	return "/drift/several?" + query.Encode(), err
 }
