@@ -80,7 +80,7 @@ func (h *History) load(ctx context.Context, start func(server.Config) (*server.S
 	}
 	c := h.Config
 	c.ListenConfig = server.ListenConfig{Listen: "127.0.0.1:0", OpsListen: "127.0.0.1:0"} // nobody else may use the past
-	c.NoBaselines = true
+	c.NoStatistics = true
 	if r.Server, err = start(c); err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (h *History) play(begin, end time.Time) error {
 	if err := r.advance(end); err != nil {
 		return err
 	}
-	return r.CatchUp(r.ctx)
+	return errors.Join(r.CatchUp(r.ctx), r.UpdateFigures(r.ctx))
 }
 
 // withDatabase runs the embedded database for the duration of do.

@@ -26,3 +26,7 @@ func (s *Server) CatchUp(ctx context.Context) error {
 	}
 	return err
 }
+
+// UpdateFigures brings the figures of the overview and the report up to date. It requires Config.NoStatistics, because it
+// fails while the background job is counting.
+func (s *Server) UpdateFigures(ctx context.Context) error { return s.newAggregator().CatchUp(ctx) }

@@ -49,9 +49,9 @@ type Config struct {
 	Log       *slog.Logger                `kong:"-"` // nil means slog.Default
 	Sockets   Sockets                     `kong:"-"` // used instead of Listen and OpsListen
 
-	// NoBaselines leaves the traffic baselines to a later process. The demo sets it while it loads a history, because
-	// they would count each step of the database clock as an outage.
-	NoBaselines bool `kong:"-"`
+	// NoStatistics omits the jobs that compute the traffic baselines and the report's figures. The demo sets it while it
+	// loads a history: each step of the database clock would count as an outage, and cause hours to be counted again.
+	NoStatistics bool `kong:"-"`
 
 	OpenTracing tracing.OpenFunc `kong:"-"` // called if the environment asks for traces; nil disables tracing
 }

@@ -275,13 +275,17 @@ func (s *Server) startMaintenance() {
 	s.jobs.Go(expiryMonitor{pool, directory.Partners, ring.Store.List, s.clock.Now, s.clock.NewID, s.log}.run)
 	s.jobs.Go(s.gateway.KeepReleasing)
 	traffic := &habits.Watcher{Pool: pool, Partners: directory.Partners, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log}
-	if !s.config.NoBaselines {
+	if !s.config.NoStatistics {
 		s.jobs.Go(traffic.Run)
+		s.jobs.Go(s.newAggregator().Run)
 	}
 	s.matcher = &matching.Matcher{Pool: pool, Partner: directory.Partner, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
 		Outbound: s.submissions.Store, ReadSent: s.submissions.Read}
 	s.jobs.Go(s.matcher.Run)
-	s.jobs.Go((&reporting.Aggregator{Gateway: s.gateway, Partners: directory.Partners}).Run)
+}
+
+func (s *Server) newAggregator() *reporting.Aggregator {
+	return &reporting.Aggregator{Gateway: s.gateway, Partners: s.Admin.directory.Partners}
 }
 
 // Pool returns the server's database connection pool.
