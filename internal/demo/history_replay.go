@@ -362,9 +362,9 @@ func (r *replay) book() error {
 	return nil
 }
 
-// pay reports the booked invoices that are two weeks old as paid.
+// pay reports the booked invoices that are three weeks old as paid.
 func (r *replay) pay() error {
-	for len(r.unpaid) > 0 && r.now.Sub(r.unpaid[0].issued) > 14*day {
+	for len(r.unpaid) > 0 && r.now.Sub(r.unpaid[0].issued) > 21*day {
 		if err := r.report(r.unpaid[0], "paid", "Payment run of "+r.now.Format(time.DateOnly)); err != nil {
 			return err
 		}
