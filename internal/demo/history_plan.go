@@ -81,7 +81,7 @@ func (p *plan) routine(date time.Time) {
 		if weekend(date) && !from.weekends {
 			continue
 		}
-		for range int(from.perDay*volume*(0.6+0.8*p.random.Float64())+p.random.Float64()) {
+		for range int(from.perDay*volume*(0.6+0.8*p.random.Float64()) + p.random.Float64()) {
 			at := date.Add(p.between(6*time.Hour, 16*time.Hour))
 			if from.syntax == x12Syntax {
 				at = at.Add(6 * time.Hour)
