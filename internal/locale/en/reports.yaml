@@ -14,8 +14,8 @@ overview.need.approval.one: decision to approve
 overview.need.approval.other: decisions to approve
 overview.need.failure.one: failure
 overview.need.failure.other: failures
-overview.need.send.one: sent message
-overview.need.send.other: sent messages
+overview.need.send.one: send to review
+overview.need.send.other: sends to review
 overview.need.mail.one: unresolved email
 overview.need.mail.other: unresolved emails
 overview.need.warning.one: warning
@@ -32,6 +32,7 @@ overview.no_invoices: No invoices were posted in this period.
 overview.no_figures: No messages yet
 overview.no_figures_yet: Duplicates, refused changes and volumes will appear here.
 overview.healthy: All system checks pass
+overview.purged: Last purge
 
 chart.by_day: "Bar chart: {0}, by day. The same data is in the table below."
 chart.by_hour: "Bar chart: {0}, by hour. The same data is in the table below."
