@@ -31,12 +31,13 @@ type Bounds struct {
 	watching   bool // stop at the first line break inside a segment
 	midSegment bool // the previous chunk ended inside a segment
 
-	hash   hash.Hash
-	hashed int64     // the payload is hashed up to here
-	known  *[32]byte // what the digest is if the interchange is the whole payload; hashing waits for that
-	buf    []byte
-	chunk  int64 // size of the last read
-	odd    bool  // an odd run of release characters stands right before the chunk
+	hash     hash.Hash
+	hashed   int64     // the payload is hashed up to here
+	known    *[32]byte // the digest if the interchange ends at knownEnd; hashing is put off until its end is found
+	knownEnd int64
+	buf      []byte
+	chunk    int64 // size of the last read
+	odd      bool  // an odd run of release characters stands right before the chunk
 }
 
 const (
@@ -82,15 +83,19 @@ func (f *Bounds) begin(ic *Interchange) {
 		return
 	}
 	f.hash = sha256.New()
-	if ic.Offset == 0 && f.terminated() {
-		f.known = f.Payload.sum
+	switch p := f.Payload; {
+	case ic.Offset != 0:
+	case f.terminatedAt(p.size):
+		f.known, f.knownEnd = p.sum, p.size
+	case p.trimmedSize > 0 && f.terminatedAt(p.trimmedSize):
+		f.known, f.knownEnd = p.trimmedSum, p.trimmedSize
 	}
 }
 
-// terminated reports whether the payload's last byte is a terminator, without which no
-// interchange with a trailer is all of it. A payload that cannot be read fails later.
-func (f *Bounds) terminated() bool {
-	b, err := f.Payload.Slice(f.Payload.Size()-1, 1)
+// terminatedAt reports whether the byte before end is a segment terminator, so that an interchange could end there. A
+// payload that cannot be read fails later.
+func (f *Bounds) terminatedAt(end int64) bool {
+	b, err := f.Payload.Slice(end-1, 1)
 	return err == nil && b[0] == f.Delimiters.Terminator
 }
 
@@ -104,7 +109,7 @@ func (f *Bounds) settle(ic *Interchange) error {
 	if f.Undigested {
 		return nil
 	}
-	if f.known != nil && f.End == f.Payload.Size() {
+	if f.known != nil && f.End == f.knownEnd {
 		ic.PayloadSHA256 = *f.known
 		return nil
 	}

@@ -46,6 +46,15 @@ func TestBoundsTakeAKnownDigest(t *testing.T) {
 		"in memory":  func(_ *testing.T, b []byte) *Payload { return Bytes(b) },
 		"in a spool": spooled,
 	}
+	t.Run("HashBytes gives the digests of the payload and of the interchange", func(t *testing.T) {
+		for _, behind := range []string{"", "\n", "\r\n\r\n", " \n", "\nUNB+UNOC:3+A+B+261128:0914+2'UNZ+0+2'\n"} {
+			b := append(bytes.Clone(whole), behind...)
+			p, sum := HashBytes(b)
+			if ic := find(t, p); sum != sha256.Sum256(b) || ic.PayloadSHA256 != sha256.Sum256(whole) {
+				t.Errorf("followed by %q: payload %x, interchange %x", behind, sum, ic.PayloadSHA256)
+			}
+		}
+	})
 	for where, payload := range payloads {
 		for _, c := range []struct {
 			name   string

@@ -15,6 +15,9 @@ type Payload struct {
 	file *os.File
 	size int64
 	sum  *[32]byte // SHA-256 of all of it, where it is known
+
+	trimmedSum  *[32]byte // SHA-256 without the final line breaks, where it is known
+	trimmedSize int64
 }
 
 // Bytes returns a payload backed by b, which must not be modified afterwards.
@@ -28,6 +31,17 @@ func File(f *os.File, size int64) *Payload { return &Payload{file: f, size: size
 func (p *Payload) Hashed(sum [32]byte) *Payload {
 	p.sum = &sum
 	return p
+}
+
+// HashBytes is like Bytes, and also returns the SHA-256 of b. In the same pass it computes the digest without the final
+// line breaks, which is usually that of the payload's only interchange.
+func HashBytes(b []byte) (*Payload, [32]byte) {
+	p, trimmed, h := Bytes(b), bytes.TrimRight(b, "\r\n"), sha256.New()
+	h.Write(trimmed)
+	p.trimmedSum, p.trimmedSize = (*[32]byte)(h.Sum(nil)), int64(len(trimmed))
+	h.Write(b[len(trimmed):])
+	sum := [32]byte(h.Sum(nil))
+	return p.Hashed(sum), sum
 }
 
 // Digest returns the SHA-256 of n bytes starting at offset off.

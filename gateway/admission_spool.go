@@ -122,8 +122,8 @@ func (in *Spooled) read(r io.Reader, expect, limit int64) error {
 		in.Payload = edi.Bytes(head)
 		return nil
 	case err == io.EOF && size <= s.threshold():
-		in.Blank, in.SHA256 = isBlank(head), sha256.Sum256(head)
-		in.Payload = edi.Bytes(head).Hashed(in.SHA256)
+		in.Blank = isBlank(head)
+		in.Payload, in.SHA256 = edi.HashBytes(head)
 		return nil
 	case err != nil && err != io.EOF:
 		return err
