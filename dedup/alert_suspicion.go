@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 )
 
 // Suspicion says why a document was held.
@@ -34,7 +35,9 @@ type Earlier struct {
 type Review struct {
 	// Changes lists the kinds of value that differ, as sorted facets of package compare. It is empty if the payloads
 	// were not compared.
-	Changes    []string    `json:"changes,omitempty"`
+	Changes []string `json:"changes,omitempty"`
+	// Merged is the number of payloads after the first that Changes covers. Earlier releases recorded only the first.
+	Merged     int         `json:"changes_merged,omitempty"`
 	Suspicions []Suspicion `json:"suspicions,omitempty"` // for the first held documents
 
 	// Confidential is set if the partner must not learn why its documents were held.
@@ -51,6 +54,20 @@ func (a *Alert) Review() Review {
 		return Review{}
 	}
 	return r
+}
+
+// QueueAlertChanges merges the changes of an added payload into those of its alert. If they are not known, or those of
+// the earlier payloads are not, it does nothing.
+func QueueAlertChanges(b *pgx.Batch, partner string, alert uuid.UUID, changes []string) {
+	if len(changes) == 0 {
+		return
+	}
+	b.Queue(`
+		update drift_alert set detail = detail || jsonb_build_object(
+			'changes', (select jsonb_agg(c order by c collate "C") from (
+				select jsonb_array_elements_text(detail->'changes') union select unnest($3::text[])) as merged (c)),
+			'changes_merged', coalesce((detail->>'changes_merged')::int, 0) + 1)
+		where partner_id = $1 and alert_id = $2 and detail ? 'changes'`, partner, alert, changes)
 }
 
 // SetReview adds review data to a new alert. Call it after SetHeld or SetClasses.

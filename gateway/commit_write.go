@@ -75,6 +75,7 @@ func (pl *plan) writeAlerts(ctx context.Context, tx *pgtx.Tx) {
 		case d.added:
 			joins++
 			dedup.QueueAlertDigest(tx.Batch, a.Partner, a.ID, a.Digests[0], a.Class, a.Severity, a.Headline, a.Proposal).Exec(count)
+			dedup.QueueAlertChanges(tx.Batch, a.Partner, a.ID, d.changes)
 		}
 		if len(copies) > 0 { // digests by which later deliveries recognise the quarantined content
 			dedup.QueueCopy(tx.Batch, d.alert.Partner, d.alert.ID, copies)

@@ -76,6 +76,7 @@ type driftChange struct {
 	added  bool // another payload for an open alert
 
 	numbers []string // of the documents that differ, for the notification
+	changes []string // facets in which an added payload differs from the original
 }
 
 // errUnprepared restarts a delivery whose keys changed so that an interchange now has to be parsed.

@@ -213,7 +213,7 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 			}
 			a.ID = known.ID
 			known.SetClasses(classes)
-			return &driftChange{alert: a, added: true}
+			return &driftChange{alert: a, added: true, changes: c.changes}
 		}
 	}
 	a.ID = g.NewID()

@@ -13,6 +13,8 @@ var (
 	// the ISO 6523 schemes of XML documents (four digits).
 	qualifierSyntax = regexp.MustCompile(`^([0-9]{1,4}|[A-Z0-9]{2}|Z01|ZZZ)$`)
 
+	secondIdentifier = regexp.MustCompile(`[,; ]\s*(ZZZ?|[0-9]{1,4}):`)
+
 	// These match a common qualifier that is joined to its ID by something other than a colon.
 	qualifierFirst = regexp.MustCompile(`^(?i)(ZZZ?|[0-9]{1,2}|0[0-9]{3})[\s*+/,;:|-]+(\S.*)$`)
 	qualifierLast  = regexp.MustCompile(`^(?i)(.*[^\s*+/,;:|-])[\s*+/,;:|-]+(ZZZ?|[0-9]{1,2})$`)
@@ -22,6 +24,8 @@ var (
 // configuration, because partners do send addresses that depart from the standards.
 func (id Identifier) Warning() string {
 	switch {
+	case secondIdentifier.MatchString(id.ID):
+		return "this looks like several identifiers; enter each one separately"
 	case id.Qualifier == "":
 		return unqualifiedWarning(id.ID)
 	case !qualifierSyntax.MatchString(id.Qualifier):

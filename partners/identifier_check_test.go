@@ -29,6 +29,7 @@ func TestIdentifierWarnings(t *testing.T) {
 		{"", "NORDHANDEL", true, "ZZ:NORDHANDEL"},
 		{"zz", "ACME", true, "ZZ:ACME?"},
 		{"ZZ", "ZZ:ACME", true, " ZZ:ACME?"},
+		{"ZZ", "A, ZZ:B", true, ""},
 		{"GLN", "9520001000010", true, ""},
 		{"14", "9520001000011", true, ""},
 		{"14", "952000100001", true, ""},

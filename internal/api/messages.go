@@ -155,6 +155,7 @@ type CurrentState struct {
 	LatestAnswer uuid.UUID `json:"-"` // the ID of the latest stored response to the payload
 	Messages     int       `json:"-"` // in the payload
 	Absorbed     int       `json:"-"` // messages that were duplicates
+	Held         int       `json:"-"` // messages that are held for review, or were refused in it
 }
 
 // DeliverySummary says what a delivery contained and what became of it.

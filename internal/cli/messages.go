@@ -63,8 +63,16 @@ func deliveryKey(d api.JournalEntry) string {
 
 var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME", "RULE", "STATUS", "BYTES", "MESSAGE ID"}
 
+// acceptedWithoutPosting qualifies the outcome of an accepted interchange whose documents were not all posted.
+var acceptedWithoutPosting = map[string]string{
+	"duplicate": ", duplicate", "partly_duplicate": ", partly duplicate", "held": ", held for review", "decided": ", held and decided",
+}
+
 func deliveryRow(d api.JournalEntry) []string {
 	outcome := d.Outcome
+	if s := d.Summary; s != nil && d.Outcome == "accepted" {
+		outcome += acceptedWithoutPosting[s.Result]
+	}
 	if d.NextTry != nil {
 		outcome += ", next try " + display.Time(*d.NextTry)
 	}
@@ -75,6 +83,9 @@ func deliveryRow(d api.JournalEntry) []string {
 func (c *messagesList) Run(a *app) error {
 	q := c.filters("q", c.Search, "partner", c.Partner, "message_id", c.MessageID, "transport", c.Transport, "verdict", c.Verdict,
 		"outcome", c.Outcome, "document", c.Document, "reference", c.Reference, "sha256", c.SHA256, "acknowledgement", c.Ack, "after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
+	if c.Output != "json" {
+		q.Set("with", "summary")
+	}
 	return list(a, c.listing, "/messages", q, deliveryTitles, deliveryRow)
 }
 

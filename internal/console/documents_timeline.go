@@ -91,7 +91,7 @@ func (v *visit) timelineDeliveries(t *documentTimeline, d *documents.Stored) (li
 		for _, e := range page.Items {
 			s := e.Summary
 			related := e.MessageID == d.MessageID || s.Document != nil && s.Document.ID == d.ID ||
-				s.Document == nil && (s.Result == "held" || s.Result == "decided")
+				s.Document == nil && (s.Result == "held" || s.Result == "decided" || s.Result == "duplicate" && e.Transport == "worker")
 			if related && !slices.ContainsFunc(list, func(x api.JournalEntry) bool { return x.ID == e.ID && x.Seq == e.Seq }) {
 				list = append(list, e)
 			}

@@ -102,10 +102,14 @@ func (x *examination) refused(ctx context.Context, s *stopped) (*Entry, error) {
 	suspicion = cmp.Or(suspicion, string(x.compare(o, s).Suspicion))
 	before, credit := owed(o.TypeCode, o.Totals.Due().Decimal())
 	after, _ := owed(s.facts.TypeCode, s.due)
+	suspected := slices.Contains(duplicateSuspicions, suspicion)
 	account := suspicion == string(identity.PaymentMoved) || suspicion == checks.NewBankAccount ||
-		slices.ContainsFunc(changes, func(c compare.Change) bool { return c.Facet == compare.Account })
+		slices.ContainsFunc(changes, func(c compare.Change) bool {
+			// A suspected duplicate often identifies the same supplier differently, which is no change of payee.
+			return c.Facet == compare.Account || c.Facet == compare.Payee && !(suspected && c.Field == "supplier")
+		})
 	otherCurrency := o.Currency != "" && s.currency != "" && o.Currency != s.currency
-	if !account && !cancels && (slices.Contains(duplicateSuspicions, suspicion) || processed && !otherCurrency && after.Equal(before)) {
+	if !account && !cancels && (suspected || processed && !otherCurrency && after.Equal(before)) {
 		return x.duplicate(s, Confirmed), nil
 	}
 

@@ -115,6 +115,11 @@ var stories = []story{
 		s.decide(s.hold(i.partner, s.edifact(s.reference(), i)), gateway.RejectAndNotify)
 		want.change(i, 0, 1)
 	},
+	func(s *site, want *tally, i invoice, _ string) { // a payee is added
+		text := strings.NewReplacer("NAD+BY", "NAD+PE+++Omega Inkasso'NAD+BY", "UNT+15", "UNT+16").Replace(s.edifact(s.reference(), i))
+		s.decide(s.hold(i.partner, text), gateway.KeepOriginal)
+		want.change(i, 0, 1)
+	},
 	func(s *site, want *tally, i invoice, _ string) { // another currency, whose amount cannot be compared
 		changed := i.plus(9900)
 		changed.currency = "SEK"

@@ -61,7 +61,7 @@ func MayChangePayment(a *dedup.Alert) bool {
 	if slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee)) {
 		return true
 	}
-	unknown := len(changes) == 0 || slices.Contains(changes, dedup.NotCompared) || a.DigestsSeen() > 1
+	unknown := len(changes) == 0 || slices.Contains(changes, dedup.NotCompared) || a.DigestsSeen() > 1+a.Review().Merged
 	return unknown && a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
 }
 

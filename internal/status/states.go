@@ -57,8 +57,11 @@ func (r Reader) AddStates(ctx context.Context, lines []api.JournalEntry) error {
 				d.States, origins[i].Epoch = StatesOf(v.State.String(), v.Messages), v.Epoch
 				d.LatestAnswer, d.Messages = v.Ack.ID, len(v.Messages)
 				for _, m := range v.Messages {
-					if m.Fate == dedup.Absorbed {
+					switch m.Fate {
+					case dedup.Absorbed:
 						d.Absorbed++
+					case dedup.Held, dedup.HeldClosed:
+						d.Held++
 					}
 				}
 			} else if d.Outcome == dedup.Quarantined.String() && k.Hold()&dedup.HoldDrift == 0 && k.Kind == dedup.Transport {

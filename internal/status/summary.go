@@ -76,7 +76,7 @@ func (r Reader) AddSummaries(ctx context.Context, lines []api.JournalEntry, soug
 		s.Supplier, s.Class, s.TypeCode = item.SellerName(), item.Class, item.TypeCode
 		s.Number, s.Type = cmp.Or(s.Number, item.Number), cmp.Or(s.Type, item.Type)
 		// Another payload under the key may have posted the document, and its amount would not be this delivery's.
-		its := refs[i].ID != uuid.Nil || lines[i].States.Processing == "processed" && len(receipts[lines[i].LatestAnswer].Documents) == 0 &&
+		its := refs[i].ID != uuid.Nil || lines[i].States.Processing == "processed" && !namesDocuments(receipts[lines[i].LatestAnswer]) &&
 			s.Result != "duplicate" && item.Revision == 1
 		if single[i] && its && s.Result != "rejected" && s.Result != "held" && !heldMessage(receipts[lines[i].LatestAnswer], doc.ID) {
 			s.Document, described = &item, append(described, &item)
@@ -104,6 +104,11 @@ func (r Reader) receiptsOf(ctx context.Context, lines []api.JournalEntry) (map[u
 		}
 	}
 	return receipts, err
+}
+
+// namesDocuments reports whether the receipt has a document ID. The receipt of a deferred message has none.
+func namesDocuments(receipt gateway.InterchangeReceipt) bool {
+	return slices.ContainsFunc(receipt.Documents, func(d gateway.DocumentReceipt) bool { return d.Document != nil })
 }
 
 // heldMessage reports whether the receipt names the document only as the original of a message that was not posted.
@@ -139,7 +144,9 @@ func resultOf(d api.JournalEntry, receipt gateway.InterchangeReceipt) string {
 		}
 		return n
 	}
-	switch held := d.Outcome == dedup.Quarantined.String() || d.Outcome == "accepted" && count(dedup.Held) > 0; {
+	// A deferred message is held after its receipt was written.
+	heldLater := d.Transport == "worker" && d.Held > 0
+	switch held := d.Outcome == dedup.Quarantined.String() || d.Outcome == "accepted" && (count(dedup.Held) > 0 || heldLater); {
 	case d.Verdict == "refused":
 		return "unverified"
 	case d.Outcome == "rejected", d.Outcome == "dead":
