@@ -111,6 +111,46 @@ func ReadPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID
 	return readPayload(ctx, q, partner, payload, now, offset, length)
 }
 
+// Span is a range of a stored payload.
+type Span struct {
+	Partner        string
+	Payload        uuid.UUID
+	Offset, Length int64
+}
+
+// Spans reads ranges of stored payloads in one statement. An element is nil if its payload has been purged. The caller
+// limits the total length.
+func (r Reader) Spans(ctx context.Context, spans []Span) ([][]byte, error) {
+	var partners []string
+	var ids []uuid.UUID
+	var starts, ends []int64
+	for _, s := range spans {
+		partners, ids = append(partners, s.Partner), append(ids, s.Payload)
+		starts, ends = append(starts, s.Offset), append(ends, s.Offset+s.Length)
+	}
+	rows, err := r.Pool.Query(ctx, `
+		select (
+			select string_agg(substring(substring(body for least(k.stop - seq * $5::int8, $5)::int4)
+				from greatest(k.start - seq * $5, 0)::int4 + 1), ''::bytea order by seq)
+			from payload
+			where partner_id = k.partner and payload_id = k.id and seq between k.start / $5 and (k.stop - 1) / $5)
+		from unnest($1::text[], $2::uuid[], $3::int8[], $4::int8[]) with ordinality as k (partner, id, start, stop, n)
+		order by k.n`, partners, ids, starts, ends, int64(ChunkSize))
+	if err != nil {
+		return nil, fmt.Errorf("read payloads: %w", err)
+	}
+	bodies, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
+	if err != nil {
+		return nil, fmt.Errorf("read payloads: %w", err)
+	}
+	for i, body := range bodies {
+		if int64(len(body)) != spans[i].Length {
+			bodies[i] = nil
+		}
+	}
+	return bodies, nil
+}
+
 // monthOf searches all partitions for a payload. It returns ErrPurged if there is none.
 func monthOf(ctx context.Context, q Rower, partner string, payload uuid.UUID) (time.Time, error) {
 	rows, err := q.Query(ctx, `select purge_month from payload where partner_id = $1 and payload_id = $2 and seq = 0`, partner, payload)

@@ -34,7 +34,9 @@ type DocumentItem struct {
 	MessageID string           `json:"message_id"`
 	Received  string           `json:"received_at" format:"date-time"`
 	Self      string           `json:"document"`      // URL of the document
-	ERP       *ERPStatus       `json:"erp,omitempty"` // Present if requested with with=erp
+	ERP       *ERPStatus       `json:"erp,omitempty"` // Present if requested with with=erp or with=summary
+	// The oldest undecided drift about the document or its interchange. Present only if requested with with=summary
+	OpenAlert *uuid.UUID `json:"open_alert_id,omitempty"`
 
 	Reported     documents.Reported `json:"-"`
 	SupersededBy *uuid.UUID         `json:"-"` // for the console

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/journal"
 )
@@ -170,7 +171,10 @@ type DeliverySummary struct {
 	Type     string `json:"message_type,omitempty"`
 	Class    string `json:"class,omitempty" enum:"$classes"`
 	TypeCode string `json:"type_code,omitempty"`
-	Supplier string `json:"supplier_name,omitempty"` // The seller that the stored document names
+	Supplier string `json:"supplier_name,omitempty"` // The seller that the document names
+	// The amount of `document` or, for a held delivery, of its only document
+	Amount   documents.Number `json:"amount,omitzero"`
+	Currency string           `json:"currency,omitempty"`
 	// The document that the delivery posted or repeated. If it has several, present only for one that was searched for
 	Document *DocumentItem `json:"document,omitempty"`
 }

@@ -131,7 +131,7 @@ var documentFilters = slices.Concat(documentConditions, []Parameter{
 	{"q", Text, nil, "Search by part of a partner's or seller's name, by document number or its start, by order number, " +
 		`by document ID, or by a name and a number, as in "muster kaffee RE-4711". If more than 20 names or 500 numbers ` +
 		"match, only some are considered, and the response has the header Edigw-Truncated"},
-	{"with", Text, []string{"erp"}, `Set to "erp" to add each document's ERP status`},
+	{"with", Text, []string{"erp", "summary"}, `"erp" adds each document's ERP status, and "summary" also adds its open drift`},
 }, paging)
 
 // documentFilter is what the parameters ask for, of no partner yet.
@@ -220,7 +220,12 @@ func documentItems(list []documents.Stored) []api.DocumentItem {
 }
 
 func (c *call) replyDocuments(page api.Page[api.DocumentItem]) error {
-	if c.text["with"] == "erp" {
+	if c.text["with"] == "summary" {
+		if err := c.status().AddOpenDrifts(c.ctx(), page.Items); err != nil {
+			return err
+		}
+	}
+	if c.text["with"] != "" {
 		items := make([]*api.DocumentItem, len(page.Items))
 		for i := range items {
 			items[i] = &page.Items[i]

@@ -187,6 +187,9 @@ func (c *call) listMessages() error {
 		if err := c.status().AddSummaries(c.ctx(), items, sought...); err != nil {
 			return err
 		}
+		if err := c.describeHeld(items); err != nil {
+			return err
+		}
 	}
 	if err := c.status().AddNextTries(c.ctx(), items); err != nil {
 		return err

@@ -159,12 +159,8 @@ func (c *call) showOutbound() error {
 		NoteRequired: slices.DeleteFunc(m.Allowed(), func(a outbound.Action) bool { return !needsNote(m, a) })}
 	for _, d := range docs {
 		h := &d.Header
-		amount := h.Totals.Payable
-		if !amount.Valid() {
-			amount = h.Totals.TaxInclusive
-		}
 		detail.Documents = append(detail.Documents, api.OutboundDocument{Index: d.Index, Reference: d.Reference, Class: h.Class,
-			Type: h.MessageType, Number: h.Number, IssueDate: h.IssueDate, Amount: amount, Currency: h.Currency,
+			Type: h.MessageType, Number: h.Number, IssueDate: h.IssueDate, Amount: outbound.AmountOf(h), Currency: h.Currency,
 			Lines: h.LineCount, Acceptance: d.Acceptance})
 	}
 	return c.reply(http.StatusOK, detail)

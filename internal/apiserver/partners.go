@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
@@ -91,6 +92,7 @@ var partnerFilters = append([]Parameter{
 	{"state", Text, []string{"active", "paused"}, ""},
 	{"identifier", Text, nil, "Filter by the partner's interchange ID, with or without the qualifier (for example, " +
 		"14:9520001000010)"},
+	{"q", Text, nil, "Search by part of the partner's name or ID, ignoring case and accents, or by a whole identifier"},
 	{"type", Text, nil, "Return only partners that are allowed to send this message type"},
 	withHealth,
 }, paging...)
@@ -126,11 +128,16 @@ func (c *call) wantsPartner(p api.PartnerItem) bool {
 		v, asked := c.text[name]
 		return !asked || fits(v)
 	}
+	identifies := func(v string) bool {
+		return slices.ContainsFunc(p.Identifiers, func(id partners.Identifier) bool { return id.ID == v || id.String() == v })
+	}
 	return fits("organisation", func(v string) bool { return p.Organisation == v }) &&
 		fits("state", func(v string) bool { return p.State == v }) &&
 		fits("type", func(v string) bool { return slices.Contains(p.Types, v) }) &&
-		fits("identifier", func(v string) bool {
-			return slices.ContainsFunc(p.Identifiers, func(id partners.Identifier) bool { return id.ID == v || id.String() == v })
+		fits("identifier", identifies) &&
+		fits("q", func(v string) bool {
+			matches := nameMatcher(strings.Fields(v))
+			return matches(p.Name) || matches(p.ID) || identifies(strings.TrimSpace(v))
 		})
 }
 

@@ -26,30 +26,30 @@ const (
 	maxCachedSubjects  = 10_000
 )
 
-// subjectCache holds the subjects that have been read.
-type subjectCache struct {
-	sync.Mutex
-	known map[subjectKey]api.Subject
-}
-
 type subjectKey struct {
 	item     string
 	payloads int // of an alert
 	proposed bool
 }
 
-func (s *subjectCache) get(key subjectKey) (api.Subject, bool) {
+// subjectCache holds values that have been read from payloads.
+type subjectCache[K comparable, V any] struct {
+	sync.Mutex
+	known map[K]V
+}
+
+func (s *subjectCache[K, V]) get(key K) (V, bool) {
 	s.Lock()
 	defer s.Unlock()
 	subject, known := s.known[key]
 	return subject, known
 }
 
-func (s *subjectCache) put(key subjectKey, subject api.Subject) {
+func (s *subjectCache[K, V]) put(key K, subject V) {
 	s.Lock()
 	defer s.Unlock()
 	if s.known == nil || len(s.known) >= maxCachedSubjects {
-		s.known = map[subjectKey]api.Subject{}
+		s.known = map[K]V{}
 	}
 	s.known[key] = subject
 }

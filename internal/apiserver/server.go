@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/backend"
 	"github.com/edigw/edigw/internal/status"
 )
@@ -19,7 +21,8 @@ type Server struct {
 
 	overviews    overviews
 	problems     problemCache
-	subjects     subjectCache
+	subjects     subjectCache[subjectKey, api.Subject]
+	held         subjectCache[dedup.Asked, heldDocument]
 	foreseeing   sync.Mutex    // allows one purge preview at a time
 	outlining    sync.Mutex    // allows one payload to be split into segments at a time
 	tries        tries         // failed authentications

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/ubl"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/apiserver"
 	"github.com/edigw/edigw/internal/docclass"
@@ -47,7 +48,7 @@ type documentsView struct {
 func (v *visit) documentsForm() error { return v.showDocuments("") }
 
 func (v *visit) documentsList() error {
-	return v.showDocuments(v.documentsFiltered("/documents?with=erp"))
+	return v.showDocuments(v.documentsFiltered("/documents?with=summary"))
 }
 
 func (v *visit) showDocuments(target string) (err error) {
@@ -186,18 +187,16 @@ func documentKind(class, typeCode string) string {
 // listedKind is documentKind for a list. It names a generic document by its message type, and derives the class of a
 // document that was not stored from that type.
 func listedKind(class, typeCode, messageType string) string {
-	if class == "" {
-		class = unstoredClasses[messageType]
+	if mapped := docclass.OfType(messageType); class == "" && mapped != nil {
+		class = mapped.Name
+	}
+	if typeCode == "" && messageType == edi.UBLCreditNote {
+		typeCode = "381"
 	}
 	if class == "" || class == documents.ClassGeneric {
 		return messageType
 	}
 	return documentKind(class, typeCode)
-}
-
-var unstoredClasses = map[string]string{
-	"INVOIC": docclass.Invoice, "810": docclass.Invoice, "DESADV": docclass.Despatch, "856": docclass.Despatch,
-	"ORDERS": docclass.Order, "850": docclass.Order,
 }
 
 func (v *visit) documentAttachment() error {

@@ -25,7 +25,7 @@ func TestDeferredDeliveriesShowTheOutcomeOfTheirProcessing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := "LA-1 held, LA-1 deferred, LA-1 duplicate, LA-1 deferred, LA-1 accepted 119.00, LA-1 deferred 119.00"
+	want := "LA-1 held 139.00, LA-1 deferred, LA-1 duplicate, LA-1 deferred, LA-1 accepted 119.00, LA-1 deferred 119.00"
 	if got := listed(r, "/messages?with=summary", describeResult); got != want {
 		t.Errorf("the list is %s\nwant %s", got, want)
 	}

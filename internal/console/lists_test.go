@@ -9,7 +9,9 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -32,8 +34,8 @@ func listed[T any](r *rig, target string, describe func(T) string) string {
 
 func describeResult(d api.JournalEntry) string {
 	text := d.Summary.Number + " " + d.Summary.Result
-	if doc := d.Summary.Document; doc != nil {
-		text += " " + doc.Amount.String()
+	if amount := d.Summary.Amount; amount.Valid() {
+		text += " " + amount.String()
 	}
 	return text
 }
@@ -50,7 +52,7 @@ func TestEachDeliveryShowsItsOwnOutcome(t *testing.T) {
 	send("2", "RE-2005", "119.00")
 	send("1", "RE-2005", "129.00")
 	send("3", "RE-2005", "139.00")
-	want := "RE-2005 held, RE-2005 held, RE-2005 retry 119.00, RE-2005 duplicate 119.00, RE-2005 retry 119.00, RE-2005 accepted 119.00"
+	want := "RE-2005 held 139.00, RE-2005 held 129.00, RE-2005 retry 119.00, RE-2005 duplicate 119.00, RE-2005 retry 119.00, RE-2005 accepted 119.00"
 	for _, query := range []string{"", "q=re-2005", "q=acme+RE-20", "document=RE-2005"} {
 		if got := listed(r, "/messages?with=summary&"+query, describeResult); got != want {
 			t.Errorf("%s finds %s\nwant %s", query, got, want)
@@ -59,6 +61,9 @@ func TestEachDeliveryShowsItsOwnOutcome(t *testing.T) {
 	document := at("documents", r.One(`select document_id::text from document`))
 	if page := r.pageAs(accounts.Operator, "/messages"); !strings.Contains(page, document+`"><span class="badge info" data-result="duplicate">`) {
 		t.Errorf("the duplicate does not link to its original: %s", page)
+	}
+	if got := captured(`data-result="(\w+)"`, r.pageAs(accounts.Operator, "/partners/acme")); got != "held held retry duplicate retry accepted" {
+		t.Errorf("the partner's page lists %s", got)
 	}
 
 	alert := r.One(`select alert_id::text from drift_alert where kind = 'interchange'`)
@@ -213,5 +218,80 @@ func TestChipsRemoveOneFilter(t *testing.T) {
 	want := "/messages?q=x&transport=as2 /messages?outcome=rejected&q=x"
 	if got := captured(`class="chip" href="([^"]+)" aria-current`, page); got != want {
 		t.Errorf("the active chips lead to %s, want %s", got, want)
+	}
+}
+
+func TestDocumentsLinkToTheirOpenDrift(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, i := range [][3]string{
+		{"1", "RE-1", "119.00"}, {"2", "RE-2", "119.00"}, {"3", "RE-3", "119.00"}, {"1", "RE-1", "129.00"}, {"4", "RE-2", "139.00"},
+	} {
+		r.Receive("acme", "", webtest.Invoice{Reference: i[0], Number: i[1], Total: i[2]}.Text())
+	}
+	resent := r.One(`select alert_id::text from drift_alert where kind = 'interchange'`)
+	matched := r.One(`select alert_id::text from drift_alert where kind = 'document'`)
+	expect := func(want string) {
+		t.Helper()
+		if got := listed(r, "/documents?with=summary", func(d api.DocumentItem) string { return fmt.Sprint(d.Number, " ", d.OpenAlert) }); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	expect("RE-3 <nil>, RE-2 " + matched + ", RE-1 " + resent)
+	if got := captured(`href="/drift/([^"]+)"><span[^>]* data-drift`, r.pageAs(accounts.Viewer, "/documents")); got != matched+" "+resent {
+		t.Errorf("the page links to %s", got)
+	}
+	if a := r.Ask(r.Tokens[accounts.Operator], http.MethodPost, "/drift/"+resent+"/decide",
+		`{"decision": "keep_original", "reason": "sent_by_mistake"}`, "Content-Type", "application/json"); a.Status != http.StatusOK {
+		t.Fatal(a.Status, a.Body)
+	}
+	expect("RE-3 <nil>, RE-2 " + matched + ", RE-1 <nil>")
+}
+
+func TestEveryMappedTypeIsListedByItsClass(t *testing.T) {
+	t.Parallel()
+	for _, class := range docclass.All {
+		for _, messageType := range class.Types {
+			want := documentKind(class.Name, "")
+			if messageType == edi.UBLCreditNote {
+				want = documentKind(class.Name, "381")
+			}
+			if got := listedKind("", "", messageType); got != want {
+				t.Errorf("%s is listed as %q, want %q", messageType, got, want)
+			}
+		}
+	}
+}
+
+func TestSentListHasAnAmountColumnOnlyWithAmounts(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(webtest.Buyer)
+	r.Submit("1", webtest.BareInvoice("OUT-1", "10.00"))
+	for _, c := range []struct{ header, want string }{
+		{`{"class": "order", "totals": {"lines": "12.50"}}`, "12.50"},
+		{`{"class": "order", "totals": {"lines": "12.50", "payable": "14.00"}}`, "14.00"},
+		{`{"class": "order", "totals": {}}`, ""},
+		{`{"class": "invoice", "totals": {"lines": "12.50"}}`, ""},
+	} {
+		r.MustExec(`update outbound_document set header = header::jsonb || '` + c.header + `'`)
+		page := r.pageAs(accounts.Operator, "/sent")
+		if got := captured(`<td class="number">([\d.]*)`, page); got != c.want || strings.Contains(page, `<th class="number">`) != (c.want != "") {
+			t.Errorf("%s shows the amount %q, want %q and a column only for an amount", c.header, got, c.want)
+		}
+	}
+}
+
+func TestPartnersAreFoundByNameOrIdentifier(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply("{kind: Partner, id: p-one, name: Müller Kaffee GmbH, organisation: north, identifiers: [{qualifier: '14', id: '9520001000034'}]}")
+	for query, want := range map[string]string{
+		"q=kaffee+MULLER": "p-one", "q=p-on": "p-one", "q=9520001000034": "p-one", "q=14:9520001000034": "p-one",
+		"identifier=9520001000034": "p-one", "identifier=kaffee": "", "q=tee": "", "q=kaffee&state=paused": "",
+	} {
+		if got := captured(`title="[^"]*"><a href="/partners/([^"]+)"`, r.pageAs(accounts.Viewer, "/partners?"+query)); got != want {
+			t.Errorf("%s finds %q, want %q", query, got, want)
+		}
 	}
 }

@@ -70,7 +70,7 @@ func partnerSigns(p api.PartnerItem) []partnersSign {
 }
 
 func (v *visit) partnersList() error {
-	list, err := get[api.Page[api.PartnerItem]](v, v.filtered("/partners?with=health", "state", "identifier", "organisation"))
+	list, err := get[api.Page[api.PartnerItem]](v, v.filtered("/partners?with=health", "q", "state", "identifier", "organisation"))
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/edigw/edigw/gateway"
@@ -21,12 +20,11 @@ const (
 
 // partnersAttempt is a row of the journal, or requests that left none.
 type partnersAttempt struct {
-	partnersSign
+	Entry             *api.JournalEntry // nil if the requests left no row
 	At                time.Time
 	Transport, Remote string
 	Detail            string
 	Diagnosis         *api.Diagnosis
-	Message           string // its page
 	Count             int64
 }
 
@@ -50,7 +48,7 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 			return c, err
 		}
 	}
-	recent, err := get[api.Page[api.JournalEntry]](v, link("/messages", "partner", p.ID, "limit", partnersRecent))
+	recent, err := get[api.Page[api.JournalEntry]](v, link("/messages?with=summary", "partner", p.ID, "limit", partnersRecent))
 	if err != nil {
 		return c, err
 	}
@@ -85,23 +83,11 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 }
 
 func partnersJournalled(d api.JournalEntry) partnersAttempt {
-	a := partnersAttempt{partnersSign: partnersSign{"warn", wordOf("partners.outcome", d.Outcome)},
-		At: d.Received, Transport: d.Transport, Remote: d.Remote, Detail: d.Detail, Diagnosis: d.Diagnosed,
-		Message: strings.TrimPrefix(d.Self, api.Prefix)}
-	switch {
-	case d.Verdict == "refused":
-		a.Tone, a.Text = "bad", say("partners.outcome.refused")
-	case d.Outcome == "rejected":
-		a.Tone = "bad"
-	case d.Outcome == "accepted", d.Outcome == "received":
-		a.Tone = "good"
-	}
-	return a
+	return partnersAttempt{Entry: &d, At: d.Received, Transport: d.Transport, Remote: d.Remote, Detail: d.Detail, Diagnosis: d.Diagnosed}
 }
 
 func partnersTurnedAway(a gateway.TurnedAway) partnersAttempt {
-	return partnersAttempt{partnersSign: partnersSign{"bad", say("partners.outcome.refused")},
-		At: a.Last, Transport: a.Transport, Remote: a.Remote, Count: a.Count,
+	return partnersAttempt{At: a.Last, Transport: a.Transport, Remote: a.Remote, Count: a.Count,
 		Diagnosis: status.DiagnosisOf(cmp.Or(a.Diagnosis, &gateway.Diagnosis{Cause: a.Reason}))}
 }
 

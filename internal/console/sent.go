@@ -38,6 +38,11 @@ type sentListView struct {
 	Statuses []outbound.Status
 }
 
+// HasAmounts reports whether any message on the page has an amount.
+func (l sentListView) HasAmounts() bool {
+	return slices.ContainsFunc(l.Items, func(m *outbound.Message) bool { return m.Amount.Valid() })
+}
+
 func (v *visit) sentList() error {
 	return v.showSent(v.filtered("/outbound/messages", sentKind.names()...))
 }

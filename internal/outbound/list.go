@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/docclass"
 	"github.com/edigw/edigw/internal/pgrows"
 )
 
@@ -112,11 +113,24 @@ func (s *Store) AddAmounts(ctx context.Context, list []*Message) error {
 		if m.TypeCode = d.Header.TypeCode; m.DocumentCount != 1 {
 			continue
 		}
-		if m.Amount, m.Currency = d.Header.Totals.Payable, d.Header.Currency; !m.Amount.Valid() {
-			m.Amount = d.Header.Totals.TaxInclusive
-		}
+		m.Amount, m.Currency = AmountOf(&d.Header), d.Header.Currency
 	}
 	return nil
+}
+
+// AmountOf returns the amount due or else the total including tax. For a document that requests no payment, such as an
+// order, it falls back to the total excluding tax and then to the line total. It is invalid if d states none of them.
+func AmountOf(d *documents.Document) documents.Number {
+	totals := []documents.Number{d.Totals.Payable, d.Totals.TaxInclusive}
+	if !docclass.Of(d.Class).Payable {
+		totals = append(totals, d.Totals.TaxExclusive, d.Totals.Lines)
+	}
+	for _, total := range totals {
+		if total.Valid() {
+			return total
+		}
+	}
+	return documents.Number{}
 }
 
 // Documents returns up to limit documents of m, starting at the given index. They have no lines; submit.Service.Read

@@ -80,6 +80,7 @@ func (r Reader) AddSummaries(ctx context.Context, lines []api.JournalEntry, soug
 			s.Result != "duplicate" && item.Revision == 1
 		if single[i] && its && s.Result != "rejected" && s.Result != "held" && !heldMessage(receipts[lines[i].LatestAnswer], doc.ID) {
 			s.Document, described = &item, append(described, &item)
+			s.Amount, s.Currency = item.Amount, item.Currency
 		}
 	}
 	return r.AddERP(ctx, described)
@@ -167,4 +168,17 @@ func resultOf(d api.JournalEntry, receipt gateway.InterchangeReceipt) string {
 		return "partly_duplicate"
 	}
 	return "accepted"
+}
+
+// AddOpenDrifts sets the undecided alert of each document that has one, in one query.
+func (r Reader) AddOpenDrifts(ctx context.Context, items []api.DocumentItem) error {
+	docs := make([]dedup.PostedDocument, len(items))
+	for i, d := range items {
+		docs[i] = dedup.PostedDocument{Ref: dedup.Ref{Partner: d.Partner, ID: d.MessageID}, Document: d.ID}
+	}
+	alerts, err := r.Alerts.UndecidedAbout(ctx, docs)
+	for i, alert := range alerts {
+		items[i].OpenAlert = alert
+	}
+	return err
 }

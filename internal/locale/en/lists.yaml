@@ -26,6 +26,8 @@ lists.whole_number: A document number must be complete.
 
 lists.supplier: Supplier
 lists.recipient: Recipient
+lists.open_drift: Open drift
+lists.conflict: Conflict to review
 lists.via: via {0}
 lists.of_count: 1 of {0}
 lists.remarks: Remarks

@@ -3,8 +3,7 @@ partners.lead: The partners that may send to this gateway, and the status of eac
 partners.none: No partners yet. An administrator can add a partner by completing a single form.
 partners.none_match: No partner matches these filters.
 partners.unknown: There is no partner with the ID {0}.
-partners.identifier: Identifier
-partners.identifier_hint: Find by identifier, such as 14:9520001000010
+partners.search: Name, ID or identifier, such as 14:9520001000010
 partners.in_all: "{0} in all"
 partners.last: Last delivery
 partners.kept: Managed in
@@ -212,9 +211,7 @@ partners.waiting_means: Nothing has arrived from this partner yet. Delivery atte
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
 partners.strangers_means: These attempts were made in the last hour. They may have come from this partner or from anyone else.
-partners.came: Transport
 partners.times: "{0} times"
-partners.open_message: Open the message
 partners.unseen: Is a message from this partner missing?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
 partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection sheet.
