@@ -37,7 +37,7 @@ func (b *bench) withSides(ctx context.Context, do func(sides []*bench) error) (e
 	var sides []*bench
 	for _, program := range b.programs() {
 		s := &bench{program: program}
-		if s.site, err = site.Open(ctx, nil); err != nil {
+		if s.site, err = site.OpenWith(ctx, site.Options{Program: program}); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, s.site.Close(context.WithoutCancel(ctx))) }()

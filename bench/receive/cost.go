@@ -56,7 +56,7 @@ func measureCosts(ctx context.Context, program string, invoices int64) (c costs,
 	r := &costRun{}
 	// Vacuuming is measured as a separate step, and no timed checkpoint may fall into another.
 	settings := map[string]string{"autovacuum": "off", "checkpoint_timeout": "1d"}
-	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(costPartners), Settings: settings}); err != nil {
+	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(costPartners), Settings: settings, Program: program}); err != nil {
 		return c, err
 	}
 	defer func() { err = errors.Join(err, r.site.Close(context.WithoutCancel(ctx))) }()

@@ -22,11 +22,11 @@ type Keyed struct {
 }
 
 // OpenKeyed opens a site for the edigw binary at program, or for a build of the working tree if program is empty. A given
-// binary itself creates the schema and applies the partners given in YAML, so an earlier release runs on its own schema.
+// binary creates its own schema. The partners are given in YAML.
 // The env parameter holds additional environment variables for the binary, in the form name=value.
 func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ *Keyed, err error) {
 	k := &Keyed{program: program}
-	if k.Site, err = OpenWith(ctx, Options{Partners: partners, Bare: program != ""}); err != nil {
+	if k.Site, err = OpenWith(ctx, Options{Partners: partners, Program: program}); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -48,24 +48,7 @@ func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ 
 		return nil, err
 	}
 	k.env = append(env, "EDIGW_MASTER_KEY_FILE="+master)
-	if program == "" {
-		return k, nil
-	}
-	return k, k.initialise(ctx, partners)
-}
-
-// initialise runs the gateway once to create the schema and apply the partners.
-func (k *Keyed) initialise(ctx context.Context, partners string) error {
-	file := filepath.Join(k.Site.Dir, "partners.yaml")
-	if err := os.WriteFile(file, []byte(partners), 0o600); err != nil {
-		return err
-	}
-	if err := k.Start(ctx); err != nil {
-		return err
-	}
-	err := errors.Join(k.Apply(ctx, file), k.Running.Stop())
-	k.Running = nil
-	return err
+	return k, nil
 }
 
 // Start starts the gateway.

@@ -12,6 +12,7 @@ import (
 	"maps"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"sync/atomic"
 	"syscall"
@@ -52,8 +53,11 @@ type Site struct {
 type Options struct {
 	Settings map[string]string                                  // server parameters; "" removes a default
 	Volume   func(dir string) (release func() error, err error) // mounts a volume for dir/postgres
-	Bare     bool                                               // leaves the database without schema and partners
 	Partners string                                             // YAML of organisations and partners; "" means the default partner
+
+	// Program is the edigw binary that creates the schema, so that an earlier release is measured on its own tables and
+	// indexes. If it is empty, the schema is the current one.
+	Program string
 }
 
 // Open creates a site, passing the given additional parameters to PostgreSQL. Close removes it.
@@ -89,16 +93,25 @@ func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	if s.Pool, err = pgxpool.New(ctx, s.pg.Load().URL()); err != nil {
 		return nil, err
 	}
-	if o.Bare {
-		return s, nil
-	}
-	if err := migrations.Up(ctx, s.Pool, slog.New(slog.DiscardHandler)); err != nil {
+	if err := s.migrate(ctx, o.Program); err != nil {
 		return nil, err
 	}
 	if o.Partners == "" {
 		o.Partners = brennholm()
 	}
 	return s, s.Connect(ctx, o.Partners)
+}
+
+func (s *Site) migrate(ctx context.Context, program string) error {
+	if program == "" {
+		return migrations.Up(ctx, s.Pool, slog.New(slog.DiscardHandler))
+	}
+	cmd := exec.CommandContext(ctx, program, "migrate") // the name that every release knows
+	cmd.Env = append(os.Environ(), "EDIGW_DATABASE_URL="+s.URL(), "EDIGW_DATA_DIR="+filepath.Join(s.Dir, "migrate"))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s migrate: %w\n%s", program, err, out)
+	}
+	return nil
 }
 
 // StartServer starts or restarts PostgreSQL.
@@ -181,15 +194,25 @@ func (s *Site) Database(ctx context.Context, name string) (string, error) {
 	return u.String(), nil
 }
 
-// received are the tables that deliveries fill.
-const received = `inbox, variant, document_key, drift_alert, drift_copy, payload, evidence, job, message_state, acknowledgement, delivery, outbox, document, document_line_pack, document_line_row, document_package`
+// received are the tables that deliveries fill, in this release or an earlier one.
+var received = []string{
+	"inbox", "variant", "document_key", "drift_alert", "drift_copy", "payload", "evidence", "job", "message_state",
+	"acknowledgement", "delivery", "outbox", "document", "document_line", "document_line_pack", "document_line_row",
+	"document_package", "document_seller",
+}
 
 // Empty deletes all received data and forces a checkpoint, so that every measurement starts from the same state. It
 // retries after a deadlock with a gateway that is still journalling duplicates.
 func (s *Site) Empty(ctx context.Context) error {
-	var err error
+	var tables string
+	err := s.Pool.QueryRow(ctx, `
+		select string_agg(name, ', ' order by place) from unnest($1::text[]) with ordinality as t (name, place)
+		join pg_class on oid = to_regclass(name) where relkind in ('r', 'p')`, received).Scan(&tables)
+	if err != nil {
+		return fmt.Errorf("list the tables: %w", err)
+	}
 	for range 5 {
-		_, err = s.Pool.Exec(ctx, `truncate `+received)
+		_, err = s.Pool.Exec(ctx, `truncate `+tables)
 		var told *pgconn.PgError
 		if !errors.As(err, &told) || told.Code != "40P01" { // deadlock_detected
 			break
