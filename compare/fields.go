@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,6 +89,45 @@ func FieldWords(changes []Change) string {
 	}
 	if lines > 0 {
 		parts = append(parts, plural(lines, "line", "lines"))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// VersionWords summarises the changed fields of two versions of a document in the style of a segment comparison, such
+// as "total 1 670.76 → 1 770.72 EUR, 2 prices". Like FieldWords, it shows no account number.
+func VersionWords(changes []Change, currencyBefore, currencyAfter string) string {
+	var total, due *moneyChange
+	var fields []Change
+	lines, otherLines := tally{counts: map[Facet]int{}}, 0
+	for _, c := range changes {
+		sum := func() *moneyChange {
+			return &moneyChange{before: money(c.Before, 0), after: money(c.After, 0), currencyA: currencyBefore, currencyB: currencyAfter}
+		}
+		switch {
+		case c.Line != "" && (c.Facet == Price || c.Facet == Quantity):
+			lines.counts[c.Facet]++
+		case c.Line != "":
+			otherLines++
+		case c.Facet == Total:
+			total = cmp.Or(total, sum())
+		case c.Facet == Due:
+			due = sum()
+		case c.Facet != Amount || total == nil && due == nil: // subtotals follow the totals, and repeat them
+			fields = append(fields, c)
+		}
+	}
+	var parts []string
+	if total != nil {
+		parts = append(parts, total.words("total"))
+	}
+	if due != nil && (total == nil || *due != *total) {
+		parts = append(parts, due.words("due"))
+	}
+	if len(fields) > 0 {
+		parts = append(parts, FieldWords(fields))
+	}
+	if lines.say(&parts, Price, Quantity); otherLines > 0 {
+		parts = append(parts, plural(otherLines, "line", "lines"))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -19,17 +19,20 @@ func (a *Alert) SuspectsDuplicate() bool {
 // AlertBacklog counts the undecided alerts. Each is in exactly one of Drifts, Duplicates and Proposals.
 type AlertBacklog struct {
 	Drifts, Duplicates, Proposals int
-	Critical                      int
+	PaymentChanges                int // those that change a bank account or payee, or whose changes are not known
 }
 
 // Backlog counts the undecided alerts of all partners, including those about test interchanges.
 func (a Alerts) Backlog(ctx context.Context) (b AlertBacklog, err error) {
 	err = a.Pool.QueryRow(ctx, `
-		select count(*), count(*) filter (where state = 'awaiting_approval'), count(*) filter (where severity = 'critical'),
+		select count(*), count(*) filter (where state = 'awaiting_approval'),
+			count(*) filter (where detail->'changes' ?| '{account,payee}'
+				or class = 'business' and (severity = 'critical' or kind <> 'document')
+					and (detail->'changes' is null or detail->'changes' ? $2 or cardinality(digests) > 1)),
 			count(*) filter (where state <> 'awaiting_approval' and detail->'suspicions'->0->>'code' = any($1))
 		from drift_alert
-		where state in ('open', 'in_review', 'awaiting_approval')`, duplicateSuspicions,
-	).Scan(&b.Drifts, &b.Proposals, &b.Critical, &b.Duplicates)
+		where state in ('open', 'in_review', 'awaiting_approval')`, duplicateSuspicions, NotCompared,
+	).Scan(&b.Drifts, &b.Proposals, &b.PaymentChanges, &b.Duplicates)
 	if err != nil {
 		return b, fmt.Errorf("count undecided alerts: %w", err)
 	}

@@ -108,6 +108,8 @@ func (x *message) hold(m match, why identity.Suspicion) {
 		review.detail = fmt.Sprintf("differs from its %s version: %s", m.with.facts.Format, compare.FieldWords(changes))
 	} else if m.with != nil && m.with.facts.Number != x.facts.Number {
 		review.detail = fmt.Sprintf("%s (%s)", suspicions[why].phrase, compare.Clean(m.with.facts.Number))
+	} else if m.with != nil && why == identity.Changed && len(changes) > 0 {
+		review.detail = "changed: " + identity.Words(m.with.facts, x.facts, changes)
 	}
 }
 

@@ -28,8 +28,10 @@ var queueRoutes = []Route{{
 			"of a bank account or payee"},
 	}, paging...),
 	summary: "List everything that needs a person, by risk and amount",
-	description: "Within one risk, payment changes come first, then the items with an amount, by currency and largest " +
-		"first, and then the oldest. If the user's amounts are withheld, amounts do not affect the order. The cursor is a " +
+	description: "A possible change of a bank account or payee is critical. A suspected duplicate or an increased total " +
+		"is high, and another business change is medium. Within one risk, the items with an amount come first, by " +
+		"currency and largest first, and then the oldest. If the user's amounts are withheld, amounts affect neither the " +
+		"risk nor the order: every changed total is high. The cursor is a " +
 		"position, so start again from the first page after you deal with items.",
 	response: ok[api.Queue]("A page of the work queue"),
 }, {
@@ -78,7 +80,7 @@ func (c *call) queuedProblems(fresh bool) (status.Problems, error) {
 func (c *call) queueSummary(problems status.Problems) (api.QueueSummary, error) {
 	alerts, err := c.api.Alerts.Backlog(c.ctx())
 	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals + len(problems.Items),
-		Critical: alerts.Critical, Counts: map[string]int{}}
+		Critical: alerts.PaymentChanges, Counts: map[string]int{}}
 	for _, kind := range api.QueueKinds {
 		s.Counts[kind] = 0
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
@@ -26,6 +28,12 @@ const (
 	maxCachedSubjects  = 10_000
 )
 
+// subject is the result of reading an item's documents.
+type subject struct {
+	api.Subject
+	noIncrease bool // each document of a drift was compared with its original, and none asks for more
+}
+
 type subjectKey struct {
 	item     string
 	payloads int // of an alert
@@ -41,17 +49,17 @@ type subjectCache[K comparable, V any] struct {
 func (s *subjectCache[K, V]) get(key K) (V, bool) {
 	s.Lock()
 	defer s.Unlock()
-	subject, known := s.known[key]
-	return subject, known
+	found, known := s.known[key]
+	return found, known
 }
 
-func (s *subjectCache[K, V]) put(key K, subject V) {
+func (s *subjectCache[K, V]) put(key K, found V) {
 	s.Lock()
 	defer s.Unlock()
 	if s.known == nil || len(s.known) >= maxCachedSubjects {
 		s.known = map[K]V{}
 	}
-	s.known[key] = subject
+	s.known[key] = found
 }
 
 // subjectReader reads the subjects for one request.
@@ -61,8 +69,8 @@ type subjectReader struct {
 	bytes int64
 }
 
-// addSubjects sets the supplier, number and amount of items. For a user whose amounts are withheld it sets no amount,
-// so that amounts cannot affect the order either.
+// addSubjects sets the supplier, number and amount of items. For a user whose amounts are withheld it sets no amount
+// and changes no risk, so that amounts cannot affect the order either.
 func (c *call) addSubjects(items []status.Work) error {
 	partners, err := c.api.Partners.List(c.ctx())
 	if err != nil {
@@ -84,15 +92,17 @@ func (c *call) addSubjects(items []status.Work) error {
 		}
 		if !c.who.SeesAmounts() {
 			s.Amount, s.Currency = documents.Number{}, ""
+		} else if s.noIncrease {
+			w.RuleOutIncrease()
 		}
 		s.Supplier = compare.Clean(fmt.Sprintf("%.140s", cmp.Or(s.Supplier, w.Supplier, names[w.Partner], w.Partner)))
 		s.Number = compare.Clean(s.Number)
-		w.Subject = s
+		w.Subject = s.Subject
 	}
 	return nil
 }
 
-func (r *subjectReader) cached(w *status.Work) (s api.Subject, err error) {
+func (r *subjectReader) cached(w *status.Work) (s subject, err error) {
 	key := subjectKey{item: w.ID, proposed: w.Proposed != nil}
 	if w.Alert != nil {
 		key.payloads = w.Alert.DigestsSeen()
@@ -112,10 +122,10 @@ func (r *subjectReader) cached(w *status.Work) (s api.Subject, err error) {
 	return s, err
 }
 
-func (r *subjectReader) read(w *status.Work) (api.Subject, error) {
+func (r *subjectReader) read(w *status.Work) (subject, error) {
 	if m := w.Outbound; m != nil {
 		if m.DocumentCount > api.MaxLimit {
-			return api.Subject{}, nil
+			return subject{}, nil
 		}
 		sent, err := r.api.Submissions.Store.Documents(r.ctx(), m, 0, api.MaxLimit)
 		var docs []documentBrief
@@ -129,41 +139,73 @@ func (r *subjectReader) read(w *status.Work) (api.Subject, error) {
 	if w.Rejected != nil {
 		k, err := r.api.Inbox.Get(r.ctx(), w.Rejected.Ref)
 		if err != nil || k == nil {
-			return api.Subject{}, err
+			return subject{}, err
 		}
 		v := k.Find(w.Rejected.SHA256)
 		docs, err := r.documentsIn(k.Partner, v)
-		return subjectOf(preferring(docs, func(d documentBrief) bool { return d.hasFate(v, dedup.RefusedMsg) })), err
+		return subjectOf(preferring(docs, func(d documentBrief) bool {
+			return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.RefusedMsg || f.IsDead() })
+		})), err
 	}
 	return r.ofAlert(w.Alert)
 }
 
 // ofAlert describes the documents that are held or, of several in a resent interchange, those that differ.
-func (r *subjectReader) ofAlert(a *dedup.Alert) (api.Subject, error) {
+func (r *subjectReader) ofAlert(a *dedup.Alert) (subject, error) {
 	k, err := r.api.Inbox.Get(r.ctx(), dedup.Ref{Partner: a.Partner, ID: a.MessageID})
 	if err != nil || k == nil || len(a.Digests) == 0 {
-		return api.Subject{}, err
+		return subject{}, err
 	}
 	docs, err := r.documentsIn(a.Partner, k.Find([32]byte(atIssue(a, k))))
-	if err != nil || len(docs) <= 1 {
-		return subjectOf(docs), err
+	if err != nil || len(docs) == 0 {
+		return subject{}, err
 	}
 	if a.Kind == dedup.KindDocument {
-		v := k.Find([32]byte(a.Digests[0]))
-		docs = preferring(docs, func(d documentBrief) bool { return d.class == a.HeldClass() })
-		return subjectOf(preferring(docs, func(d documentBrief) bool {
-			return d.hasFate(v, dedup.Held) || !a.Undecided() && slices.Contains(a.Documents, d.number)
-		})), nil
+		return r.ofHeld(a, k.Find([32]byte(a.Digests[0])), docs)
 	}
 	var before []documentBrief
 	if len(a.Original) == 32 {
 		before, err = r.documentsIn(a.Partner, k.Find([32]byte(a.Original)))
 	}
+	// Documents are paired by position. If they have moved, been added or been removed, an increase is not ruled out.
+	noIncrease := slices.EqualFunc(docs, before, func(d, original documentBrief) bool {
+		return d.content == original.content || d.number == original.number && d.asksAtMost(original.amount, original.currency)
+	})
 	unchanged := map[[32]byte]bool{}
 	for _, d := range before {
 		unchanged[d.content] = true
 	}
-	return subjectOf(preferring(docs, func(d documentBrief) bool { return !unchanged[d.content] })), err
+	s := subjectOf(preferring(docs, func(d documentBrief) bool { return !unchanged[d.content] }))
+	s.noIncrease = noIncrease
+	return s, err
+}
+
+// maxOriginalsRead limits the stored documents that are read for one alert.
+const maxOriginalsRead = 20
+
+// ofHeld describes the documents of payload v that a document alert holds.
+func (r *subjectReader) ofHeld(a *dedup.Alert, v *dedup.Variant, docs []documentBrief) (subject, error) {
+	docs = preferring(docs, func(d documentBrief) bool { return d.class == a.HeldClass() })
+	docs = preferring(docs, func(d documentBrief) bool {
+		return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.Held }) ||
+			!a.Undecided() && slices.Contains(a.Documents, d.number)
+	})
+	s := subjectOf(docs)
+	if len(docs) > maxOriginalsRead || !a.Undecided() {
+		return s, nil
+	}
+	for _, d := range docs {
+		id, known := a.HeldOriginal(d.index)
+		if !known {
+			return s, nil
+		}
+		originals, err := r.api.Documents.GetParts(r.ctx(), a.Partner, []uuid.UUID{id}, documents.Columns)
+		if err != nil || len(originals) == 0 || !d.asksAtMost(originals[0].Owed(), originals[0].Currency) {
+			return s, err
+		}
+	}
+	s.noIncrease = true
+	return s, nil
 }
 
 // documentsIn returns the documents of a payload, or none if it is purged, unreadable or too large.
@@ -207,8 +249,12 @@ func briefOf(d *documents.Document) documentBrief {
 	return b
 }
 
-func (d documentBrief) hasFate(v *dedup.Variant, fate dedup.Fate) bool {
-	return v != nil && d.index < len(v.Messages) && v.Messages[d.index].Fate == fate
+func (d documentBrief) asksAtMost(amount documents.Number, currency string) bool {
+	return d.amount.Valid() && amount.Valid() && d.currency == currency && d.amount.Decimal().LessThanOrEqual(amount.Decimal())
+}
+
+func (d documentBrief) hasFate(v *dedup.Variant, matches func(dedup.Fate) bool) bool {
+	return v != nil && d.index < len(v.Messages) && matches(v.Messages[d.index].Fate)
 }
 
 // preferring returns the documents that match, or all of them if none does.
@@ -219,11 +265,11 @@ func preferring(docs []documentBrief, matches func(documentBrief) bool) []docume
 	return slices.DeleteFunc(docs, func(d documentBrief) bool { return !matches(d) })
 }
 
-func subjectOf(docs []documentBrief) api.Subject {
+func subjectOf(docs []documentBrief) subject {
 	if len(docs) == 0 {
-		return api.Subject{}
+		return subject{}
 	}
-	s := api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}
+	s := subject{Subject: api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}}
 	var sums []documents.Money
 	for _, d := range docs {
 		if d.amount.Valid() {

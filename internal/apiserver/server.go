@@ -10,7 +10,6 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/backend"
 	"github.com/edigw/edigw/internal/status"
 )
@@ -21,7 +20,7 @@ type Server struct {
 
 	overviews    overviews
 	problems     problemCache
-	subjects     subjectCache[subjectKey, api.Subject]
+	subjects     subjectCache[subjectKey, subject]
 	held         subjectCache[dedup.Asked, heldDocument]
 	foreseeing   sync.Mutex    // allows one purge preview at a time
 	outlining    sync.Mutex    // allows one payload to be split into segments at a time

@@ -39,6 +39,15 @@ type workRow struct {
 	Link string
 }
 
+// workRows returns the rows for a page of the queue, which was requested with the filters of trail.
+func workRows(q api.Queue, trail workTrail) (rows []workRow) {
+	for i, item := range q.Items {
+		trail.Position = q.Offset + i
+		rows = append(rows, workRow{item, trail.to(item)})
+	}
+	return rows
+}
+
 type workChip struct {
 	Value, Label string
 	Count        int
@@ -50,10 +59,8 @@ func (v *visit) workQueue() error {
 	if err != nil {
 		return err
 	}
-	view := workView{Queue: q}
-	for i, item := range q.Items {
-		trail := workTrail{Position: q.Offset + i, Kind: kind, Change: change, Partner: v.field("partner")}
-		view.Rows = append(view.Rows, workRow{item, trail.to(item)})
+	view := workView{Queue: q, Rows: workRows(q, workTrail{Kind: kind, Change: change, Partner: v.field("partner")})}
+	for _, item := range q.Items {
 		if item.Dismissible {
 			view.Dismissible = append(view.Dismissible, item.ID)
 		}

@@ -13,6 +13,8 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/testkit/twin"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -64,6 +66,9 @@ func (r reviewer) queued(role accounts.Role, query string) (rows []string, items
 			rows = append(rows, strings.Join(strings.Fields(fmt.Sprint(item.Kind, " ", item.Number, " ", item.Amount, " ", item.Currency)), " "))
 		}
 	}
+	if critical := slices.DeleteFunc(slices.Clone(q.Items), func(i api.QueueItem) bool { return i.Risk != "critical" }); query == "" && summary.Critical != len(critical) {
+		r.T.Errorf("the summary counts %d critical items, but the queue has %+v", summary.Critical, critical)
+	}
 	for kind, n := range summary.Counts {
 		if query == "" && (counts[kind] != n || summary.Total != len(q.Items)) {
 			r.T.Errorf("the summary is %+v, but the queue has %v", summary, counts)
@@ -79,6 +84,71 @@ func (r reviewer) wantQueue(role accounts.Role, query string, want ...string) []
 		r.T.Fatalf("queue%s:\n got %q\nwant %q", query, got, want)
 	}
 	return items
+}
+
+// keepMail is KeepMail with a source that is never reported as not running, however long the test takes.
+func (r reviewer) keepMail(body string) string {
+	id := r.KeepMail(body)
+	r.MustExec(`update source set changed_at = now() + interval '1 day'`)
+	return id
+}
+
+func (r reviewer) wantRisks(want ...string) {
+	r.T.Helper()
+	var got []string
+	_, items := r.queued(accounts.Viewer, "")
+	for _, item := range items {
+		got = append(got, item.Number+" "+item.Risk)
+	}
+	if !slices.Equal(got, want) {
+		r.T.Errorf("risks:\n got %q\nwant %q", got, want)
+	}
+}
+
+func TestRiskFollowsTheDirectionOfAChangeUnlessAmountsAreWithheld(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.changedTotal("LESS", "110.00")
+	r.changedTotal("MORE", "130.00")
+	r.changedTotal("CREDIT-MORE", "150.00", "BGM+380", "BGM+381")
+	r.changedTotal("CREDIT-LESS", "90.00", "BGM+380", "BGM+381")
+	r.drift("", billed("1", "HELD-LESS", "500.00"), billed("2", "HELD-LESS", "400.00"))
+	r.drift("", billed("3", "HELD-MORE", "600.00"), billed("4", "HELD-MORE", "700.00"))
+	r.drift("", billed("5", "DATE", "50.00"), strings.Replace(billed("5", "DATE", "50.00"), "20261127", "20261126", 1))
+	r.changedAccount("BANK")
+	r.drift("", billed("6", "TWICE", "20.00"), billed("6", "TWICE", "19.00"), billed("6", "TWICE", "18.00"))
+	r.wantRisks("BANK critical", "TWICE critical", "HELD-MORE high", "MORE high", "CREDIT-LESS high",
+		"HELD-LESS medium", "CREDIT-MORE medium", "LESS medium", "DATE medium")
+	if got := r.One(`select severity from drift_alert where message_id like '%:LESS'`); got != "critical" {
+		t.Errorf("the severity of a decrease is %s", got)
+	}
+
+	r.MustExec(`update account set amounts_withheld = true where person = 'p. viewer'`)
+	r.wantRisks("BANK critical", "TWICE critical", "LESS high", "MORE high", "CREDIT-MORE high", "CREDIT-LESS high",
+		"HELD-LESS high", "HELD-MORE high", "DATE medium")
+}
+
+func TestHeldInvoiceShowsItsTotalsAndJoinsItsGroup(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.Gateway.Formats = formats.All(nil)
+	priced := regexp.MustCompile(`(>[\d.]+)</b:LineExtensionAmount>(<a:Item>.*?</a:Item>)?(<a:Price>.*?</a:Price>)?</a:InvoiceLine>`)
+	ubl := func(number, lines, total string) string {
+		return priced.ReplaceAllString(twin.Invoice{Number: number, Lines: lines, Total: total}.In("UBL"),
+			`$1</b:LineExtensionAmount>$2<a:Price><b:PriceAmount currencyID="EUR"$1</b:PriceAmount></a:Price></a:InvoiceLine>`)
+	}
+	r.drift("", ubl("PRICE", "1000.00 50.00", "1050.00"), ubl("PRICE", "1100.00 50.00", "1150.00"))
+	r.drift("", ubl("ADDED", "100.00", "100.00"), ubl("ADDED", "110.00 7.00", "117.00"))
+	item := r.wantQueue(accounts.Viewer, "?change=price", "drift PRICE 1150.00 EUR")[0]
+	if !strings.Contains(item.Summary, "1 050.00 → 1 150.00 EUR") {
+		t.Errorf("summary: %s", item.Summary)
+	}
+	r.wantQueue(accounts.Viewer, "?change=total", "drift ADDED 117.00 EUR")
+
+	r.MustExec(`update account set amounts_withheld = true where person = 'p. viewer'`)
+	if item = r.wantQueue(accounts.Viewer, "?change=price", "drift PRICE")[0]; strings.ContainsAny(item.Summary, "0123456789") {
+		t.Errorf("summary with withheld amounts: %s", item.Summary)
+	}
 }
 
 func TestQueueIsOrderedByRiskAndAmount(t *testing.T) {
@@ -107,7 +177,7 @@ func TestFailuresLeaveTheQueue(t *testing.T) {
 	invalid := strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1)
 	r.Receive("acme", "first", invalid)
 	r.Receive("acme", "retry", invalid)
-	mail := r.KeepMail(billed("B", "RE-2", "119.00"))
+	mail := r.keepMail(billed("B", "RE-2", "119.00"))
 	_, items := r.queued(accounts.Viewer, "")
 	if len(items) != 2 || items[0].Cause != "rejection" || items[1].ID != mail {
 		t.Fatalf("%+v", items)
@@ -227,7 +297,7 @@ func TestBatchPageApprovesOnlyTheTotalThatItShowed(t *testing.T) {
 		}
 	}
 	page := r.open("/drift/approvals")
-	r.shows(page, "+63.00\u00a0EUR", `id="excluded"`)
+	r.shows(page, "+63.00\u00a0EUR", `id="excluded"`, "119.00 → 130.00\u00a0EUR")
 	all := checked(page)
 	if len(all) != 3 {
 		t.Fatalf("%d proposals are preselected, want 3", len(all))

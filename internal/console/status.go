@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -28,6 +29,30 @@ type failureGroup struct {
 	More  bool // there may be further ones
 }
 
+// maxQueuedFailures limits the queue items that precede the causes on the Failures page.
+const maxQueuedFailures = 10
+
+// failuresView is the Failures page.
+type failuresView struct {
+	Queue  api.Queue // the failures that the navigation counts; empty if the page is filtered
+	Rows   []workRow
+	Kinds  []string
+	Groups []failureGroup
+	names  map[string]string // by partner ID
+}
+
+// Title names the sender, connection or partner that a failure concerns.
+func (p failuresView) Title(f api.Failure) string {
+	partner := cmp.Or(p.names[f.Partner], f.Partner)
+	switch {
+	case f.Kind == "unknown_sender":
+		return f.Diagnosis.From
+	case f.Name != "" && partner != "":
+		return f.Name + " · " + partner
+	}
+	return f.Name + partner
+}
+
 func (v *visit) failures() error {
 	list, err := get[api.FailureList](v, link("/failures", "kind", v.field("kind")))
 	if err != nil {
@@ -41,10 +66,21 @@ func (v *visit) failures() error {
 		g := &groups[len(groups)-1]
 		g.Items = append(g.Items, f)
 	}
-	return v.show("failures", struct {
-		Kinds  []string
-		Groups []failureGroup
-	}{api.FailureKinds, groups})
+	view := failuresView{Kinds: api.FailureKinds, Groups: groups, names: map[string]string{}}
+	known, err := v.api.Partners.List(v.ctx())
+	if err != nil {
+		return err
+	}
+	for _, p := range known {
+		view.names[p.ID] = p.Name
+	}
+	if v.field("kind") == "" {
+		if view.Queue, err = get[api.Queue](v, link("/queue", "kind", api.QueueFailure, "limit", maxQueuedFailures)); err != nil {
+			return err
+		}
+		view.Rows = workRows(view.Queue, workTrail{Kind: api.QueueFailure})
+	}
+	return v.show("failures", view)
 }
 
 // sendAcknowledgement sends the stored functional acknowledgement that a message's page shows as not sent.

@@ -120,6 +120,11 @@ func Diff(a, b *Facts) []compare.Change {
 	return changes
 }
 
+// Words summarises the changes from a to b in one line.
+func Words(a, b *Facts, changes []compare.Change) string {
+	return compare.VersionWords(changes, a.currency, b.currency)
+}
+
 // MovesPayment reports whether any of the changes affects who is paid, or how.
 func MovesPayment(changes []compare.Change) bool {
 	return slices.ContainsFunc(changes, func(c compare.Change) bool { return c.Facet == compare.Account || c.Facet == compare.Payee })

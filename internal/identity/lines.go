@@ -14,7 +14,8 @@ import (
 type line struct {
 	no, gtin, item, description, unit string
 	value                             documents.Number
-	quantity                          string // of an invoice line; unsigned, because a credit may have its sign on the price
+	statedPrice                       documents.Number // of an invoice line; it only explains a different value
+	quantity                          string           // of an invoice line; unsigned, because a credit may have its sign on the price
 	batch                             string
 	price, delivery                   string // of a line of an order or response; the price is per unit
 }
@@ -30,6 +31,7 @@ func linesOf(d *documents.Document) (lines []line) {
 			description: l.Description, unit: unit(l.Unit), value: l.Quantity, batch: l.Batch}
 		if payable {
 			x.value, x.quantity, x.batch = netAmount(l), strings.TrimPrefix(plain(l.Quantity), "-"), ""
+			x.statedPrice = l.Price
 		}
 		if d.Detail.Order != nil {
 			x.price, x.delivery = unitPrice(l), deliveryOf(l)
@@ -126,6 +128,7 @@ func diffLines(a, b *Facts) (changes []compare.Change) {
 	}
 	differs := func(x, y string) bool { return compareText(x, y) == differ }
 	counterpart, taken := pairLines(before, after)
+	causes := map[int]compare.Facet{} // by index in changes
 	for j := range after {
 		y := &after[j]
 		switch x := counterpart[j]; {
@@ -134,6 +137,9 @@ func diffLines(a, b *Facts) (changes []compare.Change) {
 				report(value, y.no, "", text(y))
 			}
 		case differs(x.amount(), y.amount()), !payable && differs(x.unit, y.unit):
+			if cause, known := amountCause(x, y); known {
+				causes[len(changes)] = cause
+			}
 			report(value, y.no, text(x), text(y))
 		case differs(x.gtin, y.gtin) || differs(x.item, y.item) && (x.gtin == "" || y.gtin == ""):
 			report(itemField, y.no, cmp.Or(x.gtin, x.item), cmp.Or(y.gtin, y.item))
@@ -152,7 +158,30 @@ func diffLines(a, b *Facts) (changes []compare.Change) {
 			report(value, x.no, text(x), "")
 		}
 	}
+	// Drifts are grouped by facet, so a price change must not stand for a line that changed in an unknown way.
+	for i := range changes {
+		if _, known := causes[i]; !known && changes[i].Facet == compare.Amount {
+			return changes
+		}
+	}
+	for i, cause := range causes {
+		changes[i].Facet = cause
+	}
 	return changes
+}
+
+// amountCause reports whether the price or the quantity alone explains why the amounts of two invoice lines differ.
+func amountCause(x, y *line) (cause compare.Facet, known bool) {
+	price, quantity := compareText(plain(x.statedPrice), plain(y.statedPrice)), compareText(x.quantity, y.quantity)
+	switch {
+	case cmp.Or(x.unit, piece) != cmp.Or(y.unit, piece), compareText(x.gtin, y.gtin) == differ, compareText(x.item, y.item) == differ:
+		return "", false
+	case price == differ && quantity == agree:
+		return compare.Price, true
+	case price == agree && quantity == differ:
+		return compare.Quantity, true
+	}
+	return "", false
 }
 
 // amount returns the value without trailing zeros, or "" if there is none.

@@ -97,7 +97,7 @@ func TestSeveralGatewaysCountOnce(t *testing.T) {
 
 func TestAlertsOfEarlierReleasesAreCounted(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, 0)
+	s := newSite(t, 24*time.Hour)
 	i := invoice{partner: "acme", number: "RE-1", currency: "EUR", cents: 11900, date: s.clock}
 	s.send(i.partner, s.edifact("1", i))
 	s.decide(s.hold(i.partner, s.edifact("2", i.plus(1000))), gateway.KeepOriginal)
@@ -106,7 +106,7 @@ func TestAlertsOfEarlierReleasesAreCounted(t *testing.T) {
 	s.MustExec(`update drift_alert set detail = '{"classes": ["business"]}'; update document set erp_key = null, lineage_key = null`)
 	s.Aggregate()
 	var report api.PreventedReport
-	s.Get(accounts.Viewer, "/reports/prevented", &report)
+	s.Get(accounts.Viewer, "/reports/prevented?period=7d", &report)
 	want := figures{Invoices: 1, InvoiceCents: 11900, Changes: 1, IncreaseCents: 1000}
 	if len(report.Rows) != 1 || figuresOf(report.Rows[0].PreventedCurrency) != want {
 		t.Errorf("%+v, want %+v", report.Rows, want)
@@ -115,7 +115,7 @@ func TestAlertsOfEarlierReleasesAreCounted(t *testing.T) {
 
 func TestFiguresFollowTheRetentionOfInvoices(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, 0)
+	s := newSite(t, 24*time.Hour)
 	s.resend()
 	s.Aggregate()
 	purge := func(daysOld string) {
@@ -142,7 +142,7 @@ func TestFiguresFollowTheRetentionOfInvoices(t *testing.T) {
 
 func TestInvalidPeriodsAreRejected(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, 0)
+	s := newSite(t, 24*time.Hour)
 	for _, query := range []string{"?period=7d&from=2026-01-01", "?to=2026-01-01", "?from=2026-02-01&to=2026-01-31", "?from=2026-01-01&to=9999-12-31",
 		"/export?rows=invoices&by=day", "/export?category=duplicate", "/invoices?cursor=YQ"} {
 		if a := s.Ask(s.Tokens[accounts.Viewer], http.MethodGet, "/reports/prevented"+query, ""); a.Status != http.StatusUnprocessableEntity {

@@ -163,7 +163,7 @@ var stories = []story{
 func TestReportEqualsTheScriptedMonth(t *testing.T) {
 	t.Parallel()
 	const days = 30
-	s := newSite(t, days*24*time.Hour)
+	s := newSite(t, (days+1)*24*time.Hour) // the script ends yesterday
 	want := &tally{site: s, rows: map[string]figures{}, posted: map[string]int64{}}
 	senders := []invoice{{partner: "acme", currency: "EUR"}, {partner: "bolt", currency: "USD"}, {partner: "bolt", currency: "EUR"},
 		{partner: "cove", currency: "CHF"}}

@@ -31,7 +31,8 @@ type site struct {
 	pending    []func()
 }
 
-// newSite returns a site whose clock shows 09:00 UTC on the day that lies the given time back.
+// newSite returns a site whose clock shows 09:00 UTC on the day that lies the given time back. With less than
+// 24 hours, that time could be in the future.
 func newSite(t *testing.T, back time.Duration) *site {
 	s := &site{Rig: webtest.New(t), clock: time.Now().UTC().Add(-back).Truncate(24 * time.Hour).Add(9 * time.Hour)}
 	s.sentOn = time.Now().UTC().Format("060102")

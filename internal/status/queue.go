@@ -32,7 +32,7 @@ const (
 type Work struct {
 	api.QueueItem
 	Alert    *dedup.Alert
-	Rejected *dedup.Asked
+	Rejected *dedup.Asked // a payload with rejected or dead messages
 	Outbound *outbound.Message
 }
 
@@ -103,8 +103,8 @@ func (s *problemSearch) noteLength(n int) {
 	s.found.Truncated = s.found.Truncated || n >= MaxQueuedOfCause
 }
 
-// SortQueue orders items by risk. Within one risk, payment changes come first, then the items with an amount, by
-// currency and largest first, and then the oldest. Amounts in different currencies are never compared.
+// SortQueue orders items by risk. Within one risk, the items with an amount come first, by currency and largest first,
+// and then the oldest. Amounts in different currencies are never compared.
 func SortQueue(items []Work) {
 	first := func(is bool) int {
 		if is {
@@ -115,7 +115,6 @@ func SortQueue(items []Work) {
 	slices.SortFunc(items, func(a, b Work) int {
 		order := cmp.Or(
 			cmp.Compare(slices.Index(api.QueueRisks, a.Risk), slices.Index(api.QueueRisks, b.Risk)),
-			cmp.Compare(first(a.PaymentChange), first(b.PaymentChange)),
 			cmp.Compare(first(a.Amount.Valid()), first(b.Amount.Valid())))
 		if order == 0 && a.Amount.Valid() {
 			order = cmp.Or(strings.Compare(a.Currency, b.Currency), b.Amount.Decimal().Abs().Cmp(a.Amount.Decimal().Abs()))

@@ -15,10 +15,6 @@ import (
 // MaxQueuedAlerts limits the alerts that the work queue lists. The most severe ones are listed.
 const MaxQueuedAlerts = 2000
 
-var riskOfSeverity = map[compare.Severity]string{
-	compare.Critical: "critical", compare.High: "high", compare.Medium: "medium", compare.Low: "low", compare.Info: "low",
-}
-
 // QueuedAlerts returns the queue items for the undecided alerts.
 func (r Reader) QueuedAlerts(ctx context.Context) (items []Work, err error) {
 	for _, severity := range []compare.Severity{compare.Critical, compare.High, compare.Medium, compare.Low, compare.Info} {
@@ -40,11 +36,12 @@ func (r Reader) QueuedAlerts(ctx context.Context) (items []Work, err error) {
 // WorkOf returns the queue item for an alert.
 func WorkOf(a *dedup.Alert) Work {
 	w := Work{Alert: a, QueueItem: api.QueueItem{ID: a.ID.String(), Kind: api.QueueDrift, Cause: a.Class,
-		Risk: riskOfSeverity[compare.Severity(a.Severity)], Partner: a.Partner, Since: a.Opened.UTC(), Test: a.Test,
+		Risk: riskOf(a), Partner: a.Partner, Since: a.Opened.UTC(), Test: a.Test,
 		Summary: cmp.Or(a.Headline, locale.Word("drift.class", a.Class)), Page: api.Path("drift", a.ID),
 		Change: ChangeOf(a), PaymentChange: MayChangePayment(a), Assignee: a.Assignee}}
 	if len(a.Documents) > 0 {
 		w.Number, w.More = a.Documents[0], len(a.Documents)-1
+		w.Summary = strings.TrimPrefix(w.Summary, a.HeldClass()+" "+w.Number+" changed: ") // the row shows the number
 	}
 	if a.State == "awaiting_approval" {
 		w.Kind, w.Proposed = api.QueueApproval, a.Proposed
@@ -54,8 +51,37 @@ func WorkOf(a *dedup.Alert) Work {
 	return w
 }
 
+// riskOf rates an alert without reading its amounts, so a drift that may increase the sum owed is high until
+// [Work.RuleOutIncrease] is called. The severity cannot serve, because it is critical for nearly every changed invoice.
+func riskOf(a *dedup.Alert) string {
+	severity := compare.Severity(a.Severity)
+	switch {
+	case MayChangePayment(a):
+		return "critical"
+	case a.SuspectsDuplicate(), severity == compare.Critical && slices.ContainsFunc(a.Review().Changes, mayChangeSum):
+		return "high"
+	case severity == compare.Low, severity == compare.Info:
+		return "low"
+	}
+	return "medium"
+}
+
+func mayChangeSum(facet string) bool {
+	return slices.Contains([]compare.Facet{compare.Total, compare.Due, compare.Amount, compare.Currency, compare.Document},
+		compare.Facet(facet))
+}
+
+// RuleOutIncrease lowers the risk of a drift in which no invoice asks for more than its original. The result reveals
+// how two amounts compare, so it must not be shown to a user whose amounts are withheld.
+func (w *Work) RuleOutIncrease() {
+	if w.Risk == "high" && !w.Alert.SuspectsDuplicate() {
+		w.Risk = "medium"
+	}
+}
+
 // MayChangePayment reports whether accepting an alert's payload may send money to another account or payee. That cannot
 // be ruled out for a severe alert whose changes are not known, as in one that an earlier release opened.
+// [dedup.Alerts.Backlog] counts by the same rule.
 func MayChangePayment(a *dedup.Alert) bool {
 	changes := a.Review().Changes
 	if slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee)) {

@@ -21,11 +21,14 @@ func (s *problemSearch) deadLetters(ctx context.Context) error {
 	s.noteLength(len(keys))
 	for _, k := range keys {
 		dead := 0
+		var payload *dedup.Asked
 		for _, v := range k.Variants {
 			n, _ := v.Dead()
-			dead += int(n)
+			if dead += n; n > 0 {
+				payload = &dedup.Asked{Ref: k.Ref, SHA256: v.SHA256}
+			}
 		}
-		s.queue(Work{QueueItem: api.QueueItem{ID: itemID("dead_letter", k.Partner, k.ID), Kind: api.QueueFailure,
+		s.queue(Work{Rejected: payload, QueueItem: api.QueueItem{ID: itemID("dead_letter", k.Partner, k.ID), Kind: api.QueueFailure,
 			Cause: "dead_letter", Risk: "high", Partner: k.Partner, Since: k.LastAt,
 			Summary: locale.Count("queue.dead_letter", dead, k.ID[strings.LastIndexByte(k.ID, ':')+1:]),
 			Page:    api.WithQuery("/deadletters", "partner", k.Partner, "message_id", k.ID)}})

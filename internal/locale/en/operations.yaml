@@ -147,6 +147,8 @@ outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Parked
+subscription.parked.one: 1 parked event
+subscription.parked.other: "{0} parked events"
 subscription.aside_lead: Events that the destination repeatedly rejected. They are parked so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss

@@ -89,6 +89,7 @@ approvals.none: No proposal is waiting for you. Your own proposals need another 
 approvals.selected.one: 1 proposal selected
 approvals.selected.other: "{0} proposals selected"
 approvals.total: Total difference
+approvals.change: Change and proposed decision
 approvals.difference: Difference
 approvals.final: Approved decisions take effect at once and cannot be undone.
 approvals.approve.one: Approve 1

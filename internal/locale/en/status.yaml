@@ -2,6 +2,8 @@
 # A cause has a summary, partners.cause.CODE, and a remedy, remedy.CODE. Further summaries are in partners.yaml.
 failures.title: Failures
 failures.lead: Connections and messages that are not working, each with its cause and remedy.
+failures.queued: In the queue
+failures.queued_all: Show all
 failures.empty: No failures were found.
 failures.more: Only the first {0} are listed.
 failures.withheld: The recorded causes of rejections are shown only to users who may see payloads.

@@ -49,8 +49,12 @@ func SHA256(text string) [32]byte { return sha256.Sum256([]byte(text)) }
 // offlineConnections replaces the server's implementation, which test/browser exercises.
 type offlineConnections struct{}
 
-// someExpiries are one that is far, one that is near and one that has passed.
-func someExpiries(_ context.Context, now time.Time) ([]outbox.Expiry, error) {
+// started is the time from which someExpiries counts, so that every request sees the same certificates.
+var started = time.Now()
+
+// someExpiries returns a distant expiry, a near one and one that has passed.
+func someExpiries(context.Context, time.Time) ([]outbox.Expiry, error) {
+	now := started
 	return []outbox.Expiry{{Whose: "acme", Label: "tls", At: now.AddDate(0, 0, 31)}, {Whose: "acme", Label: "signing", At: now.AddDate(0, 0, 29)},
 		{Whose: "north", Ours: true, Label: "2025", At: now.AddDate(0, 0, -1)}}, nil
 }
