@@ -28,7 +28,8 @@ func (a Alerts) Backlog(ctx context.Context) (b AlertBacklog, err error) {
 		select count(*), count(*) filter (where state = 'awaiting_approval'),
 			count(*) filter (where detail->'changes' ?| '{account,payee}'
 				or class = 'business' and (severity = 'critical' or kind <> 'document')
-					and (detail->'changes' is null or detail->'changes' ? $2 or cardinality(digests) > 1)),
+					and (detail->'changes' is null or detail->'changes' ? $2
+						or coalesce((detail->>'digests_seen')::int, cardinality(digests)) > 1 + coalesce((detail->>'changes_merged')::int, 0))),
 			count(*) filter (where state <> 'awaiting_approval' and detail->'suspicions'->0->>'code' = any($1))
 		from drift_alert
 		where state in ('open', 'in_review', 'awaiting_approval')`, duplicateSuspicions, NotCompared,

@@ -56,7 +56,7 @@ func TestMessageStates(t *testing.T) {
 	}
 	t.Run("each of the three is its own", func(t *testing.T) {
 		stands(t, first(webtest.KeyOf1), "valid processed pending RE-1")
-		stands(t, first(webtest.KeyOf2), "valid held delivered")
+		stands(t, first(webtest.KeyOf2), "valid held delivered RE-1")
 		stands(t, first(webtest.KeyOf4), "invalid none delivered")
 		stands(t, "verdict=drift", "undecided held delivered RE-1")
 		stands(t, "verdict=refused", "unverified none delivered")

@@ -117,15 +117,17 @@ func TestRiskFollowsTheDirectionOfAChangeUnlessAmountsAreWithheld(t *testing.T) 
 	r.drift("", billed("5", "DATE", "50.00"), strings.Replace(billed("5", "DATE", "50.00"), "20261127", "20261126", 1))
 	r.changedAccount("BANK")
 	r.drift("", billed("6", "TWICE", "20.00"), billed("6", "TWICE", "19.00"), billed("6", "TWICE", "18.00"))
-	r.wantRisks("BANK critical", "TWICE critical", "HELD-MORE high", "MORE high", "CREDIT-LESS high",
+	r.changedTotal("OLD", "10.00")
+	r.MustExec(`update drift_alert set detail = detail - 'changes' where message_id like '%:OLD'`) // as in an earlier release
+	r.wantRisks("BANK critical", "OLD critical", "HELD-MORE high", "MORE high", "CREDIT-LESS high", "TWICE high",
 		"HELD-LESS medium", "CREDIT-MORE medium", "LESS medium", "DATE medium")
 	if got := r.One(`select severity from drift_alert where message_id like '%:LESS'`); got != "critical" {
 		t.Errorf("the severity of a decrease is %s", got)
 	}
 
 	r.MustExec(`update account set amounts_withheld = true where person = 'p. viewer'`)
-	r.wantRisks("BANK critical", "TWICE critical", "LESS high", "MORE high", "CREDIT-MORE high", "CREDIT-LESS high",
-		"HELD-LESS high", "HELD-MORE high", "DATE medium")
+	r.wantRisks("BANK critical", "OLD critical", "LESS high", "MORE high", "CREDIT-MORE high", "CREDIT-LESS high",
+		"HELD-LESS high", "HELD-MORE high", "TWICE high", "DATE medium")
 }
 
 func TestHeldInvoiceShowsItsTotalsAndJoinsItsGroup(t *testing.T) {

@@ -74,7 +74,7 @@ func mayChangeSum(facet string) bool {
 // RuleOutIncrease lowers the risk of a drift in which no invoice asks for more than its original. The result reveals
 // how two amounts compare, so it must not be shown to a user whose amounts are withheld.
 func (w *Work) RuleOutIncrease() {
-	if w.Risk == "high" && !w.Alert.SuspectsDuplicate() {
+	if w.Risk == "high" && !w.Alert.SuspectsDuplicate() && w.Alert.DigestsSeen() == 1 { // only one payload was compared
 		w.Risk = "medium"
 	}
 }
