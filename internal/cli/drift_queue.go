@@ -68,6 +68,9 @@ func (c *driftBatch) proposals(a *app) (items []api.QueueItem, refs []api.Propos
 	}
 	var versions []string
 	for _, item := range page.Items {
+		if item.Proposed == nil {
+			return nil, nil, "", fmt.Errorf("queue item %q has no proposal; check that --api names an edigw gateway", item.ID)
+		}
 		if item.PaymentChange {
 			a.progress("left out, because it may change a bank account or payee: %s %s (%s)",
 				display.Printable(item.Supplier), display.Printable(item.Number), item.ID)
