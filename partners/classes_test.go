@@ -313,7 +313,8 @@ func TestRetentionOfAnOrganisation(t *testing.T) {
 			with("{dedup_window: 20d, retry_window: 5d}") + partner("own", "reuse_after: 20d"):          "reuse_after: 20d must be shorter than dedup_window (20d)",
 			with("{at_least: {deliveries: 350d}}") + "retention_classes: {short: {deliveries: 300d}}\n": "retention_classes.short.deliveries: is 300d, which is below the at_least minimum of organisation north (350d): set it to 350d or more",
 			with("{grace: 91d}"):       "retention.grace: must be 1d to 90d, not 91d",
-			with("{grace: 0d}"):        "retention.grace: must be a number of days",
+			with("{grace: 0d}"):        "retention.grace: must be 1d to 90d, not 0d",
+			with("{grace: off}"):       "retention.grace: must be 1d to 90d, not off",
 			with("{legal_hold: true}"): "retention.legal_hold: unknown key",
 		} {
 			s, _ := begin(t)

@@ -23,13 +23,13 @@ func (d *document) retentionClassName(into *string) func(ast.Node, string) {
 // grace reads how long a window that was made shorter goes on.
 func (d *document) grace(into *Days) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
-		before := len(d.faults)
-		var is Days
-		if d.days(&is, false)(n, path); len(d.faults) > before {
+		s, ok := d.scalar(n, path)
+		if !ok {
 			return
 		}
-		if is < shortestGrace || is > longestGrace {
-			d.fault(n.GetToken(), path, "must be %s to %s, not %s: this is how long you have to undo a shortened retention period before data is purged", shortestGrace, longestGrace, is)
+		var is Days
+		if err := is.UnmarshalText([]byte(s)); err != nil || is < shortestGrace || is > longestGrace {
+			d.fault(n.GetToken(), path, "must be %s to %s, not %s: this is how long you have to undo a shortened retention period before data is purged", shortestGrace, longestGrace, s)
 			return
 		}
 		*into = is

@@ -76,6 +76,8 @@ type Bench struct {
 	Warm      int    // number of warm-up rounds, which use the first load even if it is not selected
 	Only      string // a regular expression that selects loads by name; "" selects all
 	Out       io.Writer
+	// Checkpoint, if set, replaces the first receiver's Checkpoint.
+	Checkpoint func(context.Context) error
 }
 
 // cryptoMessages are how many messages' cryptography each core does for a figure.
@@ -86,6 +88,9 @@ func (b *Bench) Run(ctx context.Context, loads []Load) error {
 	only, err := regexp.Compile(b.Only)
 	if err != nil {
 		return fmt.Errorf("-load: %w", err)
+	}
+	if b.Checkpoint != nil {
+		b.Receivers[0].Checkpoint = b.Checkpoint
 	}
 	first := loads[0]
 	if loads = slices.DeleteFunc(slices.Clone(loads), func(l Load) bool { return !only.MatchString(l.Name) }); len(loads) == 0 {

@@ -277,8 +277,8 @@ func (d *doors) rows(t *testing.T) map[string]string {
 	}
 	digests := map[string]string{}
 	for _, name := range tables {
-		// Background jobs write these: the restore marker and the sellers every five seconds, traffic baselines every minute.
-		if name == "node" || strings.HasPrefix(name, "document_seller") || strings.HasPrefix(name, "habit") {
+		// Background jobs write these: the restore marker, the seller index, the report and the traffic baselines.
+		if name == "node" || strings.HasPrefix(name, "document_seller") || strings.HasPrefix(name, "report_") || strings.HasPrefix(name, "habit") {
 			continue
 		}
 		// Another job adds the numbers of rejected documents to the journal.

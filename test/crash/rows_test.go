@@ -14,10 +14,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// configured are the tables that hold no delivery. Control numbers are leased in
-// blocks outside of the transaction; gaps are legal.
+// configured are the tables that a delivery's transaction does not write. Control numbers are leased in blocks outside
+// the transaction, and gaps are legal. Background jobs fill the seller index and the report.
 var configured = []string{
 	"account_authorization", "account_identity", "connection_secret", "document_seller", "document_seller_cursor",
+	"report_count", "report_cursor", "report_invoice", "report_recount",
 	"account", "account_link", "account_session", "api_token", "configuration", "control_number", "database_identity", "goose_db_version", "habit", "habit_outage", "habit_pass", "habit_series", "key_import", "node", "node_return", "organisation", "organisation_revision", "outgoing",
 	"partner", "partner_identifier", "partner_revision", "partner_token", "private_key", "private_key_certificate", "purge", "purge_run", "purge_step", "source", "source_gap", "source_record", "source_status", "subscription",
 }
