@@ -108,7 +108,7 @@ func TestLostCommitAS2(t *testing.T) {
 					if stands {
 						s.once(t, m, invoices)
 					}
-					proxy.refuse(false)
+					proxy.resume()
 					s.acknowledged(t, m, to)
 					if stands && !asynchronous && a.entity() != s.stored(t, p) {
 						t.Errorf("the first answer is not the stored MDN:\n%s", a.entity())

@@ -39,7 +39,7 @@ func TestLostCommitAS4(t *testing.T) {
 				case c.verdict == "first":
 					p.nothing(t, s.pool)
 				}
-				proxy.refuse(false)
+				proxy.resume()
 				s.again(t, gateway, m, (i+n)%2 == 1)
 			})
 		}

@@ -31,9 +31,8 @@ var lostCommits = []struct {
 		c.cut()
 	}, http.StatusServiceUnavailable, "first"},
 	{"cut, and it arrives late: 503, then the receipt", func(c *passage) {
-		c.settle() // pgx cancels what is still running when it loses a connection
-		c.cut()
-		time.Sleep(400 * time.Millisecond)
+		c.cutAfter()
+		<-c.resumed
 		c.forward()
 		c.settle()
 	}, http.StatusServiceUnavailable, "duplicate"},
@@ -74,7 +73,7 @@ func TestLostCommit(t *testing.T) {
 					p.once(t, site.pool, invoices, key)
 					a.gives(t, p.receipt(t, site.pool, key), key)
 				}
-				proxy.refuse(false)
+				proxy.resume()
 				again := p.retry(t, gateway, payload, key)
 				if c.verdict != "" && again.verdict != c.verdict {
 					t.Errorf("the retry is %s, want %s", again.verdict, c.verdict)
@@ -108,7 +107,7 @@ func TestLostCommit(t *testing.T) {
 						t.Errorf("send: %v", err)
 						return
 					}
-					proxy.refuse(false)
+					proxy.resume()
 					again, err := p.again(gateway, payload, "key")
 					if err != nil {
 						t.Error(err)

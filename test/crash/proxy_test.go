@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 // proxy stands between a gateway and PostgreSQL and knows when a COMMIT passes.
@@ -21,7 +20,8 @@ type proxy struct {
 	socket   string // of the server
 
 	mu       sync.Mutex
-	atCommit func(*passage) // at the next COMMIT; nil lets it through
+	atCommit func(*passage) // at the next COMMIT of a delivery; nil lets it through
+	resumed  chan struct{}  // closed by resume
 	closed   bool           // new connections are refused
 	open     map[net.Conn]bool
 	muted    map[net.Conn]bool // gateways that hear nothing any more
@@ -32,6 +32,8 @@ type passage struct {
 	proxy           *proxy
 	gateway, server net.Conn
 	held            []byte
+	resumed         <-chan struct{}
+	drained         <-chan struct{} // closed when the server has closed the connection
 }
 
 // newProxy gives a proxy of the site's server, and the URL to reach that through
@@ -66,11 +68,22 @@ func newProxy(t *testing.T, s *site) (*proxy, string) {
 	return p, u.String()
 }
 
-// next says what to do with the next COMMIT.
+// next sets the fault for the next COMMIT of a delivery. Transactions of background jobs pass unharmed.
 func (p *proxy) next(do func(*passage)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.atCommit = do
+	p.atCommit, p.resumed = do, make(chan struct{})
+}
+
+// resume ends the fault once the sender has its answer: it accepts connections again and releases a delayed COMMIT.
+func (p *proxy) resume() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closed = false
+	if p.atCommit == nil && p.resumed != nil {
+		close(p.resumed)
+		p.resumed = nil
+	}
 }
 
 // refuse takes no new connections, or takes them again.
@@ -99,11 +112,15 @@ func (p *proxy) serve(gateway net.Conn) {
 	p.open[gateway], p.open[server] = true, true
 	p.mu.Unlock()
 	if !refused {
+		drained := make(chan struct{})
 		go func() {
+			defer close(drained)
 			_, _ = io.Copy(p.ear(gateway), server) // ends when either side is closed
-			_ = gateway.Close()                    // it may be closed already
+			if !p.isMuted(gateway) {
+				_ = gateway.Close() // it may be closed already
+			}
 		}()
-		p.pump(gateway, server)
+		p.pump(gateway, server, drained)
 	}
 	_ = gateway.Close() // it may be closed already
 	_ = server.Close()  // it may be closed already
@@ -121,13 +138,16 @@ func (p *proxy) mute(gateway net.Conn) {
 	p.muted[gateway] = true
 }
 
+func (p *proxy) isMuted(gateway net.Conn) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.muted[gateway]
+}
+
 // ear writes to a gateway until that is muted.
 func (p *proxy) ear(gateway net.Conn) io.Writer {
 	return writer(func(b []byte) (int, error) {
-		p.mu.Lock()
-		muted := p.muted[gateway]
-		p.mu.Unlock()
-		if muted {
+		if p.isMuted(gateway) {
 			return len(b), nil
 		}
 		return gateway.Write(b)
@@ -138,19 +158,24 @@ type writer func([]byte) (int, error)
 
 func (w writer) Write(b []byte) (int, error) { return w(b) }
 
-// pump hands on what the gateway says, message by message (PostgreSQL
-// documentation, Message Formats), and stops before COMMIT: the Bind of the
-// statement that was parsed as one, up to Sync.
-func (p *proxy) pump(gateway, server net.Conn) {
+// cancelRequest is the code that a CancelRequest message has in place of the protocol version.
+const cancelRequest = 80877102
+
+// pump forwards the gateway's messages (PostgreSQL documentation, Message Formats). If a fault is set, it holds back
+// the COMMIT of a delivery, from its Bind to Sync, and applies the fault.
+func (p *proxy) pump(gateway, server net.Conn, drained <-chan struct{}) {
 	startup, err := message(gateway, 0)
-	if err != nil {
+	// pgx cancels its statement when it loses a connection. That request is lost too, or it would race with a late COMMIT.
+	if err != nil || binary.BigEndian.Uint32(startup[4:]) == cancelRequest {
 		return
 	}
 	if _, err := server.Write(startup); err != nil {
 		return
 	}
 	statements := map[string]string{} // by their names
-	var held []byte
+	c := &passage{proxy: p, gateway: gateway, server: server, drained: drained}
+	var fault func(*passage)
+	var hasDelivery bool
 	for {
 		m, err := message(gateway, 1)
 		if err != nil {
@@ -164,32 +189,32 @@ func (p *proxy) pump(gateway, server net.Conn) {
 		case 'B': // Bind: portal, statement
 			_, rest, _ := bytes.Cut(m[5:], []byte{0})
 			name, _, _ := bytes.Cut(rest, []byte{0})
-			if strings.EqualFold(statements[string(name)], "commit") && p.armed() {
-				held = append(held, m...)
-				continue
+			switch sql := statements[string(name)]; {
+			case strings.Contains(sql, "insert into delivery ("):
+				hasDelivery = true
+			case strings.EqualFold(sql, "commit") && hasDelivery:
+				hasDelivery = false
+				fault, c.resumed = p.takeFault()
 			}
 		}
-		if held == nil {
+		if fault == nil {
 			if _, err := server.Write(m); err != nil {
 				return
 			}
 			continue
 		}
-		if held = append(held, m...); m[0] == 'S' { // Sync: all of it is here
-			p.mu.Lock()
-			do := p.atCommit
-			p.atCommit = nil
-			p.mu.Unlock()
-			do(&passage{p, gateway, server, held})
+		if c.held = append(c.held, m...); m[0] == 'S' { // Sync: all of it is here
+			fault(c)
 			return
 		}
 	}
 }
 
-func (p *proxy) armed() bool {
+func (p *proxy) takeFault() (fault func(*passage), resumed <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.atCommit != nil
+	fault, p.atCommit = p.atCommit, nil
+	return fault, p.resumed
 }
 
 // message reads one message whose length follows after that many bytes.
@@ -215,5 +240,8 @@ func (c *passage) forward() {
 // silence drops what the server says from now on.
 func (c *passage) silence() { c.proxy.mute(c.gateway) }
 
-// settle leaves the server time to do what it was told.
-func (c *passage) settle() { time.Sleep(200 * time.Millisecond) }
+// settle waits until the server has executed everything that it was sent. Call silence first.
+func (c *passage) settle() {
+	_, _ = c.server.Write([]byte{'X', 0, 0, 0, 4}) // Terminate; a server that is gone has closed the connection
+	<-c.drained
+}
