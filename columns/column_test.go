@@ -3,6 +3,7 @@ package columns_test
 import (
 	"errors"
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -150,5 +151,34 @@ func TestWhatNoColumnHolds(t *testing.T) {
 				t.Errorf("got %v; the statement before it was executed: %t", err, sent)
 			}
 		})
+	}
+}
+
+func TestOneRowIsInsertedLikeSeveral(t *testing.T) {
+	pool := pgtest.New(t)
+	if _, err := pool.Exec(t.Context(), `create table inserted (n int, a text, b text, c jsonb)`); err != nil {
+		t.Fatal(err)
+	}
+	for _, rows := range []int{1, 2} {
+		var a, b, c columns.Column
+		for range rows {
+			a.Text(`{"x", NULL}`)
+			b.Null()
+			c.JSON([]byte(`[1, 2]`))
+		}
+		var batch pgx.Batch
+		columns.Queue(&batch, `insert into inserted (n, a, b, c)
+			select unnest($1::int4[]), upper(unnest($2::text[])), unnest($3::text[]), unnest($4::jsonb[])`, numbered(rows), &a, &b, &c)
+		if unnests := strings.Contains(batch.QueuedQueries[0].SQL, "unnest"); unnests != (rows > 1) {
+			t.Errorf("%d rows: %s", rows, batch.QueuedQueries[0].SQL)
+		}
+		if err := pool.SendBatch(t.Context(), &batch).Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var same, all int
+	err := pool.QueryRow(t.Context(), `select count(*) filter (where a = '{"X", NULL}' and b is null and c = '[1, 2]'), count(*) from inserted`).Scan(&same, &all)
+	if err != nil || same != 3 || all != 3 {
+		t.Errorf("%d of %d rows are as sent, want 3 of 3: %v", same, all, err)
 	}
 }

@@ -25,7 +25,7 @@ import (
 // anything is sent.
 func Queue(b *pgx.Batch, sql string, args ...any) *pgx.QueuedQuery {
 	all := make([]any, 0, 1+len(args))
-	return b.Queue(sql, append(append(all, checked{}), args...)...)
+	return b.Queue(forRows(sql, args), append(append(all, checked{}), args...)...)
 }
 
 // Err returns the first error recorded by any column in args.

@@ -1,6 +1,7 @@
 package dedup
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -207,15 +208,18 @@ type Copy struct {
 
 // QueueCopies finds the drift alerts from the last 90 days that contain one of the given content digests.
 func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
+	contents = slices.CompactFunc(slices.SortedFunc(slices.Values(contents), bytes.Compare), bytes.Equal)
 	QueueCopiesOf(b, slices.Repeat([]string{partner}, len(contents)), contents, func(_ string, c Copy) { found(c) })
 }
 
 // QueueCopiesOf is like QueueCopies for several partners. It looks for contents[i] in the alerts of partners[i].
+// Each pair should occur once.
 func QueueCopiesOf(b *pgx.Batch, partners []string, contents [][]byte, found func(partner string, c Copy)) {
-	// With "offset 0", the plan is one index lookup per digest, whatever the table's size was at planning time.
+	// With "offset 0", the plan is one index lookup per digest, whatever the table's size was at planning time. The
+	// subselects hide the arrays' lengths from the planner, which would otherwise replan for every short list.
 	b.Queue(`
 		select w.partner_id, w.content, c.alert_id, c.kind, c.message_id, c.state
-		from (select distinct unnest($1::text[]) collate "C", unnest($2::bytea[])) as w (partner_id, content)
+		from (select unnest((select $1::text[])) collate "C", unnest((select $2::bytea[]))) as w (partner_id, content)
 		cross join lateral (
 			select c.alert_id, a.kind, a.message_id, a.state
 			from drift_copy c join drift_alert a on a.partner_id = c.partner_id and a.alert_id = c.alert_id

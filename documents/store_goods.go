@@ -13,6 +13,9 @@ func batchesIn(column string) string {
 		jsonb_path_query_array(` + column + `, '$.*[*] ? (@.scheme == "BX" || @.scheme == "NB").value'))`
 }
 
+// batchMarkers are texts of which JSON contains at least one if batchesIn finds a number in it.
+var batchMarkers = []string{`"batches"`, `"batch"`, `"BX"`, `"NB"`}
+
 // withBatch returns a FROM item with the document_id of each line, package and header that has a batch number. The
 // arguments are SQL expressions.
 func withBatch(partner, batch string) string {

@@ -3,6 +3,8 @@ package documents
 import (
 	"context"
 	"encoding/json"
+	"slices"
+	"strconv"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -16,25 +18,25 @@ import (
 
 // linesPerPack bounds the line numbers of a pack: they are less than first_line plus this. scanLines relies on that, so
 // the value must never decrease.
-const linesPerPack = "100"
+const linesPerPack = 100
 
 // lineFields are the fields of the SQL type document_line_value, in order.
 const lineFields = `line, line_no, sub_of, package, gtin, supplier_item, buyer_item, description, quantity, unit,
   ordered_quantity, price, price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line,
   batch, best_before, rest`
 
+// sentLine is the document_line_value of each line in the parameters $3 to $24.
+const sentLine = `(unnest($3::int[]), unnest($4::text[]), unnest($5::text[]), unnest($6::int[]), unnest($7::text[]),
+  unnest($8::text[]), unnest($9::text[]), unnest($10::text[]), unnest($11::numeric[]), unnest($12::text[]),
+  unnest($13::numeric[]), unnest($14::numeric[]), unnest($15::numeric[]), unnest($16::text[]), unnest($17::numeric[]),
+  unnest($18::text[]), unnest($19::numeric[]), unnest($20::text[]), unnest($21::text[]), unnest($22::text[]),
+  unnest($23::date[]), unnest($24::jsonb[]))::document_line_value`
+
 // insertLines takes a column of the lines in each parameter.
 var insertLines = `
 with new_line as (
   select partner_id, document_id, value, (value).batch is not null or coalesce(` + batchesIn("(value).rest") + ` <> '[]', false) as has_batch
-  from (
-    select unnest($1::text[]) collate "C" as partner_id, unnest($2::uuid[]) as document_id,
-      (unnest($3::int[]), unnest($4::text[]), unnest($5::text[]), unnest($6::int[]), unnest($7::text[]), unnest($8::text[]),
-        unnest($9::text[]), unnest($10::text[]), unnest($11::numeric[]), unnest($12::text[]), unnest($13::numeric[]),
-        unnest($14::numeric[]), unnest($15::numeric[]), unnest($16::text[]), unnest($17::numeric[]), unnest($18::text[]),
-        unnest($19::numeric[]), unnest($20::text[]), unnest($21::text[]), unnest($22::text[]), unnest($23::date[]),
-        unnest($24::jsonb[]))::document_line_value as value
-  ) sent
+  from (select unnest($1::text[]) collate "C" as partner_id, unnest($2::uuid[]) as document_id, ` + sentLine + ` as value) sent
 ), with_batch as (
   insert into document_line_row (partner_id, document_id, ` + lineFields + `)
   select partner_id, document_id, (value).* from new_line where has_batch
@@ -42,13 +44,25 @@ with new_line as (
 insert into document_line_pack (partner_id, document_id, first_line, lines)
 select partner_id, document_id, min((value).line), array_agg(value)
 from new_line where not has_batch
-group by partner_id, document_id, ((value).line - 1) / ` + linesPerPack
+group by partner_id, document_id, ((value).line - 1) / ` + strconv.Itoa(linesPerPack)
+
+// insertPack is a cheaper insertLines for lines that form exactly one pack.
+const insertPack = `
+insert into document_line_pack (partner_id, document_id, first_line, lines)
+select ($1::text[])[1], ($2::uuid[])[1], 1, array(select ` + sentLine + `)`
 
 // lineColumns holds lines until there are enough for a statement.
 type lineColumns struct {
 	partner, id, line, no, subOf, pack, gtin, supplierItem, buyerItem, description, quantity, unit, ordered, price, basis, priceUnit, net, category, rate,
 	order, orderLine, batch, bestBefore, rest columns.Column
-	count int
+	count, lastPosition int
+	hasBatch            bool
+}
+
+// isOnePack reports whether the lines are the start of one document, fit in a pack and certainly have no batch number.
+func (c *lineColumns) isOnePack() bool {
+	return c.lastPosition == c.count && c.count <= linesPerPack &&
+		!c.hasBatch && !slices.ContainsFunc(batchMarkers, c.rest.Contains)
 }
 
 func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
@@ -76,6 +90,7 @@ func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 
 func (c *lineColumns) add(partner string, id uuid.UUID, position int, l *Line) {
 	c.count++
+	c.lastPosition, c.hasBatch = position, c.hasBatch || l.Batch != ""
 	c.partner.Text(partner)
 	c.id.UUID(id)
 	c.line.Int4(int32(position))
@@ -107,7 +122,11 @@ func (c *lineColumns) add(partner string, id uuid.UUID, position int, l *Line) {
 }
 
 func (c *lineColumns) queue(b *pgx.Batch) error {
-	return queue(b, insertLines, &c.partner, &c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
+	sql := insertLines
+	if c.isOnePack() {
+		sql = insertPack
+	}
+	return queue(b, sql, &c.partner, &c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
 		&c.description, &c.quantity, &c.unit, &c.ordered, &c.price, &c.basis, &c.priceUnit, &c.net, &c.category, &c.rate,
 		&c.order, &c.orderLine, &c.batch, &c.bestBefore, &c.rest)
 }
@@ -123,7 +142,7 @@ from (
   select document_id, `+lineFields+` from document_line_row where partner_id = $1 and document_id = any($2)
   union all
   select p.document_id, l.* from document_line_pack p, unnest(p.lines) l
-  where p.partner_id = $1 and p.document_id = any($2) and p.first_line > $3::int - `+linesPerPack+` and p.first_line <= $4::int
+  where p.partner_id = $1 and p.document_id = any($2) and p.first_line > $3::int - `+strconv.Itoa(linesPerPack)+` and p.first_line <= $4::int
 ) lines
 where line > $3 and line <= $4
 order by document_id, line`, partner, ids, after, last)

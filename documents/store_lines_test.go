@@ -55,6 +55,31 @@ func TestPackedLines(t *testing.T) {
 			}
 		}
 	})
+	t.Run("a short document is one pack unless a line has a batch number", func(t *testing.T) {
+		pool := testPool(t)
+		for name, c := range map[string]struct {
+			line Line
+			rows int
+		}{
+			"none":      {Line{Detail: &LineDetail{Origin: "DE"}}, 0},
+			"column":    {Line{Batch: "K"}, 1},
+			"bx":        {Line{Detail: &LineDetail{Identifiers: []Identifier{{Value: "K", Scheme: "BX"}}}}, 1},
+			"nb":        {Line{Detail: &LineDetail{Identifiers: []Identifier{{Value: "K", Scheme: "NB"}}}}, 1},
+			"batches":   {Line{Detail: &LineDetail{Batches: []Batch{{Number: "K"}}}}, 1},
+			"reference": {Line{Detail: &LineDetail{References: []Reference{{Role: "batch", Number: "K"}}}}, 1},
+		} {
+			r := row(t, "desadv-d96a.edi")
+			r.Document.Lines, r.Document.LineCount = []Line{{No: "1"}, c.line}, 2
+			write(t, pool, name, r)
+			var rows, packs, lines int
+			err := pool.QueryRow(ctx, `select (select count(*) from document_line_row where partner_id = $1),
+				(select count(*) from document_line_pack where partner_id = $1), (select count(*) from document_line where partner_id = $1)`,
+				name).Scan(&rows, &packs, &lines)
+			if err != nil || rows != c.rows || packs != 1 || lines != 2 {
+				t.Errorf("%s: %d rows, %d packs and %d lines, want %d, 1 and 2: %v", name, rows, packs, lines, c.rows, err)
+			}
+		}
+	})
 	t.Run("a purge counts lines, not packs", func(t *testing.T) {
 		due := []Due{{Partner: "purged", ID: add(t, "purged")}}
 		for _, remove := range []bool{false, true} {
