@@ -246,7 +246,7 @@ func (s *screening) readFormerTwins(ctx context.Context, tx *pgtx.Tx) error {
 // readFormerAccounts learns the accounts of suppliers that have no rows from the invoices that earlier releases stored.
 func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans []*plan) error {
 	var list []documents.Unscreened
-	var owners []identity.Owner // parallel to list
+	var askers []post // parallel to list
 	asked := map[documents.Unscreened]bool{}
 	for _, pl := range plans {
 		err := pl.eachPayable(func(p post) error {
@@ -257,7 +257,7 @@ func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans [
 			owner := ownerOf(p.r.p.owner)
 			uses, u := x.facts.AccountUses(owner), documents.Unscreened{Partner: owner.Partner, Issuer: x.profile.Issuer.Value}
 			if known, _ := identity.NewAccount(uses, s.knows); uses != nil && !known && !asked[u] {
-				asked[u], list, owners = true, append(list, u), append(owners, owner)
+				asked[u], list, askers = true, append(list, u), append(askers, p)
 			}
 			return nil
 		})
@@ -274,15 +274,17 @@ func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans [
 		return fmt.Errorf("look up the earlier invoices of a supplier: %w", err)
 	}
 	for i, ids := range found {
-		stored, err := documents.LoadHeaders(ctx, tx.Conn, owners[i].Partner, ids)
+		owner := ownerOf(askers[i].r.p.owner)
+		stored, err := documents.LoadHeaders(ctx, tx.Conn, owner.Partner, ids)
 		if err != nil {
 			return err
 		}
-		rows := accountUses{partner: owners[i].Partner, document: ids[0]}
+		// The rows are keyed by the new invoice, because a concurrent transaction may read the same earlier ones.
+		rows := accountUses{partner: owner.Partner, document: askers[i].documentID()}
 		for j := range stored {
 			f := identity.Summarise(&stored[j].Document)
 			f.Sender = dedup.SenderOf(stored[j].MessageID)
-			rows.digests = slices.AppendSeq(rows.digests, digestsOfUses(f.AccountUses(owners[i])))
+			rows.digests = slices.AppendSeq(rows.digests, digestsOfUses(f.AccountUses(owner)))
 		}
 		s.record(plans[0], rows)
 	}

@@ -1,10 +1,12 @@
 package gateway_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/gateway"
@@ -96,6 +98,49 @@ func TestFirstUseOfAnAccountIsFlagged(t *testing.T) {
 		if got := r.flagged(checks.NewBankAccount, step.partner, step.sent.In(step.format)); got != step.want {
 			t.Errorf("%s: flagged = %t", step.name, got)
 		}
+	}
+}
+
+func TestConcurrentInvoicesOfASupplierFromAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	type v = twin.Invoice
+	r, ctx := newIdentityRig(t), t.Context()
+	r.keyOutcome("acme", v{Number: "A"}.In("EDIFACT"))
+	r.exec(`update document set erp_key = null, fingerprint = null; delete from supplier_account`) // as an earlier release stored it
+	r.deferring()
+	for i, number := range []string{"B", "C"} {
+		if _, err := r.deliver("acme", "", v{Number: number, Date: fmt.Sprint("2026-10-0", i+1)}.In("EDIFACT")); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	// The lock lets both jobs find the supplier unrecorded before either records it.
+	lock, err := r.Pool.Begin(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = lock.Rollback(ctx) }() // a no-op after Commit
+	if _, err := lock.Exec(ctx, `lock supplier_account in share mode`); err != nil {
+		t.Fatal(err)
+	}
+	results := make(chan error, 2)
+	for range 2 {
+		job := r.take("acme")
+		go func() { results <- job.Do(ctx) }()
+	}
+	for waiting := 0; waiting < 2 && len(results) == 0; time.Sleep(10 * time.Millisecond) {
+		err := lock.QueryRow(ctx, `select count(*) from pg_locks where not granted and relation = 'supplier_account'::regclass
+			and database = (select oid from pg_database where datname = current_database())`).Scan(&waiting)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := errors.Join(lock.Commit(ctx), <-results, <-results); err != nil || r.posted() != 3 {
+		t.Fatalf("%d invoices are posted, want 3: %v", r.posted(), err)
+	}
+	r.policy(func(p *partners.Policy) { p.Processing = nil })
+	if !r.flagged(checks.NewBankAccount, "acme", v{Number: "D", Account: "DE89370400440532013000"}.In("EDIFACT")) {
+		t.Error("the supplier's new account is not flagged")
 	}
 }
 
