@@ -12,7 +12,10 @@ import (
 )
 
 // PreviousRelease is the commit of the last release. Upgrade tests and `make compat` compare against it.
-const PreviousRelease = "cf09e65ec6e69dc8705d9f01d191360255a0ccf9"
+const PreviousRelease = "289dfa72567e81aec220c4f3bcdf4699e08cfe1a"
+
+// ThirdRelease is the commit of the release with schema 68.
+const ThirdRelease = "cf09e65ec6e69dc8705d9f01d191360255a0ccf9"
 
 // SecondRelease is the commit of the release with schema 52.
 const SecondRelease = "6226452de67d2289cec12d814848d52ca290407c"
@@ -21,7 +24,7 @@ const SecondRelease = "6226452de67d2289cec12d814848d52ca290407c"
 const FirstRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
 
 // Releases lists the commits of all releases, oldest first.
-var Releases = []string{FirstRelease, SecondRelease, PreviousRelease}
+var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, PreviousRelease}
 
 // Binary returns the path of edigw built from the working tree.
 //

@@ -15,7 +15,7 @@ import (
 
 func TestContainersReceivedBeforeAnUpgradeKeepTheirResponses(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.ThirdRelease)
 	invoice := func(n int64) []byte { return ubl.UBL(n, 2, nil) }
 	zipped := func(n int64) []byte { return mailtest.ZIP(mailtest.Member{Name: "a.xml", Content: invoice(n)}) }
 	mail := func(files ...[]byte) string {
