@@ -207,6 +207,9 @@ bench: setup ## Measure the lexer speed, the receive rate relative to the databa
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive -seconds $(or $(BENCH_SECONDS),1) -rounds $(or $(BENCH_ROUNDS),3) $(ARGS)
 
+bench-pipeline: setup ## Measure the whole path into a mock ERP (ARGS='-against PATH' adds another binary)
+	go run ./bench/receive -what pipeline -invoices 4000 $(ARGS)
+
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -158,21 +159,27 @@ func (r *countRun) sendOrders(ctx context.Context) error {
 		order := fmt.Sprintf("UNB+UNOC:3+%[1]s:14+%[2]s:14+261129:0915+O1'UNH+1+ORDERS:D:96A:UN:EAN008'BGM+220+ORDER-%[3]d+9'"+
 			"DTM+137:20261103:102'NAD+BY+%[1]s::9'NAD+SU+%[2]s::9'LIN+1++9520001001017:EN'QTY+21:6'UNS+S'UNT+9+1'UNZ+1+O1'",
 			s.address, invoic.Recipient, n)
-		request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+r.gateway.Address+"/in/"+s.id, strings.NewReader(order))
-		if err != nil {
-			return err
-		}
-		request.Header.Set("Authorization", "Bearer "+s.token)
-		if _, err := fetch(request, http.StatusCreated); err != nil {
+		if err := r.deliver(ctx, http.DefaultClient, s, []byte(order)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// deliver sends one new interchange.
+func (r *costRun) deliver(ctx context.Context, client *http.Client, s sender, text []byte) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+r.gateway.Address+"/in/"+s.id, bytes.NewReader(text))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+s.token)
+	_, err = fetch(client, request, http.StatusCreated)
+	return err
+}
+
 // fetch sends a request and returns the body of the response, which must have the given status.
-func fetch(request *http.Request, status int) ([]byte, error) {
-	response, err := http.DefaultClient.Do(request)
+func fetch(client *http.Client, request *http.Request, status int) ([]byte, error) {
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, err
 	}

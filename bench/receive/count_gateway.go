@@ -73,7 +73,7 @@ func (r *countRun) allocations() (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	text, err := fetch(request, http.StatusOK)
+	text, err := fetch(http.DefaultClient, request, http.StatusOK)
 	if err != nil {
 		return 0, err
 	}

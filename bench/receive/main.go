@@ -10,6 +10,7 @@
 //	go run ./bench/receive -what cost [-invoices 10000]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what indexes -program PATH [-rounds 10]
+//	go run ./bench/receive -what pipeline [-invoices 4000] [-cases 1,20,500,slow] [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what payments
 //	go run ./bench/receive -what xml
 //	go run ./bench/receive -what pdf
@@ -64,11 +65,12 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, count, count-database, count-gateway, indexes, payments, xml, pdf, keys, purge, compare")
-	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost")
-	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm, count and compare; storm needs -tags faults")
+	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
+	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
+	cases := flags.String("cases", "1,20,500,slow", "workloads for -what pipeline: 1, 20 or 500 partners, and a slow ERP")
+	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm, count, pipeline and compare; storm needs -tags faults")
 	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
-	flags.StringVar(&b.profiles, "profiles", "", "a directory in which -what count saves its profiles, for callgrind_annotate")
+	flags.StringVar(&b.profiles, "profiles", "", "a directory in which -what count and pipeline save their profiles")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
@@ -112,6 +114,8 @@ func run(ctx context.Context, args []string) error {
 			err = b.count(ctx, (*countRun).countGateway)
 		case "indexes":
 			err = b.indexes(ctx)
+		case "pipeline":
+			err = b.pipeline(ctx, *cases, *invoices)
 		case "payments":
 			err = b.payments(ctx)
 		case "xml":
@@ -125,7 +129,7 @@ func run(ctx context.Context, args []string) error {
 		case "compare":
 			err = b.compare(ctx)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, count, count-database, count-gateway, indexes, payments, xml, pdf, keys, purge or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
 		}
 		if err != nil {
 			return err
