@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Timeout bounds each call of Deliver, Lookup, Withdraw and Test, through its context.
+// Timeout bounds each call of an adapter, through its context.
 const Timeout = 2 * time.Minute
 
 // Adapter talks to one ERP. Its methods are called concurrently, but Deliver never twice at once for one invoice. If it
@@ -37,12 +37,58 @@ type Adapter interface {
 	Lookup(ctx context.Context, ref *Ref) (Result, error)
 }
 
-// Withdrawer is an adapter that can remove or cancel an invoice that was replaced, cancelled or rejected. A replacement
+// Withdrawer is an adapter that can remove or cancel an invoice that is no longer released. A replacement
 // is delivered only after its predecessor has been withdrawn. Without this interface, an operator does that.
 type Withdrawer interface {
 	// Withdraw returns nil once the entry that ref.ID created can no longer be booked or paid, also if that was already
-	// the case. It must not touch another entry. [ErrFinal] passes the job to an operator; other errors are retried.
+	// the case. It must not touch another entry. [ErrFinal] means that the entry is unchanged and cannot be withdrawn,
+	// and outbox.ErrInconclusive that only an operator can find out the result. Other errors are retried.
 	Withdraw(ctx context.Context, ref *Ref) error
+}
+
+// Blocker is an adapter that can keep an entry from being paid without removing it.
+type Blocker interface {
+	// SetBlock sets or lifts the payment block of the entry that ref.ID created. It can be repeated. [ErrFinal] means
+	// that the entry is unchanged and that retrying will not help; other errors are retried.
+	SetBlock(ctx context.Context, ref *Ref, blocked bool) error
+}
+
+// StatusReader is an adapter that can read the status of many delivered invoices at once.
+type StatusReader interface {
+	// Statuses returns results by Ref.ID, and changes nothing in the ERP. Lookup is called for the invoices that it
+	// omits. It need not set Result.Other.
+	Statuses(ctx context.Context, refs []*Ref) (map[uuid.UUID]Result, error)
+}
+
+// Ability is something that not every destination can do.
+type Ability int
+
+// The abilities.
+const (
+	Confirm    Ability = iota // find a delivered invoice later
+	Withdraw                  // see Withdrawer
+	Block                     // see Blocker
+	ReadInBulk                // see StatusReader
+)
+
+// Limited is an adapter that can do less than its methods suggest, for example because a setting is empty.
+type Limited interface {
+	Can(Ability) bool
+}
+
+// Can reports whether an adapter has an ability, and so implements its interface.
+func Can(a Adapter, ability Ability) bool {
+	able := true
+	switch ability {
+	case Withdraw:
+		_, able = a.(Withdrawer)
+	case Block:
+		_, able = a.(Blocker)
+	case ReadInBulk:
+		_, able = a.(StatusReader)
+	}
+	limited, isLimited := a.(Limited)
+	return able && (!isLimited || limited.Can(ability))
 }
 
 // Tester is an adapter that can check its settings without creating an invoice.
@@ -138,7 +184,19 @@ type Entry struct {
 	// Unreadable names the values that the ERP has stated and the adapter could not interpret, such as `status "void"`.
 	// An operator then looks at the entry.
 	Unreadable string `json:"unreadable,omitempty"`
+	// Confirmed is set if the ERP itself has said that it has this invoice. A Number or Status implies it.
+	Confirmed bool    `json:"confirmed,omitempty"`
+	Payment   Payment `json:"payment,omitempty"`
 }
+
+// Payment says whether an entry has a payment block. It is empty if the ERP does not say.
+type Payment string
+
+// The values of Payment.
+const (
+	PaymentAllowed Payment = "allowed"
+	PaymentBlocked Payment = "blocked"
+)
 
 // Presence is the answer to a lookup.
 type Presence int
@@ -164,4 +222,17 @@ const (
 type Result struct {
 	Presence Presence
 	Entry    Entry // for Found and Other
+	// Other is set if the entry was found with status Refused, and the ERP has another one as described for [Other].
+	Other  *Entry
+	Pickup Pickup
 }
+
+// Pickup is the progress of a file that the ERP collects. It is zero for an adapter that asks the ERP itself.
+type Pickup int
+
+// The values of Pickup.
+const (
+	Uncollected Pickup = iota + 1 // with Found: it was sent, but the ERP does not have it yet
+	Collected                     // with Found: the ERP has it, and no status will follow
+	Misplaced                     // with CannotTell: it is gone, but is not where the ERP puts imported files
+)

@@ -71,6 +71,18 @@ func (s Settings) Duration(field string) time.Duration {
 	return d
 }
 
+// ConfirmWithinField is a setting of the kinds whose ERP may confirm an invoice later than it is sent.
+var ConfirmWithinField = Field{Name: "confirm_within", Label: "Confirmation deadline", Type: Duration,
+	Help: "Invoices that the ERP has not confirmed after this time enter the work queue. The default is 24h; 0s means never."}
+
+// ConfirmWithin returns the time after which a confirmation is overdue, or 0 if it never is.
+func (s Settings) ConfirmWithin() time.Duration {
+	if s[ConfirmWithinField.Name] == "" {
+		return 24 * time.Hour
+	}
+	return s.Duration(ConfirmWithinField.Name)
+}
+
 // Env is what the gateway provides to an adapter.
 type Env struct {
 	Destination  string // its name
