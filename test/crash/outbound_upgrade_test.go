@@ -9,7 +9,7 @@ import (
 )
 
 // During a rolling upgrade, each release sends messages that the other has queued.
-func TestPreviousReleaseSharesTheSendingQueues(t *testing.T) {
+func TestReleaseWithoutLanesSharesTheSendingQueues(t *testing.T) {
 	t.Parallel()
 	const documents = 60
 	d := &sendingDrill{drillNetwork: newDrillNetwork(t), t: t, ledger: map[int]drillAnswer{}}
@@ -18,7 +18,7 @@ func TestPreviousReleaseSharesTheSendingQueues(t *testing.T) {
 	s := d.senders
 	s.restart(t, 0)
 	s.gateways[1].Load().kill(t)
-	s.gateways[1].Store(startProgram(t, testkit.PreviousBinary(t), s.dirs[1], s.env...))
+	s.gateways[1].Store(startProgram(t, testkit.ReleaseBinary(t, testkit.ThirdRelease), s.dirs[1], s.env...))
 	for n := range documents {
 		d.submit(t.Context(), n)
 	}

@@ -118,7 +118,8 @@ func TestUpgradeBehindAReader(t *testing.T) {
 			}
 			migrated := make(chan error, 1)
 			go func() { migrated <- migrate.Wait() }()
-			if release != testkit.PreviousRelease { // whose pending migrations may need no exclusive lock
+			// The migrations since the later releases may need no exclusive lock.
+			if release == testkit.FirstRelease || release == testkit.SecondRelease {
 				eventually(t, "the migration waits for the reader", func() (waits bool) {
 					err := site.pool.QueryRow(t.Context(), `select exists (select from pg_locks
 						where $1 = any(pg_blocking_pids(pid)) and mode = 'AccessExclusiveLock')`, reader.Conn().PgConn().PID()).Scan(&waits)
