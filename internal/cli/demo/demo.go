@@ -1,6 +1,6 @@
 // Package demo sends sample messages from five partners to a running gateway, and shows and checks its responses.
 // The gateway then sends orders to a second gateway, which plays a supplier, and matches the invoices that come back.
-// [LoadHistory] instead fills a new database with a month of trade.
+// The released invoices end in a folder ERP. [LoadHistory] instead fills a new database with a month of trade.
 package demo
 
 import (
@@ -110,7 +110,10 @@ func (d *demo) prepare() error {
 	if err := d.prepareSecured(by); err != nil {
 		return err
 	}
-	return d.connectSupplier(by)
+	if err := d.connectSupplier(by); err != nil {
+		return err
+	}
+	return d.connectERP()
 }
 
 // file returns a sample with this run's reference and document number.
@@ -173,7 +176,7 @@ func (d *demo) show() error {
 	if err := d.documents(despatchPartner, "despatch", d.run); err != nil {
 		return err
 	}
-	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4, d.sendOrder, d.matchInvoices} {
+	for _, part := range []func() error{d.x12, d.overAS2, d.overAS4, d.sendOrder, d.matchInvoices, d.showERP} {
 		if err := part(); err != nil {
 			return err
 		}
