@@ -81,6 +81,7 @@ var owners = map[string]string{
 	"supplier_register":          "internal/payables/suppliers",
 	"supplier_response":          "internal/payables/respond",
 	"match_change":               "internal/projection/matching",
+	"service_health":             "internal/platform/health",
 	"erp_destination":            "internal/payables/erp",
 	"erp_handover":               "internal/payables/erp",
 	"outbound_restore":           "internal/outbound",

@@ -1361,6 +1361,23 @@ CREATE TABLE public.sequence_gap (
     reason text DEFAULT ''::text NOT NULL
 );
 
+CREATE TABLE public.service_health (
+    service text NOT NULL COLLATE pg_catalog."C",
+    revision text DEFAULT ''::text NOT NULL,
+    failures integer DEFAULT 0 NOT NULL,
+    abandoned integer DEFAULT 0 NOT NULL,
+    witnesses text[] DEFAULT '{}'::text[] NOT NULL,
+    writing boolean DEFAULT false NOT NULL,
+    limited boolean DEFAULT false NOT NULL,
+    paused boolean DEFAULT false NOT NULL,
+    cause text DEFAULT ''::text NOT NULL,
+    failure text DEFAULT ''::text NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    due_at timestamp with time zone DEFAULT now() NOT NULL,
+    probe uuid,
+    probe_until timestamp with time zone
+);
+
 CREATE TABLE public.source (
     name text NOT NULL COLLATE pg_catalog."C",
     spec jsonb NOT NULL,
@@ -1867,6 +1884,9 @@ ALTER TABLE ONLY public.report_recount
 
 ALTER TABLE ONLY public.sequence_gap
     ADD CONSTRAINT sequence_gap_pkey PRIMARY KEY (partner_id, gap_id);
+
+ALTER TABLE ONLY public.service_health
+    ADD CONSTRAINT service_health_pkey PRIMARY KEY (service);
 
 ALTER TABLE ONLY public.source_gap
     ADD CONSTRAINT source_gap_pkey PRIMARY KEY (source, missing);

@@ -8,34 +8,21 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/platform/breaker"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // The thresholds that tell a broken connection from a bad task.
 const (
 	suspectAfter = 3 // failures after which other tasks are tried
-	witnesses    = 3 // failing tasks that show the connection to be at fault
 	widenEvery   = 8 // failures after which one more task is tried, in case all the failing ones are bad
-
-	// A queue counts as paused after this many consecutive failures, or this many that ended their task.
-	pauseAfter          = 5
-	pauseAfterAbandoned = 3
-
-	maxUnprovenDelay = 10 * time.Second // of a queue with fewer failing tasks than witnesses
-	maxRetryAfter    = time.Hour
 )
 
-// breaker is a queue's row in effect_pause. Attempts that ran at the same time count as one failure.
-type breaker struct {
-	failures  int  // consecutive failures
-	abandoned int  // those of them that ended their task
-	waiting   bool // the delay after the last one has not passed
-}
-
-// abandonedDelay returns the delay after the nth failure that ended its task, once the queue is paused. It grows
-// quickly, because each probe may leave one more task for an operator.
-func abandonedDelay(n int) time.Duration {
-	return min(time.Minute<<(2*min(n-pauseAfterAbandoned, 3)), time.Hour)
+// pauseRow is a queue's row in effect_pause.
+type pauseRow struct {
+	failures  int // see breaker.Count
+	abandoned int
+	waiting   bool // the delay after the last failure has not passed
 }
 
 // recordHealth updates the breaker of an ordered queue in the transaction that moves the task to state s, so that no
@@ -50,22 +37,15 @@ func (t *leasedTask) recordHealth(ctx context.Context, tx pgx.Tx, s State) error
 		b.Queue(endRetryDelays, target, partner, false)
 		b.Queue(`delete from effect_pause where target = $1 and partner_id = $2`, target, partner)
 	case t.health == failing:
-		failures, abandoned := q.failures+1, q.abandoned
-		delay := t.relay.Target.backoff(failures)
-		if q.retrying() < witnesses {
-			delay = min(delay, maxUnprovenDelay)
-		}
-		if s == GivenUp || s == Unknown {
-			if abandoned++; abandoned >= pauseAfterAbandoned {
-				delay = abandonedDelay(abandoned)
-			}
-		}
+		count, delay := breaker.Count{Failures: q.failures, Abandoned: q.abandoned}.After(breaker.Failure{
+			Proven: q.retrying() >= breaker.Witnesses, Abandoned: s == GivenUp || s == Unknown, RetryAfter: t.retryAfter,
+		}, t.relay.Target.backoff)
 		b.Queue(`
 			insert into effect_pause as p (target, partner_id, failures, abandoned, due_at, failure, revision)
 			values ($1, $2, $3, $4, now() + $5, left($6, 1000), $7)
 			on conflict (partner_id, target) do update set failures = greatest(p.failures, $3), abandoned = greatest(p.abandoned, $4),
 				due_at = greatest(p.due_at, excluded.due_at), failure = excluded.failure, revision = $7`,
-			target, partner, failures, abandoned, max(delay, t.retryAfter), firstLine(t.cause), q.Revision)
+			target, partner, count.Failures, count.Abandoned, delay, firstLine(t.cause), q.Revision)
 	default:
 		return nil
 	}
@@ -111,7 +91,7 @@ func (s Queues) List(ctx context.Context, failing bool) ([]QueueStatus, error) {
 				min(created_at) as oldest, min(due_at) as retry
 			from effect where target = $1 and position is not null and state + 0 in (1, 2) `+which+` group by partner_id) as q
 			left join effect_pause p on p.target = $1 and p.partner_id = q.partner_id
-		order by q.partner_id`, s.Target, pauseAfter, pauseAfterAbandoned)
+		order by q.partner_id`, s.Target, breaker.PauseAfter, breaker.PauseAfterAbandoned)
 	if err != nil {
 		return nil, fmt.Errorf("list the queues of target %s: %w", s.Target, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/platform/breaker"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -31,7 +32,7 @@ type activeTask struct {
 // queueState is what decides which task of a partner's queue runs next.
 type queueState struct {
 	QueueSettings
-	breaker
+	pauseRow
 	active []activeTask // in order
 }
 
@@ -70,7 +71,7 @@ func (q *queueState) choose() (retry *queuedTask, preferNew bool) {
 	case retrying == 0:
 		return aside, aside == nil || q.failures > 0
 	default:
-		return failed, q.failures >= suspectAfter && (retrying < witnesses || q.failures%widenEvery == 0)
+		return failed, q.failures >= suspectAfter && (retrying < breaker.Witnesses || q.failures%widenEvery == 0)
 	}
 }
 

@@ -75,9 +75,7 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 		return err
 	}
 	t.logAttempt(ctx, t.step, err)
-	if asked, ok := errors.AsType[*RetryError](err); ok {
-		t.retryAfter = min(asked.After, maxRetryAfter)
-	}
+	t.noteRetryAfter(err)
 	later, async := errors.AsType[*Later](err)
 	switch {
 	case err == nil:
@@ -116,6 +114,7 @@ func (t *leasedTask) reconcile(ctx context.Context, s *Step) (resend bool, err e
 			"uses, so the result is unknown", t.task.Target))
 	}
 	outcome, err := t.relay.Target.Ask(ctx, s)
+	t.noteRetryAfter(err)
 	switch {
 	case errors.Is(err, lease.ErrLost):
 		return false, err

@@ -2,9 +2,12 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/breaker"
 )
 
 // partnerLimiter counts the tasks of each partner that this process is running. Without a limit, one partner's
@@ -53,6 +56,13 @@ const (
 	failing
 )
 
+// noteRetryAfter keeps the delay that the target asked for in err, if any.
+func (t *leasedTask) noteRetryAfter(err error) {
+	if asked, ok := errors.AsType[*RetryError](err); ok {
+		t.retryAfter = min(asked.After, breaker.MaxRetryAfter)
+	}
+}
+
 // updateBackoff maintains effect_pause, a circuit breaker for each partner and target that all processes share. After a
 // failure, none of the partner's tasks is due until the backoff ends; then one task is sent as a probe (see
 // Relay.leaseTask). A success closes the breaker, a failure lengthens the backoff, and an inconclusive probe lets the
@@ -68,7 +78,9 @@ func (t *leasedTask) updateBackoff(ctx context.Context) error {
 			insert into effect_pause as p (partner_id, target, failures, due_at)
 			values ($1, $2, $3, now() + $4)
 			on conflict (partner_id, target) do update set failures = greatest(p.failures, $3), due_at = now() + $4`
-		args = append(args, failures+1, max(r.Target.backoff(failures+1), t.retryAfter))
+		failure := breaker.Failure{Proven: true, RetryAfter: t.retryAfter}
+		count, delay := breaker.Count{Failures: failures}.After(failure, r.Target.backoff)
+		args = append(args, count.Failures, delay)
 	case failures == 0:
 		return nil
 	case h == healthy:

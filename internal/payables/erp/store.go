@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/platform/health"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/partners"
@@ -34,6 +35,8 @@ type Store struct {
 	// Env returns the environment for a destination's adapter. entered holds secrets that are not stored yet, by name.
 	Env  func(d *Destination, entered map[string]string) adapter.Env
 	Wake func() // if not nil, called after a task has been queued
+
+	monitor health.Monitor
 
 	mu       sync.Mutex
 	adapters map[string]*openAdapter

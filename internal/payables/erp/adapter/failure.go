@@ -1,0 +1,38 @@
+package adapter
+
+import "errors"
+
+// The classes that say what a failure means for the destination's health. They are independent of ErrNotDone, which
+// says whether the invoice can have arrived. An error without a class counts against the destination only once several
+// invoices have failed in a row.
+var (
+	ErrUnavailable  = errors.New("the ERP is unavailable")
+	ErrLoginRefused = errors.New("the ERP has refused the credentials")
+	ErrInvoiceOnly  = errors.New("the failure concerns one invoice")
+)
+
+// Unavailable marks a failure that any other request would have met too. If err has an *outbox.RetryError, all of the
+// destination's jobs wait for that long; without this mark, only the invoice does.
+func Unavailable(err error) error { return classify(err, ErrUnavailable) }
+
+// LoginRefused marks a refusal of the credentials. It pauses the destination at once, so that retries cannot lock the
+// account.
+func LoginRefused(err error) error { return classify(err, ErrLoginRefused) }
+
+// InvoiceOnly marks a failure that says nothing about the destination, such as an attempt that is still being processed.
+func InvoiceOnly(err error) error { return classify(err, ErrInvoiceOnly) }
+
+// classified adds a class to an error without changing its text.
+type classified struct {
+	error
+	class error
+}
+
+func (c *classified) Unwrap() []error { return []error{c.error, c.class} }
+
+func classify(err, class error) error {
+	if err == nil {
+		return nil
+	}
+	return &classified{err, class}
+}
