@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	gomail "github.com/wneessen/go-mail"
@@ -35,12 +36,15 @@ type Mail struct {
 	to   []*mail.Address
 	owed owed
 
-	secure *tls.Config
+	secure   *tls.Config
+	sendTime time.Duration // replaces mailTime in tests
 }
 
 const (
 	mailBatch = 100
-	mailTime  = time.Minute // for one mail
+	mailTime  = time.Minute // for one mail, up to the end of its content
+	// mailReplyTime is the wait for the reply to the content. Giving up earlier risks a duplicate (RFC 5321 §4.5.3.2.6).
+	mailReplyTime = 10 * time.Minute
 	// mailAnswers bounds all that the server says for one mail, in bytes: net/smtp reads
 	// lines of any length, and any number of them.
 	mailAnswers = 1 << 20
@@ -151,8 +155,19 @@ var errNobody = errors.New("the server rejected every recipient")
 // gives whom the server does not know, with what it said, and for whom it may take it
 // later: the others have their mail. It is an error where nobody has it.
 func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message *gomail.Msg) (omitted []string, later []unready, err error) {
-	ctx, cancel := context.WithTimeout(ctx, mailTime)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	var timedOut atomic.Bool
+	timeout := time.AfterFunc(cmp.Or(m.sendTime, mailTime), func() {
+		timedOut.Store(true)
+		cancel()
+	})
+	defer func() {
+		timeout.Stop()
+		if timedOut.Load() && errors.Is(err, context.Canceled) {
+			err = fmt.Errorf("connect to %s: %w", m.Spec.Server, context.DeadlineExceeded)
+		}
+	}()
 	host, _, err := net.SplitHostPort(m.Spec.Server)
 	if err != nil {
 		return nil, nil, err
@@ -224,6 +239,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	if _, err := message.WriteTo(w); err != nil {
 		return nil, nil, err
 	}
+	timeout.Reset(mailReplyTime)
 	if err := w.Close(); err != nil { // the answer to the content
 		switch answer, ok := errors.AsType[*textproto.Error](err); {
 		case !ok || answer.Code < 400:
@@ -233,6 +249,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 		}
 		return nil, nil, err
 	}
+	timeout.Reset(mailTime)
 	_ = c.Quit() // the server has the mail
 	return omitted, later, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	gomail "github.com/wneessen/go-mail"
 
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -40,7 +41,7 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 	msg.FromMailAddress(headerAddress(m.from))
 	msg.ToMailAddress(to...)
 	msg.SetDateWithValue(at)
-	msg.Subject(shortText(subject, 120))
+	msg.Subject(display.MailSubject(shortText(subject, 120)))
 	msg.SetMessageIDWithValue(fmt.Sprintf("%s.%s@edigw", first.ID, last.ID))
 	msg.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834
 	var b strings.Builder

@@ -89,7 +89,7 @@ func (g *Guard) client(timeout time.Duration, secure *tls.Config) *http.Client {
 	transport := &http.Transport{
 		DialContext: g.dialHTTP, Proxy: nil, // with Proxy, the policy would check only the proxy's address
 		TLSClientConfig: secure, TLSHandshakeTimeout: 10 * time.Second, ForceAttemptHTTP2: true,
-		MaxIdleConnsPerHost: 4, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
+		MaxIdleConnsPerHost: 64, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
 	}
 	return &http.Client{Transport: transport, Timeout: timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}

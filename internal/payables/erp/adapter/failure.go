@@ -1,6 +1,11 @@
 package adapter
 
-import "errors"
+import (
+	"errors"
+	"net/http"
+
+	"github.com/edigw/edigw/internal/outbound/channel"
+)
 
 // The classes that say what a failure means for the destination's health. They are independent of ErrNotDone, which
 // says whether the invoice can have arrived. An error without a class counts against the destination only once several
@@ -21,6 +26,22 @@ func LoginRefused(err error) error { return classify(err, ErrLoginRefused) }
 
 // InvoiceOnly marks a failure that says nothing about the destination, such as an attempt that is still being processed.
 func InvoiceOnly(err error) error { return classify(err, ErrInvoiceOnly) }
+
+// HTTPFailure classifies the error for an unexpected response, and adds its Retry-After. It leaves a status without a
+// class if one invoice can cause it, as with 500, a gateway's timeout or a firewall's 403.
+func HTTPFailure(err error, status int, header http.Header) error {
+	err = channel.RetryAfter(err, header)
+	switch status {
+	case http.StatusUnauthorized, http.StatusMethodNotAllowed, http.StatusProxyAuthRequired, http.StatusTooManyRequests,
+		http.StatusServiceUnavailable:
+		return Unavailable(err)
+	}
+	// With other statuses, such as 202 and 409, Retry-After concerns only the request.
+	if status/100 == 3 || (status/100 == 5 || status == http.StatusForbidden) && header.Get("Retry-After") != "" {
+		return Unavailable(err)
+	}
+	return err
+}
 
 // classified adds a class to an error without changing its text.
 type classified struct {

@@ -4,14 +4,19 @@ package email
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net/mail"
+	"net/textproto"
+	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	gomail "github.com/wneessen/go-mail"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -20,7 +25,7 @@ import (
 func Kind() adapter.Kind {
 	return adapter.Kind{
 		Name: "email", Title: "Email", Help: "Mails each invoice as a UBL attachment to the ERP's invoice inbox.",
-		Fields: []adapter.Field{
+		Fields: slices.Concat([]adapter.Field{
 			{Name: "to", Label: "Invoice inbox", Type: adapter.Text, Required: true, Place: true, Help: "One email address."},
 			{Name: "from", Label: "Sender", Type: adapter.Text, Required: true, Help: "Bounces go to this address, so someone must read it."},
 			{Name: "server", Label: "SMTP server", Type: adapter.Server, Required: true, Help: "Host and port, such as mail.example:587."},
@@ -28,8 +33,9 @@ func Kind() adapter.Kind {
 			{Name: "user", Label: "User", Type: adapter.Text},
 			{Name: "password", Label: "Password", Type: adapter.Secret},
 			{Name: "token", Label: "Access token", Type: adapter.Secret, Help: "For XOAUTH2, in place of the password."},
+		}, adapter.TokenFields(), []adapter.Field{
 			{Name: "ca", Label: "Trusted certificates", Type: adapter.Certificates, Help: "PEM. They replace the system's root certificates."},
-		},
+		}),
 		Check: check, Open: open,
 	}
 }
@@ -45,11 +51,17 @@ func check(s adapter.Settings, _ adapter.Env) error {
 			return &adapter.SettingError{Field: field, Text: "must be an ASCII address; write an international domain in its xn-- form"}
 		}
 	}
-	switch hasSecret := s["password"] != "" || s["token"] != ""; {
+	oauth := s["token_url"] != ""
+	if err := adapter.CheckTokenFields(s, oauth, "token_url is set"); err != nil {
+		return err
+	}
+	switch hasSecret := s["password"] != "" || s["token"] != "" || oauth; {
+	case oauth && (s["password"] != "" || s["token"] != ""):
+		return &adapter.SettingError{Field: "token_url", Text: "replaces password and token; remove them"}
 	case hasSecret && s["user"] == "":
 		return &adapter.SettingError{Field: "user", Text: "is required with a password or token"}
 	case !hasSecret && s["user"] != "":
-		return &adapter.SettingError{Field: "password", Text: "is required with a user, unless token is set"}
+		return &adapter.SettingError{Field: "password", Text: "is required with a user, unless token or token_url is set"}
 	case s["tls"] == "none" && (hasSecret || s["ca"] != ""):
 		return &adapter.SettingError{Field: "tls", Text: "must be starttls or tls if credentials or certificates are set"}
 	}
@@ -60,6 +72,7 @@ type inbox struct {
 	settings adapter.Settings
 	env      adapter.Env
 	from, to *mail.Address
+	tokens   *adapter.Tokens // nil without client credentials
 }
 
 func open(s adapter.Settings, env adapter.Env) (_ adapter.Adapter, err error) {
@@ -70,8 +83,18 @@ func open(s adapter.Settings, env adapter.Env) (_ adapter.Adapter, err error) {
 	if b.to, err = mail.ParseAddress(s["to"]); err != nil {
 		return nil, fmt.Errorf("to: %w", err)
 	}
+	if s["token_url"] != "" {
+		client, err := env.Client(s["ca"])
+		if err != nil {
+			return nil, err
+		}
+		b.tokens = &adapter.Tokens{Settings: s, Env: env, Client: client}
+	}
 	return b, nil
 }
+
+// ConfirmationTime implements adapter.SlowConfirmer (RFC 5321 §4.5.3.2.6).
+func (*inbox) ConfirmationTime() time.Duration { return 10 * time.Minute }
 
 // send sends a message, or checks the settings if it is nil.
 func (b *inbox) send(ctx context.Context, message *gomail.Msg) error {
@@ -84,10 +107,40 @@ func (b *inbox) send(ctx context.Context, message *gomail.Msg) error {
 	if s["token"] != "" {
 		m.Spec.Token = "token"
 	}
-	if _, err := m.Open(); err != nil {
-		return fmt.Errorf("%w: %w", adapter.ErrNotDone, err)
+	var token string
+	if b.tokens != nil {
+		limited, cancel := context.WithTimeout(ctx, adapter.Timeout/2) // sending has the other half
+		defer cancel()
+		var err error
+		if token, err = b.tokens.Get(limited); err != nil {
+			return fmt.Errorf("%w: %w", adapter.ErrNotDone, err)
+		}
+		m.Spec.Token = "token"
+		m.Secret = func(string) (string, error) { return token, nil }
 	}
-	return m.SendMessage(ctx, message)
+	if _, err := m.Open(); err != nil {
+		return adapter.Unavailable(fmt.Errorf("%w: %w", adapter.ErrNotDone, err))
+	}
+	err := classify(m.SendMessage(ctx, message))
+	if b.tokens != nil && errors.Is(err, adapter.ErrLoginRefused) {
+		b.tokens.Discard(token)
+	}
+	return err
+}
+
+// classify marks the failures that concern the whole destination. Every message has the same sender and recipient, so
+// only the reply to its content can concern one invoice.
+func classify(err error) error {
+	reply, replied := errors.AsType[*textproto.Error](err)
+	switch {
+	case !errors.Is(err, adapter.ErrNotDone):
+		return err
+	case replied && slices.Contains([]int{432, 530, 534, 535, 538}, reply.Code): // RFC 4954 §6
+		return adapter.LoginRefused(err)
+	case replied && reply.Code >= 450 && reply.Code <= 452: // these can also answer the content
+		return err
+	}
+	return adapter.Unavailable(err)
 }
 
 // Deliver implements adapter.Adapter.
@@ -117,7 +170,7 @@ func (b *inbox) compose(invoice *adapter.Invoice) (*gomail.Msg, error) {
 	m.SetDateWithValue(invoice.Prepared.UTC())
 	m.SetMessageIDWithValue(id + b.from.Address[strings.LastIndexByte(b.from.Address, '@'):])
 	subject := fmt.Sprintf("%s %s from %s", kind, line(invoice.Number), line(invoice.Supplier))
-	m.Subject(subject)
+	m.Subject(display.MailSubject(subject))
 	// Not Auto-Submitted, because inboxes may discard such messages as automatic replies.
 	m.SetGenHeader("X-Auto-Response-Suppress", "OOF")
 	m.SetBodyString(gomail.TypeTextPlain, fmt.Sprintf("%s\r\nDocument key: %s\r\n", subject, invoice.Key))

@@ -8,14 +8,17 @@ import (
 	"encoding/pem"
 	"errors"
 	"io"
+	"maps"
 	"mime"
 	"mime/multipart"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"net/mail"
 	"net/textproto"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,13 +52,18 @@ func (s *server) serve(conn net.Conn) {
 		switch {
 		case scripted:
 		case command == "EHLO":
-			reply = "250-mail.example\r\n250-STARTTLS\r\n250 AUTH PLAIN"
+			reply = "250-mail.example\r\n250-STARTTLS\r\n250 AUTH PLAIN XOAUTH2"
 		case command == "STARTTLS":
 			_ = c.PrintfLine("220 go on")
 			c, encrypted = textproto.NewConn(tls.Server(conn, s.tls)), true
 			continue
 		case encrypted && line == "AUTH PLAIN "+base64.StdEncoding.EncodeToString([]byte("\x00edigw\x00hidden")):
 			reply, authenticated = "235 welcome", true
+		case encrypted && strings.HasPrefix(line, "AUTH XOAUTH2 "):
+			reply = "535 invalid token"
+			if strings.Contains(string(must(base64.StdEncoding.DecodeString(strings.Fields(line)[2]))), "Bearer valid") {
+				reply, authenticated = "235 welcome", true
+			}
 		case command == "QUIT":
 			reply = "221 bye"
 		case !authenticated:
@@ -97,7 +105,7 @@ func must[T any](v T, err error) T {
 
 var env = adapter.Env{Guard: must(targets.NewGuard([]string{"127.0.0.1"})), Secret: func(string) (string, error) { return "hidden", nil }}
 
-func start(t *testing.T, replies map[string]string) (adapter.Adapter, *server) {
+func start(t *testing.T, replies map[string]string, changes ...adapter.Settings) (adapter.Adapter, *server) {
 	web := httptest.NewTLSServer(nil) // for its certificate, which is valid for 127.0.0.1
 	web.Close()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: web.Certificate().Raw})
@@ -111,8 +119,12 @@ func start(t *testing.T, replies map[string]string) (adapter.Adapter, *server) {
 		}
 	})
 	kind := email.Kind()
-	return must(kind.Open(must(kind.Complete(adapter.Settings{"server": l.Addr().String(), "from": "EDI <edigw@north.example>",
-		"to": "bills@erp.example", "user": "edigw", "password": "stored:password", "ca": string(ca)}, env)), env)), s
+	settings := adapter.Settings{"server": l.Addr().String(), "from": "EDI <edigw@north.example>",
+		"to": "bills@erp.example", "user": "edigw", "password": "stored:password", "ca": string(ca)}
+	for _, change := range changes {
+		maps.Copy(settings, change)
+	}
+	return must(kind.Open(must(kind.Complete(settings, env)), env)), s
 }
 
 func invoice() *adapter.Invoice {
@@ -168,6 +180,9 @@ func TestOnlyAMissingReplyToTheContentIsUncertain(t *testing.T) {
 			if err == nil || errors.Is(err, adapter.ErrNotDone) != (c.want == adapter.ErrNotDone) || errors.Is(err, adapter.ErrFinal) != (c.want == adapter.ErrFinal) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
+			if errors.Is(err, adapter.ErrLoginRefused) != (c.command == "AUTH") || c.command == "END" && errors.Is(err, adapter.ErrUnavailable) {
+				t.Errorf("wrong class for the destination's health: %v", err)
+			}
 			if result := must(a.Lookup(t.Context(), &x.Ref)); result.Presence != adapter.CannotTell {
 				t.Errorf("lookup: %+v", result)
 			}
@@ -199,6 +214,38 @@ func TestInvalidSettingsNameTheirField(t *testing.T) {
 		_, err := kind.Complete(s, env)
 		if e, ok := errors.AsType[*adapter.SettingError](err); !ok || e.Field != field {
 			t.Errorf("%s: %v", field, err)
+		}
+	}
+}
+
+func TestAnAccessTokenIsRenewedWhenItExpiresOrIsRefused(t *testing.T) {
+	tokens := []string{`"valid-1", "expires_in": 1`, `"revoked", "expires_in": 3600`, `"valid-2", "expires_in": 3600`}
+	var issued atomic.Int32
+	issuer := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"token_type": "Bearer", "access_token": `+tokens[issued.Add(1)-1]+`}`)
+	}))
+	defer issuer.Close()
+	a, s := start(t, nil, adapter.Settings{"password": "", "token_url": issuer.URL, "client_id": "edigw", "client_secret": "stored:client_secret"})
+	for i, want := range []error{nil, adapter.ErrLoginRefused, nil, nil} {
+		if _, err := a.Deliver(t.Context(), invoice()); !errors.Is(err, want) {
+			t.Errorf("delivery %d: got %v, want %v", i, err, want)
+		}
+	}
+	if issued.Load() != 3 || len(s.received()) != 3 {
+		t.Errorf("%d tokens, %d messages", issued.Load(), len(s.received()))
+	}
+}
+
+func TestANameThatResemblesAnEncodedWordStaysText(t *testing.T) {
+	a, s := start(t, nil)
+	for i, name := range []string{"=?utf-8?q?Other=0D=0ABcc:_x@other.example?=", "Müller =?utf-8?b?QQ==?=", "a=?b"} {
+		x := invoice()
+		x.Number, x.Supplier = "RE-1", name
+		must(a.Deliver(t.Context(), x))
+		m := must(mail.ReadMessage(bytes.NewReader(s.received()[i])))
+		if got := must(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))); got != "Invoice RE-1 from "+name {
+			t.Errorf("%q became %q", name, got)
 		}
 	}
 }

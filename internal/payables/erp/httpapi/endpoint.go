@@ -10,12 +10,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
-	"golang.org/x/oauth2"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound/channel"
@@ -29,7 +27,13 @@ type endpoint struct {
 	settings adapter.Settings
 	env      adapter.Env
 	client   *http.Client
-	token    atomic.Pointer[oauth2.Token]
+	tokens   *adapter.Tokens
+}
+
+// Close closes the idle connections.
+func (e *endpoint) Close() error {
+	e.client.CloseIdleConnections()
+	return nil
 }
 
 // answer is the JSON object with which the ERP describes an invoice.
@@ -119,7 +123,7 @@ func notDone(err error) error { return fmt.Errorf("%w: %w", adapter.ErrNotDone, 
 // Deliver implements adapter.Adapter.
 func (e *endpoint) Deliver(ctx context.Context, invoice *adapter.Invoice) (adapter.Entry, error) {
 	authorization, err := e.authorization(ctx)
-	if err == nil {
+	if err == nil && e.settings["key_lifetime"] != never { // the note costs a commit
 		err = noteFirstAttempt(ctx, &invoice.Ref)
 	}
 	if err != nil {

@@ -4,6 +4,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +23,7 @@ var keyLifetimes = map[string]time.Duration{"1h": time.Hour, "24h": 24 * time.Ho
 func Kind() adapter.Kind {
 	return adapter.Kind{
 		Name: "http", Title: "HTTP", Help: "Posts each invoice as UBL with an Idempotency-Key header.",
-		Fields: []adapter.Field{
+		Fields: slices.Concat([]adapter.Field{
 			{Name: "url", Label: "URL", Type: adapter.URL, Required: true, Place: true, Help: "Receives a POST request for each invoice."},
 			{Name: "lookup_url", Label: "Lookup URL", Type: adapter.URL,
 				Help: "Says whether the ERP has an invoice, such as https://erp.example/invoices/{id}."},
@@ -36,25 +37,24 @@ func Kind() adapter.Kind {
 			{Name: "token", Label: "Bearer token", Type: adapter.Secret},
 			{Name: "user", Label: "User", Type: adapter.Text, Help: "For basic."},
 			{Name: "password", Label: "Password", Type: adapter.Secret, Help: "For basic."},
-			{Name: "token_url", Label: "Token URL", Type: adapter.URL, Help: "For oauth2, with the client credentials grant."},
-			{Name: "client_id", Label: "Client ID", Type: adapter.Text, Help: "For oauth2."},
-			{Name: "client_secret", Label: "Client secret", Type: adapter.Secret, Help: "For oauth2."},
-			{Name: "scope", Label: "Scope", Type: adapter.Text, Help: "For oauth2. Separate several by spaces."},
+		}, adapter.TokenFields(), []adapter.Field{
 			{Name: "ca", Label: "Trusted certificates", Type: adapter.Certificates, Help: "PEM. They replace the system's root certificates."},
-		},
+		}),
 		Check: check, Open: open,
 	}
 }
 
 func check(s adapter.Settings, _ adapter.Env) error {
-	for _, f := range [][2]string{{"token", "bearer"}, {"user", "basic"}, {"password", "basic"},
-		{"token_url", "oauth2"}, {"client_id", "oauth2"}, {"client_secret", "oauth2"}, {"scope", "oauth2"}} {
+	for _, f := range [][2]string{{"token", "bearer"}, {"user", "basic"}, {"password", "basic"}} {
 		switch field, auth := f[0], f[1]; {
-		case s[field] == "" && s["auth"] == auth && field != "scope":
+		case s[field] == "" && s["auth"] == auth:
 			return &adapter.SettingError{Field: field, Text: "is required if auth is " + auth}
 		case s[field] != "" && s["auth"] != auth:
 			return &adapter.SettingError{Field: field, Text: "has no effect unless auth is " + auth}
 		}
+	}
+	if err := adapter.CheckTokenFields(s, s["auth"] == "oauth2", "auth is oauth2"); err != nil {
+		return err
 	}
 	if strings.Contains(s["user"], ":") { // RFC 7617 §2
 		return &adapter.SettingError{Field: "user", Text: "cannot contain a colon; enter the password separately"}
@@ -81,7 +81,9 @@ func open(s adapter.Settings, env adapter.Env) (adapter.Adapter, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A request on a connection that the server has just closed would be an uncertain attempt.
-	client.Transport.(*http.Transport).DisableKeepAlives = true
-	return &endpoint{settings: s, env: env, client: client}, nil
+	// A request on a connection that the server is just closing would be an uncertain attempt. Connections are therefore
+	// reused during a backlog, but closed before the usual idle timeouts of servers.
+	client.Transport.(*http.Transport).IdleConnTimeout = time.Second
+	tokens := &adapter.Tokens{Settings: s, Env: env, Client: client}
+	return &endpoint{settings: s, env: env, client: client, tokens: tokens}, nil
 }

@@ -7,21 +7,18 @@ package rpc
 import (
 	"bytes"
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"strings"
-	"sync"
+
+	"github.com/edigw/edigw/internal/payables/erp/adapter"
 )
 
 // maxResponse limits the size of a response.
 const maxResponse = 64 << 20
-
-// ErrLogin means that Tryton did not accept the user name and password.
-var ErrLogin = errors.New("the user name or password is wrong")
 
 // Error is an exception that Tryton raised.
 type Error struct {
@@ -40,24 +37,6 @@ func (e *StatusError) Error() string {
 		return "the response is not from Tryton's JSON-RPC interface"
 	}
 	return fmt.Sprintf("HTTP status %d %s", e.Code, http.StatusText(e.Code))
-}
-
-// Session holds a login, so that several clients can share it. The zero value is ready for use.
-type Session struct {
-	mu            sync.Mutex
-	authorization string
-}
-
-func (s *Session) get() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.authorization
-}
-
-func (s *Session) set(authorization string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.authorization = authorization
 }
 
 // Client calls one database. It logs in when necessary, and is safe for concurrent use.
@@ -84,14 +63,14 @@ func (c Client) With(key string, value any) Client {
 // Call calls a method, such as "model.party.party.read", and decodes its result into result unless that is nil.
 func (c Client) Call(ctx context.Context, result any, method string, params ...any) error {
 	params = append(params[:len(params):len(params)], c.With("language", "en").Context)
-	if authorization := c.Session.get(); authorization != "" {
-		err := c.post(ctx, authorization, result, method, params)
-		if !HasStatus(err, http.StatusUnauthorized) { // otherwise the session has expired
-			return err
-		}
-	}
-	authorization, err := c.login(ctx)
+	authorization, err := c.authorize(ctx, "")
 	if err != nil {
+		return err
+	}
+	if err := c.post(ctx, authorization, result, method, params); !HasStatus(err, http.StatusUnauthorized) {
+		return err
+	}
+	if authorization, err = c.authorize(ctx, authorization); err != nil { // the session has expired
 		return err
 	}
 	return c.post(ctx, authorization, result, method, params)
@@ -120,22 +99,6 @@ func HasStatus(err error, code int) bool {
 	return errors.As(err, &status) && status.Code == code
 }
 
-func (c Client) login(ctx context.Context) (string, error) {
-	var (
-		user int64
-		key  string
-	)
-	err := c.post(ctx, "", &[]any{&user, &key}, "common.db.login", []any{c.User, Values{"password": c.Password}})
-	if HasStatus(err, http.StatusUnauthorized) {
-		return "", ErrLogin
-	} else if err != nil {
-		return "", err
-	}
-	authorization := "Session " + base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%s:%d:%s", c.User, user, key))
-	c.Session.set(authorization)
-	return authorization, nil
-}
-
 func (c Client) post(ctx context.Context, authorization string, result any, method string, params []any) error {
 	body, err := json.Marshal(Values{"id": 1, "method": method, "params": params})
 	if err != nil {
@@ -157,7 +120,7 @@ func (c Client) post(ctx context.Context, authorization string, result any, meth
 	}
 	defer func() { _ = response.Body.Close() }() // only read
 	if response.StatusCode != http.StatusOK {
-		return &StatusError{response.StatusCode}
+		return adapter.HTTPFailure(&StatusError{response.StatusCode}, response.StatusCode, response.Header)
 	}
 	if body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse+1)); err != nil {
 		return err
@@ -174,7 +137,7 @@ func decode(body []byte, result any) error {
 	}
 	switch err := json.Unmarshal(body, &reply); {
 	case err != nil, reply.Result == nil && len(reply.Error) == 0:
-		return &StatusError{http.StatusOK}
+		return adapter.Unavailable(&StatusError{http.StatusOK})
 	case len(reply.Error) > 0:
 		return exception(reply.Error)
 	case result == nil:
