@@ -124,38 +124,41 @@ func (c *lineColumns) queue(b *pgx.Batch) (err error) {
 
 // scanLines visits the lines after line number after, up to and including last. It reads the tables instead of the
 // view, so that a page of a long document decompresses only its own packs.
-func scanLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, after, last int, visit func(uuid.UUID, *Line)) error {
-	rows, err := q.Query(ctx, `
+func scanLines(ctx context.Context, q Querier, s selection, after, last int, visit func(uuid.UUID, *Line)) error {
+	rows, err := q.Query(ctx, s.adapt(`
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
   to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
 from (
-  select document_id, `+lineFields+` from document_line_row where partner_id = $1 and document_id = any($2)
+  select document_id, `+lineFields+` from document_line_row where `+isSelected+`
   union all
   select p.document_id, l.* from document_line_pack p, unnest(p.lines) l
-  where p.partner_id = $1 and p.document_id = any($2) and p.first_line > $3::int - `+strconv.Itoa(linesPerPack)+` and p.first_line <= $4::int
+  where `+isSelected+` and p.first_line > $3::int - `+strconv.Itoa(linesPerPack)+` and p.first_line <= $4::int
 ) lines
 where line > $3 and line <= $4
-order by document_id, line`, partner, ids, after, last)
+order by document_id, line`), s.partner, s.ids, after, last)
 	if err != nil {
 		return err
 	}
 	defer rows.Close()
+	var id uuid.UUID
+	var l Line
+	var rest []byte
+	// pgx scans a plain array directly, but a uuid.UUID through its text form.
+	fields := []any{(*[16]byte)(&id), orEmpty{&l.No}, orEmpty{&l.SubOf}, &l.Package, orEmpty{&l.GTIN},
+		orEmpty{&l.SupplierItem}, orEmpty{&l.BuyerItem}, orEmpty{&l.Description}, &l.Quantity, orEmpty{&l.Unit}, &l.Ordered,
+		&l.Price, &l.PriceBasis, orEmpty{&l.PriceUnit}, &l.NetAmount, orEmpty{&l.TaxCategory}, &l.TaxRate,
+		orEmpty{&l.OrderReference}, orEmpty{&l.OrderLine}, orEmpty{&l.Batch}, orEmpty{&l.BestBefore}, &rest}
 	for rows.Next() {
-		var id uuid.UUID
-		var l Line
-		var rest []byte
-		err := rows.Scan(&id, orEmpty{&l.No}, orEmpty{&l.SubOf}, &l.Package, orEmpty{&l.GTIN}, orEmpty{&l.SupplierItem}, orEmpty{&l.BuyerItem}, orEmpty{&l.Description},
-			&l.Quantity, orEmpty{&l.Unit}, &l.Ordered, &l.Price,
-			&l.PriceBasis, orEmpty{&l.PriceUnit}, &l.NetAmount, orEmpty{&l.TaxCategory}, &l.TaxRate,
-			orEmpty{&l.OrderReference}, orEmpty{&l.OrderLine}, orEmpty{&l.Batch}, orEmpty{&l.BestBefore}, &rest)
+		l = Line{}
+		err := rows.Scan(fields...)
 		if err == nil && rest != nil {
 			err = json.Unmarshal(rest, &l.Detail)
 		}
 		if err != nil {
 			return err
 		}
-		visit(id, &l)
+		visit(id, new(l))
 	}
 	return rows.Err()
 }

@@ -58,7 +58,7 @@ func (s Store) Lines(ctx context.Context, d *Stored, offset, n int) ([]Line, err
 		return nil, nil
 	}
 	into := &Stored{Document: Document{Lines: make([]Line, 0, n)}}
-	err := loadLines(ctx, s.Pool, d.Partner, []uuid.UUID{d.ID}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	err := loadLines(ctx, s.Pool, selection{d.Partner, []uuid.UUID{d.ID}}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Lines, rangeError(d, err, len(into.Lines) == n)
 }
 
@@ -68,7 +68,7 @@ func (s Store) Packages(ctx context.Context, d *Stored, offset, n int) ([]Packag
 		return nil, nil
 	}
 	into := &Stored{Document: Document{Packages: make([]Package, 0, n)}}
-	err := loadPackages(ctx, s.Pool, d.Partner, []uuid.UUID{d.ID}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	err := loadPackages(ctx, s.Pool, selection{d.Partner, []uuid.UUID{d.ID}}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Packages, rangeError(d, err, len(into.Packages) == n)
 }
 
@@ -93,6 +93,10 @@ func Load(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]St
 }
 
 func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part Part) ([]Stored, error) {
+	return selection{partner, ids}.load(ctx, q, part)
+}
+
+func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, error) {
 	rest := `d.detail, d.segments`
 	switch part {
 	case Columns:
@@ -105,10 +109,10 @@ func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part 
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}
-	rows, err := q.Query(ctx, `select `+storedColumns+`, `+rest+`
+	rows, err := q.Query(ctx, s.adapt(`select `+storedColumns+`, `+rest+`
 from document d
-where d.partner_id = $1 and d.document_id = any($2)
-order by d.document_id`, partner, ids)
+where `+isSelected+`
+order by d.document_id`), s.partner, s.ids)
 	if err != nil {
 		return nil, err
 	}
@@ -128,17 +132,17 @@ order by d.document_id`, partner, ids)
 		d := &list[i]
 		of[d.ID], d.Lines, d.Packages = d, slices.Grow(d.Lines, d.LineCount), slices.Grow(d.Packages, d.PackageCount)
 	}
-	if err := loadLines(ctx, q, partner, ids, of, 0, math.MaxInt32); err != nil {
+	if err := loadLines(ctx, q, s, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("lines: %w", err)
 	}
-	if err := loadPackages(ctx, q, partner, ids, of, 0, math.MaxInt32); err != nil {
+	if err := loadPackages(ctx, q, s, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("packages: %w", err)
 	}
 	return list, nil
 }
 
-func loadLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
-	return scanLines(ctx, q, partner, ids, after, last, func(id uuid.UUID, l *Line) {
+func loadLines(ctx context.Context, q Querier, s selection, of map[uuid.UUID]*Stored, after, last int) error {
+	return scanLines(ctx, q, s, after, last, func(id uuid.UUID, l *Line) {
 		if d := of[id]; d != nil {
 			d.Lines = append(d.Lines, *l)
 		}
@@ -156,19 +160,19 @@ func Headers(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([
 
 // EachLine passes the lines of the given documents to visit, in order, without holding them all in memory.
 func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, visit func(document uuid.UUID, l *Line)) error {
-	if err := scanLines(ctx, q, partner, ids, 0, math.MaxInt32, visit); err != nil {
+	if err := scanLines(ctx, q, selection{partner, ids}, 0, math.MaxInt32, visit); err != nil {
 		return fmt.Errorf("lines of documents of %s: %w", partner, err)
 	}
 	return nil
 }
 
-func loadPackages(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored, after, last int) error {
-	rows, err := q.Query(ctx, `
+func loadPackages(ctx context.Context, q Querier, s selection, of map[uuid.UUID]*Stored, after, last int) error {
+	rows, err := q.Query(ctx, s.adapt(`
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,
   gross_weight, weight_unit, rest
 from document_package
-where partner_id = $1 and document_id = any($2) and package > $3 and package <= $4
-order by document_id, package`, partner, ids, after, last)
+where `+isSelected+` and package > $3 and package <= $4
+order by document_id, package`), s.partner, s.ids, after, last)
 	if err != nil {
 		return err
 	}

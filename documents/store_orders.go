@@ -27,6 +27,17 @@ select id from ordering where id is not null`)
 	return list, nil
 }
 
+// HaveOrders returns those of the partners from which an order has been received.
+func HaveOrders(ctx context.Context, q Querier, partners []string) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+select id from unnest($1::text[]) as id
+where id = (select min(partner_id) from document where class = 'order' and not test and partner_id >= id)`, partners)
+	if err != nil {
+		return nil, fmt.Errorf("find the partners that have orders: %w", err)
+	}
+	return list, nil
+}
+
 // OrderIsIndexed reports whether EachCitingOrders can find documents by this order number.
 func OrderIsIndexed(number string) bool { return len(number) <= mapping.MaxIndexed }
 
@@ -51,20 +62,37 @@ order by 1`, partner, orders, classes)
 // case, zeros and characters other than ASCII letters and digits. It omits test documents. Only the ID, Class, TypeCode
 // and OrderReference of d are set, and d is reused.
 func EachCitingOrders(ctx context.Context, q Querier, partner string, orders []string, visit func(order string, d *Document)) error {
-	var order string
+	refs := make(Refs, len(orders))
+	for i, number := range orders {
+		refs[i] = Ref{Partner: partner, Number: number}
+	}
+	return refs.EachCiting(ctx, q, func(order Ref, d *Document) { visit(order.Number, d) })
+}
+
+// EachCiting is like [EachCitingOrders] for orders that are given by Partner and Number.
+func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref, d *Document)) error {
+	var partners, numbers []string
+	for _, r := range refs {
+		partners = append(partners, r.Partner)
+		numbers = append(numbers, r.Number)
+	}
+	var order Ref
 	var d Document
-	err := pgrows.Each(ctx, q, []any{&order, &d.ID, &d.Class, &d.TypeCode, &d.OrderReference}, func() { visit(order, &d) }, `
-with wanted as materialized (
-  select number, regexp_replace(upper(number collate "C"), '[^A-Z1-9]+', '', 'g') as key from unnest($2::text[]) as number),
-citing as materialized (
-  select document_id, class, type_code, order_reference, test,
-    regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g') as key
-  from document
-  where partner_id = $1 and octet_length(order_reference) <= 140
-    and regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g') = any(array(select key from wanted)))
-select number, document_id, class, type_code, order_reference from wanted join citing using (key) where not test`, partner, orders)
+	fields := []any{&order.Partner, &order.Number, &d.ID, &d.Class, &d.TypeCode, &d.OrderReference}
+	// Each key is looked up once. Sorting by it favours its index over the partner's others while statistics are missing.
+	const key = `regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g')`
+	err := pgrows.Each(ctx, q, fields, func() { visit(order, &d) }, `
+select o.partner, unnest(o.numbers), d.document_id, d.class, d.type_code, d.order_reference
+from (
+  select partner, `+key+` as key, array_agg(order_reference) as numbers
+  from unnest($1::text[], $2::text[]) as k (partner, order_reference) group by 1, 2) as o
+cross join lateral (
+  select document_id, class, type_code, order_reference, test from document
+  where partner_id = o.partner and octet_length(order_reference) <= 140 and `+key+` between o.key and o.key
+  order by `+key+` offset 0) as d
+where not d.test`, partners, numbers)
 	if err != nil {
-		return fmt.Errorf("find the documents of orders of %s: %w", partner, err)
+		return fmt.Errorf("find the documents of orders: %w", err)
 	}
 	return nil
 }
@@ -90,16 +118,22 @@ where d.partner_id = $1 and d.document_id = $2`, partner, id, codes, string(adde
 
 // EachSSCC passes the lowest n valid SSCCs of each of the given documents to visit.
 func EachSSCC(ctx context.Context, q Querier, partner string, ids []uuid.UUID, n int, visit func(document uuid.UUID, sscc string)) error {
+	return refsOf(partner, ids).EachSSCC(ctx, q, n, visit)
+}
+
+// EachSSCC is like the function [EachSSCC].
+func (refs Refs) EachSSCC(ctx context.Context, q Querier, n int, visit func(document uuid.UUID, sscc string)) error {
+	partners, ids := refs.Arrays()
 	var id uuid.UUID
 	var sscc string
 	err := pgrows.Each(ctx, q, []any{&id, &sscc}, func() { visit(id, sscc) }, `
-select d.id, p.sscc from unnest($2::uuid[]) as d (id) cross join lateral (
+select d.id, p.sscc from unnest($1::text[], $2::uuid[]) as d (partner, id) cross join lateral (
   select sscc from (
-    select sscc from document_package where partner_id = $1 and document_id = d.id and sscc_valid offset 0) as own
+    select sscc from document_package where partner_id = d.partner and document_id = d.id and sscc_valid offset 0) as own
   order by sscc limit $3) as p
-order by 1, 2`, partner, ids, n)
+order by 1, 2`, partners, ids, n)
 	if err != nil {
-		return fmt.Errorf("read the SSCCs of documents of %s: %w", partner, err)
+		return fmt.Errorf("read the SSCCs of documents: %w", err)
 	}
 	return nil
 }

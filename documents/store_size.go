@@ -65,14 +65,20 @@ from (
 // HeadersThatFit returns how many of the given documents, from the first, LoadHeaders can read into about limit bytes of
 // memory. It is at least 1 unless ids is empty.
 func HeadersThatFit(ctx context.Context, q Querier, partner string, ids []uuid.UUID, limit int64) (int, error) {
+	return refsOf(partner, ids).HeadersThatFit(ctx, q, limit)
+}
+
+// HeadersThatFit is like the function [HeadersThatFit].
+func (refs Refs) HeadersThatFit(ctx context.Context, q Querier, limit int64) (int, error) {
+	partners, ids := refs.Arrays()
 	n, err := pgrows.One(ctx, q, pgx.RowTo[int], `
 		select count(*) from (
 			select k.place, sum(coalesce(d.size, 0)) over (order by k.place) as total
-			from unnest($2::uuid[]) with ordinality as k (id, place) left join lateral (
-				select `+jsonSize("detail")+` as size from document where partner_id = $1 and document_id = k.id offset 0) as d on true
-		) as sizes where place = 1 or total <= $3`, partner, ids, limit/detailFactor)
+			from unnest($1::text[], $2::uuid[]) with ordinality as k (partner, id, place) left join lateral (
+				select `+jsonSize("detail")+` as size from document where partner_id = k.partner and document_id = k.id offset 0) as d on true
+		) as sizes where place = 1 or total <= $3`, partners, ids, limit/detailFactor)
 	if err != nil {
-		return 0, fmt.Errorf("measure documents of %s: %w", partner, err)
+		return 0, fmt.Errorf("measure documents: %w", err)
 	}
 	return n, nil
 }

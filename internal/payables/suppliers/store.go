@@ -20,8 +20,12 @@ type Store struct{ Pool *pgxpool.Pool }
 
 const supplierColumns = `vendor_number, name, identifiers, partners, accounts, currency, payment_days, country`
 
-func scan(row pgx.CollectableRow) (s Supplier, err error) {
-	err = row.Scan(&s.VendorNumber, &s.Name, &s.Identifiers, &s.Partners, &s.Accounts, &s.Currency, &s.PaymentDays, &s.Country)
+func scan(row pgx.CollectableRow) (Supplier, error) { return scanWith(row) }
+
+// scanWith reads supplierColumns, and the columns that follow them into more.
+func scanWith(row pgx.CollectableRow, more ...any) (s Supplier, err error) {
+	fields := []any{&s.VendorNumber, &s.Name, &s.Identifiers, &s.Partners, &s.Accounts, &s.Currency, &s.PaymentDays, &s.Country}
+	err = row.Scan(append(fields, more...)...)
 	for _, list := range []*[]string{&s.Identifiers, &s.Partners, &s.Accounts} {
 		if len(*list) == 0 {
 			*list = nil
@@ -85,30 +89,6 @@ func VendorNumbers(ctx context.Context, q pgrows.Querier, organisation string) (
 		return nil, fmt.Errorf("read the vendor numbers: %w", err)
 	}
 	return numbers, nil
-}
-
-// Find looks for the party that an invoice names in an organisation's register; see [Identify].
-func Find(ctx context.Context, q pgrows.Querier, organisation string, party identity.Claim, from Sender) (Match, error) {
-	numbers := []string{}
-	for _, n := range party.VendorNumbers {
-		numbers = append(numbers, VendorKey(n))
-	}
-	// The last branch adds an arbitrary entry, so that no rows means no register.
-	candidates, err := pgrows.All(ctx, q, scan, `
-		select `+supplierColumns+` from supplier where organisation_id = $1 and search_keys && $2
-		union select `+supplierColumns+` from supplier where organisation_id = $1 and vendor_key = any ($3)
-		union select `+supplierColumns+` from supplier where organisation_id = $1 and name_key = $4
-		union (select `+supplierColumns+` from supplier where organisation_id = $1 and partners @> array[$5] limit 2)
-		union (select `+supplierColumns+` from supplier where organisation_id = $1 order by vendor_key limit 1)
-		order by 1`,
-		organisation, searchKeys(slices.Concat(party.Identifiers, from.Identifiers)), numbers, identity.NormalName(party.Name), from.Partner)
-	if err != nil {
-		return Match{}, fmt.Errorf("find the supplier: %w", err)
-	}
-	if len(candidates) == 0 {
-		return Match{Outcome: NoRegister}, nil
-	}
-	return Identify(party, from, candidates), nil
 }
 
 // Load is a change to an organisation's register.

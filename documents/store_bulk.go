@@ -1,0 +1,83 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+)
+
+// Refs names documents of any number of partners, which its methods read with a constant number of statements. Only
+// Partner and ID need to be set.
+type Refs []Ref
+
+func refsOf(partner string, ids []uuid.UUID) Refs {
+	refs := make(Refs, len(ids))
+	for i, id := range ids {
+		refs[i] = Ref{Partner: partner, ID: id}
+	}
+	return refs
+}
+
+// Arrays returns the partners and IDs as parallel arrays, for unnest.
+func (refs Refs) Arrays() (partners []string, ids []uuid.UUID) {
+	partners = make([]string, len(refs))
+	ids = make([]uuid.UUID, len(refs))
+	for i, r := range refs {
+		partners[i], ids[i] = r.Partner, r.ID
+	}
+	return partners, ids
+}
+
+// Distinct returns the documents without repetitions, oldest first.
+func (refs Refs) Distinct() Refs {
+	sorted := slices.SortedFunc(slices.Values(refs), func(a, b Ref) int { return slices.Compare(a.ID[:], b.ID[:]) })
+	return slices.CompactFunc(sorted, func(a, b Ref) bool { return a.ID == b.ID && a.Partner == b.Partner })
+}
+
+// Load returns part of each document that exists, oldest first.
+func (refs Refs) Load(ctx context.Context, q Querier, part Part) ([]Stored, error) {
+	if len(refs) == 0 {
+		return nil, nil
+	}
+	list, err := refs.selection().load(ctx, q, part)
+	if err != nil {
+		return nil, fmt.Errorf("read documents: %w", err)
+	}
+	return list, nil
+}
+
+// EachLine passes the lines of the documents to visit, in order, without holding them all in memory.
+func (refs Refs) EachLine(ctx context.Context, q Querier, visit func(document uuid.UUID, l *Line)) error {
+	if err := scanLines(ctx, q, refs.selection(), 0, math.MaxInt32, visit); err != nil {
+		return fmt.Errorf("read the lines of documents: %w", err)
+	}
+	return nil
+}
+
+// selection holds the parameters $1 and $2 of a query for documents.
+type selection struct {
+	partner any // a string, or a []string that is parallel to ids
+	ids     []uuid.UUID
+}
+
+func (refs Refs) selection() selection {
+	partners, ids := refs.Distinct().Arrays()
+	return selection{partners, ids}
+}
+
+// isSelected is the condition for the documents of one partner.
+const isSelected = `partner_id = $1 and document_id = any($2)`
+
+// adapt rewrites a query that uses isSelected so that it runs once for each document, if they have their own partners.
+// "offset 0" keeps the planner to index lookups while the tables lack statistics.
+func (s selection) adapt(sql string) string {
+	if _, single := s.partner.(string); single {
+		return sql
+	}
+	return `select found.* from unnest($1::text[], $2::uuid[]) as wanted (partner, id) cross join lateral (` +
+		strings.ReplaceAll(sql, isSelected, `partner_id = wanted.partner and document_id = wanted.id`) + ` offset 0) as found`
+}
