@@ -94,8 +94,12 @@ func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 	s.Detail.Findings = findings
 	s.Purpose, s.Balance = s.Document.Revision().String(), s.Effect()
 	s.Detail.Findings = nil // the caller decides how much of the detail it reads
-	s.Live = s.State == StateLive && s.SupersededBy == nil && s.CancelledBy == nil && !s.Test && s.Document.Revision() != RevisionCancel
+	s.Live = s.isLive()
 	return err
+}
+
+func (s *Stored) isLive() bool {
+	return s.State == StateLive && s.SupersededBy == nil && s.CancelledBy == nil && !s.Test && s.Document.Revision() != RevisionCancel
 }
 
 // orEmpty scans a text that may be null.

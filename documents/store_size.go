@@ -36,30 +36,61 @@ func jsonSize(column string) string {
 // Measure returns the size of the given documents together, without reading them. Their lines and packages are
 // measured only if rows is true.
 func (s Store) Measure(ctx context.Context, partner string, ids []uuid.UUID, rows bool) (size Size, err error) {
-	const these = ` where partner_id = $1 and document_id = any($2)`
-	// A row takes its struct and its values, and its detail takes another struct and several times its JSON.
-	rest := `coalesce(600 + 6 * ` + jsonSize("rest") + `, 0)`
-	err = s.Pool.QueryRow(ctx, `select d.detail, d.segments, r.total, r.largest
-from (
-  select coalesce(sum(`+jsonSize("detail")+`), 0)::bigint as detail,
-    coalesce(sum(`+jsonSize("segments")+`), 0)::bigint as segments
-  from document`+these+`
-) d, (
-  select coalesce(sum(size), 0)::bigint as total, coalesce(max(size), 0) as largest
-  from (
-    select $4::bigint + pg_column_size(l.*) + coalesce(octet_length(description), 0) + `+rest+` as size
-    from document_line l`+these+` and $3
-    union all
-    select $5::bigint + pg_column_size(p.*) + coalesce(octet_length(marks), 0) + `+rest+`
-    from document_package p`+these+` and $3
-  ) sizes
-) r`, partner, ids, rows, int64(reflect.TypeFor[Line]().Size()), int64(reflect.TypeFor[Package]().Size())).
+	err = s.Pool.QueryRow(ctx, measureSQL(), partner, ids, rows, lineSize, packageSize).
 		Scan(&size.Detail, &size.Segments, &size.Rows, &size.LargestRow)
 	if err != nil {
 		return size, fmt.Errorf("measure documents of %s: %w", partner, err)
 	}
 	size.Detail, size.Segments = size.Detail*detailFactor, size.Segments*segmentsFactor
 	return size, nil
+}
+
+// Measure is like [Store.Measure] with rows, for each document by itself.
+func (refs Refs) Measure(ctx context.Context, q Querier) (map[uuid.UUID]Size, error) {
+	sizes := make(map[uuid.UUID]Size, len(refs))
+	if len(refs) == 0 {
+		return sizes, nil
+	}
+	selected := refs.selection()
+	var id uuid.UUID
+	var size Size
+	err := pgrows.Each(ctx, q, []any{&id, &size.Detail, &size.Segments, &size.Rows, &size.LargestRow}, func() {
+		size.Detail *= detailFactor
+		size.Segments *= segmentsFactor
+		sizes[id] = size
+	}, selected.adapt(`select wanted.id, s.* from (`+measureSQL()+`) as s`), selected.partner, selected.ids, true, lineSize, packageSize)
+	if err != nil {
+		return nil, fmt.Errorf("measure documents: %w", err)
+	}
+	return sizes, nil
+}
+
+var (
+	lineSize    = int64(reflect.TypeFor[Line]().Size())
+	packageSize = int64(reflect.TypeFor[Package]().Size())
+)
+
+// measureSQL returns the query for the size of a selection. $3 says whether to measure its rows, $4 is lineSize and $5 is
+// packageSize.
+func measureSQL() string {
+	const these = ` where ` + isSelected
+	// A row takes its struct and its values, and its detail takes another struct and several times its JSON.
+	rest := `coalesce(600 + 6 * ` + jsonSize("rest") + `, 0)`
+	return `select d.detail, d.segments, r.total, r.largest
+from (
+  select coalesce(sum(` + jsonSize("detail") + `), 0)::bigint as detail,
+    coalesce(sum(` + jsonSize("segments") + `), 0)::bigint as segments
+  from document` + these + `
+) d, (
+  select coalesce(sum(size), 0)::bigint as total, coalesce(max(size), 0) as largest
+  from (
+    select $4::bigint + pg_column_size(l.*) + coalesce(octet_length(description), 0) + ` + rest + ` as size
+    from document_line l` + these + ` and $3
+    union all
+    select $5::bigint + pg_column_size(p.*) + coalesce(octet_length(marks), 0) + ` + rest + `
+    from document_package p` + these + ` and $3
+  ) sizes
+) r`
 }
 
 // HeadersThatFit returns how many of the given documents, from the first, LoadHeaders can read into about limit bytes of

@@ -108,6 +108,23 @@ func (s *Store) WithOrganisation(ctx context.Context, id string) (*Partner, Orga
 	return p, *c.organisations[p.Organisation], nil
 }
 
+// WithOrganisations is like WithOrganisation for several partners. Both maps are keyed by ID.
+func (s *Store) WithOrganisations(ctx context.Context, ids []string) (map[string]*Partner, map[string]OrganisationSpec, error) {
+	c, err := s.snapshotOf(ctx, ids...)
+	if err != nil {
+		return nil, nil, err
+	}
+	found := map[string]*Partner{}
+	for id, p := range c.partners {
+		found[id] = p.value(s.now())
+	}
+	organisations := map[string]OrganisationSpec{}
+	for id, o := range c.organisations {
+		organisations[id] = *o
+	}
+	return found, organisations, nil
+}
+
 // Organisations returns all organisations, ordered by ID.
 func (s *Store) Organisations(ctx context.Context) ([]OrganisationSpec, error) {
 	c, err := s.snapshot(ctx)

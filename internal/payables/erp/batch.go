@@ -1,0 +1,239 @@
+package erp
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// batch is the hand-overs that one transaction has locked. Locking and saving take a fixed number of statements.
+type batch struct {
+	tx           pgx.Tx
+	changes      []*change // by document ID, which is the lock order
+	byID         map[uuid.UUID]*change
+	partners     map[string]*partners.Partner // nil for a partner that is not configured
+	destinations []*Destination
+}
+
+// lock locks hand-overs and then reads their evidence. It omits those whose document has been purged.
+func (s *Store) lock(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) (*batch, error) {
+	handovers, err := pgrows.All(ctx, tx, scanHandover, `
+		select `+handoverColumns+` from erp_handover where document_id = any ($1) order by document_id for update`, ids)
+	if err != nil {
+		return nil, fmt.Errorf("lock ERP hand-overs: %w", err)
+	}
+	b := &batch{tx: tx, byID: map[uuid.UUID]*change{}, partners: map[string]*partners.Partner{}}
+	if len(handovers) == 0 {
+		return b, nil
+	}
+	now := s.Now().UTC()
+	for _, h := range handovers {
+		c := &change{Handover: h, store: s, tx: tx, now: now, before: *h}
+		if c.progressBefore, err = json.Marshal(&h.Progress); err != nil {
+			return nil, fmt.Errorf("encode the ERP hand-over of document %s: %w", h.Document, err)
+		}
+		b.changes = append(b.changes, c)
+		b.byID[h.Document] = c
+		b.partners[h.Partner] = nil
+	}
+	for _, p := range s.Partners() {
+		if _, needed := b.partners[p.ID]; needed {
+			b.partners[p.ID] = p
+		}
+	}
+	if err := b.readInvoices(ctx); err != nil {
+		return nil, err
+	}
+	if b.destinations, err = readDestinations(ctx, tx); err != nil {
+		return nil, err
+	}
+	restored, err := outbound.LastRestore(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range b.changes {
+		c.demand = demandFor(c.invoice, c.payment)
+		if c.Ref.ID == uuid.Nil {
+			c.Ref = refOf(c.invoice, &c.invoice.Document, chooseID(c.invoice, nil))
+			c.Unmanaged = c.Unmanaged || c.invoice.Report != nil && c.invoice.Report.Is != documents.Refused
+		}
+		var recovered time.Time
+		if c.destination = b.destinationOf(c.Handover); c.destination != nil {
+			recovered = c.destination.RecoveredAt
+		}
+		c.noteRestore(restored, recovered, c.invoice.ReceivedAt, c.invoice.IssueDate)
+	}
+	return b, nil
+}
+
+// readInvoices reads the documents and their payment statuses. Only a hand-over that has no Ref yet needs more than the
+// state of its document.
+func (b *batch) readInvoices(ctx context.Context) error {
+	var fresh, known documents.Refs
+	for _, c := range b.changes {
+		if c.Ref.ID == uuid.Nil {
+			fresh = append(fresh, c.documentRef())
+		} else {
+			known = append(known, c.documentRef())
+		}
+	}
+	loaded, err := fresh.Load(ctx, b.tx, documents.Columns)
+	if err != nil {
+		return err
+	}
+	states, err := known.States(ctx, b.tx)
+	if err != nil {
+		return err
+	}
+	for _, list := range [][]documents.Stored{loaded, states} {
+		for i := range list {
+			b.byID[list[i].ID].invoice = &list[i]
+		}
+	}
+	statuses, err := payment.Read(ctx, b.tx, b.ids()...)
+	if err != nil {
+		return err
+	}
+	for _, p := range statuses {
+		b.byID[p.Document].payment = p
+	}
+	b.changes = slices.DeleteFunc(b.changes, func(c *change) bool {
+		purged := c.invoice == nil || c.payment == nil
+		if purged {
+			delete(b.byID, c.Document)
+		}
+		return purged
+	})
+	return nil
+}
+
+func (b *batch) ids() []uuid.UUID {
+	ids := make([]uuid.UUID, len(b.changes))
+	for i, c := range b.changes {
+		ids[i] = c.Document
+	}
+	return ids
+}
+
+// destinationOf returns nil if the destination has been removed, even if another organisation has since taken its name.
+func (b *batch) destinationOf(h *Handover) *Destination {
+	p := b.partners[h.Partner]
+	for _, d := range b.destinations {
+		if d.Name == h.Destination && (p == nil || p.Organisation == d.Organisation) {
+			return d
+		}
+	}
+	return nil
+}
+
+// save stores the hand-overs that have changed, with their events and status reports.
+func (b *batch) save(ctx context.Context) error {
+	var rows handoverRows
+	var events []outbox.Event
+	for _, c := range b.changes {
+		c.applyEffects()
+		progress, err := json.Marshal(&c.Progress)
+		if err != nil {
+			return fmt.Errorf("encode the ERP hand-over of document %s: %w", c.Document, err)
+		}
+		if c.columnsChanged() || !bytes.Equal(progress, c.progressBefore) {
+			rows.add(c, progress)
+		}
+		for _, typ := range c.events {
+			p := b.partners[c.Partner]
+			if p == nil {
+				return fmt.Errorf("partner %s is not configured", c.Partner)
+			}
+			e := outbox.Event{Partner: p.ID, ID: c.store.NewID(), Month: journal.Month(c.now, p.Retention.Payloads),
+				Kind: outbox.KindEvent, Type: typ, Subject: p.ID + "/" + c.Document.String(), Data: c.eventData()}
+			if typ == outbox.ERPQueued {
+				e.ID, e.Targets = c.Task, []string{TargetName}
+			}
+			events = append(events, e)
+		}
+	}
+	var statements pgx.Batch
+	rows.queue(&statements)
+	if err := outbox.QueueEvents(&statements, events); err != nil {
+		return err
+	}
+	if statements.Len() > 0 {
+		if err := b.tx.SendBatch(ctx, &statements).Close(); err != nil {
+			return fmt.Errorf("store ERP hand-overs: %w", err)
+		}
+	}
+	return b.saveReports(ctx)
+}
+
+// columnsChanged reports whether anything but the progress has changed.
+func (c *change) columnsChanged() bool {
+	was := &c.before
+	return c.State != was.State || c.Problem != was.Problem || !c.Since.Equal(was.Since) || c.Destination != was.Destination ||
+		!sameTime(c.dueAt, was.dueAt) || !sameTime(c.pollAt, was.pollAt) ||
+		c.inputs != was.inputs || c.hasContent != was.hasContent || c.content != nil
+}
+
+func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
+
+// handoverRows is the parameters of the statement that stores hand-overs.
+type handoverRows struct {
+	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content columns.Column
+}
+
+func (r *handoverRows) add(c *change, progress []byte) {
+	r.id.UUID(c.Document)
+	r.destination.Text(c.Destination)
+	r.state.Text(string(c.State))
+	r.problem.Text(string(c.Problem))
+	r.since.Time(c.Since)
+	r.progress.JSON(progress)
+	addTime(&r.dueAt, c.dueAt)
+	addTime(&r.pollAt, c.pollAt)
+	r.inputs.Text(c.inputs)
+	r.hasContent.Bool(c.hasContent)
+	if c.content == nil {
+		r.content.Null()
+	} else {
+		r.content.Bytes(c.content)
+	}
+}
+
+func addTime(c *columns.Column, t *time.Time) {
+	if t == nil {
+		c.Null()
+	} else {
+		c.Time(*t)
+	}
+}
+
+func (r *handoverRows) queue(b *pgx.Batch) {
+	if r.id.Rows() == 0 {
+		return
+	}
+	columns.Queue(b, `
+		update erp_handover h set destination = r.destination, state = r.state, problem = r.problem, since = r.since,
+			progress = r.progress, due_at = r.due_at, poll_at = r.poll_at, inputs = r.inputs,
+			content = case when r.has_content then coalesce(r.content, h.content) end
+		from (
+			select unnest($1::uuid[]), unnest($2::text[]), unnest($3::text[]), unnest($4::text[]), unnest($5::timestamptz[]),
+				unnest($6::jsonb[]), unnest($7::timestamptz[]), unnest($8::timestamptz[]), unnest($9::text[]),
+				unnest($10::boolean[]), unnest($11::bytea[])
+		) as r (id, destination, state, problem, since, progress, due_at, poll_at, inputs, has_content, content)
+		where h.document_id = any (array[r.id]) -- only an index lookup can join this`,
+		&r.id, &r.destination, &r.state, &r.problem, &r.since, &r.progress, &r.dueAt, &r.pollAt, &r.inputs, &r.hasContent, &r.content)
+}
