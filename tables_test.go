@@ -83,6 +83,7 @@ var owners = map[string]string{
 	"match_change":               "internal/projection/matching",
 	"service_health":             "internal/platform/health",
 	"erp_destination":            "internal/payables/erp",
+	"erp_dispatch":               "internal/payables/erp",
 	"erp_handover":               "internal/payables/erp",
 	"outbound_restore":           "internal/outbound",
 	"payment":                    "internal/payables/payment",

@@ -649,6 +649,12 @@ CREATE TABLE public.erp_destination (
     suppliers jsonb
 );
 
+CREATE TABLE public.erp_dispatch (
+    destination text NOT NULL COLLATE pg_catalog."C",
+    lease_id uuid NOT NULL,
+    expires_at timestamp with time zone NOT NULL
+);
+
 CREATE TABLE public.erp_handover (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     document_id uuid NOT NULL,
@@ -661,8 +667,13 @@ CREATE TABLE public.erp_handover (
     poll_at timestamp with time zone,
     inputs text DEFAULT ''::text NOT NULL,
     progress jsonb DEFAULT '{}'::jsonb NOT NULL,
-    content bytea
+    content bytea,
+    job_id uuid,
+    job_at timestamp with time zone,
+    job_failures integer DEFAULT 0 NOT NULL,
+    fetch_at timestamp with time zone
 );
+ALTER TABLE ONLY public.erp_handover ALTER COLUMN content SET COMPRESSION lz4;
 
 CREATE TABLE public.erp_mapping (
     organisation_id text NOT NULL COLLATE pg_catalog."C",
@@ -1690,6 +1701,9 @@ ALTER TABLE ONLY public.effect
 ALTER TABLE ONLY public.erp_destination
     ADD CONSTRAINT erp_destination_pkey PRIMARY KEY (name);
 
+ALTER TABLE ONLY public.erp_dispatch
+    ADD CONSTRAINT erp_dispatch_pkey PRIMARY KEY (destination);
+
 ALTER TABLE ONLY public.erp_handover
     ADD CONSTRAINT erp_handover_pkey PRIMARY KEY (partner_id, document_id);
 
@@ -2172,6 +2186,10 @@ CREATE INDEX effect_target ON public.effect USING btree (((target || ''::text)),
 
 CREATE INDEX erp_handover_due ON public.erp_handover USING btree (due_at) WHERE (due_at IS NOT NULL);
 
+CREATE INDEX erp_handover_fetch ON public.erp_handover USING btree (fetch_at) WHERE (fetch_at IS NOT NULL);
+
+CREATE INDEX erp_handover_job ON public.erp_handover USING btree (destination, state, job_at, document_id) WHERE (job_at IS NOT NULL);
+
 CREATE INDEX erp_handover_key ON public.erp_handover USING btree (document_key);
 
 CREATE INDEX erp_handover_newest ON public.erp_handover USING btree (document_id);
@@ -2179,6 +2197,8 @@ CREATE INDEX erp_handover_newest ON public.erp_handover USING btree (document_id
 CREATE INDEX erp_handover_open ON public.erp_handover USING btree (document_id) WHERE ((problem <> ''::text) OR (state = ANY (ARRAY['pending'::text, 'waiting'::text, 'queued'::text, 'withdrawing'::text])));
 
 CREATE INDEX erp_handover_poll ON public.erp_handover USING btree (destination, poll_at) WHERE (poll_at IS NOT NULL);
+
+CREATE INDEX erp_handover_stalled ON public.erp_handover USING btree (destination, inputs) WHERE (state = ANY (ARRAY['incomplete'::text, 'failed'::text]));
 
 CREATE INDEX functional_acknowledgement_acceptance ON public.functional_acknowledgement USING btree (acceptance, event_id NULLS FIRST, partner_id) WHERE (acceptance <> ''::text);
 

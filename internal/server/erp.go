@@ -15,13 +15,7 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// A process makes up to erpWorkers requests to ERP systems at a time, and erpShare for one partner's invoices.
-const (
-	erpWorkers = 4
-	erpShare   = 2
-)
-
-// newERP creates the store of the ERP destinations and the workers for their tasks.
+// newERP creates the store of the ERP destinations and the dispatcher for their jobs.
 func (s *Server) newERP() {
 	c, pool := s.connections(), s.database.Pool
 	store := &erp.Store{Pool: pool, Partners: s.Admin.directory.Partners, Accounts: s.Admin.accounts, Now: s.clock.Now,
@@ -39,10 +33,11 @@ func (s *Server) newERP() {
 				return secret(d.Settings[field])
 			}}
 	}
-	relay := &outbox.Relay{Pool: pool, Target: store.Target(), NewID: s.clock.NewID, Log: s.log, Share: erpShare,
-		Hook: func(point string) { s.hook("erp " + point) }}
-	workers := &lease.Workers{Source: relay.Source(), Count: erpWorkers, Term: s.config.WorkLease, Log: s.log}
-	store.Wake, s.workers, s.Admin.erp = workers.Wake, append(s.workers, workers), store
+	dispatcher := erp.NewDispatcher(store, s.config.WorkLease, s.log)
+	store.Wake = dispatcher.Wake
+	former := &outbox.Relay{Pool: pool, Target: store.FormerTasks(), NewID: s.clock.NewID, Log: s.log}
+	s.workers = append(s.workers, dispatcher, &lease.Workers{Source: former.Source(), Count: 1, Term: s.config.WorkLease, Log: s.log})
+	s.Admin.erp = store
 }
 
 // erpCollector exports the unfinished hand-overs, which all processes share.

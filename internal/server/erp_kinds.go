@@ -1,6 +1,7 @@
 package server
 
 import (
+	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/email"
 	"github.com/edigw/edigw/internal/payables/erp/folder"
@@ -10,5 +11,10 @@ import (
 
 // erpKinds lists the adapters, in the order in which the console offers them.
 func erpKinds() []adapter.Kind {
-	return []adapter.Kind{tryton.Kind(), httpapi.Kind(), folder.Kind(), email.Kind()}
+	return []adapter.Kind{
+		erp.WithConcurrency(tryton.Kind(), 4),
+		erp.WithConcurrency(httpapi.Kind(), 16),
+		erp.WithConcurrency(folder.Kind(), 8),
+		erp.WithConcurrency(email.Kind(), 2),
+	}
 }

@@ -35,7 +35,6 @@ import (
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/server/faults"
 	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
@@ -80,7 +79,7 @@ type Server struct {
 	partitions                  *partitionPlanner
 	journal                     *journal.Batch
 	receipts                    *receiptlog.Log // nil if disabled
-	workers                     []*lease.Workers
+	workers                     []worker
 	runner                      *outbox.Runner
 	purger                      *purgeScheduler
 	archive                     *archive.Archive

@@ -59,6 +59,12 @@ func folderExportPartners(list []*partners.Partner) (ids []string) {
 	return ids
 }
 
+// worker runs jobs in the background, like lease.Workers.
+type worker interface {
+	Start()
+	Stop(context.Context)
+}
+
 // startWork starts all workers.
 func (s *Server) startWork() {
 	for _, w := range s.workers {

@@ -22,7 +22,7 @@ var configured = []string{
 	"account_authorization", "account_identity", "connection_secret", "document_seller", "document_seller_cursor",
 	"document_search", "document_search_cursor",
 	"payment", "payment_cursor", "payment_start", "payment_trust", "supplier", "supplier_register", "supplier_response",
-	"erp_destination", "erp_handover", "outbound_restore",
+	"erp_destination", "erp_dispatch", "erp_handover", "outbound_restore",
 	"erp_mapping", "erp_mapping_set", "service_health",
 	"report_count", "report_cursor", "report_invoice", "report_recount",
 	"account", "account_link", "account_session", "api_token", "configuration", "control_number", "database_identity", "goose_db_version", "habit", "habit_outage", "habit_pass", "habit_series", "key_import", "node", "node_return", "organisation", "organisation_revision", "outgoing",

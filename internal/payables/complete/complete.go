@@ -35,6 +35,9 @@ type Input struct {
 	HasRegister  bool                // the organisation has a supplier register
 	Mappings     []Mapping           // of the organisation; those of other suppliers and partners are ignored
 	Original     *Original           // nil if the payload has been purged
+
+	// SkipRules omits the rules of EN 16931, which only add to Result.Warnings and set Result.Conforms. The file is the same.
+	SkipRules bool
 }
 
 // Partner is the partner that delivered an invoice.

@@ -2,9 +2,9 @@ package complete
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,21 +28,32 @@ const (
 // maxNoted limits the derived values that the note lists. Each mapped item is one.
 const maxNoted = 50
 
-// write writes and checks the file.
+// The usual sizes of the parts of a file.
+const (
+	headerBytes = 5000
+	lineBytes   = 800
+)
+
+// write writes and checks the file. Its note lists the derived values, so it is written again in the rare case that the
+// writer derives a further one.
 func (c *completion) write() error {
-	additions := ubl.Additions{VendorNumber: c.r.VendorNumber}
-	remarks, err := ubl.WriteWith(io.Discard, c.d, additions) // the note needs the writer's own derivations
-	if err != nil {
-		return err
-	}
-	if c.takeRemarks(remarks); !c.r.Complete() {
-		return nil
-	}
-	c.addNote()
-	additions.Attachments = c.attachments()
+	texts, warnings := c.d.Detail.Texts, c.r.Warnings
+	additions := ubl.Additions{VendorNumber: c.r.VendorNumber, Attachments: c.attachments()}
 	var file bytes.Buffer
-	if _, err := ubl.WriteWith(&file, c.d, additions); err != nil {
-		return err
+	file.Grow(headerBytes + lineBytes*len(c.d.Lines) + base64.StdEncoding.EncodedLen(int(c.in.Original.size())))
+	for noted := -1; noted != len(c.r.Derived); {
+		noted = len(c.r.Derived)
+		c.d.Detail.Texts = texts
+		c.addNote()
+		file.Reset()
+		remarks, err := ubl.WriteWith(&file, c.d, additions)
+		if err != nil {
+			return err
+		}
+		if c.takeRemarks(remarks); !c.r.Complete() {
+			c.r.Warnings = warnings // there is no file that could lack its original
+			return nil
+		}
 	}
 	if err := c.check(file.Bytes()); err != nil || !c.r.Complete() {
 		return err
@@ -144,14 +155,21 @@ var extensions = map[string]string{
 
 // check reads the file back, compares its amount due with the stored document's, and validates it.
 func (c *completion) check(file []byte) error {
+	if c.in.SkipRules && len(file) <= smallBytes { // far below the limits of an XML document, so it need not be parsed
+		_, totals, _ := bytes.Cut(file, []byte("<cac:LegalMonetaryTotal>"))
+		c.checkTotal(func(name string) string { return firstText(totals, name) })
+		return nil
+	}
 	p := edi.Bytes(file)
 	ic, err := xmldoc.Split(p, 0, func() (*edi.Interchange, error) { return nil, errors.New("the file is not UBL") })
 	read := false
 	if err == nil {
 		err = xmldoc.Scan(p, ic, func(_ int, b *edi.Body) error {
 			read = true
-			c.checkTotal(b.XML.Root.Child("LegalMonetaryTotal"))
-			c.validate(b.XML.Root)
+			c.checkTotal(func(name string) string { return b.XML.Root.Child("LegalMonetaryTotal").Child(name).Text() })
+			if !c.in.SkipRules {
+				c.validate(b.XML.Root)
+			}
 			return nil
 		})
 	}
@@ -164,12 +182,21 @@ func (c *completion) check(file []byte) error {
 	return nil
 }
 
-func (c *completion) checkTotal(totals edi.Element) {
+// firstText returns the text of the first basic component with a name. It relies on the prefixes and escaping of package ubl.
+func firstText(file []byte, name string) string {
+	before, _, found := bytes.Cut(file, []byte("</cbc:"+name+">"))
+	if !found {
+		return ""
+	}
+	return string(before[bytes.LastIndexByte(before, '>')+1:])
+}
+
+func (c *completion) checkTotal(total func(name string) string) {
 	stated, name := c.in.Document.Totals.Payable, "PayableAmount"
 	if !stated.Valid() {
 		stated, name = c.in.Document.Totals.TaxInclusive, "TaxInclusiveAmount"
 	}
-	written, fault := model.ParseNumber(totals.Child(name).Text())
+	written, fault := model.ParseNumber(total(name))
 	if c.reversed {
 		written = model.Neg(written)
 	}

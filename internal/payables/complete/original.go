@@ -1,7 +1,6 @@
 package complete
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -9,13 +8,10 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/journal"
 )
@@ -62,22 +58,108 @@ func (s *Store) archive() *archive.Archive {
 	return s.Archive
 }
 
-// original returns nil if the payload is no longer stored.
-func (s *Store) original(ctx context.Context, d *documents.Stored) (*Original, error) {
-	ref := dedup.Ref{Partner: d.Partner, ID: d.MessageID}
-	key, err := dedup.Inbox{Pool: s.Pool}.Get(ctx, ref)
-	if err == nil && variantOf(key, d) == nil {
-		key, err = s.archive().Key(ctx, ref)
+// size returns the length of the content. o may be nil.
+func (o *Original) size() int64 {
+	if o == nil {
+		return 0
 	}
-	v := variantOf(key, d)
-	if v == nil {
+	return int64(len(o.Content))
+}
+
+// originals reads the originals of documents.
+type originals struct {
+	*Store
+	journalOnly bool // fail with ErrArchived instead of reading the archive
+
+	// These are set by readAhead.
+	keys         map[dedup.Ref]*dedup.Key
+	interchanges map[*dedup.Variant][]byte
+}
+
+func keyOf(d *documents.Stored) dedup.Ref { return dedup.Ref{Partner: d.Partner, ID: d.MessageID} }
+
+// readAhead reads the keys of the documents, and as many of their interchanges as fit into groupBytes.
+func (s *originals) readAhead(ctx context.Context, list []documents.Stored) (err error) {
+	var refs []dedup.Ref
+	for i := range list {
+		if ref := keyOf(&list[i]); !slices.Contains(refs, ref) {
+			refs = append(refs, ref)
+		}
+	}
+	if s.keys, err = dedup.Load(ctx, s.Pool, refs); err != nil {
+		return err
+	}
+	var variants []*dedup.Variant
+	var spans []journal.Span
+	room := int64(groupBytes)
+	for i := range list {
+		d := &list[i]
+		if v := variantOf(s.keys[keyOf(d)], d); v != nil && v.Length <= room && !slices.Contains(variants, v) {
+			room -= v.Length
+			variants = append(variants, v)
+			spans = append(spans, journal.Span{Partner: d.Partner, Payload: v.Payload.ID, Offset: v.Offset, Length: v.Length})
+		}
+	}
+	texts, err := journal.Reader{Pool: s.Pool}.Spans(ctx, spans)
+	s.interchanges = map[*dedup.Variant][]byte{}
+	for i, text := range texts {
+		s.interchanges[variants[i]] = text
+	}
+	return err
+}
+
+// of returns nil if the payload is no longer stored.
+func (s *originals) of(ctx context.Context, d *documents.Stored) (o *Original, err error) {
+	v, err := s.variant(ctx, d)
+	if v != nil {
+		o, err = s.readOriginal(ctx, d, v)
+	}
+	if err != nil && !errors.Is(err, journal.ErrPurged) {
+		return nil, fmt.Errorf("read the original of document %s: %w", d.ID, err)
+	}
+	return o, nil
+}
+
+func (s *originals) variant(ctx context.Context, d *documents.Stored) (_ *dedup.Variant, err error) {
+	key := s.keys[keyOf(d)]
+	if s.keys == nil {
+		if key, err = (dedup.Inbox{Pool: s.Pool}).Get(ctx, keyOf(d)); err != nil {
+			return nil, err
+		}
+	}
+	if v := variantOf(key, d); v != nil {
+		return v, nil
+	}
+	if s.journalOnly {
+		return nil, ErrArchived
+	}
+	key, err = s.archive().Key(ctx, keyOf(d))
+	return variantOf(key, d), err
+}
+
+// read returns a part of an interchange.
+func (s *originals) read(ctx context.Context, partner string, v *dedup.Variant, r span) ([]byte, error) {
+	if text := s.interchanges[v]; text != nil {
+		return text[r.offset : r.offset+r.length], nil
+	}
+	if !s.journalOnly {
+		return s.archive().Payload(ctx, partner, v.Payload.ID, v.Payload.Month, v.Offset+r.offset, r.length)
+	}
+	text, err := journal.ReadPayload(ctx, s.Pool, partner, v.Payload.ID, v.Payload.Month, v.Offset+r.offset, r.length)
+	if errors.Is(err, journal.ErrPurged) {
+		return nil, ErrArchived
+	}
+	return text, err
+}
+
+func (s *originals) evidence(ctx context.Context, partner string, v *dedup.Variant) ([]journal.ExhibitReader, error) {
+	if !s.journalOnly {
+		return s.archive().Evidence(ctx, partner, v.Payload.ID, v.Payload.Month)
+	}
+	if _, err := s.read(ctx, partner, v, span{0, 1}); err != nil { // the evidence refers to ranges of the payload
 		return nil, err
 	}
-	o, err := s.readOriginal(ctx, d, v)
-	if errors.Is(err, journal.ErrPurged) {
-		return nil, nil
-	}
-	return o, err
+	return journal.ReadEvidence(ctx, s.Pool, partner, v.Payload.ID, v.Payload.Month)
 }
 
 // variantOf returns the stored interchange that contains d. Of several, it prefers the one that posted it.
@@ -97,10 +179,8 @@ func variantOf(key *dedup.Key, d *documents.Stored) (found *dedup.Variant) {
 	return found
 }
 
-func (s *Store) readOriginal(ctx context.Context, d *documents.Stored, v *dedup.Variant) (o *Original, err error) {
-	read := func(r span) ([]byte, error) {
-		return s.archive().Payload(ctx, d.Partner, v.Payload.ID, v.Payload.Month, v.Offset+r.offset, r.length)
-	}
+func (s *originals) readOriginal(ctx context.Context, d *documents.Stored, v *dedup.Variant) (o *Original, err error) {
+	read := func(r span) ([]byte, error) { return s.read(ctx, d.Partner, v, r) }
 	o = OriginalOf(documents.FormatOf(d.MessageType), nil)
 	spans := []span{{0, v.Length}}
 	if o.Excerpt = len(v.Messages) > 1; o.Excerpt {
@@ -148,8 +228,8 @@ func (s *Store) readOriginal(ctx context.Context, d *documents.Stored, v *dedup.
 }
 
 // pdfOf returns the PDF that embeds an XML invoice, unless it embeds another invoice too or is too large.
-func (s *Store) pdfOf(ctx context.Context, d *documents.Stored, v *dedup.Variant) (*Original, error) {
-	exhibits, err := s.archive().Evidence(ctx, d.Partner, v.Payload.ID, v.Payload.Month)
+func (s *originals) pdfOf(ctx context.Context, d *documents.Stored, v *dedup.Variant) (*Original, error) {
+	exhibits, err := s.evidence(ctx, d.Partner, v)
 	if err != nil {
 		return nil, err
 	}
@@ -167,85 +247,4 @@ func (s *Store) pdfOf(ctx context.Context, d *documents.Stored, v *dedup.Variant
 		return &Original{Name: "original.pdf", MediaType: mediaPDF, Content: content}, nil
 	}
 	return nil, nil
-}
-
-// span is a range of bytes in an interchange.
-type span struct{ offset, length int64 }
-
-// layout locates the messages of an interchange.
-type layout struct {
-	messages []edi.Message
-	groups   []span // the header of each functional group
-	head     span   // the bytes before the first group or message
-	tail     span   // the end tag of an XML file
-}
-
-// layoutOf scans an interchange. The layout is empty if it cannot be read with the default settings.
-func layoutOf(text []byte) (*layout, error) {
-	all := formats.All(nil)
-	at := slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(text) })
-	if at < 0 {
-		return &layout{}, nil
-	}
-	p := edi.Bytes(text)
-	ic, _ := all[at].Split(p, 0, gateway.Reading{}) // a fault that the partner's settings tolerate leaves the offsets valid
-	if ic == nil {
-		return &layout{}, nil
-	}
-	if err := all[at].Scan(p, ic, gateway.Reading{}, func(int, *edi.Body) error { return nil }); err != nil {
-		return nil, fmt.Errorf("scan the interchange: %w", err)
-	}
-	l := &layout{messages: ic.Messages, groups: make([]span, len(ic.Groups))}
-	for _, m := range slices.Backward(ic.Messages) {
-		if l.head.length = m.Offset; m.Group >= 0 {
-			start := ic.Groups[m.Group].Offset
-			l.groups[m.Group], l.head.length = span{start, m.Offset - start}, start
-		}
-	}
-	if end := int64(bytes.LastIndex(text, []byte("</"))); ic.Syntax == edi.SyntaxXML && end > 0 {
-		l.tail = span{end, int64(len(text)) - end}
-	}
-	return l, nil
-}
-
-// excerpt returns the headers and message i, or nil unless that message has the given digest. EDI trailers are left
-// out, because their counts would be wrong.
-func (l *layout) excerpt(i int, digest string) []span {
-	if i >= len(l.messages) || hex.EncodeToString(l.messages[i].SHA256[:]) != digest {
-		return nil
-	}
-	m, spans := l.messages[i], []span{l.head}
-	if m.Group >= 0 {
-		spans = append(spans, l.groups[m.Group])
-	}
-	if spans = append(spans, span{m.Offset, m.Length}); m.Offset+m.Length <= l.tail.offset {
-		spans = append(spans, l.tail)
-	}
-	return slices.DeleteFunc(spans, func(s span) bool { return s.length == 0 })
-}
-
-// layoutCache keeps the latest layouts, so that an interchange is not scanned again for each of its invoices.
-type layoutCache struct {
-	mu      sync.Mutex
-	entries [4]struct {
-		digest [32]byte
-		layout *layout
-	}
-	next int
-}
-
-func (c *layoutCache) of(digest [32]byte, scan func() (*layout, error)) (*layout, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.entries {
-		if e.layout != nil && e.digest == digest {
-			return e.layout, nil
-		}
-	}
-	l, err := scan()
-	if err == nil {
-		c.entries[c.next].digest, c.entries[c.next].layout = digest, l
-		c.next = (c.next + 1) % len(c.entries)
-	}
-	return l, err
 }

@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docread"
-	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/partners"
 )
@@ -37,39 +34,54 @@ type Store struct {
 // Complete loads the input for a stored document and calls [Invoice]. It takes its own connections, so call it outside
 // a transaction. If the document does not exist, the error wraps documents.ErrNotFound.
 func (s *Store) Complete(ctx context.Context, partner string, id uuid.UUID) (*Result, error) {
+	_, r, err := s.completeOne(ctx, documents.Ref{Partner: partner, ID: id}, &originals{Store: s}, false)
+	return r, err
+}
+
+// invoice is a stored document with the input for its completion.
+type invoice struct {
+	Input
+	stored *documents.Stored
+}
+
+func newInvoice(d *documents.Stored, skipRules bool) *invoice {
+	return &invoice{Input{Document: &d.Document, Key: d.Key, Received: d.ReceivedAt, SkipRules: skipRules}, d}
+}
+
+// completeOne completes a document of any size, within the memory budget. It returns the document's columns too.
+func (s *Store) completeOne(ctx context.Context, ref documents.Ref, from *originals, skipRules bool) (*documents.Stored, *Result, error) {
 	stored := documents.Store{Pool: s.Pool}
-	d, err := stored.GetPart(ctx, partner, id, documents.Columns)
+	d, err := stored.GetPart(ctx, ref.Partner, ref.ID, documents.Columns)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	in := Input{Document: &d.Document, Key: d.Key, Received: d.ReceivedAt}
+	x := newInvoice(d, skipRules)
 	if d.LineCount > MaxLines || d.Class != documents.ClassInvoice {
-		return Invoice(in)
+		r, err := Invoice(x.Input)
+		return d, r, err
 	}
-	if in.Original, err = s.original(ctx, d); err != nil {
-		return nil, fmt.Errorf("read the original of document %s: %w", id, err)
+	if x.Original, err = from.of(ctx, d); err != nil {
+		return nil, nil, err
 	}
-	size, err := stored.Measure(ctx, partner, []uuid.UUID{id}, true)
+	size, err := stored.Measure(ctx, ref.Partner, []uuid.UUID{ref.ID}, true)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	bytes := size.Whole()
-	if in.Original != nil {
-		bytes += int64(len(in.Original.Content))
-	}
-	release, err := s.reserve(ctx, completionFactor*bytes)
+	release, err := s.reserve(ctx, completionFactor*(size.Whole()+x.Original.size()))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer release()
-	if d, err = stored.Get(ctx, partner, id); err != nil {
-		return nil, err
+	whole, err := stored.Get(ctx, ref.Partner, ref.ID)
+	if err != nil {
+		return nil, nil, err
 	}
-	in.Document = &d.Document
-	if err := s.loadSettings(ctx, partner, &in); err != nil {
-		return nil, fmt.Errorf("complete document %s: %w", id, err)
+	x.Document = &whole.Document
+	if err := s.loadSettings(ctx, []*invoice{x}); err != nil {
+		return nil, nil, fmt.Errorf("complete document %s: %w", ref.ID, err)
 	}
-	return Invoice(in)
+	r, err := Invoice(x.Input)
+	return d, r, err
 }
 
 func (s *Store) reserve(ctx context.Context, bytes int64) (release func(), err error) {
@@ -77,47 +89,6 @@ func (s *Store) reserve(ctx context.Context, bytes int64) (release func(), err e
 		return func() {}, nil
 	}
 	return s.Budget.ReserveRead(ctx, bytes, s.Patient)
-}
-
-// loadSettings adds the partner, organisation, supplier and mappings to in.
-func (s *Store) loadSettings(ctx context.Context, partner string, in *Input) error {
-	p, organisation, err := (&partners.Store{Pool: s.Pool}).WithOrganisation(ctx, partner)
-	if err != nil {
-		return err
-	}
-	in.Organisation, in.Partner = organisation, Partner{ID: p.ID, Name: p.Name}
-	for _, id := range p.Identifiers {
-		in.Partner.Identifiers = append(in.Partner.Identifiers, id.ID)
-	}
-	match, err := suppliers.Find(ctx, s.Pool, p.Organisation, identity.ClaimOf(in.Document, "supplier", "issuer", "payee"),
-		suppliers.Sender{Partner: p.ID, Identifiers: in.Partner.Identifiers})
-	if err != nil {
-		return err
-	}
-	in.HasRegister = match.Outcome != suppliers.NoRegister
-	vendor := ""
-	if match.Outcome == suppliers.Found {
-		in.Supplier, vendor = match.Supplier, suppliers.VendorKey(match.Supplier.VendorNumber)
-	}
-	// The lists of items can be long, so only the codes on the invoice are read.
-	in.Mappings, err = pgrows.All(ctx, s.Pool, scanMapping, `
-		select `+mappingColumns+` from erp_mapping
-		where organisation_id = $1 and kind in ('tax', 'unit') and vendor_key in ('', $2) and partner in ('', $3)
-		union all
-		select `+mappingColumns+` from erp_mapping
-		where organisation_id = $1 and kind = 'item' and vendor_key in ('', $2) and partner in ('', $3) and code_key = any ($4)`,
-		p.Organisation, vendor, p.ID, itemKeys(in.Document))
-	return err
-}
-
-func itemKeys(d *documents.Document) []string {
-	keys := []string{}
-	for i := range d.Lines {
-		for _, code := range itemCodes(&d.Lines[i]) {
-			keys = append(keys, codeKey(Item, code))
-		}
-	}
-	return slices.Compact(slices.Sorted(slices.Values(keys)))
 }
 
 // Revision returns a text that changes whenever a mapping, a supplier register, an organisation or a partner does. An

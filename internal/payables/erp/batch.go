@@ -28,6 +28,8 @@ type batch struct {
 	byID         map[uuid.UUID]*change
 	partners     map[string]*partners.Partner // nil for a partner that is not configured
 	destinations []*Destination
+	versions     *versions   // read on demand
+	orphans      []uuid.UUID // locked, but their document has been purged
 }
 
 // lock locks hand-overs and then reads their evidence. It omits those whose document has been purged.
@@ -43,7 +45,7 @@ func (s *Store) lock(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) (*batch, e
 	}
 	now := s.Now().UTC()
 	for _, h := range handovers {
-		c := &change{Handover: h, store: s, tx: tx, now: now, before: *h}
+		c := &change{Handover: h, store: s, batch: b, tx: tx, now: now, before: *h}
 		if c.progressBefore, err = json.Marshal(&h.Progress); err != nil {
 			return nil, fmt.Errorf("encode the ERP hand-over of document %s: %w", h.Document, err)
 		}
@@ -116,9 +118,21 @@ func (b *batch) readInvoices(ctx context.Context) error {
 		purged := c.invoice == nil || c.payment == nil
 		if purged {
 			delete(b.byID, c.Document)
+			b.orphans = append(b.orphans, c.Document)
 		}
 		return purged
 	})
+	return nil
+}
+
+// deleteOrphans deletes the hand-overs that were created while their document was being purged.
+func (b *batch) deleteOrphans(ctx context.Context) error {
+	if len(b.orphans) == 0 {
+		return nil
+	}
+	if _, err := b.tx.Exec(ctx, `delete from erp_handover where document_id = any ($1)`, b.orphans); err != nil {
+		return fmt.Errorf("delete the ERP hand-overs of purged documents: %w", err)
+	}
 	return nil
 }
 
@@ -147,6 +161,9 @@ func (b *batch) save(ctx context.Context) error {
 	var events []outbox.Event
 	for _, c := range b.changes {
 		c.applyEffects()
+		if c.job.id != c.Task {
+			c.job = job{}
+		}
 		progress, err := json.Marshal(&c.Progress)
 		if err != nil {
 			return fmt.Errorf("encode the ERP hand-over of document %s: %w", c.Document, err)
@@ -159,12 +176,10 @@ func (b *batch) save(ctx context.Context) error {
 			if p == nil {
 				return fmt.Errorf("partner %s is not configured", c.Partner)
 			}
-			e := outbox.Event{Partner: p.ID, ID: c.store.NewID(), Month: journal.Month(c.now, p.Retention.Payloads),
-				Kind: outbox.KindEvent, Type: typ, Subject: p.ID + "/" + c.Document.String(), Data: c.eventData()}
-			if typ == outbox.ERPQueued {
-				e.ID, e.Targets = c.Task, []string{TargetName}
-			}
-			events = append(events, e)
+			events = append(events, outbox.Event{
+				Partner: p.ID, ID: c.store.NewID(), Month: journal.Month(c.now, p.Retention.Payloads),
+				Kind: outbox.KindEvent, Type: typ, Subject: p.ID + "/" + c.Document.String(), Data: c.eventData(),
+			})
 		}
 	}
 	var statements pgx.Batch
@@ -184,7 +199,7 @@ func (b *batch) save(ctx context.Context) error {
 func (c *change) columnsChanged() bool {
 	was := &c.before
 	return c.State != was.State || c.Problem != was.Problem || !c.Since.Equal(was.Since) || c.Destination != was.Destination ||
-		!sameTime(c.dueAt, was.dueAt) || !sameTime(c.pollAt, was.pollAt) ||
+		!sameTime(c.dueAt, was.dueAt) || !sameTime(c.pollAt, was.pollAt) || !sameTime(c.fetchAt, was.fetchAt) || c.job != was.job ||
 		c.inputs != was.inputs || c.hasContent != was.hasContent || c.content != nil
 }
 
@@ -193,6 +208,7 @@ func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a
 // handoverRows is the parameters of the statement that stores hand-overs.
 type handoverRows struct {
 	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content columns.Column
+	jobID, jobAt, jobFailures, fetchAt                                                           columns.Column
 }
 
 func (r *handoverRows) add(c *change, progress []byte) {
@@ -204,6 +220,14 @@ func (r *handoverRows) add(c *change, progress []byte) {
 	r.progress.JSON(progress)
 	addTime(&r.dueAt, c.dueAt)
 	addTime(&r.pollAt, c.pollAt)
+	addTime(&r.fetchAt, c.fetchAt)
+	addTime(&r.jobAt, c.job.at)
+	r.jobFailures.Int4(c.job.failures)
+	if c.job.id == uuid.Nil {
+		r.jobID.Null()
+	} else {
+		r.jobID.UUID(c.job.id)
+	}
 	r.inputs.Text(c.inputs)
 	r.hasContent.Bool(c.hasContent)
 	if c.content == nil {
@@ -228,12 +252,16 @@ func (r *handoverRows) queue(b *pgx.Batch) {
 	columns.Queue(b, `
 		update erp_handover h set destination = r.destination, state = r.state, problem = r.problem, since = r.since,
 			progress = r.progress, due_at = r.due_at, poll_at = r.poll_at, inputs = r.inputs,
-			content = case when r.has_content then coalesce(r.content, h.content) end
+			content = case when r.has_content then coalesce(r.content, h.content) end,
+			job_id = r.job_id, job_at = r.job_at, job_failures = r.job_failures, fetch_at = r.fetch_at
 		from (
 			select unnest($1::uuid[]), unnest($2::text[]), unnest($3::text[]), unnest($4::text[]), unnest($5::timestamptz[]),
 				unnest($6::jsonb[]), unnest($7::timestamptz[]), unnest($8::timestamptz[]), unnest($9::text[]),
-				unnest($10::boolean[]), unnest($11::bytea[])
-		) as r (id, destination, state, problem, since, progress, due_at, poll_at, inputs, has_content, content)
+				unnest($10::boolean[]), unnest($11::bytea[]),
+				unnest($12::uuid[]), unnest($13::timestamptz[]), unnest($14::int4[]), unnest($15::timestamptz[])
+		) as r (id, destination, state, problem, since, progress, due_at, poll_at, inputs, has_content, content,
+			job_id, job_at, job_failures, fetch_at)
 		where h.document_id = any (array[r.id]) -- only an index lookup can join this`,
-		&r.id, &r.destination, &r.state, &r.problem, &r.since, &r.progress, &r.dueAt, &r.pollAt, &r.inputs, &r.hasContent, &r.content)
+		&r.id, &r.destination, &r.state, &r.problem, &r.since, &r.progress, &r.dueAt, &r.pollAt, &r.inputs, &r.hasContent, &r.content,
+		&r.jobID, &r.jobAt, &r.jobFailures, &r.fetchAt)
 }

@@ -18,6 +18,7 @@ import (
 type change struct {
 	*Handover
 	store       *Store
+	batch       *batch
 	tx          pgx.Tx
 	now         time.Time
 	invoice     *documents.Stored // only the fields of documents.Refs.States

@@ -71,6 +71,8 @@ type Handover struct {
 	dueAt, pollAt *time.Time
 	inputs        string
 	hasContent    bool
+	job           job
+	fetchAt       *time.Time // see Store.PlanArchived
 }
 
 // Progress is the part of a hand-over that is stored as JSON.

@@ -1,36 +1,34 @@
 package erp
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 )
 
 // prepared is a completed invoice, or the reason why there is none.
 type prepared struct {
+	err     error
 	missing string
-	ref     adapter.Ref
-	content []byte // an adapter.Invoice as JSON
-	digest  string // changes with what the ERP would receive
+	ref     adapter.Ref // without its ID
+	content []byte      // an adapter.Invoice as JSON
+	digest  string      // changes with what the ERP would receive
 }
 
 // maxGaps is the number of missing values that are named.
 const maxGaps = 3
 
-func (s *Store) prepare(ctx context.Context, h *Handover) (*prepared, error) {
-	stored, err := documents.Store{Pool: s.Pool}.GetPart(ctx, h.Partner, h.Document, documents.Columns)
-	if err != nil {
-		return nil, err
+func (s *Store) prepare(outcome complete.Outcome) *prepared {
+	if outcome.Err != nil {
+		return &prepared{err: outcome.Err}
 	}
-	r, err := s.Completion.Complete(ctx, h.Partner, h.Document)
-	if err != nil {
-		return nil, err
-	}
+	r := outcome.Result
 	if !r.Complete() {
 		var texts []string
 		for _, gap := range r.Missing[:min(len(r.Missing), maxGaps)] {
@@ -39,18 +37,18 @@ func (s *Store) prepare(ctx context.Context, h *Handover) (*prepared, error) {
 		if more := len(r.Missing) - maxGaps; more > 0 {
 			texts = append(texts, fmt.Sprintf("Further missing values: %d.", more))
 		}
-		return &prepared{missing: strings.Join(texts, " ")}, nil
+		return &prepared{missing: strings.Join(texts, " ")}
 	}
-	invoice := adapter.Invoice{Ref: refOf(stored, r.Document, h.Ref.ID), UBL: r.UBL, Document: r.Document, Prepared: s.Now().UTC()}
+	invoice := adapter.Invoice{Ref: refOf(outcome.Stored, r.Document, uuid.Nil), UBL: r.UBL, Prepared: s.Now().UTC()}
 	invoice.Supplier, invoice.VendorNumber = r.SupplierName, r.VendorNumber
 	if o := r.Original; o != nil {
 		invoice.Original = adapter.File{Name: o.Name, MediaType: o.MediaType, Content: o.Content}
 	}
 	content, err := json.Marshal(invoice)
 	if err != nil {
-		return nil, fmt.Errorf("encode the completed invoice: %w", err)
+		return &prepared{err: fmt.Errorf("encode the completed invoice: %w", err)}
 	}
-	return &prepared{ref: invoice.Ref, content: content, digest: fmt.Sprintf("%x", sha256.Sum256(r.UBL))}, nil
+	return &prepared{ref: invoice.Ref, content: content, digest: fmt.Sprintf("%x", sha256.Sum256(r.UBL))}
 }
 
 func sentence(text string) string {

@@ -82,7 +82,7 @@ func TestTestingStageNeverReachesTheERP(t *testing.T) {
 		r.HandOver()
 		var booked []string
 		for _, b := range r.ERP.Bookings {
-			booked = append(booked, b.Invoice.Document.Number)
+			booked = append(booked, b.Invoice.Number)
 		}
 		if slices.Sort(booked); !slices.Equal(booked, slices.Sorted(maps.Keys(owed))) {
 			t.Errorf("seed %d: the ERP booked %v, want each of %v once", seed, booked, owed)

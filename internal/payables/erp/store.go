@@ -32,7 +32,7 @@ type Store struct {
 	Kinds      []adapter.Kind
 	// Env returns the environment for a destination's adapter. entered holds secrets that are not stored yet, by name.
 	Env  func(d *Destination, entered map[string]string) adapter.Env
-	Wake func() // if not nil, called after a task has been queued
+	Wake func() // if not nil, called after a job has been queued
 
 	monitor health.Monitor
 
@@ -44,12 +44,15 @@ type Store struct {
 var ErrNotFound = errors.New("not found")
 
 const handoverColumns = `partner_id, document_id, document_key, destination, state, problem, since, progress,
-	due_at, poll_at, inputs, content is not null`
+	due_at, poll_at, inputs, content is not null, job_id, job_at, job_failures, fetch_at`
 
-func scanHandover(row pgx.CollectableRow) (*Handover, error) {
+func scanHandover(row pgx.CollectableRow) (*Handover, error) { return scanHandoverWith(row) }
+
+// scanHandoverWith scans handoverColumns and further columns.
+func scanHandoverWith(row pgx.CollectableRow, more ...any) (*Handover, error) {
 	h := &Handover{}
-	err := row.Scan(&h.Partner, &h.Document, &h.Key, &h.Destination, &h.State, &h.Problem, &h.Since, &h.Progress,
-		&h.dueAt, &h.pollAt, &h.inputs, &h.hasContent)
+	err := row.Scan(append([]any{&h.Partner, &h.Document, &h.Key, &h.Destination, &h.State, &h.Problem, &h.Since, &h.Progress,
+		&h.dueAt, &h.pollAt, &h.inputs, &h.hasContent, &h.job.id, &h.job.at, &h.job.failures, &h.fetchAt}, more...)...)
 	h.Since = h.Since.UTC()
 	return h, err
 }
@@ -147,4 +150,10 @@ func (s *Store) partner(id string) (*partners.Partner, error) {
 		}
 	}
 	return nil, fmt.Errorf("partner %s is not configured", id)
+}
+
+func (s *Store) wake() {
+	if s.Wake != nil {
+		s.Wake()
+	}
 }

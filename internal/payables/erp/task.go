@@ -5,131 +5,83 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/health"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
 
-// TargetName is the target of the outbound tasks that ask an ERP, deliver to it or withdraw from it.
-const TargetName = "erp"
-
-// Target returns the target for a relay. Its tasks are retried until they succeed or an operator decides the hand-over,
-// which keeps the result.
-func (s *Store) Target() outbox.Target {
-	return outbox.Target{Name: TargetName, Send: s.send, Ask: s.ask, Attempts: math.MaxInt32, First: time.Second, Most: time.Minute}
+// job schedules a hand-over's task for the Dispatcher. It is retried until it succeeds or an operator decides the hand-over.
+type job struct {
+	id       uuid.UUID // the job is obsolete unless this is Progress.Task
+	at       *time.Time
+	failures int32
 }
 
-// run is one attempt at a task.
+func (c *change) queueJob() {
+	c.Task = c.store.NewID()
+	c.job = job{id: c.Task, at: &c.now}
+}
+
+// retryJob schedules the next attempt after a failure.
+func (c *change) retryJob(cause error) {
+	c.job.failures++
+	delay := lease.Backoff(int(c.job.failures), time.Second, time.Minute)
+	if asked, ok := errors.AsType[*outbox.RetryError](cause); ok {
+		delay = max(delay, min(asked.After, time.Hour))
+	}
+	c.job.at = new(c.now.Add(delay))
+}
+
+// run is one attempt at a job.
 type run struct {
-	store    *Store
-	step     *outbox.Step
-	document uuid.UUID
+	store       *Store
+	lane        *lane
+	destination *Destination
+	permit      *health.Permit
+	partner     string
+	document    uuid.UUID
+	task        uuid.UUID
+	size        int    // of the content
+	content     []byte // nil unless it was read ahead
+
+	// routine is set for a delivery that no earlier attempt or restore has left in doubt. It writes nothing before its intent.
+	routine   bool
+	token     uuid.UUID // the expected Progress.Run
+	restore   time.Time // the expected Progress.Restore
+	confirmed time.Time // the start of the last successful update
+	claimed   bool      // an update has succeeded
+	committed bool      // it may have begun to change the ERP
+	finished  bool      // it makes no further request
+
 	adapter  adapter.Adapter
 	place    string
 	ref      adapter.Ref
 	restored time.Time // the restore that casts doubt on the invoice, if no attempt is known
-	next     work      // idle once the task is complete
+	blind    bool      // the ERP cannot be asked for the invoice
+	next     work      // idle once the job is complete
 }
 
-// errObsolete ends a task that its hand-over no longer waits for.
-var errObsolete = errors.New("the task is obsolete")
+// starting reports whether the attempt can still be dropped without a trace.
+func (r *run) starting() bool { return !r.committed && !r.finished }
 
-// recordTimeout bounds the recording of a result, which continues during a shutdown.
-const recordTimeout = 10 * time.Second
-
-func (s *Store) ask(ctx context.Context, step *outbox.Step) (outbox.Outcome, error) {
-	r, err := s.inquire(ctx, step)
-	if err != nil {
-		return outbox.CannotKnow, err
+// read takes from a hand-over what the adapter needs.
+func (r *run) read(h *Handover, now time.Time) {
+	r.restore = h.Restore
+	if h.doubtful() && h.Place == "" {
+		r.restored = h.Restore
 	}
-	if step.Result = r; r.next == idle {
-		return outbox.WasDone, nil
+	if h.State == Withdrawing {
+		r.ref, r.next = h.adapterRef(h.Attempted, now), withdraw
+	} else {
+		r.ref, r.next = h.adapterRef(h.Doubt, now), deliver
 	}
-	return outbox.NotDone, nil
-}
-
-func (s *Store) send(ctx context.Context, step *outbox.Step) (err error) {
-	r, asked := step.Result.(*run)
-	if !asked {
-		if r, err = s.inquire(ctx, step); err != nil {
-			return err
-		}
-	}
-	switch r.next {
-	case deliver:
-		err = r.deliver(ctx)
-	case withdraw:
-		err = r.withdraw(ctx)
-	}
-	if errors.Is(err, errObsolete) {
-		return nil
-	}
-	return err
-}
-
-// inquire takes over the hand-over, asks the ERP and decides what the task has to do.
-func (s *Store) inquire(ctx context.Context, step *outbox.Step) (*run, error) {
-	var e event
-	if err := json.Unmarshal(step.Body, &e); err != nil {
-		return nil, fmt.Errorf("read event %s: %w", step.Event, err)
-	}
-	r := &run{store: s, step: step, document: e.Document}
-	err := r.claim(ctx)
-	if err == nil && r.next == ask {
-		err = r.lookup(ctx)
-	}
-	if errors.Is(err, errObsolete) {
-		r.next, err = idle, nil
-	}
-	return r, err
-}
-
-// claim makes this attempt the only one that may change the hand-over.
-func (r *run) claim(ctx context.Context) error {
-	var d *Destination
-	err := r.store.update(ctx, r.document, func(c *change) error {
-		if c.Task != r.step.Event {
-			return errObsolete
-		}
-		if c.InFlight {
-			c.interrupt(c.now)
-		}
-		c.Run, d, r.ref, r.next = r.step.Lease, c.destination, c.adapterRef(c.Doubt, c.now), ask
-		if c.doubtful() && c.Place == "" {
-			r.restored = c.Restore
-		}
-		if c.State == Withdrawing {
-			r.ref, r.next = c.adapterRef(c.Attempted, c.now), withdraw
-		}
-		return nil
-	})
-	if errors.Is(err, ErrNotFound) {
-		return errObsolete
-	}
-	if err != nil {
-		return err
-	}
-	if err := r.step.Still(ctx); err != nil {
-		return err
-	}
-	if d == nil {
-		return r.fail(ctx, errors.New("the destination has been removed"))
-	}
-	if r.adapter, err = r.store.open(d); err != nil {
-		return r.fail(ctx, err)
-	}
-	r.place = r.store.place(d)
-	r.ref.Remember = func(ctx context.Context, notes []string) error {
-		return r.update(ctx, func(c *change) { c.Notes, r.ref.Notes = notes, notes })
-	}
-	return nil
 }
 
 // adapterRef returns the reference for an adapter, which compares Attempted with the local clock.
@@ -141,60 +93,197 @@ func (h *Handover) adapterRef(attempted, now time.Time) adapter.Ref {
 	return ref
 }
 
-// update changes the hand-over, unless an operator or another attempt has taken it over.
-func (r *run) update(ctx context.Context, do func(*change)) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
-	defer cancel()
-	return r.store.update(ctx, r.document, func(c *change) error {
-		switch {
-		case c.Task != r.step.Event:
-			return errObsolete
-		case c.Run != r.step.Lease || !c.Restore.Equal(c.before.Restore):
-			return lease.ErrLost
+// do makes the attempt and records its result.
+func (r *run) do(ctx context.Context) {
+	defer r.permit.Release(ctx)
+	err := r.attempt(ctx)
+	if err == nil || errors.Is(err, errObsolete) || errors.Is(err, errPostponed) || errors.Is(err, lease.ErrLost) {
+		return
+	}
+	r.permit.Release(ctx)
+	r.finished = true // the fault is the gateway's, so it says nothing about the ERP's health
+	r.logFailure(err)
+	_ = r.fail(ctx, err) // the lane reports a failure to store it, and the job then stays due
+}
+
+func (r *run) attempt(ctx context.Context) (err error) {
+	defer recoverAs(&err)
+	if !r.routine {
+		if err := r.claim(ctx); err != nil {
+			return err
 		}
-		if do(c); c.Task == uuid.Nil {
-			c.dueAt = &c.now
+	}
+	if r.adapter, err = r.store.open(r.destination); err != nil {
+		return r.fail(ctx, err)
+	}
+	r.place = r.store.place(r.destination)
+	r.ref.Remember = func(ctx context.Context, notes []string) error {
+		return r.update(ctx, func(c *change) { c.Notes, r.ref.Notes = notes, notes })
+	}
+	if r.next == withdraw {
+		r.committed = true
+		return r.withdraw(ctx)
+	}
+	return r.deliver(ctx)
+}
+
+// claim takes the hand-over from any earlier attempt, before the ERP is asked about that attempt.
+func (r *run) claim(ctx context.Context) error {
+	return r.update(ctx, func(c *change) {
+		if c.InFlight {
+			c.interrupt(c.now)
 		}
-		return nil
+		r.read(c.Handover, c.now)
 	})
 }
 
-// fail records a failure and returns the error for the relay. It drops the class of an adapter's error, because the
-// hand-over, not the task, knows whether an attempt may have arrived.
-func (r *run) fail(ctx context.Context, cause error) error {
-	if err := r.update(ctx, func(c *change) { c.fail(cause, c.now) }); err != nil {
+// update changes the hand-over, unless an operator or another attempt has taken it over. It returns once the change is
+// durable, even if the context has ended. do may be called more than once.
+func (r *run) update(_ context.Context, do func(*change)) error {
+	began := time.Now()
+	u := &update{run: r, do: do, token: r.store.NewID(), reply: make(chan error, 1)}
+	r.lane.updates <- u
+	if err := <-u.reply; err != nil {
 		return err
 	}
-	return retryError(cause)
+	r.token = u.token
+	r.confirmed = began
+	r.claimed = true
+	return nil
 }
 
-func retryError(cause error) error {
-	err := errors.New(causeOf(cause))
-	if asked, ok := errors.AsType[*outbox.RetryError](cause); ok {
-		return &outbox.RetryError{After: asked.After, Err: err}
+// still implements adapter.Invoice.Still. An update leaves two thirds of the lease, so a recent one is proof enough.
+func (r *run) still(ctx context.Context) error {
+	if age(r.confirmed) < min(time.Second, r.lane.term/6) {
+		return nil
 	}
-	return err
+	switch err := r.update(ctx, func(*change) {}); {
+	case err == nil, errors.Is(err, lease.ErrLost):
+		return err
+	case errors.Is(err, errObsolete):
+		return lease.ErrLost
+	default:
+		return adapter.InvoiceOnly(fmt.Errorf("%w: %w", adapter.ErrNotDone, err))
+	}
 }
 
-func (r *run) lookup(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
-	defer cancel()
-	result, err := r.adapter.Lookup(limited, &r.ref)
+// finish reports the result of the last request to the destination's health state. The next update frees the job's slot.
+func (r *run) finish(ctx context.Context, result error) {
+	if r.finished {
+		return
+	}
+	r.finished = true
+	if result != nil {
+		r.logFailure(result)
+	}
+	report := r.store.reportHealth
+	if r.blind {
+		report = r.store.reportUncertain
+	}
+	if err := report(ctx, r.permit, r.document.String(), result); err != nil {
+		r.lane.log.Warn("failed to record the health of an ERP destination", "destination", r.destination.Name, "err", err)
+	}
+}
+
+func (r *run) logFailure(err error) {
+	r.lane.log.Warn("ERP hand-over attempt failed", "destination", r.destination.Name, "partner", r.partner,
+		"document", r.document, "err", err)
+}
+
+// fail records a failure and schedules a retry.
+func (r *run) fail(ctx context.Context, cause error) error {
+	if errors.Is(cause, errPostponed) || errors.Is(cause, errObsolete) { // from Remember
+		return cause
+	}
+	r.finish(ctx, cause)
+	return r.update(ctx, func(c *change) {
+		if c.InFlight {
+			c.interrupt(c.now)
+		}
+		c.fail(cause, c.now)
+		c.retryJob(cause)
+	})
+}
+
+// deliver asks the ERP for the invoice, records the intent to send it if the answer and the payment status allow that, and
+// sends it.
+func (r *run) deliver(ctx context.Context) error {
+	invoice, err := r.invoice(ctx)
 	if err != nil {
-		return r.fail(ctx, err)
+		return fmt.Errorf("read the completed invoice: %w", err)
 	}
 	former, err := r.placeBeforeRestore(ctx)
 	if err != nil {
+		return err
+	}
+	answer, err := r.lookup(ctx)
+	if err != nil {
 		return r.fail(ctx, err)
 	}
-	return r.update(ctx, func(c *change) {
+	r.blind = answer.Presence == adapter.CannotTell
+
+	// The deadline starts before the intent is recorded, so that no request is sent later than interrupt assumes.
+	limited, cancel := context.WithTimeout(ctx, adapter.DeliveryTimeout(r.adapter))
+	defer cancel()
+	var earlier time.Time
+	var send bool
+	if err := r.update(ctx, func(c *change) {
 		if c.doubtful() && c.Place == "" && former != r.place {
 			c.Place = former
 		}
-		if r.next = idle; c.judge(c.demand, result, r.place, c.now) {
-			r.next, r.ref.Attempted = deliver, c.adapterRef(c.Doubt, c.now).Attempted
+		if send = c.judge(c.demand, answer, r.place, c.now); send {
+			r.ref.Attempted = c.adapterRef(c.Doubt, c.now).Attempted
+			earlier = c.begin(r.place, c.now)
+		}
+	}); err != nil {
+		return err
+	}
+	if !send {
+		if answer.Presence == adapter.Found {
+			r.finish(ctx, nil)
+		}
+		return nil
+	}
+	r.committed = true
+
+	invoice.Ref = r.ref
+	var entry adapter.Entry
+	failure := r.still(ctx)
+	if failure == nil {
+		entry, failure = r.adapter.Deliver(limited, invoice)
+	}
+	if errors.Is(failure, lease.ErrLost) {
+		return failure
+	}
+	r.finish(ctx, failure)
+	return r.update(ctx, func(c *change) {
+		if c.end(entry, failure, earlier, c.now) {
+			c.retryJob(failure)
 		}
 	})
+}
+
+func (r *run) lookup(ctx context.Context) (adapter.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, adapter.Timeout)
+	defer cancel()
+	return r.adapter.Lookup(ctx, &r.ref)
+}
+
+// invoice decodes the stored content. A job that only asks the ERP has none.
+func (r *run) invoice(ctx context.Context) (*adapter.Invoice, error) {
+	invoice := &adapter.Invoice{Still: r.still}
+	if r.size == 0 {
+		return invoice, nil
+	}
+	content := r.content
+	r.content = nil
+	if content == nil {
+		if err := r.store.Pool.QueryRow(ctx, `select content from erp_handover where partner_id = $1 and document_id = $2`,
+			r.partner, r.document).Scan(&content); err != nil {
+			return nil, err
+		}
+	}
+	return invoice, json.Unmarshal(content, invoice)
 }
 
 // placeBeforeRestore returns the ERP that last received the partner's invoices before the restore, if this invoice may have
@@ -206,51 +295,10 @@ func (r *run) placeBeforeRestore(ctx context.Context) (place string, err error) 
 	if err := pgrows.Each(ctx, r.store.Pool, []any{&place}, func() {}, `
 		select progress ->> 'place' from erp_handover
 		where partner_id = $1 and document_id < $2 and progress ? 'place' and (progress ->> 'attempted')::timestamptz < $3
-		order by document_id desc limit 1`, r.step.Partner, journal.IDAt(r.restored), r.restored); err != nil {
+		order by document_id desc limit 1`, r.partner, journal.IDAt(r.restored), r.restored); err != nil {
 		return "", fmt.Errorf("find the ERP that was used before the restore: %w", err)
 	}
 	return place, nil
-}
-
-func (r *run) deliver(ctx context.Context) error {
-	var content []byte
-	invoice := &adapter.Invoice{Still: r.step.Still}
-	err := r.store.Pool.QueryRow(ctx, `select content from erp_handover where partner_id = $1 and document_id = $2`,
-		r.step.Partner, r.document).Scan(&content)
-	if err == nil {
-		err = json.Unmarshal(content, invoice)
-	}
-	if err != nil {
-		return r.fail(ctx, fmt.Errorf("read the completed invoice: %w", err))
-	}
-	invoice.Ref = r.ref
-	// The deadline starts before the attempt is recorded, so that no request is sent later than interrupt assumes.
-	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
-	defer cancel()
-	var earlier time.Time
-	if err := r.update(ctx, func(c *change) {
-		if c.demand != released {
-			c.set(Pending, "", "")
-			r.next = idle
-			return
-		}
-		earlier = c.begin(r.place, c.now)
-	}); err != nil || r.next == idle {
-		return err
-	}
-	var entry adapter.Entry
-	failure := r.step.Still(ctx)
-	if failure == nil {
-		entry, failure = r.adapter.Deliver(limited, invoice)
-	}
-	if errors.Is(failure, lease.ErrLost) {
-		return failure
-	}
-	retry := false
-	if err := r.update(ctx, func(c *change) { retry = c.end(entry, failure, earlier, c.now) }); err != nil || !retry {
-		return err
-	}
-	return retryError(failure)
 }
 
 func (r *run) withdraw(ctx context.Context) error {
@@ -267,7 +315,9 @@ func (r *run) withdraw(ctx context.Context) error {
 	}
 	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
 	defer cancel()
-	switch err := w.Withdraw(limited, &r.ref); {
+	err := w.Withdraw(limited, &r.ref)
+	r.finish(ctx, err)
+	switch {
 	case err == nil:
 		return r.update(ctx, func(c *change) { c.set(Withdrawn, "", "") })
 	case errors.Is(err, adapter.ErrFinal):

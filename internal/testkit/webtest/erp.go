@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/testkit/erptest"
-	"github.com/edigw/edigw/outbox"
 )
 
 func (r *Rig) enableERP() {
@@ -31,30 +30,30 @@ func (r *Rig) PlanHandovers() {
 	}
 }
 
-// RunERPTasks makes one attempt at up to n tasks, ignoring their delays, and returns the number of attempts.
+// RunERPTasks makes one attempt at up to n jobs, ignoring their delays and any pause, and returns the number of attempts.
 func (r *Rig) RunERPTasks(n int) (attempts int) {
 	r.T.Helper()
 	ctx := r.T.Context()
-	target := r.Services.ERP.Target()
-	target.First, target.Most = time.Hour, time.Hour
-	relay := &outbox.Relay{Pool: r.Pool, Target: target, NewID: r.Gateway.NewID, Log: slog.New(slog.DiscardHandler)}
-	r.MustExec(`update effect set due_at = now() where target = 'erp' and state in (1, 2) and due_at > now()`)
-	for ; attempts < n; attempts++ {
-		r.MustExec(`delete from effect_pause where target = 'erp'`)
-		due, err := relay.Source().Due(ctx)
+	dispatcher := erp.NewDispatcher(r.Services.ERP, 0, slog.New(slog.DiscardHandler))
+	destinations, err := r.Services.ERP.Destinations(ctx)
+	if err != nil {
+		r.T.Fatal(err)
+	}
+	r.MustExec(`update erp_handover set job_at = now() where job_at > now()`)
+	for began := time.Now(); attempts < n; {
+		for _, d := range destinations {
+			if err := r.Services.ERP.Resume(ctx, d.Name); err != nil {
+				r.T.Fatal(err)
+			}
+		}
+		made, err := dispatcher.RunDue(ctx, began, n-attempts)
 		if err != nil {
 			r.T.Fatal(err)
 		}
-		if len(due) == 0 {
+		if made == 0 {
 			break
 		}
-		task, err := relay.Source().Take(ctx, due[0], time.Minute)
-		if err == nil {
-			err = task.Do(ctx)
-		}
-		if err != nil {
-			r.T.Fatal(err)
-		}
+		attempts += made
 	}
 	return attempts
 }

@@ -1,0 +1,112 @@
+package complete
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/partners"
+)
+
+// loadSettings adds the partner, organisation, supplier and mappings to each invoice.
+func (s *Store) loadSettings(ctx context.Context, invoices []*invoice) error {
+	var ids []string
+	for _, x := range invoices {
+		ids = append(ids, x.stored.Partner)
+	}
+	senders, organisations, err := (&partners.Store{Pool: s.Pool}).WithOrganisations(ctx, ids)
+	if err != nil {
+		return err
+	}
+	var queries []suppliers.Query
+	for _, x := range invoices {
+		p := senders[x.stored.Partner]
+		x.Organisation = organisations[p.Organisation]
+		x.Partner = Partner{ID: p.ID, Name: p.Name}
+		for _, id := range p.Identifiers {
+			x.Partner.Identifiers = append(x.Partner.Identifiers, id.ID)
+		}
+		queries = append(queries, suppliers.Query{
+			Organisation: p.Organisation,
+			Party:        identity.ClaimOf(x.Document, "supplier", "issuer", "payee"),
+			From:         suppliers.Sender{Partner: p.ID, Identifiers: x.Partner.Identifiers},
+		})
+	}
+	matches, err := suppliers.FindAll(ctx, s.Pool, queries)
+	if err != nil {
+		return err
+	}
+	byOrganisation := map[string][]*invoice{}
+	for i, x := range invoices {
+		x.HasRegister = matches[i].Outcome != suppliers.NoRegister
+		if matches[i].Outcome == suppliers.Found {
+			x.Supplier = matches[i].Supplier
+		}
+		byOrganisation[queries[i].Organisation] = append(byOrganisation[queries[i].Organisation], x)
+	}
+	for organisation, list := range byOrganisation {
+		if err := s.loadMappings(ctx, organisation, list); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mappingScope is the supplier or partner to which a mapping is limited. It is zero for the whole organisation.
+type mappingScope struct{ vendor, partner string }
+
+func (x *invoice) mappingScopes() []mappingScope {
+	scopes := []mappingScope{{}, {partner: x.Partner.ID}}
+	if x.Supplier != nil {
+		vendor := suppliers.VendorKey(x.Supplier.VendorNumber)
+		scopes = append(scopes, mappingScope{vendor: vendor})
+	}
+	return scopes
+}
+
+// loadMappings adds the mappings to the invoices of one organisation. The lists of items can be long, so only the codes on
+// the invoices are read.
+func (s *Store) loadMappings(ctx context.Context, organisation string, invoices []*invoice) error {
+	var vendors, senders []string
+	byScope := map[mappingScope][]Mapping{}
+	items := map[string]bool{}
+	for _, x := range invoices {
+		for _, scope := range x.mappingScopes() {
+			if _, listed := byScope[scope]; !listed {
+				byScope[scope] = nil
+				vendors = append(vendors, scope.vendor)
+				senders = append(senders, scope.partner)
+			}
+		}
+		for i := range x.Document.Lines {
+			for _, code := range itemCodes(&x.Document.Lines[i]) {
+				items[codeKey(Item, code)] = true
+			}
+		}
+	}
+	const inScope = ` from erp_mapping where organisation_id = $1 and vendor_key = scope.vendor and partner = scope.sender`
+	list, err := pgrows.All(ctx, s.Pool, scanMapping, `
+		select m.* from unnest($2::text[], $3::text[]) as scope (vendor, sender) cross join lateral (
+			select `+mappingColumns+inScope+` and kind in ('tax', 'unit')
+			union all
+			select `+mappingColumns+inScope+` and kind = 'item' and code_key = any ($4) and exists (select`+inScope+` and kind = 'item')
+			offset 0) as m
+		where exists (select from erp_mapping_set where organisation_id = $1)`,
+		organisation, vendors, senders, slices.Collect(maps.Keys(items)))
+	if err != nil {
+		return err
+	}
+	for _, m := range list {
+		scope := mappingScope{suppliers.VendorKey(m.VendorNumber), m.Partner}
+		byScope[scope] = append(byScope[scope], m)
+	}
+	for _, x := range invoices {
+		for _, scope := range x.mappingScopes() {
+			x.Mappings = append(x.Mappings, byScope[scope]...)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package erp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/outbox"
+)
+
+// recordTimeout bounds the recording of results, which continues during a shutdown.
+const recordTimeout = 10 * time.Second
+
+var (
+	// errObsolete ends a job that its hand-over no longer waits for.
+	errObsolete = errors.New("the job is obsolete")
+	// errPostponed ends a job before it has changed anything in the ERP. The job stays due.
+	errPostponed = errors.New("the job is postponed")
+)
+
+// update is a job's change to its hand-over. The job waits for the reply, so the lane may use run meanwhile.
+type update struct {
+	run   *run
+	do    func(*change) // runs again if the transaction fails
+	token uuid.UUID     // the next value of Progress.Run
+	err   error
+	reply chan error
+}
+
+// commit stores a group of updates in one transaction. If that fails, it stores them one by one, so that one bad
+// hand-over does not lose the results of the others.
+func (l *lane) commit(ctx context.Context, group []*update) {
+	leaseErr := l.renew(ctx)
+	l.err = cmp.Or(l.err, leaseErr, ctx.Err())
+	ctx = context.WithoutCancel(ctx)
+	if err := l.commitTogether(ctx, group, leaseErr); err != nil {
+		ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+		defer cancel()
+		for _, u := range group {
+			if err := l.commitTogether(ctx, []*update{u}, leaseErr); err != nil {
+				u.err = err
+				l.err = errors.Join(fmt.Errorf("document %s: %w", u.run.document, err), l.store.postpone(ctx, u.run.document, err))
+			}
+		}
+	}
+	for _, u := range group {
+		u.reply <- u.err
+	}
+}
+
+func (l *lane) commitTogether(ctx context.Context, group []*update, leaseErr error) (err error) {
+	defer recoverAs(&err)
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	var ids []uuid.UUID
+	starting := false
+	for _, u := range group {
+		ids = append(ids, u.run.document)
+		starting = starting || u.run.starting()
+	}
+	if starting && !l.held {
+		if l.held, err = l.store.held(ctx); err != nil {
+			return err
+		}
+	}
+	return l.store.updateBatch(ctx, ids, func(b *batch) error {
+		for _, u := range group {
+			c := b.byID[u.run.document]
+			switch {
+			case c == nil:
+				u.err = errObsolete
+			case u.run.starting() && (l.held || l.err != nil):
+				u.err = errPostponed
+			case !u.run.finished && leaseErr != nil:
+				u.err = leaseErr
+			default:
+				if u.err = l.check(u.run, c); u.err == nil {
+					if err := u.apply(ctx, c); err != nil {
+						return err
+					}
+				}
+			}
+		}
+		return b.deleteOrphans(ctx)
+	})
+}
+
+// check returns an error unless the hand-over is as the job last saw it. Every update replaces Progress.Run, so of two
+// attempts that have read the same hand-over, only one can record an intent.
+func (l *lane) check(r *run, c *change) error {
+	switch {
+	case c.Task != r.task:
+		return errObsolete
+	case c.Run != r.token, (r.claimed || r.routine) && !c.Restore.Equal(r.restore):
+		return lease.ErrLost
+	case !r.starting():
+	case c.destination == nil:
+		c.abandonJob()
+		return errObsolete
+	case c.destination.Revision != r.destination.Revision:
+		l.readAt = time.Time{}
+		return errPostponed
+	}
+	return nil
+}
+
+func (u *update) apply(ctx context.Context, c *change) error {
+	c.Run = u.token
+	u.do(c)
+	switch {
+	case c.Task != uuid.Nil:
+	case c.before.State == Queued && c.demand == released:
+		return c.review(ctx) // the usual case, which needs no further planning
+	default:
+		c.dueAt = &c.now
+	}
+	return nil
+}
+
+// abandonJob returns a hand-over whose destination has been removed to the planner.
+func (c *change) abandonJob() {
+	if c.InFlight {
+		c.interrupt(c.now)
+	}
+	if c.State == Withdrawing {
+		c.set(Delivered, "", "")
+	} else {
+		c.set(Pending, "", "")
+	}
+	c.dueAt = &c.now
+}
+
+// held reports whether outbound delivery is paused, as it is after a restore.
+func (s *Store) held(ctx context.Context) (bool, error) {
+	hold, err := outbox.Outgoing{Pool: s.Pool}.Standing(ctx)
+	return hold.Held, err
+}
+
+// recoverAs, if deferred, turns a panic into an error. Otherwise one invoice could stop every gateway.
+func recoverAs(err *error) {
+	if cause := recover(); cause != nil {
+		*err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+	}
+}
