@@ -3,6 +3,7 @@
 package gateway_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/matching"
 	"github.com/edigw/edigw/partners"
 )
@@ -134,7 +136,8 @@ func releasePayments(r *rig) int {
 	for deadline := time.Now().Add(10 * time.Minute); r.count(undecided) > 0; time.Sleep(100 * time.Millisecond) {
 		for more := true; more; {
 			var err error
-			if more, err = p.Pass(r.t.Context()); err != nil || time.Now().After(deadline) {
+			more, err = p.Pass(r.t.Context())
+			if err != nil && !errors.Is(err, projection.ErrWaiting) || time.Now().After(deadline) {
 				r.t.Fatalf("%d invoices have no payment status: %v", r.count(undecided), err)
 			}
 		}

@@ -1206,7 +1206,8 @@ CREATE TABLE public.payment (
     xid xid8,
     event_id uuid,
     delivery bigint,
-    vendor_number text
+    vendor_number text,
+    depends_on bigint[]
 );
 
 CREATE TABLE public.payment_cursor (
@@ -1214,8 +1215,8 @@ CREATE TABLE public.payment_cursor (
     xid xid8 NOT NULL,
     event_id uuid NOT NULL,
     written_xid xid NOT NULL,
-    partner_revision bigint NOT NULL,
-    register_revision bigint NOT NULL
+    partner_revision bigint DEFAULT '-1'::integer NOT NULL,
+    register_revision bigint DEFAULT '-1'::integer NOT NULL
 );
 
 CREATE TABLE public.payment_start (
@@ -2270,9 +2271,15 @@ CREATE INDEX outbound_submission_envelope ON public.outbound_submission USING bt
 
 CREATE INDEX outbound_submission_message ON public.outbound_submission USING btree (outbound_id);
 
+CREATE INDEX outbox_feed ON ONLY public.outbox USING btree (xid, event_id) WHERE (octet_length(kind) >= 0);
+
+CREATE INDEX outbox_default_feed ON public.outbox_default USING btree (xid, event_id) WHERE (octet_length(kind) >= 0);
+
 CREATE INDEX outbox_order ON ONLY public.outbox USING btree (partner_id, xid, event_id);
 
 CREATE INDEX outbox_default_order ON public.outbox_default USING btree (partner_id, xid, event_id);
+
+CREATE INDEX outbox_held_feed ON public.outbox_held USING btree (xid, event_id) WHERE (octet_length(kind) >= 0);
 
 CREATE INDEX outbox_held_order ON public.outbox_held USING btree (partner_id, xid, event_id);
 
@@ -2400,9 +2407,13 @@ ALTER INDEX public.evidence_pkey ATTACH PARTITION public.evidence_default_pkey;
 
 ALTER INDEX public.evidence_pkey ATTACH PARTITION public.evidence_held_pkey;
 
+ALTER INDEX public.outbox_feed ATTACH PARTITION public.outbox_default_feed;
+
 ALTER INDEX public.outbox_order ATTACH PARTITION public.outbox_default_order;
 
 ALTER INDEX public.outbox_pkey ATTACH PARTITION public.outbox_default_pkey;
+
+ALTER INDEX public.outbox_feed ATTACH PARTITION public.outbox_held_feed;
 
 ALTER INDEX public.outbox_order ATTACH PARTITION public.outbox_held_order;
 

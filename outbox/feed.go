@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -39,59 +40,75 @@ type FeedPage struct {
 
 // Read returns the events after a cursor. An event is withheld while a running transaction could still commit an
 // earlier event, so a reader that follows the returned cursor misses nothing.
-//
-// The list of partners is read in the same query, so that a process that has not yet loaded a new partner does not
-// skip its events. Each partner's events are read from its own index range and merged. To bound the work, a query
-// orders the partners by their next event and reads from at most Limit of them. If that many partners have events, the
-// page ends no later than the next event of the last such partner.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	sql, args := readAllPartners, []any{a.After.XID, a.After.ID, a.Types, a.Limit}
 	if a.Partner != "" {
 		sql, args = readOnePartner, append(args, a.Partner)
 	}
-	all, err := pgrows.All(ctx, f.Pool, scanRecord, sql, args...)
+	all, err := columns.Page(ctx, f.Pool, sql, args, scanRecord)
 	if err != nil {
 		return FeedPage{}, fmt.Errorf("read the feed: %w", err)
 	}
 	if err := f.checkCursor(ctx, a.After); err != nil {
 		return FeedPage{}, err
 	}
-	page := FeedPage{Next: a.After, More: len(all) == a.Limit}
-	for _, r := range all {
+	return pageOf(all, a.After, a.Limit), nil
+}
+
+// pageOf makes a page of the examined events, of which only the selected ones have a body.
+func pageOf(examined []*Record, after Place, limit int) FeedPage {
+	page := FeedPage{Next: after, More: len(examined) == limit}
+	for _, r := range examined {
 		page.Next = r.Place
 		if r.Body != nil {
 			page.Events = append(page.Events, r)
 		}
 	}
-	return page, nil
+	return page
 }
 
+// ReadEach returns the page that follows each partner's cursor, examining up to limit events for each. Unlike Read, it does
+// not detect cursors from before a restore.
+func (f Feed) ReadEach(ctx context.Context, cursors map[string]Place, types []string, limit int) (map[string]FeedPage, error) {
+	partners, xids, ids := cursorArrays(cursors)
+	all, err := columns.Page(ctx, f.Pool, `
+		select e.* from unnest($1::text[], $2::text[]::xid8[], $3::uuid[]) as c (partner_id, xid, event_id) cross join lateral (
+			select `+recordColumns+`, case when o.type = any($4) then o.body end from outbox o
+			where o.partner_id = c.partner_id and (o.xid, o.event_id) > (c.xid, c.event_id)
+				and o.xid < (select pg_snapshot_xmin(pg_current_snapshot()))
+			order by o.xid, o.event_id limit $5::bigint) as e`, []any{partners, xids, ids, types, limit}, scanRecord)
+	if err != nil {
+		return nil, fmt.Errorf("read the feed: %w", err)
+	}
+	examined := map[string][]*Record{}
+	for _, r := range all {
+		examined[r.Partner] = append(examined[r.Partner], r)
+	}
+	pages := make(map[string]FeedPage, len(cursors))
+	for partner, after := range cursors {
+		pages[partner] = pageOf(examined[partner], after, limit)
+	}
+	return pages, nil
+}
+
+func cursorArrays(cursors map[string]Place) (partners, xids []string, ids []uuid.UUID) {
+	for partner, p := range cursors {
+		partners = append(partners, partner)
+		xids = append(xids, strconv.FormatUint(p.XID, 10))
+		ids = append(ids, p.ID)
+	}
+	return partners, xids, ids
+}
+
+// inFeed is always true. It is the predicate of the index outbox_feed, which orders the events of all partners.
+const inFeed = `octet_length(kind) >= 0`
+
 const readAllPartners = `
-	with recursive partner_ids as (
-		(select o.partner_id as id from outbox o order by o.partner_id limit 1)
-		union all
-		select (select o.partner_id from outbox o where o.partner_id > p.id order by o.partner_id limit 1)
-		from partner_ids p where p.id is not null),
-	first as materialized (
-		select p.id, e.xid, e.event_id
-		from partner_ids p cross join lateral (
-			select xid, event_id from outbox
-			where partner_id = p.id and (xid, event_id) > ($1, $2) and xid < pg_snapshot_xmin(pg_current_snapshot())
-			order by xid, event_id limit 1) as e
-		where p.id is not null),
-	last as materialized (
-		select coalesce(l.xid, '18446744073709551615') as xid, coalesce(l.event_id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') as event_id
-		from (values (1)) as one left join (select xid, event_id from first order by xid, event_id offset $4::bigint - 1 limit 1) as l on true)
 	select ` + recordColumns + `, case when o.type = any($3) then o.body end
-	from last l join first f on (f.xid, f.event_id) <= (l.xid, l.event_id) cross join lateral (
-		select partner_id, event_id, xid, purge_month, kind, type, subject, created_at, body, traceparent
-		from outbox
-		where partner_id = f.id and (xid, event_id) between (f.xid, f.event_id) and (l.xid, l.event_id) and xid < pg_snapshot_xmin(pg_current_snapshot())
-		order by xid, event_id limit $4::bigint) as o
+	from outbox o
+	where ` + inFeed + ` and (o.xid, o.event_id) > ($1, $2) and o.xid < pg_snapshot_xmin(pg_current_snapshot())
 	order by o.xid, o.event_id limit $4::bigint`
 
-// readOnePartner serves the projections, which read each partner's events every second. It takes a fraction of the time
-// to plan, because it names the partitioned table only once.
 const readOnePartner = `
 	select ` + recordColumns + `, case when o.type = any($3) then o.body end
 	from outbox o
@@ -100,12 +117,10 @@ const readOnePartner = `
 
 // Unread returns the partners that have an event after their cursor. It omits a partner whose events have the
 // transaction IDs of another cluster, until [Outgoing.Look] has renumbered them.
+//
+// Deprecated: Use [FeedWatch], which does not visit every partner.
 func (f Feed) Unread(ctx context.Context, cursors map[string]Place) ([]string, error) {
-	var partners, xids []string
-	var ids []uuid.UUID
-	for partner, p := range cursors {
-		partners, xids, ids = append(partners, partner), append(xids, strconv.FormatUint(p.XID, 10)), append(ids, p.ID)
-	}
+	partners, xids, ids := cursorArrays(cursors)
 	list, err := pgrows.All(ctx, f.Pool, pgx.RowTo[string], `
 		select c.partner_id from unnest($1::text[], $2::text[], $3::uuid[]) as c (partner_id, xid, event_id) cross join lateral (
 			select xid, event_id from outbox where partner_id = c.partner_id collate "C"
@@ -128,22 +143,14 @@ func (f Feed) checkCursor(ctx context.Context, p Place) error {
 	if p == (Place{}) {
 		return nil
 	}
-	var ahead bool
-	if err := f.Pool.QueryRow(ctx, `
-		with recursive partner_ids as (
-			(select o.partner_id as id from outbox o order by o.partner_id limit 1)
-			union all
-			select (select o.partner_id from outbox o where o.partner_id > p.id order by o.partner_id limit 1)
-			from partner_ids p where p.id is not null)
-		select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot())
-			or coalesce($3 and bool_or(e.event_id > $2::uuid) and not bool_or(e.event_id = $2::uuid), false)
-		from partner_ids p cross join lateral (
-			select event_id from outbox
-			where partner_id = p.id and (xid, event_id) <= ($1::xid8, $2::uuid)
-			order by xid desc, event_id desc limit 1) as e`, p.XID, p.ID, p.ID != uuid.Nil).Scan(&ahead); err != nil {
+	ahead, err := columns.Page(ctx, f.Pool, `
+		select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot()) or coalesce($3 and $2::uuid < (
+			select event_id from outbox where `+inFeed+` and (xid, event_id) <= ($1::xid8, $2::uuid)
+			order by xid desc, event_id desc limit 1), false)`, []any{p.XID, p.ID, p.ID != uuid.Nil}, pgx.RowTo[bool])
+	if err != nil {
 		return fmt.Errorf("read the feed: %w", err)
 	}
-	if ahead {
+	if ahead[0] {
 		return ErrAhead
 	}
 	return nil

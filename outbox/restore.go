@@ -21,16 +21,14 @@ const renumberedXID = 3
 // xidsAheadSQL reports whether a cursor or event has a transaction ID that this cluster has not assigned yet. That
 // happens when a dump is restored into a younger cluster. New events would sort before the cursors and never be sent.
 const xidsAheadSQL = `
-	with recursive partner_ids as (
-		(select o.partner_id as id from outbox o order by o.partner_id limit 1)
-		union all
-		select (select o.partner_id from outbox o where o.partner_id > p.id order by o.partner_id limit 1)
-		from partner_ids p where p.id is not null)
+	with recursive ` + partnerIDs + `
 	select exists (select from subscription where from_xid > pg_snapshot_xmax(pg_current_snapshot()))
 		or exists (select from subscription_stream where xid > pg_snapshot_xmax(pg_current_snapshot()))
-		or exists (select from partner_ids p cross join lateral ( -- the feed has readers even if there is no subscription
-			select o.xid from outbox o where o.partner_id = p.id order by o.xid desc, o.event_id desc limit 1) as last
-			where last.xid > pg_snapshot_xmax(pg_current_snapshot()))`
+		or coalesce(pg_snapshot_xmax(pg_current_snapshot()) < case -- the feed has readers even if there is no subscription
+			when ` + feedIndexed + ` then (select xid from outbox where ` + inFeed + ` order by xid desc limit 1)
+			else (select max(last.xid) from partner_ids p cross join lateral (
+				select o.xid from outbox o where o.partner_id = p.id order by o.xid desc, o.event_id desc limit 1) as last)
+			end, false)`
 
 // Look reports whether the database has been restored, copied or moved since the last check, and if so pauses outbound
 // delivery until an operator resumes it. Events and cursors that come from another cluster are renumbered so that they

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -71,20 +73,42 @@ type Streams struct {
 
 // Source returns the work queue of the streams.
 func (s *Streams) Source() lease.Source {
-	return lease.Source{Name: "subscription " + s.Spec.Name, Due: s.duePartners, Take: s.take}
+	var mu sync.Mutex
+	var watch FeedWatch
+	latest := map[string]Place{}
+	due := func(ctx context.Context) ([]string, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		news, _, err := watch.Poll(ctx, Feed{Pool: s.Pool}, nil)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(latest, news)
+		return s.duePartners(ctx, latest)
+	}
+	return lease.Source{Name: "subscription " + s.Spec.Name, Due: due, Take: s.take}
 }
 
-func (s *Streams) duePartners(ctx context.Context) ([]string, error) {
+// duePartners returns the partners that have something to send. It looks at the events only of those whose cursor
+// precedes their latest event.
+func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]string, error) {
+	selected := map[string]Place{}
+	for _, id := range s.Spec.selectPartners(s.Partners()) {
+		selected[id] = latest[id]
+	}
+	owners, xids, ids := cursorArrays(selected)
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowTo[string], `
 		select p.id
-		from subscription s cross join unnest($2::text[]) as p (id)
+		from subscription s cross join unnest($2::text[], $3::text[]::xid8[], $4::uuid[]) as p (id, xid, event_id)
 			left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
 		where s.name = $1 and s.paused_at is null and t.paused_at is null and (t.due_at is null or t.due_at <= now()) and `+deliveryEnabled+`
 			and (exists (select from subscription_event e where e.partner_id = p.id and e.subscription = s.name and e.state = 1 and e.due_at <= now())
 				or (select true from outbox o where o.partner_id = p.id -- the order prevents a scan of all the partner's events
+					and coalesce((p.xid, p.event_id) > (t.xid, t.event_id), p.xid >= s.from_xid)
 					and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))
 					and o.xid < pg_snapshot_xmin(pg_current_snapshot())
-					order by o.xid, o.event_id limit 1))`, s.Spec.Name, s.Spec.selectPartners(s.Partners()))
+					order by o.xid, o.event_id limit 1))
+		order by p.id collate "C"`, s.Spec.Name, owners, xids, ids)
 	if err != nil {
 		return nil, fmt.Errorf("look up events for subscription %s: %w", s.Spec.Name, err)
 	}

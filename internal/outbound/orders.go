@@ -9,15 +9,12 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// PartnersWithOrders returns the partners for which an order has been submitted. It reads one index entry for each.
-func (s *Store) PartnersWithOrders(ctx context.Context) ([]string, error) {
-	const orders = `select min(partner_id) from outbound_document where header ->> 'class' = 'order' and header ->> 'test' = 'false'`
+// HaveOrders returns those of the partners for which an order has been submitted.
+func (s *Store) HaveOrders(ctx context.Context, partners []string) ([]string, error) {
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowTo[string], `
-		with recursive ordering (id) as (
-			`+orders+`
-			union all
-			select (`+orders+` and partner_id > o.id) from ordering o where o.id is not null)
-		select id from ordering where id is not null`)
+		select id from unnest($1::text[]) as id where id = (
+			select min(partner_id) from outbound_document
+			where header ->> 'class' = 'order' and header ->> 'test' = 'false' and partner_id >= id)`, partners)
 	if err != nil {
 		return nil, fmt.Errorf("find the partners that were sent orders: %w", err)
 	}

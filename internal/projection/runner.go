@@ -1,6 +1,7 @@
 // Package projection runs the background jobs that derive data from what the gateway has stored, such as the links
 // between orders and invoices. Each projection keeps its own cursor and coordinates with other processes itself. The
-// [Runner] supplies repetition, logging and metrics. The list of projections is in internal/server/projections.go.
+// [Runner] supplies repetition, logging and metrics. A [Follower] and [Cursors] serve those that read the event feed.
+// The list of projections is in internal/server/projections.go.
 package projection
 
 import (
@@ -12,14 +13,16 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/edigw/edigw/internal/platform/periodic"
 )
 
 // Projection describes one job.
 type Projection struct {
 	Name     string // in logs and metrics
 	Interval time.Duration
+
+	// After optionally names the projection whose results this one reads. It then runs after each pass of that one, and
+	// Interval only bounds the wait.
+	After string
 
 	// Pass does some of the outstanding work. If it reports more, it is called again at once, even after an error, so it
 	// must report more only after making progress. Calls never overlap.
@@ -42,6 +45,7 @@ type Runner struct {
 type job struct {
 	Projection
 	busy     chan struct{}             // holds a token during a pass
+	wake     chan struct{}             // holds a token if the projection in After has made a pass
 	current  atomic.Pointer[time.Time] // the start of the last pass that left no work, or else of the runner
 	failures atomic.Int64
 	logged   time.Time // of the last logged failure; zero after recovery. Guarded by busy.
@@ -51,7 +55,7 @@ type job struct {
 func NewRunner(log *slog.Logger, projections ...Projection) *Runner {
 	r := &Runner{log: log}
 	for _, p := range projections {
-		j := &job{Projection: p, busy: make(chan struct{}, 1)}
+		j := &job{Projection: p, busy: make(chan struct{}, 1), wake: make(chan struct{}, 1)}
 		j.current.Store(new(time.Now()))
 		r.jobs = append(r.jobs, j)
 	}
@@ -63,11 +67,34 @@ func NewRunner(log *slog.Logger, projections ...Projection) *Runner {
 func (r *Runner) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	for _, j := range r.jobs {
-		running.Go(func() {
-			periodic.Run(ctx, j.Interval, func() { _ = r.drain(ctx, j) }) // pass has logged the error
-		})
+		running.Go(func() { r.repeat(ctx, j) })
 	}
 	running.Wait()
+}
+
+func (r *Runner) repeat(ctx context.Context, j *job) {
+	ticker := time.NewTicker(j.Interval)
+	defer ticker.Stop()
+	for ctx.Err() == nil {
+		_ = r.drain(ctx, j) // pass has logged the error
+		select {
+		case <-j.wake:
+			ticker.Reset(j.Interval)
+		case <-ticker.C:
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (r *Runner) wakeAfter(name string) {
+	for _, j := range r.jobs {
+		if j.After == name {
+			select {
+			case j.wake <- struct{}{}:
+			default:
+			}
+		}
+	}
 }
 
 // CatchUp does all the work that the named projection can do now, and returns the error of its last pass. It may be
@@ -83,7 +110,9 @@ func (r *Runner) CatchUp(ctx context.Context, name string) error {
 
 func (r *Runner) drain(ctx context.Context, j *job) error {
 	for ctx.Err() == nil {
-		if more, err := r.pass(ctx, j); !more {
+		more, err := r.pass(ctx, j)
+		r.wakeAfter(j.Name)
+		if !more {
 			return err
 		}
 	}

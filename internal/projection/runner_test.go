@@ -111,3 +111,22 @@ func TestPassesDoNotOverlap(t *testing.T) {
 		}
 	})
 }
+
+func TestAProjectionRunsAfterEachPassOfItsSource(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		var last time.Duration
+		r := projection.NewRunner(slog.New(slog.DiscardHandler),
+			projection.Projection{Name: "source", Interval: time.Second, Pass: idle},
+			projection.Projection{Name: "reader", After: "source", Interval: time.Hour, Pass: func(context.Context) (bool, error) {
+				last = time.Since(began)
+				return false, nil
+			}})
+		ctx, cancel := context.WithTimeout(t.Context(), 3500*time.Millisecond)
+		defer cancel()
+		r.Run(ctx)
+		if last != 3*time.Second {
+			t.Errorf("the last pass ran after %v, want 3s", last)
+		}
+	})
+}

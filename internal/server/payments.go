@@ -17,6 +17,10 @@ func (s *Server) payments() *payment.Store {
 		Now: s.clock.Now, NewID: s.clock.NewID, Decided: respond.RequestForDecision, Changed: erp.QueueChange}
 }
 
+func (s *Server) paymentPass() func(context.Context) (bool, error) {
+	return (&payment.Projection{Store: s.payments(), Matcher: s.newMatcher(), Grace: 10 * time.Second}).Pass
+}
+
 func (s *Server) responder() *respond.Responder {
 	return &respond.Responder{Pool: s.database.Pool, Payments: s.payments(), Submissions: s.submissions, ERP: s.Admin.erp}
 }

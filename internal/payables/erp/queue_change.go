@@ -1,29 +1,41 @@
 package erp
 
 import (
+	"strings"
+
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/partners"
 )
 
 // QueueChange implements payment.Store.Changed. Because the hand-over is created with the release, a new destination gets
 // no earlier invoices. A rejected invoice gets one too, because it may have been delivered before a restore.
-func QueueChange(b *pgx.Batch, p *partners.Partner, changes []payment.Change) {
-	var document, key, progress, decided columns.Column
+func QueueChange(b *pgx.Batch, changes []payment.Change) {
+	var partner, organisation, document, key, progress, decided columns.Column
 	for _, x := range changes {
+		partner.Text(x.Partner)
+		organisation.Text(x.Organisation)
 		document.UUID(x.Document)
 		key.UUID(x.Key)
 		progress.Marshal(Progress{Unmanaged: x.ReleasedBefore})
 		decided.Bool(x.Status != payment.Blocked)
 	}
-	columns.Queue(b, `
-		with known as (update erp_handover set due_at = now() where partner_id = $1 and document_id = any ($3::uuid[]) returning document_id)
-		insert into erp_handover (partner_id, document_id, document_key, destination, progress)
-		select $1, c.document_id, c.document_key, d.name, c.progress from (`+destinationFor+`) as d,
-			unnest($3::uuid[], $4::uuid[], $5::jsonb[], $6::boolean[]) as c (document_id, document_key, progress, decided)
-		where c.decided and c.document_id not in (select document_id from known)
-		on conflict (partner_id, document_id) do update set due_at = now()`,
-		p.ID, p.Organisation, &document, &key, &progress, &decided)
+	columns.Queue(b, queueChangeSQL, &partner, &organisation, &document, &key, &progress, &decided)
 }
+
+// queueChangeSQL makes the existing hand-overs due, and creates those of decided invoices that have a destination. It locks
+// them in the order of their IDs, as every batch does.
+var queueChangeSQL = `
+	insert into erp_handover (partner_id, document_id, document_key, destination, progress)
+	select c.partner, c.id, c.key, d.name, c.progress
+	from unnest($1::text[], $2::text[], $3::uuid[], $4::uuid[], $5::jsonb[], $6::boolean[])
+		as c (partner, organisation, id, key, progress, decided)
+	cross join lateral (
+		select destination as name from erp_handover where partner_id = c.partner and document_id = c.id
+		union all
+		select name from (` + strings.NewReplacer("$1", "c.partner", "$2", "c.organisation").Replace(destinationFor) + `) as d
+		where c.decided
+		limit 1) as d
+	order by c.id
+	on conflict (partner_id, document_id) do update set due_at = now()`

@@ -11,8 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -46,12 +48,9 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 	if strings.TrimSpace(r.Note) == "" {
 		return nil, refuse("note", "a note is required; it is shown with the invoice and stored in the audit log")
 	}
-	all := s.Partners()
-	partnerOf := func(x *Payment) *partners.Partner {
-		if i := slices.IndexFunc(all, func(p *partners.Partner) bool { return p.ID == x.Partner }); i >= 0 {
-			return all[i]
-		}
-		return nil
+	byID := map[string]*partners.Partner{}
+	for _, p := range s.Partners() {
+		byID[p.ID] = p
 	}
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		if list, err = readPayments(ctx, tx, r.Documents); err != nil {
@@ -60,10 +59,10 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 		var organisations []string
 		for _, id := range r.Documents {
 			i := slices.IndexFunc(list, func(x *Payment) bool { return x.Document == id })
-			if i < 0 || partnerOf(list[i]) == nil {
+			if i < 0 || byID[list[i].Partner] == nil {
 				return fmt.Errorf("document %s has %w", id, ErrNoStatus)
 			}
-			organisations = append(organisations, partnerOf(list[i]).Organisation)
+			organisations = append(organisations, byID[list[i].Partner].Organisation)
 		}
 		slices.Sort(organisations)
 		for _, organisation := range slices.Compact(organisations) {
@@ -75,7 +74,7 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 			return err
 		}
 		for _, x := range list {
-			action, err := s.actOn(ctx, tx, partnerOf(x), x, r)
+			action, err := s.actOn(ctx, tx, byID, x, r)
 			if err != nil {
 				return err
 			}
@@ -93,36 +92,34 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 				return err
 			}
 		}
-		// A confirmed account or a rejected twin may release other invoices.
-		var affected []string
-		for _, p := range all {
-			if slices.Contains(organisations, p.Organisation) {
-				affected = append(affected, p.ID)
-			}
-		}
-		var writes pgx.Batch
-		queueRecheck(&writes, affected)
-		return tx.SendBatch(ctx, &writes).Close()
+		return nil
 	})
 	return list, err
 }
 
 // actOn applies a request to one invoice, and returns the audit action.
-func (s *Store) actOn(ctx context.Context, tx pgx.Tx, p *partners.Partner, x *Payment, r Request) (action string, err error) {
+func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, x *Payment, r Request) (action string, err error) {
 	if seen, given := r.Versions[x.Document]; given && seen != x.Version() {
 		return "", refuse("", "the status of invoice %s has changed since you opened it; look at it again", x.Number)
 	}
+	var forgotten []int64
 	if r.Action == Reject && !x.Has(Ended) {
 		// What only this invoice has made trusted is no longer trusted, which casts doubt on the supplier's later invoices.
-		if _, err := tx.Exec(ctx, `
-			with forgotten as (delete from payment_trust where partner_id = $1 and document_id = $2 returning 1)
-			update payment set due = true
-			where partner_id = $1 and document_id > $2 and supplier = $3 and status = 'released' and exists (select from forgotten)`,
-			x.Partner, x.Document, x.Supplier); err != nil {
+		forgotten, err = pgrows.All(ctx, tx, pgx.RowTo[int64], `
+			with forgotten as (delete from payment_trust where partner_id = $1 and document_id = $2 returning digest),
+			doubted as (
+				update payment set due = true
+				where partner_id = $1 and document_id > $2 and supplier = $3 and status = 'released' and exists (select from forgotten))
+			select digest from forgotten`, x.Partner, x.Document, x.Supplier)
+		if err != nil {
 			return "", fmt.Errorf("forget the account of a rejected invoice: %w", err)
 		}
 	}
-	a, err := s.assess(ctx, tx, p, []*Payment{x})
+	invoices, err := refsOf([]*Payment{x}).Load(ctx, tx, documents.WithDetail)
+	if err != nil {
+		return "", err
+	}
+	a, err := s.assess(ctx, tx, byID, []*Payment{x}, invoices)
 	if err != nil {
 		return "", err
 	}
@@ -135,7 +132,7 @@ func (s *Store) actOn(ctx context.Context, tx pgx.Tx, p *partners.Partner, x *Pa
 	case r.Action == Reject:
 		action, x.Decision, x.Proposal, x.Attention = "payment.rejected", d, nil, false
 	default:
-		if action, err = prepareRelease(p, x, d, r); err != nil {
+		if action, err = prepareRelease(byID[x.Partner], x, d, r); err != nil {
 			return "", err
 		}
 	}
@@ -148,6 +145,9 @@ func (s *Store) actOn(ctx context.Context, tx pgx.Tx, p *partners.Partner, x *Pa
 	}
 	if err := a.update(ctx, x); err != nil {
 		return "", err
+	}
+	if x.Decision == d { // a confirmed account or a rejected twin may release other invoices
+		a.touch(x, slices.Concat(forgotten, a.trust.learned, a.relations(x)))
 	}
 	return action, a.flush(ctx)
 }

@@ -3,7 +3,6 @@ package payment
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -20,76 +19,86 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// assessment decides the status of some of a partner's invoices, in a transaction that holds the organisation's lock.
+// assessment decides the status of some invoices, in a transaction that holds the locks of their organisations.
 type assessment struct {
 	*Store
-	tx      pgx.Tx
-	partner *partners.Partner
-	now     time.Time
-	writes  pgx.Batch
-	changes []Change // that flush has yet to announce
+	tx       pgx.Tx
+	partners map[string]*partners.Partner // all, by ID
+	now      time.Time
 
 	invoices map[uuid.UUID]*documents.Stored
 	claims   map[uuid.UUID]claims
 	verdicts map[uuid.UUID]matching.Verdict
 	twins    map[uuid.UUID][]documents.Twin
 	others   map[uuid.UUID]*Payment // these invoices, and their twins and rivals if they have a status
-	register map[string]suppliers.Match
+	register map[uuid.UUID]suppliers.Match
 	trust    *knowledge
 	credits  *matching.Credits
 
 	facts        map[uuid.UUID]*identity.Facts // of these invoices, and of the live ones in sameDelivery
 	sameDelivery map[int64][]*Payment          // by Payment.delivery
-	markedOthers bool                          // other invoices have become due
+
+	// The results, which flush writes.
+	writes           pgx.Batch
+	inserts, updates []*Payment
+	changes          []Change
+	recheck          map[uuid.UUID]bool // other invoices that have become due
+	touched          map[string][]int64 // digests of changed evidence, by organisation
 }
 
-func documentsOf(list []*Payment) []uuid.UUID {
-	ids := make([]uuid.UUID, len(list))
+func refsOf(list []*Payment) documents.Refs {
+	refs := make(documents.Refs, len(list))
 	for i, x := range list {
-		ids[i] = x.Document
+		refs[i] = documents.Ref{Partner: x.Partner, ID: x.Document}
 	}
-	return ids
+	return refs
 }
 
-// assess reads the evidence for a list of payments.
-func (s *Store) assess(ctx context.Context, tx pgx.Tx, p *partners.Partner, list []*Payment) (*assessment, error) {
-	a := &assessment{Store: s, tx: tx, partner: p, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
-		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[string]suppliers.Match{},
-		facts: map[uuid.UUID]*identity.Facts{}}
-	owner := identity.Owner{Organisation: p.Organisation, Partner: p.ID}
-	ids := documentsOf(list)
-	stored, err := documents.LoadHeaders(ctx, tx, p.ID, ids)
-	if err != nil {
-		return nil, err
-	}
+func (a *assessment) owner(d *documents.Stored) identity.Owner {
+	return identity.Owner{Organisation: a.partners[d.Partner].Organisation, Partner: d.Partner}
+}
+
+func (a *assessment) checksDuplicates(x *Payment) bool {
+	return checks.Of(a.partners[x.Partner].Policy.Checks, checks.PossibleDuplicate) != checks.Off
+}
+
+// assess reads the evidence for a list of payments. stored has their invoices with the detail, except purged ones.
+func (s *Store) assess(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, list []*Payment,
+	stored []documents.Stored,
+) (a *assessment, err error) {
+	a = &assessment{Store: s, tx: tx, partners: byID, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
+		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Match{},
+		facts: map[uuid.UUID]*identity.Facts{}, recheck: map[uuid.UUID]bool{}, touched: map[string][]int64{}}
 	var digests []int64
 	for i := range stored {
 		d := &stored[i]
 		a.invoices[d.ID], a.facts[d.ID] = d, factsOf(&d.Document)
-		a.claims[d.ID] = claimsOf(owner, &d.Document, a.facts[d.ID])
+		a.claims[d.ID] = claimsOf(a.owner(d), &d.Document, a.facts[d.ID])
 		digests = append(digests, a.claims[d.ID].all()...)
 	}
-	if a.trust, err = readKnowledge(ctx, tx, &a.writes, digests); err != nil {
+	if a.trust, err = readKnowledge(ctx, tx, digests); err != nil {
 		return nil, err
 	}
-	if a.verdicts, err = matching.Verdicts(ctx, tx, p.ID, stored); err != nil {
+	if a.verdicts, err = matching.Verdicts(ctx, tx, stored); err != nil {
 		return nil, err
 	}
-	if a.credits, err = matching.ReadCredits(ctx, tx, p, ids); err != nil {
+	if a.credits, err = matching.ReadCredits(ctx, tx, byID, refsOf(list)); err != nil {
 		return nil, err
 	}
 	for _, x := range list {
 		if d := a.invoices[x.Document]; d != nil {
-			x.delivery = a.facts[d.ID].DeliveryDigest(owner, &d.Document)
+			x.delivery = a.facts[d.ID].DeliveryDigest(a.owner(d), &d.Document)
 		}
 	}
-	if checks.Of(p.Policy.Checks, checks.PossibleDuplicate) != checks.Off {
-		if err := a.findRebilled(ctx, list); err != nil {
-			return nil, err
-		}
-		if a.twins, err = documents.TwinsOf(ctx, tx, p.ID, ids); err != nil {
-			return nil, err
-		}
+	if err := a.findSuppliers(ctx, stored); err != nil {
+		return nil, err
+	}
+	if err := a.findRebilled(ctx, list); err != nil {
+		return nil, err
+	}
+	// Twins are also read where the check is off, because a decision concerns the twins of other partners.
+	if a.twins, err = refsOf(list).Twins(ctx, tx); err != nil {
+		return nil, err
 	}
 	for id, twins := range a.twins {
 		if d := a.invoices[id]; d != nil && len(twins) < documents.MaxTwins { // at the limit, a real twin may be missing
@@ -98,7 +107,8 @@ func (s *Store) assess(ctx context.Context, tx pgx.Tx, p *partners.Partner, list
 	}
 	var related []uuid.UUID
 	credited := map[uuid.UUID]bool{}
-	for _, id := range ids {
+	for _, x := range list {
+		id := x.Document
 		related = append(related, a.verdicts[id].Rivals...)
 		_, invoices := a.credits.Related(id)
 		for _, id := range invoices {
@@ -127,8 +137,9 @@ func (a *assessment) evidence(ctx context.Context, x *Payment) (*Evidence, error
 	if d == nil {
 		return nil, nil
 	}
+	p := a.partners[x.Partner]
 	verdict := a.verdicts[d.ID]
-	e := &Evidence{Invoice: d, Order: verdict.Result, OrderReason: verdict.Reason, RequireOrder: a.partner.Policy.RequireOrder, Decision: x.Decision}
+	e := &Evidence{Invoice: d, Order: verdict.Result, OrderReason: verdict.Reason, RequireOrder: p.Policy.RequireOrder, Decision: x.Decision}
 	e.OrderWarnings, e.Unlinked = verdict.Warnings, verdict.Unlinked
 	if d.Supersedes != nil {
 		if old := a.others[*d.Supersedes]; old != nil && old.WasReleased && old.Key != d.Key {
@@ -143,22 +154,23 @@ func (a *assessment) evidence(ctx context.Context, x *Payment) (*Evidence, error
 	}
 	e.Rebilled = a.rebilled(x)
 	for _, t := range a.twins[d.ID] {
-		e.Twins = append(e.Twins, a.other(x, t.ID, t.Number))
+		if a.checksDuplicates(x) {
+			e.Twins = append(e.Twins, a.other(x, t.ID, t.Number))
+		}
 	}
 	e.Collection = Trust(a.trust.has(a.claims[d.ID].collection))
 	var addresses []string
-	for _, address := range a.Addresses(a.partner.Organisation) {
+	for _, address := range a.Addresses(p.Organisation) {
 		addresses = append(addresses, address.ID)
 	}
-	a.trust.judgeBuyer(a.partner, addresses, a.claims[d.ID], e)
-	var err error
-	if e.Register, err = a.findSupplier(ctx, identity.ClaimOf(&d.Document, "supplier", "issuer", "payee")); e.Register.Outcome == suppliers.NoRegister {
-		a.trust.judgePayee(a.partner, a.claims[d.ID], e)
+	a.trust.judgeBuyer(p, addresses, a.claims[d.ID], e)
+	if e.Register = a.register[d.ID]; e.Register.Outcome == suppliers.NoRegister {
+		a.trust.judgePayee(p, a.claims[d.ID], e)
 	} else {
 		e.Payee = Trust(slices.ContainsFunc(destinations(a.claims[d.ID].payee), a.trust.has))
 	}
-	a.trust.judgeBanks(a.partner, a.claims[d.ID], e)
-	return e, err
+	a.trust.judgeBanks(p, a.claims[d.ID], e)
+	return e, nil
 }
 
 // discountCredits adds what matching would find if it did not count the credits that have not been released.
@@ -192,26 +204,32 @@ func (a *assessment) other(x *Payment, id uuid.UUID, number string) Other {
 	return o
 }
 
-func (a *assessment) findSupplier(ctx context.Context, party identity.Claim) (m suppliers.Match, err error) {
-	key := fmt.Sprintf("%q", party)
-	if m, cached := a.register[key]; cached {
-		return m, nil
-	}
-	if slices.ContainsFunc(slices.Collect(maps.Values(a.register)), func(m suppliers.Match) bool { return m.Outcome == suppliers.NoRegister }) {
-		return suppliers.Match{Outcome: suppliers.NoRegister}, nil
-	}
-	from := suppliers.Sender{Partner: a.partner.ID}
-	for _, id := range a.partner.Identifiers {
+func (a *assessment) supplierQuery(d *documents.Stored) suppliers.Query {
+	p := a.partners[d.Partner]
+	from := suppliers.Sender{Partner: p.ID}
+	for _, id := range p.Identifiers {
 		from.Identifiers = append(from.Identifiers, id.ID)
 	}
-	m, err = suppliers.Find(ctx, a.tx, a.partner.Organisation, party, from)
-	a.register[key] = m
-	return m, err
+	party := identity.ClaimOf(&d.Document, "supplier", "issuer", "payee")
+	return suppliers.Query{Organisation: p.Organisation, Party: party, From: from}
+}
+
+func (a *assessment) findSuppliers(ctx context.Context, invoices []documents.Stored) error {
+	queries := make([]suppliers.Query, len(invoices))
+	for i := range invoices {
+		queries[i] = a.supplierQuery(&invoices[i])
+	}
+	matches, err := suppliers.FindAll(ctx, a.tx, queries)
+	for i, m := range matches {
+		a.register[invoices[i].ID] = m
+	}
+	return err
 }
 
 // update decides a payment again, queues its row, and notes a change of its status or reasons. It is called at most
 // once for a payment before flush.
 func (a *assessment) update(ctx context.Context, x *Payment) error {
+	learned := len(a.trust.learned)
 	e, err := a.evidence(ctx, x)
 	if err != nil {
 		return err
@@ -223,11 +241,13 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 	status, reasons := Decide(e)
 	changed := status != x.Status || status == Blocked && !slices.Equal(reasons, x.Reasons)
 	wasReleased := x.WasReleased
-	if credits, invoices := a.credits.Related(x.Document); slices.Contains(credits, x.Document) && (status == Released) != (x.Status == Released) {
-		// A released credit can only release the order's other invoices, and a withdrawn one can only block them.
-		affected := map[bool]Status{true: Blocked, false: Released}[status == Released]
-		a.writes.Queue(`update payment set due = true where partner_id = $1 and document_id = any ($2) and status = $3`, x.Partner, invoices, affected)
-		a.markedOthers = true
+	a.recheckCredited(x, status)
+	delete(a.recheck, x.Document)
+	if x.Status != Pending { // the effects of a decision or register load spread from invoice to invoice
+		a.touch(x, a.trust.learned[learned:])
+		if status != x.Status && status != Rejected {
+			a.touch(x, a.relations(x))
+		}
 	}
 	if x.vendorNumber = ""; e.Register.Outcome == suppliers.Found {
 		x.vendorNumber = e.Register.Supplier.VendorNumber
@@ -240,11 +260,37 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 		x.Since, x.Proposal = a.now, nil
 	}
 	x.Status, x.Reasons, x.WasReleased = status, reasons, wasReleased || status == Released
-	queueUpdate(&a.writes, x)
+	x.dependsOn = a.dependencies(x)
+	if x.isNew {
+		a.inserts = append(a.inserts, x)
+	} else {
+		a.updates = append(a.updates, x)
+	}
 	if changed {
-		a.changes = append(a.changes, Change{x, wasReleased})
+		a.changes = append(a.changes, Change{x, a.partners[x.Partner].Organisation, wasReleased})
 	}
 	return nil
+}
+
+// recheckCredited notes the invoices that the new status of x concerns, if x is a credit. A released credit can only
+// release the order's other invoices, and a withdrawn one can only block them.
+func (a *assessment) recheckCredited(x *Payment, status Status) {
+	credits, invoices := a.credits.Related(x.Document)
+	if !slices.Contains(credits, x.Document) {
+		return
+	}
+	for _, id := range invoices {
+		other := a.others[id]
+		if other == nil {
+			continue
+		}
+		// A later invoice whose event came first has taken the credit for one from before payment statuses.
+		counted := x.Status == Released || x.Status == Pending && slices.Compare(id[:], x.Document[:]) > 0
+		if status == Released && x.Status != Released && other.Status == Blocked ||
+			status != Released && counted && other.Status == Released {
+			a.recheck[id] = true
+		}
+	}
 }
 
 // event is the data of the payment events; see outbox/schema.json.
@@ -265,7 +311,7 @@ func (a *assessment) eventFor(x Change) outbox.Event {
 	if x.Decision != nil && x.Status != Blocked && !x.Has(Ended) {
 		data.DecidedBy = x.Decision.By.Name
 	}
-	return outbox.Event{Partner: x.Partner, ID: a.NewID(), Month: journal.Month(a.now, a.partner.Retention.Payloads),
+	return outbox.Event{Partner: x.Partner, ID: a.NewID(), Month: journal.Month(a.now, a.partners[x.Partner].Retention.Payloads),
 		Kind: outbox.KindEvent, Type: outbox.PaymentPrefix + string(x.Status), Subject: x.Partner + "/" + x.Document.String(), Data: data}
 }
 
@@ -276,10 +322,14 @@ func codesOf(reasons []Reason) (codes []string) {
 	return slices.Compact(codes)
 }
 
-// flush sends the queued statements, and the events of all changes in one more.
+// flush writes the results and their events, which ends the assessment.
 func (a *assessment) flush(ctx context.Context) error {
+	a.trust.queueLearned(&a.writes)
+	queueInserts(&a.writes, a.inserts, nil)
+	queueUpdates(&a.writes, a.updates)
+	a.queueRechecks()
 	if a.Changed != nil && len(a.changes) > 0 {
-		a.Changed(&a.writes, a.partner, a.changes)
+		a.Changed(&a.writes, a.changes)
 	}
 	events := make([]outbox.Event, len(a.changes))
 	for i, x := range a.changes {
@@ -288,8 +338,7 @@ func (a *assessment) flush(ctx context.Context) error {
 	if err := outbox.QueueEvents(&a.writes, events); err != nil {
 		return err
 	}
-	err := a.tx.SendBatch(ctx, &a.writes).Close()
-	if a.writes, a.changes = (pgx.Batch{}), nil; err != nil {
+	if err := a.tx.SendBatch(ctx, &a.writes).Close(); err != nil {
 		return fmt.Errorf("store payment statuses: %w", err)
 	}
 	return nil

@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/platform/pgrows"
@@ -20,7 +17,7 @@ import (
 func (a *assessment) findRebilled(ctx context.Context, list []*Payment) error {
 	var digests []int64
 	for _, x := range list {
-		if x.delivery != 0 {
+		if x.delivery != 0 && a.checksDuplicates(x) {
 			digests = append(digests, x.delivery)
 		}
 	}
@@ -36,10 +33,11 @@ func (a *assessment) findRebilled(ctx context.Context, list []*Payment) error {
 		return fmt.Errorf("find the invoices for the same deliveries: %w", err)
 	}
 	a.sameDelivery = map[int64][]*Payment{}
-	unread := map[string][]uuid.UUID{} // by partner
+	var unread []*Payment
 	for _, x := range stored {
 		if a.invoices[x.Document] == nil {
-			a.sameDelivery[x.delivery], unread[x.Partner] = append(a.sameDelivery[x.delivery], x), append(unread[x.Partner], x.Document)
+			a.sameDelivery[x.delivery] = append(a.sameDelivery[x.delivery], x)
+			unread = append(unread, x)
 			a.others[x.Document] = x
 		}
 	}
@@ -48,22 +46,17 @@ func (a *assessment) findRebilled(ctx context.Context, list []*Payment) error {
 			a.sameDelivery[x.delivery] = append(a.sameDelivery[x.delivery], x)
 		}
 	}
-	for partner, ids := range unread {
-		if err := a.readFacts(ctx, a.tx, partner, ids); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a.readFacts(ctx, refsOf(unread))
 }
 
 // readFacts adds the facts of live invoices to a.facts, holding one invoice in memory at a time if they are large.
-func (a *assessment) readFacts(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID) error {
-	for len(ids) > 0 {
-		fit, err := documents.HeadersThatFit(ctx, tx, partner, ids, pageMemory)
+func (a *assessment) readFacts(ctx context.Context, refs documents.Refs) error {
+	for len(refs) > 0 {
+		fit, err := refs.HeadersThatFit(ctx, a.tx, pageMemory)
 		if err != nil {
 			return err
 		}
-		headers, err := documents.LoadHeaders(ctx, tx, partner, ids[:fit])
+		headers, err := refs[:fit].Load(ctx, a.tx, documents.WithDetail)
 		if err != nil {
 			return err
 		}
@@ -72,13 +65,16 @@ func (a *assessment) readFacts(ctx context.Context, tx pgx.Tx, partner string, i
 				a.facts[d.ID] = identity.Summarise(&d.Document)
 			}
 		}
-		ids = ids[fit:]
+		refs = refs[fit:]
 	}
 	return nil
 }
 
 // rebilled returns the other live invoices that bill the delivery or period of x for the same total.
 func (a *assessment) rebilled(x *Payment) (list []Other) {
+	if !a.checksDuplicates(x) {
+		return nil
+	}
 	for _, o := range a.sameDelivery[x.delivery] {
 		if facts := a.facts[o.Document]; facts != nil && o.Key != x.Key && !identity.Distinct(facts, a.facts[x.Document]) {
 			list = append(list, a.other(x, o.Document, o.Number))

@@ -1,11 +1,11 @@
 package payment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -13,13 +13,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"golang.org/x/text/currency"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/months"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -34,12 +31,13 @@ type Store struct {
 	// Decided, if not nil, is called for each invoice in the transaction of an operator's decision.
 	Decided func(ctx context.Context, tx pgx.Tx, partner string, document uuid.UUID, rejected bool) error
 	// Changed, if not nil, adds statements to the transaction that changes the status or reasons of distinct invoices.
-	Changed func(b *pgx.Batch, p *partners.Partner, changes []Change)
+	Changed func(b *pgx.Batch, changes []Change)
 }
 
 // Change is a payment whose status or reasons have changed.
 type Change struct {
 	*Payment
+	Organisation   string
 	ReleasedBefore bool // the value of WasReleased before the change
 }
 
@@ -56,9 +54,9 @@ func scan(row pgx.CollectableRow) (*Payment, error) {
 
 func pendingFor(d *documents.Stored) *Payment {
 	p := &Payment{Partner: d.Partner, Document: d.ID, Key: d.Key, Number: d.Number, Supplier: d.Supplier.Name,
-		Currency: currencyOf(d), ReceivedAt: d.ReceivedAt, Status: Pending, Since: d.ReceivedAt}
+		Currency: currencyOf(d), ReceivedAt: d.ReceivedAt, Status: Pending, Since: d.ReceivedAt, isNew: true}
 	if due := d.Totals.Due(); due.Valid() {
-		if p.Amount = due; d.Effect() == string(msgtype.Credit) {
+		if p.Amount = due; cmp.Or(d.Balance, d.Effect()) == string(msgtype.Credit) {
 			p.Amount = documents.NumberOf(due.Decimal().Abs().Neg())
 		}
 	}
@@ -71,90 +69,6 @@ func currencyOf(d *documents.Stored) string {
 		return unit.String()
 	}
 	return ""
-}
-
-// queueInserts adds distinct pending invoices, given the places of their events. After a restore, an event may be read
-// again at another place.
-func queueInserts(b *pgx.Batch, list []*Payment, places map[uuid.UUID]outbox.Place) {
-	if len(list) == 0 {
-		return
-	}
-	var partner, document, key, number, supplier, currency, amount, received, xid, event columns.Column
-	for _, p := range list {
-		partner.Text(p.Partner)
-		document.UUID(p.Document)
-		key.UUID(p.Key)
-		number.Text(p.Number)
-		supplier.Text(p.Supplier)
-		currency.Text(p.Currency)
-		if p.Amount.Valid() {
-			amount.Text(p.Amount.String())
-		} else {
-			amount.Null()
-		}
-		received.Time(p.ReceivedAt)
-		xid.Text(strconv.FormatUint(places[p.Document].XID, 10))
-		event.UUID(places[p.Document].ID)
-	}
-	columns.Queue(b, `
-		insert into payment (partner_id, document_id, document_key, number, supplier, currency, amount, received_at, since, xid, event_id)
-		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::uuid[]), unnest($4::text[]), unnest($5::text[]), unnest($6::text[]),
-			unnest($7::text[])::numeric, unnest($8::timestamptz[]), unnest($8::timestamptz[]), unnest($9::text[])::xid8, unnest($10::uuid[])
-		on conflict (partner_id, document_id) do update set xid = excluded.xid where payment.status = 'pending'`,
-		&partner, &document, &key, &number, &supplier, &currency, &amount, &received, &xid, &event)
-}
-
-func queueUpdate(b *pgx.Batch, p *Payment) {
-	b.Queue(`
-		update payment set status = $3, since = $4, reasons = $5, was_released = $6, attention = $7, decision = $8, proposal = $9,
-			delivery = nullif($10::int8, 0), vendor_number = nullif($11, ''), due = false, xid = null, event_id = null
-		where partner_id = $1 and document_id = $2`,
-		p.Partner, p.Document, p.Status, p.Since, append([]Reason{}, p.Reasons...), p.WasReleased, p.Attention, p.Decision, p.Proposal,
-		p.delivery, p.vendorNumber)
-}
-
-// queueRecheck marks the partners' blocked invoices as due.
-func queueRecheck(b *pgx.Batch, partners []string) {
-	b.Queue(`update payment set due = true where attention and status = 'blocked' and partner_id = any ($1) and not due`, partners)
-}
-
-// recheckPeriod is how long after its receipt a released invoice is checked again when its supplier's entry changes.
-// Older invoices have been paid, so a supplier's move to another bank says nothing about them.
-const recheckPeriod = 30 * 24 * time.Hour
-
-// queueRegisterRecheck marks as due the partner's recently released invoices whose supplier has changed in the register
-// after a revision.
-func queueRegisterRecheck(ctx context.Context, tx pgx.Tx, b *pgx.Batch, p *partners.Partner, revision int64, now time.Time) error {
-	const recent = `partner_id = $1 and received_at > $2 and vendor_number is not null and status = 'released'`
-	since := now.Add(-recheckPeriod)
-	numbers, err := pgrows.All(ctx, tx, pgx.RowTo[string], `select distinct vendor_number from payment where `+recent, p.ID, since)
-	if err != nil {
-		return fmt.Errorf("find the suppliers of released invoices: %w", err)
-	}
-	if len(numbers) > 0 {
-		numbers, err = suppliers.ChangedSince(ctx, tx, p.Organisation, revision, numbers)
-	}
-	if len(numbers) > 0 {
-		b.Queue(`update payment set due = true where `+recent+` and vendor_number = any ($3) and not due`, p.ID, since, numbers)
-	}
-	return err
-}
-
-// readDue returns a page of the partner's due invoices that matching has reached. It also reports whether an invoice
-// that was received before late still waits for matching; under load, the newest ones always do.
-func readDue(ctx context.Context, tx pgx.Tx, partner string, matched outbox.Place, late time.Time) (list []*Payment, waiting bool, err error) {
-	list, err = pgrows.All(ctx, tx, scan, `
-		select `+paymentColumns+` from payment where due and partner_id = $1 and (xid is null or (xid, event_id) <= ($2, $3))
-		order by document_id limit $4`, partner, matched.XID, matched.ID, pageInvoices)
-	if err == nil {
-		err = tx.QueryRow(ctx, `
-			select exists (select from payment where due and partner_id = $1 and (xid, event_id) > ($2, $3) and received_at < $4)`,
-			partner, matched.XID, matched.ID, late).Scan(&waiting)
-	}
-	if err != nil {
-		return nil, false, fmt.Errorf("read the invoices to assess: %w", err)
-	}
-	return list, waiting, nil
 }
 
 func partnersWithDue(ctx context.Context, q pgrows.Querier) ([]string, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/doc/identity"
@@ -74,11 +75,13 @@ func (c claims) all() []int64 {
 type knowledge struct {
 	known   map[int64]bool
 	flagged []int64 // unknown digests that the gateway recorded from an invoice with the finding new-bank-account
-	writes  *pgx.Batch
+
+	learned           []int64        // not yet stored
+	partner, document columns.Column // parallel to learned
 }
 
-func readKnowledge(ctx context.Context, tx pgx.Tx, writes *pgx.Batch, digests []int64) (*knowledge, error) {
-	k := &knowledge{known: map[int64]bool{}, writes: writes}
+func readKnowledge(ctx context.Context, tx pgx.Tx, digests []int64) (*knowledge, error) {
+	k := &knowledge{known: map[int64]bool{}}
 	digests = slices.Compact(slices.Sorted(slices.Values(digests)))
 	var digest int64
 	if err := pgrows.Each(ctx, tx, []any{&digest}, func() { k.known[digest] = true }, `
@@ -95,13 +98,21 @@ func (k *knowledge) has(digest int64) bool { return k.known[digest] }
 
 // learn records digests. If the invoice with the ID by is rejected, they are forgotten; uuid.Nil keeps them for good.
 func (k *knowledge) learn(partner string, by uuid.UUID, digests []int64) {
-	digests = slices.DeleteFunc(slices.Clone(digests), func(digest int64) bool {
-		had := k.known[digest]
-		k.known[digest] = true
-		return had
-	})
-	if len(digests) > 0 {
-		k.writes.Queue(`insert into payment_trust (partner_id, document_id, digest) select $1, $2, unnest($3::int8[])`, partner, by, digests)
+	for _, digest := range digests {
+		if !k.known[digest] {
+			k.known[digest] = true
+			k.learned = append(k.learned, digest)
+			k.partner.Text(partner)
+			k.document.Bytes(by[:]) // UUID would store uuid.Nil as null
+		}
+	}
+}
+
+func (k *knowledge) queueLearned(b *pgx.Batch) {
+	if len(k.learned) > 0 {
+		columns.Queue(b, `
+			insert into payment_trust (partner_id, document_id, digest)
+			select * from unnest($1::text[], $2::uuid[], $3::int8[])`, &k.partner, &k.document, k.learned)
 	}
 }
 

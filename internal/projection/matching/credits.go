@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/matching/chain"
 	"github.com/edigw/edigw/partners"
@@ -15,13 +16,13 @@ import (
 // Credits tells which verdicts depend on a credit. Matching counts every live credit, but one that is never booked does
 // not make room for another invoice. A credit is a received credit note, or a received invoice with a negative line.
 type Credits struct {
-	q       pgrows.Querier
-	partner *partners.Partner
-	orders  map[uuid.UUID][]*creditedOrder // by received invoice
+	q      pgrows.Querier
+	orders map[uuid.UUID][]*creditedOrder // by received invoice
 }
 
 // creditedOrder lists the documents that are linked to one order number.
 type creditedOrder struct {
+	partner                    *partners.Partner
 	head                       uuid.UUID
 	members, invoices, credits []uuid.UUID
 	purged                     bool
@@ -31,17 +32,18 @@ type creditedOrder struct {
 	links   []chain.Link
 }
 
-// ReadCredits reads the credits of the orders that a partner's received invoices are linked to.
-func ReadCredits(ctx context.Context, q pgrows.Querier, p *partners.Partner, invoices []uuid.UUID) (*Credits, error) {
-	byNumber := map[string]*creditedOrder{}
-	var number string
+// ReadCredits reads the credits of the orders that received invoices are linked to. byID has their partners.
+func ReadCredits(ctx context.Context, q pgrows.Querier, byID map[string]*partners.Partner, invoices documents.Refs) (*Credits, error) {
+	owners, ids := invoices.Arrays()
+	byNumber := map[orderNumber]*creditedOrder{}
+	var order orderNumber
 	var id, head uuid.UUID
 	var purged, isInvoice, isCredit bool
-	err := pgrows.Each(ctx, q, []any{&number, &id, &head, &purged, &isInvoice, &isCredit}, func() {
-		o := byNumber[number]
+	err := pgrows.Each(ctx, q, []any{&order.Partner, &order.Number, &id, &head, &purged, &isInvoice, &isCredit}, func() {
+		o := byNumber[order]
 		if o == nil {
-			o = &creditedOrder{head: head}
-			byNumber[number] = o
+			o = &creditedOrder{partner: byID[order.Partner], head: head}
+			byNumber[order] = o
 		}
 		if o.members, o.purged = append(o.members, id), o.purged || purged; isInvoice {
 			o.invoices = append(o.invoices, id)
@@ -50,22 +52,22 @@ func ReadCredits(ctx context.Context, q pgrows.Querier, p *partners.Partner, inv
 			o.credits = append(o.credits, id)
 		}
 	}, `
-		select o.order_number, l.document_id, l.order_id, l.incomplete, d.received, d.credits and l.state = 'live'
+		select partner, o.order_number, l.document_id, l.order_id, l.incomplete, d.received, d.credits and l.state = 'live'
 		from (
-			select distinct order_number from unnest($2::uuid[]) as id cross join lateral (
-				select order_number from match_link where partner_id = $1 and document_id = id and not closed offset 0) as own) as o
+			select distinct partner, order_number from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
+				select order_number from match_link where partner_id = partner and document_id = id and not closed offset 0) as own) as o
 		cross join lateral (
 			select document_id, order_id, incomplete, state from match_link
-			where partner_id = $1 and order_number = o.order_number and not closed offset 0) as l
+			where partner_id = partner and order_number = o.order_number and not closed offset 0) as l
 		cross join lateral (
 			select class = 'invoice' and outbound_id is null as received, class = 'invoice' and outbound_id is null
 				and (summary @> '{"effect": "credit"}' or strpos(lines::text, '"negative":true') > 0) as credits
-			from match_document where partner_id = $1 and document_id = l.document_id offset 0) as d
-		order by 1, 2`, p.ID, invoices)
+			from match_document where partner_id = partner and document_id = l.document_id offset 0) as d
+		order by l.document_id`, owners, ids)
 	if err != nil {
 		return nil, fmt.Errorf("find the credits of orders: %w", err)
 	}
-	c := &Credits{q: q, partner: p, orders: map[uuid.UUID][]*creditedOrder{}}
+	c := &Credits{q: q, orders: map[uuid.UUID][]*creditedOrder{}}
 	for _, o := range byNumber {
 		for _, id := range o.invoices {
 			if len(o.credits) > 0 {
@@ -116,7 +118,7 @@ func (c *Credits) Without(ctx context.Context, invoice uuid.UUID, booked func(cr
 
 func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.UUID) (links []chain.Link, err error) {
 	if o.docs == nil {
-		if o.docs, err = readSummaries(ctx, c.q, c.partner.ID, o.members, true); err != nil {
+		if o.docs, err = readSummaries(ctx, c.q, refsOf(o.partner.ID, o.members), true); err != nil {
 			return nil, fmt.Errorf("read the documents of an order: %w", err)
 		}
 	}
@@ -133,7 +135,7 @@ func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.
 			docs = append(docs, d)
 		}
 	}
-	options := optionsOf(c.partner)
+	options := optionsOf(o.partner)
 	options.Purged = o.purged
 	return chain.Compare(number, docs, options), nil
 }

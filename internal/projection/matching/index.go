@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgrows"
@@ -32,21 +33,28 @@ func storedNumber(number string) string {
 	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(number)))
 }
 
+// summary is the summary of one of a partner's documents.
+type summary struct {
+	partner string
+	*chain.Document
+}
+
 // indexReceived stores the summaries of the received documents that need one.
-func (b *batch) indexReceived(ctx context.Context, ids []uuid.UUID) error {
-	return b.readReceived(ctx, ids, func(docs []*chain.Document) error {
+func (b *batch) indexReceived(ctx context.Context, refs documents.Refs) error {
+	return b.readReceived(ctx, refs, func(docs []summary) error {
 		docs, err := b.withoutFindable(ctx, docs)
 		if err != nil {
 			return err
 		}
+		b.cache.keep(docs)
 		return b.store(ctx, docs)
 	})
 }
 
 // readReceived summarises those of the received documents that can belong to a chain, a few at a time.
-func (b *batch) readReceived(ctx context.Context, ids []uuid.UUID, use func([]*chain.Document) error) error {
-	for chunk := range slices.Chunk(ids, headersAtOnce) {
-		headers, err := documents.Headers(ctx, b.tx, b.partner.ID, chunk)
+func (b *batch) readReceived(ctx context.Context, refs documents.Refs, use func([]summary) error) error {
+	for chunk := range slices.Chunk(refs.Distinct(), headersAtOnce) {
+		headers, err := chunk.Load(ctx, b.tx, documents.WithDetail)
 		if err != nil {
 			return err
 		}
@@ -69,25 +77,26 @@ func (b *batch) readReceived(ctx context.Context, ids []uuid.UUID, use func([]*c
 	return nil
 }
 
-func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]*chain.Document, error) {
-	docs, byID := make([]*chain.Document, len(headers)), map[uuid.UUID]*chain.Document{}
-	var packed []uuid.UUID
+func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]summary, error) {
+	docs, byID := make([]summary, len(headers)), map[uuid.UUID]*chain.Document{}
+	var all, packed documents.Refs
 	for i := range headers {
 		h := &headers[i]
+		all = append(all, documents.Ref{Partner: h.Partner, ID: h.ID})
 		if h.Class == msgtype.Despatch && h.PackageCount > 0 {
-			packed = append(packed, h.ID)
+			packed = append(packed, all[i])
 		}
 		d := chain.Summarise(&h.Document)
 		d.Key, d.Stamp, d.State = h.Key, h.Stamp, stateOf(h)
-		docs[i], byID[d.ID] = d, d
+		docs[i], byID[d.ID] = summary{h.Partner, d}, d
 	}
 	if packed != nil {
 		add := func(id uuid.UUID, sscc string) { byID[id].SSCCs = append(byID[id].SSCCs, sscc) }
-		if err := documents.EachSSCC(ctx, b.tx, b.partner.ID, packed, chain.MaxSSCCs, add); err != nil {
+		if err := packed.EachSSCC(ctx, b.tx, chain.MaxSSCCs, add); err != nil {
 			return nil, err
 		}
 	}
-	return docs, documents.EachLine(ctx, b.tx, b.partner.ID, slices.Collect(maps.Keys(byID)), func(id uuid.UUID, l *documents.Line) {
+	return docs, all.EachLine(ctx, b.tx, func(id uuid.UUID, l *documents.Line) {
 		if d := byID[id]; len(d.Lines) <= maxLines { // one more is enough to show that the chain is too large
 			d.Add([]documents.Line{*l})
 		}
@@ -108,16 +117,16 @@ func stateOf(d *documents.Stored) chain.State {
 
 // withoutFindable removes the documents that cite only the order in their header, if that order is not on record.
 // indexEarlier finds them if it arrives.
-func (b *batch) withoutFindable(ctx context.Context, docs []*chain.Document) ([]*chain.Document, error) {
-	findable := map[*chain.Document]string{}
+func (b *batch) withoutFindable(ctx context.Context, docs []summary) ([]summary, error) {
+	findable := map[summary]orderNumber{}
 	for _, d := range docs {
 		if d.Class != msgtype.Order && len(d.Orders) == 1 && documents.OrderIsIndexed(d.Orders[0]) && len(d.References()) == 1 {
-			findable[d] = d.Orders[0]
+			findable[d] = orderNumber{d.partner, d.Orders[0]}
 		}
 	}
 	_, known, err := b.ordersOnRecord(ctx, slices.Collect(maps.Values(findable)))
-	return slices.DeleteFunc(docs, func(d *chain.Document) bool {
-		return findable[d] != "" && !known[findable[d]]
+	return slices.DeleteFunc(docs, func(d summary) bool {
+		return findable[d].Number != "" && !known[findable[d]]
 	}), err
 }
 
@@ -126,64 +135,90 @@ func (b *batch) indexEarlier(ctx context.Context) error {
 	if len(b.orders) == 0 {
 		return nil
 	}
-	var ids []uuid.UUID
-	err := documents.EachCitingOrders(ctx, b.tx, b.partner.ID, b.orders, func(order string, d *documents.Document) {
-		if chain.Includes(d.Class, d.TypeCode) && chain.SameNumber(d.OrderReference, order) {
-			ids = append(ids, d.ID)
+	var citing documents.Refs
+	err := b.orders.EachCiting(ctx, b.tx, func(order documents.Ref, d *documents.Document) {
+		if b.cache.docs[d.ID] == nil && chain.Includes(d.Class, d.TypeCode) && chain.SameNumber(d.OrderReference, order.Number) {
+			citing = append(citing, documents.Ref{Partner: order.Partner, ID: d.ID})
 		}
 	})
-	if err != nil {
+	if err != nil || len(citing) == 0 {
 		return err
 	}
-	ids, err = pgrows.All(ctx, b.tx, pgx.RowTo[uuid.UUID], `
-		select distinct id from unnest($2::uuid[]) as id
-		where not exists (select from match_document where partner_id = $1 and document_id = id offset 0)`, b.partner.ID, ids)
+	owners, ids := citing.Arrays()
+	missing, err := pgrows.All(ctx, b.tx, scanRef, `
+		select partner, id from unnest($1::text[], $2::uuid[]) as k (partner, id)
+		where not exists (select from match_document where partner_id = partner and document_id = id offset 0)`, owners, ids)
 	if err != nil {
 		return fmt.Errorf("find the earlier documents of orders: %w", err)
 	}
-	return b.indexReceived(ctx, ids)
+	return b.indexReceived(ctx, missing)
+}
+
+func scanRef(row pgx.CollectableRow) (r documents.Ref, err error) {
+	err = row.Scan(&r.Partner, &r.ID)
+	return r, err
+}
+
+func refsOf(partner string, ids []uuid.UUID) documents.Refs {
+	refs := make(documents.Refs, len(ids))
+	for i, id := range ids {
+		refs[i] = documents.Ref{Partner: partner, ID: id}
+	}
+	return refs
 }
 
 // store writes the summaries of the documents that cite another. A stored summary changes only with the document's
 // state, or with chain.Version.
-func (b *batch) store(ctx context.Context, docs []*chain.Document) error {
-	var writes pgx.Batch
+func (b *batch) store(ctx context.Context, docs []summary) error {
+	var cited struct{ partner, id, class, number columns.Column }
+	var row struct{ partner, id, class, number, message, lineCount, summary, lines columns.Column }
 	for _, d := range docs {
-		var classes, numbers []string
-		for _, r := range d.References() {
-			r.Number = storedNumber(r.Number)
-			classes, numbers, b.touched[r] = append(classes, r.Class), append(numbers, r.Number), true
-		}
-		if classes == nil {
+		references := d.References()
+		if len(references) == 0 {
 			continue
 		}
+		for _, r := range references {
+			r.Number = storedNumber(r.Number)
+			b.touched[citation{d.partner, r}] = true
+			cited.partner.Text(d.partner)
+			cited.id.UUID(d.ID)
+			cited.class.Text(r.Class)
+			cited.number.Text(r.Number)
+		}
 		if d.Self().Class == msgtype.Order {
-			b.orders = append(b.orders, d.Number)
+			b.orders = append(b.orders, documents.Ref{Partner: d.partner, Number: d.Number})
 		}
 		lines, err := json.Marshal(d.Lines)
 		if err != nil {
 			return fmt.Errorf("encode the lines of document %s: %w", d.ID, err)
 		}
-		writes.Queue(`
-			with cited as (
-				insert into match_reference (partner_id, document_id, class, number)
-				select $1, $2, unnest($9::text[]), unnest($10::text[]) on conflict do nothing)
-			insert into match_document as d (partner_id, document_id, class, number, outbound_id, line_count, summary, lines)
-			values ($1::text, $2::uuid, $3, $4, nullif($5::uuid, '00000000-0000-0000-0000-000000000000'), $6, $7, $8)
-			on conflict (partner_id, document_id) do update
-			set summary = excluded.summary, line_count = excluded.line_count, lines = excluded.lines
-			where d.summary <> excluded.summary`,
-			b.partner.ID, d.ID, d.Self().Class, storedNumber(d.Number), d.Message, len(d.Lines), d, lines, classes, numbers)
+		row.partner.Text(d.partner)
+		row.id.UUID(d.ID)
+		row.class.Text(d.Self().Class)
+		row.number.Text(storedNumber(d.Number))
+		row.message.UUID(d.Message)
+		row.lineCount.Int4(int32(len(d.Lines)))
+		row.summary.Marshal(d.Document)
+		row.lines.Text(string(lines))
 	}
+	if row.id.Rows() == 0 {
+		return nil
+	}
+	var writes pgx.Batch
+	columns.Queue(&writes, `
+		insert into match_reference (partner_id, document_id, class, number)
+		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[])
+		on conflict do nothing`, &cited.partner, &cited.id, &cited.class, &cited.number)
+	columns.Queue(&writes, `
+		insert into match_document (partner_id, document_id, class, number, outbound_id, line_count, summary, lines)
+		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[]), unnest($5::uuid[]),
+			unnest($6::int[]), unnest($7::jsonb[]), unnest($8::text[])::json
+		on conflict (partner_id, document_id) do update
+		set summary = excluded.summary, line_count = excluded.line_count, lines = excluded.lines
+		where match_document.summary <> excluded.summary`,
+		&row.partner, &row.id, &row.class, &row.number, &row.message, &row.lineCount, &row.summary, &row.lines)
 	if err := b.send(ctx, &writes); err != nil {
 		return fmt.Errorf("store document summaries: %w", err)
 	}
 	return nil
-}
-
-func (b *batch) send(ctx context.Context, writes *pgx.Batch) error {
-	if writes.Len() == 0 {
-		return nil
-	}
-	return b.tx.SendBatch(ctx, writes).Close()
 }

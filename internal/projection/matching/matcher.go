@@ -2,7 +2,7 @@
 // invoices that differ from their orders. Package chain does the comparison.
 //
 // A [Matcher] follows the event feed of each partner that has an order; it reads nothing for other partners. One
-// transaction handles a page of events:
+// transaction handles a page of events, of any number of partners:
 //
 //  1. It stores a summary of each new or changed document (index.go, sent.go).
 //  2. It compares every order that those documents affect, from all of the order's summaries (evaluate.go).
@@ -18,6 +18,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -26,7 +28,6 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/matching/chain"
 	"github.com/edigw/edigw/outbox"
@@ -34,6 +35,7 @@ import (
 )
 
 // Matcher keeps the links and findings up to date. Every gateway runs one; a lock lets only one work on a partner.
+// Calls of Pass and Follow must not overlap.
 type Matcher struct {
 	Pool    *pgxpool.Pool
 	Partner func(id string) *partners.Partner // nil if the partner is unknown
@@ -44,9 +46,11 @@ type Matcher struct {
 	Outbound *outbound.Store
 	// ReadSent maps the documents of an outbound message; see submit.Service.Read.
 	ReadSent func(ctx context.Context, m *outbound.Message, each func(index int, d *documents.Document) error) error
+
+	follower projection.Follower
 }
 
-const pageEvents = 400
+const cursors projection.Cursors = "match_cursor"
 
 // Pass handles one page of events for each partner, and reports whether more are waiting. An error for one partner does
 // not stop the others.
@@ -59,118 +63,124 @@ func (m *Matcher) Pass(ctx context.Context) (more bool, err error) {
 
 // Follow is like Pass, but returns projection.ErrWaiting if an open transaction holds back all unread events.
 func (m *Matcher) Follow(ctx context.Context) (more bool, err error) {
-	ordering, err := m.partnersWithOrders(ctx)
-	if err != nil || len(ordering) == 0 {
-		return false, err
+	return m.follower.Pass(ctx, m.Pool, wakingTypes, func(id string) bool { return m.Partner(id) != nil }, m.step)
+}
+
+// withOrders returns those of the partners that have sent or been sent an order.
+func (m *Matcher) withOrders(ctx context.Context, ids []string) ([]string, error) {
+	received, err := documents.HaveOrders(ctx, m.Pool, ids)
+	if err != nil || len(received) == len(ids) {
+		return received, err
 	}
-	cursors, err := readCursors(ctx, m.Pool, ordering)
+	sent, err := m.Outbound.HaveOrders(ctx, ids)
+	return slices.Compact(slices.Sorted(slices.Values(append(received, sent...)))), err
+}
+
+// step handles the next page of events of each partner that has orders.
+func (m *Matcher) step(ctx context.Context, ids []string) (o projection.Outcome, err error) {
+	ordering, err := m.withOrders(ctx, ids)
 	if err != nil {
-		return false, err
+		return o, err
 	}
-	unread, err := outbox.Feed{Pool: m.Pool}.Unread(ctx, cursors)
-	waiting, advanced := false, false
+	pages, err := cursors.ReadPages(ctx, m.Pool, ordering, eventTypes, outbox.Place{})
+	if err != nil {
+		return o, err
+	}
+	maps.DeleteFunc(pages, func(_ string, page *projection.Page) bool { return page.Next == page.From })
+	o.Advanced = len(pages) > 0 || len(ordering) < len(ids)
+	if len(pages) == 0 {
+		return o, nil
+	}
+	unread := slices.Sorted(maps.Keys(pages))
+	var events []*outbox.Record
 	for _, id := range unread {
-		p := m.Partner(id)
-		if p == nil {
-			continue
-		}
-		again, failure := m.step(ctx, p, cursors[id])
-		switch more = more || again; {
-		case errors.Is(failure, projection.ErrWaiting):
-			waiting = true
-		case failure == nil, errors.Is(failure, errOvertaken):
-			advanced = true
-		default:
-			err = errors.Join(err, fmt.Errorf("partner %s: %w", id, failure))
+		events = append(events, pages[id].Events...)
+	}
+	if err := m.handle(ctx, pages, events); err != nil {
+		return o, err
+	}
+	for _, id := range unread {
+		page, handled := pages[id]
+		if !handled || page.More {
+			o.Unfinished = append(o.Unfinished, id)
+			o.More = o.More || handled
 		}
 	}
-	if err == nil && waiting && !advanced { // under load, some partner's latest event is always too new to read
-		return false, projection.ErrWaiting
-	}
-	return more, err
+	return o, nil
 }
 
-func (m *Matcher) partnersWithOrders(ctx context.Context) ([]string, error) {
-	received, err := documents.PartnersWithOrders(ctx, m.Pool)
+// handle matches the events of the pages. It removes the pages that another gateway is handling.
+func (m *Matcher) handle(ctx context.Context, pages map[string]*projection.Page, events []*outbox.Record) error {
+	received, err := receivedIn(events)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	sent, err := m.Outbound.PartnersWithOrders(ctx)
-	return append(received, sent...), err
-}
-
-// step handles the partner's next page of events. It returns errOvertaken if another gateway does so.
-func (m *Matcher) step(ctx context.Context, p *partners.Partner, cursor outbox.Place) (more bool, err error) {
-	feed, filter := outbox.Feed{Pool: m.Pool}, outbox.FeedFilter{Partner: p.ID, Types: eventTypes, After: cursor, Limit: pageEvents}
-	page, err := feed.Read(ctx, filter)
-	if errors.Is(err, outbox.ErrAhead) {
-		filter.After = outbox.Place{}
-		page, err = feed.Read(ctx, filter)
-	}
+	messages, err := m.sentIn(ctx, events)
 	if err != nil {
-		return false, err
+		return err
 	}
-	if page.Next == cursor {
-		return false, projection.ErrWaiting
+	storeSent := func(b *batch, docs []summary) error {
+		return b.store(ctx, slices.DeleteFunc(docs, func(d summary) bool { return pages[d.partner] == nil }))
 	}
-	received, err := receivedIn(page.Events)
-	if err != nil {
-		return false, err
-	}
-	messages, err := m.sentIn(ctx, page.Events)
-	if err != nil {
-		return false, err
-	}
-	sent, err := m.summariseSent(ctx, messages, func(docs []*chain.Document) error {
-		return m.inBatch(ctx, p, cursor, func(b *batch) error { return b.store(ctx, docs) })
+	sent, err := m.summariseSent(ctx, messages, func(docs []summary) error {
+		return m.inBatch(ctx, pages, func(b *batch) error { return storeSent(b, docs) })
 	})
 	if err != nil {
-		return false, err
+		return err
 	}
-	err = m.inBatch(ctx, p, cursor, func(b *batch) error {
-		if err := b.store(ctx, sent); err != nil {
+	return m.inBatch(ctx, pages, func(b *batch) error {
+		if err := storeSent(b, sent); err != nil {
 			return err
 		}
+		messages = slices.DeleteFunc(messages, func(s *sentMessage) bool { return pages[s.Partner] == nil })
 		if err := b.updateSent(ctx, messages); err != nil {
 			return err
 		}
-		b.next = page.Next
-		return b.indexReceived(ctx, received)
+		for id, page := range pages {
+			b.next[id] = page.Next
+		}
+		return b.indexReceived(ctx, slices.DeleteFunc(received, func(r documents.Ref) bool { return pages[r.Partner] == nil }))
 	})
-	return page.More && err == nil, err
 }
 
-var errOvertaken = errors.New("another gateway is matching these events")
-
-// inBatch calls index in a transaction, provided that the partner's cursor has not moved, and then compares the orders
-// that it affected. index must not use the pool, which may have no other connection.
-func (m *Matcher) inBatch(ctx context.Context, p *partners.Partner, cursor outbox.Place, index func(*batch) error) error {
+// inBatch removes the pages that it cannot claim, calls index in the same transaction, and then compares the orders that
+// it affected. index must not use the pool, which may have no other connection.
+func (m *Matcher) inBatch(ctx context.Context, pages map[string]*projection.Page, index func(*batch) error) error {
 	return pgx.BeginFunc(ctx, m.Pool, func(tx pgx.Tx) error {
-		var locked bool
-		if err := tx.QueryRow(ctx, `select pg_try_advisory_xact_lock(`+lockKey+`)`, p.ID).Scan(&locked); err != nil {
-			return err
-		}
-		now, err := readCursors(ctx, tx, []string{p.ID})
+		claimed, err := cursors.Claim(ctx, tx, pages, outbox.Place{}, lockSpace, func(partner string) string { return partner })
 		if err != nil {
 			return err
 		}
-		if !locked || now[p.ID] != cursor {
-			return errOvertaken
+		b := &batch{Matcher: m, tx: tx, partners: map[string]*partners.Partner{}, next: map[string]outbox.Place{},
+			touched: map[citation]bool{}}
+		for _, id := range claimed {
+			b.partners[id] = m.Partner(id)
 		}
-		b := &batch{Matcher: m, tx: tx, partner: p, next: cursor, touched: map[chain.Reference]bool{}, rewrite: map[uuid.UUID]bool{}}
+		maps.DeleteFunc(pages, func(id string, _ *projection.Page) bool { return b.partners[id] == nil })
 		if err := index(b); err != nil {
 			return err
 		}
 		if err := b.compare(ctx); err != nil {
 			return err
 		}
-		return writeCursor(ctx, tx, p.ID, b.next)
+		var writes pgx.Batch
+		cursors.QueueMove(&writes, b.next)
+		if err := b.send(ctx, &writes); err != nil {
+			return fmt.Errorf("move the matching cursors: %w", err)
+		}
+		return nil
 	})
 }
 
-// lockKey identifies the advisory lock on the rows of the partner in $1. Unlike a row lock, it gives the transaction no
-// ID, which would delay the event feed.
-const lockKey = `hashtext('edigw matching'), hashtext($1)`
+// lockKey identifies the advisory lock on the rows of the partner in $1.
+const (
+	lockSpace = "edigw matching"
+	lockKey   = `hashtext('` + lockSpace + `'), hashtext($1)`
+)
+
+// wakingTypes also has the events that accompany a held order. It may be a partner's first, and from then on the partner's
+// invoices wait for matching.
+var wakingTypes = append([]string{outbox.MessageReceived, outbox.MessageProcessed, outbox.DriftOpened}, eventTypes...)
 
 var eventTypes = []string{
 	outbox.DocumentCreated, outbox.DocumentSuperseded,
@@ -179,7 +189,7 @@ var eventTypes = []string{
 }
 
 // receivedIn returns the received documents that the events are about, if they can belong to a chain.
-func receivedIn(events []*outbox.Record) (ids []uuid.UUID, err error) {
+func receivedIn(events []*outbox.Record) (refs documents.Refs, err error) {
 	for _, e := range events {
 		if e.Type != outbox.DocumentCreated && e.Type != outbox.DocumentSuperseded {
 			continue
@@ -193,23 +203,29 @@ func receivedIn(events []*outbox.Record) (ids []uuid.UUID, err error) {
 			return nil, fmt.Errorf("read event %s: %w", e.ID, err)
 		}
 		if data.Class == "" || chain.Includes(data.Class, data.TypeCode) {
-			ids = append(ids, data.Document)
+			refs = append(refs, documents.Ref{Partner: e.Partner, ID: data.Document})
 		}
 	}
-	return ids, nil
+	return refs, nil
 }
 
-// batch is the transaction that handles one page of a partner's events.
+// batch is the transaction that handles one page of events.
 type batch struct {
 	*Matcher
-	tx      pgx.Tx
-	partner *partners.Partner
-	next    outbox.Place // the cursor that it commits
+	tx       pgx.Tx
+	partners map[string]*partners.Partner
+	next     map[string]outbox.Place // the cursors that it commits
 
-	orders  []string                 // the numbers of the orders that it has stored
-	touched map[chain.Reference]bool // what its stored documents cite, by storedNumber
+	orders  documents.Refs    // the partners and numbers of the orders that it has stored
+	touched map[citation]bool // what its stored documents cite, by storedNumber
 	cache   cache
-	rewrite map[uuid.UUID]bool // received invoices whose warnings have changed
+	rewrite documents.Refs // received invoices whose warnings have changed
+}
+
+// citation is a reference in one of a partner's documents.
+type citation struct {
+	partner string
+	chain.Reference
 }
 
 // compare brings the orders that the stored documents affect up to date.
@@ -225,31 +241,4 @@ func (b *batch) compare(ctx context.Context) error {
 		return err
 	}
 	return b.copyWarnings(ctx)
-}
-
-// readCursors returns the cursor of each partner. It is zero if the partner has none, or if the cursor was restored from
-// a dump: the transaction IDs in it may then be those of another cluster.
-func readCursors(ctx context.Context, q pgrows.Querier, ids []string) (map[string]outbox.Place, error) {
-	cursors := make(map[string]outbox.Place, len(ids))
-	for _, id := range ids {
-		cursors[id] = outbox.Place{}
-	}
-	var id string
-	var p outbox.Place
-	if err := pgrows.Each(ctx, q, []any{&id, &p.XID, &p.ID}, func() { cursors[id] = p }, `
-		select partner_id, xid, event_id from match_cursor where partner_id = any($1) and written_xid = xmin`, ids); err != nil {
-		return nil, fmt.Errorf("read the matching cursors: %w", err)
-	}
-	return cursors, nil
-}
-
-// writeCursor must not be called inside a savepoint, whose ID would become the row's xmin.
-func writeCursor(ctx context.Context, tx pgx.Tx, partner string, p outbox.Place) error {
-	if _, err := tx.Exec(ctx, `
-		insert into match_cursor (partner_id, xid, event_id, written_xid) values ($1, $2, $3, pg_current_xact_id()::xid)
-		on conflict (partner_id) do update set xid = excluded.xid, event_id = excluded.event_id, written_xid = excluded.written_xid`,
-		partner, p.XID, p.ID); err != nil {
-		return fmt.Errorf("move the matching cursor: %w", err)
-	}
-	return nil
 }

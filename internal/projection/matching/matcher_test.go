@@ -412,7 +412,7 @@ func TestSearchForOrdersReadsNoInvoices(t *testing.T) {
 			err = tx.QueryRow(ctx, read).Scan(&before)
 		}
 		for i := 0; i < 8 && err == nil; i++ {
-			_, err = documents.PartnersWithOrders(ctx, tx)
+			_, err = documents.HaveOrders(ctx, tx, []string{"acme"})
 		}
 		if err == nil {
 			err = tx.QueryRow(ctx, read).Scan(&n)

@@ -19,7 +19,7 @@ import (
 
 // storedLink is a row of match_link.
 type storedLink struct {
-	Number             string
+	Partner, Number    string
 	Document, Order    uuid.UUID
 	State              chain.State
 	Findings           []chain.Finding
@@ -28,14 +28,16 @@ type storedLink struct {
 	Incomplete, Closed bool
 }
 
-func (b *batch) readLinks(ctx context.Context, numbers []string) ([]storedLink, error) {
+func (b *batch) readLinks(ctx context.Context, orders []orderNumber) ([]storedLink, error) {
+	owners, numbers := numberArrays(orders)
 	return pgrows.All(ctx, b.tx, pgx.RowToStructByPos[storedLink], `
-		select order_number, document_id, order_id, state, findings, coalesce(verdict, ''), coalesce(reason, ''), incomplete, closed
-		from match_link where partner_id = $1 and order_number = any($2)`, b.partner.ID, numbers)
+		select partner, number, l.* from unnest($1::text[], $2::text[]) as o (partner, number) cross join lateral (
+			select document_id, order_id, state, findings, coalesce(verdict, ''), coalesce(reason, ''), incomplete, closed
+			from match_link where partner_id = partner and order_number = number offset 0) as l`, owners, numbers)
 }
 
 // record queues the links of an order that differ from the stored ones, and the events that the differences call for.
-func (b *batch) record(ctx context.Context, writes *pgx.Batch, c *comparison, links []chain.Link) error {
+func (b *batch) record(ctx context.Context, writes *linkWrites, c *comparison, links []chain.Link) error {
 	number, before, o := c.number, c.before, c.options
 	var events []outbox.Event
 	var changed, invoices []uuid.UUID // received invoices
@@ -61,21 +63,14 @@ func (b *batch) record(ctx context.Context, writes *pgx.Batch, c *comparison, li
 		if settled = settled || chain.Exceeds(old.Findings) && !chain.Exceeds(l.Findings); invoice {
 			changed = append(changed, id)
 		}
-		writes.Queue(`
-			insert into match_link (partner_id, order_number, document_id, order_id, state, findings, totals, incomplete, verdict, reason)
-			values ($1, $2, $3, $4, $5, $6, $7, $8, nullif($9, ''), nullif($10, ''))
-			on conflict (partner_id, order_number, document_id) do update
-			set order_id = excluded.order_id, state = excluded.state, findings = excluded.findings, totals = excluded.totals,
-				verdict = excluded.verdict, reason = excluded.reason`,
-			b.partner.ID, storedNumber(number), id, l.Order, string(l.State), append([]chain.Finding{}, l.Findings...), l.Totals, o.Purged,
-			string(l.Result), l.Reason)
-		events = append(events, b.changed(number, l, old.Findings)...)
+		writes.addLink(c, l)
+		events = append(events, b.changed(c, l, old.Findings)...)
 	}
 	// The remaining documents have turned out to belong to another order.
 	maps.DeleteFunc(before, func(_ uuid.UUID, l storedLink) bool { return l.Closed })
 	if len(before) > 0 {
 		ids := slices.Collect(maps.Keys(before))
-		gone, err := readSummaries(ctx, b.tx, b.partner.ID, ids, false)
+		gone, err := readSummaries(ctx, b.tx, refsOf(c.partner.ID, ids), false)
 		if err != nil {
 			return err
 		}
@@ -83,21 +78,22 @@ func (b *batch) record(ctx context.Context, writes *pgx.Batch, c *comparison, li
 			if d.Class == documents.ClassInvoice && !d.Sent() {
 				changed, settled = append(changed, d.ID), settled || chain.Exceeds(before[d.ID].Findings)
 			}
-			events = append(events, b.changed(number, chain.Link{Document: d, Order: before[d.ID].Order, State: d.State}, before[d.ID].Findings)...)
+			events = append(events, b.changed(c, chain.Link{Document: d, Order: before[d.ID].Order, State: d.State}, before[d.ID].Findings)...)
 		}
-		writes.Queue(`delete from match_link where partner_id = $1 and order_number = $2 and document_id = any($3)`,
-			b.partner.ID, storedNumber(number), ids)
+		writes.removed.Queue(`delete from match_link where partner_id = $1 and order_number = $2 and document_id = any($3)`,
+			c.partner.ID, storedNumber(number), ids)
 	}
 	if settled {
 		changed = append(changed, invoices...)
 	}
-	queueChanges(writes, b.partner.ID, changed)
+	writes.changed = append(writes.changed, refsOf(c.partner.ID, changed)...)
 	// A replacement has the document key of the invoice that it replaces, so its mismatch must be the last word.
 	slices.SortStableFunc(events, func(a, b outbox.Event) int { return strings.Compare(b.Type, a.Type) })
 	for i := range events {
 		events[i].ID = b.NewID()
 	}
-	return outbox.QueueEvents(writes, events)
+	writes.events = append(writes.events, events...)
+	return nil
 }
 
 func sameFindings(a, b []chain.Finding) bool {
@@ -129,10 +125,11 @@ type eventData struct {
 
 // changed notes that the findings of l replace the earlier ones, and returns the event that reports it, if any. The
 // event has no ID yet.
-func (b *batch) changed(order string, l chain.Link, earlier []chain.Finding) []outbox.Event {
+func (b *batch) changed(c *comparison, l chain.Link, earlier []chain.Finding) []outbox.Event {
+	p, order := c.partner, c.number
 	d, before, after := l.Document, chain.Warnings(earlier), chain.Warnings(l.Findings)
 	if !d.Sent() && !sameFindings(before, after) {
-		b.rewrite[d.ID] = true
+		b.rewrite = append(b.rewrite, documents.Ref{Partner: p.ID, ID: d.ID})
 	}
 	data := eventData{Document: d.ID, Key: d.Key, Outbound: d.Message, Direction: d.Direction(), Number: d.Number,
 		Order: l.Order, OrderNumber: order, State: l.State}
@@ -150,7 +147,6 @@ func (b *batch) changed(order string, l chain.Link, earlier []chain.Finding) []o
 	default:
 		return nil
 	}
-	p := b.partner
 	return []outbox.Event{{Partner: p.ID, Month: journal.Month(b.Now(), p.Retention.Payloads),
 		Kind: outbox.KindEvent, Type: eventType, Subject: p.ID + "/" + d.ID.String(), Data: data}}
 }
@@ -169,13 +165,16 @@ func (b *batch) copyWarnings(ctx context.Context) error {
 	if len(b.rewrite) == 0 {
 		return nil
 	}
+	invoices := b.rewrite.Distinct()
+	owners, ids := invoices.Arrays()
 	type row struct {
 		Document uuid.UUID
 		Findings []chain.Finding
 	}
 	rows, err := pgrows.All(ctx, b.tx, pgx.RowToStructByPos[row], `
-		select document_id, findings from match_link where partner_id = $1 and document_id = any($2) order by order_number`,
-		b.partner.ID, slices.Collect(maps.Keys(b.rewrite)))
+		select id, l.findings from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
+			select order_number, findings from match_link where partner_id = partner and document_id = id offset 0) as l
+		order by l.order_number`, owners, ids)
 	if err != nil {
 		return fmt.Errorf("read the warnings of invoices: %w", err)
 	}
@@ -189,8 +188,8 @@ func (b *batch) copyWarnings(ctx context.Context) error {
 	// the one that is repeated.
 	var writes pgx.Batch
 	writes.Queue(`set local lock_timeout = '200ms'`)
-	for id := range b.rewrite {
-		if err := documents.QueueReplaceFindings(&writes, b.partner.ID, id, chain.WarningCodes, warnings[id]); err != nil {
+	for _, r := range invoices {
+		if err := documents.QueueReplaceFindings(&writes, r.Partner, r.ID, chain.WarningCodes, warnings[r.ID]); err != nil {
 			return err
 		}
 	}

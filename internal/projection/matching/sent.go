@@ -94,8 +94,8 @@ func (m *Matcher) readState(ctx context.Context, s *sentMessage) error {
 
 // summariseSent returns the summaries of the documents in the new messages. If they would take too much memory, it
 // passes the earlier ones to flush.
-func (m *Matcher) summariseSent(ctx context.Context, messages []*sentMessage, flush func([]*chain.Document) error) ([]*chain.Document, error) {
-	var docs []*chain.Document
+func (m *Matcher) summariseSent(ctx context.Context, messages []*sentMessage, flush func([]summary) error) ([]summary, error) {
+	var docs []summary
 	lines := 0
 	for _, s := range messages {
 		if !s.isNew {
@@ -111,7 +111,7 @@ func (m *Matcher) summariseSent(ctx context.Context, messages []*sentMessage, fl
 			if slices.Contains(s.rejected, d.ID) {
 				d.State = chain.Undelivered
 			}
-			if docs, lines = append(docs, d), lines+1+len(d.Lines); lines < maxLines {
+			if docs, lines = append(docs, summary{s.Partner, d}), lines+1+len(d.Lines); lines < maxLines {
 				return nil
 			}
 			full := docs
@@ -140,7 +140,7 @@ func (b *batch) updateSent(ctx context.Context, messages []*sentMessage) error {
 		).Query(func(rows pgx.Rows) error {
 			var r chain.Reference
 			_, err := pgx.ForEachRow(rows, []any{&r.Class, &r.Number}, func() error {
-				b.touched[r] = true
+				b.touched[citation{s.Partner, r}] = true
 				return nil
 			})
 			return err

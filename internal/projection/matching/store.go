@@ -54,7 +54,7 @@ func (s Store) OfDocument(ctx context.Context, d *documents.Stored) (*Chains, er
 		return nil, fmt.Errorf("read the chain of document %s: %w", d.ID, err)
 	}
 	if d.Class == documents.ClassInvoice {
-		verdicts, err := Verdicts(ctx, s.Pool, d.Partner, []documents.Stored{*d})
+		verdicts, err := Verdicts(ctx, s.Pool, []documents.Stored{*d})
 		if err != nil {
 			return nil, err
 		}

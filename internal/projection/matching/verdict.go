@@ -27,6 +27,7 @@ type Verdict struct {
 	// only if the partner has orders, one of which the invoice may bill.
 	Unlinked string
 
+	Orders   []string // the stored numbers of all orders that it is linked to
 	Warnings []string // the messages of all warnings, for all of its orders
 
 	// Rivals are the invoices that follow this invoice in one of its orders, and exceed that order. Invoices are
@@ -41,42 +42,55 @@ var End = outbox.Place{XID: math.MaxUint64, ID: uuid.Max}
 // Progress returns, for each partner, the last event that the verdicts reflect. It is End for a partner without orders.
 // The verdict of an invoice is meaningless until its document.created event has been reached.
 func (m *Matcher) Progress(ctx context.Context, partners []string) (map[string]outbox.Place, error) {
-	ordering, err := m.partnersWithOrders(ctx)
+	ordering, err := m.withOrders(ctx, partners)
 	if err != nil {
 		return nil, err
 	}
-	places, err := readCursors(ctx, m.Pool, partners)
-	for id := range places {
-		if !slices.Contains(ordering, id) {
+	places, err := cursors.Read(ctx, m.Pool, ordering, outbox.Place{})
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range partners {
+		if _, hasOrders := places[id]; !hasOrders {
 			places[id] = End
 		}
 	}
-	return places, err
+	return places, nil
 }
 
-// Verdicts returns the verdict of each of a partner's received invoices, which need no lines.
-func Verdicts(ctx context.Context, q documents.Querier, partner string, invoices []documents.Stored) (map[uuid.UUID]Verdict, error) {
-	verdicts, err := readVerdicts(ctx, q, partner, invoices)
+// Verdicts returns the verdict of each received invoice. The invoices need no lines.
+func Verdicts(ctx context.Context, q documents.Querier, invoices []documents.Stored) (map[uuid.UUID]Verdict, error) {
+	verdicts, err := readVerdicts(ctx, q, invoices)
 	if err != nil {
-		return nil, fmt.Errorf("read the matching verdicts of partner %s: %w", partner, err)
+		return nil, fmt.Errorf("read the matching verdicts: %w", err)
 	}
 	return verdicts, nil
+}
+
+func refsOfStored(docs []documents.Stored) documents.Refs {
+	refs := make(documents.Refs, len(docs))
+	for i := range docs {
+		refs[i] = documents.Ref{Partner: docs[i].Partner, ID: docs[i].ID}
+	}
+	return refs
 }
 
 // invoiceLink is the part of a row of match_link that a verdict needs.
 type invoiceLink struct {
 	Document, Order uuid.UUID
-	Number          string
+	Partner, Number string
 	Result          chain.Result
 	Reason          string
 	Findings        []chain.Finding
 }
 
-func readVerdicts(ctx context.Context, q documents.Querier, partner string, invoices []documents.Stored) (map[uuid.UUID]Verdict, error) {
-	verdicts, ids := make(map[uuid.UUID]Verdict, len(invoices)), make([]uuid.UUID, len(invoices))
-	for i := range invoices {
-		ids[i] = invoices[i].ID
-		verdicts[ids[i]] = Verdict{Result: chain.NoOrder}
+func (l invoiceLink) order() orderNumber { return orderNumber{l.Partner, l.Number} }
+
+func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents.Stored) (map[uuid.UUID]Verdict, error) {
+	verdicts := make(map[uuid.UUID]Verdict, len(invoices))
+	owners, ids := refsOfStored(invoices).Arrays()
+	for _, id := range ids {
+		verdicts[id] = Verdict{Result: chain.NoOrder}
 	}
 	consider := func(id uuid.UUID, v Verdict) {
 		if v.Result.Worse(verdicts[id].Result) {
@@ -84,11 +98,11 @@ func readVerdicts(ctx context.Context, q documents.Querier, partner string, invo
 		}
 	}
 	links, err := pgrows.All(ctx, q, pgx.RowToStructByPos[invoiceLink], `
-		select id, l.order_id, l.order_number, coalesce(l.verdict, ''), coalesce(l.reason, ''), l.findings
-		from unnest($2::uuid[]) as id cross join lateral (
+		select id, l.order_id, partner, l.order_number, coalesce(l.verdict, ''), coalesce(l.reason, ''), l.findings
+		from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
 			select order_id, order_number, verdict, reason, findings from match_link
-			where partner_id = $1 and document_id = id offset 0) as l
-		order by l.order_number`, partner, ids)
+			where partner_id = partner and document_id = id offset 0) as l
+		order by l.order_number`, owners, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +117,7 @@ func readVerdicts(ctx context.Context, q documents.Querier, partner string, invo
 		consider(l.Document, v)
 		linked[l.Document] = append(linked[l.Document], l.Number)
 	}
-	err = eachCited(ctx, q, partner, invoices, func(id uuid.UUID, r chain.Reference) {
+	err = eachCited(ctx, q, invoices, func(id uuid.UUID, r chain.Reference) {
 		switch {
 		case r.Class == documents.ClassOrder && !isLinked(r.Number, linked[id]):
 			consider(id, Verdict{Result: chain.OrderUnknown, Order: r.Number, Reason: fmt.Sprintf("order %s is not on record", r.Number)})
@@ -121,12 +135,13 @@ func readVerdicts(ctx context.Context, q documents.Querier, partner string, invo
 	}
 	for _, l := range links {
 		v := verdicts[l.Document]
+		v.Orders = linked[l.Document]
 		for _, f := range chain.Warnings(l.Findings) {
 			v.Warnings = append(v.Warnings, f.Message)
 		}
 		verdicts[l.Document] = v
 	}
-	return verdicts, addRivals(ctx, q, partner, links, verdicts)
+	return verdicts, addRivals(ctx, q, links, verdicts)
 }
 
 // isLinked reports whether a cited order number is among the stored numbers of a document's links.
@@ -140,11 +155,13 @@ const maxLinesRead = 1000
 
 // eachCited visits the orders that the invoices cite, and the despatch advices that they cite in place of an order if
 // those have no link.
-func eachCited(ctx context.Context, q documents.Querier, partner string, invoices []documents.Stored, visit func(uuid.UUID, chain.Reference)) error {
-	ids, known := make([]uuid.UUID, len(invoices)), map[uuid.UUID]bool{}
+func eachCited(ctx context.Context, q documents.Querier, invoices []documents.Stored, visit func(uuid.UUID, chain.Reference)) error {
+	refs := refsOfStored(invoices)
+	owners, ids := refs.Arrays()
+	known := map[uuid.UUID]bool{}
 	for i := range invoices {
 		d := &invoices[i]
-		if ids[i] = d.ID; d.OrderReference != "" {
+		if d.OrderReference != "" {
 			known[d.ID] = true
 			visit(d.ID, chain.Reference{Class: documents.ClassOrder, Number: d.OrderReference})
 		}
@@ -155,20 +172,21 @@ func eachCited(ctx context.Context, q documents.Querier, partner string, invoice
 		known[id] = true
 		visit(id, r)
 	}, `
-		select id, r.class, r.number from unnest($2::uuid[]) as id cross join lateral (
-			select class, number from match_reference where partner_id = $1 and document_id = id offset 0) as r
+		select id, r.class, r.number from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
+			select class, number from match_reference where partner_id = partner and document_id = id offset 0) as r
 		where r.class = 'order' or r.class = 'despatch' and not exists (
-			select from match_document d where d.partner_id = $1 and d.class = r.class and d.number = r.number
-				and exists (select from match_link where partner_id = $1 and document_id = d.document_id offset 0) offset 0)
-		order by r.number`, partner, ids)
+			select from match_document d where d.partner_id = partner and d.class = r.class and d.number = r.number
+				and exists (select from match_link where partner_id = partner and document_id = d.document_id offset 0) offset 0)
+		order by r.number`, owners, ids)
 	// Matching stores nothing about the invoices of a partner without orders.
 	for i := range invoices {
 		known[invoices[i].ID] = known[invoices[i].ID] || invoices[i].LineCount > maxLinesRead
 	}
-	if ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return known[id] }); err != nil || len(ids) == 0 {
+	refs = slices.DeleteFunc(refs, func(r documents.Ref) bool { return known[r.ID] })
+	if err != nil || len(refs) == 0 {
 		return err
 	}
-	return documents.EachLine(ctx, q, partner, ids, func(id uuid.UUID, l *documents.Line) {
+	return refs.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
 		if l.OrderReference != "" {
 			visit(id, chain.Reference{Class: documents.ClassOrder, Number: l.OrderReference})
 		}
@@ -176,31 +194,36 @@ func eachCited(ctx context.Context, q documents.Querier, partner string, invoice
 }
 
 // addRivals sets Verdict.Rivals for the invoices of the links.
-func addRivals(ctx context.Context, q pgrows.Querier, partner string, links []invoiceLink, verdicts map[uuid.UUID]Verdict) error {
+func addRivals(ctx context.Context, q pgrows.Querier, links []invoiceLink, verdicts map[uuid.UUID]Verdict) error {
 	if len(links) == 0 {
 		return nil
 	}
-	numbers := make([]string, len(links))
+	orders := make([]orderNumber, len(links))
 	for i, l := range links {
-		numbers[i] = l.Number
+		orders[i] = l.order()
 	}
+	owners, numbers := numberArrays(orders)
 	// Releases of one order share its number, and are compared together if an invoice cites none.
-	exceeding, wanted := map[string][]uuid.UUID{}, []uuid.UUID{}
-	var number string
+	exceeding := map[orderNumber][]uuid.UUID{}
+	var wanted documents.Refs
+	var order orderNumber
 	var id uuid.UUID
-	err := pgrows.Each(ctx, q, []any{&number, &id}, func() { exceeding[number], wanted = append(exceeding[number], id), append(wanted, id) }, `
-		select order_number, document_id from match_link
-		where partner_id = $1 and order_number = any($2) and not closed
-			and exists (select from jsonb_array_elements(findings) as f where f ->> 'code' = any($3))
-		order by 2`, partner, numbers, chain.ExcessCodes)
+	err := pgrows.Each(ctx, q, []any{&order.Partner, &order.Number, &id}, func() {
+		exceeding[order] = append(exceeding[order], id)
+		wanted = append(wanted, documents.Ref{Partner: order.Partner, ID: id})
+	}, `
+		select partner, number, l.document_id from unnest($1::text[], $2::text[]) as o (partner, number) cross join lateral (
+			select document_id from match_link where partner_id = partner and order_number = number and not closed
+				and exists (select from jsonb_array_elements(findings) as f where f ->> 'code' = any($3)) offset 0) as l
+		order by 3`, owners, numbers, chain.ExcessCodes)
 	if err != nil || len(wanted) == 0 {
 		return err
 	}
-	links = slices.DeleteFunc(links, func(l invoiceLink) bool { return exceeding[l.Number] == nil })
+	links = slices.DeleteFunc(links, func(l invoiceLink) bool { return exceeding[l.order()] == nil })
 	for _, l := range links {
-		wanted = append(wanted, l.Document)
+		wanted = append(wanted, documents.Ref{Partner: l.Partner, ID: l.Document})
 	}
-	summaries, err := readSummaries(ctx, q, partner, wanted, false)
+	summaries, err := readSummaries(ctx, q, wanted, false)
 	if err != nil {
 		return err
 	}
@@ -210,7 +233,7 @@ func addRivals(ctx context.Context, q pgrows.Querier, partner string, links []in
 	}
 	for _, l := range links {
 		v, own := verdicts[l.Document], cmp.Or(byID[l.Document], &chain.Document{}) // absent if it has just been purged
-		for _, id := range exceeding[l.Number] {
+		for _, id := range exceeding[l.order()] {
 			rival := byID[id]
 			if rival != nil && !rival.Sent() && own.Bills() && chain.Sequence(own, rival) < 0 && !slices.Contains(v.Rivals, id) {
 				v.Rivals = append(v.Rivals, id)

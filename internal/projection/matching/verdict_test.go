@@ -16,7 +16,7 @@ import (
 func (r rig) verdict(number string) matching.Verdict {
 	r.T.Helper()
 	d := r.document(number)
-	verdicts, err := matching.Verdicts(r.T.Context(), r.Pool, d.Partner, []documents.Stored{*d})
+	verdicts, err := matching.Verdicts(r.T.Context(), r.Pool, []documents.Stored{*d})
 	if err != nil {
 		r.T.Fatal(err)
 	}
@@ -40,15 +40,15 @@ func (r rig) changes() (numbers []string) {
 		r.T.Fatal(err)
 	}
 	for _, partner := range waiting {
-		var ids []uuid.UUID
+		var refs documents.Refs
 		if err := pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) (err error) {
-			ids, err = matching.TakeChanges(ctx, tx, partner, 100)
+			refs, _, err = matching.TakeChanges(ctx, tx, []string{partner}, 100)
 			return err
 		}); err != nil {
 			r.T.Fatal(err)
 		}
-		for _, id := range ids {
-			numbers = append(numbers, r.One(`select number from document where document_id = '`+id.String()+`'`))
+		for _, ref := range refs {
+			numbers = append(numbers, r.One(`select number from document where document_id = '`+ref.ID.String()+`'`))
 		}
 	}
 	slices.Sort(numbers)

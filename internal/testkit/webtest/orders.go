@@ -2,6 +2,7 @@ package webtest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/matching"
 	"github.com/edigw/edigw/outbox"
 )
@@ -106,10 +108,9 @@ func (r *Rig) Send(s Supplier, d Trade) *outbound.Message {
 	return result.Message
 }
 
-// Match runs matching until it has read every event that exists now.
-func (r *Rig) Match() {
+// AwaitFeed waits until every event that exists now is readable.
+func (r *Rig) AwaitFeed() {
 	r.T.Helper()
-	ctx, m := r.T.Context(), r.Matcher()
 	// The feed withholds events while an older transaction is open in any database of the server.
 	visible := `select pg_snapshot_xmin(pg_current_snapshot()) > '` + r.One(`select pg_current_xact_id()::text`) + `'`
 	for deadline := time.Now().Add(2 * time.Minute); r.One(`select (`+visible+`)::text`) != "true"; time.Sleep(10 * time.Millisecond) {
@@ -117,6 +118,13 @@ func (r *Rig) Match() {
 			r.T.Fatal("an open transaction holds back the event feed")
 		}
 	}
+}
+
+// Match runs matching until it has read every event that exists now.
+func (r *Rig) Match() {
+	r.T.Helper()
+	ctx, m := r.T.Context(), r.Matcher()
+	r.AwaitFeed()
 	for more := true; more; {
 		var err error
 		if more, err = m.Pass(ctx); err != nil {
@@ -138,7 +146,7 @@ func (r *Rig) AssessWithoutMatching() {
 	p := &payment.Projection{Store: r.Services.Payments, Matcher: r.Matcher()}
 	for more := true; more; {
 		var err error
-		if more, err = p.Pass(r.T.Context()); err != nil {
+		if more, err = p.Pass(r.T.Context()); err != nil && !errors.Is(err, projection.ErrWaiting) {
 			r.T.Fatal(err)
 		}
 	}

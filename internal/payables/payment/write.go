@@ -1,0 +1,125 @@
+package payment
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/outbox"
+)
+
+// statusColumns are the columns that an assessment writes, and statusValues reads them from the result of statusArrays.
+const (
+	statusColumns = `status, since, reasons, was_released, attention, decision, proposal, delivery, vendor_number, depends_on`
+	statusValues  = `unnest($1::text[]), unnest($2::timestamptz[]), unnest($3::jsonb[]), unnest($4::boolean[]),
+		unnest($5::boolean[]), unnest($6::jsonb[]), unnest($7::jsonb[]), unnest($8::int8[]), unnest($9::text[]),
+		unnest($10::text[])::int8[]`
+)
+
+func statusArrays(list []*Payment) []any {
+	var status, since, reasons, released, attention, decision, proposal, delivery, vendor, depends columns.Column
+	addDecision := func(c *columns.Column, d *Decision) {
+		if d == nil {
+			c.Null()
+		} else {
+			c.Marshal(d)
+		}
+	}
+	for _, p := range list {
+		status.Text(string(p.Status))
+		since.Time(p.Since)
+		reasons.Marshal(append([]Reason{}, p.Reasons...))
+		released.Bool(p.WasReleased)
+		attention.Bool(p.Attention)
+		addDecision(&decision, p.Decision)
+		addDecision(&proposal, p.Proposal)
+		if p.delivery == 0 {
+			delivery.Null()
+		} else {
+			delivery.Int8(p.delivery)
+		}
+		vendor.TextOrNull(p.vendorNumber)
+		depends.TextOrNull(arrayLiteral(p.dependsOn))
+	}
+	return []any{&status, &since, &reasons, &released, &attention, &decision, &proposal, &delivery, &vendor, &depends}
+}
+
+// arrayLiteral returns the text form of an array, or "" if it is empty.
+func arrayLiteral(numbers []int64) string {
+	if len(numbers) == 0 {
+		return ""
+	}
+	texts := make([]string, len(numbers))
+	for i, n := range numbers {
+		texts[i] = strconv.FormatInt(n, 10)
+	}
+	return "{" + strings.Join(texts, ",") + "}"
+}
+
+// queueInserts adds distinct invoices. places has the events of the pending ones. After a restore, an event may be read
+// again at another place.
+func queueInserts(b *pgx.Batch, list []*Payment, places map[uuid.UUID]outbox.Place) {
+	if len(list) == 0 {
+		return
+	}
+	var partner, document, key, number, supplier, currency, amount, received, due, xid, event columns.Column
+	for _, p := range list {
+		partner.Text(p.Partner)
+		document.UUID(p.Document)
+		key.UUID(p.Key)
+		number.Text(p.Number)
+		supplier.Text(p.Supplier)
+		currency.Text(p.Currency)
+		if p.Amount.Valid() {
+			amount.Text(p.Amount.String())
+		} else {
+			amount.Null()
+		}
+		received.Time(p.ReceivedAt)
+		due.Bool(p.Status == Pending)
+		if p.Status == Pending {
+			xid.Text(strconv.FormatUint(places[p.Document].XID, 10))
+			event.UUID(places[p.Document].ID)
+		} else {
+			xid.Null()
+			event.Null()
+		}
+	}
+	args := append(statusArrays(list), &partner, &document, &key, &number, &supplier, &currency, &amount, &received, &due, &xid, &event)
+	sql := `
+		insert into payment (` + statusColumns + `,
+			partner_id, document_id, document_key, number, supplier, currency, amount, received_at, due, xid, event_id)
+		select ` + statusValues + `, unnest($11::text[]), unnest($12::uuid[]), unnest($13::uuid[]), unnest($14::text[]),
+			unnest($15::text[]), unnest($16::text[]), unnest($17::text[])::numeric, unnest($18::timestamptz[]),
+			unnest($19::boolean[]), unnest($20::text[])::xid8, unnest($21::uuid[])`
+	if places != nil { // a decided status must fail on a conflict, because its event would be written anyway
+		sql += ` on conflict (partner_id, document_id) do update set xid = excluded.xid where payment.status = 'pending'`
+	}
+	columns.Queue(b, sql, args...)
+}
+
+// queueUpdates writes the statuses of distinct stored invoices.
+func queueUpdates(b *pgx.Batch, list []*Payment) {
+	if len(list) == 0 {
+		return
+	}
+	var document columns.Column
+	for _, p := range list {
+		document.UUID(p.Document)
+	}
+	columns.Queue(b, `
+		update payment set (`+statusColumns+`) = (k.`+strings.ReplaceAll(statusColumns, ", ", ", k.")+`),
+			due = false, xid = null, event_id = null
+		from (select `+statusValues+`, unnest($11::uuid[])) as k (`+statusColumns+`, id)
+		where document_id = k.id`, append(statusArrays(list), &document)...)
+}
+
+// queueDue marks invoices as due.
+func queueDue(b *pgx.Batch, ids []uuid.UUID) {
+	if len(ids) > 0 {
+		b.Queue(`update payment set due = true where document_id = any ($1) and not due`, ids)
+	}
+}
