@@ -63,7 +63,9 @@ func TestMetricsAreDocumented(t *testing.T) {
 	exported["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
 	exported["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
 	exported["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
-	// It has no source either.
+	// It has no ERP destination or source either.
+	exported["edigw_erp_destination_paused"] = "gauge destination"
+	exported["edigw_erp_register_failing"] = "gauge destination"
 	for _, name := range []string{"lag", "failing", "paused", "last_gap_timestamp_seconds", "unresolved_mail"} {
 		exported["edigw_source_"+name] = "gauge source"
 	}

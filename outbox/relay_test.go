@@ -451,3 +451,19 @@ func TestPartnerBackoff(t *testing.T) {
 		}
 	})
 }
+
+func TestRetryAfterInTheAnswerToAQueryDelaysAllOfThePartnersTasks(t *testing.T) {
+	r := newRig(t)
+	r.enqueue("acme")
+	r.ledger.errAfter = errors.New("no response")
+	r.do(r.take())
+	r.makeDue()
+	r.relay.Target.Ask = func(context.Context, *outbox.Step) (outbox.Outcome, error) {
+		return outbox.CannotKnow, &outbox.RetryError{After: 10 * time.Minute, Err: errors.New("status 429")}
+	}
+	r.do(r.take())
+	var wait time.Duration
+	if err := r.pool.QueryRow(t.Context(), `select due_at - now() from effect_pause`).Scan(&wait); err != nil || wait < 9*time.Minute {
+		t.Errorf("the partner's tasks wait for %v: %v", wait, err)
+	}
+}

@@ -685,6 +685,29 @@ tests:
       - alertname: EdigwMDNsLate
         eval_time: 10m
         exp_alerts: []
+  - name: EdigwERPDestinationFailing, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_erp_destination_paused{destination="books",job="edigw",instance="a:8081"}', values: '1x20'}
+      - {series: 'edigw_erp_register_failing{destination="books",job="edigw",instance="a:8081"}', values: '0x20'}
+    alert_rule_test:
+      - alertname: EdigwERPDestinationFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: 'warning', destination: 'books'}
+            exp_annotations:
+              summary: 'An ERP destination is failing'
+              description: 'Destination books is paused, or its supplier register cannot be loaded.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/outbound.md#an-erp-destination-is-failing
+  - name: EdigwERPDestinationFailing, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_erp_destination_paused{destination="books",job="edigw",instance="a:8081"}', values: '1x5 0x15'}
+      - {series: 'edigw_erp_register_failing{destination="books",job="edigw",instance="a:8081"}', values: '0x20'}
+    alert_rule_test:
+      - alertname: EdigwERPDestinationFailing
+        eval_time: 15m
+        exp_alerts: []
   - name: EdigwERPNeedsAttention, fires
     interval: 1m
     input_series:

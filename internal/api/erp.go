@@ -57,6 +57,7 @@ type ERPDestination struct {
 	// If set, the database was restored at this time, and every received invoice is treated as possibly handed over
 	RestoredAt *time.Time       `json:"restored_at,omitempty"`
 	Suppliers  *ERPSupplierLoad `json:"suppliers,omitempty"`
+	Health     ERPHealth        `json:"health"`
 }
 
 // ERPSupplierLoad is the result of the last load of the supplier register from an ERP.

@@ -36,8 +36,12 @@ func (c *archiveStatus) Run(a *app) error {
 	if err != nil {
 		return err
 	}
+	var unhealthy error
+	if s.Failure != "" || s.Damaged > 0 {
+		unhealthy = errors.New("the archive is failing or damaged")
+	}
 	if c.Output == "json" {
-		return a.rawJSON(text)
+		return errors.Join(a.rawJSON(text), unhealthy)
 	}
 	var b strings.Builder
 	line := func(name, format string, args ...any) {
@@ -62,7 +66,7 @@ func (c *archiveStatus) Run(a *app) error {
 		line("Warning:", "%s", d)
 	}
 	_, err = io.WriteString(a.stdout, b.String())
-	return err
+	return errors.Join(err, unhealthy)
 }
 
 type archiveVerify struct {

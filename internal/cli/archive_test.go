@@ -59,3 +59,20 @@ func TestDoctorWarnsOfASettingThatDeletesOriginals(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingArchiveFolderIsReportedUntilItExists(t *testing.T) {
+	t.Parallel()
+	folder := filepath.Join(t.TempDir(), "unmounted")
+	g := serveGateway(t, "--archive", folder, "--archive-delay", "0s")
+	g.await("archive status to fail", func() bool { return g.do("archive", "status").code == 1 })
+	if items := g.queued("archive"); len(items) != 1 || !strings.Contains(items[0].Summary, folder) {
+		t.Errorf("the queue has %+v", items)
+	}
+	if !g.failsCheck("archive") {
+		t.Error("the overview has no failed check")
+	}
+	if err := os.Mkdir(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	g.await("the archive to resume", func() bool { return g.do("archive", "status").code == 0 && len(g.queued("archive")) == 0 })
+}

@@ -62,9 +62,9 @@ func (c *erpList) Run(a *app) error {
 		var rows [][]string
 		for _, d := range all {
 			rows = append(rows, []string{d.Name, d.Kind, d.Organisation, cmp.Or(strings.Join(d.Partners, ", "), "all"),
-				strconv.Itoa(d.InProgress), strconv.Itoa(d.Attention)})
+				strconv.Itoa(d.InProgress), strconv.Itoa(d.Attention), strings.TrimSuffix(d.Health.State+": "+d.Health.Cause, ": ")})
 		}
-		return a.table([]string{"NAME", "KIND", "ORGANISATION", "PARTNERS", "IN PROGRESS", "NEED ATTENTION"}, rows)
+		return a.table([]string{"NAME", "KIND", "ORGANISATION", "PARTNERS", "IN PROGRESS", "NEED ATTENTION", "HEALTH"}, rows)
 	})
 }
 

@@ -1,27 +1,49 @@
 package cli
 
 import (
-	"strings"
-	"testing"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
-func TestHealth(t *testing.T) {
-	t.Parallel()
-	g := serveGatewayOn(t, notDurable(withMonths(t)))
-	t.Run("a gateway that runs says that it answers", func(t *testing.T) {
-		if r := g.do("health", "--live"); r.code != 0 || r.out != "ok\n" {
-			t.Errorf("exit %d, %q %s", r.code, r.out, r.stderr)
+func (g *gatewayUnderTest) await(what string, done func() bool) {
+	g.t.Helper()
+	for end := time.Now().Add(2 * time.Minute); !done(); time.Sleep(200 * time.Millisecond) {
+		if time.Now().After(end) {
+			g.t.Fatalf("timed out waiting for %s\n%s", what, g.log)
 		}
-	})
-	t.Run("what is not ready fails with what is wrong", func(t *testing.T) {
-		// The tests' PostgreSQL does not flush, which is never ready.
-		if r := g.do("health"); r.code != 1 || !strings.Contains(r.stderr, "503") || !strings.Contains(r.stderr, "[-] durability: fsync and full_page_writes off: ") {
-			t.Errorf("exit %d, %q %s", r.code, r.out, r.stderr)
-		}
-	})
-	t.Run("where none runs it fails", func(t *testing.T) {
-		if r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + t.TempDir()}, "health"); r.code != 1 || !strings.Contains(r.stderr, "no gateway found") {
-			t.Errorf("exit %d, %q", r.code, r.stderr)
-		}
-	})
+	}
+}
+
+func (g *gatewayUnderTest) getJSON(path string, v any) {
+	g.t.Helper()
+	request, err := http.NewRequest(http.MethodGet, g.at.URL+"/api/v1"+path, nil)
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	request.Header.Set("Authorization", "Bearer "+g.at.Token)
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if err := json.NewDecoder(response.Body).Decode(v); err != nil || response.StatusCode != http.StatusOK {
+		g.t.Fatalf("GET %s: status %d, %v", path, response.StatusCode, err)
+	}
+}
+
+// queued returns the items of the work queue that have a cause.
+func (g *gatewayUnderTest) queued(cause string) []api.QueueItem {
+	var q api.Queue
+	g.getJSON("/queue", &q)
+	return slices.DeleteFunc(q.Items, func(item api.QueueItem) bool { return item.Cause != cause })
+}
+
+func (g *gatewayUnderTest) failsCheck(name string) bool {
+	var o api.Overview
+	g.getJSON("/overview", &o)
+	return slices.ContainsFunc(o.Checks, func(c api.OverviewCheck) bool { return c.Name == name && c.Failure != "" })
 }

@@ -26,6 +26,7 @@ func (s *Server) registerCollectors(checks []web.Check) {
 		workCollector{pool, s.collectFailed("queues")},
 		subscriptionCollector{outbox.Subscriptions{Pool: pool}, s.collectFailed("subscriptions")},
 		paymentCollector{s.payments(), s.collectFailed("payments")},
+		erpHealthCollector{s.Admin.erp, s.collectFailed("erp")},
 		erpCollector{s.Admin.erp, s.collectFailed("erp")},
 		outgoingCollector{outboundControl(pool), s.collectFailed("outgoing")},
 	)

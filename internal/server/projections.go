@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/matching"
@@ -26,6 +27,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: "erp", Interval: time.Second, Pass: s.Admin.erp.Plan},
 		{Name: "erp_status", Interval: 2 * time.Second, Pass: s.Admin.erp.Poll},
 		{Name: "erp_suppliers", Interval: 2 * time.Second, Pass: s.Admin.erp.LoadSuppliers},
+		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: s.Admin.erp}).Pass},
 		{Name: "number_index", Interval: 10 * time.Second, Pass: s.indexNumbers},
 		{Name: "seller_index", Interval: 5 * time.Second, Pass: s.indexSellers},
 		{Name: "search_index", Interval: time.Minute, Pass: s.indexForSearch},

@@ -128,6 +128,10 @@ func (c *call) describeERPDestinations(list ...*erp.Destination) ([]api.ERPDesti
 	if err != nil {
 		return nil, err
 	}
+	states, err := c.api.ERP.Health(c.ctx(), list...)
+	if err != nil {
+		return nil, err
+	}
 	items := make([]api.ERPDestination, len(list))
 	for i, d := range list {
 		item := api.ERPDestination{Name: d.Name, CreatedAt: d.CreatedAt, Suppliers: (*api.ERPSupplierLoad)(d.Suppliers),
@@ -142,6 +146,7 @@ func (c *call) describeERPDestinations(list ...*erp.Destination) ([]api.ERPDesti
 		if item.RestoredAt, err = c.api.ERP.Recovering(c.ctx(), d); err != nil {
 			return nil, err
 		}
+		item.Health = c.status().HealthOf(states[d.Name])
 		items[i] = item
 	}
 	return items, nil
@@ -244,6 +249,9 @@ func (c *call) testERPDestination() error {
 	found, err := c.api.ERP.Test(c.ctx(), d, secrets.Values)
 	if err != nil {
 		return c.reply(http.StatusOK, api.ERPTest{Failure: err.Error()})
+	}
+	if err := c.api.ERP.TestPassed(c.ctx(), d, secrets.Values); err != nil {
+		return err
 	}
 	return c.reply(http.StatusOK, api.ERPTest{OK: true, Found: found})
 }

@@ -93,6 +93,10 @@ func (a *Server) readSystem(ctx context.Context, o *api.Overview) (now time.Time
 	case s.Last == "":
 		o.Purge = "none"
 	}
+	failed, err := status.Reader{Services: a.Services}.ServiceChecks(ctx)
+	if err != nil {
+		return now, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	for i, err := range runAll(ctx, a.Checks) {
@@ -101,6 +105,7 @@ func (a *Server) readSystem(ctx context.Context, o *api.Overview) (now time.Time
 			o.Checks[i].Failure = err.Error()
 		}
 	}
+	o.Checks = append(o.Checks, failed...)
 	return s.Now, nil
 }
 

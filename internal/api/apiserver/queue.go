@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 )
 
@@ -60,20 +61,25 @@ type problemCache struct {
 	stale atomic.Bool // set by a request that may have dealt with a problem
 }
 
-// queuedProblems returns a result that is reused for ten times as long as it took, between one second and ten. If
-// fresh is set, it searches in any case.
-func (c *call) queuedProblems(fresh bool) (status.Problems, error) {
+// queuedProblems searches for the problems that the filter selects. With a nil filter it returns only the counts, which
+// are reused for ten times as long as the search took, between one second and ten.
+func (c *call) queuedProblems(filter *status.QueueFilter) (status.Problems, error) {
 	cache := &c.api.problems
 	cache.Lock()
 	defer cache.Unlock()
 	began := time.Now()
-	if stale := cache.stale.Swap(false); !stale && !fresh && began.Before(cache.until) {
+	if stale := cache.stale.Swap(false); !stale && filter == nil && began.Before(cache.until) {
 		return cache.last, nil
 	}
 	ctx, cancel := context.WithTimeout(c.ctx(), 30*time.Second) // other requests wait for the lock
 	defer cancel()
-	found, err := c.status().QueuedProblems(ctx)
-	if cache.last, cache.until = found, began; err == nil {
+	if filter == nil {
+		filter = &status.QueueFilter{Selects: func(api.QueueItem) bool { return false }}
+	}
+	found, err := c.status().QueuedProblems(ctx, *filter)
+	cache.last = status.Problems{Counts: found.Counts, Critical: found.Critical}
+	cache.until = began
+	if err == nil {
 		cache.until = time.Now().Add(min(max(10*time.Since(began), time.Second), 10*time.Second))
 	}
 	return found, err
@@ -81,22 +87,21 @@ func (c *call) queuedProblems(fresh bool) (status.Problems, error) {
 
 func (c *call) queueSummary(problems status.Problems) (api.QueueSummary, error) {
 	alerts, err := c.api.Alerts.Backlog(c.ctx())
-	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals + len(problems.Items),
-		Critical: alerts.PaymentChanges, Counts: map[string]int{}}
+	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals,
+		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}}
 	for _, kind := range api.QueueKinds {
 		s.Counts[kind] = 0
 	}
 	s.Counts[api.QueueDrift], s.Counts[api.QueueDuplicate], s.Counts[api.QueueApproval] = alerts.Drifts, alerts.Duplicates, alerts.Proposals
-	for _, w := range problems.Items {
-		if s.Counts[w.Kind]++; w.Risk == "critical" {
-			s.Critical++
-		}
+	for kind, n := range problems.Counts {
+		s.Counts[kind] += n
+		s.Total += n
 	}
 	return s, err
 }
 
 func (c *call) showQueueSummary() error {
-	problems, err := c.queuedProblems(false)
+	problems, err := c.queuedProblems(nil)
 	if err != nil {
 		return err
 	}
@@ -112,16 +117,25 @@ func (c *call) listQueue() error {
 	if err != nil || from < 0 {
 		return badCursor()
 	}
-	problems, err := c.queuedProblems(true)
+	filter, err := c.queueFilter()
 	if err != nil {
 		return err
 	}
-	alerts, err := c.status().QueuedAlerts(c.ctx())
+	problems, err := c.queuedProblems(&filter)
 	if err != nil {
 		return err
 	}
-	out := api.Queue{Offset: from, Items: []api.QueueItem{}, Groups: c.queueGroups(alerts),
-		Truncated: problems.Truncated || len(alerts) == status.MaxQueuedAlerts}
+	alerts, more, err := c.status().QueuedAlerts(c.ctx(), status.QueueFilter{})
+	if err != nil {
+		return err
+	}
+	out := api.Queue{Offset: from, Items: []api.QueueItem{}, Groups: c.queueGroups(alerts)}
+	if more && cmp.Or(c.text["partner"], c.text["kind"], c.text["change"], c.text["q"]) != "" {
+		if alerts, more, err = c.status().QueuedAlerts(c.ctx(), filter); err != nil {
+			return err
+		}
+	}
+	out.Truncated = problems.Truncated || more
 	if out.QueueSummary, err = c.queueSummary(problems); err != nil {
 		return err
 	}
@@ -140,9 +154,31 @@ func (c *call) listQueue() error {
 		items, out.Next = items[:c.limit], c.after(strconv.Itoa(from+c.limit))
 	}
 	for _, w := range items {
+		if w.Detail != "" && c.who.SeesAmounts() {
+			w.Summary = locale.Say("queue.with_detail", w.Summary, w.Detail)
+		}
 		out.Items = append(out.Items, w.QueueItem)
 	}
 	return c.reply(http.StatusOK, out)
+}
+
+func (c *call) queueFilter() (status.QueueFilter, error) {
+	filter := status.QueueFilter{Partner: c.text["partner"], Selects: c.selects, WithoutAmounts: !c.who.SeesAmounts()}
+	text := strings.TrimSpace(c.text["q"])
+	if text == "" {
+		return filter, nil
+	}
+	partners, err := c.api.Partners.List(c.ctx())
+	names := map[string]string{}
+	for _, p := range partners {
+		names[p.ID] = p.Name
+	}
+	matches := c.subjectMatcher(text)
+	filter.Matches = func(item api.QueueItem) bool {
+		item.Supplier = cmp.Or(item.Supplier, names[item.Partner], item.Partner)
+		return matches(item.Subject)
+	}
+	return filter, err
 }
 
 // selects reports whether an item matches the request's filters.
@@ -214,15 +250,16 @@ func (c *call) dismissQueueItems() error {
 	if n := len(asked.Items); n == 0 || n > api.MaxLimit {
 		return unfit("item_ids must list between 1 and %d items", api.MaxLimit)
 	}
-	problems, err := c.queuedProblems(true)
+	filter := status.QueueFilter{Selects: func(item api.QueueItem) bool { return slices.Contains(asked.Items, item.ID) }}
+	problems, err := c.queuedProblems(&filter)
 	if err != nil {
 		return err
 	}
-	alerts, err := c.status().QueuedAlerts(c.ctx())
+	alerts, _, err := c.status().QueuedAlerts(c.ctx(), filter)
 	if err != nil {
 		return err
 	}
-	chosen := slices.DeleteFunc(slices.Concat(alerts, problems.Items), func(w status.Work) bool { return !slices.Contains(asked.Items, w.ID) })
+	chosen := slices.Concat(alerts, problems.Items)
 	if i := slices.IndexFunc(chosen, func(w status.Work) bool { return !w.Dismissible }); i >= 0 {
 		return unfit("item %s cannot be dismissed, so nothing was changed; it leaves the queue when it is decided or fixed at %s",
 			chosen[i].ID, chosen[i].Page)

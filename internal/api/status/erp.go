@@ -34,9 +34,14 @@ func (s *problemSearch) handovers(ctx context.Context) error {
 	if s.ERP == nil {
 		return nil
 	}
-	list, err := s.ERP.List(ctx, erp.Filter{Attention: true, Limit: MaxQueuedOfCause})
-	s.noteLength(len(list))
-	for _, h := range list {
+	var err error
+	list := records(&err, func(last *erp.Handover) ([]*erp.Handover, error) {
+		return s.ERP.List(ctx, erp.Filter{Attention: true, Before: last.Document, Limit: queuePage})
+	})
+	for h := range list {
+		if h.Problem == erp.Failing && s.paused[h.Destination] { // the destination has one item
+			continue
+		}
 		item := api.QueueItem{ID: itemID("erp", h.Document), Kind: api.QueueERP, Cause: string(h.Problem), Risk: "high", Partner: h.Partner,
 			Since: h.Since, Summary: h.Detail, Page: api.Path("documents", h.Document), Subject: HandoverOf(h).Subject}
 		switch h.Problem {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// MaxQueuedOfCause limits the items that the work queue reads from each store, other than alerts.
+	// MaxQueuedOfCause limits the items that the work queue lists for each cause, other than alerts.
 	MaxQueuedOfCause = 500
 
 	// DismissalAction is the audit action that removes an item from the queue; its subject is the item's ID. The audit
@@ -34,12 +34,15 @@ type Work struct {
 	Alert    *dedup.Alert
 	Rejected *dedup.Asked // a payload with rejected or dead messages
 	Outbound *outbound.Message
+	Detail   string // the error of an external service, which may quote an amount
 }
 
 // Problems is the part of the work queue that does not consist of alerts.
 type Problems struct {
-	Items     []Work
+	Items     []Work // those that the filter selects
 	Truncated bool
+	Counts    map[string]int // of all items, by kind
+	Critical  int
 }
 
 // problemSearch is the state of one call of QueuedProblems.
@@ -48,18 +51,23 @@ type problemSearch struct {
 	found     Problems
 	dismissed map[string]bool
 	listed    map[string]bool
+	shortlist *shortlist
+	paused    map[string]bool // ERP destinations
 }
 
-// QueuedProblems finds the failures, outbound messages, emails and warnings that need a person. The result is the same
-// for every user, so it includes no recorded causes.
-func (r Reader) QueuedProblems(ctx context.Context) (Problems, error) {
+// QueuedProblems finds the failures, outbound messages, emails and warnings that need a person. It reads all open
+// records, because their risk is not stored. The counts are the same for every user, and the items include no recorded
+// causes.
+func (r Reader) QueuedProblems(ctx context.Context, filter QueueFilter) (Problems, error) {
 	failures, err := Reader{Services: r.Services}.newFailureSearch(ctx)
 	if err != nil {
 		return Problems{}, err
 	}
-	s := &problemSearch{failureSearch: failures, dismissed: map[string]bool{}, listed: map[string]bool{}}
+	s := &problemSearch{failureSearch: failures, dismissed: map[string]bool{}, listed: map[string]bool{},
+		paused: map[string]bool{}, shortlist: newShortlist(filter, MaxQueuedOfCause), found: Problems{Counts: map[string]int{}}}
 	for _, find := range []func(context.Context) error{
-		s.readDismissals, s.payments, s.responses, s.handovers, s.deadLetters, s.openRejections, s.connectionFailures,
+		s.readDismissals, s.services,
+		s.payments, s.responses, s.handovers, s.deadLetters, s.openRejections, s.connectionFailures,
 		s.stuckTasks, s.parkedEvents,
 		s.sends, s.pausedQueues, s.mail, s.certificates, s.partnerWarnings,
 	} {
@@ -67,6 +75,9 @@ func (r Reader) QueuedProblems(ctx context.Context) (Problems, error) {
 			return Problems{}, err
 		}
 	}
+	items, truncated := s.shortlist.result()
+	s.found.Items = items
+	s.found.Truncated = s.found.Truncated || truncated
 	return s.found, nil
 }
 
@@ -96,12 +107,11 @@ func (s *problemSearch) queue(w Work) {
 		return
 	}
 	s.listed[w.ID], w.Since = true, w.Since.UTC()
-	s.found.Items = append(s.found.Items, w)
-}
-
-// noteLength records whether a list of n records reached MaxQueuedOfCause.
-func (s *problemSearch) noteLength(n int) {
-	s.found.Truncated = s.found.Truncated || n >= MaxQueuedOfCause
+	s.found.Counts[w.Kind]++
+	if w.Risk == "critical" {
+		s.found.Critical++
+	}
+	s.shortlist.offer(w.Kind+" "+w.Cause, w)
 }
 
 // SortQueue orders items by risk. Within one risk, the items with an amount come first, by currency and largest first,

@@ -12,25 +12,19 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 )
 
-// MaxQueuedAlerts limits the alerts that the work queue lists. The most severe ones are listed.
+// MaxQueuedAlerts limits the alerts that the work queue lists. The riskiest ones are listed.
 const MaxQueuedAlerts = 2000
 
-// QueuedAlerts returns the queue items for the undecided alerts.
-func (r Reader) QueuedAlerts(ctx context.Context) (items []Work, err error) {
-	for _, severity := range []compare.Severity{compare.Critical, compare.High, compare.Medium, compare.Low, compare.Info} {
-		if len(items) == MaxQueuedAlerts {
-			break
-		}
-		filter := dedup.AlertFilter{State: dedup.Undecided, Severity: string(severity), Limit: MaxQueuedAlerts - len(items)}
-		alerts, err := r.Alerts.List(ctx, filter)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range alerts {
-			items = append(items, WorkOf(a))
-		}
+// QueuedAlerts returns the queue items for the undecided alerts that the filter selects, and whether there are more.
+func (r Reader) QueuedAlerts(ctx context.Context, filter QueueFilter) (items []Work, truncated bool, err error) {
+	list := newShortlist(filter, MaxQueuedAlerts)
+	for a := range records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
+		return r.Alerts.List(ctx, dedup.AlertFilter{State: dedup.Undecided, Partner: filter.Partner, Before: last.ID, Limit: queuePage})
+	}) {
+		list.offer("", WorkOf(a))
 	}
-	return items, nil
+	items, truncated = list.result()
+	return items, truncated, err
 }
 
 // WorkOf returns the queue item for an alert.

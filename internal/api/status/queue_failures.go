@@ -17,9 +17,11 @@ import (
 const maxRejectionsRead = 2000
 
 func (s *problemSearch) deadLetters(ctx context.Context) error {
-	keys, err := s.Inbox.Dead(ctx, dedup.LetterFilter{Limit: MaxQueuedOfCause})
-	s.noteLength(len(keys))
-	for _, k := range keys {
+	var err error
+	keys := records(&err, func(last *dedup.Key) ([]*dedup.Key, error) {
+		return s.Inbox.Dead(ctx, dedup.LetterFilter{After: last.Ref, Limit: queuePage})
+	})
+	for k := range keys {
 		dead := 0
 		var payload *dedup.Asked
 		for _, v := range k.Variants {
@@ -47,10 +49,21 @@ func rejectionID(d *journal.Delivery) string {
 
 // openRejections finds the recent rejections that have been neither dismissed, re-evaluated nor corrected.
 func (s *problemSearch) openRejections(ctx context.Context) error {
+	if err := s.rejectionsOf(ctx, s.ids); err != nil {
+		return err
+	}
+	// Anyone can cause a rejection, so only the latest are read. Those of other partners must not hide the selected one's.
+	if partner := s.shortlist.filter.Partner; s.found.Truncated && slices.Contains(s.ids, partner) {
+		return s.rejectionsOf(ctx, []string{partner})
+	}
+	return nil
+}
+
+func (s *problemSearch) rejectionsOf(ctx context.Context, partners []string) error {
 	var lines []api.JournalEntry
 	seen := map[string]bool{}
 	for _, f := range []journal.Filter{{Outcome: "rejected"}, {Outcome: "partly"}, {Verdict: "refused"}} {
-		f.Partners, f.After, f.Limit = s.ids, s.now.Add(-queueWindow), maxRejectionsRead
+		f.Partners, f.After, f.Limit = partners, s.now.Add(-queueWindow), maxRejectionsRead
 		rows, err := s.Journal.List(ctx, f)
 		if err != nil {
 			return err
@@ -62,8 +75,23 @@ func (s *problemSearch) openRejections(ctx context.Context) error {
 			}
 		}
 	}
-	s.noteLength(len(lines))
-	lines = lines[:min(len(lines), MaxQueuedOfCause)]
+	if len(lines) > MaxQueuedOfCause { // their states are costly to read, so the requested ones go first
+		f := s.shortlist.filter
+		var found, others []api.JournalEntry
+		for _, d := range lines {
+			item := api.QueueItem{ID: rejectionID(d.Delivery), Kind: api.QueueFailure, Partner: d.Partner}
+			if len(d.DocumentNumbers) > 0 {
+				item.Number = d.DocumentNumbers[0]
+			}
+			if (f.Selects == nil || f.Selects(item)) && (f.Matches == nil || f.Matches(item)) {
+				found = append(found, d)
+			} else {
+				others = append(others, d)
+			}
+		}
+		lines = append(found, others...)[:MaxQueuedOfCause]
+		s.found.Truncated = true
+	}
 	if err := s.AddStates(ctx, lines); err != nil {
 		return err
 	}
@@ -125,10 +153,15 @@ func (s *problemSearch) connectionFailures(ctx context.Context) error {
 }
 
 func (s *problemSearch) stuckTasks(ctx context.Context) error {
-	filter := outbox.EffectFilter{States: []outbox.State{outbox.GivenUp, outbox.Unknown}, Limit: MaxQueuedOfCause}
-	tasks, err := s.Effects.List(ctx, filter)
-	s.noteLength(len(tasks))
-	for _, t := range tasks {
+	var err error
+	tasks := records(&err, func(last *outbox.Effect) ([]*outbox.Effect, error) {
+		filter := outbox.EffectFilter{States: []outbox.State{outbox.GivenUp, outbox.Unknown}, Limit: queuePage}
+		if last.Target != "" {
+			filter.Before = &outbox.EffectRef{Partner: last.Partner, Event: last.Event, Target: last.Target}
+		}
+		return s.Effects.List(ctx, filter)
+	})
+	for t := range tasks {
 		if t.Kind.IsReply() { // listed as a failing acknowledgement
 			continue
 		}

@@ -13,9 +13,11 @@ func (s *problemSearch) payments(ctx context.Context) error {
 	if s.Payments == nil {
 		return nil
 	}
-	list, err := s.Payments.List(ctx, payment.Filter{Attention: true, Limit: MaxQueuedOfCause})
-	s.noteLength(len(list))
-	for _, p := range list {
+	var err error
+	list := records(&err, func(last *payment.Payment) ([]*payment.Payment, error) {
+		return s.Payments.List(ctx, payment.Filter{Attention: true, Before: last.Document, Limit: queuePage})
+	})
+	for p := range list {
 		item := api.QueueItem{ID: p.Document.String(), Kind: api.QueuePayment, Cause: p.Reasons[0].Code, Risk: "medium",
 			Partner: p.Partner, Since: p.Since, Summary: p.Reasons[0].Text, Page: api.Path("documents", p.Document),
 			Subject: api.Subject{Supplier: p.Supplier, Number: p.Number, Amount: p.Amount, Currency: p.Currency}}

@@ -2,6 +2,8 @@ package status
 
 import (
 	"context"
+	"math"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -17,22 +19,23 @@ func (s *problemSearch) responses(ctx context.Context) error {
 	if s.Responses == nil {
 		return nil
 	}
-	list, err := s.Responses.NeedingAttention(ctx, s.now.Add(-queueWindow), MaxQueuedOfCause)
+	list, err := s.Responses.NeedingAttention(ctx, s.now.Add(-queueWindow), math.MaxInt32)
 	if err != nil {
 		return err
 	}
-	s.noteLength(len(list))
 	ids, subjects := map[string][]uuid.UUID{}, map[uuid.UUID]api.Subject{}
 	for _, r := range list {
 		ids[r.Partner] = append(ids[r.Partner], r.Document)
 	}
 	for partner := range ids {
-		invoices, err := documents.Headers(ctx, s.Responses.Pool, partner, ids[partner])
-		if err != nil {
-			return err
-		}
-		for i := range invoices {
-			subjects[invoices[i].ID] = api.Subject{Supplier: invoices[i].Supplier.Name, Number: invoices[i].Number}
+		for page := range slices.Chunk(ids[partner], queuePage) {
+			invoices, err := documents.Headers(ctx, s.Responses.Pool, partner, page)
+			if err != nil {
+				return err
+			}
+			for i := range invoices {
+				subjects[invoices[i].ID] = api.Subject{Supplier: invoices[i].Supplier.Name, Number: invoices[i].Number}
+			}
 		}
 	}
 	for _, r := range list {

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/outbound"
 )
 
@@ -21,9 +22,11 @@ func (s *problemSearch) sends(ctx context.Context) error {
 	if s.Submissions == nil {
 		return nil
 	}
-	list, err := s.Submissions.Store.List(ctx, outbound.Filter{NeedsAttention: true, Limit: MaxQueuedOfCause})
-	s.noteLength(len(list))
-	for _, m := range list {
+	var err error
+	list := records(&err, func(last *outbound.Message) ([]*outbound.Message, error) {
+		return s.Submissions.Store.List(ctx, outbound.Filter{NeedsAttention: true, Before: last.ID, Limit: queuePage})
+	})
+	for m := range list {
 		item := api.QueueItem{ID: m.ID.String(), Kind: api.QueueSend, Cause: string(m.Status), Risk: "high",
 			Partner: m.Partner, Subject: api.Subject{Number: m.Number, More: max(m.DocumentCount-1, 0)},
 			Summary: cmp.Or(locale.Optional("queue.send."+string(m.Status)), locale.Say("queue.send.other")),
@@ -65,12 +68,10 @@ func (s *problemSearch) mail(ctx context.Context) error {
 		if src.UnresolvedMail == 0 {
 			continue
 		}
-		records, err := s.Sources.Rejected(ctx, src.Name, false, uuid.Nil, MaxQueuedOfCause)
-		if err != nil {
-			return err
-		}
-		s.noteLength(len(records))
-		for _, r := range records {
+		rejected := records(&err, func(last *source.Rejected) ([]*source.Rejected, error) {
+			return s.Sources.Rejected(ctx, src.Name, false, last.ID, queuePage)
+		})
+		for r := range rejected {
 			if r.Mail == nil {
 				continue
 			}
@@ -83,7 +84,7 @@ func (s *problemSearch) mail(ctx context.Context) error {
 			s.queue(Work{QueueItem: item})
 		}
 	}
-	return nil
+	return err
 }
 
 func (s *problemSearch) certificates(ctx context.Context) error {
@@ -129,9 +130,14 @@ func (s *problemSearch) partnerWarnings(ctx context.Context) error {
 	if open == 0 {
 		return nil
 	}
-	gaps, err := s.Habits.Gaps(ctx, habits.GapFilter{State: "open", Limit: MaxQueuedOfCause})
-	s.noteLength(len(gaps))
-	for _, g := range gaps {
+	gaps := records(&err, func(last *habits.Gap) ([]*habits.Gap, error) {
+		filter := habits.GapFilter{State: "open", Limit: queuePage}
+		if last.ID != uuid.Nil {
+			filter.Before = &habits.GapRef{Partner: last.Partner, ID: last.ID}
+		}
+		return s.Habits.Gaps(ctx, filter)
+	})
+	for g := range gaps {
 		if !g.Test {
 			s.queue(Work{QueueItem: api.QueueItem{ID: g.ID.String(), Kind: api.QueueWarning, Cause: "gap", Risk: "low",
 				Partner: g.Partner, Since: g.Opened, Summary: locale.Count("queue.gap", len(g.Missing), g.Before, g.After),

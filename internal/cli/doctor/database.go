@@ -105,6 +105,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 		d.subscriptions(ctx, db.Pool)
 	}
 	d.sources(ctx, db.Pool)
+	d.erpDestinations(ctx, db.Pool)
 	d.archive(ctx, db.Pool)
 	d.partnersCertificates(ctx, db.Pool)
 	d.privateKeys(ctx, db.Pool)

@@ -110,19 +110,3 @@ func (s *Store) Health(ctx context.Context, list ...*Destination) (map[string]*h
 	}
 	return states, err
 }
-
-// Paused returns the names of the paused destinations.
-func (s *Store) Paused(ctx context.Context) (map[string]bool, error) {
-	list, err := s.Destinations(ctx)
-	if err != nil {
-		return nil, err
-	}
-	states, err := s.Health(ctx, list...)
-	paused := map[string]bool{}
-	for name, state := range states {
-		if state.Paused {
-			paused[name] = true
-		}
-	}
-	return paused, err
-}

@@ -8,8 +8,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
@@ -31,43 +29,67 @@ type SupplierLoad struct {
 	Failure string    `json:"failure,omitempty"` // if set, the register is unchanged
 }
 
+// RegisterLoad returns the result of the last load, or the zero value if the register is not loaded from d.
+func (d *Destination) RegisterLoad() SupplierLoad {
+	if d.Suppliers == nil || d.KeepRegister || len(d.Partners) > 0 {
+		return SupplierLoad{}
+	}
+	return *d.Suppliers
+}
+
 // LoadSuppliers is a projection that replaces each organisation's supplier register with the vendors of its default
 // destination, if the adapter can list them.
 func (s *Store) LoadSuppliers(ctx context.Context) (more bool, err error) {
-	d, err := pgrows.One(ctx, s.Pool, scanDestination, `
-		update erp_destination set suppliers_due_at = $2 where name = (
-			select name from erp_destination where suppliers_due_at <= $1 and partners = '{}' and not keep_register
-			order by suppliers_due_at limit 1 for update skip locked)
-		returning `+destinationColumns, s.Now(), s.Now().Add(supplierInterval))
-	if errors.Is(err, pgx.ErrNoRows) {
-		return false, nil
-	}
+	due, err := pgrows.All(ctx, s.Pool, scanDestination, `
+		select `+destinationColumns+` from erp_destination
+		where suppliers_due_at <= $1 and partners = '{}' and not keep_register order by suppliers_due_at`, s.Now())
 	if err != nil {
 		return false, fmt.Errorf("find the supplier registers to load: %w", err)
+	}
+	for _, d := range due {
+		if failure := s.loadRegister(ctx, d); failure != nil {
+			err = errors.Join(err, fmt.Errorf("load the suppliers of destination %s: %w", d.Name, failure))
+		}
+	}
+	return false, err
+}
+
+// loadRegister does nothing if the destination is paused, or another process has started the load.
+func (s *Store) loadRegister(ctx context.Context, d *Destination) error {
+	permit, err := s.admit(ctx, d, jobRegister)
+	if permit == nil {
+		return err
+	}
+	defer permit.Release(ctx)
+	next := s.Now().Add(supplierInterval)
+	claimed, err := s.Pool.Exec(ctx, `
+		update erp_destination set suppliers_due_at = $4 where name = $1 and revision = $2 and suppliers_due_at <= $3`,
+		d.Name, d.Revision, s.Now(), next)
+	if err != nil || claimed.RowsAffected() == 0 {
+		return err
 	}
 	a, failure := s.open(d)
 	var result *SupplierLoad
 	if lister, ok := a.(adapter.SupplierLister); ok {
+		limited, cancel := context.WithTimeout(ctx, supplierTimeout)
+		defer cancel()
 		result = &SupplierLoad{At: s.Now().UTC()}
-		failure = s.loadSuppliers(ctx, d, lister, result)
+		listed, err := lister.Suppliers(limited)
+		// The register counts as one subject, so that a missing right to read vendors does not stop the deliveries.
+		if failure = errors.Join(err, s.reportHealth(ctx, permit, "register", err)); failure == nil {
+			failure = s.replaceRegister(limited, d, listed, result)
+		}
 	}
-	next := s.Now().Add(supplierInterval)
 	if failure != nil {
-		result, next = &SupplierLoad{At: s.Now().UTC(), Failure: causeOf(failure)}, s.Now().Add(supplierRetry)
-		failure = fmt.Errorf("load the suppliers of destination %s: %w", d.Name, failure)
+		result = &SupplierLoad{At: s.Now().UTC(), Failure: causeOf(failure)}
+		next = s.Now().Add(supplierRetry)
 	}
 	_, err = s.Pool.Exec(ctx, `update erp_destination set suppliers = $2, suppliers_due_at = least(suppliers_due_at, $3) where name = $1`,
 		d.Name, result, next)
-	return true, errors.Join(failure, err)
+	return errors.Join(failure, err)
 }
 
-func (s *Store) loadSuppliers(ctx context.Context, d *Destination, from adapter.SupplierLister, result *SupplierLoad) error {
-	ctx, cancel := context.WithTimeout(ctx, supplierTimeout)
-	defer cancel()
-	listed, err := from.Suppliers(ctx)
-	if err != nil {
-		return err
-	}
+func (s *Store) replaceRegister(ctx context.Context, d *Destination, listed []suppliers.Supplier, result *SupplierLoad) error {
 	register := suppliers.Store{Pool: s.Pool}
 	stored, err := register.List(ctx, d.Organisation, "", "", math.MaxInt32)
 	if err != nil {
@@ -88,14 +110,9 @@ func (s *Store) loadSuppliers(ctx context.Context, d *Destination, from adapter.
 			x.Partners = old.Partners
 		}
 		x.Currency, x.PaymentDays = cmp.Or(x.Currency, old.Currency), cmp.Or(x.PaymentDays, old.PaymentDays)
-		entry := suppliers.Entry{Supplier: x, Line: i + 1}
-		_, err := suppliers.Check([]suppliers.Entry{entry}, partners)
-		if faults, invalid := errors.AsType[suppliers.Faults](err); !invalid {
-			entries = append(entries, entry)
-		} else if len(result.Skipped) < maxSkipped {
-			result.Skipped = append(result.Skipped, oneLine(fmt.Sprintf("%s %s: %s", x.VendorNumber, x.Name, faults[0].Text)))
-		}
+		entries = append(entries, suppliers.Entry{Supplier: x, Line: i + 1})
 	}
+	entries, result.Skipped = usableVendors(entries, partners)
 	if len(entries) == 0 { // an empty register would switch the checks off
 		return nil
 	}
@@ -112,4 +129,30 @@ func (s *Store) loadSuppliers(ctx context.Context, d *Destination, from adapter.
 	load.DryRun = false
 	_, err = register.Apply(ctx, s.Accounts, by, load)
 	return err
+}
+
+// usableVendors omits the invalid vendors, and those whose numbers the register cannot tell apart, such as 70 and 070.
+// Merging those would trust the accounts of each for the other. It describes up to maxSkipped of the omitted vendors.
+func usableVendors(entries []suppliers.Entry, partners []string) (usable []suppliers.Entry, skipped []string) {
+	keys, faults := make([]string, len(entries)), make([]string, len(entries))
+	numbers := map[string][]string{}
+	for i, e := range entries {
+		normalised, err := suppliers.Check([]suppliers.Entry{e}, partners)
+		if found, invalid := errors.AsType[suppliers.Faults](err); invalid {
+			faults[i] = found[0].Text
+		}
+		keys[i] = suppliers.VendorKey(normalised[0].VendorNumber)
+		numbers[keys[i]] = append(numbers[keys[i]], e.VendorNumber)
+	}
+	for i, e := range entries {
+		if same := numbers[keys[i]]; faults[i] == "" && len(same) > 1 {
+			faults[i] = fmt.Sprintf("the vendor numbers %q and %q count as the same; change one in the ERP", same[0], same[1])
+		}
+		if faults[i] == "" {
+			usable = append(usable, e)
+		} else if len(skipped) < maxSkipped {
+			skipped = append(skipped, oneLine(fmt.Sprintf("%s %s: %s", e.VendorNumber, e.Name, faults[i])))
+		}
+	}
+	return usable, skipped
 }

@@ -136,7 +136,7 @@ func (r *rig) expect(id uuid.UUID, want string) (response api.SupplierResponse) 
 	r.T.Helper()
 	r.check(r.drain())
 	r.Get(accounts.Viewer, "/documents/"+id.String()+"/response", &response)
-	problems, err := status.Reader{Services: r.Services}.QueuedProblems(r.T.Context())
+	problems, err := status.Reader{Services: r.Services}.QueuedProblems(r.T.Context(), status.QueueFilter{})
 	r.check(err)
 	got := strings.TrimSpace(response.State + " " + response.Code)
 	if slices.ContainsFunc(problems.Items, func(w status.Work) bool {

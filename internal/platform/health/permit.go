@@ -121,7 +121,8 @@ func (p *Permit) Fail(ctx context.Context, f Failure) error {
 	p.monitor.rows = nil
 	err := pgx.BeginFunc(ctx, p.db, func(tx pgx.Tx) error {
 		r, err := pgrows.One(ctx, tx, scan, `
-			insert into service_health (service) values ($1) on conflict (service) do update set service = $1
+			insert into service_health (service, since, due_at) values ($1, now(), now())
+			on conflict (service) do update set service = $1
 			returning `+columns, p.job.Service)
 		if err != nil {
 			return err

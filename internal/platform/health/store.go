@@ -19,7 +19,7 @@ type row struct {
 }
 
 const columns = `service, revision, failures, abandoned, witnesses, writing, limited, paused, cause, failure, since,
-	due_at, coalesce(probe_until > clock_timestamp(), false), clock_timestamp()`
+	due_at, coalesce(probe_until > now(), false), now()`
 
 func scan(from pgx.CollectableRow) (*row, error) {
 	r := &row{}

@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -38,6 +39,8 @@ type Archive struct {
 	mu     sync.Mutex
 	stores map[string]objects.Store
 	recent []*pack // opened for reading, oldest first
+
+	unread atomic.Pointer[string] // an object that was written but could not be read back
 }
 
 var (

@@ -2,6 +2,7 @@ package archive_test
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/platform/objects"
+	"github.com/edigw/edigw/internal/projection/archive"
 )
 
 // lockingStore is a folder with object lock.
@@ -100,5 +102,54 @@ func TestThePurgeWaitsForALockThatWasExtendedInTheStore(t *testing.T) {
 		if r.purge(); len(files(t, string(s.Folder), "")) != step.files {
 			t.Errorf("%s: %v, want %d files", r.Clock, files(t, string(s.Folder), ""), step.files)
 		}
+	}
+}
+
+// undecryptableStore counts the versions of its objects, and can deny reading them, as S3 does without kms:Decrypt.
+type undecryptableStore struct {
+	lockingStore
+	denied   bool
+	versions int
+}
+
+func (s *undecryptableStore) Put(ctx context.Context, name string, content *io.SectionReader, p objects.Protection) error {
+	s.versions++
+	return s.lockingStore.Put(ctx, name, content, p)
+}
+
+func (s *undecryptableStore) Get(ctx context.Context, name string, w io.Writer) error {
+	if _, exists := s.locks[name]; exists && s.denied {
+		return os.ErrPermission
+	}
+	return s.lockingStore.Get(ctx, name, w)
+}
+
+func TestOnlyTheReadIsRetriedIfAnObjectCannotBeReadBack(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	r := newRig(t, dir, "")
+	s := &undecryptableStore{lockingStore: lockingStore{objects.Folder(dir), r.Now, map[string]objects.Protection{}}, denied: true}
+	r.open = func(string) (objects.Store, error) { return s, nil }
+	var all []original
+	for range 5 {
+		all = append(all, r.invoice())
+		r.days(0)
+		if err := drain(t.Context(), r.worker("one")); !errors.Is(err, os.ErrPermission) || s.versions != 1 {
+			t.Fatalf("%d versions after %v", s.versions, err)
+		}
+	}
+	if err := drain(t.Context(), r.worker("two")); err != nil {
+		t.Errorf("another gateway did not wait for the delay: %v", err)
+	}
+	if status, err := r.archive.Status(t.Context()); err != nil || status.Failure == "" || status.FailingSince == nil {
+		t.Errorf("status: %+v, %v", status, err)
+	}
+	if _, err := r.archive.Verify(t.Context(), "", ""); !errors.Is(err, archive.ErrUnavailable) {
+		t.Errorf("verify: %v", err)
+	}
+	s.denied = false
+	r.work()
+	if got := r.verify(); got.Originals != len(all) || s.versions != len(s.locks) || r.count("service_health") > 0 {
+		t.Errorf("%+v, with %d versions of %d objects", got, s.versions, len(s.locks))
 	}
 }

@@ -66,15 +66,55 @@ func (a *Archive) upload(ctx context.Context, p *pack, protection objects.Protec
 	if err := a.recognise(ctx, store); err != nil {
 		return nil, err
 	}
-	for _, extension := range extensionsAt(a.location()) {
-		if err := store.Put(ctx, p.name+extension, p.object(extension), protection); err != nil {
-			return nil, unavailable(p.name+extension, err)
-		}
-	}
-	if err := compare(ctx, store, p, extensionsAt(a.location())); err != nil || mode == "" {
+	if err := a.retryRead(ctx, store); err != nil {
 		return nil, err
 	}
+	for _, extension := range extensionsAt(a.location()) {
+		if err := a.put(ctx, store, p, extension, protection, mode != ""); err != nil {
+			return nil, err
+		}
+	}
+	if mode == "" {
+		return nil, nil
+	}
 	return &protection.Until, nil
+}
+
+// put stores one object and reads it back. Under object lock, every write adds a version that cannot be deleted for
+// years, so an object is written only if it is known to be missing or altered.
+func (a *Archive) put(ctx context.Context, store objects.Store, p *pack, extension string,
+	protection objects.Protection, locked bool) error {
+	name := p.name + extension
+	if locked {
+		switch err := compare(ctx, store, p, []string{extension}); {
+		case err == nil:
+			return unavailable(name, store.Protect(ctx, name, protection))
+		case !isDamage(err):
+			return err
+		}
+	}
+	if err := store.Put(ctx, name, p.object(extension), protection); err != nil {
+		return unavailable(name, err)
+	}
+	err := compare(ctx, store, p, []string{extension})
+	if errors.Is(err, ErrUnavailable) {
+		a.unread.Store(&name)
+	}
+	return err
+}
+
+// retryRead fails while the last object that could not be read back is still unreadable. Each new original changes the
+// name of the waiting pack, so the store would otherwise fill with packs that never enter the catalogue.
+func (a *Archive) retryRead(ctx context.Context, store objects.Store) error {
+	name := a.unread.Load()
+	if name == nil {
+		return nil
+	}
+	if err := store.Get(ctx, *name, io.Discard); err != nil && !errors.Is(err, objects.ErrNotFound) {
+		return unavailable(*name, fmt.Errorf("it was written, but cannot be read back: %w", err))
+	}
+	a.unread.CompareAndSwap(name, nil)
+	return nil
 }
 
 // recognise fails if a store has none of a sample of the packs that were written to its location. A pack in an empty

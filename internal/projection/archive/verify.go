@@ -8,8 +8,10 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/platform/health"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/partners"
 )
@@ -23,6 +25,8 @@ type Status struct {
 	Lag       float64    `json:"lag_seconds"`       // The seconds since current_at
 	Failure   string     `json:"failure,omitempty"` // Why the latest attempt to archive failed
 	Damaged   int64      `json:"damaged_packs"`     // The number of packs in which an object was found missing or altered
+	// The time of the first of the consecutive failures
+	FailingSince *time.Time `json:"failing_since,omitempty"`
 }
 
 // External reports whether a bucket or folder is configured.
@@ -37,7 +41,14 @@ func (a *Archive) Status(ctx context.Context) (s Status, err error) {
 		from archive`).Scan(&s.Location, &s.CurrentAt, &s.Failure, &s.Lag, &s.Damaged); err != nil {
 		return s, fmt.Errorf("read the state of the archive: %w", err)
 	}
-	return s, nil
+	if s.Failure == "" {
+		return s, nil
+	}
+	states, err := health.Failing(ctx, a.Pool)
+	if state := states[service]; state != nil {
+		s.FailingSince = &state.Since
+	}
+	return s, err
 }
 
 // Deletions returns the early deletions of all partners, in order.
@@ -129,7 +140,7 @@ func (a *Archive) Verify(ctx context.Context, partner, after string) (Checked, e
 	return c, nil
 }
 
-// reach fails if the store of this process does not respond or refuses its credentials.
+// reach fails if the store of this process does not respond or refuses its credentials, or if archiving is failing.
 func (a *Archive) reach(ctx context.Context) error {
 	store, err := a.store(a.location())
 	if err != nil {
@@ -137,8 +148,14 @@ func (a *Archive) reach(ctx context.Context) error {
 	}
 	ctx, cancel := withTimeout(ctx, 0)
 	defer cancel()
-	_, err = store.LockMode(ctx)
-	return unavailable(a.location(), err)
+	if _, err := store.LockMode(ctx); err != nil {
+		return unavailable(a.location(), err)
+	}
+	s, err := a.Status(ctx)
+	if s.Failure != "" {
+		return fmt.Errorf("%w: %s", ErrUnavailable, strings.TrimPrefix(s.Failure, ErrUnavailable.Error()+": "))
+	}
+	return err
 }
 
 // packObject matches the name of a pack's ZIP file, and captures the name and the start of its digest.

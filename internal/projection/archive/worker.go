@@ -11,6 +11,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -22,6 +24,8 @@ type Worker struct {
 	Partners *partners.Store
 	Name     string        // identifies this process
 	Delay    time.Duration // how long an original may wait for its pack to fill
+
+	monitor health.Monitor
 
 	// The state of a round, in which every partner is brought up to date.
 	rules    *partners.Retentions
@@ -37,6 +41,11 @@ type settingsVersion struct {
 	counter int64
 	holds   dedup.HoldsMark
 }
+
+// service is the archive's name in package health.
+const service = "archive"
+
+func backoff(n int) time.Duration { return lease.Backoff(n, time.Second, time.Minute) }
 
 // Interval returns how often Pass should run.
 func (w *Worker) Interval() time.Duration { return min(max(w.Delay/10, time.Second), time.Minute) }
@@ -60,6 +69,11 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 		w.rules = nil
 		return false, nil
 	}
+	permit, err := w.monitor.Admit(ctx, a.Pool, health.Job{Service: service, Revision: a.Location, Backoff: backoff})
+	if permit == nil {
+		return false, errors.Join(err, w.releaseLease(ctx))
+	}
+	defer permit.Release(ctx)
 	if w.rules == nil {
 		if w.rules, err = w.Partners.Retentions(ctx); err != nil {
 			return false, err
@@ -76,7 +90,7 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 		return true, err
 	}
 	w.rules = nil
-	return false, errors.Join(w.failure, w.endRound(ctx))
+	return false, errors.Join(w.failure, w.endRound(ctx, permit))
 }
 
 func (w *Worker) policy(partner string) Policy {
@@ -112,16 +126,26 @@ func (w *Worker) step(ctx context.Context) (more bool, err error) {
 	return w.protect(ctx)
 }
 
-// endRound publishes the result. After a failure it gives up the lease, because another process may reach the store.
-func (w *Worker) endRound(ctx context.Context) (err error) {
+// endRound publishes the result. The column archive.failure is shared with the previous release.
+func (w *Worker) endRound(ctx context.Context, permit *health.Permit) (err error) {
 	if w.failure == nil {
 		_, err = w.Archive.Pool.Exec(ctx, `update archive set current_at = now(), failure = ''`)
+		err = errors.Join(err, permit.Succeed(ctx, ""))
 	} else if ctx.Err() == nil {
-		_, err = w.Archive.Pool.Exec(ctx, `update archive set failure = $1, lease_until = null`,
-			strings.ToValidUTF8(strings.ReplaceAll(w.failure.Error(), "\x00", ""), "?"))
+		text := strings.ToValidUTF8(strings.ReplaceAll(w.failure.Error(), "\x00", ""), "?")
+		_, err = w.Archive.Pool.Exec(ctx, `update archive set failure = $1`, text)
+		err = errors.Join(err, permit.Fail(ctx, health.Failure{Cause: health.Unavailable, Text: text}), w.releaseLease(ctx))
 	}
 	if err != nil {
 		return fmt.Errorf("record the state of the archive: %w", err)
+	}
+	return nil
+}
+
+// releaseLease lets any process make the attempt that follows a failure, because another may reach the store.
+func (w *Worker) releaseLease(ctx context.Context) error {
+	if _, err := w.Archive.Pool.Exec(ctx, `update archive set lease_until = null where worker = $1`, w.Name); err != nil {
+		return fmt.Errorf("release the archive's lease: %w", err)
 	}
 	return nil
 }

@@ -1,8 +1,10 @@
 # The overview, dead letters, outbound delivery, gaps and settings.
 errand.no_reason: Enter a reason. It will be recorded in the audit log.
 
+overview.check.archive: Archive
 overview.check.database: Database
 overview.check.durability: Durable commits
+overview.check.erp: ERP
 overview.check.outgoing: Sending
 overview.check.private keys: Private keys
 overview.check.schema: Schema

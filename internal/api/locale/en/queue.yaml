@@ -7,6 +7,20 @@ queue.parked.one: 1 event has not reached {1}, which rejected it.
 queue.parked.other: "{0} events have not reached {1}, which rejected them."
 queue.parked_document.one: This document has not reached {1}, which rejected it.
 queue.parked_document.other: This document has not reached {1}, which rejected it. {0} events are waiting to be resent.
+queue.with_detail: "{0} Cause: {1}"
+queue.archive.failing: Originals cannot be archived.
+queue.archive.damaged.one: 1 pack of the archive has a missing or altered object.
+queue.archive.damaged.other: "{0} packs of the archive have a missing or altered object."
+queue.erp.paused: Destination {0} is paused, because {1}.
+queue.erp.retrying: Destination {0} is being retried, because {1}.
+queue.erp.cause.errors: requests to the ERP are failing
+queue.erp.cause.login_refused: the ERP has refused the login
+queue.erp.cause.rate_limited: the ERP has asked the gateway to wait
+queue.erp.cause.unavailable: the ERP is unavailable
+queue.erp.last_error: "Last error: {0}"
+queue.erp.resumes: "It resumes when an attempt succeeds, its settings are saved or its connection test passes. Next attempt:"
+queue.erp.register_failed: The supplier register cannot be loaded from {0}, so removed bank accounts are still trusted.
+queue.erp.vendors_skipped: Some vendors of {0} are invalid, and were not loaded into the supplier register.
 queue.send.held: Not sent, because it may repeat an earlier document.
 queue.send.overdue: Sent, but the partner's confirmation is overdue.
 queue.send.failed: Sending has failed and is no longer retried.

@@ -1,0 +1,118 @@
+package status
+
+import (
+	"context"
+	"strings"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/platform/health"
+)
+
+// HealthOf converts the state of an ERP destination, which is nil if it is healthy.
+func (r Reader) HealthOf(s *health.State) api.ERPHealth {
+	if s == nil {
+		return api.ERPHealth{State: "ok"}
+	}
+	h := api.ERPHealth{State: "retrying", Cause: string(s.Cause), Since: &s.Since, NextAttempt: &s.Due}
+	if s.Paused {
+		h.State = "paused"
+	}
+	if r.Who.SeesAmounts() { // it may quote the ERP's response
+		h.Failure = s.Failure
+	}
+	return h
+}
+
+// causePaused is the cause of a paused destination's item, whose Supplier is the destination's name.
+const causePaused = "paused"
+
+// ServiceProblems returns the items for the ERP destinations, their supplier registers and the archive.
+func (r Reader) ServiceProblems(ctx context.Context) ([]Work, error) {
+	items, err := r.destinationProblems(ctx)
+	if err != nil || r.Archive == nil {
+		return items, err
+	}
+	s, err := r.Archive.Status(ctx)
+	item := api.QueueItem{Kind: api.QueueFailure, Cause: "archive", Risk: "high", Page: "/retention",
+		Subject: api.Subject{Supplier: locale.Say("overview.check.archive")}}
+	if s.Damaged > 0 {
+		item.ID = itemID("archive damaged")
+		item.Summary = locale.Count("queue.archive.damaged", int(s.Damaged))
+		items = append(items, Work{QueueItem: item})
+	}
+	if s.Failure != "" {
+		item.ID = itemID("archive failing")
+		item.Summary = locale.Say("queue.archive.failing")
+		item.Since = orZero(s.FailingSince)
+		items = append(items, Work{QueueItem: item, Detail: strings.Join(strings.Fields(s.Failure), " ")})
+	}
+	return items, err
+}
+
+// destinationProblems returns at most one item for each destination, however many invoices wait for it.
+func (r Reader) destinationProblems(ctx context.Context) (items []Work, err error) {
+	if r.ERP == nil {
+		return nil, nil
+	}
+	list, err := r.ERP.Destinations(ctx)
+	if err != nil {
+		return nil, err
+	}
+	states, err := r.ERP.Health(ctx, list...)
+	for _, d := range list {
+		w := Work{QueueItem: api.QueueItem{Kind: api.QueueERP, Risk: "high", Page: "/erp", Subject: api.Subject{Supplier: d.Name}}}
+		switch state, load := states[d.Name], d.RegisterLoad(); {
+		case state != nil && state.Paused:
+			w.ID = itemID("erp paused", d.Name)
+			w.Cause = causePaused
+			w.Since = state.Since
+			w.Summary = locale.Say("queue.erp.paused", d.Name, locale.Word("queue.erp.cause", string(state.Cause)))
+			w.Detail = state.Failure
+		case load.Failure != "" && state == nil:
+			w.ID = itemID("register failed", d.Name)
+			w.Cause = "register-failed"
+			w.Since = load.At
+			w.Summary = locale.Say("queue.erp.register_failed", d.Name)
+			w.Detail = load.Failure
+		case len(load.Skipped) > 0:
+			w.ID = itemID("vendors skipped", d.Name, load.Skipped)
+			w.Cause = "vendors-skipped"
+			w.Risk = "medium"
+			w.Dismissible = true
+			w.Since = load.At
+			w.Summary = locale.Say("queue.erp.vendors_skipped", d.Name)
+			w.Detail = load.Skipped[0]
+		default:
+			continue
+		}
+		items = append(items, w)
+	}
+	return items, err
+}
+
+func (s *problemSearch) services(ctx context.Context) error {
+	items, err := s.ServiceProblems(ctx)
+	for _, w := range items {
+		if w.Cause == causePaused {
+			s.paused[w.Supplier] = true
+		}
+		s.queue(w)
+	}
+	return err
+}
+
+// ServiceChecks returns a failed check of the overview for each failure of an ERP destination or the archive.
+func (r Reader) ServiceChecks(ctx context.Context) (checks []api.OverviewCheck, err error) {
+	items, err := r.ServiceProblems(ctx)
+	for _, w := range items {
+		check := api.OverviewCheck{Name: "archive", Failure: w.Summary}
+		if w.Kind == api.QueueERP {
+			check.Name = "erp"
+		}
+		if !w.Dismissible {
+			checks = append(checks, check)
+		}
+	}
+	return checks, err
+}

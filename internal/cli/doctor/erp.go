@@ -1,0 +1,41 @@
+package doctor
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/platform/display"
+)
+
+// erpDestinations reports the health that the gateways have recorded. It does not log in, because that could lock the
+// ERP's user.
+func (d *doctor) erpDestinations(ctx context.Context, pool *pgxpool.Pool) {
+	store := &erp.Store{Pool: pool}
+	list, err := store.Destinations(ctx)
+	if err != nil {
+		d.Fail("erp", "try again", "%v", err)
+		return
+	}
+	states, err := store.Health(ctx, list...)
+	if err != nil {
+		d.Fail("erp", "try again", "%v", err)
+		return
+	}
+	for _, x := range list {
+		switch state, load := states[x.Name], x.RegisterLoad(); {
+		case state != nil && state.Paused:
+			d.Fail("erp", "fix the cause; `edigw outbound erp test "+x.Name+"` then resumes it at once",
+				"destination %s is paused, and has been failing since %s: %s",
+				x.Name, display.Time(state.Since), display.Printable(state.Failure))
+		case state != nil:
+			d.Pass("erp", "warning: destination %s is being retried: %s", x.Name, display.Printable(state.Failure))
+		case load.Failure != "":
+			d.Fail("erp", "fix the cause; the load is retried every minute",
+				"the supplier register cannot be loaded from destination %s: %s", x.Name, display.Printable(load.Failure))
+		default:
+			d.Pass("erp", "destination %s has no recorded failure", x.Name)
+		}
+	}
+}
