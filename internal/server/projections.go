@@ -28,6 +28,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: "erp_status", Interval: 2 * time.Second, Pass: s.Admin.erp.Poll},
 		{Name: "erp_suppliers", Interval: 2 * time.Second, Pass: s.Admin.erp.LoadSuppliers},
 		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: s.Admin.erp}).Pass},
+		{Name: "erp_originals", Interval: 2 * time.Second, Pass: s.Admin.erp.PlanArchived},
 		{Name: "number_index", Interval: 10 * time.Second, Pass: s.indexNumbers},
 		{Name: "seller_index", Interval: 5 * time.Second, Pass: s.indexSellers},
 		{Name: "search_index", Interval: time.Minute, Pass: s.indexForSearch},
