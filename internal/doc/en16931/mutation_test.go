@@ -1,3 +1,5 @@
+//go:build integration
+
 package en16931_test
 
 import (

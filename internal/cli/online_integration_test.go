@@ -1,0 +1,68 @@
+//go:build integration
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/pgtest"
+)
+
+func TestDemo(t *testing.T) {
+	dir := pgtest.Dir(t)
+	t.Setenv("TMPDIR", dir)
+	r := edigw(t, "", nil, "demo", "--once", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0")
+	if r.code != 0 || r.stderr != "" {
+		t.Errorf("exit %d: %s", r.code, r.stderr)
+	}
+	for _, want := range []string{"→  201 Created  Edigw-Verdict: first", "→  200 OK  Edigw-Verdict: duplicate", "→  422 Unprocessable Entity  Edigw-Verdict: drift", "+    17  QTY+47:130:PCE", "stored: despatch LS-", "response: TA1*", "response: AK5*A", "stored: invoice INV-", "stored: despatch SH-",
+		"MDN: automatic-action/MDN-sent-automatically; processed", "✓ the same MDN byte for byte", "✓ the same receipt byte for byte",
+		"✓ accepted: the supplier's 997", "✓ the supplier has the order exactly once",
+		"✓ written as EANCOM ORDERS", "✓ the first invoice matches", "warning quantity-exceeds-order", "✓ the second invoice is reported once"} {
+		if !strings.Contains(r.out, want) {
+			t.Errorf("%q is missing in\n%s", want, r.out)
+		}
+	}
+	if strings.Contains(r.out, "✗") {
+		t.Errorf("something was wrong:\n%s", r.out)
+	}
+	left, err := filepath.Glob(filepath.Join(dir, "edigw-demo-*"))
+	if err != nil || len(left) > 0 {
+		t.Errorf("left behind: %v %v", left, err)
+	}
+}
+
+func TestTheCommandLineOverTLS(t *testing.T) {
+	t.Parallel()
+	certificate, key := testkit.SelfSigned(t, t.TempDir(), "ops")
+	ingress, ingressKey := testkit.SelfSigned(t, t.TempDir(), "ingress")
+	g := serveGateway(t, "--ops-tls-cert", certificate, "--ops-tls-key", key, "--tls-cert", ingress, "--tls-key", ingressKey)
+	if !strings.HasPrefix(g.at.URL, "https://") || !strings.HasPrefix(g.at.Ingress, "https://") {
+		t.Fatalf("%+v", g.at)
+	}
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
+	t.Run("another certificate is not taken for the gateway's", func(t *testing.T) {
+		at := g.at
+		at.Certificate = ingress
+		other := t.TempDir()
+		if err := server.WritePrivateJSON(client.LocalAccessFile(other), at); err != nil {
+			t.Fatal(err)
+		}
+		r := edigw(t, "", nil, "partners", "list", "--data-dir", other)
+		if r.code != exitFailed || !strings.Contains(r.stderr, "certificate does not match ") {
+			t.Errorf("exit %d: %s", r.code, r.stderr)
+		}
+	})
+	t.Run("nor is one that nobody named", func(t *testing.T) {
+		r := edigw(t, "", nil, "partners", "list", "--api", g.at.URL, "--token", g.at.Token)
+		if r.code != exitFailed || !strings.Contains(r.stderr, "certificate") {
+			t.Errorf("exit %d: %s", r.code, r.stderr)
+		}
+	})
+}
