@@ -7,7 +7,6 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/payables/erp"
-	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/matching"
 	"github.com/edigw/edigw/internal/projection/reporting"
@@ -21,10 +20,10 @@ const (
 // listProjections returns the projections that this process runs. docs/reference/metrics.md lists their names.
 func (s *Server) listProjections() []projection.Projection {
 	list := []projection.Projection{
-		{Name: matchingProjection, Interval: 2 * time.Second, Pass: s.newMatcher().Follow},
-		{Name: paymentProjection, Interval: time.Second, Pass: (&payment.Projection{Store: s.payments(), Matcher: s.newMatcher()}).Pass},
+		{Name: matchingProjection, Interval: time.Second, Pass: s.newMatcher().Follow},
+		{Name: paymentProjection, After: matchingProjection, Interval: 2 * time.Second, Pass: s.paymentPass()},
 		{Name: "responses", Interval: time.Second, Pass: s.responder().Pass},
-		{Name: "erp", Interval: time.Second, Pass: s.Admin.erp.Plan},
+		{Name: "erp", After: paymentProjection, Interval: 2 * time.Second, Pass: s.Admin.erp.Plan},
 		{Name: "erp_status", Interval: 2 * time.Second, Pass: s.Admin.erp.Poll},
 		{Name: "erp_suppliers", Interval: 2 * time.Second, Pass: s.Admin.erp.LoadSuppliers},
 		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: s.Admin.erp}).Pass},
