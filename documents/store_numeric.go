@@ -13,11 +13,12 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
-// Register configures conn to send and receive decimals in binary format. Scanning into a Number preserves the scale,
-// even for zero (0.00). Call Register from the pool's AfterConnect.
+// Register configures conn to send and receive decimals and UUIDs in binary format. Scanning into a Number preserves the
+// scale, even for zero (0.00). Call Register from the pool's AfterConnect.
 func Register(conn *pgx.Conn) error {
 	m := conn.TypeMap()
 	pgxdecimal.Register(m)
+registerUUID(m)
 	m.RegisterType(&pgtype.Type{Name: "numeric", OID: pgtype.NumericOID, Codec: numericCodec{}})
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -91,6 +92,7 @@ func FindAll(ctx context.Context, q pgrows.Querier, queries []Query) ([]Match, e
 			select * from supplier where kind = '`+termNumber+`' and organisation_id = organisation and vendor_key = value
 			union all
 			select * from supplier where kind = '`+termName+`' and organisation_id = organisation and name_key = value
+				and cardinality(partners) > 0
 			union all
 			(select * from supplier
 			where kind = '`+termPartner+`' and partners @> array[value] and organisation_id || '' = organisation limit 2)
@@ -109,7 +111,10 @@ func FindAll(ctx context.Context, q pgrows.Querier, queries []Query) ([]Match, e
 		byRank := map[int]Supplier{}
 		for _, position := range asked[i] {
 			for _, c := range found[position] {
-				byRank[c.rank] = c.Supplier
+				// A name only selects among the sender's entries. Those that list no partners are found by its identifiers.
+				if !strings.HasPrefix(terms[position-1], termName) || slices.Contains(c.Partners, query.From.Partner) {
+					byRank[c.rank] = c.Supplier
+				}
 			}
 		}
 		var candidates []Supplier
