@@ -112,7 +112,7 @@ var packageRules = []importRule{
 	{"documents/ubl", pure, []string{"documents", "internal/doc/...", "internal/format/..."}},
 	// documents forwards its released mapping functions to the formats.
 	{"documents", sqlOnly, []string{"edi", "columns", "months", "internal/doc/...", "internal/format/..."}},
-	{"dedup", sqlOnly, []string{"edi", "columns", "months"}},
+	{"dedup", sqlOnly, []string{"edi", "columns", "months", "internal/doc/lineage"}},
 	{"journal", sqlOnly, []string{"edi", "columns", "months"}},
 	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months"}},
 	{"partners", sqlOnly, []string{"internal/doc/codelist", "edi", "cms", "jsontext", "documents/checks", "documents/roles", "internal/doc/guideset"}},
@@ -120,7 +120,9 @@ var packageRules = []importRule{
 	{"node", sqlOnly, slices.Concat(stores, []string{"receiptlog", "internal/outbound"})},
 	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/projection"})}, // for Watcher.Run
 	// The gateway receives formats and transports as values.
-	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/inbound/admission", "internal/format/unwrap/...", "internal/outbound"})},
+	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
+		"internal/inbound/admission", "internal/inbound/doccheck", "internal/format/unwrap/...", "internal/outbound",
+	})},
 	{"accounts", sqlOnly, slices.Concat(stores, content)},
 	{"purge", sqlOnly, slices.Concat(stores, []string{"internal/outbound", "internal/projection/...", "internal/payables/..."})},
 

@@ -1,132 +1,24 @@
 package dedup
 
 import (
-	"bytes"
-	"cmp"
 	"slices"
-	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/doc/lineage"
 )
 
 // GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
 // documents.Document.GuardKey.
-type GuardRef struct {
-	Partner string
-	Key     [32]byte
-}
-
-// Compare orders document keys as the database does.
-func (g GuardRef) Compare(o GuardRef) int {
-	return cmp.Or(cmp.Compare(g.Partner, o.Partner), bytes.Compare(g.Key[:], o.Key[:]))
-}
+type GuardRef = lineage.Ref
 
 // Guard is a row of document_key: the documents posted under one key, with their content digests.
-type Guard struct {
-	GuardRef
-	Contents  [][32]byte
-	Documents []uuid.UUID // parallel to Contents
-	MessageID string
-	Stamp     string // timestamp of the newest revision; see documents.Stamp
-	Imported  bool   // the key was imported from a former gateway and has no documents
-	PurgeOn   time.Time
-
-	// Ends has an entry for each element of Documents that is not live, because it was replaced or cancelled or is
-	// itself a cancellation. The caller fills Ends from the document table.
-	Ends map[uuid.UUID]End
-
-	dirty bool
-}
+type Guard = lineage.Lineage
 
 // End is the reason why a document is not live.
-type End struct {
-	Superseded, Cancelled bool
-	Decided               bool   // cancelled by an operator's decision, not by the partner
-	Cancellation          bool   // the document is itself a cancellation
-	Stamp                 string // stamp of the interchange that cancelled the document, if known
-}
-
-// Find returns the index of the document with the given content. If several documents match, Find prefers one that is
-// in force (see InForce), and otherwise returns the last.
-func (g *Guard) Find(content [32]byte) (i int, ok bool) {
-	at := -1
-	for i, c := range g.Contents {
-		if c == content && (at < 0 || !g.InForce(at)) {
-			at = i
-		}
-	}
-	return at, at >= 0
-}
-
-// Stands reports whether document i is live: not replaced, not cancelled and not a cancellation.
-func (g *Guard) Stands(i int) bool {
-	_, ended := g.Ends[g.Documents[i]]
-	return !ended
-}
-
-// InForce reports whether document i is live, or is a cancellation after which nothing was posted.
-func (g *Guard) InForce(i int) bool {
-	end, ended := g.Ends[g.Documents[i]]
-	return !ended || end.Cancellation && !end.Superseded && i == len(g.Documents)-1
-}
-
-// Standing returns the live document that was posted last.
-func (g *Guard) Standing() (uuid.UUID, bool) {
-	for i, d := range slices.Backward(g.Documents) {
-		if g.Stands(i) {
-			return d, true
-		}
-	}
-	return uuid.Nil, false
-}
-
-// Newest returns the stamp of the newest revision or cancellation.
-func (g *Guard) Newest() string {
-	newest := g.Stamp
-	for _, end := range g.Ends {
-		newest = max(newest, end.Stamp)
-	}
-	return newest
-}
-
-// Over records why a document is not live.
-func (g *Guard) Over(document uuid.UUID, end End) {
-	if g.Ends == nil {
-		g.Ends = map[uuid.UUID]End{}
-	}
-	g.Ends[document] = end
-}
-
-// Latest returns the newest revision. The key must have at least one document.
-func (g *Guard) Latest() uuid.UUID { return g.Documents[len(g.Documents)-1] }
-
-// Post appends a document.
-func (g *Guard) Post(content [32]byte, document uuid.UUID, stamp string) {
-	g.Contents, g.Documents = append(g.Contents, content), append(g.Documents, document)
-	g.Stamp = max(g.Stamp, stamp)
-	g.dirty = true
-}
-
-// Changed reports whether the row has to be written.
-func (g *Guard) Changed() bool { return g.dirty }
-
-// PostStale adds a revision that arrived after a newer one. The result of Latest does not change.
-func (g *Guard) PostStale(content [32]byte, document uuid.UUID) {
-	last := len(g.Documents) - 1
-	g.Contents, g.Documents = slices.Insert(g.Contents, last, content), slices.Insert(g.Documents, last, document)
-	g.dirty = true
-}
-
-// KeepUntil postpones the purge date to the given day. It never makes the purge date earlier.
-func (g *Guard) KeepUntil(day time.Time) {
-	if day.After(g.PurgeOn) {
-		g.PurgeOn, g.dirty = day, true
-	}
-}
+type End = lineage.End
 
 // guardBatch bounds the document keys in one statement. Consecutive statements preserve the lock order.
 const guardBatch = 20_000
@@ -212,7 +104,7 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 // QueueGuardChanges updates the rows of the keys that have changed.
 func QueueGuardChanges(b *pgx.Batch, guards []*Guard) {
 	for _, g := range guards {
-		if !g.dirty {
+		if !g.Changed() {
 			continue
 		}
 		contents := []byte{} // the column is not null, and an imported key has no contents

@@ -156,6 +156,7 @@ func PurgeOn(ctx context.Context, tx pgx.Tx, refs []Ref, days []time.Time) error
 var dependents = []struct{ kind, table string }{
 	{"variants", "variant"},
 	{"message_states", "message_state"},
+	{"document_decisions", "document_decision"},
 	{"alerts", "drift_alert"},
 }
 

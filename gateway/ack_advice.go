@@ -103,7 +103,7 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 	var due []*result
 	numbered := true
 	for _, r := range pl.results {
-		if len(r.held) == 0 || !r.p.advises() {
+		if len(r.checked.Held) == 0 || !r.p.advises() {
 			continue
 		}
 		due = append(due, r)
@@ -116,10 +116,10 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 	}
 	for _, r := range due {
 		advice := edi.Advice{Acceptance: edi.AcceptanceReceived, Reason: edi.AdviceHeld, Text: adviseHeld}
-		if r.holdsConfidentially() {
+		if r.checked.HoldsConfidentially() {
 			advice.Reason, advice.Text = edi.AdviceReview, adviseInReview
 		}
-		e, err := g.adviseOn(r.p, pl.in.now, r.held, advice)
+		e, err := g.adviseOn(r.p, pl.in.now, r.checked.Held, advice)
 		if err != nil {
 			return err
 		}

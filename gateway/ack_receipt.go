@@ -210,7 +210,7 @@ func listDocuments(out *InterchangeReceipt, r *result, most int) {
 		if _, posted := slices.BinarySearch(r.posts, int32(i)); posted {
 			id := documentID(p.base, i)
 			d.Document = &id
-		} else if id, ok := r.links[i]; ok {
+		} else if id, ok := r.checked.Originals[i]; ok {
 			d.Document = &id
 		}
 		out.Documents = append(out.Documents, d)
@@ -266,7 +266,7 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 		c := &pl.in.copies[n]
 		for _, x := range r.posts {
 			i := int(x)
-			if p.copyOf(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
+			if p.ids.CopyDigest(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
 				c.reported = true
 				add(i, &edi.Error{Code: "possible_copy", Severity: edi.SeverityWarning,
 					Text:     fmt.Sprintf("Document %s has the same content as a document that is held for review.", numberOf(p, i)),

@@ -57,7 +57,7 @@ func (pl *plan) lostClaim() bool { return slices.ContainsFunc(pl.claims, (*dedup
 
 // conflicts reports whether the claims met existing rows. Such a plan needs more locks, so it cannot stay in a group.
 func (pl *plan) conflicts() bool {
-	return pl.lostClaim() || !pl.documentKeysFree() || len(pl.in.copies) > 0
+	return pl.lostClaim() || !pl.check.AllNew() || len(pl.in.copies) > 0
 }
 
 // maxCopies bounds the digests per interchange or payload that take part in copy detection.
@@ -90,7 +90,7 @@ func queueCopyLookup(tx *pgtx.Tx, plans ...*plan) {
 			}
 			want(pl.in.Partner.ID, r.p.ic.PayloadSHA256)
 			for _, i := range r.posts[:min(len(r.posts), maxCopies)] {
-				if digest := r.p.copyOf(int(i)); digest != ([32]byte{}) {
+				if digest := r.p.ids.CopyDigest(int(i)); digest != ([32]byte{}) {
 					want(r.p.owner.ID, digest)
 				}
 			}

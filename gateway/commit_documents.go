@@ -8,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
@@ -34,14 +33,13 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 	var chunk []postedDocument
 	var size int64
 	for _, pl := range plans {
-		revisions := pl.revisions()
 		for _, r := range pl.results {
 			err := g.eachDocument(r, func(i int, d *documents.Document) error {
-				row, err := pl.documentRow(r, i, g.checkSelfBilling(r.p, i, d), revisions)
+				row, err := pl.documentRow(r, i, g.checkSelfBilling(r.p, i, d))
 				if err != nil {
 					return err
 				}
-				live := !revisions[d.ID].ended && d.Revision() != documents.RevisionCancel
+				live := !pl.check.Voids(d.ID) && d.Revision() != documents.RevisionCancel
 				chunk, size = append(chunk, postedDocument{row, pl, r, live}), size+r.p.ic.Messages[i].Length
 				if len(chunk) < chunkDocuments && size < chunkBytes {
 					return nil
@@ -90,12 +88,12 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 		return tx.Flush(ctx)
 	}))
 	for _, pl := range plans {
-		pl.queueAccountUses(tx.Batch)
-		for _, x := range pl.supersede {
-			if x.cancel {
-				documents.QueueCancel(tx.Batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp, x.sent)
+		pl.check.QueueAccountUses(tx.Batch)
+		for _, x := range pl.check.Ended {
+			if x.Cancel {
+				documents.QueueCancel(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, x.Stamp, x.Sent)
 			} else {
-				documents.QueueSupersede(tx.Batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp)
+				documents.QueueSupersede(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, x.Stamp)
 			}
 		}
 	}
@@ -161,62 +159,23 @@ func warningCodes(d *documents.Document) (codes []string) {
 }
 
 // documentRow returns the row for the document of message i.
-func (pl *plan) documentRow(r *result, i int, d *documents.Document, revisions map[uuid.UUID]revisionLinks) (documents.Row, error) {
-	id, err := r.p.ids.at(i)
-	if err != nil {
-		return documents.Row{}, err
-	}
-	rev := revisions[d.ID]
+func (pl *plan) documentRow(r *result, i int, d *documents.Document) (documents.Row, error) {
 	if len(r.p.duplicateSSCCs) > 0 {
 		d.KeepElsewhere(r.p.duplicateSSCCs[i])
 	}
 	row := documents.Row{
-		Partner:  r.p.owner.ID,
-		Document: withFindings(d, append(pl.payableFindings(r, i, revisions), r.keyFinding(i))), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
+		Partner: r.p.owner.ID, Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
-		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
-		Supersedes: rev.supersedes, SupersededBy: rev.supersededBy, CancelledBy: rev.cancelledBy,
-		Key: id.documentKey, Fingerprint: id.fingerprint,
+		Stamp: documents.Stamp(r.p.ic, i),
 	}
-	if placed, ok := pl.placements[d.ID]; ok {
-		row.Key, row.Lineage = placed.documentKey, placed.lineage
-	} else if r.p.keyedAsGeneric(i, r.p.class(i)) || d.KeyedByContent() {
-		row.Lineage = id.key
+	found, err := pl.check.Complete(&r.checked, &row)
+	if err != nil {
+		return documents.Row{}, err
 	}
-	if id.moreNumbers {
-		row.Cited = identity.Summarise(d).Cited()
-	}
+	row.Document = withFindings(d, append(found, r.keyFinding(i)))
 	if keep := r.p.owner.Retention.Document(d.Class); keep != 0 { // a legal hold is checked on the day of the purge
 		on := purgeOn(pl.in.now, keep)
 		row.PurgeOn = &on
 	}
 	return row, nil
-}
-
-// revisionLinks relates a new document to other revisions. The zero value describes a first revision.
-type revisionLinks struct {
-	number                                int
-	supersedes, supersededBy, cancelledBy *uuid.UUID
-	ended                                 bool // it is replaced or cancelled when the transaction ends
-}
-
-// revisions returns the links of the plan's new documents, and of those that it ends, by document ID.
-func (pl *plan) revisions() map[uuid.UUID]revisionLinks {
-	links := map[uuid.UUID]revisionLinks{}
-	for _, x := range slices.Concat(pl.reissued, pl.supersede) {
-		l := revisionLinks{number: x.number, supersedes: &x.old}
-		if x.cancel {
-			l.cancelledBy = &x.new // a cancellation is never live itself
-		}
-		links[x.new] = l
-	}
-	for _, x := range pl.outdated {
-		links[x.old] = revisionLinks{number: x.number, supersededBy: &x.new, ended: true}
-	}
-	for _, x := range pl.supersede {
-		l := links[x.old]
-		l.ended = true
-		links[x.old] = l
-	}
-	return links
 }

@@ -59,11 +59,11 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 		}
 	}
 	events = slices.Concat(events, g.acknowledgementsToSend(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
-	liveKeys := pl.liveKeys()
-	for _, x := range pl.supersede {
-		if !x.test {
-			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), documentSuperseded{Document: x.old, By: x.new,
-				Cancelled: x.cancel, Number: x.document, Class: x.class, Key: x.oldKey, KeyLive: liveKeys[x.oldKey]})
+	liveKeys := pl.check.LiveKeys()
+	for _, x := range pl.check.Ended {
+		if !x.Test {
+			publish(x.Partner, outbox.DocumentSuperseded, x.Old.String(), documentSuperseded{Document: x.Old, By: x.New,
+				Cancelled: x.Cancel, Number: x.Number, Class: x.Class, Key: x.OldKey, KeyLive: liveKeys[x.OldKey]})
 		}
 	}
 	for i := range events {
@@ -82,20 +82,6 @@ type documentSuperseded struct {
 	Key       uuid.UUID `json:"document_key"`
 	Live      bool      `json:"live"`     // always false
 	KeyLive   bool      `json:"key_live"` // a new live document has taken over the key
-}
-
-// liveKeys returns the document keys of the live documents that the slow path has posted, if the plan ends any.
-func (pl *plan) liveKeys() map[uuid.UUID]bool {
-	if len(pl.supersede) == 0 {
-		return nil
-	}
-	keys, revisions := map[uuid.UUID]bool{}, pl.revisions()
-	for id, placed := range pl.placements {
-		if !revisions[id].ended && !placed.cancellation {
-			keys[placed.documentKey] = true
-		}
-	}
-	return keys
 }
 
 // ownerOf returns the partner with the given ID among those whose interchanges the plan holds.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -172,7 +173,8 @@ func (g *Gateway) commitPlans(plans []*plan) ([]*rowSet, error) {
 	tx.Point(ctx, "begin")
 	tx.Batch.Queue("set local lock_timeout = '20ms'")
 	g.queueClaims(tx, plans...)
-	if tx.Flush(ctx) != nil || screenPayables(ctx, tx, plans...) != nil || slices.ContainsFunc(plans, (*plan).conflicts) {
+	if tx.Flush(ctx) != nil || doccheck.Screen(ctx, tx, g.documentChecks(plans)...) != nil ||
+		slices.ContainsFunc(plans, (*plan).conflicts) {
 		return nil, errAlone
 	}
 	// The writes wait for no key, but they may wait for another group that is extending the same table.

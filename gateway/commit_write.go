@@ -119,7 +119,7 @@ func (r *result) quarantinedDocuments() (digests [][]byte) {
 		return nil
 	}
 	for i := range min(len(r.p.results), maxCopies) {
-		if digest := r.p.copyOf(i); digest != ([32]byte{}) {
+		if digest := r.p.ids.CopyDigest(i); digest != ([32]byte{}) {
 			digests = append(digests, digest[:])
 		}
 	}

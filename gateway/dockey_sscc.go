@@ -93,7 +93,7 @@ func queueSSCCLookup(b *pgx.Batch, plans ...*plan) {
 		}
 		documents.QueueCarried(b, k.partner, k.test, ssccs, numbers, func(c documents.Carried) {
 			x := asked[c.At]
-			if x.pl.ruling.ends(c.Number) {
+			if x.pl.ruling.EndsDespatch(c.Number) {
 				return
 			}
 			x.p.addDuplicateSSCC(x.u, c.Number, c.Received.UTC().Format("2006-01-02"))

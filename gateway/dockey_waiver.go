@@ -5,13 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 )
 
 // A partner's checks may reject a document that was posted before they were tightened. A repeat of it must still be
@@ -47,21 +46,17 @@ func formerlyGeneric(p *part, i int, b *edi.Body) *documents.Document {
 // waiversPerBatch bounds the document keys that are read at once.
 const waiversPerBatch = 10_000
 
-// waiver is a message that only the partner's checks reject.
-type waiver struct {
-	p     *part
-	i     int
-	waive bool
-}
-
 // waiveRejections waives the rejection of messages that seem to repeat a posted document. It reads without locks, once for all
 // the given interchanges.
 func (g *Gateway) waiveRejections(ctx context.Context, in *deliveryState, parts ...*part) error {
-	var list []waiver
+	var list []doccheck.Rejected
+	var partOf []*part // parallel to list
 	for _, p := range parts {
-		if !p.waiversChecked {
+		if !p.waiversChecked && len(p.waivable) > 0 {
+			checked := g.toCheck(p)
 			for i := range p.waivable {
-				list = append(list, waiver{p: p, i: i})
+				list = append(list, doccheck.Rejected{Interchange: &checked, Index: i})
+				partOf = append(partOf, p)
 			}
 		}
 	}
@@ -70,9 +65,9 @@ func (g *Gateway) waiveRejections(ctx context.Context, in *deliveryState, parts 
 			return err
 		}
 	}
-	for _, w := range list {
-		if w.waive {
-			w.p.swapFindings(w.i, dedup.Posted)
+	for k, w := range list {
+		if w.Repeats {
+			partOf[k].swapFindings(w.Index, dedup.Posted)
 		}
 	}
 	for _, p := range parts {
@@ -81,73 +76,19 @@ func (g *Gateway) waiveRejections(ctx context.Context, in *deliveryState, parts 
 	return nil
 }
 
-// findRepeats sets waive for each message that its own key absorbs, and for each whose content may be known under
-// another key or digest because the reading rules have changed.
-func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []waiver) error {
-	messages, refs := make([]*message, len(list)), make([]dedup.GuardRef, len(list))
-	var numbers []string
-	var probes []dedup.GuardRef
-	var numberOf, probeOf []int // indexes into list
-	for k, w := range list {
-		x, err := post{&result{p: w.p}, w.i}.message()
-		if err != nil {
-			return err
-		}
-		if messages[k], refs[k] = x, x.ownRef(); !x.facts.Numbered() {
-			continue
-		}
-		for _, number := range x.facts.Lookups() {
-			numbers, numberOf = append(numbers, number), append(numberOf, k)
-		}
-		for partner := range x.partners {
-			for _, key := range x.importProbes() {
-				probes, probeOf = append(probes, dedup.GuardRef{Partner: partner, Key: key}), append(probeOf, k)
-			}
-		}
-	}
+func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []doccheck.Rejected) error {
 	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return err
 	}
 	defer release()
-	guards := map[dedup.GuardRef]*dedup.Guard{}
-	var b pgx.Batch
-	dedup.QueueGuardRead(&b, slices.Compact(slices.SortedFunc(slices.Values(refs), dedup.GuardRef.Compare)), guards)
-	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].waive = true })
-	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
-		x := messages[numberOf[i]]
-		if scope, ok := g.scopeOf(x.r.p.owner, d.Partner); ok && x.mayBeMisread(g.newCandidate(d), scope) {
-			list[numberOf[i]].waive = true
-		}
-	})
-	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("look up rejected documents: %w", err)
-	}
-	b = pgx.Batch{}
-	if queueEnds(&b, guards); b.Len() > 0 {
-		if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-			return fmt.Errorf("read document states: %w", err)
-		}
-	}
-	for k := range list {
-		w := &list[k]
-		if gd := guards[refs[k]]; gd != nil && (gd.Imported || slices.Contains(gd.Contents, messages[k].content)) {
-			_, w.waive = absorbs(gd, messages[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.results[w.i].revision))
-		}
-	}
-	return nil
+	return doccheck.FindRepeats(ctx, g.Pool, checkHost{g}, list)
 }
 
 // swapFindings sets the status of message i, and switches between its findings as rejected and as waived.
 func (p *part) swapFindings(i int, status dedup.Fate) {
 	p.results[i].status = status
 	p.errs[i], p.waivable[i] = p.waivable[i], p.errs[i]
-}
-
-// waived reports whether the message is to be posted only because its rejection was waived.
-func (p post) waived() bool {
-	_, waived := p.r.p.waivable[p.i]
-	return waived
 }
 
 // reinstateRejections rejects the waived messages that the document key check did not absorb. If there are any, the
@@ -158,7 +99,7 @@ func (r *result) reinstateRejections() error {
 	}
 	var err error
 	reinstate := func(i int) {
-		if (post{r, i}).waived() {
+		if _, waived := r.p.waivable[i]; waived {
 			r.p.swapFindings(i, dedup.RefusedMsg)
 			delete(r.p.waivable, i)
 			err = errRejectionReinstated
@@ -167,7 +108,7 @@ func (r *result) reinstateRejections() error {
 	for _, i := range r.posts {
 		reinstate(int(i))
 	}
-	for _, i := range r.held {
+	for _, i := range r.checked.Held {
 		reinstate(i)
 	}
 	return err

@@ -11,7 +11,7 @@
 //	receive_    splitting, key lookup and validation
 //	outcome_    the outcome table, which decides between first, duplicate and drift
 //	plan_       applying the rule that matched: new keys, variants and alerts
-//	dockey_     deduplication of documents by document key
+//	dockey_     the document check; packages doccheck and posting gather the evidence and decide
 //	commit_     the transaction and group commit
 //	ack_        receipts and functional acknowledgements, outbound and inbound
 //	review_     operator decisions on held messages

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/partners"
 )
@@ -151,7 +152,7 @@ func (c *importBatch) read(x rowReader, rows ImportRows) {
 			}
 			continue
 		}
-		purge := documentKeyPurgeDate(r.entry.at, r.entry.window)
+		purge := doccheck.KeyPurgeDate(r.entry.at, r.entry.window)
 		if !purge.After(today) {
 			r.result = rowExpired
 			continue

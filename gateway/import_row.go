@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -348,7 +349,7 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 		f.Issuer = issuers[0]
 		k.markers = append(k.markers, f.SpellingKey())
 	}
-	k.markers = append(k.markers, resemblanceKeys(f.Class, f.TypeCode, f.Number, f.IssueDate, f.Test, anyIssuer, row.Issuer)...)
+	k.markers = append(k.markers, doccheck.ImportMarkers(f, row.Issuer)...)
 	for _, f.Issuer = range issuers {
 		k.guards = append(k.guards, f.GuardKey())
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 var update = flag.Bool("update", false, "write generated documentation")
@@ -30,6 +31,12 @@ func outcomesDoc() string {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", r.Name, r.Found, r.Text)
 	}
 	b.WriteString(documentsHead)
+	for _, table := range posting.Tables() {
+		fmt.Fprintf(&b, "\n### %s\n\n| Rule | Condition | Action |\n|---|---|---|\n", table.Title)
+		for _, r := range table.Rules {
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, r.When, r.Action)
+		}
+	}
 	b.WriteString(responsesHead)
 	for _, a := range gateway.Answers {
 		as2, as4, action := "processed", "receipt", "none"
@@ -62,8 +69,8 @@ func markdown(s string) string { return strings.ReplaceAll(s, "´", "`") }
 
 var outcomesHead = markdown(`# Outcomes
 
-This page lists the effect of every delivery and the response to it. It is generated from the tables in package
-´gateway´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
+This page lists the effect of every delivery and the response to it. It is generated from the tables in packages
+´gateway´ and ´posting´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
 
 - A **key** combines a partner with a transport ID or interchange identifier. Each permitted reuse of a control
   reference starts a new **epoch** of the key.
@@ -110,21 +117,22 @@ when two documents are the same, different or suspect. This section gives the re
 
 A document is **live** unless it was replaced or cancelled. A **correction** is a replacement (function 5 or 18) or a
 cancellation (1 or 17). A message is **newer** than a document if its interchange date, time and control reference, in
-that order, are greater than those of the last revision or cancellation. The first matching row applies.
+that order, are greater than those of the last revision or cancellation. A document is **in force** if it is live, or is a
+cancellation after which nothing was posted.
 
-| Earlier document | Message | Result |
-|---|---|---|
-| same content and live, or the last cancellation | any | absorbed, without an event |
-| imported number | any | absorbed; a correction raises ´correction-without-effect´ |
-| same content, no longer live | not newer, or a copy (7, 31) | absorbed; raises ´document-void´ unless the message is a cancellation |
-| same, in another format | original or copy | absorbed, with ´document-void´ if that document was replaced, and ´account-not-applied´ if only the duplicate states a bank account; held if no version is live |
-| same | correction with the same date and time, not newer | held |
-| same | correction, not newer | posted as a superseded revision; raises ´correction-without-effect´ |
-| same, and booked by the ERP | newer correction | held |
-| same | newer correction | posted as the next revision, superseding or cancelling the live document; a cancellation with no live document raises ´correction-without-effect´ |
-| same content, and no live document | newer original | held if the partner cancelled it in an earlier interchange; otherwise posted as the next revision |
-| suspect | any | held (´document-held´); with ´known_document: note´, an original for other goods is posted (´document-known´) |
-| none, or only different ones | any | posted; a correction, copy or type 384 raises ´original-not-found´ |
+The first matching rule applies: one of those for every message, or else one from the table for the occasion. The rule,
+the original, the number and the amount are recorded with the message and purged with its key, unless the message is a
+plain new document. The rules are in ´internal/doc/posting´, where a search for a name finds the rule and its test.
+
+| Action | Effect |
+|---|---|
+| absorb | The message is acknowledged as a duplicate, without an event. |
+| hold | The message is held for review, and raises ´document-held´. |
+| post | It is posted as a separate document. |
+| supersede | It is posted as the next revision, and replaces or cancels the live one. |
+| reissue | It is posted as the next revision. A cancellation raises ´correction-without-effect´. |
+| post-outdated | It is stored as a superseded revision, and raises ´correction-without-effect´. |
+| refuse | The operator's decision fails with an error that names the rule. Nothing changes. |
 
 Concurrent deliveries with the same normalised number are processed one at a time. A duplicate is absorbed even if the
 partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997 cannot report a held document. A partner

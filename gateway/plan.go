@@ -6,12 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
@@ -27,21 +25,15 @@ type plan struct {
 	noted            bool           // rule T5, or T6 with transport_id: unreliable
 	results          []*result
 	payloads         []storedPayload
-	claims           []*dedup.Key                      // new keys, sorted
-	keyCheck         *keyCheck                         // nil until the messages to be posted are grouped by number
-	screening        *screening                        // the accounts-payable checks, shared by the plans of a transaction
-	placements       map[uuid.UUID]placement           // of the documents that the slow path posts
-	inherited        map[uuid.UUID][]documents.Finding // by replacement; see inheritFindings
-	advices          []outbox.Event                    // application advices for held documents
-	supersede        []supersession
-	outdated         []supersession // revisions that arrived after a newer one
-	reissued         []supersession // revisions under a key that has no live document
-	alerts           []*dedup.Alert // alerts on held documents
-	closed           []dedup.Copy   // transport drifts that close because their interchange arrived under another ID
-	kept             []storedPart   // the parts of the transport ID's stored receipt
-	fromStore        bool           // the response is the one stored for the transport ID
-	answered         bool           // the transport ID gets a new stored response
-	ruling           *ruling        // set when an operator's decision posts documents
+	claims           []*dedup.Key     // new keys, sorted
+	check            doccheck.Check   // zero until documentCheck is called
+	advices          []outbox.Event   // application advices for held documents
+	alerts           []*dedup.Alert   // alerts on held documents
+	closed           []dedup.Copy     // transport drifts that close because their interchange arrived under another ID
+	kept             []storedPart     // the parts of the transport ID's stored receipt
+	fromStore        bool             // the response is the one stored for the transport ID
+	answered         bool             // the transport ID gets a new stored response
+	ruling           *doccheck.Ruling // set when an operator's decision posts documents
 
 	ssccsQueued bool // the SSCC lookup has been queued
 
@@ -50,24 +42,19 @@ type plan struct {
 
 // result is the plan for one interchange.
 type result struct {
-	p        *part
-	row      *Row // nil if it was rejected without a key
-	verdict  Verdict
-	key      *dedup.Key
-	variant  *dedup.Variant
-	answer   Answer
-	stored   bool // the response is the one stored for the variant
-	ack      dedup.Stored
-	drift    *driftChange
-	before   []dedup.Fate           // message statuses before this plan
-	posts    []int32                // messages to post, in order
-	dropped  []bool                 // parallel to posts: absorbed or held by the document key check
-	held     []int                  // messages that the document key check holds, in order
-	links    map[int]uuid.UUID      // the existing document that a message duplicates or accompanies
-	keyNotes []keyNote              // by message index; nil if no message matched a posted document
-	reviews  map[string]*heldReview // why messages are held, by document class
-	flags    []payableFlag          // by message index; nil if the accounts-payable checks found nothing
-	item     Item
+	p       *part
+	row     *Row // nil if it was rejected without a key
+	verdict Verdict
+	key     *dedup.Key
+	variant *dedup.Variant
+	answer  Answer
+	stored  bool // the response is the one stored for the variant
+	ack     dedup.Stored
+	drift   *driftChange
+	before  []dedup.Fate         // message statuses before this plan
+	posts   []int32              // messages to post, in order
+	checked doccheck.Interchange // the outcomes of the document check
+	item    Item
 
 	functional *FunctionalAcknowledgement // to be sent separately from the response
 }

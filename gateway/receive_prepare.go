@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 )
 
 // prepareInterchanges does the CPU work that the expected verdicts need, without holding a database connection: it
@@ -135,7 +136,8 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
 	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()
-	p.ids = identities{}
+	p.ids = doccheck.Identities{}
+	p.classes = nil
 	if !p.retained {
 		if err := in.spoolIdentities(p, g.SpoolDir); err != nil {
 			return err
@@ -159,7 +161,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	if err != nil {
 		return fmt.Errorf("scan %s: %w", p.key.ID, err)
 	}
-	if err := errors.Join(p.rejectUnterminatedBefore(len(p.ic.Messages)), p.ids.filled()); err != nil {
+	if err := errors.Join(p.rejectUnterminatedBefore(len(p.ic.Messages)), p.ids.Flush()); err != nil {
 		return err
 	}
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
@@ -245,11 +247,10 @@ func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error
 	if p.retained {
 		p.docs = append(p.docs, doc)
 	}
-	if doc == nil || j.checkedOnly {
-		return p.ids.add(digests{}, nil, nil)
+	if j.checkedOnly {
+		doc = nil
 	}
-	id, summary := p.identify(len(p.results)-1, b, doc)
-	return p.ids.add(id, summary, doc)
+	return p.ids.Add(p.origin(), b, doc)
 }
 
 // classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
@@ -281,7 +282,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (
 		}
 	}
 	doc.ID = documentID(p.base, i)
-	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.ids.classIndex(doc.Class), mapped: true,
+	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.classIndex(doc.Class), mapped: true,
 		corrected: documents.IsCorrectedInvoice(doc.TypeCode), checkedOnly: checkOnly && sound != nil}
 	if sound == nil { // rejected, unless it repeats a posted document
 		j.status = dedup.RefusedMsg

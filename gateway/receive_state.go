@@ -13,7 +13,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -29,7 +31,7 @@ type deliveryState struct {
 	parts              []*part
 	spooled            *Spooled           // a stored payload that was read back; nil if the transport owns the payload
 	decoded            *Unwrapped         // received bytes and unwrapped text; nil unless the payload was wrapped
-	identityFile       *identityFile      // nil while documents are kept in memory
+	identityFile       *doccheck.Spool    // nil while documents are kept in memory
 	textStart          int64              // offset of the decoded text in Payload
 	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
 	unkeyed            dedup.Revision     // the revision recorded for parts without a key
@@ -79,7 +81,8 @@ type part struct {
 	retained           bool      // the mapped documents are kept in docs
 	base               uuid.UUID // seed of the document IDs
 	results            []messageResult
-	ids                identities            // parallel to results
+	classes            []*msgtype.Class      // indexed by messageResult.class
+	ids                doccheck.Identities   // parallel to results
 	docs               []*documents.Document // parallel to results, if retained
 	errs               map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
 	referenceConflicts []int                 // messages rejected because their reference is already used
@@ -109,7 +112,7 @@ type part struct {
 type messageResult struct {
 	status   dedup.Fate // Posted means valid
 	revision uint8      // documents.Revision
-	class    uint8      // index into identities.classes, if mapped is set
+	class    uint8      // index into part.classes, if mapped is set
 
 	mapped      bool // it has a document
 	checkedOnly bool // the document was mapped with documents.Reading.CheckOnly, and cannot be posted

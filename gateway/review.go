@@ -243,10 +243,10 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
 		return err
 	}
-	if why := x.pl.ruling.obstacles(); len(why) > 0 {
+	if why := x.pl.ruling.Obstacles(); len(why) > 0 {
 		return &Refusal{Code: DoesNotPost, Why: why}
 	}
-	x.facts.touch(x.pl.ruling.touched)
+	x.facts.touch(x.pl.ruling.Touched)
 	r := x.pl.results[0]
 	if x.v.State != dedup.Superseded {
 		x.v.State = dedup.StateOf(x.v.Messages, r.stateWithoutMessages())
@@ -281,8 +281,5 @@ func (x *decisionTask) affectsInvoice() bool {
 
 // omitted returns the live documents that a replacement cancels because the new payload does not contain them.
 func (x *decisionTask) omitted() []*documents.Brought {
-	if x.pl.ruling == nil {
-		return nil
-	}
-	return x.pl.ruling.omitted()
+	return x.pl.check.Omitted()
 }

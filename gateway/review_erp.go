@@ -13,11 +13,11 @@ import (
 
 // checkERPStatus refuses a decision that replaces or cancels a document which the ERP system has reported as posted or
 // paid. The decision is allowed once the document is reversed there and reported as refused. A correction sent by the
-// partner is held for the same reason; see matcher.lockBooked.
+// partner is held for the same reason; see package posting.
 func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
 	var ids []uuid.UUID
-	for _, s := range x.pl.supersede {
-		ids = append(ids, s.old)
+	for _, s := range x.pl.check.Ended {
+		ids = append(ids, s.Old)
 	}
 	for _, d := range x.omitted() {
 		ids = append(ids, d.ID)

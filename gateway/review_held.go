@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 )
 
 // decisionRule is the rule under which an operator's decision posts. It is not in the outcome table.
@@ -25,8 +26,7 @@ func (x *decisionTask) resolveHeld() error {
 		return err
 	}
 	r, posted, refused := x.addResult(&decisionRule, First), x.documentsByMessage(), doesNotPost()
-	x.pl.ruling = newRuling(x.row)
-	x.pl.ruling.alert = x.alert
+	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, Alert: x.alert}
 	for i := range x.v.Messages {
 		switch _, held := slices.BinarySearch(x.held, i); {
 		case !held:

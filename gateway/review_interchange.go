@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 )
 
 // resolveInterchange applies a decision on an interchange alert to the quarantined payload and to the other variants of
@@ -24,7 +24,8 @@ func (x *decisionTask) resolveInterchange() error {
 		x.reject()
 		return nil
 	}
-	x.othersOpen, x.pl.ruling = len(x.undecided(x.key)) > 1, newRuling(x.row)
+	x.othersOpen = len(x.undecided(x.key)) > 1
+	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace}
 	current, done := x.key.Current(), processedMessages(x.key, x.v)
 	if x.row.Choice == Replace {
 		// The key's documents in this epoch are superseded, except those that the new payload repeats byte for byte.
@@ -32,7 +33,7 @@ func (x *decisionTask) resolveInterchange() error {
 		repeated := messageDigests(x.v)
 		for _, d := range x.documents {
 			if d.Epoch == x.key.Epoch && !(repeated[d.MessageSHA256] && done[d.MessageSHA256]) {
-				x.pl.ruling.superseding[d.ID] = d
+				x.pl.ruling.Supersede(d)
 			}
 		}
 	}
@@ -47,11 +48,6 @@ func (x *decisionTask) resolveInterchange() error {
 	x.supersedeVariants(current)
 	x.key.SetCurrent(x.v)
 	return nil
-}
-
-func newRuling(row *DecisionRow) *ruling {
-	return &ruling{row: row, superseding: map[uuid.UUID]*documents.Brought{}, superseded: map[uuid.UUID]bool{}, why: map[int]string{},
-		overtaken: map[int]string{}}
 }
 
 func messageDigests(v *dedup.Variant) map[[32]byte]bool {

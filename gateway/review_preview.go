@@ -23,10 +23,10 @@ func (x *decisionTask) checkBasis() error {
 		return nil
 	}
 	var ended []string
-	for _, s := range x.pl.supersede {
-		own := func(r *result) bool { return r.p != nil && [12]byte(r.p.base[:]) == [12]byte(s.old[:]) }
+	for _, s := range x.pl.check.Ended {
+		own := func(r *result) bool { return r.p != nil && [12]byte(r.p.base[:]) == [12]byte(s.Old[:]) }
 		if !slices.ContainsFunc(x.pl.results, own) { // the payload's own documents get new IDs in every run
-			ended = append(ended, s.old.String())
+			ended = append(ended, s.Old.String())
 		}
 	}
 	slices.Sort(ended)

@@ -68,8 +68,8 @@ func (x *decisionTask) readDifferences(ctx context.Context, tx *pgtx.Tx) {
 			change.Post(r.p.owner.ID, documentID(r.p.base, int(i)))
 		}
 	}
-	for _, s := range x.pl.supersede {
-		change.End(s.partner, s.old)
+	for _, s := range x.pl.check.Ended {
+		change.End(s.Partner, s.Old)
 	}
 	for _, d := range x.omitted() {
 		change.End(x.ref.Partner, d.ID)
@@ -81,7 +81,7 @@ func (x *decisionTask) readDifferences(ctx context.Context, tx *pgtx.Tx) {
 // summarize completes the result.
 func (x *decisionTask) summarize(notices, advices int) {
 	out := &x.result
-	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.supersede), notices, advices
+	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.check.Ended), notices, advices
 	if x.othersOpen {
 		out.State, out.Needs = undecidedState(x.alert), "another payload in this alert still needs a decision"
 	}

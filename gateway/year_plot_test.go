@@ -95,7 +95,7 @@ func (y *year) plot(file string) {
 		name, colour string
 		tables       []string
 	}{
-		{"keys and guards", "#0072b2", []string{"inbox", "variant", "message_state", "document_key"}},
+		{"keys and guards", "#0072b2", []string{"inbox", "variant", "message_state", "document_decision", "document_key"}},
 		{"documents", "#009e73", []string{"document", "document_line_pack", "document_line_row", "document_package"}},
 		{"payloads", "#d55e00", []string{"payload", "evidence"}},
 		{"acknowledgements", "#cc79a7", []string{"acknowledgement", "functional_acknowledgement"}},

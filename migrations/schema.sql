@@ -413,6 +413,30 @@ CREATE TABLE public.document (
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
 
+CREATE TABLE public.document_decision (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    message_id text NOT NULL COLLATE pg_catalog."C",
+    payload_sha256 bytea NOT NULL,
+    message_index integer NOT NULL,
+    rule text NOT NULL,
+    action text NOT NULL,
+    held_by text NOT NULL,
+    original_partner text NOT NULL COLLATE pg_catalog."C",
+    original_id uuid,
+    original_number text NOT NULL,
+    class text NOT NULL,
+    format text NOT NULL,
+    type_code text NOT NULL,
+    function_code text NOT NULL,
+    number text NOT NULL,
+    supplier text NOT NULL,
+    currency text NOT NULL,
+    amount text NOT NULL,
+    cancellation boolean NOT NULL,
+    test boolean NOT NULL,
+    stored_key bytea NOT NULL
+);
+
 CREATE TABLE public.document_key (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     document_key bytea NOT NULL,
@@ -1653,6 +1677,9 @@ ALTER TABLE ONLY public.delivery_default
 
 ALTER TABLE ONLY public.delivery_held
     ADD CONSTRAINT delivery_held_pkey PRIMARY KEY (partner_id, delivery_id, seq, purge_month);
+
+ALTER TABLE ONLY public.document_decision
+    ADD CONSTRAINT document_decision_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, message_index);
 
 ALTER TABLE ONLY public.document_key
     ADD CONSTRAINT document_key_pkey PRIMARY KEY (partner_id, document_key);

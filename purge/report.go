@@ -27,7 +27,8 @@ type Step struct {
 
 // Kinds lists the kinds of data that appear in reports.
 var Kinds = []string{
-	"keys", "variants", "message_states", "alerts", "drift_copies", "guards", "sent_acknowledgements", "answers",
+	"keys", "variants", "message_states", "document_decisions", "alerts", "drift_copies", "guards",
+	"sent_acknowledgements", "answers",
 	"documents", "document_lines", "document_packages", "payloads", "evidence", "acknowledgements", "deliveries", "events",
 	"outbound_content", "outbound_messages", kindOriginals,
 }

@@ -222,6 +222,7 @@ func (s *Site) Database(ctx context.Context, name string) (string, error) {
 // received are the tables that deliveries fill, in this release or an earlier one.
 var received = []string{
 	"inbox", "variant", "document_key", "drift_alert", "drift_copy", "payload", "evidence", "job", "message_state",
+	"document_decision",
 	"acknowledgement", "delivery", "outbox", "document", "document_line", "document_line_pack", "document_line_row",
 	"document_package", "document_seller", "payment",
 }

@@ -64,6 +64,12 @@ func (p *Profile) Total() Number {
 	return p.taxInclusive
 }
 
+// DueOf returns [Totals.Due] of the profile's document.
+func DueOf(p *Profile) Number {
+	totals := Totals{Payable: p.payable, TaxInclusive: p.taxInclusive, TaxExclusive: p.taxExclusive}
+	return totals.Due()
+}
+
 // Key returns the stored key (see [Document.GuardKey]) of a document that has a number.
 func (p *Profile) Key() [32]byte { return p.keyWith(p.Issuer, p.TypeCode, p.IssueDate) }
 

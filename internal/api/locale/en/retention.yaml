@@ -104,6 +104,7 @@ purge.kind.answers: Partners' answers
 purge.kind.deliveries: Journal entries
 purge.kind.document_lines: Document lines
 purge.kind.document_packages: Document packages
+purge.kind.document_decisions: Document decisions
 purge.kind.documents: Documents
 purge.kind.drift_copies: Drift fingerprints
 purge.kind.events: Events

@@ -1,36 +1,34 @@
-package gateway
+package doccheck
 
 import (
 	"bufio"
 	"fmt"
 	"os"
-	"slices"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
 )
 
 // readAhead is how much of the file is read at once during a sequential pass.
 const readAhead = 64 << 10
 
-// identities holds the digests, summary and profile of each message of an interchange, in order. They are in memory, or in
+// Identities holds the digests, summary and profile of each message of an interchange, in order. They are in memory, or in
 // an unlinked file when the interchange is too large to keep its documents.
-type identities struct {
+type Identities struct {
 	kept      []digests
 	summaries []*identity.Facts     // parallel to kept
 	docs      []*documents.Document // parallel to kept
-	classes   []*msgtype.Class      // indexed by messageResult.class
 
-	file  *identityFile
+	file  *Spool
 	first int64   // file offset of the first record
 	ends  []int64 // file offset of the end of each record
 }
 
-// identityFile is the unlinked file that all interchanges of a delivery append their identities to. One file each
+// Spool is the unlinked file that all interchanges of a delivery append their identities to. One file each
 // would need 10,000 descriptors.
-type identityFile struct {
+type Spool struct {
 	*os.File
 	writer *bufio.Writer
 	size   int64
@@ -39,21 +37,28 @@ type identityFile struct {
 	from   int64  // file offset of buf
 }
 
-// spoolIdentities makes p store its identities in the delivery's file, which is created in dir if necessary.
-func (in *deliveryState) spoolIdentities(p *part, dir string) error {
-	if in.identityFile == nil {
-		file, err := admission.TempFile(dir)
-		if err != nil {
-			return fmt.Errorf("create a temporary file for document identities: %w", err)
-		}
-		in.identityFile = &identityFile{File: file, writer: bufio.NewWriterSize(file, readAhead)}
+// NewSpool creates a spool in dir. The caller must close it.
+func NewSpool(dir string) (*Spool, error) {
+	file, err := admission.TempFile(dir)
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary file for document identities: %w", err)
 	}
-	p.ids = identities{file: in.identityFile, first: in.identityFile.size}
-	return nil
+	return &Spool{File: file, writer: bufio.NewWriterSize(file, readAhead)}, nil
 }
 
-// add appends the next message. d is nil if the message has no document.
-func (x *identities) add(id digests, summary *identity.Facts, d *documents.Document) error {
+// Next returns empty identities for the next interchange, which are stored in f.
+func (f *Spool) Next() Identities { return Identities{file: f, first: f.size} }
+
+// len returns the number of messages.
+func (x *Identities) len() int { return len(x.kept) + len(x.ends) }
+
+// Add appends the next message. d is nil if the message has no document.
+func (x *Identities) Add(o Origin, b *edi.Body, d *documents.Document) error {
+	var id digests
+	var summary *identity.Facts
+	if d != nil {
+		id, summary = o.identify(x.len(), b, d)
+	}
 	if x.file == nil {
 		x.kept, x.summaries, x.docs = append(x.kept, id), append(x.summaries, summary), append(x.docs, d)
 		return nil
@@ -72,8 +77,8 @@ func (x *identities) add(id digests, summary *identity.Facts, d *documents.Docum
 	return nil
 }
 
-// filled must be called after the last add.
-func (x *identities) filled() error {
+// Flush must be called after the last Add.
+func (x *Identities) Flush() error {
 	if x.file == nil {
 		return nil
 	}
@@ -83,25 +88,8 @@ func (x *identities) filled() error {
 	return nil
 }
 
-// classIndex returns the index of a class in x.classes, adding it if necessary.
-func (x *identities) classIndex(name string) uint8 {
-	i := slices.IndexFunc(x.classes, func(c *msgtype.Class) bool { return c.Name == name })
-	if i < 0 {
-		i, x.classes = len(x.classes), append(x.classes, msgtype.ClassOf(name))
-	}
-	return uint8(i)
-}
-
-// class returns the class of the document of message i. A message without a document counts as generic.
-func (p *part) class(i int) *msgtype.Class {
-	if r := &p.results[i]; r.mapped {
-		return p.ids.classes[r.class]
-	}
-	return msgtype.ClassOf(msgtype.Generic)
-}
-
 // at returns the digests of message i.
-func (x *identities) at(i int) (id digests, err error) {
+func (x *Identities) at(i int) (id digests, err error) {
 	if x.file == nil {
 		return x.kept[i], nil
 	}
@@ -113,7 +101,7 @@ func (x *identities) at(i int) (id digests, err error) {
 }
 
 // summary returns the summary of message i, which must have a document. The caller must not change it.
-func (x *identities) summary(i int) (*identity.Facts, error) {
+func (x *Identities) summary(i int) (*identity.Facts, error) {
 	if x.file == nil {
 		return x.summaries[i], nil
 	}
@@ -125,8 +113,8 @@ func (x *identities) summary(i int) (*identity.Facts, error) {
 	return f, err
 }
 
-// profile returns the profile of message i, which must have a document.
-func (x *identities) profile(i int) (documents.Profile, error) {
+// Profile returns the profile of message i, which must have a document.
+func (x *Identities) Profile(i int) (documents.Profile, error) {
 	if x.file == nil {
 		return x.docs[i].Profile(), nil
 	}
@@ -141,7 +129,7 @@ func (x *identities) profile(i int) (documents.Profile, error) {
 	return documents.ParseProfile(rest)
 }
 
-func (x *identities) start(i int) int64 {
+func (x *Identities) start(i int) int64 {
 	if i == 0 {
 		return x.first
 	}
@@ -149,7 +137,7 @@ func (x *identities) start(i int) int64 {
 }
 
 // record returns the encoded record of message i. It is valid until the next call.
-func (x *identities) record(i int) ([]byte, error) {
+func (x *Identities) record(i int) ([]byte, error) {
 	f, start, end := x.file, x.start(i), x.ends[i]
 	if buffered := f.from + int64(len(f.buf)); start < f.from || end > buffered {
 		size := end - start
@@ -168,13 +156,13 @@ func (x *identities) record(i int) ([]byte, error) {
 	return f.buf[start-f.from : end-f.from], nil
 }
 
-// copyOf returns the digest of message i's content without its number and dates, by which possible copies are found.
+// CopyDigest returns the digest of message i's content without its number and dates, by which possible copies are found.
 // It is zero if the message has no document. Copy detection is advisory: an unreadable record also yields zero, and
 // fails the delivery when the document key check reads it.
-func (p *part) copyOf(i int) [32]byte {
-	if i >= len(p.results) {
+func (x *Identities) CopyDigest(i int) [32]byte {
+	if i >= x.len() {
 		return [32]byte{}
 	}
-	id, _ := p.ids.at(i)
+	id, _ := x.at(i)
 	return id.copy
 }

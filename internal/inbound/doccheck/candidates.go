@@ -1,10 +1,9 @@
-package gateway
+package doccheck
 
 import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -30,20 +30,13 @@ const (
 
 // candidate is a posted document that may be the same as a message.
 type candidate struct {
-	Partner string
-	ID      uuid.UUID
-	key     uuid.UUID // its document key
-	facts   *identity.Facts
-	guard   *dedup.Guard // the key that lists it; nil for another partner's document, which is never changed
-	wasLive bool         // when it was read
-	booked  documents.Reported
-
-	posted post // its message, if this transaction posts it
+	posting.Document
+	key    uuid.UUID // its document key
+	posted post      // its message, if this transaction posts it
 
 	// If an earlier transaction posted it:
-	keys          [3][32]byte // the stored keys that may list it
-	rows          int         // its lines and packages
-	stamp         string
+	keys          [3][32]byte         // the stored keys that may list it
+	rows          int                 // its lines and packages
 	blocking      []documents.Finding // those of the accounts-payable checks; known only with the whole facts
 	messageID     string
 	messageIndex  int
@@ -51,28 +44,25 @@ type candidate struct {
 	reread        bool // its payload was read again, or that was tried
 }
 
-func (g *Gateway) newCandidate(d *documents.Candidate) *candidate {
-	if key, ok := g.numberFormerX12(&d.Document); ok {
+func newCandidate(host Host, d *documents.Candidate) *candidate {
+	if key, ok := host.NumberFormer(&d.Document); ok {
 		d.Lineage = key
 	}
-	c := &candidate{Partner: d.Partner, ID: d.ID, key: d.Key, facts: identity.Summarise(&d.Document), wasLive: d.Live,
-		rows: d.LineCount + d.PackageCount, stamp: d.Stamp, messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256}
-	c.facts.Sender, c.facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.facts.Format, d.Stamp, d.Received)
-	return c
-}
-
-func (c *candidate) live() bool {
-	if c.guard == nil {
-		return c.wasLive
+	c := &candidate{
+		Document: posting.Document{Partner: d.Partner, ID: d.ID, Facts: identity.Summarise(&d.Document), Stamp: d.Stamp,
+			WasLive: d.Live},
+		key:       d.Key,
+		rows:      d.LineCount + d.PackageCount,
+		messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256,
 	}
-	_, ended := c.guard.Ends[c.ID]
-	return !ended
+	c.Facts.Sender, c.Facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.Facts.Format, d.Stamp, d.Received)
+	return c
 }
 
 // separateKey returns the stored key of a message whose own key lists only other documents, as when the vendors of a
 // hub are known only by name.
 func (x *message) separateKey() dedup.GuardRef {
-	return dedup.GuardRef{Partner: x.r.p.owner.ID, Key: sha256.Sum256(slices.Concat(x.key[:], x.content[:]))}
+	return dedup.GuardRef{Partner: x.Owner.ID, Key: sha256.Sum256(slices.Concat(x.key[:], x.content[:]))}
 }
 
 // load reads the candidates of the groups, then locks and reads their stored keys and those of the messages.
@@ -91,7 +81,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
-		group := m.pl.keyCheck.groups[x.group]
+		group := m.groups[x.group]
 		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
 			claimed = append(claimed, x.ownRef())
 		}
@@ -99,7 +89,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			return nil
 		}
 		if former, differs := x.profile.FormerKey(); differs {
-			keys[dedup.GuardRef{Partner: x.r.p.owner.ID, Key: former}] = true
+			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
 		}
 		for _, number := range x.facts.Lookups() {
 			if n := (groupNumber{number, x.group}); !asked[n] {
@@ -124,7 +114,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	probed := slices.Collect(maps.Keys(probes))
 	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
 	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
-		c, group := m.g.newCandidate(d), groupOf[i]
+		c, group := newCandidate(m.Host, d), groupOf[i]
 		if m.candidates[group] = append(m.candidates[group], c); own[groupPartner{d.Partner, group}] {
 			profile := d.Profile()
 			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
@@ -169,8 +159,8 @@ func (m *matcher) linkCandidates() {
 			if c.keys == [3][32]byte{} {
 				return false
 			}
-			c.guard, c.facts.Content = listed[c.ID].guard, listed[c.ID].content
-			return c.guard == nil
+			c.Lineage, c.Facts.Content = listed[c.ID].guard, listed[c.ID].content
+			return c.Lineage == nil
 		})
 		slices.SortFunc(list, func(a, b *candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) })
 		m.candidates[group] = slices.CompactFunc(list, func(a, b *candidate) bool { return a.ID == b.ID })
@@ -186,7 +176,7 @@ func (m *matcher) lockBooked(b *pgx.Batch) error {
 			return nil
 		}
 		for _, c := range m.candidates[x.group] {
-			if c.Partner == x.r.p.owner.ID {
+			if c.Partner == x.Owner.ID {
 				want(wanted, c)
 			}
 		}
@@ -195,7 +185,7 @@ func (m *matcher) lockBooked(b *pgx.Batch) error {
 	for _, partner := range slices.Sorted(maps.Keys(wanted)) {
 		documents.QueueInBooks(b, partner, slices.Collect(maps.Keys(wanted[partner])), func(id uuid.UUID, _ string, r documents.Report) {
 			for _, c := range wanted[partner][id] {
-				c.booked = r.Is
+				c.Booked = string(r.Is)
 			}
 		})
 	}
@@ -243,8 +233,8 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 			return nil
 		}
 		for _, c := range m.candidates[x.group] {
-			scope, ok := m.g.scopeOf(x.r.p.owner, c.Partner)
-			if ok && c.rows <= maxComparedLines && identity.Compare(c.facts, x.facts, scope).Verdict != identity.Different {
+			scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
+			if ok && c.rows <= maxComparedLines && identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different {
 				want(wanted, c)
 			}
 		}
@@ -257,11 +247,11 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 		load := func(ids []uuid.UUID) error {
 			stored, err := documents.Load(ctx, s.Conn, partner, ids)
 			for i := range stored {
-				m.g.numberFormerX12(&stored[i].Document)
+				m.Host.NumberFormer(&stored[i].Document)
 				for _, c := range candidates[stored[i].ID] {
 					whole := identity.Of(&stored[i].Document)
-					whole.Content, whole.Sender, whole.Sent = c.facts.Content, c.facts.Sender, c.facts.Sent
-					c.facts, c.blocking = whole, blockingFindings(stored[i].Detail.Findings)
+					whole.Content, whole.Sender, whole.Sent = c.Facts.Content, c.Facts.Sender, c.Facts.Sent
+					c.Facts, c.blocking = whole, blockingFindings(stored[i].Detail.Findings)
 				}
 			}
 			return wrap("read the earlier documents", err)
@@ -298,22 +288,18 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 	if summary.Whole() || summary.LineCount > maxComparedLines {
 		return summary, nil
 	}
-	var d *documents.Document
-	if part := p.r.p; part.ids.file == nil {
-		d = part.ids.docs[p.i]
-	} else { // without the partner's checks, whose rejection may have been waived
-		body, err := part.format.Again(part.payload, part.ic, part.read)(p.i)
-		if err == nil {
-			d, _, err = m.g.mapMessage(part, p.i, body)
-		}
-		if d == nil && err == nil {
-			d = formerlyGeneric(part, p.i, body)
-		}
-		if d == nil {
-			return nil, errors.Join(fmt.Errorf("read message %d of %s again", p.i+1, part.key.ID), err)
-		}
+	d, err := p.document()
+	if err != nil {
+		return nil, err
 	}
 	f := factsOfDocument(d)
-	p.r.p.setOrigin(f)
+	p.setOrigin(f)
 	return f, nil
+}
+
+func (p post) document() (*documents.Document, error) {
+	if p.Identities.file == nil {
+		return p.Identities.docs[p.i], nil
+	}
+	return p.Messages.ParseAgain(p.i)
 }

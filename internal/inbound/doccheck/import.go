@@ -1,4 +1,4 @@
-package gateway
+package doccheck
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 // An imported document is only a set of digests, so it cannot be compared. A message that has its exact key is
@@ -14,6 +15,11 @@ import (
 
 // anyIssuer is the issuer of the resemblance key that every imported number has.
 const anyIssuer = "\x00any"
+
+// ImportMarkers returns the keys to store with an imported number, so that messages that resemble it are found.
+func ImportMarkers(f documents.Former, issuer string) [][32]byte {
+	return resemblanceKeys(f.Class, f.TypeCode, f.Number, f.IssueDate, f.Test, anyIssuer, issuer)
+}
 
 // resemblanceKeys returns, for each issuer, keys that are the same for every spelling of a number and for every type
 // with the same effect. The issuer "" stands for a number that was imported without one.
@@ -44,7 +50,7 @@ func keysLike(class, kind, number, date string, test bool, issuers []string) (ke
 
 // importProbes returns a few keys of which one exists if the message resembles an imported number.
 func (x *message) importProbes() [][32]byte {
-	sender, p := x.r.p.ic.Sender, &x.profile
+	sender, p := x.Envelope.Sender, &x.profile
 	keys := append(p.ImportProbes(sender.Qualifier, sender.ID), resemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, anyIssuer)...)
 	if plain, differs := x.plainProfile(); differs {
 		keys = append(keys, plain.ImportProbes(sender.Qualifier, sender.ID)...)
@@ -61,7 +67,7 @@ func (x *message) genericProfile() (p documents.Profile, ok bool) {
 	if p = x.profile; x.class().Former != msgtype.Generic || p.Format != documents.FormatEDIFACT {
 		return p, false
 	}
-	p.Class, p.TypeCode = msgtype.Generic, strings.TrimSpace(x.r.p.ic.Messages[x.i].Type.Type+" "+p.TypeCode)
+	p.Class, p.TypeCode = msgtype.Generic, strings.TrimSpace(x.Envelope.Messages[x.i].Type.Type+" "+p.TypeCode)
 	return p, true
 }
 
@@ -78,9 +84,9 @@ func (x *message) plainProfile() (p documents.Profile, differs bool) {
 
 // importedAs returns the keys under which the message may have been imported.
 func (x *message) importedAs() documents.ImportedKeys {
-	sender, p := x.r.p.ic.Sender, &x.profile
+	sender, p := x.Envelope.Sender, &x.profile
 	var aliases []string
-	for _, id := range x.r.p.owner.Identifiers {
+	for _, id := range x.Owner.Identifiers {
 		if id.Qualifier != sender.Qualifier { // two identifiers of one kind may belong to two suppliers
 			aliases = append(aliases, id.ID)
 		}
@@ -101,18 +107,21 @@ func (x *message) importedAs() documents.ImportedKeys {
 	return as
 }
 
-// wasImported reports whether the message's number was imported for any issuer (certain), or under a spelling, an
-// issuer or an original that may be the message's (probable).
-func (m *matcher) wasImported(x *message) (certain, probable bool) {
+// wasImported says whether the message's number was imported.
+func (m *matcher) wasImported(x *message) (found posting.Import) {
 	if len(m.imported) == 0 || !x.facts.Numbered() {
-		return false, false
+		return posting.NotImported
 	}
 	as := x.importedAs()
 	for partner := range x.partners {
 		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
 		lacks := func(key [32]byte) bool { return !has(key) }
-		certain = certain || has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks)
-		probable = probable || slices.ContainsFunc(as.Probable, has)
+		if has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks) {
+			return posting.CertainlyImported
+		}
+		if slices.ContainsFunc(as.Probable, has) {
+			found = posting.ProbablyImported
+		}
 	}
-	return certain, probable
+	return found
 }

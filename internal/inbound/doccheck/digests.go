@@ -1,4 +1,4 @@
-package gateway
+package doccheck
 
 import (
 	"encoding/binary"
@@ -46,14 +46,14 @@ func parseDigests(b []byte) digests {
 }
 
 // identify returns the digests and the summary of d, the document of message i.
-func (p *part) identify(i int, b *edi.Body, d *documents.Document) (digests, *identity.Facts) {
-	f, owner := identity.Summarise(d), ownerOf(p.owner)
-	p.setOrigin(f)
+func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *identity.Facts) {
+	f, owner := identity.Summarise(d), ownerOf(o.Owner)
+	o.setOrigin(f)
 	hashes := numberHashes(f)
 	id := digests{key: d.GuardKey(), content: d.GuardContent(), copy: d.ContentWithoutNumberAndDate(), number: hashes[0],
 		documentKey: f.DocumentKey(owner, 0), fingerprint: f.Fingerprint(owner, d), moreNumbers: len(hashes) > 1}
-	if p.keyedAsGeneric(i, msgtype.ClassOf(d.Class)) && b.XML == nil {
-		if generic, _ := documents.Generic(p.ic, i, b); generic != nil {
+	if o.keyedAsGeneric(i, msgtype.ClassOf(d.Class)) && b.XML == nil {
+		if generic, _ := documents.Generic(o.Envelope, i, b); generic != nil {
 			id.key = generic.GuardKey()
 		}
 	}
@@ -61,14 +61,14 @@ func (p *part) identify(i int, b *edi.Body, d *documents.Document) (digests, *id
 }
 
 // keyedAsGeneric reports whether earlier releases stored message i, which now has the given class, as generic.
-func (p *part) keyedAsGeneric(i int, class *msgtype.Class) bool {
-	return class.Former == msgtype.Generic || class.Name != msgtype.Generic && msgtype.WasGeneric(p.ic.Messages[i].Type.Type)
+func (o *Origin) keyedAsGeneric(i int, class *msgtype.Class) bool {
+	return class.Former == msgtype.Generic || class.Name != msgtype.Generic && msgtype.WasGeneric(o.Envelope.Messages[i].Type.Type)
 }
 
-// setOrigin adds what the envelope says to the facts of one of p's documents.
-func (p *part) setOrigin(f *identity.Facts) {
-	f.Sender, f.Sent = dedup.SenderOf(p.key.ID), sentOn(f.Format, p.ic.Date, p.arrival.Now)
-	profile, d := documents.Profile{Number: f.Number}, &p.ic.Delimiters
+// setOrigin adds what the envelope says to the facts of one of the interchange's documents.
+func (o *Origin) setOrigin(f *identity.Facts) {
+	f.Sender, f.Sent = dedup.SenderOf(o.MessageID), sentOn(f.Format, o.Envelope.Date, o.Received)
+	profile, d := documents.Profile{Number: f.Number}, &o.Envelope.Delimiters
 	if numbers := profile.Numbers(d.Component, d.Repetition); len(numbers) > 1 {
 		f.Cut = numbers[1]
 	}
@@ -80,7 +80,7 @@ func sentOn(format documents.Format, stamp string, received time.Time) string {
 	if format.IsXML() || len(stamp) < 8 {
 		return received.UTC().Format(time.DateOnly)
 	}
-	return writtenDay(stamp[:8])
+	return stamp[:4] + "-" + stamp[4:6] + "-" + stamp[6:8]
 }
 
 func ownerOf(p *partners.Partner) identity.Owner {

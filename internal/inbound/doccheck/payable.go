@@ -1,7 +1,6 @@
-package gateway
+package doccheck
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -10,12 +9,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -46,7 +45,7 @@ type screening struct {
 	recorded   map[int64]bool               // by digest: whether it has a row; absent if it was not looked up
 	known      map[int64]bool               // digests of earlier releases' invoices, and of unflagged ones in this transaction
 	unscreened map[identity.Owner][]uuid.UUID
-	uses       map[*plan][]accountUses
+	uses       map[*Check][]accountUses
 }
 
 // accountUses are rows for documents.QueueAccountUses.
@@ -106,20 +105,20 @@ func digestsOfUses(uses []identity.AccountUse) func(yield func(int64) bool) {
 	}
 }
 
-func (p post) action(code string) string { return checks.Of(p.r.p.owner.Policy.Checks, code) }
+func (p post) action(code string) string { return checks.Of(p.Owner.Policy.Checks, code) }
 
 func (p post) flags() payableFlag {
-	if p.r.flags == nil {
+	if p.payable == nil {
 		return 0
 	}
-	return p.r.flags[p.i]
+	return p.payable[p.i]
 }
 
 func (p post) flag(f payableFlag) {
-	if p.r.flags == nil {
-		p.r.flags = make([]payableFlag, len(p.r.p.results))
+	if p.payable == nil {
+		p.payable = make([]payableFlag, p.Identities.len())
 	}
-	p.r.flags[p.i] |= f
+	p.payable[p.i] |= f
 }
 
 // seeksTwin reports whether the message is checked for a twin. A correction may well equal its original.
@@ -137,7 +136,7 @@ type payableLookup struct {
 }
 
 func (l *payableLookup) add(x *message) {
-	owner := ownerOf(x.r.p.owner)
+	owner := ownerOf(x.Owner)
 	for digest := range digestsOfUses(x.facts.AccountUses(owner)) {
 		if _, asked := l.recorded[digest]; !asked {
 			l.recorded[digest], l.digests = false, append(l.digests, digest)
@@ -167,35 +166,35 @@ func (l *payableLookup) queue(b *pgx.Batch) {
 	})
 }
 
-// screenPayables flags the messages of plans that share a transaction, once their lookups have run. A message that is
+// Screen flags the messages of checks that share a transaction, once their lookups have run. A message that is
 // to be held is sent to the slow path. It sends statements only for a new supplier, or to read invoices that an earlier
 // release stored.
-func screenPayables(ctx context.Context, tx *pgtx.Tx, plans ...*plan) error {
-	plans = slices.DeleteFunc(slices.Clone(plans), func(pl *plan) bool {
-		return pl.keyCheck == nil || !pl.keyCheck.queued || pl.keyCheck.screened
+func Screen(ctx context.Context, tx *pgtx.Tx, all ...*Check) error {
+	all = slices.DeleteFunc(slices.Clone(all), func(ck *Check) bool {
+		return !ck.queued || ck.screened
 	})
-	if len(plans) == 0 {
+	if len(all) == 0 {
 		return nil
 	}
-	s := plans[0].screening
+	s := all[0].screening
 	if err := s.readFormerTwins(ctx, tx); err != nil {
 		return err
 	}
 	allRecorded := !slices.Contains(slices.Collect(maps.Values(s.recorded)), false)
 	if !allRecorded {
-		if err := s.readFormerAccounts(ctx, tx, plans); err != nil {
+		if err := s.readFormerAccounts(ctx, tx, all); err != nil {
 			return err
 		}
 	}
-	for _, pl := range plans {
-		pl.keyCheck.screened = true
-		if err := pl.eachPayable(func(p post) error { return s.screen(p, allRecorded) }); err != nil {
+	for _, ck := range all {
+		ck.screened = true
+		if err := ck.eachPayable(func(p post) error { return s.screen(p, allRecorded) }); err != nil {
 			return err
 		}
-		for i := range pl.keyCheck.groups {
-			for _, ref := range pl.keyCheck.messages(i) {
-				if pl.post(ref).heldFlags() != 0 || pl.ruling != nil && pl.post(ref).flags()&flagTwin != 0 {
-					pl.keyCheck.groups[i].related = true
+		for i := range ck.groups {
+			for _, ref := range ck.messages(i) {
+				if ck.post(ref).heldFlags() != 0 || ck.Ruling != nil && ck.post(ref).flags()&flagTwin != 0 {
+					ck.groups[i].related = true
 				}
 			}
 		}
@@ -203,10 +202,10 @@ func screenPayables(ctx context.Context, tx *pgtx.Tx, plans ...*plan) error {
 	return nil
 }
 
-// eachPayable calls f with each invoice that the plan posts, in payload order.
-func (pl *plan) eachPayable(f func(post) error) error {
-	for _, r := range pl.results {
-		for _, i := range r.posts {
+// eachPayable calls f with each invoice that the check posts, in payload order.
+func (ck *Check) eachPayable(f func(post) error) error {
+	for _, r := range ck.Interchanges {
+		for _, i := range r.Posts {
 			if p := (post{r, int(i)}); p.class().Payable {
 				if err := f(p); err != nil {
 					return err
@@ -231,12 +230,12 @@ func (s *screening) screen(p post, allRecorded bool) error {
 		p.flag(flagTwin)
 		s.twinOf[p.documentID()] = twin
 	} else if !found && s.twinCount < maxTwins {
-		s.addTwin(id.fingerprint, documents.Twin{Partner: p.r.p.owner.ID, ID: p.documentID(), Number: f.Number}, f)
+		s.addTwin(id.fingerprint, documents.Twin{Partner: p.Owner.ID, ID: p.documentID(), Number: f.Number}, f)
 	}
 	if allRecorded {
 		return nil
 	}
-	uses := f.AccountUses(ownerOf(p.r.p.owner))
+	uses := f.AccountUses(ownerOf(p.Owner))
 	if _, isNew := identity.NewAccount(uses, s.knows); !isNew {
 		s.learn(uses)
 	} else if p.action(checks.NewBankAccount) != checks.Off {
@@ -271,17 +270,17 @@ func (s *screening) readFormerTwins(ctx context.Context, tx *pgtx.Tx) error {
 }
 
 // readFormerAccounts learns the accounts of suppliers that have no rows from the invoices that earlier releases stored.
-func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans []*plan) error {
+func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, all []*Check) error {
 	var list []documents.Unscreened
 	var askers []post // parallel to list
 	asked := map[documents.Unscreened]bool{}
-	for _, pl := range plans {
-		err := pl.eachPayable(func(p post) error {
+	for _, ck := range all {
+		err := ck.eachPayable(func(p post) error {
 			x, err := p.message()
 			if err != nil {
 				return err
 			}
-			owner := ownerOf(p.r.p.owner)
+			owner := ownerOf(p.Owner)
 			uses, u := x.facts.AccountUses(owner), documents.Unscreened{Partner: owner.Partner, Issuer: x.profile.Issuer.Value}
 			if known, _ := identity.NewAccount(uses, s.knows); uses != nil && !known && !asked[u] {
 				asked[u], list, askers = true, append(list, u), append(askers, p)
@@ -301,7 +300,7 @@ func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans [
 		return fmt.Errorf("look up the earlier invoices of a supplier: %w", err)
 	}
 	for i, ids := range found {
-		owner := ownerOf(askers[i].r.p.owner)
+		owner := ownerOf(askers[i].Owner)
 		stored, err := documents.LoadHeaders(ctx, tx.Conn, owner.Partner, ids)
 		if err != nil {
 			return err
@@ -313,13 +312,13 @@ func (s *screening) readFormerAccounts(ctx context.Context, tx *pgtx.Tx, plans [
 			f.Sender = dedup.SenderOf(stored[j].MessageID)
 			rows.digests = slices.AppendSeq(rows.digests, digestsOfUses(f.AccountUses(owner)))
 		}
-		s.record(plans[0], rows)
+		s.record(all[0], rows)
 	}
 	return nil
 }
 
-// record adds the digests that have no row yet to the plan's rows.
-func (s *screening) record(pl *plan, rows accountUses) {
+// record adds the digests that have no row yet to the check's rows.
+func (s *screening) record(ck *Check, rows accountUses) {
 	rows.digests = slices.DeleteFunc(rows.digests, func(digest int64) bool {
 		had := s.recorded[digest]
 		s.recorded[digest] = true
@@ -329,32 +328,33 @@ func (s *screening) record(pl *plan, rows accountUses) {
 		return
 	}
 	if s.uses == nil {
-		s.uses = map[*plan][]accountUses{}
+		s.uses = map[*Check][]accountUses{}
 	}
-	s.uses[pl] = append(s.uses[pl], rows)
+	s.uses[ck] = append(s.uses[ck], rows)
 }
 
 // recordAccountUses notes the new suppliers and accounts of the invoices that are posted. A held invoice must not make
 // its account known.
-func (pl *plan) recordAccountUses() error {
-	return pl.eachPayable(func(p post) error {
+func (ck *Check) recordAccountUses() error {
+	return ck.eachPayable(func(p post) error {
 		if p.flags()&flagUnrecorded == 0 {
 			return nil
 		}
 		f, err := p.summary()
 		if err == nil {
-			owner := p.r.p.owner
-			pl.screening.record(pl, accountUses{owner.ID, p.documentID(), slices.Collect(digestsOfUses(f.AccountUses(ownerOf(owner))))})
+			owner := p.Owner
+			ck.screening.record(ck, accountUses{owner.ID, p.documentID(), slices.Collect(digestsOfUses(f.AccountUses(ownerOf(owner))))})
 		}
 		return err
 	})
 }
 
-func (pl *plan) queueAccountUses(b *pgx.Batch) {
-	if pl.screening == nil {
+// QueueAccountUses stores the new suppliers and accounts of the posted invoices.
+func (ck *Check) QueueAccountUses(b *pgx.Batch) {
+	if ck.screening == nil {
 		return
 	}
-	for _, u := range pl.screening.uses[pl] {
+	for _, u := range ck.screening.uses[ck] {
 		documents.QueueAccountUses(b, u.partner, u.document, u.digests)
 	}
 }
@@ -371,57 +371,22 @@ func (p post) heldFlags() (held payableFlag) {
 	return held
 }
 
-const newAccountText = "The supplier is known, and has not used this bank account before."
-
-func twinText(t documents.Twin) string {
-	return fmt.Sprintf("Invoice %s has the same supplier, date, total and lines.", compare.Clean(t.Number))
-}
-
-// holdsPayable holds the message if the partner's checks say so, and reports whether it did.
-func (pl *plan) holdsPayable(x *message) bool {
-	held := x.heldFlags()
-	if held == 0 {
-		return false
-	}
-	var reasons []identity.Reason
-	var earlier *dedup.Earlier
-	why, change := suspicionTwin, compare.Reference
-	if x.flags()&flagTwin != 0 {
-		twin := pl.screening.twinOf[x.documentID()]
-		earlier = &dedup.Earlier{Partner: twin.Partner, ID: twin.ID, Number: twin.Number}
-		reasons = append(reasons, identity.Reason{Code: checks.PossibleDuplicate, Text: twinText(twin)})
-	}
-	if x.flags()&flagNewAccount != 0 {
-		reasons, change = append(reasons, identity.Reason{Code: checks.NewBankAccount, Text: newAccountText}), compare.Account
-	}
-	if held&flagNewAccount != 0 {
-		why = suspicionNewAccount
-	}
-	review := x.holdFor(why, reasons, earlier)
-	review.Confidential, review.critical = true, true
-	if !slices.Contains(review.Changes, string(change)) {
-		review.Changes = append(review.Changes, string(change))
-		slices.SortFunc(review.Changes, cmp.Compare)
-	}
-	return true
-}
-
-// payableFindings returns the findings of the checks for message i. A twin that this plan ends is no duplicate.
-func (pl *plan) payableFindings(r *result, i int, revisions map[uuid.UUID]revisionLinks) (found []*edi.Error) {
-	flags := post{r, i}.flags()
+// payableFindings returns the findings of the checks for a message. A twin that is in void is no duplicate.
+func (ck *Check) payableFindings(p post, void map[uuid.UUID]bool) (found []*edi.Error) {
+	flags := p.flags()
 	add := func(code, text string) {
 		found = append(found, &edi.Error{Code: code, Severity: edi.SeverityWarning, Text: text,
-			Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}})
+			Location: edi.Location{Offset: p.Envelope.Messages[p.i].Offset, Segment: 1}})
 	}
 	if flags&flagTwin != 0 {
-		if twin := pl.screening.twinOf[post{r, i}.documentID()]; !revisions[twin.ID].ended && !pl.ruling.supersedes(twin.ID) {
-			add(checks.PossibleDuplicate, twinText(twin))
+		if twin := ck.screening.twinOf[p.documentID()]; !void[twin.ID] && !ck.Ruling.supersedes(twin.ID) {
+			add(checks.PossibleDuplicate, posting.TwinText(twin.Number))
 		}
 	}
 	if flags&flagNewAccount != 0 {
-		add(checks.NewBankAccount, newAccountText+" Confirm it with the supplier before paying.")
+		add(checks.NewBankAccount, posting.NewAccountText+" Confirm it with the supplier before paying.")
 	}
-	for _, f := range pl.inherited[post{r, i}.documentID()] {
+	for _, f := range ck.placements[p.documentID()].inherited {
 		if !slices.ContainsFunc(found, func(e *edi.Error) bool { return e.Code == f.Code }) {
 			add(f.Code, f.Message)
 		}
@@ -436,18 +401,11 @@ func blockingFindings(all []documents.Finding) []documents.Finding {
 	})
 }
 
-// inheritFindings gives a replacement the accounts-payable findings of its original. The replacement overwrites the
-// original's entry in the ERP, and must not lift a payment block there.
-func (pl *plan) inheritFindings(x *message, original *candidate) {
-	findings := original.blocking
-	if p := original.posted; p.r != nil {
-		findings = documents.Findings(pl.payableFindings(p.r, p.i, nil))
+// inheritedFindings returns the accounts-payable findings that a replacement takes over from its original. The
+// replacement overwrites the original's entry in the ERP, and must not lift a payment block there.
+func (ck *Check) inheritedFindings(original *candidate) []documents.Finding {
+	if original.Uncommitted {
+		return documents.Findings(ck.payableFindings(original.posted, nil))
 	}
-	if len(findings) == 0 || x.revision() == documents.RevisionCancel {
-		return
-	}
-	if pl.inherited == nil {
-		pl.inherited = map[uuid.UUID][]documents.Finding{}
-	}
-	pl.inherited[x.documentID()] = findings
+	return original.blocking
 }

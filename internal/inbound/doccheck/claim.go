@@ -1,4 +1,4 @@
-package gateway
+package doccheck
 
 import (
 	"cmp"
@@ -19,21 +19,21 @@ import (
 
 // This file is the fast path of the document key check. In the round trip that claims the interchange keys, it locks
 // each document number, claims each stored key and looks for candidates in the whole organisation. Nearly always there
-// are none, and the check is complete. dockey_match.go handles the rest.
+// are none, and the check is complete. match.go handles the rest.
 
 // numbersPerBatch bounds the document numbers that are held in memory and sent in one statement.
 const numbersPerBatch = 5_000
 
 // postRef locates a message that is to be posted. It is small because an interchange may hold 999,999 messages.
 type postRef struct {
-	number uint64 // digests.number, or the hash that stands for all numbers that are linked with it
-	result int32  // index into plan.results
-	post   int32  // index into result.posts
+	number      uint64 // digests.number, or the hash that stands for all numbers that are linked with it
+	interchange int32  // index into Check.Interchanges
+	post        int32  // index into Interchange.Posts
 }
 
-// numberGroup is the state of the messages of a plan that share an organisation and a normalised number.
+// numberGroup is the state of the messages of a check that share an organisation and a normalised number.
 type numberGroup struct {
-	first    int32 // index into keyCheck.posts
+	first    int32 // index into Check.posts
 	claimed  bool  // this transaction inserted the key of the group's only message
 	related  bool  // other documents may relate to it, so the slow path must decide
 	imported bool  // an imported key may relate to it
@@ -41,81 +41,72 @@ type numberGroup struct {
 
 func (n numberGroup) free() bool { return n.claimed && !n.related && !n.imported }
 
-// keyCheck is the state of a plan's document key check.
-type keyCheck struct {
-	posts    []postRef // sorted by organisation and number hash, then in payload order
-	groups   []numberGroup
-	queued   bool // the claims have been queued
-	screened bool // the accounts-payable checks have run
-}
-
 // messages returns the messages of group i.
-func (c *keyCheck) messages(i int) []postRef {
-	end := len(c.posts)
-	if i+1 < len(c.groups) {
-		end = int(c.groups[i+1].first)
+func (ck *Check) messages(i int) []postRef {
+	end := len(ck.posts)
+	if i+1 < len(ck.groups) {
+		end = int(ck.groups[i+1].first)
 	}
-	return c.posts[c.groups[i].first:end]
+	return ck.posts[ck.groups[i].first:end]
 }
 
 // eachBatch calls f with consecutive ranges of at most numbersPerBatch groups.
-func (c *keyCheck) eachBatch(f func(from, to int) error) error {
-	for from := 0; from < len(c.groups); from += numbersPerBatch {
-		if err := f(from, min(from+numbersPerBatch, len(c.groups))); err != nil {
+func (ck *Check) eachBatch(f func(from, to int) error) error {
+	for from := 0; from < len(ck.groups); from += numbersPerBatch {
+		if err := f(from, min(from+numbersPerBatch, len(ck.groups))); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (pl *plan) post(x postRef) post {
-	r := pl.results[x.result]
-	return post{r, int(r.posts[x.post])}
+func (ck *Check) post(x postRef) post {
+	r := ck.Interchanges[x.interchange]
+	return post{r, int(r.Posts[x.post])}
 }
 
-// groupByNumber initialises pl.keyCheck, unless that has been done. The groups are in lock order.
-func (pl *plan) groupByNumber() error {
-	if pl.keyCheck != nil {
+// groupByNumber groups the messages, unless that has been done. The groups are in lock order.
+func (ck *Check) groupByNumber() error {
+	if ck.posts != nil {
 		return nil
 	}
 	n := 0
-	for _, r := range pl.results {
-		n += len(r.posts)
+	for _, r := range ck.Interchanges {
+		n += len(r.Posts)
 	}
-	c := &keyCheck{posts: make([]postRef, 0, n)}
+	ck.posts = make([]postRef, 0, n)
 	linked := linkedNumbers{}
-	for i, r := range pl.results {
-		for j, message := range r.posts {
-			id, err := r.p.ids.at(int(message))
+	for i, r := range ck.Interchanges {
+		for j, message := range r.Posts {
+			id, err := r.Identities.at(int(message))
 			if err != nil {
 				return err
 			}
 			if id.moreNumbers && n > 1 {
-				f, err := r.p.ids.summary(int(message))
+				f, err := r.Identities.summary(int(message))
 				if err != nil {
 					return err
 				}
 				linked.link(numberHashes(f))
 			}
-			c.posts = append(c.posts, postRef{id.number, int32(i), int32(j)})
+			ck.posts = append(ck.posts, postRef{id.number, int32(i), int32(j)})
 		}
 	}
-	for i := range c.posts {
-		c.posts[i].number = linked.root(c.posts[i].number)
+	for i := range ck.posts {
+		ck.posts[i].number = linked.root(ck.posts[i].number)
 	}
 	byNumber := func(a, b postRef) int {
-		organisations := strings.Compare(pl.results[a.result].p.owner.Organisation, pl.results[b.result].p.owner.Organisation)
+		organisations := strings.Compare(ck.Interchanges[a.interchange].Owner.Organisation, ck.Interchanges[b.interchange].Owner.Organisation)
 		return cmp.Or(organisations, cmp.Compare(a.number, b.number))
 	}
-	slices.SortFunc(c.posts, func(a, b postRef) int {
-		return cmp.Or(byNumber(a, b), cmp.Compare(a.result, b.result), cmp.Compare(a.post, b.post))
+	slices.SortFunc(ck.posts, func(a, b postRef) int {
+		return cmp.Or(byNumber(a, b), cmp.Compare(a.interchange, b.interchange), cmp.Compare(a.post, b.post))
 	})
-	for i := range c.posts {
-		if i == 0 || byNumber(c.posts[i-1], c.posts[i]) != 0 {
-			c.groups = append(c.groups, numberGroup{first: int32(i)})
+	for i := range ck.posts {
+		if i == 0 || byNumber(ck.posts[i-1], ck.posts[i]) != 0 {
+			ck.groups = append(ck.groups, numberGroup{first: int32(i)})
 		}
 	}
-	pl.keyCheck = c
 	return nil
 }
 
@@ -143,19 +134,19 @@ func (l linkedNumbers) link(hashes []uint64) {
 	}
 }
 
-// queueDocumentKeys queues the fast path, and the SSCC lookup, for plans that share a transaction. A plan with more
-// numbers than fit in one batch is left to claimDocumentKeys.
-func (g *Gateway) queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
-	queueSSCCLookup(b, plans...)
-	claims := keyClaims{g: g, payables: payableLookup{screening: newScreening()}}
-	for _, pl := range plans {
-		pl.screening = claims.payables.screening
-		if err := pl.groupByNumber(); err != nil {
+// Queue queues the fast path for checks that share a transaction. A check with more numbers than fit in one batch is
+// left to Check.Decide.
+func Queue(b *pgx.Batch, all ...*Check) error {
+	claims := keyClaims{payables: payableLookup{screening: newScreening()}}
+	for _, ck := range all {
+		claims.host = ck.Host
+		ck.screening = claims.payables.screening
+		if err := ck.groupByNumber(); err != nil {
 			return err
 		}
-		if c := pl.keyCheck; len(c.groups) <= numbersPerBatch {
-			c.queued = true
-			if err := claims.add(pl, 0, len(c.groups)); err != nil {
+		if len(ck.groups) <= numbersPerBatch {
+			ck.queued = true
+			if err := claims.add(ck, 0, len(ck.groups)); err != nil {
 				return err
 			}
 		}
@@ -164,21 +155,21 @@ func (g *Gateway) queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
 	return nil
 }
 
-// documentKeysFree reports, once the statements of queueDocumentKeys have run, whether every message is a new
+// AllNew reports, once the statements of Queue have run, whether every message is a new
 // document. The check then sends no further statement.
-func (pl *plan) documentKeysFree() bool {
-	return !slices.ContainsFunc(pl.keyCheck.groups, func(n numberGroup) bool { return !n.free() })
+func (ck *Check) AllNew() bool {
+	return !slices.ContainsFunc(ck.groups, func(n numberGroup) bool { return !n.free() })
 }
 
-// claimDocumentKeys runs the fast path, unless queueDocumentKeys has.
-func (g *Gateway) claimDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
-	if err := pl.groupByNumber(); err != nil || pl.keyCheck.queued {
+// claim runs the fast path, unless Queue has.
+func (ck *Check) claim(ctx context.Context, s *pgtx.Tx) error {
+	if err := ck.groupByNumber(); err != nil || ck.queued {
 		return err
 	}
-	pl.keyCheck.queued, pl.screening = true, newScreening()
-	return pl.keyCheck.eachBatch(func(from, to int) error {
-		claims := keyClaims{g: g, payables: payableLookup{screening: pl.screening}}
-		if err := claims.add(pl, from, to); err != nil {
+	ck.queued, ck.screening = true, newScreening()
+	return ck.eachBatch(func(from, to int) error {
+		claims := keyClaims{host: ck.Host, payables: payableLookup{screening: ck.screening}}
+		if err := claims.add(ck, from, to); err != nil {
 			return err
 		}
 		claims.queue(s.Batch)
@@ -191,7 +182,7 @@ func (g *Gateway) claimDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) e
 
 // keyClaims collects the parameters of the fast path's statements.
 type keyClaims struct {
-	g        *Gateway
+	host     Host
 	payables payableLookup
 	locks    []dedup.NumberLock
 	seen     map[dedup.NumberLock]*numberGroup
@@ -209,15 +200,15 @@ type claimedPost struct {
 	group *numberGroup
 }
 
-// add adds groups from up to to of the plan.
-func (c *keyClaims) add(pl *plan, from, to int) error {
+// add adds groups from up to to of the check.
+func (c *keyClaims) add(ck *Check, from, to int) error {
 	if c.seen == nil {
 		c.seen, c.byKey = map[dedup.NumberLock]*numberGroup{}, map[dedup.GuardRef]*numberGroup{}
 	}
 	for i := from; i < to; i++ {
-		group, messages := &pl.keyCheck.groups[i], pl.keyCheck.messages(i)
+		group, messages := &ck.groups[i], ck.messages(i)
 		for _, ref := range messages {
-			x, err := pl.message(ref)
+			x, err := ck.message(ref)
 			if err != nil {
 				return err
 			}
@@ -225,7 +216,7 @@ func (c *keyClaims) add(pl *plan, from, to int) error {
 			if c.payables.add(x); shared {
 				group.related, group.imported = true, true
 			} else {
-				c.claim(pl, x, group)
+				c.claim(ck, x, group)
 			}
 		}
 	}
@@ -235,7 +226,7 @@ func (c *keyClaims) add(pl *plan, from, to int) error {
 // lock adds the locks of a message. It reports whether another delivery of this transaction needs one of them too.
 func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 	// The numbers are locked for the whole organisation. No partner ID contains a slash.
-	scope, hashes := "/"+x.r.p.owner.Organisation, []uint64{x.number}
+	scope, hashes := "/"+x.Owner.Organisation, []uint64{x.number}
 	if x.moreNumbers {
 		hashes = numberHashes(x.facts)
 	}
@@ -253,16 +244,17 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 }
 
 // claim adds the key and the lookups of a message that is alone with its number.
-func (c *keyClaims) claim(pl *plan, x *message, group *numberGroup) {
-	gd := pl.newGuard(x.post, x.key)
+func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
+	gd := ck.newGuard(x.post, x.key)
 	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{x.content}, []uuid.UUID{x.documentID()}, x.stamp()
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
-	group.related = x.waived() // it must be absorbed or refused, never posted
+	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
+	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases()
 	if !x.facts.Numbered() {
 		return
 	}
 	if key, differs := x.profile.FormerKey(); differs {
-		former := pl.newGuard(x.post, key)
+		former := ck.newGuard(x.post, key)
 		c.former, c.byKey[former.GuardRef] = append(c.former, former), group
 	}
 	probes := x.importProbes()
@@ -292,7 +284,7 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	defer b.Queue(`select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)`)
 	documents.QueueCandidates(b, c.numbers, func(i int, d *documents.Candidate) {
 		if x := c.postOf[i]; !x.group.related {
-			x.group.related = c.g.mayRelate(x.message, d)
+			x.group.related = mayRelate(c.host, x.message, d)
 		}
 	})
 	c.payables.queue(b)
@@ -300,18 +292,18 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 
 // mayRelate reports whether the slow path has to consider a stored document. It is false for the common harmless cases,
 // which thus stay on the fast path: a number that another supplier has, or that was used a year ago.
-func (g *Gateway) mayRelate(x *message, d *documents.Candidate) bool {
-	scope, ok := g.scopeOf(x.r.p.owner, d.Partner)
+func mayRelate(host Host, x *message, d *documents.Candidate) bool {
+	scope, ok := scopeOf(host, x.Owner, d.Partner)
 	if !ok {
 		return false
 	}
-	c := g.newCandidate(d)
-	return d.Key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.facts, x.facts, scope).Verdict != identity.Different
+	c := newCandidate(host, d)
+	return d.Key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different
 }
 
 // newGuard returns an empty document key of the message's partner.
-func (pl *plan) newGuard(p post, key [32]byte) *dedup.Guard {
-	owner := p.r.p.owner
-	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: owner.ID, Key: key}, MessageID: p.r.key.ID,
-		PurgeOn: documentKeyPurgeDate(pl.in.now, owner.Retention.DedupWindow)}
+func (ck *Check) newGuard(p post, key [32]byte) *dedup.Guard {
+	owner := p.Owner
+	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: owner.ID, Key: key}, MessageID: p.MessageID,
+		PurgeOn: KeyPurgeDate(ck.Now, owner.Retention.DedupWindow)}
 }

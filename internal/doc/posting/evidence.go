@@ -1,0 +1,133 @@
+package posting
+
+import (
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+)
+
+// Evidence is everything that a decision depends on.
+type Evidence struct {
+	Message
+	Own      *lineage.Lineage // under the message's stored key; empty if the key is new
+	Known    *lineage.Lineage // the lineage in which its content was posted or its key imported, or nil
+	Operator *Operator        // nil unless an operator's decision posts the message
+
+	// The remaining fields are not needed if ExactRepeat reports true.
+
+	Separate   *lineage.Lineage // takes the place of Own if that lists only different documents
+	Candidates []Candidate      // oldest first
+	Imported   Import
+	PostKnown  bool // the partner has known_document: note for the message's class
+
+	Twin           *Ref // a live invoice that differs only in its number
+	NewAccount     bool // the supplier is known, and one of its bank accounts is not
+	HoldTwin       bool // the partner's checks hold an invoice that has a twin
+	HoldNewAccount bool // the partner's checks hold an invoice that has a new account
+}
+
+// ExactRepeat reports whether the message is absorbed on its content digest alone. The caller can then skip the
+// comparison with candidates, which may have to parse the message again.
+func (e *Evidence) ExactRepeat() bool {
+	return e.Operator == nil && e.knownToPartner() && e.AbsorbedBy(e.Known)
+}
+
+func (e *Evidence) knownToPartner() bool { return e.Known != nil && e.Known.Partner == e.Partner }
+
+// Message is the message that is being decided.
+type Message struct {
+	// ID is the ID that its document gets. IDs sort by time of arrival, and those of one interchange share their first
+	// 12 bytes.
+	ID          uuid.UUID
+	Partner     string
+	Interchange string // the key of its interchange
+	Index       int    // in the interchange, counted from 0
+	Stamp       string // orders revisions; see model.Stamp
+	Facts       *identity.Facts
+}
+
+// AbsorbedBy reports whether l was imported or already has the message's content. A document that was replaced or
+// cancelled cannot back the acknowledgement of a newer message, so it absorbs only a copy or a message that is not newer.
+func (m *Message) AbsorbedBy(l *lineage.Lineage) bool {
+	i, known := l.Find(m.Facts.Content)
+	if l.Imported || known && l.InForce(i) {
+		return true
+	}
+	return known && (m.Stamp <= l.Newest() || m.isCopy())
+}
+
+func (m *Message) cancels() bool { return m.Facts.Revision == model.RevisionCancel }
+
+func (m *Message) isCopy() bool { return m.Facts.Revision == model.RevisionCopy }
+
+// revises reports whether the message is a replacement or a cancellation.
+func (m *Message) revises() bool { return m.Facts.Revision == model.RevisionReplace || m.cancels() }
+
+func (m *Message) class() *msgtype.Class { return msgtype.ClassOf(m.Facts.Class) }
+
+// Document is a posted document.
+type Document struct {
+	Partner     string
+	ID          uuid.UUID
+	Facts       *identity.Facts
+	Stamp       string
+	Lineage     *lineage.Lineage // lists it; may be nil for an unrelated partner's document, which is never changed
+	WasLive     bool             // its state, if Lineage is nil
+	Booked      string           // the status with which the ERP has it in its books, if any
+	Uncommitted bool             // the current transaction posts it
+}
+
+// Live reports whether the document is neither replaced, cancelled nor itself a cancellation.
+func (d *Document) Live() bool {
+	if d.Lineage == nil {
+		return d.WasLive
+	}
+	_, ended := d.Lineage.Ends[d.ID]
+	return !ended
+}
+
+func (d *Document) ref() Ref { return Ref{d.Partner, d.ID, d.Facts.Number} }
+
+// Candidate is a document of the message's organisation, with the result of identity.Compare for the pair.
+type Candidate struct {
+	*Document
+	Scope  identity.Scope
+	Result identity.Result
+}
+
+// Import says whether a message's number was imported from a previous gateway.
+type Import uint8
+
+// The degrees of certainty.
+const (
+	NotImported       Import = iota
+	ProbablyImported         // under a spelling, an issuer or an original that may be the message's
+	CertainlyImported        // for the message's issuer, or for any
+)
+
+// Operator describes an operator's decision to post a held message or a drifted interchange.
+type Operator struct {
+	Replace bool  // the choice is replace rather than process_as_new
+	Held    *Held // nil for a drifted interchange
+
+	// Superseded has the documents of the payloads that a drifted interchange replaces, and says whether each is live.
+	// They do not count as duplicates.
+	Superseded map[uuid.UUID]bool
+}
+
+// Held describes the alert under which a message was held.
+type Held struct {
+	Alert uuid.UUID // a document with a greater ID arrived after the message was held
+	Shown uuid.UUID // the earlier document that the alert shows, if any
+}
+
+func (o *Operator) supersedes(id uuid.UUID) bool {
+	if o == nil {
+		return false
+	}
+	_, found := o.Superseded[id]
+	return found
+}

@@ -1,0 +1,173 @@
+// Package posting decides whether a document is posted, absorbed as a duplicate or held for review.
+//
+// [Decide] is a pure function of its [Evidence]. It picks the earlier document that matches best (match.go), and applies
+// the first rule whose condition holds (rules.go and rules_operator.go). Package doccheck gathers the evidence from the
+// database; package postingtest does so in memory. docs/reference/outcomes.md is generated from the rules.
+package posting
+
+import (
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/lineage"
+)
+
+// Action is the effect of a decision on a message.
+type Action uint8
+
+// The actions.
+const (
+	Hold         Action = iota // keep it for review
+	Refuse                     // reject the operator's decision that would post it
+	Absorb                     // acknowledge it as a duplicate
+	Post                       // post it as a separate document
+	Supersede                  // post it, and replace or cancel Decision.Ends
+	Reissue                    // post it as the next revision in a lineage that has no live document
+	PostOutdated               // store it as a revision that is already superseded
+)
+
+// String returns the name under which the action is recorded.
+func (a Action) String() string {
+	return [...]string{"hold", "refuse", "absorb", "post", "supersede", "reissue", "post-outdated"}[a]
+}
+
+// Posts reports whether the action stores a document.
+func (a Action) Posts() bool { return a >= Post }
+
+// Ref identifies a posted document.
+type Ref struct {
+	Partner string
+	ID      uuid.UUID
+	Number  string
+}
+
+// Decision is the outcome for one message. The zero value holds the message.
+type Decision struct {
+	Rule   string
+	Action Action
+	Note   Note
+
+	// Original is the document that the message repeats, revises or resembles. It may belong to another partner. It is
+	// zero if there is none, as for an imported number.
+	Original Ref
+
+	Matched   *lineage.Lineage // of the best match; nil if there is none, or if it belongs to an unrelated partner
+	Compared  *Candidate       // the best match; nil if no candidate decided the outcome
+	Under     *lineage.Lineage // receives the document, if the action posts
+	Ends      []uuid.UUID      // the documents of Matched that Supersede replaces or cancels
+	Overrides bool             // an operator ends them, even if they are newer than the message
+
+	Review  Review // set for Hold
+	Refusal string // set for Refuse: the cause and the remedy
+}
+
+// Decide returns the decision for a message. It does not change the evidence. Apply each decision before gathering the
+// evidence for the next message, because a posted message becomes a candidate.
+func Decide(e *Evidence) Decision {
+	s := assess(e)
+	rules := arrivalRules
+	if o := e.Operator; o != nil && o.Held != nil {
+		rules = releaseRules
+	} else if o != nil {
+		rules = driftRules
+	}
+	for _, table := range [...][]Rule{repeatRules, rules} {
+		for i := range table {
+			if rule := &table[i]; rule.applies(s) {
+				return rule.decide(s)
+			}
+		}
+	}
+	return Decision{}
+}
+
+// Plain reports whether the decision posts a new document that relates to no other and needed no review.
+func (d *Decision) Plain() bool { return d.Rule == plainRule }
+
+// Apply records the decision about m in the lineages of its evidence.
+func (d *Decision) Apply(m *Message) {
+	if !d.Action.Posts() {
+		return
+	}
+	cancels := m.cancels()
+	if d.Action == PostOutdated {
+		d.Under.PostStale(m.Facts.Content, m.ID)
+		d.Under.Over(m.ID, lineage.End{Superseded: true, Cancellation: cancels})
+		return
+	}
+	for _, id := range d.Ends {
+		d.Matched.Over(id, lineage.End{Superseded: !cancels, Cancelled: cancels, Stamp: m.Stamp})
+	}
+	d.Under.Post(m.Facts.Content, m.ID, m.Stamp)
+	if cancels {
+		d.Under.Over(m.ID, lineage.End{Cancelled: true, Cancellation: true})
+	}
+}
+
+// Rule is a row of a rule table.
+type Rule struct {
+	Name   string // stored with each decision, so it must not change
+	Action Action
+	When   string // the condition, in Markdown; it assumes that no earlier rule applies
+
+	applies func(*situation) bool
+	detail  func(*situation, *Decision) // completes the decision; may be nil
+}
+
+// decide returns the decision of a rule that applies.
+func (r *Rule) decide(s *situation) Decision {
+	d := Decision{Rule: r.Name, Action: r.Action, Matched: s.lineage, Compared: s.with}
+	if s.kind != matchNone {
+		d.Note = NoteMatched
+	}
+	if s.with != nil {
+		d.Original = s.with.ref()
+	}
+	switch r.Action {
+	case Post:
+		d.Under = s.own
+	case Supersede:
+		d.Under = s.lineage
+	case Reissue:
+		d.Under = s.lineage
+		d.Original = s.revision(s.lineage.Latest())
+		if s.cancels() {
+			d.Note = NoteAlreadyVoid
+		}
+	case PostOutdated:
+		d.Under = s.lineage
+		d.Original = s.revision(s.lineage.Latest())
+		d.Note = NoteOutdated
+	}
+	if r.detail != nil {
+		r.detail(s, &d)
+	}
+	return d
+}
+
+// Table is a list of rules, of which the first that applies decides.
+type Table struct {
+	Title string
+	Rules []Rule
+}
+
+// Tables returns all rules. The first table applies to every message, followed by one of the others.
+func Tables() []Table {
+	return []Table{
+		{"Every message", repeatRules},
+		{"A message arrives", arrivalRules},
+		{"An operator releases a held message", releaseRules},
+		{"An operator accepts a drifted interchange", driftRules},
+	}
+}
+
+// Find returns the rule with the given name.
+func Find(name string) (Rule, bool) {
+	for _, table := range Tables() {
+		for _, rule := range table.Rules {
+			if rule.Name == name {
+				return rule, true
+			}
+		}
+	}
+	return Rule{}, false
+}

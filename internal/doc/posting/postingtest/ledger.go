@@ -1,0 +1,189 @@
+// Package postingtest runs the posting rules on documents in memory, for tests that need no database.
+package postingtest
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/posting"
+)
+
+// Message is a document as a partner sends it, alone in its interchange.
+type Message struct {
+	Partner string
+	Stamp   string // see model.Stamp; if it is empty, the message is newer than earlier ones without a stamp
+	Key     [32]byte
+	Facts   *identity.Facts // set Sender and Sent before the first use, if they matter
+
+	// Amend, if set, adds the evidence that a Ledger does not gather: partner settings, imported numbers, ERP reports
+	// and the accounts-payable checks.
+	Amend func(*posting.Evidence)
+}
+
+// From returns the message in which a partner sends d.
+func From(partner string, d *model.Document) Message {
+	return Message{Partner: partner, Key: d.GuardKey(), Facts: identity.Of(d)}
+}
+
+// Outcome is a decision about a message.
+type Outcome struct {
+	posting.Decision
+	Message Message
+	ID      uuid.UUID // of the document if it is posted, and of the alert if it is held
+}
+
+// Ledger holds the posted documents of one organisation, all of which are candidates for every message. The zero value
+// is empty. A ledger and its clones must be used by one goroutine.
+type Ledger struct {
+	Former string // a partner that had the other partners' addresses before
+
+	clock     uint32
+	lineages  map[lineage.Ref]*lineage.Lineage
+	documents []posting.Document
+	results   map[pair]identity.Result // shared with clones
+}
+
+type pair struct {
+	earlier, later *identity.Facts
+	scope          identity.Scope
+}
+
+// Receive decides a message that arrives.
+func (l *Ledger) Receive(m Message) Outcome { return l.decide(m, nil) }
+
+// Release decides a held message for which an operator chooses replace or process_as_new.
+func (l *Ledger) Release(held Outcome, replace bool) Outcome {
+	alert := &posting.Held{Alert: held.ID}
+	if held.Original.Partner == held.Message.Partner {
+		alert.Shown = held.Original.ID
+	}
+	return l.decide(held.Message, &posting.Operator{Replace: replace, Held: alert})
+}
+
+// AcceptDrift decides a drifted message. The operator's choice is replace if it lists the documents of the original
+// payload, and otherwise process_as_new. Unless the decision is refused, none of those documents stays live.
+func (l *Ledger) AcceptDrift(m Message, replaced ...uuid.UUID) Outcome {
+	operator := &posting.Operator{Replace: len(replaced) > 0, Superseded: map[uuid.UUID]bool{}}
+	for _, d := range l.documents {
+		if slices.Contains(replaced, d.ID) {
+			operator.Superseded[d.ID] = d.Live()
+		}
+	}
+	outcome := l.decide(m, operator)
+	for _, d := range l.Live() {
+		if operator.Superseded[d.ID] && outcome.Action != posting.Refuse {
+			d.Lineage.Over(d.ID, lineage.End{Cancelled: true, Decided: true})
+		}
+	}
+	return outcome
+}
+
+// Import marks the key of m as imported from a previous gateway.
+func (l *Ledger) Import(m Message) { l.lineageAt(m.Partner, m.Key).Imported = true }
+
+// PurgeDocuments deletes the documents and keeps their keys.
+func (l *Ledger) PurgeDocuments() { l.documents = nil }
+
+// Live returns the live documents, oldest first.
+func (l *Ledger) Live() []posting.Document {
+	return slices.DeleteFunc(slices.Clone(l.documents), func(d posting.Document) bool { return !d.Live() })
+}
+
+// Clone returns a copy that changes independently.
+func (l *Ledger) Clone() *Ledger {
+	clone := *l
+	clone.lineages = map[lineage.Ref]*lineage.Lineage{}
+	for ref, original := range l.lineages {
+		if len(original.Documents) == 0 && !original.Imported {
+			continue
+		}
+		copied := *original
+		copied.Contents = slices.Clone(copied.Contents)
+		copied.Documents = slices.Clone(copied.Documents)
+		copied.Ends = maps.Clone(copied.Ends)
+		clone.lineages[ref] = &copied
+	}
+	clone.documents = slices.Clone(l.documents)
+	for i, d := range clone.documents {
+		clone.documents[i].Lineage = clone.lineages[d.Lineage.GuardRef]
+	}
+	return &clone
+}
+
+func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
+	l.clock++
+	var id uuid.UUID
+	binary.BigEndian.PutUint32(id[:], l.clock)
+	if m.Stamp == "" {
+		m.Stamp = fmt.Sprintf("2026%010d/1", l.clock)
+	}
+	e := &posting.Evidence{
+		Message:  posting.Message{ID: id, Partner: m.Partner, Stamp: m.Stamp, Facts: m.Facts},
+		Own:      l.lineageAt(m.Partner, m.Key),
+		Separate: l.lineageAt(m.Partner, sha256.Sum256(slices.Concat(m.Key[:], m.Facts.Content[:]))),
+		Operator: operator,
+	}
+	for i := range l.documents {
+		c := l.compare(&l.documents[i], m)
+		e.Candidates = append(e.Candidates, c)
+		if c.Facts.Content == m.Facts.Content && c.Result.Verdict == identity.Same {
+			e.Known = c.Lineage
+		}
+	}
+	for _, own := range []*lineage.Lineage{e.Separate, e.Own} {
+		if own.Imported || slices.Contains(own.Contents, m.Facts.Content) {
+			e.Known = own
+		}
+	}
+	if m.Amend != nil {
+		m.Amend(e)
+	}
+	d := posting.Decide(e)
+	d.Apply(&e.Message)
+	if d.Action.Posts() {
+		l.documents = append(l.documents,
+			posting.Document{Partner: m.Partner, ID: id, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under})
+	}
+	return Outcome{d, m, id}
+}
+
+func (l *Ledger) compare(d *posting.Document, m Message) posting.Candidate {
+	c := posting.Candidate{Document: d}
+	switch d.Partner {
+	case m.Partner:
+		c.Scope = identity.OwnPartner
+	case l.Former:
+		c.Scope = identity.FormerPartner
+	default: // like the gateway, do not load an unrelated partner's lineage
+		c.Scope = identity.OtherPartner
+		c.Document = &posting.Document{Partner: d.Partner, ID: d.ID, Facts: d.Facts, Stamp: d.Stamp, WasLive: d.Live()}
+	}
+	if l.results == nil {
+		l.results = map[pair]identity.Result{}
+	}
+	key := pair{d.Facts, m.Facts, c.Scope}
+	if _, known := l.results[key]; !known {
+		l.results[key] = identity.Compare(d.Facts, m.Facts, c.Scope)
+	}
+	c.Result = l.results[key]
+	return c
+}
+
+func (l *Ledger) lineageAt(partner string, key [32]byte) *lineage.Lineage {
+	if l.lineages == nil {
+		l.lineages = map[lineage.Ref]*lineage.Lineage{}
+	}
+	ref := lineage.Ref{Partner: partner, Key: key}
+	if l.lineages[ref] == nil {
+		l.lineages[ref] = &lineage.Lineage{GuardRef: ref}
+	}
+	return l.lineages[ref]
+}

@@ -1,0 +1,137 @@
+package posting
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
+)
+
+// The suspicions that arise from the gateway's records, rather than from comparing two documents.
+const (
+	suspicionUnordered  identity.Suspicion = "unordered-correction"
+	suspicionBooked     identity.Suspicion = "booked-invoice"
+	suspicionCancelled  identity.Suspicion = "cancelled-document"
+	suspicionImported   identity.Suspicion = "imported-number"
+	suspicionTwin       identity.Suspicion = "other-number"
+	suspicionNewAccount identity.Suspicion = checks.NewBankAccount
+)
+
+// suspicions gives the finding that the partner gets, and the phrase that completes an alert's headline.
+var suspicions = map[identity.Suspicion]struct {
+	note   Note
+	phrase string
+}{
+	identity.Changed:      {NoteHeld, "received again with different content"},
+	identity.Duplicate:    {NoteProbableHeld, "may duplicate an earlier document"},
+	identity.Completion:   {NoteHeld, "may complete a summary that was posted without lines"},
+	identity.Correction:   {NoteProbableHeld, "may correct an earlier document"},
+	identity.PaymentMoved: {NoteHeld, "replaced with another payee or bank account"},
+	suspicionUnordered:    {NoteUnordered, "corrected at the same interchange time as the current version"},
+	suspicionBooked:       {NoteBooked, "corrected after the ERP booked it"},
+	suspicionCancelled:    {NoteCancelled, "sent again after it was cancelled"},
+	suspicionImported:     {NoteProbableHeld, "may duplicate a document of the previous gateway"},
+	suspicionTwin:         {NoteInReview, "may duplicate an invoice with another number"},
+	suspicionNewAccount:   {NoteInReview, "sent with a new bank account"},
+}
+
+// Review tells an operator why a message is held.
+type Review struct {
+	Suspicion    identity.Suspicion
+	Reasons      []identity.Reason
+	Changes      []compare.Facet // the kinds of value that differ from the original
+	NotCompared  bool            // Changes may be incomplete
+	Detail       string          // a more specific form of Phrase, if there is one
+	Confidential bool            // the partner must not learn the reason
+	Critical     bool            // a payment is at stake
+}
+
+// Phrase completes a headline that begins with the class and number of the document.
+func (r *Review) Phrase() string { return cmp.Or(suspicions[r.Suspicion].phrase, "held for review") }
+
+// suspicion returns the suspicion that the comparison with the best match raises.
+func (s *situation) suspicion() identity.Suspicion {
+	if s.revises() {
+		return cmp.Or(s.with.Result.Suspicion, identity.Correction)
+	}
+	return cmp.Or(s.with.Result.Suspicion, identity.Duplicate)
+}
+
+func (s *situation) holdSuspect(d *Decision) { s.hold(d, s.suspicion()) }
+
+// hold describes the suspicion, and the comparison with the best match.
+func (s *situation) hold(d *Decision, why identity.Suspicion, reasons ...identity.Reason) {
+	d.Note = suspicions[why].note
+	d.Review = Review{Suspicion: why, Reasons: reasons, NotCompared: true, Critical: s.class().Payable}
+	if s.with == nil {
+		return
+	}
+	r := &d.Review
+	r.Reasons = slices.Concat(s.with.Result.Reasons, reasons)
+	if s.with.Facts.Revision == model.RevisionCancel {
+		r.addReason("earlier-cancellation", "The earlier document is a cancellation.")
+	} else if !s.with.Live() {
+		r.addReason("earlier-void", "The earlier document has been replaced or cancelled.")
+	}
+	if s.lineage == nil { // the partner must not learn of another partner's documents
+		d.Note = NoteInReview
+		r.Confidential = true
+	}
+	s.describeChanges(r)
+}
+
+func (r *Review) addReason(code, text string) {
+	r.Reasons = append(r.Reasons, identity.Reason{Code: code, Text: text})
+}
+
+func (s *situation) describeChanges(r *Review) {
+	earlier := s.with.Facts
+	changes := s.with.Result.Changes
+	for i := range changes {
+		r.Changes = append(r.Changes, changes[i].Facet)
+	}
+	r.NotCompared = !earlier.Whole() || !s.Facts.Whole() || s.with.Result.Verdict != identity.Suspect
+	if !r.NotCompared && len(changes) == 0 {
+		r.Changes = append(r.Changes, compare.Other)
+	}
+	// Across formats the facts are all that can differ, so a change that affects no payment is less severe.
+	otherFormat := earlier.Format != s.Facts.Format && !s.revises() && len(changes) > 0
+	if otherFormat && !compare.Sensitive(changes) {
+		r.Critical = false
+	}
+	switch {
+	case otherFormat && r.Suspicion == identity.Changed:
+		r.Detail = fmt.Sprintf("differs from its %s version: %s", earlier.Format, compare.FieldWords(changes))
+	case earlier.Number != s.Facts.Number:
+		r.Detail = fmt.Sprintf("%s (%s)", r.Phrase(), compare.Clean(earlier.Number))
+	case r.Suspicion == identity.Changed && len(changes) > 0:
+		r.Detail = "changed: " + identity.Words(earlier, s.Facts, changes)
+	}
+}
+
+// NewAccountText describes Evidence.NewAccount.
+const NewAccountText = "The supplier is known, and has not used this bank account before."
+
+// TwinText describes Evidence.Twin, given its number.
+func TwinText(number string) string {
+	return fmt.Sprintf("Invoice %s has the same supplier, date, total and lines.", compare.Clean(number))
+}
+
+// holdPayable describes the results of the accounts-payable checks, which the partner never sees.
+func (s *situation) holdPayable(d *Decision, why identity.Suspicion) {
+	d.Note = suspicions[why].note
+	d.Original = Ref{}
+	d.Review = Review{Suspicion: why, Changes: []compare.Facet{compare.Reference}, Confidential: true, Critical: true}
+	if s.Twin != nil {
+		d.Original = *s.Twin
+		d.Review.addReason(checks.PossibleDuplicate, TwinText(s.Twin.Number))
+	}
+	if s.NewAccount {
+		d.Review.Changes = []compare.Facet{compare.Account}
+		d.Review.addReason(checks.NewBankAccount, NewAccountText)
+	}
+}

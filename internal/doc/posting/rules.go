@@ -1,0 +1,273 @@
+package posting
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
+)
+
+// repeatRules apply first, also when an operator posts the message.
+var repeatRules = []Rule{
+	{
+		Name: "repeat-of-imported", Action: Absorb,
+		When: "Its number was imported from a previous gateway. A correction raises `correction-without-effect`.",
+		applies: func(s *situation) bool {
+			return s.kind == matchDuplicate && s.with == nil || s.absorbedOnArrival() && s.sameContent() < 0
+		},
+		detail: (*situation).absorbImported,
+	},
+	{
+		Name: "repeat-of-former-partner", Action: Absorb,
+		When:    "Its content is in force under a partner that had the sender's address before.",
+		applies: func(s *situation) bool { return s.kind == matchDuplicate && s.foreign() },
+		detail:  (*situation).noteIgnoredAccount,
+	},
+	{
+		Name: "repeat-in-other-form", Action: Absorb,
+		When: "It is the same document in another format, or a redated copy, and a revision of that document is " +
+			"live. It raises `document-void` if it repeats a replaced revision, or else `account-not-applied` if " +
+			"only the duplicate states a bank account.",
+		applies: func(s *situation) bool { return s.kind == matchDuplicate },
+		detail: func(s *situation, d *Decision) {
+			s.noteIgnoredAccount(d)
+			s.absorbInto(d, slices.Index(s.lineage.Documents, s.with.ID))
+		},
+	},
+}
+
+// plainRule is the only rule whose decisions are not recorded.
+const plainRule = "nothing-matches"
+
+// arrivalRules decide a message that no operator has reviewed.
+var arrivalRules = []Rule{
+	{
+		Name: "repeat-of-live", Action: Absorb,
+		When:    "A document with the same content is in force.",
+		applies: func(s *situation) bool { return s.absorbedOnArrival() && s.contentInForce() },
+		detail:  (*situation).absorbContent,
+	},
+	{
+		Name: "repeat-of-void", Action: Absorb,
+		When: "It has the content of a replaced or cancelled document, and is a copy or is not newer. It raises " +
+			"`document-void` unless it is a cancellation.",
+		applies: (*situation).absorbedOnArrival,
+		detail:  (*situation).absorbContent,
+	},
+	{
+		Name: "correction-at-same-time", Action: Hold,
+		When:    "It is a correction that is not newer, and has the interchange date and time of the last revision.",
+		applies: func(s *situation) bool { return s.lateCorrection() && model.SameTime(s.Stamp, s.lineage.Newest()) },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionUnordered, identity.Reason{Code: "same-time",
+				Text: "Both interchanges have the same date and time, so it is unclear which version is newer."})
+		},
+	},
+	{
+		Name: "correction-out-of-order", Action: PostOutdated,
+		When:    "It is a correction that is older than the last revision.",
+		applies: (*situation).lateCorrection,
+	},
+	{
+		Name: "correction-of-booked", Action: Hold,
+		When:    "It corrects a live invoice, of which the ERP has booked a revision.",
+		applies: func(s *situation) bool { return s.kind == matchLineage && s.hasTarget() && s.booked() != "" },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionBooked, identity.Reason{Code: "booked", Text: "The ERP reported an earlier version as " +
+				s.booked() + ". Reverse it there and report it as refused before you replace it."})
+		},
+	},
+	{
+		Name: "resent-after-cancellation", Action: Hold,
+		When: "It repeats a document that the partner cancelled in an earlier interchange. It is newer, but so is " +
+			"an old message that a provider sends again.",
+		applies: func(s *situation) bool { return s.kind == matchLineage && !s.revises() && s.cancelledEarlier() },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionCancelled, identity.Reason{Code: "cancelled",
+				Text: "The partner cancelled this document. The message may be a reissue, or an old message that was sent again."})
+		},
+	},
+	{
+		Name: "resembles-imported", Action: Hold,
+		When:    "Its number, or a number that it corrects, resembles an imported one.",
+		applies: func(s *situation) bool { return s.suspect() && s.with == nil && s.lineage == nil },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionImported, identity.Reason{Code: "imported",
+				Text: "A similar number was imported from the previous gateway. Look for the document in the ERP."})
+		},
+	},
+	{
+		Name: "original-not-comparable", Action: Hold,
+		When:    "Its key lists a document that cannot be compared, for example because it was purged.",
+		applies: func(s *situation) bool { return s.suspect() && s.with == nil },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, identity.Changed, identity.Reason{Code: "earlier-unavailable",
+				Text: "A document with this issuer and number was posted, but it cannot be compared. Look for it in the ERP."})
+		},
+	},
+	{
+		Name: "same-number-other-content", Action: Hold,
+		When:    "It has the supplier and number of an earlier document, and other content.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.Changed) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "completes-summary", Action: Hold,
+		When:    "It may be the full form of a document that was posted without lines.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.Completion) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "correction-moves-payment", Action: Hold,
+		When:    "It is a replacement with another payee or bank account.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.PaymentMoved) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "correction-of-unclear-original", Action: Hold,
+		When:    "It may correct an earlier document, but the original or the order of the revisions is uncertain.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.Correction) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "resembles-earlier", Action: Hold,
+		When:    "It may repeat an earlier document, for example under another spelling, supplier or partner.",
+		applies: (*situation).suspect,
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "first-use-of-account", Action: Hold,
+		When: "A known supplier states a new bank account, and the partner's `new-bank-account` check is set to " +
+			"`hold`.",
+		applies: func(s *situation) bool { return s.NewAccount && s.HoldNewAccount },
+		detail: func(s *situation, d *Decision) {
+			s.holdPayable(d, suspicionNewAccount)
+		},
+	},
+	{
+		Name: "twin-under-other-number", Action: Hold,
+		When: "A live invoice with another number has the same supplier, date, total and lines, and the partner's " +
+			"`possible-duplicate` check is set to `hold`.",
+		applies: func(s *situation) bool { return s.Twin != nil && s.HoldTwin },
+		detail: func(s *situation, d *Decision) {
+			s.holdPayable(d, suspicionTwin)
+		},
+	},
+	{
+		Name: "correction-of-live", Action: Supersede,
+		When:    "It is a newer correction of a live document.",
+		applies: func(s *situation) bool { return s.kind == matchLineage && s.hasTarget() },
+		detail:  (*situation).endTarget,
+	},
+	{
+		Name: "revision-after-void", Action: Reissue,
+		When:    "It is a newer revision of a document that has no live revision.",
+		applies: func(s *situation) bool { return s.kind == matchLineage },
+	},
+	{
+		Name: "known-document-allowed", Action: Post,
+		When: "It is an original that resembles one of the partner's own, but is about other goods or is part of a " +
+			"series, and the partner has `known_document: note`. The rules above do not hold it for that " +
+			"resemblance. It raises `document-known`.",
+		applies: func(s *situation) bool { return s.kind == matchSuspect && s.allowedBeside() },
+		detail:  func(_ *situation, d *Decision) { d.Note = NoteAdditional },
+	},
+	{
+		Name: plainRule, Action: Post,
+		When:    "Every earlier document is different. A correction, a copy or type 384 raises `original-not-found`.",
+		applies: (*situation).unmatched,
+	},
+}
+
+func (s *situation) unmatched() bool { return s.kind == matchNone }
+
+func (s *situation) absorbedOnArrival() bool {
+	return s.Operator == nil && s.kind == matchLineage && s.AbsorbedBy(s.lineage)
+}
+
+func (s *situation) lateCorrection() bool {
+	return s.kind == matchLineage && s.revises() && s.Stamp <= s.lineage.Newest()
+}
+
+// booked returns the ERP's status of the best match or of a void revision in its lineage, because the ERP may report a
+// revision after it was replaced.
+func (s *situation) booked() string {
+	if s.with == nil {
+		return ""
+	}
+	status := s.with.Booked
+	for _, c := range s.Candidates {
+		if status == "" && c.Lineage == s.lineage && !c.Live() {
+			status = c.Booked
+		}
+	}
+	return status
+}
+
+// cancelledEarlier reports whether the last revision is a cancellation from another interchange.
+func (s *situation) cancelledEarlier() bool {
+	last := s.lineage.Latest()
+	return s.lineage.Ends[last].Cancellation && [12]byte(last[:]) != [12]byte(s.ID[:])
+}
+
+func (s *situation) suspect() bool { return s.kind == matchSuspect && !s.allowedBeside() }
+
+func (s *situation) suspectedOf(why identity.Suspicion) bool {
+	return s.suspect() && s.suspicion() == why
+}
+
+// allowedBeside reports whether the partner's known_document setting posts a suspect as an additional document.
+func (s *situation) allowedBeside() bool {
+	c := s.with
+	switch {
+	case !s.PostKnown, c == nil, c.Partner != s.Partner:
+		return false
+	case s.revises(), c.Result.Suspicion == identity.Correction:
+		return false
+	case c.Facts.Unverified && s.Facts.DaysFrom(c.Facts) == 0: // it may be a plain repeat that older rules misread
+		return false
+	}
+	return c.Result.OtherGoods || s.class().Series
+}
+
+// absorbInto names document i of the matched lineage as the original.
+func (s *situation) absorbInto(d *Decision, i int) {
+	d.Original = s.revision(s.lineage.Documents[i])
+	if !s.lineage.InForce(i) && !s.cancels() {
+		d.Note = NoteVoid
+	}
+}
+
+func (s *situation) absorbContent(d *Decision) {
+	if i := s.sameContent(); i >= 0 {
+		s.absorbInto(d, i)
+	} else {
+		s.absorbImported(d)
+	}
+}
+
+func (s *situation) absorbImported(d *Decision) {
+	d.Original = Ref{}
+	if s.revises() {
+		d.Note = NoteImported
+	}
+}
+
+func (s *situation) noteIgnoredAccount(d *Decision) {
+	if identity.AddsAccount(s.with.Facts, s.Facts) {
+		d.Note = NoteAccountIgnored
+	}
+}
+
+func (s *situation) endTarget(d *Decision) {
+	target, _ := s.target()
+	s.end(d, target)
+}
+
+// end replaces or cancels documents of the matched lineage. The last is the original.
+func (s *situation) end(d *Decision, ids ...uuid.UUID) {
+	d.Ends = ids
+	d.Original = s.revision(ids[len(ids)-1])
+}

@@ -1,0 +1,198 @@
+package posting_test
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/doc/posting/postingtest"
+)
+
+var (
+	lateReplacement = invoice{function: replacement, total: "80", stamp: late}
+
+	original      = send(invoice{})
+	changed       = send(invoice{total: "7"})
+	replace       = send(invoice{function: replacement, total: "90"})
+	cancel        = send(invoice{function: cancellation})
+	fromHub       = send(invoice{partner: "hub"})
+	fromFormer    = send(invoice{partner: "former"})
+	asNew         = release(false)
+	asReplacement = release(true)
+
+	cancelBooked    = send(invoice{function: cancellation, amend: bookFirst})
+	replaceBooked   = send(invoice{function: replacement, total: "70", amend: bookFirst})
+	changedWithNote = send(invoice{total: "8", amend: func(e *posting.Evidence) { e.PostKnown = true }})
+	likeImported    = send(invoice{amend: func(e *posting.Evidence) { e.Imported = posting.ProbablyImported }})
+	newAccount      = send(invoice{amend: func(e *posting.Evidence) {
+		e.NewAccount = true
+		e.HoldNewAccount = true
+	}})
+	twin = send(invoice{number: "900", amend: func(e *posting.Evidence) {
+		e.Twin = &posting.Ref{Partner: "acme", ID: e.Candidates[0].ID, Number: "815"}
+		e.HoldTwin = true
+	}})
+)
+
+func bookFirst(e *posting.Evidence) { e.Candidates[0].Booked = "booked" }
+
+// result is the outcome of the last step. It names a document by the step that posted it, counted from 1.
+type result struct {
+	action   posting.Action
+	original int
+	live     []int
+	finding  string
+}
+
+// ruleCases has, for each rule, a history whose last step the rule decides.
+var ruleCases = []struct {
+	rule  string
+	steps []step
+	want  result
+}{
+	{"repeat-of-imported", []step{importNumber, replace},
+		result{posting.Absorb, 0, nil, "correction-without-effect"}},
+	{"repeat-of-former-partner", []step{fromFormer, original},
+		result{posting.Absorb, 1, []int{1}, ""}},
+	{"repeat-in-other-form", []step{original, send(invoice{ubl: true})},
+		result{posting.Absorb, 1, []int{1}, ""}},
+	{"repeat-of-live", []step{original, changed, asNew, original},
+		result{posting.Absorb, 1, []int{1, 3}, ""}},
+	{"repeat-of-live", []step{original, changed, asNew, changed},
+		result{posting.Absorb, 3, []int{1, 3}, ""}},
+	{"repeat-of-void", []step{original, replace, send(invoice{function: copied})},
+		result{posting.Absorb, 1, []int{2}, "document-void"}},
+	{"correction-at-same-time", []step{send(invoice{stamp: late + "0"}), send(lateReplacement)},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-out-of-order", []step{original, send(lateReplacement)},
+		result{posting.PostOutdated, 1, []int{1}, "correction-without-effect"}},
+	{"correction-of-booked", []step{original, cancelBooked},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-of-booked", []step{original, replace, replaceBooked},
+		result{posting.Hold, 2, []int{2}, "document-held"}},
+	{"resent-after-cancellation", []step{original, cancel, original},
+		result{posting.Hold, 1, nil, "document-held"}},
+	{"resembles-imported", []step{likeImported},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"original-not-comparable", []step{original, purgeDocuments, changed},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"same-number-other-content", []step{original, changed},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"completes-summary", []step{send(invoice{summary: true}), send(invoice{ubl: true})},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-moves-payment", []step{original, send(invoice{function: replacement, account: "X1"})},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-of-unclear-original", []step{send(invoice{ubl: true}), replace},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"resembles-earlier", []step{fromHub, original},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"first-use-of-account", []step{newAccount},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"twin-under-other-number", []step{original, twin},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-of-live", []step{original, replace},
+		result{posting.Supersede, 1, []int{2}, ""}},
+	{"correction-of-live", []step{original, cancel},
+		result{posting.Supersede, 1, nil, ""}},
+	{"revision-after-void", []step{original, cancel, replace},
+		result{posting.Reissue, 2, []int{3}, ""}},
+	{"known-document-allowed", []step{original, changedWithNote},
+		result{posting.Post, 1, []int{1, 2}, "document-known"}},
+	{"nothing-matches", []step{original, send(invoice{creditNote: true})},
+		result{posting.Post, 0, []int{1, 2}, ""}},
+	{"release-overtaken", []step{original, changed, replace, asReplacement},
+		result{posting.Refuse, 3, []int{3}, ""}},
+	{"release-replacing-twin", []step{original, twin, asReplacement},
+		result{posting.Refuse, 0, []int{1}, ""}},
+	{"release-unmatched", []step{newAccount, asNew},
+		result{posting.Post, 0, []int{2}, ""}},
+	{"release-replacing-other-partner", []step{fromHub, original, asReplacement},
+		result{posting.Refuse, 1, []int{1}, ""}},
+	{"release-as-separate", []step{original, send(invoice{number: "0815"}), asNew},
+		result{posting.Post, 1, []int{1, 3}, ""}},
+	{"release-replacing-former-partner", []step{fromFormer, changed, asReplacement},
+		result{posting.Supersede, 1, []int{3}, ""}},
+	{"release-with-nothing-to-replace", []step{likeImported, asReplacement},
+		result{posting.Post, 0, []int{2}, ""}},
+	{"release-already-posted", []step{newAccount, original, asNew},
+		result{posting.Absorb, 2, []int{2}, ""}},
+	{"release-beside-original", []step{original, changed, asNew},
+		result{posting.Post, 1, []int{1, 3}, ""}},
+	{"release-replacing-live", []step{original, changed, asReplacement},
+		result{posting.Supersede, 1, []int{3}, ""}},
+	{"release-after-void", []step{original, cancel, original, asReplacement},
+		result{posting.Reissue, 2, []int{4}, ""}},
+	{"drift-unmatched", []step{original, driftAsNew(invoice{number: "900"})},
+		result{posting.Post, 0, []int{1, 2}, ""}},
+	{"drift-known-elsewhere", []step{fromHub, driftAsNew(invoice{})},
+		result{posting.Refuse, 1, []int{1}, ""}},
+	{"drift-repeats-live", []step{original, driftAsNew(invoice{})},
+		result{posting.Absorb, 1, []int{1}, ""}},
+	{"drift-repeats-imported", []step{importNumber, driftAsNew(invoice{})},
+		result{posting.Absorb, 0, nil, ""}},
+	{"drift-replaces-payload", []step{original, driftReplacing(invoice{total: "7"})},
+		result{posting.Supersede, 1, []int{2}, ""}},
+	{"drift-after-void", []step{original, cancel, driftAsNew(invoice{total: "7"})},
+		result{posting.Reissue, 2, []int{3}, ""}},
+	{"drift-repeats-void", []step{original, replace, driftAsNew(invoice{stamp: late})},
+		result{posting.Absorb, 1, []int{2}, "document-void"}},
+	{"drift-cancelled-since", []step{original, cancel, driftReplacing(invoice{total: "7", stamp: late})},
+		result{posting.Refuse, 1, nil, ""}},
+	{"drift-would-post-twice", []step{original, driftAsNew(invoice{total: "7"})},
+		result{posting.Refuse, 1, []int{1}, ""}},
+	{"drift-corrects-too-late", []step{original, driftAsNew(lateReplacement)},
+		result{posting.PostOutdated, 1, []int{1}, "correction-without-effect"}},
+	{"drift-corrects-live", []step{original, driftAsNew(invoice{function: replacement, total: "90"})},
+		result{posting.Supersede, 1, []int{2}, ""}},
+}
+
+func TestRules(t *testing.T) {
+	t.Parallel()
+	for _, c := range ruleCases {
+		t.Run(c.rule, func(t *testing.T) {
+			h := newHistory()
+			var last postingtest.Outcome
+			for _, s := range c.steps {
+				last = h.take(s)
+			}
+			got := result{action: last.Action, original: h.stepOf(last.Original.ID), finding: last.Note.Code()}
+			for _, d := range h.Live() {
+				got.live = append(got.live, h.stepOf(d.ID))
+			}
+			if last.Rule != c.rule || !reflect.DeepEqual(got, c.want) {
+				t.Errorf("rule %s gave %+v, want %+v", last.Rule, got, c.want)
+			}
+			if (last.Action == posting.Hold) != (last.Review.Suspicion != "") ||
+				(last.Action == posting.Refuse) != (last.Refusal != "") {
+				t.Errorf("%s with review %+v and refusal %q", last.Action, last.Review, last.Refusal)
+			}
+		})
+	}
+}
+
+func TestEveryRuleHasACaseAndADistinctName(t *testing.T) {
+	t.Parallel()
+	tested := map[string]bool{}
+	for _, c := range ruleCases {
+		tested[c.rule] = true
+	}
+	for _, table := range posting.Tables() {
+		for _, rule := range table.Rules {
+			if !tested[rule.Name] {
+				t.Errorf("rule %s has no entry in ruleCases, or its name is used twice", rule.Name)
+			}
+			delete(tested, rule.Name)
+			if found, _ := posting.Find(rule.Name); found.When == "" {
+				t.Errorf("rule %s has no description", rule.Name)
+			}
+		}
+	}
+}
+
+func TestZeroDecisionHolds(t *testing.T) {
+	t.Parallel()
+	var d posting.Decision
+	if d.Action != posting.Hold || d.Action.Posts() || d.Plain() {
+		t.Errorf("the zero decision is %+v", d)
+	}
+}

@@ -1,0 +1,79 @@
+package doccheck
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/posting"
+)
+
+// maxSuspicions bounds the held messages that an alert explains.
+const maxSuspicions = 200
+
+// Review collects why the messages of one class in an interchange are held.
+type Review struct {
+	dedup.Review
+	Originals map[int]uuid.UUID // the partner's own earlier documents, by message index
+	Phrase    string            // completes the headline; common to all messages
+	Detail    string            // replaces Phrase if only one message is held
+	Critical  bool
+}
+
+// hold adds the message to the review of its class.
+func (x *message) hold(d *posting.Decision) {
+	x.Held = append(x.Held, x.i)
+	if x.Reviews == nil {
+		x.Reviews = map[string]*Review{}
+	}
+	class := x.class().Name
+	phrase := d.Review.Phrase()
+	review := x.Reviews[class]
+	if review == nil {
+		review = &Review{Originals: map[int]uuid.UUID{}, Phrase: phrase}
+		x.Reviews[class] = review
+	}
+	review.merge(&d.Review)
+	if len(review.Suspicions) == maxSuspicions {
+		return
+	}
+	s := dedup.Suspicion{Message: x.i, Number: x.facts.Number, Code: string(d.Review.Suspicion),
+		Earlier: earlier(d.Original), Text: fmt.Sprintf("%s %s %s", class, compare.Clean(x.facts.Number), phrase)}
+	for _, reason := range d.Review.Reasons {
+		s.Reasons = append(s.Reasons, dedup.Reason(reason))
+	}
+	review.Suspicions = append(review.Suspicions, s)
+	if d.Original.Partner == x.Owner.ID {
+		review.Originals[x.i] = d.Original.ID
+	}
+}
+
+func (r *Review) merge(one *posting.Review) {
+	if r.Phrase != one.Phrase() {
+		r.Phrase = "held for several reasons"
+	}
+	r.Detail = one.Detail
+	r.Critical = r.Critical || one.Critical
+	r.Confidential = r.Confidential || one.Confidential
+	for _, facet := range one.Changes {
+		r.Changes = append(r.Changes, string(facet))
+	}
+	if one.NotCompared {
+		r.Changes = append(r.Changes, dedup.NotCompared)
+	}
+	slices.Sort(r.Changes)
+	r.Changes = slices.Compact(r.Changes)
+}
+
+// HoldsConfidentially reports whether the partner must not learn why one of the messages is held.
+func (r *Interchange) HoldsConfidentially() bool {
+	for _, review := range r.Reviews {
+		if review.Confidential {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,203 @@
+package doccheck
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/platform/pgtx"
+)
+
+// This file is the slow path. It compares each message with its candidates, and passes that evidence to posting.Decide.
+
+// matcher holds what is known about a batch of number groups.
+type matcher struct {
+	*Check
+	batch      []int // indexes into Check.groups
+	candidates map[int][]*candidate
+	guards     map[dedup.GuardRef]*dedup.Guard
+	imported   map[dedup.GuardRef]bool
+	added      []*dedup.Guard           // keys that have no row yet
+	records    []dedup.DocumentDecision // not yet queued
+}
+
+// match decides the messages in a range of groups that the fast path did not find to be new.
+func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, from, to int) error {
+	var batch []int
+	for i := from; i < to; i++ {
+		if !ck.groups[i].free() {
+			batch = append(batch, i)
+		}
+	}
+	if len(batch) == 0 {
+		return nil
+	}
+	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
+		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}}
+	if err := m.load(ctx, tx); err != nil {
+		return err
+	}
+	if err := m.loadWhole(ctx, tx); err != nil {
+		return err
+	}
+	if err := m.refresh(ctx, tx, originals); err != nil {
+		return err
+	}
+	err := m.eachMessage(func(x *message) error {
+		e, err := m.evidence(x)
+		if err != nil {
+			return err
+		}
+		d := posting.Decide(e)
+		m.apply(x, e, &d)
+		return m.record(ctx, tx, x, &d)
+	})
+	if err != nil {
+		return err
+	}
+	dedup.QueueDocumentDecisions(tx.Batch, m.records)
+	return m.save(ctx, tx)
+}
+
+// eachMessage calls f with the messages of each group, in payload order.
+func (m *matcher) eachMessage(f func(*message) error) error {
+	for _, i := range m.batch {
+		for _, ref := range m.messages(i) {
+			x, err := m.message(ref)
+			if err != nil {
+				return err
+			}
+			x.ref, x.group = ref, i
+			if err := f(x); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// evidence returns the evidence about a message, after the decisions about those before it.
+func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
+	e := &posting.Evidence{Message: x.subject(), Own: m.guardAt(x, x.ownRef()), Known: m.withSameContent(x),
+		Operator: m.Ruling.operator(x.i)}
+	if e.ExactRepeat() {
+		return e, nil
+	}
+	list, err := m.compareAll(x)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range list {
+		e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document, Scope: c.scope, Result: c.result})
+	}
+	e.Facts = x.facts // the comparison may have loaded the whole document
+	e.Separate = m.guardAt(x, x.separateKey())
+	e.Imported = m.wasImported(x)
+	e.PostKnown = x.Owner.Policy.OnKnownDocument[x.class().Name] == msgtype.Note
+	if x.flags()&flagTwin != 0 {
+		t := m.screening.twinOf[x.documentID()]
+		e.Twin = &posting.Ref{Partner: t.Partner, ID: t.ID, Number: t.Number}
+	}
+	e.NewAccount = x.flags()&flagNewAccount != 0
+	e.HoldTwin = x.action(checks.PossibleDuplicate) == checks.Hold
+	e.HoldNewAccount = x.action(checks.NewBankAccount) == checks.Hold
+	return e, nil
+}
+
+// compared is a candidate with its relation to a message.
+type compared struct {
+	*candidate
+	scope  identity.Scope
+	result identity.Result
+}
+
+// compareAll compares x with each candidate of its organisation, oldest first.
+func (m *matcher) compareAll(x *message) (list []compared, err error) {
+	for _, c := range m.candidates[x.group] {
+		scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
+		if !ok {
+			continue
+		}
+		result := identity.Compare(c.Facts, x.facts, scope)
+		if result.Verdict != identity.Different && !(x.facts.Whole() && c.Facts.Whole()) {
+			if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
+				return nil, err
+			}
+			if c.Uncommitted {
+				if c.Facts, err = m.wholeFacts(c.posted, c.Facts); err != nil {
+					return nil, err
+				}
+			}
+			result = identity.Compare(c.Facts, x.facts, scope)
+		}
+		list = append(list, compared{c, scope, result})
+	}
+	return list, nil
+}
+
+// guardAt returns the stored key, which is empty if it has no row.
+func (m *matcher) guardAt(x *message, ref dedup.GuardRef) *dedup.Guard {
+	gd := m.guards[ref]
+	if gd == nil {
+		gd = m.newGuard(x.post, ref.Key)
+		m.guards[ref], m.added = gd, append(m.added, gd)
+	}
+	return gd
+}
+
+// withSameContent returns the key under which the message's content was posted or imported, or nil. The content digest
+// does not depend on the mapping, so this recognises a document whose key has changed with the mapping rules.
+func (m *matcher) withSameContent(x *message) *dedup.Guard {
+	refs := []dedup.GuardRef{x.ownRef(), x.separateKey()} // the document itself may have been purged
+	if former, differs := x.profile.FormerKey(); differs {
+		refs = append(refs, dedup.GuardRef{Partner: x.Owner.ID, Key: former})
+	}
+	for i, ref := range refs {
+		if gd := m.guards[ref]; gd != nil && (gd.Imported && i == 0 || slices.Contains(gd.Contents, x.content)) {
+			return gd
+		}
+	}
+	for _, c := range slices.Backward(m.candidates[x.group]) {
+		if c.Facts.Content != x.content {
+			continue
+		}
+		if scope, ok := scopeOf(m.Host, x.Owner, c.Partner); ok && identity.Compare(c.Facts, x.facts, scope).Verdict == identity.Same {
+			return c.Lineage
+		}
+	}
+	return nil
+}
+
+// save inserts the new keys and queues the changes to the others.
+func (m *matcher) save(ctx context.Context, s *pgtx.Tx) error {
+	if err := m.readOldKeys(ctx, s); err != nil {
+		return err
+	}
+	added := slices.DeleteFunc(m.added, func(gd *dedup.Guard) bool {
+		if len(gd.Documents) <= 1 { // the insert writes all there is to write
+			delete(m.guards, gd.GuardRef)
+		}
+		return len(gd.Documents) == 0
+	})
+	byKey := func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) }
+	slices.SortFunc(added, byKey)
+	inserted := 0
+	dedup.QueueGuards(s.Batch, added, func(dedup.GuardRef) { inserted++ })
+	dedup.QueueGuardChanges(s.Batch, slices.SortedFunc(maps.Values(m.guards), byKey))
+	if len(added) == 0 && len(m.groups) <= numbersPerBatch {
+		return nil
+	}
+	if err := s.Flush(ctx); err != nil {
+		return fmt.Errorf("write document keys: %w", err)
+	}
+	if inserted < len(added) { // neither an import nor the previous release takes the same number lock
+		return ErrConflict
+	}
+	return nil
+}

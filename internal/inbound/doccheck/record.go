@@ -1,0 +1,49 @@
+package doccheck
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/platform/pgtx"
+)
+
+// record stores a decision, unless it posts a plain new document. A refusal rolls the transaction back, so its text
+// names the rule instead.
+func (m *matcher) record(ctx context.Context, tx *pgtx.Tx, x *message, d *posting.Decision) error {
+	if d.Plain() || d.Action == posting.Refuse {
+		return nil
+	}
+	p := &x.profile
+	row := dedup.DocumentDecision{
+		Key: dedup.Ref{Partner: x.Owner.ID, ID: x.MessageID}, Variant: x.Variant.SHA256, Message: x.i,
+		Rule: d.Rule, Action: d.Action.String(), Original: earlier(d.Original),
+		Class: p.Class, Format: string(p.Format), TypeCode: p.TypeCode, Function: p.Function,
+		Number: p.Number, Supplier: p.SupplierName, Currency: p.Currency,
+		Cancellation: x.revision() == documents.RevisionCancel, Test: p.Test, StoredKey: x.key,
+	}
+	if total := model.DueOf(p); total.Valid() {
+		row.Amount = total.String()
+	}
+	if d.Action == posting.Hold {
+		row.HeldBy = d.Rule
+	}
+	m.records = append(m.records, row)
+	if len(m.records) < numbersPerBatch { // one number can have any number of messages
+		return nil
+	}
+	dedup.QueueDocumentDecisions(tx.Batch, m.records)
+	m.records = m.records[:0]
+	return wrap("record document decisions", tx.Flush(ctx))
+}
+
+func earlier(original posting.Ref) *dedup.Earlier {
+	if original.ID == uuid.Nil {
+		return nil
+	}
+	return new(dedup.Earlier(original))
+}

@@ -1,0 +1,110 @@
+package doccheck
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/posting"
+)
+
+// Ruling is an operator's decision to post the messages of one interchange.
+type Ruling struct {
+	Replace bool         // the choice is replace rather than process_as_new
+	Alert   *dedup.Alert // set if it releases held messages
+
+	Touched []string // set by Check.Decide: the state of the document keys involved, compared again at approval
+
+	superseded []*documents.Brought
+	live       map[uuid.UUID]bool // by ID of the superseded documents
+	why        map[int]string     // by message index: why it cannot be posted
+}
+
+// Supersede adds a document of a payload that the interchange replaces.
+func (u *Ruling) Supersede(d *documents.Brought) {
+	if u.live == nil {
+		u.live = map[uuid.UUID]bool{}
+	}
+	u.live[d.ID] = !d.Over
+	u.superseded = append(u.superseded, d)
+}
+
+func (u *Ruling) supersedes(document uuid.UUID) bool {
+	if u == nil {
+		return false
+	}
+	_, found := u.live[document]
+	return found
+}
+
+// EndsDespatch reports whether the decision supersedes a despatch advice of that number. u may be nil.
+func (u *Ruling) EndsDespatch(number string) bool {
+	return u != nil && slices.ContainsFunc(u.superseded, func(d *documents.Brought) bool {
+		return d.Class == documents.ClassDespatch && d.Number == number
+	})
+}
+
+func (u *Ruling) releases() bool { return u != nil && u.Alert != nil }
+
+// operator returns the decision as evidence about message i.
+func (u *Ruling) operator(i int) *posting.Operator {
+	if u == nil {
+		return nil
+	}
+	o := &posting.Operator{Replace: u.Replace, Superseded: u.live}
+	if u.releases() {
+		shown, _ := u.Alert.HeldOriginal(i)
+		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: shown}
+	}
+	return o
+}
+
+func (u *Ruling) refuse(i int, d *posting.Decision) {
+	if u.why == nil {
+		u.why = map[int]string{}
+	}
+	u.why[i] = fmt.Sprintf("%s (rule %s)", d.Refusal, d.Rule)
+}
+
+// touch records the state of gd. The text is stored with a proposal, so its format must not change.
+func (u *Ruling) touch(gd *dedup.Guard) {
+	if u == nil {
+		return
+	}
+	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)
+	for i, d := range gd.Documents {
+		if !gd.Stands(i) {
+			words += " " + d.String()
+		}
+	}
+	u.Touched = append(u.Touched, words)
+}
+
+// Obstacles returns the reasons why messages cannot be posted, in message order.
+func (u *Ruling) Obstacles() []string {
+	var why []string
+	for _, i := range slices.Sorted(maps.Keys(u.why)) {
+		why = append(why, u.why[i])
+	}
+	return why
+}
+
+// Omitted returns the live documents that the replacing payload of an operator's decision omits, ordered by ID.
+func (ck *Check) Omitted() []*documents.Brought {
+	if ck.Ruling == nil {
+		return nil
+	}
+	var list []*documents.Brought
+	for _, d := range ck.Ruling.superseded {
+		if !d.Over && !ck.void[d.ID] {
+			list = append(list, d)
+		}
+	}
+	slices.SortFunc(list, func(a, b *documents.Brought) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+	return list
+}
