@@ -164,11 +164,18 @@ var driftRules = []Rule{
 		},
 	},
 	{
-		Name: "drift-after-void", Action: Reissue,
-		When: "No revision is live, and either it is newer or the partner has not replaced or cancelled any.",
-		applies: func(s *situation) bool {
-			return len(s.revisions().staying) == 0 && (s.newerThanPosted() || !s.revisions().voidedByPartner)
+		Name: "drift-live-elsewhere", Action: Refuse,
+		When:    "The next rule would make it live again, but it resembles a live document under another key or partner.",
+		applies: func(s *situation) bool { return s.mayReissue() && !s.cancels() && s.liveElsewhere() },
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("document %s may be live under another number or partner: ask the sender to "+
+				"resend it under a new control reference, and review it when it arrives", s.Facts.Number)
 		},
+	},
+	{
+		Name: "drift-after-void", Action: Reissue,
+		When:    "No revision is live, and either it is newer or the partner has not replaced or cancelled any.",
+		applies: (*situation).mayReissue,
 	},
 	{
 		Name: "drift-repeats-void", Action: Absorb,
@@ -245,6 +252,18 @@ func (s *situation) revisions() revisions {
 		}
 	}
 	return r
+}
+
+func (s *situation) mayReissue() bool {
+	r := s.revisions()
+	return len(r.staying) == 0 && (s.newerThanPosted() || !r.voidedByPartner)
+}
+
+// liveElsewhere reports whether a related document outside the matched lineage stays live.
+func (s *situation) liveElsewhere() bool {
+	return slices.ContainsFunc(s.related, func(c Candidate) bool {
+		return c.Live() && c.Lineage != s.lineage && !s.Operator.supersedes(c.ID)
+	})
 }
 
 // newerThanPosted reports whether the message was sent after every document in the matched lineage.

@@ -132,6 +132,8 @@ var ruleCases = []struct {
 		result{posting.Absorb, 0, nil, ""}},
 	{"drift-replaces-payload", []step{original, driftReplacing(invoice{total: "7"})},
 		result{posting.Supersede, 1, []int{2}, ""}},
+	{"drift-live-elsewhere", []step{cancel, fromHub, asNew, driftAsNew(invoice{})},
+		result{posting.Refuse, 1, []int{3}, ""}},
 	{"drift-after-void", []step{original, cancel, driftAsNew(invoice{total: "7"})},
 		result{posting.Reissue, 2, []int{3}, ""}},
 	{"drift-repeats-void", []step{original, replace, driftAsNew(invoice{stamp: late})},
