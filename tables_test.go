@@ -22,6 +22,7 @@ var owners = map[string]string{
 	"inbox":                      "dedup",
 	"variant":                    "dedup",
 	"message_state":              "dedup",
+	"document_decision":          "dedup",
 	"document_key":               "dedup",
 	"document_lock":              "dedup",
 	"drift_alert":                "dedup",
