@@ -1,3 +1,7 @@
+//go:build integration
+
+//edigw:race
+
 package server
 
 import (

@@ -1,3 +1,5 @@
+//go:build integration
+
 package payment_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build integration
+
 package reporting_test
 
 import (
@@ -16,11 +18,6 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 )
-
-// figures are those of one day, partner and currency, with amounts in cents.
-type figures struct {
-	Retries, Invoices, InvoiceCents, Credits, CreditCents, Changes, IncreaseCents, BankAccounts int64
-}
 
 // tally is the script's own account. It shares nothing with the product's classification.
 type tally struct {
@@ -307,9 +304,4 @@ func TestReportEqualsTheScriptedMonth(t *testing.T) {
 			}
 		}
 	})
-}
-
-func figuresOf(c api.PreventedCurrency) figures {
-	return figures{c.Retries, c.Invoices, cents(c.InvoiceAmount), c.CreditNotes, cents(c.CreditNoteAmount), c.Changes,
-		cents(c.IncreaseAmount), c.BankAccountChanges}
 }
