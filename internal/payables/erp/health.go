@@ -2,9 +2,7 @@ package erp
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
-	"net"
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
@@ -76,8 +74,6 @@ func healthCause(err error) (health.Cause, time.Duration) {
 	if asked, ok := errors.AsType[*outbox.RetryError](err); ok {
 		delay = asked.After
 	}
-	op, network := errors.AsType[*net.OpError](err)
-	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, lease.ErrLost), errors.Is(err, adapter.ErrInvoiceOnly):
 		return "", 0
@@ -85,7 +81,7 @@ func healthCause(err error) (health.Cause, time.Duration) {
 		return health.LoginRefused, delay
 	case errors.Is(err, adapter.ErrUnavailable) && delay > 0:
 		return health.RateLimited, delay
-	case errors.Is(err, adapter.ErrUnavailable), network && op.Op == "dial", untrusted:
+	case adapter.IsUnavailable(err):
 		return health.Unavailable, 0
 	case delay > 0, errors.Is(err, outbox.ErrInconclusive):
 		return "", 0

@@ -1,7 +1,9 @@
 package adapter
 
 import (
+	"crypto/tls"
 	"errors"
+	"net"
 	"net/http"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
@@ -19,6 +21,13 @@ var (
 // Unavailable marks a failure that any other request would have met too. If err has an *outbox.RetryError, all of the
 // destination's jobs wait for that long; without this mark, only the invoice does.
 func Unavailable(err error) error { return classify(err, ErrUnavailable) }
+
+// IsUnavailable reports whether err is marked as Unavailable, or is a failure to establish a trusted connection.
+func IsUnavailable(err error) bool {
+	op, network := errors.AsType[*net.OpError](err)
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	return errors.Is(err, ErrUnavailable) || network && op.Op == "dial" || untrusted
+}
 
 // LoginRefused marks a refusal of the credentials. It pauses the destination at once, so that retries cannot lock the
 // account.
