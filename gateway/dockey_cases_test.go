@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -95,6 +94,10 @@ func (r *rig) lastDocumentEvent() documentEvent {
 
 func TestResendsLeaveOneLiveDocument(t *testing.T) {
 	t.Parallel()
+	testResendsLeaveOneLiveDocument(t, newMeaningLedger)
+}
+
+func testResendsLeaveOneLiveDocument[R receiver](t *testing.T, start func(*testing.T) R) {
 	const held = "held document-held"
 	for _, c := range []struct {
 		name, files string
@@ -139,8 +142,7 @@ func TestResendsLeaveOneLiveDocument(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			r := newIdentityRig(t)
-			r.now, r.Sender = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC), func(edi.Party) *partners.Partner { return r.Partner("acme") }
+			r := start(t)
 			files, err := filepath.Glob("testdata/identity/" + c.files + "-*")
 			if err != nil || len(files) != 2 {
 				t.Fatalf("%v, %v", files, err)
@@ -162,7 +164,7 @@ func TestResendsLeaveOneLiveDocument(t *testing.T) {
 			if outcome != c.outcome || r.liveDocuments() != c.live {
 				t.Fatalf("%q with %q live, want %q with %q", outcome, r.liveDocuments(), c.outcome, c.live)
 			}
-			if alerts := r.count(`select count(*) from drift_alert`); (alerts == 1) != (c.suspicion != "") {
+			if alerts := r.alertCount(); (alerts == 1) != (c.suspicion != "") {
 				t.Fatalf("%d alerts", alerts)
 			} else if alerts == 0 {
 				return
@@ -178,7 +180,7 @@ func TestResendsLeaveOneLiveDocument(t *testing.T) {
 			}
 			if c.suspicion == "completion" {
 				r.decide(gateway.Replace)
-				if n := r.count(`select sum(line_count) from document where superseded_by is null`); n != 1 || r.liveDocuments() != c.live {
+				if n := r.liveLines(); n != 1 || r.liveDocuments() != c.live {
 					t.Errorf("after replace, %q is live with %d lines", r.liveDocuments(), n)
 				}
 			}
@@ -188,7 +190,10 @@ func TestResendsLeaveOneLiveDocument(t *testing.T) {
 
 func TestShipNoticeResentInTheNewYearIsAbsorbed(t *testing.T) {
 	t.Parallel()
-	r := newIdentityRig(t)
+	testShipNoticeResentInTheNewYearIsAbsorbed(t, newLedger(t))
+}
+
+func testShipNoticeResentInTheNewYearIsAbsorbed(t *testing.T, r receiver) {
 	for i, day := range []string{"20251231", "20260101"} {
 		text := fmt.Sprintf("ISA*00*          *00*          *14*9520001000010  *14*9520002000019  *261129*1015*U*00401*%09[1]d*0*P*>~"+
 			"GS*SH*A*B*20261129*1015*1*X*004010~ST*856*0001~BSN*00*LS-1*%[2]s*0005~HL*1**S~N1*SU*Acme*92*V1~HL*2*1*I~LIN**VN*Q~SN1**8*EA~"+
@@ -288,7 +293,10 @@ func TestSeparateDocumentGetsItsOwnKeyAndCorrections(t *testing.T) {
 
 func TestVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T) {
 	t.Parallel()
-	r := newIdentityRig(t)
+	testVendorsKnownOnlyByNameKeepTheirOwnRevisions(t, newLedger(t))
+}
+
+func testVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T, r receiver) {
 	for i, step := range []struct {
 		sent       bill
 		want, live string
@@ -307,6 +315,10 @@ func TestVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T) {
 
 func TestCorrectionUnderAnotherNumber(t *testing.T) {
 	t.Parallel()
+	testCorrectionUnderAnotherNumber(t, newLedger)
+}
+
+func testCorrectionUnderAnotherNumber[R receiver](t *testing.T, start func(*testing.T) R) {
 	citing := func(ref, number, original string, b bill) string {
 		b.original = "20251230"
 		return strings.Replace(billed(ref, number, b), "RFF+IV:"+number, "RFF+IV:"+original, 1)
@@ -330,7 +342,7 @@ func TestCorrectionUnderAnotherNumber(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, last := newIdentityRig(t), ""
+			r, last := start(t), ""
 			for _, payload := range c.payloads {
 				last = r.keyOutcome("acme", payload)
 			}

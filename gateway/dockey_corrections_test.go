@@ -11,10 +11,15 @@ import (
 )
 
 // sendBills delivers the bills as invoice N1, each a minute after the one before, and returns the last outcome.
-func (r *rig) sendBills(bills ...bill) (outcome string) {
+func (r *rig) sendBills(bills ...bill) string {
 	r.t.Helper()
-	for _, b := range bills {
-		n := r.count(`select count(*) from delivery`)
+	return sendBillsFrom(r, r.count(`select count(*) from delivery`), bills...)
+}
+
+// sendBillsFrom is sendBills, starting at the given minute.
+func sendBillsFrom(r receiver, minute int, bills ...bill) (outcome string) {
+	for i, b := range bills {
+		n := minute + i
 		b.sent = fmt.Sprintf("261129:11%02d", n)
 		outcome = r.keyOutcome("acme", billed(fmt.Sprint("R", n), "N1", b))
 	}
@@ -26,6 +31,10 @@ func paidTo(account string) string { return "S1::92'FII+RB+" + account }
 
 func TestCorrectionOfOtherGoodsIsHeld(t *testing.T) {
 	t.Parallel()
+	testCorrectionOfOtherGoodsIsHeld(t, newLedger)
+}
+
+func testCorrectionOfOtherGoodsIsHeld[R receiver](t *testing.T, start func(*testing.T) R) {
 	const today = "20261128:102"
 	lastYear, thisYear := bill{order: "PO-1"}, bill{date: today, total: "7", order: "PO-2"}
 	for name, c := range map[string]struct {
@@ -43,8 +52,8 @@ func TestCorrectionOfOtherGoodsIsHeld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newIdentityRig(t)
-			if got := r.sendBills(c.bills...); strings.HasPrefix(got, "held") != c.held || r.liveDocuments() != c.live {
+			r := start(t)
+			if got := sendBillsFrom(r, 0, c.bills...); strings.HasPrefix(got, "held") != c.held || r.liveDocuments() != c.live {
 				t.Errorf("%q with %q live, want held = %t with %q", got, r.liveDocuments(), c.held, c.live)
 			}
 		})

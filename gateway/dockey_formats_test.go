@@ -75,9 +75,12 @@ func TestInvoiceIsPostedOnceInAnyTwoFormats(t *testing.T) {
 
 func TestFactsDecideAcrossFormats(t *testing.T) {
 	t.Parallel()
+	testFactsDecideAcrossFormats(t, newLedger(t))
+}
+
+func testFactsDecideAcrossFormats(t *testing.T, r receiver) {
 	type v = twin.Invoice
 	const gln, otherAccount = "9520001000010", "DE89370400440532013000"
-	r := newFormatsRig(t)
 	for i, c := range []struct {
 		name         string
 		edifact, xml v
@@ -219,7 +222,10 @@ func TestLifeOfAnInvoiceInTwoFormats(t *testing.T) {
 
 func TestHeldInvoiceThatAddsAnAccountIsCritical(t *testing.T) {
 	t.Parallel()
-	r := newFormatsRig(t)
+	testHeldInvoiceThatAddsAnAccountIsCritical(t, newLedger(t))
+}
+
+func testHeldInvoiceThatAddsAnAccountIsCritical(t *testing.T, r receiver) {
 	r.keyOutcome("acme", twin.Invoice{Number: "N"}.In("X12"))
 	if got := r.formatOutcome(twin.Invoice{Number: "N", Date: "2026-11-20"}.In("UBL")); got != heldCritical {
 		t.Error(got)

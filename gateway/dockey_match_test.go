@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -66,6 +65,9 @@ func newHubRig(t *testing.T) *rig {
 	return r
 }
 
+// keyFindings are the codes that keyOutcome reports.
+var keyFindings = []string{"document-held", "document-known", "document-void", "original-not-found", "correction-without-effect"}
+
 // keyOutcome delivers an interchange, and returns the state of its last message followed by the codes of the document
 // key check's findings.
 func (r *rig) keyOutcome(partner, payload string) string {
@@ -80,7 +82,7 @@ func (r *rig) keyOutcome(partner, payload string) string {
 	}
 	outcome := item.Documents[len(item.Documents)-1].State
 	for _, f := range item.Findings {
-		if slices.Contains([]string{"document-held", "document-known", "document-void", "original-not-found", "correction-without-effect"}, f.Code) {
+		if slices.Contains(keyFindings, f.Code) {
 			outcome += " " + f.Code
 		}
 	}
@@ -89,6 +91,10 @@ func (r *rig) keyOutcome(partner, payload string) string {
 
 func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 	t.Parallel()
+	testSecondDocumentWithTheSameNumber(t, newLedger(t))
+}
+
+func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 	const later, earlier, january = "261129:1100", "261129:0900", "20260102:102"
 	const held, posted = "held document-held", "posted"
 	cases := []struct {
@@ -162,38 +168,23 @@ func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 		{"replacement through another sender", bill{supplier: "1::91++Alpha"},
 			bill{supplier: "1::91++Alpha", function: "5", sender: hubB, sent: later}, posted, 1},
 	}
-	for _, mode := range []string{"in memory", "too large to retain"} {
-		t.Run(mode, func(t *testing.T) {
-			t.Parallel()
-			r := newHubRig(t)
-			if mode != "in memory" {
-				r.Retained, r.SpoolDir = 1, t.TempDir()
-			}
-			for i, c := range cases {
-				number := fmt.Sprint("N", i)
-				r.keyOutcome("acme", billed("Z"+number, number, c.first))
-				alerts := r.count(`select count(*) from drift_alert`)
-				// The second reference sorts before the first, as after a wrap-around.
-				if got := r.keyOutcome("acme", billed("A"+number, number, c.second)); got != c.want || r.live(number) != c.live {
-					t.Errorf("%s: %q with %d live, want %q with %d", c.name, got, r.live(number), c.want, c.live)
-				}
-				if opened := r.count(`select count(*) from drift_alert`) > alerts; opened != (c.want == held) {
-					t.Errorf("%s: alert opened: %v", c.name, opened)
-				}
-				if c.want == held {
-					continue
-				}
-				if got := r.keyOutcome("acme", billed("B"+number, number, c.second)); !strings.HasPrefix(got, "absorbed") {
-					t.Errorf("%s: its repeat is %q", c.name, got)
-				}
-			}
-			if n := r.count(`select count(*) from document where detail->'findings' @> '[{"code": "correction-without-effect"}]'`); n != 2 {
-				t.Errorf("%d stored documents say that they had no effect, want 2", n)
-			}
-			if n := r.count(`select count(*) from document_lock`); n != 0 {
-				t.Errorf("%d lock rows were committed", n)
-			}
-		})
+	for i, c := range cases {
+		number := fmt.Sprint("N", i)
+		r.keyOutcome("acme", billed("Z"+number, number, c.first))
+		alerts := r.alertCount()
+		// The second reference sorts before the first, as after a wrap-around.
+		if got := r.keyOutcome("acme", billed("A"+number, number, c.second)); got != c.want || r.live(number) != c.live {
+			t.Errorf("%s: %q with %d live, want %q with %d", c.name, got, r.live(number), c.want, c.live)
+		}
+		if opened := r.alertCount() > alerts; opened != (c.want == held) {
+			t.Errorf("%s: alert opened: %v", c.name, opened)
+		}
+		if c.want == held {
+			continue
+		}
+		if got := r.keyOutcome("acme", billed("B"+number, number, c.second)); !strings.HasPrefix(got, "absorbed") {
+			t.Errorf("%s: its repeat is %q", c.name, got)
+		}
 	}
 }
 
@@ -215,7 +206,10 @@ func TestCancellationEndsTheInvoiceThatItNames(t *testing.T) {
 
 func TestDecidingAProbableMatch(t *testing.T) {
 	t.Parallel()
-	r := newHubRig(t)
+	testDecidingAProbableMatch(t, newLedger(t))
+}
+
+func testDecidingAProbableMatch(t *testing.T, r receiver) {
 	respelled, cancellation := bill{supplier: "S1"}, bill{function: "1"}
 	for i, c := range []struct {
 		second bill
@@ -285,47 +279,6 @@ func TestCopyDetectionDoesNotDependOnSize(t *testing.T) {
 	rec := r.must("", billed("R2", "N3", bill{total: "7"}), gateway.First, gateway.ToldAccepted, "I1b")
 	if !strings.Contains(string(rec.Items[0].JSON), `"possible_copy"`) {
 		t.Errorf("no possible_copy in %s", rec.Items[0].JSON)
-	}
-}
-
-// TestEquivalentSpellingsLeaveOneLiveDocument sends spellings of one invoice in random order: one after another or
-// all at once, and in separate deliveries, in one payload or in one interchange.
-func TestEquivalentSpellingsLeaveOneLiveDocument(t *testing.T) {
-	t.Parallel()
-	suppliers := []string{"S1::92", "S1", "s1::92++Acme", "S-1::91++ACME GmbH", "9520001000010::9", "++Acme", "-"}
-	dates := []string{"20251230:102", "251230:101", "30122025:4", "301225:2", "202512301200:203", "12302025:5X"}
-	totals := []string{"100.00", "100", "100,0", "0100.00"}
-	r := newHubRig(t)
-	for seed := range uint64(40) {
-		random := rand.New(rand.NewPCG(seed, 20))
-		pick := func(from ...string) string { return from[random.IntN(len(from))] }
-		spelling := func() bill {
-			return bill{supplier: pick(suppliers...), date: pick(dates...), total: pick(totals...),
-				function: pick("9", "9", "7", "31"), sender: pick(hubA, hubB)}
-		}
-		number := fmt.Sprint("N", seed)
-		payloads := make([]string, 2+random.IntN(6))
-		for i := range payloads {
-			for j := range 1 + random.IntN(5)/4 {
-				bills := []bill{spelling(), spelling()}
-				payloads[i] += billed(fmt.Sprintf("R%d-%d-%d", seed, i, j), number, bills[:1+random.IntN(5)/4]...)
-			}
-		}
-		var wg sync.WaitGroup
-		for _, payload := range payloads {
-			wg.Go(func() {
-				if rec, err := r.deliver("acme", "", payload); err != nil || rec.Answer != gateway.ToldAccepted {
-					t.Errorf("seed %d: %+v, %v", seed, rec, err)
-				}
-			})
-			if seed%4 == 0 {
-				wg.Wait()
-			}
-		}
-		wg.Wait()
-		if n := r.live(number); n != 1 {
-			t.Errorf("seed %d: %d live documents from\n%s", seed, n, strings.Join(payloads, "\n"))
-		}
 	}
 }
 

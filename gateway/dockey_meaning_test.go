@@ -57,6 +57,10 @@ func newMeaningRig(t *testing.T) *rig {
 
 func TestCodesDecideTheOutcome(t *testing.T) {
 	t.Parallel()
+	testCodesDecideTheOutcome(t, newMeaningLedger)
+}
+
+func testCodesDecideTheOutcome[R receiver](t *testing.T, start func(*testing.T) R) {
 	const held = "held document-held"
 	for _, c := range []struct {
 		name, files string
@@ -99,15 +103,22 @@ func TestCodesDecideTheOutcome(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			r, outcome := newMeaningRig(t), ""
+			r, outcome := start(t), ""
 			for _, text := range meaningFiles(t, c.files, c.edits...) {
 				outcome = r.keyOutcome("acme", text)
 			}
-			e := r.lastDocumentEvent()
+			if outcome != c.outcome {
+				t.Errorf("got %q, want %q", outcome, c.outcome)
+			}
+			stored, hasEvents := any(r).(*rig)
+			if !hasEvents {
+				return
+			}
+			e := stored.lastDocumentEvent()
 			// The cases are not written to meet every national rule of the profiles that they declare.
 			warnings := slices.DeleteFunc(e.Findings, func(code string) bool { return strings.HasSuffix(code, "-rule") })
-			if event := strings.Join(append([]string{e.Effect}, warnings...), " "); outcome != c.outcome || c.event != "*" && event != c.event {
-				t.Errorf("%q with the event %q, want %q with %q", outcome, event, c.outcome, c.event)
+			if event := strings.Join(append([]string{e.Effect}, warnings...), " "); c.event != "*" && event != c.event {
+				t.Errorf("got the event %q, want %q", event, c.event)
 			}
 		})
 	}
@@ -115,8 +126,12 @@ func TestCodesDecideTheOutcome(t *testing.T) {
 
 func TestCorrectionThatArrivesFirstHoldsItsOriginal(t *testing.T) {
 	t.Parallel()
+	testCorrectionThatArrivesFirstHoldsItsOriginal(t, newMeaningLedger)
+}
+
+func testCorrectionThatArrivesFirstHoldsItsOriginal[R receiver](t *testing.T, start func(*testing.T) R) {
 	for _, name := range []string{"x01", "x10"} {
-		r, files := newMeaningRig(t), meaningFiles(t, name)
+		r, files := start(t), meaningFiles(t, name)
 		if got := r.keyOutcome("acme", files[1]) + ", " + r.keyOutcome("acme", files[0]); got != "posted original-not-found, held document-held" {
 			t.Errorf("%s: %s", name, got)
 		}
@@ -125,7 +140,10 @@ func TestCorrectionThatArrivesFirstHoldsItsOriginal(t *testing.T) {
 
 func TestFinalInvoiceIsNotAbsorbedByAProvisionalOne(t *testing.T) {
 	t.Parallel()
-	r := newIdentityRig(t)
+	testFinalInvoiceIsNotAbsorbedByAProvisionalOne(t, newLedger(t))
+}
+
+func testFinalInvoiceIsNotAbsorbedByAProvisionalOne(t *testing.T, r receiver) {
 	r.keyOutcome("acme", twin.Invoice{Number: "P-1", Function: "46"}.In("EDIFACT"))
 	if got := r.keyOutcome("acme", twin.Invoice{Number: "P-1"}.In("UBL")); got != "held document-held" {
 		t.Error(got)

@@ -3,7 +3,15 @@ package gateway
 import (
 	"context"
 	"errors"
+
+	"github.com/edigw/edigw/documents"
 )
+
+// RefersBack reports whether d gets the finding original-not-found if it is posted without a match.
+func RefersBack(d *documents.Document) bool {
+	m := messageResult{revision: uint8(d.Revision()), corrected: documents.IsCorrectedInvoice(d.TypeCode)}
+	return m.refersBack()
+}
 
 // SkipLookups puts a partner in the state that a long run of new deliveries leaves it in.
 func (g *Gateway) SkipLookups(partner string) {

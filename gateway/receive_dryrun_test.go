@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
-	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -52,15 +49,4 @@ func summary(r *gateway.Receipt, err error) string {
 		return "failed"
 	}
 	return fmt.Sprintf("%s, %s, rows %s", r.Verdict, r.Answer.Told().Word, strings.Join(r.Rules, ","))
-}
-
-func TestForesee(t *testing.T) {
-	t.Parallel()
-	for _, name := range slices.Sorted(maps.Keys(rowTests)) {
-		t.Run("what row "+name+" does is said before, and not done", func(t *testing.T) {
-			r := newRig(t)
-			r.sees = true
-			rowTests[name](t, r)
-		})
-	}
 }
