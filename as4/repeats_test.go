@@ -1,3 +1,5 @@
+//go:build integration
+
 package as4_test
 
 import (
