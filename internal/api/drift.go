@@ -82,6 +82,8 @@ type DriftDetail struct {
 	Omitted  bool           `json:"copies_omitted,omitempty"`
 
 	Suspicions []dedup.Suspicion `json:"suspicions,omitempty"` // Why documents are held, for up to 200 of them
+	// The rules that held them, and their originals
+	Decisions []DocumentDecision `json:"document_decisions,omitempty"`
 	// A summary of the interchanges in the two payloads. Present only if the alert is for a transport ID and a payload
 	// contains several interchanges
 	Interchanges *DriftInterchanges `json:"interchanges,omitempty"`

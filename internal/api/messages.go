@@ -85,6 +85,18 @@ type MessageFate struct {
 	SHA256   string `json:"message_sha256" format:"sha256"`
 	State    string `json:"state" enum:"posted,absorbed,held,refused,dead,pending,discarded,undecided"`
 	Attempts uint8  `json:"attempts,omitempty"`
+	// Absent for an ordinary new document, and for a message that an earlier release processed
+	Decision *DocumentDecision `json:"decision,omitempty"`
+}
+
+// DocumentDecision says by which rule the document in a message was posted, absorbed or held.
+type DocumentDecision struct {
+	Message  int            `json:"message"` // Position in the interchange, counted from 0
+	Number   string         `json:"number"`
+	Rule     string         `json:"rule"`               // Its name in docs/reference/outcomes.md
+	Action   string         `json:"action"`             // Such as hold, absorb, post or supersede
+	HeldBy   string         `json:"held_by,omitempty"`  // The rule that held it, also after an operator's decision
+	Original *dedup.Earlier `json:"original,omitempty"` // The document that it repeats, changes or resembles
 }
 
 // StoredAcknowledgement is the stored response to a delivery.

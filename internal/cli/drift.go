@@ -113,6 +113,11 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 			return err
 		}
 	}
+	for _, decision := range d.Decisions {
+		if _, err := fmt.Fprintf(a.stdout, "  rule for %s: %s\n", display.Printable(decision.Number), decision.Rule); err != nil {
+			return err
+		}
+	}
 	if _, err := fmt.Fprintln(a.stdout, suspicionsText(d.Suspicions)); err != nil {
 		return err
 	}

@@ -35,6 +35,27 @@ func TestDeferredDeliveriesShowTheOutcomeOfTheirProcessing(t *testing.T) {
 			t.Errorf("the timeline %q lacks %s", steps, step)
 		}
 	}
+
+	original := r.One(`select document_id::text from document`)
+	for _, action := range []string{"absorb", "hold"} {
+		path := at("messages", "late", r.One(`select message_id from document_decision where action = '`+action+`'`))
+		var m api.MessageDetail
+		r.Get(accounts.Viewer, path, &m)
+		d := m.Variants[0].Messages[0].Decision
+		if d == nil || d.Action != action || d.Original == nil || d.Original.ID.String() != original {
+			t.Fatalf("the API shows %+v, want %s with the original %s", d, action, original)
+		}
+		paths := []string{path}
+		for _, alert := range m.Alerts {
+			paths = append(paths, at("drift", alert.ID))
+		}
+		for _, path := range paths {
+			page := r.pageAs(accounts.Operator, path)
+			if !strings.Contains(page, "<code>"+d.Rule+"</code>") || !strings.Contains(page, at("documents", original)) {
+				t.Errorf("%s does not show rule %s and the original", path, d.Rule)
+			}
+		}
+	}
 }
 
 func TestFurtherPayloadsWarnOfABankChangeOnlyIfOneHasIt(t *testing.T) {

@@ -29,8 +29,9 @@ type messageView struct {
 
 	Status api.MessageStatus // of that content
 
-	Partners partnerNames
-	Repeats  []gateway.DocumentReceipt // the documents of that content that were duplicates
+	Partners  partnerNames
+	Repeats   []gateway.DocumentReceipt // the documents of that content that were duplicates
+	Decisions []*api.DocumentDecision
 
 	Stale bool // refused under settings that have changed since
 
@@ -125,11 +126,7 @@ func (m *messageView) choose(digest string) {
 	}
 	m.Shown = m.Variants[max(i, 0)]
 	m.Told = m.Shown.Acknowledgement.Told()
-	for _, d := range m.Told.Documents {
-		if d.State == dedup.Absorbed.String() && len(m.Repeats) < api.MaxFollowed {
-			m.Repeats = append(m.Repeats, d)
-		}
-	}
+	m.addDecisions()
 	m.States = m.Shown.States // the journal may be kept for a shorter time than the key
 	for _, d := range slices.Backward(m.Receptions) {
 		its := d.SHA256 == m.Shown.SHA256 || m.Kind == "transport" && d.ID == m.Shown.Delivery
@@ -142,6 +139,25 @@ func (m *messageView) choose(digest string) {
 		m.CurrentState = api.CurrentState{}
 	} else if len(m.Numbers) == 0 && len(m.Told.Documents) > 0 && m.Told.Documents[0].Number != "" { // what is refused makes no document
 		m.Numbers, m.NumbersOmitted = []string{m.Told.Documents[0].Number}, len(m.Told.Documents) > 1
+	}
+}
+
+// addDecisions lists the recorded decisions and the first duplicates. Without a record, the receipt names the original.
+func (m *messageView) addDecisions() {
+	for i, message := range m.Shown.Messages {
+		var repeat gateway.DocumentReceipt
+		if d := message.Decision; d != nil {
+			m.Decisions = append(m.Decisions, d)
+			repeat = gateway.DocumentReceipt{Number: d.Number, State: message.State}
+			if d.Original != nil {
+				repeat.Document = &d.Original.ID
+			}
+		} else if i < len(m.Told.Documents) {
+			repeat = m.Told.Documents[i]
+		}
+		if repeat.State == dedup.Absorbed.String() && len(m.Repeats) < api.MaxFollowed {
+			m.Repeats = append(m.Repeats, repeat)
+		}
 	}
 }
 

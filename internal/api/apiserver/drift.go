@@ -219,6 +219,9 @@ func (c *call) showDrift() error {
 		out.Note, out.Copies = locale.Say("compared.key_gone"), []api.JournalEntry{}
 		return c.reply(http.StatusOK, out)
 	}
+	if out.Decisions, err = c.heldDecisions(a, k, [32]byte(digest)); err != nil {
+		return err
+	}
 	if err := c.compareDrift(a, k, [32]byte(digest), &out); err != nil {
 		return err
 	}

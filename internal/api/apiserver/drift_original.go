@@ -96,7 +96,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 	var pairs []identity.Pair
 	found := false
 	for _, m := range held {
-		d, err := c.standingFor(a, m.Index, m.Document)
+		d, err := c.standingFor(a, m.Index, m.Document, recordedOriginal(out, m.Index))
 		if err != nil {
 			return nil, of, "", err
 		}
@@ -132,21 +132,38 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 	return v, of, left, nil
 }
 
-// standingFor gives the document that held would replace, or the last where none stands;
-// once it is decided, the one that it met. nil if none is kept.
-func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document) (*documents.Stored, error) {
-	for _, s := range a.Review().Suspicions {
-		if s.Message != index || s.Earlier == nil {
-			continue
+// recordedOriginal returns the document that a held message was compared with, or nil if none was recorded.
+func recordedOriginal(drift *api.DriftDetail, index int) *dedup.Earlier {
+	for _, d := range drift.Decisions {
+		if d.Message == index && d.Original != nil {
+			return d.Original
 		}
-		d, err := c.api.Documents.GetPart(c.ctx(), s.Earlier.Partner, s.Earlier.ID, documents.Columns)
+	}
+	for _, s := range drift.Suspicions { // earlier releases recorded only these
+		if s.Message == index && s.Earlier != nil {
+			return s.Earlier
+		}
+	}
+	return nil
+}
+
+// standingFor returns the document with which to compare a held one, or nil if none is stored. It searches by number
+// only if no original was recorded.
+func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document, recorded *dedup.Earlier) (*documents.Stored, error) {
+	if recorded != nil {
+		d, err := c.api.Documents.GetPart(c.ctx(), recorded.Partner, recorded.ID, documents.Columns)
+		// A correction that was applied meanwhile has changed what the held document would replace.
+		for err == nil && d.SupersededBy != nil && a.Undecided() {
+			var next *documents.Stored
+			if next, err = c.api.Documents.GetPart(c.ctx(), d.Partner, *d.SupersededBy, documents.Columns); errors.Is(err, documents.ErrNotFound) {
+				next, err = c.api.Documents.GetPart(c.ctx(), a.Partner, *d.SupersededBy, documents.Columns)
+			}
+			d = next
+		}
 		if errors.Is(err, documents.ErrNotFound) {
 			return nil, nil
 		}
-		// A correction that was applied meanwhile has changed what the held document would replace.
-		if err != nil || d.SupersededBy == nil || !a.Undecided() {
-			return d, err
-		}
+		return d, err
 	}
 	list, err := c.documentsOf(a.Partner, held.Number) // the latest first
 	if id, matched := a.HeldOriginal(index); matched {

@@ -1,10 +1,12 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -94,9 +96,16 @@ func (c *call) variants(k *dedup.Key) ([]api.Variant, error) {
 	if err != nil {
 		return nil, err
 	}
+	from, err := strconv.ParseUint(cmp.Or(c.text["messages_from"], "0"), 10, 31)
+	if err != nil {
+		return nil, badParameter("parameter \"messages_from\" must be the position of a message, counted from 0")
+	}
 	list := make([]api.Variant, len(k.Variants))
 	for i, v := range k.Variants {
-		list[i] = variantOf(k, v)
+		list[i] = variantOf(k, v, int(from))
+		if err := c.addDecisions(k, v, int(from), list[i].Messages); err != nil {
+			return nil, err
+		}
 		if a := acks[v.Ack.ID]; a != nil {
 			list[i].Acknowledgement = &api.StoredAcknowledgement{Status: a.Status, ContentType: a.ContentType,
 				Receipt: string(a.Receipt), Answer: a.Answer, Functional: string(a.Functional)}
@@ -105,7 +114,7 @@ func (c *call) variants(k *dedup.Key) ([]api.Variant, error) {
 	return list, c.status().AddPending(c.ctx(), k, list)
 }
 
-func variantOf(k *dedup.Key, v *dedup.Variant) api.Variant {
+func variantOf(k *dedup.Key, v *dedup.Variant, from int) api.Variant {
 	out := api.Variant{
 		State: v.State.String(), Current: k.Current() == v, Epoch: v.Epoch, Answer: gateway.Answer(v.Answer).Told().Word,
 		Delivery: v.DeliveryID, Bytes: v.Length, Messages: []api.MessageFate{}, Told: gateway.Answer(v.Answer),
@@ -126,8 +135,8 @@ func variantOf(k *dedup.Key, v *dedup.Variant) api.Variant {
 		return out // its records are of interchanges, which have keys of their own
 	}
 	out.States = status.StatesOf(out.State, v.Messages)
-	for i := range v.Messages {
-		if i == maxMessages {
+	for i := from; i < len(v.Messages); i++ {
+		if i == from+maxMessages {
 			out.MessagesOmitted = len(v.Messages) - i
 			break
 		}

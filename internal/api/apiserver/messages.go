@@ -28,6 +28,9 @@ var messageRoutes = []Route{{
 }, {
 	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "showMessage", do: (*call).showMessage,
+	Query: []Parameter{
+		{"messages_from", Whole, nil, "List each variant's messages from this position, counted from 0. At most 200 are listed"},
+	},
 	summary:  "Get a message with its payload variants, deliveries, alerts, documents and acknowledgements",
 	response: ok[api.MessageDetail]("The message"),
 }, {

@@ -101,7 +101,7 @@ func (a *Aggregator) examineDelivery(ctx context.Context, d journal.Interchange,
 	if x.variant = x.key.Find(asked.SHA256); x.variant == nil {
 		return nil
 	}
-	if err := x.run(ctx, x.absorbedMessages(), x.absorbed); err != nil {
+	if err := x.countAbsorbed(ctx); err != nil {
 		return fmt.Errorf("examine delivery %s: %w", d.Delivery, err)
 	}
 	a.examined[src] = x.variant.State != dedup.Received && x.variant.State != dedup.Dead && x.variant.State != dedup.Partly
@@ -131,9 +131,9 @@ func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) er
 			err = x.run(ctx, func(int) bool { return true }, x.refused)
 		case alert.Kind == dedup.KindTransport: // a payload that is processed gets journal rows
 		case alert.Kind == dedup.KindDocument && refuses(alert.Decided.Decision):
-			err = x.run(ctx, x.messagesThat(func(m dedup.MessageState) bool { return m.Fate == dedup.HeldClosed }), x.refused)
+			err = x.countRefused(ctx)
 		default:
-			err = x.run(ctx, x.absorbedMessages(), x.absorbed)
+			err = x.countAbsorbed(ctx)
 		}
 		if err != nil {
 			return err

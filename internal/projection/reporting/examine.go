@@ -30,6 +30,7 @@ type examination struct {
 	reason     Reason    // for an absorbed invoice
 	alert      *dedup.Alert
 	suspicions []dedup.Suspicion
+	originals  map[int]*dedup.Earlier // as recorded, by message
 
 	contents map[dedup.Ref]map[[32]byte][32]byte // the content digests of originals, by key and message digest
 }
@@ -85,6 +86,7 @@ func (x *examination) run(ctx context.Context, wanted func(int) bool, classify f
 		if i := slices.IndexFunc(x.suspicions, func(s dedup.Suspicion) bool { return s.Message == c.Index }); i >= 0 {
 			s.suspicion = x.suspicions[i]
 		}
+		s.suspicion.Earlier = cmp.Or(x.originals[c.Index], s.suspicion.Earlier)
 		if batch = append(batch, s); len(batch) < invoicesPerLookup {
 			return nil
 		}
@@ -135,7 +137,8 @@ func (x *examination) absorbedMessages() func(int) bool {
 	})
 }
 
-// findOriginals sets the matches and the original of each invoice, by the rules that receiving applies.
+// findOriginals sets the matches and the original of each invoice. Unless a decision or a review has recorded the original,
+// it is estimated.
 func (x *examination) findOriginals(ctx context.Context, batch []*stopped) error {
 	var forms []string
 	var owners []*stopped

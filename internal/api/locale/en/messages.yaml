@@ -227,3 +227,8 @@ parts.outcome.unread: Not read
 parts.outcome.held: Held
 parts.outcome.pending: Received for later processing
 parts.outcome.rejected: Rejected
+messages.decisions: Rules applied
+messages.decision.rule: Rule
+messages.decision.original: Compared with
+messages.decision.held_by: First held by
+messages.decision.earlier: Earlier document
