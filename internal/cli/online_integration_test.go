@@ -23,7 +23,8 @@ func TestDemo(t *testing.T) {
 	for _, want := range []string{"→  201 Created  Edigw-Verdict: first", "→  200 OK  Edigw-Verdict: duplicate", "→  422 Unprocessable Entity  Edigw-Verdict: drift", "+    17  QTY+47:130:PCE", "stored: despatch LS-", "response: TA1*", "response: AK5*A", "stored: invoice INV-", "stored: despatch SH-",
 		"MDN: automatic-action/MDN-sent-automatically; processed", "✓ the same MDN byte for byte", "✓ the same receipt byte for byte",
 		"✓ accepted: the supplier's 997", "✓ the supplier has the order exactly once",
-		"✓ written as EANCOM ORDERS", "✓ the first invoice matches", "warning quantity-exceeds-order", "✓ the second invoice is reported once"} {
+		"✓ written as EANCOM ORDERS", "✓ the first invoice matches", "warning quantity-exceeds-order", "✓ the second invoice is reported once",
+		"-2    blocked   no file", "✓ the folder has every released invoice"} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("%q is missing in\n%s", want, r.out)
 		}
