@@ -670,7 +670,9 @@ CREATE TABLE public.erp_destination (
     created_at timestamp with time zone NOT NULL,
     recovered_at timestamp with time zone,
     suppliers_due_at timestamp with time zone,
-    suppliers jsonb
+    suppliers jsonb,
+    status_due_at timestamp with time zone,
+    status_sweeps jsonb
 );
 
 CREATE TABLE public.erp_dispatch (
@@ -2227,6 +2229,8 @@ CREATE INDEX erp_handover_open ON public.erp_handover USING btree (document_id) 
 CREATE INDEX erp_handover_poll ON public.erp_handover USING btree (destination, poll_at) WHERE (poll_at IS NOT NULL);
 
 CREATE INDEX erp_handover_stalled ON public.erp_handover USING btree (destination, inputs) WHERE (state = ANY (ARRAY['incomplete'::text, 'failed'::text]));
+
+CREATE INDEX erp_handover_unconfirmed ON public.erp_handover USING btree (destination, since) WHERE ((state = 'delivered'::text) AND (poll_at IS NOT NULL) AND (NOT (COALESCE((progress -> 'entry'::text), '{}'::jsonb) ?| '{confirmed,status,number}'::text[])));
 
 CREATE INDEX functional_acknowledgement_acceptance ON public.functional_acknowledgement USING btree (acceptance, event_id NULLS FIRST, partner_id) WHERE (acceptance <> ''::text);
 

@@ -318,7 +318,7 @@ groups:
           description: 'Destination {{ $labels.destination }} is paused, or its supplier register cannot be loaded.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/outbound.md#an-erp-destination-is-failing
       - alert: EdigwERPNeedsAttention
-        expr: 'max(edigw_erp_attention{problem=~"stop-payment|remove-entry|failing"}) > 0 or max(edigw_erp_attention_oldest_seconds) > 86400'
+        expr: 'max(edigw_erp_attention{problem=~"stop-payment|remove-entry|still-payable|paid-unreleased|failing"}) > 0 or max(edigw_erp_attention_oldest_seconds) > 86400'
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -58,6 +58,8 @@ type ERPStatus struct {
 	// destinations that the document was queued for. `none` applies to test and held documents
 	State        string       `json:"state" enum:"taken,posted,paid,refused,delivered,pending,retrying,paused,failed,not_sent,no_destination,unknown,none"`
 	Destinations []StatusItem `json:"destinations,omitempty"`
+	// The confirmation of the invoice's hand-over to an ERP destination, if it has one
+	Confirmation string `json:"confirmation,omitempty" enum:"confirmed,operator,awaited,unavailable"`
 }
 
 // NewReport reports the ERP status of a document.

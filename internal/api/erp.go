@@ -8,6 +8,9 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
+// CauseUnconfirmed is the cause of the queue item for an ERP destination with overdue confirmations.
+const CauseUnconfirmed = "unconfirmed"
+
 // ERPKind describes an adapter for ERP destinations.
 type ERPKind struct {
 	Name   string     `json:"name"`
@@ -51,9 +54,11 @@ type ERPDestinationSpec struct {
 type ERPDestination struct {
 	Name string `json:"name"`
 	ERPSettings
-	CreatedAt  time.Time `json:"created_at"`
-	InProgress int       `json:"in_progress"` // The number of invoices on their way
-	Attention  int       `json:"attention"`   // The number of invoices in the work queue
+	CreatedAt   time.Time `json:"created_at"`
+	InProgress  int       `json:"in_progress"` // The number of invoices on their way
+	Attention   int       `json:"attention"`   // The number of invoices in the work queue
+	Unconfirmed int       `json:"unconfirmed"` // The number of sent invoices that the ERP has yet to confirm
+	Overdue     int       `json:"overdue"`     // The number of those that are past the setting confirm_within
 	// If set, the database was restored at this time, and every received invoice is treated as possibly handed over
 	RestoredAt *time.Time       `json:"restored_at,omitempty"`
 	Suppliers  *ERPSupplierLoad `json:"suppliers,omitempty"`
@@ -98,14 +103,18 @@ type ERPHandover struct {
 	Subject
 
 	State string `json:"state" enum:"pending,incomplete,waiting,queued,delivered,failed,unknown,manual,withdrawing,withdrawn,not_sent"`
+	// For an invoice that was sent or booked by hand, who vouches that the ERP has it. "confirmed": the ERP. "operator": only
+	// an operator. "awaited": nobody yet. "unavailable": nobody, and the ERP cannot be asked
+	Confirmation string `json:"confirmation,omitempty" enum:"confirmed,operator,awaited,unavailable"`
 	// Why it is in the work queue
-	Problem string    `json:"problem,omitempty" enum:"missing-value,unknown-result,other-entry,refused,failing,total-differs,entry-missing,stop-payment,remove-entry,resume-payment,unreadable-entry"`
+	Problem string    `json:"problem,omitempty" enum:"missing-value,unknown-result,other-entry,refused,failing,total-differs,entry-missing,stop-payment,remove-entry,resume-payment,unreadable-entry,paid-unreleased,still-payable"`
 	Detail  string    `json:"detail,omitempty"` // The problem or the last failure
 	Since   time.Time `json:"since"`
 
-	ERPNumber string             `json:"erp_number,omitempty"` // The number of the ERP's entry
-	ERPStatus documents.Reported `json:"erp_status,omitempty" enum:"taken,posted,paid,refused"`
-	ERPTotal  documents.Number   `json:"erp_amount,omitzero"` // The total of the ERP's entry
+	ERPNumber  string             `json:"erp_number,omitempty"` // The number of the ERP's entry
+	ERPStatus  documents.Reported `json:"erp_status,omitempty" enum:"taken,posted,paid,refused"`
+	ERPTotal   documents.Number   `json:"erp_amount,omitzero"`   // The total of the ERP's entry
+	ERPBlocked bool               `json:"erp_blocked,omitempty"` // The ERP's entry has a payment block
 
 	Actions []string  `json:"actions,omitempty" enum:"arrived,resend,manual,done,check"` // The decisions that are possible now
 	History []ERPStep `json:"history,omitempty"`
@@ -114,10 +123,11 @@ type ERPHandover struct {
 
 // ERPStep is an entry in the history of a hand-over.
 type ERPStep struct {
-	At   time.Time `json:"at"`
-	What string    `json:"what"` // A state, a problem, an action, or "status:" and the status in the ERP
-	Text string    `json:"text,omitempty"`
-	By   string    `json:"by,omitempty"`
+	At time.Time `json:"at"`
+	// A state, a problem, an action, "confirmed", "payment-blocked", "payment-unblocked", or "status:" and the status in the ERP
+	What string `json:"what"`
+	Text string `json:"text,omitempty"`
+	By   string `json:"by,omitempty"`
 }
 
 // ERPDecision is an operator's decision on hand-overs: all of them, or none.

@@ -62,9 +62,10 @@ func (c *erpList) Run(a *app) error {
 		var rows [][]string
 		for _, d := range all {
 			rows = append(rows, []string{d.Name, d.Kind, d.Organisation, cmp.Or(strings.Join(d.Partners, ", "), "all"),
-				strconv.Itoa(d.InProgress), strconv.Itoa(d.Attention), strings.TrimSuffix(d.Health.State+": "+d.Health.Cause, ": ")})
+				strconv.Itoa(d.InProgress), strconv.Itoa(d.Attention), strconv.Itoa(d.Unconfirmed),
+				strings.TrimSuffix(d.Health.State+": "+d.Health.Cause, ": ")})
 		}
-		return a.table([]string{"NAME", "KIND", "ORGANISATION", "PARTNERS", "IN PROGRESS", "NEED ATTENTION", "HEALTH"}, rows)
+		return a.table([]string{"NAME", "KIND", "ORGANISATION", "PARTNERS", "IN PROGRESS", "NEED ATTENTION", "UNCONFIRMED", "HEALTH"}, rows)
 	})
 }
 
@@ -257,6 +258,7 @@ func (c *erpBackfill) Run(a *app) error {
 
 type erpInvoices struct {
 	Attention   bool   `help:"List only those that are in the work queue."`
+	Unconfirmed bool   `help:"List only the sent invoices that the ERP has yet to confirm."`
 	State       string `placeholder:"STATE" help:"Filter by state, such as delivered or unknown."`
 	Destination string `placeholder:"NAME" help:"Filter by destination."`
 	Partner     string `placeholder:"ID" help:"Filter by partner."`
@@ -265,6 +267,9 @@ type erpInvoices struct {
 
 func (c *erpInvoices) Run(a *app) error {
 	query := filters("state", c.State, "destination", c.Destination, "partner", c.Partner)
+	if c.Unconfirmed {
+		query.Set("unconfirmed", "true")
+	}
 	if c.Attention {
 		query.Set("attention", "true")
 	}
@@ -274,10 +279,14 @@ func (c *erpInvoices) Run(a *app) error {
 func printHandovers(a *app, list []api.ERPHandover) error {
 	var rows [][]string
 	for _, h := range list {
+		entry := strings.TrimSpace(string(h.ERPStatus) + " " + h.ERPNumber)
+		if h.ERPBlocked {
+			entry += " (payment blocked)"
+		}
 		rows = append(rows, []string{h.Document.String(), display.Printable(h.Supplier), display.Printable(h.Number), h.State,
-			display.Printable(strings.TrimSpace(string(h.ERPStatus) + " " + h.ERPNumber)), display.Printable(h.Detail)})
+			h.Confirmation, display.Printable(entry), display.Printable(h.Detail)})
 	}
-	return a.table([]string{"DOCUMENT", "SUPPLIER", "NUMBER", "STATE", "IN THE ERP", "DETAIL"}, rows)
+	return a.table([]string{"DOCUMENT", "SUPPLIER", "NUMBER", "STATE", "CONFIRMATION", "IN THE ERP", "DETAIL"}, rows)
 }
 
 type erpDecide struct {

@@ -61,6 +61,10 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		}
 		l.add("documents payments reject %s --note TEXT", id)
 	case api.QueueERP:
+		if item.Cause == api.CauseUnconfirmed {
+			l.add("outbound erp invoices --unconfirmed --destination %s", page.Query().Get("destination"))
+			break
+		}
 		l.add("outbound erp invoices --attention --partner %s", item.Partner)
 		l.add("outbound erp decide %s --as ACTION --note TEXT", record)
 	case api.QueueMail:

@@ -48,7 +48,7 @@ func (v *visit) erpOverview() (err error) {
 	if err != nil {
 		return err
 	}
-	if view.Page, err = get[api.Page[api.ERPHandover]](v, v.filtered("/erp/handovers", "state", "attention", "destination")); err != nil {
+	if view.Page, err = get[api.Page[api.ERPHandover]](v, v.filtered("/erp/handovers", "state", "attention", "unconfirmed", "destination")); err != nil {
 		return err
 	}
 	view.Kinds = kinds.Items
@@ -161,12 +161,17 @@ func (t *documentTimeline) addHandover(h *api.ERPHandover, reported, seesText bo
 		case s.By != "":
 			t.add("erp", s.At, "good", "", wordOf("erp.step", s.What), s.By, s.Text)
 		case s.What == string(erp.Delivered):
-			t.add("erp", s.At, "good", "/erp", say("timeline.erp.delivered", h.Destination), s.Text)
+			t.add("erp", s.At, "good", "/erp", say("erp.sent_to", h.Destination), s.Text)
+		case s.What == string(erp.Confirmed), s.What == erp.StepBlocked, s.What == erp.StepUnblocked:
+			t.add("erp", s.At, "good", "", wordOf("erp.step", s.What))
 		case s.What == string(erp.Withdrawn):
 			t.add("erp", s.At, "good", "/erp", say("erp.withdrawn_from", h.Destination))
 		default:
 			t.add("erp", s.At, "warn", "", wordOf("erp.problem", s.What), s.Text)
 		}
+	}
+	if c := erp.Confirmation(h.Confirmation); c == erp.Awaited || c == erp.NotConfirmable {
+		t.add("erp", time.Time{}, "", "", say("erp.not_confirmed"), wordOf("erp.confirmation_means", h.Confirmation))
 	}
 	if slices.Contains([]erp.State{erp.Pending, erp.Waiting, erp.Queued}, erp.State(h.State)) {
 		t.add("erp", time.Time{}, "", "/erp", say("timeline.erp.pending", h.Destination), h.Detail)

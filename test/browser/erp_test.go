@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -29,7 +31,8 @@ func erpTour(t *testing.T) {
 		}
 	}))
 	defer erp.Close()
-	s := newSite(t, "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_MASTER_KEY="+strings.Repeat("5a", 32)).withPartners()
+	exports := t.TempDir()
+	s := newSite(t, "EDIGW_EXPORT_DIR="+exports, "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_MASTER_KEY="+strings.Repeat("5a", 32)).withPartners()
 	admin := s.signedIn("admin", "admin")
 
 	admin.open("/erp")
@@ -70,8 +73,36 @@ func erpTour(t *testing.T) {
 		"Content-Type", "application/json")
 	operator.open("/erp")
 	operator.follow("#handovers a")
-	operator.sees("Paid", "PI-4711", "Found as draft 4711", "Delivered to books")
+	operator.sees("Paid", "PI-4711", "Found as draft 4711", "Sent to books")
 	if n := posts.Load(); n != 1 {
 		t.Errorf("the ERP received the invoice %d times", n)
 	}
+
+	// A file is only sent until the ERP collects it.
+	s.api(http.MethodPut, "/erp/destinations/books", `{"kind": "folder", "settings": {"folder": "in", "confirm_within": "1ms"}}`, new(any),
+		"Content-Type", "application/json")
+	body = strings.NewReplacer("RE-7", "RE-80", ":10'", ":25'").Replace(body)
+	s.send("muster-kaffee", fmt.Sprintf("UNB+UNOC:3+9520001000010:14+9520002000019:14+%s+2'%sUNT+%d+1'UNZ+1+2'",
+		time.Now().Format("060102:1504"), body, strings.Count(body, "'")+1), http.StatusCreated)
+	eventually(t, "the file is written", func() bool { return s.count(`select count(*) from erp_handover where state = 'delivered'`) == 2 })
+	operator.open("/queue?kind=erp")
+	operator.sees("has not confirmed 1")
+	operator.look("queue-erp")
+	operator.follow("#start")
+	operator.sees("RE-80", "Sent, unconfirmed", "1 overdue")
+	operator.lacks("RE-7")
+	operator.look("erp-unconfirmed")
+	operator.follow("#handovers a")
+	operator.sees("Not confirmed by the ERP")
+	operator.look("document-erp-unconfirmed")
+	files, err := filepath.Glob(filepath.Join(exports, "in", "*.xml"))
+	check(t, err)
+	check(t, os.Rename(files[0], filepath.Join(exports, "in", "taken", filepath.Base(files[0]))))
+	s.api(http.MethodPost, "/erp/destinations/books/actions", `{"action": "refresh"}`, new(any), "Content-Type", "application/json")
+	eventually(t, "the invoice is confirmed", func() bool {
+		return s.count(`select count(*) from erp_handover where progress -> 'entry' ? 'confirmed'`) == 1
+	})
+	operator.open("/erp")
+	operator.follow("#handovers a")
+	operator.sees("Confirmed by the ERP")
 }

@@ -46,6 +46,7 @@ func TestInvoicesOfEveryFormatAreBooked(t *testing.T) {
 		s.checkPaid(t, want[0].Number)
 	})
 	t.Run("public", s.testPublic)
+	t.Run("later decisions", s.testLaterDecisions)
 }
 
 // checkBooked posts the expected invoices, so that Tryton checks their totals and sets their due dates, and compares

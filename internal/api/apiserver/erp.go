@@ -67,6 +67,7 @@ var erpRoutes = []Route{{
 		{"destination", Text, nil, "Return only the invoices for this destination"},
 		{"state", Text, erp.StateNames(), "Return only hand-overs in this state"},
 		{"attention", Text, []string{"true"}, "Return only hand-overs that are in the work queue"},
+		{"unconfirmed", Text, []string{"true"}, "Return only the sent invoices that the ERP has yet to confirm"},
 	}, paging),
 	summary:  "List the hand-overs of invoices to ERP destinations, newest first",
 	response: ok[api.Page[api.ERPHandover]]("A page"),
@@ -143,6 +144,11 @@ func (c *call) describeERPDestinations(list ...*erp.Destination) ([]api.ERPDesti
 				item.Attention += n.Count
 			}
 		}
+		unconfirmed, err := c.api.ERP.Unconfirmed(c.ctx(), d)
+		if err != nil {
+			return nil, err
+		}
+		item.Unconfirmed, item.Overdue = unconfirmed.Count, unconfirmed.Overdue
 		if item.RestoredAt, err = c.api.ERP.Recovering(c.ctx(), d); err != nil {
 			return nil, err
 		}
@@ -296,7 +302,8 @@ func (c *call) listERPHandovers() error {
 		return err
 	}
 	list, err := c.api.ERP.List(c.ctx(), erp.Filter{Partner: c.text["partner"], Destination: c.text["destination"],
-		State: erp.State(c.text["state"]), Attention: c.text["attention"] != "", Before: before, Limit: c.limit + 1})
+		State: erp.State(c.text["state"]), Attention: c.text["attention"] != "", Unconfirmed: c.text["unconfirmed"] != "",
+		Before: before, Limit: c.limit + 1})
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/google/uuid"
 
@@ -16,7 +17,8 @@ func HandoverOf(h *erp.Handover) api.ERPHandover {
 	out := api.ERPHandover{Document: h.Document, Key: h.Key, ID: h.Ref.ID, Partner: h.Partner, Destination: h.Destination,
 		Subject: api.Subject{Supplier: cmp.Or(h.Ref.Supplier, h.Partner), Number: h.Ref.Number, Amount: h.Ref.Total, Currency: h.Ref.Currency},
 		State:   string(h.State), Problem: string(h.Problem), Detail: h.Detail, Since: h.Since, Version: h.Version(),
-		ERPNumber: h.Entry.Number, ERPStatus: h.Entry.Status, ERPTotal: h.Entry.Total}
+		ERPNumber: h.Entry.Number, ERPStatus: h.Entry.Status, ERPTotal: h.Entry.Total,
+		ERPBlocked: h.BlockedInERP(), Confirmation: string(h.Confirmation())}
 	if h.Ref.Credit && out.Amount.Valid() {
 		out.Amount = documents.NumberOf(out.Amount.Decimal().Neg())
 	}
@@ -34,7 +36,10 @@ func (s *problemSearch) handovers(ctx context.Context) error {
 	if s.ERP == nil {
 		return nil
 	}
-	var err error
+	err := s.overdueConfirmations(ctx)
+	if err != nil {
+		return err
+	}
 	list := records(&err, func(last *erp.Handover) ([]*erp.Handover, error) {
 		return s.ERP.List(ctx, erp.Filter{Attention: true, Before: last.Document, Limit: queuePage})
 	})
@@ -44,15 +49,40 @@ func (s *problemSearch) handovers(ctx context.Context) error {
 		}
 		item := api.QueueItem{ID: itemID("erp", h.Document), Kind: api.QueueERP, Cause: string(h.Problem), Risk: "high", Partner: h.Partner,
 			Since: h.Since, Summary: h.Detail, Page: api.Path("documents", h.Document), Subject: HandoverOf(h).Subject}
-		switch h.Problem {
-		case erp.StopPayment, erp.RemoveEntry:
+		switch p := h.Problem; {
+		case p.Critical():
 			item.Risk = "critical"
-		case erp.MissingValue, erp.Refused, erp.Failing, erp.ResumePayment:
+		case p == erp.MissingValue, p == erp.Refused, p == erp.Failing, p == erp.ResumePayment:
 			item.Risk = "medium"
 		}
 		s.queue(Work{QueueItem: item})
 	}
 	return err
+}
+
+// overdueConfirmations adds one item for each destination that has not confirmed invoices in time. A paused destination
+// is not being asked, and already has an item.
+func (s *problemSearch) overdueConfirmations(ctx context.Context) error {
+	destinations, err := s.ERP.Destinations(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range destinations {
+		u, err := s.ERP.Unconfirmed(ctx, d)
+		if err != nil {
+			return err
+		}
+		if u.Overdue == 0 || s.paused[d.Name] {
+			continue
+		}
+		s.queue(Work{QueueItem: api.QueueItem{
+			ID: itemID("erp-unconfirmed", d.Name), Kind: api.QueueERP, Cause: api.CauseUnconfirmed, Risk: "high", Since: u.Since,
+			Summary: fmt.Sprintf("The ERP has not confirmed %d of its invoices in time. Check its import.", u.Overdue),
+			Subject: api.Subject{Supplier: d.Name},
+			Page:    "/erp?unconfirmed=true&destination=" + d.Name,
+		}})
+	}
+	return nil
 }
 
 // handoverStates maps the state of a hand-over to that of an api.ERPStatus.
@@ -80,7 +110,9 @@ func (r Reader) addDestinations(ctx context.Context, docs []*api.DocumentItem) e
 	}
 	list, err := r.ERP.Of(ctx, ids...)
 	for _, h := range list {
-		switch d := byID[h.Document]; {
+		d := byID[h.Document]
+		d.ERP.Confirmation = string(h.Confirmation())
+		switch {
 		case d.Reported != "":
 		case h.State == erp.Queued && h.Detail != "":
 			d.ERP.State = "retrying"

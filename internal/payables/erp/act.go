@@ -73,14 +73,27 @@ func (c *change) act(ctx context.Context, r Request) error {
 		return err
 	}
 	if r.Action == Check {
-		c.pollAt = &c.now
+		c.watch()
 	} else {
 		c.record(Step{At: c.now, What: string(r.Action), Text: r.Note, By: r.By.Person})
 	}
-	c.decide(r.Action, c.now)
+	c.decide(r.Action, c.demand, c.now)
 	if err := c.review(ctx); err != nil {
 		return err
 	}
 	return c.store.Accounts.Audit(ctx, c.tx, accounts.Entry{Who: r.By.Person, Role: r.By.Role, Action: "erp." + string(r.Action),
 		Subject: c.Document.String(), Partner: c.Partner, Detail: detail})
+}
+
+// review updates the problem of a hand-over at once, and leaves any work to Plan.
+func (c *change) review(ctx context.Context) error {
+	if !c.booked() {
+		c.dueAt = &c.now
+		return nil
+	}
+	next, err := c.plan(ctx)
+	if next != idle {
+		c.dueAt = &c.now
+	}
+	return err
 }

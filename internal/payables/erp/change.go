@@ -32,7 +32,7 @@ type change struct {
 	reported       bool   // the caller records the ERP's status on the document
 
 	events       []string // their types; set by applyEffects
-	statusReport *statusReport
+	statusReport *documents.Report
 }
 
 // updateAll runs do on each of the hand-overs in one transaction, and stores those that have changed. It skips the

@@ -49,6 +49,7 @@ func TestUnknownStatusNeedsAttention(t *testing.T) {
 func TestStoppedPaymentIsResumedAfterANewRelease(t *testing.T) {
 	r := newRig(t, erptest.Lookup)
 	r.receive(invoice{number: "A", total: 10}, invoice{number: "B", total: 20})
+	r.booking("B").Status = documents.Posted // so that it cannot be withdrawn
 	r.decidePayment("reject", r.latest("A")) // its account is no longer trusted
 	r.HandOver()
 	r.decide(http.StatusOK, erp.Done, r.latest("B"))
@@ -138,8 +139,8 @@ func TestForgottenWithdrawalIsNotAnsweredAsARejection(t *testing.T) {
 	r.ERP.Bookings[1].Status = documents.Refused // by an accountant
 	r.PollERP()
 	r.expect("A delivered refused, B delivered refused", "A=11")
-	if got := r.One(`select string_agg(number, ' ') from supplier_response join document using (partner_id, document_id)`); got != "B" {
-		t.Errorf("responses are requested for %q, want B", got)
+	if got := r.One(`select count(*)::text from supplier_response`); got != "0" {
+		t.Errorf("%s responses are requested, want none", got)
 	}
 }
 

@@ -28,6 +28,10 @@ const (
 	rejected  // by an operator
 )
 
+func (d demand) String() string {
+	return [...]string{"undecided", "released", "blocked", "replaced", "cancelled", "rejected"}[d]
+}
+
 // over reports whether the invoice has to leave the ERP.
 func (d demand) over() bool { return d == replaced || d == cancelled || d == rejected }
 
@@ -38,7 +42,7 @@ func (d demand) concernsRival() bool { return d != replaced && d != rejected }
 // facts is what the rules need to know besides the hand-over.
 type facts struct {
 	demand      demand
-	canWithdraw bool
+	canWithdraw bool // the adapter can withdraw or block the entry
 	unsettled   bool // another version of the invoice is, or may be, in the ERP and is due to leave it
 	twin        bool // another released invoice with the same key has been handed over
 }
@@ -51,7 +55,7 @@ const (
 	recheck      // plan again shortly
 	ask
 	deliver
-	withdraw
+	withdraw // or block or unblock; see run.enforce
 )
 
 const twinRival = "twin"
@@ -64,6 +68,9 @@ func (h *Handover) plan(f facts) work {
 	case f.demand == undecided:
 		return recheck
 	case h.booked():
+		return h.planBooked(f)
+	case h.State == Withdrawn && f.demand == released && h.outlivedWithdrawal(): // sending it again could double it
+		h.set(Delivered, "", "")
 		return h.planBooked(f)
 	case h.State == Unknown && (h.Problem != OtherEntry || f.demand.concernsRival()):
 		return idle
@@ -93,65 +100,6 @@ func (h *Handover) plan(f facts) work {
 	return deliver
 }
 
-// planBooked compares an invoice that has reached the ERP with its payment status and with the ERP's entry.
-func (h *Handover) planBooked(f facts) work {
-	// An operator who has dealt with a missing or refused entry may have entered the invoice again.
-	reentered := h.accepted(EntryMissing) || h.accepted(Refused)
-	gone := (h.Absent || h.Entry.Status == documents.Refused) && !reentered
-	if f.demand.over() {
-		switch {
-		case gone:
-			h.set(Withdrawn, "", "")
-		case h.Problem == RemoveEntry:
-		case h.State == Manual && f.demand == rejected:
-			h.set(Manual, RemoveEntry, "It was rejected after it had been booked by other means. If it was rejected as a copy of "+
-				"that entry, keep the entry. Otherwise reverse it in the ERP.")
-		case h.State == Manual || reentered || !f.canWithdraw || h.Entry.Status == documents.Paid:
-			h.set(h.State, RemoveEntry, removeText(""))
-		default:
-			return withdraw
-		}
-		return idle
-	}
-	h.Stopped = h.Stopped || h.Problem == RemoveEntry || h.accepted(StopPayment)
-	if f.demand == released {
-		h.reopen(StopPayment)
-	}
-	open := func(p Problem) bool { return !h.accepted(p) }
-	switch {
-	case f.demand == blocked && !gone && open(StopPayment):
-		h.set(h.State, StopPayment, "It was blocked after it had reached the ERP. Stop its payment there.")
-	case f.demand == released && h.Absent && open(EntryMissing):
-		h.set(h.State, EntryMissing, "The ERP no longer has the invoice.")
-	case f.demand == released && h.Entry.Status == documents.Refused && open(Refused):
-		h.set(h.State, Refused, strings.TrimSpace("The ERP has refused or cancelled the invoice. "+h.Entry.Note))
-	case f.demand == released && h.Stopped && h.Entry.Status != documents.Paid:
-		h.set(h.State, ResumePayment, "It was released again after its payment was to be stopped or its entry reversed. Make sure "+
-			"that the ERP can pay it.")
-	case !gone && h.Entry.Unreadable != "" && open(Unreadable):
-		h.set(h.State, Unreadable, "The ERP's answer has a value that cannot be read: "+h.Entry.Unreadable+". Check the entry there.")
-	case !gone && h.totalDiffers() && open(TotalDiffers):
-		h.set(h.State, TotalDiffers, fmt.Sprintf("The ERP has a total of %s %s, but the invoice states %s %s.",
-			h.Entry.Total, cmp.Or(h.Entry.Currency, h.Ref.Currency), h.Ref.Total, h.Ref.Currency))
-	default:
-		h.set(h.State, "", "")
-	}
-	return idle
-}
-
-func removeText(cause string) string {
-	return strings.TrimSpace("It was replaced, cancelled or rejected after it had reached the ERP. Reverse it there. " + cause)
-}
-
-// totalDiffers compares the ERP's total with the invoice's. Systems state a credit with either sign, but a negative total for
-// a debit means that it was booked as a credit.
-func (h *Handover) totalDiffers() bool {
-	ours, theirs := &h.Ref, &h.Entry
-	return theirs.Total.Valid() && ours.Total.Valid() && !theirs.Total.Decimal().Abs().Equal(ours.Total.Decimal().Abs()) ||
-		theirs.Total.Sign() < 0 && !ours.Credit ||
-		theirs.Currency != "" && ours.Currency != "" && !strings.EqualFold(theirs.Currency, ours.Currency)
-}
-
 // judge applies the ERP's answer to a queued hand-over, and reports whether to deliver now. place is where it was asked.
 func (h *Handover) judge(d demand, r adapter.Result, place string, now time.Time) (send bool) {
 	ready := d == released && h.hasContent
@@ -161,15 +109,16 @@ func (h *Handover) judge(d demand, r adapter.Result, place string, now time.Time
 			h.Attempted = cmp.Or(h.Doubt, now)
 		}
 		h.Place = place
-		h.arrive(r.Entry)
+		h.arrive(foundEntry(r))
 		return false
 	case h.doubtful() && h.Place != "" && h.Place != place:
 		h.set(Unknown, UnknownResult, "It may have been sent before the destination was changed to another system.")
 		return false
 	case r.Presence == adapter.Absent:
 		h.Doubt = time.Time{}
+		h.Rival = ""
 	case r.Presence == adapter.Other:
-		h.Doubt, h.Rival = time.Time{}, "entry "+oneLine(r.Entry.ID+" "+r.Entry.Number)
+		h.Doubt, h.Rival = time.Time{}, rivalOf(r.Entry)
 		if (d == released || d == cancelled) && !slices.Contains(h.Overruled, h.Rival) {
 			h.set(Unknown, OtherEntry, strings.TrimSpace("The ERP already has another entry for this supplier and number. "+describe(clean(r.Entry))))
 			return false
@@ -179,7 +128,7 @@ func (h *Handover) judge(d demand, r adapter.Result, place string, now time.Time
 		h.set(Unknown, UnknownResult, "It may have been sent before the database was restored, and the ERP cannot be asked.")
 		return false
 	case h.doubtful() && (r.Presence != adapter.Repeatable || !ready):
-		h.set(Unknown, UnknownResult, "An attempt may have arrived, and the ERP cannot be asked. Look for it in the ERP.")
+		h.set(Unknown, UnknownResult, sentences("An attempt may have arrived, and the ERP cannot be asked. Look for it in the ERP.", h.Detail))
 		return false
 	}
 	if !ready {
@@ -238,7 +187,11 @@ const failingAfter = 10 * time.Minute
 
 // fail notes a failure that will be retried.
 func (h *Handover) fail(err error, now time.Time) {
-	if h.Detail = "The last attempt failed: " + causeOf(err); now.Sub(h.Since) >= failingAfter {
+	h.Detail = "The last attempt failed: " + causeOf(err)
+	switch {
+	case h.Problem.Critical():
+		h.Detail = "It is not released, but the ERP may still pay it. Stop its payment there. " + h.Detail
+	case now.Sub(h.Since) >= failingAfter:
 		h.Problem = Failing
 	}
 }
@@ -246,25 +199,6 @@ func (h *Handover) fail(err error, now time.Time) {
 func (h *Handover) arrive(e adapter.Entry) {
 	h.Doubt, h.Entry = time.Time{}, clean(e)
 	h.set(Delivered, "", "")
-}
-
-// observe records what the ERP says about a delivered invoice. Empty values keep the known ones.
-func (h *Handover) observe(e adapter.Entry) {
-	e, was := clean(e), h.Entry
-	e.ID, e.Number, e.Status = cmp.Or(e.ID, was.ID), cmp.Or(e.Number, was.Number), cmp.Or(e.Status, was.Status)
-	if e.Currency = cmp.Or(e.Currency, was.Currency); !e.Total.Valid() {
-		e.Total = was.Total
-	}
-	h.Entry, h.Absent = e, false
-	if e.Total.String() != was.Total.String() || e.Currency != was.Currency {
-		h.reopen(TotalDiffers)
-	}
-	if e.Unreadable != was.Unreadable {
-		h.reopen(Unreadable)
-	}
-	if e.Status != documents.Refused {
-		h.reopen(Refused, EntryMissing)
-	}
 }
 
 // renew starts again under a new ID, because the ERP remembers the old one. The ID is derived, so that it is the same
@@ -278,6 +212,8 @@ func (h *Handover) renew() {
 
 func (h *Handover) forgetEntry() {
 	h.Entry, h.Absent, h.Stopped, h.Accepted = adapter.Entry{}, false, false, nil
+	h.OwnBlock, h.Misplaced, h.Vouched = false, false, false
+	h.Enforced, h.Obstacle = "", ""
 }
 
 func nextID(id uuid.UUID) uuid.UUID { return uuid.NewSHA1(id, []byte("again")) }
@@ -376,19 +312,25 @@ func (h *Handover) Actions() []Action {
 		return nil
 	case h.State == Unknown, h.State == Queued && h.Problem == Failing && h.doubtful():
 		return []Action{Arrived, Resend, ByHand, Check}
-	case h.Problem == RemoveEntry, h.Problem == StopPayment, h.Problem == TotalDiffers, h.Problem == Unreadable:
+	case h.State == Withdrawing && (h.Problem == Failing || h.Problem.Critical()):
+		return []Action{Done}
+	case h.State == Withdrawing:
+		return nil
+	case h.Problem.Critical(), h.Problem == TotalDiffers, h.Problem == Unreadable:
 		return []Action{Done, Check}
 	case h.booked() && h.Problem != "":
 		return []Action{Resend, ByHand, Done, Check}
-	case h.State == Delivered:
+	case h.Confirmation() == Awaited && h.Misplaced:
+		return []Action{Arrived, Resend, ByHand, Check}
+	case h.Confirmation() == Awaited: // it may still be imported, so it must not be sent or booked again
+		return []Action{Arrived, Check}
+	case h.State == Delivered, h.State == Withdrawn && h.pollAt != nil:
 		return []Action{Check}
-	case h.State == Withdrawing && h.Problem == Failing:
-		return []Action{Done}
 	case h.doubtful():
 		return nil
 	case h.State == Failed:
 		return []Action{Resend, ByHand}
-	case h.State == Incomplete:
+	case h.State == Incomplete, h.State == Pending && h.Problem == Failing:
 		return []Action{ByHand, Check}
 	case h.State == Queued && h.Problem == Failing:
 		return []Action{ByHand}
@@ -397,18 +339,15 @@ func (h *Handover) Actions() []Action {
 }
 
 // decide applies one of Actions.
-func (h *Handover) decide(a Action, now time.Time) {
+func (h *Handover) decide(a Action, d demand, now time.Time) {
 	foreign := h.Unmanaged || h.Problem == OtherEntry
 	switch {
 	case a == Check && h.State == Unknown:
 		h.set(Pending, "", "")
 	case a == Check:
-	case a == Done && (h.Problem == RemoveEntry || h.State == Withdrawing):
-		h.set(Withdrawn, "", "")
-	case a == Done && h.Problem == ResumePayment:
-		h.Stopped = false
+		h.Enforced = ""
 	case a == Done:
-		h.Accepted = append(h.Accepted, h.Problem)
+		h.dealtWith(d, now)
 	case a == Resend && h.booked():
 		h.renew()
 	case a == Resend:
@@ -419,7 +358,8 @@ func (h *Handover) decide(a Action, now time.Time) {
 		h.set(Pending, "", "")
 	case a == Arrived && !foreign:
 		h.Attempted = cmp.Or(h.Attempted, now)
-		h.arrive(adapter.Entry{})
+		h.Vouched = true
+		h.arrive(h.Entry)
 	default:
 		h.Doubt, h.Unmanaged = time.Time{}, false
 		h.forgetEntry()

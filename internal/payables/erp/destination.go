@@ -234,9 +234,9 @@ func (s *Store) adopt(ctx context.Context, tx pgx.Tx, d *Destination) error {
 	}
 	if _, err := tx.Exec(ctx, `
 		update erp_handover set destination = $1,
-			poll_at = case when progress #>> '{entry,status}' is distinct from 'paid' then $4::timestamptz end
+			poll_at = case when progress #>> '{entry,status}' is distinct from 'paid' then since end
 		where partner_id = any ($2) and state = 'delivered' and progress ->> 'place' = $3
-			and destination not in (select name from erp_destination where name <> $1)`, d.Name, ids, s.place(d), s.Now()); err != nil {
+			and destination not in (select name from erp_destination where name <> $1)`, d.Name, ids, s.place(d)); err != nil {
 		return fmt.Errorf("take over the invoices of a removed ERP destination: %w", err)
 	}
 	return nil
@@ -311,9 +311,7 @@ func (s *Store) Recovering(ctx context.Context, d *Destination) (*time.Time, err
 func (s *Store) Refresh(name string) outbox.Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `
-			with suppliers as (update erp_destination set suppliers_due_at = $2 where name = $1)
-			update erp_handover set poll_at = $2 where (partner_id, document_id) in (
-				select partner_id, document_id from erp_handover where destination = $1 and poll_at > $2 for update skip locked)`, name, s.Now())
+			update erp_destination set suppliers_due_at = $2, status_due_at = null, status_sweeps = null where name = $1`, name, s.Now())
 		return err
 	}
 }

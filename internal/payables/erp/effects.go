@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/outbox"
 )
@@ -18,21 +19,31 @@ func (c *change) applyEffects() {
 	if moved || h.Problem != was.Problem && h.Problem != Failing {
 		h.Since = c.now
 	}
+	wasSent := was.State == Delivered || was.State == Withdrawing || was.State == Withdrawn
 	switch {
-	case moved && h.State == Delivered && was.State != Withdrawing:
+	case h.State != Delivered && h.State != Withdrawing && h.State != Withdrawn:
+		h.pollAt = nil
+	case h.State == Delivered && !wasSent:
+		c.watch()
 		c.events = append(c.events, outbox.ERPDelivered)
-		h.pollAt = new(c.now.Add(minPoll))
 		h.record(Step{At: c.now, What: string(Delivered), Text: cmp.Or(h.Entry.Number, h.Entry.ID)})
-	case moved && h.State == Delivered:
-		h.pollAt = &c.now
-	case moved && h.State == Withdrawn:
+	case moved && h.pollAt != nil:
+		c.watch()
+	}
+	if moved && h.State == Withdrawn {
 		c.events = append(c.events, outbox.ERPWithdrawn)
 		h.record(Step{At: c.now, What: string(Withdrawn)})
 	}
-	progressed := h.Entry.Status != "" && (h.Entry.Status != was.Entry.Status || h.Entry.Number != was.Entry.Number)
-	if progressed {
+	returned := was.State == Withdrawn && (h.State == Delivered || h.State == Withdrawing)
+	progressed := h.Entry.Status != "" && (h.Entry.Status != was.Entry.Status || h.Entry.Number != was.Entry.Number || returned)
+	if h.State == Withdrawn && !moved && h.removed() { // the ERP only repeats the withdrawal
+		progressed = c.invoice.Report != nil && c.invoice.Report.Is != documents.Refused && progressed
+	}
+	if steps := c.entrySteps(progressed, wasSent); len(steps) > 0 {
 		c.events = append(c.events, outbox.ERPStatus)
-		h.record(Step{At: c.now, What: "status:" + string(h.Entry.Status), Text: h.Entry.Number})
+		for _, step := range steps {
+			h.record(step)
+		}
 	}
 	if h.Problem != "" && h.Problem != was.Problem {
 		c.events = append(c.events, outbox.ERPAttention)
@@ -40,9 +51,6 @@ func (c *change) applyEffects() {
 	}
 	if h.Task != uuid.Nil && h.Task != was.Task {
 		c.events = append(c.events, outbox.ERPQueued)
-	}
-	if h.State != Delivered {
-		h.pollAt = nil
 	}
 	// Every attempt that follows an uncertain one has the same content.
 	mayRepeat := h.State == Queued || h.State == Unknown || h.State == Pending && was.State == Unknown
@@ -53,75 +61,77 @@ func (c *change) applyEffects() {
 	switch {
 	case c.reported:
 	case progressed:
-		// A refusal at the first sight is a failed import. Neither that nor a withdrawal is the supplier's business, and a
-		// restore may have removed the record of a withdrawal.
-		accepted := was.Entry.Status != "" && was.Entry.Status != documents.Refused
-		withdrawn := h.Stopped || h.Restore.After(h.Attempted) && h.Restore.After(h.Seen)
-		c.report(h.Entry.Status, h.Entry.Note, accepted && c.demand == released && !withdrawn)
+		c.report(h.Entry.Status, h.Entry.Note)
 	case c.invoice.Report == nil:
 	case moved && h.State == Withdrawn:
-		c.report(documents.Refused, "Withdrawn from the ERP.", false)
+		c.report(documents.Refused, "Withdrawn from the ERP.")
 	case rebooked && c.invoice.Report.Is == documents.Refused: // the refusal applies to an earlier entry
-		c.report(documents.Taken, "Handed over again, or booked by hand.", false)
+		c.report(documents.Taken, "Handed over again, or booked by hand.")
 	}
+}
+
+// entrySteps describes what is new about the ERP's entry.
+func (c *change) entrySteps(progressed, wasSent bool) (steps []Step) {
+	was := &c.before
+	switch {
+	case progressed:
+		steps = append(steps, Step{At: c.now, What: "status:" + string(c.Entry.Status), Text: c.Entry.Number})
+	case wasSent && c.Confirmation() == Confirmed && !was.confirmed():
+		steps = append(steps, Step{At: c.now, What: string(Confirmed)})
+	}
+	switch {
+	case c.BlockedInERP() && !was.BlockedInERP():
+		steps = append(steps, Step{At: c.now, What: StepBlocked})
+	case was.BlockedInERP() && c.Entry.Payment == adapter.PaymentAllowed && !c.paid() && !c.removed():
+		steps = append(steps, Step{At: c.now, What: StepUnblocked})
+	}
+	return steps
 }
 
 // event is the data of the ERP events; see outbox/schema.json.
 type event struct {
-	Document    uuid.UUID          `json:"document_id"`
-	Key         uuid.UUID          `json:"document_key"`
-	Number      string             `json:"number"`
-	Destination string             `json:"destination"`
-	State       State              `json:"state"`
-	Problem     Problem            `json:"problem,omitempty"`
-	ERPNumber   string             `json:"erp_number,omitempty"`
-	ERPStatus   documents.Reported `json:"erp_status,omitempty"`
+	Document     uuid.UUID          `json:"document_id"`
+	Key          uuid.UUID          `json:"document_key"`
+	Number       string             `json:"number"`
+	Destination  string             `json:"destination"`
+	State        State              `json:"state"`
+	Problem      Problem            `json:"problem,omitempty"`
+	ERPNumber    string             `json:"erp_number,omitempty"`
+	ERPStatus    documents.Reported `json:"erp_status,omitempty"`
+	ERPBlocked   bool               `json:"erp_blocked,omitempty"`
+	Confirmation Confirmation       `json:"confirmation,omitempty"`
 }
 
 func (c *change) eventData() event {
-	return event{c.Document, c.Key, c.Ref.Number, c.Destination, c.State, c.Problem, c.Entry.Number, c.Entry.Status}
+	return event{c.Document, c.Key, c.Ref.Number, c.Destination, c.State, c.Problem, c.Entry.Number, c.Entry.Status,
+		c.BlockedInERP(), c.Confirmation()}
 }
 
-// statusReport is a status that is to be recorded on the document.
-type statusReport struct {
-	documents.Report
-	rejects bool // the supplier is sent a rejection
+// report notes the ERP's status for the document, where it keeps a booked invoice from being replaced unnoticed.
+func (c *change) report(status documents.Reported, note string) {
+	c.statusReport = &documents.Report{Is: status, By: reporter(c.Destination), Note: note, Number: c.Entry.Number}
 }
 
-// report notes the ERP's status for the document, where it keeps a booked invoice from being replaced unnoticed. The
-// supplier is notified of a refusal only if the ERP had accepted the invoice before.
-func (c *change) report(status documents.Reported, note string, wasAccepted bool) {
-	c.statusReport = &statusReport{
-		Report:  documents.Report{Is: status, By: reporter(c.Destination), Note: note, Number: c.Entry.Number},
-		rejects: wasAccepted && status == documents.Refused,
-	}
-}
-
-// saveReports records the noted statuses, and requests the responses to the suppliers.
+// saveReports records the noted statuses. They can change a response to a supplier, but never cause one.
 func (b *batch) saveReports(ctx context.Context) error {
 	var refs documents.Refs
 	var reports []documents.Report
 	for _, c := range b.changes {
 		if c.statusReport != nil {
 			refs = append(refs, c.documentRef())
-			reports = append(reports, c.statusReport.Report)
+			reports = append(reports, *c.statusReport)
 		}
 	}
 	changed, err := refs.Report(ctx, b.tx, reports)
 	if err != nil {
 		return err
 	}
-	var others documents.Refs
+	refs = refs[:0]
 	for _, id := range changed {
-		c := b.byID[id]
-		if !c.statusReport.rejects {
-			others = append(others, c.documentRef())
-		} else if err := respond.Request(ctx, b.tx, c.Partner, id, respond.ByERP, true); err != nil {
-			return err
-		}
+		refs = append(refs, b.byID[id].documentRef())
 	}
-	return respond.Reconsider(ctx, b.tx, others)
+	return respond.Reconsider(ctx, b.tx, refs)
 }
 
 // reporter is the name under which a destination appears in status reports and in the audit log.
-func reporter(destination string) string { return "ERP destination " + destination }
+func reporter(destination string) string { return respond.ReadFromERP + destination }

@@ -18,11 +18,11 @@ const (
 	Incomplete  State = "incomplete"  // a required value is missing
 	Waiting     State = "waiting"     // an earlier version has to leave the ERP first
 	Queued      State = "queued"      // a task is asking the ERP or delivering
-	Delivered   State = "delivered"   // the ERP has it
+	Delivered   State = "delivered"   // it was sent; see Handover.Confirmation
 	Failed      State = "failed"      // the ERP has refused it and has no entry
 	Unknown     State = "unknown"     // the ERP may have it
 	Manual      State = "manual"      // it was booked by other means
-	Withdrawing State = "withdrawing" // a task is removing it from the ERP
+	Withdrawing State = "withdrawing" // a task is removing its entry, or setting or lifting a payment block
 	Withdrawn   State = "withdrawn"
 	NotSent     State = "not_sent" // it is not released, and the ERP does not have it
 )
@@ -40,22 +40,29 @@ type Problem string
 
 // The problems.
 const (
-	MissingValue  Problem = "missing-value"
-	UnknownResult Problem = "unknown-result"
-	OtherEntry    Problem = "other-entry"
-	Refused       Problem = "refused"
-	Failing       Problem = "failing"
-	TotalDiffers  Problem = "total-differs"
-	EntryMissing  Problem = "entry-missing"
-	StopPayment   Problem = "stop-payment"
-	RemoveEntry   Problem = "remove-entry"
-	ResumePayment Problem = "resume-payment"
-	Unreadable    Problem = "unreadable-entry"
+	MissingValue   Problem = "missing-value"
+	UnknownResult  Problem = "unknown-result"
+	OtherEntry     Problem = "other-entry"
+	Refused        Problem = "refused"
+	Failing        Problem = "failing"
+	TotalDiffers   Problem = "total-differs"
+	EntryMissing   Problem = "entry-missing"
+	StopPayment    Problem = "stop-payment"
+	RemoveEntry    Problem = "remove-entry"
+	ResumePayment  Problem = "resume-payment"
+	Unreadable     Problem = "unreadable-entry"
+	PaidUnreleased Problem = "paid-unreleased"
+	StillPayable   Problem = "still-payable"
 )
 
 // Problems lists the problems.
 var Problems = []Problem{MissingValue, UnknownResult, OtherEntry, Refused, Failing, TotalDiffers, EntryMissing, StopPayment, RemoveEntry,
-	ResumePayment, Unreadable}
+	ResumePayment, Unreadable, PaidUnreleased, StillPayable}
+
+// Critical reports whether the ERP can pay, or has paid, an invoice that is not released.
+func (p Problem) Critical() bool {
+	return p == StopPayment || p == RemoveEntry || p == StillPayable || p == PaidUnreleased
+}
 
 // Handover is the progress of one invoice or credit note towards one destination.
 type Handover struct {
@@ -99,11 +106,17 @@ type Progress struct {
 	Retired   []uuid.UUID `json:"retired,omitempty"` // earlier values of Ref.ID
 
 	Absent    bool      `json:"absent,omitempty"`    // the ERP no longer has the delivered invoice
-	Seen      time.Time `json:"seen,omitzero"`       // when a lookup last found the entry not refused
+	Seen      time.Time `json:"seen,omitzero"`       // when a lookup by release 289dfa72 last found the entry
 	Stopped   bool      `json:"stopped,omitempty"`   // the entry may have been stopped or reversed at the gateway's request
 	Accepted  []Problem `json:"accepted,omitempty"`  // by an operator
-	Rival     string    `json:"rival,omitempty"`     // identifies the entry behind OtherEntry
+	Rival     string    `json:"rival,omitempty"`     // identifies another entry for the same supplier and number
 	Overruled []string  `json:"overruled,omitempty"` // the rivals that an operator has declared to be other invoices
+
+	Vouched   bool   `json:"vouched,omitempty"`   // an operator has found the invoice in the ERP
+	Misplaced bool   `json:"misplaced,omitempty"` // see adapter.Misplaced
+	OwnBlock  bool   `json:"own_block,omitempty"` // the gateway may have set a payment block, which it has to lift
+	Enforced  string `json:"enforced,omitempty"`  // the situation in which the gateway has done what it can in the ERP
+	Obstacle  string `json:"obstacle,omitempty"`  // why that was not enough
 }
 
 // Step is an entry in the history of a hand-over.
@@ -113,6 +126,12 @@ type Step struct {
 	Text string    `json:"text,omitempty"`
 	By   string    `json:"by,omitempty"` // the operator
 }
+
+// The steps of a history that record a change of the payment block in the ERP. string(Confirmed) is a step too.
+const (
+	StepBlocked   = "payment-blocked"
+	StepUnblocked = "payment-unblocked"
+)
 
 // maxHistory is the number of steps that are kept.
 const maxHistory = 50
@@ -130,6 +149,14 @@ func (h *Handover) set(s State, p Problem, detail string) {
 
 // accepted reports whether an operator has dealt with a problem, and reopen undoes that.
 func (h *Handover) accepted(p Problem) bool { return slices.Contains(h.Accepted, p) }
+
+func (h *Handover) markAccepted(problems ...Problem) {
+	for _, p := range problems {
+		if !h.accepted(p) {
+			h.Accepted = append(h.Accepted, p)
+		}
+	}
+}
 
 func (h *Handover) reopen(problems ...Problem) {
 	h.Accepted = slices.DeleteFunc(h.Accepted, func(p Problem) bool { return slices.Contains(problems, p) })

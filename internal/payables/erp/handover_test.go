@@ -137,6 +137,7 @@ func TestInvoiceThatIsBlockedAfterItsReleaseIsStopped(t *testing.T) {
 	r.Receive("acme", "", r.text(invoice{number: "C", total: 30}))
 	r.Assess()
 	r.PlanHandovers()
+	r.booking("B").Status = documents.Posted // so that it cannot be withdrawn
 	r.decidePayment("reject", r.latest("A")) // its account is no longer trusted
 	r.HandOver()
 	r.expect("A withdrawn, B delivered stop-payment, C not_sent", "B=20")

@@ -11,5 +11,5 @@ import (
 // and that no operator has declared to be a different one.
 func (s *Store) HasOtherEntry(ctx context.Context, document uuid.UUID) (bool, error) {
 	handovers, err := s.Of(ctx, document)
-	return slices.ContainsFunc(handovers, func(h *Handover) bool { return h.Rival != "" && !slices.Contains(h.Overruled, h.Rival) }), err
+	return slices.ContainsFunc(handovers, (*Handover).hasRival), err
 }

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-
-	"github.com/edigw/edigw/internal/payables/erp/adapter"
 )
 
 // plan collects the facts for Handover.plan. The versions of one invoice are planned one at a time.
@@ -26,9 +24,7 @@ func (c *change) plan(ctx context.Context) (work, error) {
 	f := facts{demand: c.demand}
 	if c.destination != nil && c.booked() {
 		a, err := c.store.open(c.destination)
-		if _, f.canWithdraw = a.(adapter.Withdrawer); err != nil {
-			f.canWithdraw = true // the task reports the error
-		}
+		f.canWithdraw = err != nil || canEnforce(a) // the task reports the error
 		f.canWithdraw = f.canWithdraw && (c.Place == "" || c.Place == c.store.place(c.destination))
 	}
 	if !c.booked() && c.Task == uuid.Nil {
@@ -119,7 +115,7 @@ func (c *change) start(w work) bool {
 		c.dueAt = new(c.now.Add(min(max(c.now.Sub(c.Since)/4, 500*time.Millisecond), 15*time.Second)))
 		return false
 	case withdraw:
-		c.set(Withdrawing, "", "")
+		c.set(Withdrawing, c.Problem, c.Detail)
 	default:
 		c.set(Queued, "", "")
 	}

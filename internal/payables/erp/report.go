@@ -82,16 +82,19 @@ func (c *change) applyReport(ctx context.Context, r documents.Report) error {
 	e := adapter.Entry{Number: r.Number, Status: r.Is, Total: r.Total, Note: r.Note}
 	c.reported = true
 	switch {
-	case c.booked():
+	case c.booked(), c.State == Withdrawing:
 		e.Unreadable = c.Entry.Unreadable // only a lookup changes it
 		c.observe(e)
-	case e.Status == documents.Refused && !c.InFlight, c.State == Withdrawing:
+		if c.State == Withdrawing { // the job plans it again when it ends
+			return nil
+		}
+	case e.Status == documents.Refused && !c.InFlight:
 		return nil
 	case !c.Attempted.IsZero() && c.doubtful():
 		c.InFlight = false
 		c.arrive(e)
 	default: // the ERP has it from elsewhere, or in spite of its withdrawal
-		c.decide(ByHand, c.now)
+		c.decide(ByHand, c.demand, c.now)
 		c.observe(e)
 	}
 	return c.review(ctx)

@@ -1,12 +1,19 @@
 package erp
 
+// A hand-over is watched while its poll_at is set, to the time at which the watch began. Reading a status does not move
+// that time. Instead, each destination sweeps its watched hand-overs with a cursor, so that only a changed status locks and
+// writes a hand-over.
+
 import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
@@ -14,108 +21,275 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// The status of a delivered invoice is read at intervals of a tenth of its age, within these limits.
+// ageGroups lists the pause between two sweeps for the hand-overs that have been watched for at least a given time.
+var ageGroups = [...]struct{ from, pause time.Duration }{
+	{0, 5 * time.Second},
+	{time.Minute, 30 * time.Second},
+	{10 * time.Minute, 5 * time.Minute},
+	{2 * time.Hour, 20 * time.Minute},
+	{12 * time.Hour, time.Hour},
+}
+
+// In one turn, a destination reads one page of each age group that is due.
 const (
-	minPoll  = 5 * time.Second
-	maxPoll  = time.Hour
-	pollFor  = 366 * 24 * time.Hour
-	pollPage = 20
+	bulkPage   = 500
+	maxLookups = 50              // single lookups for a page
+	pageTime   = 3 * time.Second // after which no further lookup starts
+	turnPause  = 2 * time.Second
+	turnLease  = 20 * time.Second // a turn that takes longer may be repeated, which is harmless
+
+	// While deliveries fill all of a destination's request slots, there is only one turn in backlogPause.
+	backlogPause = 5 * time.Minute
 )
 
-// Poll is a projection that reads the status of delivered invoices until they are paid or withdrawn. The destinations are
-// asked concurrently, each for one invoice at a time.
+// sweeps is the column erp_destination.status_sweeps.
+type sweeps struct {
+	Groups  [len(ageGroups)]sweep `json:"groups"`
+	Backlog time.Time             `json:"backlog,omitzero"` // since when turns have been skipped
+}
+
+type sweep struct {
+	Due      time.Time `json:"due,omitzero"`
+	After    time.Time `json:"after,omitzero"` // with Document, the cursor of a sweep in progress
+	Document uuid.UUID `json:"document,omitzero"`
+}
+
+// Poll is a projection that gives a turn at reading statuses to each destination that is due. Only one gateway gets the
+// turn, and makes one request at a time.
 func (s *Store) Poll(ctx context.Context) (more bool, err error) {
-	list, err := s.Destinations(ctx)
-	full, failures := make([]bool, len(list)), make([]error, len(list))
+	type claim struct {
+		Name   string
+		Sweeps sweeps
+	}
+	now := s.Now()
+	claims, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[claim], `
+		update erp_destination set status_due_at = $2 where name in (
+			select name from erp_destination where status_due_at is null or status_due_at <= $1 for no key update skip locked)
+		returning name, coalesce(status_sweeps, '{}')`, now, now.Add(turnLease))
+	if err != nil {
+		return false, fmt.Errorf("find the ERP destinations whose statuses are due: %w", err)
+	}
+	advanced, failures := make([]bool, len(claims)), make([]error, len(claims))
 	var running sync.WaitGroup
-	for i, d := range list {
+	for i, c := range claims {
 		running.Go(func() {
 			defer func() {
 				if cause := recover(); cause != nil { // the runner cannot recover this goroutine
-					failures[i] = fmt.Errorf("destination %s: panic: %v", d.Name, cause)
+					failures[i] = fmt.Errorf("destination %s: panic: %v", c.Name, cause)
 				}
 			}()
-			if full[i], failures[i] = s.pollDestination(ctx, d); failures[i] != nil {
-				failures[i] = fmt.Errorf("destination %s: %w", d.Name, failures[i])
+			var err error
+			advanced[i], err = s.takeTurn(ctx, c.Name, &c.Sweeps)
+			if err = errors.Join(err, s.endTurn(ctx, c.Name, &c.Sweeps)); err != nil {
+				failures[i] = fmt.Errorf("destination %s: %w", c.Name, err)
 			}
 		})
 	}
 	running.Wait()
-	for i := range list {
-		more, err = more || full[i], errors.Join(err, failures[i])
-	}
-	return more, err
+	return slices.Contains(advanced, true), errors.Join(failures...)
 }
 
-// pollDestination stops at the first failure, because the ERP is probably down.
-func (s *Store) pollDestination(ctx context.Context, d *Destination) (more bool, err error) {
-	for range pollPage {
-		now := s.Now()
-		h, err := pgrows.One(ctx, s.Pool, scanHandover, `
-			update erp_handover set poll_at = $2::timestamptz + least(greatest(($2 - since) / 10, $3), $4)
-			where (partner_id, document_id) = (
-				select partner_id, document_id from erp_handover where destination = $1 and poll_at <= $2
-				order by poll_at limit 1 for update skip locked)
-			returning `+handoverColumns, d.Name, now, minPoll, maxPoll)
-		if errors.Is(err, pgx.ErrNoRows) {
+// takeTurn reports whether it has advanced a sweep without finishing it.
+func (s *Store) takeTurn(ctx context.Context, name string, state *sweeps) (more bool, err error) {
+	d, err := s.Destination(ctx, name)
+	if errors.Is(err, ErrNotFound) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	if n, err := s.capacity(ctx, d, jobStatus, 1); n == 0 || err != nil {
+		return false, err
+	}
+	if skip, err := s.yieldToBacklog(ctx, d, state); skip || err != nil {
+		return false, err
+	}
+	r := &statusReader{store: s, destination: d, place: s.place(d)}
+	r.adapter, r.openErr = s.open(d)
+	for group := range state.Groups {
+		cursor := &state.Groups[group]
+		if cursor.Due.After(s.Now()) {
+			continue
+		}
+		if err := r.advance(ctx, group, cursor); errors.Is(err, errNoTurn) {
 			return false, nil
-		}
-		if err == nil {
-			err = s.readStatus(ctx, d, h)
-		}
-		if err != nil {
+		} else if err != nil {
 			return false, err
 		}
+		more = more || !cursor.After.IsZero()
 	}
-	return true, nil
+	return more, nil
 }
 
-func (s *Store) readStatus(ctx context.Context, d *Destination, h *Handover) error {
-	a, err := s.open(d)
+// endTurn stores the cursors, unless Refresh has reset them meanwhile.
+func (s *Store) endTurn(ctx context.Context, name string, state *sweeps) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+	defer cancel()
+	next := slices.MinFunc(state.Groups[:], func(a, b sweep) int { return a.Due.Compare(b.Due) }).Due
+	if _, err := s.Pool.Exec(ctx, `
+		update erp_destination set status_sweeps = $2, status_due_at = greatest($3::timestamptz, $4::timestamptz)
+		where name = $1 and status_due_at is not null`, name, state, next, s.Now().Add(turnPause)); err != nil {
+		return fmt.Errorf("store the status cursors: %w", err)
+	}
+	return nil
+}
+
+// yieldToBacklog reports whether to skip this turn in favour of deliveries. Invoices that wait for a retry do not count.
+func (s *Store) yieldToBacklog(ctx context.Context, d *Destination, state *sweeps) (bool, error) {
+	var waiting, queued int
+	if err := s.Pool.QueryRow(ctx, `
+		select count(*), count(*) filter (where state = 'queued') from (
+			select state from erp_handover
+			where `+isOpen+` and destination = $1 and state in ('pending', 'queued') and not progress ? 'detail'
+			order by document_id desc limit $2) as backlog`, d.Name, maxConcurrency).Scan(&waiting, &queued); err != nil {
+		return false, fmt.Errorf("count the waiting invoices: %w", err)
+	}
+	backlog := waiting == maxConcurrency || queued >= s.concurrency(d)
+	switch now := s.Now(); {
+	case !backlog, !state.Backlog.IsZero() && now.Sub(state.Backlog) >= backlogPause:
+		state.Backlog = time.Time{}
+		return false, nil
+	case state.Backlog.IsZero():
+		state.Backlog = now
+	}
+	held, err := s.held(ctx) // then the backlog makes no requests
+	return !held, err
+}
+
+// statusReader reads statuses from one destination during one turn.
+type statusReader struct {
+	store       *Store
+	destination *Destination
+	place       string
+	adapter     adapter.Adapter
+	openErr     error // reported as the failure of the first request
+}
+
+// errNoTurn ends a turn because the destination admits no request now.
+var errNoTurn = errors.New("the destination is paused")
+
+// advance reads the next page of an age group, stores what has changed, and moves the cursor.
+func (r *statusReader) advance(ctx context.Context, group int, cursor *sweep) error {
+	s := r.store
+	now := s.Now()
+	size := maxLookups
+	if adapter.Can(r.adapter, adapter.ReadInBulk) {
+		size = bulkPage
+	}
+	from := cursor.After
+	if from.IsZero() && group+1 < len(ageGroups) {
+		from = now.Add(-ageGroups[group+1].from)
+	}
+	page, err := pgrows.All(ctx, s.Pool, scanHandover, `
+		select `+handoverColumns+` from erp_handover
+		where destination = $1 and poll_at between $2 and $4 and (poll_at > $2 or document_id > $3) and state <> 'withdrawing'
+		order by poll_at, document_id limit $5`, r.destination.Name, from, cursor.Document, now.Add(-ageGroups[group].from), size)
+	if err != nil {
+		return fmt.Errorf("list the watched invoices: %w", err)
+	}
+	answers := map[uuid.UUID]adapter.Result{}
+	n, failure := r.read(ctx, page, answers)
+	if err := r.storeChanges(ctx, page[:n], answers); err != nil {
+		failure = err // the cursor still moves, so that one bad row does not stop the sweep
+	}
+	switch {
+	case n == len(page) && n < size:
+		*cursor = sweep{Due: s.Now().Add(ageGroups[group].pause)}
+	case n > 0:
+		*cursor = sweep{After: *page[n-1].pollAt, Document: page[n-1].Document}
+	}
+	return failure
+}
+
+// read asks for the first n hand-overs of a page, and adds the results to answers, by document. One whose lookup has
+// failed has no answer, and waits for the next sweep.
+func (r *statusReader) read(ctx context.Context, page []*Handover, answers map[uuid.UUID]adapter.Result) (n int, err error) {
+	refs := make([]*adapter.Ref, len(page))
+	for i, h := range page {
+		refs[i] = new(h.adapterRef(h.Attempted, r.store.Now()))
+	}
+	var bulk map[uuid.UUID]adapter.Result
+	if len(page) > 0 && adapter.Can(r.adapter, adapter.ReadInBulk) {
+		if err := r.request(ctx, "", func(ctx context.Context) (err error) {
+			bulk, err = r.adapter.(adapter.StatusReader).Statuses(ctx, refs)
+			return err
+		}); err != nil {
+			return 0, fmt.Errorf("read statuses: %w", err)
+		}
+	}
+	lookups, start := 0, time.Now()
+	for i, h := range page {
+		result, answered := bulk[h.Ref.ID]
+		// Only a lookup finds the entry that may have taken the place of a cancelled one.
+		if answered && (result.Entry.Status != documents.Refused || h.State == Withdrawn) {
+			answers[h.Document] = result
+			continue
+		}
+		if lookups == maxLookups || lookups > 0 && time.Since(start) > pageTime {
+			return i, nil
+		}
+		lookups++
+		switch err := r.request(ctx, h.Document.String(), func(ctx context.Context) (err error) {
+			result, err = r.adapter.Lookup(ctx, refs[i])
+			return err
+		}); {
+		case err == nil:
+			answers[h.Document] = result
+		case errors.Is(err, errNoTurn):
+			return i, err
+		default:
+			if cause, _ := healthCause(err); cause != "" || ctx.Err() != nil { // otherwise its import may be pending
+				return i + 1, fmt.Errorf("read the status of document %s: %w", h.Document, err)
+			}
+		}
+	}
+	return len(page), nil
+}
+
+// request makes one call of the adapter if the destination's health permits it, and reports the result to that.
+func (r *statusReader) request(ctx context.Context, subject string, call func(context.Context) error) error {
+	permit, err := r.store.admit(ctx, r.destination, jobStatus)
 	if err != nil {
 		return err
+	} else if permit == nil {
+		return errNoTurn
 	}
-	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
-	defer cancel()
-	r, err := a.Lookup(limited, new(h.adapterRef(h.Attempted, s.Now())))
-	if err != nil {
-		return fmt.Errorf("read the status of document %s: %w", h.Document, err)
+	defer permit.Release(ctx)
+	failure := r.openErr
+	if failure == nil {
+		limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
+		defer cancel()
+		failure = call(limited)
 	}
-	err = s.update(ctx, h.Document, func(c *change) error {
-		if c.State != Delivered || c.Ref.ID != h.Ref.ID {
+	if failure == nil && !adapter.Can(r.adapter, adapter.Confirm) { // the ERP was not contacted
+		return nil
+	}
+	if err := r.store.reportHealth(ctx, permit, subject, failure); err != nil {
+		return err
+	}
+	return failure
+}
+
+// storeChanges locks and updates only the hand-overs for which the answer is new.
+func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answers map[uuid.UUID]adapter.Result) error {
+	now := r.store.Now()
+	changed := map[uuid.UUID]*Handover{}
+	for _, h := range page {
+		if result, ok := answers[h.Document]; ok && h.isNews(result, r.place, now) {
+			changed[h.Document] = h
+		}
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	return r.store.updateAll(ctx, slices.Collect(maps.Keys(changed)), func(c *change) error {
+		asked := changed[c.Document]
+		if !c.Since.Equal(asked.Since) || c.Ref.ID != asked.Ref.ID || c.observation() != asked.observation() {
+			return nil // the answer may be older than that change
+		}
+		c.learn(answers[c.Document], r.place, c.now)
+		if c.State == Withdrawn {
 			return nil
-		}
-		switch here := c.Place == "" || c.Place == s.place(d); {
-		case r.Presence == adapter.Found:
-			c.observe(r.Entry)
-			if c.Place = s.place(d); c.Entry.Status != documents.Refused {
-				c.Seen = c.now
-			}
-		case r.Presence == adapter.Absent && here, r.Presence == adapter.Other && here:
-			c.Absent = true
-		default:
-			c.pollAt = nil
-		}
-		if c.Entry.Status == documents.Paid || c.now.Sub(c.Attempted) > pollFor {
-			c.pollAt = nil
 		}
 		return c.review(ctx)
 	})
-	if errors.Is(err, ErrNotFound) {
-		return nil
-	}
-	return err
-}
-
-// review updates the problem of a hand-over at once, and leaves any work to Plan.
-func (c *change) review(ctx context.Context) error {
-	if !c.booked() {
-		c.dueAt = &c.now
-		return nil
-	}
-	next, err := c.plan(ctx)
-	if next != idle {
-		c.dueAt = &c.now
-	}
-	return err
 }

@@ -70,6 +70,7 @@ type Filter struct {
 	Partner, Destination string
 	State                State
 	Attention            bool
+	Unconfirmed          bool // the confirmation is Awaited
 	Key                  uuid.UUID
 	Before               uuid.UUID // the last document of the previous page
 	Limit                int
@@ -84,6 +85,9 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Handover, error) {
 	where, args := "", []any{f.Before, f.Partner, f.Destination, f.State, f.Limit}
 	if f.Attention {
 		where = `problem <> '' and `
+	}
+	if f.Unconfirmed {
+		where += isAwaited + ` and `
 	}
 	if f.Key != uuid.Nil {
 		where, args = where+`document_key = $6 and `, append(args, f.Key)

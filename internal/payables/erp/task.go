@@ -122,7 +122,7 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	}
 	if r.next == withdraw {
 		r.committed = true
-		return r.withdraw(ctx)
+		return r.enforce(ctx)
 	}
 	return r.deliver(ctx)
 }
@@ -299,30 +299,4 @@ func (r *run) placeBeforeRestore(ctx context.Context) (place string, err error) 
 		return "", fmt.Errorf("find the ERP that was used before the restore: %w", err)
 	}
 	return place, nil
-}
-
-func (r *run) withdraw(ctx context.Context) error {
-	w, able := r.adapter.(adapter.Withdrawer)
-	if err := r.update(ctx, func(c *change) {
-		if !able || !c.demand.over() || c.Place != "" && c.Place != r.place {
-			c.set(Delivered, "", "") // planned again
-			r.next = idle
-			return
-		}
-		c.Stopped = true
-	}); err != nil || r.next == idle {
-		return err
-	}
-	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
-	defer cancel()
-	err := w.Withdraw(limited, &r.ref)
-	r.finish(ctx, err)
-	switch {
-	case err == nil:
-		return r.update(ctx, func(c *change) { c.set(Withdrawn, "", "") })
-	case errors.Is(err, adapter.ErrFinal):
-		return r.update(ctx, func(c *change) { c.set(Delivered, RemoveEntry, removeText("The ERP answered: "+causeOf(err))) })
-	default:
-		return r.fail(ctx, err)
-	}
 }

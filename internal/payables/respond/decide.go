@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
@@ -36,7 +37,14 @@ func (x invoice) rejectedByOperator() bool {
 	return x.payment != nil && x.payment.Decision != nil && x.payment.Decision.Action == payment.Reject
 }
 
-func (x invoice) rejected() bool { return x.rejectedByOperator() || x.reported() == documents.Refused }
+// ReadFromERP begins the author of a status that the gateway has read from an ERP destination.
+const ReadFromERP = "ERP destination "
+
+// rejected reports whether someone has decided against the invoice. An entry that was merely found to be cancelled or
+// deleted is no such decision: an accountant may have removed a duplicate, or the gateway a blocked invoice.
+func (x invoice) rejected() bool {
+	return x.rejectedByOperator() || x.reported() == documents.Refused && !strings.HasPrefix(x.Report.By, ReadFromERP)
+}
 
 // decide returns the outcome that prevents a response, or ok if it can be sent.
 func decide(e *evidence) (o Outcome, ok bool) {

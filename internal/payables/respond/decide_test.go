@@ -81,3 +81,12 @@ func TestANumberIsNeverChangedToFit(t *testing.T) {
 		}
 	}
 }
+
+func TestCancelledEntryIsNoRejection(t *testing.T) {
+	for by, want := range map[string]bool{ReadFromERP + "books": false, "the ERP's API token": true} {
+		x := invoice{Stored: &documents.Stored{Live: true, Report: &documents.Report{Is: documents.Refused, By: by}}}
+		if o, sent := decide(&evidence{invoice: x}); sent != want {
+			t.Errorf("refused by %s: sent is %t, want %t: %+v", by, sent, want, o)
+		}
+	}
+}

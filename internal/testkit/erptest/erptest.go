@@ -53,6 +53,9 @@ type ERP struct {
 	Vendors    []suppliers.Supplier
 	Bookings   []*Booking
 	Deliveries []adapter.Invoice // every attempt
+	Blocks     bool              // a posted invoice can be given a payment block
+	// Changed, if not nil, is called after a withdrawal or a change of a block. An error stands for a lost response.
+	Changed func() error
 
 	mu         sync.Mutex
 	processing []adapter.Invoice
@@ -143,7 +146,11 @@ func (a blind) Lookup(context.Context, *adapter.Ref) (adapter.Result, error) {
 	return adapter.Result{}, nil
 }
 
+func (blind) Can(adapter.Ability) bool { return false }
+
 type asking struct{ blind }
+
+func (a asking) Can(ability adapter.Ability) bool { return ability != adapter.Block || a.Blocks }
 
 // Lookup waits for a slow commit only if the caller says that there was an attempt, as a real adapter must.
 func (a asking) Lookup(_ context.Context, ref *adapter.Ref) (adapter.Result, error) {
@@ -154,6 +161,8 @@ func (a asking) Lookup(_ context.Context, ref *adapter.Ref) (adapter.Result, err
 	switch {
 	case a.LookupErr != nil:
 		return adapter.Result{}, a.LookupErr
+	case own != nil && !own.Live() && other != nil:
+		return adapter.Result{Presence: adapter.Found, Entry: own.Entry, Other: new(other.Entry)}, nil
 	case own != nil:
 		return adapter.Result{Presence: adapter.Found, Entry: own.Entry}, nil
 	case !ref.Attempted.IsZero() && slices.ContainsFunc(a.processing, func(i adapter.Invoice) bool { return i.Key == ref.Key }):
@@ -174,7 +183,28 @@ func (a asking) Withdraw(_ context.Context, ref *adapter.Ref) error {
 	default:
 		b.Status = documents.Refused
 	}
-	return nil
+	return a.changed()
+}
+
+func (a asking) SetBlock(_ context.Context, ref *adapter.Ref, blocked bool) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	switch b := a.Find(func(b *Booking) bool { return b.Invoice.ID == ref.ID }); {
+	case b == nil || b.Status != documents.Posted:
+		return fmt.Errorf("%w: it is not posted", adapter.ErrFinal)
+	case blocked:
+		b.Payment = adapter.PaymentBlocked
+	default:
+		b.Payment = adapter.PaymentAllowed
+	}
+	return a.changed()
+}
+
+func (a asking) changed() error {
+	if a.Changed == nil {
+		return nil
+	}
+	return a.Changed()
 }
 
 func (a asking) Test(context.Context) (string, error) { return "The company is North.", a.LookupErr }

@@ -127,12 +127,12 @@ func (s *Server) initialise(ctx context.Context) error {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return err
 	}
-	dump := filepath.Join(s.home, "activated-"+filepath.Base(filepath.Dir(bin))+".dump")
+	dump := filepath.Join(s.home, "modules-"+filepath.Base(filepath.Dir(bin))+".dump")
 	if _, err := os.Stat(dump); err == nil {
 		return run(exec.CommandContext(ctx, filepath.Join(bin, "pg_restore"), "--no-owner", "-1", "-d", s.DatabaseURL, dump))
 	}
 	if err := run(s.command(ctx, "trytond-admin", "--email", "admin@example.com", "--activate-dependencies",
-		"-u", "bank", "document_incoming_invoice", "edocument_ubl")); err != nil {
+		"-u", "account_payment", "bank", "document_incoming_invoice", "edocument_ubl")); err != nil {
 		return err
 	}
 	if err := run(exec.CommandContext(ctx, filepath.Join(bin, "pg_dump"), "-Fc", "-f", dump+".tmp", s.DatabaseURL)); err != nil {

@@ -76,6 +76,7 @@ func (a *Admin) setUp(ctx context.Context) error {
 	s.call(nil, "model.res.user.write", []int64{s.find("res.user", rpc.Where("login", "=", "admin"))},
 		rpc.Values{"companies": membership, "company": company})
 	groups := []int64{s.find("res.group", rpc.Where("name", "=", "Accounting")), s.find("res.group", rpc.Where("name", "=", "Document Incoming"))}
+	groups = append(groups, s.find("res.group", rpc.Where("name", "=", "Payment")))
 	s.create("res.user", rpc.Values{"name": "Gateway", "login": User, "password": Password, "companies": membership,
 		"company": company, "groups": []any{[]any{"add", groups}}})
 	a.Client = a.Client.With("company", company)

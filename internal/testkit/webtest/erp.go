@@ -72,8 +72,9 @@ func (r *Rig) HandOver() {
 // PollERP reads the status of every invoice that is still watched.
 func (r *Rig) PollERP() {
 	r.T.Helper()
-	r.MustExec(`update erp_handover set poll_at = now() - interval '1 minute' where poll_at is not null`)
+	r.MustExec(`update erp_destination set status_sweeps = null`)
 	for more := true; more; {
+		r.MustExec(`update erp_destination set status_due_at = null`)
 		var err error
 		if more, err = r.Services.ERP.Poll(r.T.Context()); err != nil {
 			r.T.Fatal(err)

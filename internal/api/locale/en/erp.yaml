@@ -20,6 +20,14 @@ erp.backfill_hint: Choose a day from which nobody has entered invoices in the ER
 erp.backfill_since: Released since
 erp.backfill_submit: Send them
 erp.backfilled: "Invoices queued: {0}."
+erp.confirmation.awaited: Sent, unconfirmed
+erp.confirmation.confirmed: Confirmed
+erp.confirmation.operator: Confirmed by hand
+erp.confirmation.unavailable: Sent
+erp.confirmation_means.awaited: The invoice was sent, and the ERP has yet to confirm that it has it.
+erp.confirmation_means.confirmed: The ERP has confirmed that it has the invoice.
+erp.confirmation_means.operator: An operator has found or entered the invoice in the ERP.
+erp.confirmation_means.unavailable: The invoice was sent. This destination cannot be asked whether it has imported it.
 erp.connect: "Connect: {0}"
 erp.decide: "Hand-over to {0}"
 erp.decide_selected: Decide the selected invoices
@@ -45,17 +53,21 @@ erp.name_taken: Enter a name that no other destination has.
 erp.no_destinations: No ERP is connected.
 erp.no_invoices: No invoices match.
 erp.none_selected: Select at least one invoice.
+erp.not_confirmed: Not confirmed by the ERP
 erp.note: What did you find or do in the ERP?
 erp.optional: (optional)
+erp.overdue: "{0} overdue"
 erp.partners: Only these partners
 erp.partners_hint: Select none to hand over the invoices of all partners of the organisation.
 erp.problem.entry-missing: Missing from the ERP
 erp.problem.failing: Hand-over is failing
 erp.problem.missing-value: Value missing
 erp.problem.other-entry: Possibly booked already
+erp.problem.paid-unreleased: Paid, but not released
 erp.problem.refused: Refused by the ERP
 erp.problem.remove-entry: Reverse it in the ERP
 erp.problem.resume-payment: Resume its payment in the ERP
+erp.problem.still-payable: The ERP still has it
 erp.problem.stop-payment: Stop its payment in the ERP
 erp.problem.total-differs: The ERP has another total
 erp.problem.unknown-result: Result unknown
@@ -71,8 +83,9 @@ erp.save: Save without testing
 erp.saved: The destination is saved.
 erp.secret_kept: Leave it empty to keep the current value.
 erp.select: "Select invoice {0}"
+erp.sent_to: "Sent to {0}"
 erp.skipped: "Skipped: {0}"
-erp.state.delivered: Delivered
+erp.state.delivered: Sent
 erp.state.failed: Refused
 erp.state.incomplete: Incomplete
 erp.state.manual: Booked by hand
@@ -81,11 +94,14 @@ erp.state.pending: Pending
 erp.state.queued: Queued
 erp.state.unknown: Unknown
 erp.state.waiting: Waiting for an earlier version
-erp.state.withdrawing: Being withdrawn
+erp.state.withdrawing: Being changed in the ERP
 erp.state.withdrawn: Withdrawn
 erp.step.arrived: Found in the ERP
+erp.step.confirmed: Confirmed by the ERP
 erp.step.done: Dealt with in the ERP
 erp.step.manual: Booked by hand
+erp.step.payment-blocked: Payment blocked in the ERP
+erp.step.payment-unblocked: Payment block lifted in the ERP
 erp.step.resend: Cleared for sending to the ERP
 erp.suppliers_failed: Loading failed
 erp.suppliers_kept: Not loaded from this ERP
@@ -96,4 +112,5 @@ erp.test_and_save: Test and save
 erp.test_failed: "The test failed, and nothing was saved. Enter any new secret again. {0}"
 erp.test_ok: "The test succeeded. Nothing has been saved yet; enter any new secret again to save. {0}"
 erp.tested_and_saved: "The test succeeded, and the destination is saved. {0}"
+erp.unconfirmed: Unconfirmed
 erp.withdrawn_from: "Withdrawn from {0}"

@@ -49,7 +49,8 @@ type Withdrawer interface {
 // Blocker is an adapter that can keep an entry from being paid without removing it.
 type Blocker interface {
 	// SetBlock sets or lifts the payment block of the entry that ref.ID created. It can be repeated. [ErrFinal] means
-	// that the entry is unchanged and that retrying will not help; other errors are retried.
+	// that the entry is unchanged and that retrying will not help, and outbox.ErrInconclusive that it may be paid all the
+	// same. Other errors are retried.
 	SetBlock(ctx context.Context, ref *Ref, blocked bool) error
 }
 
@@ -155,10 +156,9 @@ type Ref struct {
 // Invoice is an invoice to hand over. Every attempt that follows an uncertain one has the same content.
 type Invoice struct {
 	Ref
-	UBL      []byte              `json:"ubl"`      // complete, with the original embedded
-	Document *documents.Document `json:"document"` // the completed document from which UBL was written
-	Original File                `json:"original"`
-	Prepared time.Time           `json:"prepared"` // when the content was fixed, for headers such as Date
+	UBL      []byte    `json:"ubl"` // complete, with the original embedded
+	Original File      `json:"original"`
+	Prepared time.Time `json:"prepared"` // when the content was fixed, for headers such as Date
 
 	// Still, if not nil, fails once another process may have taken over. An adapter that makes several requests calls it
 	// immediately before the one that creates the entry, and returns its error unchanged.

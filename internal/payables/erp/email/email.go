@@ -188,6 +188,9 @@ func (*inbox) Lookup(context.Context, *adapter.Ref) (adapter.Result, error) {
 	return adapter.Result{Presence: adapter.CannotTell}, nil
 }
 
+// Can implements adapter.Limited.
+func (*inbox) Can(adapter.Ability) bool { return false }
+
 // Test implements adapter.Tester.
 func (b *inbox) Test(ctx context.Context) (string, error) {
 	if err := b.send(ctx, nil); err != nil {

@@ -2,8 +2,11 @@
 package folder
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -22,7 +25,7 @@ func Kind() adapter.Kind {
 	return adapter.Kind{
 		Name: "folder", Title: "Folder", Help: "Writes each invoice as a UBL file into a folder that the ERP collects.",
 		Fields: []adapter.Field{{Name: "folder", Label: "Folder", Type: adapter.Text, Required: true, Place: true,
-			Help: "The name of a folder in the gateway's export directory, such as invoices."}},
+			Help: "The name of a folder in the gateway's export directory, such as invoices."}, adapter.ConfirmWithinField},
 		Check: check,
 		Open: func(s adapter.Settings, env adapter.Env) (adapter.Adapter, error) {
 			if err := check(s, env); err != nil {
@@ -82,13 +85,16 @@ func message(ref *adapter.Ref) *channel.Message {
 func (f *folder) Deliver(ctx context.Context, invoice *adapter.Invoice) (adapter.Entry, error) {
 	c, err := f.channel()
 	if err != nil {
-		return adapter.Entry{}, fmt.Errorf("%w: %w", adapter.ErrNotDone, err)
+		return adapter.Entry{}, fmt.Errorf("%w: %w", adapter.ErrNotDone, adapter.Unavailable(err))
 	}
 	m := message(&invoice.Ref)
 	if m.SetContent(invoice.UBL); invoice.Still != nil {
 		m.Still = invoice.Still
 	}
 	_, err = c.Send(ctx, f.recipient(), m)
+	if _, ok := errors.AsType[*fs.PathError](err); ok { // such as a full disk
+		err = adapter.Unavailable(err)
+	}
 	return adapter.Entry{}, err
 }
 
@@ -97,13 +103,14 @@ func (f *folder) Deliver(ctx context.Context, invoice *adapter.Invoice) (adapter
 func (f *folder) Lookup(ctx context.Context, ref *adapter.Ref) (adapter.Result, error) {
 	c, err := f.channel()
 	if err != nil {
-		return adapter.Result{}, err
+		return adapter.Result{}, adapter.Unavailable(err)
 	}
 	switch outcome, err := c.Ask(ctx, f.recipient(), message(ref)); {
 	case err != nil:
-		return adapter.Result{}, err
+		return adapter.Result{}, adapter.Unavailable(err)
 	case outcome == outbox.WasDone:
-		return adapter.Result{Presence: adapter.Found}, nil
+		pickup, err := f.pickup(ref)
+		return adapter.Result{Presence: adapter.Found, Pickup: cmp.Or(pickup, adapter.Uncollected)}, err
 	case outcome == outbox.NotDone:
 		return adapter.Result{Presence: adapter.Absent}, nil
 	}

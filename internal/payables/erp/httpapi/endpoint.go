@@ -53,6 +53,7 @@ type entry struct {
 	Total    scalar `json:"total"`
 	Currency scalar `json:"currency"`
 	Note     scalar `json:"note"`
+	Blocked  scalar `json:"blocked"`
 }
 
 // scalar is a JSON string, or the text of another JSON value.
@@ -83,6 +84,12 @@ func (x *entry) value() adapter.Entry {
 		out.Total = documents.NumberOf(decimal.RequireFromString(string(x.Total)))
 	} else if x.Total != "" {
 		unreadable("total", x.Total)
+	}
+	switch x.Blocked {
+	case "true":
+		out.Payment = adapter.PaymentBlocked
+	case "false":
+		out.Payment = adapter.PaymentAllowed
 	}
 	return out
 }
@@ -159,7 +166,9 @@ func (e *endpoint) judge(r *response, ref *adapter.Ref) (adapter.Entry, error) {
 	success, page := r.status/100 == 2, channel.IsWebPage(r.body)
 	switch a := r.answerFor(ref); {
 	case a != nil && success && (a.Found == nil || *a.Found), a != nil && r.status == http.StatusConflict && a.Found != nil && *a.Found:
-		return a.value(), nil
+		entry := a.value()
+		entry.Confirmed = r.status != http.StatusAccepted || a.Found != nil // 202 promises nothing (RFC 9110 §15.3.3)
+		return entry, nil
 	case a == nil && !page && !r.contradicts(ref) &&
 		(slices.Contains([]int{201, 202, 204}, r.status) || r.status == 200 && !r.cut && e.settings["accept_200"] == "always"):
 		return adapter.Entry{}, nil
@@ -213,7 +222,7 @@ func (e *endpoint) Lookup(ctx context.Context, ref *adapter.Ref) (adapter.Result
 	}
 	switch {
 	case *a.Found:
-		return adapter.Result{Presence: adapter.Found, Entry: a.value()}, nil
+		return a.found(), nil
 	case wait > 0 && a.Other == nil && e.repeatable(ref):
 		return adapter.Result{Presence: adapter.Repeatable}, nil
 	case wait > 0:

@@ -27,11 +27,15 @@ func Kind() adapter.Kind {
 			{Name: "url", Label: "URL", Type: adapter.URL, Required: true, Place: true, Help: "Receives a POST request for each invoice."},
 			{Name: "lookup_url", Label: "Lookup URL", Type: adapter.URL,
 				Help: "Says whether the ERP has an invoice, such as https://erp.example/invoices/{id}."},
+			{Name: "status_url", Label: "Bulk status URL", Type: adapter.URL, Help: "Returns the status of up to 500 invoices at once."},
+			{Name: "block_url", Label: "Block URL", Type: adapter.URL, Help: "Sets or lifts the payment block of an invoice."},
+			{Name: "withdraw_url", Label: "Withdrawal URL", Type: adapter.URL, Help: "Cancels an invoice that is no longer released."},
+			adapter.ConfirmWithinField,
 			{Name: "settle", Label: "Longest processing time", Type: adapter.Duration, Default: "10m",
 				Help: "For this long after an uncertain attempt, a lookup cannot prove that the invoice is absent."},
 			{Name: "key_lifetime", Label: "The ERP ignores a repeated key for", Type: adapter.Choice, Default: never,
 				Choices: []string{never, "1h", "24h", "7d", forever}, Help: "Set it only if the ERP's documentation promises it."},
-			{Name: "accept_200", Label: "Status 200 confirms an invoice", Type: adapter.Choice, Default: "with_key",
+			{Name: "accept_200", Label: "Status 200 counts as sent", Type: adapter.Choice, Default: "with_key",
 				Choices: []string{"with_key", "always"}, Help: "With with_key, only if the response repeats the idempotency key."},
 			{Name: "auth", Label: "Authentication", Type: adapter.Choice, Default: "none", Choices: []string{"none", "bearer", "basic", "oauth2"}},
 			{Name: "token", Label: "Bearer token", Type: adapter.Secret},
@@ -61,6 +65,9 @@ func check(s adapter.Settings, _ adapter.Env) error {
 	}
 	if strings.ContainsAny(s["url"], "{}") {
 		return &adapter.SettingError{Field: "url", Text: "cannot contain placeholders"}
+	}
+	if err := checkEntryURLs(s); err != nil {
+		return err
 	}
 	if s["lookup_url"] == "" {
 		return nil

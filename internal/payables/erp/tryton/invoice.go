@@ -28,18 +28,23 @@ type invoice struct {
 	Currency               struct{ Code string }       `json:"currency."`
 	Party                  struct{ Code, Name string } `json:"party."`
 	Term                   int64                       `json:"payment_term"`
+
+	toPay []lineToPay
 }
 
 func (b *books) invoices(ctx context.Context, domain ...any) (list []invoice, err error) {
 	domain = append(domain, rpc.Where("type", "=", "in"), rpc.Where("company", "=", b.company.ID))
 	err = b.Search(ctx, &list, modelInvoice, domain,
 		"number", "state", "comment", "_timestamp", "total_amount", "currency.code", "party.code", "party.name", "payment_term")
-	return list, err
+	if err != nil {
+		return nil, err
+	}
+	return list, b.readLinesToPay(ctx, list)
 }
 
 func (i *invoice) entry() adapter.Entry {
 	e := adapter.Entry{ID: strconv.FormatInt(i.ID, 10), Number: i.Number, Status: documents.Taken,
-		Total: documents.NumberOf(i.Total.Decimal), Currency: i.Currency.Code}
+		Total: documents.NumberOf(i.Total.Decimal), Currency: i.Currency.Code, Payment: i.payment()}
 	switch i.State {
 	case "posted":
 		e.Status = documents.Posted
@@ -64,7 +69,15 @@ func (t *tryton) Lookup(ctx context.Context, ref *adapter.Ref) (_ adapter.Result
 		return adapter.Result{}, err
 	} else if done != nil {
 		entry, err := b.entry(ctx, ref, done, nil)
-		return adapter.Result{Presence: adapter.Found, Entry: entry}, err
+		result := adapter.Result{Presence: adapter.Found, Entry: entry}
+		if err != nil || entry.Status != documents.Refused {
+			return result, err
+		}
+		other, err := b.other(ctx, ref)
+		if other != nil {
+			result.Other = new(other.entry())
+		}
+		return result, err
 	}
 	other, err := b.other(ctx, ref)
 	if err != nil {

@@ -32,6 +32,8 @@ const (
 type fullAdapter interface {
 	adapter.Adapter
 	adapter.Withdrawer
+	adapter.Blocker
+	adapter.StatusReader
 	adapter.Tester
 	adapter.SupplierLister
 }
@@ -68,6 +70,9 @@ func TestAdapter(t *testing.T) {
 	t.Run("register", r.testRegister)
 	t.Run("status", r.testStatus)
 	t.Run("withdrawal", r.testWithdrawal)
+	t.Run("payment block", r.testPaymentBlock)
+	t.Run("bulk statuses", r.testBulkStatuses)
+	t.Run("removed duplicate", r.testRemovedDuplicate)
 	t.Run("other invoices", r.testOthers)
 	t.Run("lost and late requests", r.testLostAndLateRequests)
 	t.Run("running import", r.testRunningImport)

@@ -30,7 +30,7 @@ func Kind() adapter.Kind {
 		Fields: []adapter.Field{
 			{Name: "url", Label: "Server URL", Type: adapter.URL, Required: true, Place: true, Help: "Such as https://tryton.example:8000"},
 			{Name: "database", Label: "Database", Type: adapter.Text, Required: true, Place: true, Help: "As in Tryton's login dialog"},
-			{Name: "user", Label: "User", Type: adapter.Text, Required: true, Help: "A Tryton user in the groups Accounting and Document Incoming"},
+			{Name: "user", Label: "User", Type: adapter.Text, Required: true, Help: "A Tryton user in the groups Accounting, Document Incoming and, if it exists, Payment"},
 			{Name: "password", Label: "Password", Type: adapter.Secret, Required: true},
 			{Name: "company", Label: "Company", Type: adapter.Text, Place: true, Help: "Its name in Tryton. Needed only if the user has several."},
 			{Name: "supplier_category", Label: "Supplier category", Type: adapter.Text, Help: "Load only the parties of this category into the supplier register"},

@@ -1,0 +1,105 @@
+//go:build integration
+
+package tryton_test
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/uuid"
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
+	trytontest "github.com/edigw/edigw/internal/testkit/tryton"
+	"github.com/edigw/edigw/outbox"
+)
+
+func (r *rig) testPaymentBlock(t *testing.T) {
+	ctx, admin := t.Context(), r.server.Client
+	in := sample{}.invoice("blocked")
+	in.EntryID = r.deliver(t, in).ID
+	if err := r.SetBlock(ctx, &in.Ref, true); !errors.Is(err, adapter.ErrFinal) {
+		t.Errorf("blocking a draft gives %v, want a refusal", err)
+	}
+	r.posted(t, in.Number)
+	for _, blocked := range []bool{true, true, false, false, true} {
+		must(t, r.SetBlock(ctx, &in.Ref, blocked))
+		entry, lines := r.lookup(t, in, adapter.Found), r.count(t, "account_move_line where payment_blocked")
+		if (entry.Payment == adapter.PaymentBlocked) != blocked || (lines == 1) != blocked || entry.Status != documents.Posted {
+			t.Fatalf("after SetBlock(%t), the entry is %+v and %d lines are blocked", blocked, entry, lines)
+		}
+	}
+
+	var line, party, user, group, euro int64
+	must(t, r.tables.QueryRow(ctx, `
+		select id, party, (select id from res_user where login = $1), (select id from res_group where name = 'Payment'),
+			(select id from currency_currency where code = 'EUR')
+		from account_move_line where payment_blocked`, trytontest.User).Scan(&line, &party, &user, &group, &euro))
+	membership := func(action string) {
+		must(t, admin.Do(ctx, "res.user", "write", user, rpc.Values{"groups": []any{[]any{action, []int64{group}}}}))
+	}
+	membership("remove")
+	if err := r.SetBlock(ctx, &in.Ref, false); !errors.Is(err, adapter.ErrFinal) {
+		t.Errorf("without the group Payment, unblocking gives %v, want a refusal", err)
+	}
+	membership("add")
+	must(t, r.SetBlock(ctx, &in.Ref, false))
+
+	journal, err := admin.Create(ctx, "account.payment.journal", rpc.Values{"name": "Bank", "currency": euro, "process_method": "manual"})
+	must(t, err)
+	payment, err := admin.Create(ctx, "account.payment", rpc.Values{"journal": journal, "kind": "payable", "party": party, "line": line,
+		"amount": rpc.Decimal{Decimal: decimal.NewFromInt(119)}})
+	must(t, err)
+	must(t, admin.Do(ctx, "account.payment", "submit", payment))
+	if err := r.SetBlock(ctx, &in.Ref, true); !errors.Is(err, outbox.ErrInconclusive) {
+		t.Errorf("blocking an invoice with a submitted payment gives %v, want an inconclusive result", err)
+	}
+}
+
+func (r *rig) testBulkStatuses(t *testing.T) {
+	var refs []*adapter.Ref
+	for n := range 5 {
+		in := sample{}.invoice(fmt.Sprint("bulk-", n))
+		in.EntryID = r.deliver(t, in).ID
+		refs = append(refs, &in.Ref)
+	}
+	r.posted(t, "bulk-1")
+	must(t, r.server.Pay(t.Context(), r.posted(t, "bulk-2").ID))
+	must(t, r.server.Client.Do(t.Context(), "account.invoice", "delete", r.only(t, "bulk-3").ID))
+	refs[4].ID = uuid.New() // a restored Tryton has given the ID to another invoice
+
+	var calls atomic.Int32
+	r.link.Intercept(func(*trytontest.Call) bool {
+		calls.Add(1)
+		return true
+	})
+	defer r.link.Intercept(nil)
+	results, err := r.Statuses(t.Context(), refs)
+	must(t, err)
+	for n, want := range []documents.Reported{documents.Taken, documents.Posted, documents.Paid} {
+		if got := results[refs[n].ID]; got.Presence != adapter.Found || got.Entry.Status != want {
+			t.Errorf("invoice %d is %+v, want %s", n, got, want)
+		}
+	}
+	if len(results) != 3 || calls.Load() > 3 {
+		t.Errorf("%d results in %d requests, want 3 in at most 3", len(results), calls.Load())
+	}
+}
+
+func (r *rig) testRemovedDuplicate(t *testing.T) {
+	for _, action := range []string{"cancel", "delete"} {
+		in := sample{}.invoice("twice-" + action)
+		r.deliver(t, in)
+		own := r.only(t, in.Number).ID
+		other := r.deliver(t, sample{}.invoice(in.Number))
+		must(t, r.server.Client.Do(t.Context(), "account.invoice", action, own))
+		got, err := r.Lookup(t.Context(), &in.Ref)
+		if err != nil || got.Entry.Status != documents.Refused || got.Other == nil || got.Other.ID != other.ID {
+			t.Errorf("after %s, the lookup gives %+v, %v; want the other entry %s", action, got, err, other.ID)
+		}
+	}
+}
