@@ -39,8 +39,8 @@ type site struct {
 	tryton *tryton.Server
 	link   *tryton.Link
 
-	database, dir, ingress, operations, token string
-	gateway                                   *testkit.Process
+	program, database, dir, ingress, operations, token string
+	gateway                                            *testkit.Process
 }
 
 func must(t *testing.T, err error) {
@@ -52,23 +52,47 @@ func must(t *testing.T, err error) {
 
 // newSite starts both systems. Each of the vendors is a party in Tryton and a partner of the gateway.
 func newSite(t *testing.T) *site {
-	s := &site{tryton: tryton.Start(t), database: pgtest.URL(t), dir: t.TempDir()}
-	s.link = s.tryton.NewLink(t)
-	var err error
-	for _, address := range []*string{&s.ingress, &s.operations} {
-		*address, err = testkit.ReserveAddress()
-		must(t, err)
+	erp := tryton.Start(t)
+	link := erp.NewLink(t)
+	for _, v := range vendors {
+		must(t, erp.AddSupplier(t.Context(), v.Supplier))
 	}
+	s := newGateway(t, testkit.Binary(t))
+	s.tryton, s.link = erp, link
+	s.call(t, http.MethodPut, "/erp/destinations/books", api.ERPDestinationSpec{
+		ERPSettings: api.ERPSettings{Kind: "tryton", Settings: map[string]string{
+			"url": s.link.URL, "database": s.tryton.Database, "user": tryton.User, "password": "stored:password"}},
+		SecretValues: map[string]string{"stored:password": tryton.Password}}, nil)
+	s.loadRegister(t, len(vendors))
+	return s
+}
+
+// newGateway starts a program on a new database, without a destination.
+func newGateway(t *testing.T, program string) *site {
+	s := &site{database: pgtest.URL(t)}
 	config := "kind: Organisation\nid: retail\nname: Example Retail\n"
 	for _, v := range vendors {
-		must(t, s.tryton.AddSupplier(t.Context(), v.Supplier))
 		config += partnerYAML(v.partner(), fmt.Sprintf("identifiers: [{qualifier: '14', id: %q}]", v.gln()))
 	}
 	s.apply(t, config)
 	admin := accounts.Identity{Person: "test", Role: accounts.Admin}
+	var err error
 	s.token, _, err = (&accounts.Store{Pool: pgtest.Pool(t, s.database)}).FirstToken(t.Context(), admin,
 		accounts.NewToken{Person: "clerk", Role: accounts.Admin, Label: "test"})
 	must(t, err)
+	s.start(t, program)
+	return s
+}
+
+// start runs a program on new addresses and a new data directory until the test ends.
+func (s *site) start(t *testing.T, program string) {
+	s.program = program
+	s.dir = t.TempDir()
+	for _, address := range []*string{&s.ingress, &s.operations} {
+		var err error
+		*address, err = testkit.ReserveAddress()
+		must(t, err)
+	}
 	t.Cleanup(func() {
 		if s.gateway != nil {
 			must(t, s.gateway.Kill())
@@ -78,12 +102,6 @@ func newSite(t *testing.T) *site {
 		}
 	})
 	s.restart(t)
-	s.call(t, http.MethodPut, "/erp/destinations/books", api.ERPDestinationSpec{
-		ERPSettings: api.ERPSettings{Kind: "tryton", Settings: map[string]string{
-			"url": s.link.URL, "database": s.tryton.Database, "user": tryton.User, "password": "stored:password"}},
-		SecretValues: map[string]string{"stored:password": tryton.Password}}, nil)
-	s.loadRegister(t, len(vendors))
-	return s
 }
 
 func partnerToken(id string) string { return "edigw_p_" + id }
@@ -108,7 +126,7 @@ func (s *site) restart(t *testing.T) {
 	if s.gateway != nil {
 		must(t, s.gateway.Kill())
 	}
-	cmd := exec.Command(testkit.Binary(t), "serve", "--listen", s.ingress, "--ops-listen", s.operations,
+	cmd := exec.Command(s.program, "serve", "--listen", s.ingress, "--ops-listen", s.operations,
 		"--data-dir", filepath.Join(s.dir, "data"), "--log-level", "warn")
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "EDIGW_DATABASE_URL=" + s.database, "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_WORK_LEASE=5s",
 		"EDIGW_MASTER_KEY=" + base64.StdEncoding.EncodeToString(bytes.Repeat([]byte("erp-test"), 4))}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -114,6 +115,10 @@ func completed(t testing.TB, in Input) *Result {
 	r, err := Invoice(in)
 	if err != nil {
 		t.Fatal(err)
+	}
+	in.SkipRules = true
+	if quick, err := Invoice(in); err != nil || !reflect.DeepEqual(quick.UBL, r.UBL) || !reflect.DeepEqual(quick.Missing, r.Missing) {
+		t.Fatalf("invoice %s has another file or other gaps without the rules: %v", in.Document.Number, err)
 	}
 	return r
 }
