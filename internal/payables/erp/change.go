@@ -53,7 +53,9 @@ func (s *Store) updateBatch(ctx context.Context, ids []uuid.UUID, do func(*batch
 	if len(ids) == 0 {
 		return nil
 	}
-	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+	// PostgreSQL would otherwise plan each statement again for every small batch, which takes longer than running it.
+	options := pgx.TxOptions{BeginQuery: `begin; set local plan_cache_mode = force_generic_plan`}
+	return pgx.BeginTxFunc(ctx, s.Pool, options, func(tx pgx.Tx) error {
 		b, err := s.lock(ctx, tx, ids)
 		if err != nil {
 			return err

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -40,18 +42,35 @@ func (l *lane) commit(ctx context.Context, group []*update) {
 	l.err = cmp.Or(l.err, leaseErr, ctx.Err())
 	ctx = context.WithoutCancel(ctx)
 	if err := l.commitTogether(ctx, group, leaseErr); err != nil {
-		ctx, cancel := context.WithTimeout(ctx, recordTimeout)
-		defer cancel()
-		for _, u := range group {
-			if err := l.commitTogether(ctx, []*update{u}, leaseErr); err != nil {
-				u.err = err
-				l.err = errors.Join(fmt.Errorf("document %s: %w", u.run.document, err), l.store.postpone(ctx, u.run.document, err))
-			}
-		}
+		l.commitEach(ctx, group, leaseErr)
 	}
 	for _, u := range group {
 		u.reply <- u.err
 	}
+}
+
+// commitEach keeps trying a hand-over that another transaction has locked, because a lost result leaves it in doubt.
+func (l *lane) commitEach(ctx context.Context, group []*update, leaseErr error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*recordTimeout)
+	defer cancel()
+	for rest := slices.Clone(group); len(rest) > 0; rest = rest[1:] {
+		u := rest[0]
+		switch err := l.commitTogether(ctx, []*update{u}, leaseErr); {
+		case err == nil:
+		case isContention(err):
+			rest = append(rest, u)
+			l.err = cmp.Or(l.err, err) // no intent may overtake a result
+		default:
+			u.err = err
+			l.err = errors.Join(fmt.Errorf("document %s: %w", u.run.document, err), l.store.postpone(ctx, u.run.document, err))
+		}
+	}
+}
+
+func isContention(err error) bool {
+	const lockNotAvailable, deadlockDetected = "55P03", "40P01"
+	e, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && (e.Code == lockNotAvailable || e.Code == deadlockDetected)
 }
 
 func (l *lane) commitTogether(ctx context.Context, group []*update, leaseErr error) (err error) {

@@ -2,7 +2,6 @@ package erp
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -283,7 +282,7 @@ func (r *run) invoice(ctx context.Context) (*adapter.Invoice, error) {
 			return nil, err
 		}
 	}
-	return invoice, json.Unmarshal(content, invoice)
+	return invoice, decodeContent(content, invoice)
 }
 
 // placeBeforeRestore returns the ERP that last received the partner's invoices before the restore, if this invoice may have
