@@ -697,9 +697,11 @@ CREATE TABLE public.erp_handover (
     job_id uuid,
     job_at timestamp with time zone,
     job_failures integer DEFAULT 0 NOT NULL,
-    fetch_at timestamp with time zone
+    fetch_at timestamp with time zone,
+    packed bytea
 );
 ALTER TABLE ONLY public.erp_handover ALTER COLUMN content SET COMPRESSION lz4;
+ALTER TABLE ONLY public.erp_handover ALTER COLUMN packed SET COMPRESSION lz4;
 
 CREATE TABLE public.erp_mapping (
     organisation_id text NOT NULL COLLATE pg_catalog."C",

@@ -208,7 +208,7 @@ func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a
 // handoverRows is the parameters of the statement that stores hand-overs.
 type handoverRows struct {
 	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content columns.Column
-	jobID, jobAt, jobFailures, fetchAt                                                           columns.Column
+	jobID, jobAt, jobFailures, fetchAt, packed                                                   columns.Column
 }
 
 func (r *handoverRows) add(c *change, progress []byte) {
@@ -230,10 +230,16 @@ func (r *handoverRows) add(c *change, progress []byte) {
 	}
 	r.inputs.Text(c.inputs)
 	r.hasContent.Bool(c.hasContent)
-	if c.content == nil {
+	switch {
+	case c.content == nil:
 		r.content.Null()
-	} else {
+		r.packed.Null()
+	case isPacked(c.content):
+		r.content.Null()
+		r.packed.Bytes(c.content)
+	default:
 		r.content.Bytes(c.content)
+		r.packed.Null()
 	}
 }
 
@@ -253,15 +259,16 @@ func (r *handoverRows) queue(b *pgx.Batch) {
 		update erp_handover h set destination = r.destination, state = r.state, problem = r.problem, since = r.since,
 			progress = r.progress, due_at = r.due_at, poll_at = r.poll_at, inputs = r.inputs,
 			content = case when r.has_content then coalesce(r.content, h.content) end,
+			packed = case when r.has_content then coalesce(r.packed, h.packed) end,
 			job_id = r.job_id, job_at = r.job_at, job_failures = r.job_failures, fetch_at = r.fetch_at
 		from (
 			select unnest($1::uuid[]), unnest($2::text[]), unnest($3::text[]), unnest($4::text[]), unnest($5::timestamptz[]),
 				unnest($6::jsonb[]), unnest($7::timestamptz[]), unnest($8::timestamptz[]), unnest($9::text[]),
 				unnest($10::boolean[]), unnest($11::bytea[]),
-				unnest($12::uuid[]), unnest($13::timestamptz[]), unnest($14::int4[]), unnest($15::timestamptz[])
+				unnest($12::uuid[]), unnest($13::timestamptz[]), unnest($14::int4[]), unnest($15::timestamptz[]), unnest($16::bytea[])
 		) as r (id, destination, state, problem, since, progress, due_at, poll_at, inputs, has_content, content,
-			job_id, job_at, job_failures, fetch_at)
+			job_id, job_at, job_failures, fetch_at, packed)
 		where h.document_id = any (array[r.id]) -- only an index lookup can join this`,
 		&r.id, &r.destination, &r.state, &r.problem, &r.since, &r.progress, &r.dueAt, &r.pollAt, &r.inputs, &r.hasContent, &r.content,
-		&r.jobID, &r.jobAt, &r.jobFailures, &r.fetchAt)
+		&r.jobID, &r.jobAt, &r.jobFailures, &r.fetchAt, &r.packed)
 }

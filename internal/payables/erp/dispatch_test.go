@@ -193,6 +193,27 @@ func TestHangingERPDelaysNoOtherDestination(t *testing.T) {
 	}
 }
 
+func TestResultOutlastsALockTimeout(t *testing.T) {
+	r := newRig(t, "")
+	config := r.Pool.Config()
+	config.ConnConfig.RuntimeParams["lock_timeout"] = "20ms"
+	r.usePool(config)
+	r.connectHooked(erptest.Blind, hooked{deliver: func(context.Context, *adapter.Ref) error {
+		ctx := context.Background()
+		tx, err := r.Pool.Begin(ctx)
+		if err == nil {
+			_, err = tx.Exec(ctx, `select from erp_handover for update`)
+			time.AfterFunc(300*time.Millisecond, func() { _ = tx.Rollback(ctx) }) // a failure releases the lock too
+		}
+		return err
+	}})
+	r.releaseInvoices(1)
+	r.PlanHandovers()
+	r.startDispatcher()
+	r.waitUntil(func() bool { return r.stateCounts() != "1 queued" })
+	r.expect("RE-0 delivered", "RE-0=100")
+}
+
 func TestConcurrencyIsValidated(t *testing.T) {
 	r := newRig(t, "")
 	r.connectHooked(erptest.Lookup, hooked{})

@@ -194,7 +194,8 @@ func (l *lane) readQueue(ctx context.Context) error {
 	page := min(queuePage, 8*l.store.concurrency(l.destination))
 	l.queue, err = pgrows.All(ctx, l.store.Pool, scan, `
 		select h.* from unnest(array['withdrawing', 'queued']) as wanted (name) cross join lateral (
-			select `+handoverColumns+`, coalesce(octet_length(content), 0), case when octet_length(content) <= $6 then content end
+			select `+handoverColumns+`, coalesce(octet_length(content), octet_length(packed), 0),
+				case when octet_length(coalesce(content, packed)) <= $6 then coalesce(content, packed) end
 			from erp_handover
 			where destination = $1 and state = wanted.name and job_at <= coalesce($2, greatest(now(), $3)) and document_id <> all ($4)
 			order by job_at, document_id limit $5) as h

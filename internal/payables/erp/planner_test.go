@@ -2,6 +2,7 @@ package erp_test
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -130,6 +131,36 @@ func TestEachInvoiceOfAnInterchangeGetsItsOwnOriginal(t *testing.T) {
 	}
 }
 
+func TestLargeInvoiceIsDeliveredAmongSmallOnes(t *testing.T) {
+	const lines = 800
+	r := newRig(t, erptest.Lookup)
+	head, rest, _ := strings.Cut(r.text(invoice{number: "LARGE", total: lines}), "LIN+")
+	_, tail, _ := strings.Cut(rest, "UNS+")
+	text := []byte(head)
+	for i := range lines {
+		text = fmt.Appendf(text, "LIN+%d++4006381333931:EN'QTY+47:1:PCE'MOA+203:1'PRI+AAA:1'", i+1)
+	}
+	r.Receive("acme", "", string(text)+"UNS+"+strings.Replace(tail, "UNT+16", fmt.Sprint("UNT+", 11+4*lines), 1))
+	r.releaseInvoices(2)
+	r.HandOver()
+	r.expect("LARGE delivered, RE-0 delivered, RE-1 delivered", "LARGE=800 RE-0=100 RE-1=101")
+	if n := strings.Count(string(r.ERP.Bookings[0].Invoice.UBL), "<cac:InvoiceLine>"); n != lines {
+		t.Errorf("the file has %d lines, want %d", n, lines)
+	}
+	if n := r.One(`select count(coalesce(content, packed))::text from erp_handover`); n != "0" {
+		t.Errorf("%s delivered invoices still have their content", n)
+	}
+}
+
+// usePool gives the hand-overs their own connections.
+func (r *rig) usePool(config *pgxpool.Config) {
+	pool, err := pgxpool.NewWithConfig(r.T.Context(), config)
+	r.check(err)
+	r.T.Cleanup(pool.Close)
+	r.Services.ERP.Pool = pool
+	r.Services.ERP.Completion.Pool = pool
+}
+
 // loadCounter counts the queries that load documents.
 type loadCounter struct{ atomic.Int32 }
 
@@ -147,11 +178,7 @@ func TestBatchIsLoadedOnceForPlanningAndOnceForCompletion(t *testing.T) {
 	var loads loadCounter
 	config := r.Pool.Config()
 	config.ConnConfig.Tracer = &loads
-	pool, err := pgxpool.NewWithConfig(t.Context(), config)
-	r.check(err)
-	defer pool.Close()
-	r.Services.ERP.Pool = pool
-	r.Services.ERP.Completion.Pool = pool
+	r.usePool(config)
 	r.releaseInvoices(5)
 	r.HandOver()
 	r.PollERP()

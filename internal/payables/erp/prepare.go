@@ -1,13 +1,8 @@
 package erp
 
 import (
-	"bytes"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -21,7 +16,7 @@ type prepared struct {
 	err     error
 	missing string
 	ref     adapter.Ref // without its ID
-	content []byte      // an adapter.Invoice as JSON
+	content []byte      // see encodeContent
 	digest  string      // changes with what the ERP would receive
 }
 
@@ -48,26 +43,11 @@ func (s *Store) prepare(outcome complete.Outcome) *prepared {
 	if o := r.Original; o != nil {
 		invoice.Original = adapter.File{Name: o.Name, MediaType: o.MediaType, Content: o.Content}
 	}
-	content, err := json.Marshal(invoice)
+	content, err := encodeContent(invoice)
 	if err != nil {
 		return &prepared{err: fmt.Errorf("encode the completed invoice: %w", err)}
 	}
 	return &prepared{ref: invoice.Ref, content: content, digest: fmt.Sprintf("%x", sha256.Sum256(r.UBL))}
-}
-
-// decodeContent reads a stored invoice. It decodes the UBL file itself, because package json would scan it three times.
-func decodeContent(content []byte, invoice *adapter.Invoice) error {
-	const member = `"ubl":"` // inside a string, the quotes would be escaped
-	before, rest, _ := bytes.Cut(content, []byte(member))
-	end := bytes.IndexByte(rest, '"')
-	if end < 0 {
-		return errors.New("it has no UBL file")
-	}
-	err := json.Unmarshal(slices.Concat(before, []byte(member), rest[end:]), invoice)
-	if err == nil {
-		invoice.UBL, err = base64.StdEncoding.AppendDecode(nil, rest[:end])
-	}
-	return err
 }
 
 func sentence(text string) string {

@@ -44,7 +44,7 @@ type Store struct {
 var ErrNotFound = errors.New("not found")
 
 const handoverColumns = `partner_id, document_id, document_key, destination, state, problem, since, progress,
-	due_at, poll_at, inputs, content is not null, job_id, job_at, job_failures, fetch_at`
+	due_at, poll_at, inputs, coalesce(content, packed) is not null, job_id, job_at, job_failures, fetch_at`
 
 func scanHandover(row pgx.CollectableRow) (*Handover, error) { return scanHandoverWith(row) }
 

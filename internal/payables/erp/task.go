@@ -277,7 +277,8 @@ func (r *run) invoice(ctx context.Context) (*adapter.Invoice, error) {
 	content := r.content
 	r.content = nil
 	if content == nil {
-		if err := r.store.Pool.QueryRow(ctx, `select content from erp_handover where partner_id = $1 and document_id = $2`,
+		if err := r.store.Pool.QueryRow(ctx, `
+			select coalesce(content, packed) from erp_handover where partner_id = $1 and document_id = $2`,
 			r.partner, r.document).Scan(&content); err != nil {
 			return nil, err
 		}
