@@ -42,7 +42,7 @@ func TestRollingUpgradeTakesOverQueuedAndInterruptedHandovers(t *testing.T) {
 	}))
 	t.Cleanup(erp.Close)
 
-	old := newGateway(t, testkit.ReleaseBinary(t, "289dfa72"))
+	old := newGateway(t, testkit.ReleaseBinary(t, "289dfa72567e81aec220c4f3bcdf4699e08cfe1a"))
 	current := &site{database: old.database, token: old.token}
 	program := testkit.Binary(t)
 	old.call(t, http.MethodPut, "/erp/destinations/books", api.ERPSettings{Kind: "http", Settings: map[string]string{"url": erp.URL}}, nil)
