@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // Refs names documents of any number of partners, which its methods read with a constant number of statements. Only
@@ -73,11 +75,13 @@ func (refs Refs) selection() selection {
 const isSelected = `partner_id = $1 and document_id = any($2)`
 
 // adapt rewrites a query that uses isSelected so that it runs once for each document, if they have their own partners.
-// "offset 0" keeps the planner to index lookups while the tables lack statistics.
+// The WITH query hides the table of the same name, so that its primary key is used whatever the statistics say.
 func (s selection) adapt(sql string) string {
 	if _, single := s.partner.(string); single {
 		return sql
 	}
-	return `select found.* from unnest($1::text[], $2::uuid[]) as wanted (partner, id) cross join lateral (` +
+	return `select found.* from unnest($1::text[], $2::uuid[]) as wanted (partner, id) cross join lateral (
+		with document as not materialized (
+			select * from document where partner_id = wanted.partner and ` + pgrows.Seek("document_id", "wanted.id") + `) ` +
 		strings.ReplaceAll(sql, isSelected, `partner_id = wanted.partner and document_id = wanted.id`) + ` offset 0) as found`
 }

@@ -79,7 +79,6 @@ func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref
 	var order Ref
 	var d Document
 	fields := []any{&order.Partner, &order.Number, &d.ID, &d.Class, &d.TypeCode, &d.OrderReference}
-	// Each key is looked up once. Sorting by it favours its index over the partner's others while statistics are missing.
 	const key = `regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g')`
 	err := pgrows.Each(ctx, q, fields, func() { visit(order, &d) }, `
 select o.partner, unnest(o.numbers), d.document_id, d.class, d.type_code, d.order_reference
@@ -88,8 +87,7 @@ from (
   from unnest($1::text[], $2::text[]) as k (partner, order_reference) group by 1, 2) as o
 cross join lateral (
   select document_id, class, type_code, order_reference, test from document
-  where partner_id = o.partner and octet_length(order_reference) <= 140 and `+key+` between o.key and o.key
-  order by `+key+` offset 0) as d
+  where partner_id = o.partner and octet_length(order_reference) <= 140 and `+pgrows.Seek(key, "o.key")+`) as d
 where not d.test`, partners, numbers)
 	if err != nil {
 		return fmt.Errorf("find the documents of orders: %w", err)

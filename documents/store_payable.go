@@ -156,7 +156,7 @@ func (refs Refs) Twins(ctx context.Context, q Querier) (map[uuid.UUID][]Twin, er
 		from (
 			select d.fingerprint, array_agg(id) as invoices, array_agg(d.erp_key) as keys
 			from unnest($1::text[], $2::uuid[]) as k (partner, id)
-			cross join lateral (select fingerprint, erp_key from document where partner_id = partner and document_id = id offset 0) as d
+			cross join lateral (select fingerprint, erp_key from document where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as d
 			where d.fingerprint is not null and d.erp_key is not null group by 1) as g
 		cross join lateral (
 			select partner_id, document_id, erp_key, number, class, detail from document
@@ -178,7 +178,7 @@ func FlaggedAccounts(ctx context.Context, q Querier, digests []int64) ([]int64, 
 	flagged, err := pgrows.All(ctx, q, pgx.RowTo[int64], `
 		select k from unnest($1::int8[]) as k where exists (
 			select from supplier_account a cross join lateral (
-				select detail from document where partner_id = a.partner_id and document_id = a.document_id offset 0) as d
+				select detail from document where partner_id = a.partner_id and `+pgrows.Seek("document_id", "a.document_id")+`) as d
 			where a.digest = k and d.detail -> 'findings' @> '[{"code": "new-bank-account"}]' offset 0)`, digests)
 	if err != nil {
 		return nil, fmt.Errorf("find the flagged bank accounts: %w", err)

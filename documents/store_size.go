@@ -106,7 +106,8 @@ func (refs Refs) HeadersThatFit(ctx context.Context, q Querier, limit int64) (in
 		select count(*) from (
 			select k.place, sum(coalesce(d.size, 0)) over (order by k.place) as total
 			from unnest($1::text[], $2::uuid[]) with ordinality as k (partner, id, place) left join lateral (
-				select `+jsonSize("detail")+` as size from document where partner_id = k.partner and document_id = k.id offset 0) as d on true
+				select `+jsonSize("detail")+` as size from document
+				where partner_id = k.partner and `+pgrows.Seek("document_id", "k.id")+`) as d on true
 		) as sizes where place = 1 or total <= $3`, partners, ids, limit/detailFactor)
 	if err != nil {
 		return 0, fmt.Errorf("measure documents: %w", err)

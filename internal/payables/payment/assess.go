@@ -69,14 +69,20 @@ func (s *Store) assess(ctx context.Context, tx pgx.Tx, byID map[string]*partners
 	a = &assessment{Store: s, tx: tx, partners: byID, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
 		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Match{},
 		facts: map[uuid.UUID]*identity.Facts{}, recheck: map[uuid.UUID]bool{}, touched: map[string][]int64{}}
-	var digests []int64
+	if err := a.findSuppliers(ctx, stored); err != nil {
+		return nil, err
+	}
+	var digests, unregistered []int64
 	for i := range stored {
 		d := &stored[i]
 		a.invoices[d.ID], a.facts[d.ID] = d, factsOf(&d.Document)
 		a.claims[d.ID] = claimsOf(a.owner(d), &d.Document, a.facts[d.ID])
 		digests = append(digests, a.claims[d.ID].all()...)
+		if a.register[d.ID].Outcome == suppliers.NoRegister {
+			unregistered = append(unregistered, destinations(a.claims[d.ID].accounts)...)
+		}
 	}
-	if a.trust, err = readKnowledge(ctx, tx, digests); err != nil {
+	if a.trust, err = readKnowledge(ctx, tx, digests, unregistered); err != nil {
 		return nil, err
 	}
 	if a.verdicts, err = matching.Verdicts(ctx, tx, stored); err != nil {
@@ -89,9 +95,6 @@ func (s *Store) assess(ctx context.Context, tx pgx.Tx, byID map[string]*partners
 		if d := a.invoices[x.Document]; d != nil {
 			x.delivery = a.facts[d.ID].DeliveryDigest(a.owner(d), &d.Document)
 		}
-	}
-	if err := a.findSuppliers(ctx, stored); err != nil {
-		return nil, err
 	}
 	if err := a.findRebilled(ctx, list); err != nil {
 		return nil, err

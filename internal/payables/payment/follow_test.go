@@ -122,6 +122,24 @@ func TestWorkDoesNotGrowWithThePartners(t *testing.T) {
 	}
 }
 
+func TestPlansFromANewDatabaseDoNotReadAPartnersHistory(t *testing.T) {
+	const invoices = 60
+	r := newRig(t)
+	r.addSuppliers(0, 1)
+	jobs := r.newJobs()
+	r.trade(0, 1, "FIRST")
+	jobs.catchUp()
+	for n := range invoices {
+		r.trade(0, 1, fmt.Sprint("PO", n, "X"))
+	}
+	const entries = `select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '^(match|payment|document)'`
+	before := jobs.statistic(entries)
+	jobs.catchUp()
+	if n := (jobs.statistic(entries) - before) / invoices; n > 60 {
+		t.Errorf("an order and its invoice read %d index entries", n)
+	}
+}
+
 func (r *rig) addSuppliers(from, to int) {
 	var yaml strings.Builder
 	for n := from; n < to; n++ {

@@ -80,7 +80,8 @@ type knowledge struct {
 	partner, document columns.Column // parallel to learned
 }
 
-func readKnowledge(ctx context.Context, tx pgx.Tx, digests []int64) (*knowledge, error) {
+// readKnowledge looks up digests. accounts are those among them that judgePayee will see.
+func readKnowledge(ctx context.Context, tx pgx.Tx, digests, accounts []int64) (*knowledge, error) {
 	k := &knowledge{known: map[int64]bool{}}
 	digests = slices.Compact(slices.Sorted(slices.Values(digests)))
 	var digest int64
@@ -89,8 +90,9 @@ func readKnowledge(ctx context.Context, tx pgx.Tx, digests []int64) (*knowledge,
 		digests); err != nil {
 		return nil, fmt.Errorf("read the trusted accounts: %w", err)
 	}
+	slices.Sort(accounts)
 	var err error
-	k.flagged, err = documents.FlaggedAccounts(ctx, tx, slices.DeleteFunc(digests, k.has))
+	k.flagged, err = documents.FlaggedAccounts(ctx, tx, slices.DeleteFunc(slices.Compact(accounts), k.has))
 	return k, err
 }
 

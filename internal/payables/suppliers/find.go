@@ -89,10 +89,11 @@ func FindAll(ctx context.Context, q pgrows.Querier, queries []Query) ([]Match, e
 			select * from supplier
 			where kind = '`+termIdentifier+`' and search_keys && array[value] and organisation_id || '' = organisation
 			union all
-			select * from supplier where kind = '`+termNumber+`' and organisation_id = organisation and vendor_key = value
+			(select * from supplier where kind = '`+termNumber+`' and organisation_id = organisation
+				and `+pgrows.Seek("vendor_key", "value")+`)
 			union all
-			select * from supplier where kind = '`+termName+`' and organisation_id = organisation and name_key = value
-				and cardinality(partners) > 0
+			(select * from supplier where kind = '`+termName+`' and organisation_id = organisation
+				and cardinality(partners) > 0 and `+pgrows.Seek("name_key", "value")+`)
 			union all
 			(select * from supplier
 			where kind = '`+termPartner+`' and partners @> array[value] and organisation_id || '' = organisation limit 2)

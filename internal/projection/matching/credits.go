@@ -55,14 +55,14 @@ func ReadCredits(ctx context.Context, q pgrows.Querier, byID map[string]*partner
 		select partner, o.order_number, l.document_id, l.order_id, l.incomplete, d.received, d.credits and l.state = 'live'
 		from (
 			select distinct partner, order_number from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
-				select order_number from match_link where partner_id = partner and document_id = id and not closed offset 0) as own) as o
+				select order_number from match_link where partner_id = partner and not closed and `+pgrows.Seek("document_id", "id")+`) as own) as o
 		cross join lateral (
 			select document_id, order_id, incomplete, state from match_link
-			where partner_id = partner and order_number = o.order_number and not closed offset 0) as l
+			where partner_id = partner and not closed and `+pgrows.Seek("order_number", "o.order_number")+`) as l
 		cross join lateral (
 			select class = 'invoice' and outbound_id is null as received, class = 'invoice' and outbound_id is null
 				and (summary @> '{"effect": "credit"}' or strpos(lines::text, '"negative":true') > 0) as credits
-			from match_document where partner_id = partner and document_id = l.document_id offset 0) as d
+			from match_document where partner_id = partner and `+pgrows.Seek("document_id", "l.document_id")+`) as d
 		order by l.document_id`, owners, ids)
 	if err != nil {
 		return nil, fmt.Errorf("find the credits of orders: %w", err)

@@ -28,16 +28,15 @@ func (b *batch) affectedOrders(ctx context.Context) ([]orderOnRecord, error) {
 		owners = append(owners, r.partner)
 		classes, numbers = append(classes, r.Class), append(numbers, r.Number)
 	}
-	// In the queries of this file, "offset 0" keeps the planner to index lookups while the tables lack statistics.
 	cited, err := pgrows.All(ctx, b.tx, pgx.RowToStructByPos[orderNumber], `
 		with recursive cited (partner, class, number) as (
 			select unnest($1::text[]), unnest($2::text[]) collate "C", unnest($3::text[]) collate "C"
 			union
 			select c.partner, r.class, r.number from cited c
 			cross join lateral (select document_id from match_document
-				where partner_id = partner and class = c.class and number = c.number offset 0) as d
+				where partner_id = partner and class = c.class and `+pgrows.Seek("number", "c.number")+`) as d
 			cross join lateral (select class, number from match_reference
-				where partner_id = partner and document_id = d.document_id offset 0) as r
+				where partner_id = partner and `+pgrows.Seek("document_id", "d.document_id")+`) as r
 			where c.class <> 'order')
 		select partner, number from cited where class = 'order'`, owners, classes, numbers)
 	if err != nil {
@@ -147,9 +146,9 @@ func (b *batch) gather(ctx context.Context, orders []orderOnRecord) ([]*comparis
 			union
 			select m.partner, m.root, d.document_id, d.class, d.number, d.line_count from member m
 			cross join lateral (select document_id from match_reference
-				where partner_id = partner and class = m.class and number = m.number offset 0) as r
+				where partner_id = partner and class = m.class and `+pgrows.Seek("number", "m.number")+`) as r
 			cross join lateral (select document_id, class, number, line_count from match_document
-				where partner_id = partner and document_id = r.document_id offset 0) as d
+				where partner_id = partner and `+pgrows.Seek("document_id", "r.document_id")+`) as d
 			where m.class <> 'order' or m.document_id is null)
 		select partner, root, document_id, line_count from member where document_id is not null`, owners, roots, cited)
 	return list, err
@@ -244,5 +243,5 @@ func readSummaries(ctx context.Context, q pgrows.Querier, refs documents.Refs, w
 	return pgrows.All(ctx, q, scan, `
 		select d.summary, d.lines from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
 			select summary, case when $3 then lines else 'null' end as lines from match_document
-			where partner_id = partner and document_id = id offset 0) as d`, owners, ids, withLines)
+			where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as d`, owners, ids, withLines)
 }

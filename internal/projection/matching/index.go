@@ -147,7 +147,7 @@ func (b *batch) indexEarlier(ctx context.Context) error {
 	owners, ids := citing.Arrays()
 	missing, err := pgrows.All(ctx, b.tx, scanRef, `
 		select partner, id from unnest($1::text[], $2::uuid[]) as k (partner, id)
-		where not exists (select from match_document where partner_id = partner and document_id = id offset 0)`, owners, ids)
+		where not exists (select from match_document where partner_id = partner and `+pgrows.Seek("document_id", "id")+`)`, owners, ids)
 	if err != nil {
 		return fmt.Errorf("find the earlier documents of orders: %w", err)
 	}

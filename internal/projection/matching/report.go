@@ -33,7 +33,7 @@ func (b *batch) readLinks(ctx context.Context, orders []orderNumber) ([]storedLi
 	return pgrows.All(ctx, b.tx, pgx.RowToStructByPos[storedLink], `
 		select partner, number, l.* from unnest($1::text[], $2::text[]) as o (partner, number) cross join lateral (
 			select document_id, order_id, state, findings, coalesce(verdict, ''), coalesce(reason, ''), incomplete, closed
-			from match_link where partner_id = partner and order_number = number offset 0) as l`, owners, numbers)
+			from match_link where partner_id = partner and `+pgrows.Seek("order_number", "number")+`) as l`, owners, numbers)
 }
 
 // record queues the links of an order that differ from the stored ones, and the events that the differences call for.
@@ -173,7 +173,7 @@ func (b *batch) copyWarnings(ctx context.Context) error {
 	}
 	rows, err := pgrows.All(ctx, b.tx, pgx.RowToStructByPos[row], `
 		select id, l.findings from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
-			select order_number, findings from match_link where partner_id = partner and document_id = id offset 0) as l
+			select order_number, findings from match_link where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as l
 		order by l.order_number`, owners, ids)
 	if err != nil {
 		return fmt.Errorf("read the warnings of invoices: %w", err)

@@ -20,6 +20,10 @@ func keyOf(number string) string {
 	return `regexp_replace(upper(` + number + ` collate "C"), '[^A-Z1-9]+', '', 'g')`
 }
 
+// keyedNumbers expands the result of numberArrays, in $1 and $2, and computes each key once.
+var keyedNumbers = `(
+	select *, ` + keyOf("number") + ` as key from unnest($1::text[], $2::text[]) as n (partner, number) offset 0) as n`
+
 // orderNumber is an order number of one partner.
 type orderNumber struct{ Partner, Number string }
 
@@ -59,9 +63,9 @@ func (b *batch) ordersOnRecord(ctx context.Context, wanted []orderNumber) (order
 		}
 	}, `
 		select n.partner, n.number, o.number, o.outdated
-		from unnest($1::text[], $2::text[]) as n (partner, number) cross join lateral (
+		from `+keyedNumbers+` cross join lateral (
 			select summary ->> 'number' as number, summary -> 'version' is null as outdated from match_document
-			where partner_id = n.partner and class = 'order' and `+keyOf("number")+` = `+keyOf("n.number")+` offset 0) as o`,
+			where partner_id = n.partner and class = 'order' and `+pgrows.Seek(keyOf("number"), "n.key")+`) as o`,
 		owners, numbers)
 	if err != nil {
 		return nil, nil, fmt.Errorf("look up orders: %w", err)
@@ -87,10 +91,10 @@ func (b *batch) spellingsOf(ctx context.Context, orders []orderNumber) ([]spelli
 	owners, numbers := numberArrays(orders)
 	return pgrows.All(ctx, b.tx, pgx.RowToStructByPos[spelling], `
 		select n.partner, n.number, r.number, r.number = n.number or exists (
-			select from match_document where partner_id = n.partner and class = r.class and number = r.number offset 0)
-		from unnest($1::text[], $2::text[]) as n (partner, number) cross join lateral (
+			select from match_document where partner_id = n.partner and class = r.class and `+pgrows.Seek("number", "r.number")+`)
+		from `+keyedNumbers+` cross join lateral (
 			select distinct class, number from (
 				select class, number from match_reference
-				where partner_id = n.partner and class = 'order' and `+keyOf("number")+` = `+keyOf("n.number")+` offset 0) as cited) as r`,
+				where partner_id = n.partner and class = 'order' and `+pgrows.Seek(keyOf("number"), "n.key")+`) as cited) as r`,
 		owners, numbers)
 }

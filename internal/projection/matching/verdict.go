@@ -101,7 +101,7 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 		select id, l.order_id, partner, l.order_number, coalesce(l.verdict, ''), coalesce(l.reason, ''), l.findings
 		from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
 			select order_id, order_number, verdict, reason, findings from match_link
-			where partner_id = partner and document_id = id offset 0) as l
+			where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as l
 		order by l.order_number`, owners, ids)
 	if err != nil {
 		return nil, err
@@ -173,10 +173,10 @@ func eachCited(ctx context.Context, q documents.Querier, invoices []documents.St
 		visit(id, r)
 	}, `
 		select id, r.class, r.number from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
-			select class, number from match_reference where partner_id = partner and document_id = id offset 0) as r
+			select class, number from match_reference where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as r
 		where r.class = 'order' or r.class = 'despatch' and not exists (
 			select from match_document d where d.partner_id = partner and d.class = r.class and d.number = r.number
-				and exists (select from match_link where partner_id = partner and document_id = d.document_id offset 0) offset 0)
+				and exists (select from match_link where partner_id = partner and `+pgrows.Seek("document_id", "d.document_id")+`) offset 0)
 		order by r.number`, owners, ids)
 	// Matching stores nothing about the invoices of a partner without orders.
 	for i := range invoices {
@@ -213,8 +213,9 @@ func addRivals(ctx context.Context, q pgrows.Querier, links []invoiceLink, verdi
 		wanted = append(wanted, documents.Ref{Partner: order.Partner, ID: id})
 	}, `
 		select partner, number, l.document_id from unnest($1::text[], $2::text[]) as o (partner, number) cross join lateral (
-			select document_id from match_link where partner_id = partner and order_number = number and not closed
-				and exists (select from jsonb_array_elements(findings) as f where f ->> 'code' = any($3)) offset 0) as l
+			select document_id from match_link where partner_id = partner and not closed
+				and exists (select from jsonb_array_elements(findings) as f where f ->> 'code' = any($3))
+				and `+pgrows.Seek("order_number", "number")+`) as l
 		order by 3`, owners, numbers, chain.ExcessCodes)
 	if err != nil || len(wanted) == 0 {
 		return err
