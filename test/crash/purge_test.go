@@ -112,7 +112,7 @@ func (a *aged) dated(name string) string {
 var kinds = map[string]string{
 	"keys": "inbox", "variants": "variant", "message_states": "message_state", "alerts": "drift_alert", "drift_copies": "drift_copy",
 	"document_decisions": "document_decision",
-	"guards": "document_key", "sent_acknowledgements": "functional_acknowledgement", "answers": "functional_answer",
+	"guards":             "document_key", "sent_acknowledgements": "functional_acknowledgement", "answers": "functional_answer",
 	"documents": "document", "document_lines": "document_line", "document_packages": "document_package",
 	"payloads": "payload", "evidence": "evidence", "acknowledgements": "acknowledgement", "deliveries": "delivery", "events": "outbox",
 	"outbound_content": "outbound_message where content_id is not null", "outbound_messages": "outbound_message",
