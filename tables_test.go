@@ -108,6 +108,7 @@ var owners = map[string]string{
 	"document_seller":            "documents",
 	"document_seller_cursor":     "documents",
 	"supplier_account":           "documents",
+	"document_shipment":          "documents",
 	"document_package":           "documents",
 	"partner":                    "partners",
 	"partner_identifier":         "partners",

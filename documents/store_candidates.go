@@ -88,11 +88,7 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 		select k.place, d.*
 		from unnest((select $1::text[])) with ordinality as k (form, place)
 		cross join lateral (
-			select partner_id, document_id, test, class, type_code, number, to_char(issue_date::timestamp, 'YYYY-MM-DD'),
-				function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency,
-				payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
-				detail->'dates', message_id, message_index, message_sha256, stamp, received_at, coalesce(erp_key, document_id),
-				lineage_key, superseded_by is null and cancelled_by is null, case when `+isFormerX12+` then segments end
+			select `+candidateColumns+`
 			from document where ctid = any (array (
 				select ctid from document where `+joinedNumber+` = k.form collate "C"
 				union all
@@ -103,36 +99,47 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 				select ctid from document where `+isFormerX12+` and `+formerNumber+` = k.form collate "C"))
 			offset 0) d`, &form,
 	).Query(func(rows pgx.Rows) error {
-		defer rows.Close()
-		for rows.Next() {
-			var place int
-			var c Candidate
-			var parties, references, dates, digest, lineage, segments []byte
-			t := &c.Totals
-			if err := rows.Scan(&place, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
-				&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
-				orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
-				&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
-				&c.Received, &c.Key, &lineage, &c.Live, &segments); err != nil {
+		return scanCandidates(rows, func(place int, c *Candidate) { found(place-1, c) })
+	})
+}
+
+const candidateColumns = `partner_id, document_id, test, class, type_code, number, to_char(issue_date::timestamp, 'YYYY-MM-DD'),
+	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency,
+	payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
+	detail->'dates', message_id, message_index, message_sha256, stamp, received_at, coalesce(erp_key, document_id),
+	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end`
+
+// scanCandidates reads rows that have one column of type T, followed by candidateColumns.
+func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
+	defer rows.Close()
+	for rows.Next() {
+		var first T
+		var c Candidate
+		var parties, references, dates, digest, lineage, segments []byte
+		t := &c.Totals
+		if err := rows.Scan(&first, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
+			&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
+			orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
+			&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
+			&c.Received, &c.Key, &lineage, &c.Live, &segments); err != nil {
+			return err
+		}
+		for _, part := range [...]struct {
+			text []byte
+			into any
+		}{{parties, &c.Detail.Parties}, {references, &c.Detail.References}, {dates, &c.Detail.Dates}} {
+			if part.text == nil {
+				continue
+			}
+			if err := json.Unmarshal(part.text, part.into); err != nil {
 				return err
 			}
-			for _, part := range [...]struct {
-				text []byte
-				into any
-			}{{parties, &c.Detail.Parties}, {references, &c.Detail.References}, {dates, &c.Detail.Dates}} {
-				if part.text == nil {
-					continue
-				}
-				if err := json.Unmarshal(part.text, part.into); err != nil {
-					return err
-				}
-			}
-			c.Segments = segments
-			copy(c.MessageSHA256[:], digest)
-			copy(c.Lineage[:], lineage)
-			c.Live = c.Live && c.Revision() != RevisionCancel
-			found(place-1, &c)
 		}
-		return rows.Err()
-	})
+		c.Segments = segments
+		copy(c.MessageSHA256[:], digest)
+		copy(c.Lineage[:], lineage)
+		c.Live = c.Live && c.Revision() != RevisionCancel
+		found(first, &c)
+	}
+	return rows.Err()
 }

@@ -96,11 +96,14 @@ func (s Store) OfSellers(ctx context.Context, sellers []Seller, number string, m
 	return list, nil
 }
 
-// unindex removes purged documents from the indexes of sellers and of the search.
+// unindex removes purged documents from the indexes of sellers, of shipments and of the search.
 func unindex(ctx context.Context, q months.Querier, partners []string, ids []uuid.UUID) error {
 	if _, err := q.Exec(ctx, `
 		with searched as (
 			delete from document_search s using unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
+			where s.partner_id = k.partner_id collate "C" and s.document_id = k.document_id),
+		shipped as (
+			delete from document_shipment s using unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
 			where s.partner_id = k.partner_id collate "C" and s.document_id = k.document_id)
 		delete from document_seller s using unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
 		where s.partner_id = k.partner_id collate "C" and s.document_id = k.document_id`, partners, ids); err != nil {

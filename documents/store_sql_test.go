@@ -158,7 +158,7 @@ func TestQueue(t *testing.T) {
 		if err := Queue(&b, "acme", rows); err != nil {
 			t.Fatal(err)
 		}
-		if b.Len() != 4 { // documents, packs of lines, lines with a batch number, and packages
+		if b.Len() != 5 { // documents, packs of lines, lines with a batch number, packages and shipment keys
 			t.Errorf("%d statements", b.Len())
 		}
 		send(t, pool, &b)

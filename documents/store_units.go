@@ -30,6 +30,8 @@ type Carried struct {
 //
 // It examines only the latest maxCarried packages with each SSCC, using the index alone. This limits the cost of a
 // placeholder SSCC that occurs in every document.
+//
+// Deprecated: Use [QueueShipmentCandidates], which also finds other labels and delivery notes.
 func QueueCarried(b *pgx.Batch, partnerID string, test bool, ssccs, numbers []string, each func(Carried)) {
 	b.Queue(`
 select k.at - 1, d.number, d.received_at

@@ -15,9 +15,6 @@ import (
 // message that the plan would post is posted, absorbed or held for review. Package doccheck gathers the evidence, and
 // package posting has the rules. The SSCCs of messages that are not absorbed are then checked.
 func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
-	if !pl.ssccsQueued { // sent with the claims
-		queueSSCCLookup(s.Batch, pl)
-	}
 	originals := originalReader{g: g, s: s}
 	err := g.documentCheck(pl).Decide(ctx, s, &originals)
 	originals.close()
@@ -60,9 +57,8 @@ func (r *result) applyDecisions() {
 	r.key.Touch(r.variant)
 }
 
-// queueDocumentKeys queues the fast path of the document check, and the SSCC lookup, for plans that share a transaction.
+// queueDocumentKeys queues the fast path of the document check for plans that share a transaction.
 func (g *Gateway) queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
-	queueSSCCLookup(b, plans...)
 	return doccheck.Queue(b, g.documentChecks(plans)...)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -121,6 +122,9 @@ func TestUnitsElsewhere(t *testing.T) {
 				"warning sscc-check-digit in 1: 095200000004410015 is not a valid SSCC: its check digit is wrong",
 				"warning sscc-check-digit in 1: 000000000000000000 is not a valid SSCC: it is all zeros",
 			}
+			if i > 0 { // a malformed SSCC is still a label
+				want = append(want, "warning document-known in 1: "+posting.NoteShipmentRepeated.Text("LS-1"))
+			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -157,7 +161,7 @@ func TestUnitsElsewhere(t *testing.T) {
 		}
 		bolts := strings.ReplaceAll(notices("D3", notice{number: "LS-3", units: []string{pallet}}), "9520001000010", "9520001000027")
 		rec, err := r.deliver("bolt", "", bolts)
-		if err != nil || foundBy(t, rec) != nil {
+		if err != nil || !cmp.Equal(foundBy(t, rec), []string{"warning document-held in 1: Document LS-3 is held for review."}) {
 			t.Errorf("another partner's: %v, %v", foundBy(t, rec), err)
 		}
 		r.exec(`update document set received_at = received_at - interval '366 days' where number = 'LS-1'`)

@@ -35,8 +35,6 @@ type plan struct {
 	answered         bool             // the transport ID gets a new stored response
 	ruling           *doccheck.Ruling // set when an operator's decision posts documents
 
-	ssccsQueued bool // the SSCC lookup has been queued
-
 	files []unwrap.File // the outcomes of the files in the payload; set with the receipt
 }
 

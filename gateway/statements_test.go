@@ -39,9 +39,9 @@ var unlocated = map[string]string{
 	"rollback to savepoint attempt; release savepoint attempt": "isolates a document that the database rejects",
 }
 
-// searchesOrganisation matches the two lookups that must span partners: for duplicates by number, and for the
+// searchesOrganisation matches the lookups that must span partners: for duplicates by number or shipment, and for the
 // accounts-payable checks.
-var searchesOrganisation = regexp.MustCompile(`where cited_number = k\.form|where fingerprint = k\.digest`)
+var searchesOrganisation = regexp.MustCompile(`where cited_number = k\.form|where fingerprint = k\.digest|where shipment_key = k\.`)
 
 // tracer keeps each statement that is sent while it is on, with the parameters it
 // was first sent with.

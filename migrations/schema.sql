@@ -408,7 +408,8 @@ CREATE TABLE public.document (
     lineage_key bytea,
     cited_number text COLLATE pg_catalog."C",
     fingerprint bigint,
-    report_number text
+    report_number text,
+    shipment_indexed boolean
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -569,6 +570,12 @@ CREATE TABLE public.document_seller (
 CREATE TABLE public.document_seller_cursor (
     pass text NOT NULL COLLATE pg_catalog."C",
     document_id uuid NOT NULL
+);
+
+CREATE TABLE public.document_shipment (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    shipment_key bigint NOT NULL
 );
 
 CREATE TABLE public.drift_alert (
@@ -1715,6 +1722,9 @@ ALTER TABLE ONLY public.document_seller_cursor
 ALTER TABLE ONLY public.document_seller
     ADD CONSTRAINT document_seller_pkey PRIMARY KEY (partner_id, document_id);
 
+ALTER TABLE ONLY public.document_shipment
+    ADD CONSTRAINT document_shipment_pkey PRIMARY KEY (partner_id, document_id, shipment_key);
+
 ALTER TABLE ONLY public.drift_alert
     ADD CONSTRAINT drift_alert_pkey PRIMARY KEY (partner_id, alert_id);
 
@@ -2155,6 +2165,10 @@ CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (pur
 CREATE INDEX document_search_terms ON public.document_search USING gin (public.search_terms(partner_id, searched));
 
 CREATE INDEX document_seller_name ON public.document_seller USING btree (partner_id, name, document_id);
+
+CREATE INDEX document_shipment_backlog ON public.document USING btree (received_at) WHERE ((class = 'despatch'::text) AND (shipment_indexed IS NULL));
+
+CREATE INDEX document_shipment_key ON public.document_shipment USING btree (shipment_key, document_id);
 
 CREATE INDEX document_split_number ON public.document USING btree (regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+'::text, ''::text, 'g'::text)) WHERE (number ~ '[0-9][^0-9A-Za-z]+0'::text);
 

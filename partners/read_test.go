@@ -99,7 +99,7 @@ func TestRead(t *testing.T) {
 			ReceiptAction: 8, AcceptsUCI8: true, Absorb: []string{"envelope", "formatting"}, Attempts: 9,
 			ControlReference: "unique_per_day", MessageReference: "unreliable", TransportID: "unreliable",
 			KeyIncludesApplication:    true,
-			KnownDocument:             partners.KnownDocument{Invoice: "note", Despatch: "hold"},
+			KnownDocument:             partners.KnownDocument{Invoice: "note", Despatch: "note"},
 			Checks:                    partners.Checks{"line-repeated": "off"},
 			AcknowledgeBy:             "webhook",
 			AdviseBy:                  "folder",

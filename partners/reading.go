@@ -8,6 +8,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // reading parses the reading section of a partner.
@@ -47,6 +48,8 @@ type storedSpec struct {
 	// TestingState is the state of a partner in testing. Its State is stored as paused, because an earlier release would
 	// post its documents.
 	TestingState string `json:"testing_state,omitempty"`
+	// NoteDespatch marks known_document.despatch: note as chosen. Earlier releases stored it as their default.
+	NoteDespatch bool `json:"note_despatch,omitempty"`
 }
 
 // stored returns s in its stored form.
@@ -63,7 +66,8 @@ func (s PartnerSpec) stored() storedSpec {
 	if s.Stage == StageTesting {
 		state, s.State = s.State, "paused"
 	}
-	return storedSpec{s, s.Reading.LineWraps == "refuse", withoutXML, withXML, defaults, state}
+	return storedSpec{s, s.Reading.LineWraps == "refuse", withoutXML, withXML, defaults, state,
+		s.KnownDocument.Despatch == msgtype.Note}
 }
 
 // applied returns the settings as the release that stored them showed them. Unlike spec, it does not reinterpret the
@@ -86,6 +90,9 @@ func (s storedSpec) spec() PartnerSpec {
 	}
 	if slices.Equal(s.Types, segmentTypes) && !s.WithoutXML {
 		s.Types = defaultTypes()
+	}
+	if !s.NoteDespatch && s.KnownDocument.Invoice != msgtype.Note { // note for both was never a default
+		s.KnownDocument.Despatch = msgtype.Hold
 	}
 	return s.PartnerSpec
 }

@@ -284,6 +284,20 @@ func TestApply(t *testing.T) {
 			t.Errorf("connected on %s", got)
 		}
 	})
+	t.Run("despatch advices are noted only by choice, not by an earlier release's default", func(t *testing.T) {
+		s, _ := newStore(t)
+		noting := north + partner("acme", "known_document: {despatch: note}")
+		apply(t, s, noting)
+		if _, err := s.Pool.Exec(t.Context(), `update partner set spec = spec - 'note_despatch'`); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []string{"hold", "note"} {
+			if got := get(t, s, "acme").Policy.OnKnownDocument["despatch"]; got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+			apply(t, s, noting)
+		}
+	})
 	t.Run("a partner stored before a key existed has that key's default", func(t *testing.T) {
 		s, _ := newStore(t)
 		apply(t, s, north+partner("acme"))

@@ -260,7 +260,7 @@ func (x *many) empty(ctx context.Context) error {
 	if err := x.site.Empty(ctx); err != nil {
 		return err
 	}
-	_, err := x.full.Exec(ctx, `truncate document_key, payload, acknowledgement, delivery, outbox, document, document_line_pack, document_line_row, document_package`)
+	_, err := x.full.Exec(ctx, `truncate document_key, payload, acknowledgement, delivery, outbox, document, document_line_pack, document_line_row, document_package, document_shipment`)
 	return err
 }
 

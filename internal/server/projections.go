@@ -30,6 +30,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: "erp_originals", Interval: 2 * time.Second, Pass: s.Admin.erp.PlanArchived},
 		{Name: "number_index", Interval: 10 * time.Second, Pass: s.indexNumbers},
 		{Name: "seller_index", Interval: 5 * time.Second, Pass: s.indexSellers},
+		{Name: "shipment_index", Interval: 5 * time.Second, Pass: documents.Store{Pool: s.database.Pool}.IndexShipments},
 		{Name: "search_index", Interval: time.Minute, Pass: s.indexForSearch},
 		s.archiveProjection(),
 	}
@@ -69,6 +70,17 @@ func (s *Server) indexNumbers(ctx context.Context) (more bool, err error) {
 	const batch = 100
 	n, err := s.gateway.IndexNumbers(ctx, batch)
 	return n == batch, err
+}
+
+// indexLatestShipments indexes the despatch advices of an earlier release for a few seconds, so that the latest are
+// recognised from the first delivery on. The shipment_index projection does the rest, and reports any failure.
+func (s *Server) indexLatestShipments(ctx context.Context) {
+	store := documents.Store{Pool: s.database.Pool}
+	for began := time.Now(); time.Since(began) < 5*time.Second; {
+		if more, err := store.IndexShipments(ctx); err != nil || !more {
+			return
+		}
+	}
 }
 
 // indexSellers makes documents searchable by the name of their seller, where that is not the partner's name.

@@ -146,6 +146,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.newGateway(); err != nil {
 		return err
 	}
+	s.indexLatestShipments(ctx)
 	if err := s.newArchive(ctx); err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ control_reference: unique_per_day
 message_reference: unreliable
 transport_id: unreliable
 key_includes_application: true
-known_document: {invoice: note, despatch: hold}
+known_document: {invoice: note, despatch: note}
 checks: {default: note, line-repeated: off}
 guides:
   810: |

@@ -8,12 +8,14 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -24,6 +26,7 @@ import (
 
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/advice"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -215,6 +218,9 @@ func (s *site) signedIn(person, role string) *browser {
 // invoice.edi is muster-kaffee's, despatch.edi papierwerk's, those in X12 are cedar-mill's.
 func sample(t *testing.T, name, reference, number string, replaced ...string) string {
 	text := strings.NewReplacer("@REFERENCE@", reference, "@NUMBER@", number).Replace(read(t, "../../internal/cli/demo/samples/"+name))
+	text = regexp.MustCompile(`\b00952\d{13}\b`).ReplaceAllStringFunc(text, func(sscc string) string {
+		return advice.SSCC(int(crc32.ChecksumIEEE([]byte(number + sscc)))) // each number is another shipment
+	})
 	return strings.NewReplacer(replaced...).Replace(text)
 }
 

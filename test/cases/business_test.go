@@ -37,13 +37,13 @@ var business = []situation{
 			{name: "120000 lines", run: lines(120000)}}},
 
 	{number: 87, words: "Repeated SSCC in one DESADV or two",
-		does: "Stored as sent, with `sscc-repeated` or `sscc-elsewhere`",
+		does: "In one, stored with `sscc-repeated`; the second of two is held, or posted with `sscc-elsewhere` under `known_document: note`",
 		tries: []try{
 			{name: "in one notice", steps: []step{{send: "87-sscc-repeated-a.edi",
 				want: []string{"201 first", "REF000720 accepted", "DESADV LS-26-4410 posted", "warning 13 segment-missing, segment 10 PCI", "warning 13 segment-missing, segment 15 PCI", "warning sscc-repeated, segment 16 GIN", "UCI 7"},
 				stored: []string{"despatch LS-26-4410 of 2026-11-27", "  package 1 in 0:", "  package 2 in 1: 201 095200000004410014",
 					"  package 3 in 1: 201 095200000004410014", "  line 1: 9520000001018 48 in package 2", "  line 2: 9520000001025 24 in package 3"}}}},
-			{name: "in two notices", steps: []step{
+			{name: "in two notices", settings: "known_document: {despatch: note}", steps: []step{
 				{send: "87-sscc-repeated-b.edi", want: []string{"201 first", "REF000721 accepted", "DESADV LS-1 posted", "UCI 7"}, stored: sharedPallet("LS-1")},
 				{send: "87-sscc-repeated-c.edi", want: []string{"201 first", "REF000722 accepted", "DESADV LS-2 posted", "note sscc-elsewhere, segment 13 GIN", "UCI 7"},
 					stored: both(sharedPallet("LS-1"), sharedPallet("LS-2"))},

@@ -59,11 +59,13 @@ func TestPartnerHistoryShowsWhatEachReleaseStored(t *testing.T) {
 					{Key: "types", Before: `["810","856","DESADV","INVOIC"]`,
 						After: `["810","856","CII-INVOICE","DESADV","FATTURAPA","FATTURAPA-SIMPLIFIED","INVOIC","UBL-CREDITNOTE","UBL-DESPATCHADVICE","UBL-INVOICE"]`},
 				}
-			} else {
+			} else if release != testkit.PreviousRelease {
 				want.Effective = []partners.FieldChange{{Key: "types",
 					Before: `["810","856","CII-INVOICE","DESADV","INVOIC","UBL-CREDITNOTE","UBL-DESPATCHADVICE","UBL-INVOICE"]`,
 					After:  `["810","856","CII-INVOICE","DESADV","FATTURAPA","FATTURAPA-SIMPLIFIED","INVOIC","UBL-CREDITNOTE","UBL-DESPATCHADVICE","UBL-INVOICE"]`}}
 			}
+			held := partners.FieldChange{Key: "known_document.despatch", Before: `"note"`, After: `"hold"`}
+			want.Effective = append([]partners.FieldChange{held}, want.Effective...)
 			current := s.upgrade()
 			if diff := cmp.Diff(want, current.revision(1)); diff != "" {
 				t.Errorf("revision 1 (-want +got):\n%s", diff)

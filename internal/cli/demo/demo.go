@@ -122,7 +122,7 @@ func (d *demo) file(name, reference string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = bytes.ReplaceAll(text, []byte("@REFERENCE@"), []byte(reference))
+	text = bytes.ReplaceAll(relabel(text, reference), []byte("@REFERENCE@"), []byte(reference))
 	return bytes.ReplaceAll(text, []byte("@NUMBER@"), []byte(d.run)), nil
 }
 

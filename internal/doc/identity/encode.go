@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
 // AppendSummary appends the summary of f to b. The encoding is meant only for temporary files.
@@ -50,6 +51,7 @@ func (f *Facts) fields(c *codec) {
 	for i := range f.marks {
 		c.texts(&f.marks[i])
 	}
+	list(c, &f.Shipment, c.key)
 	list(c, &f.accounts, func(s *string) { c.texts(s) })
 	list(c, &f.cites, func(x *citation) { c.texts(&x.number, &x.date) })
 }
@@ -71,6 +73,18 @@ func (c *codec) numbers(values ...*int) {
 			c.failed, n, size = true, 0, 0
 		}
 		*v, c.data = int(n), c.data[size:]
+	}
+}
+
+func (c *codec) key(k *shipment.Key) {
+	switch {
+	case !c.reading:
+		c.data = binary.BigEndian.AppendUint64(c.data, uint64(*k))
+	case len(c.data) < 8:
+		c.failed = true
+	default:
+		*k = shipment.Key(binary.BigEndian.Uint64(c.data))
+		c.data = c.data[8:]
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
 // Facts holds the values by which a document is compared. It does not retain the document.
@@ -24,6 +25,10 @@ type Facts struct {
 	// Content and Undated are the content digests of the message, with and without its number and header dates. They
 	// are zero if unknown, as in a document that was read from the database.
 	Content, Undated [32]byte
+
+	// Shipment holds the sorted keys of a despatch advice. The summary of a stored advice lacks those of its lines and
+	// packages, so the caller adds the keys by which it was found.
+	Shipment []shipment.Key
 
 	// The caller sets the following fields if it knows them.
 	Sender     string // the ID of the interchange sender
@@ -67,6 +72,9 @@ type body struct {
 	counted               []line // the lines of an invoice that count towards its totals
 	statement             statement
 	paymentText           string // see paymentTextOf
+
+	shipment *shipment.Shipment // nil unless the document is a despatch advice
+	addition bool               // its function says that it adds to an earlier message
 }
 
 // orderFacts holds the facts that only orders and order responses have.
@@ -76,7 +84,7 @@ type orderFacts struct {
 }
 
 // Summarise returns the facts that are in the header of d. It reads only the columns of d, and its parties, references
-// and dates.
+// and dates, and the shipment keys of any lines and packages that it has.
 func Summarise(d *documents.Document) *Facts {
 	class := msgtype.ClassOf(d.Class)
 	f := &Facts{Test: d.Test, Class: d.Class, TypeCode: withoutLineBreaks(d.TypeCode), Number: withoutLineBreaks(d.Number),
@@ -95,6 +103,7 @@ func Summarise(d *documents.Document) *Facts {
 	if class.Payable {
 		f.buyer, f.marks, f.stage = partyOf(d, "buyer", "invoicee"), marksOf(d), msgtype.FunctionOf(d.Function).Stage
 	}
+	f.Shipment = summaryKeys(d)
 	f.accounts, _ = accountsOf(d)
 	var deliveries []string
 	for _, r := range d.Detail.References {
@@ -134,6 +143,10 @@ func Of(d *documents.Document) *Facts {
 	f := Summarise(d)
 	b := &body{buyer: partyOf(d, "buyer", "invoicee"), totals: d.Totals, dueDate: d.DueDate, orderText: d.OrderReference,
 		lines: linesOf(d), paymentText: paymentTextOf(d), statement: statementOf(d)}
+	if b.shipment = shipment.Of(d); b.shipment != nil {
+		f.Shipment = b.shipment.Keys
+		b.addition = d.Function == "2" // UNTDID 1225
+	}
 	b.counted = countedOf(b.lines)
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		b.buyer = partyOf(d, "supplier")

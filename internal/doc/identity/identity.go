@@ -48,6 +48,11 @@ type Result struct {
 	Reasons    []Reason // empty if the later document repeats the earlier one
 	OtherGoods bool     // the totals, lines or references differ; not set for a Different pair
 
+	// These fields are set for despatch advices.
+	SharesGoods bool // both announce the same package, or the same goods on a delivery note
+	ByShipment  bool // the verdict rests on that alone, so it holds only while the earlier advice is live
+	Continues   bool // the later advice has the same number, but is a further page with other packages
+
 	// The remaining fields are set for a Suspect.
 	Suspicion    Suspicion
 	Changes      []compare.Change // the facts that differ, most significant first
@@ -64,6 +69,8 @@ const (
 	Completion   Suspicion = "completion"         // the full form of a document that was posted without lines
 	Correction   Suspicion = "unclear-correction" // a correction that cannot safely be applied
 	PaymentMoved Suspicion = "payment-changed"    // a correction with another payee or bank account
+
+	RepeatedShipment Suspicion = "repeated-shipment" // a despatch advice for goods that another one announces
 )
 
 // Distances between issue dates, in days.
@@ -83,7 +90,15 @@ func Compare(earlier, later *Facts, scope Scope) Result {
 		return different("other-kind", "The documents are of different kinds.")
 	}
 	p.link, p.supplier = p.numberLink(), p.supplierRelation()
-	if p.sameContent() && scope != OtherPartner {
+	if earlier.Class == msgtype.Despatch && later.Class == msgtype.Despatch {
+		return p.withShipment(p.byNumber())
+	}
+	return p.byNumber()
+}
+
+// byNumber returns the verdict on two documents as far as their numbers link them.
+func (p *pair) byNumber() Result {
+	if p.sameContent() && p.scope != OtherPartner {
 		return Result{Verdict: Same}
 	}
 	if r, found := p.difference(); found {
@@ -92,10 +107,14 @@ func Compare(earlier, later *Facts, scope Scope) Result {
 	if p.corrects() {
 		return Result{Verdict: Same, Reasons: p.agreements(), OtherGoods: p.otherGoods()}
 	}
-	changes := Diff(earlier, later)
+	changes := Diff(p.e, p.l)
 	if p.repeats(changes) {
 		return Result{Verdict: Same}
 	}
+	return p.suspect(changes)
+}
+
+func (p *pair) suspect(changes []compare.Change) Result {
 	return Result{Verdict: Suspect, Suspicion: p.suspicion(), Changes: changes, OtherGoods: p.otherGoods(),
 		SameSupplier: p.supplier.relation == sameParty, Reasons: append(p.agreements(), p.doubts(changes)...)}
 }
@@ -269,9 +288,10 @@ func (p *pair) repeats(changes []compare.Change) bool {
 	if p.redeclares() && len(changes) == 0 {
 		return true
 	}
-	if e.Format == l.Format { // every value can be compared, so only a declared copy may differ, and only in its date
+	if e.Format == l.Format { // every value can be compared, so only a copy may differ, and only in its date
 		redated := len(changes) == 0 || len(changes) == 1 && changes[0].Field == issueDateField.path
-		return l.Revision == documents.RevisionCopy && p.supplier.relation == sameParty && redated && p.near() &&
+		isCopy := l.Revision == documents.RevisionCopy || p.regenerated()
+		return isCopy && p.supplier.relation == sameParty && redated && p.near() &&
 			e.Undated == l.Undated && e.Undated != [32]byte{} && e.body.otherDates == l.body.otherDates
 	}
 	if len(changes) > 0 || p.completes() || msgtype.ClassOf(l.Class).Series {

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
 // line is a line item. Its value is the net amount in an invoice, and the quantity in other documents.
@@ -106,8 +107,7 @@ func netAmount(l *documents.Line) documents.Number {
 const piece = "C62"
 
 func unit(code string) string {
-	switch code {
-	case "PCE", "PC", "EA", "H87", "NAR":
+	if shipment.IsPiece(code) {
 		return piece
 	}
 	return code

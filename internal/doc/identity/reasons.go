@@ -29,7 +29,10 @@ func (p *pair) suspicion() Suspicion {
 // agreements returns what the documents have in common.
 func (p *pair) agreements() []Reason {
 	e, l := p.e, p.l
-	list := []Reason{p.link.reason(e.Number, l.Number)}
+	var list []Reason
+	if p.link != unlinked {
+		list = append(list, p.link.reason(e.Number, l.Number))
+	}
 	if p.supplier.relation >= likelySame && !p.supplier.anonymous {
 		list = append(list, Reason{"same-supplier", "The " + l.issuerWord() + "s have the same " + p.supplier.by + "."})
 	}

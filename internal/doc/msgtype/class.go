@@ -59,7 +59,7 @@ type Class struct {
 var Classes = []Class{
 	{Name: Invoice, Issuers: []string{"supplier", "issuer", "payee"}, Cites: []string{"invoice"}, Payable: true, OnKnown: Hold},
 	{Name: Despatch, Issuers: []string{"supplier", "ship_from", "consignor"}, Cites: []string{"despatch_advice", "delivery_note"},
-		OnKnown: Note},
+		OnKnown: Hold},
 	{Name: Order, Issuers: []string{"buyer", "ordered_by"},
 		OnKnown: Hold, Former: Generic, OptIn: true},
 	{Name: OrderChange, Issuers: []string{"buyer", "ordered_by"},

@@ -44,7 +44,7 @@ func assess(e *Evidence) *situation {
 		s.own = e.Separate
 	}
 	for _, c := range slices.Backward(e.Candidates) {
-		if c.Result.Verdict != identity.Different {
+		if s.relates(c) {
 			s.related = append(s.related, c)
 		}
 	}

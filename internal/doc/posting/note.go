@@ -22,6 +22,8 @@ const (
 	NoteBooked
 	NoteCancelled
 	NoteAccountIgnored
+	NoteShipmentHeld
+	NoteShipmentRepeated
 )
 
 // findings gives the finding for each note. The text takes the document number.
@@ -52,6 +54,10 @@ var findings = [...]struct{ code, text string }{
 		"Document %s corrects an invoice that the recipient has already booked. It is held for review."},
 	NoteCancelled: {"document-held",
 		"Document %s was cancelled and has been sent again. It is held for review."},
+	NoteShipmentHeld: {"document-held",
+		"Despatch advice %s repeats a package or delivery note of an earlier one. It is held for review."},
+	NoteShipmentRepeated: {"document-known",
+		"Despatch advice %s repeats a package or delivery note of an earlier one. It was posted as an additional document."},
 	NoteAccountIgnored: {"account-not-applied",
 		"Document %s was already posted from another format, without a bank account. The account in this duplicate has no effect."},
 }

@@ -37,6 +37,8 @@ var suspicions = map[identity.Suspicion]struct {
 	suspicionImported:     {NoteProbableHeld, "may duplicate a document of the previous gateway"},
 	suspicionTwin:         {NoteInReview, "may duplicate an invoice with another number"},
 	suspicionNewAccount:   {NoteInReview, "sent with a new bank account"},
+
+	identity.RepeatedShipment: {NoteShipmentHeld, "repeats goods of another despatch advice"},
 }
 
 // Review tells an operator why a message is held.
@@ -81,6 +83,7 @@ func (s *situation) hold(d *Decision, why identity.Suspicion, reasons ...identit
 		d.Note = NoteInReview
 		r.Confidential = true
 	}
+	s.describeSecondShipment(d)
 	s.describeChanges(r)
 }
 

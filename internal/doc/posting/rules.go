@@ -108,6 +108,19 @@ var arrivalRules = []Rule{
 		},
 	},
 	{
+		Name: "further-page-of-advice", Action: Post,
+		When: "It is a despatch advice that continues those with its number, in other packages. It raises " +
+			"`document-known`.",
+		applies: (*situation).furtherPage,
+		detail:  func(_ *situation, d *Decision) { d.Note = NoteAdditional },
+	},
+	{
+		Name: "shipment-already-announced", Action: Hold,
+		When:    "It is a despatch advice that repeats a package or delivery note of a live advice with another number.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.RepeatedShipment) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
 		Name: "same-number-other-content", Action: Hold,
 		When:    "It has the supplier and number of an earlier document, and other content.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.Changed) },
@@ -136,6 +149,12 @@ var arrivalRules = []Rule{
 		When:    "It may repeat an earlier document, for example under another spelling, supplier or partner.",
 		applies: (*situation).suspect,
 		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "revision-repeats-other-shipment", Action: Hold,
+		When:    "It is a version of one despatch advice, and repeats goods of a second live advice.",
+		applies: func(s *situation) bool { return s.secondShipment() != nil },
+		detail:  func(s *situation, d *Decision) { s.hold(d, identity.RepeatedShipment) },
 	},
 	{
 		Name: "first-use-of-account", Action: Hold,
@@ -173,6 +192,16 @@ var arrivalRules = []Rule{
 			"resemblance. It raises `document-known`.",
 		applies: func(s *situation) bool { return s.kind == matchSuspect && s.allowedBeside() },
 		detail:  func(_ *situation, d *Decision) { d.Note = NoteAdditional },
+	},
+	{
+		Name: "known-shipment-allowed", Action: Post,
+		When: "It is a despatch advice that repeats one of the partner's own shipments under another number, and the " +
+			"partner has `known_document: note`. The rules above do not hold it for that. It raises `sscc-elsewhere` " +
+			"or `document-known`.",
+		applies: func(s *situation) bool {
+			return s.unmatched() && !s.revises() && slices.ContainsFunc(s.Candidates, s.allowsRepeatOf)
+		},
+		detail: (*situation).noteAllowedRepeat,
 	},
 	{
 		Name: plainRule, Action: Post,

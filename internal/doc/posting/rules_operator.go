@@ -155,6 +155,17 @@ var driftRules = []Rule{
 		detail:  (*situation).absorbImported,
 	},
 	{
+		Name: "drift-repeats-shipment", Action: Refuse,
+		When: "It is a despatch advice that repeats goods of another advice that stays live.",
+		applies: func(s *situation) bool {
+			return s.secondShipment() != nil || s.kind == matchSuspect && s.with != nil && s.with.Result.ByShipment
+		},
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("despatch advice %s repeats a package or delivery note of another live advice: ask the "+
+				"sender to resend it under a new control reference, and review it when it arrives", s.Facts.Number)
+		},
+	},
+	{
 		Name: "drift-replaces-payload", Action: Supersede,
 		When:    "All live revisions are from the replaced payload.",
 		applies: func(s *situation) bool { return len(s.revisions().staying) == 0 && len(s.revisions().replaced) > 0 },

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 
@@ -34,6 +35,7 @@ func mapUBLDespatch(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading
 		m.Take(status)
 	}
 	m.ublReferences()
+	m.deliveryNotes(&d.Detail.References, root, "AdditionalDocumentReference")
 	m.parties()
 	m.shipment(m.One(root, "Shipment"))
 	m.MakeLines(root, "DespatchLine")
@@ -46,6 +48,17 @@ func mapUBLDespatch(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading
 	})
 	d.Issuer, d.Supplier, d.Buyer = m.FindIssuer("supplier"), m.NameOf("supplier"), m.NameOf("buyer")
 	return m.Finish(m.Check)
+}
+
+// deliveryNotes reads the delivery notes among the document references with the given name.
+func (m *ublDespatch) deliveryNotes(list *[]model.Reference, parent edi.Element, name string) {
+	for e := range parent.All(name) {
+		kind := cmp.Or(e.Child("DocumentTypeCode"), e.Child("DocumentType"))
+		if shipment.IsNoteType(kind.Text()) {
+			m.Take(kind)
+			m.AddReference(list, "delivery_note", e.Child("ID"))
+		}
+	}
 }
 
 // parties reads the parties. The despatching and receiving parties are also the supplier and the buyer, unless the
@@ -123,6 +136,7 @@ func (m *ublDespatch) line(e edi.Element) {
 		}
 	}
 	m.ublOrderLine(&l, e)
+	m.deliveryNotes(&detail.References, e, "DocumentReference")
 	m.ublItem(&l, &detail, item)
 	m.ublInstances(len(m.Doc.Lines), &l, &detail, item)
 	m.AddLine(e, &l, &detail)

@@ -77,13 +77,18 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	}
 	var claimed []dedup.GuardRef
 	var numbers []string
-	var groupOf []int // parallel to numbers
+	var groupOf []int                 // parallel to numbers
+	var shipments shipmentLookup[int] // by group
 	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
 		group := m.groups[x.group]
 		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
 			claimed = append(claimed, x.ownRef())
+		}
+		shipments.add(x.group, x.facts)
+		for partner := range x.partners {
+			own[groupPartner{partner, x.group}] = true
 		}
 		if !x.facts.Numbered() {
 			return nil
@@ -97,7 +102,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			}
 		}
 		for partner := range x.partners {
-			if own[groupPartner{partner, x.group}] = true; group.imported {
+			if group.imported {
 				as := x.importedAs()
 				for _, key := range slices.Concat(as.BySender, as.Probable) {
 					probes[dedup.GuardRef{Partner: partner, Key: key}] = true
@@ -113,8 +118,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	dedup.QueueGuardRelease(s.Batch, claimed)
 	probed := slices.Collect(maps.Keys(probes))
 	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
-	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
-		c, group := newCandidate(m.Host, d), groupOf[i]
+	add := func(group int, d *documents.Candidate, c *candidate) {
 		if m.candidates[group] = append(m.candidates[group], c); own[groupPartner{d.Partner, group}] {
 			profile := d.Profile()
 			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
@@ -122,6 +126,10 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 				keys[dedup.GuardRef{Partner: d.Partner, Key: key}] = true
 			}
 		}
+	}
+	shipments.queue(s.Batch, m.Host, add) // first, so that a document that both lookups find keeps its shipment keys
+	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
+		add(groupOf[i], d, newCandidate(m.Host, d))
 	})
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("look up documents by number: %w", err)
@@ -162,7 +170,7 @@ func (m *matcher) linkCandidates() {
 			c.Lineage, c.Facts.Content = listed[c.ID].guard, listed[c.ID].content
 			return c.Lineage == nil
 		})
-		slices.SortFunc(list, func(a, b *candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+		slices.SortStableFunc(list, func(a, b *candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) })
 		m.candidates[group] = slices.CompactFunc(list, func(a, b *candidate) bool { return a.ID == b.ID })
 	}
 }

@@ -193,6 +193,8 @@ type keyClaims struct {
 	probeOf  []*numberGroup // parallel to probes
 	numbers  []string       // normalised
 	postOf   []claimedPost  // parallel to numbers
+
+	shipments shipmentLookup[claimedPost]
 }
 
 type claimedPost struct {
@@ -250,6 +252,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
 	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
 	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases()
+	c.shipments.add(claimedPost{x, group}, x.facts)
 	if !x.facts.Numbered() {
 		return
 	}
@@ -284,21 +287,23 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	defer b.Queue(`select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)`)
 	documents.QueueCandidates(b, c.numbers, func(i int, d *documents.Candidate) {
 		if x := c.postOf[i]; !x.group.related {
-			x.group.related = mayRelate(c.host, x.message, d)
+			x.group.related = mayRelate(c.host, x.message, newCandidate(c.host, d))
 		}
+	})
+	c.shipments.queue(b, c.host, func(x claimedPost, _ *documents.Candidate, found *candidate) {
+		x.group.related = x.group.related || mayRelate(c.host, x.message, found)
 	})
 	c.payables.queue(b)
 }
 
 // mayRelate reports whether the slow path has to consider a stored document. It is false for the common harmless cases,
 // which thus stay on the fast path: a number that another supplier has, or that was used a year ago.
-func mayRelate(host Host, x *message, d *documents.Candidate) bool {
-	scope, ok := scopeOf(host, x.Owner, d.Partner)
+func mayRelate(host Host, x *message, c *candidate) bool {
+	scope, ok := scopeOf(host, x.Owner, c.Partner)
 	if !ok {
 		return false
 	}
-	c := newCandidate(host, d)
-	return d.Key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different
+	return c.key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different
 }
 
 // newGuard returns an empty document key of the message's partner.

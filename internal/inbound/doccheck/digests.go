@@ -87,8 +87,8 @@ func ownerOf(p *partners.Partner) identity.Owner {
 	return identity.Owner{Organisation: p.Organisation, Partner: p.ID}
 }
 
-// numberHashes returns the hashes of the numbers that must be locked before f is posted. Two documents that may be the
-// same have one in common. The hashes are the same in every process.
+// numberHashes returns the hashes of the numbers and shipment keys that must be locked before f is posted. Two
+// documents that may be the same have one in common. The hashes are the same in every process.
 func numberHashes(f *identity.Facts) []uint64 {
 	numbers := f.Numbers()
 	if len(numbers) == 0 {
@@ -100,6 +100,9 @@ func numberHashes(f *identity.Facts) []uint64 {
 		b := strconv.AppendBool(append(make([]byte, 0, 64), msgtype.ClassOf(f.Class).KeyClass()...), f.Test)
 		_, _ = h.Write(append(b, number...)) // a hash never fails
 		hashes[i] = h.Sum64()
+	}
+	for _, key := range f.Shipment {
+		hashes = append(hashes, uint64(key))
 	}
 	return hashes
 }

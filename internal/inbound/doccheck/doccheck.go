@@ -66,6 +66,7 @@ type Interchange struct {
 	Held      []int              // the messages that are held, in order
 	Reviews   map[string]*Review // why they are held, by document class
 	Originals map[int]uuid.UUID  // by absorbed message: the document that it repeats, if that is the partner's own
+	Overlaps  map[int][]Overlap  // by posted or held message
 
 	dropped []bool         // parallel to Posts
 	notes   []posting.Note // by message index; nil if the fast path posted every message

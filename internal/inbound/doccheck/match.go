@@ -38,6 +38,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	if len(batch) == 0 {
 		return nil
 	}
+	ck.correctionsFirst(batch)
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
 		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}}
 	if err := m.load(ctx, tx); err != nil {
@@ -56,6 +57,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		}
 		d := posting.Decide(e)
 		m.apply(x, e, &d)
+		m.noteOverlaps(x, &d)
 		return m.record(ctx, tx, x, &d)
 	})
 	if err != nil {

@@ -42,13 +42,6 @@ func (u *Ruling) supersedes(document uuid.UUID) bool {
 	return found
 }
 
-// EndsDespatch reports whether the decision supersedes a despatch advice of that number. u may be nil.
-func (u *Ruling) EndsDespatch(number string) bool {
-	return u != nil && slices.ContainsFunc(u.superseded, func(d *documents.Brought) bool {
-		return d.Class == documents.ClassDespatch && d.Number == number
-	})
-}
-
 func (u *Ruling) releases() bool { return u != nil && u.Alert != nil }
 
 // operator returns the decision as evidence about message i.

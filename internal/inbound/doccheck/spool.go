@@ -21,6 +21,8 @@ type Identities struct {
 	summaries []*identity.Facts     // parallel to kept
 	docs      []*documents.Document // parallel to kept
 
+	shipmentKeys int // in all summaries
+
 	file  *Spool
 	first int64   // file offset of the first record
 	ends  []int64 // file offset of the end of each record
@@ -58,6 +60,7 @@ func (x *Identities) Add(o Origin, b *edi.Body, d *documents.Document) error {
 	var summary *identity.Facts
 	if d != nil {
 		id, summary = o.identify(x.len(), b, d)
+		x.limitShipment(summary)
 	}
 	if x.file == nil {
 		x.kept, x.summaries, x.docs = append(x.kept, id), append(x.summaries, summary), append(x.docs, d)

@@ -242,6 +242,7 @@ func readSummaries(ctx context.Context, q pgrows.Querier, refs documents.Refs, w
 	owners, ids := refs.Arrays()
 	return pgrows.All(ctx, q, scan, `
 		select d.summary, d.lines from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
-			select summary, case when $3 then lines else 'null' end as lines from match_document
+			select case when $3 then summary else summary - 'shipment' end as summary,
+				case when $3 then lines else 'null' end as lines from match_document
 			where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as d`, owners, ids, withLines)
 }

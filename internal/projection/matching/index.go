@@ -90,6 +90,9 @@ func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]su
 		d.Key, d.Stamp, d.State = h.Key, h.Stamp, stateOf(h)
 		docs[i], byID[d.ID] = summary{h.Partner, d}, d
 	}
+	if err := addShipments(ctx, b.tx, headers, byID); err != nil {
+		return nil, err
+	}
 	if packed != nil {
 		add := func(id uuid.UUID, sscc string) { byID[id].SSCCs = append(byID[id].SSCCs, sscc) }
 		if err := packed.EachSSCC(ctx, b.tx, chain.MaxSSCCs, add); err != nil {

@@ -255,8 +255,13 @@ func (o *order) compare(members []*member) []Total {
 	o.poolLines()
 	o.appraise()
 	invoices := live(members, msgtype.Invoice)
-	for _, m := range live(members, msgtype.Despatch) {
-		o.despatch(m, invoices)
+	advices := live(members, msgtype.Despatch)
+	restated := o.restatements(advices)
+	for _, m := range advices {
+		o.despatch(m, invoices, restated[m])
+	}
+	for _, m := range advices {
+		o.linkRestated(m, restated)
 	}
 	if o.bill(invoices); o.cancelled {
 		return nil

@@ -77,6 +77,10 @@ func parse(t *testing.T, position int, text string) *chain.Document {
 		}
 		for _, option := range fields[2:] {
 			switch key, value, _ := strings.Cut(option, "="); key {
+			case "labels":
+				for label := range strings.SplitSeq(value, ",") {
+					l.Detail.Identifiers = append(l.Detail.Identifiers, documents.Identifier{Scheme: "ML", Value: "1000" + label})
+				}
 			case "unit":
 				l.Unit = value
 			case "price":
@@ -273,6 +277,18 @@ func TestFindingsAreTheSameInEveryOrder(t *testing.T) {
 		{"balance backordered", po + "| response R; A 6 ordered=10 status=changed BP=6 | invoice 1; A 10", ""},
 		{"back order without a quantity", po + "| response R; A 6 ordered=10 status=changed IA=6 IB | invoice 1; A 10", ""},
 		{"changed despatch advice", po + "| despatch D; A 6 | despatch D; A 5 | invoice 1; A 10", "D despatch-repeated, 1/1 quantity-exceeds-despatch 10>5"},
+		{"package under a new number", po + "| despatch D; A 5 labels=1 | despatch E; A 4 labels=1 | invoice 1; A 9",
+			"D despatch-repeated, 1/1 quantity-exceeds-despatch 9>4"},
+		{"one of two packages twice more", po + "| despatch D; A 6 labels=1,2 | despatch E; A 3 labels=1 | despatch F; A 3 labels=1 | invoice 1; A 9",
+			"D despatch-repeated, E despatch-repeated, 1/1 quantity-exceeds-despatch 9>6"},
+		{"package again on a further page", po + "| despatch D; A 5 labels=1 | despatch D function=2; A 5 labels=1 | invoice 1; A 10",
+			"1/1 quantity-exceeds-despatch 10>5"},
+		{"one invoice for each copy", po + "| despatch D; A 3 labels=1 | despatch E; A 3 labels=1 | despatch F; A 4 labels=2 " +
+			"| invoice 1 despatch_advice=D; A 3 | invoice 2 despatch_advice=E; A 3", "D despatch-repeated, 2/1 quantity-exceeds-despatch 6>3"},
+		{"delivery note under a new number", po + "| despatch D delivery_note=N1; A 5 | despatch E delivery_note=N1; A 5 | invoice 1; A 10",
+			"D despatch-repeated, 1/1 quantity-exceeds-despatch 10>5"},
+		{"delivery note on two lorries", po + "| despatch D delivery_note=N1; A 5 labels=1 | despatch E delivery_note=N1; A 5 labels=2 | invoice 1; A 10", ""},
+		{"container that came back", po + "| despatch D delivery_note=N1; A 5 labels=1 | despatch E delivery_note=N2 date=2026-03-20; A 5 labels=1 | invoice 1; A 10", ""},
 		{"pages with other SSCCs", po + "| despatch D sscc=1; A 6 | despatch D sscc=2; A 4 | invoice 1; A 10", "D despatch-repeated"},
 		{"version with the same SSCC", po + "| despatch D sscc=1; A 6 | despatch D sscc=1 sscc=2; A 8 | invoice 1; A 10",
 			"D despatch-repeated, 1/1 quantity-exceeds-despatch 10>8"},

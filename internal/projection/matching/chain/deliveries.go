@@ -23,25 +23,33 @@ type advice struct {
 
 // adviceOf returns the advice that m is part of, and makes it findable by m's number and its delivery note numbers.
 func (o *order) adviceOf(m *member) *advice {
-	key := year(m.IssueDate) + " " + m.Number
+	key := adviceKey(m)
 	a := o.advices[key]
 	if a == nil {
 		a = &advice{position: len(o.advices), number: m.Number, lineNumbers: map[string]bool{},
 			quantities: map[*pool]decimal.Decimal{}, unknown: map[*pool]bool{}}
 		o.advices[key] = a
 	}
-	names := append([]string{m.Number}, m.Deliveries...)
-	for _, l := range m.lines {
-		names = append(names, l.Deliveries...)
-	}
-	for _, name := range names {
+	for _, name := range deliveryNames(m) {
 		o.byDelivery.add(name, a)
 	}
 	return a
 }
 
-// despatch adds the quantities of a despatch advice. The invoices may reveal the size of a unit that does not convert.
-func (o *order) despatch(m *member, invoices []*member) {
+func adviceKey(m *member) string { return year(m.IssueDate) + " " + m.Number }
+
+// deliveryNames returns the numbers by which an invoice can cite despatch advice m.
+func deliveryNames(m *member) []string {
+	names := append([]string{m.Number}, m.Deliveries...)
+	for _, l := range m.lines {
+		names = append(names, l.Deliveries...)
+	}
+	return slices.Compact(names)
+}
+
+// despatch adds the quantities of a despatch advice, except those that are restated. The invoices may reveal the
+// size of a unit that does not convert.
+func (o *order) despatch(m *member, invoices []*member, restated *restatement) {
 	a := o.adviceOf(m)
 	// A line that could not be assigned to an order may hold any of the goods.
 	a.unidentified = a.unidentified || len(m.Lines) == 0 || m.counts[LineNotCompared] > 0
@@ -62,6 +70,7 @@ func (o *order) despatch(m *member, invoices []*member) {
 				line.pool.despatchUnknown, a.unknown[line.pool] = true, true
 			}
 		}
+		quantity = quantity.Sub(restated.share(l, line.pool).Of(quantity))
 		if l.Negative {
 			quantity = quantity.Neg()
 		}

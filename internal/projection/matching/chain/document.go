@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
 // State says whether a document is in effect. Only live documents count.
@@ -73,6 +74,8 @@ type Document struct {
 
 	// SSCCs holds the lowest MaxSSCCs of a received despatch advice, which tell its pages from its versions.
 	SSCCs []string `json:"ssccs,omitempty"`
+	// Shipment is set for a despatch advice that was read as a whole.
+	Shipment *shipment.Shipment `json:"shipment,omitempty"`
 
 	// The state of Add.
 	added, lineCount int // lines passed to it, and lines of the document

@@ -10,10 +10,12 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
-// Version is the Document.Version of new summaries. Earlier ones lack releases, totals and further item numbers.
-const Version = 1
+// Version is the Document.Version of new summaries. Version 1 lacks the shipment, and earlier ones also lack releases,
+// totals and further item numbers.
+const Version = 2
 
 // Summarise returns the summary of d, as a live document, including the lines that d has. More can follow with Add.
 func Summarise(d *documents.Document) *Document {
@@ -35,6 +37,9 @@ func Summarise(d *documents.Document) *Document {
 	}
 	if d.Class == orderChange || d.Class == msgtype.Generic {
 		s.describeChange(d)
+	}
+	if len(d.Lines) > 0 {
+		s.Shipment = shipment.Of(d)
 	}
 	s.setTotals(&d.Totals)
 	s.lineCount, s.lineTotal = max(d.LineCount, len(d.Lines)), d.Totals.Lines
@@ -101,7 +106,7 @@ const maxDeliveries = 200
 // deliveriesIn returns the despatch advices and delivery notes among references, or nil if there are too many to list.
 func deliveriesIn(references []documents.Reference) (list []string) {
 	for _, r := range references {
-		if r.Number != "" && slices.Contains(msgtype.ClassOf(msgtype.Despatch).Cites, r.Role) {
+		if r.Number != "" && (r.Role == "despatch_advice" || shipment.IsNote(&r)) {
 			list = append(list, r.Number)
 		}
 	}

@@ -1,0 +1,136 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+)
+
+// queueShipments stores the shipment keys of the despatch advices among rows.
+func queueShipments(b *pgx.Batch, rows []Row, flush func() error) error {
+	type keyColumns struct {
+		partner, id, key columns.Column
+		count            int
+	}
+	var c *keyColumns
+	insert := func() error {
+		return queue(b, `
+			insert into document_shipment (partner_id, document_id, shipment_key)
+			select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int8[])`, &c.partner, &c.id, &c.key)
+	}
+	for i := range rows {
+		for _, key := range shipment.Keys(rows[i].Document) {
+			if c == nil {
+				c = &keyColumns{}
+			}
+			c.partner.Text(rows[i].Partner)
+			c.id.UUID(rows[i].Document.ID)
+			c.key.Int8(int64(key))
+			if c.count++; c.count < linesAtOnce {
+				continue
+			}
+			if err := insert(); err != nil {
+				return err
+			}
+			if err := flush(); err != nil {
+				return err
+			}
+			c = nil
+		}
+	}
+	if c == nil {
+		return nil
+	}
+	return insert()
+}
+
+// QueueShipmentCandidates queues a lookup of the live despatch advices of all partners that were received in the past
+// year and have one of the shipment keys. It calls found once for each advice, with the indexes of its keys in order.
+//
+// Only the latest 100 advices with each key are examined, which limits the cost of a placeholder that occurs in all.
+func QueueShipmentCandidates(b *pgx.Batch, keys []int64, found func(indexes []int32, c *Candidate)) {
+	if len(keys) == 0 {
+		return
+	}
+	var key columns.Column
+	for _, k := range keys {
+		key.Int8(k)
+	}
+	columns.Queue(b, `
+		select hit.indexes, d.*
+		from (
+			select s.partner_id, s.document_id, array_agg(k.place::int - 1 order by k.place) as indexes
+			from unnest((select $1::int8[])) with ordinality as k (shipment_key, place)
+			cross join lateral (
+				select partner_id, document_id from document_shipment
+				where shipment_key = k.shipment_key order by document_id desc limit 100) s
+			group by 1, 2) hit
+		cross join lateral (
+			select `+candidateColumns+`
+			from document where partner_id = hit.partner_id and `+pgrows.Seek("document_id", "hit.document_id")+`) d
+		where d.live and d.received_at > now() - interval '1 year'`, &key,
+	).Query(func(rows pgx.Rows) error {
+		return scanCandidates(rows, func(indexes []int32, c *Candidate) {
+			if c.Live {
+				found(indexes, c)
+			}
+		})
+	})
+}
+
+// IndexShipments stores the shipment keys of some of the past year's despatch advices that an earlier release has
+// written, newest first. It reports whether more may be waiting. Concurrent calls are safe.
+func (s Store) IndexShipments(ctx context.Context) (more bool, err error) {
+	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+		var partner string
+		var id uuid.UUID
+		var size, total int
+		ids := map[string][]uuid.UUID{}
+		take := func() {
+			if total < linesAtOnce {
+				ids[partner] = append(ids[partner], id)
+				total += size
+			}
+		}
+		if err := pgrows.Each(ctx, tx, []any{&partner, &id, &size}, take, `
+			select partner_id, document_id, line_count + package_count from document
+			where class = 'despatch' and shipment_indexed is null and received_at > now() - interval '1 year'
+			order by received_at desc limit 200 for no key update skip locked`); err != nil {
+			return err
+		}
+		more = len(ids) > 0
+		for partner, ids := range ids {
+			if err := indexShipments(ctx, tx, partner, ids); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return false, fmt.Errorf("index the shipments of earlier despatch advices: %w", err)
+	}
+	return more, nil
+}
+
+func indexShipments(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID) error {
+	stored, err := Load(ctx, tx, partner, ids)
+	if err != nil {
+		return err
+	}
+	rows := make([]Row, len(stored))
+	for i := range stored {
+		rows[i] = Row{Partner: partner, Document: &stored[i].Document}
+	}
+	var b pgx.Batch
+	if err := queueShipments(&b, rows, func() error { return nil }); err != nil {
+		return err
+	}
+	b.Queue(`update document set shipment_indexed = true where partner_id = $1 and document_id = any($2)`, partner, ids)
+	return tx.SendBatch(ctx, &b).Close()
+}

@@ -1,0 +1,182 @@
+package gateway_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/testkit/advice"
+	"github.com/edigw/edigw/partners"
+)
+
+// newShipmentRig returns a rig whose partners hold repeated shipments, and also send as ZZ:acme and ZZ:bolt.
+func newShipmentRig(t *testing.T) *rig {
+	r := newIdentityRig(t)
+	for _, id := range []string{"acme", "bolt"} {
+		r.set(id, edi.Party{}, func(p *partners.Partner) {
+			p.Policy.OnKnownDocument["despatch"] = "hold"
+			p.Identifiers = append(p.Identifiers, partners.Identifier{Qualifier: "ZZ", ID: id})
+		})
+	}
+	return r
+}
+
+func (r *rig) announce(partner string, reference int, a advice.Advice) *gateway.Receipt {
+	r.t.Helper()
+	rec, err := r.deliver(partner, "", a.Text(partner, reference))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return rec
+}
+
+func (r *rig) wantLiveAdvices(want string) {
+	r.t.Helper()
+	if got := r.liveDocuments(); got != want {
+		r.t.Errorf("live: %q, want %q", got, want)
+	}
+}
+
+// renumbered returns example 1 under another number.
+func renumbered(format advice.Format, number int) advice.Advice {
+	a := advice.Example(format, 1)
+	a.Number = fmt.Sprint("LS-", number)
+	return a
+}
+
+func TestOperatorDecidesARepeatedShipment(t *testing.T) {
+	t.Parallel()
+	for choice, live := range map[gateway.Choice]string{
+		gateway.KeepOriginal: "LS-1", gateway.Replace: "LS-2", gateway.ProcessAsNew: "LS-1 LS-2",
+	} {
+		t.Run(string(choice), func(t *testing.T) {
+			r := newShipmentRig(t)
+			r.announce("acme", 1, renumbered(advice.EANCOM, 1))
+			r.announce("acme", 2, renumbered(advice.X12, 2))
+			if s := r.review().Suspicions[0]; s.Code != "repeated-shipment" || s.Earlier.Number != "LS-1" || s.Reasons[0].Code != "same-sscc" {
+				t.Errorf("suspicion: %+v", s)
+			}
+			r.decide(choice)
+			r.wantLiveAdvices(live)
+			r.announce("acme", 3, renumbered(advice.X12, 2))
+			r.announce("acme", 4, renumbered(advice.EANCOM, 1))
+			r.wantLiveAdvices(live)
+		})
+	}
+}
+
+func TestShipmentSpansPartnersButNotOrganisations(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	r.announce("acme", 1, renumbered(advice.EANCOM, 1))
+	if rec := r.announce("bolt", 2, renumbered(advice.UBL, 2)); strings.Contains(string(rec.Rendered.Body), "LS-1") {
+		t.Errorf("the receipt names another partner's advice: %s", rec.Rendered.Body)
+	}
+	r.wantLiveAdvices("LS-1")
+	r.set("bolt", edi.Party{}, func(p *partners.Partner) { p.Organisation = "elsewhere" })
+	r.announce("bolt", 3, renumbered(advice.EANCOM, 3))
+	r.wantLiveAdvices("LS-1 LS-3")
+}
+
+func TestConcurrentCopiesOfAShipmentPostOnce(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	const shipments, copies = 5, 8
+	everyone(t, shipments*copies, func(i int) error {
+		a := advice.Example(advice.Formats[i/2%4], 1+i/copies)
+		a.Number = fmt.Sprint("COPY-", i)
+		partner := []string{"acme", "bolt"}[i%2]
+		_, err := r.deliver(partner, "", a.Text(partner, i+1))
+		return err
+	})
+	if live := r.liveDocuments(); len(strings.Fields(live)) != shipments {
+		t.Errorf("live: %s, want %d advices", live, shipments)
+	}
+}
+
+func TestCopiesOfAShipmentInOneInterchangePostOnce(t *testing.T) {
+	t.Parallel()
+	for _, spooled := range []bool{false, true} {
+		r := newShipmentRig(t)
+		if spooled {
+			r.Retained = 1
+		}
+		r.must("", notices("D1",
+			notice{number: "LS-1", units: []string{pallet}},
+			notice{number: "LS-2", units: []string{another, pallet}},
+			notice{number: "LS-3", units: []string{another}},
+			notice{number: "LS-1", function: "1"},
+			notice{number: "LS-4", units: []string{pallet}},
+		), gateway.First, gateway.ToldAccepted, "I1b")
+		r.isStates("D1", "accepted", "posted", "held", "posted", "posted", "posted")
+		r.wantLiveAdvices("LS-3 LS-4")
+	}
+}
+
+func TestRefusingRepeatedSSCCsAllowsARenumberedReplacement(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	r.policy(refuseElsewhere)
+	r.announce("acme", 1, renumbered(advice.EANCOM, 1))
+	a := renumbered(advice.EANCOM, 2)
+	if rec := r.announce("acme", 2, a); rec.Answer != gateway.ToldRejected {
+		t.Errorf("the copy was not rejected: %s", rec.Rendered.Body)
+	}
+	a.Function = "5"
+	r.announce("acme", 3, a)
+	r.wantLiveAdvices("LS-2")
+}
+
+func TestIndexShipmentsAddsTheAdvicesOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	r.announce("acme", 1, renumbered(advice.VDA, 1))
+	r.exec(`with removed as (delete from document_shipment) update document set shipment_indexed = null`)
+	for _, want := range []bool{true, false} {
+		if more, err := (documents.Store{Pool: r.Pool}).IndexShipments(t.Context()); err != nil || more != want {
+			t.Fatalf("more: %v, want %v: %v", more, want, err)
+		}
+	}
+	r.announce("acme", 2, renumbered(advice.EANCOM, 2))
+	r.wantLiveAdvices("LS-1")
+}
+
+// Package posting runs many more histories without a database.
+func TestStoredAdvicesAddUpToTheGoodsShipped(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	want := map[string]int{}
+	for seed := range 10 {
+		arrivals, shipped := advice.History(seed)
+		for i, a := range arrivals {
+			r.announce([]string{"acme", "bolt"}[a.Partner], 1+seed*20+i, a.Advice)
+		}
+		for item, pieces := range shipped {
+			want[item] += pieces
+		}
+	}
+	rows, err := r.Pool.Query(t.Context(), `
+		select l.gtin, sum(l.quantity)::int from document d join document_line l using (partner_id, document_id)
+		where d.superseded_by is null and d.cancelled_by is null group by 1`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]int{}
+	var item string
+	var pieces int
+	if _, err := pgx.ForEachRow(rows, []any{&item, &pieces}, func() error {
+		got[item] = pieces
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("pieces (-shipped +live):\n%s", diff)
+	}
+}

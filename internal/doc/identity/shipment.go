@@ -1,0 +1,128 @@
+package identity
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/shipment"
+)
+
+// maxShipmentKeys bounds the keys in a summary. Keys are digests, so the lowest are an even sample of the packages.
+const maxShipmentKeys = 5_000
+
+func summaryKeys(d *documents.Document) []shipment.Key {
+	keys := shipment.Keys(d)
+	return slices.Clone(keys[:min(len(keys), maxShipmentKeys)])
+}
+
+// withShipment completes the verdict on two despatch advices, given the one that their numbers lead to.
+func (p *pair) withShipment(r Result) Result {
+	keys := p.repeatedKeys()
+	r.Continues = r.Verdict == Suspect && p.continues()
+	if len(keys) == 0 || r.Continues {
+		return r
+	}
+	switch {
+	case r.Verdict == Same:
+	case (p.link == unlinked || p.link == siblings) && p.replacesShipment():
+		r = Result{Verdict: Same, ByShipment: true, Reasons: p.shipmentReasons(keys), OtherGoods: p.otherGoods()}
+	case r.Verdict == Suspect:
+		r.Reasons = append(r.Reasons, p.shipmentReasons(keys)...)
+	default:
+		r = p.suspect(Diff(p.e, p.l))
+		r.Reasons = append(p.shipmentReasons(keys), r.Reasons...)
+		r.ByShipment = true
+		if !p.l.Corrects() {
+			r.Suspicion = RepeatedShipment
+		}
+	}
+	r.SharesGoods = true
+	return r
+}
+
+// repeatedKeys returns the packages or delivery notes that both advices announce. For summaries, it returns those that
+// the whole advices may turn out to repeat.
+func (p *pair) repeatedKeys() []shipment.Key {
+	e, l := p.e, p.l
+	keys := shipment.Shared(e.Shipment, l.Shipment)
+	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == documents.RevisionCancel {
+		return nil
+	}
+	sameOrder := compareText(e.order, l.order) != differ
+	if e.Whole() && l.Whole() {
+		a, b := e.body.shipment, l.body.shipment
+		keys = shipment.Repeated(a, b)
+		sameOrder = sameOrder && shipment.SameOrder(a, b)
+	}
+	if len(keys) == 1 && keys[0] == shipment.KeyOf(shipment.Note, e.Number) && keys[0] == shipment.KeyOf(shipment.Note, l.Number) &&
+		(p.scope != OtherPartner || !p.near()) {
+		return nil // they share only their number, which has been judged
+	}
+	// Only an SSCC is unique among suppliers. An order is placed with one supplier.
+	s := p.supplier
+	if shipment.Has(keys, shipment.SSCC) || s.proven || s.relation >= unknownParty && p.scope != OtherPartner ||
+		s.relation != otherParty && sameOrder {
+		return keys
+	}
+	return nil
+}
+
+// replacesShipment reports whether the later advice is a replacement that names no original, but restates the whole
+// shipment of the earlier one.
+func (p *pair) replacesShipment() bool {
+	e, l := p.e, p.l
+	if l.Revision != documents.RevisionReplace || p.scope != OwnPartner || p.supplier.relation != sameParty ||
+		e.Format != l.Format || !e.Whole() || !l.Whole() || p.days > nearDays {
+		return false
+	}
+	citesOther := slices.ContainsFunc(l.cites, func(c citation) bool {
+		return c.number != l.Number && !slices.Contains(e.Shipment, shipment.KeyOf(shipment.Note, c.number))
+	})
+	a, b := e.body.shipment, l.body.shipment
+	return !citesOther && b.Covers(a) && !shipment.OtherGoods(a, b)
+}
+
+// continues reports whether the later advice is a further page under the same number. Other packages alone do not show
+// that, because a changed version may have new labels.
+func (p *pair) continues() bool {
+	e, l := p.e, p.l
+	if p.link != identical || p.scope != OwnPartner || l.Corrects() || !e.Whole() || !l.Whole() ||
+		!shipment.OtherPackages(e.body.shipment, l.body.shipment) {
+		return false
+	}
+	numbers := map[string]bool{}
+	for _, x := range e.body.lines {
+		numbers[reference(x.no)] = true
+	}
+	restarts := slices.ContainsFunc(l.body.lines, func(x line) bool { return numbers[reference(x.no)] })
+	a, b := e.body.shipment, l.body.shipment
+	// If the number stands for the delivery note, the rule for a split delivery applies.
+	split := !a.StatesNote && !b.StatesNote && len(shipment.Shared(a.Keys, b.Keys)) > 0 && shipment.Repeated(a, b) == nil
+	return l.body.addition || e.Format == l.Format && !restarts || split || shipment.OtherGoods(a, b)
+}
+
+// regenerated reports whether two despatch advices were issued on one day. A sender that generates an advice again
+// writes the current time into it.
+func (p *pair) regenerated() bool { return p.l.Class == msgtype.Despatch && p.e.Date == p.l.Date }
+
+func (p *pair) shipmentReasons(keys []shipment.Key) (list []Reason) {
+	for _, x := range [...]struct {
+		kind       shipment.Kind
+		code, name string
+	}{
+		{shipment.SSCC, "same-sscc", "SSCCs"},
+		{shipment.Label, "same-label", "transport labels"},
+		{shipment.Note, "same-delivery-note", "delivery notes"},
+	} {
+		count := func(keys []shipment.Key) int {
+			return len(slices.DeleteFunc(slices.Clone(keys), func(k shipment.Key) bool { return k.Kind() != x.kind }))
+		}
+		if n := count(keys); n > 0 {
+			list = append(list, Reason{x.code, fmt.Sprintf("Despatch advice %s already announces these %s (%d of %d).",
+				quoted(p.e.Number), x.name, n, count(p.l.Shipment))})
+		}
+	}
+	return list
+}

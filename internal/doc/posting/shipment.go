@@ -1,0 +1,71 @@
+package posting
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/shipment"
+)
+
+// This file has the conditions of the rules for despatch advices, which are also linked by their shipment.
+
+// staysLive reports whether a candidate is live, and is not from a payload that the operator replaces.
+func (s *situation) staysLive(c Candidate) bool { return c.Live() && !s.Operator.supersedes(c.ID) }
+
+// relates reports whether a candidate can be the message's match. The packages of a void advice may be announced again.
+func (s *situation) relates(c Candidate) bool {
+	if c.Result.ByShipment {
+		return s.staysLive(c) && !s.allowsRepeatOf(c)
+	}
+	return c.Result.Verdict != identity.Different
+}
+
+// allowsRepeatOf reports whether the partner's known_document setting lets the message repeat the goods of c under
+// another number. An operator can still replace the advice for which the message was held.
+func (s *situation) allowsRepeatOf(c Candidate) bool {
+	if o := s.Operator; o != nil && o.Held != nil && o.Held.Shown == c.ID {
+		return false
+	}
+	return s.PostKnown && c.Partner == s.Partner && c.Result.ByShipment && c.Result.Verdict == identity.Suspect && c.Live()
+}
+
+// noteAllowedRepeat names the repeated advice. A repeated SSCC has a finding of its own.
+func (s *situation) noteAllowedRepeat(d *Decision) {
+	c := first(s.Candidates, s.allowsRepeatOf)
+	d.Original = c.ref()
+	if !shipment.Has(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), shipment.SSCC) {
+		d.Note = NoteShipmentRepeated
+	}
+}
+
+// secondShipment returns a live advice, other than the best match, whose goods the message must not repeat.
+func (s *situation) secondShipment() *Candidate {
+	if s.with == nil || s.cancels() {
+		return nil
+	}
+	return first(s.related, func(c Candidate) bool {
+		return c.ID != s.with.ID && c.Result.SharesGoods && s.staysLive(c) && !(s.PostKnown && c.Partner == s.Partner)
+	})
+}
+
+// describeSecondShipment warns the operator that replacing the best match leaves some goods announced twice.
+func (s *situation) describeSecondShipment(d *Decision) {
+	c := s.secondShipment()
+	if c == nil {
+		return
+	}
+	d.Review.addReason("second-shipment", fmt.Sprintf("Despatch advice %s also announces some of these goods, and stays "+
+		"live whatever the decision.", compare.Clean(c.Facts.Number)))
+	if c.Partner != s.Partner {
+		d.Note = NoteInReview
+		d.Review.Confidential = true
+	}
+}
+
+// furtherPage reports whether the message continues every related advice.
+func (s *situation) furtherPage() bool {
+	return s.kind == matchSuspect && s.with != nil &&
+		!slices.ContainsFunc(s.related, func(c Candidate) bool { return !c.Result.Continues })
+}

@@ -1,0 +1,238 @@
+package shipment
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/edigw/edigw/internal/doc/model"
+)
+
+// Key is a digest of an SSCC, a transport label or a delivery note number. Keys are stored, so their computation must
+// not change.
+type Key int64
+
+// Kind says what a Key identifies.
+type Kind uint8
+
+// The kinds.
+const (
+	Note  Kind = iota // a delivery note; unique for one supplier
+	SSCC              // unique worldwide
+	Label             // another package number; unique for one supplier
+	kinds
+)
+
+// Kind returns the kind of k. Sorted keys are in the order of their kinds.
+func (k Key) Kind() Kind { return Kind(k >> 61) }
+
+// KeyOf returns the key of a number. Case, punctuation and leading zeros make no difference.
+func KeyOf(kind Kind, number string) Key {
+	sum := sha256.Sum256([]byte(normalise(number)))
+	return Key(kind)<<61 | Key(binary.BigEndian.Uint64(sum[:])>>3)
+}
+
+func normalise(number string) string {
+	inDigits := false
+	return strings.Map(func(r rune) rune {
+		if r == '0' && !inDigits || !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+			return -1
+		}
+		inDigits = unicode.IsDigit(r)
+		return unicode.ToUpper(r)
+	}, number)
+}
+
+// Keys returns the sorted keys of a despatch advice, or nil for a document of another class.
+func Keys(d *model.Document) []Key {
+	if d.Class != model.ClassDespatch {
+		return nil
+	}
+	keys, _ := allKeys(d)
+	return keys
+}
+
+// allKeys also reports whether d states a delivery note. If it does not, it is its own delivery note.
+func allKeys(d *model.Document) (keys []Key, statesNote bool) {
+	r := reader{d: d}
+	keys = r.references(nil, d.Detail.References)
+	if x := d.Detail.Despatch; x != nil && len(x.Supporting) == 1 &&
+		slices.ContainsFunc(r.unmapped(d.Detail.Unmapped, d.Detail.Other), marksNote) {
+		keys = r.note(keys, x.Supporting[0].ID)
+	}
+	for i := range d.Packages {
+		keys = r.ofPackage(keys, &d.Packages[i])
+	}
+	for i := range d.Lines {
+		keys = r.ofLine(keys, &d.Lines[i])
+	}
+	statesNote = Has(keys, Note)
+	if !statesNote {
+		keys = r.note(keys, d.Number)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys), statesNote
+}
+
+// Has reports whether one of the keys is of the given kind.
+func Has(keys []Key, kind Kind) bool {
+	return slices.ContainsFunc(keys, func(k Key) bool { return k.Kind() == kind })
+}
+
+// Shared returns the keys that are in both sorted lists.
+func Shared(a, b []Key) (shared []Key) {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	for _, k := range a {
+		if _, found := slices.BinarySearch(b, k); found {
+			shared = append(shared, k)
+		}
+	}
+	return shared
+}
+
+const (
+	// minLabel is the length from which a package number is a label. Shorter ones count the cartons of one shipment.
+	minLabel = 4
+	// maxExpanded bounds the labels that the ranges of one advice stand for. Further ranges count by their ends.
+	maxExpanded = 10_000
+)
+
+// reader finds the keys in a document. It also reads the places where earlier releases stored them.
+type reader struct {
+	d        *model.Document
+	expanded uint64
+}
+
+func (r *reader) ofPackage(keys []Key, p *model.Package) []Key {
+	last := ""
+	if p.Detail != nil {
+		last = p.Detail.SSCCTo
+		keys = r.references(r.identifiers(keys, p.Detail.Identifiers), p.Detail.References)
+	}
+	if p.SSCC == "" && model.FormatOf(r.d.MessageType).IsXML() { // the ID of a handling unit
+		return r.labels(keys, p.HierarchyID, "")
+	}
+	return r.labels(keys, p.SSCC, last)
+}
+
+func (r *reader) ofLine(keys []Key, l *model.Line) []Key {
+	if l.Detail == nil {
+		return keys
+	}
+	unmapped := r.unmapped(l.Detail.Unmapped, l.Detail.Other)
+	for i, u := range unmapped {
+		if i > 0 && marksNote(u) && strings.HasSuffix(unmapped[i-1].Path, "ID") {
+			keys = r.note(keys, unmapped[i-1].Value)
+		}
+	}
+	return r.references(r.identifiers(keys, l.Detail.Identifiers), l.Detail.References)
+}
+
+// unmapped returns the values of an XML document that have no field. One release stored them as [path, value] in other.
+func (r *reader) unmapped(list []model.Unmapped, other []json.RawMessage) []model.Unmapped {
+	if len(list) > 0 || len(other) == 0 || !model.FormatOf(r.d.MessageType).IsXML() {
+		return list
+	}
+	for _, text := range other {
+		var entry [2]string
+		if json.Unmarshal(text, &entry) == nil {
+			list = append(list, model.Unmapped{Path: entry[0], Value: entry[1]})
+		}
+	}
+	return list
+}
+
+// formerLabels are the qualifiers of the package labels that earlier releases stored as references without a role.
+var formerLabels = []string{"LA", "LS", "AAT", "MAN GM", "MAN AA"}
+
+func (r *reader) references(keys []Key, list []model.Reference) []Key {
+	for i := range list {
+		switch ref := &list[i]; {
+		case IsNote(ref):
+			keys = r.note(keys, ref.Number)
+		case ref.Role == "package_label", ref.Role == "" && slices.Contains(formerLabels, ref.Qualifier):
+			keys = r.labels(keys, ref.Number, "")
+		}
+	}
+	return keys
+}
+
+// IsNote reports whether a reference names a delivery note. VDA 4987 uses the qualifier AAU, which has no role.
+func IsNote(r *model.Reference) bool {
+	return r.Role == "delivery_note" || r.Role == "" && r.Qualifier == "AAU"
+}
+
+// IsNoteType reports whether a document type, as a code of UNTDID 1001 or in words, is that of a delivery note.
+func IsNoteType(kind string) bool { return kind == "270" || normalise(kind) == "DELIVERYNOTE" }
+
+// marksNote reports whether u is the type of a UBL reference to a delivery note, which earlier releases did not map.
+func marksNote(u model.Unmapped) bool {
+	return strings.Contains(u.Path, "DocumentType") && IsNoteType(u.Value)
+}
+
+// note appends a delivery note. QUIRK: a sender that has none fills in zeros, a word or the order number.
+func (r *reader) note(keys []Key, number string) []Key {
+	if !isNumber(number) || number == r.d.OrderReference {
+		return keys
+	}
+	return append(keys, KeyOf(Note, number))
+}
+
+func isNumber(s string) bool { return strings.ContainsAny(s, "123456789") }
+
+// labelSchemes are the codes of UNTDID 7405 and X12 element 88 that number a package for one journey, and the scheme
+// of a UBL line's further packages. The identifier of a returnable asset, such as a GRAI, is not among them.
+var labelSchemes = []string{"BJ", "ML", "AW", "GM", "AA", "AI", "CP", "package"}
+
+func (r *reader) identifiers(keys []Key, list []model.Identifier) []Key {
+	for i, id := range list {
+		if id.Raw == "to" || !slices.Contains(labelSchemes, id.Scheme) {
+			continue
+		}
+		last := ""
+		if i+1 < len(list) && list[i+1].Raw == "to" {
+			last = list[i+1].Value
+		}
+		keys = r.labels(keys, id.Value, last)
+	}
+	return keys
+}
+
+// labels appends a label, or the range that ends with last. An SSCC with a wrong check digit is an ordinary label.
+func (r *reader) labels(keys []Key, first, last string) []Key {
+	first, last = model.TrimSSCC(first), model.TrimSSCC(last)
+	kind := Label
+	if model.ValidSSCC(first) {
+		kind = SSCC
+	} else if !isNumber(first) || len(normalise(first)) < minLabel {
+		return keys
+	}
+	keys = append(keys, KeyOf(kind, first))
+	if last == "" || last == first {
+		return keys
+	}
+	keys = r.labels(keys, last, "")
+	from, errFrom := strconv.ParseUint(first, 10, 64)
+	to, errTo := strconv.ParseUint(last, 10, 64)
+	if kind == SSCC { // without the check digits
+		from, to = from/10, to/10
+	}
+	if errFrom != nil || errTo != nil || to <= from || to-from > maxExpanded-r.expanded {
+		return keys
+	}
+	r.expanded += to - from
+	for serial := from + 1; serial < to; serial++ {
+		number := strconv.FormatUint(serial, 10)
+		if kind == SSCC {
+			number += strconv.Itoa(model.CheckDigit(number))
+		}
+		keys = append(keys, KeyOf(kind, number))
+	}
+	return keys
+}

@@ -1,0 +1,110 @@
+package doccheck
+
+import (
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/doc/shipment"
+)
+
+// The shipment keys of a despatch advice are locked and looked up like its number, and give it further candidates.
+
+// An interchange's keys are in memory together. After the first keysPerInterchange, each advice keeps only sampledKeys:
+// its delivery notes and a sample of its packages.
+const (
+	keysPerInterchange = 100_000
+	sampledKeys        = 8
+)
+
+func (x *Identities) limitShipment(summary *identity.Facts) {
+	x.shipmentKeys += len(summary.Shipment)
+	if x.shipmentKeys > keysPerInterchange && len(summary.Shipment) > sampledKeys {
+		summary.Shipment = slices.Clone(summary.Shipment[:sampledKeys])
+	}
+}
+
+// shipmentLookup finds the live advices that share a key with a message or a group, which is a T.
+type shipmentLookup[T comparable] struct {
+	keys   []int64
+	askers []T // parallel to keys
+}
+
+func (l *shipmentLookup[T]) add(asker T, f *identity.Facts) {
+	for _, key := range f.Shipment {
+		l.keys = append(l.keys, int64(key))
+		l.askers = append(l.askers, asker)
+	}
+}
+
+// queue calls found once for each asker and advice. The candidate has the keys that they share.
+func (l *shipmentLookup[T]) queue(b *pgx.Batch, host Host, found func(T, *documents.Candidate, *candidate)) {
+	if len(l.keys) == 0 {
+		return
+	}
+	documents.QueueShipmentCandidates(b, l.keys, func(indexes []int32, d *documents.Candidate) {
+		shared := map[T][]shipment.Key{}
+		for _, i := range indexes {
+			shared[l.askers[i]] = append(shared[l.askers[i]], shipment.Key(l.keys[i]))
+		}
+		for asker, keys := range shared {
+			slices.Sort(keys)
+			c := newCandidate(host, d)
+			c.Facts.Shipment = slices.Compact(keys)
+			found(asker, d, c)
+		}
+	})
+}
+
+// correctionsFirst moves the groups that begin by correcting a despatch advice to the front. A cancellation need not
+// list the packages that it frees, so an advice that announces them again may be in another group.
+func (ck *Check) correctionsFirst(batch []int) {
+	rank := func(group int) int {
+		if p := ck.post(ck.messages(group)[0]); p.revises() && p.class().Name == msgtype.Despatch {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(batch, func(a, b int) int { return rank(a) - rank(b) })
+}
+
+// Overlap is another live despatch advice of the same partner that has some of a message's SSCCs.
+type Overlap struct {
+	Number, Day string
+	Keys        []shipment.Key // those in common, sorted
+}
+
+// noteOverlaps records the overlaps that remain after the decision about x has been applied, newest first.
+func (m *matcher) noteOverlaps(x *message, d *posting.Decision) {
+	if !shipment.Has(x.facts.Shipment, shipment.SSCC) || d.Action == posting.Absorb || d.Action == posting.PostOutdated {
+		return
+	}
+	left := x.facts.Shipment
+	for _, c := range slices.Backward(m.candidates[x.group]) {
+		f := c.Facts
+		if c.Partner != x.Owner.ID || !c.Live() || f.Number == x.facts.Number || f.Test != x.facts.Test ||
+			f.DaysFrom(x.facts) >= shipment.ReuseDays || m.Ruling != nil && m.Ruling.live[c.ID] {
+			continue
+		}
+		keys := shipment.Shared(f.Shipment, left)
+		if !shipment.Has(keys, shipment.SSCC) {
+			continue
+		}
+		o := Overlap{Number: f.Number, Day: f.Sent, Keys: keys}
+		if x.Overlaps == nil {
+			x.Overlaps = map[int][]Overlap{}
+		}
+		x.Overlaps[x.i] = append(x.Overlaps[x.i], o)
+		left = slices.DeleteFunc(slices.Clone(left), o.Has)
+	}
+}
+
+// Has reports whether the key is among those in common.
+func (o Overlap) Has(key shipment.Key) bool {
+	_, found := slices.BinarySearch(o.Keys, key)
+	return found
+}
