@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
@@ -155,7 +157,16 @@ func TestDistinctInvoicesOfAYearAreNotHeld(t *testing.T) {
 	if *allVendors {
 		wanted, every = 100_000, 1
 	}
-	r, random := newRig(t), rand.New(rand.NewPCG(36, 2026))
+	// As in the gateway's sessions. A plan that was cached for the empty table would otherwise scan it for every invoice.
+	config := newRig(t).Pool.Config()
+	config.ConnConfig.RuntimeParams["enable_seqscan"] = "off"
+	pool, err := pgxpool.NewWithConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pool.Close)
+	r := newRigOn(t, pool)
+	random := rand.New(rand.NewPCG(36, 2026))
 	firstDay := time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC)
 	r.now = firstDay
 	for n := range simulatedPartners {
