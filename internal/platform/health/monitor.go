@@ -123,6 +123,12 @@ func (m *Monitor) Capacity(ctx context.Context, db *pgxpool.Pool, job Job, limit
 
 // Admit returns the permit for one job, or nil if the job has to wait. The caller must release the permit.
 func (m *Monitor) Admit(ctx context.Context, db *pgxpool.Pool, job Job) (*Permit, error) {
+	m.with(job.Service, func(a *activity) {
+		// This process may be taking over the work of one that has just failed, which the cache would not show yet.
+		if job.Writes && time.Since(a.lastWrite) > cacheFor {
+			m.rows = nil
+		}
+	})
 	r, err := m.current(ctx, db, job)
 	if err != nil {
 		return nil, err

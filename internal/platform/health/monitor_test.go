@@ -78,8 +78,8 @@ func TestAHealthyServiceCostsNoStatementPerJob(t *testing.T) {
 		r.succeed()
 		r.wantCapacity(16)
 	}
-	if n := r.db.Stat().AcquireCount() - before; n > 1+int64(time.Since(began).Seconds()) {
-		t.Errorf("%d statements, want at most one a second", n)
+	if n := r.db.Stat().AcquireCount() - before; n > 2+2*int64(time.Since(began).Seconds()) {
+		t.Errorf("%d statements, want at most two a second", n)
 	}
 }
 
@@ -156,4 +156,12 @@ func TestBadSubjectsAmongGoodOnesNeverSlowTheService(t *testing.T) {
 			r.wantCapacity(16)
 		}
 	}
+}
+
+func TestAGatewayThatTakesOverSeesTheLatestFailure(t *testing.T) {
+	r := newRig(t)
+	other := r.other()
+	other.wantCapacity(1)
+	r.fail(health.Failure{Cause: health.LoginRefused})
+	other.admit(false)
 }
