@@ -77,6 +77,9 @@ func (h *Handover) plan(f facts) work {
 	case h.Unmanaged && f.demand != blocked:
 		h.set(Unknown, UnknownResult, "It, or the invoice that it replaces, may have been booked before this destination took over.")
 		return idle
+	case f.demand != released && h.State == Withdrawn && h.mayHaveBeenRenewed():
+		h.renew()
+		return ask
 	case f.demand != released && h.State == Withdrawn:
 		return idle
 	case f.demand != released && h.doubtful():
@@ -208,6 +211,12 @@ func (h *Handover) renew() {
 	h.Notes, h.Attempted, h.Place = nil, time.Time{}, ""
 	h.forgetEntry()
 	h.set(Pending, "", "")
+}
+
+// mayHaveBeenRenewed reports whether a withdrawn invoice may have been released and delivered again in the period that a
+// restore has removed.
+func (h *Handover) mayHaveBeenRenewed() bool {
+	return h.Reversible && h.doubtful() && h.Restore.After(h.Since) && !h.outlivedWithdrawal()
 }
 
 func (h *Handover) forgetEntry() {

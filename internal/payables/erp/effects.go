@@ -31,6 +31,7 @@ func (c *change) applyEffects() {
 		c.watch()
 	}
 	if moved && h.State == Withdrawn {
+		h.Reversible = c.demand != replaced && c.demand != cancelled
 		c.events = append(c.events, outbox.ERPWithdrawn)
 		h.record(Step{At: c.now, What: string(Withdrawn)})
 	}

@@ -159,6 +159,21 @@ func TestEntryThatOutlivedItsWithdrawalIsNotSentAgain(t *testing.T) {
 	r.expect("0 delivered, A delivered resume-payment", "0=1 A=10")
 }
 
+func TestCancellationReachesAnEntryThatARestoreHasForgotten(t *testing.T) {
+	r := newRig(t, erptest.Lookup)
+	r.setAccount(true)
+	r.receive(invoice{number: "A", total: 10})
+	r.setAccount(false)
+	r.HandOver()
+	restore := r.backup()
+	r.setAccount(true)
+	r.HandOver()
+	restore()
+	r.expect("A withdrawn", "A=10")
+	r.receive(invoice{number: "A", total: 10, function: "1"})
+	r.expect("A withdrawn", "")
+}
+
 func TestRemovedEntryIsNotAnsweredWithoutAPerson(t *testing.T) {
 	r := newRig(t, erptest.Lookup)
 	r.trustFirstAccount()

@@ -117,6 +117,9 @@ type Progress struct {
 	OwnBlock  bool   `json:"own_block,omitempty"` // the gateway may have set a payment block, which it has to lift
 	Enforced  string `json:"enforced,omitempty"`  // the situation in which the gateway has done what it can in the ERP
 	Obstacle  string `json:"obstacle,omitempty"`  // why that was not enough
+
+	// Reversible is set if it was withdrawn as blocked or rejected, which a release can undo.
+	Reversible bool `json:"reversible,omitempty"`
 }
 
 // Step is an entry in the history of a hand-over.
