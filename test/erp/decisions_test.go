@@ -37,7 +37,7 @@ func (s *site) testLaterDecisions(t *testing.T) {
 		must(t, err)
 		must(t, s.tryton.Post(ctx, last))
 	}
-	must(t, tables.QueryRow(ctx, `select account from bank_account_number where number = $1`, vendors[supplier].Accounts[0]).Scan(&account))
+	must(t, tables.QueryRow(ctx, `select id from bank_account_number where number = $1`, vendors[supplier].Accounts[0]).Scan(&account))
 
 	expect := func(handovers, books string) {
 		t.Helper()
@@ -58,10 +58,10 @@ func (s *site) testLaterDecisions(t *testing.T) {
 			return fmt.Sprint(states, rows), strings.Join(states, ", ") == handovers && rows == books
 		})
 	}
-	must(t, s.tryton.Client.Do(ctx, "bank.account", "write", account, rpc.Values{"active": false}))
+	must(t, s.tryton.Client.Do(ctx, "bank.account.number", "write", account, rpc.Values{"active": false}))
 	expect("withdrawn, delivered, delivered", "cancelled, posted blocked, posted blocked")
 	must(t, s.tryton.Pay(ctx, last))
 	expect("withdrawn, delivered, delivered paid-unreleased", "cancelled, posted blocked, paid")
-	must(t, s.tryton.Client.Do(ctx, "bank.account", "write", account, rpc.Values{"active": true}))
+	must(t, s.tryton.Client.Do(ctx, "bank.account.number", "write", account, rpc.Values{"active": true}))
 	expect("delivered, delivered, delivered", "cancelled, draft, posted, paid")
 }
