@@ -89,6 +89,10 @@ func comparePair(l *Line, actual *Price, o *Line, expected *Price, tolerance dec
 		return c
 	}
 	basis := theirs.toBase(actual.Per.Value)
+	if isShort(actual.Amount) && actual.Amount.Equal(c.expected) && quantity.Equal(basis) {
+		c.actual, c.verdict = actual.Amount, agrees
+		return c
+	}
 	c.actual, c.verdict = actual.Amount.Mul(quantity).Div(basis), differs
 	allowed := c.expected.Mul(tolerance).Div(hundred)
 	// A price derived from a line amount is only as exact as that amount.
@@ -175,6 +179,9 @@ func (o *order) checkAmount(b *billed, obstacle string) {
 
 // money returns a price with two to six decimal places.
 func money(value decimal.Decimal) documents.Number {
+	if isShort(value) {
+		return withPlaces(value, 2)
+	}
 	if cents := value.Round(2); cents.Equal(value.Round(6)) {
 		return documents.NumberOf(decimal.RequireFromString(cents.StringFixed(2)))
 	}

@@ -16,6 +16,9 @@ type tier struct {
 
 // priceTiers returns the pool's tiers, or nil if it has only one price or states no quantity.
 func (p *pool) priceTiers() []*tier {
+	if len(p.lines) == 1 {
+		return nil
+	}
 	if p.tiers == nil {
 		byPrice := map[string]*tier{}
 		for _, line := range p.lines {

@@ -8,6 +8,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // unit is a multiple of the base unit of a dimension. A unit that is not in the table, such as a carton, is a dimension
@@ -43,17 +44,44 @@ func unitOf(code string) unit {
 }
 
 func (u unit) toBase(value decimal.Decimal) decimal.Decimal {
+	if u.size == 1 {
+		return value
+	}
 	return value.Mul(decimal.NewFromInt(u.size))
 }
 
 // number converts a quantity in base units to u.
 func (u unit) number(base decimal.Decimal) documents.Number {
+	if u.size == 1 && isShort(base) {
+		return rounded(base)
+	}
 	return rounded(base.Div(decimal.NewFromInt(u.size)))
 }
 
 // rounded returns value with at most six decimal places and no trailing zeros.
 func rounded(value decimal.Decimal) documents.Number {
+	if isShort(value) {
+		return withPlaces(value, 0)
+	}
 	return documents.NumberOf(decimal.RequireFromString(value.Round(6).String()))
+}
+
+// isShort reports whether value needs no rounding to six places, and fits an int64 with room to spare. Most values do, which
+// saves the arithmetic of large integers.
+func isShort(value decimal.Decimal) bool {
+	return value.Exponent() <= 0 && value.Exponent() >= -6 && value.NumDigits() <= 14
+}
+
+// withPlaces returns a short value with the given number of decimal places, or more if it needs them.
+func withPlaces(value decimal.Decimal, places uint8) documents.Number {
+	coefficient, scale := value.CoefficientInt64(), uint8(-value.Exponent())
+	for ; scale > places && coefficient%10 == 0; scale-- {
+		coefficient /= 10
+	}
+	for ; scale < places; scale++ {
+		coefficient *= 10
+	}
+	return model.NewNumber(coefficient, scale)
 }
 
 // unit returns the unit of the line's quantity, or "".
