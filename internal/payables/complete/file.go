@@ -3,6 +3,7 @@ package complete
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/xml"
 	"errors"
 	"fmt"
 	"regexp"
@@ -34,32 +35,41 @@ const (
 	lineBytes   = 800
 )
 
-// write writes and checks the file. Its note lists the derived values, so it is written again in the rare case that the
-// writer derives a further one.
+// write writes and checks the file. The note of derived values includes the writer's own, so it is filled in afterwards.
 func (c *completion) write() error {
 	texts, warnings := c.d.Detail.Texts, c.r.Warnings
 	additions := ubl.Additions{VendorNumber: c.r.VendorNumber, Attachments: c.attachments()}
-	var file bytes.Buffer
-	file.Grow(headerBytes + lineBytes*len(c.d.Lines) + base64.StdEncoding.EncodedLen(int(c.in.Original.size())))
-	for noted := -1; noted != len(c.r.Derived); {
-		noted = len(c.r.Derived)
-		c.d.Detail.Texts = texts
-		c.addNote()
-		file.Reset()
-		remarks, err := ubl.WriteWith(&file, c.d, additions)
-		if err != nil {
-			return err
-		}
-		if c.takeRemarks(remarks); !c.r.Complete() {
-			c.r.Warnings = warnings // there is no file that could lack its original
-			return nil
-		}
-	}
-	if err := c.check(file.Bytes()); err != nil || !c.r.Complete() {
+	var draft bytes.Buffer
+	draft.Grow(headerBytes + lineBytes*len(c.d.Lines) + base64.StdEncoding.EncodedLen(int(c.in.Original.size())))
+	c.d.Detail.Texts = append(texts, documents.Text{Role: "note", Text: DerivedNote})
+	remarks, err := ubl.WriteWith(&draft, c.d, additions)
+	c.d.Detail.Texts = texts
+	if err != nil {
 		return err
 	}
-	c.r.UBL, c.r.Document = file.Bytes(), c.d
+	if c.takeRemarks(remarks); !c.r.Complete() {
+		c.r.Warnings = warnings // there is no file that could lack its original
+		return nil
+	}
+	placeholder := noteElement(DerivedNote)
+	at := bytes.LastIndex(draft.Bytes(), placeholder) // it follows the sender's notes
+	if at < 0 {
+		return errors.New("the file has no note of derived values")
+	}
+	file := slices.Replace(draft.Bytes(), at, at+len(placeholder), c.addNote()...)
+	if err := c.check(file); err != nil || !c.r.Complete() {
+		return err
+	}
+	c.r.UBL, c.r.Document = file, c.d
 	return nil
+}
+
+// noteElement returns a note of the document as package ubl writes it. The notes of lines are indented further.
+func noteElement(text string) []byte {
+	element := bytes.NewBufferString("\n  <cbc:Note>")
+	_ = xml.EscapeText(element, []byte(text)) // writing to a buffer cannot fail
+	element.WriteString("</cbc:Note>")
+	return element.Bytes()
 }
 
 var totalNames = map[string]string{
@@ -86,9 +96,10 @@ func (c *completion) takeRemarks(remarks []ubl.Remark) {
 	}
 }
 
-func (c *completion) addNote() {
+// addNote adds the note of derived values to the document, if there are any, and returns its element.
+func (c *completion) addNote() []byte {
 	if len(c.r.Derived) == 0 {
-		return
+		return nil
 	}
 	lines := []string{DerivedNote}
 	for _, v := range c.r.Derived[:min(len(c.r.Derived), maxNoted)] {
@@ -100,6 +111,10 @@ func (c *completion) addNote() {
 	note := documents.Text{Role: "note", Text: strings.Join(lines, "\n")}
 	conformText(&note)
 	c.d.Detail.Texts = append(c.d.Detail.Texts, note)
+	if note.Subject != "" {
+		return noteElement("#" + note.Subject + "#" + note.Text)
+	}
+	return noteElement(note.Text)
 }
 
 // attachments returns the key, the original, and the files that an XML original embeds.

@@ -16,6 +16,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
@@ -115,6 +116,13 @@ func completed(t testing.TB, in Input) *Result {
 	r, err := Invoice(in)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if r.Complete() {
+		var again bytes.Buffer
+		_, err := ubl.Write(&again, r.Document)
+		if head, _, _ := bytes.Cut(again.Bytes(), []byte("DocumentCurrencyCode")); err != nil || !bytes.HasPrefix(r.UBL, head) {
+			t.Fatalf("the notes of invoice %s differ from those that the writer gives: %v\n%s", in.Document.Number, err, head)
+		}
 	}
 	in.SkipRules = true
 	if quick, err := Invoice(in); err != nil || !reflect.DeepEqual(quick.UBL, r.UBL) || !reflect.DeepEqual(quick.Missing, r.Missing) {
