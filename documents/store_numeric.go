@@ -18,7 +18,7 @@ import (
 func Register(conn *pgx.Conn) error {
 	m := conn.TypeMap()
 	pgxdecimal.Register(m)
-registerUUID(m)
+	registerUUID(m)
 	m.RegisterType(&pgtype.Type{Name: "numeric", OID: pgtype.NumericOID, Codec: numericCodec{}})
 	return nil
 }
