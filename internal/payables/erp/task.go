@@ -32,7 +32,8 @@ func (c *change) queueJob() {
 func (c *change) retryJob(cause error) {
 	c.job.failures++
 	delay := lease.Backoff(int(c.job.failures), time.Second, time.Minute)
-	if asked, ok := errors.AsType[*outbox.RetryError](cause); ok {
+	// A delay for the whole destination is part of its health state, where a fix can end it.
+	if asked, ok := errors.AsType[*outbox.RetryError](cause); ok && !errors.Is(cause, adapter.ErrUnavailable) {
 		delay = max(delay, min(asked.After, time.Hour))
 	}
 	c.job.at = new(c.now.Add(delay))
