@@ -17,22 +17,18 @@ func (s *Store) loadSettings(ctx context.Context, invoices []*invoice) error {
 	for _, x := range invoices {
 		ids = append(ids, x.stored.Partner)
 	}
-	senders, organisations, err := (&partners.Store{Pool: s.Pool}).WithOrganisations(ctx, ids)
+	senders, err := s.senders.get(ctx, &partners.Store{Pool: s.Pool}, ids)
 	if err != nil {
 		return err
 	}
 	var queries []suppliers.Query
-	for _, x := range invoices {
-		p := senders[x.stored.Partner]
-		x.Organisation = organisations[p.Organisation]
-		x.Partner = Partner{ID: p.ID, Name: p.Name}
-		for _, id := range p.Identifiers {
-			x.Partner.Identifiers = append(x.Partner.Identifiers, id.ID)
-		}
+	for i, x := range invoices {
+		x.Organisation = senders[i].organisation
+		x.Partner = senders[i].partner
 		queries = append(queries, suppliers.Query{
-			Organisation: p.Organisation,
+			Organisation: x.Organisation.ID,
 			Party:        identity.ClaimOf(x.Document, "supplier", "issuer", "payee"),
-			From:         suppliers.Sender{Partner: p.ID, Identifiers: x.Partner.Identifiers},
+			From:         suppliers.Sender{Partner: x.Partner.ID, Identifiers: x.Partner.Identifiers},
 		})
 	}
 	matches, err := suppliers.FindAll(ctx, s.Pool, queries)

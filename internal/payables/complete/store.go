@@ -29,6 +29,7 @@ type Store struct {
 	Archive *archive.Archive // nil reads only the packs in the database
 
 	layouts layoutCache
+	senders senderCache
 }
 
 // Complete loads the input for a stored document and calls [Invoice]. It takes its own connections, so call it outside
