@@ -29,6 +29,11 @@ func TestDriftEachDecision(t *testing.T) {
 		s.send("papierwerk", sample(t, "despatch.edi", number+"1", number, driftFewer...), http.StatusCreated)
 		return s.driftNewest()
 	}
+	otherShipment := func(reference string) string {
+		s.send("papierwerk", sample(t, "despatch.edi", reference, reference), http.StatusCreated)
+		s.send("papierwerk", sample(t, "despatch.edi", reference, reference+"1"), http.StatusUnprocessableEntity)
+		return s.driftNewest()
+	}
 	second := sample(t, "despatch.edi", "41", "41", "UNH+1", "UNH+2", "UNT+24+1", "UNT+24+2")
 	second = second[strings.Index(second, "UNH"):strings.Index(second, "UNZ")]
 	for _, c := range []struct {
@@ -37,7 +42,7 @@ func TestDriftEachDecision(t *testing.T) {
 	}{
 		{"keep_original", despatch("1", driftFewer...), "No document is posted or changed. The drift is closed.", 0},
 		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
-		{"process_as_new", despatch("3", "LS-3", "LS-31"), "1 document is posted. The drift is closed.", 1},
+		{"process_as_new", otherShipment("3"), "1 document is posted. The drift is closed.", 1},
 		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is a duplicate", 1},
 		{"reject_and_notify", despatch("5", driftFewer...), "1 rejection notice", 0},
 		{"keep_original", held("81"), "1 rejection notice", 0},
