@@ -1,7 +1,8 @@
 -- +goose NO TRANSACTION
 -- +goose Up
 drop index concurrently if exists erp_handover_job;
-create index concurrently erp_handover_job on erp_handover (destination, state, job_at, document_id) where job_at is not null;
+create index concurrently erp_handover_job on erp_handover (destination, state, partner_id, job_at, document_id)
+    where job_at is not null;
 
 drop index concurrently if exists erp_handover_fetch;
 create index concurrently erp_handover_fetch on erp_handover (fetch_at) where fetch_at is not null;

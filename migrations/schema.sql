@@ -705,7 +705,8 @@ CREATE TABLE public.erp_handover (
     job_at timestamp with time zone,
     job_failures integer DEFAULT 0 NOT NULL,
     fetch_at timestamp with time zone,
-    packed bytea
+    packed bytea,
+    own_block uuid
 );
 ALTER TABLE ONLY public.erp_handover ALTER COLUMN content SET COMPRESSION lz4;
 ALTER TABLE ONLY public.erp_handover ALTER COLUMN packed SET COMPRESSION lz4;
@@ -2234,7 +2235,7 @@ CREATE INDEX erp_handover_due ON public.erp_handover USING btree (due_at) WHERE 
 
 CREATE INDEX erp_handover_fetch ON public.erp_handover USING btree (fetch_at) WHERE (fetch_at IS NOT NULL);
 
-CREATE INDEX erp_handover_job ON public.erp_handover USING btree (destination, state, job_at, document_id) WHERE (job_at IS NOT NULL);
+CREATE INDEX erp_handover_job ON public.erp_handover USING btree (destination, state, partner_id, job_at, document_id) WHERE (job_at IS NOT NULL);
 
 CREATE INDEX erp_handover_key ON public.erp_handover USING btree (document_key);
 

@@ -70,7 +70,7 @@ const (
 	ERPPrefix    = "erp."
 	ERPAttention = "erp.attention" // it has entered the work queue
 	ERPDelivered = "erp.delivered"
-	ERPQueued    = "erp.queued" // an outbound task will ask the ERP, deliver the invoice or withdraw it
+	ERPQueued    = "erp.queued" // a job will ask the ERP, deliver the invoice, or withdraw, block or unblock its entry
 	ERPStatus    = "erp.status" // the ERP has another status or number for it
 	ERPWithdrawn = "erp.withdrawn"
 )

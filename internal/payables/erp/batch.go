@@ -49,6 +49,9 @@ func (s *Store) lock(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) (*batch, e
 		if c.progressBefore, err = json.Marshal(&h.Progress); err != nil {
 			return nil, fmt.Errorf("encode the ERP hand-over of document %s: %w", h.Document, err)
 		}
+		if !h.doubtful() && !slices.Contains([]State{Pending, Queued, Unknown}, h.State) {
+			h.hasContent = false // release 289dfa72 leaves packed content behind, which may be outdated
+		}
 		b.changes = append(b.changes, c)
 		b.byID[h.Document] = c
 		b.partners[h.Partner] = nil
@@ -200,7 +203,7 @@ func (c *change) columnsChanged() bool {
 	was := &c.before
 	return c.State != was.State || c.Problem != was.Problem || !c.Since.Equal(was.Since) || c.Destination != was.Destination ||
 		!sameTime(c.dueAt, was.dueAt) || !sameTime(c.pollAt, was.pollAt) || !sameTime(c.fetchAt, was.fetchAt) || c.job != was.job ||
-		c.inputs != was.inputs || c.hasContent != was.hasContent || c.content != nil
+		c.inputs != was.inputs || c.hasContent != was.hasContent || c.content != nil || c.OwnBlock != was.OwnBlock
 }
 
 func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
@@ -208,7 +211,7 @@ func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a
 // handoverRows is the parameters of the statement that stores hand-overs.
 type handoverRows struct {
 	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content columns.Column
-	jobID, jobAt, jobFailures, fetchAt, packed                                                   columns.Column
+	jobID, jobAt, jobFailures, fetchAt, packed, ownBlock                                         columns.Column
 }
 
 func (r *handoverRows) add(c *change, progress []byte) {
@@ -227,6 +230,11 @@ func (r *handoverRows) add(c *change, progress []byte) {
 		r.jobID.Null()
 	} else {
 		r.jobID.UUID(c.job.id)
+	}
+	if c.OwnBlock {
+		r.ownBlock.UUID(c.Ref.ID)
+	} else {
+		r.ownBlock.Null()
 	}
 	r.inputs.Text(c.inputs)
 	r.hasContent.Bool(c.hasContent)
@@ -260,15 +268,16 @@ func (r *handoverRows) queue(b *pgx.Batch) {
 			progress = r.progress, due_at = r.due_at, poll_at = r.poll_at, inputs = r.inputs,
 			content = case when r.has_content then coalesce(r.content, h.content) end,
 			packed = case when r.has_content then coalesce(r.packed, h.packed) end,
-			job_id = r.job_id, job_at = r.job_at, job_failures = r.job_failures, fetch_at = r.fetch_at
+			job_id = r.job_id, job_at = r.job_at, job_failures = r.job_failures, fetch_at = r.fetch_at, own_block = r.own_block
 		from (
 			select unnest($1::uuid[]), unnest($2::text[]), unnest($3::text[]), unnest($4::text[]), unnest($5::timestamptz[]),
 				unnest($6::jsonb[]), unnest($7::timestamptz[]), unnest($8::timestamptz[]), unnest($9::text[]),
 				unnest($10::boolean[]), unnest($11::bytea[]),
-				unnest($12::uuid[]), unnest($13::timestamptz[]), unnest($14::int4[]), unnest($15::timestamptz[]), unnest($16::bytea[])
+				unnest($12::uuid[]), unnest($13::timestamptz[]), unnest($14::int4[]), unnest($15::timestamptz[]), unnest($16::bytea[]),
+				unnest($17::uuid[])
 		) as r (id, destination, state, problem, since, progress, due_at, poll_at, inputs, has_content, content,
-			job_id, job_at, job_failures, fetch_at, packed)
+			job_id, job_at, job_failures, fetch_at, packed, own_block)
 		where h.document_id = any (array[r.id]) -- only an index lookup can join this`,
 		&r.id, &r.destination, &r.state, &r.problem, &r.since, &r.progress, &r.dueAt, &r.pollAt, &r.inputs, &r.hasContent, &r.content,
-		&r.jobID, &r.jobAt, &r.jobFailures, &r.fetchAt, &r.packed)
+		&r.jobID, &r.jobAt, &r.jobFailures, &r.fetchAt, &r.packed, &r.ownBlock)
 }

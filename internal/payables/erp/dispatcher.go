@@ -32,6 +32,8 @@ type Dispatcher struct {
 	group *periodic.Group // stopping it ends the starting of jobs
 	abort context.CancelFunc
 	lanes sync.Map // a destination's name to its running *lane
+
+	rotations sync.Map // a destination's name to its *rotation, which only its running lane uses
 }
 
 // NewDispatcher returns a dispatcher. Another gateway takes over its destinations term after it has died; 0 means 30 seconds.
@@ -97,7 +99,7 @@ func (d *Dispatcher) Stop(ctx context.Context) {
 }
 
 // RunDue makes one attempt at up to limit of the jobs that were due at the given time, one destination after another. It
-// returns the number of attempts, and does not need Start.
+// returns the number of attempts, and must not be combined with Start.
 func (d *Dispatcher) RunDue(ctx context.Context, at time.Time, limit int) (attempts int, err error) {
 	names, err := d.dueDestinations(ctx)
 	for _, name := range names {
@@ -110,17 +112,19 @@ func (d *Dispatcher) RunDue(ctx context.Context, at time.Time, limit int) (attem
 }
 
 // dueDestinations returns the destinations that have a due job, unless outbound delivery is paused. The recursive query
-// reads one index entry for each destination and state.
+// stops at the first due job of each destination and state.
 func (d *Dispatcher) dueDestinations(ctx context.Context) ([]string, error) {
 	names, err := pgrows.All(ctx, d.store.Pool, pgx.RowTo[string], `
 		with recursive first as (
-			(select destination, state, job_at from erp_handover where job_at is not null order by 1, 2, 3 limit 1)
+			(select destination, state from erp_handover where job_at is not null order by 1, 2 limit 1)
 			union all
 			select n.* from first f cross join lateral (
-				select destination, state, job_at from erp_handover
-				where job_at is not null and (destination, state) > (f.destination, f.state) order by 1, 2, 3 limit 1) as n)
-		select distinct destination from first
-		where state in ('queued', 'withdrawing') and job_at <= greatest(now(), $1) order by 1`, d.store.Now())
+				select destination, state from erp_handover
+				where job_at is not null and (destination, state) > (f.destination, f.state) order by 1, 2 limit 1) as n)
+		select distinct f.destination from first f cross join lateral (
+			select from erp_handover where destination = f.destination and state = f.state and job_at <= greatest(now(), $1)
+			order by partner_id, job_at limit 1) as due
+		where f.state in ('queued', 'withdrawing') order by 1`, d.store.Now())
 	if err != nil {
 		return nil, fmt.Errorf("find the ERP destinations with due jobs: %w", err)
 	}

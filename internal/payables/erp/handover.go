@@ -73,6 +73,7 @@ type Handover struct {
 	State       State
 	Problem     Problem
 	Since       time.Time // of the state or problem
+	OwnBlock    bool      // the gateway may have set a payment block, which it has to lift
 	Progress
 
 	dueAt, pollAt *time.Time
@@ -114,7 +115,6 @@ type Progress struct {
 
 	Vouched   bool   `json:"vouched,omitempty"`   // an operator has found the invoice in the ERP
 	Misplaced bool   `json:"misplaced,omitempty"` // see adapter.Misplaced
-	OwnBlock  bool   `json:"own_block,omitempty"` // the gateway may have set a payment block, which it has to lift
 	Enforced  string `json:"enforced,omitempty"`  // the situation in which the gateway has done what it can in the ERP
 	Obstacle  string `json:"obstacle,omitempty"`  // why that was not enough
 

@@ -8,21 +8,13 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/lease"
 )
 
 const (
 	// commitDelay is how long an update waits for those of the other jobs.
 	commitDelay = 10 * time.Millisecond
-	// A lane reads up to queuePage jobs ahead, with their content if it has at most smallContent bytes. It reads them again
-	// after queueAge, because a withdrawal has priority.
-	queuePage    = 64
-	smallContent = 64 << 10
-	queueAge     = 2 * time.Second
 	// laneBytes limits the content of a lane's running jobs. A larger invoice runs alone.
 	laneBytes = 8 << 20
 )
@@ -50,6 +42,7 @@ type lane struct {
 	held       bool  // outbound delivery is paused, with the same effect
 
 	destination *Destination
+	rotation    *rotation
 	queue       []*run
 	readAt      time.Time
 	exhausted   bool               // the last read found all due jobs
@@ -58,8 +51,9 @@ type lane struct {
 }
 
 func (d *Dispatcher) newLane(name string, quota int) *lane {
+	shared, _ := d.rotations.LoadOrStore(name, &rotation{lastPartner: map[work]string{}})
 	return &lane{
-		Dispatcher: d, name: name, quota: quota, lease: d.store.NewID(),
+		Dispatcher: d, name: name, quota: quota, lease: d.store.NewID(), rotation: shared.(*rotation),
 		wake: make(chan struct{}, 1), updates: make(chan *update), done: make(chan *run),
 		running: map[uuid.UUID]*run{}, slots: map[*run]bool{},
 	}
@@ -101,6 +95,7 @@ func (l *lane) run(ctx, polling context.Context) error {
 				delete(l.slots, u.run)
 			}
 		case r := <-l.done:
+			l.rotation.ended(r)
 			delete(l.slots, r)
 			delete(l.running, r.document)
 		case <-deadline:
@@ -135,6 +130,7 @@ func (l *lane) startJobs(ctx context.Context) error {
 		l.queue[0] = nil
 		l.queue = l.queue[1:]
 		l.quota--
+		l.rotation.started(r)
 		l.running[r.document] = r
 		l.slots[r] = true
 		go func() {
@@ -166,46 +162,6 @@ func (l *lane) readDestination(ctx context.Context) error {
 		l.destination = d
 	}
 	return err
-}
-
-// readQueue reads the next jobs, withdrawals first. It writes nothing.
-func (l *lane) readQueue(ctx context.Context) error {
-	if err := l.readDestination(ctx); err != nil {
-		return err
-	}
-	restored, err := outbound.LastRestore(ctx, l.store.Pool)
-	if err != nil {
-		return err
-	}
-	running := []uuid.UUID{}
-	for id := range l.running {
-		running = append(running, id)
-	}
-	scan := func(row pgx.CollectableRow) (*run, error) {
-		r := &run{store: l.store, lane: l, destination: l.destination}
-		h, err := scanHandoverWith(row, &r.size, &r.content)
-		r.read(h, l.store.Now())
-		r.document, r.partner = h.Document, h.Partner
-		r.task, r.token = h.job.id, h.Run
-		r.routine = h.State == Queued && h.Task == h.job.id && !h.InFlight && !h.doubtful() && h.Restore.Equal(restored) &&
-			l.destination.Kind != ""
-		return r, err
-	}
-	page := min(queuePage, 8*l.store.concurrency(l.destination))
-	l.queue, err = pgrows.All(ctx, l.store.Pool, scan, `
-		select h.* from unnest(array['withdrawing', 'queued']) as wanted (name) cross join lateral (
-			select `+handoverColumns+`, coalesce(octet_length(content), octet_length(packed), 0),
-				case when octet_length(coalesce(content, packed)) <= $6 then coalesce(content, packed) end
-			from erp_handover
-			where destination = $1 and state = wanted.name and job_at <= coalesce($2, greatest(now(), $3)) and document_id <> all ($4)
-			order by job_at, document_id limit $5) as h
-		limit $5`, l.name, l.dueBy, l.store.Now(), running, page, smallContent)
-	if err != nil {
-		return fmt.Errorf("read the due jobs: %w", err)
-	}
-	l.readAt = time.Now()
-	l.exhausted = len(l.queue) < page
-	return nil
 }
 
 // acquire takes the destination's lease, unless another gateway has it or the destination is paused.

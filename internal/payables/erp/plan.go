@@ -33,11 +33,42 @@ func (c *change) plan(ctx context.Context) (work, error) {
 		}
 	}
 	next := c.Handover.plan(f)
+	c.superviseJob()
 	if c.destination == nil && (next == ask || next == deliver) {
 		c.set(NotSent, "", "Its partner no longer has a destination.")
 		return idle, nil
 	}
 	return next, nil
+}
+
+// superviseJob raises a problem if the ERP may pay an invoice that is not released, and the job that should prevent it has
+// not ended within failingAfter. The job cannot do that itself, because it does not run during a pause.
+func (c *change) superviseJob() {
+	unwanted := c.demand == blocked || c.demand.over()
+	withdrawing := c.State == Withdrawing && !c.Problem.Critical()
+	uncertain := c.State == Queued && c.doubtful() && c.Problem == ""
+	if !unwanted || !withdrawing && !uncertain {
+		return
+	}
+	began := c.Since
+	if c.State != c.before.State {
+		began = c.now
+	} else if uncertain && c.Doubt.After(began) {
+		began = c.Doubt
+	}
+	switch deadline := began.Add(failingAfter); {
+	case c.now.Before(deadline):
+		c.dueAt = &deadline
+	case uncertain:
+		c.Problem = Failing
+		c.Detail = sentences(fmt.Sprintf("It is %s, but an attempt may have arrived. Look for it in the ERP.", c.demand), c.Detail)
+	case c.demand == blocked:
+		c.Problem = StopPayment
+		c.Detail = sentences("It is blocked, but the ERP may still pay it. Stop its payment there.", c.Detail)
+	default:
+		c.Problem = RemoveEntry
+		c.Detail = sentences(fmt.Sprintf("It is %s, but has not been withdrawn yet. Reverse it in the ERP.", c.demand), c.Detail)
+	}
 }
 
 // reroute gives a hand-over to the partner's current destination, if there is one.
@@ -120,5 +151,6 @@ func (c *change) start(w work) bool {
 		c.set(Queued, "", "")
 	}
 	c.queueJob()
+	c.superviseJob()
 	return true
 }

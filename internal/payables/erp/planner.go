@@ -190,7 +190,7 @@ func (s *Store) postpone(ctx context.Context, id uuid.UUID, cause error) error {
 	now := s.Now()
 	if _, err := s.Pool.Exec(ctx, `
 		update erp_handover set job_at = case when job_at is not null then $2::timestamptz end,
-			problem = case when since <= $3 then $4 else problem end,
+			problem = case when since <= $3 and problem = '' then $4 else problem end,
 			progress = progress || jsonb_build_object('detail', $5::text)
 		where document_id = $1 and (job_at is not null or state in ('pending', 'waiting'))`,
 		id, now.Add(planRetry), now.Add(-failingAfter), Failing, "The last attempt failed: "+causeOf(cause)); err != nil {

@@ -269,7 +269,8 @@ func (r *statusReader) request(ctx context.Context, subject string, call func(co
 	return failure
 }
 
-// storeChanges locks and updates only the hand-overs for which the answer is new.
+// storeChanges locks and updates only the hand-overs for which the answer is new. If that fails, it stores them one by one,
+// because one bad hand-over would otherwise hide the statuses of its page in every sweep.
 func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answers map[uuid.UUID]adapter.Result) error {
 	now := r.store.Now()
 	changed := map[uuid.UUID]*Handover{}
@@ -278,10 +279,7 @@ func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answe
 			changed[h.Document] = h
 		}
 	}
-	if len(changed) == 0 {
-		return nil
-	}
-	return r.store.updateAll(ctx, slices.Collect(maps.Keys(changed)), func(c *change) error {
+	apply := func(c *change) error {
 		asked := changed[c.Document]
 		if !c.Since.Equal(asked.Since) || c.Ref.ID != asked.Ref.ID || c.observation() != asked.observation() {
 			return nil // the answer may be older than that change
@@ -291,5 +289,16 @@ func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answe
 			return nil
 		}
 		return c.review(ctx)
-	})
+	}
+	err := r.store.updateAll(ctx, slices.Collect(maps.Keys(changed)), apply)
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	var first error
+	for id := range changed {
+		if err := r.store.updateAll(ctx, []uuid.UUID{id}, apply); err != nil && first == nil {
+			first = fmt.Errorf("store the status of document %s: %w", id, err)
+		}
+	}
+	return first
 }

@@ -44,15 +44,17 @@ type Store struct {
 var ErrNotFound = errors.New("not found")
 
 const handoverColumns = `partner_id, document_id, document_key, destination, state, problem, since, progress,
-	due_at, poll_at, inputs, coalesce(content, packed) is not null, job_id, job_at, job_failures, fetch_at`
+	due_at, poll_at, inputs, coalesce(content, packed) is not null, job_id, job_at, job_failures, fetch_at, own_block`
 
 func scanHandover(row pgx.CollectableRow) (*Handover, error) { return scanHandoverWith(row) }
 
 // scanHandoverWith scans handoverColumns and further columns.
 func scanHandoverWith(row pgx.CollectableRow, more ...any) (*Handover, error) {
 	h := &Handover{}
+	var blocked uuid.UUID
 	err := row.Scan(append([]any{&h.Partner, &h.Document, &h.Key, &h.Destination, &h.State, &h.Problem, &h.Since, &h.Progress,
-		&h.dueAt, &h.pollAt, &h.inputs, &h.hasContent, &h.job.id, &h.job.at, &h.job.failures, &h.fetchAt}, more...)...)
+		&h.dueAt, &h.pollAt, &h.inputs, &h.hasContent, &h.job.id, &h.job.at, &h.job.failures, &h.fetchAt, &blocked}, more...)...)
+	h.OwnBlock = blocked != uuid.Nil && blocked == h.Ref.ID
 	h.Since = h.Since.UTC()
 	return h, err
 }

@@ -59,6 +59,7 @@ type run struct {
 	claimed   bool      // an update has succeeded
 	committed bool      // it may have begun to change the ERP
 	finished  bool      // it makes no further request
+	failed    bool      // its last request has failed
 
 	adapter  adapter.Adapter
 	place    string
@@ -174,6 +175,7 @@ func (r *run) finish(ctx context.Context, result error) {
 	}
 	r.finished = true
 	if result != nil {
+		r.failed = true
 		r.logFailure(result)
 	}
 	report := r.store.reportHealth
