@@ -110,7 +110,7 @@ func TestEveryDuplicateInALongInterchangeRecordsItsOriginal(t *testing.T) {
 
 func TestDecisionsArePurgedWithTheirKey(t *testing.T) {
 	t.Parallel()
-	a := newAged(t, firstDay, short)
+	a := newAged(t, firstDay, "retention: {dedup_window: 40d}")
 	a.keyOutcome("acme", billed("FIRST", "R-1", bill{sent: "260105:0800"}))
 	a.keyOutcome("acme", billed("AGAIN", "R-1", bill{sent: "260105:0800"}))
 	a.days(41)
@@ -123,4 +123,26 @@ func TestDecisionsArePurgedWithTheirKey(t *testing.T) {
 	if left := a.count(`select count(*) from document_decision`); purged != 1 || left != 0 {
 		t.Errorf("%d decisions were purged and %d are left", purged, left)
 	}
+}
+
+func TestDecisionsExpireWithTheirDocumentsUnlessHeld(t *testing.T) {
+	t.Parallel()
+	a := newAged(t, firstDay, short)
+	a.policy(alone)
+	for _, ref := range []string{"FIRST", "AGAIN", "LEGAL", "ORPHAN"} {
+		a.keyOutcome("acme", billed(ref, "R-1", bill{sent: "260105:0800"}))
+	}
+	a.keyOutcome("acme", billed("HELD", "R-01", bill{sent: "260105:0800"}))
+	a.legally(a.recorded("acme", "LEGAL")[0].Key.ID, true)
+	a.exec(`delete from inbox where message_id like '%ORPHAN'`) // as the purge of an earlier release does
+	for _, step := range []struct{ days, decisions int }{{30, 3}, {1, 2}} {
+		a.days(step.days)
+		a.purge()
+		if n := a.count(`select count(*) from document_decision`); n != step.decisions {
+			t.Fatalf("%s: %d decisions, want %d", a.clock, n, step.decisions)
+		}
+	}
+	// The original has expired too, but the review needs it.
+	a.wantRecorded("HELD", "resembles-earlier hold R-01 100.00 EUR resembles-earlier", "FIRST")
+	a.wantRecorded("LEGAL", "repeat-of-live absorb R-1 100.00 EUR", "FIRST")
 }

@@ -48,6 +48,7 @@ func (r *run) runSteps(ctx context.Context) error {
 		r.purgeOrphanAcknowledgements, // step 2
 		r.purgeStoredKeys,             // step 3
 		r.purgeDocuments,              // step 4
+		r.purgeDecisions,              // step 4
 		r.purgeDriftCopies,            // step 4
 		r.purgeOutbound,               // step 4
 		r.purgeFigures,                // step 4

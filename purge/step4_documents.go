@@ -94,6 +94,10 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 	if err != nil {
 		return nil, nil, err
 	}
+	originals, err := dedup.OriginalsInReview(ctx, q, ids)
+	if err != nil {
+		return nil, nil, err
+	}
 	reviewed := map[string]dedup.Reviewed{}
 	keep = map[string]*postponed{}
 	for i, d := range list {
@@ -104,7 +108,8 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 			}
 			reviewed[d.Partner] = in
 		}
-		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], in.Has(d.Number))
+		compared := in.Has(d.Number) || slices.Contains(originals, d.ID)
+		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], compared)
 		if reason == "" && slices.Contains(unfinished, d.ID) {
 			reason, recheck = "undelivered_effect", r.rules.today().AddDate(0, 0, recheckOpen)
 		}
@@ -125,6 +130,24 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 		s.ids, s.days = append(s.ids, d.ID), append(s.days, day)
 	}
 	return expired, keep, nil
+}
+
+// purgeDecisions deletes the recorded decisions that are older than their documents may be, because they name suppliers
+// and amounts. Their key may be kept for longer, and forever if its control reference is reused.
+func (r *run) purgeDecisions(ctx context.Context) error {
+	expired := func(partner, class string, received *time.Time) bool {
+		if received == nil {
+			return !r.rules.legalHold(partner)
+		}
+		reason, _ := r.rules.keepDocument(partner, class, *received, dedup.Kept{}, false)
+		return reason == ""
+	}
+	var after dedup.Ref
+	return r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
+		last, err := dedup.PurgeDocumentDecisions(ctx, tx, after, r.batchSize(), expired)
+		r.onCommit = func() { after = last }
+		return last != dedup.Ref{}, err
+	})
 }
 
 // purgeDriftCopies deletes the drift contents that are too old for copy detection.
