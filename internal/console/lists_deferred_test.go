@@ -56,6 +56,14 @@ func TestDeferredDeliveriesShowTheOutcomeOfTheirProcessing(t *testing.T) {
 			}
 		}
 	}
+
+	// An earlier release leaves the record unchanged when it releases a message.
+	released := r.One(`update document_decision set action = 'hold' where action = 'absorb' returning message_id`)
+	var m api.MessageDetail
+	r.Get(accounts.Viewer, at("messages", "late", released), &m)
+	if d := m.Variants[0].Messages[0].Decision; d != nil {
+		t.Errorf("the API shows %+v for a message that is no longer held", d)
+	}
 }
 
 func TestFurtherPayloadsWarnOfABankChangeOnlyIfOneHasIt(t *testing.T) {
