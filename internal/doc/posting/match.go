@@ -86,6 +86,7 @@ func (s *situation) rank(c Candidate) []int {
 		prefer(s.Operator.supersedes(c.ID)),
 		-int(c.Scope),
 		prefer(c.Live()),
+		prefer(c.Result.SharesGoods && s.Operator.shows(c)),
 		prefer(c.Result.SameSupplier),
 		prefer(c.Facts.Number == s.Facts.Number),
 		prefer(!c.Result.OtherGoods),

@@ -22,6 +22,27 @@ var releaseRules = []Rule{
 		},
 	},
 	{
+		Name: "release-repeats-unseen-advice", Action: Refuse,
+		When: "It is a despatch advice, and another that the review does not show has announced its packages since " +
+			"it was held.",
+		applies: func(s *situation) bool { return s.unseenShipment() != nil && !s.repeatsLiveMatch() },
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("despatch advice %s has announced the same packages since %s was held: use "+
+				"keep_original, and ask the partner to send it again if it is still due",
+				s.unseenShipment().Facts.Number, s.Facts.Number)
+		},
+	},
+	{
+		Name: "release-replacing-unseen-advice", Action: Refuse,
+		When: "The choice is `replace`, and it would end a despatch advice with another number that the review does " +
+			"not show.",
+		applies: (*situation).replacesUnseenShipment,
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("despatch advice %s would replace %s, which this review does not show: use "+
+				"keep_original, and ask the partner to send it again if it is still due", s.Facts.Number, s.with.Facts.Number)
+		},
+	},
+	{
 		Name: "release-replacing-twin", Action: Refuse,
 		When:    "The choice is `replace`, and it only resembles an invoice with another number.",
 		applies: func(s *situation) bool { return s.unmatched() && s.Operator.Replace && s.Twin != nil },
@@ -99,17 +120,24 @@ var releaseRules = []Rule{
 	},
 }
 
+// follows reports whether the message was held after c was posted.
+func (h *Held) follows(c Candidate) bool { return bytes.Compare(c.ID[:], h.Alert[:]) <= 0 }
+
+// shows reports whether the operator has compared a held message with c or with another revision of c.
+func (o *Operator) shows(c Candidate) bool {
+	return o != nil && o.Held != nil && c.Lineage != nil && slices.Contains(c.Lineage.Documents, o.Held.Shown)
+}
+
 // overtakenBy describes the document that has overtaken a held message, or returns "".
 func (s *situation) overtakenBy() (description string) {
 	held := s.Operator.Held
-	arrivedBefore := func(c Candidate) bool { return bytes.Compare(c.ID[:], held.Alert[:]) <= 0 }
-	allArrivedSince := !slices.ContainsFunc(s.related, arrivedBefore)
+	allArrivedSince := !slices.ContainsFunc(s.related, held.follows)
 	for _, c := range s.related {
 		switch {
 		case c.Uncommitted || c.ID == held.Shown:
 		case c.Facts.Corrects() && c.Lineage != nil && c.Lineage.Latest() == c.ID:
 			sameClock := c.Facts.Format == s.Facts.Format
-			if sameClock && c.Stamp > s.Stamp || !sameClock && !arrivedBefore(c) {
+			if sameClock && c.Stamp > s.Stamp || !sameClock && !held.follows(c) {
 				return "a replacement or cancellation"
 			}
 		case allArrivedSince && c.Live() && !s.Operator.Replace:

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/shipment"
@@ -62,6 +64,37 @@ func (s *situation) describeSecondShipment(d *Decision) {
 		d.Note = NoteInReview
 		d.Review.Confidential = true
 	}
+}
+
+// unseenShipment returns a live advice that was posted while the message was held, and has some of its packages. Other
+// goods on a pallet that was known at the time do not count: the operator may accept several advices for a mixed pallet.
+func (s *situation) unseenShipment() *Candidate {
+	if s.cancels() {
+		return nil
+	}
+	held := s.Operator.Held
+	unknown := func(key shipment.Key) bool {
+		return !slices.ContainsFunc(s.related, func(c Candidate) bool {
+			_, found := slices.BinarySearch(c.Facts.Shipment, key)
+			return found && held.follows(c)
+		})
+	}
+	return first(s.related, func(c Candidate) bool {
+		if !c.Result.SharesGoods || !c.Live() || c.Uncommitted || held.follows(c) || c.ID == held.Shown ||
+			s.Operator.Replace && s.Operator.shows(c) {
+			return false
+		}
+		return slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), func(key shipment.Key) bool {
+			return key.Kind() != shipment.Note && (!c.Result.OtherGoods || unknown(key))
+		})
+	})
+}
+
+// replacesUnseenShipment reports whether the match of a held advice has moved to another advice, as it does when the
+// one that the review shows is cancelled.
+func (s *situation) replacesUnseenShipment() bool {
+	o := s.Operator
+	return o.Replace && o.Held.Shown != uuid.Nil && s.with != nil && s.with.Result.ByShipment && !o.shows(*s.with)
 }
 
 // furtherPage reports whether the message continues every related advice.
