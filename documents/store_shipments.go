@@ -53,28 +53,33 @@ func queueShipments(b *pgx.Batch, rows []Row, flush func() error) error {
 // QueueShipmentCandidates queues a lookup of the live despatch advices of all partners that were received in the past
 // year and have one of the shipment keys. It calls found once for each advice, with the indexes of its keys in order.
 //
-// Only the latest 100 advices with each key are examined, which limits the cost of a placeholder that occurs in all.
-func QueueShipmentCandidates(b *pgx.Batch, keys []int64, found func(indexes []int32, c *Candidate)) {
+// At most 100 advices with each key are examined, which limits the cost of a placeholder that occurs in all. Many
+// suppliers may use the same delivery note number, so after the latest 50 only those of partners[i] count for keys[i].
+func QueueShipmentCandidates(b *pgx.Batch, partners []string, keys []int64, found func(indexes []int32, c *Candidate)) {
 	if len(keys) == 0 {
 		return
 	}
-	var key columns.Column
-	for _, k := range keys {
+	var partner, key columns.Column
+	for i, k := range keys {
+		partner.Text(partners[i])
 		key.Int8(k)
 	}
 	columns.Queue(b, `
 		select hit.indexes, d.*
 		from (
 			select s.partner_id, s.document_id, array_agg(k.place::int - 1 order by k.place) as indexes
-			from unnest((select $1::int8[])) with ordinality as k (shipment_key, place)
+			from unnest((select $1::text[]), (select $2::int8[])) with ordinality as k (partner_id, shipment_key, place)
 			cross join lateral (
-				select partner_id, document_id from document_shipment
-				where shipment_key = k.shipment_key order by document_id desc limit 100) s
+				select partner_id, document_id from (
+					select partner_id, document_id, row_number() over (order by document_id desc) as age
+					from document_shipment
+					where shipment_key = k.shipment_key order by document_id desc limit 10000) latest
+				where age <= 50 or partner_id = k.partner_id collate "C" limit 100) s
 			group by 1, 2) hit
 		cross join lateral (
 			select `+candidateColumns+`
 			from document where partner_id = hit.partner_id and `+pgrows.Seek("document_id", "hit.document_id")+`) d
-		where d.live and d.received_at > now() - interval '1 year'`, &key,
+		where d.live and d.received_at > now() - interval '1 year'`, &partner, &key,
 	).Query(func(rows pgx.Rows) error {
 		return scanCandidates(rows, func(indexes []int32, c *Candidate) {
 			if c.Live {

@@ -180,3 +180,19 @@ func TestStoredAdvicesAddUpToTheGoodsShipped(t *testing.T) {
 		t.Errorf("pieces (-shipped +live):\n%s", diff)
 	}
 }
+
+func TestShipmentFromTheTestingStageIsPostedOnceWhenLiveAndDeferred(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	r.set("acme", edi.Party{}, func(p *partners.Partner) { p.Testing = true })
+	r.announce("acme", 1, renumbered(advice.EANCOM, 1))
+	r.set("acme", edi.Party{}, func(p *partners.Partner) { p.Testing = false })
+	r.deferring()
+	for n := 2; n <= 3; n++ {
+		r.announce("acme", n, renumbered(advice.EANCOM, n))
+		r.works(1)
+	}
+	if s := r.review().Suspicions[0]; s.Number != "LS-3" || s.Earlier.Number != "LS-2" {
+		t.Errorf("suspicion: %+v, want LS-3 held for LS-2", s)
+	}
+}

@@ -103,7 +103,7 @@ func Summarise(d *documents.Document) *Facts {
 	if class.Payable {
 		f.buyer, f.marks, f.stage = partyOf(d, "buyer", "invoicee"), marksOf(d), msgtype.FunctionOf(d.Function).Stage
 	}
-	f.Shipment = summaryKeys(d)
+	f.Shipment = slices.Clone(shipment.Keys(d)) // without the spare capacity
 	f.accounts, _ = accountsOf(d)
 	var deliveries []string
 	for _, r := range d.Detail.References {

@@ -9,14 +9,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
-// maxShipmentKeys bounds the keys in a summary. Keys are digests, so the lowest are an even sample of the packages.
-const maxShipmentKeys = 5_000
-
-func summaryKeys(d *documents.Document) []shipment.Key {
-	keys := shipment.Keys(d)
-	return slices.Clone(keys[:min(len(keys), maxShipmentKeys)])
-}
-
 // withShipment completes the verdict on two despatch advices, given the one that their numbers lead to.
 func (p *pair) withShipment(r Result) Result {
 	keys := p.repeatedKeys()

@@ -86,7 +86,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
 			claimed = append(claimed, x.ownRef())
 		}
-		shipments.add(x.group, x.facts)
+		shipments.add(x.group, x)
 		for partner := range x.partners {
 			own[groupPartner{partner, x.group}] = true
 		}
@@ -240,7 +240,7 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 		if m.withSameContent(x) != nil {
 			return nil
 		}
-		for _, c := range m.candidates[x.group] {
+		for _, c := range m.candidatesOf(x) {
 			scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
 			if ok && c.rows <= maxComparedLines && identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different {
 				want(wanted, c)

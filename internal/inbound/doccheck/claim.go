@@ -252,7 +252,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
 	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
 	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases()
-	c.shipments.add(claimedPost{x, group}, x.facts)
+	c.shipments.add(claimedPost{x, group}, x)
 	if !x.facts.Numbered() {
 		return
 	}

@@ -21,6 +21,7 @@ type matcher struct {
 	*Check
 	batch      []int // indexes into Check.groups
 	candidates map[int][]*candidate
+	index      *groupIndex // see candidatesOf
 	guards     map[dedup.GuardRef]*dedup.Guard
 	imported   map[dedup.GuardRef]bool
 	added      []*dedup.Guard           // keys that have no row yet
@@ -121,7 +122,7 @@ type compared struct {
 
 // compareAll compares x with each candidate of its organisation, oldest first.
 func (m *matcher) compareAll(x *message) (list []compared, err error) {
-	for _, c := range m.candidates[x.group] {
+	for _, c := range m.candidatesOf(x) {
 		scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
 		if !ok {
 			continue

@@ -22,20 +22,22 @@ const (
 )
 
 func (x *Identities) limitShipment(summary *identity.Facts) {
-	x.shipmentKeys += len(summary.Shipment)
-	if x.shipmentKeys > keysPerInterchange && len(summary.Shipment) > sampledKeys {
-		summary.Shipment = slices.Clone(summary.Shipment[:sampledKeys])
+	if limit := max(sampledKeys, keysPerInterchange-x.shipmentKeys); len(summary.Shipment) > limit {
+		summary.Shipment = slices.Clone(summary.Shipment[:limit])
 	}
+	x.shipmentKeys += len(summary.Shipment)
 }
 
 // shipmentLookup finds the live advices that share a key with a message or a group, which is a T.
 type shipmentLookup[T comparable] struct {
-	keys   []int64
-	askers []T // parallel to keys
+	keys     []int64
+	partners []string // parallel to keys
+	askers   []T      // parallel to keys
 }
 
-func (l *shipmentLookup[T]) add(asker T, f *identity.Facts) {
-	for _, key := range f.Shipment {
+func (l *shipmentLookup[T]) add(asker T, x *message) {
+	for _, key := range x.facts.Shipment {
+		l.partners = append(l.partners, x.Owner.ID)
 		l.keys = append(l.keys, int64(key))
 		l.askers = append(l.askers, asker)
 	}
@@ -46,7 +48,7 @@ func (l *shipmentLookup[T]) queue(b *pgx.Batch, host Host, found func(T, *docume
 	if len(l.keys) == 0 {
 		return
 	}
-	documents.QueueShipmentCandidates(b, l.keys, func(indexes []int32, d *documents.Candidate) {
+	documents.QueueShipmentCandidates(b, l.partners, l.keys, func(indexes []int32, d *documents.Candidate) {
 		shared := map[T][]shipment.Key{}
 		for _, i := range indexes {
 			shared[l.askers[i]] = append(shared[l.askers[i]], shipment.Key(l.keys[i]))
@@ -58,6 +60,51 @@ func (l *shipmentLookup[T]) queue(b *pgx.Batch, host Host, found func(T, *docume
 			found(asker, d, c)
 		}
 	})
+}
+
+// One delivery note can join all advices of an interchange into one group. To avoid comparing every pair in a group of
+// more than largeGroup candidates, an advice then meets only those that a lookup of its own would find.
+const (
+	largeGroup       = 500
+	candidatesPerKey = 100
+)
+
+// groupIndex lists the positions of a group's first size candidates by their numberHashes.
+type groupIndex struct {
+	group, size int
+	positions   map[uint64][]int
+}
+
+// candidatesOf returns the candidates with which x must be compared, oldest first.
+func (m *matcher) candidatesOf(x *message) []*candidate {
+	all := m.candidates[x.group]
+	if len(all) <= largeGroup || len(x.facts.Shipment) == 0 || x.revises() {
+		return all
+	}
+	if m.index == nil || m.index.group != x.group {
+		m.index = &groupIndex{group: x.group, positions: map[uint64][]int{}}
+	}
+	index := m.index
+	for ; index.size < len(all); index.size++ {
+		for _, hash := range numberHashes(all[index.size].Facts) {
+			index.positions[hash] = append(index.positions[hash], index.size)
+		}
+	}
+	var found []int
+	hashes := numberHashes(x.facts)
+	for i, hash := range hashes {
+		positions := index.positions[hash]
+		if i >= len(hashes)-len(x.facts.Shipment) { // the shipment keys come last
+			positions = positions[max(0, len(positions)-candidatesPerKey):]
+		}
+		found = append(found, positions...)
+	}
+	slices.Sort(found)
+	var list []*candidate
+	for _, position := range slices.Compact(found) {
+		list = append(list, all[position])
+	}
+	return list
 }
 
 // correctionsFirst moves the groups that begin by correcting a despatch advice to the front. A cancellation need not
@@ -84,7 +131,7 @@ func (m *matcher) noteOverlaps(x *message, d *posting.Decision) {
 		return
 	}
 	left := x.facts.Shipment
-	for _, c := range slices.Backward(m.candidates[x.group]) {
+	for _, c := range slices.Backward(m.candidatesOf(x)) {
 		f := c.Facts
 		if c.Partner != x.Owner.ID || !c.Live() || f.Number == x.facts.Number || f.Test != x.facts.Test ||
 			f.DaysFrom(x.facts) >= shipment.ReuseDays || m.Ruling != nil && m.Ruling.live[c.ID] {

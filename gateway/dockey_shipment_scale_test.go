@@ -1,0 +1,81 @@
+//go:build integration
+
+package gateway_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/testkit/advice"
+)
+
+// Many suppliers count their delivery notes from 1.
+func TestOtherPartnersDoNotHideARepeatedDeliveryNote(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	a := renumbered(advice.EANCOM, 1)
+	a.Pallets = []advice.Pallet{{Item: 1, Pieces: 40}}
+	r.announce("acme", 1, a)
+	r.exec(`
+		insert into document_shipment (partner_id, document_id, shipment_key)
+		select 'partner-' || n, ('f' || lpad(n::text, 31, '0'))::uuid, shipment_key
+		from document_shipment, generate_series(1, 1000) n`)
+	a.Number = "LS-2"
+	r.announce("acme", 2, a)
+	r.wantLiveAdvices("LS-1")
+}
+
+func TestLargeAdviceThatRepeatsOnePalletIsHeld(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	large := advice.Example(advice.EANCOM, 2)
+	for n := range 6_000 {
+		large.Pallets = append(large.Pallets, advice.Pallet{Label: advice.SSCC(100 + n), Item: 1, Pieces: 1})
+	}
+	small := advice.Example(advice.EANCOM, 1)
+	small.Pallets = []advice.Pallet{slices.MaxFunc(large.Pallets, func(a, b advice.Pallet) int { // the last to be sampled
+		return cmp.Compare(shipment.KeyOf(shipment.SSCC, a.Label), shipment.KeyOf(shipment.SSCC, b.Label))
+	})}
+	r.announce("acme", 1, small)
+	r.announce("acme", 2, large)
+	r.wantLiveAdvices("LS-1")
+	if code := r.review().Suspicions[0].Code; code != "repeated-shipment" {
+		t.Errorf("held for %s", code)
+	}
+}
+
+func TestCopiesAreFoundAmongManyAdvicesOnOneDeliveryNote(t *testing.T) {
+	t.Parallel()
+	const honest = 600
+	var advices []advice.Advice
+	for n := range honest {
+		a := advice.Example(advice.EANCOM, n+1)
+		a.Note = "DN-1"
+		a.Order = fmt.Sprint("PO-", n)
+		advices = append(advices, a)
+	}
+	samePallets, sameNumber := advices[0], advices[1]
+	samePallets.Number = "COPY-1"
+	sameNumber.Pallets = advice.Example(advice.EANCOM, honest+1).Pallets
+	var text strings.Builder
+	for i, a := range append(advices, samePallets, sameNumber) {
+		header, body, _ := strings.Cut(a.Text("acme", 1), "UNH+1+")
+		body, _, _ = strings.Cut(body, "+1'UNZ")
+		if i == 0 {
+			text.WriteString(header)
+		}
+		fmt.Fprintf(&text, "UNH+%d+%s+%[1]d'", i+1, body)
+	}
+	fmt.Fprintf(&text, "UNZ+%d+1'", honest+2)
+	r := newShipmentRig(t)
+	if _, err := r.deliver("acme", "", text.String()); err != nil {
+		t.Fatal(err)
+	}
+	if live, held := len(strings.Fields(r.liveDocuments())), len(r.review().Suspicions); live != honest || held != 2 {
+		t.Errorf("%d advices are live and %d held, want %d and 2", live, held, honest)
+	}
+}
