@@ -248,7 +248,8 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 	delete(a.recheck, x.Document)
 	if x.Status != Pending { // the effects of a decision or register load spread from invoice to invoice
 		a.touch(x, a.trust.learned[learned:])
-		if status != x.Status && status != Rejected {
+		// An invoice that ends after its release may have been paid, so its copies stay blocked.
+		if status != x.Status && (status != Rejected || !wasReleased && e.Invoice.CancelledBy != nil) {
 			a.touch(x, a.relations(x))
 		}
 	}

@@ -46,3 +46,14 @@ func TestAnInvoiceThatAnEarlierReleaseBlockedIsRechecked(t *testing.T) {
 	r.decide(accounts.Operator, "release", "", http.StatusOK, "A")
 	r.expect("A released", "B released")
 }
+
+func TestCancellationReleasesASecondBillOnlyIfTheFirstWasNeverReleased(t *testing.T) {
+	r := newRig(t)
+	a := invoice{number: "A", total: 10, day: 1, header: "RFF+DQ:LS-1'", means: "49"}
+	c := invoice{number: "C", total: 20, day: 1, header: "RFF+DQ:LS-2'"}
+	r.receive(a, invoice{number: "B", total: 10, day: 2, header: a.header}, c, invoice{number: "D", total: 20, day: 2, header: c.header})
+	r.expect("A blocked! supplier-collects", "B blocked! possible-duplicate", "C released", "D blocked! possible-duplicate")
+	a.function, c.function = "1", "1"
+	r.receive(a, c)
+	r.expect("A rejected ended", "B released", "C rejected! ended", "D blocked! possible-duplicate")
+}
