@@ -58,7 +58,8 @@ test-postgresql: ## Run the database tests on the oldest and newest supported Po
 		export EDIGW_PG_BIN=$$(cd bin/postgresql-$$version/bin && pwd -P); \
 		"$$EDIGW_PG_BIN/postgres" --version; \
 		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages || status=1; \
-		test/run integration ./test/postgres || status=1; \
+		test/run integration ./test/postgres ./gateway ./outbox ./internal/payables/{erp,payment} \
+			./internal/projection/{matching,reporting} ./internal/outbound/submit || status=1; \
 	done; exit $$status
 
 tools: ## Install the external tools that the integration tests need
