@@ -49,10 +49,6 @@ func (h *history) liveInvoices() (n int) {
 
 // violation returns the invariant that an event has broken, or "".
 func violation(before, after *history, e event, o postingtest.Outcome) string {
-	// The fast path posts a message without consulting the rules if no posted document has its kind and number.
-	fastPath := !slices.ContainsFunc(before.outcomes, func(earlier postingtest.Outcome) bool {
-		return earlier.Action.Posts() && earlier.Message.Facts.TypeCode == o.Message.Facts.TypeCode
-	})
 	allowed := max(1, before.liveInvoices())
 	if e.mayDouble {
 		allowed++
@@ -62,7 +58,7 @@ func violation(before, after *history, e event, o postingtest.Outcome) string {
 		return "no rule applies"
 	case after.liveInvoices() > allowed:
 		return "the invoice is live twice"
-	case fastPath && (o.Action != posting.Post || o.Note != posting.NoteNone || o.Under.Key != o.Message.Key):
+	case o.FastPathDiffers():
 		return "the fast path would have posted it under its own key"
 	case o.Action == posting.Absorb && before.stepOf(o.Original.ID) == 0:
 		return "it is absorbed without an original"
@@ -102,4 +98,47 @@ func TestInvariantsHoldInAllShortHistories(t *testing.T) {
 	}
 	extend(newHistory(), nil)
 	t.Logf("%d histories reached %d rules", histories, len(reached))
+}
+
+// These events also have other numbers, suppliers and years, so the fast path has candidates to dismiss and to miss.
+func TestWhateverTheFastPathPostsTheRulesPost(t *testing.T) {
+	t.Parallel()
+	all := append(slices.Clip(events),
+		event{name: "respelled", step: send(invoice{number: "0-815"})},
+		event{name: "other number", step: send(invoice{number: "900"})},
+		event{name: "renumbered replacement", step: send(invoice{number: "900", function: replacement, cites: "815"})},
+		event{name: "renumbered cancellation", step: send(invoice{number: "901", function: cancellation, cites: "815"})},
+		event{name: "redated", step: send(invoice{date: "2025-12-30"})},
+		event{name: "next year", step: send(invoice{date: "2027-01-05"})},
+		event{name: "next year's goods", step: send(invoice{date: "2027-01-05", total: "55"})},
+		event{name: "other supplier", step: send(invoice{otherSupplier: true})},
+		event{name: "other supplier's goods", step: send(invoice{otherSupplier: true, total: "55"})},
+		event{name: "former partner", step: send(invoice{partner: "former"})},
+		event{name: "without lines", step: send(invoice{summary: true})},
+		event{name: "import", step: importNumber},
+		event{name: "purge", step: purgeDocuments},
+	)
+	const maxEvents = 3
+	besideOthers := 0
+	var extend func(before *history, path []string)
+	extend = func(before *history, path []string) {
+		for _, e := range all {
+			after := &history{before.Clone(), before.outcomes, before.held}
+			o := after.take(e.step)
+			path := append(slices.Clip(path), e.name+" ("+o.Rule+")")
+			if o.FastPathDiffers() {
+				t.Fatalf("%s: the fast path would have posted it", strings.Join(path, ", "))
+			}
+			if o.FastPath && len(before.Live()) > 0 {
+				besideOthers++
+			}
+			if len(path) < maxEvents {
+				extend(after, path)
+			}
+		}
+	}
+	extend(newHistory(), nil)
+	if besideOthers < 1000 {
+		t.Errorf("only %d messages took the fast path beside a live document", besideOthers)
+	}
 }

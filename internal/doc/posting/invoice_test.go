@@ -27,7 +27,8 @@ const late = "20250101000000/1"
 // invoice describes a message. The zero value is partner acme's original EDIFACT invoice 815 for 100.
 type invoice struct {
 	partner, number, function, total, account, stamp string
-	ubl, summary, creditNote                         bool
+	date, cites                                      string
+	ubl, summary, creditNote, otherSupplier          bool
 	amend                                            func(*posting.Evidence)
 }
 
@@ -38,9 +39,16 @@ func (v invoice) message() postingtest.Message {
 	}
 	supplier := model.Party{Role: "supplier", Name: "Acme", ID: model.Identifier{Value: "9520001000010", Scheme: "0088"},
 		Accounts: []model.Account{{Account: cmp.Or(v.account, "DE02120300000000202051")}}}
+	if v.otherSupplier {
+		supplier.Name = "Bolt"
+		supplier.ID.Value = "9520420000011"
+	}
 	d := &model.Document{Class: model.ClassInvoice, MessageType: "INVOIC", TypeCode: "380", Number: cmp.Or(v.number, "815"),
-		Function: cmp.Or(v.function, "9"), IssueDate: "2026-01-05", Currency: "EUR", Issuer: supplier.ID,
+		Function: cmp.Or(v.function, "9"), IssueDate: cmp.Or(v.date, "2026-01-05"), Currency: "EUR", Issuer: supplier.ID,
 		Totals: model.Totals{Payable: total}, Detail: model.Detail{Parties: []model.Party{supplier}}}
+	if v.cites != "" {
+		d.Detail.References = []model.Reference{{Role: "invoice", Number: v.cites}}
+	}
 	if v.ubl {
 		d.MessageType = edi.UBLInvoice
 	}
@@ -50,9 +58,9 @@ func (v invoice) message() postingtest.Message {
 	if !v.summary {
 		d.Lines = []model.Line{{GTIN: "11", NetAmount: total}}
 	}
-	undated := fmt.Appendln(nil, v.total, v.account, v.ubl, v.summary, v.creditNote,
+	undated := fmt.Appendln(nil, v.total, v.account, v.ubl, v.summary, v.creditNote, v.cites, v.otherSupplier,
 		v.function == cancellation, v.function == replacement)
-	model.SetDigests(d, sha256.Sum256(append(undated, d.Number...)), sha256.Sum256(undated))
+	model.SetDigests(d, sha256.Sum256(append(undated, d.Number+v.date...)), sha256.Sum256(undated))
 	m := postingtest.From(cmp.Or(v.partner, "acme"), d)
 	m.Stamp = v.stamp
 	m.Amend = v.amend

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/checks"
-	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -296,14 +296,13 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	c.payables.queue(b)
 }
 
-// mayRelate reports whether the slow path has to consider a stored document. It is false for the common harmless cases,
-// which thus stay on the fast path: a number that another supplier has, or that was used a year ago.
+// mayRelate reports whether the slow path has to consider a stored document.
 func mayRelate(host Host, x *message, c *candidate) bool {
 	scope, ok := scopeOf(host, x.Owner, c.Partner)
 	if !ok {
 		return false
 	}
-	return c.key == x.documentKey || x.mayBeMisread(c, scope) || identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different
+	return c.key == x.documentKey || posting.MayRelate(c.Facts, x.facts, scope)
 }
 
 // newGuard returns an empty document key of the message's partner.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 // Rejected is a message that only the partner's checks reject.
@@ -53,7 +54,8 @@ func FindRepeats(ctx context.Context, db Batcher, host Host, list []Rejected) er
 	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].Repeats = true })
 	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
 		x := messages[numberOf[i]]
-		if scope, ok := scopeOf(host, x.Owner, d.Partner); ok && x.mayBeMisread(newCandidate(host, d), scope) {
+		scope, ok := scopeOf(host, x.Owner, d.Partner)
+		if ok && posting.MayBeMisread(newCandidate(host, d).Facts, x.facts, scope) {
 			list[numberOf[i]].Repeats = true
 		}
 	})

@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/partners"
 )
@@ -36,15 +36,6 @@ type reread struct {
 	content [32]byte // of the message
 }
 
-// mayBeMisread reports whether a stored document that differs from the message could turn out to be the message, or its
-// original, if its payload were read again under the current rules.
-func (x *message) mayBeMisread(c *candidate, scope identity.Scope) bool {
-	if scope == identity.OtherPartner || c.Facts.Test != x.facts.Test || msgtype.ClassOf(c.Facts.Class).KeyClass() != x.class().KeyClass() {
-		return false
-	}
-	return x.facts.MayEqual(c.Facts) || c.Facts.Number == x.facts.Cut && (x.revises() || x.facts.DaysFrom(c.Facts) == 0)
-}
-
 // refresh replaces the facts and content digest of the candidates that could change the outcome for a message.
 func (m *matcher) refresh(ctx context.Context, tx *pgtx.Tx, originals Originals) error {
 	wanted := map[dedup.Ref][]reread{}
@@ -59,7 +50,7 @@ func (m *matcher) refresh(ctx context.Context, tx *pgtx.Tx, originals Originals)
 		n := 0
 		for _, c := range slices.Backward(list) {
 			if c.scope == identity.OtherPartner || c.rows > maxComparedLines && x.facts.DaysFrom(c.Facts) > 0 ||
-				c.result.Verdict == identity.Different && !x.mayBeMisread(c.candidate, c.scope) {
+				c.result.Verdict == identity.Different && !posting.MayBeMisread(c.Facts, x.facts, c.scope) {
 				continue
 			}
 			if !c.reread {

@@ -26,11 +26,13 @@ type Message struct {
 	// Amend, if set, adds the evidence that a Ledger does not gather: partner settings, imported numbers, ERP reports
 	// and the accounts-payable checks.
 	Amend func(*posting.Evidence)
+
+	summaries *summaries
 }
 
 // From returns the message in which a partner sends d.
 func From(partner string, d *model.Document) Message {
-	return Message{Partner: partner, Key: d.GuardKey(), Facts: identity.Of(d)}
+	return Message{Partner: partner, Key: d.GuardKey(), Facts: identity.Of(d), summaries: summarise(d)}
 }
 
 // Outcome is a decision about a message.
@@ -38,6 +40,10 @@ type Outcome struct {
 	posting.Decision
 	Message Message
 	ID      uuid.UUID // of the document if it is posted, and of the alert if it is held
+
+	// FastPath reports that the gateway may post the message without calling posting.Decide. It ignores Message.Amend,
+	// Sender and Sent.
+	FastPath bool
 }
 
 // Ledger holds the posted documents of one organisation, all of which are candidates for every message. The zero value
@@ -48,7 +54,8 @@ type Ledger struct {
 	clock     uint32
 	lineages  map[lineage.Ref]*lineage.Lineage
 	documents []posting.Document
-	results   map[pair]identity.Result // shared with clones
+	results   map[pair]identity.Result       // shared with clones
+	summaries map[*identity.Facts]*summaries // shared with clones
 }
 
 type pair struct {
@@ -143,6 +150,11 @@ func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
 			e.Known = own
 		}
 	}
+	if l.summaries == nil {
+		l.summaries = map[*identity.Facts]*summaries{}
+	}
+	l.summaries[m.Facts] = m.summaries
+	fastPath := l.takesFastPath(m, e)
 	if m.Amend != nil {
 		m.Amend(e)
 	}
@@ -152,7 +164,7 @@ func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
 		l.documents = append(l.documents,
 			posting.Document{Partner: m.Partner, ID: id, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under})
 	}
-	return Outcome{d, m, id}
+	return Outcome{d, m, id, fastPath}
 }
 
 func (l *Ledger) compare(d *posting.Document, m Message) posting.Candidate {
