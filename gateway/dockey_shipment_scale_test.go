@@ -56,11 +56,17 @@ func TestCopiesAreFoundAmongManyAdvicesOnOneDeliveryNote(t *testing.T) {
 		a := advice.Example(advice.EANCOM, n+1)
 		a.Note = "DN-1"
 		a.Order = fmt.Sprint("PO-", n)
+		for i := range a.Pallets { // equal loads could be copies with new labels and a corrected order
+			a.Pallets[i].Item += 2 * n
+		}
 		advices = append(advices, a)
 	}
 	samePallets, sameNumber := advices[0], advices[1]
 	samePallets.Number = "COPY-1"
-	sameNumber.Pallets = advice.Example(advice.EANCOM, honest+1).Pallets
+	sameNumber.Pallets = slices.Clone(sameNumber.Pallets)
+	for i := range sameNumber.Pallets {
+		sameNumber.Pallets[i].Label = advice.SSCC(10*honest + i)
+	}
 	var text strings.Builder
 	for i, a := range append(advices, samePallets, sameNumber) {
 		header, body, _ := strings.Cut(a.Text("acme", 1), "UNH+1+")

@@ -155,7 +155,11 @@ func TestStoredAdvicesAddUpToTheGoodsShipped(t *testing.T) {
 	for seed := range 10 {
 		arrivals, shipped := advice.History(seed)
 		for i, a := range arrivals {
+			alerts := r.alertCount()
 			r.announce([]string{"acme", "bolt"}[a.Partner], 1+seed*20+i, a.Advice)
+			if a.Story == "second lorry on one delivery note" && r.alertCount() > alerts { // its load is nearly equal
+				r.decide(gateway.ProcessAsNew)
+			}
 		}
 		for item, pieces := range shipped {
 			want[item] += pieces

@@ -11,14 +11,18 @@ import (
 
 // withShipment completes the verdict on two despatch advices, given the one that their numbers lead to.
 func (p *pair) withShipment(r Result) Result {
-	keys := p.repeatedKeys()
+	keys := p.repeatedKeys(true)
+	sharesGoods := len(keys) > 0
+	if !sharesGoods && r.Verdict == Different && p.mayReviseShipment() {
+		keys = p.repeatedKeys(false)
+	}
 	r.Continues = r.Verdict == Suspect && p.continues()
 	if len(keys) == 0 || r.Continues {
 		return r
 	}
 	switch {
 	case r.Verdict == Same:
-	case (p.link == unlinked || p.link == siblings) && p.replacesShipment():
+	case sharesGoods && (p.link == unlinked || p.link == siblings) && p.replacesShipment():
 		r = Result{Verdict: Same, ByShipment: true, Reasons: p.shipmentReasons(keys), OtherGoods: p.otherGoods()}
 	case r.Verdict == Suspect:
 		r.Reasons = append(r.Reasons, p.shipmentReasons(keys)...)
@@ -30,13 +34,26 @@ func (p *pair) withShipment(r Result) Result {
 			r.Suspicion = RepeatedShipment
 		}
 	}
-	r.SharesGoods = true
+	r.SharesGoods = sharesGoods
 	return r
 }
 
+// restates reports whether the function of a whole advice says that it is a copy or a version of an earlier one.
+func (f *Facts) restates() bool {
+	return f.Corrects() || f.Revision == documents.RevisionCopy || f.Revision == documents.RevisionPartial && !f.body.addition
+}
+
+// mayReviseShipment reports whether the earlier advice could be the original that the later one claims to have. New
+// labels and quantities then do not show a split delivery.
+func (p *pair) mayReviseShipment() bool {
+	e, l := p.e, p.l
+	return e.Whole() && l.Whole() && l.restates() && p.days <= nearDays &&
+		!shipment.OtherLoad(e.body.shipment, l.body.shipment)
+}
+
 // repeatedKeys returns the packages or delivery notes that both advices announce. For summaries, it returns those that
-// the whole advices may turn out to repeat.
-func (p *pair) repeatedKeys() []shipment.Key {
+// the whole advices may turn out to repeat. Unless byGoods is set, it disregards evidence of other goods.
+func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	e, l := p.e, p.l
 	keys := shipment.Shared(e.Shipment, l.Shipment)
 	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == documents.RevisionCancel {
@@ -45,7 +62,9 @@ func (p *pair) repeatedKeys() []shipment.Key {
 	sameOrder := compareText(e.order, l.order) != differ
 	if e.Whole() && l.Whole() {
 		a, b := e.body.shipment, l.body.shipment
-		keys = shipment.Repeated(a, b)
+		if byGoods {
+			keys = shipment.Repeated(a, b)
+		}
 		sameOrder = sameOrder && shipment.SameOrder(a, b)
 	}
 	if len(keys) == 1 && keys[0] == shipment.KeyOf(shipment.Note, e.Number) && keys[0] == shipment.KeyOf(shipment.Note, l.Number) &&
@@ -80,7 +99,7 @@ func (p *pair) replacesShipment() bool {
 // that, because a changed version may have new labels.
 func (p *pair) continues() bool {
 	e, l := p.e, p.l
-	if p.link != identical || p.scope != OwnPartner || l.Corrects() || !e.Whole() || !l.Whole() ||
+	if p.link != identical || p.scope != OwnPartner || !e.Whole() || !l.Whole() || l.restates() ||
 		!shipment.OtherPackages(e.body.shipment, l.body.shipment) {
 		return false
 	}
@@ -92,7 +111,7 @@ func (p *pair) continues() bool {
 	a, b := e.body.shipment, l.body.shipment
 	// If the number stands for the delivery note, the rule for a split delivery applies.
 	split := !a.StatesNote && !b.StatesNote && len(shipment.Shared(a.Keys, b.Keys)) > 0 && shipment.Repeated(a, b) == nil
-	return l.body.addition || e.Format == l.Format && !restarts || split || shipment.OtherGoods(a, b)
+	return l.body.addition || e.Format == l.Format && !restarts || split || shipment.OtherLoad(a, b)
 }
 
 // regenerated reports whether two despatch advices were issued on one day. A sender that generates an advice again

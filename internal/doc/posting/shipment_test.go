@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
@@ -66,6 +65,9 @@ var adviceEdits = map[string]func(*advice.Advice){
 	"replacement":     func(a *advice.Advice) { a.Function = "5" },
 	"cancellation":    func(a *advice.Advice) { a.Function = "1" },
 	"minutes-later":   func(a *advice.Advice) { a.Issued = a.Issued.Add(5 * time.Minute) },
+	"next-day":        func(a *advice.Advice) { a.Issued = a.Issued.AddDate(0, 0, 1) },
+	"dated":           func(a *advice.Advice) { a.Dated = true },
+	"duplicate":       func(a *advice.Advice) { a.Function = "7" },
 	"weeks-later":     func(a *advice.Advice) { a.Issued = a.Issued.AddDate(0, 0, 14) },
 	"year-later":      func(a *advice.Advice) { a.Issued = a.Issued.AddDate(1, 0, 0) },
 	"new-note":        func(a *advice.Advice) { a.Note = "DN-2" },
@@ -78,6 +80,7 @@ var adviceEdits = map[string]func(*advice.Advice){
 	"one-pallet":      func(a *advice.Advice) { a.Pallets = a.Pallets[:1] },
 	"in-cases":        func(a *advice.Advice) { a.InCases = true },
 	"fewer":           eachPallet(func(p *advice.Pallet) { p.Pieces -= 10 }),
+	"recounted":       eachPallet(func(p *advice.Pallet) { p.Pieces -= 2 }),
 	"new-items":       eachPallet(func(p *advice.Pallet) { p.Item += 10 }),
 	"new-ssccs":       eachPallet(func(p *advice.Pallet) { p.Label = advice.SSCC(100 + p.Item) }),
 	"labels":          eachPallet(func(p *advice.Pallet) { p.Label = fmt.Sprint(100_004_100 + p.Item) }),
@@ -117,9 +120,21 @@ func TestSecondAdviceInEveryFormat(t *testing.T) {
 		{"", "renumbered replacement fewer", posting.Supersede},
 		{"unlabelled", "renumbered replacement fewer", posting.Supersede},
 		{"", "renumbered replacement one-pallet", posting.Hold},
+		{"labels dated", "renumbered new-note next-day", posting.Hold},
+		{"", "renumbered new-note new-order next-day", posting.Hold},
+		{"labels dated", "renumbered new-note new-items next-day", posting.Post},
+		{"", "renumbered replacement new-ssccs fewer", posting.Hold},
+		{"", "renumbered duplicate new-ssccs fewer", posting.Hold},
+		{"no-note", "duplicate new-ssccs fewer", posting.Hold},
 		{"", "renumbered cancellation", posting.Hold},
 		{"", "renumbered new-ssccs fewer", posting.Post},
-		{"unlabelled", "renumbered new-items", posting.Post},
+		{"unlabelled", "renumbered new-items fewer", posting.Post},
+		{"unlabelled", "renumbered new-items", posting.Hold},
+		{"", "renumbered new-ssccs recounted", posting.Hold},
+		{"", "renumbered new-ssccs new-order", posting.Hold},
+		{"", "renumbered new-note new-items next-day", posting.Hold},
+		{"no-note", "new-ssccs recounted", posting.Hold},
+		{"no-note", "new-ssccs new-order", posting.Hold},
 		{"", "renumbered new-order new-items", posting.Post},
 		{"", "renumbered new-note year-later", posting.Post},
 		{"", "renumbered new-note new-order weeks-later", posting.Post},
@@ -131,7 +146,6 @@ func TestSecondAdviceInEveryFormat(t *testing.T) {
 		for _, format := range advice.Formats {
 			var ledger postingtest.Ledger
 			var got postingtest.Outcome
-			var summaries []*identity.Facts
 			a := advice.Example(format, 1)
 			for _, edits := range []string{c.both, c.second} {
 				for name := range strings.FieldsSeq(edits) {
@@ -139,15 +153,30 @@ func TestSecondAdviceInEveryFormat(t *testing.T) {
 				}
 				d := readAdvice(t, a)
 				got = ledger.Receive(postingtest.From("acme", d))
-				summaries = append(summaries, identity.Summarise(d))
 			}
 			if got.Action != c.want {
 				t.Errorf("%s, %q then %q: %s by %s, want %s", format, c.both, c.second, got.Action, got.Rule, c.want)
 			}
-			if !got.Plain() && identity.Compare(summaries[0], summaries[1], identity.OwnPartner).Verdict == identity.Different {
+			if got.FastPathDiffers() {
 				t.Errorf("%s, %q then %q: the fast path would post it", format, c.both, c.second)
 			}
 		}
+	}
+}
+
+func TestReplacementOfOneLorryLeavesTheOtherLive(t *testing.T) {
+	t.Parallel()
+	var ledger postingtest.Ledger
+	var got postingtest.Outcome
+	a := advice.Example(advice.EANCOM, 1)
+	for _, edits := range []string{"", "renumbered new-ssccs fewer", "replacement fewer"} {
+		for name := range strings.FieldsSeq(edits) {
+			adviceEdits[name](&a)
+		}
+		got = ledger.Receive(postingtest.From("acme", readAdvice(t, a)))
+	}
+	if got.Action != posting.Supersede || got.Original.Number != "LS-2" || len(ledger.Live()) != 2 {
+		t.Errorf("%s of %s by %s leaves %d live", got.Action, got.Original.Number, got.Rule, len(ledger.Live()))
 	}
 }
 
@@ -163,6 +192,9 @@ func TestLiveAdvicesAddUpToTheGoodsShipped(t *testing.T) {
 		for _, a := range arrivals {
 			o := ledger.Receive(postingtest.From(fmt.Sprint("partner-", a.Partner), readAdvice(t, a.Advice)))
 			story = append(story, fmt.Sprintf("%s: %+v", o.Rule, a))
+			if o.FastPathDiffers() {
+				t.Fatalf("seed %d: the fast path would post the last advice\n%s", seed, strings.Join(story, "\n"))
+			}
 			if !a.Honest {
 				copies++
 			} else if honest++; o.Action == posting.Hold {

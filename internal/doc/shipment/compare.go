@@ -48,19 +48,23 @@ func refilled(a, b *Shipment, packages []Key, sameNote bool) bool {
 		return true
 	}
 	days := daysBetween(a.Issued, b.Issued)
-	dated := a.Despatched != "" && b.Despatched != ""
-	if dated {
+	if a.Despatched != "" && b.Despatched != "" {
 		days = daysBetween(a.Despatched, b.Despatched)
 	}
 	if sameNote || days == 0 {
 		return false
 	}
+	contents := items || disjoint(x, y, func(l *Line) string { return l.Batch })
+	// An advice that is generated again soon may get a new date, delivery note and order, and GS1 forbids reusing an SSCC.
+	if days < roundTripDays && (!contents || Has(packages, SSCC)) {
+		return false
+	}
 	differences := 0
 	for _, differs := range [...]bool{
 		orders,
-		items || disjoint(x, y, func(l *Line) string { return l.Batch }),
+		contents,
 		a.StatesNote && b.StatesNote,
-		!Has(packages, SSCC) && (dated || days >= roundTripDays),
+		!Has(packages, SSCC) && days >= roundTripDays,
 	} {
 		if differs {
 			differences++
@@ -69,16 +73,29 @@ func refilled(a, b *Shipment, packages []Key, sameNote bool) bool {
 	return differences >= 2
 }
 
-// split reports whether two advices announce different goods under the same delivery notes. New labels or another
-// order alone do not show that, because an advice that is generated again may get either.
+// split reports whether two advices announce different goods under the same delivery notes. New labels and another
+// order do not show that, because an advice that is generated again may get both.
 func split(a, b *Shipment, notes []Key) bool {
 	x, y := a.goods(notes), b.goods(notes)
 	orders := disjoint(x, y, orderOf)
 	packages := OtherPackages(a, b)
-	if otherItems(x, y) || orders && packages {
+	if otherItems(x, y) { // unless only the item numbers were corrected
+		return orders || packages || !slices.EqualFunc(x, y, func(p, q Line) bool { return p.Quantity.Equal(q.Quantity) })
+	}
+	if packages && otherPlace(a, b) {
 		return true
 	}
 	return (orders || packages) && (otherQuantities(x, y) || daysBetween(a.Issued, b.Issued) > noteDays)
+}
+
+// otherPlace reports whether the places of delivery differ. IDs of different lengths may be from different schemes.
+func otherPlace(a, b *Shipment) bool { return a.ShipTo != b.ShipTo && len(a.ShipTo) == len(b.ShipTo) }
+
+// OtherLoad reports whether the shipments have other items, another place of delivery, or other quantities for other
+// orders.
+func OtherLoad(a, b *Shipment) bool {
+	x, y := a.Lines, b.Lines
+	return otherItems(x, y) || otherPlace(a, b) || disjoint(x, y, orderOf) && otherQuantities(x, y)
 }
 
 // OtherPackages reports whether both shipments label their packages in the same way, and share none.
@@ -162,7 +179,7 @@ func otherItems(x, y []Line) bool {
 	return by >= 0 && !shared && !disjoint(x, y, func(l *Line) string { return "unit " + l.Unit })
 }
 
-// otherQuantities reports whether each side has a quantity of an item that the other side does not have.
+// otherQuantities reports whether the quantities differ by more than a recount would explain.
 func otherQuantities(x, y []Line) bool {
 	by, shared := compareItems(x, y)
 	if by < 0 || !shared {
@@ -187,15 +204,23 @@ func totalsOf(lines []Line, by int) totals {
 	return t
 }
 
+// recount is the greatest relative difference between two quantities that is taken for a correction.
+var recount = decimal.New(1, -1)
+
+// departsFrom reports whether at least half of the items are missing from other, or clearly differ in quantity.
 func (t totals) departsFrom(other totals) bool {
+	departing := 0
 	for item, units := range t {
 		for unit, quantity := range units {
-			if q, sameUnit := other[item][unit]; other[item] == nil || sameUnit && !q.Equal(quantity) {
-				return true
+			q, sameUnit := other[item][unit]
+			differs := q.Sub(quantity).Abs().GreaterThan(decimal.Max(q.Abs(), quantity.Abs()).Mul(recount))
+			if other[item] == nil || sameUnit && differs {
+				departing++
+				break
 			}
 		}
 	}
-	return false
+	return 2*departing >= len(t)
 }
 
 // daysBetween returns 0 if either date is unknown.

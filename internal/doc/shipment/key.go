@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -96,29 +95,11 @@ func Shared(a, b []Key) (shared []Key) {
 	return shared
 }
 
-const (
-	// minLabel is the length from which a package number is a label. Shorter ones count the cartons of one shipment.
-	minLabel = 4
-	// maxExpanded bounds the labels that the ranges of one advice stand for. Further ranges count by their ends.
-	maxExpanded = 10_000
-)
-
 // reader finds the keys in a document. It also reads the places where earlier releases stored them.
 type reader struct {
 	d        *model.Document
 	expanded uint64
-}
-
-func (r *reader) ofPackage(keys []Key, p *model.Package) []Key {
-	last := ""
-	if p.Detail != nil {
-		last = p.Detail.SSCCTo
-		keys = r.references(r.identifiers(keys, p.Detail.Identifiers), p.Detail.References)
-	}
-	if p.SSCC == "" && model.FormatOf(r.d.MessageType).IsXML() { // the ID of a handling unit
-		return r.labels(keys, p.HierarchyID, "")
-	}
-	return r.labels(keys, p.SSCC, last)
+	assets   map[string]bool // see isAsset
 }
 
 func (r *reader) ofLine(keys []Key, l *model.Line) []Key {
@@ -131,7 +112,7 @@ func (r *reader) ofLine(keys []Key, l *model.Line) []Key {
 			keys = r.note(keys, unmapped[i-1].Value)
 		}
 	}
-	return r.references(r.identifiers(keys, l.Detail.Identifiers), l.Detail.References)
+	return r.references(r.identifiers(keys, l.Detail.Identifiers, r.inSSCC(l)), l.Detail.References)
 }
 
 // unmapped returns the values of an XML document that have no field. One release stored them as [path, value] in other.
@@ -152,8 +133,10 @@ func (r *reader) unmapped(list []model.Unmapped, other []json.RawMessage) []mode
 var formerLabels = []string{"LA", "LS", "AAT", "MAN GM", "MAN AA"}
 
 func (r *reader) references(keys []Key, list []model.Reference) []Key {
+	packingList := slices.ContainsFunc(list, func(ref model.Reference) bool { return ref.Qualifier == "PK" })
 	for i := range list {
 		switch ref := &list[i]; {
+		case ref.Qualifier == "DO" && packingList: // an X12 delivery order may be shipped on several packing lists
 		case IsNote(ref):
 			keys = r.note(keys, ref.Number)
 		case ref.Role == "package_label", ref.Role == "" && slices.Contains(formerLabels, ref.Qualifier):
@@ -176,63 +159,12 @@ func marksNote(u model.Unmapped) bool {
 	return strings.Contains(u.Path, "DocumentType") && IsNoteType(u.Value)
 }
 
-// note appends a delivery note. QUIRK: a sender that has none fills in zeros, a word or the order number.
+// note appends a delivery note. QUIRK: a sender that has none fills in zeros, nines, a word or the order number.
 func (r *reader) note(keys []Key, number string) []Key {
-	if !isNumber(number) || number == r.d.OrderReference {
+	if !isNumber(number) || number == r.d.OrderReference || len(number) >= 5 && strings.Trim(number, "9") == "" {
 		return keys
 	}
 	return append(keys, KeyOf(Note, number))
 }
 
 func isNumber(s string) bool { return strings.ContainsAny(s, "123456789") }
-
-// labelSchemes are the codes of UNTDID 7405 and X12 element 88 that number a package for one journey, and the scheme
-// of a UBL line's further packages. The identifier of a returnable asset, such as a GRAI, is not among them.
-var labelSchemes = []string{"BJ", "ML", "AW", "GM", "AA", "AI", "CP", "package"}
-
-func (r *reader) identifiers(keys []Key, list []model.Identifier) []Key {
-	for i, id := range list {
-		if id.Raw == "to" || !slices.Contains(labelSchemes, id.Scheme) {
-			continue
-		}
-		last := ""
-		if i+1 < len(list) && list[i+1].Raw == "to" {
-			last = list[i+1].Value
-		}
-		keys = r.labels(keys, id.Value, last)
-	}
-	return keys
-}
-
-// labels appends a label, or the range that ends with last. An SSCC with a wrong check digit is an ordinary label.
-func (r *reader) labels(keys []Key, first, last string) []Key {
-	first, last = model.TrimSSCC(first), model.TrimSSCC(last)
-	kind := Label
-	if model.ValidSSCC(first) {
-		kind = SSCC
-	} else if !isNumber(first) || len(normalise(first)) < minLabel {
-		return keys
-	}
-	keys = append(keys, KeyOf(kind, first))
-	if last == "" || last == first {
-		return keys
-	}
-	keys = r.labels(keys, last, "")
-	from, errFrom := strconv.ParseUint(first, 10, 64)
-	to, errTo := strconv.ParseUint(last, 10, 64)
-	if kind == SSCC { // without the check digits
-		from, to = from/10, to/10
-	}
-	if errFrom != nil || errTo != nil || to <= from || to-from > maxExpanded-r.expanded {
-		return keys
-	}
-	r.expanded += to - from
-	for serial := from + 1; serial < to; serial++ {
-		number := strconv.FormatUint(serial, 10)
-		if kind == SSCC {
-			number += strconv.Itoa(model.CheckDigit(number))
-		}
-		keys = append(keys, KeyOf(kind, number))
-	}
-	return keys
-}

@@ -18,6 +18,7 @@ import (
 type Shipment struct {
 	Issued     string    `json:"issued,omitempty"`     // CCYY-MM-DD
 	Despatched string    `json:"despatched,omitempty"` // CCYY-MM-DD
+	ShipTo     string    `json:"ship_to,omitempty"`    // the ID of the place of delivery
 	Keys       []Key     `json:"keys,omitempty"`
 	StatesNote bool      `json:"states_note,omitempty"` // otherwise the advice's number stands for its delivery note
 	Packages   []Package `json:"packages,omitempty"`
@@ -27,7 +28,8 @@ type Shipment struct {
 // Package is a logistic unit. Positions count from 1.
 type Package struct {
 	Parent int   `json:"parent,omitempty"`
-	Line   int   `json:"line,omitempty"` // the line that is spread over this package and others
+	Line   int   `json:"line,omitempty"`   // the line that is spread over this package and others
+	Single bool  `json:"single,omitempty"` // all its labels are on one unit
 	Keys   []Key `json:"keys,omitempty"`
 }
 
@@ -52,14 +54,21 @@ func Of(d *model.Document) *Shipment {
 	if d.Detail.Despatch != nil {
 		s.Despatched = d.Detail.Despatch.DespatchDate
 	}
+	for _, party := range d.Detail.Parties {
+		if party.Role == "delivery" || party.Role == "ship_to" {
+			s.ShipTo = cmp.Or(s.ShipTo, party.ID.Value)
+		}
+	}
 	r := reader{d: d}
 	for i := range d.Packages {
 		p := &d.Packages[i]
 		s.Packages[i] = Package{Parent: p.Parent, Keys: r.ofPackage(nil, p)}
 		if p.Detail != nil {
 			s.Packages[i].Line = p.Detail.Line
+			s.Packages[i].Single = marksOneUnit(p.Detail)
 		}
 	}
+	s.dropListedContents()
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		s.Lines[i] = Line{
@@ -75,6 +84,22 @@ func Of(d *model.Document) *Shipment {
 		}
 	}
 	return s
+}
+
+// dropListedContents removes from each package the labels of the packages inside it, which VDA 4987 lists in GIN+AW.
+func (s *Shipment) dropListedContents() {
+	holder := map[Key]int{}
+	for _, p := range s.Packages {
+		for _, key := range p.Keys {
+			if p.Parent > 0 && key.Kind() != Note {
+				holder[key] = p.Parent
+			}
+		}
+	}
+	for i := range s.Packages {
+		p := &s.Packages[i]
+		p.Keys = slices.DeleteFunc(p.Keys, func(key Key) bool { return holder[key] == i+1 })
+	}
 }
 
 // IsPiece reports whether a unit code is one of the several that mean a piece.
@@ -124,6 +149,14 @@ func (t *tally) add(keys, wanted []Key) {
 	}
 }
 
+func (t *tally) addPackage(p Package, wanted []Key) {
+	before := t[Label]
+	t.add(p.Keys, wanted)
+	if p.Single {
+		t[Label] = Share{min(t[Label].Part, before.Part+1), min(t[Label].Whole, before.Whole+1)}
+	}
+}
+
 // maxDepth bounds the levels of packaging that are followed.
 const maxDepth = 16
 
@@ -135,12 +168,12 @@ func (s *Shipment) Shares(keys []Key) []Share {
 	spread := make([]tally, len(s.Lines)+1)
 	beside := make([]bool, len(s.Lines)+1) // those packages are not inside the line's own
 	for i, p := range s.Packages {
-		own[i+1].add(p.Keys, keys)
+		own[i+1].addPackage(p, keys)
 		if p.Line > 0 {
-			spread[p.Line].add(p.Keys, keys)
+			spread[p.Line].addPackage(p, keys)
 			beside[p.Line] = p.Parent != s.Lines[p.Line-1].Package
 		} else if p.Parent > 0 {
-			inside[p.Parent].add(p.Keys, keys)
+			inside[p.Parent].addPackage(p, keys)
 		}
 	}
 	lines := make([]tally, len(s.Lines))
@@ -151,7 +184,7 @@ func (s *Shipment) Shares(keys []Key) []Share {
 		t.add(l.Keys, keys)
 		at := l.Package
 		if at > 0 && (beside[i+1] || t[SSCC].Whole+t[Label].Whole > 0 && spread[i+1] == tally{}) {
-			t.add(s.Packages[at-1].Keys, keys) // it is only the first of the line's packages
+			t.addPackage(s.Packages[at-1], keys) // it is only the first of the line's packages
 			at = s.Packages[at-1].Parent
 		}
 		for kind := range kinds {

@@ -28,7 +28,8 @@ type Advice struct {
 	Number, Note, Order string
 	Supplier            string // a GLN
 	Issued              time.Time
-	Function            string // "5" replaces and "1" cancels
+	Function            string // "5" replaces, "1" cancels and "7" is a duplicate
+	Dated               bool   // it states the day of issue as the despatch date
 	InCases             bool   // the quantities are in cases of PerCase pieces
 	Pallets             []Pallet
 }
@@ -98,6 +99,14 @@ func (a Advice) quantity(p Pallet, pieces, cases string) (int, string) {
 	return p.Pieces, pieces
 }
 
+// despatched formats the despatch date, if the advice states one.
+func (a Advice) despatched(format, layout string) string {
+	if !a.Dated {
+		return ""
+	}
+	return fmt.Sprintf(format, a.Issued.Format(layout))
+}
+
 func (p Pallet) hasSSCC() bool { return len(p.Label) == 18 }
 
 func (a Advice) desadv() string {
@@ -109,6 +118,7 @@ func (a Advice) desadv() string {
 		header = ""
 		line = optional("RFF+AAU:%s:1'", a.Note) + optional("RFF+ON:%s'", a.Order)
 	}
+	header = a.despatched("DTM+11:%s:102'", "20060102") + header
 	text := fmt.Sprintf("UNH+1+DESADV:D:%s'BGM+351+%s+%s'DTM+137:%s:203'%sNAD+%s+%s::9'CPS+1'",
 		version, a.Number, cmp.Or(a.Function, "9"), a.Issued.Format("200601021504"), header, seller, a.Supplier)
 	for i, p := range a.Pallets {
@@ -125,7 +135,8 @@ func (a Advice) desadv() string {
 
 func (a Advice) x856() string {
 	text := fmt.Sprintf("ST*856*0001~BSN*0%s*%s*%s*0001~HL*1**S~%sN1*SU**UL*%s~HL*2*1*O~%s", cmp.Or(a.Function, "0"), a.Number,
-		a.Issued.Format("20060102*1504"), optional("REF*PK*%s~", a.Note), a.Supplier, optional("PRF*%s~", a.Order))
+		a.Issued.Format("20060102*1504"), optional("REF*PK*%s~", a.Note)+a.despatched("DTM*011*%s~", "20060102"),
+		a.Supplier, optional("PRF*%s~", a.Order))
 	for i, p := range a.Pallets {
 		label := "REF*LS*%s~"
 		if p.hasSSCC() {
@@ -141,14 +152,18 @@ func (a Advice) x856() string {
 func (a Advice) ubl() string {
 	const ns = "urn:oasis:names:specification:ubl:schema:xsd:"
 	text := `<DespatchAdvice xmlns="` + ns + `DespatchAdvice-2" xmlns:a="` + ns + `CommonAggregateComponents-2" xmlns:b="` +
-		ns + `CommonBasicComponents-2"><b:ID>` + a.Number + `</b:ID><b:IssueDate>` + a.Issued.Format(time.DateOnly) +
+		ns + `CommonBasicComponents-2"><b:ID>` + a.Number + `</b:ID>` +
+		optional(`<b:CopyIndicator>%s</b:CopyIndicator>`, map[string]string{"7": "true"}[a.Function]) +
+		`<b:IssueDate>` + a.Issued.Format(time.DateOnly) +
 		`</b:IssueDate><b:IssueTime>` + a.Issued.Format(time.TimeOnly) + `</b:IssueTime>` +
 		optional(`<b:DocumentStatusCode>%s</b:DocumentStatusCode>`, map[string]string{"5": "Revised", "1": "Cancelled"}[a.Function]) +
 		optional(`<a:OrderReference><b:ID>%s</b:ID></a:OrderReference>`, a.Order) +
 		optional(`<a:AdditionalDocumentReference><b:ID>%s</b:ID><b:DocumentTypeCode>270</b:DocumentTypeCode>`+
 			`</a:AdditionalDocumentReference>`, a.Note) +
 		`<a:DespatchSupplierParty><a:Party><a:PartyIdentification><b:ID schemeID="0088">` + a.Supplier +
-		`</b:ID></a:PartyIdentification></a:Party></a:DespatchSupplierParty><a:DeliveryCustomerParty/>`
+		`</b:ID></a:PartyIdentification></a:Party></a:DespatchSupplierParty><a:DeliveryCustomerParty/>` +
+		a.despatched(`<a:Shipment><b:ID>NA</b:ID><a:Delivery><a:Despatch><b:ActualDespatchDate>%s</b:ActualDespatchDate>`+
+			`</a:Despatch></a:Delivery></a:Shipment>`, time.DateOnly)
 	for i, p := range a.Pallets {
 		quantity, unit := a.quantity(p, "C62", "XCS")
 		text += fmt.Sprintf(`<a:DespatchLine><b:ID>%d</b:ID><b:DeliveredQuantity unitCode="%s">%d</b:DeliveredQuantity>`+

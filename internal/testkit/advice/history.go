@@ -25,6 +25,7 @@ func History(seed int) (arrivals []Arrival, shipped map[string]int) {
 	a := Example(Formats[g.IntN(len(Formats))], 0)
 	a.Supplier = withCheckDigit(fmt.Sprintf("9521%08d", seed))
 	a.Order = fmt.Sprintf("PO-%d-A", seed)
+	a.Dated = seed%2 == 1
 	var originals []Advice
 	for n := range 5 {
 		story := g.next(&a, n == 0)
@@ -110,7 +111,7 @@ func (g *generator) copy(a Advice) Arrival {
 		a.Number = fmt.Sprint("LS-", g.number())
 	}
 	story := "copy"
-	switch kind := g.IntN(7); {
+	switch kind := g.IntN(9); {
 	case kind == 0:
 		a.Pallets = a.Pallets[:1]
 		story = "copy of one pallet"
@@ -131,6 +132,14 @@ func (g *generator) copy(a Advice) Arrival {
 	case kind == 5:
 		a.Order += "B"
 		story = "copy with another order"
+	case kind == 6 && g.labelling != unlabelled:
+		a.Note = fmt.Sprint("DN-", g.number())
+		a.Order += "B"
+		a.Pallets[0].Pieces += PerCase
+		story = "copy that keeps only its labels and items"
+	case kind == 7:
+		a.Issued = a.Issued.AddDate(0, 0, g.IntN(80))
+		story = "copy weeks later"
 	}
 	return Arrival{Advice: a, Partner: g.IntN(2), Story: story}
 }
