@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/months"
 )
 
@@ -32,10 +33,12 @@ type DocumentDecision struct {
 	Amount                            string // the amount due as a decimal number, or empty
 	Cancellation, Test                bool
 	StoredKey                         [32]byte // see GuardRef
+	DeliveryNotes                     []int64  // of a held despatch advice, as shipment keys
 }
 
 const documentDecisionColumns = `message_index, rule, action, held_by, original_partner, original_id, original_number,
-	class, format, type_code, function_code, number, supplier, currency, amount, cancellation, test, stored_key`
+	class, format, type_code, function_code, number, supplier, currency, amount, cancellation, test, stored_key,
+	delivery_notes`
 
 // QueueDocumentDecisions stores decisions about distinct messages in one statement, or in none if the list is empty. Each
 // replaces an earlier decision about its message. The list is not retained.
@@ -45,6 +48,7 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 	}
 	var partner, key, variant, index, rule, action, heldBy, originalPartner, originalID, originalNumber columns.Column
 	var class, format, typeCode, function, number, supplier, currency, amount, cancellation, test, storedKey columns.Column
+	var deliveryNotes columns.Column
 	for i := range list {
 		d := &list[i]
 		partner.Text(d.Key.Partner)
@@ -74,6 +78,11 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 		cancellation.Bool(d.Cancellation)
 		test.Bool(d.Test)
 		storedKey.Bytes(d.StoredKey[:])
+		if d.DeliveryNotes == nil {
+			deliveryNotes.Null()
+		} else {
+			deliveryNotes.Marshal(d.DeliveryNotes)
+		}
 	}
 	columns.Queue(b, `
 		insert into document_decision (partner_id, message_id, payload_sha256, `+documentDecisionColumns+`)
@@ -81,14 +90,15 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 			unnest($6::text[]), unnest($7::text[]), unnest($8::text[]), unnest($9::uuid[]), unnest($10::text[]),
 			unnest($11::text[]), unnest($12::text[]), unnest($13::text[]), unnest($14::text[]), unnest($15::text[]),
 			unnest($16::text[]), unnest($17::text[]), unnest($18::text[]), unnest($19::boolean[]), unnest($20::boolean[]),
-			unnest($21::bytea[])
+			unnest($21::bytea[]), unnest($22::jsonb[])
 		on conflict (partner_id, message_id, payload_sha256, message_index) do update
 		set rule = excluded.rule, action = excluded.action,
 			held_by = coalesce(nullif(excluded.held_by, ''), document_decision.held_by),
 			original_partner = excluded.original_partner, original_id = excluded.original_id,
 			original_number = excluded.original_number`,
 		&partner, &key, &variant, &index, &rule, &action, &heldBy, &originalPartner, &originalID, &originalNumber,
-		&class, &format, &typeCode, &function, &number, &supplier, &currency, &amount, &cancellation, &test, &storedKey)
+		&class, &format, &typeCode, &function, &number, &supplier, &currency, &amount, &cancellation, &test, &storedKey,
+		&deliveryNotes)
 }
 
 // recordable shortens a partner's value and makes it valid text, so that recording a duplicate cannot fail its delivery.
@@ -100,29 +110,44 @@ func recordable(text string) string {
 // DocumentDecisions returns at most limit decisions about the messages of a variant, in order, starting at index from.
 func DocumentDecisions(ctx context.Context, q months.Querier, key Ref, variant [32]byte, from, limit int) ([]DocumentDecision, error) {
 	rows, err := q.Query(ctx, `
-		select `+documentDecisionColumns+` from document_decision
+		select partner_id, message_id, payload_sha256, `+documentDecisionColumns+` from document_decision
 		where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and message_index >= $4
 		order by message_index limit $5`, key.Partner, key.ID, variant[:], from, limit)
 	if err != nil {
 		return nil, fmt.Errorf("read the document decisions of %s: %w", key.ID, err)
 	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (DocumentDecision, error) {
-		d := DocumentDecision{Key: key, Variant: variant}
-		var original Earlier
-		var originalID *uuid.UUID
-		var storedKey []byte
-		err := row.Scan(&d.Message, &d.Rule, &d.Action, &d.HeldBy, &original.Partner, &originalID, &original.Number,
-			&d.Class, &d.Format, &d.TypeCode, &d.Function, &d.Number, &d.Supplier, &d.Currency, &d.Amount,
-			&d.Cancellation, &d.Test, &storedKey)
-		copy(d.StoredKey[:], storedKey)
-		if originalID != nil {
-			original.ID = *originalID
-			d.Original = &original
-		}
-		return d, err
-	})
+	list, err := pgx.CollectRows(rows, scanDocumentDecision)
 	if err != nil {
 		return nil, fmt.Errorf("read the document decisions of %s: %w", key.ID, err)
 	}
 	return list, nil
+}
+
+// HeldAdvices returns the latest decisions about the partners' despatch advices that are or were held, except tests.
+func HeldAdvices(ctx context.Context, q pgrows.Querier, partners []string) ([]DocumentDecision, error) {
+	list, err := pgrows.All(ctx, q, scanDocumentDecision, `
+		select partner_id, message_id, payload_sha256, `+documentDecisionColumns+` from document_decision
+		where partner_id = any($1) and class = 'despatch' and held_by <> '' and not test`, partners)
+	if err != nil {
+		return nil, fmt.Errorf("read the held despatch advices: %w", err)
+	}
+	return list, nil
+}
+
+func scanDocumentDecision(row pgx.CollectableRow) (DocumentDecision, error) {
+	var d DocumentDecision
+	var original Earlier
+	var originalID *uuid.UUID
+	var variant, storedKey []byte
+	err := row.Scan(&d.Key.Partner, &d.Key.ID, &variant,
+		&d.Message, &d.Rule, &d.Action, &d.HeldBy, &original.Partner, &originalID, &original.Number,
+		&d.Class, &d.Format, &d.TypeCode, &d.Function, &d.Number, &d.Supplier, &d.Currency, &d.Amount,
+		&d.Cancellation, &d.Test, &storedKey, &d.DeliveryNotes)
+	copy(d.Variant[:], variant)
+	copy(d.StoredKey[:], storedKey)
+	if originalID != nil {
+		original.ID = *originalID
+		d.Original = &original
+	}
+	return d, err
 }

@@ -25,8 +25,11 @@ create table document_decision (
     cancellation     boolean not null,
     test             boolean not null,
     stored_key       bytea not null,
+    delivery_notes   jsonb, -- of a held despatch advice, as an array of shipment keys
     primary key (partner_id, message_id, payload_sha256, message_index)
 );
+
+create index document_decision_held_advice on document_decision (partner_id) where class = 'despatch' and held_by <> '';
 
 -- +goose Down
 drop table document_decision;

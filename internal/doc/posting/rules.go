@@ -115,6 +115,12 @@ var arrivalRules = []Rule{
 		detail:  func(_ *situation, d *Decision) { d.Note = NoteAdditional },
 	},
 	{
+		Name: "advice-after-cancellation", Action: Reissue,
+		When: "It is a newer despatch advice with the number of one that the partner cancelled. It has other content, " +
+			"and resembles no live advice.",
+		applies: (*situation).correctsCancelledAdvice,
+	},
+	{
 		Name: "shipment-already-announced", Action: Hold,
 		When:    "It is a despatch advice that repeats a package or delivery note of a live advice with another number.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.RepeatedShipment) },
@@ -239,6 +245,18 @@ func (s *situation) booked() string {
 func (s *situation) cancelledEarlier() bool {
 	last := s.lineage.Latest()
 	return s.lineage.Ends[last].Cancellation && [12]byte(last[:]) != [12]byte(s.ID[:])
+}
+
+// correctsCancelledAdvice recognises a common way to correct an advice: the sender cancels it, and sends a new original.
+func (s *situation) correctsCancelledAdvice() bool {
+	if s.Facts.Class != model.ClassDespatch || !s.suspect() || s.revises() || s.foreign() || s.with == nil || s.hasTarget() {
+		return false
+	}
+	inDoubt := func(c Candidate) bool {
+		return c.Live() || c.Result.Verdict == identity.Same || !c.Result.SameSupplier ||
+			c.Facts.Number != s.Facts.Number || c.Facts.Format != s.Facts.Format
+	}
+	return s.cancelledEarlier() && s.Stamp > s.lineage.Newest() && !slices.ContainsFunc(s.related, inDoubt)
 }
 
 func (s *situation) suspect() bool { return s.kind == matchSuspect && !s.allowedBeside() }

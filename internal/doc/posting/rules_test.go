@@ -96,6 +96,8 @@ var ruleCases = []struct {
 		result{posting.Supersede, 1, nil, ""}},
 	{"revision-after-void", []step{original, cancel, replace},
 		result{posting.Reissue, 2, []int{3}, ""}},
+	{"advice-after-cancellation", []step{announce("LS-1", "", 1), announce("LS-1", cancellation, 1), announce("LS-1", "", 1, 2)},
+		result{posting.Reissue, 2, []int{3}, ""}},
 	{"known-document-allowed", []step{original, changedWithNote},
 		result{posting.Post, 1, []int{1, 2}, "document-known"}},
 	{"nothing-matches", []step{original, send(invoice{creditNote: true})},

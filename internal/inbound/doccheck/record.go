@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -31,6 +32,9 @@ func (m *matcher) record(ctx context.Context, tx *pgtx.Tx, x *message, d *postin
 	}
 	if d.Action == posting.Hold {
 		row.HeldBy = d.Rule
+		for _, key := range shipment.Notes(x.facts.Shipment) {
+			row.DeliveryNotes = append(row.DeliveryNotes, int64(key))
+		}
 	}
 	m.records = append(m.records, row)
 	if len(m.records) < numbersPerBatch { // one number can have any number of messages

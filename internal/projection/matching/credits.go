@@ -27,8 +27,9 @@ type creditedOrder struct {
 	members, invoices, credits []uuid.UUID
 	purged                     bool
 
-	docs    []*chain.Document // read when they are first needed
-	omitted []uuid.UUID       // the credits that links was computed without
+	docs    []*chain.Document        // read when they are first needed
+	reviews map[string]chain.Reviews // likewise
+	omitted []uuid.UUID              // the credits that links was computed without
 	links   []chain.Link
 }
 
@@ -121,6 +122,9 @@ func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.
 		if o.docs, err = readSummaries(ctx, c.q, refsOf(o.partner.ID, o.members), true); err != nil {
 			return nil, fmt.Errorf("read the documents of an order: %w", err)
 		}
+		if o.reviews, err = readReviews(ctx, c.q, o.partner.ID); err != nil {
+			return nil, err
+		}
 	}
 	var docs []*chain.Document
 	var number string
@@ -137,6 +141,7 @@ func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.
 	}
 	options := optionsOf(o.partner)
 	options.Purged = o.purged
+	options.Reviews = o.reviews[o.partner.ID]
 	return chain.Compare(number, docs, options), nil
 }
 

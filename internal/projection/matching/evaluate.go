@@ -3,6 +3,7 @@ package matching
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -58,6 +59,9 @@ type comparison struct {
 
 // evaluate compares the documents of the orders and records the results.
 func (b *batch) evaluate(ctx context.Context, orders []orderOnRecord) error {
+	if len(orders) == 0 {
+		return nil
+	}
 	// An earlier release stored neither the changes of an order nor the documents that spell its number differently.
 	b.orders = nil
 	for _, o := range orders {
@@ -68,6 +72,10 @@ func (b *batch) evaluate(ctx context.Context, orders []orderOnRecord) error {
 	if err := b.indexEarlier(ctx); err != nil {
 		return err
 	}
+	reviews, err := readReviews(ctx, b.tx, slices.Collect(maps.Keys(b.partners))...)
+	if err != nil {
+		return err
+	}
 	for chunk := range slices.Chunk(orders, ordersAtOnce) {
 		list, err := b.gather(ctx, chunk)
 		if err != nil {
@@ -75,6 +83,7 @@ func (b *batch) evaluate(ctx context.Context, orders []orderOnRecord) error {
 		}
 		var writes linkWrites
 		for i, c := range list {
+			c.options.Reviews = reviews[c.partner.ID]
 			docs, err := b.documentsOf(ctx, list[i:])
 			if err == nil {
 				err = b.record(ctx, &writes, c, chain.Compare(c.number, docs, c.options))

@@ -88,6 +88,9 @@ func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]su
 		}
 		d := chain.Summarise(&h.Document)
 		d.Key, d.Stamp, d.State = h.Key, h.Stamp, stateOf(h)
+		if h.Class == msgtype.Despatch && h.SupersededBy != nil {
+			d.Replacement = *h.SupersededBy
+		}
 		docs[i], byID[d.ID] = summary{h.Partner, d}, d
 	}
 	if err := addShipments(ctx, b.tx, headers, byID); err != nil {

@@ -5,9 +5,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/matching/chain"
 )
 
@@ -42,4 +45,35 @@ func addShipments(ctx context.Context, q documents.Querier, headers []documents.
 		}
 	}
 	return nil
+}
+
+// readReviews returns the reviews of the partners' despatch advices, by partner. A held advice is not a document, so it
+// has no summary.
+func readReviews(ctx context.Context, q pgrows.Querier, partners ...string) (map[string]chain.Reviews, error) {
+	decisions, err := dedup.HeldAdvices(ctx, q, partners)
+	if err != nil {
+		return nil, err
+	}
+	byPartner := map[string]chain.Reviews{}
+	for _, d := range decisions {
+		reviews, found := byPartner[d.Key.Partner]
+		if !found {
+			reviews = chain.Reviews{Held: map[shipment.Key][]uuid.UUID{}, Separate: map[string]bool{}}
+			byPartner[d.Key.Partner] = reviews
+		}
+		switch {
+		case d.Rule == "release-as-separate":
+			reviews.Separate[d.Number] = true
+		case d.Action == posting.Hold.String() && !d.Cancellation:
+			var original uuid.UUID
+			if d.Original != nil {
+				original = d.Original.ID
+			}
+			for _, note := range append(d.DeliveryNotes, int64(shipment.KeyOf(shipment.Note, d.Number))) {
+				key := shipment.Key(note)
+				reviews.Held[key] = append(reviews.Held[key], original)
+			}
+		}
+	}
+	return byPartner, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/testkit/advice"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -26,19 +27,7 @@ func TestRepeatedShipmentIsLiveAndPaidOnce(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r.T = t
-			partner := fmt.Sprint("w", i)
-			r.MustApply(fmt.Sprintf(`
-kind: Organisation
-id: buyer-%[1]d
-identifiers: [{qualifier: ZZ, id: BUY%[1]d}]
----
-kind: Partner
-id: w%[1]d
-organisation: buyer-%[1]d
-identifiers: [{qualifier: ZZ, id: W%[1]d}]
-documents: {opt_in: [order]}
-%[2]s
-`, i, c.setting))
+			partner := addShipper(r, i, c.setting)
 			addresses := strings.NewReplacer("BUYER", fmt.Sprint("BUY", i), "W"+c.files, fmt.Sprint("W", i))
 			files, _ := filepath.Glob("testdata/shipments/" + c.files + "-*") // the pattern is valid
 			for _, file := range files {
@@ -69,4 +58,80 @@ documents: {opt_in: [order]}
 			}
 		})
 	}
+}
+
+func TestInvoiceForReviewedOrEndedAdvice(t *testing.T) {
+	r := webtest.New(t)
+	r.Handler = apiserver.New(r.Services).Router(nil)
+	// A step is an advice (number, delivery note, order, pallet or 0, function), an invoice (number, reference, order) or
+	// a decision. Each advice and invoice is for 40 pieces.
+	const first = "LS-1 DN-1 PO-9 1 9, R1 AAK:LS-1 PO-9, "
+	for i, c := range []struct{ name, steps, released string }{
+		{"copy beside an unbilled delivery", first + "LS-2 DN-2 PO-9 1 9, LS-3 DN-3 PO-9 2 9, R2 AAK:LS-2 PO-9", "R1"},
+		{"copy under another order", first + "LS-2 DN-2 PO-8 1 9, R2 AAK:LS-2 PO-8", "R1"},
+		{"refused copy cited by delivery note", first + "LS-2 DN-2 PO-8 1 9, keep_original, R2 DQ:DN-02 PO-8", "R1"},
+		{"only the copy is billed", "LS-1 DN-1 PO-9 1 9, LS-2 DN-2 PO-9 1 9, R2 AAK:LS-2 PO-9", "R2"},
+		{"replaced beside an unbilled delivery", first + "LS-2 DN-2 PO-9 1 9, replace, LS-3 DN-3 PO-9 2 9, R2 AAK:LS-2 PO-9", "R1"},
+		{"moved to another order", first + "LS-1 DN-1 PO-8 1 5, R2 AAK:LS-1 PO-8", "R2"},
+		{"cancelled", first + "LS-1 DN-1 PO-9 1 1", ""},
+		{"cancelled and corrected", first + "LS-1 DN-1 PO-9 1 1, LS-1 DN-1 PO-9 2 9", "R1"},
+		{"advice never sent", first + "R2 AAK:LS-2 PO-8", "R1 R2"},
+		{"confirmed back order", first + "LS-2 DN-1 PO-9 0 9, R2 AAK:LS-2 PO-9, process_as_new", "R1 R2"},
+		{"same pallet posted as new", first + "LS-2 DN-1 PO-9 1 9, R2 AAK:LS-2 PO-9, process_as_new", "R1"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r.T = t
+			partner := addShipper(r, i, "")
+			files, _ := filepath.Glob("testdata/shipments/02-*") // the pattern is valid
+			sent := 0
+			send := func(file string, replacements ...string) {
+				text, err := os.ReadFile(file)
+				if err != nil {
+					t.Fatal(err)
+				}
+				lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+				message := strings.NewReplacer(replacements...).Replace(strings.Join(lines[1:len(lines)-1], ""))
+				sent++
+				r.Receive(partner, "", fmt.Sprintf("UNB+UNOC:3+W%d:ZZ+BUY%[1]d:ZZ+261212:09%02d+%[2]d'%sUNZ+1+%[2]d'", i, sent, message))
+			}
+			send(files[0])
+			send(files[0], "PO-9", "PO-8")
+			for step := range strings.SplitSeq(c.steps, ", ") {
+				switch f := strings.Fields(step); len(f) {
+				case 5:
+					label := map[string]string{"0": "PCI+17", "1": "GIN+BJ+" + advice.SSCC(1), "2": "GIN+BJ+" + advice.SSCC(2)}[f[3]]
+					send(files[1], "LS-0042+9", f[0]+"+"+f[4], "DN-5", f[1], "PO-9", f[2], "GIN+BJ+395204100000001012", label)
+				case 3:
+					send(map[string]string{"R1": files[3], "R2": files[4]}[f[0]], "DQ:DN-5", f[1], "PO-9", f[2])
+				default:
+					alert := r.One(`select alert_id::text from drift_alert where partner_id = '` + partner + `'`)
+					response := r.Ask(r.Tokens[accounts.Operator], "POST", "/drift/"+alert+"/decide",
+						`{"decision":"`+step+`","reason":"other","note":"checked"}`, "Content-Type", "application/json")
+					if r.One(`select state from drift_alert where alert_id = '`+alert+`'`) != "resolved" {
+						t.Fatalf("%s: %+v", step, response)
+					}
+				}
+				r.Assess()
+			}
+			equal(t, "released invoices", r.One(`select coalesce(string_agg(number, ' ' order by number), '') from payment
+				where status = 'released' and partner_id = '`+partner+`'`), c.released)
+		})
+	}
+}
+
+// addShipper adds partner i with an organisation of its own, and returns its ID.
+func addShipper(r *webtest.Rig, i int, setting string) string {
+	r.MustApply(fmt.Sprintf(`
+kind: Organisation
+id: buyer-%[1]d
+identifiers: [{qualifier: ZZ, id: BUY%[1]d}]
+---
+kind: Partner
+id: w%[1]d
+organisation: buyer-%[1]d
+identifiers: [{qualifier: ZZ, id: W%[1]d}]
+documents: {opt_in: [order]}
+%[2]s
+`, i, setting))
+	return fmt.Sprint("w", i)
 }

@@ -182,7 +182,7 @@ drift.means.interchange.complete: The documents that were missing from the origi
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
-drift.means.document.process_as_new: Both documents remain in effect, with the same number.
+drift.means.document.process_as_new: Both documents remain in effect.
 drift.means.document.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.transport.process: The payload is treated as if it had arrived with a new ID.
 drift.means.transport.reject: The payload is not processed.

@@ -24,6 +24,8 @@ type Options struct {
 	Purged bool
 	// TooLarge says that the documents were passed without their lines. They are linked but not compared.
 	TooLarge bool
+	// Reviews adds what the documents do not show about the partner's despatch advices.
+	Reviews Reviews
 }
 
 // Link ties a document to an order. The order has a link to itself.
@@ -256,6 +258,7 @@ func (o *order) compare(members []*member) []Total {
 	o.appraise()
 	invoices := live(members, msgtype.Invoice)
 	advices := live(members, msgtype.Despatch)
+	o.versions = versionsOf(members)
 	restated := o.restatements(advices)
 	for _, m := range advices {
 		o.despatch(m, invoices, restated[m])

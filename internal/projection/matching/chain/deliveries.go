@@ -81,14 +81,18 @@ func (o *order) despatch(m *member, invoices []*member, restated *restatement) {
 	a.discardEarlier(m, quantities)
 }
 
+func (b *billed) citedDeliveries() []string {
+	if len(b.Deliveries) > 0 {
+		return b.Deliveries
+	}
+	return b.invoice.Deliveries
+}
+
 // citedAdvices returns the despatch advices on record that b cites, in a fixed order.
 func (o *order) citedAdvices(b *billed) (list []*advice) {
-	numbers := b.Deliveries
-	if len(numbers) == 0 {
-		numbers = b.invoice.Deliveries
-	}
-	for _, number := range numbers {
-		list = append(list, o.byDelivery.find(number)...)
+	for _, number := range b.citedDeliveries() {
+		advices, _ := o.findDelivery(b.invoice, number)
+		list = append(list, advices...)
 	}
 	slices.SortFunc(list, func(a, b *advice) int { return cmp.Compare(a.position, b.position) })
 	return slices.Compact(list)

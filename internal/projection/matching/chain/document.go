@@ -74,6 +74,8 @@ type Document struct {
 
 	// SSCCs holds the lowest MaxSSCCs of a received despatch advice, which tell its pages from its versions.
 	SSCCs []string `json:"ssccs,omitempty"`
+	// Replacement is the document that superseded a received despatch advice.
+	Replacement uuid.UUID `json:"replacement,omitzero"`
 	// Shipment is set for a despatch advice that was read as a whole.
 	Shipment *shipment.Shipment `json:"shipment,omitempty"`
 

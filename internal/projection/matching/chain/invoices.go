@@ -70,8 +70,12 @@ func (o *order) bill(invoices []*member) {
 			}
 		}
 	}
-	if !o.Purged {
-		o.checkValues(invoices)
+	if o.Purged {
+		return
+	}
+	o.checkValues(invoices)
+	for _, m := range invoices {
+		o.checkDeliveries(m)
 	}
 }
 

@@ -28,6 +28,7 @@ type order struct {
 
 	advices      map[string]*advice // by year and number
 	byDelivery   numberIndex[*advice]
+	versions     adviceVersions
 	unidentified bool                         // a despatched line could be for any item
 	rates        map[poolUnit]decimal.Decimal // see impliedQuantity
 

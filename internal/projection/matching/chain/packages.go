@@ -35,7 +35,7 @@ func (o *order) restatements(advices []*member) map[*member]*restatement {
 					continue
 				}
 				seen[other] = true
-				if repeated := repeatedKeys(m, other); len(repeated) > 0 {
+				if repeated := o.repeatedKeys(m, other); len(repeated) > 0 {
 					keys = append(keys, repeated...)
 					by = append(by, other)
 				}
@@ -51,9 +51,15 @@ func (o *order) restatements(advices []*member) map[*member]*restatement {
 
 // repeatedKeys returns the packages or delivery notes of m that a later advice announces again. Differently labelled
 // packages all count, and discardEarlier judges advices that share only their number.
-func repeatedKeys(m, later *member) []shipment.Key {
+func (o *order) repeatedKeys(m, later *member) []shipment.Key {
 	keys := shipment.Repeated(m.Shipment, later.Shipment)
 	if shipment.Has(keys, shipment.Note) && (m.Number == later.Number || shipment.OtherPackages(m.Shipment, later.Shipment)) {
+		return nil
+	}
+	// An operator can confirm a second delivery on a delivery note, as for a back order. An advice with further delivery
+	// notes may have been posted for their sake.
+	confirmed := o.Reviews.Separate[m.Number] || o.Reviews.Separate[later.Number]
+	if confirmed && slices.Equal(keys, shipment.Notes(m.Shipment.Keys)) && slices.Equal(keys, shipment.Notes(later.Shipment.Keys)) {
 		return nil
 	}
 	return keys

@@ -77,6 +77,7 @@ func compareFamily(family [][]*member, options Options) {
 			sum.include(o)
 		}
 		if looseDespatch { // only the sum shows what has been despatched
+			o.Reviews = Reviews{}
 			g = slices.DeleteFunc(g, func(m *member) bool { return m.Class == msgtype.Despatch })
 		}
 		g[0].totals = o.compare(g)
