@@ -435,7 +435,8 @@ CREATE TABLE public.document_decision (
     amount text NOT NULL,
     cancellation boolean NOT NULL,
     test boolean NOT NULL,
-    stored_key bytea NOT NULL
+    stored_key bytea NOT NULL,
+    delivery_notes jsonb
 );
 
 CREATE TABLE public.document_key (
@@ -2118,6 +2119,8 @@ CREATE INDEX document_any_number ON public.document USING btree (((number || '':
 CREATE INDEX document_batches ON public.document USING gin ((((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(detail, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(detail, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(detail, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
 
 CREATE INDEX document_cited_number ON public.document USING btree (cited_number) WHERE (cited_number IS NOT NULL);
+
+CREATE INDEX document_decision_held_advice ON public.document_decision USING btree (partner_id) WHERE ((class = 'despatch'::text) AND (held_by <> ''::text));
 
 CREATE INDEX document_fingerprint ON public.document USING btree (fingerprint) WHERE (fingerprint IS NOT NULL);
 
