@@ -10,6 +10,7 @@ import (
 	"net/mail"
 	"net/textproto"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -147,6 +148,10 @@ func (m *Mail) SendMessage(ctx context.Context, message *gomail.Msg) error {
 	}
 }
 
+// mailboxFailure matches a reply that follows the content, but that any other message would get too. Exchange Online
+// reports a full mailbox, its daily limit, a missing permission and a throttled sender only at that point.
+var mailboxFailure = regexp.MustCompile(`^5\.2\.(2|25[1-5])\b|QuotaExceededException|SendAsDenied`)
+
 // errNobody: the server knows none of the recipients.
 var errNobody = errors.New("the server rejected every recipient")
 
@@ -244,7 +249,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 		switch answer, ok := errors.AsType[*textproto.Error](err); {
 		case !ok || answer.Code < 400:
 			return nil, nil, fmt.Errorf("%w: %w", errUnconfirmed, err)
-		case answer.Code >= 500:
+		case answer.Code >= 500 && !mailboxFailure.MatchString(answer.Msg):
 			return nil, nil, fmt.Errorf("%w: %w", outbox.ErrRefused, err)
 		}
 		return nil, nil, err

@@ -15,11 +15,14 @@ import (
 	"github.com/edigw/edigw/internal/format/unwrap/email"
 	"github.com/edigw/edigw/internal/inbound/source/imap"
 	"github.com/edigw/edigw/internal/inbound/source/mailauth"
+	"github.com/edigw/edigw/internal/platform/oauth"
 	"github.com/edigw/edigw/outbox"
 )
 
 const (
 	tokenTimeout = 30 * time.Second
+	// renewTokenBefore leaves a poll time to finish before its token expires.
+	renewTokenBefore = 5 * time.Minute
 	// keyLookupPeriod is how long an email waits for a DNS failure to end before it counts as unauthenticated.
 	keyLookupPeriod = time.Hour
 )
@@ -30,7 +33,8 @@ type imapConnector struct {
 	spec     *IMAPSpec
 	interval time.Duration
 	account  *imap.Account
-	tokens   *imap.Tokens // nil without client credentials
+	tokens   *oauth.Tokens // nil without client credentials
+	token    string        // of the latest login
 	verifier *mailauth.Verifier
 	retries  map[imap.ID]*mailRetry
 
@@ -63,10 +67,14 @@ func (m *IMAPSpec) open(env *Env) (Connector, error) {
 		if err := env.Guard.Private(m.TokenURL); err != nil { // --allow-targets may have changed
 			return nil, err
 		}
-		c.tokens = &imap.Tokens{
+		c.tokens = &oauth.Tokens{
 			URL: m.TokenURL, ClientID: m.ClientID, Scopes: strings.Fields(m.Scope), Secret: secret, Client: env.Guard.Client(tokenTimeout),
+			RenewBefore: renewTokenBefore,
 		}
-		c.account.Credential = c.tokens.Get
+		c.account.Credential = func(ctx context.Context) (_ string, err error) {
+			c.token, err = c.tokens.Get(ctx)
+			return c.token, err
+		}
 	}
 	return c, nil
 }
@@ -125,7 +133,7 @@ func (c *imapConnector) Run(ctx context.Context) error {
 func (c *imapConnector) openFolder(ctx context.Context) (*imap.Folder, error) {
 	folder, err := c.account.Open(ctx, c.spec.Folder, c.spec.MoveTo)
 	if c.tokens != nil && errors.Is(err, imap.ErrLogin) {
-		c.tokens.Discard()
+		c.tokens.Discard(c.token)
 	}
 	return folder, err
 }

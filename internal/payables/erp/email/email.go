@@ -88,7 +88,7 @@ func open(s adapter.Settings, env adapter.Env) (_ adapter.Adapter, err error) {
 		if err != nil {
 			return nil, err
 		}
-		b.tokens = &adapter.Tokens{Settings: s, Env: env, Client: client}
+		b.tokens = adapter.NewTokens(s, env, client)
 	}
 	return b, nil
 }
@@ -135,6 +135,8 @@ func classify(err error) error {
 	switch {
 	case !errors.Is(err, adapter.ErrNotDone):
 		return err
+	case replied && strings.HasPrefix(reply.Msg, "4.3.2"): // QUIRK: Exchange Online reports its connection limit with 432
+		return adapter.Unavailable(err)
 	case replied && slices.Contains([]int{432, 530, 534, 535, 538}, reply.Code): // RFC 4954 §6
 		return adapter.LoginRefused(err)
 	case replied && reply.Code >= 450 && reply.Code <= 452: // these can also answer the content

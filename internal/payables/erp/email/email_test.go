@@ -249,3 +249,19 @@ func TestANameThatResemblesAnEncodedWordStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureOfTheMailboxPausesTheDestination(t *testing.T) {
+	for _, reply := range []string{
+		"432 4.3.2 Concurrent connections limit exceeded",
+		"554 5.2.2 mailbox full",
+		"554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException",
+		"554 5.2.252 SendAsDenied",
+		"550 5.2.251 Sender throttled",
+	} {
+		a, _ := start(t, map[string]string{"END": reply})
+		_, err := a.Deliver(t.Context(), invoice())
+		if !errors.Is(err, adapter.ErrNotDone) || !errors.Is(err, adapter.ErrUnavailable) || errors.Is(err, adapter.ErrLoginRefused) {
+			t.Errorf("%s has the wrong class: %v", reply, err)
+		}
+	}
+}

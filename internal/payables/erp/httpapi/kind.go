@@ -91,6 +91,6 @@ func open(s adapter.Settings, env adapter.Env) (adapter.Adapter, error) {
 	// A request on a connection that the server is just closing would be an uncertain attempt. Connections are therefore
 	// reused during a backlog, but closed before the usual idle timeouts of servers.
 	client.Transport.(*http.Transport).IdleConnTimeout = time.Second
-	tokens := &adapter.Tokens{Settings: s, Env: env, Client: client}
+	tokens := adapter.NewTokens(s, env, client)
 	return &endpoint{settings: s, env: env, client: client, tokens: tokens}, nil
 }
