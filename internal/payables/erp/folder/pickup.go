@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/google/uuid"
-	"golang.org/x/sys/unix"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/outbox"
@@ -125,7 +124,7 @@ func (f *folder) survey() (l layout, err error) {
 }
 
 // Withdraw implements adapter.Withdrawer. Of this rename and the ERP's own, only one can succeed. An ERP that imports a
-// file before it moves it is recognised by the file's access time.
+// file before it moves it is recognised by possibleImport.
 func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 	if err := f.checkMounted(ctx); err != nil {
 		return fmt.Errorf("%w: %w", adapter.ErrNotDone, err)
@@ -147,8 +146,8 @@ func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 	case !slices.Contains(ref.Notes, noteWithdrawing):
 		return collected
 	}
-	var info unix.Stat_t
-	if err := unix.Stat(target, &info); errors.Is(err, fs.ErrNotExist) {
+	doubt, err := possibleImport(target)
+	if errors.Is(err, fs.ErrNotExist) {
 		return collected
 	} else if err != nil {
 		return fmt.Errorf("examine %s: %w", target, err)
@@ -157,8 +156,11 @@ func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 		return err
 	}
 	copied, err := f.has(taken, fileName(ref))
-	if copied || info.Atim.Nano() > info.Mtim.Nano() {
-		return fmt.Errorf("%w: the file was taken back, but had already been read, so the ERP may have imported it", outbox.ErrInconclusive)
+	if copied {
+		doubt = "a copy is in the subfolder " + taken
+	}
+	if doubt != "" {
+		return fmt.Errorf("%w: the file was taken back, but %s, so the ERP may have imported it", outbox.ErrInconclusive, doubt)
 	}
 	return err
 }
