@@ -103,3 +103,30 @@ func (r *rig) testRemovedDuplicate(t *testing.T) {
 		}
 	}
 }
+
+func (r *rig) testRestrictedCancellation(t *testing.T) {
+	ctx, admin := t.Context(), r.server.Client
+	in := sample{}.invoice("restricted")
+	in.EntryID = r.deliver(t, in).ID
+	var button int64
+	must(t, r.tables.QueryRow(ctx, `select id from ir_model_button where model = 'account.invoice' and name = 'cancel'`).Scan(&button))
+
+	group, err := admin.Create(ctx, "res.group", rpc.Values{"name": "Cancellation"})
+	must(t, err)
+	permission := func(action string) {
+		must(t, admin.Do(ctx, "ir.model.button", "write", button, rpc.Values{"groups": []any{[]any{action, []int64{group}}}}))
+	}
+	permission("add")
+	if err := r.Withdraw(ctx, &in.Ref); !errors.Is(err, adapter.ErrFinal) {
+		t.Errorf("if only another group may cancel, withdrawing gives %v, want a refusal", err)
+	}
+	permission("remove")
+
+	rule, err := admin.Create(ctx, "ir.model.button.rule", rpc.Values{"button": button, "number_user": 2})
+	must(t, err)
+	if err := r.Withdraw(ctx, &in.Ref); !errors.Is(err, outbox.ErrInconclusive) {
+		t.Errorf("if two users must cancel, withdrawing gives %v, want an inconclusive result", err)
+	}
+	must(t, admin.Do(ctx, "ir.model.button.rule", "delete", rule))
+	must(t, r.Withdraw(ctx, &in.Ref))
+}

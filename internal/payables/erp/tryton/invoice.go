@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
+	"github.com/edigw/edigw/outbox"
 )
 
 const modelInvoice = "account.invoice"
@@ -305,8 +306,15 @@ func (t *tryton) Withdraw(ctx context.Context, ref *adapter.Ref) (err error) {
 	}
 	// The same button reverses a posted invoice. With the timestamp, it fails if the invoice has changed since it was read.
 	unchanged := b.With("_timestamp", rpc.Values{fmt.Sprintf("%s,%d", modelInvoice, i.ID): i.Timestamp})
-	if err := unchanged.Do(ctx, modelInvoice, "cancel", i.ID); err != nil {
+	err = unchanged.Do(ctx, modelInvoice, "cancel", i.ID)
+	if exception, ok := errors.AsType[*rpc.Error](err); ok && exception.Class == "UserError" {
+		return final("Tryton refused to cancel the draft: %s", exception.Message)
+	} else if err != nil {
 		return fmt.Errorf("cancel the draft: %w", err)
 	}
-	return nil
+	// A button does nothing, without an error, if a rule requires several users to press it.
+	if i, err = b.invoiceOf(ctx, done); i == nil || i.State == "cancelled" {
+		return err
+	}
+	return fmt.Errorf("%w: Tryton has not cancelled the draft; a further user may have to cancel it there", outbox.ErrInconclusive)
 }

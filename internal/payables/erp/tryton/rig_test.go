@@ -70,6 +70,7 @@ func TestAdapter(t *testing.T) {
 	t.Run("register", r.testRegister)
 	t.Run("status", r.testStatus)
 	t.Run("withdrawal", r.testWithdrawal)
+	t.Run("restricted cancellation", r.testRestrictedCancellation)
 	t.Run("payment block", r.testPaymentBlock)
 	t.Run("bulk statuses", r.testBulkStatuses)
 	t.Run("removed duplicate", r.testRemovedDuplicate)

@@ -22,6 +22,7 @@ import (
 
 // Kind describes the adapter.
 func Kind() adapter.Kind {
+	logins := &rpc.Logins{} // shared, because each connection test opens its own adapter
 	return adapter.Kind{
 		Name:           "tryton",
 		Title:          "Tryton",
@@ -41,7 +42,7 @@ func Kind() adapter.Kind {
 			if err != nil {
 				return nil, err
 			}
-			return &tryton{settings: settings, secret: env.Secret, http: client}, nil
+			return &tryton{settings: settings, secret: env.Secret, http: client, logins: logins}, nil
 		},
 	}
 }
@@ -51,6 +52,7 @@ type tryton struct {
 	secret   func(field string) (string, error)
 	http     *http.Client
 	session  rpc.Session
+	logins   *rpc.Logins
 	company  atomic.Pointer[company] // nil before the first connection
 }
 
@@ -77,7 +79,7 @@ func (t *tryton) connect(ctx context.Context) (*books, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := rpc.Client{HTTP: t.http, User: t.settings["user"], Password: password, Session: &t.session,
+	client := rpc.Client{HTTP: t.http, User: t.settings["user"], Password: password, Session: &t.session, Logins: t.logins,
 		URL: strings.TrimRight(t.settings["url"], "/") + "/" + url.PathEscape(t.settings["database"])}
 	own := t.company.Load()
 	if own == nil {
@@ -137,7 +139,7 @@ func explain(err error) error {
 	switch {
 	case errors.Is(err, rpc.ErrLogin):
 		return fmt.Errorf("%w; check them, and that the user is active in Tryton", err)
-	case rpc.HasStatus(err, http.StatusTooManyRequests):
+	case rpc.HasStatus(err, http.StatusTooManyRequests) && errors.Is(err, adapter.ErrLoginRefused):
 		return fmt.Errorf("%w: Tryton has locked the user after failed logins; check the password and wait five minutes", err)
 	case rpc.HasStatus(err, http.StatusNotFound), rpc.HasStatus(err, http.StatusMethodNotAllowed), rpc.HasStatus(err, http.StatusOK):
 		return fmt.Errorf("%w; check the database name, and that the URL is that of a Tryton 8.2 server, without the database", err)

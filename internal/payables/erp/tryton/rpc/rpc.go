@@ -45,7 +45,8 @@ type Client struct {
 	URL            string // of the database, such as https://erp.example/acme
 	User, Password string
 	Session        *Session
-	Context        Values // sent with every call
+	Logins         *Logins // optional
+	Context        Values  // sent with every call
 }
 
 // With returns a copy of c whose context has one more value.

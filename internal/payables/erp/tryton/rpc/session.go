@@ -47,7 +47,7 @@ func (c Client) authorize(ctx context.Context, expired string) (string, error) {
 	if s.failure != nil && s.password == c.Password && called.Before(s.retryAt) {
 		return "", s.failure
 	}
-	s.authorization, s.failure = c.login(ctx)
+	s.authorization, s.failure = c.Logins.login(ctx, c)
 	s.password = c.Password
 	s.retryAt = time.Now()
 	if errors.Is(s.failure, adapter.ErrLoginRefused) {
