@@ -38,7 +38,11 @@ func (s *Store) capacity(ctx context.Context, d *Destination, j healthJob, limit
 // admit returns the permit for one job, which the caller must release, or nil if the job has to wait. Like capacity, it
 // must not be called inside a transaction, because it may need a connection.
 func (s *Store) admit(ctx context.Context, d *Destination, j healthJob) (*health.Permit, error) {
-	return s.monitor.Admit(ctx, s.Pool, j.at(d))
+	job := j.at(d)
+	if a, err := s.open(d); err == nil { // the job itself reports an adapter that cannot be opened
+		job.Unverifiable = !adapter.Can(a, adapter.Confirm)
+	}
+	return s.monitor.Admit(ctx, s.Pool, job)
 }
 
 // reportHealth records the result of a job's last call of the adapter. subject is the document's ID, or empty for a call

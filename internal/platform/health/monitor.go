@@ -12,8 +12,8 @@ const (
 	// cacheFor is how long a process may miss a failure that another has recorded.
 	cacheFor = time.Second
 
-	// After idleAfter without a write, nothing is known about a service. The first write then runs alone, for at most
-	// slowStart, so that an outage leaves one job in doubt instead of a whole batch.
+	// After idleAfter without a write, nothing is known about a service. The first write then runs alone, so that an
+	// outage leaves one job in doubt instead of a whole batch. Unless it is Unverifiable, the others follow after slowStart.
 	idleAfter = 10 * time.Second
 	slowStart = 2 * time.Second
 )
@@ -24,6 +24,9 @@ type Job struct {
 	Revision string                    // identifies the service's settings; a change ends a pause
 	Writes   bool                      // the job changes something at the service
 	Backoff  func(n int) time.Duration // the delay after the nth consecutive failure
+
+	// Unverifiable means that the result of a write cannot be looked up, so that an operator has to resolve any doubt.
+	Unverifiable bool
 }
 
 // Monitor is one process's view of the states. The zero value is ready for concurrent use.
@@ -38,6 +41,7 @@ type Monitor struct {
 type activity struct {
 	lastWrite  time.Time
 	aloneUntil time.Time
+	alone      *Permit // an Unverifiable first write that is still running
 	// setAside holds the subjects that failed before another succeeded. Their further errors say nothing about the
 	// service.
 	setAside map[string]bool
@@ -114,7 +118,7 @@ func (m *Monitor) Capacity(ctx context.Context, db *pgxpool.Pool, job Job, limit
 		return min(limit, 1), nil
 	}
 	m.with(job.Service, func(a *activity) {
-		if job.Writes && (time.Since(a.lastWrite) > idleAfter || time.Now().Before(a.aloneUntil)) {
+		if job.Writes && (a.alone != nil || time.Since(a.lastWrite) > idleAfter || time.Now().Before(a.aloneUntil)) {
 			limit = min(limit, 1)
 		}
 	})
@@ -146,6 +150,9 @@ func (m *Monitor) Admit(ctx context.Context, db *pgxpool.Pool, job Job) (*Permit
 		m.with(job.Service, func(a *activity) {
 			if time.Since(a.lastWrite) > idleAfter {
 				a.aloneUntil = time.Now().Add(slowStart)
+				if job.Unverifiable {
+					a.alone = p
+				}
 			}
 			a.lastWrite = time.Now()
 		})

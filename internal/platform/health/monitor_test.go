@@ -165,3 +165,13 @@ func TestAGatewayThatTakesOverSeesTheLatestFailure(t *testing.T) {
 	r.fail(health.Failure{Cause: health.LoginRefused})
 	other.admit(false)
 }
+
+func TestAnUnverifiableFirstWriteRunsAloneUntilItEnds(t *testing.T) {
+	r := newRig(t)
+	r.job.Unverifiable = true
+	first := r.admit(true)
+	time.Sleep(2100 * time.Millisecond) // longer than the slow start of other writes
+	r.wantCapacity(1)
+	r.check(first.Succeed(r.Context(), "good"))
+	r.wantCapacity(16)
+}

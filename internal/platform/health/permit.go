@@ -64,7 +64,15 @@ func (p *Permit) renew(ctx context.Context, probe uuid.UUID) {
 
 // Release ends the job. Without a result, the next probe may start at once. It does nothing if p is nil or released.
 func (p *Permit) Release(ctx context.Context) {
-	if p == nil || p.probe == uuid.Nil {
+	if p == nil {
+		return
+	}
+	p.monitor.with(p.job.Service, func(a *activity) {
+		if a.alone == p {
+			a.alone = nil
+		}
+	})
+	if p.probe == uuid.Nil {
 		return
 	}
 	p.stopRenewing()
