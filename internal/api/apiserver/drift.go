@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -86,8 +85,8 @@ var DriftFilters = append([]Parameter{
 	{"kind", Text, []string{dedup.KindTransport, dedup.KindInterchange, dedup.KindDocument}, ""},
 	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}, ""},
 	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}, ""},
-	{"risk", Text, api.QueueRisks, "Return only undecided alerts with this risk in the work queue. If more than 2,000 " +
-		"alerts match the other filters, only the latest are considered, and the response has the header Edigw-Truncated"},
+	{"risk", Text, api.QueueRisks, "Return only undecided alerts with this risk in the work queue. For high and medium, " +
+		"only the latest 2,000 candidates are considered; if there are more, the response has the header Edigw-Truncated"},
 	{"assignee", Text, nil, ""},
 	{"not_proposed_by", Text, nil, "Omit alerts for which this user has proposed a decision that is awaiting approval"},
 	{"alert_id", ID, nil, "Return only the alert with this ID. Its payloads are not loaded or compared"},
@@ -125,10 +124,12 @@ func (c *call) listDrift() error {
 		f.ID = &id
 	}
 	risk := c.text["risk"]
+	var list []*dedup.Alert
 	if risk != "" { // it is not stored, because it depends on the amounts and on who may see them
-		f.State, f.Limit = cmp.Or(f.State, dedup.Undecided), status.MaxQueuedAlerts+1
+		list, err = c.status().AlertsWithRisk(c.ctx(), f, risk)
+	} else {
+		list, err = c.api.Alerts.List(c.ctx(), f)
 	}
-	list, err := c.api.Alerts.List(c.ctx(), f)
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ const (
 )
 
 func (s *failureSearch) add(f api.Failure) {
-	if s.Counts[f.Kind]++; s.Counts[f.Kind] <= MaxFailures {
+	if s.Counts[f.Kind]++; s.unlimited || s.Counts[f.Kind] <= MaxFailures {
 		f.At = f.At.UTC()
 		s.Items = append(s.Items, f)
 	}
@@ -80,6 +80,8 @@ type failureSearch struct {
 	now      time.Time
 	partners map[string]*partners.Partner
 	ids      []string
+
+	unlimited bool // MaxFailures does not apply, because the caller ranks the items
 }
 
 // withStates returns the first MaxFailures rows with their states and diagnoses.

@@ -63,6 +63,7 @@ func (r Reader) QueuedProblems(ctx context.Context, filter QueueFilter) (Problem
 	if err != nil {
 		return Problems{}, err
 	}
+	failures.unlimited = true
 	s := &problemSearch{failureSearch: failures, dismissed: map[string]bool{}, listed: map[string]bool{},
 		paused: map[string]bool{}, shortlist: newShortlist(filter, MaxQueuedOfCause), found: Problems{Counts: map[string]int{}}}
 	for _, find := range []func(context.Context) error{

@@ -27,6 +27,29 @@ func (r Reader) QueuedAlerts(ctx context.Context, filter QueueFilter) (items []W
 	return items, truncated, err
 }
 
+// AlertsWithRisk returns the latest undecided alerts of a filter that can have a risk. Only the amounts in the payloads
+// tell "high" from "medium", so for these it returns up to MaxQueuedAlerts+1 candidates instead of the filter's limit.
+func (r Reader) AlertsWithRisk(ctx context.Context, f dedup.AlertFilter, risk string) (list []*dedup.Alert, err error) {
+	limit := f.Limit
+	if risk == "high" || risk == "medium" {
+		limit = MaxQueuedAlerts + 1
+	}
+	f.State = cmp.Or(f.State, dedup.Undecided)
+	f.Limit = queuePage
+	for a := range records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
+		f.Before = cmp.Or(last.ID, f.Before)
+		return r.Alerts.List(ctx, f)
+	}) {
+		if len(list) == limit || !a.Undecided() { // a filter for a decided state matches no risk
+			break
+		}
+		if highest := riskOf(a); highest == risk || highest == "high" && risk == "medium" {
+			list = append(list, a)
+		}
+	}
+	return list, err
+}
+
 // WorkOf returns the queue item for an alert.
 func WorkOf(a *dedup.Alert) Work {
 	w := Work{Alert: a, QueueItem: api.QueueItem{ID: a.ID.String(), Kind: api.QueueDrift, Cause: a.Class,

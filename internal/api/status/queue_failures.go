@@ -75,23 +75,15 @@ func (s *problemSearch) rejectionsOf(ctx context.Context, partners []string) err
 			}
 		}
 	}
-	if len(lines) > MaxQueuedOfCause { // their states are costly to read, so the requested ones go first
-		f := s.shortlist.filter
-		var found, others []api.JournalEntry
-		for _, d := range lines {
-			item := api.QueueItem{ID: rejectionID(d.Delivery), Kind: api.QueueFailure, Partner: d.Partner}
-			if len(d.DocumentNumbers) > 0 {
-				item.Number = d.DocumentNumbers[0]
-			}
-			if (f.Selects == nil || f.Selects(item)) && (f.Matches == nil || f.Matches(item)) {
-				found = append(found, d)
-			} else {
-				others = append(others, d)
-			}
+	for page := range slices.Chunk(lines, queuePage) {
+		if err := s.queueRejections(ctx, page); err != nil {
+			return err
 		}
-		lines = append(found, others...)[:MaxQueuedOfCause]
-		s.found.Truncated = true
 	}
+	return nil
+}
+
+func (s *problemSearch) queueRejections(ctx context.Context, lines []api.JournalEntry) error {
 	if err := s.AddStates(ctx, lines); err != nil {
 		return err
 	}
@@ -124,9 +116,7 @@ func (s *problemSearch) connectionFailures(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, n := range s.Counts {
-		s.found.Truncated = s.found.Truncated || n > MaxFailures
-	}
+	s.found.Truncated = s.found.Truncated || s.Counts["acknowledgement"] >= api.MaxLimit
 	for _, f := range s.Items {
 		if f.Diagnosis == nil || f.Kind == "partner" && f.Count == 0 { // a journal row, which openRejections covers
 			continue
