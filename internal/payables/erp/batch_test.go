@@ -53,3 +53,19 @@ func TestContentThatAnOldGatewayLeftBehindIsNotSent(t *testing.T) {
 	r.HandOver()
 	r.expect("RE-0 delivered", "RE-0=100")
 }
+
+func TestReplacementWithdrawsARedeliveryThatARestoreHasRemoved(t *testing.T) {
+	r := newRig(t, erptest.Lookup)
+	r.setAccount(true)
+	r.receive(invoice{number: "A", total: 10})
+	restore := r.backup()
+	for _, active := range []bool{false, true, false, true} {
+		r.setAccount(active)
+		r.HandOver()
+	}
+	restore()
+	r.PollERP()
+	r.receive(invoice{number: "A", total: 11, function: "5"})
+	r.HandOver()
+	r.expect("A withdrawn, A delivered", "A=11")
+}

@@ -87,6 +87,7 @@ func (r *run) enforce(ctx context.Context) error {
 	}
 	var d demand
 	var measures []measure
+	var redelivery *adapter.Ref
 	if err := r.update(ctx, func(c *change) {
 		d = c.demand
 		if c.Place != "" && c.Place != r.place {
@@ -97,12 +98,22 @@ func (r *run) enforce(ctx context.Context) error {
 		}
 		c.Obstacle = ""
 		measures = c.measures(d)
+		if c.mayHaveBeenRedelivered() {
+			renewed := Handover{Progress: Progress{Ref: c.Ref}}
+			renewed.renew()
+			redelivery = new(renewed.adapterRef(c.Restore, c.now))
+		}
 		if result.Pickup != 0 && (c.confirmed() || c.Vouched) { // taking the file back would not remove the entry
 			c.Obstacle = "The ERP has already imported the file."
 			measures = nil
 		}
 	}); err != nil {
 		return err
+	}
+	if redelivery != nil {
+		if ended, err := r.adoptRedelivery(ctx, *redelivery); ended || err != nil {
+			return err
+		}
 	}
 	for _, m := range measures {
 		if ended, err := r.try(ctx, m, d); ended || err != nil {
@@ -111,6 +122,40 @@ func (r *run) enforce(ctx context.Context) error {
 	}
 	r.finish(ctx, nil)
 	return r.update(ctx, func(c *change) { c.endEnforcement(d) })
+}
+
+// mayHaveBeenRedelivered reports whether the gateway may have withdrawn the entry and delivered the invoice again in the
+// period that a restore has removed.
+func (h *Handover) mayHaveBeenRedelivered() bool {
+	return h.removed() && !h.Restore.IsZero() && !h.Attempted.After(h.Restore)
+}
+
+// needsRedeliveryCheck reports whether a job has to look for such a delivery before the invoice counts as withdrawn.
+func (h *Handover) needsRedeliveryCheck(f facts) bool {
+	unwanted := f.demand == blocked || f.demand.over()
+	return unwanted && f.canWithdraw && h.State == Delivered && h.mayHaveBeenRedelivered() && h.Enforced != h.situation(f.demand)
+}
+
+// adoptRedelivery asks for the invoice under its next ID. An entry that it finds becomes the hand-over's, which ends the
+// attempt.
+func (r *run) adoptRedelivery(ctx context.Context, next adapter.Ref) (ended bool, err error) {
+	limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
+	defer cancel()
+	result, err := r.adapter.Lookup(limited, &next)
+	if err != nil {
+		return true, r.fail(ctx, err)
+	}
+	if result.Presence != adapter.Found {
+		return false, nil
+	}
+	r.finish(ctx, nil)
+	return true, r.update(ctx, func(c *change) {
+		c.renew()
+		c.Attempted = c.Restore
+		c.Place = r.place
+		c.Rival = ""
+		c.arrive(foundEntry(result))
+	})
 }
 
 // try makes one request if the adapter can and the demand is still d, and reports whether that has ended the attempt.

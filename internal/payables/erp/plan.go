@@ -32,6 +32,9 @@ func (c *change) plan(ctx context.Context) (work, error) {
 			return idle, err
 		}
 	}
+	if c.needsRedeliveryCheck(f) {
+		return withdraw, nil
+	}
 	next := c.Handover.plan(f)
 	c.superviseJob()
 	if c.destination == nil && (next == ask || next == deliver) {
