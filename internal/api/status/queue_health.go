@@ -27,11 +27,36 @@ func (r Reader) HealthOf(s *health.State) api.ERPHealth {
 // causePaused is the cause of a paused destination's item, whose Supplier is the destination's name.
 const causePaused = "paused"
 
-// ServiceProblems returns the items for the ERP destinations, their supplier registers and the archive.
-func (r Reader) ServiceProblems(ctx context.Context) ([]Work, error) {
-	items, err := r.destinationProblems(ctx)
-	if err != nil || r.Archive == nil {
-		return items, err
+const causeLongTransaction = "long_transaction"
+
+// ServiceProblems returns the items for the event feed, the ERP destinations, their supplier registers and the archive.
+func (r Reader) ServiceProblems(ctx context.Context) (items []Work, err error) {
+	for _, find := range []func(context.Context) ([]Work, error){r.feedProblems, r.destinationProblems, r.archiveProblems} {
+		found, err := find(ctx)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, found...)
+	}
+	return items, nil
+}
+
+// feedProblems reports a stalled feed. The invoices that it withholds have no payment status or hand-over to report it.
+func (r Reader) feedProblems(ctx context.Context) ([]Work, error) {
+	since, holder, err := r.Feed.Stalled(ctx)
+	if err != nil || holder == "" {
+		return nil, err
+	}
+	return []Work{{Detail: holder, QueueItem: api.QueueItem{
+		ID: itemID("feed stalled"), Kind: api.QueueFailure, Cause: causeLongTransaction, Risk: "high", Since: since, Page: "/",
+		Summary: locale.Say("queue.long_transaction"),
+		Subject: api.Subject{Supplier: locale.Say("overview.check.event feed")},
+	}}}, nil
+}
+
+func (r Reader) archiveProblems(ctx context.Context) (items []Work, err error) {
+	if r.Archive == nil {
+		return nil, nil
 	}
 	s, err := r.Archive.Status(ctx)
 	item := api.QueueItem{Kind: api.QueueFailure, Cause: "archive", Risk: "high", Page: "/retention",
@@ -102,13 +127,16 @@ func (s *problemSearch) services(ctx context.Context) error {
 	return err
 }
 
-// ServiceChecks returns a failed check of the overview for each failure of an ERP destination or the archive.
+// ServiceChecks returns a failed check of the overview for each service problem that cannot be dismissed.
 func (r Reader) ServiceChecks(ctx context.Context) (checks []api.OverviewCheck, err error) {
 	items, err := r.ServiceProblems(ctx)
 	for _, w := range items {
 		check := api.OverviewCheck{Name: "archive", Failure: w.Summary}
-		if w.Kind == api.QueueERP {
+		switch {
+		case w.Kind == api.QueueERP:
 			check.Name = "erp"
+		case w.Cause == causeLongTransaction:
+			check.Name = "event feed"
 		}
 		if !w.Dismissible {
 			checks = append(checks, check)

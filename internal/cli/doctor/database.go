@@ -104,6 +104,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 		d.fileExport(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
+	d.eventFeed(ctx, db.Pool)
 	d.sources(ctx, db.Pool)
 	d.erpDestinations(ctx, db.Pool)
 	d.archive(ctx, db.Pool)

@@ -56,15 +56,8 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.Fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
 			"delivery is failing for %d of %d pairs of subscription and partner; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
 	case h.Oldest > maxEventDelay:
-		do := "start a gateway with --event-workers set to 1 or more"
-		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)
-		switch {
-		case err != nil:
-			do += "; a long transaction can also delay events, but the check for one failed: " + err.Error()
-		case holder != "":
-			do += ". A long transaction can also delay events; the oldest open transaction is " + holder
-		}
-		d.Fail("subscriptions", do, "events have been waiting for %s", h.Oldest.Round(time.Second))
+		d.Fail("subscriptions", "unless the event feed check fails too, start a gateway with --event-workers set to 1 or more",
+			"events have been waiting for %s", h.Oldest.Round(time.Second))
 	default:
 		d.Pass("subscriptions", "no events are waiting")
 	}

@@ -5,6 +5,7 @@ overview.check.archive: Archive
 overview.check.database: Database
 overview.check.durability: Durable commits
 overview.check.erp: ERP
+overview.check.event feed: Event feed
 overview.check.outgoing: Sending
 overview.check.private keys: Private keys
 overview.check.schema: Schema

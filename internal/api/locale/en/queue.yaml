@@ -8,6 +8,7 @@ queue.parked.other: "{0} events have not reached {1}, which rejected them."
 queue.parked_document.one: This document has not reached {1}, which rejected it.
 queue.parked_document.other: This document has not reached {1}, which rejected it. {0} events are waiting to be resent.
 queue.with_detail: "{0} Cause: {1}"
+queue.long_transaction: New invoices and events are waiting until an open database transaction ends.
 queue.archive.failing: Originals cannot be archived.
 queue.archive.damaged.one: 1 pack of the archive has a missing or altered object.
 queue.archive.damaged.other: "{0} packs of the archive have a missing or altered object."

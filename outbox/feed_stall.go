@@ -1,0 +1,35 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// stallAfter is how long an open transaction may withhold an event before that counts as a stall.
+const stallAfter = time.Minute
+
+// Stalled reports an open transaction, in any database of the server, that has withheld events from all readers for more
+// than a minute. since is the time of the first such event, and holder is as for [Subscriptions.Holder]. Without a stall,
+// and while the feed's index is being built, holder is empty.
+//
+// The age is taken from the event, because PostgreSQL hides the start of another role's transaction.
+func (f Feed) Stalled(ctx context.Context) (since time.Time, holder string, err error) {
+	err = f.Pool.QueryRow(ctx, `
+		select created_at from (
+			select created_at from outbox
+			where `+feedIndexed+` and `+inFeed+`
+				and xid >= pg_snapshot_xmin(pg_current_snapshot()) and xid < pg_snapshot_xmax(pg_current_snapshot())
+			order by xid limit 1) as withheld
+		where created_at < now() - $1::interval`, stallAfter).Scan(&since)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return time.Time{}, "", nil
+	} else if err != nil {
+		return time.Time{}, "", fmt.Errorf("look for withheld events: %w", err)
+	}
+	holder, err = Subscriptions{Pool: f.Pool}.Holder(ctx)
+	return since, holder, err
+}
