@@ -31,13 +31,14 @@ var tableSpaces = strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ")
 
 // table prints rows in aligned columns. Values come from partners, so control characters are replaced.
 func (a *app) table(titles []string, rows [][]string) error {
-	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
+	var padded strings.Builder
+	w := tabwriter.NewWriter(&padded, 0, 0, 2, ' ', 0)
 	line := func(cells []string) error {
 		clean := make([]string, len(cells))
 		for i, c := range cells {
 			clean[i] = display.Printable(tableSpaces.Replace(c))
 		}
-		_, err := fmt.Fprintln(w, strings.TrimRight(strings.Join(clean, "\t"), "\t"))
+		_, err := fmt.Fprintln(w, strings.Join(clean, "\t"))
 		return err
 	}
 	if err := line(titles); err != nil {
@@ -48,7 +49,16 @@ func (a *app) table(titles []string, rows [][]string) error {
 			return err
 		}
 	}
-	return w.Flush()
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	// Empty cells are trimmed only now, because a row without them would end their columns.
+	for row := range strings.Lines(padded.String()) {
+		if _, err := fmt.Fprintln(a.stdout, strings.TrimRight(row, " \n")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // progress prints a status line on standard error.

@@ -61,12 +61,7 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		}
 		l.add("documents payments reject %s --note TEXT", id)
 	case api.QueueERP:
-		if item.Cause == api.CauseUnconfirmed {
-			l.add("outbound erp invoices --unconfirmed --destination %s", page.Query().Get("destination"))
-			break
-		}
-		l.add("outbound erp invoices --attention --partner %s", item.Partner)
-		l.add("outbound erp decide %s --as ACTION --note TEXT", record)
+		l.addForERP(item, record)
 	case api.QueueMail:
 		l.add("sources preview %s %s", record, id)
 		l.add("sources assign %s %s --partner %s", record, id, cmp.Or(item.Partner, "PARTNER"))
@@ -82,6 +77,23 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		l.add("queue dismiss %s", item.ID)
 	}
 	return l
+}
+
+// addForERP handles the items about an invoice, and those about a destination, whose name is in item.Supplier.
+func (l *commandList) addForERP(item api.QueueItem, document string) {
+	switch destination := item.Supplier; item.Cause {
+	case api.CauseUnconfirmed:
+		l.add("outbound erp invoices --unconfirmed --destination %s", destination)
+	case "paused":
+		l.add("outbound erp show %s", destination)
+		l.add("outbound erp test %s", destination)
+	case "register-failed", "vendors-skipped":
+		l.add("outbound erp show %s", destination)
+		l.add("outbound erp refresh %s", destination)
+	default:
+		l.add("outbound erp invoices --attention --partner %s", item.Partner)
+		l.add("outbound erp decide %s --as ACTION --note TEXT", document)
+	}
 }
 
 func (l *commandList) addForSend(item api.QueueItem) {
@@ -124,6 +136,10 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case "source":
 		l.add("sources show %s", record)
 		l.add("sources test %s", record)
+	case "archive":
+		l.add("archive status")
+	case "long_transaction":
+		l.add("doctor")
 	default:
 		l.add("messages failures")
 	}

@@ -62,3 +62,29 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 		}
 	}
 }
+
+func TestItemsAboutAServiceSuggestItsOwnCommands(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ kind, cause, want string }{
+		{api.QueueERP, "paused", "edigw outbound erp test books"},
+		{api.QueueERP, "register-failed", "edigw outbound erp refresh books"},
+		{api.QueueERP, "vendors-skipped", "edigw outbound erp show books"},
+		{api.QueueFailure, "archive", "edigw archive status"},
+		{api.QueueFailure, "long_transaction", "edigw doctor"},
+	} {
+		commands := commandsFor(api.QueueItem{Kind: c.kind, Cause: c.cause, Subject: api.Subject{Supplier: "books"}})
+		if _, err := parseCommand(c.want); err != nil || !slices.Contains(commands, c.want) {
+			t.Errorf("%s: got %q, want %q (%v)", c.cause, commands, c.want, err)
+		}
+	}
+}
+
+func TestEmptyCellsDoNotShiftTheColumnsOfATable(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	err := (&app{stdout: &out}).table([]string{"STATE", "CONFIRMATION", "DETAIL"}, [][]string{{"pending", "", ""}, {"queued", "", "503"}})
+	const want = "STATE    CONFIRMATION  DETAIL\npending\nqueued                 503\n"
+	if err != nil || out.String() != want {
+		t.Errorf("got\n%swant\n%s%v", &out, want, err)
+	}
+}
