@@ -78,7 +78,11 @@ func (h *Handover) planReleased(reachable bool) work {
 	}
 	switch {
 	case h.Absent && !h.accepted(EntryMissing):
-		h.set(h.State, EntryMissing, sentences("The ERP no longer has the invoice.", advice))
+		what := "The ERP no longer has the invoice."
+		if !h.confirmed() {
+			what = "The ERP does not have the invoice, and has never confirmed it. Look for the cause in its import log."
+		}
+		h.set(h.State, EntryMissing, sentences(what, advice))
 	case h.Entry.Status == documents.Refused && !h.accepted(Refused):
 		h.set(h.State, Refused, sentences("The ERP has refused or cancelled the invoice.", h.Entry.Note, advice))
 	case h.Stopped && h.Entry.Status != documents.Paid:

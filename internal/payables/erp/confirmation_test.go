@@ -117,3 +117,40 @@ func TestConfirmationOfHandoversThatThePreviousReleaseStored(t *testing.T) {
 		r.expectConfirmations(c.want)
 	}
 }
+
+// connectForgetful connects an HTTP ERP that answers each delivery with status, and never imports an invoice.
+func connectForgetful(t *testing.T, status int, settle string) *rig {
+	r, _ := connectReal(t, "http", false)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if req.Method == http.MethodPost {
+			w.WriteHeader(status)
+			return
+		}
+		fmt.Fprintf(w, `{"idempotency_key": %q, "found": false}`, req.URL.Path[1:])
+	}))
+	t.Cleanup(server.Close)
+	r.call(http.StatusOK, http.MethodPut, "/erp/destinations/books", api.ERPSettings{Kind: "http",
+		Settings: map[string]string{"url": server.URL, "lookup_url": server.URL + "/{id}", "settle": settle}})
+	return r
+}
+
+func TestFailedImportIsNotReportedAsADeletedEntry(t *testing.T) {
+	r := connectForgetful(t, http.StatusAccepted, "0s")
+	r.receive(invoice{number: "A", total: 10})
+	r.PollERP()
+	r.expectItems("high entry-missing")
+	if detail := r.handovers()[0].Detail; !strings.Contains(detail, "import") {
+		t.Errorf("the item does not point to the import: %s", detail)
+	}
+}
+
+func TestWaitForAnUncertainAttemptKeepsItsCause(t *testing.T) {
+	r := connectForgetful(t, http.StatusInternalServerError, "10m")
+	r.receive(invoice{number: "A", total: 10})
+	r.passDeadline()
+	r.HandOver()
+	r.expectItems("medium failing")
+	if detail := r.handovers()[0].Detail; !strings.Contains(detail, "500") || strings.Count(detail, "processing") != 1 {
+		t.Errorf("want the status and one reason for the wait in: %s", detail)
+	}
+}

@@ -190,7 +190,12 @@ const failingAfter = 10 * time.Minute
 
 // fail notes a failure that will be retried.
 func (h *Handover) fail(err error, now time.Time) {
-	h.Detail = "The last attempt failed: " + causeOf(err)
+	const failed, waiting = "The last attempt failed: ", ". The ERP may still be processing it, so the next attempt has to wait."
+	if errors.Is(err, adapter.ErrSettling) && strings.HasPrefix(h.Detail, failed) { // keep the cause of that attempt
+		h.Detail = strings.TrimSuffix(h.Detail, waiting) + waiting
+	} else {
+		h.Detail = failed + causeOf(err)
+	}
 	switch {
 	case h.Problem.Critical():
 		h.Detail = "It is not released, but the ERP may still pay it. Stop its payment there. " + h.Detail

@@ -1,6 +1,12 @@
 package adapter
 
-import "time"
+import (
+	"errors"
+	"time"
+)
+
+// ErrSettling is the error of a lookup that comes too soon after an attempt to prove that the invoice is absent.
+var ErrSettling = errors.New("the ERP does not have the invoice yet, but may still be processing the last attempt")
 
 // SlowConfirmer is an adapter whose protocol allows the ERP more than Timeout to confirm a delivery. The adapter must
 // still finish sending within Timeout.

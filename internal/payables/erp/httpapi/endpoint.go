@@ -226,8 +226,7 @@ func (e *endpoint) Lookup(ctx context.Context, ref *adapter.Ref) (adapter.Result
 	case wait > 0 && a.Other == nil && e.repeatable(ref):
 		return adapter.Result{Presence: adapter.Repeatable}, nil
 	case wait > 0:
-		return adapter.Result{}, &outbox.RetryError{After: wait,
-			Err: errors.New("the ERP does not have the invoice yet, but may still be processing the last attempt")}
+		return adapter.Result{}, &outbox.RetryError{After: wait, Err: adapter.ErrSettling}
 	case a.Other != nil:
 		return adapter.Result{Presence: adapter.Other, Entry: a.Other.value()}, nil
 	}
