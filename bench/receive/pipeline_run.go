@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/site"
 )
 
@@ -58,7 +57,7 @@ func (r *pipelineRun) measure(ctx context.Context) (result pipelineResult, err e
 	orders := make([][]byte, int64(warm)+r.invoices)
 	invoices := make([][]byte, len(orders))
 	for n := range orders {
-		orders[n], invoices[n] = invoic.Ordered(senderNumber(n%r.partners).address, int64(n+1))
+		orders[n], invoices[n] = orderedInvoice(senderNumber(n%r.partners).address, int64(n+1))
 	}
 	if err := r.post(ctx, orders); err != nil {
 		return result, err
@@ -76,7 +75,7 @@ func (r *pipelineRun) configure(ctx context.Context, erpURL string) error {
 	register := []byte("vendor_number,name,identifiers\n")
 	for n := range r.partners {
 		address := senderNumber(n).address
-		register = fmt.Appendf(register, "%d,Brennholm Feinkost GmbH,%s;%s\n", 70000+n, address, invoic.VATID(address))
+		register = fmt.Appendf(register, "%d,Brennholm Feinkost GmbH,%s;%s\n", 70000+n, address, vatID(address))
 	}
 	for _, args := range [][]string{
 		{"partners", "suppliers", "load", "-"},
