@@ -146,13 +146,17 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		if err != nil {
 			return err
 		}
+		shipments, err := r.shipmentExpiries(ctx, tx, list)
+		if err != nil {
+			return err
+		}
 		reviewed, err := r.storedKeysInReview(ctx, tx, list)
 		if err != nil {
 			return err
 		}
 		for i := range list {
 			g := &list[i]
-			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], func(d *dedup.Due) bool {
+			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], shipments, func(d *dedup.Due) bool {
 				if !r.rules.keyExpired(d.PurgeOn) && !slices.Contains(changed, d.Partner) {
 					return false // not due yet
 				}

@@ -92,8 +92,10 @@ func (r rules) keyExpired(on time.Time) bool { return on.AddDate(0, 0, 1).Before
 
 // keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window and at least as
 // long as its deduplication key. The reviewed parameter says that an open drift concerns one of its documents. If the
-// deduplication key still exists, keyDeleted reports whether this run deletes it.
-func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
+// deduplication key still exists, keyDeleted reports whether this run deletes it. shipments is the result of
+// shipmentExpiries.
+func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[dedup.GuardRef]time.Time,
+	keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
 	today := r.today()
 	if r.legalHold(g.Partner) || g.Legal {
 		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
@@ -105,6 +107,9 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, keyDeleted func(*
 		if on := day(g.First.Add(2 * p.InForce.DedupWindow)); !on.Before(today) {
 			return InForce, on
 		}
+	}
+	if on := shipments[g.GuardRef]; !on.Before(today) {
+		return InForce, on
 	}
 	if g.Key != nil && !keyDeleted(g.Key) {
 		recheck = today.AddDate(0, 0, recheckSoon)

@@ -19,6 +19,10 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 		if err != nil || len(list) == 0 {
 			return false, err
 		}
+		shipments, err := r.shipmentExpiries(ctx, tx, list)
+		if err != nil {
+			return false, err
+		}
 		reviewed, err := r.storedKeysInReview(ctx, tx, list)
 		if err != nil {
 			return false, err
@@ -28,7 +32,7 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 		for i := range list {
 			g := &list[i]
 			// Step 2 has run, so a deduplication key that still exists is being kept.
-			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.GuardRef], func(*dedup.Due) bool { return false })
+			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.GuardRef], shipments, func(*dedup.Due) bool { return false })
 			if reason == "" {
 				expired = append(expired, g.GuardRef)
 				t.add(g.Partner, "guards", "", months.Has{Rows: 1, Bytes: g.Bytes})
@@ -42,6 +46,45 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 		}
 		return true, dedup.DeleteGuards(ctx, tx, expired)
 	})
+}
+
+// shipmentPeriod covers the year in which documents.QueueShipmentCandidates finds a despatch advice.
+const shipmentPeriod = 366 * 24 * time.Hour
+
+// shipmentExpiries returns the last day on which each stored key of a live despatch advice is needed to recognise its
+// shipment. An advice without its key is not compared with the partner's later ones.
+func (r *run) shipmentExpiries(ctx context.Context, tx pgx.Tx, list []dedup.DueGuard) (map[dedup.GuardRef]time.Time, error) {
+	keyOf := map[uuid.UUID]dedup.GuardRef{}
+	ids := map[string][]uuid.UUID{}
+	for i := range list {
+		g := &list[i]
+		if p := r.rules.Partners[g.Partner]; p == nil || 2*p.InForce.DedupWindow >= shipmentPeriod {
+			continue
+		}
+		ids[g.Partner] = append(ids[g.Partner], g.IDs...)
+		for _, id := range g.IDs {
+			keyOf[id] = g.GuardRef
+		}
+	}
+	expiries := map[dedup.GuardRef]time.Time{}
+	for partner, ids := range ids {
+		period := shipmentPeriod
+		if stored := r.rules.Partners[partner].InForce.Document(documents.ClassDespatch); stored > 0 {
+			period = min(period, stored)
+		}
+		headers, err := documents.LoadHeaders(ctx, tx, partner, ids)
+		if err != nil {
+			return nil, err
+		}
+		for i := range headers {
+			d := &headers[i]
+			on := day(d.ReceivedAt.Add(period))
+			if d.Class == documents.ClassDespatch && d.Live && on.After(expiries[keyOf[d.ID]]) {
+				expiries[keyOf[d.ID]] = on
+			}
+		}
+	}
+	return expiries, nil
 }
 
 // storedKeysInReview returns the stored keys that have a document with an open drift.
