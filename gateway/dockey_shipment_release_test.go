@@ -54,3 +54,40 @@ func TestSecondOfTwoHeldAdvicesIsReleased(t *testing.T) {
 		})
 	}
 }
+
+func TestTwoAdvicesHeldUnderOneAlert(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, second string // the pallet of the second held advice
+		unlabelled   bool
+		choice       gateway.Choice
+		live         string // only LS-1 if the decision is refused
+	}{
+		{"copies as new", pallet, false, gateway.ProcessAsNew, "LS-1"},
+		{"unlabelled copies as new", pallet, true, gateway.ProcessAsNew, "LS-1"},
+		{"copies replace in turn", pallet, false, gateway.Replace, "LS-3"},
+		{"two lorries as new", another, false, gateway.ProcessAsNew, "LS-1 LS-2 LS-3"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newShipmentRig(t)
+			for _, text := range []string{
+				notices("D1", notice{number: "LS-1", units: []string{advice.SSCC(1)}}),
+				notices("D2", notice{number: "LS-2", units: []string{pallet}}, notice{number: "LS-3", units: []string{c.second}}),
+			} {
+				text = strings.ReplaceAll(text, "NAD+SU+9520001000010::9'NAD+DP+9520002000774::9", "RFF+DQ:55'NAD+SU+9520001000010::9")
+				if c.unlabelled {
+					text = strings.ReplaceAll(text, "GIN+BJ+"+pallet, "PCI+17")
+				}
+				if _, err := r.deliver("acme", "", text); err != nil {
+					t.Fatal(err)
+				}
+			}
+			r.wantLiveAdvices("LS-1")
+			_, err := r.Decide(t.Context(), gateway.Decision{Alert: r.alert(), Choice: c.choice, Reason: "corrected", By: anna})
+			if (err != nil) != (c.live == "LS-1") || err != nil && !strings.Contains(err.Error(), "release-two-copies-of-advice") {
+				t.Errorf("decision: %v", err)
+			}
+			r.wantLiveAdvices(c.live)
+		})
+	}
+}

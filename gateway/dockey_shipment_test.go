@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
@@ -198,5 +199,56 @@ func TestShipmentFromTheTestingStageIsPostedOnceWhenLiveAndDeferred(t *testing.T
 	}
 	if s := r.review().Suspicions[0]; s.Number != "LS-3" || s.Earlier.Number != "LS-2" {
 		t.Errorf("suspicion: %+v, want LS-3 held for LS-2", s)
+	}
+}
+
+func TestUnlabelledCopyIsHeldByItsBillOfLading(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	for i, pieces := range []int{40, 40, 50} {
+		a := renumbered(advice.Formats[i], i+1)
+		a.Note = ""
+		a.Waybill = "BL-1"
+		a.Pallets = []advice.Pallet{{Item: 1, Pieces: pieces}}
+		r.announce("acme", i+1, a)
+	}
+	r.wantLiveAdvices("LS-1 LS-3")
+	r.decide(gateway.ProcessAsNew)
+	r.wantLiveAdvices("LS-1 LS-2 LS-3")
+}
+
+func TestReturnsAdviceRepeatsOnlyAnotherReturn(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	r.announce("acme", 1, renumbered(advice.EANCOM, 1))
+	for n := 2; n <= 3; n++ {
+		text := strings.Replace(renumbered(advice.EANCOM, n).Text("acme", n), "BGM+351", "BGM+35E::9", 1)
+		if _, err := r.deliver("acme", "", text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.wantLiveAdvices("LS-1 LS-2")
+}
+
+func TestShipmentOutlastsAShortDedupWindow(t *testing.T) {
+	t.Parallel()
+	a := newAged(t, time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC), "retention: {dedup_window: 40d}")
+	send := func(number string) {
+		if _, err := a.deliver("acme", "", notices(number, notice{number: number, units: []string{pallet}})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	send("LS1")
+	a.invoice("")
+	a.days(100)
+	if n := went(a.purge(), "guards", ""); n != 1 {
+		t.Errorf("%d stored keys were purged, want only the invoice's", n)
+	}
+	send("LS2")
+	a.decide(gateway.KeepOriginal)
+	a.wantLiveAdvices("LS1 NR00001=100.00")
+	a.days(270)
+	if n := went(a.purge(), "guards", ""); n != 1 {
+		t.Errorf("%d stored keys were purged after a year, want the advice's", n)
 	}
 }

@@ -151,7 +151,7 @@ func TestUnitsOnEveryWay(t *testing.T) {
 		r.must("", notices("D3", notice{number: "LS-1", units: []string{pallet}}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.isStates("D3", "accepted", "held")
 		r.policy(refuseElsewhere)
-		if got := r.decide(gateway.Replace); got.Posted != 1 {
+		if got := r.decide(gateway.ProcessAsNew); got.Posted != 1 {
 			t.Fatalf("ruling: %+v", got)
 		}
 		if diff := cmp.Diff([]string{"sscc-elsewhere"}, r.kept("LS-1")); diff != "" {

@@ -50,6 +50,7 @@ type Result struct {
 
 	// These fields are set for despatch advices.
 	SharesGoods bool // both announce the same package, or the same goods on a delivery note
+	SameLoad    bool // they share goods, and shipment.SameLoad holds
 	ByShipment  bool // the verdict rests on that alone, so it holds only while the earlier advice is live
 	Continues   bool // the later advice has the same number, but is a further page with other packages
 

@@ -35,6 +35,7 @@ func (p *pair) withShipment(r Result) Result {
 		}
 	}
 	r.SharesGoods = sharesGoods
+	r.SameLoad = sharesGoods && p.e.Whole() && p.l.Whole() && shipment.SameLoad(p.e.body.shipment, p.l.body.shipment)
 	return r
 }
 
@@ -56,7 +57,8 @@ func (p *pair) mayReviseShipment() bool {
 func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	e, l := p.e, p.l
 	keys := shipment.Shared(e.Shipment, l.Shipment)
-	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == documents.RevisionCancel {
+	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == documents.RevisionCancel ||
+		shipment.IsReturn(e.TypeCode) != shipment.IsReturn(l.TypeCode) {
 		return nil
 	}
 	sameOrder := compareText(e.order, l.order) != differ
@@ -110,7 +112,8 @@ func (p *pair) continues() bool {
 	restarts := slices.ContainsFunc(l.body.lines, func(x line) bool { return numbers[reference(x.no)] })
 	a, b := e.body.shipment, l.body.shipment
 	// If the number stands for the delivery note, the rule for a split delivery applies.
-	split := !a.StatesNote && !b.StatesNote && len(shipment.Shared(a.Keys, b.Keys)) > 0 && shipment.Repeated(a, b) == nil
+	split := !a.StatesNote && !b.StatesNote && shipment.Has(shipment.Shared(a.Keys, b.Keys), shipment.Note) &&
+		shipment.Repeated(a, b) == nil
 	return l.body.addition || e.Format == l.Format && !restarts || split || shipment.OtherLoad(a, b)
 }
 
@@ -126,6 +129,7 @@ func (p *pair) shipmentReasons(keys []shipment.Key) (list []Reason) {
 		{shipment.SSCC, "same-sscc", "SSCCs"},
 		{shipment.Label, "same-label", "transport labels"},
 		{shipment.Note, "same-delivery-note", "delivery notes"},
+		{shipment.Load, "same-load", "goods under the same bills of lading or tracking numbers"},
 	} {
 		count := func(keys []shipment.Key) int {
 			return len(slices.DeleteFunc(slices.Clone(keys), func(k shipment.Key) bool { return k.Kind() != x.kind }))

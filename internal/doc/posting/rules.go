@@ -122,7 +122,7 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "shipment-already-announced", Action: Hold,
-		When:    "It is a despatch advice that repeats a package or delivery note of a live advice with another number.",
+		When:    "It is a despatch advice that repeats a package, delivery note or load of a live advice with another number.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.RepeatedShipment) },
 		detail:  (*situation).holdSuspect,
 	},

@@ -33,6 +33,16 @@ var releaseRules = []Rule{
 		},
 	},
 	{
+		Name: "release-two-copies-of-advice", Action: Refuse,
+		When:    "It is a despatch advice, and the same decision posts another copy of its shipment.",
+		applies: func(s *situation) bool { return s.releasedCopy() != nil && !s.repeatsLiveMatch() },
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("despatch advices %s and %s announce the same goods, and this decision would post "+
+				"both: use keep_original, and ask the partner to send each advice that is still due in an interchange "+
+				"of its own", s.releasedCopy().Facts.Number, s.Facts.Number)
+		},
+	},
+	{
 		Name: "release-replacing-unseen-advice", Action: Refuse,
 		When: "The choice is `replace`, and it would end a despatch advice with another number that the review does " +
 			"not show.",
@@ -64,6 +74,16 @@ var releaseRules = []Rule{
 			d.Refusal = fmt.Sprintf("document %s cannot replace or cancel a document of another partner (%s): "+
 				"use keep_original, and ask the supplier to send the correction through that partner or to issue a "+
 				"credit note; process_as_new would leave both documents live", s.Facts.Number, s.with.Partner)
+		},
+	},
+	{
+		Name: "release-leaving-second-advice", Action: Refuse,
+		When:    "The choice is `replace`, and a second despatch advice with one of its packages would stay live.",
+		applies: func(s *situation) bool { return s.unreplacedShipment() != nil && !s.repeatsLiveMatch() },
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("despatch advice %s would replace %s, but also has packages of %s, which would stay "+
+				"live: ask the sender to cancel %[3]s and then decide again, or use keep_original",
+				s.Facts.Number, s.with.Facts.Number, s.unreplacedShipment().Facts.Number)
 		},
 	},
 	{

@@ -43,13 +43,13 @@ func (s *situation) noteAllowedRepeat(d *Decision) {
 }
 
 // secondShipment returns a live advice, other than the best match, whose goods the message must not repeat.
-func (s *situation) secondShipment() *Candidate {
+func (s *situation) secondShipment() *Candidate { return first(s.related, s.isSecondShipment) }
+
+func (s *situation) isSecondShipment(c Candidate) bool {
 	if s.with == nil || s.cancels() {
-		return nil
+		return false
 	}
-	return first(s.related, func(c Candidate) bool {
-		return c.ID != s.with.ID && c.Result.SharesGoods && s.staysLive(c) && !(s.PostKnown && c.Partner == s.Partner)
-	})
+	return c.ID != s.with.ID && c.Result.SharesGoods && s.staysLive(c) && !(s.PostKnown && c.Partner == s.Partner)
 }
 
 // describeSecondShipment warns the operator that replacing the best match leaves some goods announced twice.
@@ -85,8 +85,41 @@ func (s *situation) unseenShipment() *Candidate {
 			return false
 		}
 		return slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), func(key shipment.Key) bool {
-			return key.Kind() != shipment.Note && (!c.Result.OtherGoods || unknown(key))
+			return key.IsPackage() && (!c.Result.OtherGoods || unknown(key))
 		})
+	})
+}
+
+// releasedCopy returns an advice for the same goods that the same decision has just posted. The review compares neither
+// with the other.
+func (s *situation) releasedCopy() *Candidate {
+	return first(s.related, func(c Candidate) bool {
+		replaced := s.Operator.Replace && s.with != nil && s.with.ID == c.ID
+		return c.Uncommitted && c.Live() && !replaced && !s.cancels() && (c.Result.SameLoad || s.repeatsPackageOf(c))
+	})
+}
+
+// unreplacedShipment returns an advice that has a package of the message, and would stay live after replace.
+func (s *situation) unreplacedShipment() *Candidate {
+	if !s.Operator.Replace {
+		return nil
+	}
+	return first(s.related, func(c Candidate) bool { return s.isSecondShipment(c) && s.repeatsPackageOf(c) })
+}
+
+// repeatsPackageOf reports whether the message repeats a package of c. Other goods do not count on a mixed pallet, which
+// is one that the advice in the review has too.
+func (s *situation) repeatsPackageOf(c Candidate) bool {
+	if !c.Result.SharesGoods {
+		return false
+	}
+	var mixed []shipment.Key
+	if shown := s.candidate(s.Operator.Held.Shown); shown != nil && c.Result.OtherGoods {
+		mixed = shown.Facts.Shipment
+	}
+	return slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), func(key shipment.Key) bool {
+		_, found := slices.BinarySearch(mixed, key)
+		return key.IsPackage() && !found
 	})
 }
 

@@ -46,6 +46,13 @@ func driftAddingPallet(h *history) postingtest.Outcome {
 	return h.AcceptDrift(despatch("LS-1", "", 1, 2), h.outcomes[0].ID)
 }
 
+// inSameDecision releases the next held message in the transaction that posted the last document.
+func inSameDecision(h *history) postingtest.Outcome {
+	held := h.held[0]
+	held.Message.Amend = func(e *posting.Evidence) { e.Candidates[len(e.Candidates)-1].Uncommitted = true }
+	return h.Release(held, false)
+}
+
 func readAdvice(t *testing.T, a advice.Advice) (d *model.Document) {
 	t.Helper()
 	if text := a.Text("ACME", 1); a.Format == advice.UBL {
@@ -65,6 +72,8 @@ var adviceEdits = map[string]func(*advice.Advice){
 	"replacement":     func(a *advice.Advice) { a.Function = "5" },
 	"cancellation":    func(a *advice.Advice) { a.Function = "1" },
 	"minutes-later":   func(a *advice.Advice) { a.Issued = a.Issued.Add(5 * time.Minute) },
+	"waybill":         func(a *advice.Advice) { a.Waybill = "BL-1" },
+	"new-waybill":     func(a *advice.Advice) { a.Waybill = "BL-2" },
 	"next-day":        func(a *advice.Advice) { a.Issued = a.Issued.AddDate(0, 0, 1) },
 	"dated":           func(a *advice.Advice) { a.Dated = true },
 	"duplicate":       func(a *advice.Advice) { a.Function = "7" },
@@ -141,6 +150,17 @@ func TestSecondAdviceInEveryFormat(t *testing.T) {
 		{"labels", "renumbered new-note weeks-later", posting.Post},
 		{"labels", "renumbered new-supplier new-order", posting.Post},
 		{"returnable", "renumbered new-note new-ssccs", posting.Post},
+		{"waybill unlabelled no-note", "renumbered", posting.Hold},
+		{"waybill", "renumbered unlabelled no-note next-day", posting.Hold},
+		{"waybill unlabelled no-note", "minutes-later", posting.Absorb},
+		{"waybill unlabelled no-note", "renumbered replacement", posting.Supersede},
+		{"waybill", "renumbered replacement fewer", posting.Supersede},
+		{"waybill unlabelled no-note", "renumbered new-waybill", posting.Post},
+		{"waybill unlabelled no-note", "renumbered new-items", posting.Post},
+		{"waybill unlabelled no-note", "renumbered new-order", posting.Post},
+		{"waybill unlabelled no-note", "renumbered fewer", posting.Post},
+		{"waybill unlabelled", "renumbered new-note", posting.Post},
+		{"waybill no-note", "renumbered new-ssccs", posting.Post},
 		{"counted-cartons dummy-note", "renumbered", posting.Post},
 	} {
 		for _, format := range advice.Formats {

@@ -24,16 +24,21 @@ func Repeated(a, b *Shipment) []Key {
 	if len(shared) == 0 || daysBetween(a.Issued, b.Issued) >= ReuseDays {
 		return nil
 	}
-	n := 0
-	for n < len(shared) && shared[n].Kind() == Note {
+	notes := Notes(shared)
+	n := len(notes)
+	for n < len(shared) && shared[n].IsPackage() {
 		n++
 	}
-	notes, packages := shared[:n], shared[n:]
+	packages, loads := shared[len(notes):n], shared[n:]
 	if len(packages) > 0 && !refilled(a, b, packages, len(notes) > 0) {
 		return packages
 	}
 	if len(notes) > 0 && !split(a, b, notes) {
 		return notes
+	}
+	// Equal loads can share a bill of lading, so it decides only if packages and delivery notes cannot.
+	if len(loads) > 0 && n == 0 && !OtherPackages(a, b) && !(a.StatesNote && b.StatesNote) {
+		return loads
 	}
 	return nil
 }
@@ -120,7 +125,7 @@ func SameOrder(a, b *Shipment) bool {
 func (s *Shipment) Covers(earlier *Shipment) bool {
 	return !slices.ContainsFunc(earlier.Keys, func(k Key) bool {
 		_, found := slices.BinarySearch(s.Keys, k)
-		return !found && (k.Kind() != Note || earlier.StatesNote)
+		return !found && (k.IsPackage() || k.Kind() == Note && earlier.StatesNote)
 	})
 }
 

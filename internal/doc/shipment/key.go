@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
-// Key is a digest of an SSCC, a transport label or a delivery note number. Keys are stored, so their computation must
-// not change.
+// Key is a digest of an SSCC, a transport label, a delivery note number or a load. Keys are stored, so their
+// computation must not change.
 type Key int64
 
 // Kind says what a Key identifies.
@@ -23,11 +23,15 @@ const (
 	Note  Kind = iota // a delivery note; unique for one supplier
 	SSCC              // unique worldwide
 	Label             // another package number; unique for one supplier
+	Load              // a bill of lading or tracking number, together with the goods; see loadKeys
 	kinds
 )
 
 // Kind returns the kind of k. Sorted keys are in the order of their kinds.
 func (k Key) Kind() Kind { return Kind(k >> 61) }
+
+// IsPackage reports whether k is an SSCC or a transport label.
+func (k Key) IsPackage() bool { return k.Kind() == SSCC || k.Kind() == Label }
 
 // KeyOf returns the key of a number. Case, punctuation and leading zeros make no difference.
 func KeyOf(kind Kind, number string) Key {
@@ -57,7 +61,7 @@ func Keys(d *model.Document) []Key {
 
 // allKeys also reports whether d states a delivery note. If it does not, it is its own delivery note.
 func allKeys(d *model.Document) (keys []Key, statesNote bool) {
-	r := reader{d: d}
+	r := newReader(d)
 	keys = r.references(nil, d.Detail.References)
 	if x := d.Detail.Despatch; x != nil && len(x.Supporting) == 1 &&
 		slices.ContainsFunc(r.unmapped(d.Detail.Unmapped, d.Detail.Other), marksNote) {
@@ -73,6 +77,7 @@ func allKeys(d *model.Document) (keys []Key, statesNote bool) {
 	if !statesNote {
 		keys = r.note(keys, d.Number)
 	}
+	keys = append(keys, loadKeys(d)...)
 	slices.Sort(keys)
 	return slices.Compact(keys), statesNote
 }
@@ -100,6 +105,18 @@ type reader struct {
 	d        *model.Document
 	expanded uint64
 	assets   map[string]bool // see isAsset
+	hasNote  bool            // otherwise an EDIFACT packing list stands for the delivery note
+}
+
+func newReader(d *model.Document) reader {
+	isNote := func(ref model.Reference) bool { return IsNote(&ref) && !isPlaceholder(d, ref.Number) }
+	r := reader{d: d, hasNote: slices.ContainsFunc(d.Detail.References, isNote)}
+	for i := range d.Lines {
+		if detail := d.Lines[i].Detail; detail != nil && !r.hasNote {
+			r.hasNote = slices.ContainsFunc(detail.References, isNote)
+		}
+	}
+	return r
 }
 
 func (r *reader) ofLine(keys []Key, l *model.Line) []Key {
@@ -137,7 +154,7 @@ func (r *reader) references(keys []Key, list []model.Reference) []Key {
 	for i := range list {
 		switch ref := &list[i]; {
 		case ref.Qualifier == "DO" && packingList: // an X12 delivery order may be shipped on several packing lists
-		case IsNote(ref):
+		case IsNote(ref), ref.Role == "packing_list" && !r.hasNote:
 			keys = r.note(keys, ref.Number)
 		case ref.Role == "package_label", ref.Role == "" && slices.Contains(formerLabels, ref.Qualifier):
 			keys = r.labels(keys, ref.Number, "")
@@ -159,12 +176,18 @@ func marksNote(u model.Unmapped) bool {
 	return strings.Contains(u.Path, "DocumentType") && IsNoteType(u.Value)
 }
 
-// note appends a delivery note. QUIRK: a sender that has none fills in zeros, nines, a word or the order number.
+// note appends a delivery note.
 func (r *reader) note(keys []Key, number string) []Key {
-	if !isNumber(number) || number == r.d.OrderReference || len(number) >= 5 && strings.Trim(number, "9") == "" {
+	if isPlaceholder(r.d, number) {
 		return keys
 	}
 	return append(keys, KeyOf(Note, number))
+}
+
+// isPlaceholder reports whether a reference identifies nothing. QUIRK: a sender that has no number fills in zeros, nines,
+// a word or the order number.
+func isPlaceholder(d *model.Document, number string) bool {
+	return !isNumber(number) || number == d.OrderReference || len(number) >= 5 && strings.Trim(number, "9") == ""
 }
 
 func isNumber(s string) bool { return strings.ContainsAny(s, "123456789") }

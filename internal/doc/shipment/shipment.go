@@ -54,12 +54,8 @@ func Of(d *model.Document) *Shipment {
 	if d.Detail.Despatch != nil {
 		s.Despatched = d.Detail.Despatch.DespatchDate
 	}
-	for _, party := range d.Detail.Parties {
-		if party.Role == "delivery" || party.Role == "ship_to" {
-			s.ShipTo = cmp.Or(s.ShipTo, party.ID.Value)
-		}
-	}
-	r := reader{d: d}
+	s.ShipTo = shipTo(d)
+	r := newReader(d)
 	for i := range d.Packages {
 		p := &d.Packages[i]
 		s.Packages[i] = Package{Parent: p.Parent, Keys: r.ofPackage(nil, p)}
@@ -71,19 +67,34 @@ func Of(d *model.Document) *Shipment {
 	s.dropListedContents()
 	for i := range d.Lines {
 		l := &d.Lines[i]
-		s.Lines[i] = Line{
-			Item:     [3]string{baseItem(l.GTIN), normalise(l.SupplierItem), normalise(l.BuyerItem)},
-			Batch:    normalise(l.Batch),
-			Order:    normalise(cmp.Or(l.OrderReference, d.OrderReference)),
-			Quantity: l.Quantity.Decimal(),
-			Package:  l.Package,
-			Keys:     r.ofLine(nil, l),
-		}
-		if !IsPiece(l.Unit) {
-			s.Lines[i].Unit = l.Unit
-		}
+		s.Lines[i] = lineOf(d, l)
+		s.Lines[i].Keys = r.ofLine(nil, l)
 	}
 	return s
+}
+
+func shipTo(d *model.Document) (id string) {
+	for _, party := range d.Detail.Parties {
+		if party.Role == "delivery" || party.Role == "ship_to" {
+			id = cmp.Or(id, party.ID.Value)
+		}
+	}
+	return id
+}
+
+// lineOf returns a line without its keys.
+func lineOf(d *model.Document, l *model.Line) Line {
+	line := Line{
+		Item:     [3]string{baseItem(l.GTIN), normalise(l.SupplierItem), normalise(l.BuyerItem)},
+		Batch:    normalise(l.Batch),
+		Order:    normalise(cmp.Or(l.OrderReference, d.OrderReference)),
+		Quantity: l.Quantity.Decimal(),
+		Package:  l.Package,
+	}
+	if !IsPiece(l.Unit) {
+		line.Unit = l.Unit
+	}
+	return line
 }
 
 // dropListedContents removes from each package the labels of the packages inside it, which VDA 4987 lists in GIN+AW.
@@ -206,6 +217,9 @@ func (s *Shipment) Shares(keys []Key) []Share {
 			t[SSCC], t[Label] = all[SSCC], all[Label]
 		}
 		shares[i] = cmp.Or(t[Note], all[Note]).max(t[SSCC]).max(t[Label])
+		if all[Load].Part > 0 { // each such key covers all the goods
+			shares[i] = Share{1, 1}
+		}
 	}
 	return shares
 }

@@ -36,6 +36,7 @@ func TestRepeatedPiecesByKindOfLabel(t *testing.T) {
 	carton := func(marks string) string {
 		return "HL*1**S~HL*2*1*P~" + marks + "~HL*3*2*I~LIN**BP*A~SN1**60*EA~"
 	}
+	const loose = "CPS+1'LIN+++A:IN'QTY+12:60:PCE'"
 	const pallet = "CPS+1++3'PAC+1'PCI+17'GIN+ML+900004711'GIN+AW+100004711+100004712'"
 	for _, c := range []struct {
 		name, first string
@@ -60,6 +61,12 @@ func TestRepeatedPiecesByKindOfLabel(t *testing.T) {
 		{"SSCC after its application identifier", carton("MAN*AI*00" + advice.SSCC(1)), box(1, "BJ+"+advice.SSCC(1)), "60"},
 		{"padded counter", carton("MAN*GM*00000000000000000017"), "", "0"},
 		{"placeholder packing list", carton("REF*PK*999999"), "", "0"},
+		{"EDIFACT packing list", "RFF+PK:81'" + loose, carton("REF*PK*81"), "60"},
+		{"delivery note with a new packing list", "RFF+DQ:55'RFF+PK:81'" + loose, "RFF+DQ:55'RFF+PK:82'" + loose, "60"},
+		{"bill of lading", "RFF+BM:81'RFF+CN:82'" + loose, "RFF+BM:081'" + loose, "60"},
+		{"tracking number", "RFF+CN:1Z82'" + loose, "HL*1**S~MAN*CP*1Z82~HL*2*1*I~LIN**BP*A~SN1**60.0*EA~", "60"},
+		{"placeholder bill of lading", "RFF+BM:0000'" + loose, "", "0"},
+		{"one bill of lading for two stores", "RFF+BM:81'NAD+DP+S1::92'" + loose, "RFF+BM:81'NAD+DP+S2::92'" + loose, "0"},
 		{"delivery order", carton("REF*DO*55"), "", "60"},
 		{"delivery order on two packing lists", carton("REF*DO*55~REF*PK*81"), carton("REF*DO*55~REF*PK*82"), "0"},
 		{"one delivery note for two stores", "RFF+DQ:55'NAD+DP+S1::92'" + box(1, "ML+4711"),

@@ -134,6 +134,7 @@ func (m *matcher) noteOverlaps(x *message, d *posting.Decision) {
 	for _, c := range slices.Backward(m.candidatesOf(x)) {
 		f := c.Facts
 		if c.Partner != x.Owner.ID || !c.Live() || f.Number == x.facts.Number || f.Test != x.facts.Test ||
+			shipment.IsReturn(f.TypeCode) != shipment.IsReturn(x.facts.TypeCode) ||
 			f.DaysFrom(x.facts) >= shipment.ReuseDays || m.Ruling != nil && m.Ruling.live[c.ID] {
 			continue
 		}

@@ -183,9 +183,11 @@ func (b *batch) store(ctx context.Context, docs []summary) error {
 		if len(references) == 0 {
 			continue
 		}
-		for _, r := range references {
+		for _, r := range append(references, deliveryReferences(d.Document)...) {
 			r.Number = storedNumber(r.Number)
-			b.touched[citation{d.partner, r}] = true
+			if r.Class != deliveryClass {
+				b.touched[citation{d.partner, r}] = true
+			}
 			cited.partner.Text(d.partner)
 			cited.id.UUID(d.ID)
 			cited.class.Text(r.Class)

@@ -136,6 +136,9 @@ func (m *Matcher) handle(ctx context.Context, pages map[string]*projection.Page,
 		if err := b.updateSent(ctx, messages); err != nil {
 			return err
 		}
+		if err := b.touchInvoicesOfHeld(ctx, events); err != nil {
+			return err
+		}
 		for id, page := range pages {
 			b.next[id] = page.Next
 		}
@@ -180,10 +183,10 @@ const (
 
 // wakingTypes also has the events that accompany a held order. It may be a partner's first, and from then on the partner's
 // invoices wait for matching.
-var wakingTypes = append([]string{outbox.MessageReceived, outbox.MessageProcessed, outbox.DriftOpened}, eventTypes...)
+var wakingTypes = append([]string{outbox.MessageReceived, outbox.MessageProcessed}, eventTypes...)
 
 var eventTypes = []string{
-	outbox.DocumentCreated, outbox.DocumentSuperseded,
+	outbox.DocumentCreated, outbox.DocumentSuperseded, outbox.DriftOpened,
 	outbox.OutboundQueued, outbox.OutboundHeld, outbox.OutboundSent, outbox.OutboundDelivered, outbox.OutboundAccepted,
 	outbox.OutboundRejected, outbox.OutboundOverdue, outbox.OutboundUnknown, outbox.OutboundFailed, outbox.OutboundCancelled,
 }

@@ -2,6 +2,10 @@ package matching
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
 
 	"github.com/google/uuid"
 
@@ -12,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/matching/chain"
+	"github.com/edigw/edigw/outbox"
 )
 
 // maxShipmentRows bounds the lines and packages that are in memory at once. The packages of a larger despatch advice are
@@ -62,6 +67,7 @@ func readReviews(ctx context.Context, q pgrows.Querier, partners ...string) (map
 			byPartner[d.Key.Partner] = reviews
 		}
 		switch {
+		case shipment.IsReturn(d.TypeCode):
 		case d.Rule == "release-as-separate":
 			reviews.Separate[d.Number] = true
 		case d.Action == posting.Hold.String() && !d.Cancellation:
@@ -69,11 +75,85 @@ func readReviews(ctx context.Context, q pgrows.Querier, partners ...string) (map
 			if d.Original != nil {
 				original = d.Original.ID
 			}
-			for _, note := range append(d.DeliveryNotes, int64(shipment.KeyOf(shipment.Note, d.Number))) {
+			for _, note := range namesOfHeld(&d) {
 				key := shipment.Key(note)
 				reviews.Held[key] = append(reviews.Held[key], original)
 			}
 		}
 	}
 	return byPartner, nil
+}
+
+// namesOfHeld returns the shipment keys of the numbers by which an invoice can cite a held advice.
+func namesOfHeld(d *dedup.DocumentDecision) []int64 {
+	return append(slices.Clip(d.DeliveryNotes), int64(shipment.KeyOf(shipment.Note, d.Number)))
+}
+
+// deliveryClass marks the rows of match_reference that index received invoices by the deliveries that they cite. The
+// number is a shipment key. No document has this class, so the rows add nothing to a chain.
+const deliveryClass = "delivery_key"
+
+func deliveryReferences(d *chain.Document) (list []chain.Reference) {
+	if d.Sent() || !d.Bills() {
+		return nil
+	}
+	numbers := slices.Clone(d.Deliveries)
+	for i := range d.Lines {
+		numbers = append(numbers, d.Lines[i].Deliveries...)
+	}
+	slices.Sort(numbers)
+	for _, number := range slices.Compact(numbers) {
+		key := shipment.KeyOf(shipment.Note, number)
+		list = append(list, chain.Reference{Class: deliveryClass, Number: strconv.FormatInt(int64(key), 10)})
+	}
+	return list
+}
+
+// touchInvoicesOfHeld makes the batch compare again the invoices that cite a newly held despatch advice. Such an advice
+// has no event but that of its alert.
+func (b *batch) touchInvoicesOfHeld(ctx context.Context, events []*outbox.Record) error {
+	alerted := map[dedup.Ref]bool{}
+	var partners []string
+	for _, e := range events {
+		if e.Type != outbox.DriftOpened || b.partners[e.Partner] == nil {
+			continue
+		}
+		var data struct {
+			MessageID string `json:"message_id"`
+		}
+		if err := json.Unmarshal(e.Body, &data); err != nil {
+			return fmt.Errorf("read event %s: %w", e.ID, err)
+		}
+		alerted[dedup.Ref{Partner: e.Partner, ID: data.MessageID}] = true
+		partners = append(partners, e.Partner)
+	}
+	if len(partners) == 0 {
+		return nil
+	}
+	decisions, err := dedup.HeldAdvices(ctx, b.tx, slices.Compact(partners))
+	if err != nil {
+		return err
+	}
+	var owners, keys []string
+	for _, d := range decisions {
+		if !alerted[d.Key] {
+			continue
+		}
+		for _, key := range namesOfHeld(&d) {
+			owners = append(owners, d.Key.Partner)
+			keys = append(keys, strconv.FormatInt(key, 10))
+		}
+	}
+	var c citation
+	err = pgrows.Each(ctx, b.tx, []any{&c.partner, &c.Class, &c.Number}, func() { b.touched[c] = true }, `
+		select k.partner, r.class, r.number from unnest($1::text[], $2::text[]) as k (partner, key)
+		cross join lateral (select document_id from match_reference
+			where partner_id = partner and class = $3 and `+pgrows.Seek("number", "k.key")+`) as invoice
+		cross join lateral (select class, number from match_reference
+			where partner_id = partner and `+pgrows.Seek("document_id", "invoice.document_id")+`) as r
+		where r.class <> $3`, owners, keys, deliveryClass)
+	if err != nil {
+		return fmt.Errorf("find the invoices that cite held despatch advices: %w", err)
+	}
+	return nil
 }

@@ -70,6 +70,10 @@ func TestInvoiceForReviewedOrEndedAdvice(t *testing.T) {
 		{"copy beside an unbilled delivery", first + "LS-2 DN-2 PO-9 1 9, LS-3 DN-3 PO-9 2 9, R2 AAK:LS-2 PO-9", "R1"},
 		{"copy under another order", first + "LS-2 DN-2 PO-8 1 9, R2 AAK:LS-2 PO-8", "R1"},
 		{"refused copy cited by delivery note", first + "LS-2 DN-2 PO-8 1 9, keep_original, R2 DQ:DN-02 PO-8", "R1"},
+		{"copy after its invoice", first + "R2 AAK:LS-2 PO-8, LS-2 DN-2 PO-8 1 9", "R1"},
+		{"copy after an invoice for its delivery note", first + "LS-3 DN-3 PO-9 2 9, R2 DQ:DN-02 PO-9, LS-2 DN-2 PO-9 1 9", "R1"},
+		{"copy cited by packing list", first + "LS-2 DN-2 PO-8 1 9, R2 PK:DN-2 PO-8", "R1"},
+		{"returns advice", first + "RA-2 DN-2 PO-9 2 9, R2 AAK:RA-2 PO-9", "R1"},
 		{"only the copy is billed", "LS-1 DN-1 PO-9 1 9, LS-2 DN-2 PO-9 1 9, R2 AAK:LS-2 PO-9", "R2"},
 		{"replaced beside an unbilled delivery", first + "LS-2 DN-2 PO-9 1 9, replace, LS-3 DN-3 PO-9 2 9, R2 AAK:LS-2 PO-9", "R1"},
 		{"moved to another order", first + "LS-1 DN-1 PO-8 1 5, R2 AAK:LS-1 PO-8", "R2"},
@@ -100,7 +104,9 @@ func TestInvoiceForReviewedOrEndedAdvice(t *testing.T) {
 				switch f := strings.Fields(step); len(f) {
 				case 5:
 					label := map[string]string{"0": "PCI+17", "1": "GIN+BJ+" + advice.SSCC(1), "2": "GIN+BJ+" + advice.SSCC(2)}[f[3]]
-					send(files[1], "LS-0042+9", f[0]+"+"+f[4], "DN-5", f[1], "PO-9", f[2], "GIN+BJ+395204100000001012", label)
+					kind := map[string]string{"LS": "351", "RA": "35E"}[f[0][:2]]
+					send(files[1], "351+LS-0042+9", kind+"+"+f[0]+"+"+f[4], "DN-5", f[1], "PO-9", f[2],
+						"GIN+BJ+395204100000001012", label)
 				case 3:
 					send(map[string]string{"R1": files[3], "R2": files[4]}[f[0]], "DQ:DN-5", f[1], "PO-9", f[2])
 				default:

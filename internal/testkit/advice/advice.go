@@ -27,6 +27,7 @@ type Advice struct {
 	Format              Format
 	Number, Note, Order string
 	Supplier            string // a GLN
+	Waybill             string // a bill of lading
 	Issued              time.Time
 	Function            string // "5" replaces, "1" cancels and "7" is a duplicate
 	Dated               bool   // it states the day of issue as the despatch date
@@ -118,7 +119,7 @@ func (a Advice) desadv() string {
 		header = ""
 		line = optional("RFF+AAU:%s:1'", a.Note) + optional("RFF+ON:%s'", a.Order)
 	}
-	header = a.despatched("DTM+11:%s:102'", "20060102") + header
+	header = a.despatched("DTM+11:%s:102'", "20060102") + header + optional("RFF+BM:%s'", a.Waybill)
 	text := fmt.Sprintf("UNH+1+DESADV:D:%s'BGM+351+%s+%s'DTM+137:%s:203'%sNAD+%s+%s::9'CPS+1'",
 		version, a.Number, cmp.Or(a.Function, "9"), a.Issued.Format("200601021504"), header, seller, a.Supplier)
 	for i, p := range a.Pallets {
@@ -135,7 +136,8 @@ func (a Advice) desadv() string {
 
 func (a Advice) x856() string {
 	text := fmt.Sprintf("ST*856*0001~BSN*0%s*%s*%s*0001~HL*1**S~%sN1*SU**UL*%s~HL*2*1*O~%s", cmp.Or(a.Function, "0"), a.Number,
-		a.Issued.Format("20060102*1504"), optional("REF*PK*%s~", a.Note)+a.despatched("DTM*011*%s~", "20060102"),
+		a.Issued.Format("20060102*1504"), optional("REF*PK*%s~", a.Note)+optional("REF*BM*%s~", a.Waybill)+
+			a.despatched("DTM*011*%s~", "20060102"),
 		a.Supplier, optional("PRF*%s~", a.Order))
 	for i, p := range a.Pallets {
 		label := "REF*LS*%s~"
@@ -162,8 +164,9 @@ func (a Advice) ubl() string {
 			`</a:AdditionalDocumentReference>`, a.Note) +
 		`<a:DespatchSupplierParty><a:Party><a:PartyIdentification><b:ID schemeID="0088">` + a.Supplier +
 		`</b:ID></a:PartyIdentification></a:Party></a:DespatchSupplierParty><a:DeliveryCustomerParty/>` +
-		a.despatched(`<a:Shipment><b:ID>NA</b:ID><a:Delivery><a:Despatch><b:ActualDespatchDate>%s</b:ActualDespatchDate>`+
-			`</a:Despatch></a:Delivery></a:Shipment>`, time.DateOnly)
+		optional(`<a:Shipment><b:ID>NA</b:ID><a:Delivery>%s</a:Delivery></a:Shipment>`,
+			optional(`<b:TrackingID>%s</b:TrackingID>`, a.Waybill)+
+				a.despatched(`<a:Despatch><b:ActualDespatchDate>%s</b:ActualDespatchDate></a:Despatch>`, time.DateOnly))
 	for i, p := range a.Pallets {
 		quantity, unit := a.quantity(p, "C62", "XCS")
 		text += fmt.Sprintf(`<a:DespatchLine><b:ID>%d</b:ID><b:DeliveredQuantity unitCode="%s">%d</b:DeliveredQuantity>`+

@@ -257,7 +257,7 @@ func (o *order) compare(members []*member) []Total {
 	o.poolLines()
 	o.appraise()
 	invoices := live(members, msgtype.Invoice)
-	advices := live(members, msgtype.Despatch)
+	advices := slices.DeleteFunc(live(members, msgtype.Despatch), func(m *member) bool { return !m.despatches() })
 	o.versions = versionsOf(members)
 	restated := o.restatements(advices)
 	for _, m := range advices {

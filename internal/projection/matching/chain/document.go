@@ -157,6 +157,11 @@ func (d *Document) Direction() string {
 // Bills reports whether d is an invoice that may ask for payment, as opposed to a credit.
 func (d *Document) Bills() bool { return d.Class == msgtype.Invoice && d.Effect != msgtype.Credit }
 
+// despatches reports whether d announces goods for the buyer, which a returns advice does not.
+func (d *Document) despatches() bool {
+	return d.Class == msgtype.Despatch && !shipment.IsReturn(d.TypeCode)
+}
+
 // Self returns the reference by which other documents cite d.
 func (d *Document) Self() Reference { return Reference{cmp.Or(d.Change, d.Class), d.Number} }
 

@@ -3,7 +3,6 @@ package chain
 import (
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
@@ -26,7 +25,7 @@ type adviceVersions struct {
 func versionsOf(members []*member) adviceVersions {
 	v := adviceVersions{byID: map[uuid.UUID]*member{}}
 	for _, m := range members {
-		if m.Class != msgtype.Despatch || m.Sent() {
+		if !m.despatches() || m.Sent() {
 			continue
 		}
 		v.byID[m.ID] = m

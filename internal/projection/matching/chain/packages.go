@@ -59,6 +59,9 @@ func (o *order) repeatedKeys(m, later *member) []shipment.Key {
 	// An operator can confirm a second delivery on a delivery note, as for a back order. An advice with further delivery
 	// notes may have been posted for their sake.
 	confirmed := o.Reviews.Separate[m.Number] || o.Reviews.Separate[later.Number]
+	if shipment.Has(keys, shipment.Load) && (confirmed || m.Number == later.Number) {
+		return nil
+	}
 	if confirmed && slices.Equal(keys, shipment.Notes(m.Shipment.Keys)) && slices.Equal(keys, shipment.Notes(later.Shipment.Keys)) {
 		return nil
 	}

@@ -62,7 +62,7 @@ func compareFamily(family [][]*member, options Options) {
 				return false
 			}
 			if all = append(all, m); m.release == "" && len(family) > 1 && !options.TooLarge {
-				loose[m], looseDespatch = true, looseDespatch || m.Class == msgtype.Despatch
+				loose[m], looseDespatch = true, looseDespatch || m.despatches()
 			}
 			return loose[m]
 		})

@@ -25,6 +25,9 @@ func Summarise(d *documents.Document) *Document {
 		Effect: msgtype.Effect(d.Effect()), Orders: headerOrders(d), Release: releaseIn(d.Detail.References),
 		Deliveries: deliveriesIn(d.Detail.References),
 	}
+	if len(s.Deliveries) == 0 {
+		s.Deliveries = packingListsIn(d.Detail.References)
+	}
 	// An invoice whose prepayments exceed its total leaves the buyer in credit, but still bills its lines.
 	if msgtype.EffectOf(d.TypeCode) == msgtype.Debit && s.Effect == msgtype.Credit && d.Totals.TaxInclusive.Sign() > 0 {
 		s.Effect = msgtype.Debit
@@ -104,9 +107,18 @@ func releaseIn(references []documents.Reference) (release string) {
 const maxDeliveries = 200
 
 // deliveriesIn returns the despatch advices and delivery notes among references, or nil if there are too many to list.
-func deliveriesIn(references []documents.Reference) (list []string) {
+func deliveriesIn(references []documents.Reference) []string {
+	return numbersIn(references, func(r documents.Reference) bool { return r.Role == "despatch_advice" || shipment.IsNote(&r) })
+}
+
+// packingListsIn is like deliveriesIn, for the EDIFACT packing lists that stand for a missing delivery note.
+func packingListsIn(references []documents.Reference) []string {
+	return numbersIn(references, func(r documents.Reference) bool { return r.Role == "packing_list" })
+}
+
+func numbersIn(references []documents.Reference, wanted func(documents.Reference) bool) (list []string) {
 	for _, r := range references {
-		if r.Number != "" && (r.Role == "despatch_advice" || shipment.IsNote(&r)) {
+		if r.Number != "" && wanted(r) {
 			list = append(list, r.Number)
 		}
 	}
