@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/outbox"
@@ -75,7 +77,7 @@ func (f *Follower) Pass(ctx context.Context, pool *pgxpool.Pool, types []string,
 func (f *Follower) visit(ctx context.Context, ids []string, step Step, total *Outcome) error {
 	o, err := step(ctx, ids)
 	if err != nil {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || concernsAll(err) {
 			return err
 		}
 		if half := len(ids) / 2; half > 0 {
@@ -91,4 +93,14 @@ func (f *Follower) visit(ctx context.Context, ids []string, step Step, total *Ou
 	total.More = total.More || o.More
 	total.Waiting = total.Waiting || o.Waiting
 	return nil
+}
+
+// concernsAll reports whether a step has failed for a reason that no partner's data can cause: there is no connection, or
+// the statement is invalid or not permitted (SQLSTATE class 42).
+func concernsAll(err error) bool {
+	if _, unreachable := errors.AsType[*pgconn.ConnectError](err); unreachable {
+		return true
+	}
+	refusal, refused := errors.AsType[*pgconn.PgError](err)
+	return refused && strings.HasPrefix(refusal.Code, "42")
 }
