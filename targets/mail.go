@@ -177,14 +177,14 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	if err != nil {
 		return nil, nil, err
 	}
-	conn, err := m.Guard.DialContext(ctx, "tcp", m.Spec.Server)
+	socket, err := m.Guard.DialContext(ctx, "tcp", m.Spec.Server)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer func() { _ = conn.Close() }()                         // Quit has ended it, or it failed
-	stop := context.AfterFunc(ctx, func() { _ = conn.Close() }) // reads and writes end with ctx
+	var conn net.Conn = &bounded{Conn: socket, left: mailAnswers}
+	defer func() { _ = conn.Close() }()                           // Quit has ended it, or it failed
+	stop := context.AfterFunc(ctx, func() { _ = socket.Close() }) // reads and writes end with ctx
 	defer stop()
-	conn = &bounded{Conn: conn, left: mailAnswers}
 	secure := m.secure.Clone()
 	secure.ServerName = host
 	if m.Spec.TLS == "tls" {
