@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/outbox"
 )
 
 // HealthOf converts the state of an ERP destination, which is nil if it is healthy.
@@ -43,7 +44,7 @@ func (r Reader) ServiceProblems(ctx context.Context) (items []Work, err error) {
 
 // feedProblems reports a stalled feed. The invoices that it withholds have no payment status or hand-over to report it.
 func (r Reader) feedProblems(ctx context.Context) ([]Work, error) {
-	since, holder, err := r.Feed.Stalled(ctx)
+	since, holder, err := outbox.Feed{Pool: r.Subscriptions.Pool}.Stalled(ctx)
 	if err != nil || holder == "" {
 		return nil, err
 	}
