@@ -104,7 +104,8 @@ func checkReleasedCommand(t *testing.T, path []string, help string) int {
 		t.Errorf("%v %v: %v", path, required, err)
 	}
 
-	found := helpFlag.FindAllStringSubmatch(help, -1)
+	// A continued line of an example can begin with a flag.
+	found := helpFlag.FindAllStringSubmatch(strings.ReplaceAll(help, "\\\n", ""), -1)
 	for _, m := range found {
 		short, negatable, name, takesValue := m[1], m[3] != "", m[4], m[5] != ""
 		spellings := []string{"--" + name}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/web"
@@ -98,6 +99,8 @@ func sampleValue(v *kong.Value) string {
 		return "1s"
 	case bool:
 		return "true"
+	case []uuid.UUID:
+		return "01980c3e-1b2c-7d3e-8f40-5162738495a6"
 	}
 	return "1"
 }
