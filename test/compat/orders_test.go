@@ -3,6 +3,7 @@
 package compat_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,8 +50,12 @@ func TestOrdersStoredAsGenericAreDuplicatesAfterOptingIn(t *testing.T) {
 			expect(current, "held", x12("GP", "880", "G01*20261222*OLD"),
 				x12("IN", "810", "BIG*20261221*OLD~\nIT1*1*5*EA*4~\nTDS*2000", "PO1*1*5*EA*4~\n", "", "SE*4", "SE*5"))
 			expect(current, "posted", messages("NEW")...)
-			if n := s.count(`select count(*) from document where class = 'generic' and segments is not null`); n != 13 { // the new 880 is an invoice
-				t.Errorf("%d generic documents before opting in, want 13", n)
+			generic := 12 // an 880 is an invoice, except to the first three releases
+			if slices.Contains(testkit.Releases[:3], release) {
+				generic++
+			}
+			if n := s.count(`select count(*) from document where class = 'generic' and segments is not null`); n != generic {
+				t.Errorf("%d generic documents before opting in, want %d", n, generic)
 			}
 
 			current.run("", nil, "partners", "set", partner, "documents.opt_in=[order, order_response]")
