@@ -30,6 +30,6 @@ func (f Feed) Stalled(ctx context.Context) (since time.Time, holder string, err 
 	} else if err != nil {
 		return time.Time{}, "", fmt.Errorf("look for withheld events: %w", err)
 	}
-	holder, err = Subscriptions{Pool: f.Pool}.Holder(ctx)
+	holder, err = Subscriptions(f).Holder(ctx)
 	return since, holder, err
 }
