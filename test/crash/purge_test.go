@@ -423,6 +423,12 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 		run(t, fmt.Sprintf("its volume is full when something is to be moved/%d", n+1), func(t *testing.T) {
 			a := newAgedOnItsOwn(t, newSiteIn(t, filepath.Join(dir, "pg"), "", small, 0))
 			g := a.atDue(t, a.url, fmt.Sprintf("EDIGW_FAULT=purge committed=stop:2s@%d", transactions(t)-1))
+			// On a full volume, PostgreSQL panics if it needs a new WAL segment or has a checkpoint to finish.
+			for _, sql := range []string{`select pg_switch_wal()`, `checkpoint`} {
+				if _, err := a.pool.Exec(t.Context(), sql); err != nil {
+					t.Fatal(err)
+				}
+			}
 			g.begin(t)
 			g.reached(t, "purge committed", 1)
 			free := fill(t, dir)
