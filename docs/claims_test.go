@@ -14,8 +14,12 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	if measured == nil {
 		t.Fatal("docs/performance.md has no rate for 32 clients")
 	}
+	pipeline := regexp.MustCompile(`(?m)^\| Instant ERP, 20 partners \| ([0-9,]+) \|`).FindStringSubmatch(readFile(t, "docs/performance.md"))
+	if pipeline == nil {
+		t.Fatal("docs/performance.md has no rate into the ERP")
+	}
 	readme := strings.Fields(readFile(t, "README.md"))
-	for _, figure := range measured[1:] {
+	for _, figure := range append(measured[1:], pipeline[1]) {
 		if !slices.Contains(readme, figure) {
 			t.Errorf("README.md does not quote %s from docs/performance.md", figure)
 		}
