@@ -420,7 +420,9 @@ CREATE TABLE public.delivery (
     signer text,
     diagnosis jsonb,
     document_numbers text,
-    order_numbers text
+    order_numbers text,
+    delivered_by text,
+    as4 jsonb
 )
 PARTITION BY RANGE (purge_month);
 
@@ -451,7 +453,9 @@ CREATE TABLE public.delivery_default (
     signer text,
     diagnosis jsonb,
     document_numbers text,
-    order_numbers text
+    order_numbers text,
+    delivered_by text,
+    as4 jsonb
 );
 
 CREATE TABLE public.delivery_held (
@@ -481,7 +485,9 @@ CREATE TABLE public.delivery_held (
     signer text,
     diagnosis jsonb,
     document_numbers text,
-    order_numbers text
+    order_numbers text,
+    delivered_by text,
+    as4 jsonb
 );
 
 CREATE TABLE public.document (
@@ -540,7 +546,8 @@ CREATE TABLE public.document (
     fingerprint bigint,
     report_number text,
     shipment_indexed boolean,
-    shipment_current boolean
+    shipment_current boolean,
+    as4 jsonb
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -1844,7 +1851,8 @@ CREATE TABLE public.subscription_stream (
     failing_since timestamp with time zone,
     paused_at timestamp with time zone,
     sent bigint DEFAULT 0 NOT NULL,
-    sent_at timestamp with time zone
+    sent_at timestamp with time zone,
+    notes jsonb
 )
 WITH (fillfactor='50');
 
