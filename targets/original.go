@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -38,7 +39,7 @@ func (w *Webhook) postOriginal(ctx context.Context, r *outbox.Record, p *posting
 	p.at = w.Now() // reading a large original takes time, and the signature expires
 	p.contentType, p.size, p.open = o.MediaType, o.Size, o.Open
 	p.header.Set("Idempotency-Key", `"`+p.id+`"`)
-	p.header.Set("Content-Disposition", `attachment; filename="`+o.Name+`"`)
+	p.header.Set("Content-Disposition", header.Disposition(o.Name))
 	p.header.Set(PartnerHeader, r.Partner)
 	p.header.Set(RewrittenHeader, strconv.FormatBool(o.Rewritten))
 	client := *w.client

@@ -75,6 +75,9 @@ func TestExcerptHasAValidEnvelope(t *testing.T) {
 			isa + gs + "7|X|004010\nST|830|0001\nSE|2|0001\nST|830|0002\nSE|2|0002\nGE|2|7\n" +
 				gs + "8|X|004010\nST|830|0001\nSE|2|0001\nGE|1|8\nIEA|2|000000041\n", []int{1, 2},
 			isa + gs + "7|X|004010\nST|830|0002\nSE|2|0002\nGE|1|7\n" + gs + "8|X|004010\nST|830|0001\nSE|2|0001\nGE|1|8\nIEA|2|000000041\n"},
+		"X12 with a TA1": {
+			isa + "TA1|000000007|261127|0800|A|000\n" + gs + "7|X|004010\nST|830|0001\nSE|2|0001\nST|830|0002\nSE|2|0002\nGE|2|7\nIEA|1|000000041\n",
+			[]int{1}, isa + gs + "7|X|004010\nST|830|0002\nSE|2|0002\nGE|1|7\nIEA|1|000000041\n"},
 		"a signed FatturaPA batch in Latin-1": {
 			fattura + body("\xe8") + body("2") + body("3") + signature + "</p:FatturaElettronica>", []int{0, 2},
 			fattura + body("\xe8") + body("3") + "</p:FatturaElettronica>"},

@@ -15,7 +15,7 @@ func (x *writer) segments(messages []int, groupTrailer, trailer string) {
 	if len(ic.Groups) > 0 {
 		headerEnd = ic.Groups[0].Offset
 	}
-	x.copy(ic.Offset, headerEnd)
+	x.header(headerEnd)
 	lineEnd := x.lineEndBefore(headerEnd)
 
 	count := 0 // of groups, or of messages if there are none
@@ -36,6 +36,23 @@ func (x *writer) segments(messages []int, groupTrailer, trailer string) {
 	last := &ic.Messages[len(ic.Messages)-1]
 	x.trailer(trailer, count, max(last.Offset+last.Length, x.end()-piece), x.end())
 	x.write(lineEnd)
+}
+
+// header writes the segments before the given offset. It omits TA1 segments, which every excerpt would repeat.
+func (x *writer) header(end int64) {
+	d := x.ic.Delimiters
+	text := x.text(x.ic.Offset, min(end, x.ic.Offset+piece))
+	if x.ic.Syntax == "x12" {
+		length := 0
+		for segment := range bytes.SplitAfterSeq(text, []byte{d.Terminator}) {
+			if tag := bytes.TrimLeft(segment, "\r\n "); bytes.HasPrefix(tag, []byte{'T', 'A', '1', d.Element}) {
+				x.write(text[:length+len(segment)-len(tag)])
+				return
+			}
+			length += len(segment)
+		}
+	}
+	x.copy(x.ic.Offset, end)
 }
 
 // group writes messages of one group between its header and trailer.

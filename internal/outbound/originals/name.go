@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 )
@@ -40,7 +41,7 @@ func (r Reader) describe(ctx context.Context, f *File, event *outbox.Record, s *
 	}
 	f.Name = event.ID.String()
 	if label != "" {
-		f.Name += "-" + plain(label, 60)
+		f.Name += "-" + header.Token(label)
 	}
 	if f.Rewritten {
 		f.Name += ".rewritten"
@@ -54,17 +55,5 @@ func splitName(name string) (stem, extension string) {
 	name = name[strings.LastIndexAny(name, `/\`)+1:]
 	extension = path.Ext(name)
 	stem = strings.TrimSuffix(name, extension)
-	return stem, cmp.Or(strings.ToLower(plain(strings.TrimPrefix(extension, "."), 8)), "dat")
-}
-
-// plain returns at most limit characters of a partner's text, with an underscore for each that is not an ASCII letter,
-// a digit or a hyphen.
-func plain(text string, limit int) string {
-	text = strings.Map(func(r rune) rune {
-		if r == '-' || '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' {
-			return r
-		}
-		return '_'
-	}, text)
-	return text[:min(len(text), limit)]
+	return stem, cmp.Or(strings.ToLower(header.Token(strings.TrimPrefix(extension, "."))), "dat")
 }

@@ -7,6 +7,7 @@ package keystore
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/hmac"
 	"crypto/pbkdf2"
 	"crypto/sha256"
@@ -73,23 +74,48 @@ func Read(file []byte, password, alias string) (key any, certificates []*x509.Ce
 		return nil, nil, fmt.Errorf("the file is neither PEM nor PKCS#12: %w", err)
 	}
 	// The library verifies the MAC before it reads the content, on which it may fail.
-	if _, _, _, err := pkcs12.DecodeChain(s.pfx.der(), password); errors.Is(err, pkcs12.ErrIncorrectPassword) {
+	key, first, others, unread := pkcs12.DecodeChain(s.pfx.der(), password)
+	if errors.Is(unread, pkcs12.ErrIncorrectPassword) {
 		return nil, nil, ErrPassword
 	}
 	selected, err := s.selectKey(alias)
 	if err != nil {
 		return nil, nil, err
 	}
-	reduced, err := s.encodeWith(selected, password)
-	if err != nil {
-		return nil, nil, err
+	if unread != nil {
+		reduced, err := s.encodeWith(selected, password)
+		if err != nil {
+			return nil, nil, err
+		}
+		if key, first, others, err = pkcs12.DecodeChain(reduced, password); err != nil {
+			return nil, nil, fmt.Errorf("the store cannot be read: %w; the key must have the password of the store, and every "+
+				"certificate must be valid X.509, so %s", err, copyTheEntry)
+		}
 	}
-	key, first, others, err := pkcs12.DecodeChain(reduced, password)
-	if err != nil {
-		return nil, nil, fmt.Errorf("the store cannot be read: %w; the key must have the password of the store, and every "+
-			"certificate must be valid X.509, so copy the entry to a store of its own with `keytool -importkeystore -srcalias ALIAS`", err)
+	certificates = append([]*x509.Certificate{first}, others...)
+	// The library does not tell which entry a certificate belongs to.
+	if n := countCertificatesOf(key, certificates); len(s.keys) > 1 && n > 1 {
+		return nil, nil, fmt.Errorf("the store has %d certificates for the key of %q: %s", n, alias, copyTheEntry)
 	}
-	return key, append([]*x509.Certificate{first}, others...), nil
+	return key, certificates, nil
+}
+
+const copyTheEntry = "copy the entry to a store of its own with `keytool -importkeystore -srcalias ALIAS`"
+
+// countCertificatesOf returns the number of different certificates for a private key.
+func countCertificatesOf(key any, certificates []*x509.Certificate) int {
+	private, ok := key.(interface{ Public() crypto.PublicKey })
+	if !ok {
+		return 0
+	}
+	own, _ := x509.MarshalPKIXPublicKey(private.Public()) // a key of an unknown type matches no certificate
+	distinct := map[string]bool{}
+	for _, c := range certificates {
+		if bytes.Equal(c.RawSubjectPublicKeyInfo, own) {
+			distinct[string(c.Raw)] = true
+		}
+	}
+	return len(distinct)
 }
 
 // store is a PFX structure with its contents.

@@ -5,7 +5,9 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"errors"
+	"math/big"
 	"slices"
+	"strings"
 	"testing"
 
 	"software.sslmate.com/src/go-pkcs12"
@@ -75,6 +77,42 @@ func TestReadVerifiesTheOriginalMAC(t *testing.T) {
 	pfx.at(2, 0, 1).content[0]++
 	if _, _, err := Read(pfx.der(), "geheim", ""); !errors.Is(err, ErrPassword) {
 		t.Errorf("a changed MAC: %v", err)
+	}
+}
+
+// withAlias returns a key bag with a friendlyName attribute.
+func withAlias(bag element, alias byte) element {
+	const set, bmpString = 0x11 | constructed, 0x1e
+	name := compose(sequence, oid(oidFriendlyName), compose(set, element{tag: bmpString, content: []byte{0, alias}}))
+	return compose(sequence, bag.at(0), bag.at(1), compose(set, name))
+}
+
+func TestReadDoesNotGuessAmongRenewedCertificates(t *testing.T) {
+	t.Parallel()
+	key, _ := sampleStore(t)
+	certificate := func(serial int64) *x509.Certificate {
+		der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{SerialNumber: big.NewInt(serial)}, &x509.Certificate{}, key.Public(), key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &x509.Certificate{Raw: der}
+	}
+	for second, ambiguous := range map[int64]bool{1: false, 2: true} {
+		file, err := pkcs12.Modern2023.WithIterations(1).Encode(key, certificate(1), []*x509.Certificate{certificate(second)}, "geheim")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := parseStore(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if file, err = s.encodeWith([]element{withAlias(s.keys[0], 'a'), withAlias(s.keys[0], 'b')}, "geheim"); err != nil {
+			t.Fatal(err)
+		}
+		_, _, err = Read(file, "geheim", "b")
+		if refused := err != nil && strings.Contains(err.Error(), "2 certificates"); refused != ambiguous || !refused && err != nil {
+			t.Errorf("serial numbers 1 and %d: %v", second, err)
+		}
 	}
 }
 
