@@ -103,10 +103,13 @@ func startWatchInto(t *testing.T, log *testkit.LogBuffer, dir string, args ...st
 	}
 }
 
+// drop writes files, given as pairs of name and content, whose upload ended an hour ago.
 func drop(t *testing.T, dir string, files ...string) {
 	t.Helper()
 	for i := 0; i+1 < len(files); i += 2 {
-		if err := os.WriteFile(filepath.Join(dir, files[i]), []byte(files[i+1]), 0o600); err != nil {
+		upload, ended := filepath.Join(dir, ".upload"), time.Now().Add(-time.Hour)
+		if err := errors.Join(os.WriteFile(upload, []byte(files[i+1]), 0o600), os.Chtimes(upload, ended, ended),
+			os.Rename(upload, filepath.Join(dir, files[i]))); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -204,6 +207,13 @@ func TestWatch(t *testing.T) {
 			t.Error(diff)
 		}
 	})
+	t.Run("text that was just written waits, because its upload may have stalled", func(t *testing.T) {
+		a, dir := newAnswering(t), t.TempDir()
+		testkit.WriteFile(t, filepath.Join(dir, "stock.csv"), []byte("item,quantity\n4711,1"))
+		if r := watchOnce(t, a, dir); r.code != exitFailed || len(a.keys) != 0 || !slices.Equal(tree(t, dir), []string{"stock.csv"}) {
+			t.Errorf("exit %d, sent %v, left %v", r.code, a.keys, tree(t, dir))
+		}
+	})
 	t.Run("a link is not followed", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		if err := os.Symlink("/etc/hostname", filepath.Join(dir, "1.edi")); err != nil {
@@ -262,9 +272,10 @@ func TestWatch(t *testing.T) {
 	t.Run("it goes on until it is told to stop, and leaves nothing behind", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		end := startWatch(t, dir, "--partner", "acme", "--partner-token", "x", "--ingress", a.at, "--settle", "10ms", "--poll", "10ms")
-		drop(t, dir, "1.edi", "good 1")
+		const interchange = "\nUNB+UNOA:1+A+B+261128:0914+1'UNZ+0+1'"
+		drop(t, dir, "1.edi", "good 1"+interchange)
 		wait.Until(t, "the first file is archived", func() bool { return slices.Contains(tree(t, dir), "archive/DAY/1.edi") })
-		drop(t, dir, "2.edi", "good 2")
+		drop(t, dir, "2.edi", "good 2"+interchange)
 		wait.Until(t, "the second file is archived", func() bool { return slices.Contains(tree(t, dir), "archive/DAY/2.edi") })
 		if code, log := end(); code != 0 {
 			t.Errorf("exit %d\n%s", code, log)

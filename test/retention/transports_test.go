@@ -196,7 +196,7 @@ func (m *mailbox) deliver(emails ...[]byte) {
 // putFiles writes complete files, of which the first is the oldest.
 func (in *installation) putFiles(dir string, p *partner, files [][]byte) {
 	for i, file := range files {
-		upload, modified := filepath.Join(dir, ".upload"), time.Now().Add(time.Duration(i-len(files))*time.Minute)
+		upload, modified := filepath.Join(dir, ".upload"), time.Now().Add(time.Duration(i-len(files))*time.Minute-time.Hour)
 		check(in.t, errors.Join(os.WriteFile(upload, file, 0o644), os.Chmod(upload, 0o644), os.Chtimes(upload, modified, modified),
 			os.Rename(upload, filepath.Join(dir, p.mark("file name")))))
 	}

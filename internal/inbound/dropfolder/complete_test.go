@@ -118,7 +118,7 @@ func TestFormatWithoutATrailerCheckIsNeverComplete(t *testing.T) {
 	t.Parallel()
 	all := formats.All(nil)
 	for _, f := range all {
-		if hasTrailer[f.Name] == nil {
+		if hasTrailer[f.Name] == nil && f.Accepts == nil { // unparsed files have no trailer
 			t.Errorf("format %s has no entry in hasTrailer, so each of its files would wait for %s", f.Name, UnfinishedGrace)
 		}
 	}

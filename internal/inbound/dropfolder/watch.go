@@ -296,6 +296,9 @@ func (w *watcher) claimIfFinished(f *folder, u Upload, now time.Time) (*claimedF
 		return nil, err
 	}
 	state, err := Inspect(edi.File(file, st.Size()), formats.All(nil))
+	if state == Text && !w.options.Send { // the partner may be allowed to send unparsed files, which have no trailer
+		state = Unfinished
+	}
 	switch err := errors.Join(err, file.Close()); {
 	case err != nil:
 		return nil, err

@@ -20,8 +20,9 @@ var (
 	// metadataRoot matches an ebMS header on its own, and Holodeck B2B's description of a message.
 	metadataRoot = regexp.MustCompile(xmlRoot + `(Messaging|MessageMetaData)[\s>]`)
 	as2Field     = regexp.MustCompile(`(?im)^as2-(from|to)\s*[:=]`)
-	// headerLine matches a field as in HTTP or a Java properties file, a continuation, a comment or a request line.
-	headerLine = regexp.MustCompile(`^([A-Za-z][\w.-]*\s*[:=]|[ \t#]|POST |\r?\n)`)
+	// headerLine matches a field as in HTTP or a Java properties file, a continuation, a comment, a request line, or
+	// the title that phase2 writes.
+	headerLine = regexp.MustCompile(`^([A-Za-z][\w.-]*\s*[:=]|[ \t#]|POST |Message Headers:|\r?\n)`)
 )
 
 // IsReceipt reports whether a file without an interchange is an AS2 MDN, or an AS4 receipt or error.
