@@ -90,7 +90,7 @@ func TestWatchMeasuresIntoAFile(t *testing.T) {
 func TestWatchMeasuresForPrometheus(t *testing.T) {
 	t.Parallel()
 	a, dir, log := newAnswering(t), t.TempDir(), &testkit.LogBuffer{}
-	drop(t, dir, "1.edi", "good 1", "2.edi.part", "half")
+	drop(t, dir, "1.edi", complete("good 1"), "2.edi.part", "half")
 	end := startWatchInto(t, log, dir, "--partner", "acme", "--partner-token", "edigw_p_x", "--ingress", a.at, "--settle", "10ms", "--poll", "10ms", "--metrics-listen", "127.0.0.1:0")
 	want := []string{
 		`edigw_watch_files_total{outcome="archived",partner="acme"} 1`,

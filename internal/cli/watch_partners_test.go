@@ -51,8 +51,8 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	if err := os.Symlink("../acme", filepath.Join(drops, "h2", "error")); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "h2"), "1.edi", "file x")
-	drop(t, filepath.Join(drops, "h1"), "1.edi", "file 1", "2.edi", "file 2", "3.edi", "file 3")
+	drop(t, filepath.Join(drops, "h2"), "1.edi", complete("file x"))
+	drop(t, filepath.Join(drops, "h1"), "1.edi", complete("file 1"), "2.edi", complete("file 2"), "3.edi", complete("file 3"))
 	end := startWatch(t, drops, "--api", at, "--token", "edigw_t_x", "--ingress", at, "--settle", "10ms", "--poll", "10ms", "--jobs", "2")
 	<-hung
 	<-hung
@@ -61,14 +61,14 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 		return err == nil && len(found) > 0
 	}
 	for _, name := range []string{"a.edi", "b.edi"} { // one after the other: the second is seen while h1 hangs as well
-		drop(t, filepath.Join(drops, "acme"), name, name)
+		drop(t, filepath.Join(drops, "acme"), name, complete(name))
 		wait.Until(t, "the file of acme is archived", func() bool { return archived("acme", name) })
 	}
 	// And a partner who comes while another hangs.
 	if err := os.Mkdir(filepath.Join(drops, "late"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "late"), "c.edi", "file c")
+	drop(t, filepath.Join(drops, "late"), "c.edi", complete("file c"))
 	wait.Until(t, "the new partner's file is archived", func() bool { return archived("late", "c.edi") })
 	// A folder that is made anew is followed anew.
 	if err := os.Rename(filepath.Join(drops, "late"), filepath.Join(drops, ".was-late")); err != nil {
@@ -77,7 +77,7 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(drops, "late"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	drop(t, filepath.Join(drops, "late"), "d.edi", "file d")
+	drop(t, filepath.Join(drops, "late"), "d.edi", complete("file d"))
 	wait.Until(t, "its next file is archived", func() bool { return archived("late", "d.edi") })
 	if archived("h1", "1.edi") || archived("h1", "2.edi") {
 		t.Error("nothing hung")

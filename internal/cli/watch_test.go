@@ -115,6 +115,9 @@ func drop(t *testing.T, dir string, files ...string) {
 	}
 }
 
+// complete appends an interchange to text, so that a running watcher does not wait for the rest of the file.
+func complete(text string) string { return text + "\nUNB+UNOA:1+A+B+261128:0914+1'UNZ+0+1'" }
+
 // tree lists the files below dir, the day of the archive as DAY.
 func tree(t *testing.T, dir string) (list []string) {
 	t.Helper()
@@ -272,10 +275,9 @@ func TestWatch(t *testing.T) {
 	t.Run("it goes on until it is told to stop, and leaves nothing behind", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		end := startWatch(t, dir, "--partner", "acme", "--partner-token", "x", "--ingress", a.at, "--settle", "10ms", "--poll", "10ms")
-		const interchange = "\nUNB+UNOA:1+A+B+261128:0914+1'UNZ+0+1'"
-		drop(t, dir, "1.edi", "good 1"+interchange)
+		drop(t, dir, "1.edi", complete("good 1"))
 		wait.Until(t, "the first file is archived", func() bool { return slices.Contains(tree(t, dir), "archive/DAY/1.edi") })
-		drop(t, dir, "2.edi", "good 2"+interchange)
+		drop(t, dir, "2.edi", complete("good 2"))
 		wait.Until(t, "the second file is archived", func() bool { return slices.Contains(tree(t, dir), "archive/DAY/2.edi") })
 		if code, log := end(); code != 0 {
 			t.Errorf("exit %d\n%s", code, log)

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -27,7 +28,7 @@ func TestProbeThatIsRejectedWithoutAMICSuggestsASample(t *testing.T) {
 	p := &partners.Partner{ID: "acme"}
 	send := &p.AS2.Send
 	send.URL, send.From, send.To, send.Signature, send.Encryption, send.MDN = peer.URL, "US", "THEM", "none", "none", "unsigned"
-	_, err := probeAS2(t.Context(), &as2.Sender{Client: peer.Client()}, p, &channel.Message{})
+	_, err := probeAS2(t.Context(), &as2.Sender{Client: peer.Client()}, p, &channel.Message{Header: &header.Header{}})
 	if !errors.Is(err, as2.ErrUnexplained) || !strings.HasPrefix(explainChannelError(err), locale.Say("stage.failure.as2_unexplained")) {
 		t.Errorf("got %v, want a failure with the remedy", err)
 	}
