@@ -135,11 +135,12 @@ func outboundReference(reference string) []string {
 const maxCounted = 18 // digits
 
 // outboundReferencesOfGroup returns the interchange references that an outbound GS06 may belong to. The first group has the
-// interchange's number, and further groups put another digit before its last eight.
+// interchange's number, and further groups put another digit before its last eight. The interchange's own first digit
+// is 5 in the reserved range and 9 in the top range; see journal.Numbering.
 func outboundReferencesOfGroup(reference string) []string {
 	names := outboundReference(reference)
 	if len(names) == 1 && len(names[0]) == 9 {
-		names = append(append(names, outboundReference(names[0][1:])...), "5"+names[0][1:]) // see journal.ReservedFrom
+		names = append(append(names, outboundReference(names[0][1:])...), "5"+names[0][1:], "9"+names[0][1:])
 	}
 	return names
 }

@@ -53,7 +53,7 @@ func (g *Gateway) nextControlNumber(ctx context.Context, p *part) (string, error
 	if ctx.Value(dryRunKey{}) == true {
 		return "999999999", nil
 	}
-	by := journal.Numbering{First: p.owner.Send.FirstControlNumber, SendsDocuments: p.owner.Route(partners.ForDocuments, nil).Sends()}
+	by := journal.Numbering{First: p.owner.Send.FirstControlNumber, SendsDocuments: p.owner.ReceivesDocuments()}
 	by.Last = 99_999_999_999_999 // UNB 0020
 	if p.ic.Syntax == "x12" {
 		by.Last = 999_999_999 // ISA13

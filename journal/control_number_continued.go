@@ -18,12 +18,19 @@ const continuedScope = "acknowledgements continued"
 type Numbering struct {
 	First          int64 // send.first_control_number; 0 if it is not set
 	Last           int64 // the highest number that the syntax can carry
-	SendsDocuments bool
+	SendsDocuments bool  // documents can be sent to the partner, directly or through a hub
 }
 
-// NextAcknowledgement returns a number that no acknowledgement or assigned document of the partner has had. It is at
-// least by.First, unless documents are or were sent to the partner or the syntax cannot carry such a number. It is then in
-// the reserved range.
+// TopRange returns the start of the last numbers that the syntax can carry, and whether acknowledgements use them instead
+// of the reserved range. They do if only this range lies above by.First. Documents must then stay below it.
+func (by Numbering) TopRange() (from int64, used bool) {
+	from = by.Last + 1 - (ReservedUntil - ReservedFrom)
+	return from, by.First >= ReservedUntil && by.First < from
+}
+
+// NextAcknowledgement returns a number that no acknowledgement or assigned document of the partner has had. Numbers
+// continue from by.First until documents can be sent to the partner, and then come from the reserved range or the top
+// range. They are below by.First only if the syntax has no room above it.
 func (n *Numbers) NextAcknowledgement(ctx context.Context, partner string, by Numbering) (int64, error) {
 	if by.First == 0 {
 		return n.Next(ctx, partner, AcknowledgementScope)
@@ -41,7 +48,11 @@ func (n *Numbers) NextAcknowledgement(ctx context.Context, partner string, by Nu
 	if err != nil {
 		return 0, fmt.Errorf("reserve control numbers for partner %s: %w", partner, err)
 	}
-	return n.Next(ctx, partner, AcknowledgementScope)
+	number, err := n.Next(ctx, partner, AcknowledgementScope)
+	if from, used := by.TopRange(); used && err == nil {
+		number += from - ReservedFrom
+	}
+	return number, err
 }
 
 // leaveLowNumbers makes Next return numbers of the reserved range.

@@ -51,6 +51,9 @@ func TestAcknowledgementsContinueFromTheFirstControlNumber(t *testing.T) {
 
 		{"sending", journal.Numbering{First: 90_000, Last: lastISA13, SendsDocuments: true}, reserved + 1},
 		{"sending", journal.Numbering{First: 90_000, Last: lastISA13}, reserved + 2}, // documents may have used 90000
+		{"sending", journal.Numbering{First: 700_000_000, Last: lastISA13, SendsDocuments: true}, 900_000_003},
+		{"sending", journal.Numbering{First: 20261230000001, Last: lastUNB0020, SendsDocuments: true}, 99_999_900_000_004},
+		{"sending", journal.Numbering{First: 950_000_000, Last: lastISA13, SendsDocuments: true}, reserved + 5}, // no room above
 	} {
 		wantAcknowledgement(t, n, c.partner, c.by, c.want)
 	}

@@ -100,16 +100,32 @@ func lockAcknowledgementCounter(ctx context.Context, tx RowQuerier, partner stri
 // least first; 0 means the lowest free number. The caller must serialise the transactions of one partner. If the
 // counter is new and first is too low, the error is a *NumberUsedError.
 func (n *Numbers) Consecutive(ctx context.Context, tx RowQuerier, partner, scope string, first int64) (int64, error) {
+	return n.ConsecutiveFrom(ctx, tx, partner, scope, first, 0)
+}
+
+// LowestFree returns the lowest number, not below first, that a partner's acknowledgements have left to its documents.
+// It is final once Reserve has been called for the partner.
+func LowestFree(ctx context.Context, tx RowQuerier, partner string, first int64) (int64, error) {
+	floor, skipped, err := reserve(ctx, tx, partner)
+	if err != nil {
+		return 0, fmt.Errorf("read the control numbers of partner %s: %w", partner, err)
+	}
+	return max(floor, first+skipped), nil
+}
+
+// ConsecutiveFrom is like Consecutive, and also skips the numbers below lowest. A hub's counter for the address of another
+// partner needs that partner's LowestFree.
+func (n *Numbers) ConsecutiveFrom(ctx context.Context, tx RowQuerier, partner, scope string, first, lowest int64) (int64, error) {
 	const take = `
 		update control_number
 		set next = 1 + case when greatest(next, $3) >= $4 and greatest(next, $3) < $5 then $5 else greatest(next, $3) end
 		where partner_id = $1 and scope = $2
 		returning next`
 	var next int64
-	err := tx.QueryRow(ctx, take, partner, scope, first, ReservedFrom, ReservedUntil).Scan(&next)
+	err := tx.QueryRow(ctx, take, partner, scope, max(first, lowest), ReservedFrom, ReservedUntil).Scan(&next)
 	if errors.Is(err, pgx.ErrNoRows) {
 		if err = createCounter(ctx, tx, partner, scope, first); err == nil {
-			err = tx.QueryRow(ctx, take, partner, scope, first, ReservedFrom, ReservedUntil).Scan(&next)
+			err = tx.QueryRow(ctx, take, partner, scope, max(first, lowest), ReservedFrom, ReservedUntil).Scan(&next)
 		}
 	}
 	if err != nil {

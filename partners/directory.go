@@ -99,6 +99,7 @@ func (d *Directory) Load(ctx context.Context) error {
 	for _, p := range v.partners {
 		p.linkHub(v.partners[p.Routing.hub()])
 	}
+	markSuppliersOfSendingHubs(v.partners)
 	if err := d.Store.loadPredecessors(ctx, v.partners); err != nil {
 		return fmt.Errorf("load partners: %w", err)
 	}

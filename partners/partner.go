@@ -50,6 +50,9 @@ type Partner struct {
 
 	Routing *RouteSpec // nil if it has no route section; see Route
 	Via     *Partner   // the hub in route.via, or nil
+
+	// BehindSendingHub is set if a hub that is sent documents speaks for the partner. Only a Directory sets it.
+	BehindSendingHub bool
 }
 
 // The credentials that a partner must present on plain HTTP.

@@ -80,30 +80,54 @@ func (p *Partner) ownChannel(t Traffic) string {
 // RouteThrough is like Route for a message whose carrier has been chosen already. The header is the carrier's. A partner
 // that names the carrier in route.via can override parts of it.
 func (p *Partner) RouteThrough(t Traffic, carrier *Partner) Route {
-	r := Route{Carrier: carrier, Channel: carrier.ownChannel(t), Header: carrier.mirroredHeader(t)}
+	r := Route{Carrier: carrier, Channel: carrier.ownChannel(t), Header: carrier.mirroredRoles()}
+	var sections []*RouteSpec // a later one overrides an earlier one
 	if own := carrier.Routing; own != nil {
 		r.Key = own.Key
 		if own.Via == "" { // otherwise its header is meant for its hub
-			own.applyTo(&r.Header, t)
+			sections = append(sections, own)
 		}
 	}
 	if p.Routing != nil && p.Routing.Via == carrier.ID {
-		p.Routing.applyTo(&r.Header, t)
+		sections = append(sections, p.Routing)
 	}
+	for _, s := range sections {
+		s.applyTo(&r.Header)
+	}
+	service := carrier.as4Service(t, sections)
+	r.Header.AS4.Service, r.Header.AS4.ServiceType, r.Header.AS4.Action = service.Service, service.Type, service.Action
 	return r
 }
 
-// mirroredHeader translates the settings that preceded the route section: send.as4, as4.reply and the roles of inbound
-// messages.
-func (p *Partner) mirroredHeader(t Traffic) (h header.Templates) {
+// as4Service returns the service and action of the messages that p carries. The sections override send.as4 for documents
+// and as4.reply for everything else, which uses the service of documents only if it has none of its own.
+func (p *Partner) as4Service(t Traffic, sections []*RouteSpec) AS4Service {
+	var documents, answers AS4Service
+	if p.AS4 != nil {
+		documents, answers = p.Send.AS4, p.AS4.Reply
+	}
+	for _, s := range sections {
+		if s.AS4 == nil {
+			continue
+		}
+		if s.AS4.Service != "" {
+			documents = AS4Service{Service: s.AS4.Service, Type: s.AS4.ServiceType, Action: s.AS4.Action}
+		}
+		if own := s.AS4.Acknowledgements; own != nil {
+			answers = AS4Service{Service: own.Service, Type: unless(own.Type, AS4None), Action: own.Action}
+		}
+	}
+	if t == ForDocuments || answers.Service == "" {
+		return documents
+	}
+	return answers
+}
+
+// mirroredRoles returns a header with the default roles, which follow from those of inbound messages.
+func (p *Partner) mirroredRoles() (h header.Templates) {
 	if p.AS4 == nil {
 		return h
 	}
-	service := p.Send.AS4
-	if t != ForDocuments && p.AS4.Reply.Service != "" {
-		service = p.AS4.Reply
-	}
-	h.AS4.Service, h.AS4.ServiceType, h.AS4.Action = service.Service, service.Type, service.Action
 	h.AS4.FromRole = cmp.Or(customRole(p.AS4.To.Role), as4Initiator)
 	h.AS4.ToRole = cmp.Or(customRole(p.AS4.From.Role), as4Responder)
 	return h
@@ -140,5 +164,22 @@ func (p *Partner) Accepts(messageType string, deliveredBy *Partner) bool {
 func (p *Partner) linkHub(hub *Partner) {
 	if hub.isHubOf(p) {
 		p.Via = hub
+	}
+}
+
+// ReceivesDocuments reports whether documents can be sent to the partner's address: on its own route, or by submitting them
+// for a hub that speaks for it.
+func (p *Partner) ReceivesDocuments() bool {
+	return p.BehindSendingHub || p.Route(ForDocuments, nil).Sends()
+}
+
+// markSuppliersOfSendingHubs sets BehindSendingHub. The partners must be linked to their hubs.
+func markSuppliersOfSendingHubs(all map[string]*Partner) {
+	for _, hub := range all {
+		for _, id := range hub.SpeaksFor {
+			if p := all[id]; p != nil && hub.Route(ForDocuments, nil).Sends() {
+				p.BehindSendingHub = true
+			}
+		}
 	}
 }

@@ -162,8 +162,8 @@ func (d *document) conversationID(into *string) func(ast.Node, string) {
 	}
 }
 
-// applyTo overrides the parts of h that the section sets.
-func (s *RouteSpec) applyTo(h *header.Templates, t Traffic) {
+// applyTo overrides the parts of h that the section sets, except for the AS4 service and action.
+func (s *RouteSpec) applyTo(h *header.Templates) {
 	set := func(into *string, value string) { *into = cmp.Or(value, *into) }
 	set(&h.FileName, s.FileName)
 	set(&h.ContentType, s.ContentType)
@@ -178,12 +178,6 @@ func (s *RouteSpec) applyTo(h *header.Templates, t Traffic) {
 	a := s.AS4
 	if a == nil {
 		return
-	}
-	switch own := a.Acknowledgements; {
-	case t != ForDocuments && own != nil:
-		h.AS4.Service, h.AS4.ServiceType, h.AS4.Action = own.Service, unless(own.Type, AS4None), own.Action
-	case a.Service != "":
-		h.AS4.Service, h.AS4.ServiceType, h.AS4.Action = a.Service, a.ServiceType, a.Action
 	}
 	set(&h.ConversationID, a.ConversationID)
 	set(&h.RefToMessageID, a.RefToMessageID)

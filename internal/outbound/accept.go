@@ -94,7 +94,7 @@ func (s *Store) inQueueTransaction(ctx context.Context, partner string, do func(
 		return err
 	}
 	defer done()
-	if err := s.reserveNumbers(ctx, partner); err != nil {
+	if err := s.reserveAddressees(ctx, partner); err != nil {
 		return err
 	}
 	tx, err := pgtx.Begin(ctx, s.Pool, s.Notices, s.Hook)

@@ -24,7 +24,7 @@ func (s *Store) Monitor(ctx context.Context, all func() []*partners.Partner, log
 		for _, p := range all() {
 			switch {
 			case err != nil:
-			case p.Route(partners.ForDocuments, nil).Sends():
+			case p.ReceivesDocuments():
 				err = s.reserveNumbers(ctx, p.ID)
 			case p.Send.FirstControlNumber > 0:
 				err = s.Numbers.Continue(ctx, p.ID)

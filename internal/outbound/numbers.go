@@ -110,6 +110,38 @@ func findGroup(groups []Group, functionalID, reference string) int {
 	})
 }
 
+// addressee returns the partner that owns the recipient address of m, and whose acknowledgements therefore share its
+// envelope addresses. It differs from m.Partner if the message was submitted for a hub.
+func (s *Store) addressee(m *Message) *partners.Partner {
+	p := s.Partner(m.Partner)
+	if p == nil {
+		return &partners.Partner{ID: m.Partner}
+	}
+	address := partners.Identifier{Qualifier: m.Recipient.Qualifier, ID: m.Recipient.ID}
+	for _, id := range p.SpeaksFor {
+		if behind := s.Partner(id); behind != nil && slices.Contains(behind.Identifiers, address) {
+			return behind
+		}
+	}
+	return p
+}
+
+func topRange(addressee *partners.Partner, syntax string) (from int64, used bool) {
+	return journal.Numbering{First: addressee.Send.FirstControlNumber, Last: maxNumber(syntax)}.TopRange()
+}
+
+// reservedForAcknowledgements names the range of the addressee's acknowledgements that contains n, or returns "".
+func reservedForAcknowledgements(addressee *partners.Partner, syntax string, n int64) string {
+	const text = "The control numbers from %d to %d are reserved for acknowledgements"
+	if n >= journal.ReservedFrom && n < journal.ReservedUntil {
+		return fmt.Sprintf(text, journal.ReservedFrom, journal.ReservedUntil-1)
+	}
+	if from, used := topRange(addressee, syntax); used && n >= from {
+		return fmt.Sprintf(text, from, maxNumber(syntax))
+	}
+	return ""
+}
+
 // checkOwnNumbers returns a *Refusal if a finished interchange has a control number that is not free.
 func (s *Store) checkOwnNumbers(ctx context.Context, tx querier, m *Message) error {
 	if m.ControlReference == "" {
@@ -126,11 +158,12 @@ func (s *Store) checkOwnNumbers(ctx context.Context, tx querier, m *Message) err
 		return &Refusal{Code: CodeNumberReused, Detail: cause + ". Give the document a new InstanceIdentifier."}
 	}
 	reference := normalReference(m.ControlReference)
-	if n, err := strconv.ParseInt(reference, 10, 64); cause == "" && err == nil && n >= journal.ReservedFrom && n < journal.ReservedUntil {
-		cause = fmt.Sprintf("The control numbers from %d to %d are reserved for acknowledgements", journal.ReservedFrom, journal.ReservedUntil-1)
+	addressee := s.addressee(m)
+	if n, err := strconv.ParseInt(reference, 10, 64); cause == "" && err == nil {
+		cause = reservedForAcknowledgements(addressee, m.Syntax, n)
 	}
 	if cause == "" {
-		used, err := outbox.ReferenceUsed(ctx, tx, m.Partner, reference)
+		used, err := outbox.ReferenceUsed(ctx, tx, addressee.ID, reference)
 		if err != nil || !used {
 			return err
 		}
@@ -141,18 +174,30 @@ func (s *Store) checkOwnNumbers(ctx context.Context, tx querier, m *Message) err
 }
 
 // assignNumbers gives m the next control numbers of its sender and recipient. It passes over numbers that finished
-// interchanges have used.
+// interchanges or acknowledgements have used.
 func (s *Store) assignNumbers(ctx context.Context, tx querier, p *partners.Partner, m *Message) error {
 	pair := strings.ToUpper(fmt.Sprintf("%s %q:%q %q:%q", m.Syntax, m.Sender.ID, m.Sender.Qualifier, m.Recipient.ID, m.Recipient.Qualifier))
+	addressee, lowest := s.addressee(m), int64(0)
+	if addressee.ID != m.Partner {
+		var err error
+		if lowest, err = journal.LowestFree(ctx, tx, addressee.ID, addressee.Send.FirstControlNumber); err != nil {
+			return err
+		}
+	}
+	highest := maxNumber(m.Syntax)
+	top, topInUse := topRange(addressee, m.Syntax)
+	if topInUse {
+		highest = top - 1
+	}
 	next := func(counter string) (int64, error) {
-		n, err := s.Numbers.Consecutive(ctx, tx, m.Partner, counter+" "+pair, p.Send.FirstControlNumber)
+		n, err := s.Numbers.ConsecutiveFrom(ctx, tx, m.Partner, counter+" "+pair, p.Send.FirstControlNumber, lowest)
 		if used, ok := errors.AsType[*journal.NumberUsedError](err); ok {
 			return 0, &Refusal{Code: CodeNotConfigured, Detail: fmt.Sprintf("Acknowledgements to partner %s may have used the "+
 				"control numbers below %d. Set send.first_control_number to at least that number, or remove it.", p.ID, used.Lowest)}
 		}
-		if err == nil && n > maxNumber(m.Syntax) {
+		if err == nil && n > highest {
 			return 0, &Refusal{Code: CodeNotConfigured, Detail: fmt.Sprintf("The next control number for partner %s is %d, "+
-				"but the syntax allows at most %d. Agree on another sender identifier with the partner.", p.ID, n, maxNumber(m.Syntax))}
+				"but documents can have at most %d. Agree on another sender identifier with the partner.", p.ID, n, highest)}
 		}
 		return n, err
 	}
@@ -161,6 +206,15 @@ func (s *Store) assignNumbers(ctx context.Context, tx querier, p *partners.Partn
 		n, err := next("documents")
 		if err != nil {
 			return err
+		}
+		if n >= top { // acknowledgements may have used the range under a lower send.first_control_number
+			used, err := outbox.ReferenceUsed(ctx, tx, addressee.ID, strconv.FormatInt(n, 10))
+			if err != nil {
+				return err
+			}
+			if used {
+				continue
+			}
 		}
 		if m.ControlReference = strconv.FormatInt(n, 10); m.Syntax == syntaxX12 {
 			m.ControlReference = fmt.Sprintf("%09d", n)
@@ -207,6 +261,20 @@ func (s skip) Read([]byte) (int, error) {
 		return 0, fmt.Errorf("skip a control number: %w", err)
 	}
 	return 0, io.EOF
+}
+
+// reserveAddressees calls reserveNumbers for the partner and for those that it speaks for.
+func (s *Store) reserveAddressees(ctx context.Context, partner string) error {
+	ids := []string{partner}
+	if p := s.Partner(partner); p != nil {
+		ids = append(ids, p.SpeaksFor...)
+	}
+	for _, id := range ids {
+		if err := s.reserveNumbers(ctx, id); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // reserveNumbers moves the partner's acknowledgements out of the range of its documents, once in each process.

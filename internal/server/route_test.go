@@ -342,3 +342,72 @@ func TestChangedRouteAppliesOnlyWhileThePartnerCanHaveNoCopy(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+// isa13 returns the control number of the next request, which must contain text.
+func (r *routeRig) isa13(text string) string {
+	r.t.Helper()
+	body := r.next().body
+	requireText(r.t, body, text)
+	return strings.Split(body, "*")[13]
+}
+
+func TestDocumentsAndAcknowledgementsBehindAHubNeverShareANumber(t *testing.T) {
+	t.Parallel()
+	r := newRouteRig(t)
+	r.partners("dairy", "mill send: {by: none, first_control_number: 90000}", as2Hub("van", "mdn: none", ""))
+	var got []string
+	acknowledge := func(reference int) {
+		for _, supplier := range []string{"DAIRY", "MILL"} {
+			r.relay("VAN", x12Invoice(supplier, "BUYER", reference, fmt.Sprint("D-", reference)))
+			got = append(got, r.isa13("ST*997"))
+		}
+	}
+	refused := func(reference int) {
+		t.Helper()
+		body := strings.NewReader(x12Invoice("BUYER", "MILL", reference, "B-0"))
+		_, err := r.submissions.Submit(t.Context(), submit.Request{Partner: "van", Body: body, Size: -1})
+		if refusal, ok := errors.AsType[*outbound.Refusal](err); !ok || refusal.Code != outbound.CodeNumberReused {
+			t.Errorf("a finished interchange with the number %d: got %v", reference, err)
+		}
+	}
+	assign := func(supplier, number string) {
+		r.partners(as2Hub("van", "mdn: none", "send: {by: as2, renumber: true},"))
+		r.send(submit.Request{Partner: "van"}, x12Invoice("BUYER", supplier, 1, number))
+		got = append(got, r.isa13(number))
+	}
+	acknowledge(1) // each supplier leases 100 numbers
+	r.partners(as2Hub("van", "mdn: none", "send: {by: as2},"))
+	refused(90000)
+	assign("DAIRY", "B-1")
+	assign("MILL", "B-2")
+	acknowledge(2)
+
+	r.partners("mill send: {by: none, first_control_number: 700000000}", as2Hub("van", "mdn: none", "send: {by: as2},"))
+	refused(900000050)
+	acknowledge(3)
+	assign("MILL", "B-3")
+	r.partners("mill send: {by: none, first_control_number: 900000002}")
+	assign("MILL", "B-4")
+	want := []string{"000000001", "000090000", "000000101", "000090100", "500000001", "500000001", "500000002", "900000002",
+		"700000000", "900000003"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAcknowledgementsLeaveDuringAPause(t *testing.T) {
+	t.Parallel()
+	r := newRouteRig(t)
+	r.partners("dairy", "mill", as2Hub("van", "mdn: none", ""))
+	r.status.Store(http.StatusServiceUnavailable)
+	r.relay("VAN", x12Invoice("DAIRY", "BUYER", 1, "D-1"))
+	r.next()
+	r.partners("dairy state: paused", as2Hub("van", "mdn: none", "state: paused,"))
+	r.status.Store(http.StatusOK)
+	wait.Until(t, "the 997 is delivered", func() bool {
+		_, err := r.database.Pool.Exec(t.Context(), `update effect set due_at = now() where state <> 3 and lease_id is null;
+			update effect_pause set due_at = now()`)
+		r.check(err)
+		return r.count(`effect where partner_id = 'dairy' and target = 'acknowledgement-as2' and state = 3`) == 1
+	})
+}
