@@ -7,17 +7,21 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func TestTransportDriftOfAPausedPartnerIsProcessedOnlyAfterResuming(t *testing.T) {
+func TestTransportDriftIsDecidedDuringAPause(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
-	r.MaySpeakFor = (&partners.Directory{}).MaySpeakFor
-	r.policy(alone)
-	r.must("T", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "T1 I1b")
-	r.must("T", interchange("REF2", message{number: "R-2"}), gateway.Drift, gateway.ToldDrift, "T6")
-	r.set("acme", noAddress, func(p *partners.Partner) { p.Active = false })
-	r.refused(gateway.Decision{Choice: gateway.ProcessPayload}, gateway.DoesNotPost)
-	r.set("acme", noAddress, func(p *partners.Partner) { p.Active = true })
-	if got := r.decide(gateway.ProcessPayload); got.Posted != 1 {
+	held := func() *rig {
+		r := advised(t, false)
+		r.MaySpeakFor = (&partners.Directory{}).MaySpeakFor
+		r.policy(func(p *partners.Policy) { p.OnDrift = "hold" })
+		r.must("T", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "T1 I1b")
+		r.must("T", interchange("REF2", message{number: "R-2"}), gateway.Drift, gateway.ToldDriftHeld, "T6")
+		r.set("acme", noAddress, func(p *partners.Partner) { p.Active = false })
+		return r
+	}
+	if got := held().decide(gateway.ProcessPayload); got.Posted != 1 {
 		t.Errorf("ruling %+v", got)
 	}
+	r := held()
+	r.decide(gateway.RejectPayload)
+	r.isAdvised("APERAK rejected DRIFT")
 }

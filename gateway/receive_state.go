@@ -280,8 +280,10 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 		return
 	}
 	owner := g.interchangeOwner(in, p.ic)
-	if owner == nil || !g.MaySpeakFor(in.Partner, owner) {
-		in.paused = cmp.Or(in.paused, pausedAmong(in.Partner, owner))
+	paused := pausedAmong(in.Partner, owner)
+	exemptFromPause := paused != nil && in.alreadyReceived
+	if owner == nil || !exemptFromPause && !g.MaySpeakFor(in.Partner, owner) {
+		in.paused = cmp.Or(in.paused, paused)
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
 			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
 				"ask us to add it to your identifiers.", in.Partner.ID, address(p.ic.Sender))}

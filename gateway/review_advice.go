@@ -40,7 +40,7 @@ func (x transportDecisionTask) payloadEnvelopes(ctx context.Context, v *dedup.Va
 		return nil, nil
 	}
 	in, err := x.splitStored(ctx, v)
-	if errors.As(err, new(*Refusal)) || errors.As(err, new(*Rejection)) || errors.As(err, new(*Paused)) { // nobody can be advised
+	if errors.As(err, new(*Refusal)) || errors.As(err, new(*Rejection)) { // nobody can be advised
 		return nil, nil
 	} else if err != nil {
 		return nil, err

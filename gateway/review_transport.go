@@ -24,8 +24,6 @@ func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
 		var rejection *Rejection
 		if x.in, err = x.splitStored(ctx, x.v); errors.As(err, &rejection) {
 			return doesNotPost().quoting(rejection.Detail, "the payload is rejected")
-		} else if paused, ok := errors.AsType[*Paused](err); ok {
-			return doesNotPost().quoting(paused.Error(), "resume the partner first")
 		} else if err != nil {
 			return err
 		}
@@ -52,7 +50,8 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	}
 	transport, _, _ := strings.Cut(x.ref.ID, ":")
 	in, err := x.g.split(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
-		Parts: ends, AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true, Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }})
+		Parts: ends, AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true, alreadyReceived: true,
+		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }})
 	if err != nil {
 		return nil, errors.Join(err, body.Close())
 	}
