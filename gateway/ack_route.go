@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/edigw/edigw/dedup"
@@ -43,6 +44,15 @@ func (c carriage) record(d *journal.Delivery) {
 
 // route returns the route of the acknowledgements or advices that answer p.
 func (p *part) route(t partners.Traffic) partners.Route { return p.owner.Route(t, p.carriage.hub) }
+
+// correlationFor returns the identifiers of the AS4 message that contained p, if carrier sent that message. They mean
+// nothing on another connection.
+func (p *part) correlationFor(carrier *partners.Partner) *header.Correlation {
+	if deliveredBy := cmp.Or(p.carriage.hub, p.owner); deliveredBy.ID != carrier.ID {
+		return nil
+	}
+	return p.carriage.as4
+}
 
 // acknowledgesInResponse reports whether the functional acknowledgement of p is part of the response.
 func (p *part) acknowledgesInResponse() bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -57,5 +58,32 @@ func TestStoredAcknowledgementIsSentThroughTheHubThatDelivered(t *testing.T) {
 	if n := r.count(`select count(*) from outbox o join effect e using (partner_id, event_id)
 		where partner_id = 'acme' and o.body->>'carrier' = 'van' and e.target = 'acknowledgement-as2'`); n != 1 {
 		t.Errorf("%d acknowledgements are queued for the hub, want 1", n)
+	}
+}
+
+func TestAcknowledgementRefersOnlyToAMessageOfItsCarrier(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, hub := range []string{"van", "other"} {
+		r.set(hub, edi.Party{ID: hub}, func(p *partners.Partner) {
+			p.SpeaksFor, p.Policy.Acknowledge = []string{"acme"}, "as4"
+			p.Routing = &partners.RouteSpec{AS4: &partners.RouteAS4{ConversationID: header.Received, RefToMessageID: header.Received}}
+		})
+	}
+	van := r.Partner("van")
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Routing, p.Via = &partners.RouteSpec{Via: "van"}, van })
+	for by, want := range map[string]int{"van": 1, "other": 0, "acme": 0} {
+		text := interchange(by, message{number: "R-" + by})
+		_, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "as4", Partner: r.Partner(by), Payload: edi.Bytes([]byte(text)),
+			SHA256: sha(text), Render: render, AS4: &header.Correlation{MessageID: "m@" + by, ConversationID: "c@" + by}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n := r.count(`select count(*) from outbox where body->>'carrier' = 'van' and body::text like '%@' || $1 || '%'`, by); n != want {
+			t.Errorf("%d acknowledgements for van refer to the message of %s, want %d", n, by, want)
+		}
+	}
+	if n := r.count(`select count(*) from outbox where body->>'carrier' = 'van'`); n != 3 {
+		t.Errorf("%d acknowledgements are queued for van, want 3", n)
 	}
 }

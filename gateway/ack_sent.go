@@ -55,7 +55,7 @@ func (g *Gateway) acknowledgementEvent(p *part, now time.Time, route partners.Ro
 	id, by := g.NewID(), route.Channel
 	body := outbox.AcknowledgementBody{Type: f.Type, Syntax: p.ic.Syntax, Reference: reference, MessageID: p.key.ID, Content: f.Content, Base64: f.Base64}
 	body.Names = route.Header.Names(header.Values{ID: id.String(), Created: now, Partner: p.owner.ID, Syntax: p.ic.Syntax, Type: f.Type,
-		Reference: reference, Answers: p.carriage.as4})
+		Reference: reference, Answers: p.correlationFor(route.Carrier)})
 	if route.Carrier.ID != p.owner.ID {
 		body.Carrier = route.Carrier.ID
 	}

@@ -146,3 +146,22 @@ func TestRouteHeaderCombinesOlderKeysTheHubAndThePartner(t *testing.T) {
 		t.Errorf("the route does not replace as4.reply: %+v", got)
 	}
 }
+
+func TestServiceOfDocumentsDoesNotReplaceThatOfAcknowledgements(t *testing.T) {
+	section := func(via, service string) *partners.RouteSpec {
+		return &partners.RouteSpec{Via: via, AS4: &partners.RouteAS4{Service: service, Action: "Order"}}
+	}
+	hub := &partners.Partner{ID: "van", AS4: &partners.AS4{}, Routing: section("", "B")}
+	hub.AS4.Reply = partners.AS4Service{Service: "A", Action: "Ack"}
+	supplier := &partners.Partner{ID: "dairy", Routing: section("van", "C")}
+	for p, want := range map[*partners.Partner]string{hub: "B/Order A/Ack A/Ack ", supplier: "C/Order A/Ack A/Ack "} {
+		got := ""
+		for _, traffic := range []partners.Traffic{partners.ForDocuments, partners.ForAcknowledgements, partners.ForAdvices} {
+			h := p.RouteThrough(traffic, hub).Header.AS4
+			got += h.Service + "/" + h.Action + " "
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", p.ID, got, want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (p partnersView) routeAS4Keys() []string {
 		return nil
 	}
 	keys := []string{"route.as4.from_role", "route.as4.to_role"}
-	if !p.hasSendAS4() && !p.hasAS4Reply() || p.Setting("route.as4.service") != "" {
+	if !p.hasSendAS4() || p.Setting("route.as4.service") != "" {
 		keys = append(keys, "route.as4.service", "route.as4.service_type", "route.as4.action")
 	}
 	if !p.hasAS4Reply() || p.Setting("route.as4.acknowledgements.service") != "" {

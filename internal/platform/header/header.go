@@ -5,7 +5,10 @@
 // configured, and expanding a valid template cannot fail.
 package header
 
-import "cmp"
+import (
+	"cmp"
+	"strings"
+)
 
 // Keywords of Templates.ConversationID and Templates.RefToMessageID.
 const (
@@ -64,9 +67,9 @@ type Correlation struct {
 
 // Expand returns the header of the message that v describes.
 func (t Templates) Expand(v Values) Header {
-	h := Header{Names: t.Names(v), ContentType: t.ContentType, AS4: t.AS4}
+	h := Header{Names: t.Names(v), ContentType: mediaTypeFor(v.Syntax, t.ContentType), AS4: t.AS4}
 	h.AS4.ContentID = expand(t.AS4.ContentID, v, asToken)
-	h.AS4.MimeType = cmp.Or(t.AS4.MimeType, t.ContentType)
+	h.AS4.MimeType = cmp.Or(mediaTypeFor(v.Syntax, t.AS4.MimeType), h.ContentType)
 	if t.Subject == "" && len(t.Fields) == 0 {
 		return h
 	}
@@ -78,6 +81,26 @@ func (t Templates) Expand(v Values) Header {
 		h.Fields["Subject"] = expandField(t.Subject, v)
 	}
 	return h
+}
+
+// mediaTypeFor returns configured, or "" if that would label the content as another syntax. One route can carry XML
+// documents and EDI acknowledgements. Content of an unknown syntax gets any type.
+func mediaTypeFor(syntax, configured string) string {
+	name, _, _ := strings.Cut(strings.ToLower(configured), ";")
+	fits := true
+	switch name = strings.TrimSpace(name); {
+	case syntax == "":
+	case strings.HasSuffix(name, "/xml"), strings.HasSuffix(name, "+xml"): // RFC 7303
+		fits = syntax == "xml"
+	case name == "application/edifact": // RFC 1767
+		fits = syntax == "edifact"
+	case name == "application/edi-x12":
+		fits = syntax == "x12"
+	}
+	if !fits {
+		return ""
+	}
+	return configured
 }
 
 // Names returns the Names of Expand.

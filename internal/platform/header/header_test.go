@@ -116,3 +116,22 @@ func TestInvalidSettingsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestMediaTypeOfAnotherSyntaxIsNotApplied(t *testing.T) {
+	for configured, want := range map[string]string{
+		"text/xml": "xml", "Application/XML ; charset=UTF-8": "xml", "application/ubl+xml": "xml",
+		"application/EDIFACT": "edifact", "application/edi-x12": "x12", "text/plain": "edifact x12 xml",
+	} {
+		for _, syntax := range []string{"edifact", "x12", "xml"} {
+			mediaType := ""
+			if strings.Contains(want, syntax) {
+				mediaType = configured
+			}
+			v := header.Values{Syntax: syntax}
+			general, forAS4 := header.Templates{ContentType: configured}.Expand(v), header.Templates{AS4: header.AS4{MimeType: configured}}.Expand(v)
+			if general.ContentType != mediaType || general.AS4.MimeType != mediaType || forAS4.AS4.MimeType != mediaType {
+				t.Errorf("%s for %s: got %+v and %+v, want %q", configured, syntax, general, forAS4, mediaType)
+			}
+		}
+	}
+}
