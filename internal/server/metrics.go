@@ -21,7 +21,7 @@ func (s *Server) registerCollectors(checks []web.Check) {
 		staleCollector{s},
 		quarantineCollector{all, s.gateway.QuarantineFull},
 		certificateCollector{all, s.clock.Now},
-		keyCollector{s.Admin.ring.Store.List, s.clock.Now, s.collectFailed("keys")},
+		keyCollector{s.Admin.ring.Store.List, all, s.clock.Now, s.collectFailed("keys")},
 		trafficCollector{habits.Store{Pool: pool}, all, s.collectFailed("traffic")},
 		workCollector{pool, s.collectFailed("queues")},
 		subscriptionCollector{outbox.Subscriptions{Pool: pool}, s.collectFailed("subscriptions")},

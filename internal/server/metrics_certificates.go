@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,16 +37,17 @@ func (c certificateCollector) Collect(to chan<- prometheus.Metric) {
 }
 
 // keyCollector exports the same for the gateway's keys. After that time, MDNs and receipts cannot be signed and
-// partners cannot encrypt.
+// partners cannot encrypt. It reports the earliest of the expiries that raise events.
 type keyCollector struct {
-	keys func(context.Context) ([]*keys.Key, error)
-	now  func() time.Time
-	fail func(error)
+	keys     func(context.Context) ([]*keys.Key, error)
+	partners func() []*partners.Partner
+	now      func() time.Time
+	fail     func(error)
 }
 
 var keyExpiry = prometheus.NewDesc("edigw_key_expiry_timestamp_seconds",
-	"Unix time after which the organisation has no key with a valid certificate for the given purpose.", []string{"organisation",
-		"purpose"}, nil)
+	"Unix time after which the organisation has no key with a valid certificate for the given purpose, or a key in a "+
+		"partner's route.key stops signing.", []string{"organisation", "purpose"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c keyCollector) Describe(to chan<- *prometheus.Desc) { to <- keyExpiry }
@@ -61,8 +61,17 @@ func (c keyCollector) Collect(to chan<- prometheus.Metric) {
 		c.fail(err)
 		return
 	}
-	list = slices.DeleteFunc(list, func(k *keys.Key) bool { return k.Retired != nil })
-	for _, e := range keys.Ends(list, c.now()) {
-		to <- prometheus.MustNewConstMetric(keyExpiry, prometheus.GaugeValue, float64(e.At.Unix()), e.Organisation, e.Purpose)
+	type series struct{ organisation, purpose string }
+	earliest := map[series]time.Time{}
+	for _, e := range ourExpiries(list, c.partners(), c.now()) {
+		for _, purpose := range e.Purposes {
+			s := series{e.Whose, purpose}
+			if known, ok := earliest[s]; !ok || e.At.Before(known) {
+				earliest[s] = e.At
+			}
+		}
+	}
+	for s, at := range earliest {
+		to <- prometheus.MustNewConstMetric(keyExpiry, prometheus.GaugeValue, float64(at.Unix()), s.organisation, s.purpose)
 	}
 }

@@ -45,11 +45,12 @@ func TestKeyExpiryIsMeasured(t *testing.T) {
 	}
 	retired := key("retired", 500)
 	retired.Retired = &now
-	gather := func(list []*keys.Key, err error) (values map[string]float64, failed error) {
+	gather := func(list []*keys.Key, err error, all ...*partners.Partner) (values map[string]float64, failed error) {
 		t.Helper()
 		r := prometheus.NewRegistry()
 		r.MustRegister(keyCollector{now: func() time.Time { return now }, fail: func(err error) { failed = err },
-			keys: func(context.Context) ([]*keys.Key, error) { return list, err }})
+			partners: func() []*partners.Partner { return all },
+			keys:     func(context.Context) ([]*keys.Key, error) { return list, err }})
 		found, err := r.Gather()
 		if err != nil {
 			t.Fatal(err)
@@ -65,6 +66,16 @@ func TestKeyExpiryIsMeasured(t *testing.T) {
 	t.Run("the end is that of the last key that is in use", func(t *testing.T) {
 		got, err := gather([]*keys.Key{key("2026", 10), key("2027", 100), retired}, nil)
 		if diff := cmp.Diff(map[string]float64{"north as2_sign": float64(now.AddDate(0, 0, 100).Unix())}, got); diff != "" || err != nil {
+			t.Errorf("%v (-want +got)\n%s", err, diff)
+		}
+	})
+	t.Run("a key that an active partner names ends it earlier", func(t *testing.T) {
+		naming := func(label string, active bool) *partners.Partner {
+			return &partners.Partner{Organisation: "north", Active: active, AS2: partners.AS2{Names: []string{"A"}}, Routing: &partners.RouteSpec{Key: label}}
+		}
+		got, err := gather([]*keys.Key{key("2025", 5), key("2026", 10), key("2027", 100)}, nil,
+			naming("2025", false), naming("2026", true), naming("2027", true))
+		if diff := cmp.Diff(map[string]float64{"north as2_sign": float64(now.AddDate(0, 0, 10).Unix())}, got); diff != "" || err != nil {
 			t.Errorf("%v (-want +got)\n%s", err, diff)
 		}
 	})
