@@ -32,7 +32,7 @@ func TestSettingsFormStoresEveryChoice(t *testing.T) {
 	for _, group := range p.Groups() {
 		for _, key := range group.Keys {
 			for _, option := range partnersOptions(key) {
-				if option == "as4" || option == "webhook" { // these need other fields
+				if option == "as4" || option == "webhook" || option == "via" { // these need other fields
 					continue
 				}
 				if got := save(key + "=" + option).Setting(key); got != option {

@@ -128,6 +128,7 @@ func TestOneGatewayAtATimeRunsAnExclusiveSource(t *testing.T) {
 func TestRepliesGoThroughTheOutbox(t *testing.T) {
 	t.Parallel()
 	r, p := newRig(t), &peer{}
+	r.applyPartners(strings.Replace(configuration, "id: acme\n", "id: acme\nroute: {file_name: \"{type}_{id}.txt\"}\n", 1))
 	spec := source.Spec{Partners: []string{"acme", "bolt"}, Replies: []string{source.ReplyAcknowledgements, source.ReplyReceipts}}
 	r.change(store.Put(kafkaSpec(spec)))
 	runner, _ := r.run(p)
@@ -151,6 +152,11 @@ func TestRepliesGoThroughTheOutbox(t *testing.T) {
 	var got []string
 	for _, reply := range p.replies {
 		got = append(got, strings.Join([]string{reply.Partner, reply.Type, reply.ContentType, string(reply.Body[:3])}, " "))
+		name := "" // an SFTP source then chooses one
+		if reply.Partner == "acme" && reply.Type == "CONTRL" {
+			name = "CONTRL_" + reply.ID.String() + ".txt"
+		}
+		equal(t, "file name", []string{name}, []string{reply.FileName})
 	}
 	slices.Sort(got)
 	equal(t, "replies", []string{
