@@ -2,30 +2,25 @@ package as2
 
 import (
 	"context"
-	"fmt"
 
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/partners"
 )
 
-// signingKey returns the key that signs messages and MDNs for p: the one in its route, or else the organisation's newest.
-// It returns nil if the organisation has none. A key that the route names is never replaced by another.
-func signingKey(ctx context.Context, p *partners.Partner, newest func(context.Context, string, Purpose) ([]Key, error),
+// signingKey returns the first of the keys that may sign for p, or nil if the organisation has none.
+func signingKey(ctx context.Context, p *partners.Partner, keys func(context.Context, string, Purpose) ([]Key, error),
 	named func(ctx context.Context, organisation, label string) (*Key, error),
 ) (*Key, error) {
-	label := p.Route(partners.ForConnection, nil).Key
-	if label == "" {
-		keys, err := newest(ctx, p.Organisation, ForSigning)
-		if len(keys) == 0 || err != nil {
+	newest := func(ctx context.Context, organisation string) ([]*Key, error) {
+		list, err := keys(ctx, organisation, ForSigning)
+		if len(list) == 0 {
 			return nil, err
 		}
-		return &keys[0], nil
+		return []*Key{&list[0]}, err
 	}
-	if named == nil {
-		return nil, fmt.Errorf("%w: partner %s has route.key, but NamedKey is not set", ErrNotConfigured, p.ID)
+	list, err := channel.SigningKeys[*Key]{All: newest, Named: named, NotConfigured: ErrNotConfigured}.For(ctx, p)
+	if len(list) == 0 || err != nil {
+		return nil, err
 	}
-	key, err := named(ctx, p.Organisation, label)
-	if err != nil {
-		return nil, fmt.Errorf("route.key of partner %s: %w", p.ID, err)
-	}
-	return key, nil
+	return list[0], nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -46,7 +47,7 @@ func (a *answering) withKey(ctx context.Context) error {
 	if a.signing != nil || a.partner == nil {
 		return nil
 	}
-	ours, err := signersFor(ctx, a.partner, a.h.Signers, a.h.NamedSigner)
+	ours, err := signingKeys{All: a.h.Signers, Named: a.h.NamedSigner, NotConfigured: ErrNotConfigured}.For(ctx, a.partner)
 	if err != nil {
 		return fmt.Errorf("load signing key: %w", err)
 	}
@@ -54,24 +55,7 @@ func (a *answering) withKey(ctx context.Context) error {
 	return nil
 }
 
-// signersFor returns the keys that may sign messages and receipts for p: the one in its route, or else all of the
-// organisation's. A key that the route names is never replaced by another.
-func signersFor(ctx context.Context, p *partners.Partner, all func(context.Context, string) ([]*wssec.Signing, error),
-	named func(ctx context.Context, organisation, label string) (*wssec.Signing, error),
-) ([]*wssec.Signing, error) {
-	label := p.Route(partners.ForConnection, nil).Key
-	if label == "" {
-		return all(ctx, p.Organisation)
-	}
-	if named == nil {
-		return nil, fmt.Errorf("%w: partner %s has route.key, but NamedSigner is not set", ErrNotConfigured, p.ID)
-	}
-	key, err := named(ctx, p.Organisation, label)
-	if err != nil {
-		return nil, fmt.Errorf("route.key of partner %s: %w", p.ID, err)
-	}
-	return []*wssec.Signing{key}, nil
-}
+type signingKeys = channel.SigningKeys[*wssec.Signing]
 
 // signingFor returns the first key that supports one of the partner's signature algorithms, or nil if there are no
 // keys. An organisation may need several, because eDelivery 1.15 and 2.0 have no algorithm in common. If none matches,
@@ -108,17 +92,20 @@ func TokenForm(name string) wssec.TokenForm {
 	return wssec.BinarySecurityToken
 }
 
-// errors renders an error signal. It adds a SOAP Fault if the partner is configured for one or the status is an error.
+// errors renders an error signal. It adds a SOAP Fault if the partner is configured for one.
 func (a *answering) errors(status int, errs ...*Error) (gateway.Rendered, error) {
 	var body *etree.Element
-	switch {
-	case status == statusAgain:
-		body = soapFault("Receiver", errs[0].Detail)
-	case a.asFault():
+	if a.asFault() {
 		status, body = statusFault, soapFault("Sender", errs[0].Detail)
 	}
 	text, err := write(errorTo(a.named, a.h.messageID(), a.h.now(), errs...), body, a.signing)
 	return gateway.Rendered{Status: status, ContentType: answerType, Body: text}, err
+}
+
+// retryLater renders the response to every temporary failure. It has no ebMS error: a sender retries while it has no
+// receipt (AS4 profile §3.2), but may take any error signal as final, even the EBMS:0202 of eDelivery AS4 1.15 §1.4.3.2.
+func retryLater(reason string) gateway.Rendered {
+	return gateway.Rendered{Status: statusAgain, ContentType: "text/plain; charset=utf-8", Body: []byte("Resend the message later: " + reason + "\n")}
 }
 
 // asFault reports whether the partner expects errors with a SOAP Fault.
@@ -172,7 +159,7 @@ func (a *answering) render(u *UserMessage, of *verifiedMessage) func(*gateway.Re
 		case gateway.SignalPositive:
 			rendered, err = a.receipt(u, of)
 		case gateway.SignalTryAgain:
-			rendered, err = a.errors(statusAgain, &Error{Code: DeliveryFailure, Detail: detail})
+			rendered = retryLater(detail)
 		default:
 			rendered, err = a.errors(statusError, &Error{Code: told.AS4, Detail: detail})
 		}

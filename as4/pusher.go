@@ -65,7 +65,7 @@ func (s Pusher) compose(ctx context.Context, p *partners.Partner, o Outgoing, h 
 	case h.AS4.Service == "":
 		return nil, nil, lacks("route.as4.service")
 	}
-	ours, err := signersFor(ctx, p, s.Signers, s.NamedSigner)
+	ours, err := signingKeys{All: s.Signers, Named: s.NamedSigner, NotConfigured: ErrNotConfigured}.For(ctx, p)
 	if err != nil {
 		return nil, nil, fmt.Errorf("load signing key: %w", err)
 	}
