@@ -214,7 +214,7 @@ false-holds: setup ## Send a simulated year of over 100,000 distinct invoices, a
 
 ##@ interop: Compare with other implementations and real invoices
 
-interop: setup ## Run a subset of the interop-as2 and interop-as4 tests, and all interop-cms tests
+interop: setup ## Run a subset of the interop-as2, interop-as4 and cutover tests, and all interop-cms tests
 	$(DEV) $(QUICK_JVM) go run ./bench/as2 -short
 	$(DEV) $(QUICK_JVM) go run ./bench/as4 -short
 	$(DEV) $(QUICK_JVM) go run ./bench/cms -interop -peers bin/peers
@@ -224,6 +224,10 @@ interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARG
 
 interop-as4: setup ## Test AS4 against phase4, Apache CXF and the Python library as4 (ARGS=-peers-only tests phase4 against itself)
 	go run ./bench/as4 $(ARGS)
+
+cutover: setup ## Replace OpenAS2 and phase4 with edigw after 1,000 interchanges on each connection, following the migration guide (for a shorter run: ARGS=-short)
+	go run ./bench/as2 -cutover $(ARGS)
+	go run ./bench/as4 -cutover $(ARGS)
 
 interop-cms: ## Test every CMS algorithm against Bouncy Castle
 	go run ./bench/cms -interop -peers bin/peers

@@ -47,6 +47,8 @@ func (r *run) fetched() []string {
 	switch {
 	case r.short, r.rate:
 		return []string{r.dir, "pyas2", "phase2", "openas2"}
+	case r.cutover:
+		return []string{r.dir, "pyas2", "openas2"}
 	case r.sendRate:
 		return []string{r.dir, "openas2"}
 	case r.bigSize > 0, r.backlog > 0:

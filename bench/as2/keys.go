@@ -23,7 +23,7 @@ func makeKeys(ctx context.Context, dir string) error {
 	for _, party := range []string{sender, receiver} {
 		name := filepath.Join(dir, party)
 		_, err := openssl(ctx, "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", name+".key.pem", "-out", name+".cert.pem",
-			"-subj", "/O=interop/CN="+party, "-days", "3", "-addext", "keyUsage=critical,digitalSignature,keyEncipherment")
+			"-subj", "/O=interop/CN="+party, "-days", "730", "-addext", "keyUsage=critical,digitalSignature,keyEncipherment")
 		if err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@
 // Usage:
 //
 //	go run ./bench/as2 [-peers-only] [-short] [-by pyas2] [-dir bin/peers]
+//	go run ./bench/as2 -cutover [-short]
 //	go run ./bench/as2 -rate [-rounds 5] [-compare NAME=PATH]
 //	go run ./bench/as2 -send-rate [-rounds 5] [-messages 400]
 //	go run ./bench/as2 -send-bytes 1073741824
@@ -26,6 +27,7 @@
 // not fetched then. With -rate edigw, phase2, OpenAS2 and pyas2lib receive the same messages by
 // turns (package rate). With -send-rate edigw and OpenAS2 send the same documents to one
 // receiver. With -send-bytes edigw sends one large interchange, and its peak memory is reported.
+// With -cutover, edigw replaces OpenAS2 (package cutover). -short includes a small cut-over.
 package main
 
 import (
@@ -51,6 +53,7 @@ func main() {
 	flag.StringVar(&r.dir, "dir", "bin/peers", "where the peers are fetched to")
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
 	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
+	flag.BoolVar(&r.cutover, "cutover", false, "test only the migration from OpenAS2 to edigw")
 	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, libas2, openssl, openas2 or edigw")
 	flag.BoolVar(&r.rate, "rate", false, "measure how fast edigw, phase2, OpenAS2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
@@ -67,6 +70,8 @@ func main() {
 	flag.Parse()
 	part := r.withGateway
 	switch {
+	case r.cutover:
+		part = func(ctx context.Context) error { return r.cutOver(ctx, r.program) }
 	case r.rate:
 		part = r.measureRates
 	case r.sendRate:
@@ -78,7 +83,7 @@ func main() {
 	case *peersOnly:
 		part = r.peersOnly
 	}
-	if r.short {
+	if r.short && !r.cutover {
 		r.Choice = peers.Chosen(few)
 	}
 	if r.short && (*peersOnly || r.rate || r.sendRate || r.bigSize > 0 || r.backlog > 0 || r.by != "") {
@@ -108,6 +113,7 @@ type run struct {
 	messages   int    // in one of them
 	limit      string // path of pg-limit
 	rate       bool
+	cutover    bool
 	sendRate   bool
 	bigSize    int64 // bytes that -send-bytes sends
 	backlog    int   // invoices that are queued for a slow endpoint

@@ -82,39 +82,50 @@ func alias(i int) string { return fmt.Sprint("OA", i) }
 // that receive under the names of received.
 func (r *run) startOpenAS2(ctx context.Context, url string, list []variant, received []string, ports openAS2Ports) (*openAS2, error) {
 	o := &openAS2{dir: filepath.Join(r.work, "openas2"), openAS2Ports: ports}
-	return o, r.launchOpenAS2(ctx, o, sender, receiver, o.partnerships(url, list, received))
+	return o, r.launchOpenAS2(ctx, o, sender, receiver, openAS2Config, o.partnerships(url, list, received))
 }
 
 // startOpenAS2Receiver starts OpenAS2 with the receiver's name and key, so that it accepts the same messages as edigw.
 func (r *run) startOpenAS2Receiver(ctx context.Context, ports openAS2Ports) (*openAS2, error) {
 	o := &openAS2{dir: filepath.Join(r.work, "openas2"), openAS2Ports: ports}
-	return o, r.launchOpenAS2(ctx, o, receiver, sender, fmt.Sprintf(`<partnerships>
-<partner name=%[1]q as2_id=%[2]q x509_alias=%[1]q email="edi@brennholm.example"/>
-<partner name=%[3]q as2_id=%[4]q x509_alias=%[3]q email="edi@nordhafen.example"/>
-<partnership name="inbound"><sender name=%[1]q/><receiver name=%[3]q/></partnership>
-</partnerships>
-`, sender, senderName, receiver, plainName))
+	return o, r.launchOpenAS2(ctx, o, receiver, sender, openAS2Config, inboundPartnerships(senderName))
 }
 
+// inboundPartnerships lets the receiver accept messages that are signed with the sender's key, under the given AS2 names.
+func inboundPartnerships(names ...string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "<partnerships>\n<partner name=%[1]q as2_id=%[2]q x509_alias=%[1]q email=\"edi@nordhafen.example\"/>\n", receiver, plainName)
+	for _, name := range names {
+		fmt.Fprintf(&b, "<partner name=%[1]q as2_id=%[1]q x509_alias=%[2]q email=\"edi@brennholm.example\"/>\n", name, sender)
+		fmt.Fprintf(&b, "<partnership name=%[1]q><sender name=%[1]q/><receiver name=%[2]q/></partnership>\n", name, receiver)
+	}
+	return b.String() + "</partnerships>\n"
+}
+
+// keystorePassword protects the keystore and its private key.
+const keystorePassword = "peer12"
+
+func (o *openAS2) keystore() string { return filepath.Join(o.dir, "keys.p12") }
+
 // launchOpenAS2 configures and starts o with the private key of party and the certificate of partner.
-func (r *run) launchOpenAS2(ctx context.Context, o *openAS2, party, partner, partnerships string) error {
+func (r *run) launchOpenAS2(ctx context.Context, o *openAS2, party, partner, config, partnerships string) error {
 	for _, folder := range []string{o.dir, filepath.Join(o.dir, "out")} {
 		if err := os.Mkdir(folder, 0o700); err != nil {
 			return err
 		}
 	}
-	store := filepath.Join(o.dir, "keys.p12")
+	store := o.keystore()
 	own, other := filepath.Join(r.keys, party), filepath.Join(r.keys, partner)
-	_, err := openssl(ctx, "pkcs12", "-export", "-inkey", own+".key.pem", "-in", own+".cert.pem", "-name", party, "-passout", "pass:peer12", "-out", store,
+	_, err := openssl(ctx, "pkcs12", "-export", "-inkey", own+".key.pem", "-in", own+".cert.pem", "-name", party, "-passout", "pass:"+keystorePassword, "-out", store,
 		"-certpbe", "PBE-SHA1-3DES", "-keypbe", "PBE-SHA1-3DES", "-macalg", "sha1") // its Bouncy Castle reads no newer ones
 	if err != nil {
 		return err
 	}
-	keytool := exec.CommandContext(ctx, "keytool", "-J-Dkeystore.pkcs12.legacy", "-importcert", "-noprompt", "-alias", partner, "-file", other+".cert.pem", "-keystore", store, "-storepass", "peer12")
+	keytool := exec.CommandContext(ctx, "keytool", "-J-Dkeystore.pkcs12.legacy", "-importcert", "-noprompt", "-alias", partner, "-file", other+".cert.pem", "-keystore", store, "-storepass", keystorePassword)
 	if out, err := keytool.CombinedOutput(); err != nil {
 		return fmt.Errorf("keytool: %w: %s", err, out)
 	}
-	config := strings.NewReplacer("DIR", o.dir, "PORT_OF_MDNS", fmt.Sprint(o.mdns), "PORT_OF_MESSAGES", fmt.Sprint(o.messages)).Replace(openAS2Config)
+	config = strings.NewReplacer("DIR", o.dir, "PASSWORD", keystorePassword, "PORT_OF_MDNS", fmt.Sprint(o.mdns), "PORT_OF_MESSAGES", fmt.Sprint(o.messages)).Replace(config)
 	if err := os.WriteFile(filepath.Join(o.dir, "config.xml"), []byte(config), 0o600); err != nil {
 		return err
 	}
@@ -134,7 +145,7 @@ const openAS2Config = `<?xml version="1.0" encoding="UTF-8"?>
 <openas2>
   <properties storageBaseDir="DIR" log_date_format="yyyy-MM-dd HH:mm:ss.SSS"
     as2_message_id_format="OPENAS2-$date.ddMMyyyyHHmmssZ$-$rand.UUID$@$msg.sender.as2_id$_$msg.receiver.as2_id$"/>
-  <certificates classname="org.openas2.cert.PKCS12CertificateFactory" filename="DIR/keys.p12" password="peer12" interval="300"/>
+  <certificates classname="org.openas2.cert.PKCS12CertificateFactory" filename="DIR/keys.p12" password="PASSWORD" interval="300"/>
   <partnerships classname="org.openas2.partner.XMLPartnershipFactory" filename="DIR/partnerships.xml" interval="120"/>
   <loggers><logger classname="org.openas2.logging.ConsoleLogger"/></loggers>
   <processor classname="org.openas2.processor.DefaultProcessor" pendingMDN="DIR/pending" pendingMDNinfo="DIR/pendinginfo">

@@ -113,14 +113,7 @@ type sending struct {
 // senders are those that are told a message a line.
 func (r *run) senders() []sending {
 	return slices.DeleteFunc([]sending{
-		{"pyas2", func(ctx context.Context) (program, error) {
-			p, err := peers.Start(ctx, "pyas2", python(r.dir, "pyas2_client.py", r.keys, sender, receiver)...)
-			if err != nil {
-				return program{}, err
-			}
-			port, err := listening(p)
-			return program{process: p, listens: port}, err
-		}, byPyas2()},
+		{"pyas2", r.startPyas2, byPyas2()},
 		{"phase2", func(ctx context.Context) (program, error) {
 			p, err := peers.Start(ctx, "phase2", java(r.dir, "phase2", "Client", r.keys, sender, receiver)...)
 			return program{process: p, checksMIC: true}, err
@@ -153,4 +146,14 @@ func (c combination) to(from program, to *server) (failure, err error) {
 		return fmt.Errorf("%d have arrived", len(got)), nil
 	}
 	return got[0].of(c.message), nil
+}
+
+// startPyas2 starts pyas2lib as the sender.
+func (r *run) startPyas2(ctx context.Context) (program, error) {
+	p, err := peers.Start(ctx, "pyas2", python(r.dir, "pyas2_client.py", r.keys, sender, receiver)...)
+	if err != nil {
+		return program{}, err
+	}
+	port, err := listening(p)
+	return program{process: p, listens: port}, err
 }

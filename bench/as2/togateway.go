@@ -83,7 +83,10 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return r.bothWays(ctx, g, servers, ports)
+	if err := r.bothWays(ctx, g, servers, ports); err != nil || !r.short {
+		return err
+	}
+	return r.cutOver(ctx, g.Program)
 }
 
 // bothWays has edigw send to the receivers, and OpenAS2, which is one of them, to edigw.

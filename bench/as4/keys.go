@@ -42,7 +42,7 @@ func makeKeys(ctx context.Context, dir string, rsa int) error {
 		return err
 	}
 	err := openssl(ctx, "req", "-x509", "-newkey", "rsa:3072", "-nodes", "-keyout", in("ca.key.pem"), "-out", in("ca.cert.pem"),
-		"-subj", "/O=interop/CN=issuer", "-days", "3", "-addext", "keyUsage=critical,keyCertSign")
+		"-subj", "/O=interop/CN=issuer", "-days", "730", "-addext", "keyUsage=critical,keyCertSign")
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func makeKeys(ctx context.Context, dir string, rsa int) error {
 				{"pkey", "-in", name + ".key.pem", "-pubout", "-out", name + ".pub.pem"},
 				{"req", "-new", "-key", in("ca.key.pem"), "-subj", "/O=interop/CN=" + party + " " + k.keys + " " + k.purpose, "-out", name + ".csr.pem"},
 				{"x509", "-req", "-in", name + ".csr.pem", "-force_pubkey", name + ".pub.pem", "-CA", in("ca.cert.pem"), "-CAkey", in("ca.key.pem"),
-					"-CAcreateserial", "-days", "3", "-extfile", in("extensions"), "-out", name + ".cert.pem"},
+					"-CAcreateserial", "-days", "730", "-extfile", in("extensions"), "-out", name + ".cert.pem"},
 			}
 			for _, arguments := range steps {
 				if err := openssl(ctx, arguments...); err != nil {

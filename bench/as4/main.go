@@ -15,12 +15,14 @@
 // Usage:
 //
 //	go run ./bench/as4 [-peers-only] [-short] [-dir bin/peers]
+//	go run ./bench/as4 -cutover [-short]
 //	go run ./bench/as4 -rate [-rounds 5] [-compare NAME=PATH]
 //
 // With -peers-only phase4's own servlet receives, which shows that the peers and
 // their keys are as they should be before anyone is measured with them. With -short a
 // few combinations stand for the others (few.go), as every change has to pass. With -rate
 // edigw and phase4's servlet receive the same messages by turns (package rate).
+// With -cutover, edigw replaces phase4's servlet (package cutover). -short includes a small cut-over.
 package main
 
 import (
@@ -44,7 +46,8 @@ func main() {
 	r := run{Tally: peers.Tally{Out: os.Stdout, Columns: 76}, rsa: 3072}
 	flag.StringVar(&r.dir, "dir", "bin/peers", "where the peers are fetched to")
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
-	short := flag.Bool("short", false, "the few combinations that stand for the others")
+	onlyCutOver := flag.Bool("cutover", false, "test only the migration from phase4 to edigw")
+	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
 	measured := flag.Bool("rate", false, "measure how fast edigw and phase4's servlet receive the same messages")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
@@ -55,14 +58,16 @@ func main() {
 	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
 	flag.Parse()
 	part := r.withGateway
-	if *short {
+	if r.short && !*onlyCutOver {
 		r.Choice = peers.Chosen(few)
 	}
-	if *short && (*peersOnly || *measured) {
+	if r.short && (*peersOnly || *measured) {
 		fmt.Fprintln(os.Stderr, "as4: -short is one choice of what is done, -peers-only and -rate are others: give one of them")
 		os.Exit(2)
 	}
 	switch {
+	case *onlyCutOver:
+		part, r.rsa = r.onlyCutOver, 2048
 	case *measured:
 		part, r.rsa = r.measureRates, rateRSA
 	case *peersOnly:
@@ -80,6 +85,7 @@ func main() {
 type run struct {
 	peers.Tally
 	load       string // selects the workloads of -rate
+	short      bool   // only the combinations in few, and a small cut-over
 	dir        string // of the peers
 	work, keys string // folders of this run
 	rsa        int    // bits of its keys
@@ -155,5 +161,22 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.Close(context.WithoutCancel(ctx))) }()
-	return errors.Join(r.phase4ToGateway(ctx, g), r.edigwToPhase4(ctx, g), r.withLibraries(ctx, g))
+	c, err := startClient(ctx, r.dir, r.keys, sender, receiver)
+	if err != nil {
+		return err
+	}
+	err = r.phase4ToGateway(ctx, c, g)
+	if r.short {
+		err = errors.Join(err, r.cutOver(ctx, c, g.Program))
+	}
+	return errors.Join(err, c.process.Stop(), r.edigwToPhase4(ctx, g), r.withLibraries(ctx, g))
+}
+
+// onlyCutOver runs the cut-over without the combinations.
+func (r *run) onlyCutOver(ctx context.Context) error {
+	c, err := startClient(ctx, r.dir, r.keys, sender, receiver)
+	if err != nil {
+		return err
+	}
+	return errors.Join(r.cutOver(ctx, c, r.program), c.process.Stop())
 }

@@ -16,12 +16,7 @@ import (
 )
 
 // phase4ToGateway has phase4 send to edigw.
-func (r *run) phase4ToGateway(ctx context.Context, g *gateway) (err error) {
-	c, err := startClient(ctx, r.dir, r.keys, sender, receiver)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, c.process.Stop()) }()
+func (r *run) phase4ToGateway(ctx context.Context, c client, g *gateway) error {
 	for i, each := range combinations() {
 		name := "phase4 to edigw: " + each.name
 		if !r.Choice.Wants(name) {

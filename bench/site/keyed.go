@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -17,7 +18,7 @@ import (
 type Keyed struct {
 	Site    *Site
 	Running *Gateway // nil before Start
-	program string
+	Program string   // path of the binary
 	env     []string
 }
 
@@ -25,7 +26,7 @@ type Keyed struct {
 // binary creates its own schema. The partners are given in YAML.
 // The env parameter holds additional environment variables for the binary, in the form name=value.
 func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ *Keyed, err error) {
-	k := &Keyed{program: program}
+	k := &Keyed{Program: program}
 	if k.Site, err = OpenWith(ctx, Options{Partners: partners, Program: program}); err != nil {
 		return nil, err
 	}
@@ -35,7 +36,7 @@ func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ 
 		}
 	}()
 	if program == "" {
-		if k.program, err = k.Site.Build(ctx); err != nil {
+		if k.Program, err = k.Site.Build(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -51,15 +52,15 @@ func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ 
 	return k, nil
 }
 
-// Start starts the gateway.
-func (k *Keyed) Start(ctx context.Context) (err error) {
-	k.Running, err = k.Site.Start(ctx, k.program, k.env...)
+// Start starts the gateway, with env in addition to the variables given to OpenKeyed.
+func (k *Keyed) Start(ctx context.Context, env ...string) (err error) {
+	k.Running, err = k.Site.Start(ctx, k.Program, slices.Concat(k.env, env)...)
 	return err
 }
 
 // Run runs an edigw command and returns its output.
 func (k *Keyed) Run(ctx context.Context, arguments ...string) ([]byte, error) {
-	c := exec.CommandContext(ctx, k.program, arguments...)
+	c := exec.CommandContext(ctx, k.Program, arguments...)
 	c.Env = append(append(os.Environ(), "EDIGW_DATABASE_URL="+k.Site.URL()), k.env...)
 	var said bytes.Buffer
 	c.Stderr = &said

@@ -35,6 +35,9 @@ const (
 	Token   = "edigw_p_bench"
 )
 
+// NoPartners, in place of the YAML of partners, leaves a site without any organisation or partner.
+const NoPartners = "none"
+
 // settings are those of the cluster that the database's limit is measured on.
 var settings = map[string]string{
 	"shared_buffers": "1GB", "max_wal_size": "8GB", "wal_compression": "lz4", "max_connections": "200",
@@ -103,7 +106,10 @@ func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	if err := s.migrate(ctx, o.Program); err != nil {
 		return nil, err
 	}
-	if o.Partners == "" {
+	switch o.Partners {
+	case NoPartners:
+		return s, nil
+	case "":
 		o.Partners = brennholm()
 	}
 	if o.Program != "" {
