@@ -180,7 +180,11 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 	for _, id := range slices.Sorted(maps.Keys(missing)) {
 		p := missing[id]
 		slices.SortStableFunc(p.Messages, func(a, b Message) int { return a.At.Compare(b.At) })
-		p.Text = resendRequest(p, rep.lostTests[id])
+		sendsFiles, err := r.sendsFiles(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		p.Text = resendRequest(p, rep.lostTests[id], sendsFiles)
 		rep.Partners = append(rep.Partners, *p)
 	}
 	return rep, nil

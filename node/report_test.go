@@ -90,10 +90,10 @@ identifiers: [{qualifier: "14", id: "9520001000010"}]
 retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, originals: 1d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d}
 `
 
-func TestReportOmitsPurgedMessages(t *testing.T) {
-	t.Parallel()
-	n := newLogRig(t)
-	specs, err := partners.Reader{}.Read("acme.yaml", []byte(fortyDays))
+func (n *logRig) apply(yaml string) {
+	t := n.t
+	t.Helper()
+	specs, err := partners.Reader{}.Read("acme.yaml", []byte(yaml))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +103,45 @@ func TestReportOmitsPurgedMessages(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestResendRequestAsksOnlyForTheLostFiles(t *testing.T) {
+	t.Parallel()
+	const everything, assurance, restriction = "resend everything", "safe to resend", "only if they are listed"
+	n := newLogRig(t)
+	check := func(step string, sendsFiles bool) string {
+		text := n.report(new(daysAgo(2))).Partners[0].Text
+		for phrase, want := range map[string]bool{everything: !sendsFiles, assurance: !sendsFiles, restriction: sendsFiles} {
+			if strings.Contains(text, phrase) != want {
+				t.Errorf("%s: %q is wrongly present or absent in:\n%s", step, phrase, text)
+			}
+		}
+		return text
+	}
+	n.acknowledge(daysAgo(1), "as2:0", "unb:1")
+	n.apply(fortyDays)
+	check("without the opt-in", false)
+	n.apply(fortyDays + "types: [INVOIC, FILE]\n")
+	check("with the opt-in", true)
+
+	n.apply(fortyDays)
+	const messages, parts = 120, 6
+	for i := range messages {
+		keys := make([]string, parts)
+		for j := range keys {
+			keys[j] = fmt.Sprint("file:ab:", i, "-", j)
+		}
+		n.acknowledge(daysAgo(1), fmt.Sprint("as2:", i+1), keys...)
+	}
+	if listed := strings.Count(check("with a lost opt-in", true), "file:ab:"); listed != messages*parts {
+		t.Errorf("%d files are listed, want %d", listed, messages*parts)
+	}
+}
+
+func TestReportOmitsPurgedMessages(t *testing.T) {
+	t.Parallel()
+	n := newLogRig(t)
+	n.apply(fortyDays)
 	n.exec(`insert into node_return (return_id, node_id, back_to, found_at) values (gen_random_uuid(), $1, $2, $3)`, uuid.Nil, daysAgo(60), daysAgo(55))
 	n.acknowledge(daysAgo(70), "purged", "unb:1")
 	n.acknowledge(daysAgo(58), "lost, however old", "unb:2")
