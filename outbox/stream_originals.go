@@ -45,10 +45,15 @@ const (
 	postingOfBody = `left(body ->> 'document_id', 31)`
 )
 
+// hasEffect is false for the document.created event of a correction that changed nothing, such as a replacement that was
+// overtaken by a newer one. Such a message is left out of its posting, because a translator would apply it. The field live
+// cannot tell, because it is also false for an effective cancellation.
+const hasEffect = `not body @> '{"findings": ["correction-without-effect"]}'`
+
 // postingEvents is the range of a posting's events within their transaction.
 type postingEvents struct {
 	First, Last uuid.UUID
-	Wanted      bool // it has a message that the subscription does not skip
+	Wanted      bool // it has a message with an effect that the subscription does not skip
 }
 
 // createdData is the part of a document.created event that locates its posting.
@@ -106,7 +111,7 @@ func (l *leasedStream) findPostings(ctx context.Context, list []*Record) error {
 		var p postingEvents
 		err := pgrows.Each(ctx, l.streams.Pool, []any{&posting, &p.First, &p.Last, &p.Wanted}, func() { found[posting] = p }, `
 			select `+postingOfBody+`, min(event_id::text collate "C")::uuid, max(event_id::text collate "C")::uuid,
-				bool_or(coalesce(body ->> 'type', '') <> all($7::text[]))
+				bool_or(coalesce(body ->> 'type', '') <> all($7::text[]) and `+hasEffect+`)
 			from outbox
 			where partner_id = $1 and xid = any($2::text[]::xid8[]) and event_id between $3 and $4 and type = $5
 				and `+postingOfBody+` = any($6)
@@ -200,12 +205,16 @@ func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, er
 	}, `
 		select (body ->> 'document_id')::uuid, decode(body ->> 'message_sha256', 'hex') from outbox
 		where partner_id = $1 and xid = $2 and event_id between $3 and $4 and type = $5 and `+postingOfBody+` = $6
+			and `+hasEffect+`
 		order by 1`, l.partner, r.Place.XID, events.First, events.Last, DocumentCreated, d.posting())
 	if err != nil {
 		return nil, fmt.Errorf("read the posting of event %s: %w", r.ID, err)
 	}
-	if len(p.Messages) == 0 {
+	switch {
+	case events.First == uuid.Nil:
 		return nil, Unsendable("%v", ErrNoSuchEvent)
+	case len(p.Messages) == 0:
+		return nil, Unsendable("interchange %s posted no message that has an effect; dismiss the event", d.MessageID)
 	}
 	err = l.streams.Pool.QueryRow(ctx, `
 		select coalesce(notes ->> $4::text, '') from subscription_stream where partner_id = $1 and subscription = $2 and lease_id = $3`,

@@ -47,10 +47,11 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 		return 0, fmt.Errorf("%w: backfill requires a subscription to document events that is not sent by email", ErrBackfill)
 	}
 	const earlier = `(coalesce(cardinality($2::text[]), 0) = 0 or partner_id = any($2)) and xid < $3`
-	const wanted = `type = any($1) and coalesce(body ->> 'type', '') <> all($6::text[]) and ` + earlier
+	wanted := `type = any($1) and coalesce(body ->> 'type', '') <> all($6::text[]) and ` + earlier
 	var distinct, order string
 	if spec.Originals { // one event stands for its posting
 		const posting = `partner_id, xid, ` + postingOfBody
+		wanted += ` and ` + hasEffect
 		distinct, order = `distinct on (`+posting+`)`, `order by `+posting+`, event_id`
 		if err := tx.QueryRow(ctx, `select $1::text[] || array(select partner_id from partner where organisation_id = any($1))`,
 			spec.Partners).Scan(&spec.Partners); err != nil {

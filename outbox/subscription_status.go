@@ -146,7 +146,8 @@ func (s Subscriptions) handovers(ctx context.Context, partners []string, events 
 					then coalesce(nullif(s.failure, ''), nullif(t.failure, ''), s.reason) end, '') end,
 			case when x.state = 'delivered' then a.at end, o.event_id
 		from unnest($1::text[], $2::uuid[]) as k (partner, event) cross join lateral (
-				select partner_id, event_id, xid, created_at, body ->> 'type' as message_type, `+postingOfBody+` as posting
+				select partner_id, event_id, xid, created_at, body ->> 'type' as message_type, `+postingOfBody+` as posting,
+					`+hasEffect+` as has_effect
 				from outbox where partner_id = k.partner and event_id = k.event limit 1) as o
 			cross join subscription s
 			cross join lateral (select case when not `+wantsOriginals+` then o.event_id else ( -- the first event stands for its posting
@@ -173,6 +174,7 @@ func (s Subscriptions) handovers(ctx context.Context, partners []string, events 
 				else 'pending' end as state) as x
 		where s.name = any($3) and `+covers("o.partner_id")+`
 			and (`+storedSettings+`->'skip_acknowledgements' = 'true' and o.message_type = any($4) and a.failure is null) is not true
+			and (o.has_effect or not `+wantsOriginals+`)
 		union all
 		select '', target,
 			case when state = 3 then 'delivered' when state = 4 then 'failed' when state = 5 then 'unknown'
