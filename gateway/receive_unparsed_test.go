@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -185,5 +186,33 @@ func TestUnparsedFileBelongsToTheHubThatSentIt(t *testing.T) {
 	r.acceptUnparsed("bolt")
 	if _, err := r.deliver("bolt", "T", stockList); err != nil || r.count(`select count(*) from document where partner_id = 'bolt'`) != 1 {
 		t.Errorf("the hub has no document: %v", err)
+	}
+}
+
+func TestUnparsedXMLBelongsToTheSenderInItsSBDH(t *testing.T) {
+	t.Parallel()
+	r := newUnparsedRig(t)
+	r.MaySpeakFor = (&partners.Directory{}).MaySpeakFor
+	r.acceptUnparsed("bolt")
+	const stock = `<StandardBusinessDocument xmlns="http://www.unece.org/cefact/namespaces/StandardBusinessDocumentHeader">` +
+		`<StandardBusinessDocumentHeader><Sender><Identifier>0088:9520001000010</Identifier></Sender></StandardBusinessDocumentHeader>` +
+		`<Stock xmlns="urn:example"/></StandardBusinessDocument>`
+	if got, err := r.deliver("bolt", "1", stock); err != nil || got.Answer != gateway.ToldSenderNotAllowed {
+		t.Errorf("from a stranger: %+v, %v", got, err)
+	}
+	r.set("bolt", noAddress, func(p *partners.Partner) { p.SpeaksFor = []string{"acme"} })
+	if _, err := r.deliver("bolt", "2", stock); err != nil {
+		t.Fatal(err)
+	}
+	r.wantFiles(stock)
+
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Active = false })
+	_, err := r.deliver("bolt", "3", stock)
+	if paused, ok := errors.AsType[*gateway.Paused](err); !ok || paused.Partner != "acme" {
+		t.Errorf("for a paused supplier: %v", err)
+	}
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Active, p.Testing = true, true })
+	if got, err := r.deliver("bolt", "3", stock); err != nil || got.Answer != gateway.ToldAccepted || r.events("document.created") != 1 {
+		t.Errorf("for a supplier in testing: %+v, %v, with %d events", got, err, r.events("document.created"))
 	}
 }

@@ -14,8 +14,7 @@ import (
 )
 
 // interchangeOwner returns the partner under which an interchange is recorded, or nil if its sender is unknown. An XML document
-// belongs to the authenticated partner, unless its SBDH names another configured partner as the sender. So does an
-// unparsed file, which names nobody.
+// or an unparsed file belongs to the authenticated partner, unless its SBDH names another configured partner as the sender.
 func (g *Gateway) interchangeOwner(in *deliveryState, ic *edi.Interchange) *partners.Partner {
 	if ic.Syntax != edi.SyntaxXML && ic.Syntax != msgtype.FileSyntax {
 		return g.Sender(ic.Sender)

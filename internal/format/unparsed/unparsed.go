@@ -5,13 +5,18 @@ package unparsed
 import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/format/xmldoc"
 )
 
 var messageType = &edi.MessageType{Type: msgtype.File}
 
-// Split returns the interchange that extends from an offset to the end of p.
+// Split returns the interchange that extends from an offset to the end of p. It has a sender only if the file is XML
+// with an SBDH.
 func Split(p *edi.Payload, from int64) (ic *edi.Interchange, err error) {
 	ic = &edi.Interchange{Syntax: msgtype.FileSyntax, Offset: from, Length: p.Size() - from}
+	if ic.Sender, err = xmldoc.SenderOf(p, from); err != nil {
+		return nil, err
+	}
 	ic.PayloadSHA256, err = p.Digest(ic.Offset, ic.Length)
 	return ic, err
 }

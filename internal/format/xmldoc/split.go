@@ -49,6 +49,19 @@ func Split(p *edi.Payload, from int64, skip func() (*edi.Interchange, error)) (*
 	return ic, nil
 }
 
+// SenderOf returns the sender in the SBDH of the XML at offset from, whatever its business document. The result is zero
+// for any other data.
+func SenderOf(p *edi.Payload, from int64) (edi.Party, error) {
+	h, err := readHead(p, from)
+	switch {
+	case err == nil:
+		return partyOf(h.header.Child("Sender", "Identifier")), nil
+	case edi.AsError(err) != nil:
+		return edi.Party{}, nil
+	}
+	return edi.Party{}, err
+}
+
 // skipOther skips an XML file that is not a supported document, and names it in the finding.
 func skipOther(p *edi.Payload, from int64, h head, malformed *edi.Error, skip func() (*edi.Interchange, error)) (*edi.Interchange, error) {
 	ic, err := skip()
