@@ -73,42 +73,55 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 // payload concatenates the EDI parts, or all parts if none is recognised as EDI. The digest covers all parts, in
 // order.
 func (o *opened) payload(d *gateway.Delivery) {
-	parts := o.m.Parts
-	isEDI := func(Part) bool { return true }
-	for _, p := range parts {
-		if p.EDI {
-			isEDI = func(p Part) bool { return p.EDI }
-		}
-	}
-	for i, p := range parts { // other PDFs remain attachments
-		parts[i].EDI = p.EDI || !isEDI(p) && unwrap.HoldsDocuments(p.Body)
-	}
+	parts, notes := o.m.Parts, o.m.Notes
+	hasEDI := slices.ContainsFunc(parts, func(p Part) bool { return p.EDI })
 	var sums [][32]byte
-	var list [][]byte
-	end := int64(0)
-	named := false
-	for _, p := range parts {
+	var chosen []Part
+	for i := range parts {
+		p := &parts[i]
 		sums = append(sums, sha256.Sum256(p.Body))
-		if !isEDI(p) {
+		p.EDI = p.EDI || hasEDI && unwrap.HoldsDocuments(p.Body) // other PDFs remain attachments
+		if hasEDI && !p.EDI {
 			o.m.Notes = append(o.m.Notes, fmt.Sprintf("a part of type %.60q was stored but not processed", p.Type))
 			continue
 		}
-		list = append(list, p.Body)
-		end += int64(len(p.Body))
-		d.Parts = append(d.Parts, end)
-		if !named {
-			d.Filename, named = p.Filename, true
-		}
+		chosen = append(chosen, *p)
 	}
 	d.SHA256 = dedup.PartsDigest(sums)
-	if len(list) == 1 {
-		d.Payload, d.Parts = edi.Bytes(list[0]), nil
-		if len(parts) == 1 {
-			d.Payload.Hashed(d.SHA256)
-		}
+	setPayload(d, chosen)
+	if len(parts) == 1 {
+		d.Payload.Hashed(d.SHA256)
+	}
+	if len(chosen) == len(parts) {
 		return
 	}
-	d.Payload = edi.Bytes(bytes.Join(list, nil))
+	// Only the gateway can tell whether a part such as a ZIP archive holds a document.
+	d.AddAttachments = func() {
+		for i := range parts {
+			parts[i].EDI = true
+		}
+		setPayload(d, parts)
+		d.Evidence, o.m.Notes = o.evidence(), notes
+	}
+}
+
+// setPayload makes the concatenated parts the payload of d.
+func setPayload(d *gateway.Delivery, parts []Part) {
+	d.Filename = parts[0].Filename
+	if len(parts) == 1 {
+		d.Payload = edi.Bytes(parts[0].Body)
+		return
+	}
+	var bodies [][]byte
+	var end int64
+	d.Parts, d.PartNames = nil, nil
+	for _, p := range parts {
+		bodies = append(bodies, p.Body)
+		end += int64(len(p.Body))
+		d.Parts = append(d.Parts, end)
+		d.PartNames = append(d.PartNames, p.Filename)
+	}
+	d.Payload = edi.Bytes(bytes.Join(bodies, nil))
 }
 
 // evidence returns the signed entity and the certificate that verified it. For an unsigned message it returns the

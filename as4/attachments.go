@@ -20,6 +20,7 @@ type attachment struct {
 	id      string // Content-ID without its brackets
 	name    string // media type, without parameters
 	signed  string // media type in transit according to eb:PartInfo; may be empty
+	file    string // file name from the MIME header; may be empty
 	spooled *gateway.Spooled
 }
 
@@ -194,6 +195,7 @@ func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partn
 		}
 		a.name = m.Word
 	}
+	a.file = entity.Filename(p.Get("Content-Disposition"), p.Get("Content-Type"))
 	var err error
 	a.spooled, err = e.entry.Take(e.spool, of, from, -1, limit, spooledOf(e.taken)...)
 	return a, err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -42,6 +43,9 @@ func TestEvidenceVerifiesAgain(t *testing.T) {
 		}
 		if x.Name == "envelope.xml" {
 			soap = b
+			continue
+		}
+		if x.Name == gateway.PartEndsExhibit {
 			continue
 		}
 		parts = append(parts, wssec.Part{ContentID: ids[len(parts)], MimeType: x.MediaType, Open: func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(b)), nil }})
@@ -107,5 +111,27 @@ func TestRefusedRequestIsKeptWithItsHeader(t *testing.T) {
 		if kind, _, _ := mime.ParseMediaType(p.Header.Get("Content-Type")); kind != want {
 			t.Errorf("a part is of %s, and not of %s", kind, want)
 		}
+	}
+}
+
+func TestFileNamesOfPartsAreRecorded(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "")
+	send := func(id string, payloads ...as4.Payload) {
+		c := r.compose(message(id), payloads...)
+		body := r.wireOf(c)
+		for _, n := range []string{"1", "2"} {
+			field := "Content-ID: <payload-" + n
+			body = bytes.Replace(body, []byte(field), []byte("Content-Disposition: attachment; filename="+id+"-"+n+".edi\r\n"+field), 1)
+		}
+		r.post(c.ContentType, body)
+	}
+	send("m1", gzipped(interchange("REF1", "R-1", "1.00")))
+	send("m2", gzipped(interchange("REF2", "R-2", "2.00")), gzipped(interchange("REF3", "R-3", "3.00")))
+	if n := r.count(`select count(*) from delivery where filename = 'm1-1.edi'`); n != 1 {
+		t.Errorf("%d journal rows have the name of the only part", n)
+	}
+	if n := r.count(`select count(*) from evidence where position('["m2-1.edi","m2-2.edi"]' in body) > 0`); n != 1 {
+		t.Errorf("%d exhibits have the names of both parts", n)
 	}
 }

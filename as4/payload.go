@@ -19,10 +19,19 @@ import (
 // content is the payload of a message: its decompressed attachments, concatenated in PartInfo order.
 type content struct {
 	payload  *edi.Payload
-	ends     []int64 // of every part but the last
+	ends     []int64  // of every part but the last
+	names    []string // the file name of each part
 	sha256   [32]byte
 	evidence []gateway.Exhibit
 	owned    []*gateway.Spooled // spooled copies other than the attachments as received
+}
+
+// filename returns the file name of the payload, which has none if it consists of several parts.
+func (c *content) filename() string {
+	if len(c.names) != 1 {
+		return ""
+	}
+	return c.names[0]
 }
 
 func (c *content) close() {
@@ -55,6 +64,9 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 		if n := len(r.ends); n > 0 {
 			c.ends = r.ends[:n-1]
 		}
+	}
+	for _, a := range attachments {
+		c.names = append(c.names, a.file)
 	}
 	c.sha256 = dedup.PartsDigest(sums, u.Collaboration.Service, u.Collaboration.Action, u.From.ID, u.To.ID)
 	return c, h.collectEvidence(p, c, u, attachments, parts)

@@ -29,7 +29,7 @@ type Shape struct {
 //	sbdh:<sender>:<scheme>:<receiver>:<scheme>:<InstanceIdentifier>
 //	file:<SHA-256>[:<ControlReference>]
 //
-// The last is the key of an unparsed file, whose reference stands for its transport ID. s does not affect it.
+// The last is the key of an unparsed file, whose reference stands for its transport ID and part. s does not affect it.
 // The key of an XML document without an InstanceIdentifier is its DigestKey.
 // A backslash escapes separators inside values. If s.IncludeApplication is set, UNB 0026 is appended. If
 // s.ControlReference is "unique_per_day", the date is appended last, as CCYYMMDD. If s.ControlReference is

@@ -33,7 +33,7 @@ func (d *Delivery) evidenceSize() (n int64) {
 }
 
 // storedPayload is the byte range of a delivery that is stored for one partner. The sender gets the whole payload. If
-// the sender is a VAN, the owner of each interchange gets a copy of that interchange, or of the file if it has no other.
+// the sender is a VAN, the owner of each interchange gets a copy; see ownRange.
 type storedPayload struct {
 	partner        string
 	ref            dedup.Stored
@@ -82,10 +82,8 @@ func (pl *plan) placePayload() {
 			if blocksPurge(r.variant) {
 				at.Month = journal.Held
 			}
-			own := storedPayload{partner: owner.ID, ref: at, offset: r.p.ic.Offset, length: r.p.ic.Length}
-			if len(in.parts) == 1 && !in.isDecoded() {
-				own.offset, own.length = 0, in.Payload.Size()
-			}
+			own := storedPayload{partner: owner.ID, ref: at}
+			own.offset, own.length = in.ownRange(r.p)
 			r.variant.Offset -= own.offset
 			pl.payloads = append(pl.payloads, own)
 		}

@@ -128,6 +128,9 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 		d.Rule, d.Alert, d.Diagnosis = pl.rule(res), alertOf(res.drift), res.p.deadCause(res.variant)
 		d.DocumentNumbers = res.p.unpostedNumbers(d, res.variant)
 		if res.p != nil {
+			if res.p.isUnparsed() {
+				d.Filename = res.p.filename
+			}
 			if d.SHA256 = res.p.ic.PayloadSHA256[:]; res.p.reject != nil {
 				d.Detail = res.p.reject.Detail
 			} else if res.p.fault != nil {

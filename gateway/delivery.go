@@ -41,6 +41,11 @@ type Delivery struct {
 	Remote   string // client address, for the journal
 	Filename string // informational; never used as a path
 	Signer   string // label of the partner certificate that signed the message, if any
+	// PartNames has the file name of each part of the payload, or "" for a part without one. It is nil if Filename suffices.
+	PartNames []string
+	// AddAttachments is set if Payload omits parts of the message because they cannot hold a document. It changes the
+	// Delivery to include them. Receive calls it if the other parts have no document either.
+	AddAttachments func()
 	// AS4 holds the identifiers of an AS4 message. They are stored with its documents, and an acknowledgement can repeat them.
 	AS4 *header.Correlation
 

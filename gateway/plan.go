@@ -102,7 +102,8 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 		case JoinTransport, StoredAnswer:
 			return pl, g.planStoredResponse(pl)
 		case TransportDrift:
-			return pl, g.planTransportDrift(pl)
+			g.planTransportDrift(pl)
+			return pl, nil
 		case Noted:
 			pl.noted = true
 		case AdoptTransport:

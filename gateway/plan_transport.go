@@ -106,7 +106,7 @@ func (g *Gateway) planStoredResponse(pl *plan) error {
 }
 
 // planTransportDrift quarantines a payload whose transport ID was used for a different one (rule T6).
-func (g *Gateway) planTransportDrift(pl *plan) error {
+func (g *Gateway) planTransportDrift(pl *plan) {
 	in := pl.in
 	a := &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID, State: "open",
 		Class: string(compare.DifferentDocument), Severity: string(compare.High),
@@ -126,7 +126,6 @@ func (g *Gateway) planTransportDrift(pl *plan) error {
 	pl.answerTransport(g, answer)
 	pl.results = []*result{{verdict: Drift, answer: answer, drift: pl.drift}}
 	pl.collect()
-	return in.keepPartEnds()
 }
 
 // sameAnswers reports whether the transport ID's stored receipt still matches the responses of its interchanges. One

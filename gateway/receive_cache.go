@@ -99,7 +99,7 @@ func (g *Gateway) cacheResponse(in *deliveryState) {
 	if in.hasFiles() && in.key.ID == "" { // each copy gets its own list of outcomes
 		return
 	}
-	e := &cacheEntry{partnerRevision: in.Partner.Revision, revision: in.unkeyed.Partner, partEnds: in.receivedParts,
+	e := &cacheEntry{partnerRevision: in.Partner.Revision, revision: in.unkeyed.Partner, partEnds: in.layout.Ends,
 		key: in.key, keys: in.keys, acks: maps.Clone(in.acks), expires: in.now.Add(cacheTTL)}
 	for _, k := range e.keys {
 		if k.HoldsMessage() {
@@ -132,7 +132,7 @@ func (g *Gateway) cacheResponse(in *deliveryState) {
 func (p *part) withoutContent() *part {
 	arrival := p.arrival
 	arrival.Messages, arrival.accepts = nil, nil // accepts would keep all of p in memory
-	return &part{owner: p.owner, carriage: carriage{hub: p.carriage.hub}, key: p.key, arrival: arrival,
+	return &part{owner: p.owner, carriage: carriage{hub: p.carriage.hub}, key: p.key, arrival: arrival, filename: p.filename,
 		ic: &edi.Interchange{Syntax: p.ic.Syntax, PayloadSHA256: p.ic.PayloadSHA256}}
 }
 

@@ -62,8 +62,8 @@ type deliveryState struct {
 	stored          dedup.Stored // where that drift's payload is stored
 	cacheGeneration int          // generation of the response cache before the lookup
 	cacheKey        cacheKey     // zero unless the response may be cached
-	receivedParts   []int64      // Delivery.Parts before decoding
-	fileDigests     [][32]byte   // of the payload as received and as decoded; see digestFiles
+	layout          partLayout
+	fileDigests     [][32]byte // of the payload as received and as decoded; see digestFiles
 }
 
 // part is one interchange of a delivery, or a range of bytes that should have been one.
@@ -79,6 +79,7 @@ type part struct {
 	notes   []*edi.Error      // findings about the surrounding bytes
 
 	carriage carriage
+	filename string // of an unparsed file
 
 	measured           bool // it is included in deliveryState.extent
 	prepared           bool
@@ -166,11 +167,14 @@ func (p *part) doc(i int) *documents.Document {
 
 // split finds the interchanges of d with their keys and digests.
 func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
-	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(), receivedParts: d.Parts,
+	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	stray, err := g.findParts(in)
 	if err == nil {
 		stray, err = g.findUnparsed(in, d, stray)
+	}
+	if err == nil {
+		err = in.keepLayout(d)
 	}
 	if err != nil {
 		in.close()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
@@ -40,26 +41,42 @@ func (g *Gateway) findUnparsed(in *deliveryState, received *Delivery, stray []*e
 		return nil, fmt.Errorf("examine a file that has no interchange: %w", err)
 	case files == nil:
 		return stray, nil
+	case received.AddAttachments != nil:
+		return g.findWithAttachments(in, received)
 	case !slices.Contains(in.Partner.Types, msgtype.File):
 		findings[0].Text += unparsedRemedy
 		return stray, nil
 	}
+	in.revertTo(received)
+	in.parts = files
+	return nil, nil
+}
+
+// findWithAttachments splits a delivery again with all parts of its message, because no document has turned up to which
+// the omitted ones could be attachments.
+func (g *Gateway) findWithAttachments(in *deliveryState, received *Delivery) ([]*edi.Error, error) {
+	in.revertTo(received)
+	received.AddAttachments()
+	received.AddAttachments = nil
+	stray, err := g.findParts(in)
+	if err != nil {
+		return nil, err
+	}
+	return g.findUnparsed(in, received, stray)
+}
+
+// revertTo discards the text that was unwrapped from a delivery.
+func (in *deliveryState) revertTo(received *Delivery) {
 	if in.decoded != nil {
 		_ = in.decoded.Close() // unlinked files: there is nothing to recover
 	}
-	in.Delivery, in.decoded, in.textStart, in.parts = received, nil, 0, files
-	if in.TransportID != "" {
-		for _, p := range files {
-			p.ic.ControlReference = hexOf(sha256.Sum256([]byte(in.TransportID)))[:32]
-		}
-	}
-	return nil, nil
+	in.Delivery, in.decoded, in.textStart = received, nil, 0
 }
 
 // splitFiles returns the MIME parts of d as files of format f, or nil unless f accepts them all.
 func splitFiles(f *Format, d *Delivery, findings []*edi.Error) (files []*part, err error) {
 	var from int64
-	for _, end := range append(slices.Clip(d.Parts), d.Payload.Size()) {
+	for i, end := range append(slices.Clip(d.Parts), d.Payload.Size()) {
 		if end == from {
 			continue
 		}
@@ -71,10 +88,31 @@ func splitFiles(f *Format, d *Delivery, findings []*edi.Error) (files []*part, e
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, &part{payload: d.Payload, format: f, owner: d.Partner, ic: ic})
+		ic.ControlReference = fileReference(d.TransportID, i)
+		files = append(files, &part{payload: d.Payload, format: f, owner: d.Partner, ic: ic, filename: d.partName(i)})
 		from = end
 	}
 	return files, nil
+}
+
+// fileReference returns what distinguishes the key of a file from that of equal bytes in another transmission, or in
+// another part of the same one.
+func fileReference(transportID string, index int) (reference string) {
+	if transportID != "" {
+		reference = hexOf(sha256.Sum256([]byte(transportID)))[:32]
+	}
+	if index > 0 {
+		reference += "-" + strconv.Itoa(index+1)
+	}
+	return reference
+}
+
+// partName returns the file name of part i.
+func (d *Delivery) partName(i int) string {
+	if i < len(d.PartNames) {
+		return d.PartNames[i]
+	}
+	return d.Filename
 }
 
 // unparsedFormat returns the format of unparsed files, or nil if the gateway has none.

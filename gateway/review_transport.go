@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/journal"
 )
 
 // transportDecisionTask applies a decision on a payload that reused a transport ID. To process the payload, it takes
@@ -36,7 +37,11 @@ func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
 
 // splitStored reads a quarantined payload and splits it like a delivery. The caller must close the result.
 func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant) (*deliveryState, error) {
-	ends, err := x.g.storedPartEnds(ctx, x.ref.Partner, v)
+	layout, _, err := x.g.storedLayout(ctx, x.ref.Partner, v)
+	if err != nil {
+		return nil, err
+	}
+	filename, err := journal.Reader{Pool: x.g.Pool}.Filename(ctx, x.ref.Partner, v.DeliveryID, "")
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +55,8 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	}
 	transport, _, _ := strings.Cut(x.ref.ID, ":")
 	in, err := x.g.split(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
-		Parts: ends, AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true, alreadyReceived: true,
+		Parts: layout.Ends, PartNames: layout.Names, Filename: filename,
+		AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true, alreadyReceived: true,
 		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }})
 	if err != nil {
 		return nil, errors.Join(err, body.Close())

@@ -32,6 +32,9 @@ func (e *evidence) signatures() error {
 			if x.Name == unwrap.FilesExhibit {
 				name, what = fmt.Sprintf("parts/%x.json", v.SHA256), "the outcomes of the files that came with payload "+hexOf(v.SHA256)
 			}
+			if x.Name == gateway.PartEndsExhibit {
+				name, what = fmt.Sprintf("parts/%x-ends.json", v.SHA256), "where the parts of the message with payload "+hexOf(v.SHA256)+" end"
+			}
 			err := e.file(name, what, x)
 			if isPurged(err) {
 				e.gap("%s is incomplete: part of it has been purged", name)

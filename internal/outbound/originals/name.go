@@ -32,7 +32,7 @@ func (r Reader) describe(ctx context.Context, f *File, event *outbox.Record, s *
 	case ic != nil && ic.Syntax == edi.SyntaxXML:
 		label, extension, f.MediaType = ic.ControlReference, "xml", channel.MediaType(ic.Syntax)
 	default:
-		received, err := journal.Reader{Pool: r.Gateway.Pool}.Filename(ctx, event.Partner, s.variant.DeliveryID)
+		received, err := journal.Reader{Pool: r.Gateway.Pool}.Filename(ctx, event.Partner, s.variant.DeliveryID, event.Posting.MessageID)
 		if err != nil {
 			return err
 		}

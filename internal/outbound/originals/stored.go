@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// stored is a buffered interchange. The buffer has the rest of the stored payload too, unless that is large.
+// stored is a buffered interchange. The buffer has the rest of its file too, unless that is large.
 type stored struct {
 	variant *dedup.Variant
 	spooled *gateway.Spooled
@@ -34,8 +34,14 @@ func (r Reader) load(ctx context.Context, partner string, v *dedup.Variant) (*st
 		return nil, err
 	}
 	from, length := v.Offset, v.Length
-	if size := sizes[v.Payload.ID]; size > v.Length && size-v.Length <= maxSurrounding {
-		from, length = 0, size
+	if size := sizes[v.Payload.ID]; size > v.Length {
+		fileFrom, fileLength, err := g.StoredFile(ctx, partner, v, size)
+		if err != nil {
+			return nil, err
+		}
+		if fileLength-v.Length <= maxSurrounding {
+			from, length = fileFrom, fileLength
+		}
 	}
 	s := &stored{variant: v, offset: v.Offset - from}
 	s.spooled, err = r.spool().Take(nil, journal.PayloadReader(ctx, g.Pool, partner, v.Payload.ID, v.Payload.Month, from, length), length, length)
