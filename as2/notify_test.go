@@ -168,6 +168,31 @@ func TestNotifications(t *testing.T) {
 			t.Errorf("(-want +got)\n%s", diff)
 		}
 	})
+	t.Run("a pause does not affect them", func(t *testing.T) {
+		for name, c := range map[string]struct {
+			requested string
+			signature *cms.Signature
+			status    int
+			settled   []error
+		}{
+			"signed":                 {"signed", signature(known().partner), http.StatusOK, []error{nil}},
+			"unsigned, as requested": {"unsigned", nil, http.StatusOK, []error{nil}},
+			"forged":                 {"signed", signature(known().stranger), http.StatusForbidden, []error{}},
+		} {
+			a, p, settled, mic := awaiting(t, func(s *partners.AS2Send) { s.MDN = c.requested })
+			p.Active, p.AS2.SignatureRequired = false, true
+			in := newIngress(t)
+			in.ByName, in.Notify = func(string, string) *partners.Partner { return p }, a.Notify
+			r, err := MDN{Original: ours, Disposition: processed, MIC: mic}.Render(c.signature)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := in.send(Composed{ContentType: r.ContentType, Body: r.Body}, "Disposition-Notification-To: -")
+			if got.status != c.status || !cmp.Equal(*settled, c.settled) || len(in.got) != 0 {
+				t.Errorf("%s: status %d, settled with %v, %d deliveries", name, got.status, *settled, len(in.got))
+			}
+		}
+	})
 	t.Run("one that somebody else signed is a fault, and ends nothing", func(t *testing.T) {
 		a, p, settled, mic := awaiting(t)
 		_, in := comes(t, a, p, MDN{Original: ours, Disposition: processed, MIC: mic}, signature(known().stranger))

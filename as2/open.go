@@ -78,7 +78,8 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		return err
 	}
 	err := h.readMessage(w, r, client, o)
-	if !o.partner.Active {
+	// A pause defers deliveries. An MDN posts nothing, and some senders never retry one.
+	if isMDN := err == nil && o.report != nil; !o.partner.Active && !isMDN {
 		return o.refusePaused(err)
 	}
 	if f := faultOf(err); f != nil {
