@@ -115,7 +115,9 @@ func (t Templates) Names(v Values) Names {
 			n.ConversationID = new(v.Answers.ConversationID)
 		}
 	default:
-		n.ConversationID = new(expand(t.ConversationID, v, asText))
+		if id := expand(t.ConversationID, v, asText); !isBlank(id) { // some receivers require a value
+			n.ConversationID = &id
+		}
 	}
 	if t.RefToMessageID == Received && v.Answers != nil {
 		n.RefToMessageID = v.Answers.MessageID

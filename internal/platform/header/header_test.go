@@ -42,10 +42,11 @@ func TestConversationKeywords(t *testing.T) {
 	reply.Answers = &header.Correlation{MessageID: "m1@forge", ConversationID: "c1"}
 	continued := header.Templates{ConversationID: header.Received, RefToMessageID: header.Received}
 	for name, c := range map[string]struct{ got, want header.Names }{
-		"a reply by default": {header.Templates{}.Names(reply), header.Names{}},
-		"an empty one":       {header.Templates{ConversationID: header.None, RefToMessageID: header.None}.Names(reply), header.Names{ConversationID: new("")}},
-		"a continued one":    {continued.Names(reply), header.Names{ConversationID: new("c1"), RefToMessageID: "m1@forge"}},
-		"nothing to answer":  {continued.Names(invoice), header.Names{}},
+		"a reply by default":        {header.Templates{}.Names(reply), header.Names{}},
+		"an empty one":              {header.Templates{ConversationID: header.None, RefToMessageID: header.None}.Names(reply), header.Names{ConversationID: new("")}},
+		"a continued one":           {continued.Names(reply), header.Names{ConversationID: new("c1"), RefToMessageID: "m1@forge"}},
+		"nothing to answer":         {continued.Names(invoice), header.Names{}},
+		"a template without values": {header.Templates{ConversationID: "{number} {reference}"}.Names(header.Values{}), header.Names{}},
 	} {
 		if diff := cmp.Diff(c.want, c.got); diff != "" {
 			t.Errorf("%s:\n%s", name, diff)

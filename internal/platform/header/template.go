@@ -68,6 +68,8 @@ func expand(template string, v Values, safe func(rune) rune) string {
 	})
 }
 
+func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
+
 // asToken keeps the characters that mean nothing to a file system, a shell or a MIME parser.
 func asToken(r rune) rune {
 	if r == '-' || '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' {
