@@ -53,7 +53,7 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 }
 
 // QueueImported calls the "imported" callback with the index of each key in refs that was imported from a former
-// gateway.
+// gateway. A key without a partner matches that of any partner.
 func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)
@@ -61,12 +61,17 @@ func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 	}
 }
 
+// selectImported finds a key of any partner by a range, because only an ordered scan is certain to use that index: the
+// planner has no statistics on it, and would expect a table scan to reach a match early.
 const selectImported = `
 		select k.place from unnest((select $1::text[]), (select $2::bytea[])) with ordinality as k (partner_id, document_key, place)
-		where exists (
+		where case when k.partner_id = '' then k.document_key = (
+			select g.document_key from document_key g where g.document_key || ''::bytea >= k.document_key and g.imported
+			order by g.document_key || ''::bytea limit 1)
+		else exists (
 			select from document_key g
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported
-			offset 0)`
+			offset 0) end`
 
 func guardRefColumns(refs []GuardRef) (partner, key *columns.Column) {
 	partner, key = &columns.Column{}, &columns.Column{}

@@ -77,6 +77,9 @@ func InterchangeKey(ic *edi.Interchange, s Shape) string {
 // fileSyntax is the syntax of an unparsed file, and filePrefix starts its key.
 const fileSyntax, filePrefix = "file", "file:"
 
+// DroppedFileID returns the Idempotency-Key under which a drop folder delivers the file with the given SHA-256.
+func DroppedFileID(digest []byte) string { return "file-" + hex.EncodeToString(digest) }
+
 // IsFileKey reports whether key is the interchange key of an unparsed file, in production or in the testing stage.
 func IsFileKey(key string) bool {
 	return strings.HasPrefix(strings.TrimPrefix(key, stagekey.Prefix), filePrefix)

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/partners"
 )
@@ -41,8 +42,8 @@ type FileImport struct {
 type FileImportOptions struct {
 	Import uuid.UUID
 	First  int64 // number of the first file, counted from 1
-	// Carrier takes the place of the authenticated partner: it owns the XML documents that name no configured sender.
-	// It may be nil.
+	// Carrier takes the place of the authenticated partner: it owns the XML documents that name no configured sender
+	// and, if it may send them, the unparsed files. It may be nil.
 	Carrier *partners.Partner
 	// Partners lists all partners. A file that one of their organisations sent is ignored.
 	Partners []*partners.Partner
@@ -82,23 +83,51 @@ func (x *FileImport) Add(ctx context.Context, file *edi.Payload) error {
 		x.note(noteNotOpened, "", "it is not a regular file")
 		return nil
 	}
-	in := &deliveryState{Delivery: &Delivery{Partner: x.carrier, Payload: file}, now: x.now}
-	if in.Partner == nil {
-		in.Partner = &partners.Partner{} // the default reading settings
+	unparsed, err := x.addDelivery(ctx, &Delivery{Partner: x.carrier, Payload: file})
+	if err != nil || !unparsed {
+		return err
 	}
+	// The key of an unparsed file includes its transport ID, which is known only for a drop folder.
+	digest, err := file.Digest(0, file.Size())
+	if err != nil {
+		return err
+	}
+	dropped := dedup.TransportKey("http", x.carrier.Organisation, dedup.DroppedFileID(digest[:]))
+	_, err = x.addDelivery(ctx, &Delivery{Partner: x.carrier, Payload: file, TransportID: dropped})
+	return err
+}
+
+// addDelivery adds the keys that d would get, and reports whether it is an unparsed file.
+func (x *FileImport) addDelivery(ctx context.Context, d *Delivery) (unparsed bool, err error) {
+	if d.Partner == nil {
+		d.Partner = &partners.Partner{} // the default reading settings
+	}
+	in := &deliveryState{Delivery: d, now: x.now}
 	defer in.close()
 	stray, err := x.g.findParts(in)
 	if errors.Is(err, ErrTooMany) {
 		x.note(noteUnreadable, "", TooMany().Text)
-		return nil
+		return false, nil
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
 	if !slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault == nil }) {
-		in.attachStray(stray)
-		return x.noteFileWithoutInterchange(file, in.parts)
+		if noted, err := x.noteTransportFile(d.Payload); noted || err != nil {
+			return false, err
+		}
+		if stray, err = x.g.findUnparsed(in, d, stray); err != nil {
+			return false, err
+		}
+		if in.attachStray(stray); len(in.parts) == 0 {
+			x.note(noteEmpty, "", "")
+		}
 	}
+	return slices.ContainsFunc(in.parts, (*part).isUnparsed), x.addParts(ctx, in)
+}
+
+// addParts adds the interchanges of a file, and notes its other parts.
+func (x *FileImport) addParts(ctx context.Context, in *deliveryState) error {
 	// Receive rejects such a payload as a whole; see assignKeys.
 	damaged := slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault != nil && p.fault.Stray() })
 	for _, p := range in.parts {
@@ -117,6 +146,9 @@ func (x *FileImport) Add(ctx context.Context, file *edi.Payload) error {
 
 // ownerOf returns the partner that sent ic to its organisation, or notes why there is none.
 func (x *FileImport) ownerOf(ic *edi.Interchange) *partners.Partner {
+	if ic.Syntax == msgtype.FileSyntax {
+		return x.carrier
+	}
 	owner, isXML := x.g.SenderOf(ic), ic.Syntax == edi.SyntaxXML
 	switch {
 	case owner != nil && (isXML || x.g.IsOurs(owner.Organisation, ic.Recipient)):
@@ -156,6 +188,7 @@ func (x *FileImport) addInterchange(ctx context.Context, p *part, inDamagedFile 
 	if err != nil {
 		return fmt.Errorf("import %s: %w", p.key.ID, err)
 	}
+	x.noteForbiddenTypes(p)
 	if read.rejection != "" {
 		x.note(noteInvalid, "", read.rejection)
 	}
@@ -202,6 +235,9 @@ type importedDocuments struct {
 // readDocuments adds the markers of the documents in p. The partner's accepted types do not count, because the previous
 // gateway may have accepted others.
 func (x *FileImport) readDocuments(ctx context.Context, p *part) (read importedDocuments, err error) {
+	if p.isUnparsed() { // it is known only by its interchange key, which must be able to expire
+		return read, nil
+	}
 	var addressee edi.Party
 	var findings []*edi.Error // of the first message that cannot be mapped
 	origin := p.origin()

@@ -9,15 +9,19 @@ import (
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
-// ImportNote says why a file, or an interchange in it, was ignored or not fully imported.
+// ImportNote says why a file, or an interchange in it, was ignored or not fully imported, or warns about it.
 type ImportNote struct {
 	Row     int64  `json:"row"` // the file, counted from 1
 	Code    string `json:"code"`
-	Ignored bool   `json:"ignored,omitempty"` // the content needs no import; otherwise the file counts as faulty
+	Ignored bool   `json:"ignored,omitempty"` // the content needs no import
+	Warning bool   `json:"warning,omitempty"` // the content was imported, but a delivery like it would be rejected
 	Address string `json:"address,omitempty"`
 	Detail  string `json:"detail,omitempty"`
 	Remedy  string `json:"remedy,omitempty"`
 }
+
+// IsFault reports whether the note makes its file count as faulty.
+func (n ImportNote) IsFault() bool { return !n.Ignored && !n.Warning }
 
 // The kinds of note.
 var (
@@ -25,6 +29,9 @@ var (
 	noteReceipt  = ImportNote{Code: "receipt", Ignored: true}
 	noteMetadata = ImportNote{Code: "metadata", Ignored: true}
 	noteEmpty    = ImportNote{Code: "empty", Ignored: true}
+
+	noteTypeNotAllowed = ImportNote{Code: "type-not-allowed", Warning: true,
+		Remedy: "New messages of this type would be rejected. If the partner still sends it, add it to the partner's types."}
 
 	noteUnknownSender = ImportNote{Code: "unknown-sender",
 		Remedy: "Add a partner with this identifier, or add the identifier to its partner."}
@@ -36,7 +43,8 @@ var (
 		Remedy: "A correction will be held for review. If the previous gateway accepted these files, adjust " +
 			"the partner's reading and checks settings; `edigw validate` lists all findings."}
 	noteUnreadable = ImportNote{Code: "unreadable",
-		Remedy: "If these files have documents, decrypt, unpack or restore them, or import their numbers from CSV."}
+		Remedy: "If these files have documents, decrypt, unpack or restore them, or import their numbers from CSV. " +
+			"If a partner sends files such as CSV, add FILE to its types and import them with --partner."}
 	noteNotOpened = ImportNote{Code: "not-opened",
 		Remedy: "Make these files readable, or remove them."}
 	noteRepeatedReference = ImportNote{Code: "repeated-reference",
@@ -70,13 +78,16 @@ func (x *FileImport) note(kind ImportNote, address, detail string) {
 
 // noteOn adds a note about a file, unless its latest notes have one of the same kind and address.
 func (x *FileImport) noteOn(file int, n ImportNote, address, detail string) {
-	if !n.Ignored {
+	if n.IsFault() {
 		x.record(file, rowFaulty)
 	}
 	n.Row = x.first + int64(file)
 	n.Address = display.Shorten(display.Printable(address), maxNoteDetail)
 	n.Detail = display.Shorten(display.Printable(detail), maxNoteDetail)
-	for count, i := 1, len(x.notes)-1; i >= 0 && x.notes[i].Row == n.Row; count, i = count+1, i-1 {
+	for count, i := 0, len(x.notes)-1; i >= 0 && x.notes[i].Row == n.Row; i-- {
+		if x.notes[i].Warning == n.Warning { // warnings must not displace faults
+			count++
+		}
 		if count == maxNotesPerFile || x.notes[i].Code == n.Code && x.notes[i].Address == n.Address {
 			return
 		}
@@ -84,15 +95,28 @@ func (x *FileImport) noteOn(file int, n ImportNote, address, detail string) {
 	x.notes = append(x.notes, n)
 }
 
-// noteFileWithoutInterchange ignores a file only if it is known to have no documents. Each of its parts has a fault.
-func (x *FileImport) noteFileWithoutInterchange(file *edi.Payload, parts []*part) error {
+// noteForbiddenTypes warns of the message types in p that a delivery from its owner could not have.
+func (x *FileImport) noteForbiddenTypes(p *part) {
+	seen := map[string]bool{"": true}
+	for i := range p.ic.Messages {
+		name := p.ic.Messages[i].Type.Type
+		if !seen[name] && !p.accepts(name) && !p.owner.Accepts(name, p.owner.Via) {
+			x.note(noteTypeNotAllowed, p.owner.ID+" "+name, "")
+		}
+		seen[name] = true
+	}
+}
+
+// noteTransportFile notes a file without an interchange if it cannot be a partner's unparsed file, and reports whether
+// it did. It ignores a file only if that is known to have no documents.
+func (x *FileImport) noteTransportFile(file *edi.Payload) (noted bool, err error) {
 	head, err := file.Slice(0, min(file.Size(), filekind.MaxTransportRecord))
 	if err != nil {
-		return err
+		return false, err
 	}
 	whole := int64(len(head)) == file.Size()
 	switch {
-	case len(parts) == 0, whole && len(bytes.TrimSpace(head)) == 0:
+	case whole && len(bytes.TrimSpace(head)) == 0:
 		x.note(noteEmpty, "", "")
 	case whole && filekind.IsReceipt(head):
 		x.note(noteReceipt, "", "")
@@ -100,8 +124,10 @@ func (x *FileImport) noteFileWithoutInterchange(file *edi.Payload, parts []*part
 		x.note(noteMetadata, "", "")
 	case filekind.Of(head) == filekind.Encrypted:
 		x.note(noteUnreadable, "", "it is "+string(filekind.Encrypted))
+	case filekind.IsTransportMessage(head):
+		x.note(noteUnreadable, "", "its payload is still inside an AS2 or AS4 message")
 	default:
-		x.note(noteUnreadable, "", parts[0].fault.Text)
+		return false, nil
 	}
-	return nil
+	return true, nil
 }

@@ -287,6 +287,7 @@ func TestFileImportExplainsEveryOtherFile(t *testing.T) {
 		"AS4 receipt":                  {`<?xml version="1.0"?><S:Envelope xmlns:S="s"><S:Header><Messaging><SignalMessage><Receipt/></SignalMessage></Messaging></S:Header></S:Envelope>`, "receipt", 0},
 		"AS2 header with attributes":   {"Headers:\n" + header + "\nAttributes:\nsource_ip: /127.0.0.1\n", "metadata", 0},
 		"AS2 header as properties":     {"#Wed Jun 03\nas2-from = ACME\nsubject = EDI\n", "metadata", 0},
+		"phase2's AS2 header":          {"Message Headers:\n" + header + "\nAttributes:\nsource_ip: 127.0.0.1\n", "metadata", 0},
 		"ebMS metadata":                {`<?xml version="1.0"?>` + "\n" + `<MessageMetaData xmlns="urn:example"><PayloadInfo/></MessageMetaData>`, "metadata", 0},
 		"AS2 header with a body":       {header + "\r\nMIAGCSqGSIb3DQEHA6CAMIACAQAx/ggFW\r\n", "unreadable", 1},
 		"XML with an encoded payload":  {`<ebmsMessage><Messaging/><Payloads><Payload>VU5CK1VOT0M6Mw==</Payload></Payloads></ebmsMessage>`, "unreadable", 1},

@@ -154,7 +154,7 @@ var decisionsHead = markdown(`
 
 An operator's decision on a drift is applied once, in one transaction under the key's lock. It is refused while a
 message under the key is pending. A decision that posts messages under an interchange or document alert is refused
-unless every message can be posted or absorbed. A decision that posts, replaces or cancels an invoice needs a second
+unless each message is posted, absorbed or held by rule ´drift-original-gone´. A decision that posts, replaces or cancels an invoice needs a second
 user's approval, unless the partner has ´four_eyes: off´. For a drift raised by rule I1, against an original that was
 imported without a digest, or in an earlier epoch, the only possible decisions are ´keep_original´, ´process_as_new´ and
 ´reject_and_notify´. A *notice* consists of an event and, if the partner accepts application advices, an APERAK or 824.

@@ -38,7 +38,7 @@ type DecisionRow struct {
 	Current string // effect on the key's current variant
 	Copies  string // response to later duplicates
 
-	Posts           bool // the choice is allowed only if every message can be posted or is a duplicate
+	Posts           bool // the choice is allowed only if every message is posted, is a duplicate or is held for its own review
 	Notifies        bool // if true, the partner is always notified; otherwise it is notified only if it got a positive response
 	WithoutOriginal bool // also applies if the original is purged (rule I1), imported without a digest or in an earlier epoch
 }
@@ -185,6 +185,7 @@ type Ruling struct {
 	Replaced  int         `json:"superseded"`          // documents superseded
 	Cancelled int         `json:"cancelled"`           // documents cancelled
 	Absorbed  int         `json:"absorbed"`            // messages recognised as duplicates
+	Held      int         `json:"held,omitempty"`      // messages held for a review of their own
 	Notices   int         `json:"notices"`             // notices queued for the partner
 	Advices   int         `json:"advices,omitempty"`   // APERAK or 824 messages queued
 	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents

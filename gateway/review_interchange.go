@@ -16,7 +16,8 @@ import (
 // resolveInterchange applies a decision on an interchange alert to the quarantined payload and to the other variants of
 // its key. Document keys are checked afterwards.
 func (x *decisionTask) resolveInterchange() error {
-	if (x.v.ViaPurge || x.key.Current().NoDigest) && !x.row.WithoutOriginal {
+	withoutOriginal := x.v.ViaPurge || x.key.Current().NoDigest
+	if withoutOriginal && !x.row.WithoutOriginal {
 		return refusal(NotApplicable, "%s requires an original payload, but this key has none; use %s, %s or %s",
 			x.d.Choice, KeepOriginal, ProcessAsNew, RejectAndNotify)
 	}
@@ -30,7 +31,7 @@ func (x *decisionTask) resolveInterchange() error {
 		return nil
 	}
 	x.othersOpen = len(x.undecided(x.key)) > 1
-	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace}
+	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, WithoutOriginal: withoutOriginal}
 	current, done := x.key.Current(), processedMessages(x.key, x.v)
 	if x.row.Choice == Replace {
 		// The key's documents in this epoch are superseded, except those that the new payload repeats byte for byte.

@@ -88,6 +88,7 @@ func (x *decisionTask) summarize(notices, advices int) {
 	}
 	for _, r := range x.pl.results {
 		out.Posted += len(r.posts)
+		out.Held += len(r.checked.Held)
 		for _, i := range r.posts[:min(len(r.posts), maxListedDocuments-len(out.Documents))] {
 			out.Documents = append(out.Documents, documentID(r.p.base, int(i)))
 		}

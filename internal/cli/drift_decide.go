@@ -69,6 +69,9 @@ func (c *actionFlags) send(a *app, alert, verb string, body any) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
+	if did.Held > 0 {
+		a.progress("messages held for a decision of their own: %d; see `edigw queue`", did.Held)
+	}
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)
 	}

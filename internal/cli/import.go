@@ -21,7 +21,7 @@ type importsCommand struct {
 
 type importsRun struct {
 	File    string `arg:"" help:"Folder or ZIP archive of payloads, CSV file with a header row, or - for standard input."`
-	Partner string `placeholder:"ID" help:"Partner that delivered the XML documents and PDFs that name no configured sender."`
+	Partner string `placeholder:"ID" help:"Partner that delivered the XML documents, PDFs and unparsed files that name no configured sender."`
 	DryRun  bool   `name:"dry-run" help:"Validate the files or rows without importing them."`
 	Again   bool   `help:"Process the input even if it has already been imported, for example after correcting partner settings."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`

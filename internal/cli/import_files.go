@@ -61,7 +61,7 @@ func (c *importsRun) printFiles(a *app, r keyimport.Report) error {
 	return err
 }
 
-// describeNotes lists each cause with its number of files. A fault is followed by examples and its remedy.
+// describeNotes lists each cause with its number of files. A fault or warning is followed by examples and its remedy.
 func describeNotes(groups []*keyimport.NoteGroup) string {
 	var lines []string
 	add := func(format string, args ...any) {

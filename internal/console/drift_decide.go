@@ -111,7 +111,8 @@ func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
 	for _, count := range []struct {
 		n    int
 		what string
-	}{{r.Posted, "posted"}, {r.Replaced, "superseded"}, {r.Cancelled, "cancelled"}, {r.Absorbed, "absorbed"}, {r.Notices, "notices"}, {r.Advices, "advices"}} {
+	}{{r.Posted, "posted"}, {r.Replaced, "superseded"}, {r.Cancelled, "cancelled"}, {r.Absorbed, "absorbed"},
+		{r.Held, "held"}, {r.Notices, "notices"}, {r.Advices, "advices"}} {
 		if count.n > 0 {
 			said = append(said, sayCount("drift.effect."+count.what, count.n))
 		}

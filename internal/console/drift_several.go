@@ -254,6 +254,7 @@ func (s *driftSeveralView) decide(v *visit) (left string) {
 			stay++
 		}
 		sum.Posted, sum.Replaced, sum.Cancelled = sum.Posted+r.Posted, sum.Replaced+r.Replaced, sum.Cancelled+r.Cancelled
+		sum.Held += r.Held
 		sum.Absorbed, sum.Notices, sum.Advices = sum.Absorbed+r.Absorbed, sum.Notices+r.Notices, sum.Advices+r.Advices
 	}
 	if s.Effect = v.driftEffect(&sum, ""); s.Waiting > 0 {

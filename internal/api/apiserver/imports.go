@@ -53,7 +53,7 @@ var importRoutes = []Route{{
 	Query: []Parameter{
 		{"first_row", Whole, nil, "The number of the first file in this request. Must equal rows_done + 1; the default is 1"},
 		{"last", Text, []string{"true", "false"}, "Whether these are the last files of the import"},
-		{"partner", Text, nil, "The partner that delivered XML documents which name no configured sender"},
+		{"partner", Text, nil, "The partner that delivered XML documents and unparsed files which name no configured sender"},
 	},
 	summary: "Import the next payloads that a previous gateway received",
 	description: "The body is a tar archive of up to 5,000 files. Their keys, digests and document identities are " +

@@ -12,7 +12,7 @@ import (
 type Report struct {
 	api.ImportItem
 	Ignored      int64        `json:"ignored"`
-	Notes        []*NoteGroup `json:"notes"` // faults first, and then by descending number of files
+	Notes        []*NoteGroup `json:"notes"` // faults, warnings and ignored files, each by descending number of files
 	FaultsListed int64        `json:"-"`     // the faulty files that Notes covers
 }
 
@@ -21,11 +21,23 @@ type NoteGroup struct {
 	Code     string    `json:"code"`
 	Address  string    `json:"address,omitempty"`
 	Ignored  bool      `json:"ignored"`
+	Warning  bool      `json:"warning"`
 	Files    int64     `json:"files"`
 	Examples []Example `json:"examples"`
 	Remedy   string    `json:"remedy,omitempty"`
 
 	lastRow int64
+}
+
+// rank orders the groups of a report.
+func (g *NoteGroup) rank() int {
+	switch {
+	case g.Ignored:
+		return 2
+	case g.Warning:
+		return 1
+	}
+	return 0
 }
 
 // Example is a file in a NoteGroup.
@@ -50,7 +62,7 @@ type noteList struct {
 }
 
 func (l *noteList) add(n gateway.ImportNote, file Example) {
-	if !n.Ignored && n.Row != l.lastRow {
+	if n.IsFault() && n.Row != l.lastRow {
 		l.faulty, l.lastRow = l.faulty+1, n.Row
 	}
 	g := l.groupOf(n)
@@ -68,19 +80,24 @@ func (l *noteList) groupOf(n gateway.ImportNote) *NoteGroup {
 	if i := slices.IndexFunc(l.groups, func(g *NoteGroup) bool { return g.Code == n.Code && g.Address == n.Address }); i >= 0 {
 		return l.groups[i]
 	}
-	if len(l.groups) >= maxGroups && n.Address != "" && n.Address != otherAddresses {
+	alike := 0 // warnings must not displace faults
+	for _, g := range l.groups {
+		if g.Warning == n.Warning {
+			alike++
+		}
+	}
+	if alike >= maxGroups && n.Address != "" && n.Address != otherAddresses {
 		n.Address = otherAddresses
 		return l.groupOf(n)
 	}
-	g := &NoteGroup{Code: n.Code, Address: n.Address, Ignored: n.Ignored, Remedy: n.Remedy}
+	g := &NoteGroup{Code: n.Code, Address: n.Address, Ignored: n.Ignored, Warning: n.Warning, Remedy: n.Remedy}
 	l.groups = append(l.groups, g)
 	return g
 }
 
 func (l *noteList) report(im api.ImportItem) Report {
-	rank := map[bool]int{false: 0, true: 1}
 	slices.SortFunc(l.groups, func(a, b *NoteGroup) int {
-		return cmp.Or(rank[a.Ignored]-rank[b.Ignored], cmp.Compare(b.Files, a.Files), cmp.Compare(a.Code, b.Code),
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.Files, a.Files), cmp.Compare(a.Code, b.Code),
 			cmp.Compare(a.Address, b.Address))
 	})
 	ignored := im.Rows - (im.Added + im.Known + im.Differs + im.Expired + im.Faulty)

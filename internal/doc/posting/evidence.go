@@ -106,6 +106,7 @@ type Import uint8
 // The degrees of certainty.
 const (
 	NotImported       Import = iota
+	ImportedElsewhere        // for the message's issuer, by another partner of the organisation
 	ProbablyImported         // under a spelling, an issuer or an original that may be the message's
 	CertainlyImported        // for the message's issuer or for any, or with the message's content
 )
@@ -114,6 +115,9 @@ const (
 type Operator struct {
 	Replace bool  // the choice is replace rather than process_as_new
 	Held    *Held // nil for a drifted interchange
+
+	// WithoutOriginal says that the original of the drifted interchange is unknown, so that replace is not a choice.
+	WithoutOriginal bool
 
 	// Superseded has the documents of the payloads that a drifted interchange replaces, and says whether each is live.
 	// They do not count as duplicates.

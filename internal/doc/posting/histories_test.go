@@ -35,6 +35,7 @@ var events = []event{
 	{name: "release as new", step: asNew, mayDouble: true},
 	{name: "release as replacement", step: asReplacement},
 	{name: "drift as new", step: driftAsNew(invoice{})},
+	{name: "drift without an original", step: driftWithoutOriginal},
 	{name: "drift as replacement", step: driftReplacing(invoice{total: "7"})},
 }
 

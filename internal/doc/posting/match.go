@@ -114,7 +114,7 @@ func (s *situation) bestMatch() match {
 		return s.related[0].as(matchSuspect)
 	case len(s.own.Documents) > 0: // they have been purged, so nothing can show that the message is another document
 		return match{kind: matchSuspect, lineage: s.own}
-	case s.Imported == ProbablyImported:
+	case s.Imported != NotImported:
 		return match{kind: matchSuspect}
 	}
 	return match{kind: matchNone}

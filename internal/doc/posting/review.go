@@ -67,6 +67,26 @@ func (s *situation) suspicion() identity.Suspicion {
 
 func (s *situation) holdSuspect(d *Decision) { s.hold(d, s.suspicion()) }
 
+// holdUncompared holds a suspect whose earlier document was purged or imported.
+func (s *situation) holdUncompared(d *Decision) {
+	if s.lineage != nil {
+		s.hold(d, identity.Changed, identity.Reason{Code: "earlier-unavailable",
+			Text: "A document with this issuer and number was posted, but it cannot be compared. Look for it in the ERP."})
+		return
+	}
+	s.hold(d, suspicionImported, identity.Reason{Code: "imported",
+		Text: "The same or a similar number was imported from the previous gateway. Look for the document in the ERP."})
+	if s.Imported == ImportedElsewhere {
+		d.conceal()
+	}
+}
+
+// conceal hides the reason for a hold, because the partner must not learn of another partner's documents.
+func (d *Decision) conceal() {
+	d.Note = NoteInReview
+	d.Review.Confidential = true
+}
+
 // hold describes the suspicion, and the comparison with the best match.
 func (s *situation) hold(d *Decision, why identity.Suspicion, reasons ...identity.Reason) {
 	d.Note = suspicions[why].note
@@ -81,9 +101,8 @@ func (s *situation) hold(d *Decision, why identity.Suspicion, reasons ...identit
 	} else if !s.with.Live() {
 		r.addReason("earlier-void", "The earlier document has been replaced or cancelled.")
 	}
-	if s.lineage == nil { // the partner must not learn of another partner's documents
-		d.Note = NoteInReview
-		r.Confidential = true
+	if s.lineage == nil {
+		d.conceal()
 	}
 	s.describeSecondShipment(d)
 	s.describeChanges(r)

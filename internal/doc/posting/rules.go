@@ -102,19 +102,13 @@ var arrivalRules = []Rule{
 		Name: "resembles-imported", Action: Hold,
 		When:    "Its number, or a number that it corrects, resembles an imported one or was imported with other content.",
 		applies: func(s *situation) bool { return s.suspect() && s.with == nil && s.lineage == nil },
-		detail: func(s *situation, d *Decision) {
-			s.hold(d, suspicionImported, identity.Reason{Code: "imported",
-				Text: "The same or a similar number was imported from the previous gateway. Look for the document in the ERP."})
-		},
+		detail:  (*situation).holdUncompared,
 	},
 	{
 		Name: "original-not-comparable", Action: Hold,
 		When:    "Its key lists a document that cannot be compared, for example because it was purged.",
 		applies: func(s *situation) bool { return s.suspect() && s.with == nil },
-		detail: func(s *situation, d *Decision) {
-			s.hold(d, identity.Changed, identity.Reason{Code: "earlier-unavailable",
-				Text: "A document with this issuer and number was posted, but it cannot be compared. Look for it in the ERP."})
-		},
+		detail:  (*situation).holdUncompared,
 	},
 	{
 		Name: "shipment-not-comparable", Action: Hold,

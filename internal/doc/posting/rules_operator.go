@@ -172,7 +172,8 @@ func (s *situation) repeatsLiveMatch() bool {
 }
 
 // driftRules decide each message of a drifted interchange that an operator posts. The operator has reviewed the
-// interchange and not its documents, so a doubt refuses the decision.
+// interchange and not its documents, so a doubt refuses the decision. If the original is gone, no other choice could
+// resolve that doubt, and the message is held instead.
 var driftRules = []Rule{
 	{
 		Name: "drift-unmatched", Action: Post,
@@ -180,11 +181,24 @@ var driftRules = []Rule{
 		applies: (*situation).unmatched,
 	},
 	{
+		Name: "drift-original-gone", Action: Hold,
+		When: "It resembles a document that was imported or purged, or any document if the drift has no original " +
+			"that `replace` could replace.",
+		applies: (*situation).lacksOriginal,
+		detail: func(s *situation, d *Decision) {
+			if s.with == nil {
+				s.holdUncompared(d)
+			} else {
+				s.holdSuspect(d)
+			}
+		},
+	},
+	{
 		Name: "drift-known-elsewhere", Action: Refuse,
-		When:    "It resembles an imported number or another partner's document.",
+		When:    "It resembles another partner's document.",
 		applies: (*situation).foreign,
 		detail: func(s *situation, d *Decision) {
-			d.Refusal = fmt.Sprintf("document %s may already have been posted by a previous gateway or under another partner: "+
+			d.Refusal = fmt.Sprintf("document %s may already have been posted under another partner: "+
 				"ask the sender to resend it under a new control reference, and review it when it arrives", s.Facts.Number)
 		},
 	},
@@ -311,6 +325,12 @@ func (s *situation) revisions() revisions {
 		}
 	}
 	return r
+}
+
+// lacksOriginal reports whether the message is a suspect that no decision on its interchange can settle.
+func (s *situation) lacksOriginal() bool {
+	replacesEarlier := s.lineage != nil && len(s.revisions().replaced) > 0
+	return s.kind == matchSuspect && !replacesEarlier && (s.with == nil || s.Operator.WithoutOriginal)
 }
 
 func (s *situation) mayReissue() bool {

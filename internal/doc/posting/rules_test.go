@@ -34,6 +34,12 @@ var (
 	}})
 )
 
+var (
+	driftLikeImported    = driftAsNew(invoice{amend: func(e *posting.Evidence) { e.Imported = posting.ProbablyImported }})
+	driftWithoutOriginal = driftAsNew(invoice{total: "7", amend: func(e *posting.Evidence) { e.Operator.WithoutOriginal = true }})
+	importedElsewhere    = send(invoice{amend: func(e *posting.Evidence) { e.Imported = posting.ImportedElsewhere }})
+)
+
 func bookFirst(e *posting.Evidence) { e.Candidates[0].Booked = "booked" }
 
 // result is the outcome of the last step. It names a document by the step that posted it, counted from 1.
@@ -75,6 +81,8 @@ var ruleCases = []struct {
 	{"resent-after-cancellation", []step{original, cancel, original},
 		result{posting.Hold, 1, nil, "document-held"}},
 	{"resembles-imported", []step{likeImported},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"resembles-imported", []step{importedElsewhere},
 		result{posting.Hold, 0, nil, "document-held"}},
 	{"original-not-comparable", []step{original, purgeDocuments, changed},
 		result{posting.Hold, 0, nil, "document-held"}},
@@ -154,6 +162,14 @@ var ruleCases = []struct {
 		result{posting.Reissue, 2, []int{4}, ""}},
 	{"drift-unmatched", []step{original, driftAsNew(invoice{number: "900"})},
 		result{posting.Post, 0, []int{1, 2}, ""}},
+	{"drift-original-gone", []step{driftLikeImported},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"drift-original-gone", []step{original, purgeDocuments, driftAsNew(invoice{total: "7"})},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"drift-original-gone", []step{original, driftWithoutOriginal},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"release-replacing-live", []step{original, driftWithoutOriginal, asReplacement},
+		result{posting.Supersede, 1, []int{3}, ""}},
 	{"drift-known-elsewhere", []step{fromHub, driftAsNew(invoice{})},
 		result{posting.Refuse, 1, []int{1}, ""}},
 	{"drift-repeats-live", []step{original, driftAsNew(invoice{})},

@@ -103,13 +103,17 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 				asked[n], numbers, groupOf = true, append(numbers, number), append(groupOf, x.group)
 			}
 		}
+		if !group.imported {
+			return nil
+		}
+		as := x.importedAs()
 		for partner := range x.partners {
-			if group.imported {
-				as := x.importedAs()
-				for _, key := range slices.Concat(as.BySender, as.Probable, x.fileProbes()) {
-					probes[dedup.GuardRef{Partner: partner, Key: key}] = true
-				}
+			for _, key := range slices.Concat(as.BySender, as.Probable, x.fileProbes()) {
+				probes[dedup.GuardRef{Partner: partner, Key: key}] = true
 			}
+		}
+		for _, key := range x.issuerProbes() {
+			probes[ofAnyPartner(key)] = true
 		}
 		return nil
 	})
@@ -136,6 +140,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	})
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("look up documents by number: %w", err)
+	}
+	if err := m.loadImporters(ctx, s.Conn); err != nil {
+		return err
 	}
 	if err := shipments.readUnindexed(ctx, s.Conn, m.Host, unindexed, add); err != nil {
 		return err

@@ -266,6 +266,9 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 			c.probes, c.probeOf = append(c.probes, dedup.GuardRef{Partner: partner, Key: key}), append(c.probeOf, group)
 		}
 	}
+	for _, key := range x.issuerProbes() {
+		c.probes, c.probeOf = append(c.probes, ofAnyPartner(key)), append(c.probeOf, group)
+	}
 	for _, number := range x.facts.Lookups() {
 		c.numbers, c.postOf = append(c.numbers, number), append(c.postOf, claimedPost{x, group})
 	}

@@ -97,5 +97,8 @@ func (m *matcher) wasImported(x *message) (found posting.Import) {
 			found = posting.ProbablyImported
 		}
 	}
+	if found == posting.NotImported && m.importedInOrganisation(x) {
+		return posting.ImportedElsewhere
+	}
 	return found
 }

@@ -26,6 +26,7 @@ type matcher struct {
 	crowded    map[shipment.Key]bool // see partlyCompared
 	guards     map[dedup.GuardRef]*dedup.Guard
 	imported   map[dedup.GuardRef]bool
+	importers  map[[32]byte][]string    // the partners for which issuerProbes were imported
 	added      []*dedup.Guard           // keys that have no row yet
 	records    []dedup.DocumentDecision // not yet queued
 }

@@ -18,6 +18,8 @@ type Ruling struct {
 	Replace bool         // the choice is replace rather than process_as_new
 	Alert   *dedup.Alert // set if it releases held messages
 
+	WithoutOriginal bool // see posting.Operator
+
 	Touched []string // set by Check.Decide: the state of the document keys involved, compared again at approval
 
 	superseded []*documents.Brought
@@ -49,7 +51,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	if u == nil {
 		return nil
 	}
-	o := &posting.Operator{Replace: u.Replace, Superseded: u.live}
+	o := &posting.Operator{Replace: u.Replace, WithoutOriginal: u.WithoutOriginal, Superseded: u.live}
 	if u.releases() {
 		shown, _ := u.Alert.HeldOriginal(i)
 		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: shown}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/lease"
@@ -88,7 +89,7 @@ func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err 
 	// The ID is derived from the content, so the same file is a duplicate under any name and after any crash, while
 	// new content under an old name is a new message.
 	d.sent = Content{Name: d.name, Size: before.Size(), ModTime: before.ModTime(), SHA256: digest.Sum(nil)}
-	messageID := "file-" + hex.EncodeToString(d.sent.SHA256)
+	messageID := dedup.DroppedFileID(d.sent.SHA256)
 	if w.options.Send { // the key that `edigw send` uses
 		messageID = "sha256:" + hex.EncodeToString(d.sent.SHA256)
 	}

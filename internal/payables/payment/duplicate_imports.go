@@ -16,7 +16,8 @@ import (
 )
 
 // Numbers that were imported from a previous gateway are only digests. On receipt, an invoice's number is sought among
-// those of its own partner. This file covers the organisation's other partners, and a number without its prefix.
+// those of its own partner, and those of other partners that name its issuer. This file also covers the identifiers in
+// the supplier register, other partners' numbers without an issuer, and a number without its prefix.
 
 // importProbe is a key under which an invoice's number may have been imported.
 type importProbe struct {

@@ -215,6 +215,8 @@ drift.effect.cancelled.one: 1 document is cancelled because it is not in the new
 drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
 drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
 drift.effect.absorbed.other: "{0} messages are duplicates and are not posted again."
+drift.effect.held.one: 1 document may repeat an earlier one, and is held for a decision of its own.
+drift.effect.held.other: "{0} documents may repeat earlier ones, and are held for a decision of their own."
 drift.effect.difference: The sum owed changes by {0}.
 drift.effect.notices.one: 1 rejection notice is recorded.
 drift.effect.notices.other: "{0} rejection notices are recorded."

@@ -19,7 +19,10 @@ var (
 
 	// metadataRoot matches an ebMS header on its own, and Holodeck B2B's description of a message.
 	metadataRoot = regexp.MustCompile(xmlRoot + `(Messaging|MessageMetaData)[\s>]`)
-	as2Field     = regexp.MustCompile(`(?im)^as2-(from|to)\s*[:=]`)
+	// messageRoot matches a SOAP envelope, and Holodeck B2B's delivery of a header with its payloads in base64.
+	messageRoot = regexp.MustCompile(xmlRoot + `(Envelope|ebmsMessage)[\s>]`)
+	messaging   = regexp.MustCompile(`<([\w.-]+:)?Messaging[\s/>]`)
+	as2Field    = regexp.MustCompile(`(?im)^as2-(from|to)\s*[:=]`)
 	// headerLine matches a field as in HTTP or a Java properties file, a continuation, a comment, a request line, or
 	// the title that phase2 writes.
 	headerLine = regexp.MustCompile(`^([A-Za-z][\w.-]*\s*[:=]|[ \t#]|POST |Message Headers:|\r?\n)`)
@@ -28,6 +31,12 @@ var (
 // IsReceipt reports whether a file without an interchange is an AS2 MDN, or an AS4 receipt or error.
 func IsReceipt(file []byte) bool {
 	return disposition.Match(file) || soapRoot.Match(file) && signal.Match(file) && !payloadInfo.Match(file)
+}
+
+// IsTransportMessage reports whether a file without an interchange starts with the header of an AS2 or AS4 message, so
+// that the rest may be an encoded payload.
+func IsTransportMessage(head []byte) bool {
+	return as2Field.Match(head) || messageRoot.Match(head) && messaging.Match(head)
 }
 
 // IsTransportHeader reports whether a file without an interchange has only the header of an AS2 or AS4 message, as

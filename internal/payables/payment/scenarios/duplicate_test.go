@@ -179,7 +179,7 @@ func TestDuplicatesAreSoughtAcrossPartnersAndAliases(t *testing.T) {
 func TestImportedNumbersCountOnEveryRouteAndDoNotExpire(t *testing.T) {
 	r := newRig(t)
 	var rows []gateway.ImportRow
-	for number, issuer := range map[string]string{"RE-1": gln, "RE-2": "", "4713": ""} {
+	for number, issuer := range map[string]string{"RE-1": gln, "RE-2": "", "4712": gln, "4713": ""} {
 		rows = append(rows, gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: number,
 			Date: "2026-12-01", Issuer: issuer, ReceivedAt: "2016-12-01"})
 	}
@@ -201,12 +201,13 @@ func TestImportedNumbersCountOnEveryRouteAndDoNotExpire(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.throughHub("RE-1", gln, "")
+	r.throughHub("RE-1", gln, "") // held on arrival, so it has no payment
+	r.throughHub("RE-4712", gln, "")
 	r.throughHub("RE002", gln, "")
 	r.throughHub("RE-3", gln, "")
 	r.throughHub("4713", "9520001000058", "")
 	r.receive(invoice{number: "RE-004713", total: 20})
-	r.expectDuplicates("hub", "RE-1! RE002! RE-3 4713")
+	r.expectDuplicates("hub", "RE-4712! RE002! RE-3 4713")
 	r.expectDuplicates("acme", "RE-004713!")
 }
 
