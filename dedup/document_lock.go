@@ -66,8 +66,9 @@ func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 const selectImported = `
 		select k.place from unnest((select $1::text[]), (select $2::bytea[])) with ordinality as k (partner_id, document_key, place)
 		where case when k.partner_id = '' then k.document_key = (
-			select g.document_key from document_key g where g.document_key || ''::bytea >= k.document_key and g.imported
-			order by g.document_key || ''::bytea limit 1)
+			select anywhere.document_key from document_key anywhere
+			where anywhere.document_key || ''::bytea >= k.document_key and anywhere.imported
+			order by anywhere.document_key || ''::bytea limit 1)
 		else exists (
 			select from document_key g
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported

@@ -43,6 +43,9 @@ var unlocated = map[string]string{
 // accounts-payable checks.
 var searchesOrganisation = regexp.MustCompile(`where cited_number = k\.form|where fingerprint = k\.digest|where shipment_key = k\.|shipment_indexed is null`)
 
+// allPartners is the alias of a table that must be read across partners, in a statement whose other tables are not.
+const allPartners = "anywhere"
+
 // tracer keeps each statement that is sent while it is on, with the parameters it
 // was first sent with.
 type tracer struct {
@@ -336,7 +339,7 @@ func (l *locator) faults(t *testing.T, sql string, args []any) (faults []string)
 	}
 	for _, m := range tableIn.FindAllStringSubmatch(sql, -1) {
 		table, alias := m[1], m[2]
-		if !slices.Contains(l.tables, table) || inserts[table] {
+		if !slices.Contains(l.tables, table) || inserts[table] || alias == allPartners {
 			continue
 		}
 		bare := `(^|[^.\w])partner_id\s*=\s*\$\d`
@@ -390,7 +393,7 @@ func (l *locator) plan(t *testing.T, sql string, args []any) (faults []string) {
 	walk = func(n node) {
 		// A partition is named as its table, and more.
 		ours := slices.ContainsFunc(l.tables, func(table string) bool { return n.Relation == table || strings.HasPrefix(n.Relation, table+"_") })
-		if ours && strings.HasSuffix(n.Type, "Scan") && n.Type != "Bitmap Index Scan" && !strings.Contains(n.Index+n.Recheck+n.Filter, "partner_id") {
+		if ours && n.Alias != allPartners && strings.HasSuffix(n.Type, "Scan") && n.Type != "Bitmap Index Scan" && !strings.Contains(n.Index+n.Recheck+n.Filter, "partner_id") {
 			faults = append(faults, fmt.Sprintf("the plan has a %s of %s without its partner_id", n.Type, n.Relation))
 		}
 		for _, child := range n.Plans {
