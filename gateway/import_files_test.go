@@ -172,7 +172,7 @@ func TestDeliveriesAfterAFileImport(t *testing.T) {
 		"a compressed file": {nil, []string{zipped.String()}, dedup.ImportCounts{Added: 1}, []delivery{{file("1", r1), "duplicate"}}},
 		"a message without a number": {func(p *partners.Partner) { p.Types = []string{"GENRAL"} },
 			[]string{unnumbered("1", "closed")}, dedup.ImportCounts{Added: 1}, []delivery{
-				{unnumbered("2", "closed"), "duplicate"}, {unnumbered("3", "open"), "posted"},
+				{unnumbered("1", "closed"), "duplicate"}, {unnumbered("2", "closed"), "held"}, {unnumbered("3", "open"), "posted"},
 			}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,6 +16,10 @@ type Evidence struct {
 	Known    *lineage.Lineage // the lineage in which its content was posted or its key imported, or nil
 	Operator *Operator        // nil unless an operator's decision posts the message
 
+	// Interrupted is set if the message is InSeries and its content is Known, but the document that directly precedes it in
+	// its series has other content or is unknown.
+	Interrupted bool
+
 	// The remaining fields are not needed if ExactRepeat reports true.
 
 	Separate   *lineage.Lineage // takes the place of Own if that lists only different documents
@@ -31,7 +35,7 @@ type Evidence struct {
 	HoldNewAccount bool // the partner's checks hold an invoice that has a new account
 }
 
-// ExactRepeat reports whether the message is absorbed on its content digest alone. The caller can then skip the
+// ExactRepeat reports whether the message is decided by its content digest alone. The caller can then skip the
 // comparison with candidates, which may have to parse the message again.
 func (e *Evidence) ExactRepeat() bool {
 	return e.Operator == nil && e.knownToPartner() && e.AbsorbedBy(e.Known)

@@ -12,6 +12,19 @@ import (
 // repeatRules apply first, also when an operator posts the message.
 var repeatRules = []Rule{
 	{
+		Name: "return-to-earlier-content", Action: Hold,
+		When: "It is a generic document whose content is in force or imported, but is not known to be the latest in its " +
+			"[series](identity.md#series-of-generic-documents), and no operator has seen it.",
+		applies: func(s *situation) bool { return s.Operator == nil && s.returns() },
+		detail:  (*situation).holdReturn,
+	},
+	{
+		Name: "return-accepted", Action: Post,
+		When:    "It is such a document, and an operator posts it. The earlier document stays live.",
+		applies: (*situation).returns,
+		detail:  (*situation).postReturn,
+	},
+	{
 		Name: "correction-of-imported", Action: Hold,
 		When:    "It replaces or cancels an imported invoice, and no operator has seen it.",
 		applies: func(s *situation) bool { return s.Operator == nil && s.imported() && s.revises() && s.class().Payable },

@@ -56,6 +56,14 @@ var ruleCases = []struct {
 	steps []step
 	want  result
 }{
+	{"return-to-earlier-content", []step{stock("100"), stock("90"), stockReturning("100")},
+		result{posting.Hold, 1, []int{1, 2}, "document-held"}},
+	{"return-to-earlier-content", []step{importStock("100"), stockReturning("100")},
+		result{posting.Hold, 0, nil, "document-held"}},
+	{"return-accepted", []step{stock("100"), stock("90"), stockReturning("100"), asNew},
+		result{posting.Post, 1, []int{1, 2, 4}, ""}},
+	{"return-accepted", []step{importStock("100"), stockReturning("100"), asNew},
+		result{posting.Post, 0, []int{3}, ""}},
 	{"correction-of-imported", []step{importNumber, replace},
 		result{posting.Hold, 0, nil, "document-held"}},
 	{"repeat-of-imported", []step{importNumber, original},

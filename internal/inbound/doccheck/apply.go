@@ -130,8 +130,9 @@ func (m *matcher) documentKey(x *message, gd *dedup.Guard, ends []Ending) uuid.U
 		}
 	}
 	var free uuid.UUID
+	first := keysTakenInSeries(x, gd)
 	for n := range len(m.candidates[x.group]) + 1 {
-		key := x.facts.DocumentKey(ownerOf(x.Owner), n)
+		key := x.facts.DocumentKey(ownerOf(x.Owner), first+n)
 		if inherited[key] {
 			return key
 		}

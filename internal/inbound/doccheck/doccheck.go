@@ -98,6 +98,8 @@ type Check struct {
 	screened  bool       // the accounts-payable checks have run
 	screening *screening // shared by the checks of a transaction
 
+	predecessors [][]predecessor // parallel to Interchanges and their Posts; see findPredecessors
+
 	placements map[uuid.UUID]placement // of the documents that the slow path posts
 	void       map[uuid.UUID]bool      // documents that this transaction ends, or posts as outdated
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 // A message from a previous gateway's file is never imported under its stored key, which would absorb any content. Its
@@ -74,7 +75,8 @@ func (x *message) fileProbes() [][32]byte {
 }
 
 // repeatsImportedFile reports whether the message's content was imported and is still in force. If the number was
-// corrected, the import does not show which version is in force, and the message may be a reissue.
+// corrected, the import does not show which version is in force, and the message may be a reissue. Nor does it
+// show which document of a series came last.
 func (x *message) repeatsImportedFile(has func(key [32]byte) bool) bool {
-	return has(x.contentKey()) && !has(correctedKey(&x.profile, x.profile.Number))
+	return has(x.contentKey()) && !has(correctedKey(&x.profile, x.profile.Number)) && !posting.InSeries(x.facts)
 }

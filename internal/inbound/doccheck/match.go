@@ -29,6 +29,8 @@ type matcher struct {
 	importers  map[[32]byte][]string    // the partners for which issuerProbes were imported
 	added      []*dedup.Guard           // keys that have no row yet
 	records    []dedup.DocumentDecision // not yet queued
+
+	repeatsLast map[postRef]bool // see loadSeries
 }
 
 // match decides the messages in a range of groups that the fast path did not find to be new.
@@ -52,6 +54,9 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		return err
 	}
 	if err := m.refresh(ctx, tx, originals); err != nil {
+		return err
+	}
+	if err := m.loadSeries(ctx, tx); err != nil {
 		return err
 	}
 	err := m.eachMessage(func(x *message) error {
@@ -92,6 +97,10 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 	e := &posting.Evidence{Message: x.subject(), Own: m.guardAt(x, x.ownRef()), Known: m.withSameContent(x),
 		Operator: m.Ruling.operator(x.i)}
+	var err error
+	if e.Interrupted, err = m.interrupted(x, e.Known); err != nil {
+		return nil, err
+	}
 	if e.ExactRepeat() {
 		return e, nil
 	}
