@@ -23,6 +23,7 @@ func Accepts(p *edi.Payload, from int64, findings []*edi.Error) (bool, error) {
 	if slices.ContainsFunc(findings, suggestsDocument) {
 		return false, nil
 	}
+	j := judge{falseHeader: slices.ContainsFunc(findings, isHeaderFault)}
 	file := io.NewSectionReader(p, from, p.Size()-from)
 	head, err := p.Slice(from, min(file.Size(), filekind.HeadSize))
 	if err != nil {
@@ -32,14 +33,14 @@ func Accepts(p *edi.Payload, from int64, findings []*edi.Error) (bool, error) {
 	openedZIP := slices.ContainsFunc(findings, func(e *edi.Error) bool { return e.Code == unwrap.CodeNoDocument })
 	accepted := false
 	switch kind := filekind.Of(head); {
-	case kind == filekind.PDF:
+	case kind == filekind.PDF && !j.falseHeader:
 		return acceptsPDF(p, from)
 	case openedZIP && bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		accepted, err = acceptsZIP(file)
+		accepted, err = j.acceptsZIP(file)
 	case bytes.HasPrefix(head, []byte("\x1F\x8B")):
-		accepted, err = acceptsGzip(file)
+		accepted, err = j.acceptsGzip(file)
 	default:
-		return acceptsPlain(file)
+		return j.acceptsPlain(file)
 	}
 	if _, local := errors.AsType[*fs.PathError](err); local {
 		return false, err
@@ -49,7 +50,7 @@ func Accepts(p *edi.Payload, from int64, findings []*edi.Error) (bool, error) {
 
 // suggestsDocument reports whether a finding is about a damaged document or container, an email, or an encoding that could
 // hide a document. The splitter calls text unreadable if it is long or has a single word that resembles a segment, which is
-// true of many CSV files, so isDamagedDocument judges that text instead.
+// true of many CSV files, so isDamagedDocument judges that text instead. The same goes for a row that starts like a header.
 func suggestsDocument(e *edi.Error) bool {
 	switch e.Code {
 	case edi.CodeUnreadable, unwrap.CodeNoInvoice:
@@ -59,7 +60,19 @@ func suggestsDocument(e *edi.Error) bool {
 	case edi.CodeFormat:
 		return !e.Outside() && e.Value != "TRADACOMS"
 	}
-	return !e.Outside()
+	return !e.Outside() && !isHeaderFault(e)
+}
+
+// isHeaderFault reports whether the splitter took some text for an interchange header, and could not read it.
+func isHeaderFault(e *edi.Error) bool {
+	return slices.Contains([]string{"UNA", "UNB", "UNG", "UNH", "UIB", "ISA", "GS", "ST"}, e.Tag)
+}
+
+// judge examines the content of a file.
+type judge struct {
+	// falseHeader is set if the splitter found an invalid header. It has not searched the text behind that for intact ones,
+	// so the file passes only if it is text without any plausible header.
+	falseHeader bool
 }
 
 // acceptsPDF accepts a readable PDF that has no attachment that could be an invoice.
@@ -73,16 +86,16 @@ func acceptsPDF(p *edi.Payload, from int64) (bool, error) {
 }
 
 // acceptsGzip accepts a compressed plain file. Unwrapping has already checked its size.
-func acceptsGzip(file io.Reader) (bool, error) {
+func (j judge) acceptsGzip(file io.Reader) (bool, error) {
 	content, err := gzip.NewReader(file)
 	if err != nil {
 		return false, err
 	}
-	return acceptsPlain(content)
+	return j.acceptsPlain(content)
 }
 
 // acceptsZIP accepts an archive of plain files. Unwrapping has already checked their size.
-func acceptsZIP(file *io.SectionReader) (bool, error) {
+func (j judge) acceptsZIP(file *io.SectionReader) (bool, error) {
 	archive, err := zip.NewReader(file, file.Size())
 	if archive == nil { // otherwise the error is at most about a path, which is not used
 		return false, err
@@ -96,7 +109,7 @@ func acceptsZIP(file *io.SectionReader) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		accepted, err := acceptsPlain(content)
+		accepted, err := j.acceptsPlain(content)
 		if err = errors.Join(err, content.Close()); !accepted || err != nil {
 			return false, err
 		}
@@ -107,18 +120,25 @@ func acceptsZIP(file *io.SectionReader) (bool, error) {
 
 // acceptsPlain accepts an office document, an image, or text that is not a damaged document. Other binary data could be an
 // encrypted or compressed interchange.
-func acceptsPlain(file io.Reader) (bool, error) {
+func (j judge) acceptsPlain(file io.Reader) (bool, error) {
 	r := bufio.NewReaderSize(file, filekind.HeadSize)
 	head, err := r.Peek(filekind.HeadSize)
 	if err != nil && err != io.EOF {
 		return false, err
 	}
 	kind := filekind.Of(head)
-	if !kind.IsText() || kind == filekind.EDI {
-		return kind == filekind.Office || kind == filekind.Image, nil
+	if kind == filekind.EDI && j.falseHeader {
+		kind = filekind.Text
 	}
-	text, err := ends(r)
-	if err != nil {
+	if !kind.IsText() || kind == filekind.EDI {
+		return (kind == filekind.Office || kind == filekind.Image) && !j.falseHeader, nil
+	}
+	var headers headerSearch
+	if file = r; j.falseHeader {
+		file = io.TeeReader(r, &headers)
+	}
+	text, err := ends(file)
+	if err != nil || headers.found || j.falseHeader && edi.MayHoldInterchange(text) {
 		return false, err
 	}
 	isContainer, err := unwrap.StartsWithContainer(edi.Bytes(text), nil) // such as an email

@@ -83,3 +83,26 @@ func hasXMLTraces(text []byte) bool {
 			return t.XML != nil && t.Format != msgtype.UBL && (has(t.XML.Namespace) || has(t.XML.Root))
 		})
 }
+
+// plausibleHeaders match an interchange header, even if it is damaged or cut off, but not a word such as UNA or ISA in a
+// table. Each has a literal prefix, which makes it fast enough for a whole file.
+var plausibleHeaders = []*regexp.Regexp{
+	regexp.MustCompile(`UN(A(:\+|\W{6})|[BGH][+\x1D]|B\WUNO)`),
+	regexp.MustCompile(`UIB\+`),
+	regexp.MustCompile(`ISA([*\x1D]|\W0?$|\W0\d(\W|$))`),
+}
+
+// headerSearch looks for plausibleHeaders in the text that is written to it. It ignores UTF-16 encoding and line breaks.
+type headerSearch struct {
+	found bool
+	tail  []byte
+}
+
+// Write implements io.Writer.
+func (s *headerSearch) Write(b []byte) (int, error) {
+	const overlap = 16 // longer than any match
+	text := append(s.tail, edi.Flatten(bytes.ReplaceAll(b, []byte{0}, nil), len(b))...)
+	s.found = s.found || slices.ContainsFunc(plausibleHeaders, func(header *regexp.Regexp) bool { return header.Match(text) })
+	s.tail = append(text[:0], text[max(0, len(text)-overlap):]...)
+	return len(b), nil
+}
