@@ -98,8 +98,10 @@ func (d *document) send(into **SendSpec) func(ast.Node, string) {
 		)
 		switch {
 		case len(d.faults) > before:
+		case seen["by"] == nil && seen["first_control_number"] != nil && len(seen) == 1: // acknowledgements use it too
+			s.By = ""
 		case seen["by"] == nil:
-			d.fault(n.GetToken(), "send.by", "is missing: expected as2, as4, http, sftp, folder or via")
+			d.fault(n.GetToken(), "send.by", "is missing: expected as2, as4, http, sftp, folder, via or none")
 		case s.Order == "strict" && s.InFlight > 1:
 			d.fault(seen["in_flight"], "send.in_flight", "must be 1 while send.order is strict, because messages in flight can overtake each other")
 		case strings.HasPrefix(s.Format, "x12-") && s.FirstControlNumber > maxX12ControlNumber:
@@ -108,11 +110,17 @@ func (d *document) send(into **SendSpec) func(ast.Node, string) {
 	}
 }
 
-// checkChannel checks that the channel in send.by has the settings that it needs.
+// checkChannel checks that the channel in send.by has the settings that it needs. Without send.by, the partner keeps the
+// channel that it would have without a send section.
 func (d *document) checkChannel(p *PartnerSpec, at *token.Token) {
 	s := p.Send
 	if s == nil {
 		return
+	}
+	if s.By == "" {
+		if s.By = nowhere; p.Route.hub() != "" {
+			s.By = SendVia
+		}
 	}
 	requires := func(what string) { d.fault(at, "send.by", "the value %q requires %s", s.By, what) }
 	switch {
