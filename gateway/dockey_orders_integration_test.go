@@ -71,7 +71,7 @@ func TestOrderIdentity(t *testing.T) {
 		"a redated grocery invoice is held": {[]step{{mapped, grocery, "", "posted"}, {mapped, grocery, "", "absorbed"},
 			{mapped, grocery, "G01*20261116|G01*20261117", held}}, 1},
 		"generic X12 is identified by content": {[]step{{generic, x850, x860, "posted"}, {generic, x850, x860 + "|" + more, "posted"},
-			{generic, x850, x860, "absorbed"}, {generic, x850, "", "posted"}, {generic, x850, more, "posted"}}, 4},
+			{generic, x850, x860, held}, {generic, x850, "", "posted"}, {generic, x850, more, "posted"}}, 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
