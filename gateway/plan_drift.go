@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
@@ -38,6 +40,10 @@ func (g *Gateway) compareWithOriginal(ctx context.Context, in *deliveryState, p 
 	}
 	c := &comparison{with: original.SHA256}
 	p.compared = c
+	if original.Payload.ID == uuid.Nil {
+		c.describeImportedFile(p, original)
+		return nil
+	}
 	if max(p.ic.Length, original.Length) > compareLimit {
 		c.classifyByDigests(p, original)
 		return nil
@@ -85,6 +91,15 @@ func (c *comparison) classifyByDigests(p *part, original *dedup.Variant) {
 	c.class, c.severity, c.words = compare.Business, compare.High, "too large to compare during delivery"
 	if sameContent(&p.arrival, original) {
 		c.class, c.severity = compare.Envelope, compare.Low
+	}
+}
+
+// describeImportedFile describes the difference from an original of which only the digests were imported. Equal content
+// digests do not prove the class formatting, because they also ignore the preparation time.
+func (c *comparison) describeImportedFile(p *part, original *dedup.Variant) {
+	c.class, c.severity, c.words = compare.OriginalPurged, compare.Medium, "the content differs from the imported original"
+	if sameContent(&p.arrival, original) {
+		c.severity, c.words = compare.Low, "only the formatting or the preparation time differs from the imported original"
 	}
 }
 

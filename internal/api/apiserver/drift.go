@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -355,6 +356,10 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	out.Comparison, out.Note, out.Incomplete = c.api.Compare(before, text), left, left != ""
 	if before == nil {
 		out.Note = locale.Say("compared.original_gone")
+		if original != nil && original.Payload.ID == uuid.Nil {
+			out.Note = locale.Say("compared.original_imported")
+			out.Comparison.Headline = cmp.Or(a.Headline, out.Note)
+		}
 		if left != "" {
 			out.Note += "; " + left
 		}
