@@ -3,6 +3,7 @@ package api
 import (
 	"crypto/x509"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/partners"
@@ -93,18 +94,38 @@ func (s Sheet) LackingKeys() []string {
 }
 
 // NeededKeys returns the gateway certificates that the partner needs, each with only the purposes that concern the
-// partner. An AS4 encryption certificate of another profile's key type is omitted if a suitable one exists.
+// partner. An AS4 encryption certificate of another profile's key type is omitted if a suitable one exists, and so is a
+// key that the partner's signing key makes unnecessary. Certificates that are scheduled for later come last.
 func (s Sheet) NeededKeys() (keys []SheetKey) {
-	needed := s.keyPurposes()
+	needed, now := s.keyPurposes(), time.Now()
+	var scheduled []SheetKey
 	for _, k := range s.Ours {
 		k.Purposes = slices.DeleteFunc(slices.Clone(k.Purposes), func(purpose string) bool {
-			return !slices.Contains(needed, purpose) || purpose == "as4_decrypt" && !s.AS4.suits(k) && !s.ofOtherProfile(purpose)
+			return !slices.Contains(needed, purpose) || s.superseded(k, purpose, now) ||
+				purpose == "as4_decrypt" && !s.AS4.suits(k) && !s.ofOtherProfile(purpose)
 		})
-		if len(k.Purposes) > 0 {
+		switch {
+		case len(k.Purposes) == 0:
+		case k.From.After(now):
+			scheduled = append(scheduled, k)
+		default:
 			keys = append(keys, k)
 		}
 	}
-	return keys
+	return append(keys, scheduled...)
+}
+
+// superseded reports whether k is in use, but another key signs for the partner and also serves the purpose.
+func (s Sheet) superseded(k SheetKey, purpose string, now time.Time) bool {
+	transport, _, _ := strings.Cut(purpose, "_")
+	var signer SheetKey // the one that came into use last
+	for _, other := range s.Ours {
+		signs := slices.Contains(other.Purposes, transport+"_sign") && (transport != "as4" || s.AS4.suits(other))
+		if signs && !other.From.After(now) && !other.From.Before(signer.From) {
+			signer = other
+		}
+	}
+	return !k.From.After(now) && k.Label != signer.Label && slices.Contains(signer.Purposes, purpose)
 }
 
 // OverHTTP reports whether the partner has a credential for plain HTTP.

@@ -183,14 +183,14 @@ func (c *certificatesOurs) Run(a *app) error {
 		return err
 	}
 	var choices, matching []string
-	for _, k := range s.Ours {
-		needed := slices.ContainsFunc(k.Purposes, func(p string) bool {
-			return s.AS2 != nil && strings.HasPrefix(p, "as2_") || s.AS4 != nil && strings.HasPrefix(p, "as4_")
-		})
-		if needed {
-			choices = append(choices, fmt.Sprintf("%s (%s)", k.Label, strings.Join(k.Purposes, ", ")))
+	for _, k := range s.NeededKeys() {
+		choices = append(choices, fmt.Sprintf("%s (%s)", k.Label, strings.Join(k.Purposes, ", ")))
+		if c.Label == "" {
+			matching = append(matching, k.PEM)
 		}
-		if k.Label == c.Label || needed && c.Label == "" {
+	}
+	for _, k := range s.Ours {
+		if k.Label == c.Label {
 			matching = append(matching, k.PEM)
 		}
 	}
