@@ -153,7 +153,7 @@ func (c configChange) warnOfUnmappedTypes(a *app) {
 			}
 			types = slices.DeleteFunc(types, func(t string) bool {
 				acknowledgement := t == "CONTRL" || t == "997" || t == "999"
-				return acknowledgement || slices.Contains(mapped, t) || strings.Contains(f.Before, strconv.Quote(t))
+				return acknowledgement || t == msgtype.File || slices.Contains(mapped, t) || strings.Contains(f.Before, strconv.Quote(t))
 			})
 			types = slices.DeleteFunc(types, func(t string) bool {
 				class := msgtype.ClassOfType(t)
@@ -294,8 +294,9 @@ func put(into map[string]any, path []string, value string) error {
 	switch inner, bracketed := strings.CutPrefix(value, "["); {
 	case value == "":
 		into[last] = nil
-	case bracketed || isListSetting(reflect.TypeFor[partners.PartnerSpec](), path) ||
-		isListSetting(reflect.TypeFor[partners.OrganisationSpec](), path):
+	case strings.HasPrefix(value, "{") && (isSettingOf(reflect.Map, path) || isSettingOf(reflect.Struct, path)):
+		return fmt.Errorf("set each entry of a mapping by itself, as in %s.NAME=VALUE", strings.Join(path, "."))
+	case bracketed || isSettingOf(reflect.Slice, path):
 		inner, closed := strings.CutSuffix(inner, "]")
 		if closed != bracketed {
 			return errors.New("a list needs both brackets or neither")
@@ -313,23 +314,28 @@ func put(into map[string]any, path []string, value string) error {
 	return nil
 }
 
-// isListSetting reports whether the setting with these nested YAML keys is a list in the spec type t.
-func isListSetting(t reflect.Type, path []string) bool {
+// isSettingOf reports whether a partner's or organisation's setting with these nested YAML keys is of the given kind.
+func isSettingOf(kind reflect.Kind, path []string) bool {
+	return kindOfSetting(reflect.TypeFor[partners.PartnerSpec](), path) == kind ||
+		kindOfSetting(reflect.TypeFor[partners.OrganisationSpec](), path) == kind
+}
+
+// kindOfSetting returns the kind of a setting in the spec type t, or reflect.Invalid if t has no such field.
+func kindOfSetting(t reflect.Type, path []string) reflect.Kind {
 	for _, key := range path {
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
 		if t.Kind() != reflect.Struct {
-			return false
+			return reflect.Invalid
 		}
 		fields := reflect.VisibleFields(t)
 		i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("yaml"), ",")[0] == key })
 		if i < 0 {
-			return false
+			return reflect.Invalid
 		}
-		t = fields[i].Type
+		if t = fields[i].Type; t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
 	}
-	return t.Kind() == reflect.Slice
+	return t.Kind()
 }
 
 type partnersHistory struct {

@@ -14,3 +14,22 @@ func TestPartnersSetPrintsWarnings(t *testing.T) {
 		t.Errorf("standard error lacks the warning: %q", r.stderr)
 	}
 }
+
+func TestPartnersSetDoesNotWarnOfUnparsedFiles(t *testing.T) {
+	t.Parallel()
+	stub := newStubbedAPI(t, map[string]string{"GET /partners/acme": `{"revision": 1}`, "PATCH /partners/acme": `{"changes": [
+		{"kind": "Partner", "id": "acme", "fields": [{"key": "types", "before": "[]", "after": "[\"846\",\"FILE\"]"}]}]}`})
+	if r := stub.run(exitOK, "partners", "set", "acme", "types=846,FILE"); !strings.Contains(r.stderr, "no mapping for type 846;") {
+		t.Errorf("standard error: %q", r.stderr)
+	}
+}
+
+func TestPartnersSetExplainsHowToSetAMapping(t *testing.T) {
+	t.Parallel()
+	stub := newStubbedAPI(t, map[string]string{"GET /partners/acme": `{"revision": 1}`, "PATCH /partners/acme": `{}`})
+	r := stub.run(exitUsage, "partners", "set", "acme", "route.headers={X-Mailbox: invoices}")
+	if !strings.Contains(r.stderr, "route.headers.NAME=VALUE") {
+		t.Errorf("standard error: %q", r.stderr)
+	}
+	stub.run(exitOK, "partners", "set", "acme", "route.headers.X-Mailbox={type}", "route.subject={type} {reference}")
+}

@@ -139,6 +139,9 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 		return never, nil
 	}
 	err = errors.New(strings.TrimSuffix(answer.Title+": "+answer.Detail, ": "))
+	if strings.HasPrefix(answer.Detail, answer.Title) {
+		err = errors.New(answer.Detail)
+	}
 	seconds, e := strconv.Atoi(resp.Header.Get("Retry-After"))
 	if (resp.StatusCode != http.StatusConflict && resp.StatusCode != http.StatusServiceUnavailable) || e != nil {
 		return never, err

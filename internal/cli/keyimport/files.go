@@ -34,6 +34,7 @@ const batchTimeout = time.Hour
 func RunFiles(ctx context.Context, store Store, o Options) (Report, error) {
 	s := &fileSender{sender: sender{Options: o, ctx: ctx, unit: "file"}, buffer: make([]byte, 32<<10)}
 	o.Logf("reading %s", o.File)
+	store = store.withoutSystemFiles()
 	sum, listed, err := s.survey(store)
 	if err == nil {
 		err = s.start(sum, listed.files)
