@@ -13,14 +13,14 @@ import (
 var repeatRules = []Rule{
 	{
 		Name: "return-to-earlier-content", Action: Hold,
-		When: "It is a generic document whose content is in force or imported, but is not known to be the latest in its " +
-			"[series](identity.md#series-of-generic-documents), and no operator has seen it.",
+		When: "Its content is in force or imported, but is not known to be the latest in its " +
+			"[series](identity.md#series), and no operator has seen it.",
 		applies: func(s *situation) bool { return s.Operator == nil && s.returns() },
 		detail:  (*situation).holdReturn,
 	},
 	{
 		Name: "return-accepted", Action: Post,
-		When:    "It is such a document, and an operator posts it. The earlier document stays live.",
+		When:    "It returns to earlier content, and an operator posts it. The earlier document stays live.",
 		applies: (*situation).returns,
 		detail:  (*situation).postReturn,
 	},

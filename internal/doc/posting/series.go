@@ -9,14 +9,18 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
-// A series is a partner's generic documents with one type and number. They may report a state, such as a stock level, that
-// returns to an earlier value. Equal content therefore shows a duplicate only if no other document came in between.
+// A series is a partner's order responses, order changes or generic documents of one type that share a number. They may
+// report a state, such as a stock level, that returns to an earlier value. Equal content therefore shows a duplicate only
+// if no other document came in between.
+
+// FormsSeries reports whether the documents of a class can form a series.
+func FormsSeries(class *msgtype.Class) bool { return class.Name == msgtype.Generic || class.Series }
 
 // InSeries reports whether the message's content may count again. That is not so for a copy or a correction, which says how
 // it relates to earlier documents, nor for an acknowledgement or an unparsed file, whose content names one transmission.
 func InSeries(f *identity.Facts) bool {
 	messageType, _, _ := strings.Cut(f.TypeCode, " ")
-	return f.Class == msgtype.Generic && f.Revision != model.RevisionCopy && !f.Corrects() &&
+	return FormsSeries(msgtype.ClassOf(f.Class)) && f.Revision != model.RevisionCopy && !f.Corrects() &&
 		messageType != msgtype.File && !slices.Contains(msgtype.Acknowledgements, messageType)
 }
 

@@ -38,7 +38,7 @@ func (ck *Check) findPredecessors() error {
 		ck.predecessors[n] = make([]predecessor, len(r.Posts))
 		for j, i := range r.Posts {
 			p := post{r, int(i)}
-			if p.class().Name != msgtype.Generic {
+			if !posting.FormsSeries(p.class()) {
 				continue
 			}
 			x, err := p.message()
@@ -58,7 +58,11 @@ func (ck *Check) findPredecessors() error {
 }
 
 func (x *message) series() documents.Series {
-	return documents.Series{Partner: x.Owner.ID, TypeCode: x.facts.TypeCode, Number: x.facts.Number, Test: x.facts.Test}
+	s := documents.Series{Partner: x.Owner.ID, Class: x.facts.Class, Number: x.facts.Number, Test: x.facts.Test}
+	if s.Class == msgtype.Generic {
+		s.TypeCode = x.facts.TypeCode
+	}
+	return s
 }
 
 // loadSeries finds the messages whose content is that of the last stored document of their series.
