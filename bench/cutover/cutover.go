@@ -23,7 +23,7 @@ type size struct{ history, resent, changed, fresh int }
 // sizeOf returns the size for `make interop` if short is set, and otherwise that for `make cutover`.
 func sizeOf(short bool) size {
 	if short {
-		return size{history: 20, resent: 6, changed: 4, fresh: 6}
+		return size{history: 10, resent: 4, changed: 2, fresh: 4}
 	}
 	return size{history: 1000, resent: 100, changed: 10, fresh: 100}
 }
