@@ -2,6 +2,7 @@ package as4
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/rand"
 	"errors"
@@ -28,7 +29,8 @@ type Payload struct {
 	// time.
 	Open func() (io.ReadCloser, error)
 
-	fileName string // for Content-Disposition (AS4 profile §5.1.9), which is omitted if it is empty
+	fileName     string // for Content-Disposition (AS4 profile §5.1.9), which is omitted if it is empty
+	declaredType string // replaces MimeType in the MimeType property
 }
 
 // Bytes returns a Payload that reads from b.
@@ -64,7 +66,7 @@ func Compose(u *UserMessage, payloads []Payload, signing *wssec.Signing, encrypt
 		if strings.ContainsAny(p.ContentID, "<>\r\n \t") {
 			return nil, fmt.Errorf("Content-ID %q contains angle brackets or white space", p.ContentID)
 		}
-		info := PartInfo{Href: "cid:" + cidOf(p.ContentID), Properties: []Property{{Name: mimeTypeProperty, Value: p.MimeType}}}
+		info := PartInfo{Href: "cid:" + cidOf(p.ContentID), Properties: []Property{{Name: mimeTypeProperty, Value: cmp.Or(p.declaredType, p.MimeType)}}}
 		if p.CharacterSet != "" {
 			info.Properties = append(info.Properties, Property{Name: characterSetProperty, Value: p.CharacterSet})
 		}

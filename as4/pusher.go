@@ -138,6 +138,6 @@ func withHeader(payloads []Payload, h header.Header) []Payload {
 	first := &payloads[0]
 	first.ContentID = cmp.Or(first.ContentID, h.AS4.ContentID)
 	first.MimeType = cmp.Or(h.AS4.MimeType, first.MimeType)
-	first.fileName = h.FileName
+	first.fileName, first.declaredType = h.FileName, h.AS4.DeclaredType
 	return payloads
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+// maxLabel leaves room for the longer names of staged files.
+const maxLabel = 100
+
 // mediaTypes has the media types of files in other formats, by extension.
 var mediaTypes = map[string]string{"csv": "text/csv", "json": "application/json", "txt": "text/plain", "xml": "application/xml"}
 
@@ -41,7 +44,7 @@ func (r Reader) describe(ctx context.Context, f *File, event *outbox.Record, s *
 	}
 	f.Name = event.ID.String()
 	if label != "" {
-		f.Name += "-" + header.Token(label)
+		f.Name += "-" + header.TokenUpTo(label, maxLabel)
 	}
 	if f.Rewritten {
 		f.Name += ".rewritten"

@@ -37,6 +37,9 @@ type AS4 struct {
 	Action      string `json:"action,omitempty"`
 	ContentID   string `json:"content_id,omitempty"`
 	MimeType    string `json:"mime_type,omitempty"`
+	// DeclaredType is the MimeType property of a Header. A P-Mode may fix it whatever the content, so it can differ from
+	// MimeType, which is the type of the MIME part.
+	DeclaredType string `json:"declared_type,omitempty"`
 
 	Encryption    string `json:"encryption,omitempty"`
 	KeyTransport  string `json:"key_transport,omitempty"`
@@ -70,6 +73,7 @@ func (t Templates) Expand(v Values) Header {
 	h := Header{Names: t.Names(v), ContentType: mediaTypeFor(v.Syntax, t.ContentType), AS4: t.AS4}
 	h.AS4.ContentID = expand(t.AS4.ContentID, v, asToken)
 	h.AS4.MimeType = cmp.Or(mediaTypeFor(v.Syntax, t.AS4.MimeType), h.ContentType)
+	h.AS4.DeclaredType = t.AS4.MimeType
 	if t.Subject == "" && len(t.Fields) == 0 {
 		return h
 	}

@@ -133,6 +133,9 @@ func TestMediaTypeOfAnotherSyntaxIsNotApplied(t *testing.T) {
 			if general.ContentType != mediaType || general.AS4.MimeType != mediaType || forAS4.AS4.MimeType != mediaType {
 				t.Errorf("%s for %s: got %+v and %+v, want %q", configured, syntax, general, forAS4, mediaType)
 			}
+			if general.AS4.DeclaredType != "" || forAS4.AS4.DeclaredType != configured {
+				t.Errorf("%s for %s: the MimeType properties are %q and %q", configured, syntax, general.AS4.DeclaredType, forAS4.AS4.DeclaredType)
+			}
 		}
 	}
 }

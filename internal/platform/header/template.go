@@ -79,9 +79,12 @@ func asToken(r rune) rune {
 }
 
 // Token returns a value from a document in the form in which it can be part of a file name.
-func Token(value string) string {
+func Token(value string) string { return TokenUpTo(value, maxValue) }
+
+// TokenUpTo is like Token, with another limit on the length.
+func TokenUpTo(value string, limit int) string {
 	value = strings.Map(asToken, value)
-	return value[:min(len(value), maxValue)]
+	return value[:min(len(value), limit)]
 }
 
 // asText replaces the characters that could end a field, a quoted string or a parameter, or form an encoded word that
