@@ -4,11 +4,18 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // ImportedFor returns the partners for which each of the document keys was imported from a former gateway.
-func ImportedFor(ctx context.Context, q pgrows.Querier, keys [][32]byte) (map[[32]byte][]string, error) {
+func ImportedFor(ctx context.Context, tx pgx.Tx, keys [][32]byte) (map[[32]byte][]string, error) {
+	return Importers(ctx, tx, keys)
+}
+
+// Importers is ImportedFor on any connection.
+func Importers(ctx context.Context, q pgrows.Querier, keys [][32]byte) (map[[32]byte][]string, error) {
 	if len(keys) == 0 {
 		return nil, nil
 	}

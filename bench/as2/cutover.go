@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/edigw/edigw/bench/cutover"
+	"github.com/edigw/edigw/bench/internal/cutover"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/edigw/edigw/bench/cutover"
+	"github.com/edigw/edigw/bench/internal/cutover"
 )
 
 // cutOver replaces phase4's servlet with the edigw binary at program. c is phase4 as the sender.

@@ -52,8 +52,11 @@ func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ 
 	return k, nil
 }
 
-// Start starts the gateway, with env in addition to the variables given to OpenKeyed.
-func (k *Keyed) Start(ctx context.Context, env ...string) (err error) {
+// Start starts the gateway.
+func (k *Keyed) Start(ctx context.Context) error { return k.StartWith(ctx) }
+
+// StartWith starts the gateway, with env in addition to the variables given to OpenKeyed.
+func (k *Keyed) StartWith(ctx context.Context, env ...string) (err error) {
 	k.Running, err = k.Site.Start(ctx, k.Program, slices.Concat(k.env, env)...)
 	return err
 }

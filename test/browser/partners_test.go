@@ -71,7 +71,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.lacks("Waiting for the first message")
 
 	b.submit("#state")
-	s.send("muster-kaffee", invoice, http.StatusUnauthorized)
+	s.send("muster-kaffee", invoice, http.StatusServiceUnavailable)
 	b.submit("#state")
 	s.send("muster-kaffee", invoice, http.StatusOK)
 

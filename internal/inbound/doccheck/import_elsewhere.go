@@ -41,7 +41,7 @@ func (m *matcher) loadImporters(ctx context.Context, q pgrows.Querier) (err erro
 			keys = append(keys, found.Key)
 		}
 	}
-	m.importers, err = dedup.ImportedFor(ctx, q, keys)
+	m.importers, err = dedup.Importers(ctx, q, keys)
 	return err
 }
 

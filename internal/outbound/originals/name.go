@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// maxLabel leaves room for the longer names of staged files.
+// maxLabel keeps a name well within the limit of file systems.
 const maxLabel = 100
 
 // mediaTypes has the media types of files in other formats, by extension.

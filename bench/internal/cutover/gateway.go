@@ -32,7 +32,7 @@ func startGateway(ctx context.Context, program string) (_ *gateway, err error) {
 	}
 	g := &gateway{Keyed: k, export: filepath.Join(k.Site.Dir, "export")}
 	if err = os.Mkdir(g.export, 0o700); err == nil {
-		err = g.Start(ctx, "EDIGW_EXPORT_DIR="+g.export)
+		err = g.StartWith(ctx, "EDIGW_EXPORT_DIR="+g.export)
 	}
 	if err != nil {
 		return nil, errors.Join(err, g.Close(context.WithoutCancel(ctx)))
@@ -173,5 +173,5 @@ func (g *gateway) takeAddress(ctx context.Context, p Previous) error {
 	if err := g.Running.Stop(); err != nil {
 		return err
 	}
-	return g.Start(ctx, "EDIGW_EXPORT_DIR="+g.export, "EDIGW_LISTEN="+p.Address, p.Paths)
+	return g.StartWith(ctx, "EDIGW_EXPORT_DIR="+g.export, "EDIGW_LISTEN="+p.Address, p.Paths)
 }
