@@ -92,20 +92,17 @@ func TokenForm(name string) wssec.TokenForm {
 	return wssec.BinarySecurityToken
 }
 
-// errors renders an error signal. It adds a SOAP Fault if the partner is configured for one.
+// errors renders an error signal. It adds a SOAP Fault if the partner is configured for one or the status is an error.
 func (a *answering) errors(status int, errs ...*Error) (gateway.Rendered, error) {
 	var body *etree.Element
-	if a.asFault() {
+	switch {
+	case status == statusAgain:
+		body = soapFault("Receiver", errs[0].Detail)
+	case a.asFault():
 		status, body = statusFault, soapFault("Sender", errs[0].Detail)
 	}
 	text, err := write(errorTo(a.named, a.h.messageID(), a.h.now(), errs...), body, a.signing)
 	return gateway.Rendered{Status: status, ContentType: answerType, Body: text}, err
-}
-
-// retryLater renders the response to every temporary failure. It has no ebMS error: a sender retries while it has no
-// receipt (AS4 profile §3.2), but may take any error signal as final, even the EBMS:0202 of eDelivery AS4 1.15 §1.4.3.2.
-func retryLater(reason string) gateway.Rendered {
-	return gateway.Rendered{Status: statusAgain, ContentType: "text/plain; charset=utf-8", Body: []byte("Resend the message later: " + reason + "\n")}
 }
 
 // asFault reports whether the partner expects errors with a SOAP Fault.
@@ -159,7 +156,7 @@ func (a *answering) render(u *UserMessage, of *verifiedMessage) func(*gateway.Re
 		case gateway.SignalPositive:
 			rendered, err = a.receipt(u, of)
 		case gateway.SignalTryAgain:
-			rendered = retryLater(detail)
+			rendered, err = a.errors(statusAgain, &Error{Code: DeliveryFailure, Detail: detail})
 		default:
 			rendered, err = a.errors(statusError, &Error{Code: told.AS4, Detail: detail})
 		}

@@ -159,7 +159,7 @@ func TestFraming(t *testing.T) {
 		body := slices.Concat([]byte(strings.Repeat("preamble ", 4<<10)+"\r\n"), frame(envelopeOf(t, "b1", "p1"), part("p1", interchange("B1", "R-B1", "1.00"))))
 		wait.Until(t, "the second is told to come again", func() bool {
 			got := r.post(framed, body)
-			return got.status == http.StatusServiceUnavailable && got.told() == ""
+			return got.status == http.StatusServiceUnavailable && got.told() == as4.DeliveryFailure+", fault Receiver"
 		})
 		if err := c.Close(); err != nil {
 			t.Fatal(err)
@@ -369,7 +369,7 @@ func TestThirtyTwoCopies(t *testing.T) {
 		go func() { done <- r.send(c) }()
 	}
 	for range 32 {
-		if a := <-done; a.err != nil && a.codes() != retryLater {
+		if a := <-done; a.err != nil && a.codes() != as4.DeliveryFailure {
 			t.Errorf("%v", a.err)
 		}
 	}

@@ -261,7 +261,7 @@ func TestWithoutOurKey(t *testing.T) {
 	keys := r.handler.Decrypters
 	r.handler.Decrypters = func(context.Context, string) ([]wssec.DecryptionKey, error) { return nil, nil }
 	t.Run("what is encrypted is told to come again, and nothing is remembered", func(t *testing.T) {
-		if a := r.refused(r.compose(message("m1"), gzipped(text)), retryLater); a.Status != 503 || r.journal()+r.keys() != 0 {
+		if a := r.refused(r.compose(message("m1"), gzipped(text)), as4.DeliveryFailure); a.Status != 503 || r.journal()+r.keys() != 0 {
 			t.Errorf("%d, %d journal rows, %d keys", a.Status, r.journal(), r.keys())
 		}
 	})

@@ -95,12 +95,13 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		line.Diagnosis = o.diagnosis(err)
 		answer, err = o.refusal(r.Context(), err)
 	}
-	o.close()       // release before responding, because the sender may resend at once
-	if err != nil { // rendering failed
+	o.close() // release before responding, because the sender may resend at once
+	if err == nil {
+		line.Status, line.Lost = answer.Status, send(w, r, answer, unread)
+	} else { // rendering failed; log it and let the sender retry
 		line.Err = errors.Join(line.Err, err)
-		answer = retryLater(notProcessed)
+		line.Status, line.Lost = statusAgain, send(w, r, gateway.Rendered{Status: statusAgain, ContentType: answerType}, unread)
 	}
-	line.Status, line.Lost = answer.Status, send(w, r, answer, unread)
 	line.Took = time.Since(start)
 	h.Metrics.Count(line, h.now())
 	line.Write(r.Context(), h.log())

@@ -104,12 +104,15 @@ func TestWhatIsToldOverAS4(t *testing.T) {
 			t.Errorf("%v, %d documents", a.err, r.posted())
 		}
 	})
-	t.Run("dead, on_dead: refuse: 503 while attempts are left, then EBMS:0004", func(t *testing.T) {
+	t.Run("dead, on_dead: refuse: EBMS:0202 with 503 while attempts are left, then EBMS:0004", func(t *testing.T) {
 		r := newRig(t, "---\non_dead: refuse\nattempts: 2\n")
 		r.fail = func(string) bool { return true }
 		a := send(r, "m1", good)
-		if a.codes() != retryLater || a.Status != 503 || a.header.Get("Retry-After") == "" {
+		if a.codes() != as4.DeliveryFailure || a.Status != 503 || a.header.Get("Retry-After") == "" {
 			t.Fatalf("%s, %d", a.codes(), a.Status)
+		}
+		if refused := (*as4.Refused)(nil); !errors.As(a.err, &refused) || !refused.Again {
+			t.Errorf("not to be sent again: %v", a.err)
 		}
 		if a := send(r, "m1", good); a.codes() != as4.OtherError || a.Status != 200 {
 			t.Errorf("%s, %d", a.codes(), a.Status)
@@ -134,18 +137,18 @@ func TestWhatIsToldOverAS4(t *testing.T) {
 			t.Error(a.codes())
 		}
 	})
-	t.Run("the first copy is still running, or the partner's share is used up: 503, and nothing is stored", func(t *testing.T) {
+	t.Run("the first copy is still running, or the partner's share is used up: EBMS:0202 with 503, and nothing is stored", func(t *testing.T) {
 		for _, err := range []error{gateway.ErrBusy, gateway.ErrCrowded, errors.New("the database is down")} {
 			r := newRig(t, "")
 			r.handler.Receive = func(context.Context, *gateway.Delivery) (*gateway.Receipt, error) { return nil, err }
 			a := send(r, "m1", good)
-			if a.codes() != retryLater || a.Status != 503 || a.header.Get("Retry-After") == "" || bytes.Contains(a.body, []byte("database")) {
+			if a.codes() != as4.DeliveryFailure || a.Status != 503 || a.header.Get("Retry-After") == "" || bytes.Contains(a.body, []byte("database")) {
 				t.Errorf("%v: %s, %d\n%s", err, a.codes(), a.Status, a.body)
 			}
 		}
 		r := newRig(t, "")
 		r.handler.Reserve = func(string, string) (func(), bool) { return nil, false }
-		if a := send(r, "m1", good); a.codes() != retryLater || r.keys() != 0 { // its length is not announced
+		if a := send(r, "m1", good); a.codes() != as4.DeliveryFailure || r.keys() != 0 { // its length is not announced
 			t.Errorf("reserved: %s, %d keys", a.codes(), r.keys())
 		}
 	})
@@ -207,7 +210,7 @@ func TestWhatIsToldOverAS4(t *testing.T) {
 			t.Error("the genuine message is not First")
 		}
 	})
-	t.Run("a refusal that cannot be journalled is not told: 503", func(t *testing.T) {
+	t.Run("a refusal that cannot be journalled is not told: EBMS:0202 with 503", func(t *testing.T) {
 		r := newRig(t, "")
 		r.handler.Receive = func(context.Context, *gateway.Delivery) (*gateway.Receipt, error) {
 			return nil, errors.New("the database is down")
@@ -218,7 +221,7 @@ func TestWhatIsToldOverAS4(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, c := range []*as4.Composed{other, forged, r.compose(message("m3"), saidToBeGzip(zip(good)[:100]))} {
-			if a := r.refused(c, retryLater); a.Status != 503 || a.header.Get("Retry-After") == "" || bytes.Contains(a.body, []byte("database")) {
+			if a := r.refused(c, as4.DeliveryFailure); a.Status != 503 || a.header.Get("Retry-After") == "" || bytes.Contains(a.body, []byte("database")) {
 				t.Errorf("%d\n%s", a.Status, a.body)
 			}
 		}

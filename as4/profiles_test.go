@@ -141,7 +141,7 @@ func TestProfiles(t *testing.T) {
 	t.Run("without a key of ours a signed message is told to come again, and nothing is stored", func(t *testing.T) {
 		r := newRig(t, "")
 		r.handler.Signers = func(context.Context, string) ([]*wssec.Signing, error) { return nil, nil }
-		if a := r.send(r.compose(message("m1"), gzipped(text))); a.codes() != retryLater || a.Status != http.StatusServiceUnavailable || r.keys()+r.posted() != 0 {
+		if a := r.send(r.compose(message("m1"), gzipped(text))); a.codes() != as4.DeliveryFailure || a.Status != http.StatusServiceUnavailable || r.keys()+r.posted() != 0 {
 			t.Errorf("%s, %d, %d keys", a.codes(), a.Status, r.keys())
 		}
 	})

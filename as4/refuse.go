@@ -63,19 +63,20 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 		}
 		return o.errors(statusError, &Error{Code: code, Detail: text})
 	case errors.As(err, new(*gateway.Paused)):
-		return retryLater(err.Error()), nil
+		// A sender retries while it has no receipt (AS4 profile §3.2), but may take any ebMS error as final. A pause can
+		// affect many messages, so the response has none.
+		text := fmt.Appendf(nil, "Nothing was stored, because %v. Resend the message later.\n", err)
+		return gateway.Rendered{Status: statusAgain, ContentType: "text/plain; charset=utf-8", Body: text}, nil
 	case errors.Is(err, gateway.ErrBusy):
-		return retryLater("an earlier copy of it is still being processed"), nil
+		return o.errors(statusAgain, faulty(DeliveryFailure, "an earlier copy of this message is still being processed; retry later"))
 	case errors.As(err, &fast) && o.proved != nil: // only an authenticated sender learns the rate limit
-		return retryLater(fmt.Sprintf("rate limit of %s exceeded; retry after %d seconds", fast.Rate, fast.Seconds())), nil
+		return o.errors(statusAgain, faulty(DeliveryFailure, "rate limit of %s exceeded; retry after %d seconds", fast.Rate, fast.Seconds()))
 	case errors.Is(err, gateway.ErrCrowded):
-		return retryLater("too many concurrent messages"), nil
+		return o.errors(statusAgain, faulty(DeliveryFailure, "too many concurrent messages; retry later"))
 	}
-	return retryLater(notProcessed), nil
+	// A receiver that cannot complete processing returns EBMS:0202 (eDelivery AS4 1.15 §1.4.3.2).
+	return o.errors(statusAgain, faulty(DeliveryFailure, "the message could not be processed; retry later"))
 }
-
-// notProcessed is all that a sender learns about an internal error.
-const notProcessed = "it could not be processed"
 
 // journalled lists the error codes that are recorded in the claimed partner's journal: verification failures and
 // P-Mode violations.

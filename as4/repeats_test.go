@@ -78,18 +78,18 @@ func TestRepeatsOverAS4(t *testing.T) {
 	}
 }
 
-// What nobody can be told yet: status 503, which is no acknowledgement.
+// What nobody can be told yet: 503 with EBMS:0202, which is no acknowledgement.
 func TestNotNowOverAS4(t *testing.T) {
 	t.Parallel()
 	good := interchange("REF1", "R-1", "100.00")
 	notNow := func(t *testing.T, r *rig, c *as4.Composed) {
 		t.Helper()
-		a := r.refused(c, retryLater)
+		a := r.refused(c, as4.DeliveryFailure)
 		if a.Status != http.StatusServiceUnavailable || a.header.Get("Retry-After") == "" || a.Receipt {
 			t.Errorf("%d, Retry-After %q\n%s", a.Status, a.header.Get("Retry-After"), a.body)
 		}
 		for _, inside := range []string{"55P03", "lock", "spool", "postgres"} {
-			if strings.Contains(strings.ToLower(string(a.body)), inside) {
+			if strings.Contains(strings.ToLower(a.Signal.Errors[0].Detail), inside) {
 				t.Errorf("it tells of the inside: %s", a.body)
 			}
 		}

@@ -306,9 +306,6 @@ type answer struct {
 
 // codes are those of the errors that were answered, with how they were told.
 func (a *answer) codes() string {
-	if errors.Is(a.err, as4.ErrMissingReceipt) && a.Status == http.StatusServiceUnavailable && !strings.Contains(string(a.body), "EBMS:") {
-		return retryLater
-	}
 	var refused *as4.Refused
 	if !errors.As(a.err, &refused) {
 		return fmt.Sprint(a.err)
@@ -319,9 +316,6 @@ func (a *answer) codes() string {
 	}
 	return strings.Join(s, ",")
 }
-
-// retryLater is the result of codes for status 503 without an ebMS signal.
-const retryLater = "retry later"
 
 // send sends a message, and holds the answer to be one that its sender can rely on.
 func (r *rig) send(c *as4.Composed) *answer {

@@ -52,7 +52,7 @@ func TestUnproved(t *testing.T) {
 			t.Errorf("%d documents", n)
 		}
 	})
-	t.Run("beyond the partner's rate a message is to come again, by status 503", func(t *testing.T) {
+	t.Run("beyond the partner's rate a message is to come again, by EBMS:0202", func(t *testing.T) {
 		r := newRig(t, "")
 		r.handler.Admit = func(p *partners.Partner, address string) (*gateway.Entry, bool) {
 			paced := *p
@@ -61,11 +61,11 @@ func TestUnproved(t *testing.T) {
 		}
 		r.received(r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "1.00"))))
 		c := r.compose(message("m2"), gzipped(interchange("REF2", "R-2", "1.00")))
-		if a := r.post(c.ContentType, r.wireOf(c)); a.status != 503 || a.told() != "" || !strings.Contains(a.body, "rate limit of 1/h") {
+		if a := r.post(c.ContentType, r.wireOf(c)); a.status != 503 || a.told() != "EBMS:0202, fault Receiver" || !strings.Contains(a.body, "rate limit of 1/h") {
 			t.Errorf("who is proved is told the rate: %d\n%s", a.status, a.body)
 		}
 		a := r.send(c) // in chunks, and so refused before its signature is looked at: no figures
-		if a.Receipt || a.Status != 503 || a.codes() != retryLater || strings.Contains(string(a.body), " 1/h") || strings.Contains(string(a.body), " seconds") {
+		if a.Receipt || a.Status != 503 || !strings.Contains(string(a.body), "EBMS:0202") || strings.Contains(string(a.body), " 1/h") || strings.Contains(string(a.body), " seconds") {
 			t.Errorf("%d, %v\n%s", a.Status, a.err, a.body)
 		}
 		if n := r.posted(); n != 1 {

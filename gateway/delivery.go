@@ -74,7 +74,6 @@ type Delivery struct {
 	// response is valid for any request.
 	Binding []byte
 
-	alreadyReceived bool // the payload comes from the quarantine, so a pause does not apply to it
 	// Elsewhere, if set, causes the response to be sent through the outbox, as is required for an asynchronous MDN.
 	// Receive clears Elsewhere if the delivery has a Fault and the partner has exceeded its daily quarantine quota.
 	Elsewhere *Elsewhere

@@ -48,7 +48,7 @@ var Answers = []Told{
 	{ToldDriftHeld, "quarantined", 202, "", "", "", "", 0},
 	{ToldDeferred, "received", 202, "", "", "", "", 0},
 	{ToldDead, "dead", 202, "", "", "", "", 0},
-	{ToldTryAgain, "dead", 503, "try-again", "Processing failed temporarily; send the message again", "", "", 0},
+	{ToldTryAgain, "dead", 503, "try-again", "Processing failed temporarily; send the message again", "", "EBMS:0202", 0},
 	{ToldDeadRefused, "dead", 422, "not-processed", "The interchange could not be processed", "error: unexpected-processing-error", "EBMS:0004", 0},
 	{ToldSenderNotAllowed, "rejected", 403, "sender-not-allowed", "The partner is not allowed to use this sender ID", "error: authentication-failed", "EBMS:0003", 0},
 	{ToldUnsupported, "rejected", 422, "unsupported", "The message type is not enabled for this partner", "error: unexpected-processing-error", "EBMS:0004", edi.ActionRejected},

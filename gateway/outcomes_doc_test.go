@@ -43,7 +43,7 @@ func outcomesDoc() string {
 		if a.AS2 != "" {
 			as2 = "processed/" + a.AS2
 		} else if a.HTTP == 503 {
-			as2, as4 = "503, no MDN", "503, no signal"
+			as2 = "503, no MDN"
 		}
 		if a.AS4 != "" {
 			as4 = a.AS4

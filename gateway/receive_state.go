@@ -54,8 +54,9 @@ type deliveryState struct {
 	copies           []foundCopy // drift alerts with the same content
 	metKnownDocument bool        // one of its documents matched an existing document key
 
-	dryRun bool    // dry run: see Foresee
-	paused *Paused // set if the sender of any interchange is paused; the whole delivery must then be sent again
+	dryRun          bool    // dry run: see Foresee
+	paused          *Paused // set if the sender of any interchange is paused; the whole delivery must then be sent again
+	alreadyReceived bool    // the payload comes from the quarantine, so a pause does not apply to it
 
 	readAllVariants bool         // read keys with all their drift variants, as decisions and closing a drift require
 	decided         *dedup.Alert // the transport drift that an operator's decision is processing
@@ -166,8 +167,11 @@ func (p *part) doc(i int) *documents.Document {
 }
 
 // split finds the interchanges of d with their keys and digests.
-func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
-	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
+func (g *Gateway) split(d *Delivery) (*deliveryState, error) { return g.splitDelivery(d, false) }
+
+// splitDelivery is like split. alreadyReceived says that the payload comes from the quarantine.
+func (g *Gateway) splitDelivery(d *Delivery, alreadyReceived bool) (_ *deliveryState, err error) {
+	in := &deliveryState{Delivery: d, alreadyReceived: alreadyReceived, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	stray, err := g.findParts(in)
 	if err == nil {

@@ -158,7 +158,7 @@ func TestSignals(t *testing.T) {
 		{"rejected, and a CONTRL says so", []gateway.Item{item(gateway.ToldRejected, true), item(gateway.ToldAccepted, false)}, gateway.SignalPositive, ""},
 		{"the code is that of the first negative one", []gateway.Item{item(gateway.ToldAccepted, false), item(gateway.ToldSenderNotAllowed, false), item(gateway.ToldRejected, false)}, gateway.SignalNegative, "EBMS:0003"},
 		{"unsupported stays negative, whatever is sent beside it", []gateway.Item{item(gateway.ToldUnsupported, true)}, gateway.SignalNegative, "EBMS:0004"},
-		{"one to be sent again makes all so", []gateway.Item{item(gateway.ToldRejected, false), item(gateway.ToldTryAgain, false)}, gateway.SignalTryAgain, ""},
+		{"one to be sent again makes all so", []gateway.Item{item(gateway.ToldRejected, false), item(gateway.ToldTryAgain, false)}, gateway.SignalTryAgain, "EBMS:0202"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			signal, told := (&gateway.Receipt{Items: c.items}).Signal()

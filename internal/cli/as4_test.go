@@ -65,7 +65,7 @@ func TestAS4(t *testing.T) {
 	t.Run("without a key of ours to decrypt with the partner is told to come again", func(t *testing.T) {
 		r := edigw(t, "UNB", nil, "as4", "send", "-", "--url", g.at.Ingress+"/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
 			"--key", both, "--token-reference", "issuer-serial", "--encrypt-to", cert, "--service", "urn:s", "--action", "A", "--retries", "0")
-		if r.code != exitFailed || !strings.Contains(r.out+r.stderr, "Resend the message later") {
+		if r.code != exitFailed || !strings.Contains(r.out+r.stderr, "EBMS:0202") {
 			t.Errorf("exit %d\n%s%s\n%s", r.code, r.out, r.stderr, g.log)
 		}
 		wait.Until(t, "the missing key is logged", func() bool {
@@ -94,7 +94,7 @@ func TestAS4(t *testing.T) {
 	t.Run("the sheet tells the partner what to send", func(t *testing.T) {
 		sheet := g.must(nil, "partners", "sheet", "ap").out
 		for _, want := range []string{"## AS4 (edelivery-1.15)", "/as4` |", "| eb:From | `their-ap`, type `urn:t`", "| eb:Service | `urn:s`, without a type, action `A` |", "| Encryption | required, using our certificate \"", "| Receipt | in the response, with non-repudiation information, signed with our certificate \"", "| Errors | an eb:Error, status 200 |",
-			"| Connection test | service `http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/service`", "(such as 503)", "for as4_sign, as4_decrypt"} {
+			"| Connection test | service `http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/service`", "503 with EBMS:0202", "for as4_sign, as4_decrypt"} {
 			if !strings.Contains(sheet, want) {
 				t.Errorf("%q is not in\n%s", want, sheet)
 			}

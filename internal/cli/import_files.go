@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/cli/keyimport"
+	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
 // importFiles imports the payloads in a folder or ZIP archive.
 func (c *importsRun) importFiles(a *app, store keyimport.Store) error {
+	defer admission.CollectOften()()
 	report, err := keyimport.RunFiles(a.ctx, store, c.options(a))
 	if err != nil {
 		if len(report.Notes) > 0 { // the run that resumes will not see these files

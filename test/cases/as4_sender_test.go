@@ -102,9 +102,6 @@ func (r *rig) pushed(c *as4.Composed) reply {
 	r.t.Helper()
 	k := &kept{}
 	told, err := as4.Sender{HTTP: &http.Client{Transport: k}}.Send(r.t.Context(), r.url+"/as4", c, []*x509.Certificate{oursAP().certificate})
-	if errors.Is(err, as4.ErrMissingReceipt) && told.Status == http.StatusServiceUnavailable && told.Signal == nil {
-		return reply{"503 no signal", []byte(k.answer.Body), k.retryAfter}
-	}
 	var refused *as4.Refused
 	if err != nil && !errors.As(err, &refused) {
 		r.t.Fatalf("its sender does not take the answer: %v\n%s", err, k.answer.Body)

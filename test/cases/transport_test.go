@@ -56,7 +56,7 @@ var transports = []*transport{
 			}
 			return s.pushed(c)
 		},
-		positive: "200 signed receipt", negative: "200 signed EBMS:0004", again: "503 no signal",
+		positive: "200 signed receipt", negative: "200 signed EBMS:0004", again: "503 signed EBMS:0202, fault Receiver",
 	},
 }
 

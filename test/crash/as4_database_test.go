@@ -47,8 +47,8 @@ func TestLostCommitAS4(t *testing.T) {
 	gateway.noPanic(t)
 }
 
-// TestDatabaseGoneAS4 takes the database away in the middle of a message: the status
-// is 503, which is no receipt; nothing is stored, and the retry is First.
+// TestDatabaseGoneAS4 takes the database away in the middle of a message: EBMS:0202
+// with 503, which is no receipt; nothing is stored, and the retry is First.
 func TestDatabaseGoneAS4(t *testing.T) {
 	t.Parallel()
 	const invoices = 3

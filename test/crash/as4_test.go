@@ -39,21 +39,17 @@ func newAS4Site(t *testing.T, count int) *as4Site {
 func (s *as4Site) push(ctx context.Context, to *program, c *as4.Composed) ([]byte, error) {
 	sender := as4.Sender{HTTP: &http.Client{Timeout: wait.Stall, Transport: &http.Transport{DisableKeepAlives: true}}}
 	a, err := sender.Send(ctx, to.ingress+"/as4", c, []*x509.Certificate{s.ours})
-	if a != nil && a.Status == http.StatusServiceUnavailable {
-		return nil, errors.Join(errUnavailable, err)
-	}
 	if err != nil {
 		return nil, err
 	}
 	return a.SOAP, nil
 }
 
-// errUnavailable marks the error of a push that was answered with status 503.
-var errUnavailable = errors.New("status 503")
-
-// saysAgain reports whether the response asks for a retry: status 503 without an ebMS signal.
+// saysAgain tells whether the answer is one that says "try again": signed or not, an
+// EBMS:0202 that is no acknowledgement.
 func saysAgain(err error) bool {
-	return errors.Is(err, errUnavailable) && errors.Is(err, as4.ErrMissingReceipt)
+	refused := (*as4.Refused)(nil)
+	return errors.As(err, &refused) && refused.Again
 }
 
 // tryAgain pushes and expects to be told to come again.

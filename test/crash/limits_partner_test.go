@@ -68,7 +68,7 @@ func (l limitsSite) rate(t *testing.T, p partner) {
 				t.Errorf("%s: Retry-After %q: %s", over, a.header.Get("Retry-After"), a.body)
 			}
 		}
-		l.postAS4(t, contentType, strings.NewReader(body)).says(t, http.StatusServiceUnavailable, "rate limit of 1/h")
+		l.postAS4(t, contentType, strings.NewReader(body)).says(t, http.StatusServiceUnavailable, "EBMS:0202", "rate limit of 1/h")
 	})
 }
 

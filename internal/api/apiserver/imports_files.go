@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/wire"
 )
 
@@ -26,6 +27,7 @@ func (c *call) importFiles() error {
 	if err != nil {
 		return err
 	}
+	defer admission.CollectOften()()
 	// The body is read first, so that parsing does not count against its timeouts, and a refusal reaches the client.
 	spool := cmp.Or(c.api.Gateway.Spool, &gateway.Spool{Dir: c.api.Gateway.SpoolDir})
 	body, err := spool.Take(nil, c.r.Body, c.r.ContentLength, maxImportArchive)

@@ -206,7 +206,7 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 			w.URL, serviced(w.Reply), how)
 	}
 	line("\nWait at least two minutes for the response. If the connection fails, there is no response, or the "+
-		"status is 5xx (such as 503), resend the message with the same eb:MessageId, for up "+
-		"to %d days. The message is processed once, and each copy gets a receipt. An eb:Error is final: send "+
+		"status is 5xx (such as 503 with EBMS:0202), resend the message with the same eb:MessageId, for up "+
+		"to %d days. The message is processed once, and each copy gets a receipt. Any other eb:Error is final: send "+
 		"the corrected message with a new eb:MessageId.", s.Limits.RetryDays)
 }
