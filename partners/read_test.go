@@ -154,7 +154,7 @@ func TestRead(t *testing.T) {
 		// What no key decides: the store gives these.
 		fixed := map[string]bool{".Revision": true, ".Connected": true, ".KnownSince": true, ".TestedFrom": true, ".LiveSince": true,
 			".Predecessors": true, ".FormerOrganisations": true, ".PaymentChecksOff": true, ".PaymentChecksSince": true,
-			".Policy.Previous": true, ".Via": true}
+			".Policy.Previous": true, ".Via": true, ".BehindSendingHub": true}
 		// No setting selects these, or varied.yaml has another value of the same setting: see TestLineWraps.
 		for _, key := range []string{"KeepLineBreaks", "SplitSimpleElements", "RefuseLineWraps"} {
 			fixed[".Policy.Reading."+key] = true
