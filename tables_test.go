@@ -29,6 +29,7 @@ var owners = map[string]string{
 	"drift_copy":                 "dedup",
 	"job":                        "dedup",
 	"legal_hold":                 "dedup",
+	"job_set_aside":              "internal/projection",
 	"archive":                    "internal/projection/archive",
 	"archive_chunk":              "internal/projection/archive",
 	"archive_cursor":             "internal/projection/archive",

@@ -986,6 +986,27 @@ tests:
       - alertname: EdigwProjectionBehind
         eval_time: 20m
         exp_alerts: []
+  - name: EdigwDocumentSetAside, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_projection_set_aside{job="edigw",instance="a:8081",projection="matching",partner="acme"}', values: '1x20'}
+    alert_rule_test:
+      - alertname: EdigwDocumentSetAside
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: 'warning', projection: 'matching', partner: 'acme'}
+            exp_annotations:
+              summary: 'A document is set aside'
+              description: 'Job matching has set aside a document of acme. Run "edigw queue --kind failure".'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/process.md#a-document-is-set-aside
+  - name: EdigwDocumentSetAside, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_projection_set_aside{job="edigw",instance="a:8081",projection="matching",partner="acme"}', values: '1 1 stale'}
+    alert_rule_test:
+      - alertname: EdigwDocumentSetAside
+        eval_time: 6m
+        exp_alerts: []
   - name: EdigwPurgeRefused, fires
     interval: 1m
     input_series:

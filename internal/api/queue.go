@@ -103,6 +103,8 @@ type QueueItem struct {
 	Page    string `json:"console_path"`
 	// Whether the item can be dismissed. Other items leave the queue only when they are decided or fixed
 	Dismissible bool `json:"dismissible,omitempty"`
+	// Whether the item is a document that a background job has set aside, and can try again
+	Retryable bool `json:"retryable,omitempty"`
 
 	Change string `json:"change,omitempty"` // The group of a drift
 	// Whether the bank account or the payee changed, or may have changed
@@ -145,6 +147,19 @@ type QueueAssignment struct {
 // QueueAssigned is the result of an assignment.
 type QueueAssigned struct {
 	Assigned int `json:"assigned"` // The number of items changed. Items that had already left the queue are not counted
+}
+
+// CauseJobFailed is the cause of an item about a document that a background job has set aside.
+const CauseJobFailed = "job_failed"
+
+// QueueRetry makes background jobs try the documents again that they have set aside.
+type QueueRetry struct {
+	Items []string `json:"item_ids"` // The items to retry (1 to 500)
+}
+
+// QueueRetried is the result of a request to retry.
+type QueueRetried struct {
+	Retried int `json:"retried"` // The number of retries requested. Items that had already left the queue are not counted
 }
 
 // QueueDismissal removes items from the work queue.

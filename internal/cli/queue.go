@@ -17,6 +17,7 @@ type queueCommand struct {
 	Assign    queueAssign    `cmd:"" help:"Assign items to a user."`
 	Approvals queueApprovals `cmd:"" help:"Preview, approve or decline up to 100 proposals of any kind. New payment details, emails and requests to go live are included only by name."`
 	Dismiss   queueDismiss   `cmd:"" help:"Dismiss failures or warnings from the queue."`
+	Retry     queueRetry     `cmd:"" help:"Retry documents that a background job has set aside."`
 }
 
 type queueList struct {
@@ -99,6 +100,24 @@ func (c *queueDismiss) Run(a *app) error {
 		return a.rawJSON(body)
 	}
 	_, err = fmt.Fprintf(a.stdout, "%d of %d dismissed\n", result.Dismissed, len(c.Items))
+	return err
+}
+
+type queueRetry struct {
+	Items []string `arg:"" help:"Item IDs, as shown by \"edigw queue\"."`
+	actionFlags
+}
+
+func (c *queueRetry) Run(a *app) error {
+	var result api.QueueRetried
+	body, err := a.call(c.connection, http.MethodPost, "/queue/retry", nil, api.QueueRetry{Items: c.Items}, &result)
+	if err != nil {
+		return err
+	}
+	if c.Output == "json" {
+		return a.rawJSON(body)
+	}
+	_, err = fmt.Fprintf(a.stdout, "%d of %d will be tried again\n", result.Retried, len(c.Items))
 	return err
 }
 

@@ -163,6 +163,9 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 		l.add("sources test %s", record)
 	case "archive":
 		l.add("archive status")
+	case api.CauseJobFailed:
+		l.add("doctor")
+		l.add("queue retry %s", item.ID)
 	case "long_transaction":
 		l.add("doctor")
 	default:

@@ -16,6 +16,7 @@ var workPages = []Page{
 	{Method: http.MethodGet, Path: "/queue", Role: accounts.Viewer, Live: true, do: (*visit).workQueue},
 	{Method: http.MethodGet, Path: "/queue/next", Role: accounts.Viewer, do: (*visit).skipWork},
 	{Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, do: (*visit).dismissWork},
+	{Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, do: (*visit).retryWork},
 	{Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, do: (*visit).assignWork},
 	{Method: http.MethodGet, Path: "/queue/decided", Role: accounts.Viewer, do: (*visit).decidedDrifts},
 	{Method: http.MethodGet, Path: "/queue/approvals", Role: accounts.Approver, do: (*visit).approvals},
@@ -202,6 +203,14 @@ func (v *visit) dismissWork() error {
 		return v.openNext(trail, notice)
 	}
 	return v.done(v.filtered("/queue", "kind", "partner"), notice)
+}
+
+func (v *visit) retryWork() error {
+	result, err := post[api.QueueRetried](v, "/queue/retry", api.QueueRetry{Items: append([]string{}, v.r.PostForm["item"]...)})
+	if err != nil {
+		return err
+	}
+	return v.done(cmp.Or(v.referrer(), "/queue"), sayCount("queue.retried", result.Retried))
 }
 
 // assignWork assigns items, and returns to the page of the form.

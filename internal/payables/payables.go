@@ -38,9 +38,9 @@ type Layer struct {
 
 // The jobs that a caller may wait for, in the order in which an invoice passes them.
 const (
-	MatchingJob = "matching"
-	PaymentJob  = "payment"
-	ERPJob      = "erp"
+	MatchingJob = matching.Job
+	PaymentJob  = payment.Job
+	ERPJob      = erp.PlanningJob
 )
 
 // Jobs returns the background jobs. docs/reference/metrics.md lists their names.
@@ -48,7 +48,7 @@ func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
 	return []projection.Projection{
 		{Name: MatchingJob, Interval: time.Second, Pass: l.NewMatcher().Follow},
 		{Name: PaymentJob, After: MatchingJob, Interval: 2 * time.Second, Pass: l.paymentPass(log)},
-		{Name: "responses", Interval: time.Second, Pass: l.Responses.Pass},
+		{Name: respond.Job, Interval: time.Second, Pass: l.Responses.Pass},
 		{Name: ERPJob, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.Plan},
 		{Name: "erp_status", Interval: 2 * time.Second, Pass: l.ERP.Poll},
 		{Name: "erp_suppliers", Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
@@ -57,7 +57,7 @@ func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
 		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
 		{Name: "erp_payments", Interval: 10 * time.Second, Pass: (&erp.PaymentSweeper{Store: l.ERP}).Pass},
 		{Name: "erp_originals", Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
-		{Name: "erp_advices", Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
+		{Name: erp.AdviceJob, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
 		{Name: "invoice_index", Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
 	}
 }

@@ -6,10 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-
-	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/outbox"
 )
@@ -26,6 +22,7 @@ const (
 type Follower struct {
 	watch   outbox.FeedWatch
 	pending map[string]bool
+	suspect map[string]int // after a failure, how many of a partner's documents are still to be handled one at a time
 }
 
 // Outcome is the result of a step.
@@ -36,8 +33,9 @@ type Outcome struct {
 	Waiting    bool     // overdue work waits for another projection
 }
 
-// Step handles one page for some partners. If it fails, it must be safe to repeat.
-type Step func(ctx context.Context, partners []string) (Outcome, error)
+// Step handles one page for some partners. It calls [Attempt.Narrow], and writes with [Transact]. If it fails, it must be
+// safe to repeat.
+type Step func(ctx context.Context, partners []string, a *Attempt) (Outcome, error)
 
 // Add makes the next pass visit the partners.
 func (f *Follower) Add(ids ...string) {
@@ -50,10 +48,10 @@ func (f *Follower) Add(ids ...string) {
 }
 
 // Pass calls step for the partners that have new events of the given types or unfinished work. A partner waits until it is
-// known. A failure for one partner does not stop the others. The results are those of [Projection.Pass]; the error is
+// known. Failures are handled as [Guard] describes. The results are those of [Projection.Pass]; the error is
 // [ErrWaiting] if an open transaction holds back all unread events.
-func (f *Follower) Pass(ctx context.Context, pool *pgxpool.Pool, types []string, known func(partner string) bool, step Step) (more bool, err error) {
-	latest, withheld, err := f.watch.Poll(ctx, outbox.Feed{Pool: pool}, types)
+func (f *Follower) Pass(ctx context.Context, g *Guard, types []string, known func(partner string) bool, step Step) (more bool, err error) {
+	latest, withheld, err := f.watch.Poll(ctx, outbox.Feed{Pool: g.pool}, types)
 	if err != nil {
 		return false, err
 	}
@@ -63,8 +61,11 @@ func (f *Follower) Pass(ctx context.Context, pool *pgxpool.Pool, types []string,
 	f.Add(slices.Collect(maps.Keys(latest))...)
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(f.pending)), func(id string) bool { return !known(id) })
 	var total Outcome
-	for chunk := range slices.Chunk(ids, PagePartners) {
-		err = errors.Join(err, f.visit(ctx, chunk, step, &total))
+	err = f.visitAll(ctx, g, ids, step, &total)
+	for _, d := range g.due {
+		if known(d.Partner) && !isEnvironmental(err) {
+			err = errors.Join(err, f.retry(ctx, g, d, step))
+		}
 	}
 	// Under load, the latest events are always too new to read.
 	if err == nil && !total.More && (total.Waiting || withheld && !total.Advanced) {
@@ -73,18 +74,77 @@ func (f *Follower) Pass(ctx context.Context, pool *pgxpool.Pool, types []string,
 	return total.More, err
 }
 
-// visit runs one step. If it fails, visit bisects the partners to isolate the cause.
-func (f *Follower) visit(ctx context.Context, ids []string, step Step, total *Outcome) error {
-	o, err := step(ctx, ids)
-	if err != nil {
-		if ctx.Err() != nil || concernsAll(err) {
+// Visit is like Pass, but calls step for the given partners.
+func (f *Follower) Visit(ctx context.Context, g *Guard, ids []string, step Step) error {
+	return f.visitAll(ctx, g, ids, step, &Outcome{})
+}
+
+// visitAll visits the partners together, and then those that have been part of a failure one by one.
+func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step Step, total *Outcome) (failures error) {
+	together := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return f.suspect[id] > 0 })
+	for chunk := range slices.Chunk(together, PagePartners) {
+		a := &Attempt{guard: g}
+		o, err := a.run(ctx, chunk, step)
+		if isEnvironmental(err) {
 			return err
 		}
-		if half := len(ids) / 2; half > 0 {
-			return errors.Join(f.visit(ctx, ids[:half], step, total), f.visit(ctx, ids[half:], step, total))
+		if err == nil {
+			f.record(chunk, o, total)
+			continue
 		}
-		return fmt.Errorf("partner %s: %w", ids[0], err)
+		if f.suspect == nil {
+			f.suspect = map[string]int{}
+		}
+		_, count := a.handled()
+		for _, id := range chunk {
+			f.suspect[id] = max(count[id], 1)
+		}
 	}
+	for _, id := range ids {
+		if f.suspect[id] > 0 && !isEnvironmental(failures) {
+			failures = errors.Join(failures, f.visitAlone(ctx, g, id, step, total))
+		}
+	}
+	return failures
+}
+
+// visitAlone handles one document of a partner, and sets it aside if that fails.
+func (f *Follower) visitAlone(ctx context.Context, g *Guard, id string, step Step, total *Outcome) error {
+	a := &Attempt{guard: g, single: true}
+	o, err := a.run(ctx, []string{id}, step)
+	docs, count := a.handledIfSingle()
+	if err != nil && len(docs) == 0 {
+		return fmt.Errorf("partner %s: %w", id, err)
+	}
+	if err != nil {
+		err = g.settle(ctx, docs[0], err)
+		total.More = total.More || !isEnvironmental(err)
+		return err
+	}
+	// A step that could not claim its page is unfinished, and has no more to do at once.
+	switch unclaimed := len(o.Unfinished) > 0 && !o.More; {
+	case unclaimed:
+	case count == 0:
+		delete(f.suspect, id)
+	default:
+		f.suspect[id]--
+		o.More = true
+		o.Unfinished = []string{id}
+	}
+	f.record([]string{id}, o, total)
+	return nil
+}
+
+func (f *Follower) retry(ctx context.Context, g *Guard, d Document, step Step) error {
+	o, err := (&Attempt{guard: g, single: true, Retry: &d}).run(ctx, []string{d.Partner}, step)
+	f.Add(d.Partner) // the retry may have caused further work
+	if err == nil && len(o.Unfinished) > 0 {
+		return nil
+	}
+	return g.settle(ctx, d, err)
+}
+
+func (f *Follower) record(ids []string, o Outcome, total *Outcome) {
 	for _, id := range ids {
 		delete(f.pending, id)
 	}
@@ -92,15 +152,17 @@ func (f *Follower) visit(ctx context.Context, ids []string, step Step, total *Ou
 	total.Advanced = total.Advanced || o.Advanced
 	total.More = total.More || o.More
 	total.Waiting = total.Waiting || o.Waiting
-	return nil
 }
 
-// concernsAll reports whether a step has failed for a reason that no partner's data can cause: there is no connection, or
-// the statement is invalid or not permitted (SQLSTATE class 42).
-func concernsAll(err error) bool {
-	if _, unreachable := errors.AsType[*pgconn.ConnectError](err); unreachable {
-		return true
+func (a *Attempt) run(ctx context.Context, ids []string, step Step) (Outcome, error) {
+	a.count = map[string]int{}
+	a.identify = faultsOf(ctx).Inject != nil
+	var o Outcome
+	if err := a.guard.attempt(context.WithValue(ctx, attemptKey{}, a), func(ctx context.Context) (err error) {
+		o, err = step(ctx, slices.Clone(ids), a)
+		return err
+	}); err != nil {
+		return Outcome{}, err // an abandoned step may still write o
 	}
-	refusal, refused := errors.AsType[*pgconn.PgError](err)
-	return refused && strings.HasPrefix(refusal.Code, "42")
+	return o, nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-func TestOnlyAFailureThatAPartnerCanCauseIsBisected(t *testing.T) {
+func TestOnlyAFailureThatAPartnerCanCauseIsIsolated(t *testing.T) {
 	for name, c := range map[string]struct {
 		code           string
 		steps, pending int
@@ -23,7 +23,7 @@ func TestOnlyAFailureThatAPartnerCanCauseIsBisected(t *testing.T) {
 			f.Add(ids...)
 			failure := &pgconn.PgError{Code: c.code}
 			steps := 0
-			err := f.visit(t.Context(), ids, func(_ context.Context, ids []string) (Outcome, error) {
+			err := f.visitAll(t.Context(), &Guard{}, ids, func(_ context.Context, ids []string, _ *Attempt) (Outcome, error) {
 				steps++
 				if slices.Contains(ids, "c") {
 					return Outcome{}, failure

@@ -1,7 +1,8 @@
 // Package projection runs the background jobs that derive data from what the gateway has stored, such as the links
 // between orders and invoices. Each projection keeps its own cursor and coordinates with other processes itself. The
 // [Runner] supplies repetition, logging and metrics. A [Follower] and [Cursors] serve those that read the event feed.
-// The projections are listed in internal/server/projections.go and internal/payables/payables.go.
+// A [Guard] keeps one document from stalling a job. The projections are listed in internal/server/projections.go and
+// internal/payables/payables.go.
 package projection
 
 import (
@@ -9,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -149,10 +149,6 @@ func (r *Runner) pass(ctx context.Context, j *job) (more bool, err error) {
 
 // call turns a panic into a failure. Otherwise one stored row could stop every gateway from receiving.
 func (j *job) call(ctx context.Context) (more bool, err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
-		}
-	}()
+	defer Recover(&err)
 	return j.Pass(ctx)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -39,6 +40,8 @@ var (
 	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
 		"Age in seconds of the oldest drift alert awaiting a decision, or 0 if there is none.", nil, nil)
 	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with at least one message that could not be processed (a dead letter), across all processes.", nil, nil)
+	setAside    = prometheus.NewDesc("edigw_projection_set_aside", "Documents that a background job has set aside, across all processes.",
+		[]string{"projection", "partner"}, nil)
 
 	acknowledgementsWaiting = prometheus.NewDesc("edigw_acknowledgements_waiting",
 		"Functional acknowledgements awaiting delivery, across all processes.", []string{"by"}, nil)
@@ -54,7 +57,7 @@ const collectTimeout = 3 * time.Second
 // Describe implements prometheus.Collector.
 func (c workCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{deferredWaiting, deferredFailed, deferredOldest, effectsWaiting, effectsStuck, effectsOldest,
-		driftOpen, driftOldest, deadLetters, acknowledgementsWaiting, acknowledgementsStuck, acknowledgementsOldest} {
+		driftOpen, driftOldest, deadLetters, setAside, acknowledgementsWaiting, acknowledgementsStuck, acknowledgementsOldest} {
 		to <- d
 	}
 }
@@ -104,7 +107,15 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	if err4 == nil {
 		gauge(deadLetters, float64(dead))
 	}
-	if err := errors.Join(err, err2, err3, err4); err != nil {
+	aside, err5 := projection.ListSetAside(ctx, c.pool, "")
+	counts := map[[2]string]int{}
+	for _, d := range aside {
+		counts[[2]string{d.Job, d.Partner}]++
+	}
+	for labels, n := range counts {
+		to <- prometheus.MustNewConstMetric(setAside, prometheus.GaugeValue, float64(n), labels[:]...)
+	}
+	if err := errors.Join(err, err2, err3, err4, err5); err != nil {
 		c.fail(err)
 	}
 }

@@ -25,7 +25,7 @@ func (s *Server) listProjections() []projection.Projection {
 		return list
 	}
 	return append(list,
-		projection.Projection{Name: "reporting", Interval: 2 * time.Second, Pass: s.newAggregator().Pass},
+		projection.Projection{Name: reporting.Job, Interval: 2 * time.Second, Pass: s.newAggregator().Pass},
 		projection.Projection{Name: "baselines", Interval: time.Minute, Pass: s.baselinePass()},
 	)
 }

@@ -483,6 +483,14 @@ groups:
           summary: 'A projection is behind'
           description: 'Projection {{ $labels.projection }} on {{ $labels.instance }} has not been up to date for 15 minutes.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/process.md#a-projection-is-behind
+      - alert: EdigwDocumentSetAside
+        expr: 'max by (projection, partner) (edigw_projection_set_aside) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A document is set aside'
+          description: 'Job {{ $labels.projection }} has set aside a document of {{ $labels.partner }}. Run "edigw queue --kind failure".'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/process.md#a-document-is-set-aside
   - name: edigw-retention
     rules:
       - alert: EdigwPurgeRefused

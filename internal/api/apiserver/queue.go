@@ -59,6 +59,14 @@ var queueRoutes = []Route{{
 	request:  jsonBody[api.QueueDismissal](`{"item_ids": ["9f2c51e07ab34d6c81e5"], "note": "The partner will resend it"}`),
 	response: ok[api.QueueDismissed]("The items have left the queue"),
 }, {
+	Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, amounts: noAmounts,
+	id: "retryQueueItems", do: (*call).retryQueueItems,
+	summary: "Retry documents that a background job has set aside",
+	description: "The job tries again in the background. An item leaves the queue when that succeeds, and otherwise shows " +
+		"the new error. The request is audited. If an item cannot be retried, none is.",
+	request:  jsonBody[api.QueueRetry](`{"item_ids": ["9f2c51e07ab34d6c81e5"]}`),
+	response: ok[api.QueueRetried]("The retries have been requested"),
+}, {
 	Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, amounts: noAmounts,
 	id: "assignQueueItems", do: (*call).assignQueueItems,
 	summary:     "Assign or unassign items of the work queue",

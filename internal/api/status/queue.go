@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 const (
@@ -37,6 +38,7 @@ type Work struct {
 	Alert    *dedup.Alert
 	Rejected *dedup.Asked // a payload with rejected or dead messages
 	Outbound *outbound.Message
+	SetAside *projection.SetAside
 	Invoice  uuid.UUID // the stored document, which supplies the due date
 	Detail   string    // the error of an external service, which may quote an amount
 }
@@ -97,7 +99,7 @@ func (r Reader) QueuedProblems(ctx context.Context, filter QueueFilter) (Problem
 		found: Problems{Counts: map[string]int{}, Proposed: map[string]int{}}}
 	for _, find := range slices.Concat([]finder{s.readDismissals, s.readAssignments, s.services}, s.payablesFinders(), []finder{
 		s.deadLetters, s.uncheckedAdoptions, s.openRejections, s.connectionFailures,
-		s.stuckTasks, s.parkedEvents,
+		s.stuckTasks, s.parkedEvents, s.setAsideDocuments,
 		s.sends, s.pausedQueues, s.mail, s.goLiveRequests, s.switchRequests, s.certificates, s.partnerWarnings,
 	}) {
 		if err := find(ctx); err != nil {

@@ -105,6 +105,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 		d.subscriptions(ctx, db.Pool)
 	}
 	d.eventFeed(ctx, db.Pool)
+	d.setAsideDocuments(ctx, db.Pool)
 	d.sources(ctx, db.Pool)
 	d.payables(ctx, db.Pool)
 	d.archive(ctx, db.Pool)

@@ -37,7 +37,11 @@ func (f *AdviceFollower) Pass(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	if served := s.sendersTo(slices.DeleteFunc(list, func(d *Destination) bool { return !d.takesAdvices() })...); len(served) > 0 {
-		more, err = f.follower.Pass(ctx, s.Pool, adviceEvents, func(id string) bool { return served[id] }, s.followAdvices)
+		var guard *projection.Guard
+		if guard, err = projection.NewGuard(ctx, s.Pool, AdviceJob); err != nil {
+			return false, err
+		}
+		more, err = f.follower.Pass(ctx, guard, adviceEvents, func(id string) bool { return served[id] }, s.followAdvices)
 	}
 	due, failure := s.Plan(ctx)
 	if failure != nil && errors.Is(err, projection.ErrWaiting) {
@@ -46,12 +50,13 @@ func (f *AdviceFollower) Pass(ctx context.Context) (more bool, err error) {
 	return more || due, errors.Join(err, failure)
 }
 
-func (s *Store) followAdvices(ctx context.Context, ids []string) (o projection.Outcome, err error) {
+func (s *Store) followAdvices(ctx context.Context, ids []string, attempt *projection.Attempt) (o projection.Outcome, err error) {
 	pages, err := adviceCursors.ReadPages(ctx, s.Pool, ids, adviceEvents, outbox.Place{})
 	if err != nil {
 		return o, err
 	}
-	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+	attempt.Narrow(pages)
+	err = projection.Transact(ctx, s.Pool, func(tx pgx.Tx) error {
 		claimed, err := adviceCursors.Claim(ctx, tx, pages, outbox.Place{}, "edigw erp advices", func(id string) string { return id })
 		if err != nil {
 			return err
@@ -63,7 +68,7 @@ func (s *Store) followAdvices(ctx context.Context, ids []string) (o projection.O
 			if !ours || page.More {
 				o.Unfinished = append(o.Unfinished, id)
 			}
-			if !ours || page.Next == page.From {
+			if !ours || page.Next == page.From && attempt.Retry == nil {
 				continue
 			}
 			moved[id] = page.Next

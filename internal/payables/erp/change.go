@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // change is a locked hand-over with its evidence. A change of the payment status waits for the lock, so the invoice cannot
@@ -55,7 +56,7 @@ func (s *Store) updateBatch(ctx context.Context, ids []uuid.UUID, do func(*batch
 	}
 	// PostgreSQL would otherwise plan each statement again for every small batch, which takes longer than running it.
 	options := pgx.TxOptions{BeginQuery: `begin; set local plan_cache_mode = force_generic_plan`}
-	return pgx.BeginTxFunc(ctx, s.Pool, options, func(tx pgx.Tx) error {
+	return projection.TransactWith(ctx, s.Pool, options, func(tx pgx.Tx) error {
 		b, err := s.lock(ctx, tx, ids)
 		if err != nil {
 			return err

@@ -4,9 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"runtime/debug"
 	"slices"
 	"time"
+
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // dueInterval is how often runIndependently looks for further work while a destination is busy.
@@ -36,12 +37,8 @@ func runIndependently(due func(busy []string) (passes, error)) (more bool, err e
 			busy = append(busy, name)
 			go func() {
 				r := result{name: name}
-				defer func() {
-					if cause := recover(); cause != nil { // the projection's runner cannot recover this goroutine
-						r.err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
-					}
-					results <- r
-				}()
+				defer func() { results <- r }()
+				defer projection.Recover(&r.err)
 				r.more, r.err = pass()
 			}()
 		}

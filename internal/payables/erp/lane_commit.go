@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
@@ -74,7 +74,7 @@ func isContention(err error) bool {
 }
 
 func (l *lane) commitTogether(ctx context.Context, group []*update, leaseErr error) (err error) {
-	defer recoverAs(&err)
+	defer projection.Recover(&err)
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	var ids []uuid.UUID
@@ -159,11 +159,4 @@ func (c *change) abandonJob() {
 func (s *Store) held(ctx context.Context) (bool, error) {
 	hold, err := outbox.Outgoing{Pool: s.Pool}.Standing(ctx)
 	return hold.Held, err
-}
-
-// recoverAs, if deferred, turns a panic into an error. Otherwise one invoice could stop every gateway.
-func recoverAs(err *error) {
-	if cause := recover(); cause != nil {
-		*err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
-	}
 }

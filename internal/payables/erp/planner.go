@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -14,6 +16,14 @@ import (
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
+)
+
+// The names under which documents are set aside.
+const (
+	PlanningJob       = "erp"
+	AdviceJob         = "erp_advices"
+	advicePlanningJob = "erp_advice_plans"
 )
 
 const (
@@ -30,65 +40,95 @@ const (
 // take long.
 type planner struct {
 	*Store
-	inputs   map[string]string // see markStale
-	failures error
+	inputs map[string]string // see markStale
+	guard  *projection.Guard
+
+	mu       sync.Mutex // an abandoned attempt may still be running
+	failures error      // of completions, which their hand-overs record and retry
 }
 
 // Plan is a projection that decides the next step of the hand-overs that are due. It uses nothing but the database.
 func (s *Store) Plan(ctx context.Context) (more bool, err error) {
-	p := &planner{Store: s}
-	if p.inputs, err = s.markStale(ctx); err != nil {
-		return false, err
-	}
-	fresh, others, err := s.takeDue(ctx)
+	p, err := s.newPlanner(ctx)
 	if err != nil {
 		return false, err
 	}
-	more = len(fresh)+len(others) == planPage
-	p.completeAndPlan(ctx, append(p.plan(ctx, others, nil), fresh...))
-	return more, p.failures
+	due, fresh, err := s.takeDue(ctx)
+	if err != nil {
+		return false, err
+	}
+	err = p.guard.Each(ctx, append(p.guard.Due(), due...), func(ctx context.Context, docs []projection.Document) error {
+		var released documents.Refs
+		var others []uuid.UUID
+		for _, d := range docs {
+			if fresh[d.ID] {
+				released = append(released, documents.Ref{Partner: d.Partner, ID: d.ID})
+			} else {
+				others = append(others, d.ID)
+			}
+		}
+		incomplete, err := p.plan(ctx, others, nil)
+		if err != nil {
+			return err
+		}
+		return p.completeAndPlan(ctx, slices.Concat(incomplete, released))
+	})
+	return len(due) == planPage, p.report(err)
+}
+
+func (s *Store) newPlanner(ctx context.Context) (p *planner, err error) {
+	p = &planner{Store: s}
+	if p.inputs, err = s.markStale(ctx); err != nil {
+		return nil, err
+	}
+	job := PlanningJob
+	if s.forAdvices() {
+		job = advicePlanningJob
+	}
+	p.guard, err = projection.NewGuard(ctx, s.Pool, job)
+	return p, err
+}
+
+// report adds a failure to those of the pass, and returns all of them.
+func (p *planner) report(err error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.failures = errors.Join(p.failures, err)
+	return p.failures
 }
 
 // takeDue returns a page of due hand-overs, and delays them so that other gateways take the next page. The fresh ones were
 // just released, and will almost certainly need their content.
-func (s *Store) takeDue(ctx context.Context) (fresh documents.Refs, others []uuid.UUID, err error) {
+func (s *Store) takeDue(ctx context.Context) (due []projection.Document, fresh map[uuid.UUID]bool, err error) {
 	var pending []uuid.UUID
-	var id uuid.UUID
+	d := projection.Document{Subject: projection.Received}
 	var isPending bool
-	if err := pgrows.Each(ctx, s.Pool, []any{&id, &isPending}, func() {
+	if err := pgrows.Each(ctx, s.Pool, []any{&d.Partner, &d.ID, &isPending}, func() {
+		due = append(due, d)
 		if isPending {
-			pending = append(pending, id)
-		} else {
-			others = append(others, id)
+			pending = append(pending, d.ID)
 		}
 	}, `
 		update `+s.table()+` set due_at = greatest(now(), $1) + $3::interval
 		where document_id = any (array(
 			select document_id from `+s.table()+` where due_at <= greatest(now(), $1) and `+isChecked+`
 			order by due_at limit $2 for update skip locked))
-		returning document_id, state = 'pending' and coalesce(content, packed) is null and fetch_at is null`, s.Now(), planPage, planRetry); err != nil {
+		returning partner_id, document_id, state = 'pending' and coalesce(content, packed) is null and fetch_at is null`,
+		s.Now(), planPage, planRetry); err != nil {
 		return nil, nil, fmt.Errorf("find the ERP hand-overs that are due: %w", err)
 	}
 	statuses, err := payment.Read(ctx, s.Pool, pending...)
 	if err != nil {
 		return nil, nil, err
 	}
-	isReleased := map[uuid.UUID]bool{}
+	fresh = map[uuid.UUID]bool{}
 	for _, p := range statuses {
-		if p.Status == payment.Released {
-			isReleased[p.Document] = true
-			fresh = append(fresh, documents.Ref{Partner: p.Partner, ID: p.Document})
-		}
+		fresh[p.Document] = p.Status == payment.Released
 	}
-	for _, id := range pending {
-		if !isReleased[id] {
-			others = append(others, id)
-		}
-	}
-	return fresh, others, nil
+	return due, fresh, nil
 }
 
-func (p *planner) completeAndPlan(ctx context.Context, invoices documents.Refs) {
+func (p *planner) completeAndPlan(ctx context.Context, invoices documents.Refs) error {
 	var ids []uuid.UUID
 	contents := map[uuid.UUID]*prepared{}
 	size := 0
@@ -97,33 +137,19 @@ func (p *planner) completeAndPlan(ctx context.Context, invoices documents.Refs) 
 		contents[outcome.ID] = p.prepare(outcome)
 		size += len(contents[outcome.ID].content)
 		if size >= planBytes {
-			p.plan(ctx, ids, contents)
+			if _, err := p.plan(ctx, ids, contents); err != nil {
+				return err
+			}
 			ids, size = nil, 0
 			clear(contents)
 		}
 	}
-	p.plan(ctx, ids, contents)
+	_, err := p.plan(ctx, ids, contents)
+	return err
 }
 
-// plan plans hand-overs in one transaction, or one by one if that fails. It returns those that have to be completed first.
-func (p *planner) plan(ctx context.Context, ids []uuid.UUID, contents map[uuid.UUID]*prepared) documents.Refs {
-	incomplete, err := p.planTogether(ctx, ids, contents)
-	switch {
-	case err == nil:
-		return incomplete
-	case len(ids) == 1 || ctx.Err() != nil:
-		p.failures = errors.Join(p.failures, fmt.Errorf("document %s: %w", ids[0], err), p.postpone(ctx, ids[0], err))
-		return nil
-	}
-	incomplete = nil
-	for _, id := range ids {
-		incomplete = append(incomplete, p.plan(ctx, []uuid.UUID{id}, contents)...)
-	}
-	return incomplete
-}
-
-func (p *planner) planTogether(ctx context.Context, ids []uuid.UUID, contents map[uuid.UUID]*prepared) (incomplete documents.Refs, err error) {
-	defer recoverAs(&err)
+// plan plans hand-overs in one transaction. It returns those that have to be completed first.
+func (p *planner) plan(ctx context.Context, ids []uuid.UUID, contents map[uuid.UUID]*prepared) (incomplete documents.Refs, err error) {
 	queued := false
 	err = p.updateBatch(ctx, ids, func(b *batch) error {
 		for _, c := range b.changes {
@@ -144,7 +170,7 @@ func (p *planner) planTogether(ctx context.Context, ids []uuid.UUID, contents ma
 			case content == nil || errors.Is(content.err, complete.ErrArchived):
 				next = c.awaitArchive(fetchAt)
 			case content.err != nil:
-				p.failures = errors.Join(p.failures, fmt.Errorf("document %s: %w", c.Document, content.err))
+				p.report(fmt.Errorf("document %s: %w", c.Document, content.err))
 				next = c.failPlanning(content.err)
 			default:
 				c.inputs = p.inputs[c.Destination]
@@ -175,15 +201,18 @@ func (s *Store) PlanArchived(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("find an ERP hand-over that needs the archive: %w", err)
 	}
-	p := &planner{Store: s}
-	if p.inputs, err = s.markStale(ctx); err != nil {
+	p, err := s.newPlanner(ctx)
+	if err != nil {
 		return false, err
 	}
 	limited, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	content := s.prepare(s.Completion.CompleteArchived(limited, ref))
-	p.plan(ctx, []uuid.UUID{ref.ID}, map[uuid.UUID]*prepared{ref.ID: content})
-	return true, p.failures
+	outcome := s.Completion.CompleteArchived(limited, ref) // a slow archive is not the fault of the document
+	docs := []projection.Document{{Subject: projection.Received, Partner: ref.Partner, ID: ref.ID}}
+	return true, p.report(p.guard.Each(ctx, docs, func(ctx context.Context, _ []projection.Document) error {
+		_, err := p.plan(ctx, []uuid.UUID{ref.ID}, map[uuid.UUID]*prepared{ref.ID: s.prepare(outcome)})
+		return err
+	}))
 }
 
 // postpone delays a hand-over that cannot even be locked or stored, and puts it into the work queue if that has lasted.

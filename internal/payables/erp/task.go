@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/health"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -108,7 +109,7 @@ func (r *run) do(ctx context.Context) {
 }
 
 func (r *run) attempt(ctx context.Context) (err error) {
-	defer recoverAs(&err)
+	defer projection.Recover(&err)
 	if !r.routine {
 		if err := r.claim(ctx); err != nil {
 			return err

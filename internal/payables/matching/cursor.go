@@ -60,10 +60,9 @@ func (m *Matcher) CatchUp(ctx context.Context) error {
 	m.catchingUp = true
 	defer func() { m.catchingUp = false }()
 	ids = slices.DeleteFunc(ids, func(id string) bool { return m.Partner(id) == nil })
-	for chunk := range slices.Chunk(ids, projection.PagePartners) {
-		if _, err := m.step(ctx, chunk); err != nil {
-			return err
-		}
+	guard, err := projection.NewGuard(ctx, m.Pool, Job)
+	if err != nil {
+		return err
 	}
-	return nil
+	return m.follower.Visit(ctx, guard, ids, m.step)
 }

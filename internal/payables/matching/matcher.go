@@ -81,15 +81,19 @@ func (m *Matcher) Follow(ctx context.Context) (more bool, err error) {
 	if err := m.wakePurchasing(ctx); err != nil {
 		return false, err
 	}
-	more, err = m.follower.Pass(ctx, m.Pool, wakingTypes, func(id string) bool { return m.Partner(id) != nil }, m.step)
-	if failure := m.followRejections(ctx); failure != nil {
+	guard, err := projection.NewGuard(ctx, m.Pool, Job)
+	if err != nil {
+		return false, err
+	}
+	more, err = m.follower.Pass(ctx, guard, wakingTypes, func(id string) bool { return m.Partner(id) != nil }, m.step)
+	if failure := m.followRejections(ctx, guard); failure != nil {
 		return more, failure
 	}
 	return more, err
 }
 
 // step handles the next page of events of each partner that is in scope.
-func (m *Matcher) step(ctx context.Context, ids []string) (o projection.Outcome, err error) {
+func (m *Matcher) step(ctx context.Context, ids []string, attempt *projection.Attempt) (o projection.Outcome, err error) {
 	all := len(ids)
 	if ids = m.setAside(ids); len(ids) == 0 {
 		return projection.Outcome{Advanced: true}, nil
@@ -113,8 +117,9 @@ func (m *Matcher) step(ctx context.Context, ids []string) (o projection.Outcome,
 	if err != nil {
 		return o, err
 	}
+	attempt.Narrow(pages)
 	maps.DeleteFunc(pages, func(id string, page *projection.Page) bool {
-		return page.Next == page.From && !m.catchingUp
+		return page.Next == page.From && attempt.Retry == nil && !m.catchingUp
 	})
 	o.Advanced = o.Advanced || len(pages) > 0 || len(ordering) < all
 	if len(pages) == 0 {
@@ -125,7 +130,7 @@ func (m *Matcher) step(ctx context.Context, ids []string) (o projection.Outcome,
 	for _, id := range unread {
 		events = append(events, pages[id].Events...)
 	}
-	if err := m.handle(ctx, pages, events); err != nil {
+	if err := m.handle(ctx, pages, events, attempt.Retry); err != nil {
 		return o, err
 	}
 	for _, id := range unread {
@@ -139,7 +144,9 @@ func (m *Matcher) step(ctx context.Context, ids []string) (o projection.Outcome,
 }
 
 // handle matches the events of the pages. It removes the pages that another gateway is handling.
-func (m *Matcher) handle(ctx context.Context, pages map[string]*projection.Page, events []*outbox.Record) error {
+func (m *Matcher) handle(ctx context.Context, pages map[string]*projection.Page, events []*outbox.Record,
+	retry *projection.Document,
+) error {
 	received, err := receivedIn(events)
 	if err != nil {
 		return err
@@ -166,6 +173,9 @@ func (m *Matcher) handle(ctx context.Context, pages map[string]*projection.Page,
 			return err
 		}
 		if err := b.touchInvoicesOfHeld(ctx, events); err != nil {
+			return err
+		}
+		if err := b.resolve(ctx, retry); err != nil {
 			return err
 		}
 		for id, page := range pages {

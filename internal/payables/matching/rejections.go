@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // QueueRejection notes that an invoice has been rejected, or that its rejection has been overturned, so that its orders are
@@ -21,14 +22,21 @@ func QueueRejection(writes *pgx.Batch, invoice documents.Ref) {
 }
 
 // followRejections takes the notes of QueueRejection.
-func (m *Matcher) followRejections(ctx context.Context) error {
+func (m *Matcher) followRejections(ctx context.Context, guard *projection.Guard) error {
 	invoices, err := pgrows.All(ctx, m.Pool, scanRef, `
 		select partner_id, document_id from match_reference
 		where class <> 'order' and class || '' = 'rejection' and `+pgrows.Seek("number", "''"))
-	invoices = slices.DeleteFunc(invoices, func(r documents.Ref) bool { return m.Partner(r.Partner) == nil || m.isOff(r.Partner) })
-	for chunk := range slices.Chunk(invoices, headersAtOnce) {
+	var docs []projection.Document
+	for _, r := range invoices {
+		if m.Partner(r.Partner) != nil && !m.isOff(r.Partner) && !guard.IsSetAside(r.ID) {
+			docs = append(docs, projection.Document{Subject: projection.Received, Partner: r.Partner, ID: r.ID})
+		}
+	}
+	for chunk := range slices.Chunk(docs, headersAtOnce) {
 		if err == nil {
-			err = m.transact(ctx, func(b *batch) error { return b.compareAgain(ctx, chunk) })
+			err = guard.Each(ctx, chunk, func(ctx context.Context, docs []projection.Document) error {
+				return m.transact(ctx, func(b *batch) error { return b.compareAgain(ctx, refsOfDocuments(docs...)) })
+			})
 		}
 	}
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // This file renews the summaries of the orders that an earlier release sent, which lack their discounts and charges.
@@ -29,7 +30,7 @@ var errOutdated = errors.New("the summaries of sent orders are outdated")
 func (m *Matcher) transact(ctx context.Context, work func(*batch) error) error {
 	r := &renewal{orders: map[uuid.UUID]*chain.Document{}, read: map[uuid.UUID]bool{}, wanted: map[uuid.UUID]bool{}}
 	for {
-		err := pgx.BeginFunc(ctx, m.Pool, func(tx pgx.Tx) error {
+		err := projection.Transact(ctx, m.Pool, func(tx pgx.Tx) error {
 			b, err := m.newBatch(ctx, tx)
 			if err != nil {
 				return err

@@ -161,6 +161,9 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 		v.unknown = numbers
 		verdicts[id] = v
 	}
+	if err := withholdSetAside(ctx, q, invoices, links, verdicts); err != nil {
+		return nil, err
+	}
 	return verdicts, addRivals(ctx, q, links, verdicts)
 }
 

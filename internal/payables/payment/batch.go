@@ -16,16 +16,19 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
 )
 
 // batch is the transaction of one step of the projection.
 type batch struct {
 	*Projection
 	projection.Outcome
-	tx      pgx.Tx
-	claimed []string // the partners that it works on
-	pages   map[string]*projection.Page
-	matched map[string]outbox.Place // the progress of matching
+	attempt  *projection.Attempt
+	partners map[string]*partners.Partner // of its own pass, which an abandoned step outlives
+	tx       pgx.Tx
+	claimed  []string // the partners that it works on
+	pages    map[string]*projection.Page
+	matched  map[string]outbox.Place // the progress of matching
 
 	created documents.Refs             // the new invoices in the pages
 	places  map[uuid.UUID]outbox.Place // of their events
@@ -40,6 +43,7 @@ func (b *batch) run(ctx context.Context) error {
 		b.Unfinished = append(b.Unfinished, b.claimed...)
 		return err
 	}
+	b.attempt.Narrow(b.pages, outbox.DocumentSuperseded) // a cancellation must leave the invoice due
 	if err := b.markDue(ctx); err != nil {
 		return err
 	}
@@ -47,6 +51,9 @@ func (b *batch) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	due = slices.DeleteFunc(due, func(x *Payment) bool {
+		return !b.attempt.Admit(projection.Document{Subject: projection.Received, Partner: x.Partner, ID: x.Document})
+	})
 	due = slices.DeleteFunc(due, b.needsComparison)
 	chosen, err := b.choose(ctx, due)
 	if err != nil || len(chosen) == 0 {
@@ -79,6 +86,9 @@ func (b *batch) run(ctx context.Context) error {
 	// Credit notes go first, because invoices may depend on them.
 	slices.SortStableFunc(list, func(x, y *Payment) int { return min(x.Amount.Sign(), 0) - min(y.Amount.Sign(), 0) })
 	for _, x := range list {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		if b.awaitsVerdict(a, x) {
 			continue
 		}
@@ -109,6 +119,9 @@ func (b *batch) markDue(ctx context.Context) error {
 	for _, id := range b.claimed {
 		page := b.pages[id]
 		b.More = b.More || page.More
+		if page.More {
+			b.Unfinished = append(b.Unfinished, id)
+		}
 		if _, revised := outdated[id]; revised || page.Next != page.From {
 			moved[id] = page.Next
 		}
@@ -134,6 +147,11 @@ func (b *batch) markDue(ctx context.Context) error {
 				b.places[ref.ID] = e.Place
 			}
 		}
+	}
+	if d := b.attempt.Retry; d != nil { // its events may have been skipped, and its class is not known
+		ref := documents.Ref{Partner: d.Partner, ID: d.ID}
+		advices = append(advices, ref)
+		due = append(due, ref)
 	}
 	var writes pgx.Batch
 	if err := b.adoptCancelled(ctx, &writes, endedChecked); err != nil {
@@ -169,12 +187,13 @@ func (b *batch) readDue(ctx context.Context) ([]*Payment, error) {
 				select p.document_id from m cross join lateral (
 					select document_id from payment
 					where due and partner_id = m.partner and (xid is null or (xid, event_id) <= (m.xid, m.event_id))
+						and document_id <> all ($6::uuid[])
 					order by document_id limit $4) as p
 				order by 1 limit $4),
 			exists (select from m cross join lateral (
 				select from payment
 				where due and partner_id = m.partner and (xid, event_id) > (m.xid, m.event_id) and received_at < $5 limit 1) as p)`,
-		b.claimed, xids, events, pageInvoices, b.Now().Add(-matchingDelay)).Scan(&due, &b.Waiting)
+		b.claimed, xids, events, pageInvoices, b.Now().Add(-matchingDelay), b.attempt.Skipped()).Scan(&due, &b.Waiting)
 	if err != nil {
 		return nil, fmt.Errorf("read the invoices to assess: %w", err)
 	}

@@ -42,6 +42,9 @@ type Projection struct {
 	compared  map[uuid.UUID]bool           // see needsComparison
 }
 
+// Job is the name of the projection.
+const Job = "payment"
+
 const (
 	pageInvoices = 500
 	pageMemory   = 8 << 20 // bytes of invoices in one transaction
@@ -59,7 +62,7 @@ const (
 var eventTypes = []string{outbox.DocumentCreated, outbox.DocumentSuperseded}
 
 // Pass handles one page of events and of due invoices for each partner that has any, and reports whether more are waiting.
-// An error for one partner does not stop the others. While invoices wait for matching, or an open transaction holds back
+// A failing invoice does not stop the others. While invoices wait for matching, or an open transaction holds back
 // their events, the error is projection.ErrWaiting.
 func (j *Projection) Pass(ctx context.Context) (more bool, err error) {
 	changed, errChanged := matching.PartnersWithChanges(ctx, j.Pool)
@@ -104,12 +107,16 @@ func (j *Projection) Pass(ctx context.Context) (more bool, err error) {
 		j.revisions = previous // so that the next pass tries again
 		return false, err
 	}
-	return j.follower.Pass(ctx, j.Pool, eventTypes, func(id string) bool { return j.partners[id] != nil }, j.step)
+	guard, err := projection.NewGuard(ctx, j.Pool, Job)
+	if err != nil {
+		return false, err
+	}
+	return j.follower.Pass(ctx, guard, eventTypes, func(id string) bool { return j.partners[id] != nil }, j.step)
 }
 
 // step handles one page for some partners in one transaction.
-func (j *Projection) step(ctx context.Context, ids []string) (projection.Outcome, error) {
-	b := &batch{Projection: j}
+func (j *Projection) step(ctx context.Context, ids []string, attempt *projection.Attempt) (projection.Outcome, error) {
+	b := &batch{Projection: j, attempt: attempt, partners: j.partners}
 	all := len(ids)
 	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return j.partners[id].PaymentChecksOff })
 	if b.Advanced = len(ids) < all; len(ids) == 0 { // the events of the others are no lag
@@ -132,7 +139,7 @@ func (j *Projection) step(ctx context.Context, ids []string) (projection.Outcome
 		if start == (outbox.Place{}) {
 			page.Events = slices.DeleteFunc(page.Events, func(e *outbox.Record) bool { return e.At.Before(began) })
 		}
-		if j.awaitMatching(page, b.matched[id]) || page.More {
+		if unread := j.awaitMatching(page, b.matched[id]) || page.More; unread && attempt.Retry == nil {
 			b.Unfinished = append(b.Unfinished, id)
 		}
 		arrived = arrived || len(page.Events) > 0
@@ -142,7 +149,7 @@ func (j *Projection) step(ctx context.Context, ids []string) (projection.Outcome
 			j.Matcher.Log.Error("failed to read the order numbers of held interchanges", "err", err)
 		}
 	}
-	err = pgx.BeginFunc(ctx, j.Pool, func(tx pgx.Tx) error {
+	err = projection.Transact(ctx, j.Pool, func(tx pgx.Tx) error {
 		b.tx = tx
 		b.claimed, err = cursors.Claim(ctx, tx, b.pages, start, lockSpace, func(id string) string { return j.partners[id].Organisation })
 		if err != nil || len(b.claimed) == 0 {

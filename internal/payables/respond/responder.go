@@ -19,8 +19,12 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/partners"
 )
+
+// Job is the name of the projection.
+const Job = "responses"
 
 // Origin is the outbound.Description.Origin of a response.
 const Origin = "rejection"
@@ -54,16 +58,19 @@ func notifies(p *partners.Partner) bool { return p != nil && p.Send.NotifyReject
 // Pass handles one due response, and reports whether there was one. After an error, that response waits for the end of
 // its lease, and does not hold up the others.
 func (s *Responder) Pass(ctx context.Context) (more bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, workTimeout)
-	defer cancel()
 	r, err := s.claim(ctx)
 	if r == nil {
 		return false, err
 	}
-	if err := s.handle(ctx, r); err != nil {
-		return true, fmt.Errorf("respond to invoice %s of partner %s: %w", r.Document, r.Partner, err)
+	guard, err := projection.NewGuard(ctx, s.Pool, Job)
+	if err != nil {
+		return false, err
 	}
-	return true, nil
+	guard.Timeout = workTimeout
+	invoice := []projection.Document{{Subject: projection.Received, Partner: r.Partner, ID: r.Document}}
+	return true, guard.Each(ctx, invoice, func(ctx context.Context, _ []projection.Document) error {
+		return s.handle(ctx, r)
+	})
 }
 
 func (s *Responder) handle(ctx context.Context, r *Response) error {

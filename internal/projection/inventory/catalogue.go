@@ -79,6 +79,7 @@ var sent = slices.Concat([]Rule{
 var everyDocumentPeriod = []string{"documents.invoice", "documents.despatch", "documents.other", "dedup_window", "payloads"}
 
 var derived = []Rule{
+	{Table: "job_set_aside", With: []string{"document", "outbound_message", "report_count"}},
 	{Table: "report_count", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.starts_at"},
 	{Table: "report_invoice", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.prevented_at"},
 	{Table: "habit", Kind: Statistics, Period: setting("records"), Where: "t.evidence->'deliveries' <> '0'",

@@ -34,6 +34,7 @@ type Aggregator struct {
 	Partners func() []*partners.Partner
 
 	examined map[source]bool // spares a recount from reading payloads again
+	setAside error           // the deliveries that the current pass has set aside
 }
 
 const (
@@ -46,12 +47,21 @@ const (
 func (a *Aggregator) Pass(ctx context.Context) (more bool, err error) {
 	now := a.Gateway.Now()
 	// A failure in one step or hour must not hold up the others.
-	failed := a.advance(ctx, now.Add(-commitLag).Truncate(time.Millisecond))
+	a.setAside = nil
+	stalled := unlessOvertaken(a.advance(ctx, now.Add(-commitLag).Truncate(time.Millisecond)))
+	failed := errors.Join(stalled, a.retry(ctx))
 	hours, err := dueHours(ctx, a.Gateway.Pool, now, hoursPerPass)
 	for _, h := range hours {
-		failed = errors.Join(failed, a.recount(ctx, h))
+		err := a.recount(ctx, h)
+		if unlessOvertaken(err) != nil {
+			err = errors.Join(err, markIncomplete(ctx, a.Gateway.Pool, h.Hour, now))
+		}
+		failed = errors.Join(failed, err)
 	}
-	if err = errors.Join(err, failed); err != nil {
+	if stalled != nil {
+		failed = errors.Join(failed, markIncomplete(ctx, a.Gateway.Pool, now.Add(-commitLag), now))
+	}
+	if err = errors.Join(err, failed, a.setAside); err != nil {
 		return false, unlessOvertaken(err)
 	}
 	return len(hours) == hoursPerPass, nil

@@ -62,7 +62,7 @@ func count(ctx context.Context, tx pgx.Tx, from, to time.Time, copies []journal.
 	journal.QueueUnposted(b, from, to, &unposted)
 	documents.QueueInvoiceTotals(b, journal.IDAt(from), journal.IDAt(to), func(t documents.InvoiceTotal) {
 		amount, credit := owed(t.TypeCode, "", t.Amount)
-		k := countKey{t.Partner, Invoice, t.Currency}
+		k := countKey{t.Partner, Invoice, storable(t.Currency)}
 		if credit {
 			k.measure = CreditNote
 		}

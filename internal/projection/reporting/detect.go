@@ -30,7 +30,11 @@ type detected struct {
 }
 
 // detect records the invoices that were stopped in the period [from, to).
-func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (found detected, err error) {
+func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (detected, error) {
+	return a.detectWith(ctx, from, to, a.guarded(ctx))
+}
+
+func (a *Aggregator) detectWith(ctx context.Context, from, to time.Time, run examiner) (found detected, err error) {
 	pool := a.Gateway.Pool
 	if a.examined == nil || len(a.examined) > maxExamined {
 		a.examined = map[source]bool{}
@@ -38,7 +42,7 @@ func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (found dete
 	rows := journal.Reader{Pool: pool}
 	if err := rows.EachProcessed(ctx, from, to, func(page []journal.Interchange) error {
 		found.any = true
-		return a.examineProcessed(ctx, page)
+		return a.examineProcessed(ctx, page, run)
 	}); err != nil {
 		return found, err
 	}
@@ -46,7 +50,9 @@ func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (found dete
 		return found, err
 	}
 	for _, d := range found.copies {
-		if err := a.examineDelivery(ctx, d, OtherChannel); err != nil {
+		if err := run(d.Partner, d.Delivery, func(ctx context.Context) error {
+			return a.examineDelivery(ctx, d, OtherChannel)
+		}); err != nil {
 			return found, err
 		}
 	}
@@ -56,14 +62,16 @@ func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (found dete
 	}
 	for _, alert := range alerts {
 		found.any = true
-		if err := a.examineDecision(ctx, alert); err != nil {
+		if err := run(alert.Partner, decisionID(alert), func(ctx context.Context) error {
+			return a.examineDecision(ctx, alert)
+		}); err != nil {
 			return found, fmt.Errorf("examine the decision on alert %s: %w", alert.ID, err)
 		}
 	}
 	return found, nil
 }
 
-func (a *Aggregator) examineProcessed(ctx context.Context, page []journal.Interchange) error {
+func (a *Aggregator) examineProcessed(ctx context.Context, page []journal.Interchange, run examiner) error {
 	refs := make([]dedup.Ref, len(page))
 	for i, d := range page {
 		refs[i] = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
@@ -78,7 +86,9 @@ func (a *Aggregator) examineProcessed(ctx context.Context, page []journal.Interc
 	}
 	for i, d := range page {
 		if wanted[refs[i]] {
-			if err := a.examineDelivery(ctx, d, Resent); err != nil {
+			if err := run(d.Partner, d.Delivery, func(ctx context.Context) error {
+				return a.examineDelivery(ctx, d, Resent)
+			}); err != nil {
 				return err
 			}
 		}

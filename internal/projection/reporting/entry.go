@@ -10,6 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // Entry is an invoice in one category of the report.
@@ -73,7 +75,7 @@ func QueueWithdrawal(b *pgx.Batch, partner string, key uuid.UUID) {
 		partner, key, DuplicateInvoice, Confirmed)
 }
 
-// storable shortens a value from a refused payload, which nothing has validated, and makes it valid text.
+// storable shortens a value from a payload, which may be too long for an index, and makes it valid text.
 func storable(text string) string {
 	const maxBytes = 300
 	return strings.ToValidUTF8(strings.ReplaceAll(text[:min(len(text), maxBytes)], "\x00", ""), "")
@@ -84,6 +86,7 @@ func Forget(ctx context.Context, pool *pgxpool.Pool, partner string, before time
 	var b pgx.Batch
 	b.Queue(`delete from report_count where partner_id = $1 and daily in (false, true) and starts_at < $2`, partner, before)
 	b.Queue(`delete from report_invoice where partner_id = $1 and prevented_at < $2`, partner, before)
+	projection.QueueForgetDeliveries(&b, partner, before)
 	if err := pool.SendBatch(ctx, &b).Close(); err != nil {
 		return fmt.Errorf("purge the report figures of partner %s: %w", partner, err)
 	}

@@ -3,6 +3,7 @@ package reporting
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/journal"
 )
 
 // Day is the length of a day in UTC.
@@ -33,14 +36,19 @@ func (f Filter) daily() bool {
 	return f.From.Equal(f.From.Truncate(Day)) && f.To.Equal(f.To.Truncate(Day))
 }
 
-// Complete reports whether the period has been counted. It has not while the history is read after an upgrade.
+// Complete reports whether the period has been counted. It has not while the history is read after an upgrade,
+// while counting fails, or while one of its deliveries is set aside.
 func (s Store) Complete(ctx context.Context, f Filter) (complete bool, err error) {
 	if err := s.Pool.QueryRow(ctx, `
 		select exists (select from report_cursor) and not exists (select from report_recount where hour >= $1 and hour < $2 and backlog)`,
 		f.From, f.To).Scan(&complete); err != nil {
 		return false, fmt.Errorf("check whether the figures are complete: %w", err)
 	}
-	return complete, nil
+	aside, err := projection.ListSetAside(ctx, s.Pool, Job)
+	return complete && !slices.ContainsFunc(aside, func(d projection.SetAside) bool {
+		at := journal.TimeOf(d.ID)
+		return !at.Before(f.From) && at.Before(f.To)
+	}), err
 }
 
 // Figure is the sum of all partners for one hour or day.

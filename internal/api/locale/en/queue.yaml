@@ -109,6 +109,11 @@ queue.decide: "Decide {0} from {1}: {2}"
 queue.several_suppliers: "{0} suppliers"
 queue.approve.one: Review 1 proposal
 queue.approve.other: Review {0} proposals
+queue.job_failed: The background job {0} has failed for this document, and has set it aside.
+queue.job_retrying: The background job {0} has failed for this document, and is about to try again.
+queue.retry: Retry
+queue.retried.one: 1 item will be tried again.
+queue.retried.other: "{0} items will be tried again."
 queue.dismiss: Dismiss
 queue.dismiss_all.one: Dismiss 1 item
 queue.dismiss_all.other: Dismiss {0} items

@@ -56,6 +56,7 @@ func TestAFailingPartnerDoesNotStopTheOthersInItsPage(t *testing.T) {
 	}
 	r.expect("A0 released", "A2 released")
 	r.MustExec(`alter table payment drop constraint broken`)
+	r.RetrySetAside("A1")
 	jobs.catchUp()
 	r.expect("A0 released", "A1 released", "A2 released")
 }

@@ -1,0 +1,41 @@
+package apiserver
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/projection"
+)
+
+func (c *call) retryQueueItems() error {
+	var asked api.QueueRetry
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	found, err := c.queueItems(asked.Items)
+	if err != nil {
+		return err
+	}
+	chosen := found.Items
+	if i := slices.IndexFunc(chosen, func(w status.Work) bool { return !w.Retryable }); i >= 0 {
+		return notAsAsked(fmt.Sprintf("item %s cannot be retried, so nothing was changed; decide or fix it at %s",
+			chosen[i].ID, chosen[i].Page))
+	}
+	for _, w := range chosen {
+		entry := accounts.Entry{Action: "queue.retried", Subject: w.SetAside.ID.String(), Partner: w.Partner}
+		detail := map[string]string{"job": w.SetAside.Job, "console_path": w.Page}
+		if err := c.api.Change(c.ctx(), c.who, entry, detail, func(ctx context.Context, tx pgx.Tx) error {
+			return projection.Retry(ctx, tx, w.SetAside.Job, w.SetAside.ID)
+		}); err != nil {
+			return err
+		}
+	}
+	return c.reply(http.StatusOK, api.QueueRetried{Retried: len(chosen)})
+}

@@ -1,0 +1,43 @@
+package scenarios_test
+
+import (
+	"testing"
+
+	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/testkit/erptest"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
+
+func TestPlanningSetsAFailingInvoiceAside(t *testing.T) {
+	webtest.EachFault(t, func(t *testing.T, fault func() error) {
+		r := newRig(t, erptest.Lookup)
+		r.Receive("acme", "", r.text(invoice{number: "A", total: 10}))
+		r.Receive("acme", "", r.text(invoice{number: "B", total: 20}))
+		r.Assess()
+		r.RunUntilSetAside(r.Plant(erp.PlanningJob, "A", fault), r.Services.ERP.Plan)
+		r.HandOver()
+		r.expect("A pending, B delivered", "B=20")
+		r.RetrySetAside("A")
+		r.MustExec(`update erp_handover set due_at = now() where due_at is not null`)
+		r.HandOver()
+		r.expect("A delivered, B delivered", "B=20 A=10")
+		if items := r.SetAside(); len(items) > 0 {
+			t.Errorf("still set aside: %+v", items)
+		}
+	})
+}
+
+func TestAFailingAdviceIsSetAside(t *testing.T) {
+	webtest.EachFault(t, func(t *testing.T, fault func() error) {
+		r := newRig(t, erptest.Lookup)
+		r.connect(erptest.Lookup, "despatch_advices", "on")
+		r.Receive("acme", "", r.despatch("A", "9", 10))
+		r.Receive("acme", "", r.despatch("B", "9", 20))
+		r.RunUntilSetAside(r.Plant(erp.AdviceJob, "A", fault), (&erp.AdviceFollower{Store: r.Services.ERP.Advices()}).Pass)
+		r.advise()
+		r.expectAdvices("B delivered", "PO-B=20")
+		r.RetrySetAside("A")
+		r.advise()
+		r.expectAdvices("A delivered, B delivered", "PO-B=20 PO-A=10")
+	})
+}

@@ -1,0 +1,116 @@
+package projection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// Guard applies the failure policy to one pass of a job:
+//
+//  1. A panic, or an attempt that exceeds its time limit, becomes an error.
+//  2. A failure of the database or the environment ends the pass, and sets nothing aside.
+//  3. After any other failure, the documents are handled one at a time.
+//  4. A document that fails on its own is set aside, and the job continues with the others.
+//
+// A job with a list of documents calls [Guard.Each]. One that reads the event feed uses a [Follower].
+type Guard struct {
+	Timeout time.Duration // of one attempt; a minute if it is zero
+
+	pool  *pgxpool.Pool
+	job   string
+	aside map[uuid.UUID]bool
+	due   []Document // those of aside that are due for a retry
+}
+
+// NewGuard reads the documents that the job has set aside. The name is that of its [Projection].
+func NewGuard(ctx context.Context, pool *pgxpool.Pool, job string) (*Guard, error) {
+	list, err := ListSetAside(ctx, pool, job)
+	if err != nil {
+		return nil, err
+	}
+	g := &Guard{pool: pool, job: job, aside: map[uuid.UUID]bool{}}
+	for _, s := range list {
+		g.aside[s.ID] = true
+		if s.Due {
+			g.due = append(g.due, s.Document)
+		}
+	}
+	return g, nil
+}
+
+// IsSetAside reports whether a document was set aside when the pass began.
+func (g *Guard) IsSetAside(id uuid.UUID) bool { return g.aside[id] }
+
+// Due returns the documents that are due for a retry.
+func (g *Guard) Due() []Document { return slices.Clone(g.due) }
+
+// Each calls work for the documents together, and for each alone if that fails, so work must be safe to repeat. It skips
+// those that are set aside, unless they are due for a retry. The error includes the failures that set a document aside.
+//
+// A call of work that ignores the end of its context is abandoned, and may still be running when Each returns.
+func (g *Guard) Each(ctx context.Context, docs []Document, work func(context.Context, []Document) error) (failures error) {
+	var together, alone []Document
+	for _, d := range docs {
+		if !g.aside[d.ID] {
+			together = append(together, d)
+		} else if slices.Contains(g.due, d) && !slices.Contains(alone, d) {
+			alone = append(alone, d)
+		}
+	}
+	try := func(docs []Document) error {
+		return g.attempt(ctx, func(ctx context.Context) error {
+			if err := injectFault(ctx, g.job, docs); err != nil {
+				return err
+			}
+			return work(ctx, docs)
+		})
+	}
+	if len(together) == 1 {
+		alone = append(together, alone...)
+	} else if len(together) > 1 {
+		if err := try(together); isEnvironmental(err) {
+			return err
+		} else if err != nil {
+			alone = append(together, alone...)
+		}
+	}
+	for _, d := range alone {
+		err := g.settle(ctx, d, try([]Document{d}))
+		failures = errors.Join(failures, err)
+		if isEnvironmental(err) {
+			break
+		}
+	}
+	return failures
+}
+
+// settle records the result of an attempt at one document. It returns nil, an environmental failure or a
+// [SetAsideError].
+func (g *Guard) settle(ctx context.Context, d Document, result error) error {
+	switch {
+	case result == nil && g.aside[d.ID]:
+		return Environmental(Resolve(ctx, g.pool, g.job, d.ID))
+	case result == nil, isEnvironmental(result):
+		return result
+	}
+	if err := storeSetAside(ctx, g.pool, g.job, d, result); err != nil {
+		return Environmental(err)
+	}
+	return &SetAsideError{Document: d, Cause: result}
+}
+
+// SetAsideError reports that a document has been set aside.
+type SetAsideError struct {
+	Document Document
+	Cause    error
+}
+
+func (e *SetAsideError) Error() string { return fmt.Sprintf("set aside %s: %v", e.Document, e.Cause) }
+
+func (e *SetAsideError) Unwrap() error { return e.Cause }

@@ -1,0 +1,112 @@
+package projection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
+)
+
+// Subject says what the ID of a [Document] identifies.
+type Subject string
+
+// The subjects.
+const (
+	Received Subject = "document" // a received document
+	Sent     Subject = "outbound" // an outbound message
+	Delivery Subject = "delivery" // a delivery in the journal, or a decision on one
+)
+
+// Document is the smallest unit of work that a job can set aside.
+type Document struct {
+	Subject Subject
+	Partner string
+	ID      uuid.UUID
+}
+
+func (d Document) String() string {
+	return fmt.Sprintf("%s %s of partner %s", d.Subject, d.ID, d.Partner)
+}
+
+// SetAside records that a job has failed to handle a document.
+type SetAside struct {
+	Job string
+	Document
+	Error string // may quote the document
+	Since time.Time
+	Due   bool // the job will try again in its next pass
+}
+
+// Execer is a pool, connection or transaction.
+type Execer interface {
+	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
+}
+
+// ListSetAside returns the documents that a job has set aside, oldest first. An empty name selects all jobs.
+func ListSetAside(ctx context.Context, q pgrows.Querier, job string) ([]SetAside, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[SetAside], `
+		select job, subject, partner_id, subject_id, error, since, coalesce(retry_at <= now(), false)
+		from job_set_aside where $1 in ('', job) order by since, subject_id`, job)
+	if err != nil {
+		return nil, fmt.Errorf("list the documents that are set aside: %w", err)
+	}
+	return list, nil
+}
+
+// retryDelays holds the waits before the automatic retries, which clear a failure that had a passing cause. A timeout is
+// not retried automatically, because each attempt would delay the job again.
+var retryDelays = []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour}
+
+func storeSetAside(ctx context.Context, q Execer, job string, d Document, cause error) error {
+	delays := retryDelays
+	if isTimeout(cause) {
+		delays = nil
+	}
+	text, _, _ := strings.Cut(cause.Error(), "\n") // the stack of a panic is for the log
+	text = strings.ToValidUTF8(strings.ReplaceAll(fmt.Sprintf("%.500s", text), "\x00", ""), "?")
+	if _, err := q.Exec(ctx, `
+		insert into job_set_aside as s (job, subject_id, subject, partner_id, error, retry_at)
+		values ($1, $2, $3, $4, $5, now() + ($6::interval[])[1])
+		on conflict (job, subject_id) do update
+		set error = excluded.error, attempts = s.attempts + 1, retry_at = now() + ($6::interval[])[s.attempts + 1]`,
+		job, d.ID, d.Subject, d.Partner, text, delays); err != nil {
+		return errors.Join(cause, fmt.Errorf("set %s aside: %w", d, err))
+	}
+	return nil
+}
+
+// Retry makes a job try a document again. The document stays set aside until the job has handled it.
+func Retry(ctx context.Context, q Execer, job string, id uuid.UUID) error {
+	if _, err := q.Exec(ctx, `update job_set_aside set retry_at = now() where job = $1 and subject_id = $2`, job, id); err != nil {
+		return fmt.Errorf("request the retry of %s: %w", id, err)
+	}
+	return nil
+}
+
+// Resolve records that a job has handled a document that it had set aside.
+func Resolve(ctx context.Context, q Execer, job string, id uuid.UUID) error {
+	if _, err := q.Exec(ctx, `delete from job_set_aside where job = $1 and subject_id = $2`, job, id); err != nil {
+		return fmt.Errorf("record the retry of %s: %w", id, err)
+	}
+	return nil
+}
+
+// Forget deletes the records of documents or outbound messages that are being purged.
+func Forget(ctx context.Context, q Execer, ids []uuid.UUID) error {
+	if _, err := q.Exec(ctx, `delete from job_set_aside where subject_id = any ($1)`, ids); err != nil {
+		return fmt.Errorf("purge the records of documents that are set aside: %w", err)
+	}
+	return nil
+}
+
+// QueueForgetDeliveries deletes the records of a partner's deliveries that were set aside before the given time.
+func QueueForgetDeliveries(b *pgx.Batch, partner string, before time.Time) {
+	b.Queue(`delete from job_set_aside where subject = $1 and partner_id = $2 and since < $3`, Delivery, partner, before)
+}
