@@ -19,6 +19,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/testkit/erptest"
+	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
 // despatch returns a DESADV from the partner acme. The function 5 replaces and 1 cancels.
@@ -172,4 +173,19 @@ func TestAdviceThatIsUnfinishedKeepsItsDestination(t *testing.T) {
 	r.call(http.StatusConflict, http.MethodDelete, "/erp/destinations/books", nil)
 	r.decide(http.StatusOK, erp.ByHand, r.latest("A"))
 	r.call(http.StatusNoContent, http.MethodDelete, "/erp/destinations/books", nil)
+}
+
+func TestAFailingAdviceIsSetAside(t *testing.T) {
+	webtest.EachFault(t, func(t *testing.T, fault func() error) {
+		r := newRig(t, erptest.Lookup)
+		r.connect(erptest.Lookup, "despatch_advices", "on")
+		r.Receive("acme", "", r.despatch("A", "9", 10))
+		r.Receive("acme", "", r.despatch("B", "9", 20))
+		r.RunUntilSetAside(r.Plant(erp.AdviceJob, "A", fault), (&erp.AdviceFollower{Store: r.Services.ERP.Advices()}).Pass)
+		r.advise()
+		r.expectAdvices("B delivered", "PO-B=20")
+		r.RetrySetAside("A")
+		r.advise()
+		r.expectAdvices("A delivered, B delivered", "PO-B=20 PO-A=10")
+	})
 }

@@ -26,18 +26,3 @@ func TestPlanningSetsAFailingInvoiceAside(t *testing.T) {
 		}
 	})
 }
-
-func TestAFailingAdviceIsSetAside(t *testing.T) {
-	webtest.EachFault(t, func(t *testing.T, fault func() error) {
-		r := newRig(t, erptest.Lookup)
-		r.connect(erptest.Lookup, "despatch_advices", "on")
-		r.Receive("acme", "", r.despatch("A", "9", 10))
-		r.Receive("acme", "", r.despatch("B", "9", 20))
-		r.RunUntilSetAside(r.Plant(erp.AdviceJob, "A", fault), (&erp.AdviceFollower{Store: r.Services.ERP.Advices()}).Pass)
-		r.advise()
-		r.expectAdvices("B delivered", "PO-B=20")
-		r.RetrySetAside("A")
-		r.advise()
-		r.expectAdvices("A delivered, B delivered", "PO-B=20 PO-A=10")
-	})
-}
