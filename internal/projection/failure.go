@@ -89,6 +89,7 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 		err = work(running)
 	}()
 	timeout := cmp.Or(faultsOf(ctx).Timeout, g.Timeout, attemptTimeout)
+	overdue := fmt.Errorf("%w of %v", ErrTimeout, timeout)
 	var failure error
 	select {
 	case err := <-done:
@@ -97,7 +98,7 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 		failure = Environmental(ctx.Err())
 	case <-time.After(timeout):
 		// The attempt is still running, so a lock that it waits for is still visible.
-		failure = g.classify(ctx, fmt.Errorf("%w of %v", ErrTimeout, timeout), timeout)
+		failure = g.classify(ctx, overdue, timeout)
 	}
 	stop()
 	select {
@@ -106,6 +107,11 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 			return nil
 		}
 	case <-time.After(min(stopGrace, timeout)):
+		// A wait for the database would have ended with the context. The probe may have failed because this attempt holds
+		// the last connection.
+		if ctx.Err() == nil {
+			return overdue
+		}
 	}
 	return failure
 }

@@ -51,9 +51,7 @@ func TestAFailingPartnerDoesNotStopTheOthersInItsPage(t *testing.T) {
 	r.Match()
 	r.MustExec(`alter table payment add constraint broken check (partner_id <> 'supplier-1')`)
 	jobs := r.newJobs()
-	if _, err := jobs.payments.Pass(t.Context()); err == nil {
-		t.Error("the failure was not reported")
-	}
+	r.RunUntilSetAside(t.Context(), jobs.payments.Pass)
 	r.expect("A0 released", "A2 released")
 	r.MustExec(`alter table payment drop constraint broken`)
 	r.RetrySetAside("A1")

@@ -82,7 +82,8 @@ func TestPaymentSetsAFailingInvoiceAside(t *testing.T) {
 		r := newRig(t)
 		r.billThree()
 		r.Match()
-		r.RunUntilSetAside(r.Plant(payment.Job, "B0", fault), r.newJobs().payments.Pass)
+		payments := &payment.Projection{Store: r.Services.Payments, Matcher: r.Matcher()}
+		r.RunUntilSetAside(r.Plant(payment.Job, "B0", fault), payments.Pass)
 		r.Assess()
 		r.expect("A0 released", "C0 released")
 		r.RetrySetAside("B0")
