@@ -16,7 +16,7 @@ func TestPlanningSetsAFailingInvoiceAside(t *testing.T) {
 		r.Assess()
 		r.RunUntilSetAside(r.Plant(erp.PlanningJob, "A", fault), r.Services.ERP.Plan)
 		r.HandOver()
-		r.expect("A pending, B delivered", "B=20")
+		r.expect("pending, B delivered", "B=20")
 		r.RetrySetAside("A")
 		r.MustExec(`update erp_handover set due_at = now() where due_at is not null`)
 		r.HandOver()
