@@ -261,7 +261,8 @@ func TestInterruptedBatchLeavesNothingAndIsRepeated(t *testing.T) {
 	r := newRig(t)
 	r.step(order)
 	r.receive(invoice(3, 11))
-	r.MustExec(`alter table match_cursor add constraint crash check (xid is null) not valid`) // fails the last statement
+	// Fails the last statement, with an error that no document can cause.
+	r.MustExec(`alter table match_cursor add constraint crash check (current_setting('no.such') = xid::text) not valid`)
 	for r.T.Context().Err() == nil {
 		if _, err := r.Matcher().Pass(t.Context()); err != nil {
 			break

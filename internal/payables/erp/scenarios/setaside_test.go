@@ -20,7 +20,7 @@ func TestPlanningSetsAFailingInvoiceAside(t *testing.T) {
 		r.RetrySetAside("A")
 		r.MustExec(`update erp_handover set due_at = now() where due_at is not null`)
 		r.HandOver()
-		r.expect("A delivered, B delivered", "B=20 A=10")
+		r.expect("A delivered, B delivered", "A=10 B=20")
 		if items := r.SetAside(); len(items) > 0 {
 			t.Errorf("still set aside: %+v", items)
 		}
