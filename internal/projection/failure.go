@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net"
 	"runtime/debug"
 	"time"
 
@@ -52,13 +51,19 @@ func isEnvironmental(err error) bool {
 	return marked
 }
 
+// networkError matches the errors of package net, which a package with SQL may not import.
+type networkError interface {
+	error
+	Timeout() bool
+}
+
 // concernsAll reports whether an error points at the database, its schema, the network or a file system. A program
 // limit (SQLSTATE class 54), such as the size of an index entry, points at the data.
 func concernsAll(err error) bool {
 	if pgtx.SQLState(err) != "" {
 		return pgtx.IsInfrastructure(err) && !pgtx.HasState(err, "54")
 	}
-	_, ofNetwork := errors.AsType[net.Error](err)
+	_, ofNetwork := errors.AsType[networkError](err)
 	_, ofFile := errors.AsType[*fs.PathError](err)
 	connectionLost := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) || pgconn.SafeToRetry(err) ||
 		errors.Is(err, pgconn.ErrConnClosed) || errors.Is(err, pgtx.ErrUnknownCommit)

@@ -82,12 +82,14 @@ func storeSetAside(ctx context.Context, q Execer, job string, d Document, cause 
 	return nil
 }
 
-// Retry makes a job try a document again. The document stays set aside until the job has handled it.
-func Retry(ctx context.Context, q Execer, job string, id uuid.UUID) error {
-	if _, err := q.Exec(ctx, `update job_set_aside set retry_at = now() where job = $1 and subject_id = $2`, job, id); err != nil {
-		return fmt.Errorf("request the retry of %s: %w", id, err)
+// Retry returns the change that makes a job try a document again. It stays set aside until the job has handled it.
+func Retry(job string, id uuid.UUID) func(context.Context, pgx.Tx) error {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, `update job_set_aside set retry_at = now() where job = $1 and subject_id = $2`, job, id); err != nil {
+			return fmt.Errorf("request the retry of %s: %w", id, err)
+		}
+		return nil
 	}
-	return nil
 }
 
 // Resolve records that a job has handled a document that it had set aside.

@@ -1,12 +1,9 @@
 package apiserver
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"slices"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
@@ -31,9 +28,7 @@ func (c *call) retryQueueItems() error {
 	for _, w := range chosen {
 		entry := accounts.Entry{Action: "queue.retried", Subject: w.SetAside.ID.String(), Partner: w.Partner}
 		detail := map[string]string{"job": w.SetAside.Job, "console_path": w.Page}
-		if err := c.api.Change(c.ctx(), c.who, entry, detail, func(ctx context.Context, tx pgx.Tx) error {
-			return projection.Retry(ctx, tx, w.SetAside.Job, w.SetAside.ID)
-		}); err != nil {
+		if err := c.api.Change(c.ctx(), c.who, entry, detail, projection.Retry(w.SetAside.Job, w.SetAside.ID)); err != nil {
 			return err
 		}
 	}
