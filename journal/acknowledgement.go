@@ -76,9 +76,12 @@ func QueueReadMoved(b *pgx.Batch, refs []AckRef, acks map[uuid.UUID]*Acknowledge
 	}
 }
 
-const readAcknowledgement = `
+const (
+	selectAcknowledgements = `
 	select partner_id, ack_id, purge_month, status, coalesce(content_type, ''), receipt, answer, functional, coalesce(fields, ''), binding
-	from acknowledgement where partner_id = $1 and ack_id = $2`
+	from acknowledgement`
+	readAcknowledgement = selectAcknowledgements + ` where partner_id = $1 and ack_id = $2`
+)
 
 func into(acks map[uuid.UUID]*Acknowledgement) func(pgx.Rows) error {
 	return func(rows pgx.Rows) error {

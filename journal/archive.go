@@ -35,6 +35,34 @@ func (r Reader) PayloadSizes(ctx context.Context, partner string, ids []uuid.UUI
 	return sizes, nil
 }
 
+// FirstChunks returns up to ChunkSize bytes from the start of each of the given payloads that exists. The caller limits
+// the total length.
+func (r Reader) FirstChunks(ctx context.Context, partner string, ids []uuid.UUID) (map[uuid.UUID][]byte, error) {
+	chunks := make(map[uuid.UUID][]byte, len(ids))
+	var id uuid.UUID
+	var body []byte
+	if err := pgrows.Each(ctx, r.Pool, []any{&id, &body}, func() { chunks[id] = body }, `
+		select payload_id, body from payload where partner_id = $1 and payload_id = any($2) and seq = 0`,
+		partner, ids); err != nil {
+		return nil, fmt.Errorf("read the payloads of %s: %w", partner, err)
+	}
+	return chunks, nil
+}
+
+// AcknowledgementsOf returns each of a partner's given acknowledgements that exists. One statement searches all
+// partitions, so it also finds a row that is moved meanwhile.
+func (r Reader) AcknowledgementsOf(ctx context.Context, partner string, ids []uuid.UUID) (map[uuid.UUID]*Acknowledgement, error) {
+	acks := make(map[uuid.UUID]*Acknowledgement, len(ids))
+	rows, err := r.Pool.Query(ctx, selectAcknowledgements+` where partner_id = $1 and ack_id = any($2)`, partner, ids)
+	if err == nil {
+		err = into(acks)(rows)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the acknowledgements of %s: %w", partner, err)
+	}
+	return acks, nil
+}
+
 // EvidenceMonths returns the partition of the evidence of each of the given payloads that has any.
 func (r Reader) EvidenceMonths(ctx context.Context, partner string, ids []uuid.UUID) (map[uuid.UUID]time.Time, error) {
 	found := map[uuid.UUID]time.Time{}

@@ -30,6 +30,8 @@ const (
 	packBytes = 16 << 20
 	// largeFile is the size above which a file is not compressed, so that a range of it can be read directly.
 	largeFile = 4 << 20
+	// deflateLevel avoids the levels from 7 up, which clear their tables for every file and save under 1% of a pack.
+	deflateLevel = 5
 
 	manifestName = "manifest.jsonl"
 	sumsName     = "SHA256SUMS"
@@ -63,7 +65,9 @@ func inMemory(b []byte) func() (io.Reader, error) {
 	return func() (io.Reader, error) { return bytes.NewReader(b), nil }
 }
 
-// build writes records of one partner to a new pack. The same records always give the same bytes.
+// build writes records of one partner to a new pack. Within a release, the same records always give the same bytes.
+// Another release may compress them differently. Its pack then has another name, so neither overwrites the other, and a
+// stored pack is only ever compared with its recorded digest.
 func build(dir string, records []*record) (p *pack, err error) {
 	p = &pack{records: slices.SortedFunc(slices.Values(records), func(a, b *record) int { return compareIDs(a.ID, b.ID) })}
 	if p.temp, err = admission.TempFile(dir); err != nil {
@@ -89,7 +93,7 @@ func build(dir string, records []*record) (p *pack, err error) {
 
 func (p *pack) writeZip(out io.Writer) error {
 	z := zip.NewWriter(out)
-	compressor, err := flate.NewWriter(nil, 7) // the lower levels do not compress a small file
+	compressor, err := flate.NewWriter(nil, deflateLevel)
 	if err != nil {
 		return err
 	}

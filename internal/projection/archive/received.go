@@ -24,7 +24,7 @@ type payload struct {
 	record
 	size         int64
 	receivedSize int64 // less than size if unwrapped text follows the received bytes; 0 if it is unknown
-	acks         []journal.AckRef
+	acks         []uuid.UUID
 	refused      bool // it failed verification, so it may not be from the partner
 	known        bool // a journal row or key describes it
 	mayInvoice   bool
@@ -68,7 +68,7 @@ func (a *Archive) eachReceived(ctx context.Context, partner string, ids []uuid.U
 		if err := a.addContent(ctx, partner, batch); err != nil {
 			return err
 		}
-		if err := a.addAcknowledgements(ctx, batch); err != nil {
+		if err := a.addAcknowledgements(ctx, partner, batch); err != nil {
 			return err
 		}
 		records := make([]*record, len(batch))
@@ -203,13 +203,13 @@ func addKey(k *dedup.Key, byID, byDelivery map[uuid.UUID]*payload) {
 		p.Messages = append(p.Messages, message{ID: k.ID, Transport: k.Kind == dedup.Transport, SHA256: hex.EncodeToString(v.SHA256[:]),
 			Offset: v.Offset, Length: v.Length, State: int16(v.State), Epoch: v.Epoch, Answer: v.Answer, Ack: v.Ack.ID,
 			States: dedup.PackMessages(v.Messages)})
-		p.addAck(v.Ack.ID, v.Ack.Month)
+		p.addAck(v.Ack.ID)
 	}
 }
 
-func (p *payload) addAck(id uuid.UUID, month time.Time) {
-	if id != uuid.Nil && !slices.ContainsFunc(p.acks, func(r journal.AckRef) bool { return r.ID == id }) {
-		p.acks = append(p.acks, journal.AckRef{Partner: p.Partner, ID: id, Month: month})
+func (p *payload) addAck(id uuid.UUID) {
+	if id != uuid.Nil && !slices.Contains(p.acks, id) {
+		p.acks = append(p.acks, id)
 	}
 }
 
@@ -220,7 +220,7 @@ func (p *payload) addDelivery(d *journal.Delivery) {
 		p.receivedSize = d.Bytes
 	}
 	if d.Ack != nil && d.AckIn != nil {
-		p.addAck(*d.Ack, *d.AckIn)
+		p.addAck(*d.Ack)
 	}
 	if d.Outcome == "rejected" || d.Outcome == "partly" {
 		p.mayInvoice = true
@@ -293,14 +293,14 @@ func (a *Archive) addDocuments(ctx context.Context, partner string, list []*payl
 
 // addContent adds the files of the payloads and their evidence. Small payloads are read in one statement.
 func (a *Archive) addContent(ctx context.Context, partner string, batch []*payload) (err error) {
-	var spans []journal.Span
-	var ids []uuid.UUID
+	var ids, small []uuid.UUID
 	for _, p := range batch {
-		if ids = append(ids, p.ID); p.size <= journal.ChunkSize {
-			spans = append(spans, journal.Span{Partner: partner, Payload: p.ID, Length: p.size})
+		ids = append(ids, p.ID)
+		if p.size <= journal.ChunkSize {
+			small = append(small, p.ID)
 		}
 	}
-	bodies, err := a.journal().Spans(ctx, spans)
+	bodies, err := a.journal().FirstChunks(ctx, partner, small)
 	if err != nil {
 		return err
 	}
@@ -309,10 +309,7 @@ func (a *Archive) addContent(ctx context.Context, partner string, batch []*paylo
 		return err
 	}
 	for _, p := range batch {
-		var body []byte
-		if p.size <= journal.ChunkSize {
-			body, bodies = bodies[0], bodies[1:]
-		}
+		body := bodies[p.ID]
 		addRange := func(role string, from, to int64) {
 			p.add(role, file{Role: role, Bytes: to - from, content: func() (io.Reader, error) {
 				if p.size <= journal.ChunkSize {
@@ -348,18 +345,18 @@ func (a *Archive) addContent(ctx context.Context, partner string, batch []*paylo
 	return nil
 }
 
-func (a *Archive) addAcknowledgements(ctx context.Context, batch []*payload) error {
-	var refs []journal.AckRef
+func (a *Archive) addAcknowledgements(ctx context.Context, partner string, batch []*payload) error {
+	var ids []uuid.UUID
 	for _, p := range batch {
-		refs = append(refs, p.acks...)
+		ids = append(ids, p.acks...)
 	}
-	acks, err := journal.ReadAcknowledgements(ctx, a.Pool, refs)
+	acks, err := a.journal().AcknowledgementsOf(ctx, partner, ids)
 	if err != nil {
 		return err
 	}
 	for _, p := range batch {
-		for i, ref := range p.acks {
-			ack := acks[ref.ID]
+		for i, id := range p.acks {
+			ack := acks[id]
 			if ack == nil {
 				continue
 			}

@@ -162,19 +162,48 @@ func (a *Archive) recognise(ctx context.Context, store objects.Store) error {
 // compare reads objects of p from a store, and returns a *Damage if one differs.
 func compare(ctx context.Context, store objects.Store, p *pack, extensions []string) error {
 	for _, extension := range extensions {
-		name, got, want := p.name+extension, sha256.New(), sha256.New()
-		if _, err := io.Copy(want, p.object(extension)); err != nil {
-			return err
-		}
-		if err := store.Get(ctx, name, got); err != nil {
+		name := p.name + extension
+		stored := &comparingWriter{want: p.object(extension)}
+		err := store.Get(ctx, name, stored)
+		switch {
+		case stored.readErr != nil:
+			return fmt.Errorf("read the local copy of %s: %w", name, stored.readErr)
+		case err != nil:
 			return unavailable(name, err)
-		}
-		if !bytes.Equal(got.Sum(nil), want.Sum(nil)) {
+		case !stored.equal():
 			return &Damage{name, "altered"}
 		}
 	}
 	return nil
 }
+
+// comparingWriter compares the bytes written to it with want. A difference is no write error, so that a transfer which
+// also fails is not mistaken for damage.
+type comparingWriter struct {
+	want    *io.SectionReader
+	written int64
+	differs bool
+	readErr error // of want
+	buffer  []byte
+}
+
+func (w *comparingWriter) Write(b []byte) (int, error) {
+	at := w.written
+	w.written += int64(len(b))
+	w.differs = w.differs || w.written > w.want.Size()
+	if w.differs || len(b) == 0 {
+		return len(b), nil
+	}
+	w.buffer = slices.Grow(w.buffer[:0], len(b))[:len(b)]
+	if n, err := w.want.ReadAt(w.buffer, at); n < len(b) {
+		w.readErr = err
+		return 0, err
+	}
+	w.differs = !bytes.Equal(b, w.buffer)
+	return len(b), nil
+}
+
+func (w *comparingWriter) equal() bool { return !w.differs && w.written == w.want.Size() }
 
 var errTooLong = errors.New("the object is longer than recorded")
 
