@@ -20,9 +20,15 @@ import (
 )
 
 // deliver builds the gateway delivery. For a fault, its payload is the body as received.
-func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error {
+func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) (err error) {
 	d := &gateway.Delivery{Transport: Transport, Partner: o.partner, TransportID: o.key, Received: h.now(), Remote: client.Address,
-		Payload: o.spooled.Payload, SHA256: o.spooled.SHA256, MaxBody: h.Limits.withDefaults().MaxBody}
+		Payload: o.spooled.Payload, MaxBody: h.Limits.withDefaults().MaxBody}
+	decoded := o.fault == nil && o.m.Parts[0].Body != nil
+	if !decoded {
+		if d.SHA256, err = d.Payload.Hash(); err != nil {
+			return err
+		}
+	}
 	o.delivery = d
 	if o.m != nil && o.m.Signer != nil {
 		d.Signer = o.m.Signer.Label
@@ -43,7 +49,7 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error
 		return nil
 	}
 	d.Filename = o.m.Parts[0].Filename
-	if o.m.Parts[0].Body != nil {
+	if decoded {
 		o.payload(d)
 	}
 	d.Evidence = o.evidence()
@@ -74,6 +80,10 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 // order.
 func (o *opened) payload(d *gateway.Delivery) {
 	parts, notes := o.m.Parts, o.m.Notes
+	if len(parts) == 1 {
+		d.Payload, d.SHA256 = edi.HashBytes(parts[0].Body)
+		return
+	}
 	hasEDI := slices.ContainsFunc(parts, func(p Part) bool { return p.EDI })
 	var sums [][32]byte
 	var chosen []Part
@@ -89,9 +99,6 @@ func (o *opened) payload(d *gateway.Delivery) {
 	}
 	d.SHA256 = dedup.PartsDigest(sums)
 	setPayload(d, chosen)
-	if len(parts) == 1 {
-		d.Payload.Hashed(d.SHA256)
-	}
 	if len(chosen) == len(parts) {
 		return
 	}

@@ -3,6 +3,7 @@ package as2
 import (
 	"bytes"
 	"context"
+	"crypto"
 	"errors"
 	"fmt"
 	"net/http"
@@ -186,9 +187,10 @@ func (h *Handler) admit(r *http.Request, o *opened, client proxy.Client) error {
 
 // take spools the body.
 func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits Limits) error {
-	limit := limits.MaxBody
+	limit, take := limits.MaxBody, o.entry.Take
 	if !isPlain(r.Header) {
 		limit = min(limit, limits.MaxOpened)
+		take = o.entry.TakeUnhashed // the body's digest matters only if it cannot be decoded
 	}
 	large := &refusal{status: http.StatusRequestEntityTooLarge, reason: "content-too-large", text: fmt.Sprintf("The message exceeds %d bytes. Split its interchanges across several messages.", limit)}
 	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
@@ -200,7 +202,7 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	body := wire.NewBody(w, r, limit, limits.Pace)
 	body.Steady = true
 	o.entry.MayGo(func() { body.Cut(gateway.ErrCrowded) })
-	in, err := o.entry.Take(h.Spool, o.partner, body, r.ContentLength, limit)
+	in, err := take(h.Spool, o.partner, body, r.ContentLength, limit)
 	body.Release()
 	o.entry.Stays()
 	switch {
@@ -286,7 +288,9 @@ func (h *Handler) plain(r *http.Request, o *opened) error {
 	hash, name := o.wanted.mic()
 	var err error
 	// The MIC covers the content without headers (RFC 4130 §7.3.1).
-	if o.m.MIC, err = micOver(hash, name, contentOf(o.spooled.Payload)); err != nil {
+	if hash == crypto.SHA256 {
+		o.m.MIC = MIC{o.spooled.SHA256[:], name}
+	} else if o.m.MIC, err = micOver(hash, name, contentOf(o.spooled.Payload)); err != nil {
 		return err
 	}
 	return rules.required()
@@ -312,8 +316,8 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	if err != nil {
 		return err
 	}
-	if _, mine := o.spooled.Payload.InMemory(); mine && isCMS(outerEntity(r.Header, nil).ContentType()) {
-		body = bytes.Clone(body) // decryption is in place, and a failed message is journalled as received
+	if _, mine := o.spooled.Payload.InMemory(); mine {
+		body = bytes.Clone(body) // any layer may be decrypted in place, and a failed message is journalled as received
 	}
 	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.use,
 		Keys: func() ([]cms.Key, error) { return h.decryptionKeys(r.Context(), o.partner.Organisation) }}

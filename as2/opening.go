@@ -353,6 +353,10 @@ func (o *opening) check(outer *entity.Entity, wanted Wanted) error {
 		content = outer.Body
 	}
 	hash, name := wanted.mic()
+	if signatureHasDigest := o.m.Signed && o.m.checked != nil && hash == o.m.Hash; signatureHasDigest {
+		o.m.MIC = MIC{o.m.digest, name}
+		return nil
+	}
 	mic, err := micOver(hash, name, func(w io.Writer) error { _, err := w.Write(content); return err })
 	if err != nil {
 		return err

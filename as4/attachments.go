@@ -197,7 +197,7 @@ func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partn
 	}
 	a.file = entity.Filename(p.Get("Content-Disposition"), p.Get("Content-Type"))
 	var err error
-	a.spooled, err = e.entry.Take(e.spool, of, from, -1, limit, spooledOf(e.taken)...)
+	a.spooled, err = e.entry.TakeUnhashed(e.spool, of, from, -1, limit, spooledOf(e.taken)...)
 	return a, err
 }
 

@@ -48,22 +48,30 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 	limits := h.Limits.withDefaults()
 	var sums [][32]byte
 	if len(parts) == 1 && u.Parts[0].CompressionType == "" && !parts[0].Encrypted && !parts[0].Canonical {
-		taken := attachments[0].spooled
-		c.payload, sums = taken.Payload, [][32]byte{taken.SHA256}
+		c.payload = attachments[0].spooled.Payload
 	} else {
 		r := &joined{infos: u.Parts, parts: parts, limits: limits}
 		defer r.close()
-		taken, err := h.Spool.Take(p, r, -1, limits.MaxBody, spooledOf(attachments)...)
+		take := h.Spool.Take
+		if len(parts) > 1 { // r hashes each
+			take = h.Spool.TakeUnhashed
+		}
+		taken, err := take(p, r, -1, limits.MaxBody, spooledOf(attachments)...)
 		if err != nil {
 			return c, limits.spoolFault(err)
 		}
 		c.owned = append(c.owned, taken)
-		if c.payload, sums = taken.Payload, r.sums; len(parts) == 1 {
-			sums = [][32]byte{taken.SHA256}
-		}
+		c.payload, sums = taken.Payload, r.sums
 		if n := len(r.ends); n > 0 {
 			c.ends = r.ends[:n-1]
 		}
+	}
+	if len(parts) == 1 {
+		sum, err := c.payload.Hash()
+		if err != nil {
+			return c, err
+		}
+		sums = [][32]byte{sum}
 	}
 	for _, a := range attachments {
 		c.names = append(c.names, a.file)
@@ -100,7 +108,7 @@ func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessag
 			if err != nil {
 				return err
 			}
-			taken, err := h.Spool.Take(p, opened, -1, h.Limits.withDefaults().MaxBody, append(spooledOf(attachments), c.owned...)...)
+			taken, err := h.Spool.TakeUnhashed(p, opened, -1, h.Limits.withDefaults().MaxBody, append(spooledOf(attachments), c.owned...)...)
 			if err = errors.Join(err, opened.Close()); err != nil {
 				return h.Limits.withDefaults().spoolFault(err)
 			}

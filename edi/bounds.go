@@ -88,7 +88,7 @@ func (f *Bounds) begin(ic *Interchange) {
 	case f.terminatedAt(p.size):
 		f.known, f.knownEnd = p.sum, p.size
 	case p.trimmedSize > 0 && f.terminatedAt(p.trimmedSize):
-		f.known, f.knownEnd = p.trimmedSum, p.trimmedSize
+		f.known, f.knownEnd = &p.trimmedSum, p.trimmedSize
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 )
@@ -16,7 +17,7 @@ type Payload struct {
 	size int64
 	sum  *[32]byte // SHA-256 of all of it, where it is known
 
-	trimmedSum  *[32]byte // SHA-256 without the final line breaks, where it is known
+	trimmedSum  [32]byte // SHA-256 without the final line breaks, if trimmedSize is positive
 	trimmedSize int64
 }
 
@@ -33,15 +34,62 @@ func (p *Payload) Hashed(sum [32]byte) *Payload {
 	return p
 }
 
-// HashBytes is like Bytes, and also returns the SHA-256 of b. In the same pass it computes the digest without the final
-// line breaks, which is usually that of the payload's only interchange.
+// HashBytes is like Bytes, and also returns the SHA-256 of b. It records the digests as a [PayloadHash] does.
 func HashBytes(b []byte) (*Payload, [32]byte) {
-	p, trimmed, h := Bytes(b), bytes.TrimRight(b, "\r\n"), sha256.New()
-	h.Write(trimmed)
-	p.trimmedSum, p.trimmedSize = (*[32]byte)(h.Sum(nil)), int64(len(trimmed))
-	h.Write(b[len(trimmed):])
-	sum := [32]byte(h.Sum(nil))
-	return p.Hashed(sum), sum
+	p, h := Bytes(b), NewPayloadHash()
+	h.add(b)
+	return p, h.Record(p)
+}
+
+// Hash returns the SHA-256 of the whole payload. Unless it is known, it records the digests as a [PayloadHash] does.
+func (p *Payload) Hash() (sum [32]byte, err error) {
+	if p.sum != nil {
+		return *p.sum, nil
+	}
+	h := NewPayloadHash()
+	if p.file == nil {
+		h.add(p.mem)
+	} else if _, err := io.Copy(h, p.Reader(0, p.size)); err != nil {
+		return sum, fmt.Errorf("read spool: %w", err)
+	}
+	return h.Record(p), nil
+}
+
+// PayloadHash computes the SHA-256 of a payload that is written to it. In the same pass it computes the digest without
+// the final line breaks, which is usually that of the payload's only interchange.
+type PayloadHash struct {
+	hash        hash.Hash
+	size        int64
+	trimmedSum  [32]byte
+	trimmedSize int64
+}
+
+// NewPayloadHash returns the hash of an empty payload.
+func NewPayloadHash() *PayloadHash { return &PayloadHash{hash: sha256.New()} }
+
+// Write implements io.Writer. It never fails.
+func (h *PayloadHash) Write(b []byte) (int, error) {
+	h.add(b)
+	return len(b), nil
+}
+
+func (h *PayloadHash) add(b []byte) {
+	text := bytes.TrimRight(b, "\r\n")
+	if len(text) > 0 {
+		h.hash.Write(text)
+		h.hash.Sum(h.trimmedSum[:0])
+		h.trimmedSize = h.size + int64(len(text))
+	}
+	h.hash.Write(b[len(text):])
+	h.size += int64(len(b))
+}
+
+// Record stores both digests in p, which must consist of the bytes written, and returns that of the whole payload.
+func (h *PayloadHash) Record(p *Payload) (sum [32]byte) {
+	p.trimmedSum, p.trimmedSize = h.trimmedSum, h.trimmedSize
+	h.hash.Sum(sum[:0])
+	p.Hashed(sum)
+	return sum
 }
 
 // Digest returns the SHA-256 of n bytes starting at offset off.

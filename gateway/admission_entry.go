@@ -78,8 +78,18 @@ func (e *Entry) Stays() { e.MayGo(nil) }
 // Take calls s.Take for a body or attachment of this delivery. Until the sender is authenticated, the bytes count
 // against the half of the spool that unauthenticated senders share.
 func (e *Entry) Take(s *Spool, p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
+	return e.take(s, p, &Spooled{siblings: beside}, r, expect, limit)
+}
+
+// TakeUnhashed is like Take, but does not compute the digest; see [Spool.TakeUnhashed].
+func (e *Entry) TakeUnhashed(s *Spool, p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
+	return e.take(s, p, &Spooled{siblings: beside, unhashed: true}, r, expect, limit)
+}
+
+func (e *Entry) take(s *Spool, p *partners.Partner, in *Spooled, r io.Reader, expect, limit int64) (*Spooled, error) {
 	if e == nil || e.release != nil {
-		return s.Take(p, r, expect, limit, beside...)
+		in.owner = p
+		return s.take(in, r, expect, limit)
 	}
 	if len(e.guests) == 1 {
 		files := s.preAuth.Enter(p, e.address, admission.Share(p, s.capacity()/2), s.capacity()/2)
@@ -87,7 +97,8 @@ func (e *Entry) Take(s *Spool, p *partners.Partner, r io.Reader, expect, limit i
 		files.MayGo(e.cancel)
 		e.guests = append(e.guests, files)
 	}
-	in, err := s.take(&Spooled{guest: e.guests[1], siblings: beside}, r, expect, limit)
+	in.guest = e.guests[1]
+	in, err := s.take(in, r, expect, limit)
 	if err == nil {
 		e.bodies = append(e.bodies, in)
 	}

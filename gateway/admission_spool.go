@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"math"
-	"os"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -60,8 +58,8 @@ func (s *Spool) capacity() int64  { return cmp.Or(s.Cap, DefaultSpoolCap) }
 // Spooled is a buffered payload. It must be closed, even if the payload is in memory.
 type Spooled struct {
 	Payload *edi.Payload
-	SHA256  [32]byte
-	Blank   bool // the payload is empty or only white space
+	SHA256  [32]byte // zero after TakeUnhashed
+	Blank   bool     // the payload is empty or only white space
 
 	spool        *Spool
 	owner        *partners.Partner // nil if the payload is not charged to a partner
@@ -72,6 +70,7 @@ type Spooled struct {
 	// estimate is the likely size of a payload that the gateway itself assembles. If it is set, the buffer is allocated
 	// at once, and SHA256 may be left zero.
 	estimate int64
+	unhashed bool
 }
 
 // Take buffers all of r and counts the bytes against the share of partner p, which may be nil. expect is the declared
@@ -86,6 +85,11 @@ type Spooled struct {
 // attachments, must be passed in the beside parameter.
 func (s *Spool) Take(p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
 	return s.take(&Spooled{owner: p, siblings: beside}, r, expect, limit)
+}
+
+// TakeUnhashed is like Take for bytes whose digest is rarely needed, such as ciphertext. [edi.Payload.Hash] computes it.
+func (s *Spool) TakeUnhashed(p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
+	return s.take(&Spooled{owner: p, siblings: beside, unhashed: true}, r, expect, limit)
 }
 
 func (s *Spool) take(in *Spooled, r io.Reader, expect, limit int64) (*Spooled, error) {
@@ -118,7 +122,8 @@ func (in *Spooled) read(r io.Reader, expect, limit int64) error {
 	switch size := int64(len(head)); {
 	case size > limit:
 		return ErrTooLarge
-	case err == io.EOF && size <= s.threshold() && in.estimate > 0:
+	case err == io.EOF && size <= s.threshold() && (in.unhashed || in.estimate > 0):
+		in.Blank = isBlank(head)
 		in.Payload = edi.Bytes(head)
 		return nil
 	case err == io.EOF && size <= s.threshold():
@@ -181,24 +186,33 @@ func (in *Spooled) spill(head []byte, r io.Reader, limit int64) error {
 	if err != nil {
 		return fmt.Errorf("create spool file: %w", err)
 	}
-	if err := in.copyTo(f, head, r, limit); err != nil {
+	hash, to := edi.NewPayloadHash(), io.Writer(f)
+	if !in.unhashed {
+		to = io.MultiWriter(hash, f)
+	}
+	if err := in.copyTo(to, head, r, limit); err != nil {
 		_ = f.Close() // the file is discarded
 		return err
 	}
 	size := in.disk.Size()
-	in.Payload = edi.File(f, size).Hashed(in.SHA256)
-	if size > in.spool.threshold() || !in.reserveMemory(size, in.budget().Bodies) {
-		return nil
+	in.Payload = edi.File(f, size)
+	if size <= in.spool.threshold() && in.reserveMemory(size, in.budget().Bodies) {
+		body, err := in.Payload.Slice(0, size)
+		in.Payload = edi.Bytes(body)
+		in.releaseDisk()
+		if err := errors.Join(err, f.Close()); err != nil {
+			return err
+		}
 	}
-	body, err := in.Payload.Slice(0, size)
-	in.Payload = edi.Bytes(body).Hashed(in.SHA256)
-	in.releaseDisk()
-	return errors.Join(err, f.Close())
+	if !in.unhashed {
+		in.SHA256 = hash.Record(in.Payload)
+	}
+	return nil
 }
 
-// copyTo writes data and then the rest of r to f, and sets SHA256 and Blank.
-func (in *Spooled) copyTo(f *os.File, data []byte, r io.Reader, limit int64) error {
-	hash, chunk := sha256.New(), make([]byte, freeBuffer)
+// copyTo writes data and then the rest of r to the spool file, and sets Blank.
+func (in *Spooled) copyTo(file io.Writer, data []byte, r io.Reader, limit int64) error {
+	chunk := make([]byte, freeBuffer)
 	in.Blank = true
 	for readErr := error(nil); ; {
 		if in.disk.Size()+int64(len(data)) > limit {
@@ -207,13 +221,12 @@ func (in *Spooled) copyTo(f *os.File, data []byte, r io.Reader, limit int64) err
 		if err := in.reserveDisk(int64(len(data))); err != nil {
 			return err
 		}
-		if _, err := io.MultiWriter(hash, f).Write(data); err != nil {
+		if _, err := file.Write(data); err != nil {
 			return fmt.Errorf("write spool file: %w", err)
 		}
 		in.Blank = in.Blank && isBlank(data)
 		in.memory.Release() // the buffered head is on disk now
 		if readErr == io.EOF {
-			hash.Sum(in.SHA256[:0])
 			return nil
 		}
 		if readErr != nil {

@@ -285,3 +285,20 @@ func TestUploadBudget(t *testing.T) {
 		}
 	})
 }
+
+func TestAnUnhashedBodyIsHashedOnlyOnRequest(t *testing.T) {
+	s := &Spool{Dir: t.TempDir(), Threshold: 10}
+	for text, blank := range map[string]bool{" \r\n": true, "small\r\n": false, "larger than the threshold\r\n": false} {
+		in, err := (*Entry)(nil).TakeUnhashed(s, nil, strings.NewReader(text), -1, 100)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if in.SHA256 != [32]byte{} || in.Blank != blank {
+			t.Errorf("%q: digest %x, blank %v", text, in.SHA256, in.Blank)
+		}
+		sum, err := in.Payload.Hash()
+		if err := errors.Join(err, in.Close()); err != nil || sum != sha256.Sum256([]byte(text)) {
+			t.Errorf("%q: requested digest %x, %v", text, sum, err)
+		}
+	}
+}
