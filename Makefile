@@ -247,7 +247,7 @@ funnel: setup build ## Count the invoices below DIR that reach a folder ERP unto
 bench-pipeline: setup ## Measure the whole path into a mock ERP (ARGS='-against PATH' adds another binary)
 	go run ./bench/receive -what pipeline -invoices 4000 $(ARGS)
 
-bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (to compare a build with -tags faults: ARGS='-against PATH')
+bench: setup ## Measure the lexer speed, a plain gateway's receive rate relative to the database's maximum, and the cost of a retry storm (to compare a build with -tags faults: ARGS='-against PATH')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive -seconds $(or $(BENCH_SECONDS),1) -rounds $(or $(BENCH_ROUNDS),3) $(ARGS)
 
@@ -275,8 +275,15 @@ bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain
 bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)
 
-bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000' sets the number of invoices)
-	go run ./bench/receive -what cost $(ARGS)
+PREVIOUS_RELEASE := $(shell sed -n 's/^const PreviousRelease = "\(.\{8\}\).*/\1/p' internal/testkit/binary.go)
+
+# The tests' build of that release is not optimised.
+bin/edigw-$(PREVIOUS_RELEASE):
+	src=$$(mktemp -d) && trap 'rm -rf "$$src"' EXIT && git archive $(PREVIOUS_RELEASE) | tar -xC "$$src" && \
+		go build -C "$$src" -buildvcs=false -trimpath -ldflags=-w -o "$(CURDIR)/$@" ./cmd/edigw
+
+bench-cost: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare the costs of receiving, archiving and idling with those of the previous release (ARGS='-invoices 50000' sets the number of invoices)
+	go run ./bench/receive -what cost -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
 
 bench-count: setup ## Count the instructions, statements, round trips, allocations and WAL per invoice; needs Valgrind (ARGS='-against PATH' adds another binary)
 	go run ./bench/receive -what count $(ARGS)

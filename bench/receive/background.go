@@ -16,11 +16,14 @@ type backgroundJob struct {
 	done   string   // an SQL condition: the job has handled every invoice
 }
 
-const paymentJob = "payment status"
+const (
+	matchingJob = "matching"
+	paymentJob  = "payment status"
+)
 
 // backgroundJobs are in the order in which they depend on each other.
 var backgroundJobs = []backgroundJob{
-	{"matching", []string{"match_cursor"}, `not exists (
+	{matchingJob, []string{"match_cursor"}, `not exists (
 		select from outbox o left join match_cursor c using (partner_id)
 		where o.type = 'document.created' and (c.xid is null or (o.xid, o.event_id) > (c.xid, c.event_id))
 			and partner_id in (select partner_id from document where class = 'order' and not test))`},
@@ -32,9 +35,12 @@ var backgroundJobs = []backgroundJob{
 		where pass = 'newest' and not exists (select from document where document_id > c.document_id))`},
 }
 
-// jobsOf returns the background jobs of the binary that created the site's schema.
+// jobsOf returns the background jobs that run on a site.
 func jobsOf(ctx context.Context, s *site.Site) (jobs []backgroundJob, err error) {
 	for _, j := range backgroundJobs {
+		if s.Plain() && (j.name == matchingJob || j.name == paymentJob) {
+			continue
+		}
 		if n, err := s.Count(ctx, `select count(to_regclass('`+j.tables[0]+`'))`); err != nil {
 			return nil, err
 		} else if n > 0 {

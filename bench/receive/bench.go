@@ -26,6 +26,7 @@ type bench struct {
 	program string // empty: built from this tree
 	against string // a second binary to measure in the same rounds, or empty
 	keys    int64
+	checks  bool // keep the payment checks on where a plain gateway is measured by default
 
 	measured string // the indexes for -what indexes
 	profiles string // the directory for the profiles of -what count, or empty
@@ -46,7 +47,7 @@ const knownMessages = 2000
 
 // run measures the rates of new invoices and duplicates against their baselines.
 func (b *bench) run(ctx context.Context) error {
-	return b.withSides(ctx, func(sides []*bench) (err error) {
+	return b.withSides(ctx, !b.checks, func(sides []*bench) (err error) {
 		b.site = sides[0].site
 		if b.lim, err = b.site.Database(ctx, "lim"); err != nil {
 			return err
@@ -125,7 +126,7 @@ func (b *bench) measureNew(ctx context.Context, sides []*bench, n int) error {
 	return nil
 }
 
-// settle waits until every invoice has its payment status, so that this work does not slow down the next measurement.
+// settle waits for the payment statuses, if there are any, so that this work does not slow down the next measurement.
 func (b *bench) settle(ctx context.Context) error {
 	jobs, err := jobsOf(ctx, b.site)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"text/tabwriter"
 
@@ -17,6 +18,24 @@ func (b *bench) programs() []string {
 		return []string{b.program}
 	}
 	return []string{b.program, b.against}
+}
+
+// builtPrograms is like programs, but builds this tree if -program is empty. The returned function removes that build.
+func (b *bench) builtPrograms(ctx context.Context) (programs []string, remove func() error, err error) {
+	programs = b.programs()
+	if programs[0] != "" {
+		return programs, func() error { return nil }, nil
+	}
+	dir, err := os.MkdirTemp("", "edigw-build-")
+	if err != nil {
+		return nil, nil, err
+	}
+	remove = func() error { return os.RemoveAll(dir) }
+	programs[0] = filepath.Join(dir, "edigw")
+	if err := site.Build(ctx, programs[0]); err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
+	return programs, remove, nil
 }
 
 // printHeading labels the results of programs()[i]. The first program's results have no label.
@@ -32,12 +51,13 @@ func inTurn[T any](sides []T, round int) []T {
 	return slices.Concat(sides[first:], sides[:first])
 }
 
-// withSides starts and warms up a gateway for each program, each with its own database server, and calls do.
-func (b *bench) withSides(ctx context.Context, do func(sides []*bench) error) (err error) {
+// withSides starts and warms up a gateway for each program, each with its own database server, and calls do. plain
+// is as in [site.Options].
+func (b *bench) withSides(ctx context.Context, plain bool, do func(sides []*bench) error) (err error) {
 	var sides []*bench
 	for _, program := range b.programs() {
 		s := &bench{program: program}
-		if s.site, err = site.OpenWith(ctx, site.Options{Program: program}); err != nil {
+		if s.site, err = site.OpenWith(ctx, site.Options{Program: program, Plain: plain}); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, s.site.Close(context.WithoutCancel(ctx))) }()
@@ -64,7 +84,7 @@ func (b *bench) compare(ctx context.Context) error {
 	if b.against == "" {
 		return errors.New("-what compare needs -against, the path of the other edigw binary")
 	}
-	return b.withSides(ctx, func(sides []*bench) error {
+	return b.withSides(ctx, !b.checks, func(sides []*bench) error {
 		for round := range b.rounds {
 			for _, n := range b.clients {
 				if err := b.measureNew(ctx, inTurn(sides, round), n); err != nil {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"text/tabwriter"
 	"time"
@@ -34,93 +36,252 @@ type resources struct {
 // relationSize is the size of a table with its partitions, in bytes. The heap includes TOAST.
 type relationSize struct{ heap, indexes int64 }
 
-// costs is the result of -what cost.
+func (r resources) cpuEach() float64 { return milliseconds(r.gateway+r.database) / float64(r.invoices) }
+
+// costs is the result of -what cost for one program.
 type costs struct {
-	single, concurrent, cold, vacuum resources
-	growth                           map[string]relationSize // during the concurrent load
+	single, cold, vacuum resources
+	concurrent           resources               // until the background jobs have caught up
+	sending              time.Duration           // of the concurrent load
+	growth               map[string]relationSize // during the concurrent load
+	archive, as2, as4    resources
+
+	idle, idleWithERP float64    // statements a minute
+	first             [2]latency // through one gateway, and through a second
 }
 
 // costRun sends numbered invoices to one gateway and meters them.
 type costRun struct {
 	site    *site.Site
 	gateway *site.Gateway
+	env     []string // of the gateway
+	closers []func() error
 	sent    int64
 
 	lenient bool  // an invoice that the gateway is too busy for is skipped
 	skipped int64 // of those sent
 }
 
-// measureCosts measures the CPU time, WAL and disk space per invoice on a new database. The main load has the given
-// number of invoices. If program is empty, it builds the gateway.
-func measureCosts(ctx context.Context, program string, invoices int64) (c costs, err error) {
-	if invoices < 100 {
-		return c, fmt.Errorf("-invoices %d: at least 100 are needed", invoices)
+// start starts a database and a gateway. The caller calls close, also after an error.
+func (r *costRun) start(ctx context.Context, o site.Options) (err error) {
+	if r.site, err = site.OpenWith(ctx, o); err != nil {
+		return err
 	}
-	r := &costRun{}
-	// Vacuuming is measured as a separate step, and no timed checkpoint may fall into another.
-	settings := map[string]string{"autovacuum": "off", "checkpoint_timeout": "1d"}
-	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(costPartners), Settings: settings, Program: program}); err != nil {
-		return c, err
-	}
-	defer func() { err = errors.Join(err, r.site.Close(context.WithoutCancel(ctx))) }()
-	if program == "" {
-		if program, err = r.site.Build(ctx); err != nil {
-			return c, err
-		}
-	}
-	if r.gateway, err = r.site.Start(ctx, program); err != nil {
-		return c, err
-	}
-	defer func() { err = errors.Join(err, r.gateway.Stop()) }()
-	return r.run(ctx, invoices)
+	r.onClose(func() error { return r.site.Close(context.WithoutCancel(ctx)) })
+	r.gateway, err = r.startGateway(ctx, o.Program)
+	return err
 }
 
-func (r *costRun) run(ctx context.Context, invoices int64) (c costs, err error) {
-	jobs, err := jobsOf(ctx, r.site)
+// startGateway starts a gateway that close stops, unless it has been stopped before.
+func (r *costRun) startGateway(ctx context.Context, program string) (*site.Gateway, error) {
+	g, err := r.site.Start(ctx, program, r.env...)
 	if err != nil {
-		return c, err
+		return nil, err
 	}
-	// Open the connections, plan the statements and freeze the catalogs.
-	if err := errors.Join(r.send(costClients, invoices/10), r.await(ctx, jobs...), r.vacuum(ctx)); err != nil {
-		return c, err
+	r.onClose(func() error {
+		if err := g.Stop(); !errors.Is(err, os.ErrProcessDone) {
+			return err
+		}
+		return nil
+	})
+	return g, nil
+}
+
+func (r *costRun) onClose(release func() error) { r.closers = append(r.closers, release) }
+
+func (r *costRun) close() (err error) {
+	for _, release := range slices.Backward(r.closers) {
+		err = errors.Join(err, release())
 	}
-	before, err := r.sizes(ctx)
+	return err
+}
+
+// costPlan is the size of a run of -what cost. Each of its parts gives every program a new database, and lets the
+// programs take turns, so that changes in the machine's speed affect all alike.
+type costPlan struct {
+	programs []string
+	plain    bool // as in site.Options
+	invoices int64
+	rounds   int
+	idle     time.Duration // for which statements are counted
+	quiet    time.Duration // before a first document
+}
+
+// cost measures and prints the costs of each program, and their ratios.
+func (b *bench) cost(ctx context.Context, p costPlan) (err error) {
+	if p.invoices < 100 || p.invoices < int64(b.rounds) || p.idle <= 0 {
+		return errors.New("-what cost needs at least 100 -invoices, one for each round, and a positive -idle")
+	}
+	programs, remove, err := b.builtPrograms(ctx)
 	if err != nil {
-		return c, err
+		return err
 	}
-	if err := r.meter(ctx, &c.concurrent, invoices, func() error { return r.send(costClients, invoices) }); err != nil {
-		return c, err
+	defer func() { err = errors.Join(err, remove()) }()
+	p.programs, p.plain, p.rounds = programs, !b.checks, b.rounds
+	results := make([]costs, len(programs))
+	for _, part := range []struct {
+		name    string
+		measure func(context.Context, []costs) error
+	}{
+		{"HTTP, idling and the archive", p.measureHTTP},
+		{"large AS2 and AS4 messages", p.measureLarge},
+		{"idling and first documents with an ERP", p.measureERP},
+	} {
+		fmt.Fprintln(os.Stderr, "measuring", part.name)
+		if err := part.measure(ctx, results); err != nil {
+			return fmt.Errorf("%s: %w", part.name, err)
+		}
 	}
-	// The sizes include the rows that the background jobs derive from the invoices.
-	if err := r.await(ctx, jobs...); err != nil {
-		return c, err
+	for i, c := range results {
+		b.printHeading(i)
+		if err := c.print(os.Stdout); err != nil {
+			return err
+		}
 	}
-	if err := r.meter(ctx, &c.vacuum, invoices, func() error { return r.vacuum(ctx) }); err != nil {
-		return c, err
+	return printSummary(os.Stdout, programs, results)
+}
+
+// meteredSettings count statements. Vacuuming is measured as a separate step, and no timed checkpoint may fall into another.
+var meteredSettings = map[string]string{"autovacuum": "off", "checkpoint_timeout": "1d", "shared_preload_libraries": "pg_stat_statements"}
+
+// httpSide is one program's part in measureHTTP.
+type httpSide struct {
+	costRun
+	*costs
+	program string
+	jobs    []backgroundJob
+	before  map[string]relationSize
+}
+
+// measureHTTP measures small invoices from receipt to the archive, and the idle gateway.
+func (p costPlan) measureHTTP(ctx context.Context, results []costs) (err error) {
+	sides := make([]*httpSide, len(p.programs))
+	runs := make([]*costRun, len(sides))
+	for i, program := range p.programs {
+		s := &httpSide{costs: &results[i], program: program}
+		sides[i], runs[i] = s, &s.costRun
+		defer func() { err = errors.Join(err, s.close()) }()
+		if err := s.warm(ctx, p); err != nil {
+			return err
+		}
 	}
-	if c.growth, err = r.sizes(ctx); err != nil {
-		return c, err
+	for round := range p.rounds {
+		for _, s := range inTurn(sides, round) {
+			if err := s.receive(ctx, p.invoices/int64(p.rounds)); err != nil {
+				return err
+			}
+		}
 	}
-	for name, size := range c.growth {
-		c.growth[name] = relationSize{size.heap - before[name].heap, size.indexes - before[name].indexes}
+	for _, s := range sides {
+		if err := errors.Join(s.measureGrowth(ctx), s.measureSingle(ctx, p.invoices/10)); err != nil {
+			return err
+		}
 	}
-	maps.DeleteFunc(c.growth, func(_ string, size relationSize) bool { return size.heap+size.indexes <= 0 })
-	if err := r.meter(ctx, &c.single, invoices/10, func() error { return r.send(1, invoices/10) }); err != nil {
-		return c, err
+	idle, err := idleStatements(ctx, runs, p.idle)
+	if err != nil {
+		return err
+	}
+	for i, s := range sides {
+		s.idle = idle[i]
+		if err := s.measureArchive(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// warm starts the gateway, opens the connections, plans the statements and freezes the catalogs.
+func (s *httpSide) warm(ctx context.Context, p costPlan) (err error) {
+	if err := s.start(ctx, site.Options{Partners: partnersYAML(costPartners), Settings: meteredSettings, Program: s.program, Plain: p.plain}); err != nil {
+		return err
+	}
+	if s.jobs, err = jobsOf(ctx, s.site); err != nil {
+		return err
+	}
+	if err := errors.Join(s.send(costClients, p.invoices/10), s.await(ctx, s.jobs...), s.freeze(ctx)); err != nil {
+		return err
+	}
+	s.before, err = s.sizes(ctx)
+	return err
+}
+
+// receive adds a burst of concurrent invoices, and the background work that follows it, to the costs.
+func (s *httpSide) receive(ctx context.Context, invoices int64) error {
+	return s.meter(ctx, &s.concurrent, invoices, func() error {
+		began := time.Now()
+		if err := s.send(costClients, invoices); err != nil {
+			return err
+		}
+		s.sending += time.Since(began)
+		return s.await(ctx, s.jobs...)
+	})
+}
+
+func (s *httpSide) measureGrowth(ctx context.Context) (err error) {
+	if err := s.meter(ctx, &s.vacuum, s.concurrent.invoices, func() error { return s.freeze(ctx) }); err != nil {
+		return err
+	}
+	if s.growth, err = s.sizes(ctx); err != nil {
+		return err
+	}
+	for name, size := range s.growth {
+		s.growth[name] = relationSize{size.heap - s.before[name].heap, size.indexes - s.before[name].indexes}
+	}
+	maps.DeleteFunc(s.growth, func(_ string, size relationSize) bool { return size.heap+size.indexes <= 0 })
+	return nil
+}
+
+func (s *httpSide) measureSingle(ctx context.Context, invoices int64) error {
+	if err := s.meter(ctx, &s.single, invoices, func() error { return s.send(1, invoices) }); err != nil {
+		return err
 	}
 	for range coldRounds {
-		if err := r.site.Checkpoint(ctx); err != nil {
-			return c, err
+		if err := s.site.Checkpoint(ctx); err != nil {
+			return err
 		}
-		if err := r.meter(ctx, &c.cold, coldInvoices, func() error { return r.send(1, coldInvoices) }); err != nil {
-			return c, err
+		if err := s.meter(ctx, &s.cold, coldInvoices, func() error { return s.send(1, coldInvoices) }); err != nil {
+			return err
 		}
 	}
+	return errors.Join(s.checkStored(ctx), s.await(ctx, s.jobs...))
+}
+
+// measureArchive restarts the gateway with an archive folder, and meters it until every original is in a pack.
+func (s *httpSide) measureArchive(ctx context.Context) (err error) {
+	folder := filepath.Join(s.site.Dir, "archive")
+	if err := errors.Join(os.Mkdir(folder, 0o700), s.gateway.Stop()); err != nil {
+		return err
+	}
+	// The lock delays the archive until the gateway has started, so that starting is not metered.
+	lock, err := s.site.Pool.Begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = lock.Rollback(ctx) }() // it has usually ended
+	if _, err := lock.Exec(ctx, `lock table archive_cursor`); err != nil {
+		return err
+	}
+	s.env = append(s.env, "EDIGW_ARCHIVE="+folder, "EDIGW_ARCHIVE_DELAY=0s")
+	if s.gateway, err = s.startGateway(ctx, s.program); err != nil {
+		return err
+	}
+	time.Sleep(time.Second) // for the first pass of the other jobs
+	archived := backgroundJob{name: "the archive", done: fmt.Sprint(`(select coalesce(sum(cardinality(items)), 0) from archive_pack) = `, s.sent)}
+	return s.meter(ctx, &s.archive, s.sent, func() error {
+		if err := lock.Rollback(ctx); err != nil {
+			return err
+		}
+		return s.await(ctx, archived)
+	})
+}
+
+// checkStored fails unless each invoice that was sent has become one document.
+func (r *costRun) checkStored(ctx context.Context) error {
 	stored, err := r.site.Count(ctx, `select count(*) from document`)
 	if err == nil && stored != r.sent {
 		err = fmt.Errorf("%d invoices were sent, but %d are stored", r.sent, stored)
 	}
-	return c, err
+	return err
 }
 
 // send delivers new invoices under random transport IDs.
@@ -131,8 +292,8 @@ func (r *costRun) send(clients int, invoices int64) error {
 	return err
 }
 
-// vacuum writes the dirty pages and then freezes the new rows, as autovacuum would after a later checkpoint.
-func (r *costRun) vacuum(ctx context.Context) error {
+// freeze writes the dirty pages and then freezes the new rows, as autovacuum would after a later checkpoint.
+func (r *costRun) freeze(ctx context.Context) error {
 	if err := r.site.Checkpoint(ctx); err != nil {
 		return err
 	}
@@ -191,7 +352,8 @@ func (c costs) print(to io.Writer) error {
 		name string
 		resources
 	}{
-		{"1 client", c.single}, {fmt.Sprint(costClients, " clients"), c.concurrent}, {"checkpoint and vacuum", c.vacuum},
+		{"1 client", c.single}, {fmt.Sprint(costClients, " clients, caught up"), c.concurrent}, {"checkpoint and vacuum", c.vacuum},
+		{"archive", c.archive}, {"AS2, 1 MB", c.as2}, {"AS4, 1 MB", c.as4},
 	} {
 		n := float64(step.invoices)
 		fmt.Fprintf(w, "%s\t%.2f\t%.2f\t%.1f\n", step.name, step.gateway.Seconds()*1e3/n, step.database.Seconds()*1e3/n, float64(step.wal)/1e3/n)
@@ -208,5 +370,52 @@ func (c costs) print(to io.Writer) error {
 		fmt.Fprintf(w, "%s\t%d\t%d\t%d\n", name, size.heap/n, size.indexes/n, (size.heap+size.indexes)/n)
 	}
 	fmt.Fprintf(w, "all\t%d\t%d\t%d\n", total.heap/n, total.indexes/n, (total.heap+total.indexes)/n)
+	return w.Flush()
+}
+
+// storedEach returns the bytes by which an invoice grows the database.
+func (c costs) storedEach() float64 {
+	var total int64
+	for _, size := range c.growth {
+		total += size.heap + size.indexes
+	}
+	return float64(total) / float64(c.concurrent.invoices)
+}
+
+// summaryRows are the figures by which two programs are compared.
+var summaryRows = []struct {
+	name   string
+	figure func(costs) float64
+}{
+	{"CPU per invoice over HTTP, ms", func(c costs) float64 { return c.concurrent.cpuEach() }},
+	{fmt.Sprint("Invoices a second at ", costClients, " clients"), func(c costs) float64 { return float64(c.concurrent.invoices) / c.sending.Seconds() }},
+	{"CPU of a 1 MB AS2 message, ms", func(c costs) float64 { return c.as2.cpuEach() }},
+	{"CPU of a 1 MB AS4 message, ms", func(c costs) float64 { return c.as4.cpuEach() }},
+	{"CPU of the archive per invoice, ms", func(c costs) float64 { return c.archive.cpuEach() }},
+	{"Stored bytes per invoice", costs.storedEach},
+	{"Idle statements a minute", func(c costs) float64 { return c.idle }},
+	{"Idle statements a minute with an ERP", func(c costs) float64 { return c.idleWithERP }},
+	{"First document to the subscriber, ms", func(c costs) float64 { return median(c.first[0].subscriber) }},
+	{"First document to the ERP, ms", func(c costs) float64 { return median(c.first[0].erp) }},
+	{"Through a second gateway to the subscriber, ms", func(c costs) float64 { return median(c.first[1].subscriber) }},
+	{"Through a second gateway to the ERP, ms", func(c costs) float64 { return median(c.first[1].erp) }},
+}
+
+// printSummary prints the first program's figures, and their ratios to those of the second, if there is one.
+func printSummary(to io.Writer, programs []string, results []costs) error {
+	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
+	fmt.Fprint(w, "\nmeasure\tthis build")
+	if len(programs) > 1 {
+		fmt.Fprintf(w, "\t%s\tratio", filepath.Base(programs[1]))
+	}
+	for _, row := range summaryRows {
+		own := row.figure(results[0])
+		fmt.Fprintf(w, "\n%s\t%.2f", row.name, own)
+		if len(programs) > 1 {
+			other := row.figure(results[1])
+			fmt.Fprintf(w, "\t%.2f\t%.2f", other, own/other)
+		}
+	}
+	fmt.Fprintln(w)
 	return w.Flush()
 }

@@ -4,14 +4,23 @@ package main
 
 import (
 	"testing"
+	"time"
 
 	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestCostsCoverEveryTableOfADelivery(t *testing.T) {
-	c, err := measureCosts(t.Context(), testkit.Binary(t), 200)
-	if err != nil {
+	results := make([]costs, 1)
+	plan := costPlan{programs: []string{testkit.Binary(t)}, plain: true, invoices: 200, rounds: 1, idle: 100 * time.Millisecond}
+	if err := plan.measureHTTP(t.Context(), results); err != nil {
 		t.Fatal(err)
+	}
+	c := results[0]
+	if size := c.growth["payment"]; size.heap > 0 {
+		t.Errorf("a plain gateway stored %d bytes of payment statuses", size.heap)
+	}
+	if c.archive.wal <= 0 {
+		t.Errorf("the archive was not metered: %+v", c.archive)
 	}
 	var heap int64
 	for _, table := range []string{"inbox", "payload", "acknowledgement", "delivery", "outbox", "document", "document_key", "document_line_pack"} {

@@ -36,7 +36,7 @@ func (b *bench) indexes(ctx context.Context) error {
 		return errors.New("-what indexes needs -program, the path of an edigw binary")
 	}
 	b.against = b.program
-	return b.withSides(ctx, func(sides []*bench) error {
+	return b.withSides(ctx, false, func(sides []*bench) error {
 		var create string
 		if err := sides[0].site.Pool.QueryRow(ctx, `
 			select string_agg(replace(pg_get_indexdef(name::regclass), ' ON ONLY ', ' ON '), '; ')

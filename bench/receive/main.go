@@ -7,7 +7,7 @@
 //	go run ./bench/receive [-seconds 3] [-rounds 5] [-against PATH]
 //	go run ./bench/receive -what storm [-against PATH]
 //	go run ./bench/receive -what stalled
-//	go run ./bench/receive -what cost [-invoices 10000]
+//	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-quiet 40s] [-against PATH]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what indexes -program PATH [-rounds 10]
 //	go run ./bench/receive -what pipeline [-invoices 4000] [-cases 1,20,500,slow] [-against PATH] [-profiles DIR]
@@ -37,9 +37,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
+
+	"github.com/edigw/edigw/bench/rate"
 )
 
 func main() {
+	rate.Main(isPositive)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	if err := run(ctx, os.Args[1:]); err != nil {
@@ -67,8 +71,11 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
+	idle := flags.Duration("idle", time.Minute, "how long -what cost counts the statements of an idle gateway")
+	quiet := flags.Duration("quiet", 40*time.Second, "how long -what cost leaves a gateway idle before each first document")
+	flags.BoolVar(&b.checks, "checks", false, "keep the payment checks on for rates, storm, stalled, cost and compare")
 	cases := flags.String("cases", "1,20,500,slow", "workloads for -what pipeline: 1, 20 or 500 partners, a slow ERP, and 10k or 100k earlier invoices")
-	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm, count, pipeline and compare; storm needs -tags faults")
+	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm, cost, count, pipeline and compare; storm needs -tags faults")
 	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
 	flags.StringVar(&b.profiles, "profiles", "", "a directory in which -what count and pipeline save their profiles")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
@@ -102,10 +109,7 @@ func run(ctx context.Context, args []string) error {
 		case "stalled":
 			err = b.stalled(ctx)
 		case "cost":
-			var c costs
-			if c, err = measureCosts(ctx, b.program, *invoices); err == nil {
-				err = c.print(os.Stdout)
-			}
+			err = b.cost(ctx, costPlan{invoices: *invoices, idle: *idle, quiet: *quiet})
 		case "count":
 			err = b.count(ctx, (*countRun).countDatabase, (*countRun).countGateway)
 		case "count-database":

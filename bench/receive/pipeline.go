@@ -2,16 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
-
-	"github.com/edigw/edigw/bench/site"
 )
 
 // pipelineCase is one workload of -what pipeline.
@@ -48,22 +46,15 @@ func (r pipelineResult) each(total int64) float64 { return float64(total) / floa
 func (r pipelineResult) cpu() float64 { return r.each(int64(r.gateway+r.database)) / 1e6 }
 
 // pipeline measures the named cases with each program, each time on a new database.
-func (b *bench) pipeline(ctx context.Context, cases string, invoices int64) error {
+func (b *bench) pipeline(ctx context.Context, cases string, invoices int64) (err error) {
 	if invoices < 100 {
 		return fmt.Errorf("-invoices %d: at least 100 are needed", invoices)
 	}
-	programs := b.programs()
-	if programs[0] == "" {
-		dir, err := os.MkdirTemp("", "edigw-pipeline-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(dir)
-		programs[0] = filepath.Join(dir, "edigw")
-		if err := site.Build(ctx, programs[0]); err != nil {
-			return err
-		}
+	programs, remove, err := b.builtPrograms(ctx)
+	if err != nil {
+		return err
 	}
+	defer func() { err = errors.Join(err, remove()) }()
 	results := make([][]pipelineResult, len(programs))
 	for name := range strings.SplitSeq(cases, ",") {
 		at := slices.IndexFunc(pipelineCases, func(c pipelineCase) bool { return c.name == name })

@@ -28,10 +28,14 @@ type pipelineRun struct {
 	erp *mockERP
 }
 
-func (r *pipelineRun) measure(ctx context.Context) (result pipelineResult, err error) {
+// open starts a database and a gateway that is connected to a mock ERP. The caller calls close, also after an error.
+func (r *pipelineRun) open(ctx context.Context, env ...string) (err error) {
 	r.erp = newMockERP()
 	server := httptest.NewServer(r.erp)
-	defer server.Close()
+	r.onClose(func() error {
+		server.Close()
+		return nil
+	})
 	// With require_order, an invoice reaches the ERP only if matching has found its order.
 	partners := strings.ReplaceAll(partnersYAML(r.partners), "[INVOIC]\n",
 		"[INVOIC]\ndocuments: {opt_in: [order], require_order: true}\n")
@@ -39,20 +43,18 @@ func (r *pipelineRun) measure(ctx context.Context) (result pipelineResult, err e
 	if r.profiles != "" {
 		settings["pg_stat_statements.track_planning"] = "on"
 	}
-	r.site, err = site.OpenWith(ctx, site.Options{Partners: partners, Settings: settings, Program: r.program})
-	if err != nil {
-		return result, err
+	r.env = append(env, "EDIGW_ALLOW_TARGETS=127.0.0.1", fmt.Sprint("EDIGW_PPROF=", r.profiles != ""))
+	if err := r.start(ctx, site.Options{Partners: partners, Settings: settings, Program: r.program}); err != nil {
+		return err
 	}
-	defer func() { err = errors.Join(err, r.site.Close(context.WithoutCancel(ctx))) }()
-	r.gateway, err = r.site.Start(ctx, r.program, "EDIGW_ALLOW_TARGETS=127.0.0.1", fmt.Sprint("EDIGW_PPROF=", r.profiles != ""))
-	if err != nil {
-		return result, err
-	}
-	defer func() { err = errors.Join(err, r.gateway.Stop()) }()
-	if err := r.configure(ctx, server.URL); err != nil {
-		return result, err
-	}
+	return r.configure(ctx, server.URL)
+}
 
+func (r *pipelineRun) measure(ctx context.Context) (result pipelineResult, err error) {
+	defer func() { err = errors.Join(err, r.close()) }()
+	if err := r.open(ctx); err != nil {
+		return result, err
+	}
 	warm := max(r.partners, costPartners, r.earlier) // a multiple of the partners
 	orders := make([][]byte, int64(warm)+r.invoices)
 	invoices := make([][]byte, len(orders))
@@ -81,14 +83,22 @@ func (r *pipelineRun) configure(ctx context.Context, erpURL string) error {
 		{"partners", "suppliers", "load", "-"},
 		{"outbound", "erp", "set", "books", "--kind", "http", "url=" + erpURL + "/invoices", "lookup_url=" + erpURL + "/invoices/{id}"},
 	} {
-		cmd := exec.CommandContext(ctx, r.program, append([]string{"--data-dir", r.gateway.DataDir()}, args...)...)
-		cmd.Stdin = bytes.NewReader(register)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+		if err := r.command(ctx, register, args...); err != nil {
+			return err
 		}
 	}
 	_, err := r.site.Pool.Exec(ctx, `create extension pg_stat_statements`)
 	return err
+}
+
+// command runs an edigw command through the gateway.
+func (r *pipelineRun) command(ctx context.Context, stdin []byte, args ...string) error {
+	cmd := exec.CommandContext(ctx, r.program, append([]string{"--data-dir", r.gateway.DataDir()}, args...)...)
+	cmd.Stdin = bytes.NewReader(stdin)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return nil
 }
 
 func (r *pipelineRun) meterHandOver(ctx context.Context, invoices [][]byte) (result pipelineResult, err error) {

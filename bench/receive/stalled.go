@@ -26,7 +26,7 @@ const (
 // stalled measures how much one partner's unfinished uploads raise the gateway's CPU time per delivery of another
 // partner. Each round uses a fresh process, and measures before and during the uploads.
 func (b *bench) stalled(ctx context.Context) (err error) {
-	if b.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(2)}); err != nil {
+	if b.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(2), Plain: !b.checks}); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, b.site.Close(context.WithoutCancel(ctx))) }()

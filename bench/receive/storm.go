@@ -64,7 +64,9 @@ const warmSeconds = 2
 // openStorm creates a site for program. If program is empty, it is built from this tree.
 func (b *bench) openStorm(ctx context.Context, program string) (_ *storm, err error) {
 	x := &storm{b: b, built: program, next: 1}
-	if x.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(2)}); err != nil {
+	// Both programs get the current schema, and an earlier release cannot run on it with the payment checks off.
+	plain := !b.checks && b.against == ""
+	if x.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(2), Plain: plain}); err != nil {
 		return nil, err
 	}
 	if program != "" {

@@ -26,8 +26,13 @@ type Keyed struct {
 // binary creates its own schema. The partners are given in YAML.
 // The env parameter holds additional environment variables for the binary, in the form name=value.
 func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ *Keyed, err error) {
-	k := &Keyed{Program: program}
-	if k.Site, err = OpenWith(ctx, Options{Partners: partners, Program: program}); err != nil {
+	return OpenKeyedWith(ctx, Options{Partners: partners, Program: program}, env...)
+}
+
+// OpenKeyedWith is like OpenKeyed with all options.
+func OpenKeyedWith(ctx context.Context, o Options, env ...string) (_ *Keyed, err error) {
+	k := &Keyed{Program: o.Program}
+	if k.Site, err = OpenWith(ctx, o); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -35,7 +40,7 @@ func OpenKeyed(ctx context.Context, program, partners string, env ...string) (_ 
 			err = errors.Join(err, k.Close(context.WithoutCancel(ctx)))
 		}
 	}()
-	if program == "" {
+	if k.Program == "" {
 		if k.Program, err = k.Site.Build(ctx); err != nil {
 			return nil, err
 		}

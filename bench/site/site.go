@@ -51,6 +51,7 @@ type Site struct {
 	run  embeddedpg.Options
 
 	release func() error // of the volume
+	plain   bool
 }
 
 // Options customises a Site.
@@ -63,6 +64,9 @@ type Options struct {
 	// Program is the edigw binary that creates the schema and the partners, so that an earlier release is measured on its
 	// own tables and indexes. If it is empty, the schema is the current one.
 	Program string
+
+	// Plain switches off the payment checks of the organisations in Partners, unless Program predates that setting.
+	Plain bool
 }
 
 // Open creates a site, passing the given additional parameters to PostgreSQL. Close removes it.
@@ -112,11 +116,22 @@ func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	case "":
 		o.Partners = brennholm()
 	}
+	if o.Plain {
+		if err := s.Pool.QueryRow(ctx, `select to_regclass('partner_payment_checks') is not null`).Scan(&s.plain); err != nil {
+			return nil, err
+		}
+	}
+	if s.plain {
+		o.Partners = strings.ReplaceAll(o.Partners, "kind: Organisation\n", "kind: Organisation\npayment_checks: off\n")
+	}
 	if o.Program != "" {
 		return s, s.applyWith(ctx, o.Program, o.Partners)
 	}
 	return s, s.Connect(ctx, o.Partners)
 }
+
+// Plain reports whether [Options.Plain] has switched the payment checks off.
+func (s *Site) Plain() bool { return s.plain }
 
 // applyWith is like Connect for the schema of another binary, which it runs for the purpose.
 func (s *Site) applyWith(ctx context.Context, program, yaml string) error {
