@@ -1,12 +1,10 @@
 package identity
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // markRoles are the roles of the references that tell apart invoices with the same fingerprint. They are not part of the
@@ -31,24 +29,6 @@ func marksOf(d *documents.Document) (marks [len(markRoles)]string) {
 		marks[i] = strings.Join(set(numbers[i]), " ")
 	}
 	return marks
-}
-
-// DeliveryDigest returns a digest of the supplier, the total and the deliveries or period that invoice d bills. Unlike the
-// fingerprint, it omits the date. f must be the facts of d. The result is 0 unless d is a debit that names what it bills.
-// Only release 289dfa72 reads it, during a rolling upgrade or after a rollback.
-func (f *Facts) DeliveryDigest(o Owner, d *documents.Document) int64 {
-	if !f.settles() || f.side() != msgtype.Debit || f.total() == "" || f.total() == "0" {
-		return 0
-	}
-	supplier, place := f.supplierNames(o)[0], partyOf(d, "delivery", "ship_to", "store")
-	start, end, _ := strings.Cut(f.period, "/")
-	switch {
-	case strings.ContainsAny(f.deliveries, "123456789"):
-		return short(f.digest("delivery", o, supplier, f.total(), f.deliveries, f.period, cmp.Or(place.id, place.name)))
-	case start != "" && end > start: // a period of one day is often only the date of the supply
-		return short(f.digest("period", o, supplier, f.total(), f.period, f.order, cmp.Or(place.id, place.name)))
-	}
-	return 0
 }
 
 // Distinct reports whether there is evidence that two invoices with the same fingerprint bill different things: both

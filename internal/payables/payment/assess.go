@@ -217,8 +217,6 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 	a.settleLost(x, e)
 	x.wakeAt = a.wakeTime(x, e)
 	x.dependsOn = a.dependencies(x)
-	owner := identity.Owner{Organisation: a.partners[x.Partner].Organisation, Partner: x.Partner}
-	x.delivery = a.facts[x.Document].DeliveryDigest(owner, &e.Invoice.Document)
 	if x.isNew {
 		a.inserts = append(a.inserts, x)
 	} else {

@@ -120,7 +120,6 @@ type Payment struct {
 	isNew        bool      // it has no row yet
 	dependsOn    []int64   // written but never read back; see recheck.go
 	wakeAt       time.Time // likewise; see wakeTime
-	delivery     int64     // likewise; see identity.Facts.DeliveryDigest
 }
 
 func (p *Payment) unchecked() bool { return p.Status == Pending && len(p.Reasons) == 0 }

@@ -13,14 +13,14 @@ import (
 
 // statusColumns are the columns that an assessment writes, and statusValues reads them from the result of statusArrays.
 const (
-	statusColumns = `status, since, reasons, was_released, attention, decision, proposal, has_bill, vendor_number, depends_on, wake_at, delivery`
+	statusColumns = `status, since, reasons, was_released, attention, decision, proposal, has_bill, vendor_number, depends_on, wake_at`
 	statusValues  = `unnest($1::text[]), unnest($2::timestamptz[]), unnest($3::jsonb[]), unnest($4::boolean[]),
 		unnest($5::boolean[]), unnest($6::jsonb[]), unnest($7::jsonb[]), unnest($8::boolean[]), unnest($9::text[]),
-		unnest($10::text[])::int8[], unnest($11::timestamptz[]), nullif(unnest($12::int8[]), 0)`
+		unnest($10::text[])::int8[], unnest($11::timestamptz[])`
 )
 
 func statusArrays(list []*Payment) []any {
-	var status, since, reasons, released, attention, decision, proposal, hasBill, vendor, depends, wake, delivery columns.Column
+	var status, since, reasons, released, attention, decision, proposal, hasBill, vendor, depends, wake columns.Column
 	addDecision := func(c *columns.Column, d *Decision) {
 		if d == nil {
 			c.Null()
@@ -43,14 +43,13 @@ func statusArrays(list []*Payment) []any {
 		}
 		vendor.TextOrNull(p.vendorNumber)
 		depends.TextOrNull(arrayLiteral(p.dependsOn))
-		delivery.Int8(p.delivery)
 		if p.wakeAt.IsZero() {
 			wake.Null()
 		} else {
 			wake.Time(p.wakeAt)
 		}
 	}
-	return []any{&status, &since, &reasons, &released, &attention, &decision, &proposal, &hasBill, &vendor, &depends, &wake, &delivery}
+	return []any{&status, &since, &reasons, &released, &attention, &decision, &proposal, &hasBill, &vendor, &depends, &wake}
 }
 
 // arrayLiteral returns the text form of an array, or "" if it is empty.
@@ -98,9 +97,9 @@ func queueInserts(b *pgx.Batch, list []*Payment, places map[uuid.UUID]outbox.Pla
 	sql := `
 		insert into payment (` + statusColumns + `,
 			partner_id, document_id, document_key, number, supplier, currency, amount, received_at, due, xid, event_id)
-		select ` + statusValues + `, unnest($13::text[]), unnest($14::uuid[]), unnest($15::uuid[]), unnest($16::text[]),
-			unnest($17::text[]), unnest($18::text[]), unnest($19::text[])::numeric, unnest($20::timestamptz[]),
-			unnest($21::boolean[]), unnest($22::text[])::xid8, unnest($23::uuid[])`
+		select ` + statusValues + `, unnest($12::text[]), unnest($13::uuid[]), unnest($14::uuid[]), unnest($15::text[]),
+			unnest($16::text[]), unnest($17::text[]), unnest($18::text[])::numeric, unnest($19::timestamptz[]),
+			unnest($20::boolean[]), unnest($21::text[])::xid8, unnest($22::uuid[])`
 	if places != nil { // a decided status must fail on a conflict, because its event would be written anyway
 		sql += ` on conflict (partner_id, document_id) do update set xid = excluded.xid where payment.status = 'pending'`
 	}
@@ -119,7 +118,7 @@ func queueUpdates(b *pgx.Batch, list []*Payment) {
 	columns.Queue(b, `
 		update payment set (`+statusColumns+`) = (k.`+strings.ReplaceAll(statusColumns, ", ", ", k.")+`),
 			due = false, xid = null, event_id = null, earlier = `+earlierStatuses+`
-		from (select `+statusValues+`, unnest($13::uuid[])) as k (`+statusColumns+`, id)
+		from (select `+statusValues+`, unnest($12::uuid[])) as k (`+statusColumns+`, id)
 		where document_id = k.id`, append(statusArrays(list), &document)...)
 }
 
