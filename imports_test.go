@@ -46,7 +46,8 @@ var (
 	stores   = []string{"documents", "dedup", "journal", "outbox", "partners", "columns", "months"}
 	content  = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles", "internal/doc/..."}
 	core     = slices.Concat(stores, content, []string{
-		"gateway", "accounts", "purge", "receiptlog", "internal/inbound/admission", "internal/format/unwrap/...", "internal/outbound/...",
+		"gateway", "accounts", "purge", "receiptlog", "internal/inbound/admission", "internal/inbound/held",
+		"internal/format/unwrap/...", "internal/outbound/...",
 	})
 	transport = slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})
 	services  = slices.Concat(transport, syntaxes, []string{
@@ -124,10 +125,10 @@ var packageRules = []importRule{
 	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/projection"})}, // for Watcher.Run
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
-		"internal/inbound/admission", "internal/inbound/doccheck", "internal/format/unwrap/...", "internal/outbound",
+		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
 	})},
 	{"accounts", sqlOnly, slices.Concat(stores, content)},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/outbound", "internal/projection/...", "internal/payables"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},
 
 	{"proxy", httpOnly, nil},
 	{"wire", httpOnly, nil},

@@ -83,6 +83,8 @@ var owners = map[string]string{
 	"sequence_gap":               "habits",
 	"erp_mapping":                "internal/payables/complete",
 	"erp_mapping_set":            "internal/payables/complete",
+	"held_message":               "internal/inbound/held",
+	"conversion":                 "internal/projection/conversion",
 	"invoice_unposted":           "internal/payables/invoices",
 	"supplier":                   "internal/payables/suppliers",
 	"supplier_register":          "internal/payables/suppliers",
@@ -161,7 +163,9 @@ var readers = map[string][]string{
 	"internal/payables/payment": {"document"},                            // for the partner of an invoice that has no status
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery"},
-	"internal/projection/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table
+	"internal/inbound/held":          {"payload", "inbox"},              // a description is deleted with them
+	"internal/projection/conversion": {"node"},                          // for the last checkpoint of an earlier release
+	"internal/projection/inventory":  slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table
 }
 
 func TestOnlyTheOwnerUsesATable(t *testing.T) {

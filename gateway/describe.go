@@ -4,62 +4,160 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/held"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
+
+// DescribePayload returns the description of the messages in the payload of variant v of a key. It parses the payload, and stores
+// the result, only if there is no description under the partner's current settings. The result is nil if neither a
+// description nor the payload is stored. Concurrent calls are safe.
+func (g *Gateway) DescribePayload(ctx context.Context, key dedup.Ref, v *dedup.Variant) (*held.Found, error) {
+	asked := dedup.Asked{Ref: key, SHA256: v.SHA256}
+	found, err := held.Find(ctx, g.Pool, asked)
+	if err != nil {
+		return nil, err
+	}
+	if g.IsCurrentDescription(found[asked]) {
+		return found[asked], nil
+	}
+	stored, err := g.storeDescription(ctx, asked, v)
+	if err != nil {
+		return nil, fmt.Errorf("describe %s of partner %s: %w", key.ID, key.Partner, err)
+	}
+	if stored {
+		found, err = held.Find(ctx, g.Pool, asked)
+	}
+	return found[asked], err
+}
+
+// IsCurrentDescription reports whether a description exists and was made under its partner's current settings. Other settings may
+// make a message readable, or change its parties.
+func (g *Gateway) IsCurrentDescription(d *held.Found) bool {
+	return d != nil && d.Revision >= g.settingsOf(d.Partner).Revision
+}
+
+// settingsOf returns the defaults for a partner that is no longer configured.
+func (g *Gateway) settingsOf(partner string) *partners.Partner {
+	return cmp.Or(g.Partner(partner), &partners.Partner{})
+}
+
+// storeDescription reports false if the payload is not stored.
+func (g *Gateway) storeDescription(ctx context.Context, asked dedup.Asked, v *dedup.Variant) (stored bool, err error) {
+	defer func() { // one payload must not end a list or a job that reads many
+		if cause := recover(); cause != nil {
+			stored, err = false, fmt.Errorf("panic: %v", cause)
+		}
+	}()
+	owner := g.settingsOf(asked.Partner)
+	w := &held.Writer{Pool: g.Pool, Payload: held.Payload{Asked: asked, Revision: owner.Revision}, Stored: v.Payload.ID}
+	scan, err := g.scanVariant(ctx, asked.Partner, owner, v, func(p *part, position, i int, b *edi.Body) error {
+		var numbers foundNumbers
+		numbers.add(b)
+		m := held.Message{Position: position, Index: i, SHA256: p.ic.Messages[i].SHA256[:], Test: p.isTest(),
+			Numbers: numbers.documents, Orders: distinct(numbers.orders, journal.MaxNumbers)}
+		if t := p.ic.Messages[i].Type; t != nil {
+			m.Type = t.Type
+			m.Document, _, _ = g.mapMessage(p, i, b) // the receipt has the errors
+		}
+		return w.Add(ctx, m)
+	})
+	if err != nil || !scan.stored {
+		return false, err
+	}
+	w.Payload.Readable = scan.readable
+	w.Payload.Complete = scan.readable && !scan.skipped
+	return true, w.Finish(ctx)
+}
+
+// distinct returns the first different texts, at most limit.
+func distinct(texts []string, limit int) (list []string) {
+	seen := map[string]bool{"": true}
+	for _, text := range texts {
+		if !seen[text] && len(list) < limit {
+			seen[text] = true
+			list = append(list, text)
+		}
+	}
+	return list
+}
 
 // DescribeInvoices passes the invoices in the stored payload of a variant to each, with their position among all its
 // messages and their digest. An invoice that cannot be mapped has only its class, message type and number. A payload that
 // has been purged has no invoices, and one that cannot be parsed ends early.
 func (g *Gateway) DescribeInvoices(ctx context.Context, partner string, v *dedup.Variant, wanted func(position int) bool,
 	each func(position int, digest [32]byte, d *documents.Document) error) error {
+	_, err := g.scanVariant(ctx, partner, g.settingsOf(partner), v, func(p *part, position, i int, b *edi.Body) error {
+		m := &p.ic.Messages[i]
+		if m.Type == nil || !msgtype.IsPayable(m.Type.Type) || !wanted(position) {
+			return nil
+		}
+		var numbers foundNumbers
+		numbers.add(b)
+		d, _, _ := g.mapMessage(p, i, b) // the receipt has the errors
+		if d == nil {
+			d = &documents.Document{Class: documents.ClassInvoice, MessageType: m.Type.Type, Test: p.isTest(),
+				Number: cmp.Or(numbers.documents...)}
+		}
+		return each(position, m.SHA256, d)
+	})
+	return err
+}
+
+// variantScan is the outcome of scanVariant.
+type variantScan struct {
+	stored   bool // the payload has not been purged
+	readable bool // parsing reached its end
+	skipped  bool // a malformed interchange or message was not visited
+}
+
+// scanVariant visits the messages in the stored payload of a variant, with their position in the payload and their index
+// in the interchange of p. A payload that cannot be parsed ends early without an error.
+func (g *Gateway) scanVariant(ctx context.Context, partner string, owner *partners.Partner, v *dedup.Variant,
+	visit func(p *part, position, index int, b *edi.Body) error) (scan variantScan, err error) {
 	if v.Length == 0 {
-		return nil
+		return scan, nil
 	}
 	body, err := g.readStored(ctx, partner, v)
 	if no, ok := errors.AsType[*Refusal](err); ok && no.Code == NoLongerKept {
-		return nil
+		return scan, nil
 	} else if err != nil {
-		return err
+		return scan, err
 	}
 	defer func() { _ = body.Close() }() // an unlinked file: there is nothing to recover
-	owner := cmp.Or(g.Partner(partner), &partners.Partner{})
+	scan.stored = true
 	read := readingOf(owner)
 	payload := body.Payload
-	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // otherwise Walk finds no invoice
+	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // otherwise Walk finds no message
 		defer func() { _ = decoded.Close() }() // likewise unlinked
 		payload = decoded.Payload
 	}
 	messages := 0
 	err = Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
+			scan.skipped = true
 			return nil
 		}
-		first := messages
-		defer func() { messages += len(ic.Messages) }() // the scan finds them
 		p := &part{payload: payload, format: f, read: read, owner: owner, ic: ic}
-		return g.scanStored(ctx, p, func(i int, b *edi.Body) error {
-			m := &ic.Messages[i]
-			if m.Type == nil || !msgtype.IsPayable(m.Type.Type) || !wanted(first+i) {
-				return nil
-			}
-			var numbers foundNumbers
-			numbers.add(b)
-			d, _, _ := g.mapMessage(p, i, b) // the receipt has the errors
-			if d == nil {
-				d = &documents.Document{Class: documents.ClassInvoice, MessageType: m.Type.Type, Test: p.isTest(),
-					Number: cmp.Or(numbers.documents...)}
-			}
-			return each(first+i, m.SHA256, d)
+		visited := 0
+		err := g.scanStored(ctx, p, func(i int, b *edi.Body) error {
+			visited++
+			return visit(p, messages+i, i, b)
 		})
+		messages += len(ic.Messages) // which the scan has found
+		scan.skipped = scan.skipped || visited == 0 || visited < len(ic.Messages)
+		return err
 	})
+	scan.readable = err == nil
 	_, invalid := errors.AsType[*edi.Error](err)
 	if _, rejected := errors.AsType[*Rejection](err); invalid || rejected {
-		return nil
+		return scan, nil
 	}
-	return err
+	return scan, err
 }

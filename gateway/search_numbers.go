@@ -13,6 +13,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -22,6 +24,9 @@ const (
 	// maxIndexedSegments bounds the memory for text that cannot be divided into messages. Ordinary segments reach
 	// maxIndexedPayload first.
 	maxIndexedSegments = 500_000
+	// maxDescribedForSearch is the size of the largest payload that IndexNumbers describes itself. Mapping a larger one
+	// would take memory from deliveries, and a search may be waiting.
+	maxDescribedForSearch = 64 << 10
 )
 
 // IndexNumbers makes interchanges that were not accepted searchable by the document and order numbers in their stored
@@ -46,11 +51,10 @@ func (g *Gateway) IndexHeldNumbers(ctx context.Context) error {
 
 func (g *Gateway) indexNumbers(ctx context.Context, rows []*journal.Delivery) (int, error) {
 	for i, d := range rows {
-		text, err := g.payloadStart(ctx, d)
+		found, err := g.numbersOf(ctx, d)
 		if err != nil {
 			return i, fmt.Errorf("read the payload of delivery %s: %w", d.ID, err)
 		}
-		found := g.numbersIn(d, text)
 		var b pgx.Batch // one transaction for each row, so that this cannot deadlock with a purge
 		journal.QueueSetNumbers(&b, d, found.documents, found.orders)
 		if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
@@ -70,20 +74,50 @@ func (p *part) unpostedNumbers(d *journal.Delivery, v *dedup.Variant) []string {
 	return slices.Clone(p.listed)
 }
 
-// payloadStart returns the start of the payload that a journal row describes, or nil if it is not stored.
-func (g *Gateway) payloadStart(ctx context.Context, d *journal.Delivery) ([]byte, error) {
+// numbersOf returns the numbers in the payload of a journal row. It takes them from the payload's description if that
+// covers every message, and otherwise searches the text, which may be malformed.
+func (g *Gateway) numbersOf(ctx context.Context, d *journal.Delivery) (all foundNumbers, err error) {
 	var asked dedup.Asked
 	copy(asked.SHA256[:], d.SHA256)
 	asked.Ref = dedup.Ref{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID, dedup.DigestKey(asked.SHA256))}
 	keys, err := dedup.Inbox{Pool: g.Pool}.Several(ctx, []dedup.Ref{asked.Ref}, []dedup.Asked{asked})
 	if err != nil {
-		return nil, err
+		return all, err
 	}
 	var v *dedup.Variant
 	if k := keys[asked.Ref]; k != nil {
 		v = k.Find(asked.SHA256)
 	}
-	var text []byte
+	// If describing fails, the search of the text is the fallback, and reports any failure of the database.
+	if p, err := g.describeForSearch(ctx, asked, v); err == nil && p != nil && p.Complete {
+		err := p.Each(ctx, g.Pool, func(m *held.Message) error {
+			if len(all.documents) <= journal.MaxNumbers {
+				all.documents = append(all.documents, m.Numbers...)
+				all.orders = append(all.orders, m.Orders...)
+			}
+			return nil
+		})
+		return all, err
+	}
+	text, err := g.payloadStart(ctx, d, v)
+	if err != nil {
+		return all, err
+	}
+	return g.numbersIn(d, text), nil
+}
+
+// describeForSearch is like DescribePayload, but returns only a stored description for a large payload. v may be nil.
+func (g *Gateway) describeForSearch(ctx context.Context, asked dedup.Asked, v *dedup.Variant) (*held.Found, error) {
+	if v != nil && v.Length <= maxDescribedForSearch {
+		return g.DescribePayload(admission.WithReadMode(ctx, admission.InteractiveRead), asked.Ref, v)
+	}
+	found, err := held.Find(ctx, g.Pool, asked)
+	return found[asked], err
+}
+
+// payloadStart returns the start of the payload that a journal row describes, or nil if it is not stored. v is the row's
+// variant, or nil.
+func (g *Gateway) payloadStart(ctx context.Context, d *journal.Delivery, v *dedup.Variant) (text []byte, err error) {
 	switch {
 	case v != nil && v.Payload.ID != uuid.Nil && v.Length > 0:
 		text, err = journal.ReadPayload(ctx, g.Pool, d.Partner, v.Payload.ID, v.Payload.Month, v.Offset, min(v.Length, maxIndexedPayload))

@@ -82,7 +82,7 @@ func (m *Mark) register(ctx context.Context, identity uuid.UUID) error {
 	k := &durableState{checkpoint: checkpoint{Node: m.NewID(), Token: m.NewID()}, identity: identity}
 	m.unconfirmed.Store(false)
 	err := m.conn.QueryRow(ctx, `
-		insert into node (node_id, number, token, marked_at) values ($1, $2, $3, clock_timestamp())
+		insert into node (node_id, number, own_number, token, marked_at) values ($1, $2, $2, $3, clock_timestamp())
 		returning marked_at, pg_postmaster_start_time()`, k.checkpoint.Node, k.checkpoint.Number, k.checkpoint.Token).Scan(&k.checkpoint.MarkedAt, &k.serverStart)
 	if err == nil && m.unconfirmed.Load() {
 		err = errUnconfirmed
@@ -119,7 +119,8 @@ func (m *Mark) advance(ctx context.Context) error {
 		Logged: m.Receipts != ""}
 	m.unconfirmed.Store(false)
 	err := m.conn.QueryRow(ctx, `
-		update node set number = $2 + 1, token = $3, marked_at = clock_timestamp()
+		update node set number = $2 + 1, token = $3, marked_at = clock_timestamp(),
+			own_number = $2 + 1, `+keepEarlier+`
 		where node_id = $1 and (number = $2 and token = $4 or number = $2 + 1 and token = $3)
 			and pg_postmaster_start_time() = $5
 		returning marked_at`, k.checkpoint.Node, k.checkpoint.Number, next.Token, k.checkpoint.Token, k.serverStart).Scan(&next.MarkedAt)
@@ -158,3 +159,7 @@ func (m *Mark) handleConflict(ctx context.Context, k *durableState) error {
 	m.Log.Warn("another gateway uses this gateway ID, probably from a copied data directory; switching to a new ID", "dir", m.Dir)
 	return m.register(ctx, k.identity)
 }
+
+// keepEarlier is an assignment that keeps the time of a checkpoint that an earlier release wrote. Such a release does not
+// advance own_number. Package conversion reads both columns.
+const keepEarlier = `earlier_at = case when node.own_number = node.number then node.earlier_at else node.marked_at end`

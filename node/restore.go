@@ -143,8 +143,9 @@ func (m *Mark) handleRestore(ctx context.Context, conn *pgx.Conn, k *durableStat
 			return err
 		}
 		return tx.QueryRow(ctx, `
-			insert into node (node_id, number, token, marked_at) values ($1, $2, $3, clock_timestamp())
-			on conflict (node_id) do update set number = $2, token = $3, marked_at = clock_timestamp()
+			insert into node (node_id, number, own_number, token, marked_at) values ($1, $2, $2, $3, clock_timestamp())
+			on conflict (node_id) do update set number = $2, token = $3, marked_at = clock_timestamp(),
+				own_number = $2, `+keepEarlier+`
 			returning marked_at`, next.Node, next.Number, next.Token).Scan(&next.MarkedAt)
 	})
 	if err != nil {

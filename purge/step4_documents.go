@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/months"
@@ -152,6 +153,16 @@ func (r *run) purgeGaps(ctx context.Context) error {
 		}
 		return false, habits.PurgeGaps(ctx, tx, before)
 	})
+}
+
+// purgeDescriptions deletes the descriptions of held messages whose payloads or keys have gone.
+func (r *run) purgeDescriptions(ctx context.Context) error {
+	for _, id := range r.partnerIDs() {
+		if err := held.Forget(ctx, r.Pool, id); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // purgeFigures deletes the figures of the overview and the report that are older than their partner's invoices may be.

@@ -291,8 +291,8 @@ func (d *doors) rows(t *testing.T) map[string]string {
 		if name == "node" || strings.HasPrefix(name, "document_se") || strings.HasPrefix(name, "report_") || strings.HasPrefix(name, "habit") {
 			continue
 		}
-		// Each projection also records how far it has read, and one indexes the held and refused invoices.
-		if strings.HasSuffix(name, "_cursor") || name == "invoice_unposted" {
+		// Each projection also records how far it has read, or that it has finished. Held and refused messages are described.
+		if strings.HasSuffix(name, "_cursor") || name == "conversion" || name == "invoice_unposted" || name == "held_message" {
 			continue
 		}
 		// Another job adds the numbers of rejected documents to the journal.

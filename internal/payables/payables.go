@@ -23,6 +23,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/conversion"
 	"github.com/edigw/edigw/internal/projection/lost"
 	"github.com/edigw/edigw/months"
 )
@@ -55,11 +56,19 @@ func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
 		{Name: "erp_books", After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
 		{Name: "erp_reconcile", Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
 		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
-		{Name: "erp_payments", Interval: 10 * time.Second, Pass: (&erp.PaymentSweeper{Store: l.ERP}).Pass},
 		{Name: "erp_originals", Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
 		{Name: erp.AdviceJob, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
 		{Name: "invoice_index", Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
 	}
+}
+
+// Conversions returns the jobs that bring the rows of earlier releases up to date.
+func (l *Layer) Conversions() []conversion.Conversion {
+	return []conversion.Conversion{{
+		Projection: projection.Projection{Name: "erp_payments", Interval: 10 * time.Second, Pass: l.ERP.NoticePayments},
+		// It skips the organisations whose payment checks are off.
+		Reopened: func() time.Time { return invoices.LastSwitch(l.Payments.Partners()) },
+	}}
 }
 
 // QueueKind is a kind of record that can need a person. Package status turns these records into items of the work queue.

@@ -16,11 +16,11 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: "recovery", Interval: 2 * time.Second, Pass: s.keeper.Pass},
 		{Name: "number_index", Interval: 10 * time.Second, Pass: s.indexNumbers},
 		{Name: "seller_index", Interval: 5 * time.Second, Pass: s.indexSellers},
-		{Name: "shipment_index", Interval: 5 * time.Second, Pass: s.indexShipments},
 		{Name: "search_index", Interval: time.Minute, Pass: s.indexForSearch},
 		s.archiveProjection(),
 	}
 	list = append(list, s.payables.Jobs(s.keeper)...)
+	list = append(list, s.conversions()...)
 	if s.config.NoStatistics {
 		return list
 	}
@@ -52,15 +52,6 @@ func (s *Server) indexNumbers(ctx context.Context) (more bool, err error) {
 	const batch = 100
 	n, err := s.gateway.IndexNumbers(ctx, batch)
 	return n == batch, err
-}
-
-// indexShipments brings the shipment keys of earlier releases' despatch advices up to date. New advices wait for the
-// first step, but not for the second.
-func (s *Server) indexShipments(ctx context.Context) (more bool, err error) {
-	if more, err = (documents.Store{Pool: s.database.Pool}).IndexShipments(ctx); more || err != nil {
-		return more, err
-	}
-	return s.gateway.IndexLoads(ctx)
 }
 
 // indexLatestShipments indexes the despatch advices of an earlier release for a few seconds, because new advices

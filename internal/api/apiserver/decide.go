@@ -13,6 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
@@ -78,9 +80,41 @@ func (c *call) paymentDetails(a *dedup.Alert, digest []byte) (string, error) {
 	if !status.MayChangePayment(a) || !c.who.SeesPayloads() {
 		return "", nil
 	}
-	r := subjectReader{call: c, withPayees: true}
-	s, err := r.ofAlert(a, digest)
+	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
+	if err != nil {
+		return "", err
+	}
+	r := subjectReader{describer: describer{call: c}}
+	s, err := r.ofAlert(a, k, digest, c.documentsWithPayees)
 	return s.payTo, err
+}
+
+// documentsWithPayees returns the documents of a payload, or none if it is purged, unreadable or too large. It maps the
+// payload as the decision will, because a confirmation must cover the details that take effect.
+func (c *call) documentsWithPayees(k *dedup.Key, digest [32]byte) (docs []documentBrief, err error) {
+	v := k.Find(digest)
+	if v == nil || v.Length > maxSubjectPayload {
+		return nil, nil
+	}
+	defer c.comparing.free()
+	text, err := c.payload(k.Partner, v)
+	if err != nil || text == nil {
+		return nil, err
+	}
+	unreadable := c.api.Gateway.Carries(k.Partner, text, func(m gateway.Carried) {
+		if m.Document != nil {
+			d := briefOf(m.Document)
+			d.index = m.Index
+			if msgtype.ClassOf(d.class).Payable {
+				d.payTo = payment.Details(m.Document)
+			}
+			docs = append(docs, d)
+		}
+	})
+	if unreadable != nil {
+		return nil, nil
+	}
+	return docs, nil
 }
 
 var approvalChoices = []Parameter{

@@ -2,32 +2,19 @@ package apiserver
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 
-	"github.com/google/uuid"
-
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/payables/payment"
 )
 
-// A held or rejected document is not stored, so its supplier and amount are read from the payload, once in each
-// process. That keeps the work out of the receive transaction. Items beyond the limits of one request are read by the
-// next.
-const (
-	maxSubjectPayload  = 2 << 20 // bytes
-	subjectsPerRequest = 300
-	bytesPerRequest    = 16 << 20
-	maxCachedSubjects  = 10_000
-)
+const maxCachedSubjects = 10_000
 
 // subject is the result of reading an item's documents.
 type subject struct {
@@ -37,40 +24,26 @@ type subject struct {
 	noIncrease bool   // each document of a drift was compared with its original, and none asks for more
 }
 
-type subjectKey struct {
-	item     string
-	payloads int // of an alert
-	proposed bool
-}
-
-// subjectCache holds values that have been read from payloads.
-type subjectCache[K comparable, V any] struct {
+// sentSubjects caches the subjects of outbound messages, which never change, by the ID of their item.
+type sentSubjects struct {
 	sync.Mutex
-	known map[K]V
+	known map[string]subject
 }
 
-func (s *subjectCache[K, V]) get(key K) (V, bool) {
+func (s *sentSubjects) get(item string) (subject, bool) {
 	s.Lock()
 	defer s.Unlock()
-	found, known := s.known[key]
+	found, known := s.known[item]
 	return found, known
 }
 
-func (s *subjectCache[K, V]) put(key K, found V) {
+func (s *sentSubjects) put(item string, found subject) {
 	s.Lock()
 	defer s.Unlock()
 	if s.known == nil || len(s.known) >= maxCachedSubjects {
-		s.known = map[K]V{}
+		s.known = map[string]subject{}
 	}
-	s.known[key] = found
-}
-
-// subjectReader reads the subjects for one request.
-type subjectReader struct {
-	*call
-	items      int
-	bytes      int64
-	withPayees bool
+	s.known[item] = found
 }
 
 // addSubjects sets the supplier, number and amount of items. For a user whose amounts are withheld it sets no amount
@@ -84,10 +57,15 @@ func (c *call) addSubjects(items []status.Work) error {
 	for _, p := range partners {
 		names[p.ID] = p.Name
 	}
-	r := subjectReader{call: c}
+	r := subjectReader{describer: describer{call: c}}
 	for i := range items {
+		if i%itemsPerLoad == 0 {
+			if err := r.load(items[i:min(i+itemsPerLoad, len(items))]); err != nil {
+				return err
+			}
+		}
 		w := &items[i]
-		s, err := r.cached(w)
+		s, err := r.read(w)
 		if err != nil {
 			return err
 		}
@@ -107,71 +85,63 @@ func (c *call) addSubjects(items []status.Work) error {
 		w.Subject = s.Subject
 		w.DueDate = cmp.Or(w.DueDate, s.dueDate)
 	}
-	if c.text["q"] != "" && (r.items >= subjectsPerRequest || r.bytes >= bytesPerRequest) {
+	if c.text["q"] != "" && r.truncated() {
 		c.w.Header().Set(api.TruncatedHeader, "true")
 	}
 	return nil
 }
 
-func (r *subjectReader) cached(w *status.Work) (s subject, err error) {
-	key := subjectKey{item: w.ID, proposed: w.Proposed != nil}
-	if w.Alert != nil {
-		key.payloads = w.Alert.DigestsSeen()
-	}
-	s, known := r.api.subjects.get(key)
-	if known || w.Alert == nil && w.Rejected == nil && w.Outbound == nil || r.items >= subjectsPerRequest || r.bytes >= bytesPerRequest {
-		return s, nil
-	}
-	r.items++
-	if s, err = r.read(w); errors.Is(err, gateway.ErrBusy) { // no memory is free; a later request tries again
-		r.items = subjectsPerRequest
-		return s, nil
-	}
-	if err == nil && key.payloads <= 1 { // of several payloads, a decision changes which one is at issue
-		r.api.subjects.put(key, s)
-	}
-	return s, err
-}
-
+// read returns the subject of an item that has been loaded.
 func (r *subjectReader) read(w *status.Work) (subject, error) {
-	if m := w.Outbound; m != nil {
-		if m.DocumentCount > api.MaxLimit {
-			return subject{}, nil
-		}
-		sent, err := r.api.Submissions.Store.Documents(r.ctx(), m, 0, api.MaxLimit)
-		var docs []documentBrief
-		for i := range sent {
-			docs = append(docs, briefOf(&sent[i].Header))
-		}
-		s := subjectOf(docs)
-		s.Supplier = "" // the row names the recipient
-		return s, err
-	}
-	if w.Rejected != nil {
-		k, err := r.api.Inbox.Get(r.ctx(), w.Rejected.Ref)
-		if err != nil || k == nil {
-			return subject{}, err
-		}
+	switch {
+	case w.Outbound != nil:
+		return r.ofSent(w)
+	case w.Rejected != nil && r.keys[w.Rejected.Ref] != nil:
+		k := r.keys[w.Rejected.Ref]
 		v := k.Find(w.Rejected.SHA256)
-		docs, err := r.documentsIn(k.Partner, v)
+		docs, err := r.describedIn(k, w.Rejected.SHA256)
 		return subjectOf(preferring(docs, func(d documentBrief) bool {
 			return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.RefusedMsg || f.IsDead() })
 		})), err
+	case w.Alert != nil:
+		return r.ofAlert(w.Alert, r.keys[keyOfAlert(w.Alert)], nil, r.describedIn)
 	}
-	return r.ofAlert(w.Alert, nil)
+	return subject{}, nil
 }
 
-// ofAlert describes the documents that are held or, of several in a resent interchange, those that differ. A nil digest
-// selects the payload that is at issue.
-func (r *subjectReader) ofAlert(a *dedup.Alert, digest []byte) (subject, error) {
-	k, err := r.api.Inbox.Get(r.ctx(), dedup.Ref{Partner: a.Partner, ID: a.MessageID})
-	if err != nil || k == nil || len(a.Digests) == 0 {
+func (r *subjectReader) ofSent(w *status.Work) (subject, error) {
+	s, known := r.api.sentSubjects.get(w.ID)
+	if known || w.Outbound.DocumentCount > api.MaxLimit || r.sentRead >= subjectsPerRequest {
+		return s, nil
+	}
+	r.sentRead++
+	sent, err := r.api.Submissions.Store.Documents(r.ctx(), w.Outbound, 0, api.MaxLimit)
+	if err != nil {
 		return subject{}, err
+	}
+	var docs []documentBrief
+	for i := range sent {
+		docs = append(docs, briefOf(&sent[i].Header))
+	}
+	s = subjectOf(docs)
+	s.Supplier = "" // the row names the recipient
+	r.api.sentSubjects.put(w.ID, s)
+	return s, nil
+}
+
+// documentSource returns the documents in a payload of a key.
+type documentSource func(k *dedup.Key, digest [32]byte) ([]documentBrief, error)
+
+// ofAlert describes the documents that are held or, of several in a resent interchange, those that differ. k is the
+// alert's key, or nil if it has been purged. A nil digest selects the payload that is at issue.
+func (r *subjectReader) ofAlert(a *dedup.Alert, k *dedup.Key, digest []byte, documentsIn documentSource) (subject, error) {
+	if k == nil || len(a.Digests) == 0 {
+		return subject{}, nil
 	}
 	if digest == nil {
 		digest = atIssue(a, k)
 	}
-	docs, err := r.documentsIn(a.Partner, k.Find([32]byte(digest)))
+	docs, err := documentsIn(k, [32]byte(digest))
 	if err != nil || len(docs) == 0 {
 		return subject{}, err
 	}
@@ -180,7 +150,7 @@ func (r *subjectReader) ofAlert(a *dedup.Alert, digest []byte) (subject, error) 
 	}
 	var before []documentBrief
 	if len(a.Original) == 32 {
-		before, err = r.documentsIn(a.Partner, k.Find([32]byte(a.Original)))
+		before, err = documentsIn(k, [32]byte(a.Original))
 	}
 	// Documents are paired by position. If they have moved, been added or been removed, an increase is not ruled out.
 	noIncrease := slices.EqualFunc(docs, before, func(d, original documentBrief) bool {
@@ -214,40 +184,13 @@ func (r *subjectReader) ofHeld(a *dedup.Alert, v *dedup.Variant, docs []document
 		if !known {
 			return s, nil
 		}
-		originals, err := r.api.Documents.GetParts(r.ctx(), a.Partner, []uuid.UUID{id}, documents.Columns)
-		if err != nil || len(originals) == 0 || !d.asksAtMost(originals[0].Owed(), originals[0].Currency) {
+		original, err := r.originalOf(a.Partner, id)
+		if err != nil || original == nil || !d.asksAtMost(original.Owed(), original.Currency) {
 			return s, err
 		}
 	}
 	s.noIncrease = true
 	return s, nil
-}
-
-// documentsIn returns the documents of a payload, or none if it is purged, unreadable or too large.
-func (r *subjectReader) documentsIn(partner string, v *dedup.Variant) (docs []documentBrief, err error) {
-	if v == nil || v.Length > maxSubjectPayload {
-		return nil, nil
-	}
-	r.bytes += v.Length
-	defer r.comparing.free()
-	text, err := r.payload(partner, v)
-	if err != nil || text == nil {
-		return nil, err
-	}
-	unreadable := r.api.Gateway.Carries(partner, text, func(m gateway.Carried) {
-		if m.Document != nil {
-			d := briefOf(m.Document)
-			d.index = m.Index
-			if r.withPayees && msgtype.ClassOf(d.class).Payable {
-				d.payTo = payment.Details(m.Document)
-			}
-			docs = append(docs, d)
-		}
-	})
-	if unreadable != nil { // a sum of some of the documents would mislead
-		return nil, nil
-	}
-	return docs, nil
 }
 
 // documentBrief is the part of a document that a subject needs.

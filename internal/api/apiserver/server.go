@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
 )
@@ -20,8 +19,7 @@ type Server struct {
 
 	overviews    overviews
 	problems     problemCache
-	subjects     subjectCache[subjectKey, subject]
-	held         subjectCache[dedup.Asked, heldDocument]
+	sentSubjects sentSubjects
 	foreseeing   sync.Mutex    // allows one purge preview at a time
 	counting     sync.Mutex    // allows one inventory at a time
 	outlining    sync.Mutex    // allows one payload to be split into segments at a time

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -13,24 +12,15 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// PaymentSweeper raises PaidUnreleased for the payments that were reported to an earlier release. It searches at the start
-// and then hourly, because such a release still takes reports during a rolling upgrade.
-type PaymentSweeper struct {
-	*Store
-	swept time.Time
-}
-
 type unnoticedPayment struct {
 	Partner   string
 	Document  uuid.UUID
 	ERPNumber string
 }
 
-// Pass is a projection. It reads only the invoices that are not released.
-func (s *PaymentSweeper) Pass(ctx context.Context) (more bool, err error) {
-	if time.Since(s.swept) < time.Hour {
-		return false, nil
-	}
+// NoticePayments raises PaidUnreleased for the payments that were reported to an earlier release. It is the pass of a
+// conversion, and reads only the invoices that are not released.
+func (s *Store) NoticePayments(ctx context.Context) (more bool, err error) {
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[unnoticedPayment], `
 		select p.partner_id, p.document_id, coalesce(d.report_number, '') from (
 			select partner_id, document_id from payment where attention and status = 'blocked' union all
@@ -44,18 +34,15 @@ func (s *PaymentSweeper) Pass(ctx context.Context) (more bool, err error) {
 		return false, fmt.Errorf("find the paid invoices that are not released: %w", err)
 	}
 	for _, p := range list {
-		failure := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error { return s.notice(ctx, tx, p) })
+		failure := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error { return s.noticePayment(ctx, tx, p) })
 		if !errors.Is(failure, ErrNotFound) { // otherwise it has just been released or purged
 			err = errors.Join(err, failure)
 		}
 	}
-	if err == nil {
-		s.swept = time.Now()
-	}
 	return false, err
 }
 
-func (s *PaymentSweeper) notice(ctx context.Context, tx pgx.Tx, p unnoticedPayment) error {
+func (s *Store) noticePayment(ctx context.Context, tx pgx.Tx, p unnoticedPayment) error {
 	if err := s.trackIfUnreleased(ctx, tx, p.Partner, p.Document); err != nil {
 		return err
 	}

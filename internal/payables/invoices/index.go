@@ -1,6 +1,7 @@
 package invoices
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -17,15 +18,17 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/platform/paymentchecks"
 	"github.com/edigw/edigw/internal/platform/stagekey"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 
-// Indexer describes the invoices that have no document, by reading each held or rejected payload once. Every gateway runs
-// one; describing a payload twice has no effect. It is not safe for concurrent use.
+// Indexer lists the invoices that have no document, from the description of each held or rejected payload. Every gateway
+// runs one; indexing a payload twice has no effect. It is not safe for concurrent use.
 type Indexer struct {
 	Gateway *gateway.Gateway // provides the pool and the clock, and reads stored payloads
 	// Partners, if not nil, lets it notice at once that payment checks have been switched on.
@@ -79,11 +82,16 @@ func (x *Indexer) Pass(ctx context.Context) (more bool, err error) {
 	return len(x.backlog) > 0, err
 }
 
-func (x *Indexer) lastSwitch() (last time.Time) {
+func (x *Indexer) lastSwitch() time.Time {
 	if x.Partners == nil {
-		return last
+		return time.Time{}
 	}
-	for _, p := range x.Partners() {
+	return LastSwitch(x.Partners())
+}
+
+// LastSwitch returns the latest time at which payment checks were switched on for one of the partners, or zero.
+func LastSwitch(list []*partners.Partner) (last time.Time) {
+	for _, p := range list {
 		if p.PaymentChecksSince.After(last) {
 			last = p.PaymentChecksSince
 		}
@@ -145,7 +153,18 @@ func describe(ctx context.Context, g *gateway.Gateway, p payload) error {
 		defer func() { b = &pgx.Batch{} }()
 		return g.Pool.SendBatch(ctx, b).Close()
 	}
-	err = g.DescribeInvoices(ctx, p.Partner, v, wanted, func(position int, digest [32]byte, d *documents.Document) error {
+	description, err := g.DescribePayload(ctx, asked.Ref, v)
+	if err != nil {
+		return err
+	}
+	err = description.Each(ctx, g.Pool, func(m *held.Message) error {
+		if !msgtype.IsPayable(m.Type) || !wanted(m.Position) {
+			return nil
+		}
+		d := m.Document
+		if d == nil { // it could not be mapped
+			d = &documents.Document{Class: documents.ClassInvoice, MessageType: m.Type, Test: m.Test, Number: cmp.Or(m.Numbers...)}
+		}
 		h := headerOf(d)
 		h.Test = stagekey.Is(p.MessageID) || h.Test
 		for _, text := range []*string{&h.Number, &h.Supplier, &h.TypeCode, &h.IssueDate, &h.DueDate, &h.Order, &h.Currency} {
@@ -155,7 +174,7 @@ func describe(ctx context.Context, g *gateway.Gateway, p payload) error {
 			insert into invoice_unposted (partner_id, message_id, payload_sha256, position, invoice_id, message_sha256,
 				number, supplier, header, searched)
 			values ($1, $2, $3, $4, $5, $6, $7, $8, $9, search_text($7, nullif($10, ''), nullif($11, ''), null))
-			on conflict do nothing`, p.Partner, p.MessageID, p.SHA256, position, unpostedID(v.DeliveryID, p, position), digest[:],
+			on conflict do nothing`, p.Partner, p.MessageID, p.SHA256, m.Position, unpostedID(v.DeliveryID, p, m.Position), m.SHA256,
 			h.Number, h.Supplier, h, h.Due.String(), h.Total.String())
 		if b.Len() < maxBatch {
 			return nil

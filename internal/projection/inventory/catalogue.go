@@ -49,7 +49,7 @@ var received = slices.Concat([]Rule{
 		Delays:   []Delay{{UnresolvedRecord, "t.resolved_at is null"}},
 		Suspects: "select partner, received_at from source_record where resolved_at is null and partner <> ''"},
 },
-	deletedWith("payload", "evidence"),
+	deletedWith("payload", "evidence", "held_message"),
 	deletedWith("archive_pack", "archive_chunk"),
 	deletedWith("document", "document_line_pack", "document_line_row", "document_package", "document_search",
 		"document_seller", "document_shipment"),
@@ -161,7 +161,7 @@ var exempt = slices.Concat(
 		"document_lock"),
 	exemptAs("the state of the gateway and its jobs, which names no partner",
 		"archive", "database_identity", "document_search_cursor", "document_seller_cursor", "erp_dispatch", "habit_outage",
-		"habit_pass", "node", "node_return", "outbound_restore", "outgoing", "payment_start", "purge",
+		"habit_pass", "node", "node_return", "conversion", "outbound_restore", "outgoing", "payment_start", "purge",
 		"purge_run", "report_cursor", "report_recount", "source_gap", "source_status"),
 )
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -15,14 +14,14 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/journal"
 )
 
-// examination reads the invoices of a stored payload that were not posted, and finds their originals.
+// examination reads the descriptions of the invoices in a payload that were not posted, and finds their originals.
 type examination struct {
 	*gateway.Gateway
 	key        *dedup.Key
@@ -54,14 +53,13 @@ type stopped struct {
 const invoicesPerLookup = 200
 
 // run passes the wanted invoices of the variant to classify, and stores the entries that it returns. If wanted is nil,
-// the payload is not read.
+// the payload is not described.
 func (x *examination) run(ctx context.Context, wanted func(int) bool, classify func(context.Context, *stopped) (*Entry, error)) error {
 	if wanted == nil {
 		return nil
 	}
-	ctx = admission.WithReadMode(ctx, admission.BackgroundRead)
 	var batch []*stopped
-	flush := func(ctx context.Context) error {
+	flush := func() error {
 		if err := x.findOriginals(ctx, batch); err != nil {
 			return err
 		}
@@ -78,7 +76,7 @@ func (x *examination) run(ctx context.Context, wanted func(int) bool, classify f
 		batch = nil
 		return record(ctx, x.Pool, entries)
 	}
-	if err := x.read(ctx, x.key.Partner, x.variant, wanted, func(c gateway.Carried) error {
+	if err := x.read(ctx, x.key.Ref, x.variant, wanted, func(c *held.Message) error {
 		d := c.Document
 		if d.Test || d.Class != documents.ClassInvoice {
 			return nil
@@ -92,27 +90,25 @@ func (x *examination) run(ctx context.Context, wanted func(int) bool, classify f
 		if batch = append(batch, s); len(batch) < invoicesPerLookup {
 			return nil
 		}
-		return flush(admission.WithReadMode(ctx, admission.UnreservedRead)) // or it would wait for this read
+		return flush()
 	}); err != nil {
 		return err
 	}
-	return flush(ctx)
+	return flush()
 }
 
-// read maps the wanted messages of a stored payload. A payload that cannot be parsed ends early without an error, so that
-// it does not block the report.
-func (x *examination) read(ctx context.Context, partner string, v *dedup.Variant, wanted func(int) bool, each func(gateway.Carried) error) error {
-	err := x.CarriedBy(ctx, partner, v, wanted, func(c gateway.Carried) error {
-		if c.Document == nil {
+// read passes the descriptions of a variant's wanted messages to each, except those that could not be mapped.
+func (x *examination) read(ctx context.Context, key dedup.Ref, v *dedup.Variant, wanted func(int) bool, each func(*held.Message) error) error {
+	description, err := x.DescribePayload(admission.WithReadMode(ctx, admission.BackgroundRead), key, v)
+	if err != nil {
+		return err
+	}
+	return description.EachInDetail(ctx, x.Pool, func(m *held.Message) error {
+		if m.Document == nil || !wanted(m.Index) {
 			return nil
 		}
-		return each(c)
+		return each(m)
 	})
-	_, invalid := errors.AsType[*edi.Error](err)
-	if _, rejected := errors.AsType[*gateway.Rejection](err); invalid || rejected {
-		return nil
-	}
-	return err
 }
 
 // messagesThat selects messages of the variant by their state. It returns nil if there are none.
@@ -126,16 +122,16 @@ func (x *examination) messagesThat(selected func(dedup.MessageState) bool) func(
 
 // absorbedMessages selects the messages of the variant that may be duplicate invoices.
 func (x *examination) absorbedMessages() func(int) bool {
-	held := map[[32]byte]bool{} // the repeat of a held message is absorbed too, but the review decides about it
+	wasHeld := map[[32]byte]bool{} // the repeat of a held message is absorbed too, but the review decides about it
 	for _, v := range x.key.Variants {
 		for _, m := range v.Messages {
 			if m.Fate == dedup.Held || m.Fate == dedup.HeldClosed {
-				held[m.SHA256] = true
+				wasHeld[m.SHA256] = true
 			}
 		}
 	}
 	return x.messagesThat(func(m dedup.MessageState) bool {
-		return m.Fate == dedup.Absorbed && !held[m.SHA256] || m.Fate == dedup.Posted && x.reason == OtherChannel
+		return m.Fate == dedup.Absorbed && !wasHeld[m.SHA256] || m.Fate == dedup.Posted && x.reason == OtherChannel
 	})
 }
 
@@ -217,8 +213,8 @@ func (x *examination) underSameKey(c *documents.Candidate) bool {
 	return c.Partner == x.key.Partner && c.MessageID == x.key.ID
 }
 
-// contentOf returns the content digest of a stored document, which only its payload yields. It is zero if the payload has
-// been purged.
+// contentOf returns the content digest of a stored document, which only the description of its payload has. It is zero
+// if the payload has been purged.
 func (x *examination) contentOf(ctx context.Context, c *documents.Candidate) ([32]byte, error) {
 	ref := dedup.Ref{Partner: c.Partner, ID: c.MessageID}
 	if contents, ok := x.contents[ref]; ok {
@@ -231,7 +227,7 @@ func (x *examination) contentOf(ctx context.Context, c *documents.Candidate) ([3
 	contents := map[[32]byte][32]byte{}
 	for _, v := range keys[ref].Variants {
 		posted := func(i int) bool { return i < len(v.Messages) && v.Messages[i].Fate == dedup.Posted }
-		if err := x.read(ctx, ref.Partner, v, posted, func(m gateway.Carried) error {
+		if err := x.read(ctx, ref, v, posted, func(m *held.Message) error {
 			contents[v.Messages[m.Index].SHA256] = m.Document.GuardContent()
 			return nil
 		}); err != nil {

@@ -33,7 +33,7 @@ func (x *examination) eachDecision(ctx context.Context, visit func(*dedup.Docume
 	}
 }
 
-// countAbsorbed stores the entries for the variant's duplicate invoices. It parses the payload only for messages without
+// countAbsorbed stores the entries for the variant's duplicate invoices. It needs a description only for messages without
 // a recorded decision: those of earlier releases, and those of an interchange that is repeated as a whole.
 func (x *examination) countAbsorbed(ctx context.Context) error {
 	wanted := x.absorbedMessages()
@@ -109,7 +109,7 @@ func (x *examination) revisions(ctx context.Context, latest *dedup.Earlier) (lis
 }
 
 // countRefused stores the entries for the held invoices that an operator has refused. The record names their originals,
-// and the payload shows what they would have changed.
+// and the description shows what they would have changed.
 func (x *examination) countRefused(ctx context.Context) error {
 	x.originals = map[int]*dedup.Earlier{}
 	defer clear(x.originals)

@@ -91,7 +91,7 @@ func TestPaymentsReportedToAnEarlierReleaseAreCritical(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, answers)
 			sweep := func() {
-				_, err := (&erp.PaymentSweeper{Store: r.Services.ERP}).Pass(t.Context())
+				_, err := r.Services.ERP.NoticePayments(t.Context())
 				r.check(err)
 				r.HandOver()
 			}

@@ -1,0 +1,115 @@
+package held
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+)
+
+const (
+	// payloadPosition is the position of the row that describes the payload itself.
+	payloadPosition = -1
+	// maxDetail is the size in bytes of the largest detail that is stored.
+	maxDetail = 32 << 10
+	// pageSize is the number of messages that are written or read at once.
+	pageSize = 200
+)
+
+// Writer stores the description of one payload, which readers see only after Finish. Several writers may describe the
+// same payload, also after one has failed.
+type Writer struct {
+	Pool    *pgxpool.Pool
+	Payload Payload
+	Stored  uuid.UUID // the ID of the stored payload
+
+	batch pgx.Batch
+}
+
+// Add describes a message. Its Document, if any, must be a whole one.
+func (w *Writer) Add(ctx context.Context, m Message) error {
+	detail, err := detailOf(m.Document)
+	if err != nil {
+		return err
+	}
+	if err := w.queue(m.Position, recordOf(m), detail); err != nil {
+		return err
+	}
+	w.Payload.Messages++
+	if w.batch.Len() < pageSize {
+		return nil
+	}
+	return w.flush(ctx)
+}
+
+// Finish completes the description.
+func (w *Writer) Finish(ctx context.Context) error {
+	if err := w.queue(payloadPosition, w.Payload, nil); err != nil {
+		return err
+	}
+	return w.flush(ctx)
+}
+
+func (w *Writer) queue(position int, description any, detail []byte) error {
+	text, err := json.Marshal(description)
+	if err != nil {
+		return fmt.Errorf("encode the description of message %d: %w", position, err)
+	}
+	p := &w.Payload
+	w.batch.Queue(`
+		insert into held_message (partner_id, message_id, payload_sha256, revision, position, payload_id, description, detail)
+		values ($1, $2, $3, $4, $5, $6, $7, $8) on conflict do nothing`,
+		p.Partner, p.ID, p.SHA256[:], p.Revision, position, w.Stored, text, detail)
+	return nil
+}
+
+func (w *Writer) flush(ctx context.Context) error {
+	err := w.Pool.SendBatch(ctx, &w.batch).Close()
+	w.batch = pgx.Batch{}
+	if err != nil {
+		return fmt.Errorf("store the description of %s: %w", w.Payload.ID, err)
+	}
+	return nil
+}
+
+// detailOf returns the part of an invoice's detail that identity.Summarise reads. If that is too large, it keeps only
+// the parties, or nothing.
+func detailOf(d *documents.Document) ([]byte, error) {
+	if d == nil || !msgtype.ClassOf(d.Class).Payable {
+		return nil, nil
+	}
+	all := &d.Detail
+	for _, part := range []documents.Detail{
+		{Parties: all.Parties, References: all.References, Dates: all.Dates, Transport: all.Transport},
+		{Parties: all.Parties},
+	} {
+		text, err := json.Marshal(part)
+		if err != nil {
+			return nil, fmt.Errorf("encode the detail of invoice %s: %w", d.Number, err)
+		}
+		if len(text) <= maxDetail {
+			return text, nil
+		}
+	}
+	return nil, nil
+}
+
+// Forget deletes a partner's descriptions whose payload or key has been purged, and those that a later one has replaced.
+func Forget(ctx context.Context, pool *pgxpool.Pool, partner string) error {
+	if _, err := pool.Exec(ctx, `
+		delete from held_message h where partner_id = $1 and (
+			not exists (select from payload p where p.partner_id = $1 and p.payload_id = h.payload_id offset 0)
+			or not exists (select from inbox i where i.partner_id = $1 and i.message_id = h.message_id offset 0)
+			or exists (select from held_message l where l.partner_id = $1 and l.message_id = h.message_id
+				and l.payload_sha256 = h.payload_sha256 and l.revision > h.revision and l.position = $2 offset 0))`,
+		partner, payloadPosition); err != nil {
+		return fmt.Errorf("purge the descriptions of the messages of partner %s: %w", partner, err)
+	}
+	return nil
+}
