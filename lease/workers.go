@@ -19,12 +19,17 @@ type Workers struct {
 	Poll   time.Duration // polling interval if Wake is not called; 0 means one second
 	Log    *slog.Logger
 
+	// Changes, if not nil, suspends polling from a poll that finds nothing due until the next change.
+	Changes periodic.Changes
+
 	turns       turns
 	pollFailing atomic.Bool // so that a polling error is logged once, not by every worker on every poll
 	wake        chan struct{}
 	group       *periodic.Group // stopping it ends polling
 	ctx         context.Context // of the running jobs, which outlast polling during a shutdown
 	abort       context.CancelCauseFunc
+
+	emptyUntil atomic.Pointer[<-chan struct{}] // closed by the first change after a poll that found nothing due
 }
 
 const (
@@ -75,7 +80,7 @@ func (w *Workers) Stop(ctx context.Context) {
 
 // run is one worker. It runs due jobs until polling is cancelled.
 func (w *Workers) run(polling context.Context) {
-	periodic.Poll(polling, w.Poll, w.wake, func(woken bool) {
+	periodic.Follow(polling, w.Poll, w.Changes, w.wake, func(woken bool) (again bool) {
 		if woken {
 			w.turns.forget()
 		}
@@ -83,13 +88,43 @@ func (w *Workers) run(polling context.Context) {
 			w.do(piece)
 			w.turns.done(partner, false)
 		}
+		return !w.idle()
 	})
+}
+
+// idle reports whether the last poll of any worker found nothing due, and nothing has changed since it began. A worker
+// cannot tell from its own attempt, because turns makes it skip a poll that would closely follow another.
+func (w *Workers) idle() bool {
+	changed := w.emptyUntil.Load()
+	if changed == nil {
+		return false
+	}
+	select {
+	case <-*changed:
+		return false
+	default:
+		return true
+	}
+}
+
+// poll returns the partners that have a job due.
+func (w *Workers) poll(ctx context.Context) ([]string, error) {
+	if w.Changes == nil {
+		return w.Source.Due(ctx)
+	}
+	w.emptyUntil.Store(nil)
+	changed := w.Changes.Next()
+	due, err := w.Source.Due(ctx)
+	if err == nil && len(due) == 0 {
+		w.emptyUntil.Store(&changed)
+	}
+	return due, err
 }
 
 // take leases a job of the next partner in turn, or returns nil if there is none. It polls at most once, because a job
 // can be due and yet impossible to lease while the transaction that completes it outlasts its lease.
 func (w *Workers) take(polling context.Context) (Piece, string) {
-	ask := w.Source.Due
+	ask := w.poll
 	once := func(ctx context.Context) ([]string, error) {
 		began := time.Now()
 		due, err := ask(ctx)

@@ -34,6 +34,9 @@ type Runner struct {
 	Term    time.Duration // lease duration; 0 means the default of lease.Workers
 	Look    time.Duration // interval between checks for changes; 0 means 2 seconds
 
+	// Changes, if not nil, suspends all polling while nothing changes.
+	Changes periodic.Changes
+
 	mu      sync.Mutex
 	running map[string]*runningSubscription
 	jobs    *periodic.Group
@@ -51,10 +54,9 @@ func (r *Runner) Start() {
 	r.jobs, r.running = periodic.NewGroup(context.Background()), map[string]*runningSubscription{}
 	r.jobs.Go(func(ctx context.Context) {
 		checked := false
-		periodic.Run(ctx, cmp.Or(r.Look, 2*time.Second), func() {
-			if checked = checked || r.checkRestore(ctx); checked {
-				r.reconcile(ctx)
-			}
+		periodic.Follow(ctx, cmp.Or(r.Look, 2*time.Second), r.Changes, nil, func(bool) (again bool) {
+			checked = checked || r.checkRestore(ctx)
+			return !checked || !r.reconcile(ctx)
 		})
 	})
 }
@@ -114,14 +116,14 @@ func (run *runningSubscription) stop(ctx context.Context) {
 // stopTimeout is how long deliveries in progress may take when their subscription changes.
 const stopTimeout = 10 * time.Second
 
-// reconcile starts, restarts and stops workers to match the stored subscriptions.
-func (r *Runner) reconcile(ctx context.Context) {
+// reconcile starts, restarts and stops workers to match the stored subscriptions. It reports whether all are running.
+func (r *Runner) reconcile(ctx context.Context) (complete bool) {
 	list, err := Subscriptions{r.Pool}.List(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
 			r.Log.Error("failed to list subscriptions", "err", err)
 		}
-		return
+		return false
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -139,11 +141,15 @@ func (r *Runner) reconcile(ctx context.Context) {
 		cancel()
 		delete(r.running, name)
 	}
+	complete = true
 	for _, s := range list {
 		if r.running[s.Name] == nil && ctx.Err() == nil {
-			r.running[s.Name] = r.open(ctx, s)
+			run := r.open(ctx, s)
+			r.running[s.Name] = run
+			complete = complete && run.workers != nil
 		}
 	}
+	return complete
 }
 
 // open starts the workers of a subscription. If the destination cannot be opened, it records the error and starts none,
@@ -170,7 +176,7 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	if r.Sent != nil {
 		streams.Sent = func(partner string, n int) { r.Sent(s.Name, partner, n) }
 	}
-	w := &lease.Workers{Source: streams.Source(), Count: cmp.Or(r.Workers, 4), Term: r.Term, Log: r.Log}
+	w := &lease.Workers{Source: streams.Source(), Count: cmp.Or(r.Workers, 4), Term: r.Term, Changes: r.Changes, Log: r.Log}
 	w.Start()
 	return &runningSubscription{revision: s.Revision, created: s.Created, workers: w, sink: sink}
 }

@@ -30,6 +30,8 @@ type Directory struct {
 	Log   *slog.Logger  // nil means slog.Default
 	// Prepare, if not nil, is called with the newly loaded partners before their settings take effect.
 	Prepare func(context.Context, []*Partner)
+	// Changes, if not nil, suspends the polling of Watch while nothing changes.
+	Changes periodic.Changes
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
 	current atomic.Pointer[view]
@@ -157,10 +159,10 @@ func (d *Directory) Reload(ctx context.Context) error { return d.Load(ctx) }
 // Watch reloads the configuration whenever it changes, until ctx ends. While the database is unreachable, Watch keeps
 // the last snapshot. It logs one message when the outage starts and another when it ends.
 func (d *Directory) Watch(ctx context.Context) {
-	periodic.RunDelayed(ctx, cmp.Or(d.Every, time.Second), func() {
+	periodic.Follow(ctx, cmp.Or(d.Every, time.Second), d.Changes, nil, func(bool) (again bool) {
 		err := d.look(ctx)
 		if ctx.Err() != nil {
-			return
+			return false
 		}
 		log := d.Log
 		if log == nil {
@@ -173,6 +175,7 @@ func (d *Directory) Watch(ctx context.Context) {
 			log.Info("the cached partner configuration is up to date again")
 		}
 		d.failing.Store(err != nil)
+		return err != nil
 	})
 }
 

@@ -15,11 +15,12 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Monitor calls Update and ResumeChanged every second until ctx ends. It also reserves the control numbers of partners
-// that start to receive documents or have a first control number. Any number of processes may run it.
-func (s *Store) Monitor(ctx context.Context, all func() []*partners.Partner, log *slog.Logger) {
+// Monitor calls Update and ResumeChanged after each change, at most once a second, until ctx ends. It also reserves
+// the control numbers of partners that start to receive documents or have a first control number. Any number of
+// processes may run it.
+func (s *Store) Monitor(ctx context.Context, changes periodic.Changes, all func() []*partners.Partner, log *slog.Logger) {
 	failing := false
-	periodic.Run(ctx, time.Second, func() {
+	periodic.Follow(ctx, time.Second, changes, nil, func(bool) (again bool) {
 		err := errors.Join(s.Update(ctx), s.ResumeChanged(ctx))
 		for _, p := range all() {
 			switch {
@@ -34,6 +35,7 @@ func (s *Store) Monitor(ctx context.Context, all func() []*partners.Partner, log
 			log.Error("failed to update the status of outbound messages", "err", err)
 		}
 		failing = err != nil
+		return failing
 	})
 }
 

@@ -46,18 +46,19 @@ const (
 
 // Jobs returns the background jobs. docs/reference/metrics.md lists their names.
 func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
+	anERP := &projection.Feature{Used: l.ERP.Used}
 	return []projection.Projection{
 		{Name: MatchingJob, Interval: time.Second, Pass: l.NewMatcher().Follow},
 		{Name: PaymentJob, After: MatchingJob, Interval: 2 * time.Second, Pass: l.paymentPass(log)},
 		{Name: respond.Job, Interval: time.Second, Pass: l.Responses.Pass},
-		{Name: ERPJob, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.Plan},
-		{Name: "erp_status", Interval: 2 * time.Second, Pass: l.ERP.Poll},
-		{Name: "erp_suppliers", Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
-		{Name: "erp_books", After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
-		{Name: "erp_reconcile", Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
+		{Name: ERPJob, Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.Plan},
+		{Name: "erp_status", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Poll},
+		{Name: "erp_suppliers", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
+		{Name: "erp_books", Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
+		{Name: "erp_reconcile", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
 		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
-		{Name: "erp_originals", Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
-		{Name: erp.AdviceJob, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
+		{Name: "erp_originals", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
+		{Name: erp.AdviceJob, Feature: anERP, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
 		{Name: "invoice_index", Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
 	}
 }
@@ -69,6 +70,17 @@ func (l *Layer) Conversions() []conversion.Conversion {
 		// It skips the organisations whose payment checks are off.
 		Reopened: func() time.Time { return invoices.LastSwitch(l.Payments.Partners()) },
 	}}
+}
+
+// Heartbeats is the query for the jobs' transactions that give no other job any work; see wakeup.Watcher.
+const Heartbeats = erp.Heartbeats
+
+// Timers returns the queries for the times at which the jobs get work without a write; see wakeup.Watcher.
+func Timers() []string {
+	return append(erp.Timers(),
+		`select wake_at from payment where status = 'pending'`,
+		`select greatest(due_at, leased_until) from supplier_response where due_at is not null`,
+	)
 }
 
 // QueueKind is a kind of record that can need a person. Package status turns these records into items of the work queue.

@@ -149,6 +149,9 @@ func (f *Follower) record(ids []string, o Outcome, total *Outcome) {
 		delete(f.pending, id)
 	}
 	f.Add(o.Unfinished...)
+	if len(o.Unfinished) > 0 {
+		Repeat(ctx)
+	}
 	total.Advanced = total.Advanced || o.Advanced
 	total.More = total.More || o.More
 	total.Waiting = total.Waiting || o.Waiting

@@ -23,7 +23,7 @@ func (r *Runner) Describe(to chan<- *prometheus.Desc) {
 // pass hangs or none runs.
 func (r *Runner) Collect(to chan<- prometheus.Metric) {
 	for _, j := range r.jobs {
-		to <- prometheus.MustNewConstMetric(lagMetric, prometheus.GaugeValue, time.Since(*j.current.Load()).Seconds(), j.Name)
+		to <- prometheus.MustNewConstMetric(lagMetric, prometheus.GaugeValue, time.Since(j.upToDateAt()).Seconds(), j.Name)
 		to <- prometheus.MustNewConstMetric(failuresMetric, prometheus.CounterValue, float64(j.failures.Load()), j.Name)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/wakeup"
 )
 
 // Projection describes one job.
@@ -23,6 +25,12 @@ type Projection struct {
 	// After optionally names the projection whose results this one reads. It then runs after each pass of that one, and
 	// Interval only bounds the wait.
 	After string
+
+	// Settle is how long the passes continue after a change, for a projection that ignores the most recent rows.
+	Settle time.Duration
+
+	// Feature optionally names the feature that the projection serves. It does not run while that is unused.
+	Feature *Feature
 
 	// Pass does some of the outstanding work. If it reports more, it is called again at once, even after an error, so it
 	// must report more only after making progress. Calls never overlap.
@@ -38,6 +46,9 @@ const logInterval = time.Minute
 
 // Runner runs projections independently of each other. It is a prometheus.Collector.
 type Runner struct {
+	// Changes lets the runner skip passes while nothing changes. If it is nil, none is skipped.
+	Changes *wakeup.Watcher
+
 	log  *slog.Logger
 	jobs []*job
 }
@@ -49,6 +60,8 @@ type job struct {
 	current  atomic.Pointer[time.Time] // the start of the last pass that left no work, or else of the runner
 	failures atomic.Int64
 	logged   time.Time // of the last logged failure; zero after recovery. Guarded by busy.
+
+	resting atomic.Pointer[wakeup.Epoch] // the epoch in which it has no more work, if any
 }
 
 // NewRunner returns a runner for the projections. Their lag counts from now.
@@ -62,28 +75,14 @@ func NewRunner(log *slog.Logger, projections ...Projection) *Runner {
 	return r
 }
 
-// Run brings every projection up to date, immediately and then once per interval. It returns when ctx is done and all
-// passes have returned.
+// Run brings every projection up to date, immediately and then once per interval if anything has changed. It returns
+// when ctx is done and all passes have returned.
 func (r *Runner) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	for _, j := range r.jobs {
 		running.Go(func() { r.repeat(ctx, j) })
 	}
 	running.Wait()
-}
-
-func (r *Runner) repeat(ctx context.Context, j *job) {
-	ticker := time.NewTicker(j.Interval)
-	defer ticker.Stop()
-	for ctx.Err() == nil {
-		_ = r.drain(ctx, j) // pass has logged the error
-		select {
-		case <-j.wake:
-			ticker.Reset(j.Interval)
-		case <-ticker.C:
-		case <-ctx.Done():
-		}
-	}
 }
 
 func (r *Runner) wakeAfter(name string) {

@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/web"
 )
@@ -39,8 +38,11 @@ func (s *Server) newERP() {
 	dispatcher := erp.NewDispatcher(store, s.config.WorkLease, s.log)
 	store.Wake = dispatcher.Wake
 	former := &outbox.Relay{Pool: pool, Target: store.FormerTasks(), NewID: s.clock.NewID, Log: s.log}
-	s.workers = append(s.workers, dispatcher, &lease.Workers{Source: former.Source(), Count: 1, Term: s.config.WorkLease, Log: s.log})
-	s.workers = append(s.workers, erp.NewDispatcher(store.Advices(), s.config.WorkLease, s.log))
+	advices := erp.NewDispatcher(store.Advices(), s.config.WorkLease, s.log)
+	dispatcher.Changes = s.changes
+	advices.Changes = s.changes
+	s.workers = append(s.workers, dispatcher, advices)
+	s.addWorkers(former.Source(), 1)
 	s.Admin.erp = store
 }
 

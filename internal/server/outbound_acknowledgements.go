@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
@@ -78,7 +77,7 @@ func (s *Server) addAcknowledgementRelay(target outbox.Target, count int) {
 	target.Failed = func(step *outbox.Step) *outbox.Event { return acknowledgementFailed(step, s.clock.NewID()) }
 	target.Corrected = s.gateway.Corrected
 	relay := &outbox.Relay{Pool: s.database.Pool, Target: target, NewID: s.clock.NewID, Log: s.log, Share: count / 2}
-	s.workers = append(s.workers, &lease.Workers{Source: relay.Source(), Count: count, Term: s.config.WorkLease, Log: s.log})
+	s.addWorkers(relay.Source(), count)
 }
 
 // as2Acknowledgements returns the AS2 acknowledgement sender, without an HTTP client. It also matches the

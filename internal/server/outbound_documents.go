@@ -6,7 +6,6 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -32,9 +31,8 @@ func (s *Server) prepareDocuments() error {
 	store := s.submissions.Store
 	relay := &outbox.Relay{Pool: store.Pool, Target: store.Target(channels), NewID: store.NewID, Log: s.log,
 		Hook: func(point string) { s.hook("document " + point) }}
-	workers := &lease.Workers{Source: relay.Source(), Count: documentWorkers, Term: s.config.WorkLease, Log: s.log}
+	workers := s.addWorkers(relay.Source(), documentWorkers)
 	store.Wake, store.Hook, relay.Wake = workers.Wake, s.hook, workers.Wake
-	s.workers = append(s.workers, workers)
-	s.jobs.Go(func(ctx context.Context) { store.Monitor(ctx, s.Admin.directory.Partners, s.log) })
+	s.jobs.Go(func(ctx context.Context) { store.Monitor(ctx, s.changes, s.Admin.directory.Partners, s.log) })
 	return nil
 }

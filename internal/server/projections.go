@@ -25,13 +25,14 @@ func (s *Server) listProjections() []projection.Projection {
 		return list
 	}
 	return append(list,
-		projection.Projection{Name: reporting.Job, Interval: 2 * time.Second, Pass: s.newAggregator().Pass},
+		projection.Projection{Name: reporting.Job, Interval: 2 * time.Second, Settle: reporting.CommitLag, Pass: s.newAggregator().Pass},
 		projection.Projection{Name: "baselines", Interval: time.Minute, Pass: s.baselinePass()},
 	)
 }
 
 func (s *Server) startProjections() {
 	s.projections = projection.NewRunner(s.log, s.listProjections()...)
+	s.projections.Changes = s.changes
 	s.registry.MustRegister(s.projections)
 	s.jobs.Go(s.projections.Run)
 }

@@ -32,6 +32,7 @@ import (
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/tracing"
+	"github.com/edigw/edigw/internal/platform/wakeup"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/server/faults"
@@ -83,6 +84,7 @@ type Server struct {
 	journal                     *journal.Batch
 	receipts                    *receiptlog.Log // nil if disabled
 	keeper                      *recovery.Keeper
+	changes                     *wakeup.Watcher
 	workers                     []worker
 	runner                      *outbox.Runner
 	purger                      *purgeScheduler
@@ -151,6 +153,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.loadPartners(ctx, master); err != nil {
 		return err
 	}
+	s.newWatcher()
 	if err := s.newGateway(); err != nil {
 		return err
 	}
@@ -283,6 +286,7 @@ func (s *Server) startMaintenance() {
 			s.jobs.Go(func(ctx context.Context) { v.watch(ctx, s.log) })
 		}
 	}
+	s.jobs.Go(s.changes.Run)
 	s.jobs.Go(s.watchDurability)
 	s.jobs.Go(directory.Watch)
 	s.jobs.Go(ring.Watch)

@@ -20,7 +20,7 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	secretsOf := func(spec *source.Spec) func(string) (string, error) {
 		return connections.secrets(web.SourceSecrets(spec, nil))
 	}
-	runner := &source.Runner{Store: sources, Term: c.WorkLease, Host: &source.Host{
+	runner := &source.Runner{Store: sources, Term: c.WorkLease, Changes: s.changes, Host: &source.Host{
 		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Received: sources.Received, Gaps: sources,
 		Submit: s.submissions.Submit, SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,

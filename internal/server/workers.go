@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
@@ -30,9 +29,7 @@ func (s *Server) prepareWork() error {
 		return usage.Errorf("--workers must not be negative, and --work-lease must be at least %v", minLease)
 	}
 	if c.Workers > 0 {
-		w := &lease.Workers{Source: g.Deferred(), Count: c.Workers, Term: c.WorkLease, Log: s.log}
-		g.Wake = w.Wake
-		s.workers = append(s.workers, w)
+		g.Wake = s.addWorkers(g.Deferred(), c.Workers).Wake
 	}
 	if c.HandOverDir == "" {
 		if waiting := folderExportPartners(s.Admin.directory.Partners()); len(waiting) > 0 {
@@ -45,7 +42,7 @@ func (s *Server) prepareWork() error {
 		return fmt.Errorf("--hand-over-dir: %w", err)
 	}
 	relay := &outbox.Relay{Pool: s.database.Pool, Target: folder.Target(), NewID: g.NewID, Log: s.log, Hook: s.hook}
-	s.workers = append(s.workers, &lease.Workers{Source: relay.Source(), Count: 1, Term: c.WorkLease, Log: s.log})
+	s.addWorkers(relay.Source(), 1)
 	return nil
 }
 

@@ -28,6 +28,8 @@ type Ring struct {
 	Store *Store
 	Every time.Duration // polling interval of Watch; 0 means a second
 	Log   *slog.Logger  // nil means slog.Default
+	// Changes, if not nil, suspends the polling of Watch while nothing changes.
+	Changes periodic.Changes
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
 	current atomic.Pointer[bunch]
@@ -107,10 +109,10 @@ func (s *Store) stamp(ctx context.Context) (stamp string, err error) {
 // Watch reloads the ring whenever a key changes, until ctx ends. While the database is unreachable, Watch keeps the
 // current keys. It logs one message when the outage starts and another when it ends.
 func (r *Ring) Watch(ctx context.Context) {
-	periodic.RunDelayed(ctx, cmp.Or(r.Every, time.Second), func() {
+	periodic.Follow(ctx, cmp.Or(r.Every, time.Second), r.Changes, nil, func(bool) (again bool) {
 		err := r.Refresh(ctx)
 		if ctx.Err() != nil {
-			return
+			return false
 		}
 		switch {
 		case err != nil && !r.failing.Load():
@@ -119,6 +121,7 @@ func (r *Ring) Watch(ctx context.Context) {
 			r.log().Info("cached private keys are up to date again")
 		}
 		r.failing.Store(err != nil)
+		return err != nil
 	})
 }
 

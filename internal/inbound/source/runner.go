@@ -35,6 +35,8 @@ type Runner struct {
 	Store Store
 	Term  time.Duration // of the lease on an exclusive source; 0 means the default of lease.Workers
 
+	Changes periodic.Changes // if not nil, the configuration is read only after a change
+
 	open      func(*Env) (Connector, error) // replaces Env.Open in tests
 	interval  time.Duration                 // replaces syncInterval in tests
 	running   sync.WaitGroup
@@ -58,12 +60,13 @@ type instance struct {
 // Run runs the sources until ctx is done and all have stopped.
 func (r *Runner) Run(ctx context.Context) {
 	failing := false
-	periodic.Run(ctx, cmp.Or(r.interval, syncInterval), func() {
+	periodic.Follow(ctx, cmp.Or(r.interval, syncInterval), r.Changes, nil, func(bool) (again bool) {
 		err := r.sync(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
 			r.Host.Log.Warn("failed to reload the source configuration; the previous configuration remains in use", "err", err)
 		}
 		failing = err != nil
+		return failing
 	})
 	r.running.Wait()
 }

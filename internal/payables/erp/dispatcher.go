@@ -24,6 +24,8 @@ const (
 // Dispatcher runs the jobs of the hand-overs. Each destination that has work gets its own [lane], so a slow ERP delays no
 // other.
 type Dispatcher struct {
+	Changes periodic.Changes // if not nil, polling is suspended while no job is due and nothing changes
+
 	store *Store
 	term  time.Duration
 	log   *slog.Logger
@@ -58,7 +60,7 @@ func (d *Dispatcher) Start() {
 	d.group = periodic.NewGroup(ctx)
 	d.group.Go(func(polling context.Context) {
 		failing := false
-		periodic.Poll(polling, dispatchPoll, d.wake, func(bool) {
+		periodic.Follow(polling, dispatchPoll, d.Changes, d.wake, func(bool) (again bool) {
 			names, err := d.dueDestinations(polling)
 			if err != nil && !failing && polling.Err() == nil {
 				d.log.Error("failed to poll for due jobs", "work", "ERP hand-overs", "err", err)
@@ -67,6 +69,7 @@ func (d *Dispatcher) Start() {
 			for _, name := range names {
 				d.startLane(ctx, name)
 			}
+			return failing || len(names) > 0
 		})
 	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -37,6 +38,9 @@ func (w *HealthWatcher) Pass(ctx context.Context) (more bool, err error) {
 	list, err := s.Destinations(ctx)
 	if err != nil {
 		return false, err
+	}
+	if len(states) > 0 {
+		projection.Repeat(ctx) // a secret can change outside the database
 	}
 	previous := w.secrets
 	w.secrets = map[string][sha256.Size]byte{}

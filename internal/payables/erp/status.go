@@ -18,6 +18,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // ageGroups lists the pause between two sweeps for the hand-overs that have been watched for at least a given time.
@@ -57,6 +58,7 @@ type sweep struct {
 // Poll is a projection that gives a turn at reading statuses to each destination that is due. Only one gateway gets the
 // turn, and makes one request at a time.
 func (s *Store) Poll(ctx context.Context) (more bool, err error) {
+	projection.Repeat(ctx) // turns are too frequent for a timer, which would wake every job
 	return runIndependently(func(busy []string) (passes, error) { return s.claimTurns(ctx, busy) })
 }
 
@@ -68,7 +70,7 @@ func (s *Store) claimTurns(ctx context.Context, busy []string) (passes, error) {
 	}
 	now := s.Now()
 	claims, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[claim], `
-		update erp_destination set status_due_at = $2 where name in (
+		update erp_destination set status_due_at = $2, status_xids = array[pg_current_xact_id()::xid] where name in (
 			select name from erp_destination where (status_due_at is null or status_due_at <= $1) and name <> all($3)
 			for no key update skip locked)
 		returning name, coalesce(status_sweeps, '{}')`, now, now.Add(turnLease), busy)
@@ -131,7 +133,8 @@ func (s *Store) endTurn(ctx context.Context, name string, state *sweeps) error {
 	defer cancel()
 	next := slices.MinFunc(state.Groups[:], func(a, b sweep) int { return a.Due.Compare(b.Due) }).Due
 	if _, err := s.Pool.Exec(ctx, `
-		update erp_destination set status_sweeps = $2, status_due_at = greatest($3::timestamptz, $4::timestamptz)
+		update erp_destination set status_sweeps = $2, status_due_at = greatest($3::timestamptz, $4::timestamptz),
+			status_xids = status_xids || pg_current_xact_id()::xid
 		where name = $1 and status_due_at is not null`, name, state, next, s.Now().Add(turnPause)); err != nil {
 		return fmt.Errorf("store the status cursors: %w", err)
 	}

@@ -1,5 +1,6 @@
 // Package periodic runs and stops background jobs. [Run] and [RunDelayed] repeat a job at a fixed interval, [Poll]
-// also runs it on demand, and a [Group] starts goroutines and waits for them at shutdown.
+// also runs it on demand, [Follow] runs it only after a change, and a [Group] starts goroutines and waits for them at
+// shutdown.
 package periodic
 
 import (

@@ -37,8 +37,10 @@ type Aggregator struct {
 	setAside error           // the deliveries that the current pass has set aside
 }
 
+// CommitLag is the age at which a delivery is counted. Most commit sooner, including the batches of duplicates.
+const CommitLag = 1500 * time.Millisecond
+
 const (
-	commitLag    = 1500 * time.Millisecond // most deliveries commit sooner, including the batches of duplicates
 	hoursPerPass = 24
 	maxHistory   = 20 * 365 * 24 * time.Hour // bounds the work if an ID does not start with a plausible time
 )
@@ -48,7 +50,7 @@ func (a *Aggregator) Pass(ctx context.Context) (more bool, err error) {
 	now := a.Gateway.Now()
 	// A failure in one step or hour must not hold up the others.
 	a.setAside = nil
-	stalled := unlessOvertaken(a.advance(ctx, now.Add(-commitLag).Truncate(time.Millisecond)))
+	stalled := unlessOvertaken(a.advance(ctx, now.Add(-CommitLag).Truncate(time.Millisecond)))
 	failed := errors.Join(stalled, a.retry(ctx))
 	hours, err := dueHours(ctx, a.Gateway.Pool, now, hoursPerPass)
 	for _, h := range hours {
@@ -59,7 +61,7 @@ func (a *Aggregator) Pass(ctx context.Context) (more bool, err error) {
 		failed = errors.Join(failed, err)
 	}
 	if stalled != nil {
-		failed = errors.Join(failed, markIncomplete(ctx, a.Gateway.Pool, now.Add(-commitLag), now))
+		failed = errors.Join(failed, markIncomplete(ctx, a.Gateway.Pool, now.Add(-CommitLag), now))
 	}
 	if err = errors.Join(err, failed, a.setAside); err != nil {
 		return false, unlessOvertaken(err)

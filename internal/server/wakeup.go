@@ -1,0 +1,46 @@
+package server
+
+import (
+	"slices"
+
+	"github.com/edigw/edigw/internal/payables"
+	"github.com/edigw/edigw/internal/platform/wakeup"
+	"github.com/edigw/edigw/lease"
+)
+
+// timers lists the stored times at which a poller of the core gets work without a write: retries, deadlines and the ends
+// of leases. Work whose time is not listed starts up to 30 seconds late.
+var timers = []string{
+	`select due_at from job`,
+	`select due_at from effect where state in (1, 2)`,
+	`select due_at from effect_pause`,
+	`select due_at from subscription_stream`,
+	`select due_at from subscription_event where state = 1`,
+	`select due_at from outbound_message`,
+	`select due_at from service_health`,
+	`select greatest(due_at, not_before) from report_recount`,
+}
+
+// heartbeats lists the transactions that an idle gateway commits every few seconds. The one that records a restore
+// also writes a checkpoint, but is no heartbeat.
+var heartbeats = []string{
+	`select xmin from node n where not exists (select from node_return r where r.xmin = n.xmin)`,
+	`select xmin from source_status`,
+	payables.Heartbeats,
+}
+
+// newWatcher creates the wake-up that all pollers share. startMaintenance starts it.
+func (s *Server) newWatcher() {
+	directory := s.Admin.directory
+	s.changes = &wakeup.Watcher{Pool: s.database.Pool, Now: s.clock.Now, Log: s.log,
+		Timers: slices.Concat(timers, payables.Timers()), Heartbeats: heartbeats, Version: directory.Counter}
+	directory.Changes = s.changes
+	s.Admin.ring.Changes = s.changes
+}
+
+// addWorkers adds count workers for a queue. startWork starts them.
+func (s *Server) addWorkers(queue lease.Source, count int) *lease.Workers {
+	w := &lease.Workers{Source: queue, Count: count, Term: s.config.WorkLease, Changes: s.changes, Log: s.log}
+	s.workers = append(s.workers, w)
+	return w
+}
