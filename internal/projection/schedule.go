@@ -49,10 +49,14 @@ func Repeat(ctx context.Context) {
 func (r *Runner) repeat(ctx context.Context, j *job) {
 	var asked atomic.Bool
 	ctx = context.WithValue(ctx, repeatKey{}, &asked)
-	periodic.Follow(ctx, j.Interval, r.Changes, j.wake, func(bool) (again bool) {
+	periodic.Follow(ctx, j.Interval, r.Changes, j.wake, func(woken bool) (again bool) {
 		before := new(j.upToDateAt())
 		j.current.Store(before)
-		j.resting.Store(nil)
+		previous := j.resting.Swap(nil)
+		wasIdle := previous != nil && !previous.Confirmed().IsZero()
+		if wasIdle && j.After != "" && !woken {
+			return true // the same change has woken the projection in After, which is about to wake this one
+		}
 		epoch, began := r.Changes.Epoch(), time.Now()
 		if j.Feature.isUnused(ctx, epoch) {
 			j.current.Store(&began)
