@@ -306,6 +306,9 @@ bench-keys: setup ## Measure how stored keys affect the receive rate. The defaul
 bench-scan: ## Compare a scan of 100,000 files with only reading and mapping them (for a shorter run: ARGS='-files 10000')
 	go run ./bench/scan $(ARGS)
 
+bench-matching: ## Compare the CPU time for ten times the lines of a credit, or the orders of a collective invoice, with that for the smaller case
+	go test -run '^$$' -bench Growth ./internal/payables/matching/chain
+
 bench-import: setup ## Compare the time to import 100,000 old files with that for 10,000, and measure peak memory (for a shorter run: ARGS='-files 10000')
 	go run ./bench/importfiles $(ARGS)
 

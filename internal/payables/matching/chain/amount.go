@@ -35,7 +35,7 @@ var freight = regexp.MustCompile(`(?i)^\W*(freight|shipping|carriage|postage|tra
 
 // orderedCharges returns the charges that the order allows: those of its header, and its freight lines unless
 // an invoice bills them as lines.
-func (o *order) orderedCharges(byPool map[*pool][]*billed) decimal.Decimal {
+func (o *order) orderedCharges(byPool debitsByPool) decimal.Decimal {
 	sum := o.charges
 	for _, p := range o.pools {
 		if byPool[p] == nil && p.booked.IsZero() && freight.MatchString(p.lines[0].Description) {
@@ -46,7 +46,7 @@ func (o *order) orderedCharges(byPool map[*pool][]*billed) decimal.Decimal {
 }
 
 // boundAmounts sets the bound of each invoice.
-func (o *order) boundAmounts(invoices []*member, byPool map[*pool][]*billed) {
+func (o *order) boundAmounts(invoices []*member, byPool debitsByPool) {
 	if len(invoices) == 0 {
 		return
 	}
@@ -126,7 +126,7 @@ func (o *order) addLines(m *member) (unidentified decimal.Decimal) {
 			p.charges = p.charges.Sub(allowed)
 			goods = goods.Add(allowed)
 		}
-		if b.measured && !b.quantity.Equal(b.stated) { // the rest has been credited, or was billed before
+		if b.measured && !b.stated.IsZero() && !b.quantity.Equal(b.stated) { // the rest has been credited, or was billed before
 			asked = asked.Mul(b.quantity).Div(b.stated)
 			goods = goods.Mul(b.quantity).Div(b.stated)
 		}
@@ -164,13 +164,11 @@ func (m *member) adjustment() decimal.Decimal {
 	if m.Adjustment.IsZero() || len(m.Lines) == 0 { // a total without lines includes the charges
 		return m.Surplus
 	}
-	var own, all decimal.Decimal
+	var own decimal.Decimal
 	for _, l := range m.lines {
 		own = own.Add(l.Total.Decimal())
 	}
-	for i := range m.Lines {
-		all = all.Add(m.Lines[i].Total.Decimal())
-	}
+	all := m.lineIndex().lineSum()
 	if len(m.lines) == len(m.Lines) || all.IsZero() {
 		return m.Adjustment.Add(m.Surplus)
 	}

@@ -55,19 +55,54 @@ type Link struct {
 // with that number, the documents that cite them, and the documents that cite those in turn; others are ignored. The
 // result is empty if there is no such order.
 func Compare(number string, docs []*Document, o Options) []Link {
-	links := compareOnce(number, docs, o)
+	return new(Comparer).Compare(number, docs, o)
+}
+
+// Comparer compares orders that may share documents. It indexes a shared document once, so that the work for a collective
+// invoice grows linearly with its orders. The documents must not change while it is in use. The zero value is ready to use.
+// It is not safe for concurrent use.
+type Comparer struct {
+	indexes map[*Document]*lineIndex
+}
+
+func (c *Comparer) index(d *Document) *lineIndex {
+	if c.indexes == nil {
+		c.indexes = map[*Document]*lineIndex{}
+	}
+	if c.indexes[d] == nil {
+		c.indexes[d] = indexLines(d)
+	}
+	return c.indexes[d]
+}
+
+// Size returns an upper limit for the documents and lines that Compare reads for the order, once they are indexed.
+func (c *Comparer) Size(number string, docs []*Document) int {
+	size := len(docs)
+	for _, d := range docs {
+		x := c.index(d)
+		size += len(x.orderless)
+		for _, spelling := range x.spellingsOf(number) {
+			size += len(x.orders[spelling].lines)
+		}
+	}
+	return size
+}
+
+// Compare is like the function [Compare].
+func (c *Comparer) Compare(number string, docs []*Document, o Options) []Link {
+	links := c.compareOnce(number, docs, o)
 	if o.late = findLatecomers(links, o.Decisions); o.late.invoices != nil {
-		if again := compareOnce(number, docs, o); slices.ContainsFunc(again, o.late.exceeds) {
+		if again := c.compareOnce(number, docs, o); slices.ContainsFunc(again, o.late.exceeds) {
 			return again
 		}
 	}
 	return links
 }
 
-func compareOnce(number string, docs []*Document, o Options) []Link {
+func (c *Comparer) compareOnce(number string, docs []*Document, o Options) []Link {
 	all := make([]*member, len(docs))
 	for i, d := range docs {
-		all[i] = &member{Document: d, state: d.State}
+		all[i] = &member{Document: d, index: c.index(d), state: d.State}
 	}
 	slices.SortFunc(all, func(a, b *member) int { return Sequence(a.Document, b.Document) })
 	applySentRevisions(all)

@@ -17,7 +17,7 @@ import (
 
 // parse builds a document from "KIND NUMBER key=value …; line; line". A line is "ITEM QUANTITY key=value …", where
 // ITEM is a GTIN or "-". Documents cite the order PO unless they have order=.
-func parse(t *testing.T, position int, text string) *chain.Document {
+func parse(t testing.TB, position int, text string) *chain.Document {
 	t.Helper()
 	number := func(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
 	parts := strings.Split(text, ";")

@@ -15,6 +15,7 @@ type advice struct {
 	position    int
 	number      string
 	lineNumbers map[string]bool
+	unread      []*member // the parts that lineNumbers does not cover yet
 	quantities  map[*pool]decimal.Decimal
 	ssccs       []string
 

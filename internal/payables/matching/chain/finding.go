@@ -89,6 +89,7 @@ const maxPerCode = 50
 // member is a document while it is being compared.
 type member struct {
 	*Document
+	index    *lineIndex // see lineIndex
 	state    State
 	lines    []*Line // those that belong to the order
 	findings []Finding
@@ -101,6 +102,7 @@ type member struct {
 	// The remaining fields are for invoices.
 	unverified string // why a part of it could not be compared, not even by value
 	debits     []*billed
+	citation   *citation       // of its header; see citationOf
 	settled    bool            // it has been credited in full, or is such a credit
 	refunds    []*member       // the credits that cite only this invoice
 	refunded   decimal.Decimal // their total
@@ -114,6 +116,13 @@ type member struct {
 	unordered   []*billed       // its lines for items that the order does not have
 	rebate      decimal.Decimal // the credits for it that take no goods back
 	valueCredit decimal.Decimal // those that do not say whether they do
+}
+
+func (m *member) lineIndex() *lineIndex {
+	if m.index == nil {
+		m.index = indexLines(m.Document)
+	}
+	return m.index
 }
 
 // add records a finding about l, or about the whole document if l is nil.

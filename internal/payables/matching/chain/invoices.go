@@ -2,7 +2,6 @@ package chain
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/shopspring/decimal"
 
@@ -13,7 +12,7 @@ import (
 type billed struct {
 	*Line
 	invoice   *member
-	citing    []*member       // the invoices that a credit or debit note cites
+	citing    *citation       // the invoices that a credit or debit note cites
 	found     []*orderLine    // the candidates, of which line is the one whose unit fits
 	line      *orderLine      // nil if there is none
 	quantity  decimal.Decimal // in base units, less the credits that cite the invoice
@@ -45,10 +44,10 @@ func (o *order) bill(invoices []*member) {
 		}
 	}
 	byPool, debitNotes := o.findAdjustments(invoices, index)
+	values := debitValues{}
 	for _, c := range credits {
-		cited := c.citedInvoices()
-		c.citing = index.cited(cited)
-		if c.invoice.Effect == msgtype.Credit && len(c.citing) == 0 && slices.ContainsFunc(cited, Reference.isInvoice) {
+		c.citing = o.citationOf(c, index)
+		if c.invoice.Effect == msgtype.Credit && c.citing.onlyUnknown {
 			c.invoice.note(c.Line, NotCounted, "the credited invoice is not on record for order %s, so it was not counted either", o.number)
 			c.measured, c.byValue = false, false
 		}
@@ -56,14 +55,14 @@ func (o *order) bill(invoices []*member) {
 			o.rebate(c)
 		}
 		if c.measured {
-			o.credit(c, byPool[c.line.pool], debitNotes)
+			o.credit(c, byPool, debitNotes, values)
 		}
 	}
 	for _, c := range credits {
 		if c.byValue {
-			o.creditValue(c)
-			if len(c.citing) == 1 {
-				c.citing[0].valueCredit = c.citing[0].valueCredit.Add(c.worth)
+			o.creditValue(c, values)
+			if cited := c.citing.invoices; len(cited) == 1 {
+				cited[0].valueCredit = cited[0].valueCredit.Add(c.worth)
 			}
 		}
 	}
@@ -80,7 +79,7 @@ func (o *order) bill(invoices []*member) {
 			switch {
 			case b.line == nil || b.credited:
 			case b.adjustment:
-				o.checkSurcharge(b, byPool[b.line.pool])
+				o.checkSurcharge(b, byPool)
 			default:
 				o.checkLine(b)
 			}
@@ -214,10 +213,10 @@ func (o *order) assign(m *member, l *Line) *billed {
 	return b
 }
 
-// findAdjustments marks the lines of debit notes that bill a price difference. It returns them, and the other debit
-// lines by pool. An adjustment needs invoices for at least its quantity; otherwise it bills goods.
-func (o *order) findAdjustments(invoices []*member, index *invoiceIndex) (byPool map[*pool][]*billed, adjustments []*billed) {
-	byPool = map[*pool][]*billed{}
+// findAdjustments marks the lines of debit notes that bill a price difference. It returns the other debit lines,
+// and them. An adjustment needs invoices for at least its quantity; otherwise it bills goods.
+func (o *order) findAdjustments(invoices []*member, index *invoiceIndex) (byPool, adjustments debitsByPool) {
+	byPool, adjustments = debitsByPool{}, debitsByPool{}
 	for _, notes := range []bool{false, true} {
 		for _, m := range invoices {
 			for _, b := range m.debits {
@@ -225,13 +224,13 @@ func (o *order) findAdjustments(invoices []*member, index *invoiceIndex) (byPool
 					continue
 				}
 				if notes {
-					b.citing = index.cited(b.citedInvoices())
-					b.adjustment = o.isSurcharge(b, byPool[b.line.pool])
+					b.citing = o.citationOf(b, index)
+					b.adjustment = o.isSurcharge(b, byPool)
 				}
 				if b.adjustment {
-					adjustments = append(adjustments, b)
+					adjustments.add(b)
 				} else {
-					byPool[b.line.pool] = append(byPool[b.line.pool], b)
+					byPool.add(b)
 				}
 			}
 		}
@@ -239,26 +238,17 @@ func (o *order) findAdjustments(invoices []*member, index *invoiceIndex) (byPool
 	return byPool, adjustments
 }
 
-func (o *order) isSurcharge(b *billed, debits []*billed) bool {
-	var invoiced decimal.Decimal
-	for _, d := range debits {
-		if d.invoice != b.invoice && (len(b.citing) == 0 || b.cites(d)) {
-			invoiced = invoiced.Add(d.quantity)
-		}
-	}
+func (o *order) isSurcharge(b *billed, debits debitsByPool) bool {
+	invoiced := debits.invoicedBefore(b)
 	c := b.againstOrder(o.Tolerance)
 	return c.actual.LessThan(c.expected) && b.adjustsPrice(debits, o.Tolerance) &&
 		invoiced.IsPositive() && b.quantity.LessThanOrEqual(plus(invoiced, o.Tolerance))
 }
 
 // credit deducts the credit line c from the invoice lines for the same item.
-func (o *order) credit(c *billed, debits, adjustments []*billed) {
+func (o *order) credit(c *billed, debits, adjustments debitsByPool, values debitValues) {
 	p := c.line.pool
-	for _, b := range adjustments {
-		if b.line.pool == p && c.cites(b) && c.quantity.Equal(b.quantity) && c.samePrice(b, o.Tolerance) {
-			b.credited = true
-		}
-	}
+	o.creditAdjustments(c, adjustments)
 	if !c.estimated && c.adjustsPrice(debits, o.Tolerance) {
 		c.invoice.add(c.Line, Finding{Code: NotCounted, OrderLine: c.line.label()},
 			"the credited price is neither the ordered nor an invoiced price, so the line is a price adjustment and frees no quantity")
@@ -266,13 +256,16 @@ func (o *order) credit(c *billed, debits, adjustments []*billed) {
 		return
 	}
 	left := c.quantity
-	for _, b := range debits {
-		if taken := decimal.Min(left, b.quantity); c.cites(b) && taken.IsPositive() {
-			left, b.quantity = left.Sub(taken), b.quantity.Sub(taken)
-			b.credited = b.quantity.IsZero()
+	for cited := debits.citedBy(c); left.IsPositive(); {
+		b := cited.firstOpen()
+		if b == nil {
+			break
 		}
+		taken := decimal.Min(left, b.quantity)
+		left = left.Sub(taken)
+		values.deduct(b, taken)
 	}
-	if o.followsRejected(c) {
+	if c.citing.rejected { // it then frees nothing for others
 		return
 	}
 	p.credited = p.credited.Add(left)
@@ -281,34 +274,46 @@ func (o *order) credit(c *billed, debits, adjustments []*billed) {
 	c.release(left, o.Tolerance)
 	if !c.byValue {
 		c.worth = left.Mul(p.netValue)
-		o.creditValue(c) // the cited invoice may have billed the item in a line that was counted by value
+		o.creditValue(c, values) // the cited invoice may have billed the item in a line that was counted by value
+	}
+}
+
+// creditAdjustments cancels the cited price adjustments that have the quantity and the price of c.
+func (o *order) creditAdjustments(c *billed, adjustments debitsByPool) {
+	for _, note := range adjustments.citedBy(c).invoices {
+		prices := note.withQuantity(c.quantity)
+		if prices == nil {
+			continue
+		}
+		for g := range prices.agreeing(c, o.Tolerance) {
+			for _, b := range g.lines {
+				b.credited = true
+			}
+			g.lines = nil
+		}
 	}
 }
 
 // creditValue deducts the amount of a credit line from the values of the invoices that it cites, or else of all.
-func (o *order) creditValue(c *billed) {
+func (o *order) creditValue(c *billed, values debitValues) {
 	left := c.worth
-	for _, m := range append(c.citing, c.invoice) {
-		if left.IsPositive() {
-			taken := decimal.Min(left, m.added())
-			left, m.offset = left.Sub(taken), m.offset.Add(taken)
+	for _, m := range c.citing.withOwn {
+		if !left.IsPositive() {
+			break
 		}
+		taken := decimal.Min(left, m.addedWith(values.of(m)))
+		left, m.offset = left.Sub(taken), m.offset.Add(taken)
 	}
-	if !o.followsRejected(c) {
+	if !c.citing.rejected {
 		o.freed = o.freed.Add(left)
 	}
-}
-
-// followsRejected reports whether c credits a rejected invoice. It then frees nothing for others.
-func (o *order) followsRejected(c *billed) bool {
-	return o.Rejected[c.invoice.ID] || slices.ContainsFunc(c.citing, func(m *member) bool { return o.Rejected[m.ID] })
 }
 
 // rebate deducts a credit line that takes no ordered goods back from the amount of its invoice.
 func (o *order) rebate(c *billed) {
 	m := c.invoice
-	if m.Effect == msgtype.Credit && len(c.citing) == 1 {
-		m = c.citing[0]
+	if m.Effect == msgtype.Credit && len(c.citing.invoices) == 1 {
+		m = c.citing.invoices[0]
 	}
 	if worth, known := o.worth(c.invoice.Document, c.Line); known && !c.byValue {
 		m.rebate = m.rebate.Add(worth)
@@ -322,27 +327,8 @@ func (o *order) reportUnordered(b *billed) {
 
 // adjustsPrice reports whether c, a line of a credit or debit note, is for a price difference. Such a line repeats the
 // quantity although no goods move, at a price that was neither ordered nor invoiced.
-func (c *billed) adjustsPrice(debits []*billed, tolerance decimal.Decimal) bool {
-	return c.againstOrder(tolerance).verdict == differs &&
-		!slices.ContainsFunc(debits, func(b *billed) bool { return c.samePrice(b, tolerance) })
-}
-
-func (c *billed) samePrice(b *billed, tolerance decimal.Decimal) bool {
-	reference := *b.Line
-	reference.Quantities = withPackSizes(b.Line, b.line.Line)
-	return comparePrices(c.Line, c.currency(), &reference, b.currency(), tolerance).verdict == agrees
-}
-
-func (c *billed) citedInvoices() []Reference {
-	if slices.ContainsFunc(c.Cites, Reference.isInvoice) {
-		return c.Cites
-	}
-	return c.invoice.Cites
-}
-
-// cites reports whether c refers to the invoice of b, or is part of it.
-func (c *billed) cites(b *billed) bool {
-	return b.invoice == c.invoice || slices.Contains(c.citing, b.invoice)
+func (c *billed) adjustsPrice(debits debitsByPool, tolerance decimal.Decimal) bool {
+	return c.againstOrder(tolerance).verdict == differs && !debits.hasPriceOf(c, tolerance)
 }
 
 // checkLine counts the quantity of b, and compares it and its price.
@@ -364,10 +350,14 @@ func (o *order) checkLine(b *billed) {
 
 // checkSurcharge adds the price difference that b debits to the price of the invoice that it cites, or else of the
 // first invoice for the item, and reports a sum above the order's price.
-func (o *order) checkSurcharge(b *billed, debits []*billed) {
+func (o *order) checkSurcharge(b *billed, debits debitsByPool) {
 	b.invoice.add(b.Line, Finding{Code: NotCounted, OrderLine: b.line.label()},
 		"the debited price is neither the ordered nor an invoiced price, so the line is a price adjustment and bills no quantity")
-	base := debits[max(0, slices.IndexFunc(debits, b.cites))]
+	invoices := debits.citedBy(b).invoices
+	if len(invoices) == 0 {
+		invoices = debits[b.line.pool].invoices
+	}
+	base := invoices[0].lines[0]
 	c, added := base.againstOrder(o.Tolerance), b.againstOrder(o.Tolerance)
 	if c.verdict == incomparable || !c.per.Value.Equal(added.per.Value) || c.per.Unit != added.per.Unit {
 		b.invoice.fail(b.Line, PriceNotCompared, "the debited price cannot be added to the price in invoice %s", base.invoice.Number)

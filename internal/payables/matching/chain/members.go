@@ -14,26 +14,17 @@ const (
 // selector finds the documents and lines that belong to one order.
 type selector struct {
 	order   string
-	others  []string                // see Options.Others
-	members map[Reference][]*member // those selected so far
-	places  map[*member]*places
-}
-
-// places records which orders the lines of a cited document belong to.
-type places struct {
-	others        bool                // some lines belong, or may belong, to other orders
-	ours, foreign map[ItemNumber]bool // by itemKey
+	others  []string                       // see Options.Others
+	members map[Reference][]*member        // those selected so far
+	ours    map[*member]map[ItemNumber]int // for each of those, the result of ownItems, or nil
 }
 
 // selectMembers returns the documents that belong to the order, and sets their lines. all is sorted by Sequence.
 func selectMembers(order string, others []string, all []*member) []*member {
-	s := &selector{order: order, others: others, members: map[Reference][]*member{}, places: map[*member]*places{}}
+	s := &selector{order: order, others: others, members: map[Reference][]*member{}, ours: map[*member]map[ItemNumber]int{}}
 	// A document can belong through one that it cites: a credit note through an invoice, and that through a despatch
 	// advice. The cited documents are therefore selected first.
-	late := func(m *member) bool {
-		return len(m.Orders) == 0 && (slices.ContainsFunc(m.Cites, Reference.isInvoice) ||
-			slices.ContainsFunc(m.Lines, func(l Line) bool { return slices.ContainsFunc(l.Cites, Reference.isInvoice) }))
-	}
+	late := func(m *member) bool { return len(m.Orders) == 0 && m.lineIndex().citesInvoice }
 	for _, second := range []bool{false, true} {
 		for _, m := range all {
 			if late(m) == second {
@@ -41,7 +32,10 @@ func selectMembers(order string, others []string, all []*member) []*member {
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(m *member) bool { return s.places[m] == nil })
+	return slices.DeleteFunc(slices.Clone(all), func(m *member) bool {
+		_, selected := s.ours[m]
+		return !selected
+	})
 }
 
 // names returns the relation of a cited order number. Another spelling belongs only if no other order fits it.
@@ -59,10 +53,17 @@ func (s *selector) names(cited string) relation {
 
 // header returns the relation of the orders in the header of m. If there are none, it uses the orders in the lines,
 // provided that the lines cite nothing but this order: a line that cites nothing, such as freight, is then for it too.
-func (s *selector) header(m *member) relation {
+func (s *selector) header(m *member, spellings []string) relation {
 	var relations []relation
-	for _, number := range m.Orders {
-		relations = append(relations, s.names(number))
+	others := len(m.Orders)
+	for _, number := range spellings {
+		if n := m.index.orders[number].inHeader; n > 0 {
+			relations = append(relations, s.names(number))
+			others -= n
+		}
+	}
+	if others > 0 {
+		relations = append(relations, elsewhere)
 	}
 	for i := 0; i < len(m.Lines) && len(m.Orders)+len(m.Cites) == 0; i++ {
 		switch l := &m.Lines[i]; {
@@ -83,20 +84,25 @@ func (s *selector) header(m *member) relation {
 
 // consider selects m if its header or one of its lines belongs to the order.
 func (s *selector) consider(m *member) {
-	p, header := &places{ours: map[ItemNumber]bool{}, foreign: map[ItemNumber]bool{}}, s.header(m)
+	spellings := m.lineIndex().spellingsOf(s.order)
+	header := s.header(m, spellings)
+	var inHeader citedMembers
+	if len(m.Lines) == 0 || len(m.index.loose) > 0 {
+		inHeader = s.resolve(m.Cites)
+	}
 	selected := header != elsewhere ||
-		len(m.Orders) == 0 && len(m.Lines) == 0 && s.throughCited(m.Cites, ItemNumber{}) != elsewhere
+		len(m.Orders) == 0 && len(m.Lines) == 0 && s.throughCited(inHeader, &Line{}) != elsewhere
 	m.doubtful = header == uncertain
-	for i := range m.Lines {
+	for _, i := range s.candidateLines(m.index, spellings, header, inHeader) {
 		l := &m.Lines[i]
 		report := m.fail
 		if m.credits(l) {
 			report = m.note
 		}
-		switch s.relationOf(m, l, header) {
+		switch s.relationOf(m, l, header, inHeader) {
 		case belongs:
-			selected, m.lines, p.ours[l.itemKey()] = true, append(m.lines, l), true
-			continue
+			selected = true
+			m.lines = append(m.lines, l)
 		case uncertain:
 			selected = true
 			if m.state == Live {
@@ -107,47 +113,125 @@ func (s *selector) consider(m *member) {
 				report(l, LineNotCompared, "the line cites no order")
 			}
 		}
-		p.others, p.foreign[l.itemKey()] = true, true
 	}
 	if selected {
-		s.members[m.Self()], s.places[m] = append(s.members[m.Self()], m), p
+		s.members[m.Self()] = append(s.members[m.Self()], m)
+		s.ours[m] = nil
 	}
 }
 
-func (s *selector) relationOf(m *member, l *Line, header relation) relation {
+// candidateLines returns the indexes of a document's lines in ascending order, except those that certainly belong elsewhere.
+func (s *selector) candidateLines(x *lineIndex, spellings []string, header relation, cited citedMembers) (list []int) {
+	for _, number := range spellings {
+		list = append(list, x.orders[number].lines...)
+	}
+	switch {
+	case header != elsewhere:
+		list = append(list, x.orderless...)
+	case len(x.Orders) > 0:
+	case len(x.byCited) < len(s.members):
+		list = append(list, s.looseCandidates(x, cited)...)
+		for r, lines := range x.byCited {
+			if s.members[r] != nil {
+				list = append(list, lines...)
+			}
+		}
+	default:
+		list = append(list, s.looseCandidates(x, cited)...)
+		for r := range s.members {
+			list = append(list, x.byCited[r]...)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// looseCandidates is like candidateLines, for the lines whose only link to an order is a document that the header cites.
+func (s *selector) looseCandidates(x *lineIndex, cited citedMembers) []int {
+	if len(cited.list) == 0 && len(x.Cites) > 0 {
+		return nil
+	}
+	if cited.missing || !cited.mixed {
+		return x.loose
+	}
+	// Any other line is for an item that the cited documents have only for other orders.
+	list := slices.Clone(x.looseNotIn(cited.list[0].index))
+	for _, m := range cited.list {
+		for item := range s.ownItems(m) {
+			list = append(list, x.looseByItem()[item]...)
+		}
+	}
+	return list
+}
+
+func (s *selector) relationOf(m *member, l *Line, header relation, cited citedMembers) relation {
 	switch {
 	case l.Order != "":
 		return s.names(l.Order)
 	case header == belongs, header == elsewhere && len(m.Orders) > 0:
 		return header
 	}
-	cites := l.Cites
-	if len(cites) == 0 {
-		cites = m.Cites
+	if len(l.Cites) > 0 {
+		cited = s.resolve(l.Cites)
 	}
-	r := s.throughCited(cites, l.itemKey())
+	r := s.throughCited(cited, l)
 	if len(m.Orders) > 0 && r != belongs {
 		return uncertain
 	}
 	return r
 }
 
-// throughCited returns the relation of a line for item, given the documents that it cites.
-func (s *selector) throughCited(cites []Reference, item ItemNumber) relation {
-	var found, missing, mixed, ours, foreign bool
+// citedMembers holds the selected documents that some references name.
+type citedMembers struct {
+	list    []*member
+	missing bool // a reference names none
+	mixed   bool // one has lines that belong, or may belong, to other orders
+}
+
+func (s *selector) resolve(cites []Reference) (c citedMembers) {
 	for _, r := range cites {
-		missing = missing || len(s.members[r]) == 0
-		for _, cited := range s.members[r] {
-			p := s.places[cited]
-			found, mixed = true, mixed || p.others
-			ours, foreign = ours || p.ours[item], foreign || p.foreign[item]
+		c.missing = c.missing || len(s.members[r]) == 0
+		for _, m := range s.members[r] {
+			c.list = append(c.list, m)
+			c.mixed = c.mixed || len(m.lines) < len(m.Lines)
 		}
 	}
+	return c
+}
+
+// throughCited returns the relation of a line, given the documents that it cites.
+func (s *selector) throughCited(cited citedMembers, l *Line) relation {
 	switch {
-	case !found, foreign && !ours && !missing:
+	case len(cited.list) == 0:
 		return elsewhere
-	case !missing && (!mixed || ours && !foreign):
+	case cited.missing:
+		return uncertain
+	case !cited.mixed:
+		return belongs
+	}
+	var ours, foreign bool
+	item := l.itemKey()
+	for _, m := range cited.list {
+		own := s.ownItems(m)[item]
+		ours = ours || own > 0
+		foreign = foreign || m.index.itemCounts()[item] > own
+	}
+	switch {
+	case foreign && !ours:
+		return elsewhere
+	case ours && !foreign:
 		return belongs
 	}
 	return uncertain
+}
+
+// ownItems returns, for each itemKey, how many lines of a selected document belong to the order.
+func (s *selector) ownItems(m *member) map[ItemNumber]int {
+	if s.ours[m] == nil {
+		s.ours[m] = map[ItemNumber]int{}
+		for _, l := range m.lines {
+			s.ours[m][l.itemKey()]++
+		}
+	}
+	return s.ours[m]
 }

@@ -34,6 +34,24 @@ func normalise(number string, split bool) string {
 	return b.String()
 }
 
+// NumberSet is a set of document numbers that ignores their spelling. The zero value is empty.
+type NumberSet struct {
+	index    numberIndex[string]
+	hasEmpty bool // index omits the empty number
+}
+
+// Add adds a number.
+func (s *NumberSet) Add(number string) {
+	s.index.add(number, number)
+	s.hasEmpty = s.hasEmpty || number == ""
+}
+
+// Has reports whether [SameNumber] holds for the number and a member.
+func (s *NumberSet) Has(number string) bool {
+	return number == "" && s.hasEmpty ||
+		slices.ContainsFunc(s.index.findAll(number), func(member string) bool { return SameNumber(number, member) })
+}
+
 // numberIndex finds values by a document number in any spelling.
 type numberIndex[T comparable] struct {
 	spellings [3]map[string][]T
@@ -52,6 +70,14 @@ func (x *numberIndex[T]) add(number string, value T) {
 			x.spellings[i][key] = append(list, value)
 		}
 	}
+}
+
+// findAll returns the values that have this number in any spelling, some of them repeatedly.
+func (x *numberIndex[T]) findAll(number string) (list []T) {
+	for i, key := range spellingsOf(number) {
+		list = append(list, x.spellings[i][key]...)
+	}
+	return list
 }
 
 // find returns the values that have exactly this number, or else those that have it in another spelling.

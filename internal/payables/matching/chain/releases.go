@@ -89,7 +89,7 @@ func compareFamily(family [][]*member, options Options) {
 	again := slices.Clone(all)
 	for i, m := range all {
 		if !loose[m] {
-			again[i] = &member{Document: m.Document, state: m.state, lines: m.lines}
+			again[i] = &member{Document: m.Document, index: m.index, state: m.state, lines: m.lines}
 		}
 	}
 	sum.learnPackSizes(again)

@@ -45,7 +45,7 @@ func mismatch(findings []Finding) *Finding {
 
 // result returns the result of an invoice, whose findings are sorted, and the reason for it.
 func (m *member) result() (Result, string) {
-	onlyCredits := m.Effect == msgtype.Credit && !slices.ContainsFunc(m.Lines, func(l Line) bool { return !m.credits(&l) })
+	onlyCredits := m.Effect == msgtype.Credit && !m.lineIndex().hasDebit
 	switch f := mismatch(m.findings); {
 	case f != nil:
 		return Mismatch, f.Message

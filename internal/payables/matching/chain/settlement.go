@@ -25,9 +25,11 @@ func indexInvoices(invoices []*member) *invoiceIndex {
 }
 
 func (x *invoiceIndex) cited(references []Reference) (list []*member) {
+	seen := map[*member]bool{}
 	for _, r := range references {
 		for _, m := range x.find(r.Number) {
-			if r.isInvoice() && !slices.Contains(list, m) {
+			if r.isInvoice() && !seen[m] {
+				seen[m] = true
 				list = append(list, m)
 			}
 		}
@@ -38,10 +40,12 @@ func (x *invoiceIndex) cited(references []Reference) (list []*member) {
 // total returns the document's total with tax or, failing that, without.
 func (d *Document) total() documents.Number { return firstValid(d.GrossTotal, d.NetTotal) }
 
-// taxFactor returns the ratio of the totals with and without tax.
+// taxFactor returns the ratio of the totals with and without tax, or 1 if they give none. It is always positive.
 func (d *Document) taxFactor() decimal.Decimal {
 	if d.NetTotal.Sign() > 0 && d.GrossTotal.Sign() > 0 {
-		return d.GrossTotal.Decimal().Div(d.NetTotal.Decimal())
+		if factor := d.GrossTotal.Decimal().Div(d.NetTotal.Decimal()); factor.IsPositive() { // Div rounds
+			return factor
+		}
 	}
 	return one
 }

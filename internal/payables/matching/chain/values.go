@@ -186,12 +186,18 @@ func (b *billed) value() decimal.Decimal {
 }
 
 // added returns what an invoice adds to the invoiced value of the order.
-func (m *member) added() decimal.Decimal {
-	sum := m.bound.charged.Add(m.bound.tolerated).Sub(m.offset)
+func (m *member) added() decimal.Decimal { return m.addedWith(m.debitValue()) }
+
+// addedWith is like added, given the result of debitValue.
+func (m *member) addedWith(debits decimal.Decimal) decimal.Decimal {
+	return decimal.Max(m.bound.charged.Add(m.bound.tolerated).Sub(m.offset).Add(debits), decimal.Zero)
+}
+
+func (m *member) debitValue() (sum decimal.Decimal) {
 	for _, b := range m.debits {
 		sum = sum.Add(b.value())
 	}
-	return decimal.Max(sum, decimal.Zero)
+	return sum
 }
 
 // checkValues compares the value invoiced up to each invoice with the ordered and despatched values. It starts with the

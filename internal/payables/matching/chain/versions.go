@@ -73,11 +73,22 @@ func (line *orderLine) discardOutdated(m *member, before decimal.Decimal) {
 	}
 }
 
+// continuesLineNumbers reports whether all lines of m have numbers that the advice has not used.
+func (a *advice) continuesLineNumbers(m *member) bool {
+	for _, earlier := range a.unread {
+		for i := range earlier.Lines {
+			a.lineNumbers[trimZeros(earlier.Lines[i].No)] = true
+		}
+	}
+	a.unread = nil
+	return !slices.ContainsFunc(m.Lines, func(l Line) bool { return l.No == "" || a.lineNumbers[trimZeros(l.No)] })
+}
+
 // discardEarlier deducts the quantities that m, whose own are given, states again under the number of an earlier
 // despatch advice. A continuation page is an addition, continues the line numbers, or lists other items or other SSCCs.
 func (a *advice) discardEarlier(m *member, quantities map[*pool]decimal.Decimal) {
 	continues := m.Function == "2" || // UNTDID 1225: addition
-		!slices.ContainsFunc(m.Lines, func(l Line) bool { return l.No == "" || a.lineNumbers[trimZeros(l.No)] })
+		len(a.quantities) == 0 || a.continuesLineNumbers(m)
 	sameUnits := slices.ContainsFunc(m.SSCCs, func(sscc string) bool { return slices.Contains(a.ssccs, sscc) })
 	otherUnits := !sameUnits && len(m.SSCCs) > 0 && len(a.ssccs) > 0
 	repeats := false
@@ -89,9 +100,7 @@ func (a *advice) discardEarlier(m *member, quantities map[*pool]decimal.Decimal)
 		}
 		a.quantities[p] = a.quantities[p].Add(quantity)
 	}
-	for i := range m.Lines {
-		a.lineNumbers[trimZeros(m.Lines[i].No)] = true
-	}
+	a.unread = append(a.unread, m)
 	a.ssccs = append(a.ssccs, m.SSCCs...)
 	const cause = "an earlier despatch advice has the same number and lists the same goods"
 	switch {
