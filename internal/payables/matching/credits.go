@@ -18,11 +18,19 @@ import (
 // Credits tells which verdicts depend on a credit. Matching counts every live credit, but one that is never booked does
 // not make room for another invoice. A credit is a received credit note, or a received invoice with a negative line.
 type Credits struct {
+	// Comparisons, if not nil, can postpone the comparisons of Without, whose results are then incomplete.
+	Comparisons *Comparisons
+
 	q         pgrows.Querier
 	partners  map[string]*partners.Partner
 	decisions DecisionReader
 	reviews   reviews                        // read when they are first needed
 	orders    map[uuid.UUID][]*creditedOrder // by received invoice
+
+	// An invoice for many orders is read and prepared once.
+	docs   map[uuid.UUID]*chain.Document
+	debits map[uuid.UUID]*chain.Document // the results of WithoutCredits
+	shared sharedWork
 }
 
 // creditedOrder lists the documents that are linked to one order number.
@@ -49,6 +57,7 @@ func ReadCredits(ctx context.Context, q pgrows.Querier, byID map[string]*partner
 	var owner string
 	var id, head uuid.UUID
 	var purged, isInvoice, isCredit bool
+	// The links are grouped, so that the lines of an invoice for many orders are searched once.
 	err := pgrows.Each(ctx, q, []any{&order.Partner, &order.Number, &owner, &id, &head, &purged, &isInvoice, &isCredit}, func() {
 		o := byNumber[order]
 		if o == nil {
@@ -64,23 +73,31 @@ func ReadCredits(ctx context.Context, q pgrows.Querier, byID map[string]*partner
 			o.credits = append(o.credits, id)
 		}
 	}, `
-		select o.owner, o.order_number, l.partner_id, l.document_id, l.order_id, l.incomplete, d.received, d.credits and l.state = 'live'
+		with link as (
+			select o.owner, o.order_number, l.* from (
+				select distinct coalesce(home, partner) as owner, order_number
+				from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
+					select home, order_number from match_link
+					where partner_id = partner and not closed and `+pgrows.Seek("document_id", "id")+`) as own) as o
+			cross join lateral (
+				select partner_id, document_id, order_id, incomplete, state from match_link
+				where `+linkHome+` = o.owner and not closed and `+pgrows.Seek("order_number", "o.order_number")+`) as l)
+		select k.owner, k.order_number, l.partner_id, l.document_id, k.order_id, k.incomplete, d.received, d.credits and k.live
 		from (
-			select distinct coalesce(home, partner) as owner, order_number
-			from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
-				select home, order_number from match_link where partner_id = partner and not closed and `+pgrows.Seek("document_id", "id")+`) as own) as o
-		cross join lateral (
-			select partner_id, document_id, order_id, incomplete, state from match_link
-			where `+linkHome+` = o.owner and not closed and `+pgrows.Seek("order_number", "o.order_number")+`) as l
+			select partner_id, document_id, array_agg(owner) as owners, array_agg(order_number) as numbers,
+				array_agg(order_id) as orders, array_agg(incomplete) as incomplete, array_agg(state = 'live') as live
+			from link group by 1, 2) as l
 		cross join lateral (
 			select class = 'invoice' and outbound_id is null as received, class = 'invoice' and outbound_id is null
 				and (summary @> '{"effect": "credit"}' or strpos(lines::text, '"negative":true') > 0) as credits
 			from match_document where partner_id = l.partner_id and `+pgrows.Seek("document_id", "l.document_id")+`) as d
+		cross join lateral unnest(l.owners, l.numbers, l.orders, l.incomplete, l.live) as k (owner, order_number, order_id, incomplete, live)
 		order by l.document_id`, owners, ids)
 	if err != nil {
 		return nil, fmt.Errorf("find the credits of orders: %w", err)
 	}
-	c := &Credits{q: q, partners: byID, decisions: decisions, orders: map[uuid.UUID][]*creditedOrder{}}
+	c := &Credits{q: q, partners: byID, decisions: decisions, orders: map[uuid.UUID][]*creditedOrder{},
+		docs: map[uuid.UUID]*chain.Document{}, debits: map[uuid.UUID]*chain.Document{}}
 	for _, o := range byNumber {
 		for _, id := range o.invoices {
 			if len(o.credits) > 0 {
@@ -131,7 +148,7 @@ func (c *Credits) Without(ctx context.Context, invoice uuid.UUID, booked func(cr
 
 func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.UUID) (links []chain.Link, err error) {
 	if o.docs == nil {
-		if o.docs, err = readSummaries(ctx, c.q, o.members, true); err != nil {
+		if o.docs, err = c.read(ctx, o.members); err != nil {
 			return nil, fmt.Errorf("read the documents of an order: %w", err)
 		}
 		if c.reviews == nil {
@@ -153,13 +170,31 @@ func (c *Credits) compare(ctx context.Context, o *creditedOrder, omitted []uuid.
 			number = d.Number
 		}
 		if slices.Contains(omitted, d.ID) {
-			d = d.WithoutCredits()
+			if _, known := c.debits[d.ID]; !known {
+				c.debits[d.ID] = d.WithoutCredits()
+			}
+			d = c.debits[d.ID]
 		}
 		if d != nil {
 			docs = append(docs, d)
 		}
 	}
-	return chain.Compare(number, docs, o.options), nil
+	return c.Comparisons.compare(&c.shared, input{number, docs, o.options})
+}
+
+// read returns the summaries of those documents that have not been purged.
+func (c *Credits) read(ctx context.Context, refs documents.Refs) (docs []*chain.Document, err error) {
+	missing := slices.DeleteFunc(slices.Clone(refs), func(r documents.Ref) bool { return c.docs[r.ID] != nil })
+	found, err := readSummaries(ctx, c.q, missing, true)
+	for _, d := range found {
+		c.docs[d.ID] = d
+	}
+	for _, r := range refs {
+		if d := c.docs[r.ID]; d != nil {
+			docs = append(docs, d)
+		}
+	}
+	return docs, err
 }
 
 // doubtsAbout returns the warnings and rivals that the links give an invoice.

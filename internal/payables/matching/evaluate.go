@@ -44,17 +44,14 @@ func (b *batch) evaluate(ctx context.Context, orders []*comparison) error {
 		var writes linkWrites
 		for i, c := range list {
 			c.options.Reviews = reviews.of(c.members)
-			docs, err := b.documentsOf(ctx, list[i:])
-			if err == nil {
-				links := chain.Compare(c.number, docs, c.options)
-				b.keepTerms(c, links)
-				err = b.record(ctx, &writes, c, links)
-			}
-			if err != nil {
+			if err := b.evaluateFirst(ctx, &writes, list[i:]); err != nil {
 				return fmt.Errorf("compare order %q: %w", c.number, err)
 			}
+			if b.comparisons.full() {
+				return nil
+			}
 			c.before, c.owners, c.members = nil, nil, nil // frees them before the batch ends
-			if writes.full() || i == len(list)-1 {
+			if !b.comparisons.Postponed() && (writes.full() || i == len(list)-1) {
 				if err := b.flush(ctx, &writes); err != nil {
 					return err
 				}
@@ -62,6 +59,24 @@ func (b *batch) evaluate(ctx context.Context, orders []*comparison) error {
 		}
 	}
 	return nil
+}
+
+// evaluateFirst compares the first of the orders, and queues the changes.
+func (b *batch) evaluateFirst(ctx context.Context, writes *linkWrites, list []*comparison) error {
+	docs, err := b.documentsOf(ctx, list)
+	if err != nil {
+		return err
+	}
+	c, shared := list[0], &b.cache.shared
+	if c.options.TooLarge { // its documents are not cached
+		shared = &sharedWork{}
+	}
+	links, err := b.comparisons.compare(shared, input{c.number, docs, c.options})
+	if err != nil || b.comparisons.Postponed() {
+		return err
+	}
+	b.keepTerms(c, links)
+	return b.record(ctx, writes, c, links)
 }
 
 // optionsOf returns the tolerances of an order's partner. For an order from the ERP, that is the partner of its first
@@ -94,10 +109,21 @@ func (b *batch) documentsOf(ctx context.Context, list []*comparison) ([]*chain.D
 	if slices.ContainsFunc(c.members, func(r documents.Ref) bool { return b.cache.docs[r.ID] == nil }) {
 		var refs documents.Refs
 		lines := 0
+		counted := map[uuid.UUID]bool{}
 		for _, next := range list {
-			if lines += next.lines; lines <= maxLines {
-				refs = append(refs, next.members...)
+			if next.options.TooLarge {
+				continue
 			}
+			for i, r := range next.members {
+				if !counted[r.ID] {
+					counted[r.ID] = true
+					lines += next.lineCounts[i]
+				}
+			}
+			if lines > maxLines {
+				break
+			}
+			refs = append(refs, next.members...)
 		}
 		if err := b.load(ctx, refs); err != nil {
 			return nil, err
@@ -114,8 +140,9 @@ func (b *batch) documentsOf(ctx context.Context, list []*comparison) ([]*chain.D
 
 // cache holds the summaries that a batch has read, because an invoice for many orders is compared with each.
 type cache struct {
-	docs  map[uuid.UUID]*chain.Document
-	lines int
+	docs   map[uuid.UUID]*chain.Document
+	lines  int
+	shared sharedWork
 }
 
 // keep adds new summaries while there is room, which saves reading them back.

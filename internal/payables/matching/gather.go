@@ -21,11 +21,11 @@ type comparison struct {
 	orders       []*orderOnRecord
 	namesakes    []*comparison // all that have its key, including itself
 
-	options chain.Options
-	before  map[uuid.UUID]storedLink
-	members documents.Refs
-	owners  map[uuid.UUID]string // the partners of the members
-	lines   int
+	options    chain.Options
+	before     map[uuid.UUID]storedLink
+	members    documents.Refs
+	owners     map[uuid.UUID]string // the partners of the members
+	lineCounts []int                // likewise, in their order
 }
 
 // has reports whether the order is on record under the partner, in some spelling of the stored number.
@@ -134,6 +134,7 @@ func (c *comparison) choose(dir directory, candidates []*candidate) (invoices do
 			others = append(others, n.number)
 		}
 	}
+	lines := 0
 	for _, d := range candidates {
 		// A closed link belongs to an earlier order with this number.
 		if d.class == "" || c.owners[d.id] != "" || c.before[d.id].Closed || slices.Contains(others, d.cited) || !c.admits(d) {
@@ -142,14 +143,15 @@ func (c *comparison) choose(dir directory, candidates []*candidate) (invoices do
 		ref := documents.Ref{Partner: d.partner, ID: d.id}
 		c.members = append(c.members, ref)
 		c.owners[d.id] = d.partner
-		c.lines += d.lines
+		c.lineCounts = append(c.lineCounts, d.lines)
+		lines += d.lines
 		if d.class == msgtype.Invoice && !d.sent {
 			invoices = append(invoices, ref)
 		}
 	}
 	c.options = dir.optionsOf(c.home, c.members)
 	c.options.Others = others
-	c.options.TooLarge = c.lines > maxLines
+	c.options.TooLarge = lines > maxLines
 	for _, l := range c.before {
 		c.options.Purged = c.options.Purged || l.Incomplete && !l.Closed
 	}

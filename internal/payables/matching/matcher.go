@@ -10,6 +10,8 @@
 //     gather.go, evaluate.go).
 //  3. It writes the changed links, findings and events, and moves the cursor (report.go).
 //
+// A long comparison runs between two attempts of that transaction (transaction.go).
+//
 // An event only says which document to look at, and only released invoices keep an earlier result (terms.go).
 // Reading an event again
 // therefore changes nothing, and the recovery from a restore is to read the feed from its beginning.
@@ -272,11 +274,12 @@ type batch struct {
 	scope         json.RawMessage    // an object whose keys are their partners, which SQL searches faster than an array
 	reviewed      map[uuid.UUID]bool // invoices with a new or overturned rejection, or a newly held despatch advice
 
-	orders  documents.Refs    // the partners and numbers of the orders that it has stored
-	touched map[citation]bool // what its stored documents cite, by storedNumber
-	cache   cache
-	renewal *renewal
-	rewrite documents.Refs // received invoices whose warnings have changed
+	orders      documents.Refs    // the partners and numbers of the orders that it has stored
+	touched     map[citation]bool // what its stored documents cite, by storedNumber
+	cache       cache
+	renewal     *renewal
+	comparisons *Comparisons
+	rewrite     documents.Refs // received invoices whose warnings have changed
 }
 
 func (m *Matcher) newBatch(ctx context.Context, tx pgx.Tx) (*batch, error) {
@@ -322,7 +325,7 @@ func (b *batch) compare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := b.evaluate(ctx, orders); err != nil {
+	if err := b.evaluate(ctx, orders); err != nil || b.comparisons.Postponed() {
 		return err
 	}
 	return b.copyWarnings(ctx)

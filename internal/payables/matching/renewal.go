@@ -26,16 +26,17 @@ type renewal struct {
 
 var errOutdated = errors.New("the summaries of sent orders are outdated")
 
-// transact runs work in a transaction, and again if it meets outdated orders.
+// transact runs work with Transact, and again if it meets outdated orders.
 func (m *Matcher) transact(ctx context.Context, work func(*batch) error) error {
 	r := &renewal{orders: map[uuid.UUID]*chain.Document{}, read: map[uuid.UUID]bool{}, wanted: map[uuid.UUID]bool{}}
 	for {
-		err := projection.Transact(ctx, m.Pool, func(tx pgx.Tx) error {
+		err := Transact(ctx, m.Pool, func(tx pgx.Tx, comparisons *Comparisons) error {
 			b, err := m.newBatch(ctx, tx)
 			if err != nil {
 				return err
 			}
 			b.renewal = r
+			b.comparisons = comparisons
 			if err := work(b); err != nil || len(r.wanted) == 0 {
 				return err
 			}

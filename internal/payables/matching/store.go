@@ -105,11 +105,11 @@ func (s Store) chains(ctx context.Context, partner string, ids []uuid.UUID, cite
 	if err != nil {
 		return nil, err
 	}
-	var linked []string
+	var linked chain.NumberSet
 	for _, o := range orders {
-		linked = append(linked, o.Number)
+		linked.Add(o.Number)
 	}
-	c.Missing = slices.DeleteFunc(append(cited, more...), func(number string) bool { return isLinked(number, linked) })
+	c.Missing = slices.DeleteFunc(append(cited, more...), func(number string) bool { return linked.Has(storedNumber(number)) })
 	slices.Sort(c.Missing)
 	c.Missing = slices.Compact(c.Missing)
 	c.Orders, c.Truncated = orders[:min(len(orders), MaxOrders)], len(orders) > MaxOrders

@@ -116,6 +116,7 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 		return nil, err
 	}
 	linked := map[uuid.UUID][]string{}
+	spellings := map[uuid.UUID]chain.NumberSet{}
 	for _, l := range links {
 		v := Verdict{Order: l.Number}
 		if v.Result, v.Reason = chain.ResultOf(l.Result, l.Reason, l.Findings); v.Result == chain.Mismatch {
@@ -125,12 +126,17 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 		}
 		consider(l.Document, v)
 		linked[l.Document] = append(linked[l.Document], l.Number)
+		numbers := spellings[l.Document]
+		numbers.Add(l.Number)
+		spellings[l.Document] = numbers
 	}
 	unknown := map[uuid.UUID][]string{}
+	listed := map[documents.Ref]bool{}
 	err = eachCited(ctx, q, invoices, func(id uuid.UUID, r chain.Reference) {
-		switch {
-		case r.Class == documents.ClassOrder && !isLinked(r.Number, linked[id]):
-			if !slices.Contains(unknown[id], r.Number) {
+		switch numbers := spellings[id]; {
+		case r.Class == documents.ClassOrder && !numbers.Has(storedNumber(r.Number)):
+			if ref := (documents.Ref{ID: id, Number: r.Number}); !listed[ref] {
+				listed[ref] = true
 				unknown[id] = append(unknown[id], r.Number)
 			}
 			consider(id, Verdict{Result: chain.OrderUnknown, Order: r.Number, Reason: fmt.Sprintf("order %s is not on record", r.Number)})
@@ -184,11 +190,6 @@ func AcrossPartners(ctx context.Context, q pgrows.Querier, invoices documents.Re
 		return nil, fmt.Errorf("find the orders that span partners: %w", err)
 	}
 	return list, nil
-}
-
-// isLinked reports whether a cited order number is among the stored numbers of a document's links.
-func isLinked(cited string, linked []string) bool {
-	return slices.ContainsFunc(linked, func(number string) bool { return chain.SameNumber(storedNumber(cited), number) })
 }
 
 // maxLinesRead limits the invoices whose lines are read only to tell chain.OrderUnknown from chain.NoOrder. This happens
@@ -269,7 +270,7 @@ func addRivals(ctx context.Context, q pgrows.Querier, links []invoiceLink, verdi
 	for _, l := range links {
 		wanted = append(wanted, documents.Ref{Partner: l.Partner, ID: l.Document})
 	}
-	summaries, err := readSummaries(ctx, q, wanted, false)
+	summaries, err := readSummaries(ctx, q, wanted.Distinct(), false)
 	if err != nil {
 		return err
 	}

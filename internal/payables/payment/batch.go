@@ -30,6 +30,8 @@ type batch struct {
 	pages    map[string]*projection.Page
 	matched  map[string]outbox.Place // the progress of matching
 
+	comparisons *matching.Comparisons
+
 	created documents.Refs             // the new invoices in the pages
 	places  map[uuid.UUID]outbox.Place // of their events
 
@@ -83,6 +85,7 @@ func (b *batch) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	a.credits.Comparisons = b.comparisons
 	// Credit notes go first, because invoices may depend on them.
 	slices.SortStableFunc(list, func(x, y *Payment) int { return min(x.Amount.Sign(), 0) - min(y.Amount.Sign(), 0) })
 	for _, x := range list {
@@ -96,7 +99,12 @@ func (b *batch) run(ctx context.Context) error {
 		if err := a.update(ctx, x); err != nil {
 			return fmt.Errorf("invoice %s: %w", x.Document, err)
 		}
-		b.logStatus(a, x, a.trust.learned[learned:])
+		if !b.comparisons.Postponed() {
+			b.logStatus(a, x, a.trust.learned[learned:])
+		}
+	}
+	if b.comparisons.Postponed() {
+		return nil
 	}
 	b.More = b.More || len(a.recheck) > 0 || len(a.touched) > 0
 	return a.flush(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -149,8 +150,12 @@ func (j *Projection) step(ctx context.Context, ids []string, attempt *projection
 			j.Matcher.Log.Error("failed to read the order numbers of held interchanges", "err", err)
 		}
 	}
-	err = projection.Transact(ctx, j.Pool, func(tx pgx.Tx) error {
+	initial, compared := *b, j.compared
+	err = matching.Transact(ctx, j.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
+		*b = initial
+		j.compared = maps.Clone(compared)
 		b.tx = tx
+		b.comparisons = comparisons
 		b.claimed, err = cursors.Claim(ctx, tx, b.pages, start, lockSpace, func(id string) string { return j.partners[id].Organisation })
 		if err != nil || len(b.claimed) == 0 {
 			return err
