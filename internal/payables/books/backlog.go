@@ -5,8 +5,8 @@ package books
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -16,9 +16,12 @@ import (
 
 const ordersPerPage = 500
 
-func (u *Update) postponeOrders(ctx context.Context) error {
+// ErrPostpone is the result with which the function passed to Purchases moves its orders to the backlog.
+var ErrPostpone = errors.New("the orders are to be matched later")
+
+func (u *Update) postponeOrders(ctx context.Context, orders []string) error {
 	var b pgx.Batch
-	for numbers := range slices.Chunk(slices.Sorted(maps.Keys(u.orders)), ordersPerPage) {
+	for numbers := range slices.Chunk(orders, ordersPerPage) {
 		b.Queue(`insert into books_load (load_id, destination, orders) values (gen_random_uuid(), $1, $2)`, u.Destination, numbers)
 		u.Backlog++
 	}

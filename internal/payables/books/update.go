@@ -2,6 +2,7 @@ package books
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -163,7 +164,7 @@ func (u *Update) Watchers(ctx context.Context, kind ledger.Kind) ([]uuid.UUID, e
 }
 
 // Purchases passes the complete state of each changed order to record, in batches. If there are many, it adds them to the
-// backlog instead.
+// backlog instead, as it does with a batch for which record returns ErrPostpone.
 func (u *Update) Purchases(ctx context.Context, record func([]chain.Purchase) error) error {
 	if u.requiresReceipts() != u.requiredReceipts || !slices.Equal(u.Entities, u.entities) {
 		var number string
@@ -173,7 +174,7 @@ func (u *Update) Purchases(ctx context.Context, record func([]chain.Purchase) er
 		}
 	}
 	if len(u.orders) > 2*ordersPerPage && u.InUse() {
-		return u.postponeOrders(ctx)
+		return u.postponeOrders(ctx, slices.Sorted(maps.Keys(u.orders)))
 	}
 	for numbers := range slices.Chunk(slices.Sorted(maps.Keys(u.orders)), ordersPerPage) {
 		keys := make([]int64, len(numbers))
@@ -188,7 +189,10 @@ func (u *Update) Purchases(ctx context.Context, record func([]chain.Purchase) er
 		for i, number := range numbers {
 			list[i] = u.purchase(number, found[keys[i]])
 		}
-		if err := record(list); err != nil {
+		if err = record(list); errors.Is(err, ErrPostpone) {
+			err = u.postponeOrders(ctx, numbers)
+		}
+		if err != nil {
 			return err
 		}
 	}

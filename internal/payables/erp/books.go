@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/outbox"
@@ -33,6 +34,13 @@ func WithLoadedBooks(k adapter.Kind) adapter.Kind {
 // updateBooks changes a destination's books, and passes the changes on to matching, the payment decision and the
 // hand-overs, which is also the order of their locks.
 func (s *Store) updateBooks(ctx context.Context, tx pgx.Tx, d *Destination, do func(*books.Update) error) error {
+	return s.updateBooksWith(ctx, tx, nil, d, do)
+}
+
+// updateBooksWith is like updateBooks. comparisons is not nil if tx belongs to matching.Transact.
+func (s *Store) updateBooksWith(
+	ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, d *Destination, do func(*books.Update) error,
+) error {
 	u, err := books.Begin(ctx, tx, d.Name, d.Organisation, s.Now())
 	if err != nil {
 		return err
@@ -53,8 +61,11 @@ func (s *Store) updateBooks(ctx context.Context, tx pgx.Tx, d *Destination, do f
 		return err
 	}
 	if err := u.Purchases(ctx, func(list []chain.Purchase) error {
-		return s.Matcher().RecordPurchases(ctx, tx, d.Organisation, list)
-	}); err != nil {
+		if comparisons == nil && u.InUse() {
+			return s.matchOrPostpone(ctx, tx, d, list)
+		}
+		return s.Matcher().RecordPurchases(ctx, tx, comparisons, d.Organisation, list)
+	}); err != nil || comparisons.Postponed() {
 		return err
 	}
 	var partners []string
@@ -73,6 +84,18 @@ func (s *Store) updateBooks(ctx context.Context, tx pgx.Tx, d *Destination, do f
 	return u.Save(ctx)
 }
 
+// matchOrPostpone records purchases in a transaction that cannot be repeated. If that needs long comparisons, it undoes its
+// changes and leaves the orders to FollowBooks.
+func (s *Store) matchOrPostpone(ctx context.Context, tx pgx.Tx, d *Destination, list []chain.Purchase) error {
+	return pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error {
+		var comparisons matching.Comparisons
+		if err := s.Matcher().RecordPurchases(ctx, savepoint, &comparisons, d.Organisation, list); err != nil || !comparisons.Postponed() {
+			return err
+		}
+		return books.ErrPostpone
+	})
+}
+
 // FollowBooks is a projection that matches a page of each destination's backlog of orders, and then calls ReadBooks.
 func (s *Store) FollowBooks(ctx context.Context) (more bool, err error) {
 	list, err := s.Destinations(ctx)
@@ -81,8 +104,8 @@ func (s *Store) FollowBooks(ctx context.Context) (more bool, err error) {
 	}
 	for _, d := range list {
 		if d.Books.Backlog > 0 {
-			failure := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
-				return s.updateBooks(ctx, tx, d, func(u *books.Update) error { return u.TakeBacklog(ctx, 1) })
+			failure := matching.Transact(ctx, s.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
+				return s.updateBooksWith(ctx, tx, comparisons, d, func(u *books.Update) error { return u.TakeBacklog(ctx, 1) })
 			})
 			more = more || failure == nil
 			err = errors.Join(err, failure)

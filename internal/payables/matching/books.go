@@ -27,13 +27,17 @@ func booksPartner(organisation, supplierAlias string) string {
 }
 
 // RecordPurchases stores the current state of some of an ERP's orders, and compares their invoices. It holds the
-// organisation's matching lock until tx ends, and may be called while Pass runs.
-func (m *Matcher) RecordPurchases(ctx context.Context, tx pgx.Tx, organisation string, list []chain.Purchase) error {
+// organisation's matching lock until tx ends, and may be called while Pass runs. If it postpones comparisons, the caller
+// must roll back.
+func (m *Matcher) RecordPurchases(
+	ctx context.Context, tx pgx.Tx, comparisons *Comparisons, organisation string, list []chain.Purchase,
+) error {
 	if len(list) == 0 {
 		return nil
 	}
 	b, err := m.newBatch(ctx, tx)
 	if err == nil {
+		b.comparisons = comparisons
 		err = b.lock(ctx, organisation)
 	}
 	if err == nil {

@@ -137,7 +137,7 @@ func TestPurchaseFromTheERPJoinsTheChain(t *testing.T) {
 		t.Helper()
 		p.Receipts = []*ledger.Receipt{{OrderLine: "17", Quantity: n(received)}}
 		if err := pgx.BeginFunc(t.Context(), r.Pool, func(tx pgx.Tx) error {
-			return r.Matcher().RecordPurchases(t.Context(), tx, "buyer-0", []chain.Purchase{p})
+			return r.Matcher().RecordPurchases(t.Context(), tx, nil, "buyer-0", []chain.Purchase{p})
 		}); err != nil {
 			t.Fatal(err)
 		}

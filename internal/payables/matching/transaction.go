@@ -36,7 +36,8 @@ var (
 	errUnsteady  = errors.New("the documents of an order keep changing while they are compared")
 )
 
-// Comparisons holds the comparisons of one call of Transact. A nil value runs all of them in place.
+// Comparisons holds the comparisons of one call of Transact. The zero value is ready to use, and a nil pointer runs all
+// of them in place.
 type Comparisons struct {
 	results map[digest][]chain.Link // their documents have only an ID
 

@@ -36,3 +36,21 @@ func TestManyOrdersAreMatchedInPagesWhileInvoicesWait(t *testing.T) {
 	r.Assess()
 	r.expectPayments("A-100 released", "B-200 blocked order-mismatch")
 }
+
+func TestLongOrderIsComparedAfterItsLoad(t *testing.T) {
+	r := &booksRig{rig: newRig(t, erptest.Lookup)}
+	var load api.ERPBooksLoad
+	for i := range 600 {
+		order := r.purchase("P-1", 0)
+		order.Lines[0].ID = fmt.Sprint(i)
+		load.Orders = append(load.Orders, *order)
+	}
+	r.call(http.StatusOK, http.MethodPost, "/erp/destinations/books/books", load)
+	r.bill("A-100", "P-1", 1, 20)
+	r.Assess()
+	r.expectPayments("A-100 pending books-outdated")
+	_, err := r.Services.ERP.FollowBooks(t.Context())
+	r.check(err)
+	r.Assess()
+	r.expectPayments("A-100 blocked order-mismatch")
+}
