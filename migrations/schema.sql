@@ -387,6 +387,11 @@ CREATE TABLE public.control_number (
     next bigint NOT NULL
 );
 
+CREATE TABLE public.conversion (
+    name text NOT NULL,
+    checked_at timestamp with time zone NOT NULL
+);
+
 CREATE TABLE public.database_identity (
     id boolean DEFAULT true NOT NULL,
     identity uuid DEFAULT gen_random_uuid() NOT NULL,
@@ -851,7 +856,8 @@ CREATE TABLE public.erp_destination (
     status_due_at timestamp with time zone,
     status_sweeps jsonb,
     advices_since timestamp with time zone,
-    earlier uuid[]
+    earlier uuid[],
+    status_xids xid[]
 );
 
 CREATE TABLE public.erp_dispatch (
@@ -1024,6 +1030,17 @@ CREATE TABLE public.habit_series (
     due_at timestamp with time zone
 );
 
+CREATE TABLE public.held_message (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    message_id text NOT NULL COLLATE pg_catalog."C",
+    payload_sha256 bytea NOT NULL,
+    "position" integer NOT NULL,
+    revision integer NOT NULL,
+    payload_id uuid NOT NULL,
+    description bytea NOT NULL,
+    detail bytea
+);
+
 CREATE TABLE public.inbox (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     message_id text NOT NULL COLLATE pg_catalog."C",
@@ -1078,6 +1095,17 @@ CREATE TABLE public.job (
     since timestamp with time zone DEFAULT now() NOT NULL,
     passing smallint DEFAULT 0 NOT NULL,
     traceparent text
+);
+
+CREATE TABLE public.job_set_aside (
+    job text NOT NULL COLLATE pg_catalog."C",
+    subject_id uuid NOT NULL,
+    subject text NOT NULL,
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    error text NOT NULL,
+    attempts integer DEFAULT 1 NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    retry_at timestamp with time zone
 );
 
 CREATE TABLE public.key_import (
@@ -1181,7 +1209,9 @@ CREATE TABLE public.node (
     node_id uuid NOT NULL,
     number bigint NOT NULL,
     token uuid NOT NULL,
-    marked_at timestamp with time zone NOT NULL
+    marked_at timestamp with time zone NOT NULL,
+    own_number bigint,
+    earlier_at timestamp with time zone
 )
 WITH (fillfactor='50');
 
@@ -2021,6 +2051,9 @@ ALTER TABLE ONLY public.connection_secret
 ALTER TABLE ONLY public.control_number
     ADD CONSTRAINT control_number_pkey PRIMARY KEY (partner_id, scope);
 
+ALTER TABLE ONLY public.conversion
+    ADD CONSTRAINT conversion_pkey PRIMARY KEY (name);
+
 ALTER TABLE ONLY public.database_identity
     ADD CONSTRAINT database_identity_pkey PRIMARY KEY (id);
 
@@ -2138,6 +2171,9 @@ ALTER TABLE ONLY public.habit
 ALTER TABLE ONLY public.habit_series
     ADD CONSTRAINT habit_series_pkey PRIMARY KEY (partner_id, series);
 
+ALTER TABLE ONLY public.held_message
+    ADD CONSTRAINT held_message_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, revision, "position");
+
 ALTER TABLE ONLY public.inbox
     ADD CONSTRAINT inbox_pkey PRIMARY KEY (partner_id, message_id);
 
@@ -2146,6 +2182,9 @@ ALTER TABLE ONLY public.invoice_unposted
 
 ALTER TABLE ONLY public.job
     ADD CONSTRAINT job_pkey PRIMARY KEY (partner_id, message_id, payload_sha256);
+
+ALTER TABLE ONLY public.job_set_aside
+    ADD CONSTRAINT job_set_aside_pkey PRIMARY KEY (job, subject_id);
 
 ALTER TABLE ONLY public.key_import
     ADD CONSTRAINT key_import_pkey PRIMARY KEY (import_id);

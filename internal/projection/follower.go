@@ -89,7 +89,7 @@ func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step St
 			return err
 		}
 		if err == nil {
-			f.record(chunk, o, total)
+			f.record(ctx, chunk, o, total)
 			continue
 		}
 		if f.suspect == nil {
@@ -131,7 +131,7 @@ func (f *Follower) visitAlone(ctx context.Context, g *Guard, id string, step Ste
 		o.More = true
 		o.Unfinished = []string{id}
 	}
-	f.record([]string{id}, o, total)
+	f.record(ctx, []string{id}, o, total)
 	return nil
 }
 
@@ -144,7 +144,7 @@ func (f *Follower) retry(ctx context.Context, g *Guard, d Document, step Step) e
 	return g.settle(ctx, d, err)
 }
 
-func (f *Follower) record(ids []string, o Outcome, total *Outcome) {
+func (f *Follower) record(ctx context.Context, ids []string, o Outcome, total *Outcome) {
 	for _, id := range ids {
 		delete(f.pending, id)
 	}

@@ -12,6 +12,7 @@ import (
 // of leases. Work whose time is not listed starts up to 30 seconds late.
 var timers = []string{
 	`select due_at from job`,
+	`select retry_at from job_set_aside`,
 	`select due_at from effect where state in (1, 2)`,
 	`select due_at from effect_pause`,
 	`select due_at from subscription_stream`,

@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/projection"
 )
 
 // This file renews the summaries of the orders that an earlier release sent, which lack their discounts and charges.
