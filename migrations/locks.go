@@ -23,11 +23,13 @@ const (
 	retryPause  = 500 * time.Millisecond
 )
 
+// One attempt in patientEvery waits longer, because the transactions of a busy gateway may always outlast lockTimeout.
 // Autovacuum can hold a table for hours, and yields only to a lock request that has waited for deadlock_timeout, one
-// second by default. While it runs, one attempt in vacuumEvery waits that long, but less than a delivery does.
+// second by default. While it runs, that attempt waits for longer still, but less than a delivery does.
 const (
-	vacuumLockTimeout = 1300 * time.Millisecond
-	vacuumEvery       = 10
+	patientEvery       = 10
+	patientLockTimeout = 900 * time.Millisecond
+	vacuumLockTimeout  = 1300 * time.Millisecond
 )
 
 // applicationName identifies the sessions that change the schema.
@@ -46,8 +48,9 @@ type statement struct {
 
 // beginAndRun starts a transaction and runs the statements in it, until an attempt gets all its locks or ctx ends. On
 // success the transaction is open. If failed is true, an attempt has already timed out and is rolled back first. The
-// timeout is set for the transaction only, which also works behind a pooler.
-func beginAndRun(ctx context.Context, conn *pgx.Conn, statements []statement, failed bool) error {
+// timeout is set for the transaction only, which also works behind a pooler. The pool serves to watch conn.
+func beginAndRun(ctx context.Context, pool *pgxpool.Pool, conn *pgx.Conn, statements []statement, failed bool) error {
+	var first lockOrder
 	for attempt := 1; ; attempt++ {
 		timeout := lockTimeout
 		if failed {
@@ -59,18 +62,32 @@ func beginAndRun(ctx context.Context, conn *pgx.Conn, statements []statement, fa
 				return fmt.Errorf("wait for a table lock: %w", ctx.Err())
 			case <-time.After(retryPause):
 			}
-			if attempt%vacuumEvery == 0 && autovacuumRuns(ctx, conn) {
-				timeout = vacuumLockTimeout
+			if attempt%patientEvery == 0 {
+				timeout = patientTimeout(ctx, conn)
 			}
 		}
+		var pid int // behind a pooler, it can change with each transaction
 		_, err := conn.Exec(ctx, "begin; "+setLockTimeout(timeout))
-		for i := 0; i < len(statements) && err == nil; i++ {
-			_, err = conn.Exec(ctx, statements[i].sql, statements[i].args...)
+		if err == nil {
+			err = conn.QueryRow(ctx, "select pg_backend_pid()").Scan(&pid)
 		}
+		awaited := watchLocks(ctx, pool, pid)
+		all := append(first.statements(), statements...)
+		for i := 0; i < len(all) && err == nil; i++ {
+			_, err = conn.Exec(ctx, all[i].sql, all[i].args...)
+		}
+		first.promote(awaited())
 		if failed = lockUnavailable(err); !failed {
 			return err
 		}
 	}
+}
+
+func patientTimeout(ctx context.Context, conn *pgx.Conn) time.Duration {
+	if autovacuumRuns(ctx, conn) {
+		return vacuumLockTimeout
+	}
+	return patientLockTimeout
 }
 
 func setLockTimeout(timeout time.Duration) string {
@@ -90,12 +107,12 @@ func autovacuumRuns(ctx context.Context, conn *pgx.Conn) (runs bool) {
 }
 
 // runAlone runs and commits one statement without blocking deliveries.
-func runAlone(ctx context.Context, conn *pgx.Conn, s statement) error {
+func runAlone(ctx context.Context, pool *pgxpool.Pool, conn *pgx.Conn, s statement) error {
 	if concurrently.MatchString(s.sql) {
 		_, err := conn.Exec(ctx, s.sql, s.args...)
 		return err
 	}
-	if err := beginAndRun(ctx, conn, []statement{s}, false); err != nil {
+	if err := beginAndRun(ctx, pool, conn, []statement{s}, false); err != nil {
 		_, _ = conn.Exec(ctx, "rollback") // fails only if the connection is gone
 		return err
 	}
@@ -105,7 +122,10 @@ func runAlone(ctx context.Context, conn *pgx.Conn, s statement) error {
 
 // retryingConnector opens retryingConns. Retrying below goose keeps the migration lock, and does not repeat the
 // finished index builds of a NO TRANSACTION file.
-type retryingConnector struct{ driver.Connector }
+type retryingConnector struct {
+	driver.Connector
+	pool *pgxpool.Pool // for watching the connections
+}
 
 // Connect implements driver.Connector.
 func (c retryingConnector) Connect(ctx context.Context) (driver.Conn, error) {
@@ -113,13 +133,14 @@ func (c retryingConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &retryingConn{Conn: conn.(*stdlib.Conn)}, nil
+	return &retryingConn{Conn: conn.(*stdlib.Conn), pool: c.pool}, nil
 }
 
 // retryingConn executes statements with a lock timeout. Inside a transaction it retries the whole transaction, and
 // outside one the single statement. Queries are not repeated; goose runs none in a migration's transaction.
 type retryingConn struct {
 	*stdlib.Conn
+	pool     *pgxpool.Pool
 	executed []statement // in the current transaction
 }
 
@@ -144,12 +165,12 @@ func (c *retryingConn) ExecContext(ctx context.Context, sql string, args []drive
 		s.args = append(s.args, arg.Value)
 	}
 	if conn.PgConn().TxStatus() == 'I' {
-		return driver.ResultNoRows, runAlone(ctx, conn, s)
+		return driver.ResultNoRows, runAlone(ctx, c.pool, conn, s)
 	}
 	c.executed = append(c.executed, s)
 	_, err := conn.Exec(ctx, s.sql, s.args...)
 	if lockUnavailable(err) {
-		err = beginAndRun(ctx, conn, c.executed, true)
+		err = beginAndRun(ctx, c.pool, conn, c.executed, true)
 	}
 	return driver.ResultNoRows, err
 }

@@ -5,9 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/testkit/wait"
@@ -95,6 +99,61 @@ func TestMigrationYieldsToWritersBehindAReader(t *testing.T) {
 				and (select count(*) from goose_db_version where version_id = 1) = 1 and not exists (select from pg_index where not indisvalid)`) {
 				t.Error("the migration did not take effect exactly once")
 			}
+		})
+	}
+}
+
+// keepBusy makes one transaction follow another without a gap, as on a busy gateway. Each runs first, and then second. It
+// ends after the next one has run first, or is waiting to.
+func keepBusy(t *testing.T, pool *pgxpool.Pool, first, second string) {
+	t.Helper()
+	ctx, stop := context.WithCancel(t.Context())
+	var writers sync.WaitGroup
+	t.Cleanup(func() { stop(); writers.Wait() })
+	var begun atomic.Int64
+	nextWaits := func() (waits bool) {
+		return pool.QueryRow(ctx, `select exists (select from pg_stat_activity
+			where datname = current_database() and query = $1 and wait_event_type = 'Lock')`, first).Scan(&waits) == nil && waits
+	}
+	write := func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, first); err != nil {
+			return err
+		}
+		for turn := begun.Add(1); begun.Load() == turn && !nextWaits() && ctx.Err() == nil; {
+			time.Sleep(5 * time.Millisecond)
+		}
+		_, err := tx.Exec(ctx, second)
+		return err
+	}
+	for range 2 {
+		writers.Go(func() {
+			for ctx.Err() == nil {
+				if err := pgx.BeginFunc(ctx, pool, write); err != nil && ctx.Err() == nil {
+					t.Log("a write failed:", err)
+				}
+			}
+		})
+	}
+	wait.Until(t, "the writers overlap", func() bool { return begun.Load() > 2 })
+}
+
+func TestMigrationFinishesOnABusyDatabase(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ first, second string }{
+		"opposite lock order": {"insert into b values (1)", "select pg_sleep(0.02); insert into a values (1)"},
+		"slow transactions":   {"insert into a values (1)", "select pg_sleep(0.3); insert into b values (1)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pool := pgtest.Pool(t, pgtest.EmptyURL(t))
+			mustExec(t, pool, "create table a (n int); create table b (n int)")
+			keepBusy(t, pgtest.Pool(t, pool.Config().ConnString()), c.first, c.second)
+			done, _ := startMigration(t.Context(), pool, "alter table a add column x int;\nalter table b add column x int;")
+			wait.Until(t, "the migration ends", func() bool { return len(done) > 0 })
+			if err := <-done; err != nil {
+				t.Fatal(err)
+			}
+			mustExec(t, pool, "select a.x, b.x from a, b limit 1")
 		})
 	}
 }

@@ -178,7 +178,7 @@ func newProvider(ctx context.Context, pool *pgxpool.Pool, fsys fs.FS) (p *provid
 		}
 		options = append(options, goose.WithSessionLocker(locker))
 	}
-	db := sql.OpenDB(retryingConnector{stdlib.GetConnector(*p.config)})
+	db := sql.OpenDB(retryingConnector{stdlib.GetConnector(*p.config), pool})
 	if p.Provider, err = goose.NewProvider(goose.DialectPostgres, db, fsys, options...); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}

@@ -111,7 +111,7 @@ func withoutTimeouts(ctx context.Context, pool *pgxpool.Pool, statements ...stri
 	}
 	defer func() { _ = conn.Close(ctx) }() // each statement has committed or failed
 	for _, sql := range statements {
-		if err := runAlone(ctx, conn, statement{sql: sql}); err != nil {
+		if err := runAlone(ctx, pool, conn, statement{sql: sql}); err != nil {
 			return err
 		}
 	}
