@@ -107,7 +107,7 @@ compat: ## Check that the Go API is compatible with every release, and that new 
 
 # The dumps must load on the oldest supported PostgreSQL.
 fixtures: export EDIGW_PG_BIN = $(realpath bin/postgresql-15/bin)
-fixtures: postgresql-15 ## Build the releases before the previous one, and record the responses and databases that the tests replay
+fixtures: postgresql-15 ## Build the earlier releases, and record the responses and databases that the tests replay
 	rm -rf {test/{compat,crash,erp,postgres},internal/cli}/testdata/releases
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m ./test/compat
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m \

@@ -31,7 +31,7 @@ func TestUpgradeKeepsThePaymentDecisionsOfAMonth(t *testing.T) {
 
 // siteWithHistory starts a release on the month of history that its demo generates.
 func siteWithHistory(t *testing.T, commit string) *site {
-	s := &site{t: t, session: release.Open(t, commit)}
+	s := &site{t: t, session: release.OpenRecorded(t, commit)}
 	dir := pgtest.Dir(t)
 	s.session.Variable("data directory", dir)
 	if s.session.Replaying() {

@@ -43,14 +43,25 @@ const (
 // Under `make fixtures`, the test is skipped as soon as nothing is left to record.
 func Open(t *testing.T, commit string) *Session {
 	t.Helper()
+	return open(t, commit, commit == testkit.PreviousRelease)
+}
+
+// OpenRecorded is like Open, but also replays the previous release. It suits steps that are slow or depend on the date.
+func OpenRecorded(t *testing.T, commit string) *Session {
+	t.Helper()
+	return open(t, commit, false)
+}
+
+func open(t *testing.T, commit string, live bool) *Session {
+	t.Helper()
 	s := &Session{t: t, commit: commit, variables: map[string]string{}}
-	switch previous := commit == testkit.PreviousRelease; {
-	case previous && testkit.RecordingFixtures():
+	switch {
+	case live && testkit.RecordingFixtures():
 		t.Skip("the previous release needs no fixture")
 	case testkit.RecordingFixtures():
 		s.mode = recording
 		s.fixture.Results = map[string][]json.RawMessage{}
-	case !previous:
+	case !live:
 		s.mode = replaying
 		if err := s.fixture.read(s.path()); err != nil {
 			s.outdated(err.Error())
