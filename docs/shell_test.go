@@ -78,8 +78,12 @@ func (s *shell) source(script, out string, strict bool) (status string, ok bool)
 	if strict {
 		mode = "set -e"
 	}
-	late := time.AfterFunc(wait.Stall, func() { _ = s.cmd.Process.Kill() }) // it may have exited already
-	defer late.Stop()
+	output := func() string {
+		text, _ := os.ReadFile(out) // the shell may not have created it yet
+		return string(text)
+	}
+	stop := wait.Watch(output, func() { _ = s.cmd.Process.Kill() }) // it may have exited already
+	defer stop()
 	s.send(fmt.Sprintf("%s; . %s >%s 2>&1 </dev/null 3>&-; echo $? >&3", mode, script, out))
 	status = s.receive()
 	return status, status != ""

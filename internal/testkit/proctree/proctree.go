@@ -1,5 +1,5 @@
-// Package proctree ends a test server together with the processes that it has forked. It reads /proc, so on other
-// systems than Linux it finds no descendants.
+// Package proctree ends or measures a process together with the processes that it has forked. It reads /proc, so on
+// other systems than Linux it finds no descendants and no CPU time.
 package proctree
 
 import (
@@ -52,10 +52,34 @@ func children(pid int) (list []int) {
 
 // status returns the state and the parent of a process. The state of one that does not exist is X.
 func status(pid int) (state string, parent int) {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid)) // without it, the scan fails
-	afterName := string(stat[strings.LastIndexByte(string(stat), ')')+1:])
-	if _, err := fmt.Sscan(afterName, &state, &parent); err != nil {
+	if _, err := fmt.Sscan(stat(pid), &state, &parent); err != nil {
 		return "X", 0
 	}
 	return state, parent
+}
+
+// stat returns the fields of /proc/pid/stat from the third on, or "" if the process does not exist.
+func stat(pid int) string {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return string(text[strings.LastIndexByte(string(text), ')')+1:])
+}
+
+// CPUSeconds returns the whole seconds of CPU time that a process and its descendants have used.
+func CPUSeconds(pid int) int {
+	const ticksPerSecond = 100 // USER_HZ
+	return cpuTicks(pid) / ticksPerSecond
+}
+
+func cpuTicks(pid int) (sum int) {
+	const utime, cstime = 14 - 3, 17 - 3 // stime and cutime are between them
+	if fields := strings.Fields(stat(pid)); len(fields) > cstime {
+		for _, field := range fields[utime : cstime+1] {
+			ticks, _ := strconv.Atoi(field) // the kernel writes numbers
+			sum += ticks
+		}
+	}
+	for _, child := range children(pid) {
+		sum += cpuTicks(child)
+	}
+	return sum
 }

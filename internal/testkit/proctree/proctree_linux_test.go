@@ -5,6 +5,8 @@ import (
 	"io"
 	"os/exec"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
 func TestKillEndsADescendantWithItsOwnSession(t *testing.T) {
@@ -27,4 +29,16 @@ func TestKillEndsADescendantWithItsOwnSession(t *testing.T) {
 	if _, err := io.ReadAll(out); err != nil || cmd.Wait() == nil {
 		t.Errorf("the process was not killed: %v", err)
 	}
+}
+
+func TestCPUTimeIncludesDescendants(t *testing.T) {
+	cmd := exec.Command("sh", "-c", `sh -c 'while :; do :; done' & wait`)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		Kill(t, cmd.Process.Pid)
+		_ = cmd.Wait() // it was killed
+	}()
+	wait.Until(t, "the busy child's time is counted", func() bool { return cpuTicks(cmd.Process.Pid) >= 5 })
 }

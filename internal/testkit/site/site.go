@@ -11,10 +11,11 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/edigw/edigw/internal/testkit/proctree"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
@@ -46,7 +47,8 @@ func (p Program) Command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// Run runs a command, which must succeed, and returns its standard output.
+// Run runs a command, which must succeed, and returns its standard output. A command may be silent for long, so its
+// progress is measured by the CPU time that it uses.
 func (p Program) Run(t testing.TB, stdin string, args ...string) string {
 	t.Helper()
 	var stdout, stderr strings.Builder
@@ -55,8 +57,9 @@ func (p Program) Run(t testing.TB, stdin string, args ...string) string {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	stalled := time.AfterFunc(wait.Stall, func() { _ = cmd.Process.Kill() }) // it may have exited already
-	defer stalled.Stop()
+	progress := func() string { return strconv.Itoa(proctree.CPUSeconds(cmd.Process.Pid)) }
+	stop := wait.Watch(progress, func() { _ = cmd.Process.Kill() }) // it may have exited already
+	defer stop()
 	if err := cmd.Wait(); err != nil {
 		t.Fatalf("edigw %s: %v\n%s%s", strings.Join(args, " "), err, &stdout, &stderr)
 	}

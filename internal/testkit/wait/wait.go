@@ -18,6 +18,8 @@ const (
 	maxInterval = 500 * time.Millisecond
 )
 
+const watchInterval = 10 * time.Second
+
 // Progress calls poll until it reports done. The test fails if poll returns the same progress for Stall. The
 // description completes the sentence "waiting until …".
 func Progress(t testing.TB, description string, poll func() (progress string, done bool)) {
@@ -42,6 +44,27 @@ func Progress(t testing.TB, description string, poll func() (progress string, do
 func Until(t testing.TB, description string, holds func() bool) {
 	t.Helper()
 	Progress(t, description, func() (string, bool) { return "", holds() })
+}
+
+// Watch calls stalled if progress returns the same value for Stall, unless stop is called first. It is for a test that
+// blocks in a call, which stalled can interrupt. Both functions run in another goroutine.
+func Watch(progress func() string, stalled func()) (stop func()) {
+	stopped := make(chan struct{})
+	go func() {
+		last, changed := "", time.Now()
+		for time.Since(changed) < Stall {
+			select {
+			case <-stopped:
+				return
+			case <-time.After(watchInterval):
+			}
+			if now := progress(); now != last {
+				last, changed = now, time.Now()
+			}
+		}
+		stalled()
+	}()
+	return func() { close(stopped) }
 }
 
 // Receive returns the next value from c, or the zero value if c is closed. The test fails after Stall.

@@ -68,3 +68,17 @@ func TestOnlyAStallFailsAWait(t *testing.T) {
 		})
 	}
 }
+
+func TestWatchReportsOnlyAStall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		progressForAnHour := func() string { return min(time.Since(start), time.Hour).Truncate(time.Minute).String() }
+		stop := wait.Watch(func() string { return "" }, func() { t.Error("a stopped watch reported a stall") })
+		stop()
+		stalled := make(chan time.Duration)
+		defer wait.Watch(progressForAnHour, func() { stalled <- time.Since(start) })()
+		if got, want := <-stalled, time.Hour+wait.Stall; got != want {
+			t.Errorf("stalled after %v, want %v", got, want)
+		}
+	})
+}
