@@ -108,11 +108,11 @@ compat: ## Check that the Go API is compatible with every release, and that new 
 # The dumps must load on the oldest supported PostgreSQL.
 fixtures: export EDIGW_PG_BIN = $(realpath bin/postgresql-15/bin)
 fixtures: postgresql-15 ## Build the earlier releases, and record the responses and databases that the tests replay
-	rm -rf {test/{compat,crash,erp,postgres},internal/cli}/testdata/releases
+	rm -rf {test/{compat,crash,erp,postgres,retention},internal/cli}/testdata/releases
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m ./test/compat
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m \
-		-run 'UpgradeBehindAReader|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease' \
-		./test/{crash,erp,postgres} ./internal/cli
+		-run 'UpgradeBehindAReader|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease|UpgradeChangesNoStatus' \
+		./test/{crash,erp,postgres,retention} ./internal/cli
 
 bin/staticcheck-$(STATICCHECK):
 	$(DEV) GOBIN="$(CURDIR)/bin" go install honnef.co/go/tools/cmd/staticcheck@$(STATICCHECK)

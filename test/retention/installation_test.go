@@ -35,19 +35,21 @@ type installation struct {
 	gateway *site.Gateway // nil while it is stopped
 	api     *client.Client
 	secrets string        // a directory
-	ahead   time.Duration // of the machine's clock
+	behind  time.Duration // how far the database's clock started behind the machine's
+	ahead   time.Duration // how far the test has advanced it since
 }
 
 func newInstallation(t *testing.T, env ...string) *installation {
 	program := site.Program{Binary: testkit.Binary(t), DataDir: t.TempDir(), Env: env}
-	return openInstallation(t, program, pgtest.URL(t))
+	in := openInstallation(t, program, pgtest.NewClock(t, time.Now()).URL)
+	in.advance(0)
+	return in
 }
 
-// openInstallation does not start the gateway.
+// openInstallation needs a database with the schema clock. It does not start the gateway.
 func openInstallation(t *testing.T, program site.Program, databaseURL string) *installation {
-	in := &installation{t: t, db: pgtest.ClockOn(t, databaseURL, time.Now()).Pool, secrets: t.TempDir()}
+	in := &installation{t: t, db: pgtest.Pool(t, databaseURL), secrets: t.TempDir()}
 	in.program = program.With("EDIGW_DATABASE_URL="+databaseURL, "EDIGW_SECRETS_DIR="+in.secrets, "EDIGW_PURGE_EVERY=0")
-	in.advance(0)
 	return in
 }
 
@@ -81,7 +83,7 @@ func (in *installation) advance(d time.Duration) {
 		create or replace function clock.now() returns timestamptz language sql stable
 			return pg_catalog.now() + interval '%d seconds';
 		create or replace function clock.clock_timestamp() returns timestamptz language sql volatile
-			return pg_catalog.clock_timestamp() + interval '%[1]d seconds'`, in.ahead/time.Second))
+			return pg_catalog.clock_timestamp() + interval '%[1]d seconds'`, (in.ahead-in.behind)/time.Second))
 }
 
 func (in *installation) exec(sql string) {

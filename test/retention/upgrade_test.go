@@ -5,6 +5,7 @@ package retention_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -23,9 +25,8 @@ import (
 // The previous release keeps one copy of its demo, and the other copy is upgraded.
 func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
 	t.Parallel()
-	demo := site.Program{Binary: testkit.PreviousBinary(t), DataDir: pgtest.Dir(t)}
-	demo.Run(t, "", "demo", "--history", "--once")
-	previous, upgraded := openCopy(t, demo.DataDir, demo.Binary), openCopy(t, demo.DataDir, testkit.Binary(t))
+	demo := previousDemo(t)
+	previous, upgraded := openCopy(t, demo, testkit.PreviousBinary(t)), openCopy(t, demo, testkit.Binary(t))
 	both := []*installation{previous, upgraded}
 	keys := previous.primaryKeys()
 	original := previous.dump().values(keys)
@@ -76,8 +77,28 @@ func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
 	}
 }
 
-// openCopy copies a data directory with its embedded database. The demo's peers are gone, and without --allow-targets the
-// gateway does not connect to their addresses.
+// previousDemo returns a data directory with the month of history that the previous release's demo generates.
+func previousDemo(t *testing.T) (dir string) {
+	dir = pgtest.Dir(t)
+	session := release.OpenRecorded(t, testkit.PreviousRelease)
+	session.Variable("data directory", dir)
+	keyFile := server.GeneratedMasterKeyFile(dir)
+	key := release.Step(session, "demo --history", func() []byte {
+		site.Program{Binary: session.Binary(), DataDir: dir}.Run(t, "", "demo", "--history", "--once")
+		key, err := os.ReadFile(keyFile)
+		check(t, err)
+		return key
+	})
+	pg, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: server.EmbeddedDir(dir)})
+	check(t, err)
+	defer pgtest.Stop(t, pg)
+	session.EndWithDatabase(pg.URL())
+	check(t, os.WriteFile(keyFile, key, 0o600))
+	return dir
+}
+
+// openCopy copies the directory of previousDemo, whose clock runs on from the time of the recording. The demo's peers are
+// gone, and without --allow-targets the gateway does not connect to their addresses.
 func openCopy(t *testing.T, from, binary string) *installation {
 	dir := pgtest.Dir(t)
 	if out, err := exec.Command("cp", "-a", from+"/.", dir).CombinedOutput(); err != nil { // os.CopyFS does not keep owners
@@ -87,7 +108,10 @@ func openCopy(t *testing.T, from, binary string) *installation {
 	check(t, err)
 	t.Cleanup(func() { pgtest.Stop(t, pg) })
 	program := site.Program{Binary: binary, DataDir: t.TempDir(), Env: []string{"EDIGW_MASTER_KEY_FILE=" + server.GeneratedMasterKeyFile(dir)}}
-	return openInstallation(t, program, pg.URL())
+	in := openInstallation(t, program, pg.URL())
+	check(t, in.db.QueryRow(t.Context(), `select behind from clock.lag`).Scan(&in.behind))
+	in.advance(0)
+	return in
 }
 
 // statuses returns the status of everything that has one, by list and ID.
