@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgxpool"
-
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
@@ -160,15 +158,7 @@ func TestDistinctInvoicesOfAYearAreNotHeld(t *testing.T) {
 	if *allVendors {
 		wanted, every = 100_000, 1
 	}
-	// As in the gateway's sessions. A plan that was cached for the empty table would otherwise scan it for every invoice.
-	config := newRig(t).Pool.Config()
-	config.ConnConfig.RuntimeParams["enable_seqscan"] = "off"
-	pool, err := pgxpool.NewWithConfig(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pool.Close)
-	r := newRigOn(t, pool)
+	r := newBulkRig(t)
 	random := rand.New(rand.NewPCG(36, 2026))
 	firstDay := time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC)
 	r.now = firstDay

@@ -18,7 +18,7 @@ import (
 func TestManyMessages(t *testing.T) {
 	t.Parallel()
 	const n = 10_500
-	r := newRig(t)
+	r := newBulkRig(t)
 	r.Retained = 64 << 10
 	ms := make([]message, n)
 	for i := range ms {
