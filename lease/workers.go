@@ -3,7 +3,9 @@ package lease
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -166,7 +168,7 @@ func (w *Workers) do(p Piece) {
 	ctx, cancel := context.WithCancelCause(w.ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() { w.renew(ctx, p, cancel) })
-	err := p.Do(ctx)
+	err := w.recovering(ctx, p)
 	lost := errors.Is(err, ErrLost) || errors.Is(context.Cause(ctx), ErrLost)
 	cancel(nil)
 	renewing.Wait()
@@ -181,6 +183,18 @@ func (w *Workers) do(p Piece) {
 			w.Log.Error("failed to release a lease; the job will resume when the lease expires", "work", w.Source.Name, "piece", p, "err", err)
 		}
 	}
+}
+
+// recovering keeps a panic that the job does not handle from ending the process. The job is due again when its lease
+// expires.
+func (w *Workers) recovering(ctx context.Context, p Piece) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+			w.Log.Error("a job has failed", "work", w.Source.Name, "piece", p, "err", err)
+		}
+	}()
+	return p.Do(ctx)
 }
 
 // renew extends the lease until ctx ends. If a renewal fails, the job continues, because the lease is checked again
