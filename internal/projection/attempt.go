@@ -1,12 +1,14 @@
 package projection
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -27,6 +29,8 @@ type Attempt struct {
 	mu    sync.Mutex // the step may have been abandoned
 	docs  []Document
 	count map[string]int // of the events and documents of each partner
+
+	involved []Document // see Involve
 }
 
 // eventSubject has the fields that name the document of an event.
@@ -102,8 +106,7 @@ func (a *Attempt) Admit(d Document) bool {
 
 // Skipped returns the documents that the step must leave alone. The result is not nil.
 func (a *Attempt) Skipped() []uuid.UUID {
-	ids := slices.AppendSeq([]uuid.UUID{}, maps.Keys(a.guard.aside))
-	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !a.skips(id) })
+	return slices.DeleteFunc(a.guard.Skipped(), func(id uuid.UUID) bool { return !a.skips(id) })
 }
 
 func (a *Attempt) skips(id uuid.UUID) bool {
@@ -133,4 +136,46 @@ func (a *Attempt) handledIfSingle() (docs []Document, total int) {
 		total += n
 	}
 	return docs, total
+}
+
+// Involve notes earlier documents that the current step is about to use, and can do without if they are set aside. If the
+// step fails, they are suspected before the document that it handles.
+func Involve(ctx context.Context, docs ...Document) {
+	if a, isStep := ctx.Value(attemptKey{}).(*Attempt); isStep {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.involved = append(a.involved, docs...)
+	}
+}
+
+// suspects returns the distinct involved documents that the step neither handles nor has set aside.
+func (a *Attempt) suspects() (list []Document) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	seen := map[uuid.UUID]bool{}
+	for _, d := range a.docs {
+		seen[d.ID] = true
+	}
+	for _, d := range a.involved {
+		if !seen[d.ID] && !a.guard.aside[d.ID] {
+			seen[d.ID] = true
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// settle records the result of an attempt at one document. After a failure that has other suspects, it sets those aside
+// instead, with a retry that is due at once. The next pass then tries d without them, and each of them after that.
+func (a *Attempt) settle(ctx context.Context, d Document, result error) error {
+	suspects := a.suspects()
+	if result == nil || IsEnvironmental(result) || len(suspects) == 0 {
+		return a.guard.settle(ctx, d, result)
+	}
+	for _, suspect := range suspects {
+		if err := storeSetAside(ctx, a.guard.pool, a.guard.job, suspect, result, []time.Duration{0}); err != nil {
+			return Environmental(err)
+		}
+	}
+	return fmt.Errorf("%s, with %d earlier documents: %w", d, len(suspects), result)
 }

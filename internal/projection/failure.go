@@ -46,7 +46,8 @@ func Environmental(err error) error {
 	return environmentalError{err}
 }
 
-func isEnvironmental(err error) bool {
+// IsEnvironmental reports whether err includes a failure that no document has caused.
+func IsEnvironmental(err error) bool {
 	_, marked := errors.AsType[environmentalError](err)
 	return marked
 }
@@ -80,8 +81,23 @@ func Recover(err *error) {
 // abandonedKey is the context key of a context that ends when the attempt is abandoned.
 type abandonedKey struct{}
 
+// extendKey is the context key of the function that restarts the time limit of the attempt.
+type extendKey struct{}
+
+// Extend restarts the time limit of the current attempt, if there is one, and adds extra to it. Work calls it after
+// making progress, or before a step that has a time limit of its own.
+func Extend(ctx context.Context, extra time.Duration) {
+	if extend, isGuarded := ctx.Value(extendKey{}).(func(time.Duration)); isGuarded {
+		extend(extra)
+	}
+}
+
 // attempt calls work with a time limit, and marks a failure that no document has caused as [Environmental].
 func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) error {
+	timeout := cmp.Or(faultsOf(ctx).Timeout, g.Timeout, attemptTimeout)
+	limit := time.NewTimer(timeout)
+	defer limit.Stop()
+	ctx = context.WithValue(ctx, extendKey{}, func(extra time.Duration) { limit.Reset(timeout + extra) })
 	abandoned, abandon := context.WithCancel(context.Background())
 	defer abandon()
 	running, stop := context.WithCancel(context.WithValue(ctx, abandonedKey{}, abandoned))
@@ -93,7 +109,6 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 		defer Recover(&err)
 		err = work(running)
 	}()
-	timeout := cmp.Or(faultsOf(ctx).Timeout, g.Timeout, attemptTimeout)
 	overdue := fmt.Errorf("%w of %v", ErrTimeout, timeout)
 	var failure error
 	select {
@@ -101,7 +116,7 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 		return g.classify(ctx, err, timeout)
 	case <-ctx.Done():
 		failure = Environmental(ctx.Err())
-	case <-time.After(timeout):
+	case <-limit.C:
 		// The attempt is still running, so a lock that it waits for is still visible.
 		failure = g.classify(ctx, overdue, timeout)
 	}

@@ -40,5 +40,5 @@ func injectStepFault(ctx context.Context) error {
 		return nil
 	}
 	docs, _ := a.handled()
-	return injectFault(ctx, a.guard.job, docs)
+	return injectFault(ctx, a.guard.job, append(docs, a.suspects()...))
 }

@@ -63,7 +63,7 @@ func (f *Follower) Pass(ctx context.Context, g *Guard, types []string, known fun
 	var total Outcome
 	err = f.visitAll(ctx, g, ids, step, &total)
 	for _, d := range g.due {
-		if known(d.Partner) && !isEnvironmental(err) {
+		if known(d.Partner) && !IsEnvironmental(err) {
 			err = errors.Join(err, f.retry(ctx, g, d, step))
 		}
 	}
@@ -85,7 +85,7 @@ func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step St
 	for chunk := range slices.Chunk(together, PagePartners) {
 		a := &Attempt{guard: g}
 		o, err := a.run(ctx, chunk, step)
-		if isEnvironmental(err) {
+		if IsEnvironmental(err) {
 			return err
 		}
 		if err == nil {
@@ -101,7 +101,7 @@ func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step St
 		}
 	}
 	for _, id := range ids {
-		if f.suspect[id] > 0 && !isEnvironmental(failures) {
+		if f.suspect[id] > 0 && !IsEnvironmental(failures) {
 			failures = errors.Join(failures, f.visitAlone(ctx, g, id, step, total))
 		}
 	}
@@ -117,8 +117,8 @@ func (f *Follower) visitAlone(ctx context.Context, g *Guard, id string, step Ste
 		return fmt.Errorf("partner %s: %w", id, err)
 	}
 	if err != nil {
-		err = g.settle(ctx, docs[0], err)
-		total.More = total.More || !isEnvironmental(err)
+		err = a.settle(ctx, docs[0], err)
+		total.More = total.More || !IsEnvironmental(err)
 		return err
 	}
 	// A step that could not claim its page is unfinished, and has no more to do at once.
@@ -136,12 +136,13 @@ func (f *Follower) visitAlone(ctx context.Context, g *Guard, id string, step Ste
 }
 
 func (f *Follower) retry(ctx context.Context, g *Guard, d Document, step Step) error {
-	o, err := (&Attempt{guard: g, single: true, Retry: &d}).run(ctx, []string{d.Partner}, step)
+	a := &Attempt{guard: g, single: true, Retry: &d}
+	o, err := a.run(ctx, []string{d.Partner}, step)
 	f.Add(d.Partner) // the retry may have caused further work
 	if err == nil && len(o.Unfinished) > 0 {
 		return nil
 	}
-	return g.settle(ctx, d, err)
+	return a.settle(ctx, d, err)
 }
 
 func (f *Follower) record(ctx context.Context, ids []string, o Outcome, total *Outcome) {

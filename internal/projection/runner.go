@@ -29,6 +29,9 @@ type Projection struct {
 	// Settle is how long the passes continue after a change, for a projection that ignores the most recent rows.
 	Settle time.Duration
 
+	// Timeout, unless it is zero, ends the context of a pass. It is for work that no Guard limits.
+	Timeout time.Duration
+
 	// Feature optionally names the feature that the projection serves. It does not run while that is unused.
 	Feature *Feature
 
@@ -149,5 +152,10 @@ func (r *Runner) pass(ctx context.Context, j *job) (more bool, err error) {
 // call turns a panic into a failure. Otherwise one stored row could stop every gateway from receiving.
 func (j *job) call(ctx context.Context) (more bool, err error) {
 	defer Recover(&err)
+	if j.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, j.Timeout)
+		defer cancel()
+	}
 	return j.Pass(ctx)
 }

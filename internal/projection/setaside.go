@@ -22,6 +22,7 @@ const (
 	Received Subject = "document" // a received document
 	Sent     Subject = "outbound" // an outbound message
 	Delivery Subject = "delivery" // a delivery in the journal, or a decision on one
+	Original Subject = "original" // a stored payload
 )
 
 // Document is the smallest unit of work that a job can set aside.
@@ -33,6 +34,15 @@ type Document struct {
 
 func (d Document) String() string {
 	return fmt.Sprintf("%s %s of partner %s", d.Subject, d.ID, d.Partner)
+}
+
+// IDs returns the IDs of the documents.
+func IDs(docs []Document) []uuid.UUID {
+	ids := make([]uuid.UUID, len(docs))
+	for i, d := range docs {
+		ids[i] = d.ID
+	}
+	return ids
 }
 
 // SetAside records that a job has failed to handle a document.
@@ -60,15 +70,16 @@ func ListSetAside(ctx context.Context, q pgrows.Querier, job string) ([]SetAside
 	return list, nil
 }
 
-// retryDelays holds the waits before the automatic retries, which clear a failure that had a passing cause. A timeout is
-// not retried automatically, because each attempt would delay the job again.
-var retryDelays = []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour}
-
-func storeSetAside(ctx context.Context, q Execer, job string, d Document, cause error) error {
-	delays := retryDelays
+// delaysAfter returns the waits before the automatic retries, which clear a failure that had a passing cause. A timeout
+// is not retried automatically, because each attempt would delay the job again.
+func delaysAfter(cause error) []time.Duration {
 	if isTimeout(cause) {
-		delays = nil
+		return nil
 	}
+	return []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour}
+}
+
+func storeSetAside(ctx context.Context, q Execer, job string, d Document, cause error, delays []time.Duration) error {
 	text, _, _ := strings.Cut(cause.Error(), "\n") // the stack of a panic is for the log
 	text = strings.ToValidUTF8(strings.ReplaceAll(fmt.Sprintf("%.500s", text), "\x00", ""), "?")
 	if _, err := q.Exec(ctx, `
@@ -108,7 +119,8 @@ func Forget(ctx context.Context, q Execer, ids []uuid.UUID) error {
 	return nil
 }
 
-// QueueForgetDeliveries deletes the records of a partner's deliveries that were set aside before the given time.
+// QueueForgetDeliveries deletes the records of a partner's deliveries and originals that were set aside before the given time.
 func QueueForgetDeliveries(b *pgx.Batch, partner string, before time.Time) {
-	b.Queue(`delete from job_set_aside where subject = $1 and partner_id = $2 and since < $3`, Delivery, partner, before)
+	b.Queue(`delete from job_set_aside where subject in ($1, $2) and partner_id = $3 and since < $4`,
+		Delivery, Original, partner, before)
 }

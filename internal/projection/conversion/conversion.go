@@ -65,6 +65,9 @@ func (l *List) pass(ctx context.Context, c *Conversion) (more bool, err error) {
 	if more, err = c.Pass(ctx); more || err != nil || !s.settled {
 		return more, err
 	}
+	if aside, err := projection.ListSetAside(ctx, l.Pool, c.Name); err != nil || len(aside) > 0 {
+		return false, err // a finished conversion would not retry them
+	}
 	if _, err := l.Pool.Exec(ctx, `
 		insert into conversion as c (name, checked_at) values ($1, $2)
 		on conflict (name) do update set checked_at = greatest(c.checked_at, excluded.checked_at)`, c.Name, s.asOf); err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -101,7 +102,8 @@ func unlessOvertaken(err error) error {
 }
 
 // advance moves the cursor to the given time. An idle gateway writes only once an hour.
-func (a *Aggregator) advance(ctx context.Context, to time.Time) error {
+func (a *Aggregator) advance(ctx context.Context, to time.Time) (err error) {
+	defer projection.Recover(&err) // so that the figures are marked as incomplete
 	pool, hour := a.Gateway.Pool, to.Truncate(time.Hour)
 	c, err := readCursor(ctx, pool)
 	if err != nil {
@@ -168,7 +170,8 @@ func (a *Aggregator) advance(ctx context.Context, to time.Time) error {
 }
 
 // recount replaces the figures of an hour, up to the cursor.
-func (a *Aggregator) recount(ctx context.Context, h scheduled) error {
+func (a *Aggregator) recount(ctx context.Context, h scheduled) (err error) {
+	defer projection.Recover(&err) // so that the other hours are counted
 	began, end := time.Now(), h.Hour.Add(time.Hour)
 	found, err := a.detect(ctx, h.Hour, end)
 	if err != nil {

@@ -44,7 +44,7 @@ func (r *Rig) RunUntilSetAside(ctx context.Context, pass func(context.Context) (
 		more, err := pass(ctx)
 		_, isSetAside := errors.AsType[*projection.SetAsideError](err)
 		reported = reported || isSetAside
-		r.MustExec(`update job_set_aside set retry_at = null`)
+		r.MustExec(`update job_set_aside set retry_at = null where retry_at > now()`)
 		return reported && !more
 	})
 }
