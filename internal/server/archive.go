@@ -84,7 +84,7 @@ func (s *Server) newArchive(ctx context.Context) error {
 
 func (s *Server) archiveProjection() projection.Projection {
 	w := &archive.Worker{Archive: s.archive, Partners: s.Admin.partners, Name: s.clock.NewID().String(), Delay: s.config.ArchiveDelay}
-	return projection.Projection{Name: "archive", Interval: w.Interval(), Pass: w.Pass}
+	return projection.Projection{Name: archive.Job, Interval: w.Interval(), Pass: w.Pass}
 }
 
 // archiveCollector exports the state of the archive that all processes share.

@@ -24,6 +24,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/objects"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -115,7 +116,9 @@ func (a *Archive) store(location string) (objects.Store, error) {
 // withTimeout bounds requests to a store that transfer the given number of bytes.
 func withTimeout(ctx context.Context, bytes int64) (context.Context, context.CancelFunc) {
 	const slowest = 128 << 10 // bytes per second
-	return context.WithTimeout(ctx, time.Minute+time.Duration(bytes/slowest)*time.Second)
+	limit := time.Minute + time.Duration(bytes/slowest)*time.Second
+	projection.Extend(ctx, limit) // a slow store is not the fault of an original
+	return context.WithTimeout(ctx, limit)
 }
 
 // Activate makes the location of this process that of all gateways. Without a configured location it does nothing, so

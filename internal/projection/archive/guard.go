@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -18,11 +19,19 @@ type Guard struct {
 	intact map[string]bool // the packs that this run has read back, by name
 
 	drifted map[uuid.UUID]bool // the originals in those packs that were archived while they were held as transport drift
+
+	setAside map[uuid.UUID]bool // the originals that the Worker has failed to archive
 }
 
 // NewGuard returns a guard. The error wraps ErrOtherLocation if this process must not purge.
 func (a *Archive) NewGuard(ctx context.Context) (*Guard, error) {
-	return &Guard{a: a, intact: map[string]bool{}, drifted: map[uuid.UUID]bool{}}, a.checkLocation(ctx)
+	g := &Guard{a: a, intact: map[string]bool{}, drifted: map[uuid.UUID]bool{}}
+	worker, err := projection.NewGuard(ctx, a.Pool, Job)
+	if err != nil {
+		return g, err
+	}
+	g.setAside = setOf(worker.Skipped())
+	return g, a.checkLocation(ctx)
 }
 
 // Policy returns the policy of a partner at this archive's location.
@@ -33,7 +42,8 @@ func (g *Guard) Policy(all *partners.Retentions, partner string) Policy {
 // settled is the age at which a payload has long been committed.
 const settled = 12 * time.Hour
 
-// Sweep archives the payloads that the purge is about to reach, and any that the Worker has missed.
+// Sweep archives the payloads that the purge is about to reach, and any that the Worker has missed. It stops
+// before one that is set aside, and fails once the purge could delete the keys or journal rows that its copy needs.
 func (g *Guard) Sweep(ctx context.Context, p Policy) error {
 	if !p.Archives {
 		return nil
@@ -48,6 +58,12 @@ func (g *Guard) Sweep(ctx context.Context, p Policy) error {
 	}
 	for {
 		ids, err := g.a.journal().PayloadsBetween(ctx, p.Partner, after.ID, firstID(p.Now.Add(-age)), PackSize)
+		if i := g.firstSetAside(p, ids); i >= 0 {
+			if isAboutToBeReached := p.Now.Sub(idTime(ids[i])) >= p.horizon-24*time.Hour; isAboutToBeReached {
+				return g.refuseSetAside(p, ids)
+			}
+			ids = ids[:i]
+		}
 		if err != nil || len(ids) == 0 {
 			return err
 		}
@@ -122,15 +138,22 @@ func (g *Guard) Secure(ctx context.Context, p Policy, ids []uuid.UUID) error {
 		return err
 	}
 	never := setOf(without(ids, packs))
-	return g.a.writeReceived(ctx, p, slices.DeleteFunc(without(ids, intact), func(id uuid.UUID) bool {
+	missing := slices.DeleteFunc(without(ids, intact), func(id uuid.UUID) bool {
 		// Sweep has left a payload out of the database's packs while its documents could still tell what it is.
 		return never[id] && (!p.Archives || !g.a.external() && compareIDs(id, swept.ID) <= 0)
-	}))
+	})
+	if err := g.refuseSetAside(p, missing); err != nil {
+		return err
+	}
+	return g.a.writeReceived(ctx, p, missing)
 }
 
 // SecureSent is like Secure for the content and evidence of outbound messages.
 func (g *Guard) SecureSent(ctx context.Context, p Policy, list []outbound.Finished) error {
-	ids := idsOf(list)
+	return g.secureSent(ctx, p, idsOf(list))
+}
+
+func (g *Guard) secureSent(ctx context.Context, p Policy, ids []uuid.UUID) error {
 	packs, err := g.a.containing(ctx, p.Partner, ids)
 	if err != nil {
 		return err
@@ -153,5 +176,9 @@ func (g *Guard) SecureSent(ctx context.Context, p Policy, list []outbound.Finish
 			}
 		}
 	}
-	return g.a.writeSent(ctx, p, slices.DeleteFunc(ids, func(id uuid.UUID) bool { return current[id] || never[id] && !p.Archives }))
+	missing := slices.DeleteFunc(ids, func(id uuid.UUID) bool { return current[id] || never[id] && !p.Archives })
+	if err := g.refuseSetAside(p, missing); err != nil {
+		return err
+	}
+	return g.a.writeSent(ctx, p, missing)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/partners"
 )
@@ -84,7 +85,7 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 			w.pending = slices.Sorted(maps.Keys(w.rules.Partners))
 		}
 	}
-	more, err = w.step(ctx)
+	more, err = w.guardedStep(ctx)
 	if err != nil && w.failure == nil {
 		w.failure = err
 	}
@@ -102,15 +103,15 @@ func (w *Worker) policy(partner string) Policy {
 // partnersPerPass limits the idle partners that are examined without renewing the lease.
 const partnersPerPass = 100
 
-func (w *Worker) step(ctx context.Context) (more bool, err error) {
+func (w *Worker) step(ctx context.Context, write projection.Work) (more bool, err error) {
 	for range min(len(w.pending), partnersPerPass) {
 		partner := w.pending[0]
 		w.pending = w.pending[1:]
-		received, err := w.follow(ctx, w.policy(partner), cursorReceived, w.archiveReceived)
+		received, err := w.follow(ctx, w.policy(partner), cursorReceived, w.nextReceived, write)
 		if err != nil {
 			return true, err
 		}
-		sent, err := w.follow(ctx, w.policy(partner), cursorSent, w.archiveSent)
+		sent, err := w.follow(ctx, w.policy(partner), cursorSent, w.nextSent, write)
 		if err != nil {
 			return true, err
 		}
@@ -155,12 +156,13 @@ func (w *Worker) releaseLease(ctx context.Context) error {
 // commitMargin is the time within which nearly every transaction ends. Guard.Sweep finds the exceptions.
 const commitMargin = time.Minute
 
-// archiveFunc archives the next originals in a range. It returns the position of the last, or nil if none were due.
-type archiveFunc func(ctx context.Context, p Policy, after outbound.Finished, before time.Time) (*outbound.Finished, error)
+// nextFunc returns the next originals in a range that are due, if any, and the position of the last.
+type nextFunc func(ctx context.Context, p Policy, after outbound.Finished, before time.Time,
+) (docs []projection.Document, last outbound.Finished, err error)
 
 // follow archives the next originals after a cursor, which stays commitMargin behind so that it passes no open
 // transaction. With a shorter Delay, a second cursor runs ahead, and the first finds what that one has passed.
-func (w *Worker) follow(ctx context.Context, p Policy, cursor string, archive archiveFunc) (advanced bool, err error) {
+func (w *Worker) follow(ctx context.Context, p Policy, cursor string, next nextFunc, write projection.Work) (advanced bool, err error) {
 	var after outbound.Finished
 	advance := func(name string, margin time.Duration) (bool, error) {
 		at, err := w.Archive.cursor(ctx, p.Partner, name)
@@ -170,11 +172,14 @@ func (w *Worker) follow(ctx context.Context, p Policy, cursor string, archive ar
 		if cmp.Or(at.At.Compare(after.At), bytes.Compare(at.ID[:], after.ID[:])) > 0 {
 			after = at
 		}
-		last, err := archive(ctx, p, after, p.Now.Add(-margin))
-		if err != nil || last == nil {
+		docs, last, err := next(ctx, p, after, p.Now.Add(-margin))
+		if err != nil || len(docs) == 0 {
 			return false, err
 		}
-		return true, w.Archive.setCursor(ctx, p.Partner, name, *last)
+		if err := write(ctx, docs); err != nil {
+			return false, err
+		}
+		return true, w.Archive.setCursor(ctx, p.Partner, name, last)
 	}
 	if advanced, err = advance(cursor, commitMargin); advanced || err != nil || w.Delay >= commitMargin {
 		return advanced, err
@@ -187,23 +192,26 @@ func (w *Worker) isDue(p Policy, n int, oldest time.Time) bool {
 	return n == PackSize || !oldest.After(p.Now.Add(-w.Delay))
 }
 
-func (w *Worker) archiveReceived(ctx context.Context, p Policy, after outbound.Finished, before time.Time) (*outbound.Finished, error) {
-	a := w.Archive
-	ids, err := a.journal().PayloadsBetween(ctx, p.Partner, after.ID, firstID(before), PackSize)
+func (w *Worker) nextReceived(ctx context.Context, p Policy, after outbound.Finished, before time.Time,
+) (docs []projection.Document, last outbound.Finished, err error) {
+	ids, err := w.Archive.journal().PayloadsBetween(ctx, p.Partner, after.ID, firstID(before), PackSize)
 	if err != nil || len(ids) == 0 || !w.isDue(p, len(ids), idTime(ids[0])) {
-		return nil, err
+		return nil, last, err
 	}
-	missing, err := a.missing(ctx, p.Partner, ids)
-	if err != nil {
-		return nil, err
+	for _, id := range ids {
+		docs = append(docs, projection.Document{Subject: projection.Original, Partner: p.Partner, ID: id})
 	}
-	return &outbound.Finished{ID: ids[len(ids)-1]}, a.writeReceived(ctx, p, missing)
+	return docs, outbound.Finished{ID: ids[len(ids)-1]}, nil
 }
 
-func (w *Worker) archiveSent(ctx context.Context, p Policy, after outbound.Finished, before time.Time) (*outbound.Finished, error) {
+func (w *Worker) nextSent(ctx context.Context, p Policy, after outbound.Finished, before time.Time,
+) (docs []projection.Document, last outbound.Finished, err error) {
 	list, err := outbound.FinishedBetween(ctx, w.Archive.Pool, p.Partner, after, before, PackSize)
 	if err != nil || len(list) == 0 || !w.isDue(p, len(list), list[0].At) {
-		return nil, err
+		return nil, last, err
 	}
-	return &list[len(list)-1], (&Guard{a: w.Archive}).SecureSent(ctx, p, list)
+	for _, m := range list {
+		docs = append(docs, projection.Document{Subject: projection.Sent, Partner: p.Partner, ID: m.ID})
+	}
+	return docs, list[len(list)-1], nil
 }
