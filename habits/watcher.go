@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -32,6 +34,7 @@ type Watcher struct {
 }
 
 const (
+	job          = "baselines"
 	passInterval = time.Minute
 	defaultBatch = 500
 	// commitLag is how old a journal row must be before it is ingested. Rows are read in ID order, but may be
@@ -43,7 +46,7 @@ const (
 // Run calls Pass every minute until ctx ends.
 func (w *Watcher) Run(ctx context.Context) {
 	pass := func(ctx context.Context) (bool, error) { return false, w.Pass(ctx) }
-	projection.NewRunner(w.Log, projection.Projection{Name: "baselines", Interval: passInterval, Pass: pass}).Run(ctx)
+	projection.NewRunner(w.Log, projection.Projection{Name: job, Interval: passInterval, Pass: pass}).Run(ctx)
 }
 
 // Pass processes new deliveries, then reports gaps and silent partners. It stops without an error if another process
@@ -72,6 +75,7 @@ func (w *Watcher) pass(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	failed := failures{}
 	// Update the deadlines that a changed setting or a new outage affects.
 	var marks []journal.Mark
 	for id, p := range byID {
@@ -81,7 +85,9 @@ func (w *Watcher) pass(ctx context.Context) error {
 		}
 		marks = append(marks, k.Mark)
 		if !ok || k.silence != silenceSetting(p) || newOutage && k.hasDeadline {
-			if err := w.updateDeadline(ctx, p, outages); err != nil {
+			if _, err := w.isolate(ctx, failed, id, func(ctx context.Context) (bool, error) {
+				return false, w.updateDeadline(ctx, p, outages)
+			}); err != nil {
 				return err
 			}
 		}
@@ -93,24 +99,50 @@ func (w *Watcher) pass(ctx context.Context) error {
 	}
 	for _, id := range active {
 		for more := true; more; {
-			if err := w.renewLease(ctx); err != nil {
+			if more, err = w.isolate(ctx, failed, id, func(ctx context.Context) (bool, error) {
+				return w.ingest(ctx, byID[id], now, outages)
+			}); err != nil {
 				return err
-			}
-			if more, err = w.ingest(ctx, byID[id], now, outages); err != nil {
-				return fmt.Errorf("baseline of %s: %w", id, err)
 			}
 		}
 	}
 	const withOverdueNumbers = `select distinct partner_id from habit_series where due_at <= $1`
-	if err := w.forPartners(ctx, byID, withOverdueNumbers, now, w.openDueGaps); err != nil {
+	if err := w.forPartners(ctx, failed, byID, withOverdueNumbers, now, w.openDueGaps); err != nil {
 		return err
 	}
 	const pastDeadline = `select partner_id from habit where expected_by <= $1 and silent_since is null`
-	return w.forPartners(ctx, byID, pastDeadline, now, w.reportSilence)
+	err = w.forPartners(ctx, failed, byID, pastDeadline, now, w.reportSilence)
+	return errors.Join(append(slices.Collect(maps.Values(failed)), err)...)
+}
+
+// failures holds the errors of one pass, by partner.
+type failures map[string]error
+
+// isolate runs one step for a partner, and returns only an error that ends the pass. After any other, the partner's
+// further steps are skipped, because its unread deliveries would look like gaps or silence.
+func (w *Watcher) isolate(ctx context.Context, failed failures, partner string, step func(context.Context) (bool, error)) (bool, error) {
+	if failed[partner] != nil {
+		return false, nil
+	}
+	if err := w.renewLease(ctx); err != nil {
+		return false, err
+	}
+	more, err := projection.Isolate(ctx, w.Pool, job, partner, 0, step)
+	if err == nil {
+		return more, nil
+	}
+	err = fmt.Errorf("baseline of %s: %w", partner, err)
+	if errors.Is(err, errLeaseHeld) || projection.IsEnvironmental(err) {
+		return false, err
+	}
+	failed[partner] = err
+	return false, nil
 }
 
 // forPartners calls do for each configured partner that the query find returns. The query's parameter is now.
-func (w *Watcher) forPartners(ctx context.Context, byID map[string]*partners.Partner, find string, now time.Time, do func(context.Context, *partners.Partner, time.Time) error) error {
+func (w *Watcher) forPartners(ctx context.Context, failed failures, byID map[string]*partners.Partner, find string, now time.Time,
+	do func(context.Context, *partners.Partner, time.Time) error,
+) error {
 	ids, err := pgrows.All(ctx, w.Pool, pgx.RowTo[string], find, now)
 	if err != nil {
 		return fmt.Errorf("update baselines: %w", err)
@@ -119,11 +151,8 @@ func (w *Watcher) forPartners(ctx context.Context, byID map[string]*partners.Par
 		if byID[id] == nil {
 			continue // no longer configured
 		}
-		if err := w.renewLease(ctx); err != nil {
+		if _, err := w.isolate(ctx, failed, id, func(ctx context.Context) (bool, error) { return false, do(ctx, byID[id], now) }); err != nil {
 			return err
-		}
-		if err := do(ctx, byID[id], now); err != nil {
-			return fmt.Errorf("baseline of %s: %w", id, err)
 		}
 	}
 	return nil

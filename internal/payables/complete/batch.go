@@ -3,7 +3,6 @@ package complete
 import (
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 
 	"github.com/google/uuid"
@@ -105,11 +104,6 @@ func (s *Store) readGroup(ctx context.Context, refs documents.Refs) (*group, err
 // completeFrom completes a document of g, or else reads it by itself. g may be nil.
 func (s *Store) completeFrom(ctx context.Context, g *group, ref documents.Ref) (o Outcome) {
 	o.ID = ref.ID
-	defer func() {
-		if cause := recover(); cause != nil { // one document must not hold up the others
-			o.Err = fmt.Errorf("complete document %s: panic: %v", ref.ID, cause)
-		}
-	}()
 	if g == nil || g.invoices[ref.ID] == nil {
 		o.Stored, o.Result, o.Err = s.completeOne(ctx, ref, &originals{Store: s, journalOnly: true}, true)
 		return o

@@ -96,23 +96,18 @@ func (s *Store) matchOrPostpone(ctx context.Context, tx pgx.Tx, d *Destination, 
 	})
 }
 
-// FollowBooks is a projection that matches a page of each destination's backlog of orders, and then calls ReadBooks.
+// FollowBooks is a projection that matches a page of each destination's backlog of orders, and then reads its books.
 func (s *Store) FollowBooks(ctx context.Context) (more bool, err error) {
-	list, err := s.Destinations(ctx)
-	if len(list) == 0 {
-		return false, err
-	}
-	for _, d := range list {
+	return s.eachBooks(ctx, func(ctx context.Context, d *Destination) (more bool, err error) {
 		if d.Books.Backlog > 0 {
-			failure := matching.Transact(ctx, s.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
+			err = matching.Transact(ctx, s.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
 				return s.updateBooksWith(ctx, tx, comparisons, d, func(u *books.Update) error { return u.TakeBacklog(ctx, 1) })
 			})
-			more = more || failure == nil
-			err = errors.Join(err, failure)
+			more = err == nil
 		}
-	}
-	unread, failure := s.ReadBooks(ctx)
-	return more || unread, errors.Join(err, failure)
+		unread, failure := s.readBooksIfDue(ctx, d)
+		return more || unread, errors.Join(err, failure)
+	})
 }
 
 // entities returns the value of books.State.Entities.

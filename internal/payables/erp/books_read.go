@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -30,11 +31,16 @@ const (
 
 // ReadBooks is a projection that copies the changed records of each destination whose adapter can read them.
 func (s *Store) ReadBooks(ctx context.Context) (more bool, err error) {
-	return runIndependently(func([]string) (passes, error) {
+	return s.eachBooks(ctx, s.readBooksIfDue)
+}
+
+// eachBooks runs a pass of BooksJob for each destination.
+func (s *Store) eachBooks(ctx context.Context, pass func(context.Context, *Destination) (bool, error)) (more bool, err error) {
+	return s.runIndependently(ctx, BooksJob, func([]string) (passes, error) {
 		list, err := s.Destinations(ctx)
 		due := passes{}
 		for _, d := range list {
-			due[d.Name] = func() (bool, error) { return s.readBooksIfDue(ctx, d) }
+			due[d.Name] = func(ctx context.Context) (bool, error) { return pass(ctx, d) }
 		}
 		return due, err
 	})
@@ -137,8 +143,9 @@ func (r *booksRead) update(ctx context.Context, do func(*books.Update) error) er
 	if err := r.reserve(ctx, booksLease); err != nil {
 		return err
 	}
+	projection.Extend(ctx, 0)
 	d := r.destination
-	return pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
+	return projection.Transact(ctx, r.Pool, func(tx pgx.Tx) error {
 		return r.updateBooks(ctx, tx, d, func(u *books.Update) error {
 			if u.Source != d.Books.Source || u.ThreeWay != d.Books.ThreeWay {
 				return lease.ErrLost

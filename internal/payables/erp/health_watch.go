@@ -44,18 +44,27 @@ func (w *HealthWatcher) Pass(ctx context.Context) (more bool, err error) {
 	}
 	previous := w.secrets
 	w.secrets = map[string][sha256.Size]byte{}
+	checks := passes{}
 	for _, d := range list {
 		w.secrets[d.Name] = s.externalSecrets(d)
 		before, known := previous[d.Name]
-		switch state := states[servicePrefix+d.Name]; {
-		case state == nil || !state.Limited:
-		case known && before != w.secrets[d.Name]:
-			err = errors.Join(err, s.Resume(ctx, d.Name))
-		case s.Now().Sub(state.Due) > idleProbeAfter:
-			err = errors.Join(err, s.probeIdle(ctx, d))
+		state, replaced := states[servicePrefix+d.Name], known && before != w.secrets[d.Name]
+		checks[d.Name] = func(ctx context.Context) (more bool, err error) {
+			switch {
+			case state == nil || !state.Limited:
+			case replaced:
+				err = s.Resume(ctx, d.Name)
+			case s.Now().Sub(state.Due) > idleProbeAfter:
+				err = s.probeIdle(ctx, d)
+			}
+			return false, err
 		}
 		delete(states, servicePrefix+d.Name)
 	}
+	_, err = s.runIndependently(ctx, HealthJob, func([]string) (due passes, err error) {
+		due, checks = checks, nil // each runs once, because its state is then outdated
+		return due, nil
+	})
 	for service := range states {
 		if strings.HasPrefix(service, servicePrefix) { // the destination has been removed
 			err = errors.Join(err, s.monitor.Forget(ctx, s.Pool, service))

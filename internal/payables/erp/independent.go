@@ -1,6 +1,7 @@
 package erp
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,15 +11,19 @@ import (
 	"github.com/edigw/edigw/internal/projection"
 )
 
-// dueInterval is how often runIndependently looks for further work while a destination is busy.
-const dueInterval = 2 * time.Second
+const (
+	// dueInterval is how often runIndependently looks for further work while a destination is busy.
+	dueInterval = 2 * time.Second
+	// destinationTimeout limits a destination's pass without progress. It exceeds the limit of every request.
+	destinationTimeout = supplierTimeout + 5*time.Minute
+)
 
 // passes holds the due work of a projection, by destination.
-type passes map[string]func() (more bool, err error)
+type passes map[string]func(context.Context) (more bool, err error)
 
 // runIndependently runs the passes that are due concurrently, and returns once none is running. Until then it keeps
 // starting those of the destinations that are not busy, so that a slow ERP delays no other.
-func runIndependently(due func(busy []string) (passes, error)) (more bool, err error) {
+func (s *Store) runIndependently(ctx context.Context, job string, due func(busy []string) (passes, error)) (more bool, err error) {
 	type result struct {
 		name string
 		more bool
@@ -37,9 +42,8 @@ func runIndependently(due func(busy []string) (passes, error)) (more bool, err e
 			busy = append(busy, name)
 			go func() {
 				r := result{name: name}
-				defer func() { results <- r }()
-				defer projection.Recover(&r.err)
-				r.more, r.err = pass()
+				r.more, r.err = projection.Isolate(ctx, s.Pool, job, name, destinationTimeout, pass)
+				results <- r
 			}()
 		}
 	}

@@ -19,12 +19,30 @@ import (
 	"github.com/edigw/edigw/internal/projection"
 )
 
-// The names under which documents are set aside.
+// The names of the projections, under which documents are also set aside.
 const (
-	PlanningJob       = "erp"
-	AdviceJob         = "erp_advices"
+	PlanningJob  = "erp"
+	AdviceJob    = "erp_advices"
+	StatusJob    = "erp_status"
+	SuppliersJob = "erp_suppliers"
+	BooksJob     = "erp_books"
+	ReconcileJob = "erp_reconcile"
+	HealthJob    = "erp_health"
+	OriginalsJob = "erp_originals"
+	PaymentsJob  = "erp_payments"
+
+	// Advices have hand-overs of their own, and so their own retries.
 	advicePlanningJob = "erp_advice_plans"
+	adviceStatusJob   = "erp_advice_status"
 )
+
+// jobName chooses the name for the store's kind of hand-over.
+func (s *Store) jobName(ofInvoices, ofAdvices string) string {
+	if s.forAdvices() {
+		return ofAdvices
+	}
+	return ofInvoices
+}
 
 const (
 	// A transaction plans up to planPage hand-overs, and ends early once their content has planBytes.
@@ -81,11 +99,7 @@ func (s *Store) newPlanner(ctx context.Context) (p *planner, err error) {
 	if p.inputs, err = s.markStale(ctx); err != nil {
 		return nil, err
 	}
-	job := PlanningJob
-	if s.forAdvices() {
-		job = advicePlanningJob
-	}
-	p.guard, err = projection.NewGuard(ctx, s.Pool, job)
+	p.guard, err = projection.NewGuard(ctx, s.Pool, s.jobName(PlanningJob, advicePlanningJob))
 	return p, err
 }
 
@@ -189,33 +203,45 @@ func (p *planner) plan(ctx context.Context, ids []uuid.UUID, contents map[uuid.U
 // PlanArchived is a projection that plans the hand-overs whose original has to be read from the archive. It is separate
 // from Plan so that a slow archive delays no other invoice.
 func (s *Store) PlanArchived(ctx context.Context) (more bool, err error) {
-	var ref documents.Ref
-	err = s.Pool.QueryRow(ctx, `
-		update erp_handover set fetch_at = greatest(now(), $1) + $2::interval
-		where document_id = (
-			select document_id from erp_handover where fetch_at <= greatest(now(), $1) order by fetch_at limit 1 for update skip locked)
-		returning partner_id, document_id`, s.Now(), fetchTimeout).Scan(&ref.Partner, &ref.ID)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return false, nil
+	guard, err := projection.NewGuard(ctx, s.Pool, OriginalsJob)
+	if err != nil {
+		return false, err
+	}
+	guard.Timeout = fetchTimeout + time.Minute // a slow archive is not the fault of the document
+	docs := guard.Due()
+	if len(docs) == 0 {
+		docs, err = pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[projection.Document], `
+			update erp_handover set fetch_at = greatest(now(), $1) + $2::interval
+			where document_id = (
+				select document_id from erp_handover where fetch_at <= greatest(now(), $1) order by fetch_at limit 1 for update skip locked)
+			returning $3::text, partner_id, document_id`, s.Now(), fetchTimeout, projection.Received)
 	}
 	if err != nil {
 		return false, fmt.Errorf("find an ERP hand-over that needs the archive: %w", err)
+	}
+	if len(docs) == 0 {
+		return false, nil
 	}
 	p, err := s.newPlanner(ctx)
 	if err != nil {
 		return false, err
 	}
-	limited, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	outcome := s.Completion.CompleteArchived(limited, ref) // a slow archive is not the fault of the document
-	docs := []projection.Document{{Subject: projection.Received, Partner: ref.Partner, ID: ref.ID}}
-	return true, p.report(p.guard.Each(ctx, docs, func(ctx context.Context, _ []projection.Document) error {
-		_, err := p.plan(ctx, []uuid.UUID{ref.ID}, map[uuid.UUID]*prepared{ref.ID: s.prepare(outcome)})
+	err = guard.Each(ctx, docs, func(ctx context.Context, docs []projection.Document) error {
+		ref := documents.Ref{Partner: docs[0].Partner, ID: docs[0].ID} // retries are made one at a time
+		if p.guard.IsSetAside(ref.ID) {
+			return nil
+		}
+		limited, cancel := context.WithTimeout(ctx, fetchTimeout)
+		defer cancel()
+		content := s.prepare(s.Completion.CompleteArchived(limited, ref))
+		_, err := p.plan(ctx, []uuid.UUID{ref.ID}, map[uuid.UUID]*prepared{ref.ID: content})
 		return err
-	}))
+	})
+	return !projection.IsEnvironmental(err), p.report(err)
 }
 
 // postpone delays a hand-over that cannot even be locked or stored, and puts it into the work queue if that has lasted.
+// It is not set aside: it may be in doubt or await its withdrawal, so its retries must not end.
 func (s *Store) postpone(ctx context.Context, id uuid.UUID, cause error) error {
 	now := s.Now()
 	if _, err := s.Pool.Exec(ctx, `

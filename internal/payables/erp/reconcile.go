@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -65,28 +66,46 @@ func queriesFor(d *Destination, list []*Handover) (queries []books.Query) {
 // Reconcile is a projection that compares hand-overs with the books after a similar entry has changed. One that may be
 // on its way waits for its result.
 func (s *Store) Reconcile(ctx context.Context) (more bool, err error) {
+	guard, err := projection.NewGuard(ctx, s.Pool, ReconcileJob)
+	if err != nil {
+		return false, err
+	}
+	due, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[projection.Document], `
+		select $1::text, coalesce((select partner_id from erp_handover h where h.document_id = r.document_id), ''), document_id
+		from erp_reconcile r where document_id <> all ($2) and `+isReconcilable+` limit $3`,
+		projection.Received, guard.Skipped(), reconcilePage)
+	if err != nil {
+		return false, fmt.Errorf("find the hand-overs to reconcile: %w", err)
+	}
+	err = guard.Each(ctx, append(guard.Due(), due...), s.reconcile)
+	return len(due) == reconcilePage && !projection.IsEnvironmental(err), err
+}
+
+// isReconcilable is the condition that the hand-over of request r is not on its way.
+const isReconcilable = `not exists (
+	select from erp_handover h where h.document_id = r.document_id and state in ('queued', 'unknown', 'withdrawing') offset 0)`
+
+func (s *Store) reconcile(ctx context.Context, docs []projection.Document) error {
 	var documents, requests []uuid.UUID
 	if err := s.Pool.QueryRow(ctx, `
-		select array_agg(document_id), array_agg(request_id) from (
-			select * from erp_reconcile r where not exists (
-				select from erp_handover h where h.document_id = r.document_id and state in ('queued', 'unknown', 'withdrawing') offset 0)
-			limit $1) as due`, reconcilePage).Scan(&documents, &requests); err != nil || len(documents) == 0 {
-		return false, err
+		select array_agg(document_id), array_agg(request_id) from erp_reconcile r where document_id = any ($1) and `+isReconcilable,
+		projection.IDs(docs)).Scan(&documents, &requests); err != nil || len(documents) == 0 {
+		return err
 	}
 	handovers, err := s.Of(ctx, documents...)
 	if err != nil {
-		return false, err
+		return err
 	}
 	destinations, err := s.Destinations(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
 	for _, d := range destinations {
 		if err := s.attribute(ctx, d, handovers); err != nil {
-			return false, err
+			return err
 		}
 	}
-	err = s.updateBatch(ctx, documents, func(b *batch) error {
+	return s.updateBatch(ctx, documents, func(b *batch) error {
 		if _, err := b.tx.Exec(ctx, `
 			delete from erp_reconcile where (document_id, request_id) in (select unnest($1::uuid[]), unnest($2::uuid[]))`,
 			documents, requests); err != nil {
@@ -94,7 +113,6 @@ func (s *Store) Reconcile(ctx context.Context) (more bool, err error) {
 		}
 		return b.findCopies(ctx)
 	})
-	return err == nil && len(documents) == reconcilePage, err
 }
 
 // attribute marks the entries that stand for booked invoices, but do not say so.
@@ -103,7 +121,7 @@ func (s *Store) attribute(ctx context.Context, d *Destination, list []*Handover)
 	if len(documents) == 0 {
 		return err
 	}
-	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+	return projection.Transact(ctx, s.Pool, func(tx pgx.Tx) error {
 		return s.updateBooks(ctx, tx, d, func(u *books.Update) error { return u.Attribute(ctx, documents) })
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 type unnoticedPayment struct {
@@ -33,13 +34,30 @@ func (s *Store) NoticePayments(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("find the paid invoices that are not released: %w", err)
 	}
-	for _, p := range list {
-		failure := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error { return s.noticePayment(ctx, tx, p) })
-		if !errors.Is(failure, ErrNotFound) { // otherwise it has just been released or purged
-			err = errors.Join(err, failure)
-		}
+	guard, err := projection.NewGuard(ctx, s.Pool, PaymentsJob)
+	if err != nil {
+		return false, err
 	}
-	return false, err
+	docs := guard.Due()
+	unnoticed := map[uuid.UUID]unnoticedPayment{}
+	for _, p := range list {
+		unnoticed[p.Document] = p
+		docs = append(docs, projection.Document{Subject: projection.Received, Partner: p.Partner, ID: p.Document})
+	}
+	return false, guard.Each(ctx, docs, func(ctx context.Context, docs []projection.Document) error {
+		for _, d := range docs {
+			p, found := unnoticed[d.ID]
+			if !found {
+				continue
+			}
+			err := projection.Transact(ctx, s.Pool, func(tx pgx.Tx) error { return s.noticePayment(ctx, tx, p) })
+			if err != nil && !errors.Is(err, ErrNotFound) { // otherwise it has just been released or purged
+				return err
+			}
+			projection.Extend(ctx, 0)
+		}
+		return nil
+	})
 }
 
 func (s *Store) noticePayment(ctx context.Context, tx pgx.Tx, p unnoticedPayment) error {

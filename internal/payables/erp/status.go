@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -59,7 +58,7 @@ type sweep struct {
 // turn, and makes one request at a time.
 func (s *Store) Poll(ctx context.Context) (more bool, err error) {
 	projection.Repeat(ctx) // turns are too frequent for a timer, which would wake every job
-	return runIndependently(func(busy []string) (passes, error) { return s.claimTurns(ctx, busy) })
+	return s.runIndependently(ctx, StatusJob, func(busy []string) (passes, error) { return s.claimTurns(ctx, busy) })
 }
 
 // claimTurns leases the destinations whose statuses are due, except the busy ones.
@@ -79,7 +78,7 @@ func (s *Store) claimTurns(ctx context.Context, busy []string) (passes, error) {
 	}
 	due := passes{}
 	for _, c := range claims {
-		due[c.Name] = func() (bool, error) {
+		due[c.Name] = func(ctx context.Context) (bool, error) {
 			more, err := s.takeTurn(ctx, c.Name, &c.Sweeps)
 			return more, errors.Join(err, s.endTurn(ctx, c.Name, &c.Sweeps))
 		}
@@ -112,6 +111,14 @@ func (s *Store) takeTurn(ctx context.Context, name string, state *sweeps) (more 
 func (s *Store) sweep(ctx context.Context, d *Destination, groups []sweep) (more bool, err error) {
 	r := &statusReader{store: s, destination: d, place: s.place(d)}
 	r.adapter, r.openErr = s.open(d)
+	if r.guard, err = projection.NewGuard(ctx, s.Pool, s.jobName(StatusJob, adviceStatusJob)); err != nil {
+		return false, err
+	}
+	if err := r.retry(ctx); errors.Is(err, errNoTurn) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
 	for group := range groups {
 		cursor := &groups[group]
 		if cursor.Due.After(s.Now()) {
@@ -168,6 +175,7 @@ type statusReader struct {
 	store       *Store
 	destination *Destination
 	place       string
+	guard       *projection.Guard
 	adapter     adapter.Adapter
 	openErr     error // reported as the failure of the first request
 }
@@ -268,6 +276,7 @@ func (r *statusReader) request(ctx context.Context, subject string, call func(co
 		return errNoTurn
 	}
 	defer permit.Release(ctx)
+	projection.Extend(ctx, 0)
 	failure := r.openErr
 	if failure == nil {
 		limited, cancel := context.WithTimeout(ctx, adapter.Timeout)
@@ -283,14 +292,42 @@ func (r *statusReader) request(ctx context.Context, subject string, call func(co
 	return failure
 }
 
-// storeChanges locks and updates only the hand-overs for which the answer is new. If that fails, it stores them one by one,
-// because one bad hand-over would otherwise hide the statuses of its page in every sweep.
-func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answers map[uuid.UUID]adapter.Result) error {
+// retry reads the statuses of the destination's hand-overs that are due for a retry. One that is no longer watched needs none.
+func (r *statusReader) retry(ctx context.Context) error {
+	for _, d := range r.guard.Due() {
+		page, err := r.store.Of(ctx, d.ID)
+		if err != nil {
+			return err
+		}
+		page = slices.DeleteFunc(page, func(h *Handover) bool { return h.pollAt == nil || h.State == Withdrawing })
+		if len(page) > 0 && page[0].Destination != r.destination.Name {
+			continue
+		}
+		answers := map[uuid.UUID]adapter.Result{}
+		if _, err := r.read(ctx, page, answers); err != nil {
+			return err
+		}
+		if err := r.storeChanges(ctx, page, answers, d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// storeChanges locks and updates only the hand-overs for which the answer is new. It skips those that are set aside,
+// except the retried ones.
+func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answers map[uuid.UUID]adapter.Result,
+	retried ...projection.Document,
+) error {
 	now := r.store.Now()
 	changed := map[uuid.UUID]*Handover{}
+	docs := retried
 	for _, h := range page {
 		if result, ok := answers[h.Document]; ok && h.isNews(result, r.place, now) {
 			changed[h.Document] = h
+			if !r.guard.IsSetAside(h.Document) {
+				docs = append(docs, projection.Document{Subject: projection.Received, Partner: h.Partner, ID: h.Document})
+			}
 		}
 	}
 	apply := func(c *change) error {
@@ -304,15 +341,8 @@ func (r *statusReader) storeChanges(ctx context.Context, page []*Handover, answe
 		}
 		return c.review(ctx)
 	}
-	err := r.store.updateAll(ctx, slices.Collect(maps.Keys(changed)), apply)
-	if err == nil || ctx.Err() != nil {
-		return err
-	}
-	var first error
-	for id := range changed {
-		if err := r.store.updateAll(ctx, []uuid.UUID{id}, apply); err != nil && first == nil {
-			first = fmt.Errorf("store the status of document %s: %w", id, err)
-		}
-	}
-	return first
+	return r.guard.Each(ctx, docs, func(ctx context.Context, docs []projection.Document) error {
+		ids := slices.DeleteFunc(projection.IDs(docs), func(id uuid.UUID) bool { return changed[id] == nil })
+		return r.store.updateAll(ctx, ids, apply)
+	})
 }

@@ -40,7 +40,7 @@ func (d *Destination) RegisterLoad() SupplierLoad {
 // LoadSuppliers is a projection that replaces each organisation's supplier register with the vendors of its default
 // destination, if the adapter can list them.
 func (s *Store) LoadSuppliers(ctx context.Context) (more bool, err error) {
-	return runIndependently(func([]string) (passes, error) {
+	return s.runIndependently(ctx, SuppliersJob, func([]string) (passes, error) {
 		list, err := pgrows.All(ctx, s.Pool, scanDestination, `
 			select `+destinationColumns+` from erp_destination
 			where suppliers_due_at <= $1 and partners = '{}' and not keep_register`, s.Now())
@@ -49,7 +49,7 @@ func (s *Store) LoadSuppliers(ctx context.Context) (more bool, err error) {
 		}
 		due := passes{}
 		for _, d := range list {
-			due[d.Name] = func() (bool, error) { return false, s.loadRegister(ctx, d) }
+			due[d.Name] = func(ctx context.Context) (bool, error) { return false, s.loadRegister(ctx, d) }
 		}
 		return due, nil
 	})
