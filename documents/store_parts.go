@@ -33,6 +33,11 @@ const (
 // Documents do not commit in the order of their IDs. The first pass therefore stays searchDelay behind the oldest open
 // transaction, and a second one examines each document again after idSlack.
 func (s Store) IndexForSearch(ctx context.Context, now time.Time, limit int) (more bool, err error) {
+	return s.AdvanceSearch(ctx, now, limit, func(refs Refs) error { return s.AddToSearch(ctx, refs) })
+}
+
+// AdvanceSearch is like IndexForSearch, but passes the documents to add.
+func (s Store) AdvanceSearch(ctx context.Context, now time.Time, limit int, add func(Refs) error) (more bool, err error) {
 	var open time.Duration
 	if err := s.Pool.QueryRow(ctx, `
 		select coalesce(now() - min(xact_start), '0') from pg_stat_activity
@@ -43,31 +48,26 @@ func (s Store) IndexForSearch(ctx context.Context, now time.Time, limit int) (mo
 		name  string
 		delay time.Duration
 	}{{"newest", open + searchDelay}, {"settled", open + idSlack}} {
-		examined, err := columns.Page(ctx, s.Pool, `
-			with examined as materialized (
-				select partner_id, document_id, purge_on, number, payable, tax_inclusive, tax_exclusive, line_total from document
-				where octet_length(partner_id) > 0 and document_id < $2 and document_id > (`+searchCursor+`$1::text)
-				order by document_id nulls first limit $3),
-			indexed as (
-				insert into document_search (partner_id, document_id, searched)
-				select partner_id, document_id, `+searchedText+` from examined e
-				where not exists (select from document_search where partner_id = e.partner_id and document_id = e.document_id offset 0)
-					and (purge_on is null or purge_on > current_date or exists ( -- otherwise the purge may be deleting it
-						select from document where partner_id = e.partner_id and document_id = e.document_id for key share))
-				on conflict do nothing),
-			moved as (
-				insert into document_search_cursor as c (pass, document_id)
-				select $1::text, max(document_id::text collate "C")::uuid from examined having count(*) > 0
-				on conflict (pass) do update set document_id = greatest(c.document_id, excluded.document_id))
-			select count(*) from examined`, []any{pass.name, idAt(now.Add(-pass.delay)), limit}, pgx.RowTo[int])
+		full, err := s.advanceIndex(ctx, "document_search_cursor", pass.name, now.Add(-pass.delay), limit, add)
 		if err != nil {
 			return false, fmt.Errorf("index documents for the search: %w", err)
 		}
-		if examined[0] == limit { // so that the second pass does not repeat the work of a first pass that is behind
+		if full { // so that the second pass does not repeat the work of a first pass that is behind
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// AddToSearch adds some documents to the index that Find uses.
+func (s Store) AddToSearch(ctx context.Context, refs Refs) error {
+	return s.addToIndex(ctx, refs, `
+		insert into document_search (partner_id, document_id, searched)
+		select partner_id, document_id, `+searchedText+` from examined e
+		where not exists (select from document_search where partner_id = e.partner_id and document_id = e.document_id offset 0)
+			and (purge_on is null or purge_on > current_date or exists ( -- otherwise the purge may be deleting it
+				select from document where partner_id = e.partner_id and document_id = e.document_id for key share))
+		on conflict do nothing`)
 }
 
 // Find returns the latest documents of the partners, at most limit, that match t and are older than the document

@@ -19,30 +19,29 @@ import (
 // Documents do not commit in the order of their IDs. One pass therefore follows the newest documents, and a second
 // one examines each document again when no transaction can still add an older one.
 func (s Store) IndexSellers(ctx context.Context, partnerNames map[string]string, now time.Time, limit int) (more bool, err error) {
+	return s.AdvanceSellers(ctx, now, limit, func(refs Refs) error { return s.AddSellers(ctx, partnerNames, refs) })
+}
+
+// AdvanceSellers is like IndexSellers, but passes the documents to add.
+func (s Store) AdvanceSellers(ctx context.Context, now time.Time, limit int, add func(Refs) error) (more bool, err error) {
 	for pass, until := range map[string]time.Time{"newest": now.Add(time.Minute), "settled": now.Add(-idSlack)} {
-		examined, err := columns.Page(ctx, s.Pool, `
-			with examined as materialized (
-				select partner_id, document_id, class, supplier_name, purge_on from document
-				where octet_length(partner_id) > 0 and document_id < $2 and document_id > coalesce(
-					(select document_id from document_seller_cursor where pass = $1::text), '00000000-0000-0000-0000-000000000000')
-				order by document_id nulls first limit $3),
-			indexed as (
-				insert into document_seller (partner_id, document_id, name)
-				select partner_id, document_id, left(supplier_name, 200) from examined
-				where class <> 'order' and supplier_name <> '' and lower(supplier_name) is distinct from lower($4::jsonb ->> partner_id)
-					and (purge_on is null or purge_on >= current_date) -- otherwise the purge may be deleting it
-				on conflict do nothing),
-			moved as (
-				insert into document_seller_cursor as c (pass, document_id)
-				select $1::text, max(document_id::text collate "C")::uuid from examined having count(*) > 0
-				on conflict (pass) do update set document_id = greatest(c.document_id, excluded.document_id))
-			select count(*) from examined`, []any{pass, idAt(until), limit, partnerNames}, pgx.RowTo[int])
+		full, err := s.advanceIndex(ctx, "document_seller_cursor", pass, until, limit, add)
 		if err != nil {
 			return false, fmt.Errorf("index the sellers of documents: %w", err)
 		}
-		more = more || examined[0] == limit
+		more = more || full
 	}
 	return more, nil
+}
+
+// AddSellers indexes the sellers of some documents.
+func (s Store) AddSellers(ctx context.Context, partnerNames map[string]string, refs Refs) error {
+	return s.addToIndex(ctx, refs, `
+		insert into document_seller (partner_id, document_id, name)
+		select partner_id, document_id, left(supplier_name, 200) from examined
+		where class <> 'order' and supplier_name <> '' and lower(supplier_name) is distinct from lower($4::jsonb ->> partner_id)
+			and (purge_on is null or purge_on >= current_date) -- otherwise the purge may be deleting it
+		on conflict do nothing`, partnerNames)
 }
 
 // Seller is a supplier name in a partner's documents that differs from the partner's own name.

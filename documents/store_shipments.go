@@ -94,6 +94,30 @@ func QueueUnindexedShipments(b *pgx.Batch, limit int, found func(*Candidate)) {
 // IndexShipments stores the shipment keys of some of the past year's despatch advices that an earlier release has
 // written, newest first. It reports whether more may be waiting. Concurrent calls are safe.
 func (s Store) IndexShipments(ctx context.Context) (more bool, err error) {
+	return s.IndexShipmentsOf(ctx, nil)
+}
+
+// amongAdvices restricts a query to the IDs in $1, unless that is null.
+const amongAdvices = ` and ($1::uuid[] is null or array_position($1, document_id) is not null)`
+
+// UnconvertedShipments returns the next advices for IndexShipments or, if there are none, for QueueOutdatedShipments. It
+// omits the skipped ones.
+func (s Store) UnconvertedShipments(ctx context.Context, skipped []uuid.UUID, limit int) (refs Refs, err error) {
+	for _, condition := range []string{unindexedShipment, outdatedShipment} {
+		if refs, err = pgrows.All(ctx, s.Pool, scanPartnerAndID, `
+			select partner_id, document_id from document where `+condition+` and array_position($1::uuid[], document_id) is null
+			order by received_at desc limit $2`, skipped, limit); err != nil {
+			return nil, fmt.Errorf("look for despatch advices of earlier releases: %w", err)
+		}
+		if len(refs) > 0 {
+			break
+		}
+	}
+	return refs, nil
+}
+
+// IndexShipmentsOf is like IndexShipments, but considers only the given advices, unless among is nil.
+func (s Store) IndexShipmentsOf(ctx context.Context, among []uuid.UUID) (more bool, err error) {
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		var partner string
 		var id uuid.UUID
@@ -107,8 +131,8 @@ func (s Store) IndexShipments(ctx context.Context) (more bool, err error) {
 		}
 		if err := pgrows.Each(ctx, tx, []any{&partner, &id, &size}, take, `
 			select partner_id, document_id, line_count + package_count from document
-			where `+unindexedShipment+`
-			order by received_at desc limit 200 for no key update skip locked`); err != nil {
+			where `+unindexedShipment+amongAdvices+`
+			order by received_at desc limit least(200, cardinality($1)) for no key update skip locked`, among); err != nil {
 			return err
 		}
 		more = len(ids) > 0
@@ -156,8 +180,13 @@ func HasOutdatedShipments(ctx context.Context, q Querier) (bool, error) {
 
 // QueueOutdatedShipments queues a statement that locks up to limit despatch advices of earlier releases, newest first.
 func QueueOutdatedShipments(b *pgx.Batch, limit int, found func(*Candidate)) {
-	b.Queue(`select true, `+candidateColumns+` from document where `+outdatedShipment+`
-		order by received_at desc limit $1 for no key update skip locked`, limit).
+	QueueOutdatedShipmentsOf(b, nil, limit, found)
+}
+
+// QueueOutdatedShipmentsOf is like QueueOutdatedShipments, but considers only the given advices, unless among is nil.
+func QueueOutdatedShipmentsOf(b *pgx.Batch, among []uuid.UUID, limit int, found func(*Candidate)) {
+	b.Queue(`select true, `+candidateColumns+` from document where `+outdatedShipment+amongAdvices+`
+		order by received_at desc limit $2 for no key update skip locked`, among, limit).
 		Query(func(rows pgx.Rows) error { return scanCandidates(rows, func(_ bool, c *Candidate) { found(c) }) })
 }
 

@@ -20,26 +20,33 @@ func (g *Gateway) IndexLoads(ctx context.Context) (more bool, err error) {
 	if waiting, err := documents.HasOutdatedShipments(ctx, g.Pool); err != nil || !waiting {
 		return false, err
 	}
+	n, err := g.IndexLoadsOf(ctx, nil, batch)
+	return n == batch, err
+}
+
+// IndexLoadsOf is like IndexLoads, but considers only the given advices, unless among is nil. It returns the number that it
+// has indexed, which is at most limit.
+func (g *Gateway) IndexLoadsOf(ctx context.Context, among []uuid.UUID, limit int) (int, error) {
 	tx, err := g.begin(ctx)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
 	defer tx.End()
 	var outdated []*documents.Candidate
-	documents.QueueOutdatedShipments(tx.Batch, batch, func(c *documents.Candidate) { outdated = append(outdated, c) })
+	documents.QueueOutdatedShipmentsOf(tx.Batch, among, limit, func(c *documents.Candidate) { outdated = append(outdated, c) })
 	if err := tx.Flush(ctx); err != nil {
-		return false, fmt.Errorf("find the despatch advices of earlier releases: %w", err)
+		return 0, fmt.Errorf("find the despatch advices of earlier releases: %w", err)
 	}
 	originals := &originalReader{g: g, s: tx}
 	defer originals.close()
 	for _, c := range outdated {
 		keys, err := g.currentLoadKeys(ctx, tx, originals, c)
 		if err != nil {
-			return false, fmt.Errorf("read despatch advice %s again: %w", c.ID, err)
+			return 0, fmt.Errorf("read despatch advice %s again: %w", c.ID, err)
 		}
 		documents.QueueCurrentShipment(tx.Batch, c, keys)
 	}
-	return len(outdated) == batch, tx.Commit(ctx)
+	return len(outdated), tx.Commit(ctx)
 }
 
 // currentLoadKeys returns none if the advice names no load, or its payload is no longer stored.

@@ -51,17 +51,30 @@ func (g *Gateway) IndexHeldNumbers(ctx context.Context) error {
 
 func (g *Gateway) indexNumbers(ctx context.Context, rows []*journal.Delivery) (int, error) {
 	for i, d := range rows {
-		found, err := g.numbersOf(ctx, d)
-		if err != nil {
-			return i, fmt.Errorf("read the payload of delivery %s: %w", d.ID, err)
-		}
-		var b pgx.Batch // one transaction for each row, so that this cannot deadlock with a purge
-		journal.QueueSetNumbers(&b, d, found.documents, found.orders)
-		if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-			return i, fmt.Errorf("store the document numbers of delivery %s: %w", d.ID, err)
+		if err := g.IndexNumbersOf(ctx, d); err != nil {
+			return i, err
 		}
 	}
 	return len(rows), nil
+}
+
+// IndexNumbersOf is IndexNumbers for one journal row.
+func (g *Gateway) IndexNumbersOf(ctx context.Context, d *journal.Delivery) (err error) {
+	defer func() { // a search also calls it, and must not fail for one payload
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("read the payload of delivery %s: panic: %v", d.ID, cause)
+		}
+	}()
+	found, err := g.numbersOf(ctx, d)
+	if err != nil {
+		return fmt.Errorf("read the payload of delivery %s: %w", d.ID, err)
+	}
+	var b pgx.Batch // one transaction for each row, so that this cannot deadlock with a purge
+	journal.QueueSetNumbers(&b, d, found.documents, found.orders)
+	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
+		return fmt.Errorf("store the document numbers of delivery %s: %w", d.ID, err)
+	}
+	return nil
 }
 
 // unpostedNumbers returns the document numbers for the journal row d of an accepted interchange, if it has duplicate or
@@ -136,11 +149,6 @@ type foundNumbers struct{ documents, orders []string }
 // numbersIn returns the numbers of the interchange in text that has the digest of d. If there is none, d describes the
 // whole payload, and the result covers all interchanges.
 func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers) {
-	defer func() { // otherwise one payload would block all rows behind it
-		if e := recover(); e != nil {
-			g.Log.Error("failed to read the document numbers of a payload", "partner", d.Partner, "delivery", d.ID, "panic", e)
-		}
-	}()
 	var read Reading
 	if p := g.Partner(d.Partner); p != nil {
 		read = readingOf(p)

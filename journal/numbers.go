@@ -3,9 +3,11 @@ package journal
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
@@ -29,10 +31,21 @@ func (r Reader) HeldWithoutNumbers(ctx context.Context, limit int) ([]*Delivery,
 	return r.withoutNumbers(ctx, ` and verdict || '' = 'drift'`, limit)
 }
 
-func (r Reader) withoutNumbers(ctx context.Context, condition string, limit int) ([]*Delivery, error) {
+// WithoutNumbersExcept is WithoutNumbers, or HeldWithoutNumbers if held is set, but omits the given deliveries.
+func (r Reader) WithoutNumbersExcept(ctx context.Context, skipped []uuid.UUID, held bool, limit int) ([]*Delivery, error) {
+	return r.withoutNumbers(ctx, ` and array_position($2::uuid[], delivery_id) is null and (not $3 or verdict || '' = 'drift')`,
+		limit, skipped, held)
+}
+
+// WithoutNumbersOf is like WithoutNumbers, but returns all such rows of the given deliveries.
+func (r Reader) WithoutNumbersOf(ctx context.Context, ids []uuid.UUID) ([]*Delivery, error) {
+	return r.withoutNumbers(ctx, ` and delivery_id = any ($2)`, math.MaxInt32, ids)
+}
+
+func (r Reader) withoutNumbers(ctx context.Context, condition string, limit int, args ...any) ([]*Delivery, error) {
 	list, err := columns.Page(ctx, r.Pool, `select `+deliveryColumns+` from delivery
 		where document_numbers is null and outcome not in ('accepted', 'received') and verdict <> 'refused'`+condition+`
-		order by delivery_id desc limit $1`, []any{limit}, scanDelivery)
+		order by delivery_id desc limit $1`, append([]any{limit}, args...), scanDelivery)
 	if err != nil {
 		return nil, fmt.Errorf("list deliveries without document numbers: %w", err)
 	}

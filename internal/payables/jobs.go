@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection/indexes"
 )
 
 // ReceiptLog keeps payment statuses outside the database; see recovery.Keeper.
@@ -15,7 +16,7 @@ type ReceiptLog interface {
 }
 
 func (l *Layer) paymentPass(log ReceiptLog) func(context.Context) (bool, error) {
-	p := &payment.Projection{Store: l.Payments, Matcher: l.NewMatcher(), IndexHeld: l.Gateway.IndexHeldNumbers,
+	p := &payment.Projection{Store: l.Payments, Matcher: l.NewMatcher(), IndexHeld: indexes.Indexer{Gateway: l.Gateway}.HeldNumbers,
 		Grace: 10 * time.Second, Log: func(r *payment.Record) { log.LogInvoice(r.At, r) }}
 	return func(ctx context.Context) (bool, error) {
 		if err := log.Ready(ctx); err != nil {

@@ -52,21 +52,21 @@ func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
 		{Name: PaymentJob, After: MatchingJob, Interval: 2 * time.Second, Pass: l.paymentPass(log)},
 		{Name: respond.Job, Interval: time.Second, Pass: l.Responses.Pass},
 		{Name: ERPJob, Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.Plan},
-		{Name: "erp_status", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Poll},
-		{Name: "erp_suppliers", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
-		{Name: "erp_books", Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
-		{Name: "erp_reconcile", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
-		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
-		{Name: "erp_originals", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
+		{Name: erp.StatusJob, Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Poll},
+		{Name: erp.SuppliersJob, Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
+		{Name: erp.BooksJob, Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
+		{Name: erp.ReconcileJob, Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
+		{Name: erp.HealthJob, Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
+		{Name: erp.OriginalsJob, Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
 		{Name: erp.AdviceJob, Feature: anERP, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
-		{Name: "invoice_index", Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
+		{Name: invoices.IndexJob, Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
 	}
 }
 
 // Conversions returns the jobs that bring the rows of earlier releases up to date.
 func (l *Layer) Conversions() []conversion.Conversion {
 	return []conversion.Conversion{{
-		Projection: projection.Projection{Name: "erp_payments", Interval: 10 * time.Second, Pass: l.ERP.NoticePayments},
+		Projection: projection.Projection{Name: erp.PaymentsJob, Interval: 10 * time.Second, Pass: l.ERP.NoticePayments},
 		// It skips the organisations whose payment checks are off.
 		Reopened: func() time.Time { return invoices.LastSwitch(l.Payments.Partners()) },
 	}}

@@ -7,16 +7,20 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/projection/reporting"
 )
+
+// passTimeout limits a pass whose work cannot be divided by document, partner or destination.
+const passTimeout = 15 * time.Minute
 
 // listProjections returns the projections that this process runs. docs/reference/metrics.md lists their names.
 func (s *Server) listProjections() []projection.Projection {
 	list := []projection.Projection{
-		{Name: "recovery", Interval: 2 * time.Second, Pass: s.keeper.Pass},
-		{Name: "number_index", Interval: 10 * time.Second, Pass: s.indexNumbers},
-		{Name: "seller_index", Interval: 5 * time.Second, Pass: s.indexSellers},
-		{Name: "search_index", Interval: time.Minute, Pass: s.indexForSearch},
+		{Name: "recovery", Interval: 2 * time.Second, Timeout: passTimeout, Pass: s.keeper.Pass},
+		{Name: indexes.NumbersJob, Interval: 10 * time.Second, Pass: s.indexer().Numbers},
+		{Name: indexes.SellersJob, Interval: 5 * time.Second, Pass: s.indexer().Sellers},
+		{Name: indexes.SearchJob, Interval: time.Minute, Pass: s.indexer().Search},
 		s.archiveProjection(),
 	}
 	list = append(list, s.payables.Jobs(s.keeper)...)
@@ -25,7 +29,8 @@ func (s *Server) listProjections() []projection.Projection {
 		return list
 	}
 	return append(list,
-		projection.Projection{Name: reporting.Job, Interval: 2 * time.Second, Settle: reporting.CommitLag, Pass: s.newAggregator().Pass},
+		projection.Projection{Name: reporting.Job, Interval: 2 * time.Second, Settle: reporting.CommitLag,
+			Timeout: passTimeout, Pass: s.newAggregator().Pass},
 		projection.Projection{Name: "baselines", Interval: time.Minute, Pass: s.baselinePass()},
 	)
 }
@@ -47,12 +52,8 @@ func (s *Server) baselinePass() func(context.Context) (bool, error) {
 	return func(ctx context.Context) (bool, error) { return false, w.Pass(ctx) }
 }
 
-// indexNumbers makes rejected and held interchanges searchable by their document numbers. It works off any backlog,
-// such as the rows of an earlier release; a message search indexes the latest rows itself.
-func (s *Server) indexNumbers(ctx context.Context) (more bool, err error) {
-	const batch = 100
-	n, err := s.gateway.IndexNumbers(ctx, batch)
-	return n == batch, err
+func (s *Server) indexer() indexes.Indexer {
+	return indexes.Indexer{Gateway: s.gateway, Partners: s.Admin.directory.Partners}
 }
 
 // indexLatestShipments indexes the despatch advices of an earlier release for a few seconds, because new advices
@@ -64,20 +65,4 @@ func (s *Server) indexLatestShipments(ctx context.Context) {
 			return
 		}
 	}
-}
-
-// indexSellers makes documents searchable by the name of their seller, where that is not the partner's name.
-func (s *Server) indexSellers(ctx context.Context) (more bool, err error) {
-	const batch = 2000
-	names := map[string]string{}
-	for _, p := range s.Admin.directory.Partners() {
-		names[p.ID] = p.Name
-	}
-	return documents.Store{Pool: s.database.Pool}.IndexSellers(ctx, names, s.clock.Now(), batch)
-}
-
-// indexForSearch indexes documents by the parts of their number and by amount. A search reads the latest ones directly.
-func (s *Server) indexForSearch(ctx context.Context) (more bool, err error) {
-	const batch = 2000
-	return documents.Store{Pool: s.database.Pool}.IndexForSearch(ctx, s.clock.Now(), batch)
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/platform/paymentchecks"
 	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -39,6 +41,9 @@ type Indexer struct {
 	backlog         []payload
 }
 
+// IndexJob is the name of the projection.
+const IndexJob = "invoice_index"
+
 const (
 	// commitDelay exceeds the usual time from the start of a delivery to its commit. The next sweep finds a later one.
 	commitDelay = 10 * time.Minute
@@ -46,6 +51,7 @@ const (
 	sweepInterval = 6 * time.Hour
 
 	payloadsPerPass = 100
+	slowestRead     = 1 << 20 // bytes per second
 	maxPromptBytes  = 1 << 20 // of a payload that IndexLatest reads
 )
 
@@ -53,9 +59,10 @@ type payload struct {
 	Partner, MessageID string
 	SHA256             []byte
 	Length             int64
+	Delivery           uuid.UUID
 }
 
-// Pass describes some payloads, and reports whether more are waiting. One that fails does not delay the others.
+// Pass describes some payloads, and reports whether more are waiting.
 func (x *Indexer) Pass(ctx context.Context) (more bool, err error) {
 	if len(x.backlog) == 0 {
 		now := x.Gateway.Now()
@@ -73,13 +80,45 @@ func (x *Indexer) Pass(ctx context.Context) (more bool, err error) {
 			x.switchedOn = switchedOn
 		}
 	}
-	ctx = admission.WithReadMode(ctx, admission.BackgroundRead)
 	n := min(len(x.backlog), payloadsPerPass)
-	for _, p := range x.backlog[:n] {
-		err = errors.Join(err, describe(ctx, x.Gateway, p))
+	if err = x.describeAll(admission.WithReadMode(ctx, admission.BackgroundRead), x.backlog[:n]); projection.IsEnvironmental(err) {
+		return false, err
 	}
 	x.backlog = x.backlog[n:]
 	return len(x.backlog) > 0, err
+}
+
+// describeAll describes a page of payloads, and those of the deliveries that are due for a retry.
+func (x *Indexer) describeAll(ctx context.Context, page []payload) error {
+	guard, err := projection.NewGuard(ctx, x.Gateway.Pool, IndexJob)
+	if err != nil {
+		return projection.Environmental(err)
+	}
+	docs := guard.Due()
+	candidates := page
+	if len(docs) > 0 {
+		if candidates, err = unread(ctx, x.Gateway.Pool, uuid.Nil); err != nil {
+			return projection.Environmental(err)
+		}
+	}
+	for _, p := range page {
+		docs = append(docs, projection.Document{Subject: projection.Delivery, Partner: p.Partner, ID: p.Delivery})
+	}
+	return guard.Each(ctx, docs, func(ctx context.Context, docs []projection.Document) error {
+		ids := projection.IDs(docs)
+		for _, p := range candidates {
+			if !slices.Contains(ids, p.Delivery) {
+				continue
+			}
+			projection.Extend(ctx, time.Duration(p.Length/slowestRead)*time.Second)
+			if err := describe(ctx, x.Gateway, p); errors.Is(err, gateway.ErrCrowded) {
+				return projection.Environmental(err)
+			} else if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 func (x *Indexer) lastSwitch() time.Time {
@@ -115,7 +154,7 @@ func IndexLatest(ctx context.Context, g *gateway.Gateway) error {
 // uses have no entry for an ordinary delivery.
 func unread(ctx context.Context, pool *pgxpool.Pool, since uuid.UUID) ([]payload, error) {
 	list, err := columns.Page(ctx, pool, `
-		select u.*, v.payload_length from (
+		select u.*, v.* from (
 			select * from (
 				select d.* from unnest('{partly,rejected,dead,quarantined}'::text[]) as o (name), lateral (
 					select partner_id, coalesce(message_id, transport_id collate "C") as message_id, payload_sha256 from delivery
@@ -125,8 +164,8 @@ func unread(ctx context.Context, pool *pgxpool.Pool, since uuid.UUID) ([]payload
 				(select partner_id, message_id, unnest(digests) from drift_alert where alert_id >= $1 order by alert_id)) as u
 			where partner_id <> all (`+paymentchecks.Off+`)
 				and not exists (select from invoice_unposted where `+sameVariant+` and position = -1 offset 0) offset 0) as u,
-			lateral (select payload_length from inbox where `+sameVariant+` union all
-				select payload_length from variant where `+sameVariant+` limit 1) as v`,
+			lateral (select payload_length, delivery_id from inbox where `+sameVariant+` union all
+				select payload_length, delivery_id from variant where `+sameVariant+` limit 1) as v`,
 		[]any{since}, pgx.RowToStructByPos[payload])
 	if err != nil {
 		return nil, fmt.Errorf("find held and rejected payloads: %w", err)
@@ -196,7 +235,7 @@ func describe(ctx context.Context, g *gateway.Gateway, p payload) error {
 func unpostedID(delivery uuid.UUID, p payload, position int) uuid.UUID {
 	id := delivery
 	binary.BigEndian.PutUint32(id[12:], uint32(position)) // of which the low three bytes remain
-	binary.BigEndian.PutUint32(id[9:], crc32.ChecksumIEEE(fmt.Append(nil, delivery, p)))
+	binary.BigEndian.PutUint32(id[9:], crc32.ChecksumIEEE(fmt.Appendf(nil, "%v {%v %v %v %v}", delivery, p.Partner, p.MessageID, p.SHA256, p.Length)))
 	return id
 }
 

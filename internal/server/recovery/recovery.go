@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/lost"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/partners"
@@ -101,6 +102,7 @@ func (k *Keeper) LogInvoice(at time.Time, record any) {
 
 // describe returns the record of an audit entry, or nil if it changed nothing. The caller holds mu.
 func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, err error) {
+	defer projection.Recover(&err) // the entry is not set aside, because every pass must try to log it
 	var detail struct {
 		Number, Reason, Note    string
 		Decision                gateway.Choice
