@@ -160,7 +160,7 @@ func (c *comparison) choose(dir directory, candidates []*candidate) (invoices do
 
 // findCandidates returns the candidates for the orders. It first summarises those that arrived before their order.
 func (b *batch) findCandidates(ctx context.Context, list []*comparison) (map[orderKey][]*candidate, error) {
-	found, err := b.readCandidates(ctx, list)
+	found, err := b.readUsableCandidates(ctx, list)
 	var earlier documents.Refs
 	for _, c := range list {
 		for _, d := range found[c.orderKey] {
@@ -175,7 +175,7 @@ func (b *batch) findCandidates(ctx context.Context, list []*comparison) (map[ord
 	if err := b.indexReceived(ctx, earlier); err != nil {
 		return nil, err
 	}
-	return b.readCandidates(ctx, list)
+	return b.readUsableCandidates(ctx, list)
 }
 
 func (b *batch) readCandidates(ctx context.Context, list []*comparison) (map[orderKey][]*candidate, error) {

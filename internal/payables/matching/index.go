@@ -192,6 +192,9 @@ func (b *batch) indexEarlier(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("find the earlier documents of orders: %w", err)
 	}
+	if missing, err = b.withoutSetAside(ctx, missing); err != nil {
+		return err
+	}
 	return b.indexReceived(ctx, missing)
 }
 

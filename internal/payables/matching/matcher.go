@@ -280,6 +280,9 @@ type batch struct {
 	renewal     *renewal
 	comparisons *Comparisons
 	rewrite     documents.Refs // received invoices whose warnings have changed
+
+	aside       map[uuid.UUID]bool // nil until withoutSetAside needs it
+	storesOrder bool
 }
 
 func (m *Matcher) newBatch(ctx context.Context, tx pgx.Tx) (*batch, error) {
@@ -318,6 +321,7 @@ type citation struct {
 
 // compare brings the orders that the stored documents affect up to date.
 func (b *batch) compare(ctx context.Context) error {
+	b.storesOrder = len(b.orders) > 0
 	if err := b.indexEarlier(ctx); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -104,4 +105,68 @@ func (b *batch) resolve(ctx context.Context, retry *projection.Document) error {
 		return err
 	}
 	return projection.Resolve(ctx, b.tx, Job, retry.ID)
+}
+
+// withoutSetAside returns those of an order's earlier documents that the comparison uses. It omits the ones that are set
+// aside, except a released invoice, which counts against the order in any case. If the batch stores an order, the others
+// that it could omit are the first suspects for a failure.
+func (b *batch) withoutSetAside(ctx context.Context, earlier documents.Refs) (documents.Refs, error) {
+	if len(earlier) == 0 {
+		return nil, nil
+	}
+	if b.aside == nil {
+		list, err := projection.ListSetAside(ctx, b.tx, Job)
+		if err != nil {
+			return nil, err
+		}
+		b.aside = map[uuid.UUID]bool{}
+		for _, s := range list {
+			b.aside[s.ID] = true
+		}
+	}
+	if !b.storesOrder && !slices.ContainsFunc(earlier, func(r documents.Ref) bool { return b.aside[r.ID] }) {
+		return earlier, nil
+	}
+	decisions, err := b.Decisions(ctx, b.tx, earlier)
+	if err != nil {
+		return nil, err
+	}
+	var used documents.Refs
+	for _, r := range earlier {
+		dispensable := !decisions.Released[r.ID]
+		if dispensable && b.aside[r.ID] {
+			continue
+		}
+		if dispensable && b.storesOrder {
+			projection.Involve(ctx, projection.Document{Subject: projection.Received, Partner: r.Partner, ID: r.ID})
+		}
+		used = append(used, r)
+	}
+	return used, nil
+}
+
+// readUsableCandidates is readCandidates without the invoices and unsummarised documents that withoutSetAside omits.
+func (b *batch) readUsableCandidates(ctx context.Context, list []*comparison) (map[orderKey][]*candidate, error) {
+	found, err := b.readCandidates(ctx, list)
+	if err != nil {
+		return nil, err
+	}
+	var earlier documents.Refs
+	omitted := map[uuid.UUID]bool{}
+	for _, candidates := range found {
+		for _, d := range candidates {
+			if d.class == "" || d.class == documents.ClassInvoice && !d.sent && !strings.HasPrefix(d.partner, booksPrefix) {
+				earlier = append(earlier, documents.Ref{Partner: d.partner, ID: d.id})
+				omitted[d.id] = true
+			}
+		}
+	}
+	used, err := b.withoutSetAside(ctx, earlier)
+	for _, r := range used {
+		delete(omitted, r.ID)
+	}
+	for k := range found {
+		found[k] = slices.DeleteFunc(found[k], func(d *candidate) bool { return omitted[d.id] })
+	}
+	return found, err
 }

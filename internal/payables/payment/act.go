@@ -56,7 +56,7 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 		return nil, err
 	}
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
-		if list, err = readPayments(ctx, tx, r.Documents); err != nil {
+		if list, _, err = readForRequest(ctx, tx, r); err != nil {
 			return err
 		}
 		var organisations []string
@@ -73,11 +73,12 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 				return err
 			}
 		}
-		if list, err = readPayments(ctx, tx, r.Documents); err != nil {
+		var setAside map[uuid.UUID]bool
+		if list, setAside, err = readForRequest(ctx, tx, r); err != nil {
 			return err
 		}
 		for _, x := range list {
-			action, err := s.actOn(ctx, tx, byID, x, r)
+			action, err := s.actOn(ctx, tx, byID, x, r, setAside[x.Document])
 			if err != nil {
 				return err
 			}
@@ -109,7 +110,9 @@ func Lock(ctx context.Context, tx pgx.Tx, organisation string) error {
 }
 
 // actOn applies a request to one invoice, and returns the audit action.
-func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, x *Payment, r Request) (action string, err error) {
+func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, x *Payment, r Request,
+	isSetAside bool,
+) (action string, err error) {
 	if seen, given := r.Versions[x.Document]; given && seen != x.Version() {
 		return "", refuse("", "the status of invoice %s has changed since you opened it; look at it again", x.Number)
 	}
@@ -125,6 +128,9 @@ func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.
 	invoices, err := refsOf([]*Payment{x}).Load(ctx, tx, documents.WithDetail)
 	if err != nil {
 		return "", err
+	}
+	if isSetAside && len(invoices) > 0 {
+		return "payment.rejected", s.newAssessment(tx, byID).rejectSetAside(ctx, x, &invoices[0], r, forgotten)
 	}
 	a, err := s.assess(ctx, tx, byID, []*Payment{x}, invoices)
 	if err != nil {

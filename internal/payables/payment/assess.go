@@ -62,13 +62,17 @@ func refsOf(list []*Payment) documents.Refs {
 	return refs
 }
 
+func (s *Store) newAssessment(tx pgx.Tx, byID map[string]*partners.Partner) *assessment {
+	return &assessment{Store: s, tx: tx, partners: byID, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
+		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Resolved{},
+		facts: map[uuid.UUID]*identity.Facts{}, recheck: map[uuid.UUID]bool{}, touched: map[string][]int64{}}
+}
+
 // assess reads the evidence for a list of payments. stored has their invoices with the detail, except purged ones.
 func (s *Store) assess(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, list []*Payment,
 	stored []documents.Stored,
 ) (a *assessment, err error) {
-	a = &assessment{Store: s, tx: tx, partners: byID, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
-		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Resolved{},
-		facts: map[uuid.UUID]*identity.Facts{}, recheck: map[uuid.UUID]bool{}, touched: map[string][]int64{}}
+	a = s.newAssessment(tx, byID)
 	if err := a.findSuppliers(ctx, stored); err != nil {
 		return nil, err
 	}

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/testkit/wait"
@@ -93,6 +95,67 @@ func TestPaymentSetsAFailingInvoiceAside(t *testing.T) {
 	})
 }
 
+func TestAnOperatorRejectsAnInvoiceThatPaymentHasSetAside(t *testing.T) {
+	r := newRig(t)
+	r.billThree()
+	r.Match()
+	payments := &payment.Projection{Store: r.Services.Payments, Matcher: r.Matcher()}
+	r.RunUntilSetAside(r.Plant(payment.Job, "B0", func() error { panic("planted") }), payments.Pass)
+	r.decide(accounts.Operator, "release", "", http.StatusNotFound, "B0")
+	r.decide(accounts.Operator, "reject", "", http.StatusOK, "B0")
+	r.expect("A0 released", "B0 rejected", "C0 released")
+	r.expectNothingSetAside()
+	r.MustExec(`update payment set due = true`)
+	r.Assess()
+	r.expect("A0 released", "B0 rejected", "C0 released")
+}
+
+func TestAnOrderIsNotSetAsideForItsEarlierInvoice(t *testing.T) {
+	for faulty, want := range map[string][]string{
+		"A0":   {"A0 blocked! " + payment.OrderNotCompared, "B7 released"},
+		"PO-1": {"A0 blocked! " + payment.OrderNotCompared, "B7 blocked! " + payment.OrderNotCompared},
+	} {
+		t.Run(faulty, func(t *testing.T) {
+			r := newRig(t)
+			r.addSuppliers(0, 1)
+			for i, number := range []string{"A0", "B7"} {
+				invoice := webtest.Trade{Type: "INVOIC", Number: number, Day: 3 + i, Header: "RFF+ON:PO-1'", Quantity: 4 + 2*i}
+				r.Receive(firstSupplier.ID(), "", invoice.Text(firstSupplier))
+			}
+			r.Match()
+			r.Receive(firstSupplier.ID(), "", webtest.Trade{Type: "ORDERS", Number: "PO-1", Quantity: 10}.Text(firstSupplier))
+			ctx, matcher := r.Plant(matching.Job, faulty, func() error { panic("planted") }), r.Matcher()
+			r.AwaitFeed()
+			wait.Until(t, "only the faulty document is set aside", func() bool {
+				more, _ := matcher.Pass(ctx)
+				return !more && r.One(`select coalesce(string_agg(number || ' ' || (retry_at > now()), ''), '')
+					from job_set_aside join document on document_id = subject_id`) == faulty+" true"
+			})
+			r.MustExec(`update job_set_aside set retry_at = null`)
+			r.Assess()
+			r.expect(want...)
+			r.RetrySetAside(faulty)
+			r.Assess()
+			r.expect("A0 released", "B7 released")
+		})
+	}
+}
+
+func TestThePurgeForgetsWhatWasSetAside(t *testing.T) {
+	r := newRig(t)
+	r.receive(invoice{number: "OLD", total: 10}, invoice{number: "NEW", total: 11})
+	r.MustExec(`
+		insert into job_set_aside (job, subject_id, subject, partner_id, error)
+		select 'search_index', document_id, 'document', partner_id, number from document;
+		insert into job_set_aside (job, subject_id, subject, partner_id, error, since)
+		select 'any', gen_random_uuid(), subject, 'acme', subject, now() - interval '1100 days'
+		from unnest('{delivery,original}'::text[]) as subject`)
+	r.purge("OLD")
+	if left := r.One(`select string_agg(error, ' ') from job_set_aside`); left != "NEW" {
+		t.Errorf("still set aside: %s", left)
+	}
+}
+
 // replacingSummary returns an edit that inserts lines into an invoice, and replaces its totals.
 func replacingSummary(lines, totals string) func(string) string {
 	return func(text string) string {
@@ -127,12 +190,14 @@ func TestExtremeInvoicesLeaveNoJobStalled(t *testing.T) {
 			matchMore, errMatch := matcher.Pass(t.Context())
 			payMore, errPay := jobs.payments.Pass(t.Context())
 			planMore, errPlan := r.Services.ERP.Plan(t.Context())
-			r.MustExec(`update job_set_aside set retry_at = null`)
+			r.MustExec(`update job_set_aside set retry_at = null where retry_at > now()`)
 			return !matchMore && !payMore && !planMore && errors.Join(errMatch, errPay, errPlan, aggregator.CatchUp(t.Context())) == nil
 		})
 	}
 	r.orderAndBill(replacingSummary("", "MOA+125:99999999999999999999'MOA+77:428.40'MOA+113:100'MOA+9:328.40'"), "RATIO")
 	catchUp()
+	r.expectNothingSetAside()
+	r.expect("RATIO blocked! " + payment.TotalsDiffer)
 	const cases = 15
 	for i := range cases {
 		var lines strings.Builder
@@ -155,5 +220,5 @@ func TestExtremeInvoicesLeaveNoJobStalled(t *testing.T) {
 		from document d where class = 'invoice'`); got != "true 0" {
 		t.Errorf("most invoices were accepted, and those neither checked nor set aside: %s", got)
 	}
-	t.Log(r.SetAside())
+	r.expectNothingSetAside()
 }
