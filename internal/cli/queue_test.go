@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/pgtest"
 )
 
 func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {
@@ -40,6 +42,15 @@ func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {
 	if o.must(&queue, "queue", "-o", "json"); queue.Counts["approval"]+queue.Counts["drift"] != 0 {
 		t.Errorf("still queued: %v", queue.Counts)
 	}
+
+	if _, err := pgtest.Pool(t, o.url).Exec(t.Context(), `insert into job_set_aside (job, subject_id, subject, partner_id, error)
+		select 'search_index', document_id, 'document', partner_id, 'planted' from document limit 1`); err != nil {
+		t.Fatal(err)
+	}
+	run("anna", "failure", "queue retry")
+	wait.Until(t, "the job has retried the document", func() bool {
+		return !strings.Contains(o.as("anna", "queue", "--kind", "failure").out, "queue retry")
+	})
 }
 
 func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {

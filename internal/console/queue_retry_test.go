@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/api"
 )
 
 func TestAnInvoiceThatIsSetAsideCanBeRetriedOrRejected(t *testing.T) {
@@ -15,7 +14,7 @@ func TestAnInvoiceThatIsSetAsideCanBeRetriedOrRejected(t *testing.T) {
 	r.Receive("acme", "", billed("A", "RE-1", "119.00"))
 	r.MustExec(`insert into job_set_aside (job, subject_id, subject, partner_id, error)
 		select 'payment', document_id, 'document', partner_id, 'planted' from document`)
-	item := r.wantQueue(accounts.Viewer, "", api.QueueFailure)[0]
+	item := r.wantQueue(accounts.Viewer, "", "failure RE-1")[0]
 	page := r.open(kindTrail(item.Kind, item.ID).to(item))
 	r.shows(page, `action="/queue/retry"`)
 	r.shows(page, `name="action" value="reject"`)
