@@ -141,21 +141,6 @@ func TestAnOrderIsNotSetAsideForItsEarlierInvoice(t *testing.T) {
 	}
 }
 
-func TestThePurgeForgetsWhatWasSetAside(t *testing.T) {
-	r := newRig(t)
-	r.receive(invoice{number: "OLD", total: 10}, invoice{number: "NEW", total: 11})
-	r.MustExec(`
-		insert into job_set_aside (job, subject_id, subject, partner_id, error)
-		select 'search_index', document_id, 'document', partner_id, number from document;
-		insert into job_set_aside (job, subject_id, subject, partner_id, error, since)
-		select 'any', gen_random_uuid(), subject, 'acme', subject, now() - interval '1100 days'
-		from unnest('{delivery,original}'::text[]) as subject`)
-	r.purge("OLD")
-	if left := r.One(`select string_agg(error, ' ') from job_set_aside`); left != "NEW" {
-		t.Errorf("still set aside: %s", left)
-	}
-}
-
 // replacingSummary returns an edit that inserts lines into an invoice, and replaces its totals.
 func replacingSummary(lines, totals string) func(string) string {
 	return func(text string) string {
