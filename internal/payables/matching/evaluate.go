@@ -75,7 +75,7 @@ func (b *batch) evaluateFirst(ctx context.Context, writes *linkWrites, list []*c
 	if err != nil || b.comparisons.Postponed() {
 		return err
 	}
-	b.keepTerms(c, links)
+	b.keepTerms(shared, c, links)
 	return b.record(ctx, writes, c, links)
 }
 

@@ -9,7 +9,7 @@ import (
 
 // keepTerms judges released invoices by the terms of their date. One that matched keeps its result, unless a document that
 // is new to the order says something about that date. A later order version, tolerance or delivery does not.
-func (b *batch) keepTerms(c *comparison, links []chain.Link) {
+func (b *batch) keepTerms(shared *sharedWork, c *comparison, links []chain.Link) {
 	var news []chain.Link
 	for _, l := range links {
 		if old, known := c.before[l.Document.ID]; !known || old.State != l.State || b.reviewed[l.Document.ID] {
@@ -37,7 +37,7 @@ func (b *batch) keepTerms(c *comparison, links []chain.Link) {
 			case d.Effect == msgtype.Credit && changed:
 				prices = true
 			default:
-				quantities = quantities || earlier || changed || invoice.CitesDelivery(d)
+				quantities = quantities || earlier || changed || shared.CitesDelivery(invoice, d)
 			}
 		}
 		switch {

@@ -138,25 +138,17 @@ func (o *order) addLines(m *member) (unidentified decimal.Decimal) {
 
 // orderedPrice returns the price of one base unit that the order allows for b. Of several, it is the one that b states, or
 // else the highest; checkTiers limits the quantity at each.
-func (o *order) orderedPrice(b *billed) (highest decimal.Decimal, priced bool) {
+func (o *order) orderedPrice(b *billed) (decimal.Decimal, bool) {
 	if p := b.line.pool; len(p.lines) == 1 && len(b.line.past) == 0 && p.valued && !p.open {
 		return p.unitValue, true
 	}
-	own, stated := unitValue(b.Line, b.line.Line)
-	for _, line := range b.found {
-		for _, date := range []string{"", b.invoice.IssueDate} {
-			reference, currency := line.priceOn(date)
-			price, ok := unitValue(reference, line.Line)
-			switch {
-			case !ok || line.pool != b.line.pool || !o.inCurrency(currency):
-			case stated && price.Equal(own):
-				return price, true
-			default:
-				highest, priced = decimal.Max(highest, price), true
-			}
+	values := o.unitValuesOf(b)
+	if own, stated := unitValue(b.Line, b.line.Line); stated {
+		if price, ordered := values.byValue[own.String()]; ordered {
+			return price, true
 		}
 	}
-	return highest, priced
+	return values.highest, len(values.byValue) > 0
 }
 
 // adjustment returns the order's share of the invoice's Adjustment.

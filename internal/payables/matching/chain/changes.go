@@ -42,14 +42,13 @@ func (o *order) amend(m *member) {
 		o.allowances, o.rate = m.Allowances, m.Rate
 	}
 	listed := map[*orderLine]bool{}
+	cursors := lineCursors{}
 	for _, l := range m.lines {
 		no := cmp.Or(l.OrderLine, l.No)
 		found, _ := o.find(l, no)
 		var line *orderLine
-		for _, candidate := range found {
-			if line == nil || listed[line] && !listed[candidate] {
-				line = candidate
-			}
+		if len(found) > 0 {
+			line = cursors.firstUnused(found, listed)
 		}
 		const addition = "2" // UNTDID 1225
 		isNew := m.Function == addition || line == nil && (m.Change == "" || m.Whole) || m.Whole && listed[line] ||

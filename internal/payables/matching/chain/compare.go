@@ -62,7 +62,8 @@ func Compare(number string, docs []*Document, o Options) []Link {
 // invoice grows linearly with its orders. The documents must not change while it is in use. The zero value is ready to use.
 // It is not safe for concurrent use.
 type Comparer struct {
-	indexes map[*Document]*lineIndex
+	indexes       map[*Document]*lineIndex
+	citesDelivery map[[2]*Document]bool
 }
 
 func (c *Comparer) index(d *Document) *lineIndex {
@@ -80,7 +81,7 @@ func (c *Comparer) Size(number string, docs []*Document) int {
 	size := len(docs)
 	for _, d := range docs {
 		x := c.index(d)
-		size += len(x.orderless)
+		size += len(x.orderless.all)
 		for _, spelling := range x.spellingsOf(number) {
 			size += len(x.orders[spelling].lines)
 		}

@@ -20,18 +20,18 @@ type citation struct {
 
 func (o *order) citationOf(b *billed, index *invoiceIndex) *citation {
 	if slices.ContainsFunc(b.Cites, Reference.isInvoice) {
-		return o.newCitation(b.invoice, b.Cites, index)
+		return o.newCitation(b.invoice, index.cited(b.Cites), true)
 	}
 	if b.invoice.citation == nil {
-		b.invoice.citation = o.newCitation(b.invoice, b.invoice.Cites, index)
+		b.invoice.citation = o.newCitation(b.invoice, index.citedInHeader(b.invoice), len(b.invoice.lineIndex().invoices) > 0)
 	}
 	return b.invoice.citation
 }
 
-func (o *order) newCitation(own *member, references []Reference, index *invoiceIndex) *citation {
-	c := &citation{invoices: index.cited(references), set: map[*member]bool{}}
+func (o *order) newCitation(own *member, invoices []*member, citesInvoice bool) *citation {
+	c := &citation{invoices: invoices, set: map[*member]bool{}}
 	c.withOwn = append(slices.Clip(c.invoices), own)
-	c.onlyUnknown = len(c.invoices) == 0 && slices.ContainsFunc(references, Reference.isInvoice)
+	c.onlyUnknown = len(c.invoices) == 0 && citesInvoice
 	for _, m := range c.withOwn {
 		c.set[m] = true
 		c.rejected = c.rejected || o.Rejected[m.ID]
@@ -44,7 +44,7 @@ type poolDebits struct {
 	invoices  []*invoiceDebits // in the order in which they were added
 	byInvoice map[*member]*invoiceDebits
 	quantity  decimal.Decimal // before credits
-	prices    priceIndex
+	prices    debitPrices
 	cited     map[*citation]*citedDebits
 }
 
@@ -53,9 +53,9 @@ type invoiceDebits struct {
 	invoice    *member
 	position   int
 	lines      []*billed
-	usedUp     int                    // the number of leading lines that have no quantity left
-	quantity   decimal.Decimal        // before credits
-	byQuantity map[string]*priceIndex // see withQuantity
+	usedUp     int                     // the number of leading lines that have no quantity left
+	quantity   decimal.Decimal         // before credits
+	byQuantity map[string]*debitPrices // see withQuantity
 }
 
 // citedDebits holds the part of a poolDebits that a citation refers to, including the citing document's own lines.
@@ -134,12 +134,38 @@ func (pools debitsByPool) invoicedBefore(b *billed) decimal.Decimal {
 
 // hasPriceOf reports whether a line in c's pool has the price of c.
 func (pools debitsByPool) hasPriceOf(c *billed, tolerance decimal.Decimal) bool {
-	if p := pools[c.line.pool]; p != nil {
-		for range p.prices.agreeing(c, tolerance) {
-			return true
-		}
+	p := pools[c.line.pool]
+	return p != nil && p.prices.agreeing(c, tolerance) != nil
+}
+
+// debitPrices finds debit lines by their price.
+type debitPrices struct {
+	added   []*billed // not yet indexed, because most orders never need a search
+	index   priceIndex
+	byPrice map[string]*priceGroup
+	lines   map[*priceGroup][]*billed
+}
+
+func (x *debitPrices) add(b *billed) { x.added = append(x.added, b) }
+
+// agreeing returns a group of lines whose price agrees with that of c, or nil.
+func (x *debitPrices) agreeing(c *billed, tolerance decimal.Decimal) *priceGroup {
+	if x.byPrice == nil {
+		x.byPrice = map[string]*priceGroup{}
+		x.lines = map[*priceGroup][]*billed{}
 	}
-	return false
+	for _, b := range x.added {
+		l := *b.Line
+		l.Quantities = withPackSizes(b.Line, b.line.Line)
+		key := priceKey(&l, b.currency())
+		if x.byPrice[key] == nil {
+			x.byPrice[key] = x.index.add(&l, b.currency())
+		}
+		g := x.byPrice[key]
+		x.lines[g] = append(x.lines[g], b)
+	}
+	x.added = nil
+	return x.index.first(c, tolerance, samePrice)
 }
 
 // firstOpen returns the first line that has a quantity left, or nil. Credits only lower quantities.
@@ -155,13 +181,13 @@ func (c *citedDebits) firstOpen() *billed {
 }
 
 // withQuantity returns the lines that have the given quantity, or nil. It is called after the last line has been added.
-func (d *invoiceDebits) withQuantity(quantity decimal.Decimal) *priceIndex {
+func (d *invoiceDebits) withQuantity(quantity decimal.Decimal) *debitPrices {
 	if d.byQuantity == nil {
-		d.byQuantity = map[string]*priceIndex{}
+		d.byQuantity = map[string]*debitPrices{}
 		for _, b := range d.lines {
 			key := b.quantity.String()
 			if d.byQuantity[key] == nil {
-				d.byQuantity[key] = &priceIndex{}
+				d.byQuantity[key] = &debitPrices{}
 			}
 			d.byQuantity[key].add(b)
 		}

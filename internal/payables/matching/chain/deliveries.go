@@ -49,11 +49,19 @@ func deliveryNames(m *member) []string {
 	return slices.Compact(names)
 }
 
-// CitesDelivery reports whether invoice d cites a despatch advice or one of its delivery notes.
-func (d *Document) CitesDelivery(advice *Document) bool {
-	return advice.despatches() && slices.ContainsFunc(deliveryNames(whole(d))[1:], func(cited string) bool {
-		return slices.ContainsFunc(deliveryNames(whole(advice)), func(name string) bool { return SameNumber(cited, name) })
-	})
+// CitesDelivery reports whether an invoice cites a despatch advice or one of its delivery notes.
+func (c *Comparer) CitesDelivery(invoice, advice *Document) bool {
+	if !advice.despatches() {
+		return false
+	}
+	pair := [2]*Document{invoice, advice}
+	if _, known := c.citesDelivery[pair]; !known {
+		if c.citesDelivery == nil {
+			c.citesDelivery = map[[2]*Document]bool{}
+		}
+		c.citesDelivery[pair] = slices.ContainsFunc(deliveryNames(whole(advice)), c.index(invoice).citedDeliveries().Has)
+	}
+	return c.citesDelivery[pair]
 }
 
 // despatch adds the quantities of a despatch advice, except those that are restated. The invoices may reveal the
@@ -82,7 +90,7 @@ func (o *order) despatch(m *member, invoices []*member, restated *restatement) {
 			}
 			continue
 		}
-		line, quantity, ok := measured(l, found)
+		line, quantity, ok := o.measured(l, found)
 		if line.pool == ofMainLine {
 			continue
 		}
@@ -116,14 +124,10 @@ func TooLateFor(adviceDate, invoiceDate string) bool {
 	return errIssued == nil && errAdvised == nil && advised.Sub(issued) > adviceDelay
 }
 
-// isEarly reports whether m is dated before the first despatch advice, and cites none.
-func (o *order) isEarly(m *member) bool {
-	return m.IssueDate < o.firstAdvice && o.allCitedAdvices(m) == nil
-}
-
-// precedesAdvices reports whether m bills goods from before the supplier began to send despatch advices for the order.
-func (o *order) precedesAdvices(m *member) bool {
-	return o.isEarly(m) && TooLateFor(o.firstAdvice, m.IssueDate)
+// noteEarly sets m.early and m.unadvised.
+func (o *order) noteEarly(m *member) {
+	m.early = m.IssueDate < o.firstAdvice && o.allCitedAdvices(m) == nil
+	m.unadvised = m.early && TooLateFor(o.firstAdvice, m.IssueDate)
 }
 
 // settleEarly notes that an operator has accepted b. If it bills the first despatch advice, then the goods that were billed

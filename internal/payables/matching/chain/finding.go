@@ -111,7 +111,8 @@ type member struct {
 	deducted   decimal.Decimal // the value that it deducts, beyond the invoices that it restates
 	offset     decimal.Decimal // the part of its value that has been credited or invoiced before
 
-	unadvised   bool // see precedesAdvices
+	early       bool // it is dated before the first despatch advice, and cites none
+	unadvised   bool // it bills goods from before the supplier began to send despatch advices for the order
 	bound       bound
 	unordered   []*billed       // its lines for items that the order does not have
 	rebate      decimal.Decimal // the credits for it that take no goods back

@@ -5,6 +5,8 @@ package chain_test
 import (
 	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -60,6 +62,45 @@ func BenchmarkGrowth(b *testing.B) {
 			}
 		}
 	}
+	// oneItem compares documents that have n lines each. In a line, # stands for a distinct number.
+	oneItem := func(headersAndLines ...string) func(n int) func() {
+		return func(n int) func() {
+			var docs []*chain.Document
+			for doc := range slices.Chunk(headersAndLines, 2) {
+				lines := repeated(n, func(i int) string { return strings.ReplaceAll(doc[1], "#", fmt.Sprintf("%04d", i*7919%n)) })
+				docs = append(docs, parse(b, len(docs), doc[0]+lines))
+			}
+			return func() { chain.Compare("PO", docs, twoPercent) }
+		}
+	}
+	// unnamed compares n orders, each with a despatch advice, and an invoice whose lines name no order. In its header and
+	// lines, # stands for the number of an order.
+	unnamed := func(header, line string) func(n int) func() {
+		return func(n int) func() {
+			numbered := func(text string, i int) string { return strings.ReplaceAll(text, "#", fmt.Sprint(i)) }
+			var cited, orders []string
+			for i := range n {
+				cited = append(cited, numbered(header, i))
+				orders = append(orders, numbered("PO-#", i))
+			}
+			text := "invoice I order=" + strings.Join(orders, ",")
+			if header != "" {
+				text = "invoice I order= " + strings.Join(cited, " ")
+			}
+			invoice := parse(b, 2, text+repeated(5*n, func(i int) string { return numbered(line, i/5) }))
+			var chains [][]*chain.Document
+			for i := range n {
+				order, advice := numbered("order PO-#; A# 10", i), numbered("despatch D# order=PO-#; A# 10", i)
+				chains = append(chains, []*chain.Document{parse(b, 0, order), parse(b, 1, advice), invoice})
+			}
+			return func() {
+				var comparer chain.Comparer
+				for _, docs := range chains {
+					comparer.Compare(docs[0].Number, docs, twoPercent)
+				}
+			}
+		}
+	}
 	for _, c := range []struct {
 		name    string
 		small   int
@@ -70,6 +111,18 @@ func BenchmarkGrowth(b *testing.B) {
 		{"return", 360, note("credit C", "A 1.%04d price=1.50", "A 1.%04d price=1.50")},
 		{"credit by value", 360, note("credit C", "A 1.%04d price=1.50", "- 1.%04d price=0.03")},
 		{"debit note", 360, note("invoice J type=383", "A 1.%04d price=1.50", "A 1.%04d price=0.03")},
+		{"rebate in another unit", 360, oneItem("order PO", "A 10 price=1.50",
+			"invoice I", "A 10 price=1.4# delivered=2.#:KGM", "credit C invoice=I", "A 1 unit=KGM price=0.03# delivered=5:C62")},
+		{"rebate in the invoice's second unit", 360, oneItem("order PO", "A 10 price=1.50 delivered=2:KGM",
+			"invoice I", "A 10 price=1.4# delivered=2.#:KGM", "credit C invoice=I", "A 1 unit=KGM price=0.03#")},
+		{"one item", 360, oneItem("order PO", "A 2", "change X", "A 3 no=", "response R", "A 3 no=",
+			"despatch D", "A 3 per_package=3:CT", "invoice I", "A 3 price=11")},
+		{"one item at distinct prices", 360, oneItem("order PO", "A 2 price=1#", "invoice I", "A 3 price=1#.5")},
+		{"one item above its prices", 360, oneItem("order PO", "A 2 price=1.#", "invoice I", "A 2 price=3.#")},
+		{"one item in another unit", 360, oneItem("order PO", "A 2 price=1.#", "invoice I", "A 2 unit=KGM price=1.#")},
+		{"orders only in the header", 100, unnamed("", "A# 2")},
+		{"despatch advices only in the header", 100, unnamed("despatch_advice=D#", "A# 2")},
+		{"orders in the header and despatch advices in the lines", 100, unnamed("", "A# 2 despatch_advice=D#")},
 		{"collective invoice", 100, ordersOf(false)},
 		{"credited collective invoice", 100, ordersOf(true)},
 	} {

@@ -74,7 +74,7 @@ func (o *order) bill(invoices []*member) {
 	o.deductRestated(invoices, index)
 	o.boundAmounts(invoices, byPool)
 	for _, m := range invoices {
-		m.unadvised = o.precedesAdvices(m)
+		o.noteEarly(m)
 		for _, b := range m.debits {
 			switch {
 			case b.line == nil || b.credited:
@@ -188,7 +188,7 @@ func (o *order) assign(m *member, l *Line) *billed {
 	}
 	orderValued := o.valued
 	if len(b.found) > 0 {
-		if b.line, b.quantity, b.measured = measured(l, b.found); !b.measured {
+		if b.line, b.quantity, b.measured = o.measured(l, b.found); !b.measured {
 			m.noteUnit(l, b.line)
 			b.quantity, b.estimated = o.estimate(m, l, b.line)
 			b.measured = b.estimated
@@ -240,8 +240,8 @@ func (o *order) findAdjustments(invoices []*member, index *invoiceIndex) (byPool
 
 func (o *order) isSurcharge(b *billed, debits debitsByPool) bool {
 	invoiced := debits.invoicedBefore(b)
-	c := b.againstOrder(o.Tolerance)
-	return c.actual.LessThan(c.expected) && b.adjustsPrice(debits, o.Tolerance) &&
+	c := o.againstOrder(b)
+	return c.actual.LessThan(c.expected) && o.adjustsPrice(b, debits) &&
 		invoiced.IsPositive() && b.quantity.LessThanOrEqual(plus(invoiced, o.Tolerance))
 }
 
@@ -249,7 +249,7 @@ func (o *order) isSurcharge(b *billed, debits debitsByPool) bool {
 func (o *order) credit(c *billed, debits, adjustments debitsByPool, values debitValues) {
 	p := c.line.pool
 	o.creditAdjustments(c, adjustments)
-	if !c.estimated && c.adjustsPrice(debits, o.Tolerance) {
+	if !c.estimated && o.adjustsPrice(c, debits) {
 		c.invoice.add(c.Line, Finding{Code: NotCounted, OrderLine: c.line.label()},
 			"the credited price is neither the ordered nor an invoiced price, so the line is a price adjustment and frees no quantity")
 		o.rebate(c)
@@ -285,11 +285,11 @@ func (o *order) creditAdjustments(c *billed, adjustments debitsByPool) {
 		if prices == nil {
 			continue
 		}
-		for g := range prices.agreeing(c, o.Tolerance) {
-			for _, b := range g.lines {
+		for g := prices.agreeing(c, o.Tolerance); g != nil; g = prices.agreeing(c, o.Tolerance) {
+			for _, b := range prices.lines[g] {
 				b.credited = true
 			}
-			g.lines = nil
+			g.removed = true
 		}
 	}
 }
@@ -327,8 +327,8 @@ func (o *order) reportUnordered(b *billed) {
 
 // adjustsPrice reports whether c, a line of a credit or debit note, is for a price difference. Such a line repeats the
 // quantity although no goods move, at a price that was neither ordered nor invoiced.
-func (c *billed) adjustsPrice(debits debitsByPool, tolerance decimal.Decimal) bool {
-	return c.againstOrder(tolerance).verdict == differs && !debits.hasPriceOf(c, tolerance)
+func (o *order) adjustsPrice(c *billed, debits debitsByPool) bool {
+	return o.againstOrder(c).verdict == differs && !debits.hasPriceOf(c, o.Tolerance)
 }
 
 // checkLine counts the quantity of b, and compares it and its price.
@@ -358,7 +358,7 @@ func (o *order) checkSurcharge(b *billed, debits debitsByPool) {
 		invoices = debits[b.line.pool].invoices
 	}
 	base := invoices[0].lines[0]
-	c, added := base.againstOrder(o.Tolerance), b.againstOrder(o.Tolerance)
+	c, added := o.againstOrder(base), o.againstOrder(b)
 	if c.verdict == incomparable || !c.per.Value.Equal(added.per.Value) || c.per.Unit != added.per.Unit {
 		b.invoice.fail(b.Line, PriceNotCompared, "the debited price cannot be added to the price in invoice %s", base.invoice.Number)
 		return

@@ -98,7 +98,11 @@ func (l *Line) itemKey() ItemNumber {
 
 // index makes an order line findable by the item numbers and the description of l.
 func (o *order) index(line *orderLine, l *Line) {
-	keys := []ItemNumber{l.descriptionKey()}
+	var keys []ItemNumber
+	if key := l.descriptionKey(); key.Value != "" && !slices.Contains(line.descriptions, key) {
+		line.descriptions = append(line.descriptions, key)
+		keys = append(keys, key)
+	}
 	for _, n := range l.numbers() {
 		if !slices.ContainsFunc(line.known, func(k ItemNumber) bool { return k.Type == n.Type }) {
 			o.kinds[n.Type]++
@@ -110,6 +114,9 @@ func (o *order) index(line *orderLine, l *Line) {
 	for _, key := range keys {
 		if list := o.byItem[key]; key.Value != "" && (len(list) == 0 || list[len(list)-1] != line) {
 			o.byItem[key] = append(list, line)
+			if len(list) > 0 && list[0].key != line.key {
+				o.mixed[key] = true
+			}
 		}
 	}
 }
@@ -136,22 +143,20 @@ func (o *order) find(l *Line, no string) (found []*orderLine, absent bool) {
 		return numbered, false
 	}
 	// The sizes of a style can share a supplier's number; they are different items.
-	oneItem := func(lines []*orderLine) bool {
-		return len(lines) > 0 && !slices.ContainsFunc(lines[1:], func(line *orderLine) bool { return line.key != lines[0].key })
-	}
+	oneItem := func(key ItemNumber) bool { return len(o.byItem[key]) > 0 && !o.mixed[key] }
 	for _, n := range numbers {
-		if found = o.byItem[n]; oneItem(found) || n.Type == gtin && len(found) > 0 {
+		if found = o.byItem[n]; oneItem(n) || n.Type == gtin && len(found) > 0 {
 			return found, false
 		}
 		absent = absent || len(found) == 0 && len(o.lines) > 0 && o.kinds[n.Type] == len(o.lines)
 	}
 	for _, n := range numbers {
-		if found = o.byItem[n.untyped()]; oneItem(found) {
-			return found, false
+		if key := n.untyped(); oneItem(key) {
+			return o.byItem[key], false
 		}
 	}
-	if found = o.byItem[l.descriptionKey()]; oneItem(found) && !found[0].contradicts(numbers) {
-		return found, false
+	if key := l.descriptionKey(); oneItem(key) && !o.byItem[key][0].contradicts(numbers) {
+		return o.byItem[key], false
 	}
 	return nil, absent
 }

@@ -2,6 +2,7 @@ package chain
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/shopspring/decimal"
 )
@@ -13,18 +14,20 @@ type lineIndex struct {
 	orders    map[string]*orderCitation // by the number as written
 	spellings numberIndex[string]       // the keys of orders
 
-	// Indexes of the lines that name no order.
-	orderless []int
-	byCited   map[Reference][]int // those that cite a document
-	loose     []int               // the others
+	// The lines that name no order.
+	orderless lineList
+	loose     *lineGroup                 // those that cite nothing themselves
+	groups    map[string]*lineGroup      // the others, by groupKey
+	byCited   map[Reference][]*lineGroup // likewise
 
-	citesInvoice bool // in the header or in a line
-	hasDebit     bool // a line does not take goods back
+	citesInvoice bool             // in the header or in a line
+	invoices     []Reference      // that the header cites
+	byInvoice    numberIndex[int] // indexes into invoices; see invoicesAmong
+	hasDebit     bool             // a line does not take goods back
 
-	items  map[ItemNumber]int   // see itemCounts
-	byItem map[ItemNumber][]int // see looseByItem
-	notIn  map[*lineIndex][]int // see looseNotIn
-	total  *decimal.Decimal     // see lineSum
+	items      map[ItemNumber]int // see itemCounts
+	total      *decimal.Decimal   // see lineSum
+	deliveries *NumberSet         // see citedDeliveries
 }
 
 // orderCitation lists the places in a document that name one order number.
@@ -35,7 +38,9 @@ type orderCitation struct {
 
 func indexLines(d *Document) *lineIndex {
 	x := &lineIndex{Document: d, orders: map[string]*orderCitation{}}
-	x.citesInvoice = slices.ContainsFunc(d.Cites, Reference.isInvoice)
+	x.loose = newLineGroup(d, d.Cites)
+	x.invoices = slices.DeleteFunc(slices.Clone(d.Cites), func(r Reference) bool { return !r.isInvoice() })
+	x.citesInvoice = len(x.invoices) > 0
 	for _, number := range d.Orders {
 		x.citation(number).inHeader++
 	}
@@ -48,18 +53,70 @@ func indexLines(d *Document) *lineIndex {
 			c.lines = append(c.lines, i)
 			continue
 		}
-		x.orderless = append(x.orderless, i)
-		if len(l.Cites) == 0 {
-			x.loose = append(x.loose, i)
-		}
-		for _, r := range l.Cites {
-			if x.byCited == nil {
-				x.byCited = map[Reference][]int{}
-			}
-			x.byCited[r] = append(x.byCited[r], i)
-		}
+		x.orderless.add(d, i)
+		x.groupOf(l).add(d, i)
 	}
 	return x
+}
+
+// groupOf returns the group of a line that names no order.
+func (x *lineIndex) groupOf(l *Line) *lineGroup {
+	if len(l.Cites) == 0 {
+		return x.loose
+	}
+	if x.groups == nil {
+		x.groups = map[string]*lineGroup{}
+		x.byCited = map[Reference][]*lineGroup{}
+	}
+	key := groupKey(l.Cites)
+	if x.groups[key] == nil {
+		g := newLineGroup(x.Document, l.Cites)
+		x.groups[key] = g
+		for r := range g.cites {
+			x.byCited[r] = append(x.byCited[r], g)
+		}
+	}
+	return x.groups[key]
+}
+
+func groupKey(cites []Reference) string {
+	var key []byte
+	for _, r := range cites {
+		key = strconv.AppendQuote(append(key, r.Class...), r.Number)
+	}
+	return string(key)
+}
+
+// invoicesAmong returns the invoices that the header cites, except some that are no spelling of one of the numbers.
+func (x *lineIndex) invoicesAmong(numbers []string) (list []Reference) {
+	if len(x.invoices) <= len(numbers) {
+		return x.invoices
+	}
+	if x.byInvoice.spellings[0] == nil {
+		for i, r := range x.invoices {
+			x.byInvoice.add(r.Number, i)
+		}
+	}
+	var found []int
+	for _, number := range numbers {
+		found = append(found, x.byInvoice.findAll(number)...)
+	}
+	slices.Sort(found)
+	for _, i := range slices.Compact(found) {
+		list = append(list, x.invoices[i])
+	}
+	return list
+}
+
+// citedDeliveries returns the despatch advices and delivery notes that an invoice cites.
+func (x *lineIndex) citedDeliveries() *NumberSet {
+	if x.deliveries == nil {
+		x.deliveries = &NumberSet{}
+		for _, number := range deliveryNames(whole(x.Document))[1:] {
+			x.deliveries.Add(number)
+		}
+	}
+	return x.deliveries
 }
 
 func (x *lineIndex) citation(number string) *orderCitation {
@@ -96,36 +153,6 @@ func (x *lineIndex) itemCounts() map[ItemNumber]int {
 		}
 	}
 	return x.items
-}
-
-// looseByItem returns the loose lines for each itemKey.
-func (x *lineIndex) looseByItem() map[ItemNumber][]int {
-	if x.byItem == nil {
-		x.byItem = map[ItemNumber][]int{}
-		for _, i := range x.loose {
-			item := x.Lines[i].itemKey()
-			x.byItem[item] = append(x.byItem[item], i)
-		}
-	}
-	return x.byItem
-}
-
-// looseNotIn returns the loose lines for the items that another document does not have, in no particular order.
-func (x *lineIndex) looseNotIn(other *lineIndex) []int {
-	list, known := x.notIn[other]
-	if known {
-		return list
-	}
-	for item, lines := range x.looseByItem() {
-		if other.itemCounts()[item] == 0 {
-			list = append(list, lines...)
-		}
-	}
-	if x.notIn == nil {
-		x.notIn = map[*lineIndex][]int{}
-	}
-	x.notIn[other] = list
-	return list
 }
 
 // lineSum returns the sum of the stated line amounts.

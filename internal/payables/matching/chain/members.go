@@ -17,11 +17,13 @@ type selector struct {
 	others  []string                       // see Options.Others
 	members map[Reference][]*member        // those selected so far
 	ours    map[*member]map[ItemNumber]int // for each of those, the result of ownItems, or nil
+	cited   map[*lineGroup]citedMembers    // the results of resolve for the current document
 }
 
 // selectMembers returns the documents that belong to the order, and sets their lines. all is sorted by Sequence.
 func selectMembers(order string, others []string, all []*member) []*member {
-	s := &selector{order: order, others: others, members: map[Reference][]*member{}, ours: map[*member]map[ItemNumber]int{}}
+	s := &selector{order: order, others: others, members: map[Reference][]*member{}, ours: map[*member]map[ItemNumber]int{},
+		cited: map[*lineGroup]citedMembers{}}
 	// A document can belong through one that it cites: a credit note through an invoice, and that through a despatch
 	// advice. The cited documents are therefore selected first.
 	late := func(m *member) bool { return len(m.Orders) == 0 && m.lineIndex().citesInvoice }
@@ -65,13 +67,12 @@ func (s *selector) header(m *member, spellings []string) relation {
 	if others > 0 {
 		relations = append(relations, elsewhere)
 	}
-	for i := 0; i < len(m.Lines) && len(m.Orders)+len(m.Cites) == 0; i++ {
-		switch l := &m.Lines[i]; {
-		case l.Order != "" && s.names(l.Order) == belongs:
-			relations = []relation{belongs}
-		case l.Order != "" || len(l.Cites) > 0:
+	if len(m.Orders)+len(m.Cites) == 0 {
+		foreign := func(number string) bool { return s.names(number) != belongs }
+		if n := len(spellings); n == 0 || n < len(m.index.orders) || len(m.index.groups) > 0 || slices.ContainsFunc(spellings, foreign) {
 			return elsewhere
 		}
+		return belongs
 	}
 	switch relations = slices.Compact(relations); {
 	case len(relations) == 0:
@@ -86,20 +87,17 @@ func (s *selector) header(m *member, spellings []string) relation {
 func (s *selector) consider(m *member) {
 	spellings := m.lineIndex().spellingsOf(s.order)
 	header := s.header(m, spellings)
-	var inHeader citedMembers
-	if len(m.Lines) == 0 || len(m.index.loose) > 0 {
-		inHeader = s.resolve(m.Cites)
-	}
+	clear(s.cited)
 	selected := header != elsewhere ||
-		len(m.Orders) == 0 && len(m.Lines) == 0 && s.throughCited(inHeader, &Line{}) != elsewhere
+		len(m.Orders) == 0 && len(m.Lines) == 0 && s.throughCited(s.resolve(m.index.loose), &Line{}) != elsewhere
 	m.doubtful = header == uncertain
-	for _, i := range s.candidateLines(m.index, spellings, header, inHeader) {
+	for _, i := range s.candidateLines(m.index, spellings, header) {
 		l := &m.Lines[i]
 		report := m.fail
 		if m.credits(l) {
 			report = m.note
 		}
-		switch s.relationOf(m, l, header, inHeader) {
+		switch s.relationOf(m, l, header) {
 		case belongs:
 			selected = true
 			m.lines = append(m.lines, l)
@@ -120,61 +118,92 @@ func (s *selector) consider(m *member) {
 	}
 }
 
-// candidateLines returns the indexes of a document's lines in ascending order, except those that certainly belong elsewhere.
-func (s *selector) candidateLines(x *lineIndex, spellings []string, header relation, cited citedMembers) (list []int) {
+// candidateLines returns the indexes of a document's lines in ascending order. It omits those that certainly belong
+// elsewhere, and those whose finding would exceed maxPerCode.
+func (s *selector) candidateLines(x *lineIndex, spellings []string, header relation) (list []int) {
+	switch {
+	case header == belongs:
+		list = slices.Clone(x.orderless.all)
+	case header == uncertain:
+		list = s.linkedLines(x)
+		list = append(list, x.orderless.sample(len(list))...)
+	case len(x.Orders) == 0:
+		list = s.linkedLines(x)
+	}
 	for _, number := range spellings {
 		list = append(list, x.orders[number].lines...)
-	}
-	switch {
-	case header != elsewhere:
-		list = append(list, x.orderless...)
-	case len(x.Orders) > 0:
-	case len(x.byCited) < len(s.members):
-		list = append(list, s.looseCandidates(x, cited)...)
-		for r, lines := range x.byCited {
-			if s.members[r] != nil {
-				list = append(list, lines...)
-			}
-		}
-	default:
-		list = append(list, s.looseCandidates(x, cited)...)
-		for r := range s.members {
-			list = append(list, x.byCited[r]...)
-		}
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
-// looseCandidates is like candidateLines, for the lines whose only link to an order is a document that the header cites.
-func (s *selector) looseCandidates(x *lineIndex, cited citedMembers) []int {
-	if len(cited.list) == 0 && len(x.Cites) > 0 {
-		return nil
-	}
-	if cited.missing || !cited.mixed {
-		return x.loose
-	}
-	// Any other line is for an item that the cited documents have only for other orders.
-	list := slices.Clone(x.looseNotIn(cited.list[0].index))
-	for _, m := range cited.list {
-		for item := range s.ownItems(m) {
-			list = append(list, x.looseByItem()[item]...)
+// linkedLines is like candidateLines, for the lines whose only link to an order is a cited document. The result is not sorted.
+func (s *selector) linkedLines(x *lineIndex) []int {
+	list := s.groupCandidates(x.loose)
+	seen := map[*lineGroup]bool{}
+	for _, r := range commonKeys(x.byCited, s.members) {
+		for _, g := range x.byCited[r] {
+			if !seen[g] {
+				seen[g] = true
+				list = append(list, s.groupCandidates(g)...)
+			}
 		}
 	}
 	return list
 }
 
-func (s *selector) relationOf(m *member, l *Line, header relation, cited citedMembers) relation {
+// commonKeys returns the keys that both maps have. It reads the smaller one.
+func commonKeys[A, B any](a map[Reference]A, b map[Reference]B) (keys []Reference) {
+	if len(b) < len(a) {
+		return commonKeys(b, a)
+	}
+	for key := range a {
+		if _, shared := b[key]; shared {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+func (s *selector) groupCandidates(g *lineGroup) []int {
+	if len(g.all) == 0 {
+		return nil
+	}
+	cited := s.resolve(g)
+	switch {
+	case len(cited.list) == 0 && len(g.cites) > 0:
+		return nil
+	case len(cited.list) == 0 || cited.missing:
+		return g.sample(0)
+	case !cited.mixed:
+		return slices.Clone(g.all)
+	}
+	// Any other line is for an item that the cited documents have only for other orders.
+	list := g.missingFrom(cited.list).sample(0)
+	seen := map[ItemNumber]bool{}
+	for _, m := range cited.list {
+		for item := range s.ownItems(m) {
+			switch lines := g.items()[item]; {
+			case lines == nil || seen[item]:
+			case s.throughCited(cited, &g.document.Lines[lines.all[0]]) == belongs:
+				list = append(list, lines.all...)
+			default:
+				list = append(list, lines.sample(0)...)
+			}
+			seen[item] = true
+		}
+	}
+	return list
+}
+
+func (s *selector) relationOf(m *member, l *Line, header relation) relation {
 	switch {
 	case l.Order != "":
 		return s.names(l.Order)
 	case header == belongs, header == elsewhere && len(m.Orders) > 0:
 		return header
 	}
-	if len(l.Cites) > 0 {
-		cited = s.resolve(l.Cites)
-	}
-	r := s.throughCited(cited, l)
+	r := s.throughCited(s.resolve(m.index.groupOf(l)), l)
 	if len(m.Orders) > 0 && r != belongs {
 		return uncertain
 	}
@@ -188,14 +217,20 @@ type citedMembers struct {
 	mixed   bool // one has lines that belong, or may belong, to other orders
 }
 
-func (s *selector) resolve(cites []Reference) (c citedMembers) {
-	for _, r := range cites {
-		c.missing = c.missing || len(s.members[r]) == 0
+func (s *selector) resolve(g *lineGroup) citedMembers {
+	c, known := s.cited[g]
+	if known {
+		return c
+	}
+	found := commonKeys(g.cites, s.members)
+	c.missing = len(found) < len(g.cites)
+	for _, r := range found {
 		for _, m := range s.members[r] {
 			c.list = append(c.list, m)
 			c.mixed = c.mixed || len(m.lines) < len(m.Lines)
 		}
 	}
+	s.cited[g] = c
 	return c
 }
 

@@ -23,6 +23,11 @@ type order struct {
 	kinds    map[string]int // the number of lines that have each type of item number
 	pools    []*pool
 
+	mixed        map[ItemNumber]bool      // the keys of byItem whose lines are for different items
+	byUnits      map[listID][]*orderLine  // see withDistinctUnits
+	prices       map[pricesID]*itemPrices // see pricesOf
+	priceChanges []string                 // likewise; their dates
+
 	replaced  bool // it has earlier versions
 	cancelled bool
 	unapplied string // why a change could not be applied
@@ -56,6 +61,7 @@ type orderLine struct {
 	currency           string
 	key                ItemNumber   // see itemKey
 	known              []ItemNumber // of the ordered item, and of substitutes that a response names
+	descriptions       []ItemNumber // likewise
 	ordered, confirmed decimal.Decimal
 	deleted            bool
 	added              bool // by a response
@@ -93,7 +99,7 @@ type pool struct {
 	estimated        bool            // a quantity follows from an amount
 	rounding         decimal.Decimal // the quantity that the rounding of such amounts can account for
 
-	tiers  []*tier     // see priceTiers
+	tiers  *tiers      // see priceTiers
 	prices []PricePair // see notePrices
 }
 
@@ -102,6 +108,7 @@ func newOrder(m *member, options Options) *order {
 		Options: options, number: m.Number, date: m.IssueDate, currency: m.Currency, stated: m.value(), charges: m.Charges.Decimal(),
 		allowances: m.Allowances, rate: m.Rate, books: m.Books, head: m.Document,
 		byNo: map[string][]*orderLine{}, byItem: map[ItemNumber][]*orderLine{}, kinds: map[string]int{}, advices: map[string]*advice{},
+		mixed: map[ItemNumber]bool{},
 	}
 	for _, l := range m.lines {
 		o.add(m, l)
@@ -124,12 +131,16 @@ func (o *order) add(m *member, l *Line) *orderLine {
 
 // learnPackSizes gives the order lines the pack sizes that only other documents state.
 func (o *order) learnPackSizes(members []*member) {
+	seen := map[lesson]bool{}
 	for _, m := range members {
 		for _, l := range m.lines {
 			if len(l.Quantities) < 2 || m.state != Live {
 				continue
 			}
 			found, _ := o.find(l, l.OrderLine)
+			if len(found) > 1 && isRepeated(seen, lesson{idOf(found), l.unitsKey()}) {
+				continue
+			}
 			for _, line := range found {
 				learned := *line.Line
 				learned.Quantities = withPackSizes(line.Line, l)
@@ -139,12 +150,26 @@ func (o *order) learnPackSizes(members []*member) {
 	}
 }
 
+// lesson is something that several order lines have learned from another document's line. Repeating it adds nothing.
+type lesson struct {
+	lines   listID
+	content string
+}
+
+// isRepeated adds l to seen, and reports whether it was there.
+func isRepeated(seen map[lesson]bool, l lesson) bool {
+	known := seen[l]
+	seen[l] = true
+	return known
+}
+
 // poolLines joins the lines that have the same item and a convertible unit.
 func (o *order) poolLines() {
 	type key struct {
 		item      ItemNumber
 		dimension string
 	}
+	o.byUnits = nil // the lines may have learned pack sizes
 	pools := map[key]*pool{}
 	for _, line := range o.lines {
 		u := unitOf(line.unit())
@@ -157,16 +182,6 @@ func (o *order) poolLines() {
 		line.pool, p.lines, p.open = p, append(p.lines, line), p.open || len(line.Quantities) == 0 && !line.deleted
 		p.ordered, p.confirmed = p.ordered.Add(line.ordered), p.confirmed.Add(line.confirmed)
 	}
-}
-
-// measured returns the first of the order lines whose unit l's quantity converts to, and that quantity.
-func measured(l *Line, lines []*orderLine) (line *orderLine, quantity decimal.Decimal, ok bool) {
-	for _, line := range lines {
-		if quantity, ok := l.quantityFor(line.Line); ok {
-			return line, quantity, true
-		}
-	}
-	return lines[0], decimal.Zero, false
 }
 
 // noteUnit explains why l's quantity cannot be compared with the order line's.

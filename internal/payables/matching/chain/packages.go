@@ -73,7 +73,7 @@ func (o *order) poolsOf(advices []*member) map[*pool]bool {
 	for _, m := range advices {
 		for _, l := range m.lines {
 			if found, _ := o.find(l, l.OrderLine); len(found) > 0 {
-				line, _, _ := measured(l, found)
+				line, _, _ := o.measured(l, found)
 				pools[line.pool] = true
 			}
 		}

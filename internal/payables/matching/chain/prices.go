@@ -114,22 +114,21 @@ func comparePair(l *Line, actual *Price, o *Line, expected *Price, tolerance dec
 
 // againstOrder compares b's price with its candidate order lines, and returns the best result. An invoice that was
 // issued before a price was changed may have either price.
-func (b *billed) againstOrder(tolerance decimal.Decimal) priceComparison {
-	var best priceComparison
-	for i, line := range b.found {
-		for j, date := range []string{"", b.invoice.IssueDate}[:1+min(1, len(line.past))] {
-			reference, currency := line.priceOn(date)
-			if reference != line.Line {
-				packed := *reference
-				packed.Quantities, reference = withPackSizes(reference, line.Line), &packed
-			}
-			if c := comparePrices(b.Line, b.currency(), reference, currency, tolerance); i+j == 0 || c.verdict > best.verdict ||
-				c.verdict == differs && best.higher() && !c.higher() {
-				best = c
-			}
-			if best.verdict == agrees {
-				return best
-			}
+func (o *order) againstOrder(b *billed) priceComparison {
+	if len(b.found) == 1 {
+		return b.bestPrice(referencesOf(b.found, b.invoice.IssueDate), o.Tolerance)
+	}
+	return b.bestPrice(o.pricesOf(b.found, b.invoice.IssueDate).candidatesFor(b, o.Tolerance), o.Tolerance)
+}
+
+// bestPrice returns the first of the comparisons that have the best outcome.
+func (b *billed) bestPrice(references []reference, tolerance decimal.Decimal) (best priceComparison) {
+	for i, r := range references {
+		if c := comparePrices(b.Line, b.currency(), r.Line, r.currency, tolerance); i == 0 || c.outcome() < best.outcome() {
+			best = c
+		}
+		if best.verdict == agrees {
+			break
 		}
 	}
 	return best
@@ -138,7 +137,7 @@ func (b *billed) againstOrder(tolerance decimal.Decimal) priceComparison {
 // checkPrice compares the price of b.
 func (o *order) checkPrice(b *billed) {
 	line := b.line
-	c := b.againstOrder(o.Tolerance)
+	c := o.againstOrder(b)
 	if c.verdict != incomparable {
 		line.pool.notePrices(c, cmp.Or(b.currency(), line.currency))
 	}

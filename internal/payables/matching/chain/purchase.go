@@ -101,7 +101,7 @@ func (p *Purchase) Summarise() *Document {
 			found = o.lines
 		}
 		if len(found) > 0 && quantity.Valid() {
-			if line, base, ok := measured(l, found); ok {
+			if line, base, ok := o.measured(l, found); ok {
 				return line.Position, base
 			}
 		}
@@ -138,6 +138,7 @@ func (p *Purchase) Summarise() *Document {
 
 // learnItems gives the lines of an ERP's order the item and line numbers of its copy m, which the supplier has seen.
 func (o *order) learnItems(m *member) {
+	seen := map[lesson]bool{}
 	for i, l := range m.lines {
 		found, absent := o.find(l, l.No)
 		if len(found) == 0 && !absent && len(m.lines) == len(o.lines) {
@@ -145,11 +146,13 @@ func (o *order) learnItems(m *member) {
 				found = o.lines[i : i+1]
 			}
 		}
-		for _, line := range found {
-			o.index(line, l)
+		if len(found) == 1 || len(found) > 1 && !isRepeated(seen, lesson{idOf(found), fmt.Sprintf("%q %q", l.numbers(), l.Description)}) {
+			for _, line := range found {
+				o.index(line, l)
+			}
 		}
 		if no := trimZeros(l.No); no != "" && o.byNo[no] == nil {
-			o.byNo[no] = found
+			o.byNo[no] = slices.Clip(found) // a response may append to it
 		}
 	}
 }

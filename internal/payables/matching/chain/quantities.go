@@ -86,7 +86,7 @@ func (o *order) checkQuantity(b *billed) {
 	}, limit)
 	if b.invoice.unadvised {
 		p.unadvised = p.unadvised.Add(b.quantity)
-	} else if o.Released[b.invoice.ID] && o.isEarly(b.invoice) {
+	} else if o.Released[b.invoice.ID] && b.invoice.early {
 		p.early = p.early.Add(b.quantity)
 	}
 	inTotal := len(o.advices) > 0 && p.advised().GreaterThan(limit(p.despatched))
@@ -103,7 +103,7 @@ func (o *order) checkQuantity(b *billed) {
 		b.invoice.add(b.Line, Finding{Code: DespatchNotCompared, OrderLine: b.line.label()},
 			"the despatched quantity is unknown, because a despatch advice could not be compared with the order")
 	}
-	if o.Accepted[b.invoice.ID] && p.early.IsPositive() && !o.isEarly(b.invoice) {
+	if o.Accepted[b.invoice.ID] && p.early.IsPositive() && !b.invoice.early {
 		o.settleEarly(b)
 	}
 }

@@ -108,7 +108,8 @@ func (o *order) include(release *order) {
 	o.rate = release.rate
 	for _, line := range release.lines {
 		copied := *line
-		copied.known, o.lines = nil, append(o.lines, &copied)
+		copied.known, copied.descriptions = nil, nil
+		o.lines = append(o.lines, &copied)
 		o.index(&copied, &Line{Item: Item{Description: line.Description}, Numbers: line.known})
 	}
 }

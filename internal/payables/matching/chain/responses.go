@@ -2,7 +2,6 @@ package chain
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/shopspring/decimal"
 
@@ -32,6 +31,7 @@ func (o *order) applyResponse(m *member) {
 		}
 	}
 	answered := map[*orderLine]bool{}
+	cursors := lineCursors{}
 	for _, l := range m.lines {
 		status := cmp.Or(l.Status, m.Status)
 		if status == documents.StatusReceived {
@@ -48,7 +48,7 @@ func (o *order) applyResponse(m *member) {
 			}
 			continue
 		}
-		line := found[max(0, slices.IndexFunc(found, func(line *orderLine) bool { return !answered[line] }))]
+		line := cursors.firstUnused(found, answered)
 		o.index(line, l)
 		if l.priced() {
 			line.answer, line.answerCurrency = l, cmp.Or(l.Currency, m.Currency)

@@ -68,3 +68,33 @@ func TestEachOrderOfACollectiveInvoiceReadsOnlyItsLines(t *testing.T) {
 		}
 	}
 }
+
+func TestOneItemAtManyPricesIsBilledTierByTier(t *testing.T) {
+	const n = 200
+	order := parse(t, 0, "order PO"+repeated(n, func(i int) string { return fmt.Sprint("A 1 price=", 1+i*7%n) }))
+	lines := repeated(n-1, func(i int) string { return fmt.Sprint("A 1 price=", n-i) })
+	for price, want := range map[string][]string{"1": nil, "0.5": nil, "5": {"I/200 price-differs 5.00>1.00"}} {
+		links := chain.Compare("PO", []*chain.Document{order, parse(t, 1, "invoice I"+lines+"; A 1 price="+price)}, chain.Options{})
+		if diff := cmp.Diff(want, findings([]chain.Link{{Document: links[1].Document, Findings: chain.Warnings(links[1].Findings)}})); diff != "" {
+			t.Errorf("last line at %s: %s", price, diff)
+		}
+	}
+}
+
+func TestDebitAfterManyCreditsOfUncertainOrderIsNotCompared(t *testing.T) {
+	invoice := parse(t, 1, "invoice I order=PO,P2"+repeated(100, func(int) string { return "A -1" })+"; A 200")
+	links := chain.Compare("PO", []*chain.Document{parse(t, 0, "order PO; A 200"), invoice}, twoPercent)
+	if links[1].Result != chain.NotCompared {
+		t.Errorf("result %s, want %s", links[1].Result, chain.NotCompared)
+	}
+}
+
+func TestCopyOfAnERPOrderWithOneDescriptionInEveryLine(t *testing.T) {
+	lines := repeated(100, func(int) string { return "- 1 text=bolt no=" })
+	purchase := parse(t, 0, "order PO"+repeated(100, func(int) string { return "A 1 text=bolt no=" }))
+	purchase.Books = &chain.Books{}
+	docs := []*chain.Document{purchase, parse(t, 1, "order PO sent"+lines), parse(t, 2, "invoice I"+lines)}
+	if link := invoiceLinks("PO", docs)["I"]; link.Result != chain.Matched {
+		t.Errorf("result %s: %s", link.Result, link.Reason)
+	}
+}

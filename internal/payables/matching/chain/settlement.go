@@ -12,13 +12,17 @@ import (
 // This file handles the documents that cancel or deduct whole invoices, whatever their lines say.
 
 // invoiceIndex finds the invoices that a document cites.
-type invoiceIndex struct{ numberIndex[*member] }
+type invoiceIndex struct {
+	numberIndex[*member]
+	numbers []string
+}
 
 func indexInvoices(invoices []*member) *invoiceIndex {
 	x := &invoiceIndex{}
 	for _, m := range invoices {
 		if m.Effect == msgtype.Debit {
 			x.add(m.Number, m)
+			x.numbers = append(x.numbers, m.Number)
 		}
 	}
 	return x
@@ -35,6 +39,11 @@ func (x *invoiceIndex) cited(references []Reference) (list []*member) {
 		}
 	}
 	return list
+}
+
+// citedInHeader is like cited, for the header of m. It does not read the citations of other orders' invoices.
+func (x *invoiceIndex) citedInHeader(m *member) []*member {
+	return x.cited(m.lineIndex().invoicesAmong(x.numbers))
 }
 
 // total returns the document's total with tax or, failing that, without.
@@ -58,7 +67,7 @@ func (m *member) due() decimal.Decimal {
 // settle marks the invoices whose total has been credited in full, and those credits. Neither counts.
 func (x *invoiceIndex) settle(invoices []*member) {
 	for _, credit := range invoices {
-		cited := slices.DeleteFunc(x.cited(credit.Cites), func(m *member) bool { return m.settled })
+		cited := slices.DeleteFunc(x.citedInHeader(credit), func(m *member) bool { return m.settled })
 		incomparable := func(m *member) bool {
 			return !m.total().Valid() || m.Currency != credit.Currency && m.Currency != "" && credit.Currency != ""
 		}
@@ -125,7 +134,7 @@ func (o *order) deductRestated(invoices []*member, x *invoiceIndex) {
 // restatedBy returns the earlier invoices for goods that m cites, with those that they restate.
 func restatedBy(m *member, x *invoiceIndex) (list []*member) {
 	seen := map[*member]bool{}
-	for _, cited := range x.cited(m.Cites) {
+	for _, cited := range x.citedInHeader(m) {
 		if len(cited.debits) == 0 || cited.isPrepayment() || !cited.total().Valid() || Sequence(cited.Document, m.Document) >= 0 {
 			continue
 		}

@@ -3,6 +3,7 @@ package chain
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/shopspring/decimal"
@@ -90,6 +91,15 @@ func (l *Line) unit() string {
 		return ""
 	}
 	return l.Quantities[0].Unit
+}
+
+// unitsKey encodes the values that decide to which units the line converts.
+func (l *Line) unitsKey() string {
+	var key []byte
+	for _, q := range l.Quantities {
+		key = strconv.AppendInt(strconv.AppendQuote(key, q.Unit), int64(q.Value.Sign()), 10)
+	}
+	return string(key)
 }
 
 // measure returns the line's quantity in the base unit of a dimension, if the line states it. A quantity without a

@@ -76,7 +76,7 @@ func CompareWithAdvices(invoice *Document, advices []*Document, options Options)
 		if len(found) == 0 || len(l.Deliveries)+len(m.Deliveries) == 0 {
 			continue
 		}
-		line, quantity, _ := measured(l, found) // zero if the unit does not convert
+		line, quantity, _ := o.measured(l, found) // zero if the unit does not convert
 		if m.credits(l) {
 			quantity = quantity.Neg()
 		}
@@ -139,7 +139,7 @@ func Undercuts(orders []OpenOrder, invoice *Document, tolerance decimal.Decimal)
 				number = o.Number
 			}
 		}
-		if !m.credits(l) && b.againstOrder(tolerance).higher() {
+		if !m.credits(l) && b.bestPrice(referencesOf(b.found, m.IssueDate), tolerance).higher() {
 			return number
 		}
 	}

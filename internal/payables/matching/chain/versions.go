@@ -41,7 +41,7 @@ func (o *order) replaces(head *member, others []*member) {
 		}
 		for _, l := range m.lines {
 			if found, _ := o.find(l, l.No); len(found) > 0 {
-				if line, quantity, ok := measured(l, found); ok {
+				if line, quantity, ok := o.measured(l, found); ok {
 					line.past = append(line.past, pastPrice{l, cmp.Or(l.Currency, m.Currency), until})
 					former[line] = append(former[line], quantity)
 				}
