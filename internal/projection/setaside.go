@@ -75,8 +75,9 @@ func storeSetAside(ctx context.Context, q Execer, job string, d Document, cause 
 		insert into job_set_aside as s (job, subject_id, subject, partner_id, error, retry_at)
 		values ($1, $2, $3, $4, $5, now() + ($6::interval[])[1])
 		on conflict (job, subject_id) do update
-		set error = excluded.error, attempts = s.attempts + 1, retry_at = now() + ($6::interval[])[s.attempts + 1]`,
-		job, d.ID, d.Subject, d.Partner, text, delays); err != nil {
+		set error = excluded.error, attempts = s.attempts + 1,
+			retry_at = now() + ($6::interval[])[least(s.attempts + 1, case when $7 then cardinality($6::interval[]) end)]`,
+		job, d.ID, d.Subject, d.Partner, text, delays, isTransient(cause)); err != nil {
 		return errors.Join(cause, fmt.Errorf("set %s aside: %w", d, err))
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,7 +47,7 @@ func (m *Matcher) RecordPurchases(
 	if err == nil {
 		err = b.compare(ctx)
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, errPostponed) {
 		return fmt.Errorf("match the ERP's orders: %w", err)
 	}
 	return nil

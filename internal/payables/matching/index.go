@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -54,6 +55,7 @@ func (b *batch) indexReceived(ctx context.Context, refs documents.Refs) error {
 
 // readReceived summarises those of the received documents that can belong to a chain, a few at a time.
 func (b *batch) readReceived(ctx context.Context, refs documents.Refs, use func([]summary) error) error {
+	var postponed error
 	for chunk := range slices.Chunk(refs.Distinct(), headersAtOnce) {
 		headers, err := chunk.Load(ctx, b.tx, documents.WithDetail)
 		if err != nil {
@@ -66,8 +68,13 @@ func (b *batch) readReceived(ctx context.Context, refs documents.Refs, use func(
 				lines += headers[n].LineCount
 			}
 			docs, err := b.summarise(ctx, headers[:n])
-			if err == nil {
+			switch {
+			case errors.Is(err, errPostponed): // the following documents can wait for the same attempt
+				postponed, err = err, nil
+			case err == nil && postponed == nil:
 				err = use(docs)
+			case err == nil: // there is no room for more
+				return postponed
 			}
 			if err != nil {
 				return err
@@ -75,10 +82,39 @@ func (b *batch) readReceived(ctx context.Context, refs documents.Refs, use func(
 			headers = headers[n:]
 		}
 	}
-	return nil
+	return postponed
+}
+
+// summaryKey holds the parts of a stored document that can change, and that its summary depends on.
+type summaryKey struct {
+	id, key, replacement uuid.UUID
+	state                chain.State
+}
+
+func summaryKeyOf(h documents.Stored) summaryKey {
+	key := summaryKey{id: h.ID, key: h.Key, state: stateOf(&h)}
+	if h.SupersededBy != nil {
+		key.replacement = *h.SupersededBy
+	}
+	return key
 }
 
 func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]summary, error) {
+	docs, err := LineWork[documents.Stored, summaryKey, summary]{
+		Key:   summaryKeyOf,
+		Lines: func(h documents.Stored) int { return h.LineCount + h.PackageCount },
+		Do:    b.summariseStored,
+	}.Run(ctx, b.comparisons, b.tx, headers)
+	if err != nil {
+		return nil, err
+	}
+	for i := range docs {
+		docs[i].Document = new(*docs[i].Document) // the batch may change its state
+	}
+	return docs, nil
+}
+
+func (b *batch) summariseStored(ctx context.Context, q pgrows.Querier, headers []documents.Stored) ([]summary, error) {
 	docs, byID := make([]summary, len(headers)), map[uuid.UUID]*chain.Document{}
 	var all, packed documents.Refs
 	for i := range headers {
@@ -96,16 +132,16 @@ func (b *batch) summarise(ctx context.Context, headers []documents.Stored) ([]su
 		}
 		docs[i], byID[d.ID] = summary{h.Partner, d}, d
 	}
-	if err := addShipments(ctx, b.tx, headers, byID); err != nil {
+	if err := addShipments(ctx, q, headers, byID); err != nil {
 		return nil, err
 	}
 	if packed != nil {
 		add := func(id uuid.UUID, sscc string) { byID[id].SSCCs = append(byID[id].SSCCs, sscc) }
-		if err := packed.EachSSCC(ctx, b.tx, chain.MaxSSCCs, add); err != nil {
+		if err := packed.EachSSCC(ctx, q, chain.MaxSSCCs, add); err != nil {
 			return nil, err
 		}
 	}
-	return docs, all.EachLine(ctx, b.tx, func(id uuid.UUID, l *documents.Line) {
+	return docs, all.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
 		if d := byID[id]; len(d.Lines) <= maxLines { // one more is enough to show that the chain is too large
 			d.Add([]documents.Line{*l})
 		}

@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection"
 )
 
@@ -27,25 +29,35 @@ const (
 
 	// maxPostponedLines bounds the memory for the inputs of one attempt. Further comparisons wait for the next.
 	maxPostponedLines = 2 * maxLines
-	// maxAttempts limits the attempts of a transaction, apart from those that reach maxPostponedLines.
+	// maxAttempts limits the attempts of a transaction, apart from those that reach maxPostponedLines or postpone only
+	// the reading of lines.
 	maxAttempts = 20
+	// After unsteadyTimeout, the limit is minAttempts. Orders that keep changing must not use up the job's time limit, because
+	// a timeout is not retried.
+	unsteadyTimeout = 15 * time.Second
+	minAttempts     = 3
 )
 
 var (
 	errPostponed = errors.New("comparisons have been postponed")
-	errUnsteady  = errors.New("the documents of an order keep changing while they are compared")
+	errUnsteady  = projection.Transient(errors.New("the documents of an order keep changing while they are compared"))
 )
 
 // Comparisons holds the comparisons of one call of Transact. The zero value is ready to use, and a nil pointer runs all
 // of them in place.
 type Comparisons struct {
-	results map[digest][]chain.Link // their documents have only an ID
+	results   map[digest][]chain.Link // their documents have only an ID
+	derived   map[any]any             // the results of LineWork
+	keptLines int                     // of derived and reads
 
 	// The state of the current attempt.
 	inPlace   int
 	postponed map[digest]input
 	held      map[*chain.Document]bool // the documents of postponed
 	heldLines int
+
+	linesInPlace int
+	reads        []func(context.Context, pgrows.Querier) error // the postponed LineWork
 }
 
 type digest [sha256.Size]byte
@@ -57,12 +69,14 @@ type input struct {
 	options chain.Options
 }
 
-// Transact runs work in a transaction. If work postpones comparisons, Transact rolls back, runs them, and calls work again.
+// Transact runs work in a transaction. If work postpones something, Transact rolls back, does that, and calls work again.
+// It ignores the error of such an attempt, which may follow from an incomplete result.
 func Transact(ctx context.Context, pool *pgxpool.Pool, work func(pgx.Tx, *Comparisons) error) error {
 	c := &Comparisons{}
-	for attempts := 0; attempts < maxAttempts; {
+	began := time.Now()
+	for attempts := 0; ; {
 		err := projection.Transact(ctx, pool, func(tx pgx.Tx) error {
-			if err := work(tx, c); err != nil || !c.Postponed() {
+			if err := work(tx, c); !c.Postponed() {
 				return err
 			}
 			return errPostponed
@@ -70,19 +84,21 @@ func Transact(ctx context.Context, pool *pgxpool.Pool, work func(pgx.Tx, *Compar
 		if !errors.Is(err, errPostponed) {
 			return err
 		}
-		if !c.full() {
+		if len(c.postponed) > 0 && !c.full() {
 			attempts++
 		}
-		if err := c.runPostponed(ctx); err != nil {
+		if attempts >= maxAttempts || attempts > minAttempts && time.Since(began) > unsteadyTimeout {
+			return errUnsteady
+		}
+		if err := c.runPostponed(ctx, pool); err != nil {
 			return err
 		}
 	}
-	return errUnsteady
 }
 
 // Postponed reports whether the transaction will be rolled back. Its results are then incomplete, and must have no effect
 // outside it.
-func (c *Comparisons) Postponed() bool { return c != nil && len(c.postponed) > 0 }
+func (c *Comparisons) Postponed() bool { return c != nil && len(c.postponed)+len(c.reads) > 0 }
 
 func (c *Comparisons) full() bool { return c != nil && c.heldLines > maxPostponedLines }
 
@@ -91,19 +107,25 @@ func (c *Comparisons) compare(shared *sharedWork, in input) ([]chain.Link, error
 	if c == nil {
 		return shared.Compare(in.number, in.docs, in.options), nil
 	}
-	if size := shared.Size(in.number, in.docs); size <= maxSizeInPlace && c.inPlace+size <= maxTotalInPlace {
+	size := shared.Size(in.number, in.docs)
+	fits := size <= maxSizeInPlace && c.inPlace+size <= maxTotalInPlace
+	var key digest
+	// A known result leaves the room to others, so the attempts end in whichever order they meet the comparisons.
+	if !fits || len(c.results) > 0 {
+		var err error
+		if key, err = shared.digestOf(in); err != nil {
+			return nil, err
+		}
+		if links, known := c.results[key]; known {
+			return withDocuments(links, in.docs), nil
+		}
+	}
+	if fits {
 		c.inPlace += size
 		if c.Postponed() {
 			return nil, nil
 		}
 		return shared.Compare(in.number, in.docs, in.options), nil
-	}
-	key, err := shared.digestOf(in)
-	if err != nil {
-		return nil, err
-	}
-	if links, known := c.results[key]; known {
-		return withDocuments(links, in.docs), nil
 	}
 	if !c.full() {
 		c.postpone(key, in)
@@ -125,8 +147,13 @@ func (c *Comparisons) postpone(key digest, in input) {
 	}
 }
 
-// runPostponed runs the postponed comparisons, and prepares the next attempt.
-func (c *Comparisons) runPostponed(ctx context.Context) error {
+// runPostponed runs the postponed work, and prepares the next attempt.
+func (c *Comparisons) runPostponed(ctx context.Context, pool *pgxpool.Pool) error {
+	for _, read := range c.reads {
+		if err := read(ctx, pool); err != nil {
+			return err
+		}
+	}
 	if c.results == nil {
 		c.results = map[digest][]chain.Link{}
 	}
@@ -141,7 +168,7 @@ func (c *Comparisons) runPostponed(ctx context.Context) error {
 		}
 		c.results[key] = links
 	}
-	*c = Comparisons{results: c.results}
+	*c = Comparisons{results: c.results, derived: c.derived, keptLines: c.keptLines}
 	return nil
 }
 

@@ -2,14 +2,12 @@ package matching
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
@@ -34,7 +32,7 @@ type Unlinked struct {
 	onRecord map[string]bool // for each delivery that it cites, whether a despatch advice was found
 	summary  *chain.Document
 	advices  documents.Refs
-	open     []chain.OpenOrder
+	open     []*openTotals
 }
 
 func (u *Unlinked) doubt(order, format string, args ...any) {
@@ -44,12 +42,13 @@ func (u *Unlinked) doubt(order, format string, args ...any) {
 }
 
 // Investigate looks for other evidence about invoices whose order is not on record, and makes their verdicts worse if it
-// finds any: the despatch advices that they cite, and orders that are similar, open, held or purged.
-func Investigate(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, list []*Unlinked) error {
+// finds any: the despatch advices that they cite, and orders that are similar, open, held or purged. comparisons is not
+// nil if tx belongs to Transact.
+func Investigate(ctx context.Context, tx pgx.Tx, comparisons *Comparisons, byID map[string]*partners.Partner, list []*Unlinked) error {
 	if len(list) == 0 {
 		return nil
 	}
-	x := &investigation{tx: tx, byID: byID, dir: func(id string) *partners.Partner { return byID[id] }, list: list}
+	x := &investigation{tx: tx, comparisons: comparisons, byID: byID, dir: func(id string) *partners.Partner { return byID[id] }, list: list}
 	for _, step := range []func(context.Context) error{
 		x.readDeliveries, x.findAdvices, x.findPurgedAdvices, x.findSimilar, x.findUnread, x.findAbsent, x.findOpen, x.compare,
 	} {
@@ -61,10 +60,11 @@ func Investigate(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partn
 }
 
 type investigation struct {
-	tx   pgx.Tx
-	byID map[string]*partners.Partner
-	dir  directory
-	list []*Unlinked
+	tx          pgx.Tx
+	comparisons *Comparisons
+	byID        map[string]*partners.Partner
+	dir         directory
+	list        []*Unlinked
 }
 
 // withinAYear reports whether a document can be about the same trade as an invoice, judging by their dates.
@@ -284,84 +284,13 @@ func (x *investigation) findOpen(ctx context.Context) error {
 		return err
 	}
 	for _, o := range orders {
-		var open *chain.OpenOrder
+		open := &openTotals{number: o.number, encoded: o.totals}
 		for u := range byPartner[o.partner] {
 			if !related(&u.Supplier, o.Resolved) || !withinAYear(o.date, u.Invoice.IssueDate) {
 				continue
 			}
-			if open == nil {
-				var totals []chain.Total
-				if err := json.Unmarshal(o.totals, &totals); err != nil {
-					return fmt.Errorf("read the totals of order %s: %w", o.number, err)
-				}
-				open = new(chain.NewOpenOrder(o.number, totals))
-			}
-			u.open = append(u.open, *open)
+			u.open = append(u.open, open)
 		}
 	}
 	return nil
-}
-
-// compare reads the lines of the invoices that have despatch advices or open orders, and compares them with those.
-func (x *investigation) compare(ctx context.Context) error {
-	list := slices.DeleteFunc(slices.Clone(x.list), func(u *Unlinked) bool { return u.advices == nil && u.open == nil })
-	for chunk := range slices.Chunk(list, headersAtOnce) {
-		var advices, all documents.Refs
-		summaries := map[uuid.UUID]*chain.Document{}
-		for _, u := range chunk {
-			advices = append(advices, u.advices...)
-			all = append(all, documents.Ref{Partner: u.Invoice.Partner, ID: u.Invoice.ID})
-			summaries[u.Invoice.ID] = u.summary
-		}
-		headers, err := advices.Load(ctx, x.tx, documents.Columns)
-		if err != nil {
-			return err
-		}
-		for i := range headers {
-			summaries[headers[i].ID] = chain.Summarise(&headers[i].Document)
-		}
-		lines := 0
-		if err := append(all, advices...).EachLine(ctx, x.tx, func(id uuid.UUID, l *documents.Line) {
-			if lines++; lines > maxLines {
-				delete(summaries, id)
-			} else if d := summaries[id]; d != nil {
-				d.Add([]documents.Line{*l})
-			}
-		}); err != nil {
-			return err
-		}
-		for _, u := range chunk {
-			u.judge(summaries, x.dir.optionsOf(u.Invoice.Partner, nil))
-		}
-	}
-	return nil
-}
-
-func (u *Unlinked) judge(summaries map[uuid.UUID]*chain.Document, options chain.Options) {
-	var advices []*chain.Document
-	for _, r := range u.advices.Distinct() {
-		advices = append(advices, summaries[r.ID])
-	}
-	if summaries[u.Invoice.ID] == nil || slices.Contains(advices, nil) {
-		u.doubt("", "there are too many lines to compare the invoice with despatch advices and open orders")
-		return
-	}
-	v := &u.Verdict
-	for _, d := range advices {
-		if d.IssueDate != "" && (v.Advised == "" || d.IssueDate < v.Advised) {
-			v.Advised = d.IssueDate
-		}
-	}
-	advised := u.advised()
-	if warnings := chain.CompareWithAdvices(advised, advices, options); warnings != nil {
-		v.Result, v.Reason, v.Warnings, v.Codes = chain.Mismatch, warnings[0].Message, warnings, codesOf(warnings)
-	}
-	for _, o := range u.open {
-		if v.delivery != "" && (advices == nil || len(advised.Lines) < len(u.summary.Lines)) && o.MayBeBilledBy(u.summary) {
-			u.doubt("", "it cites only despatch advice %s, whose order is not on record", v.delivery)
-		}
-	}
-	if number := chain.Undercuts(u.open, u.summary, options.Tolerance); number != "" {
-		u.doubt(number, "it cites no order, but bills an item of the open order %s at a higher price", number)
-	}
 }

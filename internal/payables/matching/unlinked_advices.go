@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // maxCitedAdvices limits the numbers in the lines of one invoice that are looked up.
@@ -18,8 +19,7 @@ const maxCitedAdvices = 1000
 
 // readDeliveries sets the summary of each invoice's header, and the keys of onRecord.
 func (x *investigation) readDeliveries(ctx context.Context) error {
-	var refs documents.Refs
-	byID := map[uuid.UUID]*Unlinked{}
+	var citing []*Unlinked // in their lines
 	for _, u := range x.list {
 		header := u.Invoice.Document
 		header.Lines = nil
@@ -31,17 +31,38 @@ func (x *investigation) readDeliveries(ctx context.Context) error {
 			u.onRecord[number] = false
 		}
 		if u.Bill.CitesOtherDeliveries(u.summary.Deliveries) {
-			refs = append(refs, documents.Ref{Partner: u.Invoice.Partner, ID: u.Invoice.ID})
-			byID[u.Invoice.ID] = u
+			citing = append(citing, u)
 		}
 	}
-	if refs == nil {
-		return nil
+	cited, err := LineWork[*Unlinked, deliveriesKey, map[string]bool]{
+		Key:   func(u *Unlinked) deliveriesKey { return deliveriesKey(u.Invoice.ID) },
+		Lines: func(u *Unlinked) int { return u.Invoice.LineCount },
+		Do:    readLineDeliveries,
+	}.Run(ctx, x.comparisons, x.tx, citing)
+	if err != nil {
+		return err
 	}
-	return refs.EachLine(ctx, x.tx, func(id uuid.UUID, l *documents.Line) {
-		if u := byID[id]; len(u.onRecord) < maxCitedAdvices {
+	for i, u := range citing {
+		u.onRecord = maps.Clone(cited[i])
+	}
+	return nil
+}
+
+type deliveriesKey uuid.UUID
+
+// readLineDeliveries returns onRecord for each invoice, with the deliveries that its lines cite.
+func readLineDeliveries(ctx context.Context, q pgrows.Querier, invoices []*Unlinked) (cited []map[string]bool, err error) {
+	var refs documents.Refs
+	byID := map[uuid.UUID]map[string]bool{}
+	for _, u := range invoices {
+		refs = append(refs, documents.Ref{Partner: u.Invoice.Partner, ID: u.Invoice.ID})
+		byID[u.Invoice.ID] = maps.Clone(u.onRecord)
+		cited = append(cited, byID[u.Invoice.ID])
+	}
+	return cited, refs.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
+		if numbers := byID[id]; len(numbers) < maxCitedAdvices {
 			for _, number := range chain.DeliveriesOf(l) {
-				u.onRecord[number] = false
+				numbers[number] = false
 			}
 		}
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgrows"
@@ -55,7 +56,7 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 	if err := RefuseUnchecked(ctx, s.Pool, s.Partners(), r.Documents); err != nil {
 		return nil, err
 	}
-	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+	err = matching.Transact(ctx, s.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
 		if list, err = readPayments(ctx, tx, r.Documents); err != nil {
 			return err
 		}
@@ -77,7 +78,7 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 			return err
 		}
 		for _, x := range list {
-			action, err := s.actOn(ctx, tx, byID, x, r)
+			action, err := s.actOn(ctx, tx, comparisons, byID, x, r)
 			if err != nil {
 				return err
 			}
@@ -109,7 +110,9 @@ func Lock(ctx context.Context, tx pgx.Tx, organisation string) error {
 }
 
 // actOn applies a request to one invoice, and returns the audit action.
-func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, x *Payment, r Request) (action string, err error) {
+func (s *Store) actOn(ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, byID map[string]*partners.Partner,
+	x *Payment, r Request,
+) (action string, err error) {
 	if seen, given := r.Versions[x.Document]; given && seen != x.Version() {
 		return "", refuse("", "the status of invoice %s has changed since you opened it; look at it again", x.Number)
 	}
@@ -126,7 +129,7 @@ func (s *Store) actOn(ctx context.Context, tx pgx.Tx, byID map[string]*partners.
 	if err != nil {
 		return "", err
 	}
-	a, err := s.assess(ctx, tx, byID, []*Payment{x}, invoices)
+	a, err := s.assess(ctx, tx, comparisons, byID, []*Payment{x}, invoices)
 	if err != nil {
 		return "", err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/payables/buyer"
+	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -22,9 +23,10 @@ import (
 // assessment decides the status of some invoices, in a transaction that holds the locks of their organisations.
 type assessment struct {
 	*Store
-	tx       pgx.Tx
-	partners map[string]*partners.Partner // all, by ID
-	now      time.Time
+	tx          pgx.Tx
+	comparisons *matching.Comparisons
+	partners    map[string]*partners.Partner // all, by ID
+	now         time.Time
 
 	invoices map[uuid.UUID]*documents.Stored
 	claims   map[uuid.UUID]claims
@@ -63,11 +65,12 @@ func refsOf(list []*Payment) documents.Refs {
 }
 
 // assess reads the evidence for a list of payments. stored has their invoices with the detail, except purged ones.
-func (s *Store) assess(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner, list []*Payment,
-	stored []documents.Stored,
+func (s *Store) assess(ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, byID map[string]*partners.Partner,
+	list []*Payment, stored []documents.Stored,
 ) (a *assessment, err error) {
-	a = &assessment{Store: s, tx: tx, partners: byID, now: s.Now(), invoices: map[uuid.UUID]*documents.Stored{},
-		claims: map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Resolved{},
+	a = &assessment{Store: s, tx: tx, comparisons: comparisons, partners: byID, now: s.Now(),
+		invoices: map[uuid.UUID]*documents.Stored{},
+		claims:   map[uuid.UUID]claims{}, others: map[uuid.UUID]*Payment{}, register: map[uuid.UUID]suppliers.Resolved{},
 		facts: map[uuid.UUID]*identity.Facts{}, recheck: map[uuid.UUID]bool{}, touched: map[string][]int64{}}
 	if err := a.findSuppliers(ctx, stored); err != nil {
 		return nil, err

@@ -31,6 +31,7 @@ type batch struct {
 	matched  map[string]outbox.Place // the progress of matching
 
 	comparisons *matching.Comparisons
+	compared    map[uuid.UUID]bool // its own copy, which replaces that of the projection if the step succeeds
 
 	created documents.Refs             // the new invoices in the pages
 	places  map[uuid.UUID]outbox.Place // of their events
@@ -81,13 +82,13 @@ func (b *batch) run(ctx context.Context) error {
 			list = append(list, x)
 		}
 	}
-	a, err := b.assess(ctx, b.tx, b.partners, list, invoices)
+	a, err := b.assess(ctx, b.tx, b.comparisons, b.partners, list, invoices)
 	if err != nil {
 		return err
 	}
-	a.credits.Comparisons = b.comparisons
 	// Credit notes go first, because invoices may depend on them.
 	slices.SortStableFunc(list, func(x, y *Payment) int { return min(x.Amount.Sign(), 0) - min(y.Amount.Sign(), 0) })
+	learnedFrom := map[*Payment][]int64{}
 	for _, x := range list {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -99,12 +100,15 @@ func (b *batch) run(ctx context.Context) error {
 		if err := a.update(ctx, x); err != nil {
 			return fmt.Errorf("invoice %s: %w", x.Document, err)
 		}
-		if !b.comparisons.Postponed() {
-			b.logStatus(a, x, a.trust.learned[learned:])
-		}
+		learnedFrom[x] = slices.Clone(a.trust.learned[learned:])
 	}
 	if b.comparisons.Postponed() {
 		return nil
+	}
+	for _, x := range list {
+		if learned, updated := learnedFrom[x]; updated {
+			b.logStatus(a, x, learned)
+		}
 	}
 	b.More = b.More || len(a.recheck) > 0 || len(a.touched) > 0
 	return a.flush(ctx)

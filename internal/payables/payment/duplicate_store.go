@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/partners"
@@ -86,54 +87,83 @@ func (s storedBills) read(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) error
 
 // index adds the bills of invoices, and stores those that are new. The invoices need their detail, and statuses has
 // their payments, if any.
-func (s storedBills) index(ctx context.Context, tx pgx.Tx, byID map[string]*partners.Partner,
+func (s storedBills) index(ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, byID map[string]*partners.Partner,
 	invoices map[uuid.UUID]*documents.Stored, statuses []*Payment,
 ) error {
 	if err := s.read(ctx, tx, slices.Collect(maps.Keys(invoices))); err != nil {
 		return err
 	}
-	var refs documents.Refs
-	builders := map[uuid.UUID]*billing.Builder{}
+	var missing []*documents.Stored
 	for id, d := range invoices {
 		if s[id] == nil {
-			refs = append(refs, documents.Ref{Partner: d.Partner, ID: id})
-			header := d.Document // an earlier release may have stored it with fewer roles
-			header.Detail.References = slices.Clone(d.Detail.References)
-			header.Detail.Dates = slices.Clone(d.Detail.Dates)
-			convention.Reapply(&header, byID[d.Partner].Policy.Roles)
-			builders[id] = billing.NewBuilder(&header)
+			missing = append(missing, d)
 		}
 	}
-	if len(refs) == 0 {
-		return nil
+	slices.SortFunc(missing, func(a, b *documents.Stored) int { return slices.Compare(a.ID[:], b.ID[:]) })
+	bills, err := matching.LineWork[*documents.Stored, billKey, *billing.Bill]{
+		Key:   func(d *documents.Stored) billKey { return billKey(d.ID) },
+		Lines: func(d *documents.Stored) int { return d.LineCount },
+		Do: func(ctx context.Context, q pgrows.Querier, invoices []*documents.Stored) ([]*billing.Bill, error) {
+			return buildBills(ctx, q, byID, invoices)
+		},
+	}.Run(ctx, comparisons, tx, missing)
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	var added []*storedBill
+	isNew := map[uuid.UUID]bool{}
+	for i, d := range missing {
+		party := suppliers.PartyOf(&d.Document)
+		b := &storedBill{Bill: bills[i], document: d.ID, partner: d.Partner, aliases: suppliers.Aliases(d.Partner, party)}
+		b.keyScope = keyScope{byID[d.Partner].Organisation, indexedAlias(b.aliases[0])}
+		if identity.IdentifierKeys(party.VAT) != nil { // the supplier's branches share it
+			b.supplier = indexedAlias(suppliers.Aliases(d.Partner, identity.Claim{Identifiers: []string{party.VAT}})[0])
+		}
+		s[d.ID] = b
+		isNew[d.ID] = true
+		added = append(added, b)
+	}
+	for _, x := range statuses {
+		if isNew[x.Document] {
+			s[x.Document].releasedEarlier = x.WasReleased && !x.Unverified
+		}
+	}
+	return insertBills(ctx, tx, added)
+}
+
+type billKey uuid.UUID
+
+// buildBills reads the lines of the invoices, and returns their bills.
+func buildBills(ctx context.Context, q pgrows.Querier, byID map[string]*partners.Partner,
+	invoices []*documents.Stored,
+) ([]*billing.Bill, error) {
+	var refs documents.Refs
+	headers := map[uuid.UUID]*documents.Stored{}
+	builders := map[uuid.UUID]*billing.Builder{}
+	for _, d := range invoices {
+		refs = append(refs, documents.Ref{Partner: d.Partner, ID: d.ID})
+		header := d.Document // an earlier release may have stored it with fewer roles
+		header.Detail.References = slices.Clone(d.Detail.References)
+		header.Detail.Dates = slices.Clone(d.Detail.Dates)
+		convention.Reapply(&header, byID[d.Partner].Policy.Roles)
+		headers[d.ID] = d
+		builders[d.ID] = billing.NewBuilder(&header)
 	}
 	addLine := func(id uuid.UUID, l *documents.Line) {
-		if d := invoices[id]; l.Detail != nil {
+		if d := headers[id]; l.Detail != nil {
 			line := documents.Document{Class: d.Class, MessageType: d.MessageType, Lines: []documents.Line{*l}}
 			convention.Reapply(&line, byID[d.Partner].Policy.Roles)
 		}
 		builders[id].Add(l)
 	}
-	if err := refs.EachLine(ctx, tx, addLine); err != nil {
-		return err
+	if err := refs.EachLine(ctx, q, addLine); err != nil {
+		return nil, err
 	}
-	var added []*storedBill
-	for _, r := range refs.Distinct() {
-		party := suppliers.PartyOf(&invoices[r.ID].Document)
-		b := &storedBill{Bill: builders[r.ID].Bill(), document: r.ID, partner: r.Partner, aliases: suppliers.Aliases(r.Partner, party)}
-		b.keyScope = keyScope{byID[r.Partner].Organisation, indexedAlias(b.aliases[0])}
-		if identity.IdentifierKeys(party.VAT) != nil { // the supplier's branches share it
-			b.supplier = indexedAlias(suppliers.Aliases(r.Partner, identity.Claim{Identifiers: []string{party.VAT}})[0])
-		}
-		s[r.ID] = b
-		added = append(added, b)
+	bills := make([]*billing.Bill, len(invoices))
+	for i, d := range invoices {
+		bills[i] = builders[d.ID].Bill()
 	}
-	for _, x := range statuses {
-		if builders[x.Document] != nil {
-			s[x.Document].releasedEarlier = x.WasReleased && !x.Unverified
-		}
-	}
-	return insertBills(ctx, tx, added)
+	return bills, nil
 }
 
 func insertBills(ctx context.Context, tx pgx.Tx, list []*storedBill) error {

@@ -150,7 +150,7 @@ func (a *assessment) checkIn(ctx context.Context, organisation string, invoices 
 			unlinked = append(unlinked, &matching.Unlinked{Invoice: d, Supplier: supplier, Verdict: v, Bill: a.bills[d.ID]})
 		}
 	}
-	if err := matching.Investigate(ctx, a.tx, unmoved, unlinked); err != nil {
+	if err := matching.Investigate(ctx, a.tx, a.comparisons, unmoved, unlinked); err != nil {
 		return err
 	}
 	for _, u := range unlinked {

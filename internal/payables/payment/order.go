@@ -125,6 +125,7 @@ func (a *assessment) gatherOrders(ctx context.Context, list []*Payment, stored [
 	if a.credits, err = matching.ReadCredits(ctx, a.tx, a.partners, Decisions, refsOf(list)); err != nil {
 		return nil, err
 	}
+	a.credits.Comparisons = a.comparisons
 	credited := map[uuid.UUID]bool{}
 	var inherited documents.Refs
 	for _, x := range list {
@@ -162,7 +163,7 @@ func (a *assessment) investigate(ctx context.Context, list []*Payment) error {
 				Blocked: x.Status == Blocked && x.Has(OrderMismatch, OrderNotCompared)})
 		}
 	}
-	err := matching.Investigate(ctx, a.tx, a.partners, unlinked)
+	err := matching.Investigate(ctx, a.tx, a.comparisons, a.partners, unlinked)
 	a.unlinked = map[uuid.UUID]matching.Verdict{}
 	for _, u := range unlinked {
 		a.unlinked[u.Invoice.ID] = u.Verdict
@@ -200,10 +201,13 @@ func (a *assessment) discountCredits(ctx context.Context, x *Payment, e *Evidenc
 		}
 		return a.other(x, id, "").MayBePaid
 	})
+	known := map[string]bool{}
+	for _, w := range e.OrderWarnings {
+		known[w.Message] = true
+	}
 	e.Uncredited = slices.DeleteFunc(warnings, func(w chain.Finding) bool {
 		return w.Code == chain.NotReceived && (e.Order != chain.Matched || x.WasReleased) ||
-			w.Code == chain.AmountExceedsOrder && a.inheritsRelease(x) ||
-			slices.ContainsFunc(e.OrderWarnings, func(known chain.Finding) bool { return known.Message == w.Message })
+			w.Code == chain.AmountExceedsOrder && a.inheritsRelease(x) || known[w.Message]
 	})
 	for _, id := range rivals {
 		e.Rivals = append(e.Rivals, a.other(x, id, "of an earlier date"))

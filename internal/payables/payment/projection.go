@@ -153,10 +153,10 @@ func (j *Projection) step(ctx context.Context, ids []string, attempt *projection
 	initial, compared := *b, j.compared
 	err = matching.Transact(ctx, j.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
 		*b = initial
-		j.compared = maps.Clone(compared)
+		b.compared = maps.Clone(compared)
 		b.tx = tx
 		b.comparisons = comparisons
-		b.claimed, err = cursors.Claim(ctx, tx, b.pages, start, lockSpace, func(id string) string { return j.partners[id].Organisation })
+		b.claimed, err = cursors.Claim(ctx, tx, b.pages, start, lockSpace, func(id string) string { return b.partners[id].Organisation })
 		if err != nil || len(b.claimed) == 0 {
 			return err
 		}
@@ -164,6 +164,9 @@ func (j *Projection) step(ctx context.Context, ids []string, attempt *projection
 	})
 	if err == nil {
 		err = b.compareUnverified(ctx)
+	}
+	if err == nil && ctx.Err() == nil { // an abandoned step must not touch the state of later ones
+		j.compared = b.compared
 	}
 	for _, id := range ids {
 		if !slices.Contains(b.claimed, id) {
