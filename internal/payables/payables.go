@@ -46,27 +46,36 @@ const (
 
 // Jobs returns the background jobs. docs/reference/metrics.md lists their names.
 func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
+	checks := l.checksFeature()
 	anERP := &projection.Feature{Used: l.ERP.Used}
 	return []projection.Projection{
-		{Name: MatchingJob, Interval: time.Second, Pass: l.NewMatcher().Follow},
-		{Name: PaymentJob, After: MatchingJob, Interval: 2 * time.Second, Pass: l.paymentPass(log)},
-		{Name: respond.Job, Interval: time.Second, Pass: l.Responses.Pass},
+		{Name: MatchingJob, Feature: checks, Interval: time.Second, Pass: l.NewMatcher().Follow},
+		{Name: PaymentJob, Feature: checks, After: MatchingJob, Interval: 2 * time.Second, Pass: l.paymentPass(log)},
+		{Name: respond.Job, Feature: checks, Interval: time.Second, Pass: l.Responses.Pass},
 		{Name: ERPJob, Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.Plan},
 		{Name: "erp_status", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Poll},
 		{Name: "erp_suppliers", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.LoadSuppliers},
 		{Name: "erp_books", Feature: anERP, After: PaymentJob, Interval: 2 * time.Second, Pass: l.ERP.FollowBooks},
 		{Name: "erp_reconcile", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.Reconcile},
-		{Name: "erp_health", Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
+		{Name: "erp_health", Feature: anERP, Interval: 5 * time.Second, Pass: (&erp.HealthWatcher{Store: l.ERP}).Pass},
 		{Name: "erp_originals", Feature: anERP, Interval: 2 * time.Second, Pass: l.ERP.PlanArchived},
 		{Name: erp.AdviceJob, Feature: anERP, Interval: 2 * time.Second, Pass: (&erp.AdviceFollower{Store: l.ERP.Advices()}).Pass},
-		{Name: "invoice_index", Interval: 5 * time.Second, Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
+		{Name: "invoice_index", Feature: checks, Interval: 5 * time.Second,
+			Pass: (&invoices.Indexer{Gateway: l.Gateway, Partners: l.Payments.Partners}).Pass},
 	}
+}
+
+// checksFeature is used while any partner has payment checks on. Its jobs leave the cursors of the other partners where
+// they are, and recognise a period without checks by Partner.PaymentChecksSince, so they need not run during it.
+func (l *Layer) checksFeature() *projection.Feature {
+	return &projection.Feature{Used: func(context.Context) (bool, error) { return recovery{l}.InUse(), nil }}
 }
 
 // Conversions returns the jobs that bring the rows of earlier releases up to date.
 func (l *Layer) Conversions() []conversion.Conversion {
 	return []conversion.Conversion{{
-		Projection: projection.Projection{Name: "erp_payments", Interval: 10 * time.Second, Pass: l.ERP.NoticePayments},
+		Projection: projection.Projection{Name: "erp_payments", Feature: l.checksFeature(), Interval: 10 * time.Second,
+			Pass: l.ERP.NoticePayments},
 		// It skips the organisations whose payment checks are off.
 		Reopened: func() time.Time { return invoices.LastSwitch(l.Payments.Partners()) },
 	}}

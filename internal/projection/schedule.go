@@ -12,7 +12,7 @@ import (
 
 // Feature is an optional part of the gateway. Its projections share one check of whether they are needed.
 type Feature struct {
-	// Used reports whether the projections can have work. Only a write to the database may change its result.
+	// Used reports whether the projections can have work. Its result may change only with the epoch.
 	Used func(ctx context.Context) (bool, error)
 
 	mu      sync.Mutex
@@ -53,15 +53,15 @@ func (r *Runner) repeat(ctx context.Context, j *job) {
 		before := new(j.upToDateAt())
 		j.current.Store(before)
 		previous := j.resting.Swap(nil)
-		wasIdle := previous != nil && !previous.Confirmed().IsZero()
-		if wasIdle && j.After != "" && !woken {
-			return true // the same change has woken the projection in After, which is about to wake this one
-		}
 		epoch, began := r.Changes.Epoch(), time.Now()
 		if j.Feature.isUnused(ctx, epoch) {
 			j.current.Store(&began)
 			j.resting.Store(epoch)
 			return false
+		}
+		wasIdle := previous != nil && !previous.Confirmed().IsZero()
+		if wasIdle && j.After != "" && !woken {
+			return true // the same change has woken the projection in After, which is about to wake this one
 		}
 		err := r.drain(ctx, j)                             // pass has logged the error
 		behind := err != nil || j.current.Load() == before // a pass that leaves no work replaces it

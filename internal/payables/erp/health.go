@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
@@ -42,7 +43,11 @@ func (s *Store) admit(ctx context.Context, d *Destination, j healthJob) (*health
 	if a, err := s.open(d); err == nil { // the job itself reports an adapter that cannot be opened
 		job.Unverifiable = !adapter.Can(a, adapter.Confirm)
 	}
-	return s.shared().monitor.Admit(ctx, s.Pool, job)
+	permit, err := s.shared().monitor.Admit(ctx, s.Pool, job)
+	if permit == nil {
+		projection.Repeat(ctx) // the monitor's cache, or another gateway's probe, can expire without a write
+	}
+	return permit, err
 }
 
 // reportHealth records the result of a job's last call of the adapter. subject is the document's ID, or empty for a call

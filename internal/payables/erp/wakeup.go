@@ -22,13 +22,15 @@ func Timers() []string {
 	}
 }
 
-// Used reports whether there is a destination, or a hand-over that is left to plan or reconcile.
+// Used reports whether there is a destination, a hand-over that is left to plan or reconcile, or the health record of
+// a deleted destination.
 func (s *Store) Used(ctx context.Context) (used bool, err error) {
 	if err := s.Pool.QueryRow(ctx, `
 		select exists (select from erp_destination) or exists (select from erp_reconcile)
 			or exists (select from erp_handover where due_at is not null)
 			or exists (select from erp_handover where fetch_at is not null)
-			or exists (select from erp_advice where due_at is not null)`).Scan(&used); err != nil {
+			or exists (select from erp_advice where due_at is not null)
+			or exists (select from service_health where starts_with(service, $1))`, servicePrefix).Scan(&used); err != nil {
 		return false, fmt.Errorf("check whether an ERP is in use: %w", err)
 	}
 	return used, nil

@@ -58,11 +58,12 @@ type Matcher struct {
 	// Organisation, if not nil, provides the legal entities.
 	Organisation func(id string) *partners.OrganisationSpec
 
-	follower   projection.Follower
-	matched    map[string]bool // whether each organisation was in scope when it was last visited
-	indexed    map[string]bool // the partners that are known to have no backlog
-	off        map[string]bool // the partners that have had events while their payment checks were off
-	catchingUp bool            // see CatchUp
+	follower projection.Follower
+	matched  map[string]bool // whether each organisation was in scope when it was last visited
+	indexed  map[string]bool // the partners that are known to have no backlog
+
+	switched   map[string]time.Time // by partner, the last switching on of payment checks that has been noticed
+	catchingUp bool                 // see CatchUp
 }
 
 // DecisionReader returns the payment decisions about received invoices; see payment.Decisions.
@@ -97,7 +98,7 @@ func (m *Matcher) Follow(ctx context.Context) (more bool, err error) {
 // step handles the next page of events of each partner that is in scope.
 func (m *Matcher) step(ctx context.Context, ids []string, attempt *projection.Attempt) (o projection.Outcome, err error) {
 	all := len(ids)
-	if ids = m.setAside(ids); len(ids) == 0 {
+	if ids = slices.DeleteFunc(slices.Clone(ids), m.isOff); len(ids) == 0 {
 		return projection.Outcome{Advanced: true}, nil
 	}
 	ordering, err := m.inScope(ctx, ids)

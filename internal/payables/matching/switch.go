@@ -17,27 +17,16 @@ func (m *Matcher) isOff(id string) bool {
 	return p != nil && p.PaymentChecksOff
 }
 
-// setAside returns the partners that have payment checks on, and notes the others for wakeSwitchedOn.
-func (m *Matcher) setAside(ids []string) (on []string) {
-	if m.off == nil {
-		m.off = map[string]bool{}
-	}
-	for _, id := range ids {
-		if m.isOff(id) {
-			m.off[id] = true
-		} else {
-			on = append(on, id)
-		}
-	}
-	return on
-}
-
+// wakeSwitchedOn visits the partners whose checks have been switched on. No pass need have run while they were off.
 func (m *Matcher) wakeSwitchedOn() {
-	for id := range m.off {
-		if !m.isOff(id) {
-			delete(m.off, id)
-			delete(m.indexed, id)
-			m.follower.Add(id)
+	if m.switched == nil {
+		m.switched = map[string]time.Time{}
+	}
+	for _, p := range m.Partners() {
+		if !p.PaymentChecksOff && !p.PaymentChecksSince.Equal(m.switched[p.ID]) {
+			m.switched[p.ID] = p.PaymentChecksSince
+			delete(m.indexed, p.ID)
+			m.follower.Add(p.ID)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/partners"
 )
@@ -229,6 +230,29 @@ func TestOrdersFromWhileOffCountAfterSwitchingOn(t *testing.T) {
 	r.Receive(s.ID(), "", webtest.Trade{Type: "INVOIC", Number: "SECOND", Day: 9, Header: "RFF+ON:PO-1'", Quantity: 5}.Text(s))
 	r.Assess()
 	r.expect("SECOND blocked! order-mismatch")
+}
+
+func TestMatcherThatRestedWhileOffIndexesTheInvoicesOfThatTime(t *testing.T) {
+	r := newRig(t)
+	s := webtest.Supplier(1)
+	matcher := r.Matcher()
+	awaitCitations := func(want string) {
+		wait.Until(t, want+" invoices are known to cite the order", func() bool {
+			if _, err := matcher.Pass(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			return r.One(`select count(distinct document_id)::text from match_reference where class = 'invoice'`) == want
+		})
+	}
+	r.MustApply(s.Configuration())
+	r.Receive(s.ID(), "", webtest.Trade{Type: "ORDERS", Number: "PO-1", Quantity: 10}.Text(s))
+	r.Receive(s.ID(), "", webtest.Trade{Type: "INVOIC", Number: "FIRST", Header: "RFF+ON:PO-1'", Quantity: 1}.Text(s))
+	awaitCitations("1")
+	r.MustApply(strings.Replace(s.Configuration(), "id: buyer-1\n", "id: buyer-1\npayment_checks: off\n", 1))
+	r.Receive(s.ID(), "", webtest.Trade{Type: "INVOIC", Number: "SECOND", Header: "RFF+ON:PO-1'", Quantity: 8}.Text(s))
+	r.MustExec(`delete from outbox`) // as the purge does
+	r.MustApply(s.Configuration())
+	awaitCitations("2")
 }
 
 func TestWithoutPaymentChecksAnOldInvoiceIsFoundByItsKey(t *testing.T) {
