@@ -157,16 +157,16 @@ var owners = map[string]string{
 // readers lists the tables of other packages that a package may select from. An invoice's status spans every stage, and
 // one statement has to read them, so that they are consistent.
 var readers = map[string][]string{
-	"internal/payables/erp":     {"document", "payment", "organisation", "books"},     // for released invoices without a hand-over, payment_checks and timers
-	"internal/payables":         {"outbound_message", "payment", "supplier_response"}, // for the date of the orders that the purge is about to delete, and timers
-	"outbox":                    {"partner"},                                          // for the partners of an organisation that subscribes to originals
-	"internal/payables/payment": {"document"},                                         // for the partner of an invoice that has no status
+	"internal/payables/erp":     {"document", "payment", "organisation", "books", "service_health"}, // for released invoices without a hand-over, payment_checks and the wake-up
+	"internal/payables":         {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
+	"outbox":                    {"partner"},                                                        // for the partners of an organisation that subscribes to originals
+	"internal/payables/payment": {"document"},                                                       // for the partner of an invoice that has no status
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery"},
 	"internal/inbound/held":          {"payload", "inbox"}, // a description is deleted with them
 	"internal/projection/conversion": {"node"},             // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
-		"service_health", "report_recount", "node", "node_return", "source_status"}, // for the timers and heartbeats of the wake-up
+		"service_health", "report_recount", "node", "node_return", "source", "source_status"}, // for the timers and heartbeats of the wake-up
 	"internal/projection/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table
 }
 

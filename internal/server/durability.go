@@ -17,8 +17,11 @@ import (
 // full_page_writes. It describes the database, so it is set in the URL or on the server, not with a flag.
 const AssumeDurable = "edigw.assume_durable"
 
-// durabilityInterval is the interval between checks of the server's settings, which a reload or failover can change.
+// durabilityInterval is the least interval between checks of the server's settings, which a reload or failover can change.
 const durabilityInterval = time.Second
+
+// durabilitySettings are the settings that CheckDurability reads. The wake-up reports a change of them.
+var durabilitySettings = []string{"fsync", "full_page_writes", AssumeDurable}
 
 // CheckDurability returns an error that wraps [gateway.ErrNotDurable] if a server setting could lose acknowledged
 // messages. It ignores synchronous_commit, which each connection sets and verifies.
@@ -59,10 +62,10 @@ func (s *Server) checkDurability(ctx context.Context) error {
 	return nil
 }
 
-// watchDurability repeats checkDurability until ctx is cancelled.
+// watchDurability repeats checkDurability after each change, until ctx is cancelled.
 func (s *Server) watchDurability(ctx context.Context) {
-	periodic.RunDelayed(ctx, durabilityInterval, func() {
-		_ = s.checkDurability(ctx) // the last result stays in force, and /readyz reports an unreachable database
+	periodic.Follow(ctx, durabilityInterval, s.changes, nil, func(bool) (again bool) {
+		return s.checkDurability(ctx) != nil // the last result stays in force, and /readyz reports an unreachable database
 	})
 }
 

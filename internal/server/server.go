@@ -169,6 +169,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	receive = s.wakeAfter(receive)
 	s.newKeeper()
 	ingress, overAS2 := s.newIngress(receive, paths)
 	if err := s.preparePurge(); err != nil {

@@ -1,15 +1,17 @@
 package server
 
 import (
+	"context"
 	"slices"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/wakeup"
 	"github.com/edigw/edigw/lease"
 )
 
 // timers lists the stored times at which a poller of the core gets work without a write: retries, deadlines and the ends
-// of leases. Work whose time is not listed starts up to 30 seconds late.
+// of leases. Work whose time is not listed starts up to a minute late.
 var timers = []string{
 	`select due_at from job`,
 	`select retry_at from job_set_aside`,
@@ -27,6 +29,7 @@ var timers = []string{
 var heartbeats = []string{
 	`select xmin from node n where not exists (select from node_return r where r.xmin = n.xmin)`,
 	`select xmin from source_status`,
+	`select lease_xid from source where lease_xid is not null`,
 	payables.Heartbeats,
 }
 
@@ -34,9 +37,22 @@ var heartbeats = []string{
 func (s *Server) newWatcher() {
 	directory := s.Admin.directory
 	s.changes = &wakeup.Watcher{Pool: s.database.Pool, Now: s.clock.Now, Log: s.log,
-		Timers: slices.Concat(timers, payables.Timers()), Heartbeats: heartbeats, Version: directory.Counter}
+		Timers: slices.Concat(timers, payables.Timers()), Heartbeats: heartbeats, Settings: durabilitySettings,
+		Version: directory.Counter}
 	directory.Changes = s.changes
 	s.Admin.ring.Changes = s.changes
+}
+
+// wakeAfter makes the pollers act on a delivery as soon as it has committed. A deferred delivery has no documents yet, and
+// waking the pollers for it would only make them wait out their intervals once it has.
+func (s *Server) wakeAfter(receive receiveFunc) receiveFunc {
+	return func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
+		r, err := receive(ctx, d)
+		if err == nil && !r.Repeat && r.Answer != gateway.ToldDeferred {
+			s.changes.Wake()
+		}
+		return r, err
+	}
 }
 
 // addWorkers adds count workers for a queue. startWork starts them.

@@ -3,13 +3,16 @@
 package server
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,6 +21,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/testkit/wait"
@@ -48,11 +52,17 @@ func newIdleRig(t *testing.T) *idleRig {
 	r.Server, err = Start(t.Context(), config)
 	r.check(err)
 	t.Cleanup(func() { r.check(r.Stop(time.Minute)) })
+	return r
+}
+
+// configure applies the partners, with payment checks "on" or "off".
+func (r *idleRig) configure(checks string) {
 	spec, err := os.ReadFile("../cli/testdata/partners.yaml")
 	r.check(err)
-	_, err = r.Admin.Apply(t.Context(), accounts.Identity{Person: "test", Role: accounts.Admin}, spec, nil, partners.ByFile)
+	spec = bytes.ReplaceAll(spec, []byte("kind: Organisation\n"), []byte("kind: Organisation\npayment_checks: "+checks+"\n"))
+	spec = bytes.ReplaceAll(spec, []byte("kind: Partner\n"), []byte("kind: Partner\nfour_eyes: off\n")) // a switch needs no approval
+	_, err = r.Admin.Apply(r.t.Context(), accounts.Identity{Person: "test", Role: accounts.Admin}, spec, nil, partners.ByFile)
 	r.check(err)
-	return r
 }
 
 func (r *idleRig) check(err error) {
@@ -132,6 +142,7 @@ func (r *idleRig) lag(projection string) time.Duration {
 func TestIdleGatewayRestsUntilThereIsWork(t *testing.T) {
 	t.Parallel()
 	r := newIdleRig(t)
+	r.configure("on")
 	r.connect()
 	r.awaitIdle()
 
@@ -143,4 +154,59 @@ func TestIdleGatewayRestsUntilThereIsWork(t *testing.T) {
 
 	r.post(r.Server)
 	wait.Until(t, "the subscriber and the ERP have the invoice", func() bool { return r.exported("events") && r.exported("books") })
+}
+
+// calls returns how often the statements that contain text have run.
+func (r *idleRig) calls(text string) (n int) {
+	r.check(r.pool.QueryRow(r.t.Context(), `select coalesce(sum(calls), 0) from pg_stat_statements where strpos(query, $1) > 0`,
+		text).Scan(&n))
+	return n
+}
+
+func TestPayablesJobsRunOnlyWithPaymentChecks(t *testing.T) {
+	t.Parallel()
+	r := newIdleRig(t)
+	statements := map[string]string{"matching": "from match_reference", "payment": "from payment where due",
+		"responses": "update supplier_response", "invoice_index": "from invoice_unposted"}
+	r.configure("off")
+	r.post(r.Server)
+	wait.Until(t, "the jobs rest after the invoice", func() bool {
+		epoch := r.changes.Epoch()
+		return epoch.Confirmed().Sub(epoch.Began) > time.Second
+	})
+	for job, text := range statements {
+		if n := r.calls(text); n > 0 {
+			t.Errorf("%s ran %d statements without payment checks", job, n)
+		}
+	}
+
+	r.configure("on")
+	for job, text := range statements {
+		wait.Until(t, job+" runs", func() bool { return r.calls(text) > 0 })
+	}
+	wait.Until(t, "the earlier invoice counts as evidence", func() (billed bool) {
+		r.check(r.pool.QueryRow(t.Context(), `select exists (select from payment_bill)`).Scan(&billed))
+		return billed
+	})
+}
+
+func TestSourceLeaseIsAHeartbeatButItsSettingsAreNot(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	expect := func(want bool, after string) {
+		t.Helper()
+		var got bool
+		err := pool.QueryRow(t.Context(), `
+			select exists (select from source s, (`+strings.Join(heartbeats, " union all ")+`) as h (x) where h.x = s.xmin)`).Scan(&got)
+		if err != nil || got != want {
+			t.Errorf("%s: heartbeat = %v, want %v; error %v", after, got, want, err)
+		}
+	}
+	mustExec(t, pool, `insert into source (name, spec) values ('in', '{}')`)
+	if _, err := (store.Store{Pool: pool}).Lease(t.Context(), "in", uuid.New(), time.Minute); err != nil {
+		t.Fatal(err)
+	}
+	expect(true, "a lease")
+	mustExec(t, pool, `update source set revision = revision + 1`)
+	expect(false, "a new revision")
 }

@@ -57,3 +57,34 @@ func TestFollowSkipsCallsWhileNothingChanges(t *testing.T) {
 		expect(4, time.Hour, "three failures")
 	})
 }
+
+type urgentChanges struct {
+	manualChanges
+	urgent manualChanges
+}
+
+func (c *urgentChanges) Urgent() <-chan struct{} { return c.urgent.Next() }
+
+func TestUrgentChangeCutsShortOnlyAShortInterval(t *testing.T) {
+	for interval, want := range map[time.Duration]int64{time.Second: 2, time.Minute: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			var changes urgentChanges
+			announce := func() {
+				changes.change()
+				changes.urgent.change()
+			}
+			announce()
+			var calls atomic.Int64
+			go periodic.Follow(t.Context(), interval, &changes, nil, func(bool) bool {
+				calls.Add(1)
+				return false
+			})
+			synctest.Wait()
+			announce()
+			synctest.Wait()
+			if got := calls.Load(); got != want {
+				t.Errorf("interval %v: %d calls, want %d", interval, got, want)
+			}
+		})
+	}
+}

@@ -19,6 +19,7 @@ type reading struct {
 	xmax       uint64    // no transaction from this ID on has ended
 	open       string    // the earlier transactions that have not ended
 	heartbeats []int64   // 32-bit transaction IDs
+	settings   string
 }
 
 func (w *Watcher) probe(ctx context.Context) (reading, error) {
@@ -31,8 +32,9 @@ func (w *Watcher) probe(ctx context.Context) (reading, error) {
 		heartbeats = `array(select x::text::bigint from (` + strings.Join(w.Heartbeats, " union all ") + `) as h (x))`
 	}
 	err := w.Pool.QueryRow(ctx, `
-		select now(), pg_postmaster_start_time(), pg_snapshot_xmax(s), split_part(s::text, ':', 3), `+heartbeats+`
-		from pg_current_snapshot() as s`).Scan(&r.database, &r.started, &r.xmax, &r.open, &r.heartbeats)
+		select now(), pg_postmaster_start_time(), pg_snapshot_xmax(s), split_part(s::text, ':', 3), `+heartbeats+`,
+			array(select current_setting(name, true) from unnest($1::text[]) as name)::text
+		from pg_current_snapshot() as s`, w.Settings).Scan(&r.database, &r.started, &r.xmax, &r.open, &r.heartbeats, &r.settings)
 	if err != nil {
 		return r, fmt.Errorf("read the transaction snapshot: %w", err)
 	}
@@ -45,7 +47,8 @@ func (r reading) differsFrom(previous reading) bool {
 	clockSet := (r.process.Sub(previous.process) - r.at.Sub(previous.at)).Abs() >= clockJump
 	// Even the end of a heartbeat counts if it had been overtaken, because it held back the events of later transactions.
 	horizonMoved := r.open != previous.open
-	return replaced || clockSet || horizonMoved || r.version != previous.version || r.wroteSince(previous.xmax)
+	reconfigured := r.version != previous.version || r.settings != previous.settings
+	return replaced || clockSet || horizonMoved || reconfigured || r.wroteSince(previous.xmax)
 }
 
 // wroteSince reports whether any transaction from xid on, other than a heartbeat, has ended.

@@ -19,8 +19,9 @@ import (
 
 const (
 	probeInterval = time.Second
-	// longestEpoch bounds the delay of work that neither a write nor a timer announces, such as an hourly sweep.
-	longestEpoch = 30 * time.Second
+	// longestEpoch bounds the delay of work that neither a write nor a timer announces, such as an hourly sweep. Jobs
+	// with an interval of a minute therefore skip no pass, and the pool keeps the connections that a wake-up needs.
+	longestEpoch = time.Minute
 	// clockJump is the least adjustment of the process's clock that counts as a change.
 	clockJump = time.Second
 )
@@ -36,11 +37,16 @@ type Watcher struct {
 	Timers []string
 	// Heartbeats are queries for the IDs (xid) of recent transactions that give no poller any work.
 	Heartbeats []string
+	// Settings are parameters of the server, which a reload changes without a write. An epoch ends when one changes.
+	Settings []string
 	// Version identifies the state in memory that the pollers depend on. An epoch ends when it changes. It may be nil.
 	Version func() int64
 
-	mu    sync.Mutex
-	epoch *Epoch
+	mu       sync.Mutex
+	epoch    *Epoch
+	wake     chan struct{} // holds a token if Wake has asked for a probe
+	lastWake time.Time
+	urgent   chan struct{} // closed after the next such probe
 
 	// Used only by step.
 	last     reading
@@ -112,19 +118,73 @@ func (w *Watcher) replace(next *Epoch) {
 	w.epoch = next
 }
 
+// Wake announces a commit that should not wait for the next probe, or for the pollers' intervals. It has no effect
+// within a second of the previous call, so that a busy gateway still works in batches. It never blocks.
+func (w *Watcher) Wake() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	previous := w.lastWake
+	w.lastWake = time.Now()
+	if w.lastWake.Sub(previous) < probeInterval {
+		return
+	}
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Urgent implements [periodic.UrgentChanges].
+func (w *Watcher) Urgent() <-chan struct{} {
+	if w == nil {
+		return nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.urgent == nil {
+		w.urgent = make(chan struct{})
+	}
+	return w.urgent
+}
+
+// hurry closes the channel that Urgent has returned.
+func (w *Watcher) hurry() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.urgent != nil {
+		close(w.urgent)
+		w.urgent = nil
+	}
+}
+
 // Run watches the database until ctx is done.
-func (w *Watcher) Run(ctx context.Context) {
+func (w *Watcher) Run(ctx context.Context) { w.run(ctx, probeInterval) }
+
+func (w *Watcher) run(ctx context.Context, interval time.Duration) {
 	defer w.replace(nil)
-	periodic.Run(ctx, probeInterval, func() {
-		// A probe that hangs must not keep the pollers asleep.
-		overdue := time.AfterFunc(probeInterval, func() { w.replace(nil) })
-		defer overdue.Stop()
-		err := w.step(ctx)
-		if err != nil && !w.failing && ctx.Err() == nil {
-			w.Log.Warn("failed to check for changes; background jobs poll at their own intervals", "err", err)
+	wake := make(chan struct{}, 1)
+	w.mu.Lock()
+	w.wake = wake
+	w.mu.Unlock()
+	// Follow counts the interval from an early probe, which keeps the later ones in step with the pollers.
+	periodic.Follow(ctx, interval, nil, wake, func(woken bool) (again bool) {
+		w.check(ctx, interval)
+		if woken {
+			w.hurry()
 		}
-		w.failing = err != nil
+		return true
 	})
+}
+
+// check makes one step. If that hangs, it ends the epoch after timeout, so that the pollers do not stay asleep.
+func (w *Watcher) check(ctx context.Context, timeout time.Duration) {
+	overdue := time.AfterFunc(timeout, func() { w.replace(nil) })
+	defer overdue.Stop()
+	err := w.step(ctx)
+	if err != nil && !w.failing && ctx.Err() == nil {
+		w.Log.Warn("failed to check for changes; background jobs poll at their own intervals", "err", err)
+	}
+	w.failing = err != nil
 }
 
 // step either confirms the current epoch or ends it.

@@ -1,8 +1,12 @@
 package wakeup
 
 import (
+	"context"
 	"log/slog"
+	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -61,13 +65,45 @@ func (r *rig) expect(wakes bool, after string) {
 	}
 }
 
+// expectEarlyProbe checks that Wake announces a write to the pollers, although the next regular probe is far off.
+func (r *rig) expectEarlyProbe(write string) {
+	ctx, stop := context.WithCancel(r.t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	epoch := r.Epoch()
+	running.Go(func() { r.run(ctx, time.Hour) })
+	wait.Until(r.t, "the first probe has confirmed the epoch", func() bool { return !epoch.Confirmed().IsZero() })
+	r.exec(write)
+	urgent := r.Urgent()
+	r.Wake()
+	wait.Receive(r.t, "the change is reported as urgent", urgent)
+	if !epoch.Ended() {
+		r.t.Error("Wake has not ended the epoch")
+	}
+}
+
+func TestWakeIsIgnoredOnABusyGateway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &Watcher{wake: make(chan struct{}, 10)}
+		for _, pause := range []time.Duration{0, probeInterval / 2, probeInterval / 2, probeInterval / 2, probeInterval} {
+			time.Sleep(pause)
+			w.Wake()
+		}
+		if len(w.wake) != 2 {
+			t.Errorf("%d early probes, want those of the first and the last call", len(w.wake))
+		}
+	})
+}
+
 func TestWatcherWakesOnlyForWork(t *testing.T) {
 	t.Parallel()
 	pg, _ := pgtest.Server(t)
 	r := &rig{t: t}
 	r.Watcher = &Watcher{Pool: pgtest.Pool(t, pg.URL()), Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return time.Now().Add(r.offset) }, Version: func() int64 { return r.version },
-		Timers: []string{`select due from work`}, Heartbeats: []string{`select xmin from beat`}}
+		Timers: []string{`select due from work`}, Heartbeats: []string{`select xmin from beat`},
+		Settings: []string{"work_mem", "edigw.unset"}}
 	r.exec(`alter system set autovacuum = off`) // ANALYZE writes
 	r.exec(`select pg_reload_conf()`)
 	r.exec(`create table work (due timestamptz); create table beat as select 0 as n`)
@@ -95,6 +131,14 @@ func TestWatcherWakesOnlyForWork(t *testing.T) {
 
 	r.version++
 	r.expect(true, "a change in memory")
+	r.exec(`alter system set work_mem = '5MB'`)
+	r.exec(`select pg_reload_conf()`)
+	wait.Until(t, "the setting is in force", func() bool {
+		now, err := r.probe(t.Context())
+		return err == nil && strings.Contains(now.settings, "5MB")
+	})
+	r.expect(true, "a reload of the server's settings")
+	r.expect(false, "nothing, after a reload")
 	r.last.started = r.last.started.Add(-time.Hour)
 	r.expect(true, "a failover")
 	r.last.xmax += 100
@@ -125,6 +169,8 @@ func TestWatcherWakesOnlyForWork(t *testing.T) {
 	if err := r.step(t.Context()); err != nil || !epoch.Ended() {
 		t.Errorf("an old epoch: ended = %v, error %v", epoch.Ended(), err)
 	}
+
+	r.expectEarlyProbe(write)
 
 	r.exec(`drop table beat`)
 	if err := r.step(t.Context()); err == nil || !r.Epoch().Ended() {

@@ -202,7 +202,7 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 // releases it.
 func (s Store) Lease(ctx context.Context, name string, holder uuid.UUID, term time.Duration) (bool, error) {
 	tag, err := s.Pool.Exec(ctx, `
-		update source set lease_id = $2, lease_until = now() + $3::interval
+		update source set lease_id = $2, lease_until = now() + $3::interval, lease_xid = pg_current_xact_id()::xid
 		where name = $1 and (lease_id is null or lease_id = $2 or lease_until <= now())`, name, holder, term)
 	if err != nil {
 		return false, fmt.Errorf("lease source %s: %w", name, err)
