@@ -4,24 +4,35 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
+	"text/tabwriter"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/targets"
 )
 
-// idleStatements returns the statements a minute that each run's gateway executes without work. It counts for the given
-// time, after a sixth of it in which earlier work can end.
+// idleStatements returns the statements a minute that each run's gateway executes without work, and lists those of the
+// first run on standard error. It counts for the given time, after a sixth of it in which earlier work can end.
 func idleStatements(ctx context.Context, runs []*costRun, idle time.Duration) ([]float64, error) {
+	for _, r := range runs {
+		if _, err := r.site.Pool.Exec(ctx, `create extension if not exists pg_stat_statements`); err != nil { // a write
+			return nil, err
+		}
+	}
 	if err := sleep(ctx, idle/6); err != nil {
 		return nil, err
 	}
 	for _, r := range runs {
-		if _, err := r.site.Pool.Exec(ctx, `create extension if not exists pg_stat_statements; select pg_stat_statements_reset()`); err != nil {
+		if _, err := r.site.Pool.Exec(ctx, `select pg_stat_statements_reset()`); err != nil {
 			return nil, err
 		}
 	}
@@ -30,13 +41,81 @@ func idleStatements(ctx context.Context, runs []*costRun, idle time.Duration) ([
 	}
 	rates := make([]float64, len(runs))
 	for i, r := range runs {
-		n, err := r.site.Count(ctx, `select coalesce(sum(calls), 0)::bigint from pg_stat_statements where query !~ 'pg_stat_statements'`)
+		rows, err := r.site.Pool.Query(ctx, `
+			select calls, left(trim(regexp_replace(query, '\s+', ' ', 'g')), 110) from pg_stat_statements
+			where query !~ 'pg_stat_statements' order by calls desc, 2`)
 		if err != nil {
 			return nil, err
 		}
-		rates[i] = float64(n) / idle.Minutes()
+		var calls int64
+		var statement string
+		if _, err := pgx.ForEachRow(rows, []any{&calls, &statement}, func() error {
+			rates[i] += float64(calls) / idle.Minutes()
+			if i == 0 {
+				fmt.Fprintf(os.Stderr, "%6d %s\n", calls, statement)
+			}
+			return nil
+		}); err != nil {
+			return nil, err
+		}
 	}
 	return rates, nil
+}
+
+// idling measures and prints only the idle statements and the latency of first documents.
+func (b *bench) idling(ctx context.Context, p costPlan) (err error) {
+	if p.idle <= 0 {
+		return errors.New("-what idle needs a positive -idle")
+	}
+	programs, remove, err := b.builtPrograms(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, remove()) }()
+	p.programs, p.plain, p.rounds = programs, !b.checks, b.rounds
+	results := make([]costs, len(programs))
+	if err := p.measureIdle(ctx, results); err != nil {
+		return err
+	}
+	if err := p.measureERP(ctx, results); err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	for i, c := range results {
+		fmt.Fprintf(w, "\n%s: %.0f idle statements a minute, %.0f with an ERP\n", filepath.Base(programs[i]), c.idle, c.idleWithERP)
+		fmt.Fprintf(w, "%d first documents, ms\tfastest\tmedian\tslowest\n", p.rounds)
+		for route, name := range []string{"one gateway", "through a second gateway"} {
+			printSpread(w, name+", subscriber", c.first[route].subscriber)
+			printSpread(w, name+", ERP", c.first[route].erp)
+		}
+	}
+	return w.Flush()
+}
+
+func printSpread(to io.Writer, name string, samples []float64) {
+	fmt.Fprintf(to, "%s\t%.0f\t%.0f\t%.0f\n", name, slices.Min(samples), median(samples), slices.Max(samples))
+}
+
+// measureIdle counts the statements of gateways without an ERP that have received a few invoices.
+func (p costPlan) measureIdle(ctx context.Context, results []costs) (err error) {
+	runs := make([]*costRun, len(p.programs))
+	for i, program := range p.programs {
+		r := &costRun{}
+		runs[i] = r
+		defer func() { err = errors.Join(err, r.close()) }()
+		o := site.Options{Partners: partnersYAML(costPartners), Settings: meteredSettings, Program: program, Plain: p.plain}
+		if err := r.start(ctx, o); err != nil {
+			return err
+		}
+		if err := r.send(1, costPartners); err != nil {
+			return err
+		}
+	}
+	idle, err := idleStatements(ctx, runs, p.idle)
+	for i, rate := range idle {
+		results[i].idle = rate
+	}
+	return err
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

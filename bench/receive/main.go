@@ -8,6 +8,7 @@
 //	go run ./bench/receive -what storm [-against PATH]
 //	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-quiet 40s] [-against PATH]
+//	go run ./bench/receive -what idle [-rounds 5] [-idle 1m] [-quiet 40s] [-against PATH]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what indexes -program PATH [-rounds 10]
 //	go run ./bench/receive -what pipeline [-invoices 4000] [-cases 1,20,500,slow] [-against PATH] [-profiles DIR]
@@ -69,7 +70,7 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
+	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
 	idle := flags.Duration("idle", time.Minute, "how long -what cost counts the statements of an idle gateway")
 	quiet := flags.Duration("quiet", 40*time.Second, "how long -what cost leaves a gateway idle before each first document")
@@ -110,6 +111,8 @@ func run(ctx context.Context, args []string) error {
 			err = b.stalled(ctx)
 		case "cost":
 			err = b.cost(ctx, costPlan{invoices: *invoices, idle: *idle, quiet: *quiet})
+		case "idle":
+			err = b.idling(ctx, costPlan{idle: *idle, quiet: *quiet})
 		case "count":
 			err = b.count(ctx, (*countRun).countDatabase, (*countRun).countGateway)
 		case "count-database":
@@ -133,7 +136,7 @@ func run(ctx context.Context, args []string) error {
 		case "compare":
 			err = b.compare(ctx)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
 		}
 		if err != nil {
 			return err
