@@ -241,7 +241,8 @@ func TestMatcherThatRestedWhileOffIndexesTheInvoicesOfThatTime(t *testing.T) {
 			if _, err := matcher.Pass(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			return r.One(`select count(distinct document_id)::text from match_reference where class = 'invoice'`) == want
+			return r.One(`select count(*)::text from document d where class = 'invoice'
+				and exists (select from match_reference r where r.document_id = d.document_id and r.number = 'PO-1')`) == want
 		})
 	}
 	r.MustApply(s.Configuration())
