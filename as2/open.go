@@ -316,8 +316,8 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	if err != nil {
 		return err
 	}
-	if _, mine := o.spooled.Payload.InMemory(); mine {
-		body = bytes.Clone(body) // any layer may be decrypted in place, and a failed message is journalled as received
+	if _, mine := o.spooled.Payload.InMemory(); mine && isCMS(outerEntity(r.Header, nil).ContentType()) {
+		body = bytes.Clone(body) // decryption is in place, and a failed message is journalled as received
 	}
 	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.use,
 		Keys: func() ([]cms.Key, error) { return h.decryptionKeys(r.Context(), o.partner.Organisation) }}
