@@ -53,13 +53,13 @@ func indented(pem []byte) string {
 
 // startGateway builds edigw and starts it with the partners and our key, and with env.
 func (r *run) startGateway(ctx context.Context, partners string, env ...string) (*gateway, error) {
-	return r.startProgram(ctx, r.program, partners, env...)
+	return r.startProgram(ctx, site.Options{Program: r.program, Partners: partners}, env...)
 }
 
-// startProgram is like startGateway for the edigw binary at program.
-func (r *run) startProgram(ctx context.Context, program, partners string, env ...string) (_ *gateway, err error) {
+// startProgram is like startGateway with all options of the site.
+func (r *run) startProgram(ctx context.Context, o site.Options, env ...string) (_ *gateway, err error) {
 	// The peers are on this machine, which is no public network.
-	k, err := site.OpenKeyed(ctx, program, partners, append(env, "EDIGW_ALLOW_TARGETS=127.0.0.1")...)
+	k, err := site.OpenKeyedWith(ctx, o, append(env, "EDIGW_ALLOW_TARGETS=127.0.0.1")...)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/rate"
+	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
@@ -50,7 +51,10 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	g, err := r.startGateway(ctx, yaml, "GOMEMLIMIT=1GiB")
+	startPlain := func(program string) (*gateway, error) {
+		return r.startProgram(ctx, site.Options{Program: program, Partners: yaml, Plain: true}, "GOMEMLIMIT=1GiB")
+	}
+	g, err := startPlain(r.program)
 	if err != nil {
 		return err
 	}
@@ -83,7 +87,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		Rounds:    r.rounds, Warm: r.warm, Only: r.load, Out: r.Out,
 	}
 	for _, build := range r.compared {
-		other, failed := r.startProgram(ctx, build.Path, yaml, "GOMEMLIMIT=1GiB")
+		other, failed := startPlain(build.Path)
 		if failed != nil {
 			return fmt.Errorf("start %s: %w", build.Name, failed)
 		}

@@ -79,16 +79,15 @@ func (r *run) yaml() (string, error) {
 
 // startGateway builds edigw and starts it with the partners and our keys, and with env.
 func (r *run) startGateway(ctx context.Context, env ...string) (*gateway, error) {
-	return r.startProgram(ctx, r.program, env...)
+	return r.startProgram(ctx, site.Options{Program: r.program}, env...)
 }
 
-// startProgram is like startGateway for the edigw binary at program.
-func (r *run) startProgram(ctx context.Context, program string, env ...string) (_ *gateway, err error) {
-	yaml, err := r.yaml()
-	if err != nil {
+// startProgram is like startGateway with all options of the site. It sets o.Partners.
+func (r *run) startProgram(ctx context.Context, o site.Options, env ...string) (_ *gateway, err error) {
+	if o.Partners, err = r.yaml(); err != nil {
 		return nil, err
 	}
-	opened, err := site.OpenKeyed(ctx, program, yaml, env...)
+	opened, err := site.OpenKeyedWith(ctx, o, env...)
 	if err != nil {
 		return nil, err
 	}

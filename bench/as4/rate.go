@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/rate"
+	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -60,9 +61,11 @@ func isReceipt(body []byte) bool { return bytes.Contains(body, []byte("NonRepudi
 // measureRates has edigw and phase4's servlet receive the same messages, signed,
 // encrypted and compressed, made before and all different, by turns.
 func (r *run) measureRates(ctx context.Context) (err error) {
-	// Eight documents of 1 MB at once are more than a gateway gives one partner by itself.
-	env := []string{"GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0"}
-	g, err := r.startGateway(ctx, env...)
+	startPlain := func(program string) (*gateway, error) {
+		// Eight documents of 1 MB at once exceed one partner's share of the default memory limit.
+		return r.startProgram(ctx, site.Options{Program: program, Plain: true}, "GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0")
+	}
+	g, err := startPlain(r.program)
 	if err != nil {
 		return err
 	}
@@ -90,7 +93,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		Rounds:    r.rounds, Warm: r.warm, Only: r.load, Out: r.Out,
 	}
 	for _, build := range r.compared {
-		other, failed := r.startProgram(ctx, build.Path, env...)
+		other, failed := startPlain(build.Path)
 		if failed != nil {
 			return fmt.Errorf("start %s: %w", build.Name, failed)
 		}
