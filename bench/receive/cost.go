@@ -125,7 +125,6 @@ func (b *bench) cost(ctx context.Context, p costPlan) (err error) {
 	}{
 		{"HTTP, idling and the archive", p.measureHTTP},
 		{"large AS2 and AS4 messages", p.measureLarge},
-		{"idling and first documents with an ERP", p.measureERP},
 	} {
 		fmt.Fprintln(os.Stderr, "measuring", part.name)
 		if err := part.measure(ctx, results); err != nil {
@@ -161,7 +160,10 @@ func (p costPlan) measureHTTP(ctx context.Context, results []costs) (err error) 
 		s := &httpSide{costs: &results[i], program: program}
 		sides[i], runs[i] = s, &s.costRun
 		defer func() { err = errors.Join(err, s.close()) }()
-		if err := s.warm(ctx, p); err != nil {
+		if err := s.open(ctx, p.plain); err != nil {
+			return err
+		}
+		if err := s.warm(ctx, p.invoices/10); err != nil {
 			return err
 		}
 	}
@@ -190,15 +192,19 @@ func (p costPlan) measureHTTP(ctx context.Context, results []costs) (err error) 
 	return nil
 }
 
-// warm starts the gateway, opens the connections, plans the statements and freezes the catalogs.
-func (s *httpSide) warm(ctx context.Context, p costPlan) (err error) {
-	if err := s.start(ctx, site.Options{Partners: partnersYAML(costPartners), Settings: meteredSettings, Program: s.program, Plain: p.plain}); err != nil {
+// open starts a database and a gateway. The caller calls close, also after an error.
+func (s *httpSide) open(ctx context.Context, plain bool) (err error) {
+	o := site.Options{Partners: partnersYAML(costPartners), Settings: meteredSettings, Program: s.program, Plain: plain}
+	if err := s.start(ctx, o); err != nil {
 		return err
 	}
-	if s.jobs, err = jobsOf(ctx, s.site); err != nil {
-		return err
-	}
-	if err := errors.Join(s.send(costClients, p.invoices/10), s.await(ctx, s.jobs...), s.freeze(ctx)); err != nil {
+	s.jobs, err = jobsOf(ctx, s.site)
+	return err
+}
+
+// warm opens the connections, plans the statements and freezes the catalogs.
+func (s *httpSide) warm(ctx context.Context, invoices int64) (err error) {
+	if err := errors.Join(s.send(costClients, invoices), s.await(ctx, s.jobs...), s.freeze(ctx)); err != nil {
 		return err
 	}
 	s.before, err = s.sizes(ctx)
@@ -394,11 +400,6 @@ var summaryRows = []struct {
 	{"CPU of the archive per invoice, ms", func(c costs) float64 { return c.archive.cpuEach() }},
 	{"Stored bytes per invoice", costs.storedEach},
 	{"Idle statements a minute", func(c costs) float64 { return c.idle }},
-	{"Idle statements a minute with an ERP", func(c costs) float64 { return c.idleWithERP }},
-	{"First document to the subscriber, ms", func(c costs) float64 { return median(c.first[0].subscriber) }},
-	{"First document to the ERP, ms", func(c costs) float64 { return median(c.first[0].erp) }},
-	{"Through a second gateway to the subscriber, ms", func(c costs) float64 { return median(c.first[1].subscriber) }},
-	{"Through a second gateway to the ERP, ms", func(c costs) float64 { return median(c.first[1].erp) }},
 }
 
 // printSummary prints the first program's figures, and their ratios to those of the second, if there is one.

@@ -4,18 +4,29 @@ package main
 
 import (
 	"testing"
-	"time"
 
 	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestCostsCoverEveryTableOfADelivery(t *testing.T) {
-	results := make([]costs, 1)
-	plan := costPlan{programs: []string{testkit.Binary(t)}, plain: true, invoices: 200, rounds: 1, idle: 100 * time.Millisecond}
-	if err := plan.measureHTTP(t.Context(), results); err != nil {
-		t.Fatal(err)
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
-	c := results[0]
+	ctx := t.Context()
+	var c costs
+	s := &httpSide{costs: &c, program: testkit.Binary(t)}
+	defer func() { check(s.close()) }()
+	// There is no warm-up and no lone delivery, because each would wait for another pass of every job.
+	check(s.open(ctx, true))
+	var err error
+	s.before, err = s.sizes(ctx)
+	check(err)
+	check(s.receive(ctx, 100))
+	check(s.measureGrowth(ctx))
+	check(s.measureArchive(ctx))
 	if size := c.growth["payment"]; size.heap > 0 {
 		t.Errorf("a plain gateway stored %d bytes of payment statuses", size.heap)
 	}
@@ -24,7 +35,6 @@ func TestCostsCoverEveryTableOfADelivery(t *testing.T) {
 	}
 	var heap int64
 	for _, table := range []string{"inbox", "payload", "acknowledgement", "delivery", "outbox", "document", "document_key", "document_line_pack"} {
-		// Concurrent writers each extend a heap, so the warm-up can leave room for all rows of a narrow table.
 		if size := c.growth[table]; size.heap+size.indexes <= 0 {
 			t.Errorf("%s did not grow: %v", table, c.growth)
 		}
