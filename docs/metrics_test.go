@@ -65,7 +65,8 @@ func TestMetricsAreDocumented(t *testing.T) {
 	exported["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
 	exported["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
 	exported["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
-	// None of its data is overdue.
+	// None of its data is set aside or overdue.
+	exported["edigw_projection_set_aside"] = "gauge partner projection"
 	exported["edigw_retention_overdue_items"] = "gauge kind reason"
 	exported["edigw_retention_overdue_oldest_timestamp_seconds"] = "gauge kind reason"
 	// It has no ERP destination or source either.

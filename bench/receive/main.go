@@ -7,7 +7,7 @@
 //	go run ./bench/receive [-seconds 3] [-rounds 5] [-against PATH]
 //	go run ./bench/receive -what storm [-against PATH]
 //	go run ./bench/receive -what stalled
-//	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-quiet 40s] [-against PATH]
+//	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-against PATH]
 //	go run ./bench/receive -what idle [-rounds 5] [-idle 1m] [-quiet 40s] [-against PATH]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what indexes -program PATH [-rounds 10]
