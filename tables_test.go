@@ -162,7 +162,7 @@ var readers = map[string][]string{
 	"outbox":                    {"partner"},                                          // for the partners of an organisation that subscribes to originals
 	"internal/payables/payment": {"document"},                                         // for the partner of an invoice that has no status
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
-		"message_state", "drift_alert", "delivery"},
+		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/inbound/held":          {"payload", "inbox"}, // a description is deleted with them
 	"internal/projection/conversion": {"node"},             // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",

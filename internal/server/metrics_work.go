@@ -10,7 +10,7 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -107,7 +107,7 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	if err4 == nil {
 		gauge(deadLetters, float64(dead))
 	}
-	aside, err5 := projection.ListSetAside(ctx, c.pool, "")
+	aside, err5 := payment.OpenSetAside(ctx, c.pool)
 	counts := map[[2]string]int{}
 	for _, d := range aside {
 		counts[[2]string{d.Job, d.Partner}]++

@@ -6,12 +6,13 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
 )
 
 // setAsideDocuments adds an item for each document that a background job has set aside.
 func (s *problemSearch) setAsideDocuments(ctx context.Context) error {
-	list, err := projection.ListSetAside(ctx, s.Alerts.Pool, "")
+	list, err := payment.OpenSetAside(ctx, s.Alerts.Pool)
 	if err != nil || len(list) == 0 {
 		return err
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/projection"
 )
 
 // maxSetAsideShown limits the documents that are named; the work queue lists the others.
@@ -15,7 +15,7 @@ const maxSetAsideShown = 10
 // setAsideDocuments names the documents that background jobs have set aside.
 func (d *doctor) setAsideDocuments(ctx context.Context, pool *pgxpool.Pool) {
 	const check, remedy = "background jobs", "see `edigw queue --kind failure`, and then run `edigw queue retry`"
-	list, err := projection.ListSetAside(ctx, pool, "")
+	list, err := payment.OpenSetAside(ctx, pool)
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)
 		return

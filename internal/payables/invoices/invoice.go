@@ -94,7 +94,7 @@ func (i *Invoice) ManualCause() string {
 	switch {
 	case i.Key == nil && i.Alert != nil:
 		return CauseReview
-	case i.Key == nil:
+	case i.Key == nil, i.Situation == "set-aside":
 		return CauseFailure
 	case i.NeedsPerson():
 		return cmp.Or(i.Cause, i.handled, CauseDecision)

@@ -13,9 +13,13 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/paymentchecks"
 	"github.com/edigw/edigw/partners"
 )
+
+// setAside selects the documents that the payment job has set aside.
+const setAside = `select subject_id from job_set_aside where job = '` + payment.Job + `'`
 
 // postedColumns are read by scanPosted, from a source of documents d followed by postedJoins. Each join is one index
 // lookup per invoice. Findings affect only the effect of rare types, so the detail of the usual ones is not read.
@@ -29,6 +33,7 @@ var (
 		case when d.class = 'invoice' and d.type_code not in ('380', '381') then d.detail -> 'findings' end,
 		d.cancelled_by is not null, d.superseded_by is not null, d.report,
 		coalesce(d.received_at < greatest((select began_at from payment_start), ` + paymentchecks.Since("d.partner_id") + `), false),
+		exists (` + setAside + ` and subject_id = d.document_id offset 0),
 		coalesce(p.status, ''), coalesce(p.reasons #>> '{0,code}', ''), coalesce(p.attention, false), p.proposal is not null,
 		coalesce(p.reasons #>> '{0,text}', ''), coalesce(p.vendor_number, ''),
 		p.decision ->> 'note', coalesce(p.decision #>> '{accepted,0,code}', ''),
@@ -67,7 +72,7 @@ func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 		&d.Class, &d.TypeCode, &d.Function, &d.MessageType, &d.LineCount, &d.Test, &d.Number, &d.Supplier.Name,
 		&d.OrderReference, &d.IssueDate, &d.DueDate, &d.Currency,
 		&t.TaxExclusive, &t.Tax, &t.TaxInclusive, &t.Rounding, &t.Payable, &d.Detail.Findings,
-		&f.Cancelled, &f.Replaced, &f.Reported, &f.Unchecked,
+		&f.Cancelled, &f.Replaced, &f.Reported, &f.Unchecked, &f.SetAside,
 		&f.Payment, &f.Reason, &f.Attention, &f.Proposed, &reason, &i.VendorNumber, &note, &accepted,
 		&f.Handover, &f.Problem, &f.Entry, &f.Sent, &f.Absent, &fault, &i.ERPNumber, &erpTotal, &reviewed, &steps)
 	if err != nil || d.Class != documents.ClassInvoice {
@@ -141,7 +146,7 @@ func (s Store) posted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, er
 		return nil, nil
 	case f.Status == Blocked:
 		source = byID(`select document_id from payment where attention
-			union all select document_id from erp_handover where problem <> ''`)
+			union all select document_id from erp_handover where problem <> '' union all ` + setAside)
 	case f.Partner != "":
 		source = byID(ofPartners([]string{f.Partner}))
 	default:

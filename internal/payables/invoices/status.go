@@ -56,6 +56,7 @@ type Facts struct {
 	Reason    string         // the code of its first reason
 	Attention bool           // the payment status is in the work queue
 	Unchecked bool           // it was received before there were payment checks, or while they were off
+	SetAside  bool           // the payment job has failed for it
 
 	Reported documents.Reported // the document's latest report
 
@@ -155,6 +156,8 @@ func (f Facts) decided() Verdict {
 		return f.released()
 	case f.Payment == "" && f.Unchecked:
 		return Verdict{Received, "unchecked", "", ERP}
+	case f.SetAside:
+		return Verdict{Blocked, "set-aside", "", Administrator}
 	case f.Reason != "":
 		return Verdict{Received, "waiting", f.Reason, ERP}
 	}

@@ -25,6 +25,8 @@ func TestDerive(t *testing.T) {
 		"blocked erp-problem accounts_payable entry-missing": {Payment: "released", Handover: erp.Delivered, Entry: "posted",
 			Absent: true, Problem: erp.EntryMissing},
 
+		"blocked set-aside administrator": {SetAside: true},
+
 		"released released erp":    {Payment: "released", Reason: "order-mismatch"},
 		"released sending gateway": {Payment: "released", Handover: erp.Queued, Reported: "refused"},
 		"released sent erp":        {Payment: "released", Handover: erp.Delivered, Entry: "taken"},

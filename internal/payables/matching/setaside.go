@@ -1,8 +1,10 @@
 package matching
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,10 +15,13 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/partners"
 )
 
 // Job is the name of the projection.
 const Job = "matching"
+
+const setAsideReason = "matching has failed for this invoice, and has set it aside"
 
 func refsOfDocuments(docs ...projection.Document) (refs documents.Refs) {
 	for _, d := range docs {
@@ -27,80 +32,150 @@ func refsOfDocuments(docs ...projection.Document) (refs documents.Refs) {
 	return refs
 }
 
-// ordersLacking returns the orders, by key, that cannot be compared without the given documents. An order can be compared
-// without one of its invoices, because that invoice is not released.
-func ordersLacking(ctx context.Context, q documents.Querier, docs ...projection.Document) (orders []orderNumber, err error) {
-	headers, err := refsOfDocuments(docs...).Load(ctx, q, documents.Columns)
-	for _, h := range headers {
-		number := h.OrderReference
-		if h.Class == documents.ClassOrder && number == "" {
-			number = h.Number
-		}
-		if h.Class != documents.ClassInvoice && number != "" {
-			orders = append(orders, orderNumber{h.Partner, keyOf(storedNumber(number))})
-		}
-	}
-	return orders, err
+// citedOrders holds the stored numbers of the orders that a document belongs to.
+type citedOrders struct {
+	documents.Ref
+	numbers []string
 }
 
-// withholdSetAside replaces the verdict of each invoice that is set aside, or whose order lacks a document that is.
-func withholdSetAside(ctx context.Context, q documents.Querier, invoices []documents.Stored, links []invoiceLink,
-	verdicts map[uuid.UUID]Verdict,
-) error {
-	list, err := projection.ListSetAside(ctx, q, Job)
-	if err != nil || len(list) == 0 {
-		return err
+// citedOrdersKey keeps the results of ordersOf apart from those of other LineWork.
+type citedOrdersKey uuid.UUID
+
+// ordersOf returns the orders that documents cite in their headers and lines. It does not need their summaries, which
+// may be the cause of their failure.
+func ordersOf(ctx context.Context, tx pgx.Tx, comparisons *Comparisons, docs ...projection.Document) ([]citedOrders, error) {
+	headers, err := refsOfDocuments(docs...).Load(ctx, tx, documents.Columns)
+	if err != nil || len(headers) == 0 {
+		return nil, err
 	}
-	withhold := func(id uuid.UUID, order, reason string) {
-		if v, isWanted := verdicts[id]; isWanted && v.Result != chain.Mismatch {
-			verdicts[id] = Verdict{Result: chain.NotCompared, Order: order, Reason: reason, Orders: v.Orders, Shortage: v.Shortage}
+	return LineWork[documents.Stored, citedOrdersKey, citedOrders]{
+		Key:   func(h documents.Stored) citedOrdersKey { return citedOrdersKey(h.ID) },
+		Lines: func(h documents.Stored) int { return h.LineCount },
+		Do:    readCitedOrders,
+	}.Run(ctx, comparisons, tx, headers)
+}
+
+func readCitedOrders(ctx context.Context, q pgrows.Querier, headers []documents.Stored) ([]citedOrders, error) {
+	numbers := map[uuid.UUID]map[string]bool{}
+	add := func(id uuid.UUID, number string) {
+		if number != "" {
+			numbers[id][storedNumber(number)] = true
 		}
 	}
-	docs := make([]projection.Document, len(list))
-	for i, s := range list {
-		docs[i] = s.Document
-		withhold(s.ID, "", "matching has failed for this invoice, and has set it aside")
+	var citing documents.Refs
+	for _, h := range headers {
+		numbers[h.ID] = map[string]bool{}
+		if h.Class == documents.ClassOrder {
+			add(h.ID, cmp.Or(h.OrderReference, h.Number))
+			continue
+		}
+		add(h.ID, h.OrderReference)
+		citing = append(citing, documents.Ref{Partner: h.Partner, ID: h.ID})
 	}
-	lacking, err := ordersLacking(ctx, q, docs...)
-	withholdIfLacking := func(id uuid.UUID, partner, order string) {
-		if slices.Contains(lacking, orderNumber{partner, keyOf(storedNumber(order))}) {
-			withhold(id, order, fmt.Sprintf("matching has set a document of order %s aside", order))
+	if len(citing) > 0 {
+		if err := citing.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) { add(id, l.OrderReference) }); err != nil {
+			return nil, err
+		}
+	}
+	list := make([]citedOrders, len(headers))
+	for i, h := range headers {
+		list[i] = citedOrders{documents.Ref{Partner: h.Partner, ID: h.ID}, slices.Collect(maps.Keys(numbers[h.ID]))}
+	}
+	return list, nil
+}
+
+// SetAside holds the documents that matching has set aside.
+type SetAside struct {
+	All  []projection.SetAside
+	Open []projection.SetAside // without the invoices that no longer count against their orders
+}
+
+// Has reports whether a document is set aside.
+func (s SetAside) Has(id uuid.UUID) bool {
+	return slices.ContainsFunc(s.All, func(d projection.SetAside) bool { return d.ID == id })
+}
+
+// Withhold replaces the verdict of each invoice that is set aside, or that shares an order with an open document of its
+// organisation. s must have been read before the verdicts, because a retry changes both.
+func (s SetAside) Withhold(ctx context.Context, tx pgx.Tx, comparisons *Comparisons, byID map[string]*partners.Partner,
+	invoices []documents.Stored, verdicts map[uuid.UUID]Verdict,
+) error {
+	if len(s.All) == 0 {
+		return nil
+	}
+	dir := directory(func(id string) *partners.Partner { return byID[id] })
+	organisations := map[string]bool{}
+	for i := range invoices {
+		organisations[dir.organisation(invoices[i].Partner)] = true
+	}
+	var relevant []projection.Document
+	for _, d := range s.Open {
+		if organisations[dir.organisation(d.Partner)] {
+			relevant = append(relevant, d.Document)
+		}
+	}
+	cited, err := ordersOf(ctx, tx, comparisons, relevant...)
+	if err != nil {
+		return fmt.Errorf("read the orders of documents that are set aside: %w", err)
+	}
+	lacking := map[orderKey][]documents.Ref{}
+	for _, d := range cited {
+		for _, number := range d.numbers {
+			k := dir.keyOf(orderNumber{d.Partner, number})
+			lacking[k] = append(lacking[k], documents.Ref{ID: d.ID, Number: number})
 		}
 	}
 	for i := range invoices {
-		for _, order := range verdicts[invoices[i].ID].unknown {
-			withholdIfLacking(invoices[i].ID, invoices[i].Partner, order)
+		d := &invoices[i]
+		v := verdicts[d.ID]
+		withheld := Verdict{Result: chain.NotCompared, Orders: v.Orders, Shortage: v.Shortage, Outdated: v.Outdated, Rivals: v.Rivals}
+		for _, order := range slices.Concat(v.Orders, v.unknown) {
+			for _, absent := range lacking[dir.keyOf(orderNumber{d.Partner, storedNumber(order)})] {
+				if chain.SameNumber(storedNumber(order), absent.Number) {
+					withheld.Order = order
+					withheld.Reason = fmt.Sprintf("matching has set a document of order %s aside", order)
+					withheld.Awaits = append(withheld.Awaits, absent.ID)
+				}
+			}
+		}
+		if s.Has(d.ID) {
+			withheld.Order = ""
+			withheld.Reason = setAsideReason
+		}
+		if withheld.Reason != "" && v.Result != chain.Mismatch {
+			verdicts[d.ID] = withheld
 		}
 	}
-	for _, l := range links {
-		withholdIfLacking(l.Document, l.Partner, l.Number)
-		withholdIfLacking(l.Document, l.Home, l.Number)
-	}
-	return err
+	return nil
 }
 
 // resolve ends the retry of a document, if there is one and the batch has claimed its partner. It also notes a change
-// for the invoices that withholdSetAside has affected, so both must commit together with the comparison.
+// for the invoices that Withhold may have affected, so both must commit together with the comparison.
 func (b *batch) resolve(ctx context.Context, retry *projection.Document) error {
 	if retry == nil || b.partners[retry.Partner] == nil {
 		return nil
 	}
-	lacking, err := ordersLacking(ctx, b.tx, *retry)
+	cited, err := ordersOf(ctx, b.tx, b.comparisons, *retry)
 	if err != nil {
 		return err
 	}
-	changed := refsOfDocuments(*retry)
-	for _, order := range lacking {
-		linked, err := pgrows.All(ctx, b.tx, scanRef, `
-			select partner_id, document_id from (select partner_id, document_id, home, order_number as number from match_link) as l
-			where $1 in (partner_id, home) and `+keyColumn+` = $2`, order.Partner, order.Number)
-		if err != nil {
-			return fmt.Errorf("find the invoices that waited for document %s: %w", retry.ID, err)
+	var keys []string
+	for _, d := range cited {
+		for _, number := range d.numbers {
+			keys = append(keys, keyOf(number))
 		}
-		changed = append(changed, linked...)
+	}
+	waiting, err := pgrows.All(ctx, b.tx, scanRef, `
+		select partner_id, document_id from (select partner_id, document_id, order_number as number from match_link) as l
+		where $1::jsonb ? partner_id and `+keyColumn+` = any ($2::text[])
+		union
+		select partner_id, document_id from match_reference
+		where class = 'order' and $1::jsonb ? partner_id and `+keyColumn+` = any ($2::text[])`, b.scope, keys)
+	if err != nil {
+		return fmt.Errorf("find the invoices that waited for document %s: %w", retry.ID, err)
 	}
 	var writes pgx.Batch
-	queueChanges(&writes, changed.Distinct())
+	queueChanges(&writes, append(refsOfDocuments(*retry), waiting...).Distinct())
 	if err := b.send(ctx, &writes); err != nil {
 		return err
 	}

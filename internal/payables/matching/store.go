@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // Store reads the results of matching.
@@ -61,6 +62,13 @@ func (s Store) OfDocument(ctx context.Context, d *documents.Stored) (*Chains, er
 			return nil, err
 		}
 		c.Verdict = new(verdicts[d.ID])
+		list, err := projection.ListSetAside(ctx, s.Pool, Job)
+		if err != nil {
+			return nil, err
+		}
+		if (SetAside{All: list}).Has(d.ID) && c.Verdict.Result != chain.Mismatch {
+			c.Verdict = &Verdict{Result: chain.NotCompared, Reason: setAsideReason}
+		}
 	}
 	return c, nil
 }

@@ -41,6 +41,9 @@ type Verdict struct {
 	// may have been released while the order was being compared.
 	// Paying this invoice as well as a rival may exceed the order.
 	Rivals []uuid.UUID
+
+	// Awaits lists the documents of its orders that are set aside; see SetAside.Withhold.
+	Awaits []uuid.UUID
 }
 
 // End is the position of a partner whose events matching does not need to read.
@@ -65,7 +68,8 @@ func (m *Matcher) Progress(ctx context.Context, partners []string) (map[string]o
 	return places, nil
 }
 
-// Verdicts returns the verdict of each received invoice. The invoices need no lines.
+// Verdicts returns the verdict of each received invoice. The invoices need no lines. A payment decision must also apply
+// [SetAside.Withhold].
 func Verdicts(ctx context.Context, q documents.Querier, invoices []documents.Stored) (map[uuid.UUID]Verdict, error) {
 	verdicts, err := readVerdicts(ctx, q, invoices)
 	if err != nil {
@@ -166,9 +170,6 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 		v := verdicts[id]
 		v.unknown = numbers
 		verdicts[id] = v
-	}
-	if err := withholdSetAside(ctx, q, invoices, links, verdicts); err != nil {
-		return nil, err
 	}
 	return verdicts, addRivals(ctx, q, links, verdicts)
 }

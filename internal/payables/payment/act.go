@@ -3,6 +3,7 @@ package payment
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,16 +32,18 @@ type Request struct {
 	Role         accounts.Role
 }
 
-// Refusal is the error for a request that cannot be carried out. Nothing has changed.
+// Refusal is the error for a request that cannot be carried out. No status has changed.
 type Refusal struct {
 	Field string // of the request, if one is at fault
 	Text  string
+
+	retry uuid.UUID // see refuseSetAside
 }
 
 func (r *Refusal) Error() string { return r.Text }
 
 func refuse(field, format string, args ...any) error {
-	return &Refusal{field, fmt.Sprintf(format, args...)}
+	return &Refusal{Field: field, Text: fmt.Sprintf(format, args...)}
 }
 
 // Act carries out a request for all of its invoices or for none, with an audit entry for each, and returns their new
@@ -99,6 +103,13 @@ func (s *Store) Act(ctx context.Context, log *accounts.Store, r Request) (list [
 		}
 		return nil
 	})
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.retry != uuid.Nil {
+		if err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+			return projection.Retry(matching.Job, refusal.retry)(ctx, tx)
+		}); err != nil {
+			return nil, err
+		}
+	}
 	return list, err
 }
 
@@ -147,6 +158,8 @@ func (s *Store) actOn(ctx context.Context, tx pgx.Tx, comparisons *matching.Comp
 		return "", refuse("", "invoice %s cannot be released until the ERP's books have been read; check its destination", x.Number)
 	case x.unchecked():
 		return "", refuse("", "the checks of invoice %s have not run yet; try again shortly", x.Number)
+	case r.Action == Release && x.Status != Released && !x.Has(Ended) && a.setAside.Has(x.Document):
+		return "", refuseSetAside(x)
 	case r.Action == Reject && x.Status == Rejected && !x.Attention:
 		return "", refuse("", "invoice %s is already rejected", x.Number)
 	case r.Action == Reject && wasRejected: // it declines a proposal, and the first rejection stands

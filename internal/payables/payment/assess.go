@@ -197,6 +197,7 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 	a.recheckCredited(x, status)
 	a.rematch(x, e, status)
 	a.recheckRebills(x, status)
+	a.recheckWithheld(x, status)
 	delete(a.recheck, x.Document)
 	if !x.unchecked() { // the effects of a decision or register load spread from invoice to invoice
 		a.touch(x, a.trust.learned[learned:])

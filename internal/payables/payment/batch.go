@@ -172,6 +172,7 @@ func (b *batch) markDue(ctx context.Context) error {
 	if err := b.queueInvoicesOfAdvices(ctx, &writes, advices); err != nil {
 		return err
 	}
+	b.queueWithheldBy(&writes, ended)
 	_, ids := append(due, ended...).Arrays()
 	queueDue(&writes, ids)
 	cursors.QueueMove(&writes, moved)

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // OrderEvidence is the result of comparing the invoice with its orders.
@@ -110,6 +111,7 @@ func Decisions(ctx context.Context, q pgrows.Querier, invoices documents.Refs) (
 
 // orderState is the part of an assessment that gatherOrders reads.
 type orderState struct {
+	setAside matching.SetAside
 	verdicts map[uuid.UUID]matching.Verdict
 	unlinked map[uuid.UUID]matching.Verdict
 	credits  *matching.Credits
@@ -119,7 +121,16 @@ type orderState struct {
 // gatherOrders reads the evidence for a batch, and returns the other invoices whose statuses it needs. It follows
 // gatherDuplicates.
 func (a *assessment) gatherOrders(ctx context.Context, list []*Payment, stored []documents.Stored) (related []uuid.UUID, err error) {
+	if a.setAside.All, err = projection.ListSetAside(ctx, a.tx, matching.Job); err != nil {
+		return nil, err
+	}
+	if a.setAside.Open, err = withoutClosed(ctx, a.tx, a.setAside.All); err != nil {
+		return nil, err
+	}
 	if a.verdicts, err = matching.Verdicts(ctx, a.tx, stored); err != nil {
+		return nil, err
+	}
+	if err := a.setAside.Withhold(ctx, a.tx, a.comparisons, a.partners, stored, a.verdicts); err != nil {
 		return nil, err
 	}
 	if a.credits, err = matching.ReadCredits(ctx, a.tx, a.partners, Decisions, refsOf(list)); err != nil {
@@ -249,6 +260,9 @@ func (a *assessment) recheckCredited(x *Payment, status Status) {
 func (a *assessment) orderRelations(x *Payment) (digests []int64) {
 	for _, number := range a.verdicts[x.Document].Orders {
 		digests = append(digests, digestOf("order", number), digestOf("order", x.Partner, number)) // the second for earlier releases
+	}
+	for _, id := range a.verdicts[x.Document].Awaits {
+		digests = append(digests, digestOf(id.String()))
 	}
 	return digests
 }

@@ -64,6 +64,7 @@ invoices.situation.removed: It is cleared for payment, but its entry was removed
 invoices.situation.replaced: A later version has replaced it
 invoices.situation.sending: It is cleared for payment, and is on its way to the ERP
 invoices.situation.sent: It was sent to the ERP, which has not reported a booking
+invoices.situation.set-aside: The payment checks have failed with an error, and it is set aside until it is retried or rejected
 invoices.situation.suspected: It repeats or conflicts with an earlier invoice, and awaits review
 invoices.situation.test: It is a test
 invoices.situation.unchecked: It arrived before payment checks began, and the ERP has not reported a booking
