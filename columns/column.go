@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -62,6 +63,13 @@ func (c *Column) grow(size int) {
 	}
 }
 
+// Reserve makes room for n more bytes of encoded values. It does nothing while all values are null.
+func (c *Column) Reserve(n int) {
+	if c.cells != nil {
+		c.cells = slices.Grow(c.cells, n)
+	}
+}
+
 // arrayHeader is the size of the header of a one-dimensional array.
 const arrayHeader = 20
 
@@ -89,6 +97,15 @@ func (c *Column) Text(s string) {
 	}
 	c.cell(len(s))
 	c.cells = append(c.cells, s...)
+}
+
+// TextBytes is like Text for a long value in a buffer, which it does not retain.
+func (c *Column) TextBytes(b []byte) {
+	if !utf8.Valid(b) || bytes.IndexByte(b, 0) >= 0 {
+		c.fail(fmt.Errorf("%w: %q", ErrText, shorten(string(b))))
+	}
+	c.cell(len(b))
+	c.cells = append(c.cells, b...)
 }
 
 // TextOrNull adds s, or null if s is empty.

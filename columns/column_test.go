@@ -130,6 +130,8 @@ func TestWhatNoColumnHolds(t *testing.T) {
 		{"a NUL", func(c *columns.Column) { c.Text("a\x00b") }, true},
 		{"a NUL behind a letter of two bytes", func(c *columns.Column) { c.Text("ä\x00") }, true},
 		{"broken UTF-8", func(c *columns.Column) { c.Text("a\xfcb") }, true},
+		{"a NUL in a buffer", func(c *columns.Column) { c.TextBytes([]byte("a\x00b")) }, true},
+		{"broken UTF-8 in a buffer", func(c *columns.Column) { c.TextBytes([]byte("a\xfcb")) }, true},
 		{"an escaped NUL in JSON", func(c *columns.Column) { c.JSON([]byte(`"\\\u0000"`)) }, true},
 		{"a day there is not", func(c *columns.Column) { c.Day("2026-02-30") }, false},
 		{"the year 0", func(c *columns.Column) { c.Day("0000-01-01") }, false},

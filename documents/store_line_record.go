@@ -60,18 +60,21 @@ func detailJSON(l *Line) (string, error) {
 	return text.String(), columns.Err(&checked)
 }
 
+var needsEscape = [256]bool{',': true, '(': true, ')': true, '"': true, '\\': true}
+
 // text escapes with backslashes instead of quoting. The server keeps white space either way.
 func (r *lineRecord) text(fields ...string) {
 	b := *r
 	for _, s := range fields {
 		b = append(b, ',')
+		from := 0
 		for i := range len(s) {
-			switch s[i] {
-			case ',', '(', ')', '"', '\\':
-				b = append(b, '\\')
+			if needsEscape[s[i]] {
+				b = append(append(b, s[from:i]...), '\\')
+				from = i
 			}
-			b = append(b, s[i])
 		}
+		b = append(b, s[from:]...)
 	}
 	*r = b
 }

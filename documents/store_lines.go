@@ -25,7 +25,8 @@ const lineFields = `line, line_no, sub_of, package, gtin, supplier_item, buyer_i
   batch, best_before, rest`
 
 // Each line is sent as the text form of a document_line_value. The server reads that in a third of the instructions
-// that it needs to assemble the value from one array per field.
+// that it needs to assemble the value from one array per field. The binary form is no cheaper to read, and is much
+// longer, because every field has a header of eight bytes.
 const (
 	insertPacks = `
 insert into document_line_pack (partner_id, document_id, first_line, lines)
@@ -54,6 +55,10 @@ type lineColumns struct {
 func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 	c := &lineColumns{}
 	record := make(lineRecord, 0, 256)
+	remaining := 0
+	for i := range rows {
+		remaining += len(rows[i].Document.Lines)
+	}
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Lines {
@@ -65,6 +70,10 @@ func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 				c.closePack()
 			}
 			c.add(rows[i].Partner, d.ID, at+1, record, mayHaveBatch)
+			remaining--
+			if !mayHaveBatch && c.packs.lines.Rows() == sampledLines {
+				c.reserve(remaining)
+			}
 			if c.full() {
 				if err := c.queue(b); err != nil {
 					return err
@@ -79,6 +88,15 @@ func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 	return c.queue(b)
 }
 
+// sampledLines is the number of packed lines from which the size of the others is estimated.
+const sampledLines = 10
+
+// reserve allocates once for the remaining lines of the statement, with a margin for their longer line numbers.
+func (c *lineColumns) reserve(remaining int) {
+	perLine := c.packs.lines.EncodedLen() / sampledLines
+	c.packs.lines.Reserve(min(min(remaining, linesAtOnce)*(perLine+perLine/8), detailBytesAtOnce))
+}
+
 func (c *lineColumns) full() bool {
 	packed, single := &c.packs.lines, &c.rows.line
 	return packed.Rows()+single.Rows() == linesAtOnce || packed.EncodedLen()+single.EncodedLen() >= detailBytesAtOnce
@@ -88,11 +106,11 @@ func (c *lineColumns) add(partner string, id uuid.UUID, position int, record lin
 	if ownRow {
 		c.rows.partner.Text(partner)
 		c.rows.id.UUID(id)
-		c.rows.line.Text(string(record))
+		c.rows.line.TextBytes(record)
 		return
 	}
 	p := &c.packs
-	if p.lines.Text(string(record)); !c.open {
+	if p.lines.TextBytes(record); !c.open {
 		p.partner.Text(partner)
 		p.id.UUID(id)
 		p.firstLine.Int4(int32(position))

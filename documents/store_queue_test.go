@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/uuid"
@@ -8,6 +9,21 @@ import (
 
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
+
+func TestQueueAllocatesNothingPerLine(t *testing.T) {
+	d, _ := single(t, maptest.TwentyLines())
+	d.ID = newID(t)
+	d.Lines = slices.Repeat(d.Lines, 50)
+	rows := []Row{{Document: d, State: StateLive, MessageID: "unb:a"}}
+	allocations := testing.AllocsPerRun(3, func() {
+		if err := Queue(&pgx.Batch{}, "acme", rows); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if allocations > float64(len(d.Lines))/2 {
+		t.Errorf("%v allocations for %d lines", allocations, len(d.Lines))
+	}
+}
 
 // BenchmarkQueue encodes a mapped invoice for the database.
 func BenchmarkQueue(b *testing.B) {
