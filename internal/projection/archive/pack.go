@@ -30,8 +30,8 @@ const (
 	packBytes = 16 << 20
 	// largeFile is the size above which a file is not compressed, so that a range of it can be read directly.
 	largeFile = 4 << 20
-	// deflateLevel avoids the levels from 7 up, which clear their tables for every file and save under 1% of a pack.
-	deflateLevel = 5
+	// deflateLevel takes a third of the CPU time of level 7, for packs that are 2% larger. Level 1 would add another 2%.
+	deflateLevel = 3
 
 	manifestName = "manifest.jsonl"
 	sumsName     = "SHA256SUMS"
