@@ -16,8 +16,8 @@ import (
 )
 
 // DescribePayload returns the description of the messages in the payload of variant v of a key. It parses the payload, and stores
-// the result, only if there is no description under the partner's current settings. The result is nil if neither a
-// description nor the payload is stored. Concurrent calls are safe.
+// the result, only if there is no current description. The result is nil if neither a description nor the payload is
+// stored. A failure, such as a panic in a mapper, is returned and not stored. Concurrent calls are safe.
 func (g *Gateway) DescribePayload(ctx context.Context, key dedup.Ref, v *dedup.Variant) (*held.Found, error) {
 	asked := dedup.Asked{Ref: key, SHA256: v.SHA256}
 	found, err := held.Find(ctx, g.Pool, asked)
@@ -37,10 +37,10 @@ func (g *Gateway) DescribePayload(ctx context.Context, key dedup.Ref, v *dedup.V
 	return found[asked], err
 }
 
-// IsCurrentDescription reports whether a description exists and was made under its partner's current settings. Other settings may
-// make a message readable, or change its parties.
+// IsCurrentDescription reports whether a description exists and was made by this build of the program, under its
+// partner's current settings. Another parser or other settings may make a message readable, or change its parties.
 func (g *Gateway) IsCurrentDescription(d *held.Found) bool {
-	return d != nil && d.Revision >= g.settingsOf(d.Partner).Revision
+	return d != nil && d.Reader == held.ThisReader() && d.Revision >= g.settingsOf(d.Partner).Revision
 }
 
 // settingsOf returns the defaults for a partner that is no longer configured.
@@ -56,7 +56,8 @@ func (g *Gateway) storeDescription(ctx context.Context, asked dedup.Asked, v *de
 		}
 	}()
 	owner := g.settingsOf(asked.Partner)
-	w := &held.Writer{Pool: g.Pool, Payload: held.Payload{Asked: asked, Revision: owner.Revision}, Stored: v.Payload.ID}
+	w := &held.Writer{Pool: g.Pool, Stored: v.Payload.ID,
+		Payload: held.Payload{Asked: asked, Reader: held.ThisReader(), Revision: owner.Revision}}
 	scan, err := g.scanVariant(ctx, asked.Partner, owner, v, func(p *part, position, i int, b *edi.Body) error {
 		var numbers foundNumbers
 		numbers.add(b)
@@ -64,7 +65,11 @@ func (g *Gateway) storeDescription(ctx context.Context, asked dedup.Asked, v *de
 			Numbers: numbers.documents, Orders: distinct(numbers.orders, journal.MaxNumbers)}
 		if t := p.ic.Messages[i].Type; t != nil {
 			m.Type = t.Type
-			m.Document, _, _ = g.mapMessage(p, i, b) // the receipt has the errors
+			d, _, err := g.mapMessage(p, i, b) // the receipt has the findings
+			if err != nil && !isFaultOfContent(err) {
+				return fmt.Errorf("map message %d: %w", position, err)
+			}
+			m.Document = d
 		}
 		return w.Add(ctx, m)
 	})
@@ -134,7 +139,11 @@ func (g *Gateway) scanVariant(ctx context.Context, partner string, owner *partne
 	scan.stored = true
 	read := readingOf(owner)
 	payload := body.Payload
-	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // otherwise Walk finds no message
+	decoded, err := Decode(payload, g.Formats, read)
+	if err != nil && !isFaultOfContent(err) {
+		return scan, err
+	}
+	if decoded != nil { // otherwise Walk finds no message
 		defer func() { _ = decoded.Close() }() // likewise unlinked
 		payload = decoded.Payload
 	}
@@ -155,9 +164,15 @@ func (g *Gateway) scanVariant(ctx context.Context, partner string, owner *partne
 		return err
 	})
 	scan.readable = err == nil
-	_, invalid := errors.AsType[*edi.Error](err)
-	if _, rejected := errors.AsType[*Rejection](err); invalid || rejected {
+	if isFaultOfContent(err) {
 		return scan, nil
 	}
 	return scan, err
+}
+
+// isFaultOfContent reports whether err is a finding about a payload, and not a failure of the gateway.
+func isFaultOfContent(err error) bool {
+	_, invalid := errors.AsType[*edi.Error](err)
+	_, rejected := errors.AsType[*Rejection](err)
+	return invalid || rejected
 }

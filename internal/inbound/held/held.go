@@ -1,6 +1,6 @@
 // Package held stores the descriptions of messages that have no document, because they were held, rejected or absorbed.
-// gateway.Gateway.DescribePayload reads such a payload once. The lists, the work queue, the search and the report then read its
-// description, which lasts as long as the payload.
+// gateway.Gateway.DescribePayload reads such a payload once for each build of the program and revision of the partner.
+// The lists, the work queue, the search and the report then read its description, which lasts as long as the payload.
 package held
 
 import (
@@ -15,6 +15,7 @@ import (
 type Payload struct {
 	dedup.Asked `json:"-"`
 	Revision    int32 `json:"-"` // of the partner's settings with which it was read
+	Reader      int64 `json:"-"` // the [ThisReader] of the program that read it
 
 	Messages int  `json:"messages"` // the number that were described
 	Readable bool `json:"readable"` // parsing reached the end of the payload

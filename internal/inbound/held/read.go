@@ -21,7 +21,8 @@ type Found struct {
 // messagesFound is the number of messages that Find returns with each payload.
 const messagesFound = 20
 
-// Find returns the latest descriptions of those payloads that have one, with a single statement.
+// Find returns the latest descriptions of those payloads that have one, with a single statement. It prefers those of
+// this program, and falls back on those of another build.
 func Find(ctx context.Context, pool *pgxpool.Pool, payloads ...dedup.Asked) (map[dedup.Asked]*Found, error) {
 	found := map[dedup.Asked]*Found{}
 	if len(payloads) == 0 {
@@ -40,7 +41,7 @@ func Find(ctx context.Context, pool *pgxpool.Pool, payloads ...dedup.Asked) (map
 		var place int
 		var description []byte
 		var messages [][]byte
-		if err := row.Scan(&place, &f.Revision, &description, &messages); err != nil {
+		if err := row.Scan(&place, &f.Reader, &f.Revision, &description, &messages); err != nil {
 			return nil, err
 		}
 		f.Asked = payloads[place-1]
@@ -53,12 +54,13 @@ func Find(ctx context.Context, pool *pgxpool.Pool, payloads ...dedup.Asked) (map
 		}
 		return &f, json.Unmarshal(description, &f.Payload)
 	}, `
-		select k.place, p.revision, p.description, array(
-			select description from held_message where `+same+` and revision = p.revision and position > $4
-			order by position limit $5)
+		select k.place, p.reader, p.revision, p.description, array(
+			select description from held_message where `+same+` and reader = p.reader and revision = p.revision
+				and position > $4 order by position limit $5)
 		from unnest($1::text[], $2::text[], $3::bytea[]) with ordinality as k (partner, id, digest, place),
-			lateral (select revision, description from held_message where `+same+` and position = $4
-				order by revision desc limit 1) as p`, partners, ids, digests, payloadPosition, messagesFound)
+			lateral (select reader, revision, description from held_message where `+same+` and position = $4
+				order by reader = $6 desc, revision desc, reader limit 1) as p`,
+		partners, ids, digests, payloadPosition, messagesFound, ThisReader())
 	if err != nil {
 		return nil, fmt.Errorf("find the descriptions of payloads: %w", err)
 	}
@@ -105,8 +107,8 @@ func (p *Payload) each(ctx context.Context, pool *pgxpool.Pool, detailColumn str
 	for visited, after := 0, payloadPosition; visited < p.Messages; {
 		page, err := pgrows.All(ctx, pool, scanMessage, `
 			select description, `+detailColumn+` from held_message
-			where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and revision = $4 and position > $5
-			order by position limit $6`, p.Partner, p.ID, p.SHA256[:], p.Revision, after, pageSize)
+			where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and reader = $4 and revision = $5 and position > $6
+			order by position limit $7`, p.Partner, p.ID, p.SHA256[:], p.Reader, p.Revision, after, pageSize)
 		if err != nil {
 			return fmt.Errorf("read the description of %s: %w", p.ID, err)
 		}

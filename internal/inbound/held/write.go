@@ -63,9 +63,9 @@ func (w *Writer) queue(position int, description any, detail []byte) error {
 	}
 	p := &w.Payload
 	w.batch.Queue(`
-		insert into held_message (partner_id, message_id, payload_sha256, revision, position, payload_id, description, detail)
-		values ($1, $2, $3, $4, $5, $6, $7, $8) on conflict do nothing`,
-		p.Partner, p.ID, p.SHA256[:], p.Revision, position, w.Stored, text, detail)
+		insert into held_message (partner_id, message_id, payload_sha256, reader, revision, position, payload_id, description, detail)
+		values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing`,
+		p.Partner, p.ID, p.SHA256[:], p.Reader, p.Revision, position, w.Stored, text, detail)
 	return nil
 }
 
@@ -100,15 +100,19 @@ func detailOf(d *documents.Document) ([]byte, error) {
 	return nil, nil
 }
 
-// Forget deletes a partner's descriptions whose payload or key has been purged, and those that a later one has replaced.
+// Forget deletes a partner's descriptions whose payload or key has been purged, and those that this program has
+// replaced. It leaves those that another build may still be writing.
 func Forget(ctx context.Context, pool *pgxpool.Pool, partner string) error {
+	const finished = `select from held_message l where l.partner_id = $1 and l.message_id = h.message_id
+		and l.payload_sha256 = h.payload_sha256 and l.position = $2`
 	if _, err := pool.Exec(ctx, `
 		delete from held_message h where partner_id = $1 and (
 			not exists (select from payload p where p.partner_id = $1 and p.payload_id = h.payload_id offset 0)
 			or not exists (select from inbox i where i.partner_id = $1 and i.message_id = h.message_id offset 0)
-			or exists (select from held_message l where l.partner_id = $1 and l.message_id = h.message_id
-				and l.payload_sha256 = h.payload_sha256 and l.revision > h.revision and l.position = $2 offset 0))`,
-		partner, payloadPosition); err != nil {
+			or exists (`+finished+` and l.reader = $3 and l.revision > h.revision offset 0)
+			or h.reader <> $3 and exists (`+finished+` and l.reader = $3 and l.revision = h.revision offset 0)
+				and exists (`+finished+` and l.reader = h.reader and l.revision = h.revision offset 0))`,
+		partner, payloadPosition, ThisReader()); err != nil {
 		return fmt.Errorf("purge the descriptions of the messages of partner %s: %w", partner, err)
 	}
 	return nil

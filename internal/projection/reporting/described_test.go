@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -100,4 +101,51 @@ func TestDescriptionFollowsSettingsAndGoesWithItsPayload(t *testing.T) {
 	}
 	s.MustExec(`delete from payload`)
 	expect("without the payloads", "0")
+}
+
+// heldInvoice holds a changed invoice for 166.11.
+func (s *site) heldInvoice() {
+	s.T.Helper()
+	original := invoice{partner: "acme", number: "RE-1", currency: "EUR", cents: 11900, date: s.clock}
+	reference := s.reference()
+	s.send("acme", s.edifact(reference, original))
+	s.hold("acme", s.edifact(reference, original.plus(4711)))
+}
+
+func TestDescriptionOfAnotherBuildIsReplaced(t *testing.T) {
+	s := newSite(t, 24*time.Hour)
+	s.heldInvoice()
+	s.expectIn("/queue", `"166.11"`)
+	s.MustExec(`update held_message
+		set reader = reader + 1, description = convert_to(replace(convert_from(description, 'UTF8'), '166.11', '999.99'), 'UTF8')`)
+	readers := func() string {
+		t.Helper()
+		if err := held.Forget(t.Context(), s.Pool, "acme"); err != nil {
+			t.Fatal(err)
+		}
+		return s.One(`select string_agg(distinct reader::text, ' ') from held_message`)
+	}
+	if got := readers(); got != fmt.Sprint(held.ThisReader()+1) {
+		t.Errorf("before the replacement, the purge has left the readers %s", got)
+	}
+	s.expectIn("/queue", `"166.11"`)
+	if got := readers(); got != fmt.Sprint(held.ThisReader()) {
+		t.Errorf("after the replacement, the purge has left the readers %s", got)
+	}
+}
+
+func TestAPanicInAMapperIsNotStoredAsADescription(t *testing.T) {
+	s := newSite(t, 24*time.Hour)
+	s.heldInvoice()
+	working := s.Gateway.Handlers
+	s.Gateway.Handlers = []documents.Handler{{Type: "INVOIC", Class: documents.ClassInvoice,
+		Map: func(*edi.Interchange, int, *edi.Body, *documents.Reading) (*documents.Document, []*edi.Error) {
+			panic("planted")
+		}}}
+	s.expectIn("/queue", `"drift"`)
+	if n := s.One(`select count(*)::text from held_message`); n != "0" {
+		t.Errorf("%s rows were stored", n)
+	}
+	s.Gateway.Handlers = working
+	s.expectIn("/queue", `"166.11"`)
 }
