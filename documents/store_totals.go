@@ -36,3 +36,16 @@ func QueueInvoiceTotals(b *pgx.Batch, from, to uuid.UUID, each func(InvoiceTotal
 		return err
 	})
 }
+
+// QueueInvoiceRefs lists the invoices with IDs in [from, to). b must come from columns.AsWritten.
+func QueueInvoiceRefs(b *pgx.Batch, from, to uuid.UUID, each func(Ref)) {
+	b.Queue(`
+		select partner_id, document_id from document
+		where document_id >= $1 and document_id < $2 and octet_length(partner_id) > 0 and class = 'invoice'
+		order by document_id nulls first`, from, to,
+	).Query(func(rows pgx.Rows) error {
+		var r Ref
+		_, err := pgx.ForEachRow(rows, []any{&r.Partner, &r.ID}, func() error { each(r); return nil })
+		return err
+	})
+}

@@ -54,11 +54,16 @@ type Count struct {
 
 // QueueCounts counts the interchanges that were delivered in a period. b must come from columns.AsWritten.
 func QueueCounts(b *pgx.Batch, from, to time.Time, each func(Count)) {
+	IDsOf(from, to).QueueCounts(b, each)
+}
+
+// QueueCounts is like the function [QueueCounts], for the deliveries in s.
+func (s IDRange) QueueCounts(b *pgx.Batch, each func(Count)) {
 	b.Queue(`
 		select partner_id, case when verdict = 'refused' then verdict else outcome end, count(*), count(*) filter (where verdict = 'duplicate')
 		from generate_series(0, 2) as l (n) cross join lateral (
 			select partner_id, verdict, outcome from delivery where `+lane+` = l.n and delivery_id >= $1 and delivery_id < $2 offset 0) as d
-		group by 1, 2`, firstID(from), firstID(to),
+		group by 1, 2`, s.From, s.To,
 	).Query(func(rows pgx.Rows) error {
 		var c Count
 		_, err := pgx.ForEachRow(rows, []any{&c.Partner, &c.Outcome, &c.All, &c.Duplicates}, func() error { each(c); return nil })
@@ -69,12 +74,17 @@ func QueueCounts(b *pgx.Batch, from, to time.Time, each func(Count)) {
 // QueueUnposted lists the interchanges that were accepted in a period although some of their messages were duplicates or
 // were held. b must come from columns.AsWritten.
 func QueueUnposted(b *pgx.Batch, from, to time.Time, list *[]Interchange) {
+	IDsOf(from, to).QueueUnposted(b, list)
+}
+
+// QueueUnposted is like the function [QueueUnposted], for the deliveries in s.
+func (s IDRange) QueueUnposted(b *pgx.Batch, list *[]Interchange) {
 	b.Queue(`
 		select d.* from generate_series(0, 2) as l (n) cross join lateral (
 			select partner_id, message_id, payload_sha256, delivery_id, seq from delivery
 			where `+lane+` = l.n and delivery_id >= $1 and delivery_id < $2 and document_numbers is not null
 				and outcome || '' = 'accepted' and verdict || '' <> 'duplicate' and message_id is not null offset 0) as d`,
-		firstID(from), firstID(to),
+		s.From, s.To,
 	).Query(func(rows pgx.Rows) (err error) {
 		*list, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Interchange])
 		return err

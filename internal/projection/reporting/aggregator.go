@@ -9,6 +9,7 @@
 //   - A row gets its ID before it commits, so it can appear behind the cursor. Every hour that has changed is therefore
 //     counted again, at growing intervals for a day (schedule.go). A recount replaces the figures of its hour.
 //   - The event feed is ordered by commit. An event from an earlier hour schedules that hour again, however late it is.
+//   - A delivery or invoice that cannot be examined or counted is set aside (setaside.go, isolate.go).
 //
 // Every gateway runs an Aggregator. Counts change only under a lock, and recording an invoice twice has no effect.
 package reporting
@@ -35,7 +36,7 @@ type Aggregator struct {
 	Partners func() []*partners.Partner
 
 	examined map[source]bool // spares a recount from reading payloads again
-	setAside error           // the deliveries that the current pass has set aside
+	setAside error           // the deliveries and invoices that the current pass has set aside
 }
 
 // CommitLag is the age at which a delivery is counted. Most commit sooner, including the batches of duplicates.
@@ -52,7 +53,7 @@ func (a *Aggregator) Pass(ctx context.Context) (more bool, err error) {
 	// A failure in one step or hour must not hold up the others.
 	a.setAside = nil
 	stalled := unlessOvertaken(a.advance(ctx, now.Add(-CommitLag).Truncate(time.Millisecond)))
-	failed := errors.Join(stalled, a.retry(ctx))
+	failed := errors.Join(stalled, a.retry(ctx, now))
 	hours, err := dueHours(ctx, a.Gateway.Pool, now, hoursPerPass)
 	for _, h := range hours {
 		err := a.recount(ctx, h)
@@ -121,6 +122,7 @@ func (a *Aggregator) advance(ctx context.Context, to time.Time) (err error) {
 	}
 	next, oldest := cursor{to, xid}, to.Add(-maxHistory)
 	var work func(pgx.Tx) (changed bool, err error)
+	var skipped []uuid.UUID
 	switch {
 	case c.countedTo.IsZero():
 		first, err := journal.Reader{Pool: pool}.FirstSince(ctx, oldest)
@@ -143,7 +145,7 @@ func (a *Aggregator) advance(ctx context.Context, to time.Time) (err error) {
 			return err
 		}
 		work = func(tx pgx.Tx) (bool, error) {
-			counts, err := count(ctx, tx, c.countedTo, to, found.copies)
+			counts, err := count(ctx, tx, spansOf(c.countedTo, to, skipped), found.copies)
 			if err != nil || len(counts) == 0 && !found.any && c.seenXID <= xid {
 				return false, err
 			}
@@ -153,7 +155,7 @@ func (a *Aggregator) advance(ctx context.Context, to time.Time) (err error) {
 			return true, scheduleCheck(ctx, tx, hour, to)
 		}
 	}
-	return a.locked(ctx, func(tx pgx.Tx, current cursor) error {
+	move := func(tx pgx.Tx, current cursor) error {
 		if !current.countedTo.Equal(c.countedTo) {
 			return errOvertaken
 		}
@@ -166,6 +168,10 @@ func (a *Aggregator) advance(ctx context.Context, to time.Time) (err error) {
 			return err
 		}
 		return writeCursor(ctx, tx, next)
+	}
+	return a.storeIsolating(ctx, latest(c.countedTo, hour), to, func(skip []uuid.UUID) error {
+		skipped = skip
+		return a.locked(ctx, move)
 	})
 }
 
@@ -177,21 +183,24 @@ func (a *Aggregator) recount(ctx context.Context, h scheduled) (err error) {
 	if err != nil {
 		return err
 	}
-	return a.locked(ctx, func(tx pgx.Tx, c cursor) error {
-		if c.countedTo.Before(end) {
-			end = c.countedTo
-		}
-		counts, err := count(ctx, tx, h.Hour, end, found.copies)
-		if err != nil {
-			return err
-		}
-		if err := counts.subtractStored(ctx, tx, h.Hour); err != nil {
-			return err
-		}
-		if err := counts.add(ctx, tx, h.Hour); err != nil {
-			return err
-		}
-		return h.done(ctx, tx, a.Gateway.Now(), time.Since(began))
+	return a.storeIsolating(ctx, h.Hour, end, func(skip []uuid.UUID) error {
+		return a.locked(ctx, func(tx pgx.Tx, c cursor) error {
+			to := end
+			if c.countedTo.Before(to) {
+				to = c.countedTo
+			}
+			counts, err := count(ctx, tx, spansOf(h.Hour, to, skip), found.copies)
+			if err != nil {
+				return err
+			}
+			if err := counts.subtractStored(ctx, tx, h.Hour); err != nil {
+				return err
+			}
+			if err := counts.add(ctx, tx, h.Hour); err != nil {
+				return err
+			}
+			return h.done(ctx, tx, a.Gateway.Now(), time.Since(began))
+		})
 	})
 }
 

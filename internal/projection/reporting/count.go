@@ -3,6 +3,7 @@ package reporting
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -50,33 +51,40 @@ func (c counts) plus(k countKey, n int64, amount decimal.Decimal) {
 	}
 }
 
-// count reads the figures of a period within one hour. copies lists the duplicates that are not retries.
-func count(ctx context.Context, tx pgx.Tx, from, to time.Time, copies []journal.Interchange) (counts, error) {
+// count reads the figures of the deliveries and invoices in the spans, which lie within one hour. copies lists the
+// duplicates that are not retries.
+func count(ctx context.Context, tx pgx.Tx, within spans, copies []journal.Interchange) (counts, error) {
 	c, b := counts{}, columns.AsWritten()
-	journal.QueueCounts(b, from, to, func(n journal.Count) {
-		c.plus(countKey{n.Partner, Delivery, n.Outcome}, n.All-n.Duplicates, decimal.Zero)
-		c.plus(countKey{n.Partner, Duplicate, n.Outcome}, n.Duplicates, decimal.Zero)
-		c.plus(countKey{n.Partner, Retry, ""}, n.Duplicates, decimal.Zero)
-	})
-	var unposted []journal.Interchange
-	journal.QueueUnposted(b, from, to, &unposted)
-	documents.QueueInvoiceTotals(b, journal.IDAt(from), journal.IDAt(to), func(t documents.InvoiceTotal) {
-		amount, credit := owed(t.TypeCode, "", t.Amount)
-		k := countKey{t.Partner, Invoice, storable(t.Currency)}
-		if credit {
-			k.measure = CreditNote
-		}
-		c.plus(k, t.Count, amount.Abs())
-	})
+	unposted := make([][]journal.Interchange, len(within))
+	for i, span := range within {
+		span.QueueCounts(b, c.plusDeliveries)
+		span.QueueUnposted(b, &unposted[i])
+		documents.QueueInvoiceTotals(b, span.From, span.To, c.plusInvoices)
+	}
 	if err := tx.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("count deliveries and invoices: %w", err)
 	}
 	for _, d := range copies {
-		if journal.TimeOf(d.Delivery).Before(to) {
+		if within.contain(d.Delivery) {
 			c.plus(countKey{d.Partner, Retry, ""}, -1, decimal.Zero)
 		}
 	}
-	return c, c.moveHeld(ctx, tx, unposted)
+	return c, c.moveHeld(ctx, tx, slices.Concat(unposted...))
+}
+
+func (c counts) plusDeliveries(n journal.Count) {
+	c.plus(countKey{n.Partner, Delivery, n.Outcome}, n.All-n.Duplicates, decimal.Zero)
+	c.plus(countKey{n.Partner, Duplicate, n.Outcome}, n.Duplicates, decimal.Zero)
+	c.plus(countKey{n.Partner, Retry, ""}, n.Duplicates, decimal.Zero)
+}
+
+func (c counts) plusInvoices(t documents.InvoiceTotal) {
+	amount, credit := owed(t.TypeCode, "", t.Amount)
+	k := countKey{t.Partner, Invoice, storable(t.Currency)}
+	if credit {
+		k.measure = CreditNote
+	}
+	c.plus(k, t.Count, amount.Abs())
 }
 
 // moveHeld counts an interchange with a held document as held, although it was acknowledged as accepted.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
@@ -109,4 +110,14 @@ func scheduleCheck(ctx context.Context, tx pgx.Tx, hour, now time.Time) error {
 // The delay postpones the work while a history is still being loaded.
 func scheduleLate(ctx context.Context, tx pgx.Tx, first, now time.Time) error {
 	return schedule(ctx, tx, first, now, 0, now.Add(recountDelays[0]), restart)
+}
+
+// scheduleMissing restarts the recounts of the hour of a time, and marks it as incomplete until the first.
+func scheduleMissing(ctx context.Context, pool *pgxpool.Pool, at, now time.Time) error {
+	if _, err := pool.Exec(ctx, `
+		insert into report_recount (hour, stage, due_at, not_before, backlog) values ($1, 0, $2, $2, true)
+		on conflict (hour) do update set stage = 0, backlog = true, `+restart, at.Truncate(time.Hour), now); err != nil {
+		return fmt.Errorf("schedule a recount: %w", err)
+	}
+	return nil
 }

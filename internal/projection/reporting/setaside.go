@@ -41,19 +41,22 @@ func (a *Aggregator) guarded(ctx context.Context) examiner {
 				return err
 			}
 		}
-		if guard.IsSetAside(id) {
-			return nil
-		}
-		delivery := []projection.Document{{Subject: projection.Delivery, Partner: partner, ID: id}}
-		err = guard.Each(ctx, delivery, func(ctx context.Context, _ []projection.Document) error {
-			return markCrowded(examine(ctx))
-		})
-		if _, isSetAside := errors.AsType[*projection.SetAsideError](err); isSetAside {
-			a.setAside = errors.Join(a.setAside, err)
-			return nil
-		}
-		return err
+		delivery := projection.Document{Subject: projection.Delivery, Partner: partner, ID: id}
+		return a.try(ctx, guard, delivery, func(ctx context.Context) error { return markCrowded(examine(ctx)) })
 	}
+}
+
+// try does work for d unless it is set aside, and sets it aside if the work fails. It fails only if the environment does.
+func (a *Aggregator) try(ctx context.Context, guard *projection.Guard, d projection.Document, work func(context.Context) error) error {
+	if guard.IsSetAside(d.ID) {
+		return nil
+	}
+	err := guard.Each(ctx, []projection.Document{d}, func(ctx context.Context, _ []projection.Document) error { return work(ctx) })
+	if _, isSetAside := errors.AsType[*projection.SetAsideError](err); isSetAside {
+		a.setAside = errors.Join(a.setAside, err)
+		return nil
+	}
+	return err
 }
 
 // markCrowded keeps a lack of memory for reading a payload from setting the delivery aside.
@@ -64,8 +67,8 @@ func markCrowded(err error) error {
 	return err
 }
 
-// retry examines the deliveries that are due for a retry.
-func (a *Aggregator) retry(ctx context.Context) error {
+// retry tries the deliveries and invoices that are due for it. A success is counted by a recount of its hour.
+func (a *Aggregator) retry(ctx context.Context, now time.Time) error {
 	guard, err := projection.NewGuard(ctx, a.Gateway.Pool, Job)
 	if err != nil {
 		return err
@@ -80,7 +83,13 @@ func (a *Aggregator) retry(ctx context.Context) error {
 				}
 				return markCrowded(examine(ctx))
 			})
-		return err
+		if err != nil {
+			return err
+		}
+		if err := a.tryStoringOne(ctx, wanted); err != nil {
+			return err
+		}
+		return projection.Environmental(scheduleMissing(ctx, a.Gateway.Pool, from, now))
 	})
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
 )
@@ -41,7 +43,7 @@ func TestFiguresAreIncompleteWhileCountingFails(t *testing.T) {
 	s := newSite(t, 24*time.Hour)
 	a := s.Aggregator()
 	s.pass(a, time.Minute)
-	s.MustExec(`alter table report_count add constraint broken check (measure <> 'invoice')`)
+	s.MustExec(`alter table report_count rename amount to broken`)
 	s.resend()
 	s.clock = s.clock.Add(2 * time.Second)
 	for range 2 {
@@ -49,7 +51,10 @@ func TestFiguresAreIncompleteWhileCountingFails(t *testing.T) {
 			t.Fatalf("error %v, complete %t", err, s.complete())
 		}
 	}
-	s.MustExec(`alter table report_count drop constraint broken`)
+	if n := s.One(`select count(*)::text from job_set_aside`); n != "0" {
+		t.Errorf("a fault of the schema has set %s documents aside", n)
+	}
+	s.MustExec(`alter table report_count rename broken to amount`)
 	s.pass(a, time.Second)
 	if s.expect(1); !s.complete() {
 		t.Error("the figures are still incomplete")
@@ -85,6 +90,57 @@ func TestAFailingDeliveryIsSetAsideAndRetried(t *testing.T) {
 			if s.expect(2); !s.complete() {
 				t.Error("the figures are still incomplete")
 			}
+		})
+	}
+}
+
+func TestFiguresThatCannotBeStoredStopNoOthers(t *testing.T) {
+	for name, c := range map[string]struct{ check, aside, counted string }{
+		"invoice":  {`label not like '%CHF%'`, "document", "deliveries 4, invoices 4"},
+		"delivery": {`partner_id <> 'bolt' or measure <> 'delivery'`, "delivery", "deliveries 3, invoices 5"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 24*time.Hour)
+			a := s.Aggregator()
+			s.pass(a, time.Minute)
+			bill := func(partner, currency string) invoice {
+				return invoice{partner: partner, number: "RE-" + s.reference(), currency: currency, cents: 100, date: s.clock}
+			}
+			expect := func(when, counted string, items int) {
+				t.Helper()
+				got := s.One(`select format('deliveries %s, invoices %s', sum(count) filter (where measure = 'delivery'),
+					sum(count) filter (where measure = 'invoice')) from report_count where daily`)
+				var queue api.Queue
+				s.Get(accounts.Viewer, "/queue?kind=failure", &queue)
+				if got != counted || len(queue.Items) != items || s.complete() != (items == 0) {
+					t.Fatalf("%s: %s, complete %t, queue %+v; want %s and %d items", when, got, s.complete(), queue.Items, counted, items)
+				}
+			}
+			s.MustExec(`alter table report_count add constraint poison check (` + c.check + `) not valid`)
+			s.send("acme", s.edifact(s.reference(), bill("acme", "EUR")))
+			s.send("bolt", s.edifact(s.reference(), bill("bolt", "EUR")))
+			s.send("acme", s.edifact(s.reference(), bill("acme", "CHF"), bill("acme", "EUR")))
+			s.send("acme", s.edifact(s.reference(), bill("acme", "EUR")))
+			s.clock = s.clock.Add(2 * time.Second)
+			_, err := a.Pass(t.Context())
+			if aside, found := errors.AsType[*projection.SetAsideError](err); !found || string(aside.Document.Subject) != c.aside {
+				t.Fatalf("got %v, want a %s that is set aside", err, c.aside)
+			}
+			expect("at first", c.counted, 1)
+
+			s.MustExec(`delete from report_count; update job_set_aside set retry_at = null`)
+			s.pass(a, time.Hour)
+			expect("after a recount", c.counted, 1)
+
+			s.MustExec(`update job_set_aside set retry_at = now()`)
+			if _, err := a.Pass(t.Context()); err == nil {
+				t.Error("the retry has succeeded although the cause remains")
+			}
+			expect("after a failed retry", c.counted, 1)
+
+			s.MustExec(`alter table report_count drop constraint poison; update job_set_aside set retry_at = now()`)
+			s.pass(a, time.Second)
+			expect("after the fix", "deliveries 4, invoices 5", 0)
 		})
 	}
 }

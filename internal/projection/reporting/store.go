@@ -37,7 +37,7 @@ func (f Filter) daily() bool {
 }
 
 // Complete reports whether the period has been counted. It has not while the history is read after an upgrade,
-// while counting fails, or while one of its deliveries is set aside.
+// while counting fails, or while one of its deliveries or invoices is set aside.
 func (s Store) Complete(ctx context.Context, f Filter) (complete bool, err error) {
 	if err := s.Pool.QueryRow(ctx, `
 		select exists (select from report_cursor) and not exists (select from report_recount where hour >= $1 and hour < $2 and backlog)`,
