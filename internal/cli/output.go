@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"text/tabwriter"
 	"time"
+	"unicode/utf8"
 
 	"github.com/edigw/edigw/internal/cli/outfile"
 	"github.com/edigw/edigw/internal/platform/display"
@@ -44,7 +46,26 @@ func (a *app) openOutput(file string) (to outfile.Path, stream *os.File, err err
 // tableSpaces keeps a value with line breaks or tabs in its cell.
 var tableSpaces = strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ")
 
-// table prints rows in aligned columns. Values come from partners, so control characters are replaced.
+// The limits of a table's cells, in characters. IDs, digests and ordinary messages are below them.
+const (
+	maxCell       = 300  // a cell widens every line of the table
+	maxWideCell   = 2048 // of a URL, and in the last column, which widens only its own line
+	shortenedCell = 80   // what is left of a cell that exceeds its limit
+)
+
+var urlCell = regexp.MustCompile(`^[a-z][a-z0-9+.-]*://\S+$`)
+
+// fitCell shortens an over-long value.
+func fitCell(text string, isLast bool) string {
+	length := utf8.RuneCountInString(text)
+	if length <= maxCell || length <= maxWideCell && (isLast || urlCell.MatchString(text)) {
+		return text
+	}
+	return display.Shorten(text, shortenedCell)
+}
+
+// table prints rows in aligned columns. Values come from partners, so control characters are replaced and over-long
+// values are shortened.
 func (a *app) table(titles []string, rows [][]string) error {
 	titles, rows = withoutUnusedInvoiceStatus(titles, rows)
 	var padded strings.Builder
@@ -52,7 +73,7 @@ func (a *app) table(titles []string, rows [][]string) error {
 	line := func(cells []string) error {
 		clean := make([]string, len(cells))
 		for i, c := range cells {
-			clean[i] = display.Printable(tableSpaces.Replace(c))
+			clean[i] = fitCell(display.Printable(tableSpaces.Replace(c)), i == len(cells)-1)
 		}
 		_, err := fmt.Fprintln(w, strings.Join(clean, "\t"))
 		return err
