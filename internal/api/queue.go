@@ -159,7 +159,8 @@ type QueueRetry struct {
 
 // QueueRetried is the result of a request to retry.
 type QueueRetried struct {
-	Retried int `json:"retried"` // The number of retries requested. Items that had already left the queue are not counted
+	Retried  int      `json:"retried"`   // The number of retries requested
+	NotFound []string `json:"not_found"` // The IDs that are not in the queue, and so were not retried
 }
 
 // QueueDismissal removes items from the work queue.

@@ -115,9 +115,14 @@ func (c *queueRetry) Run(a *app) error {
 		return err
 	}
 	if c.Output == "json" {
-		return a.rawJSON(body)
+		err = a.rawJSON(body)
+	} else {
+		err = a.printLine("%d of %d will be tried again", result.Retried, len(c.Items))
 	}
-	_, err = fmt.Fprintf(a.stdout, "%d of %d will be tried again\n", result.Retried, len(c.Items))
+	if err == nil && len(result.NotFound) > 0 {
+		return fmt.Errorf("not retried, because no queue item has this ID: %s; list the item IDs with `edigw queue --kind failure`",
+			strings.Join(result.NotFound, ", "))
+	}
 	return err
 }
 

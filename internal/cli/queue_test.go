@@ -47,7 +47,21 @@ func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {
 		select 'search_index', document_id, 'document', partner_id, 'planted' from document limit 1`); err != nil {
 		t.Fatal(err)
 	}
-	run("anna", "failure", "queue retry")
+	document := regexp.MustCompile(`set aside document (\S+)`)
+	advice := regexp.MustCompile("`(edigw queue retry \\w+)`")
+	report := o.do("doctor").out
+	if !document.MatchString(report) || !advice.MatchString(report) {
+		t.Fatalf("doctor names no document or no command:\n%s", report)
+	}
+	documentID := document.FindStringSubmatch(report)[1]
+	for _, format := range []string{"table", "json"} {
+		if r := o.as("anna", "queue", "retry", documentID, "-o", format); r.code != 1 || !strings.Contains(r.stderr, documentID) {
+			t.Errorf("retrying an ID that is no item: exit %d\n%s%s", r.code, r.out, r.stderr)
+		}
+	}
+	if listed, advised := run("anna", "failure", "queue retry"), advice.FindStringSubmatch(report)[1]; listed != advised {
+		t.Errorf("doctor advises %q, and the queue %q", advised, listed)
+	}
 	wait.Until(t, "the job has retried the document", func() bool {
 		return !strings.Contains(o.as("anna", "queue", "--kind", "failure").out, "queue retry")
 	})

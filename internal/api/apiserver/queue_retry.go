@@ -32,5 +32,8 @@ func (c *call) retryQueueItems() error {
 			return err
 		}
 	}
-	return c.reply(http.StatusOK, api.QueueRetried{Retried: len(chosen)})
+	notFound := slices.DeleteFunc(asked.Items, func(id string) bool {
+		return slices.ContainsFunc(chosen, func(w status.Work) bool { return w.ID == id })
+	})
+	return c.reply(http.StatusOK, api.QueueRetried{Retried: len(chosen), NotFound: notFound})
 }

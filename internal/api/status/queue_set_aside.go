@@ -28,7 +28,7 @@ func (s *problemSearch) setAsideDocuments(ctx context.Context) error {
 		subjects[documents.Ref{Partner: h.Partner, ID: h.ID}] = api.Subject{Supplier: h.Supplier.Name, Number: h.Number}
 	}
 	for i, d := range list {
-		item := api.QueueItem{ID: itemID(api.CauseJobFailed, d.Job, d.ID), Kind: api.QueueFailure, Cause: api.CauseJobFailed,
+		item := api.QueueItem{ID: SetAsideItemID(d), Kind: api.QueueFailure, Cause: api.CauseJobFailed,
 			Risk: "high", Partner: d.Partner, Subject: subjects[refs[i]], Since: d.Since, Retryable: true,
 			Summary: locale.Say("queue.job_failed", d.Job), Page: pageOfSetAside(d.Document)}
 		if d.Due {
@@ -38,6 +38,9 @@ func (s *problemSearch) setAsideDocuments(ctx context.Context) error {
 	}
 	return nil
 }
+
+// SetAsideItemID returns the ID of the queue item about d.
+func SetAsideItemID(d projection.SetAside) string { return itemID(api.CauseJobFailed, d.Job, d.ID) }
 
 func pageOfSetAside(d projection.Document) string {
 	switch d.Subject {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/projection"
 )
@@ -14,7 +15,7 @@ const maxSetAsideShown = 10
 
 // setAsideDocuments names the documents that background jobs have set aside.
 func (d *doctor) setAsideDocuments(ctx context.Context, pool *pgxpool.Pool) {
-	const check, remedy = "background jobs", "see `edigw queue --kind failure`, and then run `edigw queue retry`"
+	const check = "background jobs"
 	list, err := projection.ListSetAside(ctx, pool, "")
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)
@@ -24,9 +25,10 @@ func (d *doctor) setAsideDocuments(ctx context.Context, pool *pgxpool.Pool) {
 		d.Pass(check, "no document is set aside")
 	}
 	for _, s := range list[:min(len(list), maxSetAsideShown)] {
+		remedy := "fix the cause, and then run `edigw queue retry " + status.SetAsideItemID(s) + "`"
 		d.Fail(check, remedy, "%s set aside %s at %s: %s", s.Job, s.Document, display.Time(s.Since), display.Printable(s.Error))
 	}
 	if more := len(list) - maxSetAsideShown; more > 0 {
-		d.Fail(check, remedy, "%d more documents are set aside", more)
+		d.Fail(check, "list them with `edigw queue --kind failure`", "%d more documents are set aside", more)
 	}
 }
