@@ -44,12 +44,12 @@ func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {
 	}
 
 	if _, err := pgtest.Pool(t, o.url).Exec(t.Context(), `insert into job_set_aside (job, subject_id, subject, partner_id, error)
-		select 'search_index', document_id, 'document', partner_id, 'planted' from document limit 1`); err != nil {
+		select 'seller_index', document_id, 'document', partner_id, 'planted' from document limit 1`); err != nil {
 		t.Fatal(err)
 	}
 	document := regexp.MustCompile(`set aside document (\S+)`)
 	advice := regexp.MustCompile("`(edigw queue retry \\w+)`")
-	report := o.do("doctor").out
+	report := o.do("doctor", "--database-url", o.url).out
 	if !document.MatchString(report) || !advice.MatchString(report) {
 		t.Fatalf("doctor names no document or no command:\n%s", report)
 	}
