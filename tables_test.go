@@ -163,8 +163,9 @@ var readers = map[string][]string{
 	"internal/payables/payment": {"document"},                                         // for the partner of an invoice that has no status
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery"},
-	"internal/inbound/held":          {"payload", "inbox"}, // a description is deleted with them
-	"internal/projection/conversion": {"node"},             // for the last checkpoint of an earlier release
+	"internal/inbound/held":          {"payload", "inbox"},                        // a description is deleted with them
+	"internal/projection":            {"document", "outbound_message", "payload"}, // a record of a failed job is deleted with them
+	"internal/projection/conversion": {"node"},                                    // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"service_health", "report_recount", "node", "node_return", "source_status"}, // for the timers and heartbeats of the wake-up
 	"internal/projection/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table

@@ -3,7 +3,7 @@
 create table job_set_aside (
     job        text collate "C" not null,
     subject_id uuid not null,
-    subject    text not null, -- document, outbound, delivery or original
+    subject    text not null, -- document, outbound, delivery, original or backlog
     partner_id text collate "C" not null,
     error      text not null,
     attempts   integer not null default 1,

@@ -63,6 +63,7 @@ func (r *run) runSteps(ctx context.Context) error {
 		r.purgePartitions,             // step 5
 		r.releaseHeld,                 // step 6
 		r.purgeDescriptions,           // step 6
+		r.purgeSetAside,               // step 6
 		r.purgeRecords,                // step 7
 		r.purgeReports,                // step 7
 		r.purgeArchive,                // step 8

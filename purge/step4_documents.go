@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/payables"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/months"
 )
@@ -154,6 +155,9 @@ func (r *run) purgeGaps(ctx context.Context) error {
 		return false, habits.PurgeGaps(ctx, tx, before)
 	})
 }
+
+// purgeSetAside deletes the records of failed jobs whose subject has gone.
+func (r *run) purgeSetAside(ctx context.Context) error { return projection.Forget(ctx, r.Pool) }
 
 // purgeDescriptions deletes the descriptions of held messages whose payloads or keys have gone.
 func (r *run) purgeDescriptions(ctx context.Context) error {

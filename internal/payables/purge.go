@@ -16,7 +16,6 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/months"
 )
 
@@ -86,9 +85,6 @@ func forgetDocuments(ctx context.Context, tx pgx.Tx, expired []documents.Due) er
 		if err := matching.Forget(ctx, tx, partner, ids[partner]); err != nil {
 			return err
 		}
-		if err := projection.Forget(ctx, tx, ids[partner]); err != nil {
-			return err
-		}
 		if err := respond.Forget(ctx, tx, partner, ids[partner]); err != nil {
 			return err
 		}
@@ -128,9 +124,6 @@ func forgetSent(ctx context.Context, tx months.Querier, partner string, messages
 		select to_char(max(m.created_at) at time zone 'UTC', 'YYYY-MM-DD') from outbound_message m
 		where m.partner_id = $1 and m.outbound_id = any ($2) and m.class in ('order', ''))`), partner, messages); err != nil {
 		return fmt.Errorf("note the purge of unchecked orders: %w", err)
-	}
-	if err := projection.Forget(ctx, tx, messages); err != nil {
-		return err
 	}
 	return matching.ForgetSent(ctx, tx, partner, messages)
 }

@@ -3,6 +3,7 @@ package projection
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,8 +19,8 @@ import (
 // Attempt is one call of a [Step]. It limits the documents that the step handles, and notes them, so that a failure can
 // be attributed to one.
 type Attempt struct {
-	// Retry, if not nil, is the only document to handle. The retry has succeeded if the step returns no error and does not
-	// report the partner as unfinished.
+	// Retry, if not nil, is the only document to handle. The retry has succeeded if the step has narrowed the partner's
+	// page, returns no error and does not report the partner as unfinished.
 	Retry *Document
 
 	guard    *Guard
@@ -31,6 +32,30 @@ type Attempt struct {
 	count map[string]int // of the events and documents of each partner
 
 	involved []Document // see Involve
+
+	turn  sync.Mutex // see Exclusive
+	ended bool
+}
+
+var errAbandoned = errors.New("the attempt has been abandoned")
+
+// Exclusive calls f, which must not block, unless the attempt has been abandoned. The pass does not continue meanwhile. A
+// step may outlive its pass, so it uses the state of its job only in f: to copy it at the start, and to publish the copy
+// after success.
+func (a *Attempt) Exclusive(f func()) error {
+	a.turn.Lock()
+	defer a.turn.Unlock()
+	if a.ended {
+		return errAbandoned
+	}
+	f()
+	return nil
+}
+
+func (a *Attempt) end() {
+	a.turn.Lock()
+	defer a.turn.Unlock()
+	a.ended = true
 }
 
 // eventSubject has the fields that name the document of an event.

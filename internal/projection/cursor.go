@@ -88,14 +88,12 @@ func (c Cursors) ReadPages(ctx context.Context, pool *pgxpool.Pool, ids, types [
 // has moved their cursor. The keys of a lock are the hashtext of space and of lockOf(partner). Unlike a row lock, it gives
 // the transaction no ID, which would delay the event feed.
 //
-// Claim also makes the rest of tx use cached plans with index lookups, which suit a page whatever the statistics say.
+// Claim also calls [UseIndexes].
 func (c Cursors) Claim(ctx context.Context, tx pgx.Tx, pages map[string]*Page, start outbox.Place,
 	space string, lockOf func(partner string) string,
 ) ([]string, error) {
-	if _, err := tx.Exec(ctx, `
-		select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_hashjoin', 'off', true),
-			set_config('enable_mergejoin', 'off', true), set_config('enable_material', 'off', true)`); err != nil {
-		return nil, fmt.Errorf("configure the planner: %w", err)
+	if err := UseIndexes(ctx, tx); err != nil {
+		return nil, err
 	}
 	ids := slices.Sorted(maps.Keys(pages))
 	locks := make([]string, len(ids))
@@ -113,6 +111,16 @@ func (c Cursors) Claim(ctx context.Context, tx pgx.Tx, pages map[string]*Page, s
 		return nil, err
 	}
 	return slices.DeleteFunc(locked, func(id string) bool { return now[id] != pages[id].From }), nil
+}
+
+// UseIndexes makes the rest of tx use cached plans with index lookups, which suit a page whatever the statistics say.
+func UseIndexes(ctx context.Context, tx pgx.Tx) error {
+	if _, err := tx.Exec(ctx, `
+		select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_hashjoin', 'off', true),
+			set_config('enable_mergejoin', 'off', true), set_config('enable_material', 'off', true)`); err != nil {
+		return fmt.Errorf("configure the planner: %w", err)
+	}
+	return nil
 }
 
 // Reached reports whether a cursor is at or after the place of an event.

@@ -59,10 +59,11 @@ type networkError interface {
 }
 
 // concernsAll reports whether an error points at the database, its schema, the network or a file system. A program
-// limit (SQLSTATE class 54), such as the size of an index entry, points at the data.
+// limit (SQLSTATE class 54), such as the size of an index entry, points at the data. So does an internal error (class
+// XX), such as a corrupt row or an oversized allocation.
 func concernsAll(err error) bool {
 	if pgtx.SQLState(err) != "" {
-		return pgtx.IsInfrastructure(err) && !pgtx.HasState(err, "54")
+		return pgtx.IsInfrastructure(err) && !pgtx.HasState(err, "54", "XX")
 	}
 	_, ofNetwork := errors.AsType[networkError](err)
 	_, ofFile := errors.AsType[*fs.PathError](err)
@@ -95,6 +96,7 @@ func Extend(ctx context.Context, extra time.Duration) {
 // attempt calls work with a time limit, and marks a failure that no document has caused as [Environmental].
 func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) error {
 	timeout := cmp.Or(faultsOf(ctx).Timeout, g.Timeout, attemptTimeout)
+	began := time.Now()
 	limit := time.NewTimer(timeout)
 	defer limit.Stop()
 	ctx = context.WithValue(ctx, extendKey{}, func(extra time.Duration) { limit.Reset(timeout + extra) })
@@ -113,18 +115,18 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 	var failure error
 	select {
 	case err := <-done:
-		return g.classify(ctx, err, timeout)
+		return g.classify(ctx, err, began, timeout)
 	case <-ctx.Done():
 		failure = Environmental(ctx.Err())
 	case <-limit.C:
 		// The attempt is still running, so a lock that it waits for is still visible.
-		failure = g.classify(ctx, overdue, timeout)
+		failure = g.classify(ctx, overdue, began, timeout)
 	}
 	stop()
 	select {
 	case err := <-done:
-		if err == nil {
-			return nil
+		if err == nil || IsEnvironmental(err) {
+			return err
 		}
 	case <-time.After(min(stopGrace, timeout)):
 		// A wait for the database would have ended with the context. The probe may have failed because this attempt holds
@@ -136,14 +138,14 @@ func (g *Guard) attempt(ctx context.Context, work func(context.Context) error) e
 	return failure
 }
 
-func (g *Guard) classify(ctx context.Context, err error, timeout time.Duration) error {
+func (g *Guard) classify(ctx context.Context, err error, began time.Time, timeout time.Duration) error {
 	switch {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
 		return Environmental(err)
 	case isTimeout(err):
-		if obstacle := g.probe(ctx, timeout/2); obstacle != nil {
+		if obstacle := g.probe(ctx, began, timeout/2); obstacle != nil {
 			return Environmental(errors.Join(err, obstacle))
 		}
 	case concernsAll(err):
@@ -152,9 +154,11 @@ func (g *Guard) classify(ctx context.Context, err error, timeout time.Duration) 
 	return err
 }
 
-// probe returns an error if the database explains a timeout: it does not respond, or a statement has been waiting for a
-// lock or a standby for the given time.
-func (g *Guard) probe(ctx context.Context, waited time.Duration) error {
+// probe returns an error if the database explains a timeout: it does not respond, or a statement that may belong to the
+// attempt has been waiting for a lock or a standby for the given time. The attempt's backends are not known, because it uses
+// the pool and possibly PgBouncer. So a statement counts if it has the gateway's application name, and is at most that much
+// older than the attempt. One that waits for hours therefore excuses no later attempt.
+func (g *Guard) probe(ctx context.Context, began time.Time, waited time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	var blocked bool
@@ -162,7 +166,9 @@ func (g *Guard) probe(ctx context.Context, waited time.Duration) error {
 		select exists (
 			select from pg_stat_activity
 			where datname = current_database() and (wait_event_type = 'Lock' or wait_event = 'SyncRep')
-				and query_start < pg_catalog.clock_timestamp() - $1::interval)`, waited).Scan(&blocked); err != nil {
+				and application_name = current_setting('application_name')
+				and pg_catalog.clock_timestamp() - query_start between $1::interval and $2::interval)`,
+		waited, time.Since(began)+waited).Scan(&blocked); err != nil {
 		return fmt.Errorf("check the database: %w", err)
 	}
 	if blocked {
@@ -182,6 +188,9 @@ func TransactWith(ctx context.Context, pool *pgxpool.Pool, options pgx.TxOptions
 	abandoned, isGuarded := ctx.Value(abandonedKey{}).(context.Context)
 	if !isGuarded {
 		return pgx.BeginTxFunc(ctx, pool, options, work)
+	}
+	if err := ctx.Err(); err != nil { // the work has used up the time, not the wait for a connection
+		return err
 	}
 	pooled, err := pool.Acquire(ctx)
 	if err != nil {

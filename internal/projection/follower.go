@@ -3,7 +3,6 @@ package projection
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -20,6 +19,9 @@ const (
 // others. It stores nothing: after a start or a restore, it visits every partner once. The zero value is ready to use.
 // It is not safe for concurrent use.
 type Follower struct {
+	// Prepare, if not nil, is called before the steps of a pass, with the partners that it will visit. It has no time limit.
+	Prepare func(ctx context.Context, partners []string) error
+
 	watch   outbox.FeedWatch
 	pending map[string]bool
 	suspect map[string]int // after a failure, how many of a partner's documents are still to be handled one at a time
@@ -34,7 +36,7 @@ type Outcome struct {
 }
 
 // Step handles one page for some partners. It calls [Attempt.Narrow], and writes with [Transact]. If it fails, it must be
-// safe to repeat.
+// safe to repeat. It shares state with other steps only through [Attempt.Exclusive].
 type Step func(ctx context.Context, partners []string, a *Attempt) (Outcome, error)
 
 // Add makes the next pass visit the partners.
@@ -59,11 +61,19 @@ func (f *Follower) Pass(ctx context.Context, g *Guard, types []string, known fun
 		return false, ErrWaiting
 	}
 	f.Add(slices.Collect(maps.Keys(latest))...)
+	for _, d := range g.due {
+		f.Add(d.Partner)
+	}
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(f.pending)), func(id string) bool { return !known(id) })
+	if f.Prepare != nil {
+		if err := f.Prepare(ctx, ids); err != nil {
+			return false, err
+		}
+	}
 	var total Outcome
 	err = f.visitAll(ctx, g, ids, step, &total)
 	for _, d := range g.due {
-		if known(d.Partner) && !IsEnvironmental(err) {
+		if known(d.Partner) && !g.hasBacklogAside(d.Partner) && !IsEnvironmental(err) {
 			err = errors.Join(err, f.retry(ctx, g, d, step))
 		}
 	}
@@ -79,9 +89,26 @@ func (f *Follower) Visit(ctx context.Context, g *Guard, ids []string, step Step)
 	return f.visitAll(ctx, g, ids, step, &Outcome{})
 }
 
-// visitAll visits the partners together, and then those that have been part of a failure one by one.
+// visitAll visits the partners together, and then those that have been part of a failure one by one. A partner whose
+// backlog is set aside waits for its retry.
 func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step Step, total *Outcome) (failures error) {
-	together := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return f.suspect[id] > 0 })
+	if f.suspect == nil {
+		f.suspect = map[string]int{}
+	}
+	var ready, together []string
+	for _, id := range ids {
+		if g.hasBacklogAside(id) {
+			if !slices.Contains(g.due, backlogOf(id)) {
+				total.Waiting = true
+				continue
+			}
+			f.suspect[id] = max(f.suspect[id], 1)
+		}
+		ready = append(ready, id)
+		if f.suspect[id] == 0 {
+			together = append(together, id)
+		}
+	}
 	for chunk := range slices.Chunk(together, PagePartners) {
 		a := &Attempt{guard: g}
 		o, err := a.run(ctx, chunk, step)
@@ -92,15 +119,12 @@ func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step St
 			f.record(ctx, chunk, o, total)
 			continue
 		}
-		if f.suspect == nil {
-			f.suspect = map[string]int{}
-		}
 		_, count := a.handled()
 		for _, id := range chunk {
 			f.suspect[id] = max(count[id], 1)
 		}
 	}
-	for _, id := range ids {
+	for _, id := range ready {
 		if f.suspect[id] > 0 && !IsEnvironmental(failures) {
 			failures = errors.Join(failures, f.visitAlone(ctx, g, id, step, total))
 		}
@@ -108,13 +132,19 @@ func (f *Follower) visitAll(ctx context.Context, g *Guard, ids []string, step St
 	return failures
 }
 
-// visitAlone handles one document of a partner, and sets it aside if that fails.
+// visitAlone handles one document of a partner, and sets it aside if that fails. If the step fails before it has a
+// document, the partner's backlog is set aside. Nothing can pass that, so its automatic retries never end.
 func (f *Follower) visitAlone(ctx context.Context, g *Guard, id string, step Step, total *Outcome) error {
 	a := &Attempt{guard: g, single: true}
 	o, err := a.run(ctx, []string{id}, step)
 	docs, count := a.handledIfSingle()
 	if err != nil && len(docs) == 0 {
-		return fmt.Errorf("partner %s: %w", id, err)
+		return g.settle(ctx, backlogOf(id), Transient(err))
+	}
+	if g.hasBacklogAside(id) {
+		if err := g.settle(ctx, backlogOf(id), nil); err != nil {
+			return err
+		}
 	}
 	if err != nil {
 		err = a.settle(ctx, docs[0], err)
@@ -139,7 +169,8 @@ func (f *Follower) retry(ctx context.Context, g *Guard, d Document, step Step) e
 	a := &Attempt{guard: g, single: true, Retry: &d}
 	o, err := a.run(ctx, []string{d.Partner}, step)
 	f.Add(d.Partner) // the retry may have caused further work
-	if err == nil && len(o.Unfinished) > 0 {
+	docs, _ := a.handled()
+	if handled := slices.Contains(docs, d) && len(o.Unfinished) == 0; err == nil && !handled {
 		return nil
 	}
 	return a.settle(ctx, d, err)
@@ -159,6 +190,7 @@ func (f *Follower) record(ctx context.Context, ids []string, o Outcome, total *O
 }
 
 func (a *Attempt) run(ctx context.Context, ids []string, step Step) (Outcome, error) {
+	defer a.end()
 	a.count = map[string]int{}
 	a.identify = faultsOf(ctx).Inject != nil
 	var o Outcome

@@ -50,13 +50,17 @@ func NewGuard(ctx context.Context, pool *pgxpool.Pool, job string) (*Guard, erro
 // IsSetAside reports whether a document was set aside when the pass began.
 func (g *Guard) IsSetAside(id uuid.UUID) bool { return g.aside[id] }
 
+func (g *Guard) hasBacklogAside(partner string) bool {
+	return len(g.aside) > 0 && g.aside[backlogOf(partner).ID]
+}
+
 // Due returns the documents that are due for a retry.
 func (g *Guard) Due() []Document { return slices.Clone(g.due) }
 
 // Skipped returns the documents that are set aside, for a query to exclude. The result is not nil.
 func (g *Guard) Skipped() []uuid.UUID { return slices.AppendSeq([]uuid.UUID{}, maps.Keys(g.aside)) }
 
-// Work handles documents. It must be safe to repeat.
+// Work handles documents. It must be safe to repeat, and may outlive its pass, so it must not share unlocked state.
 type Work func(context.Context, []Document) error
 
 // Scan retries the documents that are due, and then calls pass. The function that pass receives is like [Guard.Each], but

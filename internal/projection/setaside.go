@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/internal/platform/paymentchecks"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -23,6 +24,9 @@ const (
 	Sent     Subject = "outbound" // an outbound message
 	Delivery Subject = "delivery" // a delivery in the journal, or a decision on one
 	Original Subject = "original" // a stored payload
+
+	// Backlog is the work of a partner that precedes its next document, and whose failure cannot be attributed to one.
+	Backlog Subject = "backlog"
 )
 
 // Document is the smallest unit of work that a job can set aside.
@@ -32,7 +36,14 @@ type Document struct {
 	ID      uuid.UUID
 }
 
+func backlogOf(partner string) Document {
+	return Document{Backlog, partner, uuid.NewSHA1(uuid.Nil, []byte(partner))}
+}
+
 func (d Document) String() string {
+	if d.Subject == Backlog {
+		return "the backlog of partner " + d.Partner
+	}
 	return fmt.Sprintf("%s %s of partner %s", d.Subject, d.ID, d.Partner)
 }
 
@@ -59,11 +70,14 @@ type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// ListSetAside returns the documents that a job has set aside, oldest first. An empty name selects all jobs.
+// ListSetAside returns the documents that a job has set aside, oldest first. None is due while payment checks
+// are off and suspend the job for its partner. An empty name selects the documents to report: those of all jobs, except the
+// suspended ones.
 func ListSetAside(ctx context.Context, q pgrows.Querier, job string) ([]SetAside, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[SetAside], `
-		select job, subject, partner_id, subject_id, error, since, coalesce(retry_at <= now(), false)
-		from job_set_aside where $1 in ('', job) order by since, subject_id`, job)
+		select job, subject, partner_id, subject_id, error, since, coalesce(retry_at <= now(), false) and not suspended
+		from (select *, `+paymentchecks.SuspendsJob+` as suspended from job_set_aside) as s
+		where job = $1 or $1 = '' and not suspended order by since, subject_id`, job)
 	if err != nil {
 		return nil, fmt.Errorf("list the documents that are set aside: %w", err)
 	}
@@ -71,10 +85,10 @@ func ListSetAside(ctx context.Context, q pgrows.Querier, job string) ([]SetAside
 }
 
 // delaysAfter returns the waits before the automatic retries, which clear a failure that had a passing cause. A timeout
-// is not retried automatically, because each attempt would delay the job again.
+// gets only the long ones, because each attempt may delay the job again.
 func delaysAfter(cause error) []time.Duration {
 	if isTimeout(cause) {
-		return nil
+		return []time.Duration{10 * time.Minute, time.Hour}
 	}
 	return []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour}
 }
@@ -112,16 +126,21 @@ func Resolve(ctx context.Context, q Execer, job string, id uuid.UUID) error {
 	return nil
 }
 
-// Forget deletes the records of documents or outbound messages that are being purged.
-func Forget(ctx context.Context, q Execer, ids []uuid.UUID) error {
-	if _, err := q.Exec(ctx, `delete from job_set_aside where subject_id = any ($1)`, ids); err != nil {
+// Forget deletes the records whose document, outbound message or payload has been purged, by this release or an earlier one.
+func Forget(ctx context.Context, q Execer) error {
+	if _, err := q.Exec(ctx, `
+		delete from job_set_aside s where case subject
+			when $1 then not exists (select from document where partner_id = s.partner_id and document_id = s.subject_id offset 0)
+			when $2 then not exists (select from outbound_message where partner_id = s.partner_id and outbound_id = s.subject_id offset 0)
+			when $3 then not exists (select from payload where partner_id = s.partner_id and payload_id = s.subject_id offset 0)
+		end`, Received, Sent, Original); err != nil {
 		return fmt.Errorf("purge the records of documents that are set aside: %w", err)
 	}
 	return nil
 }
 
-// QueueForgetDeliveries deletes the records of a partner's deliveries and originals that were set aside before the given time.
+// QueueForgetDeliveries deletes the records of a partner's deliveries and backlogs that were set aside before the given time.
 func QueueForgetDeliveries(b *pgx.Batch, partner string, before time.Time) {
 	b.Queue(`delete from job_set_aside where subject in ($1, $2) and partner_id = $3 and since < $4`,
-		Delivery, Original, partner, before)
+		Delivery, Backlog, partner, before)
 }

@@ -104,14 +104,26 @@ func (m *Matcher) step(ctx context.Context, ids []string, attempt *projection.At
 	if err != nil {
 		return o, err
 	}
+	var indexed map[string]bool
+	var catchingUp bool
+	if err := attempt.Exclusive(func() { indexed, catchingUp = maps.Clone(m.indexed), m.catchingUp }); err != nil {
+		return o, err
+	}
+	if indexed == nil {
+		indexed = map[string]bool{}
+	}
 	defer func() {
-		if err == nil { // a cursor now shows that the other partners are in scope
-			woken := m.noteScope(ids, ordering)
+		if err != nil {
+			return
+		}
+		err = attempt.Exclusive(func() {
+			m.indexed = indexed
+			woken := m.noteScope(ids, ordering) // a cursor now shows that the other partners are in scope
 			m.follower.Add(woken...)
 			o.More = o.More || len(woken) > 0
-		}
+		})
 	}()
-	ready, err := m.indexBacklog(ctx, ordering, &o)
+	ready, err := m.indexBacklog(ctx, ordering, indexed, &o)
 	if err != nil {
 		return o, err
 	}
@@ -121,7 +133,7 @@ func (m *Matcher) step(ctx context.Context, ids []string, attempt *projection.At
 	}
 	attempt.Narrow(pages)
 	maps.DeleteFunc(pages, func(id string, page *projection.Page) bool {
-		return page.Next == page.From && attempt.Retry == nil && !m.catchingUp
+		return page.Next == page.From && attempt.Retry == nil && !catchingUp
 	})
 	o.Advanced = o.Advanced || len(pages) > 0 || len(ordering) < all
 	if len(pages) == 0 {

@@ -126,9 +126,11 @@ func (m *Matcher) colleagues(ids []string) []string {
 }
 
 // indexBacklog indexes a page of the earlier documents of the partners' organisations. It returns the partners whose
-// organisation has none left. The others must wait, because any partner may have billed their orders.
-func (m *Matcher) indexBacklog(ctx context.Context, ids []string, o *projection.Outcome) (ready []string, err error) {
-	unknown := slices.DeleteFunc(m.colleagues(ids), func(id string) bool { return m.indexed[id] })
+// organisation has none left. The others must wait, because any partner may have billed their orders. It updates
+// indexed, which is the step's copy of Matcher.indexed.
+func (m *Matcher) indexBacklog(ctx context.Context, ids []string, indexed map[string]bool, o *projection.Outcome,
+) (ready []string, err error) {
+	unknown := slices.DeleteFunc(m.colleagues(ids), func(id string) bool { return indexed[id] })
 	backlog, err := m.readBacklog(ctx, unknown)
 	if err == nil && len(backlog) > 0 {
 		if o.Advanced, err = m.indexPage(ctx, backlog[:min(len(backlog), projection.PagePartners)]); err == nil {
@@ -138,15 +140,12 @@ func (m *Matcher) indexBacklog(ctx context.Context, ids []string, o *projection.
 	if err != nil {
 		return nil, err
 	}
-	if m.indexed == nil {
-		m.indexed = map[string]bool{}
-	}
 	for _, id := range unknown {
-		m.indexed[id] = true
+		indexed[id] = true
 	}
 	dir, waiting := directory(m.Partner), map[string]bool{}
 	for _, r := range backlog {
-		m.indexed[r.Partner] = false
+		indexed[r.Partner] = false
 		waiting[dir.organisation(r.Partner)] = true
 		o.More = o.Advanced
 	}

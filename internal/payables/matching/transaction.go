@@ -33,7 +33,7 @@ const (
 	// the reading of lines.
 	maxAttempts = 20
 	// After unsteadyTimeout, the limit is minAttempts. Orders that keep changing must not use up the job's time limit, because
-	// a timeout is not retried.
+	// the retries of a timeout are late and few.
 	unsteadyTimeout = 15 * time.Second
 	minAttempts     = 3
 )

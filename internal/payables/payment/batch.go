@@ -16,19 +16,17 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/partners"
 )
 
 // batch is the transaction of one step of the projection.
 type batch struct {
-	*Projection
+	*pass
 	projection.Outcome
-	attempt  *projection.Attempt
-	partners map[string]*partners.Partner // of its own pass, which an abandoned step outlives
-	tx       pgx.Tx
-	claimed  []string // the partners that it works on
-	pages    map[string]*projection.Page
-	matched  map[string]outbox.Place // the progress of matching
+	attempt *projection.Attempt
+	tx      pgx.Tx
+	claimed []string // the partners that it works on
+	pages   map[string]*projection.Page
+	matched map[string]outbox.Place // the progress of matching
 
 	comparisons *matching.Comparisons
 	compared    map[uuid.UUID]bool // its own copy, which replaces that of the projection if the step succeeds
@@ -38,12 +36,11 @@ type batch struct {
 
 	unverified documents.Refs // due, but their orders have to be compared first
 	outdated   bool           // see awaitsVerdict
+	backlogged []string       // see awaitBacklogs
 }
 
 func (b *batch) run(ctx context.Context) error {
-	if more, err := b.indexBacklog(ctx); err != nil || more {
-		b.More = true
-		b.Unfinished = append(b.Unfinished, b.claimed...)
+	if err := b.awaitBacklogs(ctx); err != nil || len(b.claimed) == 0 {
 		return err
 	}
 	b.attempt.Narrow(b.pages, outbox.DocumentSuperseded) // a cancellation must leave the invoice due

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -27,7 +28,8 @@ import (
 type Projection struct {
 	*Store
 	Matcher *matching.Matcher
-	// IndexHeld, if not nil, makes the numbers of held orders visible; see gateway.Gateway.IndexHeldNumbers.
+	// IndexHeld, if not nil, makes the numbers of held orders visible; see indexes.Indexer.HeldNumbers. It must limit its
+	// own time.
 	IndexHeld func(context.Context) error
 	// Log, if not nil, keeps each new status outside the database.
 	Log func(*Record)
@@ -39,8 +41,21 @@ type Projection struct {
 	follower  projection.Follower
 	partners  map[string]*partners.Partner // as of the current pass
 	revisions map[string]revisions         // likewise
-	registers map[string]int64             // likewise
 	compared  map[uuid.UUID]bool           // see needsComparison
+}
+
+// pass is one call of Pass. Its steps may outlive it, so they read its maps and not those of the projection.
+type pass struct {
+	*Projection
+	partners  map[string]*partners.Partner
+	revisions map[string]revisions
+	registers map[string]int64
+
+	heldBefore uint64 // see indexHeld
+
+	// The steps ask for work that must not count against their own invoices.
+	needsCatchUp bool            // see awaitsVerdict
+	backlogs     map[string]bool // the organisations that wait for indexBacklogs
 }
 
 // Job is the name of the projection.
@@ -72,7 +87,6 @@ func (j *Projection) Pass(ctx context.Context) (more bool, err error) {
 	if err := errors.Join(errChanged, errDue, errRegisters); err != nil {
 		return false, err
 	}
-	j.registers = registers
 	previous := j.revisions
 	j.partners = make(map[string]*partners.Partner, len(previous))
 	j.revisions = make(map[string]revisions, len(previous))
@@ -112,48 +126,74 @@ func (j *Projection) Pass(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return j.follower.Pass(ctx, guard, eventTypes, func(id string) bool { return j.partners[id] != nil }, j.step)
+	p := &pass{Projection: j, partners: j.partners, revisions: j.revisions, registers: registers, backlogs: map[string]bool{}}
+	j.follower.Prepare = p.indexHeld
+	more, err = j.follower.Pass(ctx, guard, eventTypes, func(id string) bool { return p.partners[id] != nil }, p.step)
+	indexed, failure := p.indexBacklogs(ctx)
+	if p.needsCatchUp {
+		failure = errors.Join(failure, j.Matcher.CatchUp(ctx))
+	}
+	if (indexed || failure != nil) && errors.Is(err, projection.ErrWaiting) {
+		err = nil
+	}
+	return more || indexed, errors.Join(err, failure)
+}
+
+// indexHeld makes the numbers of held orders visible. That covers every order that preceded an event whose transaction ID is
+// below heldBefore.
+func (p *pass) indexHeld(ctx context.Context, ids []string) error {
+	p.heldBefore = math.MaxUint64
+	if p.IndexHeld == nil || !slices.ContainsFunc(ids, func(id string) bool { return !p.partners[id].PaymentChecksOff }) {
+		return nil
+	}
+	if err := p.Pool.QueryRow(ctx, `select pg_snapshot_xmin(pg_current_snapshot())`).Scan(&p.heldBefore); err != nil {
+		return fmt.Errorf("read the end of the event feed: %w", err)
+	}
+	if err := p.IndexHeld(ctx); err != nil && ctx.Err() == nil { // one unreadable payload must not stop all payments
+		p.Matcher.Log.Error("failed to read the order numbers of held interchanges", "err", err)
+	}
+	return nil
 }
 
 // step handles one page for some partners in one transaction.
-func (j *Projection) step(ctx context.Context, ids []string, attempt *projection.Attempt) (projection.Outcome, error) {
-	b := &batch{Projection: j, attempt: attempt, partners: j.partners}
+func (p *pass) step(ctx context.Context, ids []string, attempt *projection.Attempt) (projection.Outcome, error) {
+	b := &batch{pass: p, attempt: attempt}
 	all := len(ids)
-	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return j.partners[id].PaymentChecksOff })
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return p.partners[id].PaymentChecksOff })
 	if b.Advanced = len(ids) < all; len(ids) == 0 { // the events of the others are no lag
 		return b.Outcome, nil
 	}
-	began, start, err := readStart(ctx, j.Pool)
+	var compared map[uuid.UUID]bool // never changed once it is published
+	if err := attempt.Exclusive(func() { compared = p.compared }); err != nil {
+		return b.Outcome, err
+	}
+	began, start, err := readStart(ctx, p.Pool)
 	if err != nil {
 		return b.Outcome, err
 	}
-	if b.pages, err = cursors.ReadPages(ctx, j.Pool, ids, eventTypes, start); err != nil {
+	if b.pages, err = cursors.ReadPages(ctx, p.Pool, ids, eventTypes, start); err != nil {
 		return b.Outcome, err
 	}
 	// Read after the pages, so that it covers every order that preceded an invoice in them.
-	if b.matched, err = j.Matcher.Progress(ctx, ids); err != nil {
+	if b.matched, err = p.Matcher.Progress(ctx, ids); err != nil {
 		return b.Outcome, err
 	}
-	arrived := false
 	for id, page := range b.pages {
 		b.Advanced = b.Advanced || page.Next != page.From
 		if start == (outbox.Place{}) {
 			page.Events = slices.DeleteFunc(page.Events, func(e *outbox.Record) bool { return e.At.Before(began) })
 		}
-		if unread := j.awaitMatching(page, b.matched[id]) || page.More; unread && attempt.Retry == nil {
+		tooNew := endPage(page, func(e *outbox.Record) bool { return e.Place.XID >= p.heldBefore })
+		unmatched := endPage(page, func(e *outbox.Record) bool { return p.awaitsMatching(e, b.matched[id]) })
+		if unread := tooNew || unmatched || page.More; unread && attempt.Retry == nil {
 			b.Unfinished = append(b.Unfinished, id)
 		}
-		arrived = arrived || len(page.Events) > 0
 	}
-	if arrived && j.IndexHeld != nil {
-		if err := j.IndexHeld(ctx); err != nil && ctx.Err() == nil { // one unreadable payload must not stop all payments
-			j.Matcher.Log.Error("failed to read the order numbers of held interchanges", "err", err)
-		}
-	}
-	initial, compared := *b, j.compared
-	err = matching.Transact(ctx, j.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
+	initial := *b
+	err = matching.Transact(ctx, p.Pool, func(tx pgx.Tx, comparisons *matching.Comparisons) error {
 		*b = initial
-		b.compared = maps.Clone(compared)
+		b.compared = map[uuid.UUID]bool{}
+		maps.Copy(b.compared, compared)
 		b.tx = tx
 		b.comparisons = comparisons
 		b.claimed, err = cursors.Claim(ctx, tx, b.pages, start, lockSpace, func(id string) string { return b.partners[id].Organisation })
@@ -165,9 +205,10 @@ func (j *Projection) step(ctx context.Context, ids []string, attempt *projection
 	if err == nil {
 		err = b.compareUnverified(ctx)
 	}
-	if err == nil && ctx.Err() == nil { // an abandoned step must not touch the state of later ones
-		j.compared = b.compared
+	if err == nil {
+		err = attempt.Exclusive(b.publish)
 	}
+	b.Waiting = b.Waiting || len(b.backlogged) > 0
 	for _, id := range ids {
 		if !slices.Contains(b.claimed, id) {
 			b.Unfinished = append(b.Unfinished, id)
@@ -176,15 +217,26 @@ func (j *Projection) step(ctx context.Context, ids []string, attempt *projection
 	return b.Outcome, err
 }
 
-// awaitMatching ends a page before the recent documents that matching has not reached, and reports whether it did. It never
-// delays a replacement or cancellation.
-func (j *Projection) awaitMatching(page *projection.Page, matched outbox.Place) bool {
+// publish passes the state of a successful step on.
+func (b *batch) publish() {
+	b.Projection.compared = b.compared
+	b.needsCatchUp = b.needsCatchUp || b.outdated
+	for _, organisation := range b.backlogged {
+		b.backlogs[organisation] = true
+	}
+}
+
+// awaitsMatching reports whether an event announces a recent document that matching has not reached. A replacement or
+// cancellation never waits.
+func (j *Projection) awaitsMatching(e *outbox.Record, matched outbox.Place) bool {
+	return !projection.Reached(matched, e.Place) && e.Type == outbox.DocumentCreated && j.Now().Sub(e.At).Abs() < j.Grace
+}
+
+// endPage ends a page before its last events for which waits is true, and reports whether there were any.
+func endPage(page *projection.Page, waits func(*outbox.Record) bool) bool {
 	n := len(page.Events)
-	for ; n > 0 && j.Grace > 0; n-- {
-		e := page.Events[n-1]
-		if projection.Reached(matched, e.Place) || e.Type != outbox.DocumentCreated || j.Now().Sub(e.At).Abs() >= j.Grace {
-			break
-		}
+	for n > 0 && waits(page.Events[n-1]) {
+		n--
 	}
 	if n == len(page.Events) {
 		return false

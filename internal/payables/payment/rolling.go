@@ -25,20 +25,12 @@ func (b *batch) needsComparison(x *Payment) bool {
 
 // compareUnverified compares the orders of those invoices. It follows the transaction, because matching takes its locks first.
 func (b *batch) compareUnverified(ctx context.Context) error {
-	if b.outdated {
-		if err := b.Matcher.CatchUp(ctx); err != nil {
-			return err
-		}
-	}
 	if len(b.unverified) == 0 {
 		return nil
 	}
 	if done, err := b.Matcher.CompareNow(ctx, b.unverified); !done {
 		b.Waiting = true
 		return err
-	}
-	if b.compared == nil {
-		b.compared = map[uuid.UUID]bool{}
 	}
 	for _, r := range b.unverified {
 		b.compared[r.ID] = true
@@ -47,7 +39,8 @@ func (b *batch) compareUnverified(ctx context.Context) error {
 	return nil
 }
 
-// awaitsVerdict reports whether an old process may have written the verdict of x, which then stays due.
+// awaitsVerdict reports whether an old process may have written the verdict of x, which then stays due. The pass
+// lets matching catch up.
 func (b *batch) awaitsVerdict(a *assessment, x *Payment) bool {
 	if !a.verdicts[x.Document].Outdated || !a.invoices[x.Document].Live {
 		return false

@@ -15,6 +15,10 @@ import (
 // Off is an SQL expression: the array of the partners whose checks are off.
 const Off = `array(select partner_id from partner_payment_checks where on_since is null)`
 
+// SuspendsJob is an SQL condition on the columns job and partner_id: the background job belongs to accounts payable, and
+// does not run for the partner because its checks are off.
+const SuspendsJob = `(job ~ '^(matching|payment|erp|responses|invoice_index)(_|$)' and partner_id = any (` + Off + `))`
+
 // Known is a statement that exempts a transaction from the triggers that keep earlier releases from ignoring the setting.
 const Known = `select set_config('edigw.payment_checks', 'known', true)`
 

@@ -27,7 +27,7 @@ const (
 	documentsPage   = 2000
 	shipmentsPage   = 100
 
-	// numbersTimeout leaves a payment step, which calls HeldNumbers, time for an attempt together and one alone.
+	// numbersTimeout is short because payment statuses wait for HeldNumbers.
 	numbersTimeout = 20 * time.Second
 )
 

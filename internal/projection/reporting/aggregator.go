@@ -34,8 +34,8 @@ type Aggregator struct {
 	Gateway  *gateway.Gateway // provides the pool, clock and log, and reads stored payloads
 	Partners func() []*partners.Partner
 
-	examined map[source]bool // spares a recount from reading payloads again
-	setAside error           // the deliveries that the current pass has set aside
+	examined sourceSet // spares a recount from reading payloads again
+	setAside error     // the deliveries that the current pass has set aside
 }
 
 // CommitLag is the age at which a delivery is counted. Most commit sooner, including the batches of duplicates.

@@ -21,8 +21,6 @@ type source struct {
 	seq int64 // the row's position in its delivery, or the time of the decision
 }
 
-const maxExamined = 20_000
-
 // detected describes a period that detect has examined.
 type detected struct {
 	any    bool                  // something was processed or decided
@@ -36,9 +34,6 @@ func (a *Aggregator) detect(ctx context.Context, from, to time.Time) (detected, 
 
 func (a *Aggregator) detectWith(ctx context.Context, from, to time.Time, run examiner) (found detected, err error) {
 	pool := a.Gateway.Pool
-	if a.examined == nil || len(a.examined) > maxExamined {
-		a.examined = map[source]bool{}
-	}
 	rows := journal.Reader{Pool: pool}
 	if err := rows.EachProcessed(ctx, from, to, func(page []journal.Interchange) error {
 		found.any = true
@@ -99,7 +94,7 @@ func (a *Aggregator) examineProcessed(ctx context.Context, page []journal.Interc
 // examineDelivery records the duplicate invoices in an interchange. The reason is Resent or OtherChannel.
 func (a *Aggregator) examineDelivery(ctx context.Context, d journal.Interchange, reason Reason) error {
 	src := source{d.Delivery, int64(d.Seq)}
-	if a.examined[src] || len(d.SHA256) != 32 {
+	if a.examined.has(src) || len(d.SHA256) != 32 {
 		return nil
 	}
 	asked := dedup.Asked{Ref: dedup.Ref{Partner: d.Partner, ID: d.MessageID}, SHA256: [32]byte(d.SHA256)}
@@ -114,7 +109,9 @@ func (a *Aggregator) examineDelivery(ctx context.Context, d journal.Interchange,
 	if err := x.countAbsorbed(ctx); err != nil {
 		return fmt.Errorf("examine delivery %s: %w", d.Delivery, err)
 	}
-	a.examined[src] = x.variant.State != dedup.Received && x.variant.State != dedup.Dead && x.variant.State != dedup.Partly
+	if isFinal := x.variant.State != dedup.Received && x.variant.State != dedup.Dead && x.variant.State != dedup.Partly; isFinal {
+		a.examined.add(src)
+	}
 	return nil
 }
 
@@ -124,7 +121,7 @@ func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) er
 		return nil
 	}
 	src := source{alert.ID, alert.Decided.At.UnixMicro()}
-	if a.examined[src] {
+	if a.examined.has(src) {
 		return nil
 	}
 	key, err := dedup.Inbox{Pool: a.Gateway.Pool}.Get(ctx, dedup.Ref{Partner: alert.Partner, ID: alert.MessageID})
@@ -149,7 +146,7 @@ func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) er
 			return err
 		}
 	}
-	a.examined[src] = true
+	a.examined.add(src)
 	return nil
 }
 

@@ -209,9 +209,14 @@ func TestThePurgeForgetsWhatWasSetAside(t *testing.T) {
 		select 'search_index', document_id, 'document', partner_id, number from document;
 		insert into job_set_aside (job, subject_id, subject, partner_id, error, since)
 		select 'any', gen_random_uuid(), subject, 'acme', subject, now() - interval '1100 days'
-		from unnest('{delivery,original}'::text[]) as subject`)
+		from unnest('{delivery,backlog}'::text[]) as subject;
+		insert into job_set_aside (job, subject_id, subject, partner_id, error)
+		select 'any', gen_random_uuid(), subject, 'acme', 'purged by an earlier release'
+		from unnest('{document,outbound,original}'::text[]) as subject;
+		insert into job_set_aside (job, subject_id, subject, partner_id, error)
+		select 'archive', payload_id, 'original', partner_id, 'ORIGINAL' from payload limit 1`)
 	r.purge("OLD")
-	if left := r.One(`select string_agg(error, ' ') from job_set_aside`); left != "NEW" {
+	if left := r.One(`select string_agg(error, ' ' order by error) from job_set_aside`); left != "NEW ORIGINAL" {
 		t.Errorf("still set aside: %s", left)
 	}
 }
