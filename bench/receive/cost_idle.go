@@ -133,7 +133,7 @@ type latency struct{ subscriber, erp []float64 }
 // erpSide is one program's part in measureERP.
 type erpSide struct {
 	pipelineRun
-	*costs
+	first    *latency
 	events   chan time.Time // when the subscriber got each document
 	prepared [][]byte       // invoices whose orders have been received
 }
@@ -142,48 +142,50 @@ type erpSide struct {
 const pollingJitter = 2 * time.Second
 
 // measureERP measures an idle gateway with payment checks and an ERP destination: its statements, and then how soon it
-// delivers a first document. It repeats the latter with a second gateway that receives the documents.
+// delivers a first document. In another installation of each program, a second gateway receives the documents. All of
+// them idle at the same time.
 func (p costPlan) measureERP(ctx context.Context, results []costs) (err error) {
-	sides := make([]*erpSide, len(p.programs))
-	runs := make([]*costRun, len(sides))
+	var sides []*erpSide
+	var alone []*costRun
 	for i, program := range p.programs {
-		s := &erpSide{pipelineRun: pipelineRun{pipelineCase: pipelineCase{partners: 1}, program: program}, costs: &results[i]}
-		sides[i], runs[i] = s, &s.costRun
-		defer func() { err = errors.Join(err, s.close()) }()
-		if err := s.prepare(ctx, len(s.first)*p.rounds); err != nil {
-			return err
+		for route := range results[i].first {
+			s := &erpSide{pipelineRun: pipelineRun{pipelineCase: pipelineCase{partners: 1}, program: program}, first: &results[i].first[route]}
+			sides = append(sides, s)
+			defer func() { err = errors.Join(err, s.close()) }()
+			if err := s.prepare(ctx, p.rounds); err != nil {
+				return err
+			}
+			if route == 0 {
+				alone = append(alone, &s.costRun)
+			} else if s.gateway, err = s.startGateway(ctx, program); err != nil {
+				return err
+			}
 		}
 	}
-	idle, err := idleStatements(ctx, runs, p.idle)
+	idle, err := idleStatements(ctx, alone, p.idle)
 	if err != nil {
 		return err
 	}
-	for i, s := range sides {
-		s.idleWithERP = idle[i]
+	for i, rate := range idle {
+		results[i].idleWithERP = rate
+	}
+	for _, s := range sides {
 		if err := s.subscribe(ctx); err != nil {
 			return err
 		}
 	}
-	if err := p.firstDocuments(ctx, sides, 0); err != nil {
-		return err
-	}
-	for _, s := range sides {
-		if s.gateway, err = s.startGateway(ctx, s.program); err != nil {
-			return err
-		}
-	}
-	return p.firstDocuments(ctx, sides, 1)
+	return p.firstDocuments(ctx, sides)
 }
 
-// firstDocuments fills element i of each side's latencies.
-func (p costPlan) firstDocuments(ctx context.Context, sides []*erpSide, i int) error {
+// firstDocuments measures each side's latencies.
+func (p costPlan) firstDocuments(ctx context.Context, sides []*erpSide) error {
 	for round := range p.rounds {
 		if err := sleep(ctx, p.quiet); err != nil {
 			return err
 		}
 		for _, s := range inTurn(sides, round) {
 			time.Sleep(rand.N(pollingJitter))
-			if err := s.timeDocument(ctx, &s.first[i]); err != nil {
+			if err := s.timeDocument(ctx, s.first); err != nil {
 				return fmt.Errorf("%s: %w", s.program, err)
 			}
 		}
