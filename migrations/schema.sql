@@ -1036,6 +1036,7 @@ CREATE TABLE public.held_message (
     payload_sha256 bytea NOT NULL,
     "position" integer NOT NULL,
     revision integer NOT NULL,
+    reader bigint NOT NULL,
     payload_id uuid NOT NULL,
     description bytea NOT NULL,
     detail bytea
@@ -1786,7 +1787,8 @@ CREATE TABLE public.source (
     lease_until timestamp with time zone,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     changed_at timestamp with time zone DEFAULT now() NOT NULL,
-    positions jsonb DEFAULT '{}'::jsonb NOT NULL
+    positions jsonb DEFAULT '{}'::jsonb NOT NULL,
+    lease_xid xid
 );
 
 CREATE TABLE public.source_gap (
@@ -2172,7 +2174,7 @@ ALTER TABLE ONLY public.habit_series
     ADD CONSTRAINT habit_series_pkey PRIMARY KEY (partner_id, series);
 
 ALTER TABLE ONLY public.held_message
-    ADD CONSTRAINT held_message_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, revision, "position");
+    ADD CONSTRAINT held_message_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, reader, revision, "position");
 
 ALTER TABLE ONLY public.inbox
     ADD CONSTRAINT inbox_pkey PRIMARY KEY (partner_id, message_id);
