@@ -1,5 +1,5 @@
 -- +goose Up
--- The documents that a background job has failed to handle. The job skips one until retry_at, or for good if that is null.
+-- The documents that a background job has failed to handle. The job skips one until retry_at, or indefinitely if that is null.
 create table job_set_aside (
     job        text collate "C" not null,
     subject_id uuid not null,
