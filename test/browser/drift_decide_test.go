@@ -202,7 +202,7 @@ func TestDriftSeveralAtOnceAndARule(t *testing.T) {
 	b.sees("Closed by a rule")
 }
 
-// The steps of docs/drift.md.
+// The steps of docs/drift-commands.md.
 func TestDriftFromTheAlertMail(t *testing.T) {
 	t.Parallel()
 	server, mails := driftMailbox(t)
