@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
@@ -16,7 +14,6 @@ import (
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/docread"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 var documentsPages = []Page{
@@ -26,65 +23,6 @@ var documentsPages = []Page{
 	{Method: http.MethodGet, Path: "/documents/{document_id}/download", Role: accounts.Viewer, do: (*visit).documentDownload},
 	{Method: http.MethodGet, Path: "/documents/{document_id}/attachments/{attachment}", Role: accounts.Viewer, do: (*visit).documentAttachment},
 	{Method: http.MethodGet, Path: "/documents/{document_id}/pdf", Role: accounts.Viewer, do: (*visit).documentPDF},
-}
-
-var documentsKind = listKind{
-	filters: []listFilter{
-		{"partner", "partner", ""}, {"number_prefix", "documents.number_prefix", ""}, {"order_reference", "documents.order_number", ""},
-		{"sscc", "messages.document.sscc", ""}, {"batch", "documents.batch_number", ""}, {"class", "messages.type", "documents.class"},
-		{"live", "state", "documents.live"}, {"issue_from", "documents.issue_from", ""}, {"issue_to", "documents.issue_to", ""},
-	},
-	shortcuts: []listShortcut{
-		{"class", "invoice", "section.invoices"}, {"class", "despatch", "lists.despatches"},
-		{"class", "order", "lists.orders"}, {"class", "order_response", "lists.responses"},
-	},
-}
-
-// documentsView is the search form and the documents that it found.
-type documentsView struct {
-	listView[api.DocumentItem]
-	Export string // URL of the export of the filtered list; "" after a search, which the export does not support
-}
-
-func (v *visit) documentsForm() error { return v.showDocuments("") }
-
-func (v *visit) documentsList() error {
-	if v.field("class") == documents.ClassInvoice && v.field("batch")+v.field("sscc") == "" && v.allCheckPayments() {
-		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to"), "cursor", "",
-			"q", cmp.Or(v.field("q"), v.field("number_prefix"), v.field("order_reference"))))
-	}
-	return v.showDocuments(v.documentsFiltered("/documents?with=summary"))
-}
-
-func (v *visit) showDocuments(target string) (err error) {
-	var view documentsView
-	if view.listView, err = loadList[api.DocumentItem](v, documentsKind, target); err != nil {
-		return err
-	}
-	if v.field("q") == "" {
-		view.Export = v.documentsExportURL()
-	}
-	return v.show("documents", view)
-}
-
-// documentsExportURL is both the page and the API route that exports the filtered list.
-func (v *visit) documentsExportURL() string {
-	return link(v.documentsFiltered("/documents/export", "format", "rows"), "cursor", "")
-}
-
-// documentsFiltered adds the form's filters, and any other named fields, to an API path.
-func (v *visit) documentsFiltered(target string, others ...string) string {
-	if v.field("number_prefix") != "" {
-		target = link(target, "ignore_case", "true")
-	}
-	return v.filtered(target, slices.Concat(documentsKind.names(), others)...)
-}
-
-func (v *visit) documentsExport() error {
-	if !api.SeesDocuments(v.who) {
-		return v.payloadsWithheld()
-	}
-	return v.download(v.documentsExportURL())
 }
 
 // document reads a range of the document that the path names, and records the access in the audit log.
@@ -212,30 +150,6 @@ func documentKind(class, typeCode string) string {
 		return text
 	}
 	return wordOf("messages.class", class)
-}
-
-// listedNumber returns a document's number or, if it has none, says why.
-func listedNumber(number, messageType string) string {
-	name, _, _ := strings.Cut(messageType, " ") // its version follows
-	if number == "" && slices.Contains(msgtype.Acknowledgements, name) {
-		return say("documents.acknowledgement")
-	}
-	return cmp.Or(number, say("documents.no_number"))
-}
-
-// listedKind is documentKind for a list. It names a generic document by its message type, and derives the class of a
-// document that was not stored from that type.
-func listedKind(class, typeCode, messageType string) string {
-	if mapped := msgtype.ClassOfType(messageType); class == "" && mapped != nil {
-		class = mapped.Name
-	}
-	if t := msgtype.Lookup(messageType); typeCode == "" && t != nil {
-		typeCode = t.TypeCode
-	}
-	if class == "" || class == documents.ClassGeneric {
-		return messageType
-	}
-	return documentKind(class, typeCode)
 }
 
 func (v *visit) documentAttachment() error {
