@@ -112,6 +112,10 @@ func (h *Handover) plan(f facts) work {
 	return deliver
 }
 
+// lookupHorizon is how long after a possible attempt "not found" proves that it did not arrive. An ERP may archive its closed
+// years, and forget their idempotency keys.
+const lookupHorizon = 180 * 24 * time.Hour
+
 // judge applies the ERP's answer to a queued hand-over, and reports whether to deliver now. place is where it was asked.
 func (h *Handover) judge(d demand, r adapter.Result, place string, now time.Time) (send bool) {
 	ready := d == released && h.hasContent
@@ -125,6 +129,9 @@ func (h *Handover) judge(d demand, r adapter.Result, place string, now time.Time
 		return false
 	case h.doubtful() && h.Place != "" && h.Place != place:
 		h.set(Unknown, UnknownResult, "It may have been sent before the destination was changed to another system.")
+		return false
+	case d == released && h.doubtful() && now.Sub(h.Doubt) > lookupHorizon:
+		h.set(Unknown, UnknownResult, "It may have been sent over 180 days ago, and the ERP may have archived it since. Look for it in the ERP.")
 		return false
 	case r.Presence == adapter.Absent:
 		h.Doubt = time.Time{}

@@ -1,9 +1,11 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/shopspring/decimal"
 
@@ -234,6 +236,29 @@ func TestRefusedReportOnACancelledInvoiceNeedsAttention(t *testing.T) {
 	r.expect("A withdrawn", "A=10")
 	r.call(http.StatusConflict, http.MethodPost, api.Path("documents", r.latest("A"), "report"), api.NewReport{Is: documents.Posted})
 	r.expect("A manual remove-entry", "A=10")
+}
+
+func TestLookupDoesNotSettleADoubtThatTheERPMayHaveArchived(t *testing.T) {
+	for _, c := range []struct {
+		days            int
+		handover, books string
+	}{
+		{179, "A delivered", "A=10"},
+		{181, "A unknown unknown-result", ""},
+	} {
+		t.Run(fmt.Sprint(c.days, " days"), func(t *testing.T) {
+			r := newRig(t, erptest.Lookup)
+			r.backup()()
+			r.Services.ERP.Now = func() time.Time { return time.Now().AddDate(0, 0, c.days) }
+			r.receive(invoice{number: "A", total: 10})
+			r.expect(c.handover, c.books)
+			if c.books == "" {
+				r.decide(http.StatusOK, erp.Resend, r.latest("A"))
+				r.HandOver()
+				r.expect("A delivered", "A=10")
+			}
+		})
+	}
 }
 
 func TestResentInvoiceIsNotSentToAnERPThatCameAfterTheRestore(t *testing.T) {
