@@ -72,6 +72,20 @@ var outcomesHead = markdown(`# Outcomes
 This page lists the effect of every delivery and the response to it. It is generated from the tables in packages
 ´gateway´ and ´posting´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
 
+## Example
+
+A partner sends these files in order, each under a new transport ID:
+
+| Delivery | Rule | Verdict | Result |
+|---|---|---|---|
+| Interchange 1001, with a syntax error | I1b | first | Rejected |
+| Interchange 1001, corrected | I9 | correction | Invoice RE-1001 is posted. |
+| The same bytes again | I2 | duplicate | The stored response is returned. |
+| Interchange 1001, with another quantity | I13 | drift | Held for review |
+| The posted invoice, in interchange 1002 | I1b | first | Accepted. The invoice is absorbed by the rule ´repeat-of-live´. |
+
+## Terms
+
 - A **key** combines a partner with a transport ID or interchange identifier. Each permitted reuse of a control
   reference starts a new **epoch** of the key.
 - A **variant** is one payload under a key, identified by its [digest](digests.md). Its state is received (processing
