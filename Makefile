@@ -36,7 +36,7 @@ build: ## Build the static, optimised binary bin/edigw
 
 # The demo's binary compiles faster but runs slower, which its version shows. The tests reuse its packages.
 build-dev:
-	@$(DEV) test/progress go build -ldflags '-s -w -X main.version=$(VERSION)+dev' -o bin/edigw ./cmd/edigw
+	@$(DEV) test/progress go build -ldflags '-s -w -X main.version=$(VERSION).unoptimised' -o bin/edigw ./cmd/edigw
 
 test: setup ## Run the fast tests (PACKAGES=./dedup selects packages; RACE=1 adds the race detector)
 	@test/run fast $(PACKAGES)

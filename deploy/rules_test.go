@@ -203,6 +203,7 @@ var (
 )
 
 // Installed copies of released rules link to a file that is named after the alert, so those files must lead there too.
+// Package docs_test checks which of these files must exist.
 func TestEveryAlertLinksToItsRunbook(t *testing.T) {
 	files, err := os.ReadDir(filepath.Join(root, pages))
 	if err != nil {
@@ -220,10 +221,6 @@ func TestEveryAlertLinksToItsRunbook(t *testing.T) {
 				sections[strings.Trim(alert, "`")] = f.Name() + "#" + anchor
 			}
 		}
-	}
-	const releasedAlerts = 53
-	if len(pointers) != releasedAlerts {
-		t.Errorf("%d files are named after an alert, want %d", len(pointers), releasedAlerts)
 	}
 	for _, r := range alerts(t) {
 		section := sections[r.Alert]

@@ -15,7 +15,7 @@ type Builds []Build
 func (b *Builds) Set(value string) error {
 	name, path, _ := strings.Cut(value, "=")
 	if name == "" || path == "" {
-		return errors.New("expected NAME=PATH, such as 6226452d=bin/test/edigw-6226452")
+		return errors.New("expected NAME=PATH, such as 0.5=bin/test/edigw-6766262")
 	}
 	*b = append(*b, Build{name, path})
 	return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/platform/tracing/otlp"
 )
 
-// version is set at link time with -X main.version=VERSION.
+// version is the commit or release tag, set at link time with -X main.version=VERSION.
 var version string
 
 // gcPercent trades memory below the limit for CPU. At Go's default of 100, collection takes an eighth of the CPU.

@@ -3,7 +3,8 @@ package cli
 import (
 	"fmt"
 	"runtime"
-	"runtime/debug"
+
+	"github.com/edigw/edigw/internal/platform/version"
 )
 
 type versionCommand struct{}
@@ -18,19 +19,5 @@ func (a *app) versionLine() string {
 	return fmt.Sprintf("edigw %s %s %s/%s", a.programVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-// programVersion returns the version set by the linker, or else the one in the build information.
-func (a *app) programVersion() string {
-	if a.version != "" {
-		return a.version
-	}
-	b, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	for _, s := range b.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value[:min(12, len(s.Value))]
-		}
-	}
-	return b.Main.Version
-}
+// programVersion returns the release number and the commit of this build.
+func (a *app) programVersion() string { return version.String(a.version) }
