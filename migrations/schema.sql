@@ -220,7 +220,7 @@ CREATE FUNCTION public.refuse_unchecked_release() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
 begin
-    raise exception 'a release before 67662624 cannot release invoices in this database; run a newer one'
+    raise exception 'edigw before 0.5 cannot release invoices in this database; run a newer version'
         using errcode = 'restrict_violation';
 end
 $$;
