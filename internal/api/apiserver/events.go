@@ -29,8 +29,8 @@ var eventRoutes = []Route{{
 var feedFilters = []Parameter{
 	{"after", Cursor, nil, `The value of "next" from the previous response. Omit it to start at the oldest event`},
 	partnerFilter,
-	{"type", Text, nil, "A comma-separated list of event types, such as document.created or document.*. Notices, " +
-		"such as alert.*, are returned only if you list them explicitly"},
+	{"type", Text, nil, "A comma-separated list of event types, such as document.created or document.*. The default, *, " +
+		"omits payment.*, erp.*, outbound.*, notice.* and alert.*, which you must list explicitly"},
 	{"limit", Limit, nil, "Page size"},
 }
 

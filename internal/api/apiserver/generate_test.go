@@ -20,7 +20,7 @@ import (
 	"github.com/edigw/edigw/internal/api/schemagen"
 )
 
-var update = flag.Bool("update", false, "regenerate openapi.json and examples.json")
+var update = flag.Bool("update", false, "regenerate openapi.json, examples.json and the operations in docs/reference/api.md")
 
 // obj makes a JSON object from names and values in turn.
 var obj = schemagen.Of
