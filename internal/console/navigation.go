@@ -40,11 +40,6 @@ var navigation = []navigationGroup{
 		{Name: "work_queue", Path: "/queue", Icon: "queue", Key: "q", counts: api.QueueKinds, also: []string{"/drift"}},
 		{Name: "invoices", Path: "/invoices", Icon: "approval", Key: "i", also: []string{"/search", "/payments"}, shown: withPayables},
 		{Name: "documents", Path: "/documents", Icon: "document", Key: "i", also: []string{"/search"}, shown: withoutPayables},
-		{Name: "suppliers", Path: "/suppliers", Icon: "bank", Role: accounts.Operator, shown: withPayables, tabs: []section{
-			{Name: "suppliers", Path: "/suppliers"},
-			{Name: "mappings", Path: "/mappings"},
-			{Name: "standing_releases", Path: standingPath},
-		}},
 		{Name: "prevented_report", Path: "/reports/prevented", Icon: "shield", Key: "v"},
 	}},
 	{Name: "traffic", Sections: []section{
@@ -63,6 +58,11 @@ var navigation = []navigationGroup{
 	}},
 	{Name: "setup", Sections: []section{
 		{Name: "partners", Path: "/partners", Icon: "partners", Key: "p"},
+		{Name: "suppliers", Path: "/suppliers", Icon: "bank", Role: accounts.Operator, shown: withPayables, tabs: []section{
+			{Name: "suppliers", Path: "/suppliers"},
+			{Name: "mappings", Path: "/mappings"},
+			{Name: "standing_releases", Path: standingPath},
+		}},
 		{Name: "erp", Path: "/erp", Icon: "organisation", shown: withPayables},
 		{Name: "connections", Path: "/connections", Icon: "plug", Key: "c"},
 		{Name: "organisation", Path: "/organisation", Icon: "organisation", Key: "n", also: []string{"/setup"}},

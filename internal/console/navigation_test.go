@@ -104,3 +104,26 @@ func TestTemplatesUseKnownIcons(t *testing.T) {
 		}
 	}
 }
+
+func TestSuppliersBelongToTheSetupAndShowTheirTabs(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	operator := r.sessionOf(accounts.Operator, 0, 0)
+	for _, path := range []string{"/suppliers", "/mappings", standingPath} {
+		page := r.browse(operator, http.MethodGet, path, nil).Body
+		tabs := captured(`(?s)<nav class="tabs section-tabs"(.*?)</nav>`, page)
+		if got := captured(`href="([^"]+)"`, tabs); got != "/suppliers /mappings /standing-releases" {
+			t.Errorf("%s has the tabs %q", path, got)
+		}
+		if got := captured(`href="([^"]+)" aria-current`, tabs); got != path {
+			t.Errorf("%s marks the tab %q", path, got)
+		}
+		if _, setup, _ := strings.Cut(page, `id="group-setup"`); captured(`<li><a href="([^"]+)" aria-current`, setup) != "/suppliers" {
+			t.Errorf("%s is not in the setup group", path)
+		}
+	}
+	empty := captured(`(?s)id="no-register"(.*?)</div>`, r.browse(operator, http.MethodGet, "/suppliers", nil).Body)
+	if got := captured(`href="([^"]+)"`, empty); got != "/invoices" {
+		t.Errorf("the empty register links to %q", got)
+	}
+}

@@ -3,7 +3,9 @@ section.suppliers: Suppliers
 suppliers.accounts: Bank accounts
 suppliers.by_identifier: A partner with its identifier
 suppliers.defaults: Defaults
-suppliers.empty: No suppliers are registered. Without a register, each supplier's first bank account is trusted.
+suppliers.empty: No supplier register is loaded
+suppliers.empty_means: The register is an optional copy of your ERP's vendor list, which an administrator loads. Without it, invoices are accepted from any supplier, and each supplier's first bank account is trusted.
+suppliers.find_invoices: Find a supplier's invoices
 suppliers.file: CSV or Excel file
 suppliers.file_hint: "Columns: vendor_number, name, identifiers, partners, accounts, currency, payment_days and country_code. Separate several values with semicolons."
 suppliers.identifiers: Identifiers
