@@ -36,7 +36,7 @@ var connectionPages = slices.Concat(
 // connectionSettings are the process settings that the page of connections shows to administrators.
 var connectionSettings = []string{"allow_targets", "export_dir", "hand_over_dir", "acknowledgement_dir", "send_dir", "secrets_dir"}
 
-// MayConnect reports whether the user may configure sources and destinations, which can send amounts elsewhere.
+// MayConnect reports whether the user may configure sources and subscriptions, which can send amounts elsewhere.
 func (s screen) MayConnect() bool { return s.May(accounts.Admin) && s.Who.SeesAmounts() }
 
 func (v *visit) connections() (err error) {
@@ -64,6 +64,9 @@ func (v *visit) connections() (err error) {
 			}
 			if key == "export_dir" { // its default depends on the database
 				setting.Value = v.api.Connections.ExportDir()
+			}
+			if key == "hand_over_dir" && setting.Value == "" { // a folder subscription does the same job
+				continue
 			}
 			view.Settings = append(view.Settings, setting)
 		}

@@ -152,3 +152,13 @@ func TestStatusShowsEveryRoleTheDetailOfADelivery(t *testing.T) {
 	}
 	desk{r, r.sessionOf(accounts.Viewer, 0, 0)}.shown("/partners/acme", nil, "a quoted value")
 }
+
+func TestPagesDoNotOfferTheFormerFileExport(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	for _, path := range []string{"/connections", "/partners/_new", "/partners/bolt/settings"} {
+		if strings.Contains(d.shown(path, nil), "hand_over") {
+			t.Errorf("%s mentions hand_over", path)
+		}
+	}
+}

@@ -90,6 +90,8 @@ func (s screen) allowed(sections []section) (list []section) {
 		path = "/invoices"
 	} else if s.Name == "payment_checks_off" {
 		path = "/organisation"
+	} else if s.Name == "subscription" { // its released URL is under /outbox
+		path = "/connections"
 	}
 	for _, x := range sections {
 		if (x.Role == "" || s.May(x.Role)) && (x.shown == nil || x.shown(s.visit)) {

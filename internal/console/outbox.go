@@ -26,16 +26,12 @@ func (v *visit) dismissGap() error {
 func (v *visit) outbox() (err error) {
 	var view struct {
 		queueView[api.OutboundTask]
-		Outgoing      api.OutboundDelivery
-		Subscriptions []api.Subscription
+		Outgoing api.OutboundDelivery
 	}
 	if view.queueView, err = queueOf[api.OutboundTask](v, "/effects?state=stuck", "state"); err != nil {
 		return err
 	}
 	if view.Outgoing, err = get[api.OutboundDelivery](v, "/outgoing"); err != nil {
-		return err
-	}
-	if view.Subscriptions, err = getAll[api.Subscription](v, "/subscriptions"); err != nil {
 		return err
 	}
 	return v.show("outbox", view)

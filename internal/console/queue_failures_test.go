@@ -95,8 +95,10 @@ func TestEachProblemIsQueuedAndLeadsToTheNext(t *testing.T) {
 	if r.shows(failures, `id="queued">4<`); strings.Count(failures.Body, `data-kind="failure"`) != 4 {
 		t.Errorf("the Failures page does not list the 4 items that it counts:\n%s", failures.Body)
 	}
-	for _, page := range []string{"/outbox", "/connections"} {
-		r.shows(r.open(page), `data-parked href="/outbox/subscriptions/erp#aside"`)
+	r.shows(r.open("/connections"), `data-parked href="/outbox/subscriptions/erp#aside"`)
+	r.shows(r.open("/outbox"), `href="/connections#subscriptions"`, "!/outbox/subscriptions/")
+	if got := captured(`<a href="([^"]+)" aria-current="page"`, r.open("/outbox/subscriptions/erp").Body); got != "/connections" {
+		t.Errorf("a subscription belongs to the sections %q", got)
 	}
 
 	letter := fmt.Sprintf("acme %x %s", webtest.SHA256(dead), r.One(`select message_id from inbox where message_id like '%:DEAD'`))

@@ -158,6 +158,7 @@ func steersOutbox(b *browser, far *farEnd) {
 	b.errand("#sending", "The ERP is back")
 	b.lacks("Outbound delivery paused")
 
+	b.follow("#subscriptions a")
 	b.follow("a[href^='/outbox/subscriptions/']")
 	b.errand("#whole", "Their mapping is being fixed")
 	b.sees("ada: Their mapping is being fixed")

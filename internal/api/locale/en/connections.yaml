@@ -1,21 +1,21 @@
-# Sources and destinations.
+# Sources and subscriptions.
 section.connections: Connections
-connections.lead: Event destinations receive every document. Sources are brokers, SFTP servers and mailboxes from which the gateway fetches interchanges.
-connections.lead.payables: Event destinations also receive blocked invoices.
+connections.lead: Subscriptions send documents and events to your own systems. Sources are brokers, SFTP servers and mailboxes from which the gateway fetches interchanges.
+connections.lead.payables: Subscriptions also receive blocked invoices.
 connections.erp: Go to ERP destinations
 connections.erp_lead: Connect the system that books and pays invoices as an ERP destination. It receives only released invoices, each once.
-connections.destinations: Event destinations
+connections.subscriptions: Subscriptions
 connections.sources: Sources
-connections.no_destinations: There are no event destinations.
+connections.no_subscriptions: There are no subscriptions.
 connections.no_sources: There are no sources. Partners can still send over AS2, AS4 and HTTP.
-connections.add_destination: "Add a destination:"
+connections.add_subscription: "Add a subscription:"
 connections.add_source: "Add a source:"
 connections.server: Server settings
 connections.read_only: Read-only
 connections.server_lead: These settings are made when the gateway is started. A private address, or a URL without HTTPS, works only if it is among the allowed hosts.
 connections.not_set: Not set
 connections.setting.allow_targets: Allowed private hosts (--allow-targets)
-connections.setting.export_dir: Parent of folder destinations (--export-dir)
+connections.setting.export_dir: Parent of the folders of subscriptions and ERP destinations (--export-dir)
 connections.setting.hand_over_dir: File export folder for partners with “hand_over” (--hand-over-dir)
 connections.setting.send_dir: Outbound documents (--send-dir)
 connections.setting.acknowledgement_dir: Acknowledgement files (--acknowledgement-dir)
@@ -28,10 +28,10 @@ connection.kind.rabbitmq: RabbitMQ
 connection.kind.mail: Email
 connection.kind.sftp: SFTP
 connection.kind.imap: Mailbox
-connection.title.subscription: "Add a destination: {0}"
+connection.title.subscription: "Add a subscription: {0}"
 connection.title.source: "Add a source: {0}"
 connection.title.edit: "Edit {0}"
-connection.unguarded: This destination also receives blocked invoices, so its receiver must wait for “payment.released” before it pays. An ERP destination receives only released invoices.
+connection.unguarded: This subscription also receives blocked invoices, so its receiver must wait for “payment.released” before it pays. An ERP destination receives only released invoices.
 connection.lead.subscription.webhook: Each event is posted as signed JSON and retried until the receiver accepts it.
 connection.lead.subscription.folder: Each document is written as a JSON file, in one subfolder per partner.
 connection.lead.subscription.folder.payables: So is each payment status.
@@ -72,12 +72,12 @@ connection.test.ok.source: The test succeeded. Nothing was received, and the set
 
 connection.remove: Remove
 connection.removed: "{0} has been removed."
-connection.remove.subscription: Events that have not been sent to this destination will not be sent, and its saved secrets are deleted. Documents are kept.
+connection.remove.subscription: Unsent events of this subscription will not be sent, and its saved secrets are deleted. Documents are kept.
 connection.remove.source: The gateway stops receiving from this source, and its saved secrets are deleted. Received messages are kept.
 
 connection.backfill: Send earlier documents
 connection.backfill.since: Received on or after (UTC)
-connection.backfill.hint: Leave empty for all. Sends the documents received before this destination was added, for as long as their originals are retained. Repeating this sends none of them twice.
+connection.backfill.hint: Leave empty for all. Sends the documents received before this subscription was added, for as long as their originals are retained. Repeating this sends none of them twice.
 connection.backfill.bad_date: Enter a date such as 2026-01-31, or leave the field empty.
 connection.backfill.none: There are no earlier documents to send.
 connection.backfill.done.one: "{0} earlier document event is queued."
@@ -148,7 +148,7 @@ connection.hint.webhook.secrets: Starts with “whsec_”. Leave empty to genera
 connection.field.webhook.timeout: Timeout
 connection.hint.webhook.timeout: "Default: 15s."
 connection.field.folder.name: Folder name
-connection.hint.folder.name: "Created in the server’s export directory. Default: the name of the destination."
+connection.hint.folder.name: "Created in the server’s export directory. Default: the name of the subscription."
 connection.field.kafka.topic: Topic
 connection.field.kafka.mechanism: SASL mechanism
 connection.hint.kafka.mechanism: "Default: SCRAM-SHA-512 if there is a user name."

@@ -126,8 +126,6 @@ outbox.mark: Mark as delivered
 outbox.mark.why: How did you verify that this task was delivered?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
-outbox.no_subscriptions: There are no subscriptions. An administrator can add a destination under Connections.
-outbox.add_destination: Add a destination
 outbox.repeat: Send again
 outbox.repeat.why: How did you verify that this task was not delivered?
 outbox.resolved.done: Marked as delivered.
@@ -141,7 +139,7 @@ outbox.state.stuck: Needs an operator
 outbox.state.undelivered: Not delivered
 outbox.state.unknown: May have arrived
 outbox.state.withdrawn: Withdrawn
-outbox.subscriptions: Subscriptions
+outbox.subscriptions: Subscriptions and their parked events are under
 outbox.target.acknowledgement-as2: Acknowledgement over AS2
 outbox.target.acknowledgement-as4: Acknowledgement over AS4
 outbox.target.acknowledgement-folder: Acknowledgement file
@@ -170,7 +168,6 @@ subscription.rabbitmq_queue: "RabbitMQ queue {0}"
 subscription.rabbitmq_exchange: "RabbitMQ exchange {0}"
 subscription.last: Last sent
 subscription.mail: "Mail to {0}"
-subscription.name: Subscription
 subscription.no_aside: There are no parked events.
 subscription.no_streams: No event has been sent yet.
 subscription.pause: Pause

@@ -4,7 +4,7 @@ payment_checks.question: Check invoices before payment?
 payment_checks.why: Either way, every invoice is validated, deduplicated and stored, and a changed bank account is flagged in the drift review. You can switch later on the Organisation page.
 payment_checks.choice.off: No, only receive and deliver documents
 payment_checks.choice.on: Yes, check invoices before payment
-payment_checks.means.off: Your own systems read the documents from the event feed or a destination, and decide what to pay.
+payment_checks.means.off: Your own systems read the documents from the event feed or a subscription, and decide what to pay.
 payment_checks.means.on: Invoices are compared with orders, earlier invoices and known bank accounts. Those that fail are blocked until a person releases them. An ERP destination needs this.
 payment_checks.off_title: Payment checks are off
 payment_checks.off_means: This page belongs to accounts payable, which no organisation uses. Invoice statuses, the supplier register, mappings and ERP destinations need payment checks on.

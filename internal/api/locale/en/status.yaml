@@ -13,7 +13,7 @@ failures.kind.unknown_sender: Unknown senders
 failures.kind.rejection: Rejections
 failures.kind.unsent_acknowledgement: Acknowledgements not sent
 failures.kind.acknowledgement: Failing acknowledgements
-failures.kind.subscription: Failing destinations
+failures.kind.subscription: Failing subscriptions
 failures.kind.source: Stalled sources
 failures.kind.mail: Unresolved email
 failures.about.partner: The latest attempt in the name of each of these partners failed. A successful delivery clears the entry.
@@ -81,12 +81,12 @@ status.erp.transport: Delivery to destinations is shown on the page of each inte
 status.erp.test: Test documents are not delivered.
 status.erp.no_documents: No document has been posted.
 status.erp.purged: The events of these documents have been purged.
-status.erp.no_destination: No destination takes this partner's documents. They can still be fetched through the API.
+status.erp.no_destination: No subscription takes this partner's documents. They can still be fetched through the API.
 status.erp.partial: Only the first {0} documents were checked.
 status.erp.remedy.retrying: Fix the destination or its address. The gateway retries automatically.
-status.erp.remedy.paused: Resume the destination to deliver the documents.
+status.erp.remedy.paused: Resume the subscription to deliver the documents.
 status.erp.remedy.failed: Fix the cause at the destination, then resend the event.
-status.erp.remedy.not_sent: The document is older than the destination, or its event was dismissed. Resend the event to deliver it.
+status.erp.remedy.not_sent: The document is older than the subscription, or its event was dismissed. Resend the event to deliver it.
 status.erp.remedy.unknown: The result was not recorded. Check the destination, and resend the event if the document is missing.
 
 partners.cause.other: The request was refused ({0}).
