@@ -118,7 +118,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 			"| Encryption | required, using our certificate \"as2\" below. Cipher: AES-128, AES-192 or AES-256 in CBC or GCM mode; legacy algorithms accepted: 3DES.",
 			"| MDN | request a signed MDN. It is signed with our certificate \"as2\" below", "| Received-content-MIC | for signed messages, the MIC uses the digest algorithm of your signature; for compressed unsigned messages, it covers the uncompressed content with its MIME headers (RFC 5402 §4.2) |",
 			"| Asynchronous MDN | allowed hosts: 127.0.0.1:", "| Messages from us | `POST " + g.at.Ingress + "/as2` with AS2-From `South \"Port\"` and AS2-To `NORTH-AS2`: signed with sha256; encrypted with aes128-cbc, key transport rsa-pkcs1; signed MDN |",
-			"with the same Message-ID after 5, 10, 20, 40 minutes and so on, for up to 30 days", "\"as2\" for as2_sign, as2_decrypt", "-----BEGIN CERTIFICATE-----", "No functional acknowledgements are sent."} {
+			"with the same Message-ID after 5, 10, 20, 40 minutes and so on, for up to 30 days", "\"as2\" for as2_sign, as2_decrypt", "-----BEGIN CERTIFICATE-----", "No channel for functional acknowledgements is agreed yet"} {
 			if !strings.Contains(sheet, want) {
 				t.Errorf("%q is not in\n%s", want, sheet)
 			}

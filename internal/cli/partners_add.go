@@ -248,6 +248,9 @@ func (c *partnersAdd) printNextSteps(a *app, p *partners.PartnerSpec) error {
 		next.add("partners checklist %s", p.ID)
 		next.add("partners go-live %s", p.ID)
 	}
+	if p.AcknowledgeBy == "none" {
+		stage += ". It gets no CONTRL, 997 or 999 (acknowledge_by: none)"
+	}
 	_, err := fmt.Fprintf(a.stdout, "Added partner %s. It %s. Next steps:\n  %s\n", p.ID, stage, strings.Join(next, "\n  "))
 	return err
 }

@@ -41,10 +41,21 @@ func (c *partnersAdd) channel() string {
 	case len(c.Receive) > 0 && len(c.Send) == 0 && c.Format == "":
 		return ""
 	}
-	return c.acknowledgeBy()
+	return c.urlTransport()
 }
 
+// acknowledgeBy returns the value of acknowledge_by, or "" for the default. An AS2 or AS4 partner with neither a URL nor
+// a hub gets "none", because the default would report every acknowledgement as unsent.
 func (c *partnersAdd) acknowledgeBy() string {
+	hasHub := slices.ContainsFunc(c.Set, func(setting string) bool { return strings.HasPrefix(setting, "route.via=") })
+	if c.transports() == (transports{}) || hasHub {
+		return c.urlTransport()
+	}
+	return cmp.Or(c.urlTransport(), "none")
+}
+
+// urlTransport returns "as2" or "as4" if the partner's URL for that transport is given, and otherwise "".
+func (c *partnersAdd) urlTransport() string {
 	switch {
 	case c.AS2URL != "":
 		return "as2"

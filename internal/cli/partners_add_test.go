@@ -183,6 +183,13 @@ func TestPartnersAdd(t *testing.T) {
 		check(channel, []string{spec("by-" + channel).Send.By, spec("by-" + channel).Stage}, []string{channel, ""})
 	}
 
+	for i, flags := range []string{"--as2-id QUIET", "--as4-id urn:quiet --our-as4-id urn:b"} {
+		id := fmt.Sprint("without-url-", i)
+		add(exitOK, fmt.Sprintf("%s --identifier ZZ:QUIET%d %s", id, i, flags))
+		check(flags, []any{spec(id).AcknowledgeBy, spec(id).Send == nil}, []any{"none", true})
+	}
+	check("acknowledgements over HTTP", spec("by-http").AcknowledgeBy, "response")
+
 	t.Run("certificates are added and removed", func(t *testing.T) {
 		check("purposes", spec("by-as2").Certificates[0].Purposes, []string{"as2_encrypt", "as2_sign"})
 		other, _ := testkit.Certificate(t, t.TempDir(), "other")

@@ -25,6 +25,7 @@ func (p partnersView) acknowledgementKeys() []string {
 }
 
 // acknowledge routes a new partner's acknowledgements back over its transport, if the form has the partner's URL.
+// Without one they are switched off, because the default channel, the response, cannot carry them over AS2 or AS4.
 func (d *partnersDraft) acknowledge(document map[string]any) {
 	switch transport := d.field("transport"); {
 	case transport == "as2" && d.field("as2.send.url") != "":
@@ -42,6 +43,8 @@ func (d *partnersDraft) acknowledge(document map[string]any) {
 		if len(d.blank("as4.reply.service", "as4.reply.action")) == 0 {
 			document["acknowledge_by"] = transport
 		}
+	case transport == "as2", transport == "as4":
+		document["acknowledge_by"] = "none"
 	}
 }
 

@@ -141,6 +141,12 @@ func TestPartnerFormsRouteAcknowledgements(t *testing.T) {
 	if p := d.storedPartner("fjord"); p.Policy.Acknowledge != "as4" || p.AS4.URL != "https://"+host {
 		t.Errorf("acknowledgements go by %s to %q", p.Policy.Acknowledge, p.AS4.URL)
 	}
+
+	d.taken("/partners/_new", url.Values{"id": {"quiet"}, "identifiers": {"ZZ:QUIET"}, "organisation": {"north"}, "transport": {"as4"},
+		"stage": {"testing"}, "as4.profile": {"edelivery-1.15"}, "as4.from.id": {"urn:c"}, "as4.to.id": {"urn:b"}})
+	if got := d.storedPartner("quiet").Policy.Acknowledge; got != "none" {
+		t.Errorf("without a URL, acknowledgements go by %s", got)
+	}
 }
 
 func TestLoopbackURLsAreRecognised(t *testing.T) {

@@ -118,8 +118,11 @@ func (s *connectionSheet) markdown() string {
 		"response. An interchange that reuses a control reference with different content within %d days is rejected or "+
 		"held for review.\n", s.Limits.KnownDays)
 	switch {
-	case s.Told.By == "none", s.Told.By == "response" && !s.usesHTTP(): // an MDN or AS4 receipt cannot carry one
+	case s.Told.By == "none":
 		line("No functional acknowledgements are sent.")
+	case s.Told.By == "response" && !s.usesHTTP():
+		line("No channel for functional acknowledgements is agreed yet, and an MDN or AS4 receipt cannot carry them. " +
+			"Send us the URL for them, or tell us that you need none.")
 	case s.Told.By == "response":
 		line("The functional acknowledgement is returned in the response. EDIFACT: CONTRL (action code %d for an "+
 			"accepted interchange). X12: %s. TA1: %s.", s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
