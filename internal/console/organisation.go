@@ -18,6 +18,7 @@ import (
 var organisationPages = []Page{
 	{Method: http.MethodGet, Path: "/organisation", Role: accounts.Viewer, do: (*visit).organisation},
 	{Method: http.MethodPost, Path: "/organisation", Role: accounts.Admin, do: (*visit).saveOrganisation, again: (*visit).organisation},
+	{Method: http.MethodPost, Path: entitiesPath, Role: accounts.Admin, do: (*visit).saveLegalEntity, again: (*visit).organisation},
 	{Method: http.MethodPost, Path: "/organisation/take-over", Role: accounts.Admin, do: (*visit).takeOverOrganisation, again: (*visit).organisation},
 	{Method: http.MethodGet, Path: switchPath, Role: accounts.Admin, do: (*visit).previewSwitch},
 	{Method: http.MethodPost, Path: switchPath, Role: accounts.Admin, do: (*visit).switchPaymentChecks, again: (*visit).previewSwitch},
@@ -32,6 +33,7 @@ type organisationView struct {
 	setupView
 	Editable     bool
 	Certificates []api.SheetKey
+	Entity       legalEntityForm
 }
 
 // Fields returns the names of the form's fields.
@@ -50,10 +52,10 @@ func (o organisationView) Setting(field string) string {
 		"country": c.Country}[strings.TrimPrefix(field, "organisation.")]
 }
 
-// Version identifies the stored values of the form's fields, so that a stale form cannot undo another user's change.
+// Version identifies the stored values of the forms' fields, so that a stale form cannot undo another user's change.
 func (o organisationView) Version() string {
 	c := o.Configuration
-	return hexOf(sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", c.Name, c.Identifiers, c.AS2.Names,
+	return hexOf(sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q", c.Name, c.Identifiers, c.AS2.Names, c.LegalEntities,
 		[]string{c.VATID, c.Street, c.Postcode, c.City, c.Country})))
 }
 
@@ -70,6 +72,7 @@ func (v *visit) organisation() (err error) {
 			return err
 		}
 		o.Certificates = list.Items
+		o.Entity = legalEntityForm{o.legalEntity(v.field("entity"))}
 	}
 	return v.show("organisation", o)
 }
@@ -86,15 +89,24 @@ func (v *visit) organisationToChange() (o organisationView, etag string, err err
 	return o, etag, err
 }
 
-func (v *visit) saveOrganisation() error {
-	o, etag, err := v.organisationToChange()
+// organisationAsShown is like organisationToChange, but refuses an organisation that is managed in a file or has changed
+// since the form was shown.
+func (v *visit) organisationAsShown() (o organisationView, etag string, err error) {
+	o, etag, err = v.organisationToChange()
 	switch {
 	case err != nil:
-		return err
 	case o.ManagedBy == partners.ByFile:
-		return apiserver.KeptInFile(o.ID)
+		err = apiserver.KeptInFile(o.ID)
 	case v.field("version") != o.Version():
-		return objection(http.StatusPreconditionFailed, "organisation.moved")
+		err = objection(http.StatusPreconditionFailed, "organisation.moved")
+	}
+	return o, etag, err
+}
+
+func (v *visit) saveOrganisation() error {
+	o, etag, err := v.organisationAsShown()
+	if err != nil {
+		return err
 	}
 	d := &partnersDraft{visit: v}
 	d.needs("organisation.name")
@@ -109,6 +121,11 @@ func (v *visit) saveOrganisation() error {
 	typed, spec := d.specs[0].Organisation, o.Configuration
 	spec.Name, spec.Identifiers, spec.AS2.Names = typed.Name, typed.Identifiers, typed.AS2.Names
 	spec.VATID, spec.Street, spec.Postcode, spec.City, spec.Country = typed.VATID, typed.Street, typed.Postcode, typed.City, typed.Country
+	return v.storeOrganisation(o, spec, etag)
+}
+
+// storeOrganisation replaces the settings of o with spec, and returns to its page.
+func (v *visit) storeOrganisation(o organisationView, spec partners.OrganisationSpec, etag string) error {
 	told, err := v.applyOrganisation(spec, etag)
 	if err != nil {
 		return err

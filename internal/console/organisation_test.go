@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/partners"
 )
@@ -69,6 +72,59 @@ func TestOrganisationPageEditsIdentifiers(t *testing.T) {
 	d.taken("/organisation/take-over", url.Values{"organisation": {"north"}})
 	d.taken("/organisation", typed("ZZ:NORDHANDEL"))
 	stored("[ZZ:NORDHANDEL]")
+}
+
+func TestOrganisationPageEditsLegalEntities(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	typed := func(entity string, pairs ...string) url.Values {
+		form := inputsOf(d.shown(link("/organisation", "entity", entity), nil), "legal-entity")
+		for pair := range slices.Chunk(pairs, 2) {
+			form.Set(pair[0], pair[1])
+		}
+		return form
+	}
+	stored := func(want string) {
+		t.Helper()
+		if got := fmt.Sprint(d.storedOrganisation("north").Configuration.LegalEntities); got != want {
+			t.Errorf("the legal entities are %s, want %s", got, want)
+		}
+	}
+	stale := typed("", "entity.name", "Stale AG")
+	d.taken(entitiesPath, typed("", "entity.name", "North Logistics", "entity.identifiers", "ZZ:LOGISTICS", "entity.country", "DE"))
+	d.taken(entitiesPath, typed("", "entity.name", "North Estates", "entity.id", "estates"))
+	for field, wrong := range map[string]string{
+		"entity.name": "", "entity.id": "estates", "entity.country": "Germany", "entity.identifiers": "ZZ:A\nZZ:A", "entity.vat_id": "?",
+	} {
+		if got := d.refusedFields(entitiesPath, typed("", "entity.name", "Other", "entity.id", "other", field, wrong)); got != field {
+			t.Errorf("%s %q marks %q", field, wrong, got)
+		}
+	}
+	if a := d.browse(d.session, http.MethodPost, entitiesPath, stale); a.Status != http.StatusPreconditionFailed {
+		t.Errorf("a stale form: %d, want 412", a.Status)
+	}
+	d.taken(entitiesPath, typed("estates", "entity.vat_id", "DE833000555"))
+	stored("[{north-logistics North Logistics [ZZ:LOGISTICS]  DE} {estates North Estates [] DE833000555 }]")
+	d.taken(entitiesPath, typed("north-logistics", "act", "remove"))
+	stored("[{estates North Estates [] DE833000555 }]")
+}
+
+func TestRemediesLeadToThePagesThatApplyThem(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	for cause, fields := range map[string][]string{
+		payment.UnexpectedBuyer:    {`name="organisation.vat_id"`, `name="entity.name"`},
+		payment.UnconfirmedAccount: {`name="register_file"`},
+		string(erp.MissingValue):   {`name="target"`},
+	} {
+		d.shown(remedyForCause(cause, "/list").offeredTo(accounts.Admin).Page, nil, fields...)
+		if page := remedyForCause(cause, "/list").offeredTo(accounts.Operator).Page; page != "" {
+			t.Errorf("%s leads an operator to %s, which has no form for them", cause, page)
+		}
+	}
+	if page := remedyForCause(payment.SupplierCollects, "/list").offeredTo(accounts.Operator).Page; page != "/list" {
+		t.Errorf("direct debits lead to %q, want their invoices, where a standing release is made", page)
+	}
 }
 
 func TestEveryFormChecksIdentifiers(t *testing.T) {

@@ -27,7 +27,8 @@ type automationView struct {
 
 type causeRow struct {
 	api.ManualCause
-	List, Remedy, RemedyPage string
+	List   string
+	Remedy remedy
 }
 
 func (v *visit) loadAutomation(period string) (automationView, error) {
@@ -38,37 +39,54 @@ func (v *visit) loadAutomation(period string) (automationView, error) {
 	v.automation = automationView{Automation: a, Percent: 100 * a.Touchless / max(1, a.Invoices), loadedAt: time.Now()}
 	for _, c := range a.Causes[:min(len(a.Causes), automationCauses)] {
 		row := causeRow{ManualCause: c, List: link("/invoices", "cause", c.Cause, "period", period)}
-		row.Remedy, row.RemedyPage = remedyForCause(c.Cause, row.List)
-		if !v.who.Role.AtLeast(accounts.Operator) { // some of the pages need that role
-			row.RemedyPage = ""
-		}
+		row.Remedy = remedyForCause(c.Cause, row.List).offeredTo(v.who.Role)
 		v.automation.Rows = append(v.automation.Rows, row)
 	}
 	return v.automation, err
 }
 
-// remedyForCause says how to make a cause of manual work rarer, and on which page. list shows the cause's invoices.
-func remedyForCause(cause, list string) (text, page string) {
+// remedy says how to make a cause of manual work rarer, and on which page.
+type remedy struct {
+	Text, Page string
+	needs      accounts.Role // to apply it
+}
+
+// offeredTo removes the link if the page would offer a user with that role nothing to do.
+func (r remedy) offeredTo(role accounts.Role) remedy {
+	if role.AtLeast(r.needs) {
+		return r
+	}
+	if r.needs == accounts.Admin {
+		r.Text = say("automation.remedy.by_admin", r.Text)
+	}
+	r.Page = ""
+	return r
+}
+
+// remedyForCause returns the remedy for a cause of manual work. list is the page of the cause's invoices.
+func remedyForCause(cause, list string) remedy {
 	switch cause {
-	case payment.UnconfirmedAccount, payment.UnconfirmedPayee, payment.UnexpectedSupplier, payment.SupplierBlocked, payment.SupplierCollects:
-		return say("automation.remedy.suppliers"), "/suppliers"
+	case payment.UnconfirmedAccount, payment.UnconfirmedPayee, payment.UnexpectedSupplier, payment.SupplierBlocked:
+		return remedy{say("automation.remedy.suppliers"), "/suppliers", accounts.Admin}
+	case payment.SupplierCollects:
+		return remedy{say("automation.remedy.standing"), list, accounts.Operator}
 	case payment.OrderMismatch:
-		return say("automation.remedy.tolerances"), "/partners"
+		return remedy{say("automation.remedy.tolerances"), "/partners", accounts.Admin}
 	case payment.OrderRequired, payment.AwaitingReceipt, payment.BooksOutdated:
-		return say("automation.remedy.books"), "/erp"
+		return remedy{say("automation.remedy.books"), "/erp", accounts.Admin}
 	case payment.UnexpectedBuyer:
-		return say("automation.remedy.buyer"), "/organisation"
+		return remedy{say("automation.remedy.buyer"), "/organisation", accounts.Admin}
 	case payment.PossibleDuplicate, invoices.CauseReview:
-		return say("automation.remedy.resends"), link(preventedPath, "period", "90d")
+		return remedy{say("automation.remedy.resends"), link(preventedPath, "period", "90d"), accounts.Operator}
 	case payment.TotalsDiffer, payment.TotalsUnverified, payment.OrderNotCompared, payment.OriginalMissing, payment.UnknownEffect:
-		return say("automation.remedy.content"), list
+		return remedy{say("automation.remedy.content"), list, accounts.Operator}
 	case invoices.CauseFailure:
-		return say("automation.remedy.failures"), "/failures"
+		return remedy{say("automation.remedy.failures"), "/failures", accounts.Operator}
 	case string(erp.MissingValue):
-		return say("automation.remedy.mappings"), "/mappings"
+		return remedy{say("automation.remedy.mappings"), "/mappings", accounts.Admin}
 	}
 	if slices.Contains(erp.Problems, erp.Problem(cause)) {
-		return say("automation.remedy.erp"), "/erp"
+		return remedy{say("automation.remedy.erp"), "/erp", accounts.Operator}
 	}
-	return say("automation.remedy.other"), list
+	return remedy{say("automation.remedy.other"), list, accounts.Operator}
 }

@@ -107,6 +107,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /invoices":                                     accounts.Viewer,
 	"GET /invoices/export":                              accounts.Viewer,
 	"GET /organisation/payment-checks":                  accounts.Admin,
+	"POST /organisation/legal-entities":                 accounts.Admin,
 	"POST /organisation/payment-checks":                 accounts.Admin,
 	"GET /payments":                                     accounts.Viewer,
 	"GET /payments/export":                              accounts.Viewer,

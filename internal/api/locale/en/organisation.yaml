@@ -12,6 +12,12 @@ organisation.check: Check this identifier
 organisation.any_recipient: The organisation has no identifiers, so interchanges to any recipient are accepted.
 organisation.reevaluate: Messages that were rejected for an unknown recipient can now be re-evaluated; find them under Failures.
 organisation.moved: Someone changed the organisation after you opened the page, so nothing was saved. Open the page again and repeat your change.
+organisation.entity.add: Add a legal entity
+organisation.entity.change: "Change {0}"
+organisation.entity.lead: A sister company that shares your partners and has its own books.
+organisation.entity.lead.payables: Another name of your own company needs no entry. Enter your VAT identifier, or release one invoice to that name; later ones then pass.
+organisation.entity.remove: Remove the legal entity
+organisation.entity.save: Save the legal entity
 organisation.defaults: Defaults for partners
 organisation.change: Change
 organisation.partners.one: 1 partner
@@ -50,3 +56,14 @@ partners.identifier_confirm: Save “{0}” exactly as typed
 partners.need.always: Required
 partners.need.for_edi: Required for EDIFACT and X12
 partners.need.with_url: Required with an AS4 URL
+
+partners.field.entity.name: Legal name
+partners.hint.entity.name: As it appears on invoices, with its legal form.
+partners.field.entity.id: Entity ID
+partners.hint.entity.id: Leave empty to derive it from the name. It cannot be changed later.
+partners.field.entity.vat_id: VAT identifier of the entity
+partners.hint.entity.vat_id: With its country code.
+partners.field.entity.identifiers: Identifiers of the entity
+partners.hint.entity.identifiers: Its recipient IDs in UNB or ISA, one per line, as qualifier:ID.
+partners.field.entity.country: Country of the entity
+partners.hint.entity.country: The two-letter code, such as DE or US.

@@ -108,12 +108,14 @@ automation.sampled: "{0} of the latest {1} invoices"
 automation.cause: Why the others did
 automation.remedy: Remedy
 automation.remedy.books: Load orders and goods receipts from the ERP
-automation.remedy.buyer: Add your company's other names and legal entities
+automation.remedy.buyer: Add your company's VAT identifier and legal entities
+automation.remedy.by_admin: "{0} (needs an administrator)"
 automation.remedy.content: Ask these suppliers to correct their invoices
 automation.remedy.erp: Check the ERP destination
 automation.remedy.failures: Fix the causes of failures
 automation.remedy.mappings: Add the missing mappings
 automation.remedy.other: Look for a common supplier or note
 automation.remedy.resends: Find the suppliers that resend or change invoices
-automation.remedy.suppliers: Update the supplier register
-automation.remedy.tolerances: Review the partner's matching tolerances
+automation.remedy.standing: Release one invoice together with the supplier's later ones
+automation.remedy.suppliers: Load or update the supplier register
+automation.remedy.tolerances: Review the matching tolerances in the partner's settings
