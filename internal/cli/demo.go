@@ -17,7 +17,7 @@ import (
 // demoCommand runs a temporary gateway and shows how it responds to sample deliveries.
 type demoCommand struct {
 	Once     bool   `help:"Exit after sending the sample messages. The exit status is 0 only if every response was correct."`
-	History  bool   `help:"Instead of sending the sample messages, load a month of history with twelve suppliers, so that every console page has content. The data directory must be new."`
+	History  bool   `help:"Instead of sending the sample messages, load a month of history with twelve registered suppliers, open drifts, blocked invoices and failures to explore in the console. The data directory must be new."`
 	Verbose  bool   `help:"Also show each request, acknowledgement and check."`
 	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level of the gateway: debug, info, warn or error."`

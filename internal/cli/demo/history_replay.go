@@ -56,7 +56,8 @@ type replay struct {
 	unmatched        bool // a supplier with orders has delivered since the last catch-up
 }
 
-// prepare creates the organisation, the partners, the users, the ERP destination and a reporting system's webhook.
+// prepare creates the organisation, the partners, the supplier register, the users, the ERP destination and a
+// reporting system's webhook.
 func (r *replay) prepare(dataDir string) (err error) {
 	local, err := client.New(client.Endpoint{DataDir: dataDir})
 	if err != nil {
@@ -66,6 +67,9 @@ func (r *replay) prepare(dataDir string) (err error) {
 		return err
 	}
 	if err := r.addPartners(local); err != nil {
+		return err
+	}
+	if err := r.loadRegister(local); err != nil {
 		return err
 	}
 	r.users = map[string]*client.Client{}

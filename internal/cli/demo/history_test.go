@@ -77,6 +77,8 @@ func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {
 		"/invoices?status=blocked&cause=possible-duplicate":  1,
 		"/invoices?status=blocked&cause=unconfirmed-account": 1,
 		"/invoices?status=booked&limit=1":                    1,
+		"/organisations/nordhandel/suppliers":                12,
+		"/organisations/nordhandel/mappings":                 4,
 		"/drift?state=open":                                  16,
 		"/drift?state=awaiting_approval":                     5,
 		"/outbound/messages?status=overdue":                  1,
