@@ -22,7 +22,8 @@ func mappingsTour(t *testing.T) {
 		b.submit("#add")
 	}
 	const rows = "Kind;Partner;Code;Target\nItem;muster-kaffee;<b>K-7</b>;P-1007\n"
-	b.open("/mappings")
+	b.open("/suppliers")
+	b.follow(`.section-tabs a[href="/mappings"]`)
 	load(rows + "Unit;;Sack;bag\n")
 	b.sees("line 3")
 	b.lacks("P-1007")

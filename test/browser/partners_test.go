@@ -223,6 +223,11 @@ func organisationCorrected(t *testing.T, s *site, b *browser) {
 	b.look("organisation")
 	b.submit("#organisation", "organisation.identifiers", "14:9520002000019\nZZZ:NORDHANDEL")
 	s.send("muster-kaffee", invoice, http.StatusCreated)
+
+	b.submit("#legal-entity", "entity.name", "Nordhandel <b>Logistik</b>", "entity.identifiers", "ZZ:LOGISTIK")
+	b.follow(`#identifiers a[href$="#legal-entity"]`)
+	b.sees("Change Nordhandel <b>Logistik</b>", "ZZ:LOGISTIK")
+	b.look("organisation-entity")
 }
 
 // partnersFromFiles has a file take a partner over while each form is open: it is the server

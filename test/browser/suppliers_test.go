@@ -20,6 +20,7 @@ func suppliersTour(t *testing.T) {
 	const rows = "Vendor number;Name;GLN;Partner;IBAN;Currency;Payment days;Street\n" +
 		"70012;Muster <b>Kaffee</b>;9520001000010;muster-kaffee;DE89 3704 0044 0532 0130 00;EUR;30;High St\n"
 	b.open("/suppliers")
+	b.look("suppliers-empty")
 	load(rows + "70013;Papierwerk;9,52031E+12\n")
 	b.sees("line 3")
 	b.lacks("70012")
