@@ -48,7 +48,7 @@ func measure(ctx context.Context, program, dir, keep string) (files []*file, err
 	defer func() { err = errors.Join(err, g.Stop()) }()
 	for _, f := range files {
 		cmd := exec.CommandContext(ctx, program, "--data-dir", g.DataDir(),
-			"outbound", "erp", "set", f.id, "--organisation", f.id, "--kind", "folder", "folder="+f.id)
+			"erp", "set", f.id, "--organisation", f.id, "--kind", "folder", "folder="+f.id)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%s: %w\n%s", cmd, err, out)
 		}

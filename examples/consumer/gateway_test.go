@@ -161,7 +161,7 @@ func (s *site) releaseReplacements() {
 	}
 	for _, p := range blocked {
 		if strings.HasSuffix(p.Number, "40") {
-			s.run("", "documents", "payments", "release", p.ID, "--note", "The original was not paid")
+			s.run("", "invoices", "release", p.ID, "--note", "The original was not paid")
 		}
 	}
 }

@@ -138,7 +138,7 @@ type archiveExport struct {
 	Partner string `placeholder:"ID" help:"Export only this partner's originals."`
 	From    string `placeholder:"DATE" help:"First day of receipt or submission, in UTC, such as 2026-01-01."`
 	To      string `placeholder:"DATE" help:"Last day of receipt or submission, in UTC."`
-	File    string `short:"o" required:"" placeholder:"FILE" help:"Tar file to write, or - for standard output."`
+	File    string `name:"output-file" aliases:"file,o" required:"" placeholder:"FILE" help:"Tar file to write, or - for standard output."`
 	connection
 }
 
@@ -150,7 +150,7 @@ func (c *archiveExport) Run(a *app) (err error) {
 			return err
 		}
 		if !target.IsRegular() {
-			return usage.Errorf("%s is not a regular file; use -o - to write to standard output", c.File)
+			return usage.Errorf("%s is not a regular file; use --output-file - to write to standard output", c.File)
 		}
 	}
 	gw, err := a.client(c.connection)

@@ -1,13 +1,10 @@
 package cli
 
 import (
-	"cmp"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -18,57 +15,31 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as4"
-	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/partners/keys"
 )
 
-type as4Command struct {
-	Send as4Send `cmd:"" help:"Send files as one AS4 message and verify the receipt."`
-}
-
-// as4Send sends either to a configured partner, or with explicit flags in order to test a connection.
-type as4Send struct {
+// as4Message holds the flags that describe an AS4 message, whoever sends it.
+type as4Message struct {
 	Files []string `arg:"" optional:"" help:"Payload files, in order, or - for standard input. Omit with --ping."`
 
-	Partner      string   `placeholder:"ID" help:"Send to this partner, using its configured settings and the gateway's keys."`
-	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"With --partner: private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
-	SecretsDir   string   `setting:"" placeholder:"DIR" help:"With --partner: directory that contains the secrets named in the partner's connection settings."`
-
-	URL         string `placeholder:"URL" help:"Endpoint URL, such as https://edi.example/as4 (default with --partner: the partner's as4.url setting)."`
-	From        string `placeholder:"ID" help:"eb:PartyId of the sender."`
-	FromType    string `placeholder:"TYPE" help:"Type of the sender's eb:PartyId."`
-	FromRole    string `placeholder:"ROLE" help:"eb:Role of the sender (default: initiator)."`
-	To          string `placeholder:"ID" help:"eb:PartyId of the receiver."`
-	ToType      string `placeholder:"TYPE" help:"Type of the receiver's eb:PartyId."`
-	ToRole      string `placeholder:"ROLE" help:"eb:Role of the receiver (default: responder)."`
-	Service     string `placeholder:"SERVICE" help:"eb:Service. Required unless --ping is set, or --partner names a partner whose route supplies it."`
+	Service     string `placeholder:"SERVICE" help:"eb:Service."`
 	ServiceType string `placeholder:"TYPE" help:"Type of eb:Service."`
 	Action      string `placeholder:"ACTION" help:"eb:Action. Required with --service."`
-	Agreement   string `placeholder:"AGREEMENT" help:"eb:AgreementRef."`
 	Ping        bool   `help:"Send to the AS4 test service, which returns a receipt without processing the message."`
 
-	Property []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"Message property, such as originalSender. Repeatable; overrides as4.properties."`
+	Property []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"Message property, such as originalSender. Repeatable."`
 
 	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId (default: a new ID). Reusing an ID marks the message as a retry."`
-	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: the message ID if --partner is set, otherwise empty)."`
+	Conversation string `placeholder:"ID" help:"eb:ConversationId."`
 	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
-	Compress     bool   `default:"true" negatable:"" help:"Compress the payloads."`
-
-	Key       string `placeholder:"FILE" help:"Signing key and its certificate, in PEM or PKCS#12 format. If omitted, the message is not signed."`
-	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File that contains the PKCS#12 password."`
-	Token     string `name:"token-reference" placeholder:"WORD" help:"How the signature refers to its certificate: bst (default), pkipath, ski or issuer-serial."`
-	EncryptTo string `placeholder:"FILE" help:"Receiver's certificate, used to encrypt the message. If omitted, the message is not encrypted."`
-	Signer    string `placeholder:"FILE" help:"Certificate used to verify the receipt. If omitted, the receipt's signature is not verified."`
 
 	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
 	Retries  int           `default:"3" help:"Number of times to retry if it is unknown whether the message was received."`
 	Output   string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	server.OutboundProxyConfig
-	keyFlags
 
 	properties []as4.Property // parsed from Property
 }
@@ -80,7 +51,7 @@ type as4Prepared struct {
 	send     func() (*as4.Answered, error) // makes one attempt
 }
 
-// as4Result is the result of "as4 send".
+// as4Result is the result of sending an AS4 message.
 type as4Result struct {
 	MessageID  string   `json:"message_id"`
 	Outcome    string   `json:"outcome"` // received, refused, unknown
@@ -91,17 +62,9 @@ type as4Result struct {
 	Attempts   int      `json:"attempts"`
 }
 
-// Run sends the message and retries with the same MessageId while the outcome is unknown, unless the partner has
-// probably processed the message.
-func (c *as4Send) Run(a *app) error {
-	prepare := c.byFlags
-	if c.Partner != "" {
-		prepare = c.toPartner
-	}
-	m, err := prepare(a)
-	if err != nil {
-		return err
-	}
+// send sends the message and retries with the same MessageId while the outcome is unknown, unless the receiver has
+// probably processed the message. noSigner explains why a receipt's signature may not have been verified.
+func (c *as4Message) send(a *app, m *as4Prepared, noSigner string) (err error) {
 	result := as4Result{MessageID: m.composed.MessageID}
 	var answered *as4.Answered
 	for {
@@ -137,7 +100,7 @@ func (c *as4Send) Run(a *app) error {
 	default:
 		result.Outcome, result.Errors = "unknown", []string{err.Error()}
 	}
-	if err := c.print(a, result); err != nil {
+	if err := c.print(a, result, noSigner); err != nil {
 		return err
 	}
 	if result.Outcome != "received" {
@@ -146,7 +109,7 @@ func (c *as4Send) Run(a *app) error {
 	return nil
 }
 
-func (c *as4Send) print(a *app, result as4Result) error {
+func (c *as4Message) print(a *app, result as4Result, noSigner string) error {
 	if c.Output == "json" {
 		return a.json(result)
 	}
@@ -155,10 +118,7 @@ func (c *as4Send) print(a *app, result as4Result) error {
 		return err
 	}
 	if result.Outcome == "received" {
-		by := "signature not verified (pass the certificate with --signer)"
-		if c.Partner != "" {
-			by = "signature not verified (the partner has no as4_sign certificate)"
-		}
+		by := "signature not verified (" + noSigner + ")"
 		if result.Signer != "" {
 			by = "signed by " + result.Signer
 		}
@@ -172,8 +132,8 @@ func (c *as4Send) print(a *app, result as4Result) error {
 	return nil
 }
 
-// checkFlags validates the flags that both modes share and assigns a message ID.
-func (c *as4Send) checkFlags() error {
+// checkFlags validates the flags and assigns a message ID.
+func (c *as4Message) checkFlags() error {
 	switch {
 	case c.Ping && (c.Service != "" || c.Action != ""):
 		return usage.Errorf("--ping uses the test service and action; omit --service and --action")
@@ -202,7 +162,7 @@ func (c *as4Send) checkFlags() error {
 }
 
 // payloads returns one payload per file.
-func (c *as4Send) payloads(a *app, compress bool) ([]as4.Payload, error) {
+func (c *as4Message) payloads(a *app, compress bool) ([]as4.Payload, error) {
 	var payloads []as4.Payload
 	for _, file := range c.Files {
 		p := as4.Payload{MimeType: c.MimeType, Compress: compress, Open: func() (io.ReadCloser, error) { return os.Open(file) }}
@@ -219,123 +179,9 @@ func (c *as4Send) payloads(a *app, compress bool) ([]as4.Payload, error) {
 	return payloads, nil
 }
 
-// byFlags builds the message from explicit flags.
-func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
-	switch {
-	case c.URL == "" || c.From == "" || c.To == "":
-		return nil, usage.Errorf("--url, --from and --to are required unless --partner is set")
-	case !c.Ping && c.Service == "":
-		return nil, usage.Errorf("--service and --action are required unless --ping is set")
-	case c.Key == "" && (c.KeyPass != "" || c.Token != ""):
-		return nil, usage.Errorf("--key-password-file and --token-reference require --key")
-	case c.Token != "" && !slices.Contains(partners.AS4Tokens, c.Token):
-		return nil, usage.Errorf("--token-reference must be one of %s, not %q", strings.Join(partners.AS4Tokens, ", "), c.Token)
-	}
-	if err := c.checkFlags(); err != nil {
-		return nil, err
-	}
-	u := &as4.UserMessage{
-		MessageInfo: as4.MessageInfo{Timestamp: time.Now(), MessageID: c.MessageID},
-		From:        as4.Party{ID: c.From, Type: c.FromType, Role: cmp.Or(c.FromRole, as4.InitiatorRole)},
-		To:          as4.Party{ID: c.To, Type: c.ToType, Role: cmp.Or(c.ToRole, as4.ResponderRole)},
-		Collaboration: as4.CollaborationInfo{Agreement: as4.Agreement{Value: c.Agreement}, Service: c.Service,
-			ServiceType: c.ServiceType,
-			Action:      c.Action, ConversationID: c.Conversation},
-		Properties: c.properties,
-	}
-	if c.Ping {
-		u.Collaboration.Service, u.Collaboration.Action = as4.TestService, as4.TestAction
-	}
-	payloads, err := c.payloads(a, c.Compress)
-	if err != nil {
-		return nil, err
-	}
-	signing, err := c.signing()
-	if err != nil {
-		return nil, err
-	}
-	var encrypting *wssec.Encrypting
-	if c.EncryptTo != "" {
-		to, err := oneCertificate(c.EncryptTo)
-		if err != nil {
-			return nil, err
-		}
-		encrypting = &wssec.Encrypting{Recipient: to}
-	}
-	var signers []*x509.Certificate
-	if c.Signer != "" {
-		by, err := oneCertificate(c.Signer)
-		if err != nil {
-			return nil, err
-		}
-		signers = append(signers, by)
-	}
-	transport, err := c.transportToURL()
-	if err != nil {
-		return nil, err
-	}
-	composed, err := as4.Compose(u, payloads, signing, encrypting)
-	sender := as4.Sender{HTTP: c.httpClient(transport)}
-	return &as4Prepared{c.URL, composed, func() (*as4.Answered, error) { return sender.Send(a.ctx, c.URL, composed, signers) }}, err
-}
-
-// transportToURL returns the transport for use without --partner. The user chose the host, so it is always allowed.
-func (c *as4Send) transportToURL() (*http.Transport, error) {
-	if c.OutboundProxy == "" {
-		return http.DefaultTransport.(*http.Transport), nil
-	}
-	u, err := url.Parse(c.URL)
-	if err != nil || u.Hostname() == "" {
-		return nil, usage.Errorf("--url must be a URL like https://edi.example/as4, not %q", c.URL)
-	}
-	guard, err := c.Guard([]string{u.Hostname()})
-	if err != nil {
-		return nil, err
-	}
-	return guard.Client(0).Transport.(*http.Transport), nil
-}
-
 // httpClient returns an HTTP client that waits up to --patience for a response.
-func (c *as4Send) httpClient(by *http.Transport) *http.Client {
+func (c *as4Message) httpClient(by *http.Transport) *http.Client {
 	transport := by.Clone()
 	transport.ResponseHeaderTimeout = c.Patience // counted from the last byte sent
 	return &http.Client{Transport: transport}
-}
-
-func (c *as4Send) signing() (*wssec.Signing, error) {
-	if c.Key == "" {
-		return nil, nil
-	}
-	text, err := os.ReadFile(c.Key)
-	if err != nil {
-		return nil, err
-	}
-	password := ""
-	if c.KeyPass != "" {
-		b, err := os.ReadFile(c.KeyPass)
-		if err != nil {
-			return nil, err
-		}
-		password = strings.TrimRight(string(b), "\r\n")
-	}
-	key, chain, err := keys.Read(text, password)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Key, err)
-	}
-	if len(chain) == 0 {
-		return nil, fmt.Errorf("%s: the file contains no certificate for the key; combine the key and its certificate with `cat key.pem certificate.pem`", c.Key)
-	}
-	return &wssec.Signing{Key: key, Certificate: chain[0], Chain: chain[1:], Token: as4.TokenForm(cmp.Or(c.Token, "bst"))}, nil
-}
-
-func oneCertificate(file string) (*x509.Certificate, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	c, err := partners.ParseCertificate(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s %w", file, err)
-	}
-	return c, nil
 }

@@ -18,6 +18,35 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
+type as4Command struct {
+	Send as4Send `cmd:"" help:"Send files to a partner as one AS4 message and verify the receipt."`
+}
+
+// as4Send sends to a configured partner. Without --partner, it is the former name of "partners simulate".
+type as4Send struct {
+	Partner      string   `placeholder:"ID" help:"The partner, whose settings supply the parties, the route and the security options."`
+	URL          string   `placeholder:"URL" help:"Endpoint URL (default: the partner's as4.url setting)."`
+	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets named in the partner's connection settings."`
+	as4Message
+	as4Parties `group:"former"`
+	keyFlags
+}
+
+func (c *as4Send) Run(a *app) error {
+	if c.Partner == "" {
+		if c.From == "" && c.To == "" {
+			return usage.Errorf("--partner is required; to act as a partner, use `edigw partners simulate`")
+		}
+		return (&partnersSimulate{c.URL, c.as4Parties, c.as4Message}).Run(a)
+	}
+	m, err := c.toPartner(a)
+	if err != nil {
+		return err
+	}
+	return c.send(a, m, "the partner has no as4_sign certificate")
+}
+
 // toPartner builds the message that the gateway would send to the partner, with keys from the database. It fails if
 // the agreed security policy cannot be met.
 func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {

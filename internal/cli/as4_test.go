@@ -102,7 +102,7 @@ func TestAS4(t *testing.T) {
 	})
 	send := func(stdin string, args ...string) (ran, as4Result) {
 		t.Helper()
-		r := edigw(t, stdin, nil, append([]string{"as4", "send", "--url", g.at.Ingress + "/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
+		r := edigw(t, stdin, nil, append([]string{"partners", "simulate", "--url", g.at.Ingress + "/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
 			"--key", both, "--encrypt-to", ours, "--signer", ours, "-o", "json"}, args...)...)
 		var told as4Result
 		if r.out != "" {

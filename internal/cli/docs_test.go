@@ -23,16 +23,13 @@ const (
 	referenceMarker = "<!-- The rest of this page is generated: go test ./internal/cli -run TestReference -update-reference -->\n"
 )
 
-// sharedFlags maps the flags that the reference lists only once to their section.
+// sharedFlags maps the flags that the reference describes only once to their section.
 var sharedFlags = map[string]string{
 	"help": "Global", "version": "Global", "config": "Global", "data-dir": "Global", "tables": "Global",
 	"api": "API", "token": "API",
 	"database-url": "Database", "database-connections": "Database",
 	"master-key": "Master key", "former-master-keys": "Master key",
 }
-
-// listFlags are shared only where they have the same description as in "messages list".
-var listFlags = map[string]string{"output": "Output", "limit": "Paging", "cursor": "Paging", "all": "Paging"}
 
 var (
 	docPath  = regexp.MustCompile(`docs/([a-z0-9/-]+\.md)`)
@@ -46,7 +43,7 @@ func TestReferenceIsUpToDate(t *testing.T) {
 	if !found {
 		t.Fatalf("the page lacks the line %s", referenceMarker)
 	}
-	want := introduction + referenceMarker + generateReference(leaves(t))
+	want := introduction + referenceMarker + generateReference(commandTree(t))
 	if *updateReference {
 		if err := os.WriteFile(referencePath, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -61,46 +58,45 @@ func TestReferenceIsUpToDate(t *testing.T) {
 	}
 }
 
-// referenceWriter writes the command reference, and describes repeated flags once.
+// referenceWriter writes the command reference.
 type referenceWriter struct {
-	body      strings.Builder
-	sections  []string
-	shared    map[string][]string // list items by section
-	described []describedFlags
-	firstUse  map[string]string // the first command with each long list item
+	strings.Builder
+	sections []string
+	shared   map[string][]string // list items by section
 }
 
-// describedFlags are the list items under one command.
-type describedFlags struct {
-	command string
-	items   []string
-}
-
-func generateReference(commands []*kong.Node) string {
-	w := referenceWriter{shared: map[string][]string{}, firstUse: map[string]string{}}
-	for _, command := range commands {
+func generateReference(root *kong.Node) string {
+	w := referenceWriter{shared: map[string][]string{}}
+	w.contents(root)
+	for _, command := range root.Leaves(true) {
 		for _, f := range slices.Concat(command.AllFlags(true)...) {
-			if command.Path() == "messages list" {
-				w.share(listFlags[f.Name], f)
-			}
-			w.share(sharedFlags[f.Name], f)
+			w.share(f)
 		}
 	}
 	for _, section := range w.sections {
-		fmt.Fprintf(&w.body, "\n## %s flags\n\n%s\n", section, strings.Join(w.shared[section], "\n"))
+		fmt.Fprintf(&w, "\n## %s flags\n\n%s\n", section, strings.Join(w.shared[section], "\n"))
 	}
-	introduced := map[*kong.Node]bool{}
-	for _, command := range commands {
-		if p := command.Parent; !introduced[p] && p.Detail != "" {
-			fmt.Fprintf(&w.body, "\n## edigw %s\n\n%s\n", p.Path(), markdown(p.Detail))
-		}
-		introduced[command.Parent] = true
-		w.command(command)
-	}
-	return w.body.String()
+	w.commandsBelow(root)
+	w.formerCommands(root)
+	return w.String()
 }
 
-func (w *referenceWriter) share(section string, f *kong.Flag) {
+func (w *referenceWriter) contents(root *kong.Node) {
+	w.WriteString("\n## Commands\n\n| Group | Command | Description |\n|---|---|---|\n")
+	previous := ""
+	for _, command := range root.Children {
+		group := stdcmp.Or(command.Tag.Get("section"), "Other")
+		title := group
+		if group == previous {
+			title = ""
+		}
+		previous = group
+		fmt.Fprintf(w, "| %s | %s | %s |\n", title, headingLink("`"+command.Name+"`", "edigw "+command.Name), markdown(command.Help))
+	}
+}
+
+func (w *referenceWriter) share(f *kong.Flag) {
+	section := sharedFlags[f.Name]
 	if section == "" || slices.Contains(w.shared[section], flagItem(f)) {
 		return
 	}
@@ -110,130 +106,130 @@ func (w *referenceWriter) share(section string, f *kong.Flag) {
 	w.shared[section] = append(w.shared[section], flagItem(f))
 }
 
-func (w *referenceWriter) command(command *kong.Node) {
-	fmt.Fprintf(&w.body, "\n## edigw %s\n\n%s\n", command.Path(), markdown(command.Help))
-	fmt.Fprintf(&w.body, "\n```\n%s\n```\n", strings.Join(examplesOf(command), "\n"))
-	if command.Detail != "" {
-		fmt.Fprintf(&w.body, "\n%s\n", markdown(command.Detail))
-	}
-	var items []string
-	for _, arg := range command.Positional {
-		name := strings.ToUpper(arg.Name)
-		if arg.IsCumulative() {
-			name += "..."
-		}
-		if !arg.Required {
-			name = "[" + name + "]"
-		}
-		items = append(items, fmt.Sprintf("- `%s`: %s", name, markdown(arg.Help)))
-	}
-	flags := slices.Concat(command.AllFlags(true)...)
-	var links []string
-	for _, section := range w.sections {
-		matching, rest := splitFlags(flags, w.shared[section])
-		if len(matching) == 0 || section == "Paging" && len(matching) < len(w.shared[section]) {
+func (w *referenceWriter) commandsBelow(parent *kong.Node) {
+	for _, command := range parent.Children {
+		if command.Hidden {
 			continue
 		}
-		flags = rest
-		if section != "Global" {
-			links = append(links, headingLink(section, section+" flags"))
+		level := strings.Repeat("#", 1+len(strings.Fields(command.Path())))
+		fmt.Fprintf(w, "\n%s edigw %s\n\n%s\n", level, command.Path(), markdown(command.Help))
+		if command.Leaf() {
+			fmt.Fprintf(w, "\n```\n%s\n```\n", usageLine(command))
 		}
-	}
-	if command.Parent.Name == "config" { // the others are those of serve
-		flags = slices.DeleteFunc(flags, func(f *kong.Flag) bool { return f.Name != "output" })
-	}
-	if items = append(items, w.flagItems(command.Path(), flags)...); len(items) > 0 {
-		for i, item := range items {
-			items[i] = w.describeOnce(command.Path(), item)
+		if command.Detail != "" {
+			fmt.Fprintf(w, "\n%s\n", markdown(command.Detail))
 		}
-		fmt.Fprintf(&w.body, "\n%s\n", strings.Join(items, "\n"))
-	}
-	if links != nil {
-		fmt.Fprintf(&w.body, "\nShared flags: %s.\n", strings.Join(links, ", "))
+		if command.Leaf() {
+			w.argumentsAndExamples(command)
+		}
+		w.commandsBelow(command)
 	}
 }
 
-// describeOnce replaces a long description with a link if an earlier command has the same list item.
-func (w *referenceWriter) describeOnce(command, item string) string {
-	name, help, _ := strings.Cut(item, ": ")
-	if len(strings.Fields(help)) < 13 {
-		return item
+func usageLine(command *kong.Node) string {
+	words := []string{"edigw", command.Path()}
+	for _, arg := range command.Positional {
+		words = append(words, argumentName(arg))
 	}
-	if source, repeated := w.firstUse[item]; repeated {
-		return fmt.Sprintf("%s: As for %s.", name, headingLink(source, "edigw "+source))
-	}
-	w.firstUse[item] = command
-	return item
-}
-
-// flagItems describes a command's flags. If an earlier command has three or more of them, it links there instead.
-func (w *referenceWriter) flagItems(command string, flags []*kong.Flag) (items []string) {
-	var repeated []*kong.Flag
-	own, source := flags, ""
-	for _, earlier := range w.described {
-		if matching, rest := splitFlags(flags, earlier.items); len(matching) > max(2, len(repeated)) {
-			repeated, own, source = matching, rest, earlier.command
+	var alternatives []string // of which one is required
+	for _, f := range command.Flags {
+		if f.Required && len(f.Xor) > 0 {
+			alternatives = append(alternatives, flagSyntax(f))
+		} else if f.Required {
+			words = append(words, flagSyntax(f))
 		}
 	}
-	for _, f := range own {
-		items = append(items, flagItem(f))
+	if alternatives != nil {
+		words = append(words, "("+strings.Join(alternatives, " | ")+")")
 	}
-	w.described = append(w.described, describedFlags{command, items})
-	if repeated == nil {
-		return items
-	}
-	var names []string
-	for _, f := range repeated {
-		names = append(names, "`--"+f.Name+"`")
-	}
-	return append(items, fmt.Sprintf("- %s: As for %s.", strings.Join(names, ", "), headingLink(source, "edigw "+source)))
+	return strings.Join(words, " ") + " [flags]"
 }
 
-// splitFlags separates the flags that items describe from the rest.
-func splitFlags(flags []*kong.Flag, items []string) (matching, rest []*kong.Flag) {
-	for _, f := range flags {
-		if len(items) > 0 && slices.Contains(items, flagItem(f)) {
-			matching = append(matching, f)
+func argumentName(arg *kong.Value) string {
+	name := strings.ToUpper(arg.Name)
+	if arg.IsCumulative() {
+		name += "..."
+	}
+	if !arg.Required {
+		name = "[" + name + "]"
+	}
+	return name
+}
+
+// argumentsAndExamples lists every argument and every flag that is not global.
+func (w *referenceWriter) argumentsAndExamples(command *kong.Node) {
+	var items []string
+	for _, arg := range command.Positional {
+		items = append(items, fmt.Sprintf("- `%s`: %s", argumentName(arg), markdown(arg.Help)))
+	}
+	shared := map[string][]string{} // names by section
+	for _, f := range slices.Concat(command.AllFlags(true)...) {
+		if section := sharedFlags[f.Name]; section != "" {
+			shared[section] = append(shared[section], "`--"+f.Name+"`")
 		} else {
-			rest = append(rest, f)
+			items = append(items, flagItem(f))
 		}
 	}
-	return matching, rest
+	for _, section := range w.sections {
+		if names := shared[section]; names != nil && section != "Global" {
+			items = append(items, fmt.Sprintf("- %s: See %s.", strings.Join(names, ", "), headingLink(section+" flags", section+" flags")))
+		}
+	}
+	if items != nil {
+		fmt.Fprintf(w, "\n%s\n", strings.Join(items, "\n"))
+	}
+	examples, heading := examplesOf(command), "Example"
+	if len(examples) > 1 {
+		heading = "Examples"
+	}
+	fmt.Fprintf(w, "\n%s:\n\n```\n%s\n```\n", heading, strings.Join(examples, "\n"))
+}
+
+func (w *referenceWriter) formerCommands(root *kong.Node) {
+	w.WriteString("\n## Former commands\n\nA former name still works, and covers its subcommands: `users list` is now " +
+		"`access users list`.\n\n| Former name | Current name |\n|---|---|\n")
+	for _, former := range slices.Sorted(maps.Keys(formerNames)) {
+		fmt.Fprintf(w, "| `%s` | `%s` |\n", former, formerNames[former])
+	}
+	w.WriteString("\nThese commands also still work, with their own arguments and output, which `--help` describes.\n\n" +
+		"| Former command | Successor |\n|---|---|\n")
+	for _, command := range root.Leaves(false) {
+		if successor := command.Tag.Get("successor"); successor != "" {
+			fmt.Fprintf(w, "| `%s` | %s |\n", command.Path(), headingLink("`"+successor+"`", "edigw "+successor))
+		}
+	}
+	fmt.Fprintf(w, "| `outbound as4 send` without `--partner` | %s |\n", headingLink("`partners simulate`", "edigw partners simulate"))
 }
 
 func headingLink(text, heading string) string {
 	return "[" + text + "](#" + strings.ToLower(strings.ReplaceAll(heading, " ", "-")) + ")"
 }
 
-func TestReferenceListsTheFormerCommands(t *testing.T) {
-	t.Parallel()
-	want := "| Former name | Current name |\n|---|---|\n"
-	for _, former := range slices.Sorted(maps.Keys(formerNames)) {
-		want += fmt.Sprintf("| `%s` | `%s` |\n", former, formerNames[former])
-	}
-	if !strings.Contains(read(t, referencePath), want) {
-		t.Errorf("the reference lacks this table:\n%s", want)
-	}
-}
-
-func flagItem(f *kong.Flag) string {
-	name, help := "--"+f.Name, f.Help
+// flagSyntax returns a flag's long name with its value.
+func flagSyntax(f *kong.Flag) string {
+	name := "--" + f.Name
 	if f.Tag.Negatable != "" {
 		name = "--[no-]" + f.Name
 	}
+	switch {
+	case f.IsBool():
+		return name
+	case f.Enum != "":
+		return name + " " + strings.Join(slices.DeleteFunc(f.EnumSlice(), func(v string) bool { return v == "" }), "|")
+	case f.Target.CanInt() && f.Target.Type().Name() != "Duration":
+		return name + " " + stdcmp.Or(f.PlaceHolder, "N")
+	}
+	return name + " " + stdcmp.Or(f.PlaceHolder, strings.ToUpper(f.Name[strings.LastIndex(f.Name, "-")+1:]))
+}
+
+func flagItem(f *kong.Flag) string {
+	name, help := flagSyntax(f), f.Help
 	if f.Short != 0 {
 		name = "-" + string(f.Short) + ", " + name
 	}
-	switch values := f.EnumSlice(); {
-	case f.IsBool():
-	case f.Enum != "" && len(values) <= 4:
-		name += " " + strings.Join(values, "|")
+	if values := f.EnumSlice(); f.Enum != "" {
 		last := len(values) - 1 // the description need not list the values again
 		help = strings.Replace(help, ": "+strings.Join(values[:last], ", ")+" or "+values[last]+".", ".", 1)
-	case f.Target.CanInt() && f.Target.Type().Name() != "Duration":
-		name += " " + stdcmp.Or(f.PlaceHolder, "N")
-	default:
-		name += " " + stdcmp.Or(f.PlaceHolder, strings.ToUpper(f.Name[strings.LastIndex(f.Name, "-")+1:]))
 	}
 	if f.Name == "data-dir" { // the default depends on the user who runs the test
 		help, _, _ = strings.Cut(help, " (default")
@@ -241,7 +237,7 @@ func flagItem(f *kong.Flag) string {
 	}
 	var notes []string
 	for _, tag := range []string{"required", "setting", "secret"} {
-		if f.Tag.Has(tag) {
+		if f.Tag.Has(tag) && (tag != "required" || len(f.Xor) == 0) {
 			notes = append(notes, tag)
 		}
 	}

@@ -22,8 +22,6 @@ type documentsCommand struct {
 
 	Chain documentsChain `cmd:"" help:"Show the order, despatch advices and invoices linked to a document."`
 
-	Payments paymentsCommand `cmd:"" help:"List, release and reject invoices by their payment status."`
-
 	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`
 	Schema documentsSchema `cmd:"" help:"Print the JSON Schema for documents."`
 
@@ -33,6 +31,8 @@ type documentsCommand struct {
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 
 	Prevented documentsPrevented `cmd:"" help:"Report the duplicate invoices, refused changes and transport retries of a period."`
+
+	Payments paymentsCommand `cmd:"" hidden:"" successor:"invoices" help:"List, release and reject invoices by their payment status."`
 }
 
 type documentsList struct {
@@ -58,15 +58,18 @@ func withoutUnusedInvoiceStatus(titles []string, rows [][]string) ([]string, [][
 	return titles[:last], shorter
 }
 
-func documentRow(d api.DocumentItem) []string {
-	state := string(d.State)
+func documentState(d api.DocumentItem) string {
 	switch {
-	case state != "live" || d.Live:
+	case d.State != documents.StateLive || d.Live:
+		return string(d.State)
 	case d.Test:
-		state = "test"
-	default:
-		state = "void" // replaced or cancelled
+		return "test"
 	}
+	return "void" // replaced or cancelled
+}
+
+func documentRow(d api.DocumentItem) []string {
+	state := documentState(d)
 	amount := d.Amount.String()
 	if amount != "" {
 		amount += " " + d.Currency
@@ -86,20 +89,35 @@ func (c *documentsList) Run(a *app) error {
 	return list(a, c.listing, "/documents", c.filters(append(asked, "q", c.Search)...), documentTitles, documentRow)
 }
 
+// documentRef names a document by its number or ID.
+type documentRef struct {
+	Document string `arg:"" help:"Document number or ID, as shown by \"documents list\"."`
+	numberScope
+}
+
+// liveID returns the ID of the document. A number selects the live version.
+func (r documentRef) liveID(a *app, at connection) (string, error) {
+	return a.documentID(at, r.Partner, r.Document, isLiveVersion)
+}
+
 type documentsShow struct {
-	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
-	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
+	documentRef
+	Output string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection
 }
 
 func (c *documentsShow) Run(a *app) error {
+	id, err := c.liveID(a, c.connection)
+	if err != nil {
+		return err
+	}
 	var d struct{ Class string }
-	body, err := a.call(c.connection, http.MethodGet, "/documents/"+url.PathEscape(c.Document), nil, nil, &d)
+	body, err := a.call(c.connection, http.MethodGet, "/documents/"+url.PathEscape(id), nil, nil, &d)
 	if err != nil {
 		return err
 	}
 	if d.Class == documents.ClassInvoice && c.Output == "yaml" {
-		if i, err := a.invoice(c.connection, c.Document); err == nil { // an older gateway has no invoice statuses
+		if i, err := a.invoice(c.connection, id); err == nil { // an older gateway has no invoice statuses
 			fmt.Fprintln(a.stdout, display.Printable("# Invoice status: "+i.Status+". "+i.Explanation))
 		}
 	}
@@ -115,21 +133,26 @@ func (documentsSchema) Run(a *app) error {
 }
 
 type documentsReport struct {
-	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
-	Is       string `arg:"" enum:"taken,posted,paid,refused" help:"Status: taken, posted (booked by the ERP), paid or refused. Use \"refused\" if a document that was reported as booked has since been reversed."`
-	Note     string `placeholder:"TEXT" help:"Optional comment."`
-	Key      bool   `help:"The first argument is a document key."`
-	Number   string `name:"erp-number" placeholder:"TEXT" help:"The number of the entry in the ERP."`
-	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
+	documentRef
+	Is     string `arg:"" enum:"taken,posted,paid,refused" help:"Status: taken, posted (booked by the ERP), paid or refused. Use \"refused\" if a document that was reported as booked has since been reversed."`
+	Note   string `placeholder:"TEXT" help:"Optional comment."`
+	Key    bool   `help:"The first argument is a document key."`
+	Number string `name:"erp-number" placeholder:"TEXT" help:"The number of the entry in the ERP."`
+	Output string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection
 }
 
 func (c *documentsReport) Run(a *app) error {
-	resource := "documents"
-	if c.Key {
-		resource = "document-keys"
+	path := api.Path("document-keys", c.Document, "report")
+	if !c.Key {
+		// The ERP may have booked a version that has since been replaced, so the live one is not preferred.
+		id, err := a.documentID(c.connection, c.Partner, c.Document, func(d api.DocumentItem) (bool, error) { return !d.Test, nil })
+		if err != nil {
+			return err
+		}
+		path = api.Path("documents", id, "report")
 	}
-	body, err := a.call(c.connection, http.MethodPost, api.Path(resource, c.Document, "report"), nil,
+	body, err := a.call(c.connection, http.MethodPost, path, nil,
 		api.NewReport{Is: documents.Reported(c.Is), Note: c.Note, Number: c.Number}, &json.RawMessage{})
 	if err != nil {
 		return err

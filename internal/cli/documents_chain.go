@@ -11,16 +11,20 @@ import (
 )
 
 type documentsChain struct {
-	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
-	Outbound bool   `help:"The ID is that of an outbound message."`
+	documentRef
+	Outbound bool   `help:"The argument is the ID of an outbound message."`
 	Output   string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
 func (c *documentsChain) Run(a *app) error {
-	path := api.Path("documents", c.Document, "chain")
-	if c.Outbound {
-		path = api.Path("outbound", "messages", c.Document, "chain")
+	path := api.Path("outbound", "messages", c.Document, "chain")
+	if !c.Outbound {
+		id, err := c.liveID(a, c.connection)
+		if err != nil {
+			return err
+		}
+		path = api.Path("documents", id, "chain")
 	}
 	var chain api.Chain
 	body, err := a.call(c.connection, http.MethodGet, path, nil, nil, &chain)

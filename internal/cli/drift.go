@@ -19,11 +19,18 @@ type driftCommand struct {
 	List driftList `cmd:"" help:"List drift alerts, newest first."`
 	Show driftShow `cmd:"" help:"Show an alert with a segment-by-segment comparison."`
 
-	Assign   driftAssign   `cmd:"" help:"Assign an alert to a user for review."`
 	Decide   driftDecide   `cmd:"" help:"Decide how to resolve a drift alert."`
 	Approve  driftApprove  `cmd:"" help:"Approve and apply a decision that another user proposed."`
-	Batch    driftBatch    `cmd:"" help:"Preview, approve or decline up to 100 drift decisions together. Changes of a bank account or payee are left out."`
 	Withdraw driftWithdraw `cmd:"" help:"Withdraw a decision that is awaiting approval."`
+
+	Assign driftAssign `cmd:"" hidden:"" successor:"queue assign" help:"Assign an alert to a user for review."`
+	Batch  driftBatch  `cmd:"" hidden:"" successor:"queue approvals" help:"Preview, approve or decline up to 100 drift decisions together. Changes of a bank account or payee are left out."`
+}
+
+// alertRef names a drift alert by a document number or its ID.
+type alertRef struct {
+	Alert string `arg:"" name:"drift" help:"Document number or alert ID, as shown by \"drift list\"."`
+	numberScope
 }
 
 type driftList struct {
@@ -32,7 +39,8 @@ type driftList struct {
 	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. Use \"undecided\" to match any of the first three."`
 	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
-	Severity  string `placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
+	Risk      string `placeholder:"WORD" help:"Show only undecided alerts with this risk, as in \"edigw queue\": critical, high, medium or low."`
+	Severity  string `hidden:"" placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
 	listing
 }
 
@@ -51,21 +59,31 @@ func decisionText(d *dedup.Decided) string {
 	return text
 }
 
-var driftTitles = []string{"OPENED", "ALERT", "PARTNER", "SEVERITY", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
+var driftTitles = []string{"OPENED", "ALERT", "NUMBER", "PARTNER", "RISK", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
 
 func driftRow(d api.AlertItem) []string {
-	return []string{display.Time(d.Opened), d.ID.String(), d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
-		d.Headline, d.MessageID}
+	number := ""
+	if numbers := numbersAtIssue(d); len(numbers) > 0 {
+		number = numbers[0]
+		if coversOtherDocuments(d, number) {
+			number += " and others"
+		}
+	}
+	return []string{display.Time(d.Opened), d.ID.String(), orDash(number), d.Partner, orDash(d.Risk), d.Class, d.State,
+		strconv.Itoa(d.Receptions), d.Headline, d.MessageID}
 }
 
 func (c *driftList) Run(a *app) error {
 	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "state", c.State, "kind", c.Kind, "class", c.Class,
-		"severity", c.Severity)
+		"severity", c.Severity, "risk", c.Risk)
+	if c.Output != "json" {
+		q.Set("subjects", "true") // for the number and the risk
+	}
 	return list(a, c.listing, "/drift", q, driftTitles, driftRow)
 }
 
 type driftShow struct {
-	Alert       string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	alertRef
 	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest undecided payload, or the latest payload)."`
 	Interchange string `placeholder:"N" help:"Interchange to compare, if several interchanges in the payload differ (default: the first)."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
@@ -74,9 +92,13 @@ type driftShow struct {
 }
 
 func (c *driftShow) Run(a *app) error {
+	id, _, err := a.alertID(c.connection, c.Partner, c.Alert)
+	if err != nil {
+		return err
+	}
 	var d api.DriftDetail
 	body, err := a.call(c.connection, http.MethodGet,
-		"/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
+		"/drift/"+url.PathEscape(id), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
 	if err != nil {
 		return err
 	}
@@ -94,9 +116,13 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	if p := d.Proposed; p != nil {
 		proposed = decisionText(&dedup.Decided{Decision: p.Decision, By: p.By, Reason: p.Reason, Note: p.Note})
 	}
-	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s, %s, %s, %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
-		d.ID, d.Kind, d.Class, d.Severity, d.State, display.Printable(d.Headline), display.Printable(d.Partner), display.Printable(d.MessageID),
-		orDash(original), d.Compared)
+	risk := ""
+	if d.Risk != "" {
+		risk = d.Risk + " risk"
+	}
+	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
+		d.ID, joinDetails(d.Kind, d.Class, risk, d.State), display.Printable(d.Headline), display.Printable(d.Partner),
+		display.Printable(d.MessageID), orDash(original), d.Compared)
 	if err != nil {
 		return err
 	}
@@ -128,6 +154,8 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 		return err
 	}
 	if d.Comparison != nil {
+		// The heading would otherwise rate the drift on a second scale. A decided drift has no risk.
+		d.Comparison.Severity = compare.Severity(cmp.Or(risk, d.State))
 		if err := d.Comparison.Text(a.stdout, compare.Unified, color); err != nil {
 			return err
 		}

@@ -7,16 +7,17 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/platform/usage"
 )
 
 type driftAssign struct {
-	Alert  string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	alertRef
 	Person string `arg:"" optional:"" help:"Reviewer. Omit to unassign the alert."`
 	actionFlags
 }
 
 type driftDecide struct {
-	Alert        string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	alertRef
 	Decision     string `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
 	Reason       string `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
 	Note         string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
@@ -27,13 +28,13 @@ type driftDecide struct {
 }
 
 type driftApprove struct {
-	Alert string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	alertRef
 	actionFlags
 }
 
 type driftWithdraw struct {
-	Alert string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
-	Note  string `placeholder:"TEXT" help:"Reason for withdrawing."`
+	alertRef
+	Note string `placeholder:"TEXT" help:"Reason for withdrawing."`
 	actionFlags
 }
 
@@ -44,23 +45,31 @@ type actionFlags struct {
 }
 
 func (c *driftAssign) Run(a *app) error {
-	return c.send(a, c.Alert, "assign", api.Assignment{Person: c.Person})
+	return c.send(a, c.alertRef, "assign", api.Assignment{Person: c.Person})
 }
 
 func (c *driftDecide) Run(a *app) error {
-	return c.send(a, c.Alert, "decide",
+	return c.send(a, c.alertRef, "decide",
 		api.NewDecision{Decision: c.Decision, Reason: c.Reason, Note: c.Note, SHA256: c.Digest, Payloads: c.Payloads,
 			Confirmation: c.Confirmation})
 }
 
-func (c *driftApprove) Run(a *app) error { return c.send(a, c.Alert, "approve", nil) }
+func (c *driftApprove) Run(a *app) error { return c.send(a, c.alertRef, "approve", nil) }
 
 func (c *driftWithdraw) Run(a *app) error {
-	return c.send(a, c.Alert, "withdraw", api.Withdrawal{Note: c.Note})
+	return c.send(a, c.alertRef, "withdraw", api.Withdrawal{Note: c.Note})
 }
 
-// send performs the action and prints its result.
-func (c *actionFlags) send(a *app, alert, verb string, body any) error {
+// send performs the action and prints its result. A number does not select an alert that also covers other documents.
+func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
+	alert, found, err := a.alertID(c.connection, ref.Partner, ref.Alert)
+	if err != nil {
+		return err
+	}
+	if found != nil && found.Undecided() && coversOtherDocuments(*found, ref.Alert) {
+		return usage.Errorf("the drift of %q also covers other documents; check them with `edigw drift show %s`, and then "+
+			"use that ID instead of the number", ref.Alert, alert)
+	}
 	var did gateway.Ruling
 	text, err := a.call(c.connection, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, body, &did)
 	if err != nil {

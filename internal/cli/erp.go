@@ -115,7 +115,7 @@ func (c *erpShow) Run(a *app) error { return a.show(c.connection, c.path(), c.Ou
 type erpSet struct {
 	erpName
 	Settings     []string `arg:"" optional:"" name:"setting" sep:"none" help:"KEY=VALUE; an empty value removes the setting, and @FILE reads certificates from a file. Other settings are kept."`
-	Kind         string   `placeholder:"KIND" help:"The kind of a new destination, as listed by \"outbound erp kinds\"."`
+	Kind         string   `placeholder:"KIND" help:"The kind of a new destination, as listed by \"erp kinds\"."`
 	Secrets      []string `name:"secret" sep:"none" placeholder:"KEY=FILE" help:"Store the content of a file, or of standard input if it is -, as the secret for a setting."`
 	Organisation string   `placeholder:"ID" help:"The organisation, if there are several."`
 	Partners     *string  `placeholder:"IDS" help:"Receive only the invoices of these partners, separated by commas; entity:ID selects a legal entity. Empty means all other partners."`
@@ -153,7 +153,7 @@ func (c *erpSet) apply(a *app, spec *api.ERPDestinationSpec) error {
 		spec.Settings = map[string]string{}
 	}
 	if spec.Kind, spec.Organisation = cmp.Or(c.Kind, spec.Kind), cmp.Or(c.Organisation, spec.Organisation); spec.Kind == "" {
-		return usage.Errorf("a new destination needs --kind; run `edigw outbound erp kinds`")
+		return usage.Errorf("a new destination needs --kind; run `edigw erp kinds`")
 	}
 	if c.Partners != nil {
 		spec.Partners = strings.Fields(strings.ReplaceAll(*c.Partners, ",", " "))
@@ -299,17 +299,19 @@ func printHandovers(a *app, list []api.ERPHandover) error {
 }
 
 type erpDecide struct {
-	Documents []uuid.UUID `arg:"" name:"document-id" help:"Document IDs of the invoices."`
-	As        string      `required:"" enum:"arrived,resend,manual,done,check" placeholder:"ACTION" help:"arrived (the ERP has it), resend (it does not), manual (booked by hand), done (dealt with in the ERP) or check (ask the ERP now)."`
-	Note      string      `placeholder:"TEXT" help:"What you found, shown with the invoice and recorded in the audit log. Required, except for check."`
+	Documents []string `arg:"" name:"document" help:"Document numbers or IDs, as shown by \"erp invoices\"."`
+	As        string   `required:"" enum:"arrived,resend,manual,done,check" placeholder:"ACTION" help:"arrived (the ERP has it), resend (it does not), manual (booked by hand), done (dealt with in the ERP) or check (ask the ERP now)."`
+	Note      string   `placeholder:"TEXT" help:"What you found, shown with the invoice and recorded in the audit log. Required, except for check."`
+	numberScope
 	erpOutput
 }
 
 func (c *erpDecide) Run(a *app) error {
-	r := api.ERPDecision{Action: c.As, Note: c.Note}
-	for _, id := range c.Documents {
-		r.Invoices = append(r.Invoices, api.PaymentTarget{Document: id})
+	targets, err := resolveAll(c.Documents, func(arg string) (api.PaymentTarget, error) { return c.target(a, arg) })
+	if err != nil {
+		return err
 	}
+	r := api.ERPDecision{Action: c.As, Note: c.Note, Invoices: targets}
 	var result api.Page[api.ERPHandover]
 	if _, err := a.call(c.connection, http.MethodPost, "/erp/handovers/decisions", nil, r, &result); err != nil {
 		return err
@@ -318,4 +320,21 @@ func (c *erpDecide) Run(a *app) error {
 		return a.json(result.Items)
 	}
 	return printHandovers(a, result.Items)
+}
+
+// target resolves an argument. Of a document's versions, a number selects the one whose hand-over allows the decision.
+func (c *erpDecide) target(a *app, arg string) (api.PaymentTarget, error) {
+	id, err := a.documentID(c.connection, c.Partner, arg, func(d api.DocumentItem) (bool, error) {
+		var h api.ERPHandover
+		_, err := a.call(c.connection, http.MethodGet, api.Path("documents", d.ID, "handover"), nil, nil, &h)
+		if isNotFound(err) {
+			return false, nil
+		}
+		return slices.Contains(h.Actions, c.As), err
+	})
+	if err != nil {
+		return api.PaymentTarget{}, err
+	}
+	document, err := uuid.Parse(id)
+	return api.PaymentTarget{Document: document}, err
 }

@@ -41,7 +41,7 @@ func newERPSite(t *testing.T, secret string, settings ...string) *erpSite {
 	s.gatewayUnderTest = serveGateway(t, args...)
 	s.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	serveGatewayOn(t, s.url, args...)
-	s.must(nil, append([]string{"outbound", "erp", "set", "books"}, settings...)...)
+	s.must(nil, append([]string{"erp", "set", "books"}, settings...)...)
 	return s
 }
 
@@ -86,7 +86,7 @@ func (s *erpSite) destination() (d api.ERPDestination) {
 	return d
 }
 
-func (s *erpSite) refresh() { s.must(nil, "outbound", "erp", "refresh", "books") }
+func (s *erpSite) refresh() { s.must(nil, "erp", "refresh", "books") }
 
 // awaitPause checks that the pause appears everywhere, and that its only queue item quotes the error.
 func (s *erpSite) awaitPause(cause, quote string) {
@@ -95,7 +95,7 @@ func (s *erpSite) awaitPause(cause, quote string) {
 	if items := s.queued("paused"); len(items) != 1 || !strings.Contains(items[0].Summary, quote) {
 		s.t.Errorf("the queue has %+v", items)
 	}
-	if out := s.must(nil, "outbound", "erp", "list").out; !strings.Contains(out, cause) {
+	if out := s.must(nil, "erp", "list").out; !strings.Contains(out, cause) {
 		s.t.Errorf("want the cause %s in\n%s", cause, out)
 	}
 	if _, failed := failedDoctorChecks(s.t, s.t.TempDir(), "--database-url", s.url)["erp"]; !failed {
@@ -168,7 +168,7 @@ func TestAnERPOutageLeavesFewInvoicesUnknown(t *testing.T) {
 				t.Fatalf("%d invoices were sent during the outage, want %d", n, c.unknown)
 			}
 			e.status.Store(0)
-			s.must(nil, "outbound", "erp", "set", "books", "settle=5m")
+			s.must(nil, "erp", "set", "books", "settle=5m")
 			s.awaitDelivered(8 - c.unknown)
 			wait.Until(s.t, "the results are unknown", func() bool { return len(s.handovers("unknown")) == c.unknown })
 			if list := s.handovers("unknown"); slices.ContainsFunc(list, func(h api.ERPHandover) bool { return !strings.Contains(h.Detail, c.quote) }) {
@@ -196,7 +196,7 @@ func TestAFailedStatusReadPausesAllJobsOfTheERP(t *testing.T) {
 				t.Errorf("%d requests, want at most one per gateway; the next is at %v", e.failures.Load(), next)
 			}
 			e.status.Store(0)
-			s.must(nil, "outbound", "erp", "test", "books")
+			s.must(nil, "erp", "test", "books")
 			s.awaitDelivered(17)
 		})
 	}

@@ -43,7 +43,7 @@ func TestALongTransactionIsReportedUntilItEnds(t *testing.T) {
 func TestDoctorReportsAnERPImportThatHasStopped(t *testing.T) {
 	s := &erpSite{t: t, gatewayUnderTest: serveGateway(t, "--export-dir", t.TempDir())}
 	s.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
-	s.must(nil, "outbound", "erp", "set", "books", "--kind", "folder", "folder=books")
+	s.must(nil, "erp", "set", "books", "--kind", "folder", "folder=books")
 	s.receive(1)
 	s.awaitDelivered(1)
 	if c, failed := failedDoctorChecks(t, t.TempDir(), "--database-url", s.url)["erp"]; failed {

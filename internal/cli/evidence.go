@@ -17,7 +17,7 @@ import (
 // evidenceCommand exports everything stored about one message.
 type evidenceCommand struct {
 	messageRef
-	File string `short:"o" required:"" placeholder:"FILE" help:"Zip file to create. It must not already exist."`
+	File string `name:"output-file" aliases:"file,o" required:"" placeholder:"FILE" help:"Zip file to create. It must not already exist."`
 	connection
 }
 

@@ -27,8 +27,10 @@ func argumentsOf(line string) (args []string) {
 }
 
 // parseCommand parses a command line without running it, and returns the selected command.
-func parseCommand(line string) (*kong.Node, error) {
-	a, args := &app{env: lookup(nil), stdout: io.Discard, stderr: io.Discard, grammar: &grammar{}}, argumentsOf(line)
+func parseCommand(line string) (*kong.Node, error) { return parseArguments(argumentsOf(line)) }
+
+func parseArguments(args []string) (*kong.Node, error) {
+	a := &app{env: lookup(nil), stdout: io.Discard, stderr: io.Discard, grammar: &grammar{}}
 	parser, err := a.parser(&settings{env: a.env}, args[0])
 	if err != nil {
 		return nil, err

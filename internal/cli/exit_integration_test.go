@@ -9,7 +9,7 @@ import (
 
 func TestEveryCommandHasHelp(t *testing.T) {
 	t.Parallel()
-	for _, leaf := range leaves(t) {
+	for _, leaf := range commandTree(t).Leaves(false) {
 		r := edigw(t, "", nil, append(strings.Fields(leaf.FullPath())[1:], "--help")...)
 		if r.code != exitOK || !strings.Contains(r.out, "Usage: edigw") || leaf.Help == "" || r.stderr != "" {
 			t.Errorf("%s --help: exit %d, help %q\n%s%s", leaf.FullPath(), r.code, leaf.Help, r.out, r.stderr)

@@ -12,15 +12,21 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// leaves are all commands of the grammar.
-func leaves(t *testing.T) []*kong.Node {
+// commandTree returns the root of all commands, including the hidden ones.
+func commandTree(t *testing.T) *kong.Node {
 	t.Helper()
 	a := &app{env: lookup(nil), stdout: &testkit.LogBuffer{}, stderr: &testkit.LogBuffer{}, grammar: &grammar{}}
 	parser, err := a.parser(&settings{env: a.env}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return parser.Model.Leaves(false)
+	return parser.Model.Node
+}
+
+// leaves returns the commands that help lists.
+func leaves(t *testing.T) []*kong.Node {
+	t.Helper()
+	return commandTree(t).Leaves(true)
 }
 
 func flagOf(leaf *kong.Node, name string) *kong.Flag {

@@ -29,10 +29,13 @@ var formerNames = map[string]string{
 	"import":              "messages imports",
 	"import keys":         "messages imports run",
 	"migrate":             "database migrate",
+	"outbound erp":        "erp",
 	"outgoing":            "outbound",
 	"outgoing confirm":    "outbound resume",
 	"outgoing hold":       "outbound pause",
 	"partners habits":     "partners baseline",
+	"partners mappings":   "suppliers mappings",
+	"partners suppliers":  "suppliers",
 	"recover":             "database recovery",
 	"recover report":      "database recovery show",
 	"restore":             "database restore",
@@ -46,7 +49,8 @@ var formerNames = map[string]string{
 	"--target": "--destination",
 }
 
-// withCurrentNames returns args with a former command path replaced by the current one.
+// withCurrentNames returns args with a former command path replaced by the current one. A command can have moved twice,
+// as "outgoing erp" has.
 func withCurrentNames(args []string) []string {
 	positions := commandWords(args)
 	for n := len(positions); n > 0; n-- {
@@ -62,7 +66,7 @@ func withCurrentNames(args []string) []string {
 		for _, i := range slices.Backward(positions[:n]) {
 			args = slices.Delete(args, i, i+1)
 		}
-		return slices.Insert(args, positions[0], strings.Fields(current)...)
+		return withCurrentNames(slices.Insert(args, positions[0], strings.Fields(current)...))
 	}
 	return args
 }
@@ -87,8 +91,18 @@ func commandWords(args []string) (positions []int) {
 	return positions
 }
 
-// acceptFormerFlags adds the former names of flags to the model as aliases, which help does not show.
+// formerGroup is the group of the flags that a command accepts only for compatibility. Unlike the tag "hidden", a group
+// can be set for an embedded struct that another command shows.
+const formerGroup = "former"
+
+// acceptFormerFlags adds the former names of flags to the model as aliases, which help does not show, and hides the
+// flags of formerGroup.
 func acceptFormerFlags(node *kong.Node) {
+	for _, f := range node.Flags {
+		if f.Tag.Group == formerGroup {
+			f.Hidden = true
+		}
+	}
 	for former, current := range formerNames {
 		if name, isFlag := strings.CutPrefix(current, "--"); isFlag {
 			for _, f := range node.Flags {

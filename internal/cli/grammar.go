@@ -9,8 +9,9 @@ import (
 )
 
 // grammar defines the command line for kong. The tag "introspects" marks a command that reads the definitions of the
-// others, such as their settings or help texts. The tag "section" lists a command in the top-level help, which has room
-// for 24. When you rename or move a command, add it to formerNames.
+// others, such as their settings or help texts. The tag "section" lists a command in the top-level help. When you
+// rename or move a command, add it to formerNames. If its successor behaves differently, keep the command instead, and
+// give it the tags "hidden" and "successor".
 type grammar struct {
 	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
@@ -23,7 +24,6 @@ type grammar struct {
 	Demo   demoCommand   `cmd:"" section:"Server" help:"Run a temporary gateway with samples from five partners."`
 	Doctor doctorCommand `cmd:"" introspects:"" section:"Server" help:"Check the environment and suggest fixes."`
 
-	Scan     scanCommand     `cmd:"" section:"Files" help:"Find duplicate invoices in folders and ledger exports."`
 	Inspect  inspectCommand  `cmd:"" section:"Files" help:"Show the contents and errors of an EDI file."`
 	Validate validateCommand `cmd:"" section:"Files" help:"Validate EDI files."`
 	Diff     diffCommand     `cmd:"" section:"Files" help:"Compare two EDI files segment by segment."`
@@ -32,11 +32,10 @@ type grammar struct {
 
 	Queue     queueCommand     `cmd:"" section:"Daily work" help:"List what needs a person, with the commands to decide it."`
 	Messages  messagesCommand  `cmd:"" section:"Daily work" help:"Search messages; handle dead letters, gaps and imports."`
-	Invoices  invoicesCommand  `cmd:"" section:"Daily work" help:"List, show, export, release and reject invoices."`
 	Documents documentsCommand `cmd:"" section:"Daily work" help:"Search and export invoices, despatch advices and orders."`
 	Drift     driftCommand     `cmd:"" section:"Daily work" help:"Review messages that reuse an ID with different content."`
 
-	Partners      partnersCommand      `cmd:"" section:"Connections" help:"Manage trading partners and the supplier register."`
+	Partners      partnersCommand      `cmd:"" section:"Connections" help:"Add, test and manage trading partners."`
 	Keys          keysCommand          `cmd:"" section:"Connections" help:"Manage private keys and their certificates."`
 	Sources       sourcesCommand       `cmd:"" section:"Connections" help:"Receive from Kafka, RabbitMQ, SFTP, mailboxes and folders."`
 	Subscriptions subscriptionsCommand `cmd:"" section:"Connections" help:"Deliver events by webhook, broker, folder or email."`
@@ -47,6 +46,11 @@ type grammar struct {
 	Archive   archiveCommand   `cmd:"" section:"Administration" help:"Verify and export the archive of originals."`
 	Database  databaseCommand  `cmd:"" section:"Administration" help:"Migrate, back up and restore the database."`
 	System    systemCommand    `cmd:"" introspects:"" section:"Administration" help:"Check health and settings; set up shell completion."`
+
+	Invoices  invoicesCommand  `cmd:"" section:"Accounts payable" help:"List, show, export, release and reject invoices."`
+	Suppliers suppliersCommand `cmd:"" section:"Accounts payable" help:"Manage the supplier register and the mappings for the ERP."`
+	ERP       erpCommand       `cmd:"" name:"erp" section:"Accounts payable" help:"Connect ERP systems and follow the invoices sent to them."`
+	Scan      scanCommand      `cmd:"" section:"Accounts payable" help:"Find duplicate invoices in folders and ledger exports."`
 
 	// The top-level help lists these two as --help and --version.
 	Help    helpCommand    `cmd:"" introspects:"" help:"Show help for a command, like --help."`

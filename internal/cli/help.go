@@ -40,14 +40,15 @@ func attachDetails(model *kong.Application, partial bool) error {
 // findCommand follows a path of command names from node.
 func findCommand(node *kong.Node, path []string) (*kong.Node, error) {
 	for _, name := range path {
-		var names []string
-		for _, child := range node.Children {
-			names = append(names, child.Name)
-		}
-		i := slices.Index(names, name)
-		if i >= 0 {
+		if i := slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == name }); i >= 0 {
 			node = node.Children[i]
 			continue
+		}
+		var names []string
+		for _, child := range node.Children {
+			if !child.Hidden {
+				names = append(names, child.Name)
+			}
 		}
 		unknown := strings.TrimSpace(node.Path() + " " + name)
 		if near := nearestCommand(node, name, names); near != "" {
@@ -90,7 +91,11 @@ func (c *helpCommand) Run(a *app) error {
 // printHelp is a kong.HelpPrinter that replaces the top-level help with a grouped overview.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if ctx.Selected() != nil && slices.ContainsFunc(ctx.Args, func(arg string) bool { return arg == topLevel(ctx.Selected()).Name }) {
-		ctx.Selected().Detail = detailWithExamples(ctx.Selected())
+		selected := ctx.Selected()
+		selected.Detail = detailWithExamples(selected)
+		if successor := selected.Tag.Get("successor"); successor != "" {
+			selected.Detail = fmt.Sprintf("This command remains for existing scripts. Use \"edigw %s\" instead.", successor)
+		}
 		return kong.DefaultHelpPrinter(options, ctx)
 	}
 	var b strings.Builder

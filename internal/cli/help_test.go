@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 )
@@ -18,9 +17,8 @@ func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 			t.Errorf("line is wider than 80 columns: %s", line)
 		}
 	}
-	listed := regexp.MustCompile(`(?m)^  [a-z]`).FindAllString(r.out, -1)
-	if len(listed) > 24 {
-		t.Errorf("%d commands are listed, want at most 24", len(listed))
+	if _, last, _ := strings.Cut(r.out, "\nAccounts payable:\n"); last == "" || strings.Contains(last, ":\n") {
+		t.Errorf("accounts payable is not the last group:\n%s", r.out)
 	}
 	for _, leaf := range leaves(t) {
 		command := topLevel(leaf)
@@ -35,7 +33,7 @@ func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 
 func TestHelpShowsGlobalFlagsLast(t *testing.T) {
 	t.Parallel()
-	for command, own := range map[string]string{"drift list": "--severity=", "serve": "--stop-timeout=", "outbound": "outbound pause"} {
+	for command, own := range map[string]string{"drift list": "--risk=", "serve": "--stop-timeout=", "outbound": "outbound pause"} {
 		out := edigw(t, "", nil, append(strings.Fields(command), "--help")...).out
 		if i := strings.Index(out, own); i < 0 || i > strings.Index(out, "--config=") {
 			t.Errorf("%s: %s does not precede the global flags:\n%s", command, own, out)

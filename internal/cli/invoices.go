@@ -22,8 +22,8 @@ type invoicesCommand struct {
 	Show    invoicesShow    `cmd:"" help:"Show the status of an invoice, and who acts next."`
 	Totals  invoicesTotals  `cmd:"" help:"Add up invoices by status and currency."`
 	Export  invoicesExport  `cmd:"" help:"Write invoices to standard output as CSV, with one signed row each."`
-	Release invoicesRelease `cmd:"" help:"Release an invoice for payment, or approve its proposed release."`
-	Reject  invoicesReject  `cmd:"" help:"Reject an invoice, so that it is not paid."`
+	Release invoicesRelease `cmd:"" help:"Release invoices for payment, or approve their proposed release."`
+	Reject  invoicesReject  `cmd:"" help:"Reject invoices, so that they are not paid."`
 
 	Standing standingCommand `cmd:"" help:"List and revoke the releases that apply to later invoices."`
 }
@@ -37,6 +37,7 @@ type invoiceParties struct {
 
 type invoiceSearch struct {
 	Status string `placeholder:"STATUS" help:"Filter by status: received, held, blocked, released, booked, paid, rejected or not_payable. \"unbooked\" selects the first four."`
+	Reason string `placeholder:"CODE" help:"Filter by the reason why an invoice needs or needed a person, such as unconfirmed-account."`
 	invoiceParties
 	Search   string `placeholder:"TEXT" help:"Search by supplier, invoice number, order number or amount."`
 	Period   string `placeholder:"PERIOD" help:"Period of receipt: month, last_month, 24h, 7d, 30d or 90d."`
@@ -49,7 +50,7 @@ type invoiceSearch struct {
 
 func (s invoiceSearch) pairs() []string {
 	pairs := []string{"status", s.Status, "supplier", s.Supplier, "partner", s.Partner, "q", s.Search, "period", s.Period,
-		"from", s.From, "to", s.To, "due_from", s.DueFrom, "due_to", s.DueTo, "organisation", s.Organisation}
+		"from", s.From, "to", s.To, "due_from", s.DueFrom, "due_to", s.DueTo, "organisation", s.Organisation, "cause", s.Reason}
 	if s.Versions {
 		pairs = append(pairs, "versions", "true")
 	}
@@ -129,33 +130,35 @@ func (c *invoicesExport) Run(a *app) error {
 	return a.download(c.connection, "/invoices/export", filters(c.pairs()...))
 }
 
-// invoiceName holds the arguments that identify an invoice.
-type invoiceName struct {
-	Invoice string `arg:"" help:"The invoice number, or an invoice ID."`
+// invoiceFlags holds the flags of the commands that take invoice numbers.
+type invoiceFlags struct {
 	invoiceParties
 	Output string `short:"o" enum:"text,json" default:"text" help:"Output format: text or json."`
 	connection
 }
 
-// find returns every version and copy with the number, newest first. There is at least one.
-func (c *invoiceName) find(a *app) ([]api.Invoice, error) {
-	if strings.TrimSpace(c.Invoice) == "" {
+// find returns the invoice with an ID, or else every version and copy with a number, newest first. There is at least
+// one. An ID comes first, so that a partner cannot redirect a command by using one as its invoice number.
+func (c *invoiceFlags) find(a *app, arg string) ([]api.Invoice, error) {
+	if strings.TrimSpace(arg) == "" {
 		return nil, usage.Errorf("the invoice number is empty")
+	}
+	if uuid.Validate(arg) == nil {
+		if i, err := a.invoice(c.connection, arg); !isNotFound(err) {
+			return []api.Invoice{i}, err
+		}
 	}
 	gw, err := a.client(c.connection)
 	if err != nil {
 		return nil, err
 	}
 	found, err := allItems[api.Invoice](a, gw, "/invoices",
-		filters("number", c.Invoice, "supplier", c.Supplier, "partner", c.Partner, "organisation", c.Organisation, "versions", "true"))
-	switch {
-	case err != nil || len(found) > 0:
+		filters("number", arg, "supplier", c.Supplier, "partner", c.Partner, "organisation", c.Organisation, "versions", "true"))
+	if err != nil || len(found) > 0 {
 		return found, err
-	case uuid.Validate(c.Invoice) == nil:
-		i, err := a.invoice(c.connection, c.Invoice)
-		return []api.Invoice{i}, err
 	}
-	return nil, fmt.Errorf("no invoice has the number %q; to search for a part of it, run `edigw invoices --search TEXT`", c.Invoice)
+	a.explainUncheckedInvoices(c.connection)
+	return nil, fmt.Errorf("no invoice has the number or ID %q; to search for a part of it, run `edigw invoices --search TEXT`", arg)
 }
 
 func (a *app) invoice(at connection, id string) (i api.Invoice, err error) {
@@ -163,7 +166,7 @@ func (a *app) invoice(at connection, id string) (i api.Invoice, err error) {
 	return i, err
 }
 
-func (c *invoiceName) print(a *app, found ...api.Invoice) error {
+func (c *invoiceFlags) print(a *app, found ...api.Invoice) error {
 	if c.Output == "json" {
 		return a.json(api.Page[api.Invoice]{Items: found})
 	}
@@ -185,10 +188,13 @@ func (c *invoiceName) print(a *app, found ...api.Invoice) error {
 	return err
 }
 
-type invoicesShow struct{ invoiceName }
+type invoicesShow struct {
+	Invoice string `arg:"" help:"Invoice number or ID."`
+	invoiceFlags
+}
 
 func (c *invoicesShow) Run(a *app) error {
-	found, err := c.find(a)
+	found, err := c.find(a, c.Invoice)
 	if err != nil {
 		return err
 	}
@@ -196,28 +202,39 @@ func (c *invoicesShow) Run(a *app) error {
 }
 
 type invoiceDecision struct {
-	Note string `required:"" placeholder:"TEXT" help:"The reason, shown with the invoice and recorded in the audit log."`
-	invoiceName
+	Invoices []string `arg:"" name:"invoice" help:"Invoice numbers or IDs. If a number is unknown or ambiguous, nothing is decided."`
+	Note     string   `required:"" placeholder:"TEXT" help:"The reason, shown with the invoice and recorded in the audit log."`
+	invoiceFlags
 }
 
-func (c *invoiceDecision) decide(a *app, r api.PaymentRequest) error {
-	found, err := c.find(a)
-	if err != nil {
-		return err
-	}
+func (c *invoiceDecision) decide(a *app, r api.PaymentRequest) (err error) {
 	r.Note = c.Note
-	i, err := c.choose(a, found, r)
+	r.Invoices, err = resolveAll(c.Invoices, func(arg string) (api.PaymentTarget, error) {
+		found, err := c.find(a, arg)
+		if err != nil {
+			return api.PaymentTarget{}, err
+		}
+		i, err := c.choose(a, found, r)
+		if err != nil {
+			return api.PaymentTarget{}, fmt.Errorf("%s: %w", display.Printable(arg), err)
+		}
+		return api.PaymentTarget{Document: i.ID}, nil
+	})
 	if err != nil {
 		return err
 	}
-	r.Invoices = []api.PaymentTarget{{Document: i.ID}}
 	if _, err := a.call(c.connection, http.MethodPost, "/payments/decisions", nil, r, &api.Page[api.Payment]{}); err != nil {
 		return err
 	}
-	if i, err = a.invoice(c.connection, i.ID.String()); err != nil {
-		return err
+	var decided []api.Invoice
+	for _, target := range r.Invoices {
+		i, err := a.invoice(c.connection, target.Document.String())
+		if err != nil {
+			return err
+		}
+		decided = append(decided, i)
 	}
-	return c.print(a, i)
+	return c.print(a, decided...)
 }
 
 type invoicesRelease struct {

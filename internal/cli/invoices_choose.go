@@ -13,13 +13,10 @@ import (
 	"github.com/edigw/edigw/internal/platform/usage"
 )
 
-// invoiceCandidates returns the invoices that a decision may be meant for. A closed one is left out only in favour of
-// an open one from the same supplier and partner.
+// invoiceCandidates returns the invoices that a decision may be meant for.
 func invoiceCandidates(found []api.Invoice) []api.Invoice {
-	return slices.DeleteFunc(slices.Clone(found), func(i api.Invoice) bool {
-		return !isOpenInvoice(i) && slices.ContainsFunc(found, func(o api.Invoice) bool {
-			return isOpenInvoice(o) && o.Partner == i.Partner && strings.EqualFold(o.Supplier, i.Supplier)
-		})
+	return preferCurrent(found, func(i api.Invoice) match {
+		return match{partner: i.Partner, series: strings.ToLower(i.Supplier), current: isOpenInvoice(i)}
 	})
 }
 

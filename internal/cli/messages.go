@@ -190,9 +190,9 @@ func printMessage(a *app, m *api.MessageDetail) error {
 	}
 	rows = nil
 	for _, d := range m.Alerts {
-		rows = append(rows, driftRow(d))
+		rows = append(rows, []string{display.Time(d.Opened), d.ID.String(), d.Class, d.State, strconv.Itoa(d.Receptions), d.Headline})
 	}
-	if err := a.section("Drift", driftTitles, rows); err != nil {
+	if err := a.section("Drift", []string{"OPENED", "ALERT", "CLASS", "STATE", "COPIES", "WHAT CHANGED"}, rows); err != nil {
 		return err
 	}
 	rows = nil

@@ -233,7 +233,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		}
 		g.must(&page, "drift", "list", "-o", "json")
 		r := g.must(nil, "drift", "show", page.Items[0].ID)
-		for _, want := range []string{"interchange, business, critical, open", "-    13  MOA+77:119.01\n+    13  MOA+77:129.01\n"} {
+		for _, want := range []string{"interchange, business, high risk, open", "-    13  MOA+77:119.01\n+    13  MOA+77:129.01\n"} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%q is missing in\n%s", want, r.out)
 			}

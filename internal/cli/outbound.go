@@ -18,7 +18,6 @@ type outboundCommand struct {
 
 	Messages         outboundMessagesCommand `cmd:"" help:"Track, resend and reissue the messages sent to partners."`
 	Queues           outboundQueuesCommand   `cmd:"" help:"List and resume the partners' queues of messages."`
-	ERP              erpCommand              `cmd:"" name:"erp" help:"Connect ERP systems, and follow the invoices that are handed over to them."`
 	Tasks            tasksCommand            `cmd:"" help:"List and resolve outbound tasks."`
 	Acknowledgements acknowledgementsCommand `cmd:"" help:"List and resend acknowledgements such as CONTRL and 997."`
 	Events           eventsCommand           `cmd:"" help:"Read the event feed."`

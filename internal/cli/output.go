@@ -30,8 +30,8 @@ func (a *app) rawJSON(body []byte) error {
 	return err
 }
 
-// openOutput resolves -o FILE. It returns a stream for a pipe or device, a path for a regular file, and neither for
-// standard output.
+// openOutput resolves --output-file. It returns a stream for a pipe or device, a path for a regular file, and neither
+// for standard output.
 func (a *app) openOutput(file string) (to outfile.Path, stream *os.File, err error) {
 	if file == "" || file == "-" || outfile.IsFile(a.stdout, file) {
 		return outfile.Path{}, nil, nil

@@ -37,6 +37,8 @@ type partnersCommand struct {
 	Sheet partnersSheet `cmd:"" help:"Print the connection sheet to send to a partner."`
 	Test  partnersTest  `cmd:"" help:"Test a partner's file or certificate without storing anything."`
 
+	Simulate partnersSimulate `cmd:"" help:"Act as a partner: send files to a gateway as one AS4 message, and verify the receipt."`
+
 	Checklist partnersChecklist `cmd:"" help:"Show which tests a partner has passed before going live."`
 	Ping      partnersPing      `cmd:"" help:"Test the connection through which documents are sent to a partner."`
 	SendTest  partnersSendTest  `cmd:"" help:"Send a partner a sample document that is marked as test data."`
@@ -45,9 +47,6 @@ type partnersCommand struct {
 	Guide guideCommand `cmd:"" help:"Manage the guides that state a partner's requirements."`
 
 	Baseline partnersBaseline `cmd:"" help:"Show a partner's traffic baseline and suggest settings."`
-
-	Suppliers suppliersCommand `cmd:"" help:"Load and list the supplier register."`
-	Mappings  mappingsCommand  `cmd:"" help:"Map units, tax codes and items for the ERP."`
 
 	List  partnersList  `cmd:"" help:"List partners."`
 	Show  partnersShow  `cmd:"" help:"Show a partner's settings and tokens."`

@@ -11,10 +11,11 @@ import (
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
+// paymentsCommand is the predecessor of "invoices". Its CSV and JSON list payments, and it takes only IDs.
 type paymentsCommand struct {
-	List    paymentsList    `cmd:"" default:"withargs" help:"List payment statuses, newest first (the default subcommand)."`
-	Release paymentsRelease `cmd:"" help:"Release invoices for payment, or approve a proposed release."`
-	Reject  paymentsReject  `cmd:"" help:"Reject invoices, so that they are not paid."`
+	List    paymentsList    `cmd:"" default:"withargs" successor:"invoices list" help:"List payment statuses, newest first (the default subcommand)."`
+	Release paymentsRelease `cmd:"" successor:"invoices release" help:"Release invoices for payment, or approve a proposed release."`
+	Reject  paymentsReject  `cmd:"" successor:"invoices reject" help:"Reject invoices, so that they are not paid."`
 }
 
 type paymentsList struct {

@@ -13,11 +13,12 @@ import (
 )
 
 type queueCommand struct {
-	List      queueList      `cmd:"" default:"withargs" help:"List everything that needs a person, by risk and amount (the default subcommand)."`
-	Assign    queueAssign    `cmd:"" help:"Assign items to a user."`
-	Approvals queueApprovals `cmd:"" help:"Preview, approve or decline up to 100 proposals of any kind. New payment details, emails and requests to go live are included only by name."`
-	Dismiss   queueDismiss   `cmd:"" help:"Dismiss failures or warnings from the queue."`
-	Retry     queueRetry     `cmd:"" help:"Retry documents that a background job has set aside."`
+	List        queueList        `cmd:"" default:"withargs" help:"List everything that needs a person, by risk and amount (the default subcommand)."`
+	Assign      queueAssign      `cmd:"" help:"Assign items to a user."`
+	AssignEmail queueAssignEmail `cmd:"" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
+	Approvals   queueApprovals   `cmd:"" help:"Preview, approve or decline up to 100 proposals of any kind. New payment details, emails and requests to go live are included only by name."`
+	Dismiss     queueDismiss     `cmd:"" help:"Dismiss failures or warnings from the queue."`
+	Retry       queueRetry       `cmd:"" help:"Retry documents that a background job has set aside."`
 }
 
 type queueList struct {
@@ -84,15 +85,25 @@ func (c *queueList) Run(a *app) error {
 	return nil
 }
 
+// queueItemRefs names queue items by their document numbers or IDs.
+type queueItemRefs struct {
+	Items []string `arg:"" help:"Document numbers or item IDs, as shown by \"edigw queue\"."`
+	numberScope
+}
+
 type queueDismiss struct {
-	Items []string `arg:"" help:"Item IDs, as shown by \"edigw queue\"."`
-	Note  string   `placeholder:"TEXT" help:"Reason, for the audit log."`
+	queueItemRefs
+	Note string `placeholder:"TEXT" help:"Reason, for the audit log."`
 	actionFlags
 }
 
 func (c *queueDismiss) Run(a *app) error {
+	ids, err := a.queueItemIDs(c.connection, c.Partner, c.Items, func(item api.QueueItem) bool { return item.Dismissible })
+	if err != nil {
+		return err
+	}
 	var result api.QueueDismissed
-	body, err := a.call(c.connection, http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: c.Items, Note: c.Note}, &result)
+	body, err := a.call(c.connection, http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: ids, Note: c.Note}, &result)
 	if err != nil {
 		return err
 	}
@@ -104,13 +115,17 @@ func (c *queueDismiss) Run(a *app) error {
 }
 
 type queueRetry struct {
-	Items []string `arg:"" help:"Item IDs, as shown by \"edigw queue\"."`
+	queueItemRefs
 	actionFlags
 }
 
 func (c *queueRetry) Run(a *app) error {
+	ids, err := a.queueItemIDs(c.connection, c.Partner, c.Items, func(item api.QueueItem) bool { return item.Retryable })
+	if err != nil {
+		return err
+	}
 	var result api.QueueRetried
-	body, err := a.call(c.connection, http.MethodPost, "/queue/retry", nil, api.QueueRetry{Items: c.Items}, &result)
+	body, err := a.call(c.connection, http.MethodPost, "/queue/retry", nil, api.QueueRetry{Items: ids}, &result)
 	if err != nil {
 		return err
 	}
@@ -127,15 +142,19 @@ func (c *queueRetry) Run(a *app) error {
 }
 
 type queueAssign struct {
-	Items  []string `arg:"" help:"Item IDs, as shown by \"edigw queue\"."`
-	To     string   `required:"" xor:"assignee" placeholder:"USER" help:"The new assignee."`
-	Nobody bool     `required:"" xor:"assignee" help:"Unassign the items."`
+	queueItemRefs
+	To     string `required:"" xor:"assignee" placeholder:"USER" help:"The new assignee."`
+	Nobody bool   `required:"" xor:"assignee" help:"Unassign the items."`
 	actionFlags
 }
 
 func (c *queueAssign) Run(a *app) error {
+	ids, err := a.queueItemIDs(c.connection, c.Partner, c.Items, func(api.QueueItem) bool { return true })
+	if err != nil {
+		return err
+	}
 	var result api.QueueAssigned
-	body, err := a.call(c.connection, http.MethodPost, "/queue/assign", nil, api.QueueAssignment{Items: c.Items, Person: c.To}, &result)
+	body, err := a.call(c.connection, http.MethodPost, "/queue/assign", nil, api.QueueAssignment{Items: ids, Person: c.To}, &result)
 	if err != nil {
 		return err
 	}

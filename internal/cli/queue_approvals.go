@@ -16,11 +16,17 @@ import (
 )
 
 type queueApprovals struct {
-	Items []string `arg:"" optional:"" help:"Item IDs, as shown by \"edigw queue\". Omit them to select by the filters."`
+	Items []string `arg:"" optional:"" help:"Document numbers or item IDs, as shown by \"edigw queue\". Omit them to select by the filters."`
 	proposalBatch
 }
 
-func (c *queueApprovals) Run(a *app) error { return c.run(a, "", c.Items) }
+func (c *queueApprovals) Run(a *app) error {
+	ids, err := a.queueItemIDs(c.connection, c.Partner, c.Items, func(item api.QueueItem) bool { return item.Proposed != nil })
+	if err != nil {
+		return err
+	}
+	return c.run(a, "", ids)
+}
 
 type driftBatch struct{ proposalBatch }
 

@@ -68,19 +68,19 @@ func commandsFor(item api.QueueItem) (l commandList) {
 	case api.QueuePayment:
 		l.add("documents show %s", id)
 		if item.Risk == "critical" {
-			l.add("documents payments release %s --confirmation TEXT --note TEXT", id)
+			l.add("invoices release %s --confirmation TEXT --note TEXT", id)
 		} else {
-			l.add("documents payments release %s --note TEXT", id)
+			l.add("invoices release %s --note TEXT", id)
 		}
 		if returnsWithEveryInvoice(item.Cause) {
-			l.add("documents payments release %s --standing --note TEXT", id)
+			l.add("invoices release %s --standing --note TEXT", id)
 		}
-		l.add("documents payments reject %s --note TEXT", id)
+		l.add("invoices reject %s --note TEXT", id)
 	case api.QueueERP:
 		l.addForERP(item, record)
 	case api.QueueMail:
 		l.add("sources preview %s %s", record, id)
-		l.add("sources assign %s %s --partner %s", record, id, cmp.Or(item.Partner, "PARTNER"))
+		l.add("queue assign-email %s --partner %s", id, cmp.Or(item.Partner, "PARTNER"))
 		l.add("sources dismiss %s %s --reason TEXT", record, id)
 	case api.QueueSend:
 		l.addForSend(item)
@@ -99,24 +99,24 @@ func commandsFor(item api.QueueItem) (l commandList) {
 func (l *commandList) addForERP(item api.QueueItem, document string) {
 	switch destination := item.Supplier; item.Cause {
 	case api.CauseUnconfirmed:
-		l.add("outbound erp invoices --unconfirmed --destination %s", destination)
+		l.add("erp invoices --unconfirmed --destination %s", destination)
 	case "paused":
-		l.add("outbound erp show %s", destination)
-		l.add("outbound erp test %s", destination)
+		l.add("erp show %s", destination)
+		l.add("erp test %s", destination)
 	case api.CauseEarlier:
 		l.add("invoices list --status released")
-		l.add("outbound erp backfill %s --since DATE", destination)
+		l.add("erp backfill %s --since DATE", destination)
 	case "advices-unconfirmed":
-		l.add("outbound erp invoices --advices --unconfirmed --destination %s", destination)
+		l.add("erp invoices --advices --unconfirmed --destination %s", destination)
 	case "books-expired":
-		l.add("outbound erp show %s", destination)
-		l.add("outbound erp import %s KIND FILE", destination)
+		l.add("erp show %s", destination)
+		l.add("erp import %s KIND FILE", destination)
 	case "register-failed", "books-failed", "vendors-skipped":
-		l.add("outbound erp show %s", destination)
-		l.add("outbound erp refresh %s", destination)
+		l.add("erp show %s", destination)
+		l.add("erp refresh %s", destination)
 	default:
-		l.add("outbound erp invoices --attention --partner %s", item.Partner)
-		l.add("outbound erp decide %s --as ACTION --note TEXT", document)
+		l.add("erp invoices --attention --partner %s", item.Partner)
+		l.add("erp decide %s --as ACTION --note TEXT", document)
 	}
 }
 

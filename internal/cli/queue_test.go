@@ -98,9 +98,9 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 func TestItemsAboutAServiceSuggestItsOwnCommands(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ kind, cause, want string }{
-		{api.QueueERP, "paused", "edigw outbound erp test books"},
-		{api.QueueERP, "register-failed", "edigw outbound erp refresh books"},
-		{api.QueueERP, "vendors-skipped", "edigw outbound erp show books"},
+		{api.QueueERP, "paused", "edigw erp test books"},
+		{api.QueueERP, "register-failed", "edigw erp refresh books"},
+		{api.QueueERP, "vendors-skipped", "edigw erp show books"},
 		{api.QueueFailure, "archive", "edigw archive status"},
 		{api.QueueFailure, "long_transaction", "edigw doctor"},
 	} {
@@ -114,7 +114,7 @@ func TestItemsAboutAServiceSuggestItsOwnCommands(t *testing.T) {
 func TestQueueSuggestsAStandingReleaseForStopsThatReturn(t *testing.T) {
 	t.Parallel()
 	const id = "01980c3e-1b2c-7d3e-8f40-5162738495a6"
-	const standing = "edigw documents payments release " + id + " --standing --note TEXT"
+	const standing = "edigw invoices release " + id + " --standing --note TEXT"
 	if _, err := parseCommand(standing); err != nil {
 		t.Fatal(err)
 	}

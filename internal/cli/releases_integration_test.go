@@ -22,7 +22,8 @@ var (
 	helpVariable    = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
 )
 
-// The test reads the commands, arguments and flags of each release from the help of its binary.
+// The test reads the commands, arguments and flags of each release from the help of its binary. It also runs the
+// commands of the previous release in both programs, and compares them.
 func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 	t.Parallel()
 	for _, commit := range testkit.Releases {
@@ -38,27 +39,41 @@ func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 					return string(out)
 				})
 			}
+			var previous *releaseComparison
+			if commit == testkit.PreviousRelease {
+				previous = newReleaseComparison(t)
+			}
 			commands, flags := 0, 0
-			check := func(path []string, help string) {
+			eachReleasedCommand(run, func(path []string, help string) {
 				commands++
 				flags += checkReleasedCommand(t, path, help)
-			}
-			for _, name := range strings.Fields(run("completion", "words", "--", "")) {
-				help := run(name, "--help")
-				_, list, isGroup := strings.Cut(help, "\nCommands:\n")
-				if !isGroup {
-					check([]string{name}, help)
+				if previous != nil {
+					previous.compare(t, session.Binary(), path, help)
 				}
-				for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
-					path := strings.Fields(m[1])
-					check(path, run(append(path, "--help")...))
-				}
-			}
+			})
 			if t.Logf("%d commands, %d flags", commands, flags); commands < 90 || flags < 5*commands {
 				t.Error("too few were found: the format of the help has changed")
 			}
+			if previous != nil {
+				previous.requireCoverage(t)
+			}
 			session.End()
 		})
+	}
+}
+
+// eachReleasedCommand calls visit with the path and the help of every command that a release lists.
+func eachReleasedCommand(run func(args ...string) string, visit func(path []string, help string)) {
+	for _, name := range strings.Fields(run("completion", "words", "--", "")) {
+		help := run(name, "--help")
+		_, list, isGroup := strings.Cut(help, "\nCommands:\n")
+		if !isGroup {
+			visit([]string{name}, help)
+		}
+		for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
+			path := strings.Fields(m[1])
+			visit(path, run(append(path, "--help")...))
+		}
 	}
 }
 
@@ -81,10 +96,8 @@ func checkReleasedCommand(t *testing.T, path []string, help string) int {
 		command = command.DefaultCmd
 	}
 	withValue := func(name string) string {
-		for _, f := range slices.Concat(command.AllFlags(false)...) {
-			if f.Name == name || slices.Contains(f.Aliases, name) {
-				return sampleValue(f.Value)
-			}
+		if f := releasedFlag(command, name); f != nil {
+			return sampleValue(f.Value)
 		}
 		return "x"
 	}
@@ -131,11 +144,24 @@ func checkReleasedCommand(t *testing.T, path []string, help string) int {
 		t.Errorf("%v %v %v: %v, %v", path, flags, arguments, err, traced.Error)
 	}
 
-	current := edigw(t, "", nil, append(strings.Fields(command.Path()), "--help")...).out
+	current := "" // includes the hidden flags
+	for _, f := range slices.Concat(command.AllFlags(false)...) {
+		current += helpOf(f.Value) + "\n"
+	}
 	for _, variable := range helpVariable.FindAllString(help, -1) {
 		if !slices.Contains(helpVariable.FindAllString(current, -1), variable) {
 			t.Errorf("%v no longer reads %s", path, variable)
 		}
 	}
 	return len(found)
+}
+
+// releasedFlag returns the flag that has or had a name, or nil.
+func releasedFlag(command *kong.Node, name string) *kong.Flag {
+	for _, f := range slices.Concat(command.AllFlags(false)...) {
+		if f.Name == name || slices.Contains(f.Aliases, name) {
+			return f
+		}
+	}
+	return nil
 }

@@ -46,7 +46,7 @@ func TestCommandsRequestOnlyDeclaredRoutesAndParameters(t *testing.T) {
 	defer server.Close()
 	dir := t.TempDir()
 	env := []string{"EDIGW_DATA_DIR=" + dir, "EDIGW_API=" + server.URL, "EDIGW_TOKEN=test"}
-	for _, command := range leaves(t) {
+	for _, command := range commandTree(t).Leaves(false) {
 		if flagOf(command, "api") == nil {
 			continue
 		}
@@ -101,8 +101,11 @@ func sampleValue(v *kong.Value) string {
 		return "true"
 	case map[string]string:
 		return "key=1"
-	case []uuid.UUID:
-		return "01980c3e-1b2c-7d3e-8f40-5162738495a6"
+	case uuid.UUID, []uuid.UUID:
+		return firstID
+	}
+	if v.Flag == nil && strings.Contains(v.Help, " ID") && strings.Contains(v.Help, " number") {
+		return firstID
 	}
 	return "1"
 }

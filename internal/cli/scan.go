@@ -18,7 +18,7 @@ import (
 // scanCommand finds duplicates in local files.
 type scanCommand struct {
 	Paths  []string `arg:"" name:"path" help:"Folders, invoices, ZIP files, saved emails or ledger exports."`
-	File   string   `short:"o" placeholder:"FILE" help:"Write the report to this file."`
+	File   string   `name:"output-file" aliases:"file,o" placeholder:"FILE" help:"Write the report to this file."`
 	Format string   `placeholder:"WORD" help:"Report format: html, csv, json or text (default: by the file's extension)."`
 
 	ledgerFlags
@@ -68,7 +68,7 @@ func (c *scanCommand) scan(a *app, options scan.Options) (*scan.Result, error) {
 		return nil, errors.New("the scan was interrupted, and no report was written")
 	}
 	if errors.Is(err, scan.ErrOutputIsInput) {
-		return nil, usage.Errorf("-o %q would replace a scanned file; choose another name", c.File)
+		return nil, usage.Errorf("--output-file %q would replace a scanned file; choose another name", c.File)
 	}
 	if fault, ok := errors.AsType[*fs.PathError](err); ok {
 		return nil, fmt.Errorf("cannot scan %s: %w", display.Printable(fault.Path), fault.Err)

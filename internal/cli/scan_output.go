@@ -40,7 +40,7 @@ func (c *scanCommand) format() (scanFormat, error) {
 	case c.Format != "":
 		return nil, usage.Errorf("unknown --format %q; use html, csv, json or text", c.Format)
 	case scanFormats[c.File] != nil:
-		return nil, usage.Errorf("-o takes a file name; use --format %s or -o report.%[1]s", c.File)
+		return nil, usage.Errorf("%s is a format, not a file name; use --format %[1]s or --output-file report.%[1]s", c.File)
 	}
 	return nil, usage.Errorf("cannot infer a format from %q; end the name in .html, .csv, .json or .txt, or add --format", c.File)
 }
@@ -69,7 +69,7 @@ func (o *scanOutput) write(a *app, r *scan.Result) (err error) {
 	switch {
 	case o.format == nil:
 		if err = report.Summary(a.stdout, r); err == nil && len(r.Groups)+len(r.Unreadable) > 0 {
-			a.progress("\nFor the full report, add -o report.html or -o report.csv.")
+			a.progress("\nFor the full report, add --output-file report.html or --output-file report.csv.")
 		}
 		return err
 	case o.file.Name != "":

@@ -96,7 +96,7 @@ func TestScanChoosesTheFormatByExtension(t *testing.T) {
 	summary := edigw(t, "", nil, "scan", input).out
 	for name, format := range map[string]string{"r.HTML": "html", "r.csv": "csv", "r.json": "json", "r.txt": "text"} {
 		file := filepath.Join(output, name)
-		r := edigw(t, "", nil, "scan", input, "-o", file)
+		r := edigw(t, "", nil, "scan", input, "--output-file", file)
 		if r.code != exitFindings || r.out != summary || read(t, file) != edigw(t, "", nil, "scan", input, "--format", format).out {
 			t.Errorf("%s: %+v\n%s", name, r, read(t, file))
 		}

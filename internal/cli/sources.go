@@ -28,10 +28,11 @@ type sourcesCommand struct {
 	Rejected sourcesRejected `cmd:"" help:"List rejected broker records, and emails that need an operator."`
 	Raw      sourcesRaw      `cmd:"" help:"Print a rejected record as it was received."`
 	Preview  sourcesPreview  `cmd:"" help:"Show the suppliers, amounts and bank accounts in an email, and whether they fit a partner."`
-	Assign   sourcesAssign   `cmd:"" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
 	Approve  sourcesApprove  `cmd:"" help:"Approve the assignment of an email that another user proposed."`
 	Dismiss  sourcesDismiss  `cmd:"" help:"Dismiss rejected records or emails."`
 	Watch    watchCommand    `cmd:"" help:"Submit files as they appear in a local directory."`
+
+	Assign sourcesAssign `cmd:"" hidden:"" successor:"queue assign-email" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
 }
 
 type sourcesList struct{ fullListing }

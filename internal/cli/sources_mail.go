@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
@@ -71,6 +73,26 @@ func reportPreview(a *app, p api.MailPreview) {
 	if p.Partner != "" {
 		a.progress("Documents that would be posted: %d.", p.Posts)
 	}
+}
+
+type queueAssignEmail struct {
+	Item    uuid.UUID `arg:"" help:"Item ID of the email, as shown by \"edigw queue\"."`
+	Partner string    `required:"" placeholder:"ID" help:"The partner that sent the email."`
+	connection
+}
+
+func (c *queueAssignEmail) Run(a *app) error {
+	var queue api.Queue
+	if _, err := a.call(c.connection, http.MethodGet, "/queue", filters("item_id", c.Item.String()), nil, &queue); err != nil {
+		return err
+	}
+	for _, item := range queue.Items {
+		if name, isEmail := strings.CutPrefix(item.Page, api.Path("connections", "sources")+"/"); isEmail {
+			email := mailNamed{sourceNamed{Name: name, connection: c.connection}, item.ID}
+			return email.submit(a, "assign", c.Partner)
+		}
+	}
+	return fmt.Errorf("no waiting email has the ID %s; list the emails with `edigw queue --kind mail`", c.Item)
 }
 
 type sourcesAssign struct {

@@ -17,15 +17,15 @@ import (
 )
 
 type subscriptionsCommand struct {
-	Template subscriptionsTemplate `cmd:"" help:"Print a subscription's YAML for a kind of destination, ready to edit."`
-	Test     subscriptionsTest     `cmd:"" help:"Send a test event to a subscription's destination."`
+	Template subscriptionsTemplate `cmd:"" help:"Print the YAML for a kind of subscription, ready to edit."`
+	Test     subscriptionsTest     `cmd:"" help:"Send a test event through a subscription."`
 	Apply    subscriptionsApply    `cmd:"" help:"Create or update subscriptions from YAML."`
 	List     subscriptionsList     `cmd:"" help:"List subscriptions and their progress."`
 	Show     subscriptionsShow     `cmd:"" help:"Show a subscription's progress for each partner."`
 	Export   subscriptionsExport   `cmd:"" help:"Export all subscriptions as YAML."`
 	Pause    subscriptionsPause    `cmd:"" help:"Pause a subscription."`
 	Resume   subscriptionsResume   `cmd:"" help:"Resume a subscription."`
-	Parked   subscriptionsParked   `cmd:"" help:"List parked events, which the destination rejected."`
+	Parked   subscriptionsParked   `cmd:"" help:"List parked events, which the receiver rejected."`
 	Resend   subscriptionsResend   `cmd:"" help:"Resend one event, or all parked events."`
 	Dismiss  subscriptionsDismiss  `cmd:"" help:"Discard a parked event."`
 	Delete   subscriptionsDelete   `cmd:"" help:"Delete a subscription."`
@@ -66,7 +66,7 @@ type subscriptionsList struct {
 }
 
 func (c *subscriptionsList) Run(a *app) error {
-	titles := []string{"NAME", "STATE", "SENT", "FAILING", "PARKED", "TYPES", "DESTINATION", "REASON"}
+	titles := []string{"NAME", "STATE", "SENT", "FAILING", "PARKED", "TYPES", "TO", "REASON"}
 	l := c.listing()
 	return list(a, l, "/subscriptions", l.filters("state", c.State, "partner", c.Partner, "type", c.Type), titles,
 		func(s api.Subscription) []string {

@@ -18,6 +18,8 @@ type suppliersCommand struct {
 	List   suppliersList   `cmd:"" default:"withargs" help:"List the supplier register (the default subcommand)."`
 	Load   suppliersLoad   `cmd:"" help:"Load suppliers from a CSV or Excel file."`
 	Remove suppliersRemove `cmd:"" help:"Remove suppliers from the register."`
+
+	Mappings mappingsCommand `cmd:"" help:"Map units, tax codes and items for the ERP."`
 }
 
 // register holds the flags that select the suppliers or mappings of an organisation.

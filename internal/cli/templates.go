@@ -47,7 +47,7 @@ type subscriptionsTemplate struct {
 func (c *subscriptionsTemplate) Run(a *app) error { return a.printTemplate("subscriptions", c.Kind) }
 
 type erpTemplate struct {
-	Kind string `arg:"" help:"Kind of destination, as listed by \"outbound erp kinds\"."`
+	Kind string `arg:"" help:"Kind of destination, as listed by \"erp kinds\"."`
 	connection
 }
 
@@ -66,7 +66,7 @@ func (c *erpTemplate) Run(a *app) error {
 		return usage.Errorf("unknown kind %q; valid kinds are %s", c.Kind, display.Printable(strings.Join(names, ", ")))
 	}
 	kind := kinds.Items[i]
-	command, optional := "edigw outbound erp set erp --kind "+shellWord(kind.Name), ""
+	command, optional := "edigw erp set books --kind "+shellWord(kind.Name), ""
 	for _, f := range kind.Fields {
 		if f.Required && f.Default == "" {
 			command += " \\\n  " + exampleSetting(f)
@@ -78,7 +78,7 @@ func (c *erpTemplate) Run(a *app) error {
 		}
 		optional += fmt.Sprintf("#   %s\n#       %s\n", exampleSetting(f), about)
 	}
-	text := fmt.Sprintf("# %s\n# Replace the example values, and run these commands.\n%s\nedigw outbound erp test erp\n", kind.Help, command)
+	text := fmt.Sprintf("# %s\n# Replace the example values, and run these commands.\n%s\nedigw erp test books\n", kind.Help, command)
 	if optional != "" {
 		text += "\n# Optional settings:\n" + optional
 	}
@@ -93,7 +93,7 @@ var exampleValues = map[string]string{
 	"lookup_url": "https://erp.nordhandel.example/invoices/{id}", "certificates": "@ca.pem", "duration": "30s",
 }
 
-// exampleSetting returns the argument of "outbound erp set" that gives a setting its default or an example value.
+// exampleSetting returns the argument of "erp set" that gives a setting its default or an example value.
 func exampleSetting(f api.ERPField) string {
 	if f.Type == "secret" {
 		return "--secret " + shellWord(f.Name+"="+f.Name+".txt")

@@ -66,14 +66,14 @@ func TestEveryTemplateCanBeAppliedAndTested(t *testing.T) {
 	g.call(t, http.MethodGet, "/erp/kinds", nil, &kinds)
 	for _, kind := range kinds.Items {
 		t.Run("erp "+kind.Name, func(t *testing.T) {
-			text := strings.ReplaceAll(template("outbound", "erp", "template", kind.Name), "\\\n", "")
+			text := strings.ReplaceAll(template("erp", "template", kind.Name), "\\\n", "")
 			steps := regexp.MustCompile(`(?m)^edigw .*`).FindAllString(text, -1)
 			if lookup := regexp.MustCompile(`(?m)^#  ( '?lookup_url=.*)`).FindStringSubmatch(text); lookup != nil {
 				steps[0] += lookup[1] // without it, the test has nothing to request
 			}
 			requireExitCode(t, exitOK, g.do(argumentsOf(steps[0])...))
 			wantResult(t, kind.Name, g.do(argumentsOf(steps[1])...))
-			requireExitCode(t, exitOK, g.do("outbound", "erp", "delete", "erp"))
+			requireExitCode(t, exitOK, g.do("erp", "delete", "books"))
 		})
 	}
 

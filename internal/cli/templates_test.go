@@ -17,7 +17,7 @@ import (
 // templateKinds returns the kinds that a template command accepts.
 func templateKinds(t *testing.T, command string) []string {
 	t.Helper()
-	node, err := findCommand(topLevel(leaves(t)[0]).Parent, []string{command, "template"})
+	node, err := findCommand(commandTree(t), []string{command, "template"})
 	if err != nil {
 		t.Fatal(err)
 	}

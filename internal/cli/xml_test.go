@@ -29,6 +29,6 @@ func TestAnUnmappedTypeIsAcceptedWithAWarning(t *testing.T) {
 
 func TestDriftShowNamesTheOriginalOfAHeldDocument(t *testing.T) {
 	t.Parallel()
-	stub := newStubbedAPI(t, map[string]string{"GET /drift/a1": `{"kind": "document", "compared_with": {"payload_sha256": "c0ffee"}}`})
-	requireLineWith(t, stub.run(exitOK, "drift", "show", "a1").out, "original", "c0ffee")
+	stub := newStubbedAPI(t, map[string]string{"GET /drift/" + firstID: `{"kind": "document", "compared_with": {"payload_sha256": "c0ffee"}}`})
+	requireLineWith(t, stub.run(exitOK, "drift", "show", firstID).out, "original", "c0ffee")
 }

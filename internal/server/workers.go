@@ -17,7 +17,7 @@ type WorkerConfig struct {
 	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long a process can be unresponsive before another process takes over its task."`
 	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Directory for the functional acknowledgements of partners with \"acknowledge_by: folder\"."`
 	SendDir            string        `setting:"" placeholder:"DIR" help:"Directory for outbound documents, for partners whose send.by is \"folder\". All gateways must share it."`
-	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with \"hand_over: folder\"."`
+	HandOverDir        string        `setting:"" hidden:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with \"hand_over: folder\"."`
 }
 
 const minLease = time.Second

@@ -89,7 +89,7 @@ func TestInvoiceOverAS2AndByMailIsLiveOnce(t *testing.T) {
 		t.Errorf("preview:\n%s", shown)
 	}
 	g.run("", "partners", "set", partner, "four_eyes=off")
-	g.run("", "sources", "assign", "mail", kept.Items[0].ID, "--partner", partner)
+	g.run("", "queue", "assign-email", kept.Items[0].ID, "--partner", partner)
 	g.run("", "sources", "dismiss", "mail", kept.Items[1].ID, "--reason", "forged")
 	g.awaitCount(3, "document where state = 'live'")
 	g.awaitCount(0, "source_record where resolved_at is null")

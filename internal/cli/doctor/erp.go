@@ -31,11 +31,11 @@ func (d *doctor) erpDestinations(ctx context.Context, pool *pgxpool.Pool) {
 		case err != nil:
 			d.Fail("erp", "try again", "%v", err)
 		case state != nil && state.Paused:
-			d.Fail("erp", "fix the cause; `edigw outbound erp test "+x.Name+"` then resumes it at once",
+			d.Fail("erp", "fix the cause; `edigw erp test "+x.Name+"` then resumes it at once",
 				"destination %s is paused, and has been failing since %s: %s",
 				x.Name, display.Time(state.Since), display.Printable(state.Failure))
 		case unconfirmed.Overdue > 0:
-			d.Fail("erp", "check the ERP's import and its error folder; see `edigw outbound erp invoices --unconfirmed`",
+			d.Fail("erp", "check the ERP's import and its error folder; see `edigw erp invoices --unconfirmed`",
 				"destination %s has not confirmed %s in time", x.Name, display.Plural(unconfirmed.Overdue, "invoice"))
 		case expired != "":
 			d.Fail("erp", "load them, or change books_max_age; new invoices stay pending meanwhile",

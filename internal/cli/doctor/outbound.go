@@ -48,10 +48,10 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.Fail("subscriptions", "try again", "%v", err)
 	case h.Shut > 0:
 		d.Fail("subscriptions", "run `edigw subscriptions list` to see the reason",
-			"subscriptions with an unusable destination: %d", h.Shut)
+			"subscriptions with an unusable receiver: %d", h.Shut)
 	case h.SetAside > 0:
 		d.Fail("subscriptions", "list the events with `edigw subscriptions parked NAME`, then resend or dismiss them",
-			"parked events, which their destination rejected: %d", h.SetAside)
+			"parked events, which their receiver rejected: %d", h.SetAside)
 	case h.Failing > 0:
 		d.Fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
 			"delivery is failing for %d of %d pairs of subscription and partner; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))

@@ -31,7 +31,7 @@ func (d *doctor) unguardedRoutes(ctx context.Context, pool *pgxpool.Pool, checki
 }
 
 func (d *doctor) warnOfUnguarded(subscriptions []*outbox.Subscription, all []*partners.Partner) {
-	const remedy = "if it leads to payments, replace it with an ERP destination (`edigw outbound erp set`)"
+	const remedy = "if it leads to payments, replace it with an ERP destination (`edigw erp set`)"
 	warn := func(route, remedy string) {
 		d.Checks = append(d.Checks, Check{Name: paymentCheck, OK: true, Remedy: remedy,
 			Text: "warning: " + route + " gets invoices, including blocked ones, without all payment events"})

@@ -1,0 +1,252 @@
+//go:build integration
+
+package cli
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/alecthomas/kong"
+	"github.com/google/go-cmp/cmp"
+)
+
+// movedSincePrevious lists the commands that have moved since the previous release. It repeats entries of formerNames on
+// purpose, so that a wrong entry there fails the test.
+var movedSincePrevious = strings.NewReplacer(
+	"outbound erp ", "erp ", "partners suppliers ", "suppliers ", "partners mappings ", "suppliers mappings ")
+
+var (
+	enumError   = regexp.MustCompile(`must be one of (.*) but got`)
+	quotedValue = regexp.MustCompile(`"([^"]*)"`)
+	helpExample = regexp.MustCompile(`(?m)^ {4}(edigw .*)`)
+)
+
+// releaseComparison runs the commands of the previous release both in its binary and in the current code, against an
+// API that records the requests.
+type releaseComparison struct {
+	env        []string
+	root       *kong.Node
+	knownEnums map[string]bool
+
+	mu       sync.Mutex
+	requests []recordedRequest
+
+	compared, enums, examples int
+}
+
+type recordedRequest struct {
+	Method, Path string
+	Query        url.Values
+	Body         string
+}
+
+func newReleaseComparison(t *testing.T) *releaseComparison {
+	c := &releaseComparison{root: commandTree(t), knownEnums: map[string]bool{}}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			t.Error(err)
+		}
+		c.mu.Lock()
+		c.requests = append(c.requests, recordedRequest{r.Method, r.URL.Path, r.URL.Query(), string(body)})
+		c.mu.Unlock()
+		const invoice = `"invoice_id": "` + firstID + `", "document_id": "` + firstID + `"`
+		if _, err := io.WriteString(w, `{`+invoice+`, "items": [{`+invoice+`}]}`); err != nil {
+			t.Error(err)
+		}
+	}))
+	t.Cleanup(server.Close)
+	c.env = []string{"EDIGW_DATA_DIR=" + t.TempDir(), "EDIGW_API=" + server.URL, "EDIGW_INGRESS=" + server.URL, "EDIGW_TOKEN=test"}
+	return c
+}
+
+func (c *releaseComparison) requireCoverage(t *testing.T) {
+	t.Helper()
+	t.Logf("%d runs with requests, %d lists of values, %d examples", c.compared, c.enums, c.examples)
+	if c.compared < 200 || c.enums < 20 || c.examples < 200 {
+		t.Error("too few were compared: the format of the help or of the errors has changed")
+	}
+}
+
+// compare checks one released command.
+func (c *releaseComparison) compare(t *testing.T, binary string, path []string, help string) {
+	t.Helper()
+	command, err := findCommand(c.root, strings.Fields(movedSincePrevious.Replace(strings.Join(path, " "))))
+	if err != nil {
+		t.Error(err)
+		return
+	}
+	c.checkExamples(t, command, help)
+	required, optional := releasedArguments(t, command, help)
+	c.checkEnums(t, binary, command, path, required, help)
+	if flagOf(command, "api") != nil {
+		c.compareRuns(t, binary, slices.Concat(path, required))
+		c.compareRuns(t, binary, slices.Concat(path, required, optional))
+	}
+}
+
+// checkExamples requires the examples in the released help to select the command.
+func (c *releaseComparison) checkExamples(t *testing.T, command *kong.Node, help string) {
+	t.Helper()
+	_, examples, _ := strings.Cut(strings.ReplaceAll(help, "\\\n", ""), "\nExample")
+	for _, m := range helpExample.FindAllStringSubmatch(examples, -1) {
+		c.examples++
+		if selected, err := parseArguments(withCurrentNames(argumentsOf(m[1]))); err != nil {
+			t.Errorf("%s: %v", m[1], err)
+		} else if selected.Path() != command.Path() {
+			t.Errorf("%s runs %s, want %s", m[1], selected.Path(), command.Path())
+		}
+	}
+}
+
+// releasedArguments returns sample values for the arguments and flags in a released command's help. The positional
+// arguments come first. Of flags that exclude each other it returns one, and it omits settings.
+func releasedArguments(t *testing.T, command *kong.Node, help string) (required, optional []string) {
+	usage, _, _ := strings.Cut(help, "\n")
+	for _, arg := range command.Positional[:min(len(command.Positional), strings.Count(usage, "<"))] {
+		required = append(required, sampleValue(arg))
+	}
+	var exclusive []string
+	for _, m := range helpFlag.FindAllStringSubmatch(strings.ReplaceAll(help, "\\\n", ""), -1) {
+		f := releasedFlag(command, m[4])
+		if f == nil || f.Tag.Has("setting") || sharedFlags[f.Name] != "" {
+			continue // checkReleasedCommand reports a missing flag
+		}
+		if slices.ContainsFunc(f.Xor, func(group string) bool { return slices.Contains(exclusive, group) }) {
+			continue
+		}
+		exclusive = append(exclusive, f.Xor...)
+		value := sampleValue(f.Value)
+		if f.PlaceHolder == "FILE" {
+			value = filepath.Join(t.TempDir(), "file")
+		}
+		arg := []string{"--" + m[4] + "=" + value}
+		if short := m[1]; short != "" && !f.IsBool() {
+			arg = []string{short, value}
+		}
+		if strings.Contains(usage, " --"+m[4]+"=") {
+			required = append(required, arg...)
+		} else {
+			optional = append(optional, arg...)
+		}
+	}
+	return required, optional
+}
+
+// checkEnums requires a flag or argument that now has a list of values to accept those of the release, which the
+// release names when it rejects another.
+func (c *releaseComparison) checkEnums(t *testing.T, binary string, command *kong.Node, path, required []string, help string) {
+	t.Helper()
+	check := func(v *kong.Value, invalid []string) {
+		defer c.takeRequests()
+		_, stderr := c.runRelease(t, binary, invalid)
+		m := enumError.FindStringSubmatch(stderr)
+		if m == nil {
+			t.Errorf("%v: only %s is accepted now, but the release says: %s", invalid, v.Enum, stderr)
+			return
+		}
+		c.enums++
+		for _, value := range quotedValue.FindAllStringSubmatch(m[1], -1) {
+			if !v.EnumMap()[value[1]] {
+				t.Errorf("%s no longer accepts %q for %s", command.Path(), value[1], v.Name)
+			}
+		}
+	}
+	for i, arg := range command.Positional {
+		if arg.Enum != "" && i < len(required) {
+			invalid := slices.Clone(required)
+			invalid[i] = "?"
+			check(arg, slices.Concat(path, invalid))
+		}
+	}
+	for line := range strings.Lines(help) {
+		m := helpFlag.FindStringSubmatch(line)
+		if m == nil {
+			continue
+		}
+		f := releasedFlag(command, m[4])
+		if f == nil || f.Enum == "" {
+			continue
+		}
+		if key := f.Enum + strings.Join(strings.Fields(line), " "); !c.knownEnums[key] { // most commands share -o
+			c.knownEnums[key] = true
+			check(f.Value, slices.Concat(path, required, []string{"--" + m[4] + "=?"}))
+		}
+	}
+}
+
+// compareRuns requires the same exit code and the same changes from both programs. The current code must read
+// everything that the release reads, and may read more.
+func (c *releaseComparison) compareRuns(t *testing.T, binary string, args []string) {
+	t.Helper()
+	wantCode, wantStderr := c.runRelease(t, binary, args)
+	want := c.takeRequests()
+	for _, arg := range args {
+		if filepath.IsAbs(arg) {
+			_ = os.Remove(arg) // the release may have written the file
+		}
+	}
+	r := edigw(t, "", c.env, args...)
+	got := c.takeRequests()
+	if r.code != wantCode {
+		t.Errorf("%v: exit %d, but the release exits with %d\n%s%s", args, r.code, wantCode, r.stderr, wantStderr)
+	}
+	if len(want) == 0 {
+		return
+	}
+	c.compared++
+	changes := func(requests []recordedRequest) []recordedRequest {
+		return slices.DeleteFunc(slices.Clone(requests), func(r recordedRequest) bool { return r.Method == http.MethodGet })
+	}
+	if diff := cmp.Diff(changes(want), changes(got)); diff != "" {
+		t.Errorf("%v (-release +current):\n%s", args, diff)
+	}
+	for _, released := range want {
+		if released.Query.Get("number") == firstID { // the release searched for an invoice ID as a number first
+			continue
+		}
+		if !slices.ContainsFunc(got, released.isCoveredBy) {
+			t.Errorf("%v no longer requests %v; got %v", args, released, got)
+		}
+	}
+}
+
+// isCoveredBy reports whether other is the same request, apart from additional parameters.
+func (r recordedRequest) isCoveredBy(other recordedRequest) bool {
+	for name, values := range r.Query {
+		if !slices.Equal(values, other.Query[name]) {
+			return false
+		}
+	}
+	return r.Method == other.Method && r.Path == other.Path
+}
+
+func (c *releaseComparison) runRelease(t *testing.T, binary string, args []string) (code int, stderr string) {
+	t.Helper()
+	var text bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), binary, args...)
+	cmd.Env, cmd.Stderr = c.env, &text
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return cmd.ProcessState.ExitCode(), text.String()
+}
+
+func (c *releaseComparison) takeRequests() []recordedRequest {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	taken := c.requests
+	c.requests = nil
+	return taken
+}
