@@ -21,8 +21,9 @@ func (f Filter) Plain() bool {
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)
-	q.If(!f.ReceivedFrom.IsZero(), `d.received_at >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
-	q.If(!f.ReceivedTo.IsZero(), `d.received_at < ? and d.document_id < ?`, f.ReceivedTo, idAt(f.ReceivedTo.Add(idSlack)))
+	q.If(!f.ReceivedFrom.IsZero(), arrival+` >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
+	q.If(!f.ReceivedTo.IsZero(), arrival+` < ?`, f.ReceivedTo)
+	q.If(!f.ReceivedTo.IsZero(), `d.document_id <= `+endOfPeriod, f.periodArgs()...)
 	q.If(before != uuid.Nil, `d.document_id < ?`, before)
 	sql := `select ` + listedColumns + ` from document d` + q.Where() + q.Bind(order+` limit ?`, most)
 	list, err := columns.Page(ctx, s.Pool, sql, q.Args, scanListed)

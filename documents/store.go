@@ -42,7 +42,8 @@ type Stored struct {
 	MessageSHA256    string     `json:"message_sha256"` // hex
 	MessageReference string     `json:"message_reference"`
 	MessageIndex     int        `json:"message_index"`
-	ReceivedAt       time.Time  `json:"received_at"`
+	ReceivedAt       time.Time  `json:"received_at"`        // when its payload arrived
+	PostedLater      time.Time  `json:"posted_at,omitzero"` // zero if it was posted on arrival; see PostedAt
 	PurgeOn          string     `json:"purge_on,omitempty"` // CCYY-MM-DD
 	Report           *Report    `json:"report,omitempty"`   // the latest status report, or nil
 	Severities       []string   `json:"-"`                  // of the findings; set only by List and Latest
@@ -66,7 +67,7 @@ const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.numb
   to_char(d.due_date::timestamp, 'YYYY-MM-DD'),
   d.line_total, d.allowance_total, d.charge_total, d.tax_exclusive, d.tax_total, d.tax_inclusive, d.prepaid, d.rounding, d.payable,
   d.line_count, d.package_count, d.message_id, d.epoch, encode(d.message_sha256, 'hex'), d.message_reference, d.message_index,
-  d.received_at, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note,
+  ` + timeColumns + `, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note,
   coalesce(d.report_number, ''), d.as4,
   coalesce(d.erp_key, d.document_id), case when d.type_code in (` + selfBilledTypes + `) then d.detail -> 'findings' end`
 
@@ -91,7 +92,7 @@ func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 		orEmpty{&s.Supplier.ID}, orEmpty{&s.Supplier.Name}, orEmpty{&s.Buyer.ID}, orEmpty{&s.Buyer.Name}, orEmpty{&s.OrderReference}, orEmpty{&s.Currency}, orEmpty{&s.DueDate},
 		&t.Lines, &t.Allowances, &t.Charges, &t.TaxExclusive, &t.Tax, &t.TaxInclusive, &t.Prepaid, &t.Rounding, &t.Payable,
 		&s.LineCount, &s.PackageCount, &s.MessageID, &s.Epoch, &s.MessageSHA256, &s.MessageReference, &s.MessageIndex,
-		&s.ReceivedAt, orEmpty{&s.PurgeOn}, &r.Is, &reported, &r.By, &r.Note, &r.Number, &s.AS4, &s.Key, &findings}, more...)...)
+		&s.ReceivedAt, orZeroTime{&s.PostedLater}, orEmpty{&s.PurgeOn}, &r.Is, &reported, &r.By, &r.Note, &r.Number, &s.AS4, &s.Key, &findings}, more...)...)
 	if reported != nil {
 		r.At = reported.UTC()
 		s.Report = &r

@@ -158,7 +158,7 @@ func (f *Filter) window() *conditions {
 		c.add("d.document_id >= ?", idAt(f.ReceivedFrom.Add(-idSlack)))
 	}
 	if !f.ReceivedTo.IsZero() {
-		c.add("d.document_id < ?", idAt(f.ReceivedTo.Add(idSlack)))
+		c.add("d.document_id <= "+endOfPeriod, f.periodArgs()...)
 	}
 	return c
 }
@@ -200,10 +200,10 @@ func (f *Filter) conditions() *conditions {
 		c.where = append(c.where, "d.document_id in (select document_id from "+source+")")
 	}
 	if !f.ReceivedFrom.IsZero() {
-		c.add("d.received_at >= ?", f.ReceivedFrom)
+		c.add(arrival+" >= ?", f.ReceivedFrom)
 	}
 	if !f.ReceivedTo.IsZero() {
-		c.add("d.received_at < ?", f.ReceivedTo)
+		c.add(arrival+" < ?", f.ReceivedTo)
 	}
 	if f.Class != "" {
 		c.add("d.class = ?", f.Class)

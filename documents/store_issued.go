@@ -47,7 +47,7 @@ func (f *Filter) issuedWithin(length time.Duration, now time.Time) bool {
 }
 
 // issued returns the first IDs, at most limit, of the documents that match f's issue dates and whose IDs lie strictly
-// between after and before. Of f's other conditions, it applies only the partner and the time of receipt.
+// between after and before. Of f's other conditions, it applies only the partner and ReceivedFrom.
 func (s Store) issued(ctx context.Context, f *Filter, after, before uuid.UUID, newestFirst bool, limit int) ([]uuid.UUID, error) {
 	from, to, err := f.issueDates()
 	if err != nil {
@@ -55,9 +55,6 @@ func (s Store) issued(ctx context.Context, f *Filter, after, before uuid.UUID, n
 	}
 	if !f.ReceivedFrom.IsZero() {
 		after = laterID(after, idAt(f.ReceivedFrom.Add(-idSlack)))
-	}
-	if !f.ReceivedTo.IsZero() {
-		before = earlierID(before, idAt(f.ReceivedTo.Add(idSlack)))
 	}
 	order := ` order by document_id limit $8`
 	if newestFirst {

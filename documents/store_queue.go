@@ -38,6 +38,7 @@ type Row struct {
 	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
 	PurgeOn          *time.Time // nil keeps the document indefinitely
+	ArrivedAt        time.Time  // zero unless its payload was stored earlier
 
 	Key         uuid.UUID // the document key that the ERP books by; if it is zero, the document's ID serves
 	Lineage     [32]byte  // the stored key that lists the document, if that is not its GuardKey
@@ -105,20 +106,20 @@ select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::te
   unnest($28::numeric[]), unnest($29::numeric[]), unnest($30::numeric[]), unnest($31::numeric[]), unnest($32::numeric[]), unnest($33::numeric[]),
   unnest($34::int[]), unnest($35::int[]), unnest($36::text[]), unnest($37::int[]), unnest($38::bytea[]), unnest($39::text[]), unnest($40::int[]),
   unnest($41::date[]), unnest($42::jsonb[]), unnest($43::jsonb[]), unnest($44::uuid[]), unnest($45::bytea[]), unnest($46::text[]),
-  unnest($47::int8[]), true, true, unnest($48::jsonb[])`
+  unnest($47::int8[]), true, true, unnest($48::jsonb[]), unnest($49::timestamptz[])`
 
 const documentColumnNames = `document_id, class, type_code, number, issue_date, function_code, test, state, revision,
   supersedes, superseded_by, cancelled_by, stamp, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name,
   order_reference, currency, due_date, line_total, allowance_total, charge_total, tax_exclusive, tax_total, tax_inclusive, prepaid,
   rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments,
-  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, as4`
+  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, as4, arrived_at`
 
 func queueDocuments(b *pgx.Batch, rows []Row) error {
 	var id, class, typeCode, number, issueDate, function, test, state, revision, supersedes, supersededBy, cancelledBy, stamp, messageType,
 		issuerID, issuerScheme, supplierID, supplierName, buyerID, buyerName, order, currency, dueDate columns.Column
 	var lineTotal, allowances, charges, exclusive, tax, inclusive, prepaid, rounding, payable columns.Column
 	var lines, packages, messageID, epoch, digest, reference, index, purgeOn, detail, segments columns.Column
-	var partner, key, lineage, cited, fingerprint, as4 columns.Column
+	var partner, key, lineage, cited, fingerprint, as4, arrivedAt columns.Column
 	for i := range rows {
 		r := &rows[i]
 		d := r.Document
@@ -187,12 +188,17 @@ func queueDocuments(b *pgx.Batch, rows []Row) error {
 		} else {
 			as4.Marshal(r.AS4)
 		}
+		if r.ArrivedAt.IsZero() {
+			arrivedAt.Null()
+		} else {
+			arrivedAt.Time(r.ArrivedAt)
+		}
 	}
 	return queue(b, insertDocuments, &partner, &id, &class, &typeCode, &number, &issueDate, &function, &test, &state, &revision,
 		&supersedes, &supersededBy, &cancelledBy, &stamp, &messageType, &issuerID, &issuerScheme, &supplierID, &supplierName, &buyerID, &buyerName,
 		&order, &currency, &dueDate, &lineTotal, &allowances, &charges, &exclusive, &tax, &inclusive, &prepaid,
 		&rounding, &payable, &lines, &packages, &messageID, &epoch, &digest, &reference, &index, &purgeOn, &detail, &segments,
-		&key, &lineage, &cited, &fingerprint, &as4)
+		&key, &lineage, &cited, &fingerprint, &as4, &arrivedAt)
 }
 
 // insertPackages takes a column of the rows in each parameter.

@@ -14,7 +14,7 @@ import (
 )
 
 // States returns the state of each of the given documents that exists, without its content. It sets Partner, ID, Key, Class,
-// Function, Test, IssueDate, MessageSHA256, ReceivedAt, State, Live, the links to other versions, and the status and time
+// Function, Test, IssueDate, MessageSHA256, both times, State, Live, the links to other versions, and the status and time
 // of the Report.
 func (refs Refs) States(ctx context.Context, q Querier) ([]Stored, error) {
 	if len(refs) == 0 {
@@ -24,7 +24,7 @@ func (refs Refs) States(ctx context.Context, q Querier) ([]Stored, error) {
 		var status Reported
 		var reported *time.Time
 		err = row.Scan(&d.Partner, &d.ID, &d.Key, &d.Class, &d.Function, &d.Test, orEmpty{&d.IssueDate}, &d.MessageSHA256,
-			&d.ReceivedAt, &d.State, &d.Supersedes, &d.SupersededBy, &d.CancelledBy, &status, &reported)
+			&d.ReceivedAt, orZeroTime{&d.PostedLater}, &d.State, &d.Supersedes, &d.SupersededBy, &d.CancelledBy, &status, &reported)
 		if reported != nil {
 			d.Report = &Report{Is: status, At: reported.UTC()}
 		}
@@ -34,9 +34,9 @@ func (refs Refs) States(ctx context.Context, q Querier) ([]Stored, error) {
 	selected := refs.selection()
 	list, err := pgrows.All(ctx, q, scan, selected.adapt(`
   select partner_id, document_id, coalesce(erp_key, document_id), class, function_code, test,
-    to_char(issue_date::timestamp, 'YYYY-MM-DD'), encode(message_sha256, 'hex'), received_at, state, supersedes,
+    to_char(issue_date::timestamp, 'YYYY-MM-DD'), encode(message_sha256, 'hex'), `+timeColumns+`, state, supersedes,
     superseded_by, cancelled_by, report, reported_at
-  from document where `+isSelected), selected.partner, selected.ids)
+  from document d where `+isSelected), selected.partner, selected.ids)
 	if err != nil {
 		return nil, fmt.Errorf("read the states of documents: %w", err)
 	}

@@ -129,6 +129,7 @@ type documentCreated struct {
 	Effect        string    `json:"effect,omitempty"`
 	SelfBilled    bool      `json:"self_billed,omitempty"`
 	Findings      []string  `json:"findings,omitempty"`
+	Reverses      uuid.UUID `json:"reverses,omitzero"` // the booked invoice that it replaces or cancels
 }
 
 // appendCreated appends the document.created event of d, unless d is a test document.
@@ -137,10 +138,14 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 	if p.isTest() {
 		return events
 	}
+	var reverses uuid.UUID
+	if d.Supersedes != nil && d.pl.toReverse[*d.Supersedes] {
+		reverses = *d.Supersedes
+	}
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
 		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, d.Document.Class, hexOf(d.MessageSHA256),
 		d.Document.Number, d.Document.TypeCode, d.Key, d.live, d.Document.Revision().String(), d.Document.Effect(),
-		model.IsSelfBilled(d.Document), warningCodes(d.Document)})
+		model.IsSelfBilled(d.Document), warningCodes(d.Document), reverses})
 	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}
@@ -167,7 +172,7 @@ func (pl *plan) documentRow(r *result, i int, d *documents.Document) (documents.
 	row := documents.Row{
 		Partner: r.p.owner.ID, Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
-		Stamp: documents.Stamp(r.p.ic, i), AS4: r.p.carriage.as4,
+		Stamp: documents.Stamp(r.p.ic, i), AS4: r.p.carriage.as4, ArrivedAt: pl.in.storedAt,
 	}
 	found, err := pl.check.Complete(&r.checked, &row)
 	if err != nil {

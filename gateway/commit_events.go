@@ -63,7 +63,8 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 	for _, x := range pl.check.Ended {
 		if !x.Test {
 			publish(x.Partner, outbox.DocumentSuperseded, x.Old.String(), documentSuperseded{Document: x.Old, By: x.New,
-				Cancelled: x.Cancel, Number: x.Number, Class: x.Class, Key: x.OldKey, KeyLive: liveKeys[x.OldKey]})
+				Cancelled: x.Cancel, Number: x.Number, Class: x.Class, Key: x.OldKey, KeyLive: liveKeys[x.OldKey],
+				Reverse: pl.toReverse[x.Old]})
 		}
 	}
 	for i := range events {
@@ -80,8 +81,9 @@ type documentSuperseded struct {
 	Number    string    `json:"number"`
 	Class     string    `json:"class"`
 	Key       uuid.UUID `json:"document_key"`
-	Live      bool      `json:"live"`     // always false
-	KeyLive   bool      `json:"key_live"` // a new live document has taken over the key
+	Live      bool      `json:"live"`              // always false
+	KeyLive   bool      `json:"key_live"`          // a new live document has taken over the key
+	Reverse   bool      `json:"reverse,omitempty"` // the ERP has booked it
 }
 
 // ownerOf returns the partner with the given ID among those whose interchanges the plan holds.

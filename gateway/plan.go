@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap"
@@ -37,6 +39,8 @@ type plan struct {
 	ruling           *doccheck.Ruling // set when an operator's decision posts documents
 
 	files []unwrap.File // the outcomes of the files in the payload; set with the receipt
+
+	toReverse map[uuid.UUID]bool // the booked invoices that a decision replaces or cancels
 }
 
 // result is the plan for one interchange.

@@ -30,6 +30,7 @@ type deliveryState struct {
 	payloadID          uuid.UUID
 	started            time.Time // local monotonic clock, for the processing time
 	now                time.Time // database time
+	storedAt           time.Time // when the payload arrived, if it is processed from storage
 	key                dedup.Ref // the transport key, or the payload digest if there is no interchange; otherwise zero
 	parts              []*part
 	spooled            *Spooled           // a stored payload that was read back; nil if the transport owns the payload

@@ -28,6 +28,16 @@ func (g *Gateway) readStored(ctx context.Context, partner string, v *dedup.Varia
 	return body, err
 }
 
+// arrivalOf returns the time at which a stored variant arrived. An interchange from a payload with transport drift has the
+// delivery ID of the decision on that drift, but keeps the payload's ID.
+func arrivalOf(v *dedup.Variant) time.Time {
+	delivered, stored := journal.TimeOf(v.DeliveryID), journal.TimeOf(v.Payload.ID)
+	if v.Payload.ID.Version() == 7 && stored.Before(delivered) {
+		return stored
+	}
+	return delivered
+}
+
 // newDeliveryState returns the delivery state for a stored payload that has not been read.
 func (x *reprocessing) newDeliveryState(digest [32]byte) *deliveryState {
 	return &deliveryState{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
@@ -59,6 +69,7 @@ func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup
 	if in.spooled, err = g.readStored(ctx, owner.ID, v); err != nil {
 		return err
 	}
+	in.storedAt = arrivalOf(v)
 	in.Payload, p.payload = in.spooled.Payload, in.spooled.Payload
 	if p.format, err = g.storedFormat(p.key.ID, in.Payload); err != nil {
 		return err

@@ -200,6 +200,9 @@ type Ruling struct {
 	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume that any required approval is given
 	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state on which the result is based
 
+	// Reversals counts the superseded and cancelled invoices that the ERP has booked. Their entries must be reversed there.
+	Reversals int `json:"reversals,omitempty"`
+
 	// Differences is set by a dry run. It is the change in the sum owed for live invoices, for each currency.
 	Differences []documents.Money `json:"difference_amounts,omitempty"`
 }
@@ -217,7 +220,7 @@ const (
 	SamePerson     RefusalCode = "same-person"       // the approver is, or could be, the proposer
 	StillPending   RefusalCode = "still-pending"     // a deferred job for the key has not finished
 	DoesNotPost    RefusalCode = "does-not-post"     // a message cannot be posted
-	InBooks        RefusalCode = "in-the-books"      // a document that would be replaced or cancelled has been reported as posted or paid
+	InBooks        RefusalCode = "in-the-books"      // it would replace or cancel a paid invoice, or a booked document of another class
 	FactsChanged   RefusalCode = "facts-changed"     // the state has changed since the proposal or preview
 	WhichPayload   RefusalCode = "which-payload"     // the payload selection is ambiguous, or the payload is unknown
 	NoLongerKept   RefusalCode = "key-not-kept"      // the key, payload or partner no longer exists

@@ -3,33 +3,52 @@ package gateway
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
-// checkERPStatus refuses a decision that replaces or cancels a document which the ERP system has reported as posted or
-// paid. The decision is allowed once the document is reversed there and reported as refused. A correction sent by the
-// partner is held for the same reason; see package posting.
+// checkERPStatus looks at the ERP's reports on the documents that a decision replaces or cancels. A booked invoice is
+// noted for reversal. A paid invoice refuses the decision, because a reversal does not bring the money back and the
+// replacement would be paid as well. So does a booked document of another class, whose goods have been received.
 func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
-	var ids []uuid.UUID
+	ended := map[string][]uuid.UUID{} // by partner
+	payable := map[uuid.UUID]bool{}
 	for _, s := range x.pl.check.Ended {
-		ids = append(ids, s.Old)
+		ended[s.Partner] = append(ended[s.Partner], s.Old)
+		payable[s.Old] = msgtype.ClassOf(s.Class).Payable
 	}
 	for _, d := range x.omitted() {
-		ids = append(ids, d.ID)
+		ended[x.ref.Partner] = append(ended[x.ref.Partner], d.ID)
+		payable[d.ID] = msgtype.ClassOf(d.Class).Payable
 	}
-	if len(ids) == 0 {
+	if len(ended) == 0 {
 		return nil
 	}
+	x.pl.toReverse = map[uuid.UUID]bool{}
 	refused := &Refusal{Code: InBooks}
-	documents.QueueInBooks(tx.Batch, x.ref.Partner, ids, func(_ uuid.UUID, number string, r documents.Report) {
-		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: to allow this decision, reverse the document in the ERP system and report it as refused",
-			number, r.Is, r.By, r.At.UTC().Format(time.DateOnly)))
-	})
+	check := func(id uuid.UUID, number string, r documents.Report) {
+		if payable[id] && r.Is == documents.Posted {
+			x.pl.toReverse[id] = true
+			return
+		}
+		remedy := "to allow this decision, reverse the document in the ERP system and report it as refused"
+		if payable[id] {
+			remedy = "keep the original and ask the supplier to credit or invoice the difference, or else undo the " +
+				"payment and the entry in the ERP system and report the document as refused"
+		}
+		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: %s",
+			number, r.Is, r.By, r.At.UTC().Format(time.DateOnly), remedy))
+	}
+	for _, partner := range slices.Sorted(maps.Keys(ended)) {
+		documents.QueueInBooks(tx.Batch, partner, ended[partner], check)
+	}
 	if err := tx.Flush(ctx); err != nil {
 		return fmt.Errorf("read the ERP status: %w", err)
 	}

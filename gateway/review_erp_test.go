@@ -50,20 +50,45 @@ func TestDecisionsRespectERPStatus(t *testing.T) {
 		return r
 	}
 	for name, drift := range map[string]string{"replaced": changed, "cancelled": lacking} {
-		for _, is := range []documents.Reported{documents.Posted, documents.Paid} {
-			t.Run("what is "+string(is)+" there is not "+name+" here, until it is reversed", func(t *testing.T) {
-				r := drifted(t, drift)
-				r.reported("R-1", documents.Paid) // identical, so it is kept
-				r.reported("R-2", is)
-				no := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.InBooks)
-				if len(no.Why) != 1 || !strings.Contains(no.Error(), "document R-2 was reported as "+string(is)+" by erp") {
-					t.Errorf("why: %s", no)
-				}
-				r.reported("R-2", documents.Refused)
-				r.decide(gateway.Replace)
-				r.consistent()
-			})
-		}
+		t.Run("a paid invoice is not "+name+" until it is reversed", func(t *testing.T) {
+			r := drifted(t, drift)
+			r.reported("R-1", documents.Paid) // identical, so it is kept
+			r.reported("R-2", documents.Paid)
+			no := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.InBooks)
+			if len(no.Why) != 1 || !strings.Contains(no.Error(), "document R-2 was reported as paid by erp") {
+				t.Errorf("why: %s", no)
+			}
+			r.reported("R-2", documents.Refused)
+			if got := r.decide(gateway.Replace); got.Reversals != 0 {
+				t.Errorf("%d reversals, want 0", got.Reversals)
+			}
+			r.consistent()
+		})
+		t.Run("a booked invoice is "+name+", and the events ask for its reversal", func(t *testing.T) {
+			r := drifted(t, drift)
+			d := gateway.Decision{Alert: r.alert(), Choice: gateway.Replace, Reason: "corrected", By: anna, DryRun: true}
+			before, err := r.Decide(ctx, d)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.reported("R-2", documents.Posted)
+			if preview, err := r.Decide(ctx, d); err != nil || preview.Reversals != 1 {
+				t.Fatalf("preview %+v, %v", preview, err)
+			}
+			r.refused(gateway.Decision{Choice: gateway.Replace, Basis: before.Basis}, gateway.FactsChanged)
+			r.decide(gateway.Replace)
+			var reverse, reverses int
+			if err := r.Pool.QueryRow(ctx, `
+				select count(*) filter (where body @> jsonb_build_object('document_id', d.document_id, 'reverse', true)),
+					count(*) filter (where body ->> 'reverses' = d.document_id::text)
+				from outbox, document d where d.report = 'posted'`).Scan(&reverse, &reverses); err != nil {
+				t.Fatal(err)
+			}
+			if reverse != 1 || (reverses == 1) != (name == "replaced") {
+				t.Errorf("%d events with reverse, and %d with reverses", reverse, reverses)
+			}
+			r.consistent()
+		})
 	}
 	t.Run("a document that was only fetched can be replaced, and new documents are not affected", func(t *testing.T) {
 		r := drifted(t, changed)
@@ -73,18 +98,18 @@ func TestDecisionsRespectERPStatus(t *testing.T) {
 		r.reported("R-2", documents.Paid)
 		r.decide(gateway.KeepOriginal)
 	})
-	t.Run("a held document cannot replace a booked one from another key", func(t *testing.T) {
+	t.Run("a held document cannot replace a paid one from another key", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(alone)
 		r.must("", one, gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("REF2", message{number: "R-1", amount: "5.00"}), gateway.First, gateway.ToldAccepted, "I1b")
-		r.reported("R-1", documents.Posted)
+		r.reported("R-1", documents.Paid)
 		r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.InBooks)
 		r.decide(gateway.ProcessAsNew)
 	})
-	t.Run("posted while a proposal waits", func(t *testing.T) {
+	t.Run("paid while a proposal waits", func(t *testing.T) {
 		r, id, _ := proposed(t)
-		r.reported("R-1", documents.Posted)
+		r.reported("R-1", documents.Paid)
 		before := r.everything()
 		_, err := r.Approve(ctx, id, bert)
 		r.refusal(err, gateway.InBooks, before)
@@ -108,7 +133,7 @@ func TestDecisionsRespectERPStatus(t *testing.T) {
 			wg.Go(func() {
 				_, decided = r.Decide(ctx, gateway.Decision{Alert: id, Choice: gateway.Replace, Reason: "corrected", By: anna})
 			})
-			wg.Go(func() { reported = r.report("R-2", documents.Posted) })
+			wg.Go(func() { reported = r.report("R-2", documents.Paid) })
 			wg.Wait()
 			var no *gateway.Refusal
 			switch {

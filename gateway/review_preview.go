@@ -32,6 +32,9 @@ func (x *decisionTask) checkBasis() error {
 	slices.Sort(ended)
 	b := fmt.Appendln(nil, x.alert.ID, x.d.Choice, *x.facts, x.in.SHA256, x.d.Payloads, x.needsApproval)
 	b = fmt.Appendln(b, ended)
+	if len(x.pl.toReverse) > 0 {
+		b = fmt.Appendln(b, x.pl.toReverse)
+	}
 	for _, r := range x.pl.results {
 		b = fmt.Appendln(b, r.posts)
 	}

@@ -63,6 +63,7 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	}
 	in.spooled, in.decided, in.stored, in.readAllVariants = body, x.alert, v.Payload, true
 	in.postings = x.postings
+	in.storedAt = arrivalOf(v)
 	return in, nil
 }
 

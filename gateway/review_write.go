@@ -21,7 +21,8 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 	for _, d := range x.omitted() {
 		if ids = append(ids, d.ID); !x.alert.Test {
 			events = append(events, x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
-				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key}))
+				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key,
+					Reverse: x.pl.toReverse[d.ID]}))
 		}
 	}
 	if x.result.Cancelled = len(ids); len(ids) > 0 {
@@ -54,6 +55,9 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 		act.By, act.Action = x.approver, "drift.approved"
 	}
 	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
+	if x.result.Reversals > 0 {
+		act.Detail["reversals"] = x.result.Reversals
+	}
 	if postings := x.pl.postings(); len(postings) > 0 {
 		act.Detail["postings"] = postings
 	}
@@ -96,6 +100,7 @@ func (x *decisionTask) readDifferences(ctx context.Context, tx *pgtx.Tx) {
 func (x *decisionTask) summarize(notices, advices int) {
 	out := &x.result
 	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.check.Ended), notices, advices
+	out.Reversals = len(x.pl.toReverse)
 	if x.othersOpen {
 		out.State, out.Needs = undecidedState(x.alert), "another payload in this alert still needs a decision"
 	}

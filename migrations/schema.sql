@@ -648,7 +648,8 @@ CREATE TABLE public.document (
     report_number text,
     shipment_indexed boolean,
     shipment_current boolean,
-    as4 jsonb
+    as4 jsonb,
+    arrived_at timestamp with time zone
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -2768,6 +2769,8 @@ CREATE INDEX document_package_batches ON public.document_package USING gin ((((j
 CREATE INDEX document_package_range ON public.document_package USING btree (partner_id, sscc) WHERE ((rest ->> 'sscc_to'::text) IS NOT NULL);
 
 CREATE INDEX document_package_unit ON public.document_package USING btree (partner_id, sscc, document_id) WHERE (sscc IS NOT NULL);
+
+CREATE INDEX document_posted_late ON public.document USING btree (arrived_at) WHERE ((received_at - arrived_at) > '12:00:00'::interval);
 
 CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (purge_on IS NOT NULL);
 

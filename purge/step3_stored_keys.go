@@ -78,7 +78,7 @@ func (r *run) shipmentExpiries(ctx context.Context, tx pgx.Tx, list []dedup.DueG
 		}
 		for i := range headers {
 			d := &headers[i]
-			on := day(d.ReceivedAt.Add(period))
+			on := day(d.PostedAt().Add(period))
 			if d.Class == documents.ClassDespatch && d.Live && on.After(expiries[keyOf[d.ID]]) {
 				expiries[keyOf[d.ID]] = on
 			}

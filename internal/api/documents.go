@@ -1,6 +1,8 @@
 package api
 
 import (
+	"time"
+
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
@@ -40,6 +42,7 @@ type DocumentItem struct {
 	// The status of an invoice. Present in the list of documents and in the summaries of messages
 	Invoice *InvoiceStatus `json:"invoice_status,omitempty"`
 
+	PostedAt     time.Time          `json:"-"`
 	Reported     documents.Reported `json:"-"`
 	SupersededBy *uuid.UUID         `json:"-"` // for the console
 	CancelledBy  *uuid.UUID         `json:"-"`

@@ -50,6 +50,18 @@ type Invoice struct {
 
 	InvoiceStatus
 	Page string `json:"page"` // The path of its page in the console
+
+	// With grouped=true, the number of its versions, including replaced, held and refused ones
+	Versions int          `json:"version_count,omitempty"`
+	Open     *OpenVersion `json:"open_version,omitempty"` // With grouped=true, the latest other version that needs a person
+}
+
+// OpenVersion is a held change of an invoice, or a replaced version that may still be in the ERP.
+type OpenVersion struct {
+	ID          uuid.UUID  `json:"invoice_id"`
+	Alert       *uuid.UUID `json:"alert_id,omitempty"` // The review of a held change
+	Explanation string     `json:"explanation"`
+	Next        string     `json:"next_actor" enum:"accounts_payable,approver,administrator"`
 }
 
 // InvoiceTotals adds up invoices by status and currency.

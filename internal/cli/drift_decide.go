@@ -81,6 +81,9 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 	if did.Held > 0 {
 		a.progress("messages held for a decision of their own: %d; see `edigw queue`", did.Held)
 	}
+	if did.Reversals > 0 {
+		a.progress("booked invoices whose entries must be reversed in the ERP: %d", did.Reversals)
+	}
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)
 	}

@@ -44,7 +44,7 @@ func (v *visit) timelineOf(d *documents.Stored, checks []api.PaymentStep) (t doc
 	if err != nil {
 		return t, err
 	}
-	arrived := d.ReceivedAt
+	arrived := d.PostedAt()
 	for _, e := range deliveries {
 		b := deliveryResult(e)
 		what, notes := say("messages.step.received", wordOf("messages.transport", e.Transport)), []string{b.Word}

@@ -117,6 +117,9 @@ func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
 			said = append(said, sayCount("drift.effect."+count.what, count.n))
 		}
 	}
+	if r.Reversals > 0 {
+		said = append(said, sayCount("drift.effect.reversals", r.Reversals))
+	}
 	for _, m := range r.Differences {
 		if m.Amount.Sign() != 0 {
 			said = append(said, say("drift.effect.difference", differenceText(m)))

@@ -253,6 +253,7 @@ func (s *driftSeveralView) decide(v *visit) (left string) {
 		} else if r.State != "resolved" {
 			stay++
 		}
+		sum.Reversals += r.Reversals
 		sum.Posted, sum.Replaced, sum.Cancelled = sum.Posted+r.Posted, sum.Replaced+r.Replaced, sum.Cancelled+r.Cancelled
 		sum.Held += r.Held
 		sum.Absorbed, sum.Notices, sum.Advices = sum.Absorbed+r.Absorbed, sum.Notices+r.Notices, sum.Advices+r.Advices

@@ -24,7 +24,7 @@ var invoicesKind = listKind{
 		{"period", "invoices.period", "invoices.periods"}, {"from", "invoices.from", ""}, {"to", "invoices.to", ""},
 		{"issue_from", "documents.issue_from", ""}, {"issue_to", "documents.issue_to", ""},
 		{"due_from", "invoices.due_from", ""}, {"due_to", "invoices.due_to", ""}, {"currency", "invoices.currency", ""},
-		{"versions", "invoices.versions", "invoices.versions_shown"}, {"organisation", "", ""},
+		versionsFilter, {"organisation", "", ""},
 		{"cause", "invoices.cause_label", ""}, // last, so that showInvoices finds its chip
 	},
 	shortcuts: []listShortcut{{"period", "month", "invoices.periods.month"}, {"period", "last_month", "invoices.periods.last_month"}},
@@ -60,7 +60,15 @@ func (v *visit) invoicesList() error {
 	if v.field("period") != "" && v.field("from")+v.field("to") != "" { // the dates replace the period
 		return v.moved(link(v.r.URL.RequestURI(), "period", ""))
 	}
-	return v.showInvoices(v.filtered("/invoices", invoicesKind.names()...))
+	return v.showInvoices(v.groupVersions(v.filtered("/invoices", invoicesKind.names()...)))
+}
+
+// groupVersions asks the API for one item per invoice, unless the user wants every version.
+func (v *visit) groupVersions(target string) string {
+	if v.field("versions") != "" {
+		return target
+	}
+	return link(target, "grouped", "true")
 }
 
 func (v *visit) showInvoices(target string) (err error) {
@@ -86,7 +94,7 @@ func (v *visit) showInvoices(target string) (err error) {
 	}
 	view.Export = v.invoicesURL("/invoices/export")
 	if v.field("cursor") == "" { // the totals read the whole period, so later pages do without them
-		sums := link(v.invoicesURL("/invoices/totals"), "status", "")
+		sums := v.groupVersions(link(v.invoicesURL("/invoices/totals"), "status", ""))
 		if v.field("totals") == "" { // a busy month must not delay the list
 			sums = link(sums, "quick", "true")
 		}

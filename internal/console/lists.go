@@ -14,6 +14,9 @@ type listFilter struct {
 	words       string // the group of texts that name its values, if any
 }
 
+// versionsFilter gives each version of a document a row of its own.
+var versionsFilter = listFilter{"versions", "lists.versions", "lists.versions_shown"}
+
 // listShortcut is a chip that sets one filter. It replaces any other shortcut of its list.
 type listShortcut struct{ name, value, label string }
 

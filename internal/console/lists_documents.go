@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/msgtype"
@@ -15,6 +17,7 @@ var documentsKind = listKind{
 		{"partner", "partner", ""}, {"number_prefix", "documents.number_prefix", ""}, {"order_reference", "documents.order_number", ""},
 		{"sscc", "messages.document.sscc", ""}, {"batch", "documents.batch_number", ""}, {"class", "messages.type", "documents.class"},
 		{"live", "state", "documents.live"}, {"issue_from", "documents.issue_from", ""}, {"issue_to", "documents.issue_to", ""},
+		versionsFilter,
 	},
 	shortcuts: []listShortcut{
 		{"class", "invoice", "section.invoices"}, {"class", "despatch", "lists.despatches"},
@@ -32,7 +35,7 @@ func (v *visit) documentsForm() error { return v.showDocuments("") }
 
 func (v *visit) documentsList() error {
 	if v.field("class") == documents.ClassInvoice && v.field("batch")+v.field("sscc") == "" && v.allCheckPayments() {
-		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to"), "cursor", "",
+		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to", "versions"), "cursor", "",
 			"q", cmp.Or(v.field("q"), v.field("number_prefix"), v.field("order_reference"))))
 	}
 	return v.showDocuments(v.documentsFiltered("/documents?with=summary"))
@@ -43,10 +46,35 @@ func (v *visit) showDocuments(target string) (err error) {
 	if view.listView, err = loadList[api.DocumentItem](v, documentsKind, target); err != nil {
 		return err
 	}
+	if v.field("versions") == "" {
+		view.Items = currentVersions(view.Items, slices.ContainsFunc(contentFilters, func(name string) bool { return v.field(name) != "" }))
+	}
 	if v.field("q") == "" {
 		view.Export = v.documentsExportURL()
 	}
 	return v.show("documents", view)
+}
+
+// contentFilters can match one version of a document and not another.
+var contentFilters = []string{"q", "number_prefix", "order_reference", "sscc", "batch", "issue_from", "issue_to"}
+
+// currentVersions removes the replaced versions and the cancellation messages, because another row stands for their document.
+// In a search by content, that row may not match, so they stay unless the page has it.
+func currentVersions(page []api.DocumentItem, byContent bool) []api.DocumentItem {
+	listed, cancellers := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
+	for _, d := range page {
+		listed[d.ID] = true
+		if d.CancelledBy != nil && *d.CancelledBy != d.ID {
+			cancellers[*d.CancelledBy] = true
+		}
+	}
+	return slices.DeleteFunc(page, func(d api.DocumentItem) bool {
+		if d.SupersededBy != nil {
+			return !byContent || listed[*d.SupersededBy]
+		}
+		isCancellation := d.CancelledBy != nil && *d.CancelledBy == d.ID
+		return isCancellation && (!byContent || cancellers[d.ID])
+	})
 }
 
 // documentsExportURL is both the page and the API route that exports the filtered list.
@@ -59,7 +87,7 @@ func (v *visit) documentsFiltered(target string, others ...string) string {
 	if v.field("number_prefix") != "" {
 		target = link(target, "ignore_case", "true")
 	}
-	return v.filtered(target, slices.Concat(documentsKind.names(), others)...)
+	return link(v.filtered(target, slices.Concat(documentsKind.names(), others)...), "versions", "") // the API lists every version
 }
 
 func (v *visit) documentsExport() error {

@@ -76,7 +76,7 @@ func TestConsoleReportsTrueStatus(t *testing.T) {
 		if after := unsent(); before != 1 || after != 0 {
 			t.Errorf("%d sides have no acknowledgement before the decision and %d after it, want 1 and 0", before, after)
 		}
-		r.shows(r.open("/documents"), `"badge">`+say("messages.outcome.superseded"))
+		r.shows(r.open("/documents?versions=true"), `"badge">`+say("messages.outcome.superseded"))
 	})
 	t.Run("an unregistered sender address is diagnosed without an HTTP status", func(t *testing.T) {
 		r.fromCove("as2", webtest.Invoice{Reference: "7", Number: "C-7", Total: "119.00", Sender: "9520001000041"})

@@ -108,7 +108,7 @@ func notePurged(gone []documents.Stored) *pgx.Batch {
 		d := &gone[i]
 		if !d.Test && (d.Class == documents.ClassInvoice || d.Class == documents.ClassDespatch || d.Class == documents.ClassOrder) {
 			k := key{d.Partner, d.Class}
-			last[k] = max(last[k], d.ReceivedAt.UTC().Format(time.DateOnly), min(d.IssueDate, today))
+			last[k] = max(last[k], d.PostedAt().UTC().Format(time.DateOnly), min(d.IssueDate, today))
 		}
 	}
 	var b pgx.Batch

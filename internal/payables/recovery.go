@@ -177,7 +177,7 @@ func (r recovery) AnyReleaseDue(ctx context.Context) (bool, error) {
 func (l *Layer) RecoverArchived(ctx context.Context, invoices []documents.Stored) error {
 	var records []*payment.Record
 	for _, d := range invoices {
-		records = append(records, &payment.Record{Kind: payment.KindArchived, At: d.ReceivedAt, Partner: d.Partner,
+		records = append(records, &payment.Record{Kind: payment.KindArchived, At: d.PostedAt(), Partner: d.Partner,
 			Document: d.ID, Number: d.Number, Date: d.IssueDate, Amount: d.Totals.Payable})
 	}
 	return l.Payments.Recover(ctx, records)

@@ -60,9 +60,10 @@ var documentRoutes = []Route{{
 	amounts: revealsAmounts, exposes: wholeDocuments,
 	id: "reportDocument", do: (*call).reportDocument,
 	summary: "Report the ERP status of a document",
-	description: `A drift decision cannot replace or cancel a document that has been reported as "posted" (booked) or ` +
-		`"paid", unless the document is later reported as "refused". The same status can be reported more than ` +
-		"once.",
+	description: `If a drift decision replaces or cancels an invoice that is "posted" (booked), the events say that its ` +
+		`entry must be reversed; report it as "refused" once it is. A decision cannot replace or cancel a "paid" ` +
+		`invoice, or a "posted" document of another class, until it is reported as "refused". The same status can ` +
+		"be reported more than once.",
 	request:  jsonBody[api.NewReport](`{"is": "posted", "note": "Journal entry 2026/4711"}`),
 	response: ok[documents.Stored]("The document"),
 }, {

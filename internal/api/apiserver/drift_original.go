@@ -174,7 +174,7 @@ func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document, 
 	// The key as a stored document gives it.
 	key := (&documents.Document{Test: held.Test || a.Test, Issuer: held.Issuer, Class: held.Class, TypeCode: held.TypeCode, Number: held.Number, IssueDate: held.IssueDate}).GuardKey()
 	list = slices.DeleteFunc(list, func(d documents.Stored) bool {
-		return d.GuardKey() != key || !a.Undecided() && (d.MessageID == a.MessageID || d.ReceivedAt.After(a.Updated))
+		return d.GuardKey() != key || !a.Undecided() && (d.MessageID == a.MessageID || d.PostedAt().After(a.Updated))
 	})
 	if err != nil || len(list) == 0 {
 		return nil, err

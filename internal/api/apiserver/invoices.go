@@ -18,7 +18,8 @@ import (
 
 var invoiceFilters = []Parameter{
 	{"status", Text, append([]string{invoices.Unbooked}, invoices.Statuses...),
-		`Filter by status. "unbooked" selects received, held, blocked and released, without copies`},
+		`Filter by status. "unbooked" selects received, held, blocked and released, without copies, and ` +
+			"without a replacement whose original is still booked"},
 	partnerFilter,
 	{"organisation", Text, nil, "Filter by the ID of the partner's current organisation"},
 	{"supplier", Text, nil, "Filter by part of the supplier's or partner's name, or by vendor number"},
@@ -37,9 +38,12 @@ var invoiceFilters = []Parameter{
 	{"versions", Text, []string{"true"}, "Include replaced versions, cancellation messages and tests"},
 }
 
+var groupedParameter = Parameter{"grouped", Text, []string{"true"}, "Treat all versions of an invoice as one item, which " +
+	`matches if any of them does, and add up each debt once. It cannot be combined with "versions"`}
+
 var invoiceRoutes = []Route{{
 	Method: http.MethodGet, Path: "/invoices", Role: accounts.Viewer, amounts: redactsAmounts,
-	id: "listInvoices", do: (*call).listInvoices, Query: slices.Concat(invoiceFilters, paging),
+	id: "listInvoices", do: (*call).listInvoices, Query: slices.Concat(invoiceFilters, []Parameter{groupedParameter}, paging),
 	summary: "List invoices with their status, newest first",
 	description: "Held and rejected invoices are included. Without period or from, about 20,000 documents are examined " +
 		"per page, so a page may be short or empty and still include a next cursor.",
@@ -47,7 +51,7 @@ var invoiceRoutes = []Route{{
 }, {
 	Method: http.MethodGet, Path: "/invoices/totals", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "showInvoiceTotals", do: (*call).showInvoiceTotals,
-	Query: append([]Parameter{{"quick", Text, []string{"true"}, "Give up after about 20,000 documents, as without a period"}},
+	Query: append([]Parameter{{"quick", Text, []string{"true"}, "Give up after about 20,000 documents, as without a period"}, groupedParameter},
 		invoiceFilters...),
 	summary:  "Add up invoices by status and currency",
 	response: ok[api.InvoiceTotals]("The totals"),
@@ -80,7 +84,10 @@ func (c *call) invoiceFilter() (f invoices.Filter, err error) {
 	t := c.text
 	f = invoices.Filter{Status: t["status"], Partner: t["partner"], Number: t["number"], Currency: t["currency"],
 		Cause: t["cause"], IssueFrom: t["issue_from"], IssueTo: t["issue_to"], DueFrom: t["due_from"], DueTo: t["due_to"],
-		Versions: t["versions"] != "", Quick: t["quick"] != ""}
+		Versions: t["versions"] != "", Grouped: t["grouped"] != "", Quick: t["quick"] != ""}
+	if f.Versions && f.Grouped {
+		return f, AsProblem(unfitParameter(`parameter "grouped" cannot be combined with "versions"; remove one of them`)).About("grouped")
+	}
 	for _, prefix := range []string{"", "issue_", "due_"} {
 		if from, to := prefix+"from", prefix+"to"; t[to] != "" && t[to] < t[from] {
 			return f, AsProblem(unfitParameter("parameter %q must not be before %q", to, from)).About(to)

@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/payment"
 )
@@ -85,18 +86,34 @@ func paymentReasonsOf(reasons []payment.Reason) (out []api.PaymentReason) {
 	return out
 }
 
-func paymentsOf(list []*payment.Payment) []api.Payment {
+// paymentsOf converts payment statuses. They store the time of posting, so the time of arrival is read from the documents.
+func (c *call) paymentsOf(list ...*payment.Payment) ([]api.Payment, error) {
+	refs := make(documents.Refs, len(list))
+	for i, p := range list {
+		refs[i] = documents.Ref{Partner: p.Partner, ID: p.Document}
+	}
+	states, err := refs.States(c.ctx(), c.api.Documents.Pool)
+	arrivals := map[uuid.UUID]time.Time{}
+	for i := range states {
+		arrivals[states[i].ID] = states[i].ReceivedAt.UTC()
+	}
 	out := make([]api.Payment, len(list))
 	for i, p := range list {
 		out[i] = paymentOf(p)
+		if arrived, found := arrivals[p.Document]; found {
+			out[i].ReceivedAt = arrived
+		}
 	}
-	return out
+	return out, err
 }
 
 func (c *call) findPayments(before uuid.UUID, limit int) ([]api.Payment, error) {
 	list, err := c.api.Payments.List(c.ctx(), payment.Filter{Partner: c.text["partner"], Status: payment.Status(c.text["status"]),
 		Reason: c.text["reason"], Before: before, Limit: limit})
-	return paymentsOf(list), err
+	if err != nil {
+		return nil, err
+	}
+	return c.paymentsOf(list...)
 }
 
 func (c *call) listPayments() error {
@@ -225,7 +242,11 @@ func (c *call) decidePayments() error {
 	if err != nil {
 		return paymentProblem(err)
 	}
-	return c.reply(http.StatusOK, api.Page[api.Payment]{Items: paymentsOf(list)})
+	items, err := c.paymentsOf(list...)
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, api.Page[api.Payment]{Items: items})
 }
 
 // paymentProblem converts the refusal of a payment decision to a problem. It returns other errors, and nil, unchanged.

@@ -16,7 +16,11 @@ import (
 
 // paymentInDetail is paymentOf with the fields that lists omit.
 func (c *call) paymentInDetail(p *payment.Payment) (api.Payment, error) {
-	out := paymentOf(p)
+	converted, err := c.paymentsOf(p)
+	if err != nil {
+		return api.Payment{}, err
+	}
+	out := converted[0]
 	if partner := c.api.Gateway.Partner(p.Partner); partner != nil && p.LegalEntity != "" {
 		for _, e := range orZero(c.api.Payments.Organisation(partner.Organisation)).LegalEntities {
 			if e.ID == p.LegalEntity {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
@@ -30,6 +29,7 @@ func DocumentOf(d *documents.Stored) api.DocumentItem {
 		Live: d.Live, Test: d.Test, Revision: d.Revision, Supplier: d.Supplier, Buyer: d.Buyer, Currency: d.Currency, Amount: amount,
 		Lines: d.LineCount, Packages: d.PackageCount, MessageID: d.MessageID, Received: d.ReceivedAt.UTC().Format("2006-01-02T15:04:05.999999Z"),
 		Self: api.Prefix + "/documents/" + d.ID.String(), SupersededBy: d.SupersededBy, CancelledBy: d.CancelledBy,
+		PostedAt: d.PostedAt(),
 	}
 	if d.Report != nil {
 		item.Reported = d.Report.Is
@@ -44,8 +44,7 @@ func (r Reader) AddERP(ctx context.Context, docs []*api.DocumentItem) (err error
 	var posted []outbox.PostedDocument
 	for _, d := range docs {
 		if published(d) && r.Subscriptions.Pool != nil { // an embedding program may have no subscriptions
-			received, _ := time.Parse(time.RFC3339, d.Received) // DocumentOf wrote it
-			posted = append(posted, outbox.PostedDocument{Partner: d.Partner, MessageID: d.MessageID, ID: d.ID, Received: received})
+			posted = append(posted, outbox.PostedDocument{Partner: d.Partner, MessageID: d.MessageID, ID: d.ID, Received: d.PostedAt})
 		}
 	}
 	handovers, err := r.Subscriptions.DocumentHandovers(ctx, posted)

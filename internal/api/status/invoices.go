@@ -45,7 +45,11 @@ func (r Reader) InvoiceOf(i *invoices.Invoice) api.Invoice {
 	out := api.Invoice{ID: i.ID, Key: i.Key, Alert: i.Alert, Copy: i.Copy, Partner: i.Partner, MessageID: i.MessageID,
 		Supplier: r.SupplierOf(i), VendorNumber: i.VendorNumber, Number: i.Number, TypeCode: i.TypeCode, Order: i.Order,
 		IssueDate: i.IssueDate, DueDate: i.DueDate, ReceivedAt: i.ReceivedAt.UTC(), Currency: i.Currency,
-		Amount: i.Total, Tax: i.Tax, Due: i.Due, Booked: i.BookedTotal, ERPNumber: i.ERPNumber, InvoiceStatus: invoiceStatusOf(i)}
+		Amount: i.Total, Tax: i.Tax, Due: i.Due, Booked: i.BookedTotal, ERPNumber: i.ERPNumber, InvoiceStatus: invoiceStatusOf(i),
+		Versions: i.Versions}
+	if v := i.Open; v != nil {
+		out.Open = &api.OpenVersion{ID: v.ID, Alert: v.Alert, Explanation: invoiceStatusOf(v).Explanation, Next: v.Next}
+	}
 	switch {
 	case i.Key != nil:
 		out.Document = &i.ID

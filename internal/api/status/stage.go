@@ -166,7 +166,7 @@ func (r Reader) documentIn(ctx context.Context, p *partners.Partner, name string
 	for _, d := range page.Documents {
 		typ, _, _ := strings.Cut(d.MessageType, " ")
 		if d.State == documents.StateLive && (typ == name || name == "" && !slices.Contains(answerTypes, typ)) {
-			c.set(api.CheckPassed, d.ReceivedAt, api.Path("documents", d.ID), locale.Say("stage.passed.document_in", typ, d.Number))
+			c.set(api.CheckPassed, d.PostedAt(), api.Path("documents", d.ID), locale.Say("stage.passed.document_in", typ, d.Number))
 			if p.Policy.Guides.Has(typ) {
 				err = r.checkGuide(ctx, c, p, typ, &d)
 			}
@@ -198,7 +198,7 @@ func (r Reader) checkGuide(ctx context.Context, c *check, p *partners.Partner, m
 	if err != nil {
 		return err
 	}
-	if d.ReceivedAt.Before(changed) {
+	if d.PostedAt().Before(changed) {
 		c.State, c.Detail = api.CheckWaiting, locale.Say("stage.waiting.guide", messageType)
 		return nil
 	}

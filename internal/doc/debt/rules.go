@@ -62,7 +62,7 @@ var pairRules = []Rule{
 var repeatRules = slices.Concat([]Rule{
 	{
 		Name: ReplacesReleased,
-		When: "It replaces a released invoice under another document key.",
+		When: "It replaces a released invoice under another document key, unless the ERP has reported that invoice as booked or reversed and a destination hands the replacement over.",
 		find: func(s *situation) *Finding {
 			if s.Replaces == nil {
 				return nil

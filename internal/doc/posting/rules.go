@@ -98,7 +98,7 @@ var arrivalRules = []Rule{
 		applies: func(s *situation) bool { return s.kind == matchLineage && s.hasTarget() && s.booked() != "" },
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, suspicionBooked, identity.Reason{Code: "booked", Text: "The ERP reported an earlier version as " +
-				s.booked() + ". Reverse it there and report it as refused before you replace it."})
+				s.booked() + ". A replacement needs that entry to be reversed, and any payment to be undone first."})
 		},
 	},
 	{

@@ -123,7 +123,7 @@ func (s *Store) queueAdvices(ctx context.Context, tx pgx.Tx, b *pgx.Batch, refs 
 			insert into erp_advice (partner_id, document_id, document_key, destination)
 			select $6, $3, $4, name from erp_destination
 			where name = (`+destinationFor+`) and settings ->> 'despatch_advices' = 'on' and advices_since <= $5
-			on conflict do nothing`, selected, p.Organisation, d.ID, d.Key, d.ReceivedAt, p.ID)
+			on conflict do nothing`, selected, p.Organisation, d.ID, d.Key, d.PostedAt(), p.ID)
 	}
 	return nil
 }

@@ -306,13 +306,13 @@ func accountOf(p chain.Purchase, handovers []*Handover, document uuid.UUID) *cha
 // waited before its release.
 func (c *change) awaitsOrders(ctx context.Context) (bool, error) {
 	b := &c.destination.Books
-	if !c.Ref.Advice || b.Source == "" || b.Failure != "" || b.ReadAt.After(c.invoice.ReceivedAt) {
+	if !c.Ref.Advice || b.Source == "" || b.Failure != "" || b.ReadAt.After(c.invoice.PostedAt()) {
 		return false, nil
 	}
 	if a, err := c.store.open(c.destination); err != nil || !adapter.WritesAssignments(a) {
 		return false, nil // the job reports the error
 	}
-	if b.WantedAt.After(c.invoice.ReceivedAt) {
+	if b.WantedAt.After(c.invoice.PostedAt()) {
 		return true, nil
 	}
 	b.WantedAt = c.now

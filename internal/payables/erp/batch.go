@@ -86,7 +86,7 @@ func (s *Store) lock(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) (*batch, e
 		if c.destination = b.destinationOf(c.Handover); c.destination != nil {
 			recovered = recoveries.recoveredAt(c.destination, c.invoice.Partner, restored)
 		}
-		c.noteRestore(restored, recovered, c.invoice.ReceivedAt, c.invoice.IssueDate)
+		c.noteRestore(restored, recovered, c.invoice.PostedAt(), c.invoice.IssueDate)
 	}
 	return b, nil
 }

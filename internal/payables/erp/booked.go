@@ -29,6 +29,9 @@ func (h *Handover) planBooked(f facts) work {
 	enforce := reachable && h.Enforced != revived && h.Enforced != h.situation(f.demand)
 	gone := h.removed() && !h.reentered() && !(h.hasRival() && f.demand.concernsRival())
 	switch {
+	case h.paid() && !h.accepted(PaidUnreleased) && f.demand == replaced:
+		h.set(h.State, PaidUnreleased, "The ERP reports it as paid, but it is replaced, and its replacement would be paid too. "+
+			"Before you confirm, recall the money or settle it with a credit note, or else reject the replacement.")
 	case h.paid() && !h.accepted(PaidUnreleased):
 		h.set(h.State, PaidUnreleased, fmt.Sprintf("The ERP reports it as paid, but it is %s. Unless the payment was right or "+
 			"a credit note has settled it, recall or reclaim the money.", f.demand))
@@ -46,6 +49,9 @@ func (h *Handover) planBooked(f facts) work {
 	case h.State == Manual && f.demand == rejected:
 		h.set(Manual, RemoveEntry, "It was rejected after it had been booked by other means. If it was rejected as a copy of "+
 			"that entry, keep the entry. Otherwise reverse it in the ERP.")
+	case h.Destination == otherRoute && f.demand == replaced:
+		h.set(h.State, RemoveEntry, "It was replaced after the ERP had booked it. Reverse it there, unless the replacement "+
+			"has already overwritten the entry.")
 	default:
 		h.set(h.State, RemoveEntry, h.explain(fmt.Sprintf("It was %s after it had reached the ERP. Reverse it there.", f.demand)))
 	}

@@ -2,6 +2,7 @@ package invoices
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -78,6 +79,14 @@ type Invoice struct {
 	ERPNumber    string
 	BookedTotal  documents.Number // absent unless it is booked or paid
 
+	// Only a grouped list sets these.
+	Versions int      // including this one, and those that are held or were refused in a review
+	Open     *Invoice // the latest other version that needs a person
+
+	supersedes, supersededBy uuid.UUID
+	versionOf                uuid.UUID  // the document of which it is a held or refused version
+	earlier                  []*Invoice // the versions that it replaces, latest first
+
 	originals []uuid.UUID // the live invoices of which it may be a copy
 	handled   string      // the cause for which a person has dealt with it, if any
 }
@@ -102,9 +111,20 @@ func (i *Invoice) ManualCause() string {
 	return i.handled
 }
 
-// unbooked reports whether i may yet be booked. A held copy would count its invoice twice.
-func (i *Invoice) unbooked() bool {
-	return !i.Copy && (i.Status == Received || i.Status == Held || i.Status == Blocked || i.Status == Released)
+// unbooked reports whether i may yet be booked. Each debt counts once.
+func (i *Invoice) unbooked() bool { return i.bookable() && !i.repeatsDebt() }
+
+func (i *Invoice) bookable() bool {
+	return i.Status == Received || i.Status == Held || i.Status == Blocked || i.Status == Released
+}
+
+func (i *Invoice) inBooks() bool { return i.Status == Booked || i.Status == Paid }
+
+// repeatsDebt reports whether another version stands for the debt of i: the original of a copy, or a replaced version whose
+// entry has yet to be reversed.
+func (i *Invoice) repeatsDebt() bool {
+	unreversed := func(e *Invoice) bool { return e.inBooks() && e.NeedsPerson() }
+	return i.bookable() && (i.Copy || slices.ContainsFunc(i.earlier, unreversed))
 }
 
 // counts reports whether i belongs in a list with one row per invoice. An earlier version counts only while it is in the

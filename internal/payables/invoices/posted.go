@@ -24,7 +24,8 @@ const setAside = `select subject_id from job_set_aside where job = '` + payment.
 // postedColumns are read by scanPosted, from a source of documents d followed by postedJoins. Each join is one index
 // lookup per invoice. Findings affect only the effect of rare types, so the detail of the usual ones is not read.
 var (
-	postedColumns = `d.document_id, d.partner_id, d.message_id, d.received_at, coalesce(d.erp_key, d.document_id),
+	postedColumns = `d.document_id, d.partner_id, d.message_id, coalesce(d.arrived_at, d.received_at),
+		coalesce(d.erp_key, d.document_id), d.supersedes, d.superseded_by,
 		d.class, d.type_code, d.function_code, d.message_type, d.line_count, d.test, d.number, coalesce(d.supplier_name, ''),
 		coalesce(d.order_reference, ''), coalesce(to_char(d.issue_date::timestamp, 'YYYY-MM-DD'), ''),
 		coalesce(to_char(d.due_date::timestamp, 'YYYY-MM-DD'), h.progress #>> '{ref,due_date}', ''),
@@ -69,7 +70,7 @@ func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 		steps                   []erp.Problem
 	)
 	f, t := &i.Facts, &d.Totals
-	err := row.Scan(&i.ID, &i.Partner, &i.MessageID, &i.ReceivedAt, &i.Key,
+	err := row.Scan(&i.ID, &i.Partner, &i.MessageID, &i.ReceivedAt, &i.Key, &i.supersedes, &i.supersededBy,
 		&d.Class, &d.TypeCode, &d.Function, &d.MessageType, &d.LineCount, &d.Test, &d.Number, &d.Supplier.Name,
 		&d.OrderReference, &d.IssueDate, &d.DueDate, &d.Currency,
 		&t.TaxExclusive, &t.Tax, &t.TaxInclusive, &t.Rounding, &t.Payable, &d.Detail.Findings,
@@ -92,7 +93,7 @@ func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 	case i.Cause != "":
 		i.Detail = reason
 	}
-	if i.Status == Booked || i.Status == Paid {
+	if i.inBooks() {
 		i.BookedTotal = i.bookedTotal(erpTotal)
 	}
 	switch problem := slices.IndexFunc(steps, func(p erp.Problem) bool { return slices.Contains(erp.Problems, p) }); {
@@ -120,8 +121,22 @@ func (h Header) bookedTotal(reported documents.Number) documents.Number {
 	return reported
 }
 
-// posted returns the latest documents in the range r that may match f. Each source is written so that one index fits.
+// posted returns the latest documents in the range r that may match f.
 func (s Store) posted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, error) {
+	list, err := s.readPosted(ctx, f, r)
+	if err != nil {
+		return nil, err
+	}
+	return list, s.addEarlier(ctx, list, f.history)
+}
+
+// withIDs returns the arguments for which posted returns the given documents.
+func withIDs(ids []uuid.UUID, history bool) (*Filter, idRange) {
+	return &Filter{Search: &Search{Documents: ids}, history: history}, idRange{before: uuid.Max, limit: len(ids)}
+}
+
+// readPosted is posted without regard to earlier versions. Each source is written so that one index fits.
+func (s Store) readPosted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, error) {
 	var q columns.Search
 	within := q.Bind(`document_id >= ? and document_id < ?`, r.first, r.before)
 	limit := q.Bind(` limit ?`, r.limit)
@@ -165,7 +180,8 @@ func (s Store) Of(ctx context.Context, ids ...uuid.UUID) (map[uuid.UUID]*Invoice
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	list, err := s.posted(ctx, &Filter{Search: &Search{Documents: ids}}, idRange{before: uuid.Max, limit: len(ids)})
+	f, r := withIDs(ids, false)
+	list, err := s.posted(ctx, f, r)
 	found := make(map[uuid.UUID]*Invoice, len(list))
 	for _, i := range list {
 		if s.hasStatus(i) {

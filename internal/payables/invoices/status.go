@@ -65,6 +65,9 @@ type Facts struct {
 	Entry    documents.Reported // the status of its entry at that destination
 	Sent     bool               // a delivery has been attempted
 	Absent   bool               // the destination no longer has the entry
+
+	// EarlierProblem is set if a version that it replaces may stay in the ERP until a person acts.
+	EarlierProblem erp.Problem
 }
 
 // Verdict is the status of an invoice.
@@ -170,6 +173,8 @@ func (f Facts) released() Verdict {
 		return Verdict{Released, "removed", "", ERP}
 	case f.handedOver(), f.inERP() == documents.Taken:
 		return Verdict{Released, "sent", "", ERP}
+	case f.EarlierProblem != "" && (f.Handover == erp.Waiting || f.Handover == ""):
+		return Verdict{Released, "awaits-reversal", string(f.EarlierProblem), AccountsPayable}
 	case f.Handover != "":
 		return Verdict{Released, "sending", "", Gateway}
 	}

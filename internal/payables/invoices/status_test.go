@@ -27,6 +27,9 @@ func TestDerive(t *testing.T) {
 
 		"blocked set-aside administrator": {SetAside: true},
 
+		"released awaits-reversal accounts_payable remove-entry": {Payment: "released", Handover: erp.Waiting,
+			EarlierProblem: erp.RemoveEntry},
+
 		"released released erp":    {Payment: "released", Reason: "order-mismatch"},
 		"released sending gateway": {Payment: "released", Handover: erp.Queued, Reported: "refused"},
 		"released sent erp":        {Payment: "released", Handover: erp.Delivered, Entry: "taken"},

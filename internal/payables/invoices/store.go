@@ -41,6 +41,7 @@ type Filter struct {
 	DueFrom, DueTo                    string              // likewise
 	Search                            *Search
 	Versions                          bool // also replaced versions, cancellation messages and tests
+	Grouped                           bool // one row for all versions of an invoice, if any of them matches; not with Versions
 	Quick                             bool // limit the rows that are examined, even if there is a period
 
 	history bool // read the facts that only Invoice.ManualCause needs
@@ -63,7 +64,8 @@ type Reading struct {
 func (f *Filter) matches(i *Invoice) bool {
 	is := func(wanted, value string) bool { return wanted == "" || wanted == value }
 	between := func(day, from, to string) bool { return day >= from && (to == "" || day != "" && day <= to) }
-	return (f.Versions || i.counts()) &&
+	refusedVersion := i.versionOf != uuid.Nil && i.Status == Rejected
+	return (f.Versions || i.counts()) && !(f.Grouped && refusedVersion) &&
 		(is(f.Status, i.Status) || f.Status == Unbooked && i.unbooked()) &&
 		is(f.Partner, i.Partner) && is(f.Number, i.Number) && is(strings.ToUpper(f.Currency), i.Currency) &&
 		(is(f.Cause, i.Cause) || f.Cause == i.ManualCause()) &&
@@ -79,7 +81,8 @@ type idRange struct {
 }
 
 const (
-	// idSlack exceeds the difference between the time in a document's ID and its time of receipt.
+	// idSlack exceeds the difference between the time in a document's ID and its time of receipt, unless
+	// endOfPeriod finds the document.
 	idSlack = 24 * time.Hour
 	// maxBatch is the number of rows that one statement reads.
 	maxBatch = 2000
@@ -98,8 +101,14 @@ func (s Store) walk(ctx context.Context, f Filter, r idRange, budget int, visit 
 	if from := f.From.Add(-idSlack); from.Unix() > 0 {
 		r.first = journal.IDAt(from)
 	}
-	if end := journal.IDAt(f.To.Add(idSlack)); f.To.Unix() > 0 && compareIDs(end, r.before) < 0 {
-		r.before = end
+	if f.To.Unix() > 0 {
+		end, err := s.endOfPeriod(ctx, f.From, f.To)
+		if err != nil {
+			return uuid.Nil, err
+		}
+		if compareIDs(end, r.before) < 0 {
+			r.before = end
+		}
 	}
 	newestFirst := func(a, b *Invoice) int { return compareIDs(b.ID, a.ID) }
 	for examined := 0; budget == 0 || examined < budget; r.limit = min(4*r.limit, maxBatch) {
@@ -131,6 +140,19 @@ func (s Store) walk(ctx context.Context, f Filter, r idRange, budget int, visit 
 	return r.before, nil
 }
 
+// endOfPeriod returns an ID above those of all invoices that arrived in a period. An ID has the time of the posting, which
+// a review can delay. The condition is that of the index document_posted_late.
+func (s Store) endOfPeriod(ctx context.Context, from, to time.Time) (uuid.UUID, error) {
+	var lastPosted time.Time
+	if err := s.Pool.QueryRow(ctx, `
+		select greatest(max(received_at), $2) from (select received_at from document
+			where received_at - arrived_at > interval '12 hours' and arrived_at >= $1 and arrived_at < $2 offset 0) as late`,
+		from, to).Scan(&lastPosted); err != nil {
+		return uuid.Nil, fmt.Errorf("find the invoices that were posted after their period: %w", err)
+	}
+	return journal.IDAt(lastPosted.Add(idSlack)), nil
+}
+
 func (f *Filter) budget() int {
 	if f.From.IsZero() || f.Quick {
 		return maxExamined
@@ -139,14 +161,17 @@ func (f *Filter) budget() int {
 }
 
 // List returns up to limit invoices that are older than before, unless that is zero. next is the value of before for the
-// following page, or zero. Without a period, a page can be short although more follow.
+// following page, or zero. Without a period, or if it is grouped, a page can be short although more follow.
 func (s Store) List(ctx context.Context, f Filter, before uuid.UUID, limit int) (list []*Invoice, next uuid.UUID, err error) {
 	next, err = s.walk(ctx, f, idRange{before: before, limit: limit + 1}, f.budget(), func(i *Invoice) bool {
 		list = append(list, i)
 		return len(list) <= limit
 	})
 	if len(list) > limit {
-		return list[:limit], list[limit-1].ID, err
+		list, next = list[:limit], list[limit-1].ID
+	}
+	if err == nil && f.Grouped {
+		list, err = s.group(ctx, &f, list)
 	}
 	return list, next, err
 }

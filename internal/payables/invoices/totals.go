@@ -20,13 +20,21 @@ type Total struct {
 }
 
 // Totals adds up the matching invoices, in the order of Statuses, after the subtotals for Unbooked. If the filter has no
-// period and there are too many documents to examine, complete is false and there are no totals.
+// period and there are too many documents to examine, complete is false and there are no totals. In grouped totals,
+// a version that repeats the debt of another counts without its amount.
 func (s Store) Totals(ctx context.Context, f Filter) (list []Total, complete bool, err error) {
 	totals := map[[2]string]Total{}
+	changed := map[uuid.UUID]bool{} // the invoices of which a held version has been counted
 	add := func(status string, i *Invoice) {
 		key := [2]string{status, i.Currency}
 		t := Total{status, i.Currency, totals[key].Count + 1, totals[key].Amount}
-		if i.Total.Valid() {
+		if f.Grouped && i.versionOf != uuid.Nil && status == Held {
+			if changed[i.versionOf] {
+				t.Count--
+			}
+			changed[i.versionOf] = true
+		}
+		if i.Total.Valid() && !(f.Grouped && i.repeatsDebt()) {
 			t.Amount = model.Add(t.Amount, i.Total)
 		}
 		totals[key] = t

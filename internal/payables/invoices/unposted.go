@@ -43,6 +43,19 @@ const originalsColumn = `array(
 			and (u.supplier in ('', supplier_name) or document_id::text = suspicion #>> '{earlier,document_id}')
 		limit 10) as d)`
 
+// versionOfColumn is the partner's document of which u is a changed version: the one that it corrects, or else the latest
+// live invoice with its supplier and number.
+const versionOfColumn = `case
+	when u.header -> 'test' is not null then null
+	when suspicion #>> '{earlier,partner}' = u.partner_id and (suspicion #>> '{earlier,number}' = u.number
+			or suspicion ->> 'code' in ('booked-invoice', 'unordered-correction', 'payment-changed'))
+		then (suspicion #>> '{earlier,document_id}')::uuid
+	when u.number <> '' then (select document_id from (select document_id from document
+		where partner_id = u.partner_id and number = u.number and class = 'invoice' and u.supplier in ('', supplier_name)
+			and not test and superseded_by is null and cancelled_by is null and function_code not in ('1', '17')
+		limit 10) as live order by 1 desc limit 1)
+	end`
+
 // hasLaterVersion is true if a later invoice with the supplier and number of u is held. At most one of them is owed.
 var hasLaterVersion = fmt.Sprintf(`exists (select from (
 		select * from invoice_unposted l where l.number = u.number and l.number <> '' and l.partner_id || '' = u.partner_id
@@ -66,7 +79,7 @@ var isListed = fmt.Sprintf(`case
 			and l.header -> 'test' is null offset 0)
 	end`, dedup.Quarantined, dedup.Refused, dedup.Posted, dedup.Absorbed, dedup.Held, dedup.HeldClosed)
 
-// suspectedCopies selects the invoices that were held because of one document. Both parameters are its ID.
+// suspectedCopies selects the invoices that were held because of one document. Both parameters are its ID as text.
 const suspectedCopies = `(select distinct u.* from (
 		select partner_id, message_id, digests, detail from drift_alert where detail -> 'suspicions' is not null
 			and jsonb_path_query_array(detail, '$.suspicions[*].earlier.document_id') @> jsonb_build_array(?::text) offset 0) as a,
@@ -110,19 +123,23 @@ func (s Store) unposted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, 
 func (s Store) readUnposted(ctx context.Context, q *columns.Search, rows string) ([]*Invoice, error) {
 	sql := `select u.invoice_id, u.partner_id, u.message_id, u.header, coalesce(v.state, 0), m.fate, a.alert_id,
 			coalesce(a.state = 'awaiting_approval', false),
-			coalesce(suspicion ->> 'text', a.headline, ''), ` + isListed + `, ` + originalsColumn + `, ` + hasLaterVersion + `
+			coalesce(suspicion ->> 'text', a.headline, ''), ` + isListed + `, ` + originalsColumn + `, ` + hasLaterVersion + `,
+			` + versionOfColumn + `
 		from (` + rows + `)` + unpostedSource
 	list, err := columns.Page(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (*Invoice, error) {
 		var i Invoice
 		var listed bool
 		f := &i.Facts
 		err := row.Scan(&i.ID, &i.Partner, &i.MessageID, &i.Header, &f.Variant, &f.Message, &i.Alert, &f.Proposed, &i.Detail,
-			&listed, &i.originals, &i.Copy)
+			&listed, &i.originals, &i.Copy, &i.versionOf)
 		if err != nil || !listed {
 			return &i, err
 		}
 		if f.Variant != dedup.Quarantined && f.Variant != dedup.Refused && !f.Message.Effective() {
 			i.Alert, i.Detail = nil, "" // the alert concerns other messages of its interchange
+		}
+		if i.Alert == nil {
+			i.versionOf = uuid.Nil
 		}
 		i.ReceivedAt = journal.TimeOf(i.ID)
 		f.Test = i.Test

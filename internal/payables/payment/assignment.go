@@ -120,7 +120,7 @@ func (b *batch) inheritAssignments(ctx context.Context, invoices []documents.Sto
 	var writes pgx.Batch
 	for i, d := range factored {
 		e, c := &Evidence{Invoice: d}, all[i]
-		released := d.ReceivedAt.Before(began) && e.finding(checks.NewBankAccount) == nil ||
+		released := d.PostedAt().Before(began) && e.finding(checks.NewBankAccount) == nil ||
 			slices.ContainsFunc(statuses, func(x *Payment) bool { return x.Document == d.ID && x.Status == Released })
 		if released && c.assignments != nil && (k.assignmentOn(c, e.date()) == nil || k.bypassedAssignment(c, e.date()) != nil) {
 			k.assign(&writes, d.Partner, c, assignment{e.date(), c.facts.ThirdPartyPayee(), d.ID, true})

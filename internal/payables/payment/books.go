@@ -136,8 +136,8 @@ func (a *assessment) gatherBooks(ctx context.Context, list []*Payment) (err erro
 				Registered: a.register[d.ID].Entry(), Bill: a.bills[d.ID], Orders: a.verdicts[d.ID].Result == chain.OrderUnknown})
 		}
 	}
-	if len(queries) > 0 && a.Router != nil {
-		if a.route, err = a.Router(ctx, a.tx); err != nil {
+	if len(queries) > 0 {
+		if err := a.loadRoutes(ctx); err != nil {
 			return err
 		}
 	}

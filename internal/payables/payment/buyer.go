@@ -27,6 +27,14 @@ type Route struct {
 // Router returns the route of a partner's invoices to a legal entity, or with "" to the organisation itself.
 type Router func(p *partners.Partner, legalEntity string) Route
 
+// loadRoutes sets a.route, unless the store has no Router.
+func (a *assessment) loadRoutes(ctx context.Context) (err error) {
+	if a.route == nil && a.Router != nil {
+		a.route, err = a.Router(ctx, a.tx)
+	}
+	return err
+}
+
 func checkBuyer(e *Evidence) []Reason {
 	if e.Buyer == Trusted && !e.Route.Missing {
 		return nil
@@ -60,7 +68,7 @@ func (a *assessment) gatherBuyers(list []*Payment) {
 
 // addBuyerEvidence judges the buyer and the route. An invoice that names no comparable buyer is judged by its envelope,
 // which the gateway has checked.
-func (a *assessment) addBuyerEvidence(ctx context.Context, x *Payment, e *Evidence) (err error) {
+func (a *assessment) addBuyerEvidence(ctx context.Context, x *Payment, e *Evidence) error {
 	if x.passed() { // a later change of the organisation or its destinations does not concern it
 		e.Buyer = Trusted
 		e.Collection = Trusted
@@ -78,10 +86,8 @@ func (a *assessment) addBuyerEvidence(ctx context.Context, x *Payment, e *Eviden
 
 	c := collectionOf(&e.Invoice.Document)
 	if a.Router != nil && (c.means != "" || x.LegalEntity != "") {
-		if a.route == nil {
-			if a.route, err = a.Router(ctx, a.tx); err != nil {
-				return err
-			}
+		if err := a.loadRoutes(ctx); err != nil {
+			return err
 		}
 		e.Route = a.route(p, x.LegalEntity)
 	}

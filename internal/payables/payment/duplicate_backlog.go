@@ -223,7 +223,7 @@ func (b *batch) adoptCancelled(ctx context.Context, writes *pgx.Batch, ended doc
 	invoices, err := ended.Load(ctx, b.tx, documents.Columns)
 	var adopted []*Payment
 	for _, d := range invoices {
-		unchecked := d.ReceivedAt.Before(began) || precedesChecks(b.partners[d.Partner], d.ReceivedAt)
+		unchecked := d.PostedAt().Before(began) || precedesChecks(b.partners[d.Partner], d.PostedAt())
 		if d.CancelledBy != nil && unchecked && Assessed(&d) {
 			x := pendingFor(&d)
 			x.WasReleased = true

@@ -69,6 +69,10 @@ func (a *assessment) gatherDuplicates(ctx context.Context, list []*Payment) (rel
 		a.headers[id] = d
 		if d.Supersedes != nil {
 			related = append(related, *d.Supersedes)
+			unread = append(unread, documents.Ref{Partner: d.Partner, ID: *d.Supersedes})
+			if err := a.loadRoutes(ctx); err != nil {
+				return nil, err
+			}
 		}
 		for _, b := range a.similar[id].all() {
 			if a.invoices[b.document] == nil && !listed[b] {
@@ -80,7 +84,9 @@ func (a *assessment) gatherDuplicates(ctx context.Context, list []*Payment) (rel
 	}
 	headers, err := unread.Load(ctx, a.tx, documents.Columns)
 	for i := range headers {
-		a.headers[headers[i].ID] = &headers[i]
+		if id := headers[i].ID; a.invoices[id] == nil {
+			a.headers[id] = &headers[i]
+		}
 	}
 	return related, err
 }

@@ -16,7 +16,7 @@ import (
 func (a *assessment) addDuplicateEvidence(x *Payment, e *Evidence) {
 	d, own, similar := e.Invoice, a.stored[x.Document], a.similar[x.Document]
 	if d.Supersedes != nil {
-		if old := a.others[*d.Supersedes]; old != nil && old.WasReleased && old.Key != d.Key {
+		if old := a.others[*d.Supersedes]; old != nil && old.WasReleased && old.Key != d.Key && !a.followsReversal(x, old) {
 			e.Debt.Replaces = &debt.Known{Document: old.Document, Number: old.Number}
 		}
 	}
@@ -49,6 +49,19 @@ func (a *assessment) addDuplicateEvidence(x *Payment, e *Evidence) {
 		k.OtherEntity = slices.Contains(similar.readdressed, b) && x.mayHaveOtherEntity(a.legalEntityOf(b))
 		e.Known = append(e.Known, k)
 	}
+}
+
+// followsReversal reports whether the entry of old is certain to leave the ERP before its replacement x is booked. The ERP
+// has reported that entry as unpaid or reversed, and a destination holds x back for as long as it remains.
+func (a *assessment) followsReversal(x, old *Payment) bool {
+	header := a.headers[old.Document]
+	if header == nil || header.Report == nil {
+		return false
+	}
+	blockedForIt := slices.ContainsFunc(x.Reasons, func(r Reason) bool { return r.Rule == debt.ReplacesReleased })
+	unpaid := header.Report.Is == documents.Posted || header.Report.Is == documents.Refused
+	heldBack := x.passed() || a.route != nil && a.route(a.partners[x.Partner], x.LegalEntity).Destination != ""
+	return unpaid && heldBack && !blockedForIt
 }
 
 // judged returns the bills for debt.Judge, oldest first. The readdressed ones come last, in the order of their search,
@@ -95,7 +108,7 @@ func (a *assessment) compareKeys(d *documents.Stored, b *storedBill) debt.Key {
 		return debt.KeyUnknown
 	case o.Key == d.Key:
 		return debt.EqualKey
-	case o.Partner == d.Partner && d.ReceivedAt.Sub(o.ReceivedAt).Abs() < a.partners[d.Partner].Retention.DedupWindow:
+	case o.Partner == d.Partner && d.PostedAt().Sub(o.PostedAt()).Abs() < a.partners[d.Partner].Retention.DedupWindow:
 		return debt.KeptApart
 	}
 	return debt.OtherKey

@@ -122,7 +122,7 @@ func (h horizon) mayCover(d *documents.Stored, role string) bool {
 	if days != nil {
 		return h.covers(slices.Min(days))
 	}
-	return h.Partner == d.Partner && d.ReceivedAt.Sub(h.RecordedAt) < undatedPeriod
+	return h.Partner == d.Partner && d.PostedAt().Sub(h.RecordedAt) < undatedPeriod
 }
 
 // earliestDay returns the first day on which an invoice was issued, supplied or due. A redated copy often keeps one of these.

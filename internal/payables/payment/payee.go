@@ -28,7 +28,7 @@ type PayeeEvidence struct {
 
 // date returns the day whose terms apply to the invoice.
 func (e *Evidence) date() string {
-	return cmp.Or(e.Invoice.IssueDate, e.Invoice.ReceivedAt.Format(time.DateOnly))
+	return cmp.Or(e.Invoice.IssueDate, e.Invoice.PostedAt().Format(time.DateOnly))
 }
 
 func checkVendorBlock(e *Evidence) []Reason {

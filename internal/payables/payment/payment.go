@@ -121,8 +121,8 @@ type Payment struct {
 
 	Number, Supplier, Currency string
 	Amount                     documents.Number // negative for a credit
-	ReceivedAt                 time.Time
-	LegalEntity                string // the ID of the buyer, unless that is the organisation itself
+	ReceivedAt                 time.Time        // when its document was posted
+	LegalEntity                string           // the ID of the buyer, unless that is the organisation itself
 
 	Status      Status
 	Since       time.Time

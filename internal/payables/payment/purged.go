@@ -111,7 +111,7 @@ type purgedInvoice struct {
 
 // purgedRecord returns the record of an invoice. x is nil if it has no status.
 func purgedRecord(d *documents.Stored, x *Payment) purgedInvoice {
-	r := purgedInvoice{Document: d.ID, Partner: d.Partner, Key: d.Key, Number: d.Number, ReceivedAt: d.ReceivedAt, Live: d.Live}
+	r := purgedInvoice{Document: d.ID, Partner: d.Partner, Key: d.Key, Number: d.Number, ReceivedAt: d.PostedAt(), Live: d.Live}
 	if x == nil {
 		return r
 	}

@@ -60,7 +60,7 @@ func scan(row pgx.CollectableRow) (*Payment, error) {
 
 func pendingFor(d *documents.Stored) *Payment {
 	p := &Payment{Partner: d.Partner, Document: d.ID, Key: d.Key, Number: d.Number, Supplier: d.Supplier.Name,
-		Currency: currencyOf(d), ReceivedAt: d.ReceivedAt, Status: Pending, Since: d.ReceivedAt, isNew: true,
+		Currency: currencyOf(d), ReceivedAt: d.PostedAt(), Status: Pending, Since: d.PostedAt(), isNew: true,
 		dependsOn: []int64{withheld}}
 	if due := d.Totals.Due(); due.Valid() {
 		if p.Amount = due; cmp.Or(d.Balance, d.Effect()) == string(msgtype.Credit) {
@@ -143,7 +143,7 @@ func selectUnseen(ctx context.Context, q pgrows.Querier, invoices []*documents.S
 	for _, d := range invoices {
 		owners = append(owners, d.Partner)
 		ids = append(ids, d.ID)
-		received = append(received, d.ReceivedAt)
+		received = append(received, d.PostedAt())
 	}
 	selected, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `
 		select id from unnest($1::text[], $2::uuid[], $3::timestamptz[]) as k (partner, id, received) where `+condition,

@@ -160,8 +160,8 @@ const useStep = 24 * time.Hour
 func (a *assessment) recordUse(k *knowledge) {
 	var latest time.Time
 	for _, d := range a.invoices {
-		if d.ReceivedAt.After(latest) {
-			latest = d.ReceivedAt
+		if d.PostedAt().After(latest) {
+			latest = d.PostedAt()
 		}
 	}
 	var outdated []int64

@@ -84,7 +84,7 @@ func (b *batch) skipUnchecked(ctx context.Context, hasStatus map[uuid.UUID]bool)
 	}
 	var unchecked documents.Refs
 	for i := range headers {
-		if d := &headers[i]; precedesChecks(b.partners[d.Partner], d.ReceivedAt) {
+		if d := &headers[i]; precedesChecks(b.partners[d.Partner], d.PostedAt()) {
 			unchecked = append(unchecked, documents.Ref{Partner: d.Partner, ID: d.ID})
 			delete(b.places, d.ID)
 		}
@@ -139,7 +139,7 @@ func CheckUnchecked(ctx context.Context, tx pgx.Tx, p *partners.Partner, since t
 		var pending []*Payment
 		for i := range invoices {
 			d := &invoices[i]
-			inPeriod := !d.ReceivedAt.Before(since) && !d.ReceivedAt.Before(began) && precedesChecks(p, d.ReceivedAt)
+			inPeriod := !d.PostedAt().Before(since) && !d.PostedAt().Before(began) && precedesChecks(p, d.PostedAt())
 			if inPeriod && Assessed(d) && d.Live && d.Report == nil && wanted(d) {
 				pending = append(pending, pendingFor(d))
 			}

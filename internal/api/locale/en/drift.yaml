@@ -217,6 +217,8 @@ drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
 drift.effect.absorbed.other: "{0} messages are duplicates and are not posted again."
 drift.effect.held.one: 1 document may repeat an earlier one, and is held for a decision of its own.
 drift.effect.held.other: "{0} documents may repeat earlier ones, and are held for a decision of their own."
+drift.effect.reversals.one: The ERP has booked the earlier invoice, so its entry must be reversed there.
+drift.effect.reversals.other: "The ERP has booked {0} of the earlier invoices, so their entries must be reversed there."
 drift.effect.difference: The sum owed changes by {0}.
 drift.effect.notices.one: 1 rejection notice is recorded.
 drift.effect.notices.other: "{0} rejection notices are recorded."
@@ -311,7 +313,7 @@ drift.refused.nothing-proposed: The proposal no longer exists. It has lapsed, or
 drift.refused.same-person: "You cannot approve this decision, because {0}."
 drift.refused.still-pending: An earlier message with this ID is still being processed. Wait for processing to finish before you make a decision. The message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
-drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked. Specifically, {0}. Then make the decision again."
+drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked or paid. Specifically, {0}."
 drift.refused.facts-changed: "Nothing was done, because {0}."
 drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."

@@ -12,6 +12,7 @@ invoices.currency: Currency
 invoices.due: Due
 invoices.due_from: Due from
 invoices.due_to: Due by
+invoices.earlier_version: "An earlier version needs attention. {0}"
 invoices.explanation: Explanation
 invoices.export: Export CSV
 invoices.from: Received from (UTC)
@@ -38,6 +39,7 @@ invoices.periods.month: This month
 invoices.received: Received (UTC)
 invoices.sentence: "{0}."
 invoices.sentence_with_cause: "{0}: {1}."
+invoices.situation.awaits-reversal: It waits for the reversal of the version that it replaces
 invoices.situation.booked: The ERP has booked it, and it awaits payment
 invoices.situation.booked-blocked: The ERP has booked it, but it is blocked from payment
 invoices.situation.booked-ended: The ERP has booked it, but it has been replaced or cancelled
@@ -82,5 +84,3 @@ invoices.status_label: Status
 invoices.to: Received by (UTC)
 invoices.totals: Totals by status
 invoices.unreadable: A file that could not be read at all is listed under Messages.
-invoices.versions: Replaced versions and tests
-invoices.versions_shown.true: shown

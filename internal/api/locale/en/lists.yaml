@@ -29,7 +29,10 @@ lists.whole_number: The filter by document number needs the whole number.
 
 lists.supplier: Supplier
 lists.recipient: Recipient
-lists.open_drift: Open drift
+lists.change_awaits: Change awaits review
+lists.version_count: "{0} versions"
+lists.versions: Each version separately
+lists.versions_shown.true: shown
 lists.conflict: Conflict to review
 lists.via: via {0}
 lists.of_count: 1 of {0}

@@ -24,6 +24,7 @@ import (
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/cli"
 	"github.com/edigw/edigw/internal/console"
+	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 )
 
@@ -209,16 +210,23 @@ func (s site) compareStatuses(want map[string][]string) {
 		}
 		return names
 	}
-	listed, got, byStatus := s.list(""), map[string][]string{}, map[string][]string{}
+	listed, got := s.list(""), map[string][]string{}
 	for _, i := range listed {
 		got[i.Number] = append(got[i.Number], i.Status)
 		slices.Sort(got[i.Number])
-		byStatus[i.Status] = append(byStatus[i.Status], i.Status)
 	}
 	equal("API", want, got)
-	equal("list", statuses(listed), s.badges("/invoices", "</table>"))
-	for status, all := range byStatus {
-		equal("filter", all, s.badges("/invoices?status="+status, "</table>"))
+	for _, status := range append([]string{""}, invoices.Statuses...) {
+		var filter string
+		if status != "" {
+			filter = "status=" + status
+		}
+		rows := s.list("grouped=true&" + filter)
+		equal("list with "+filter, statuses(rows), s.badges("/invoices?"+filter, "</table>"))
+		for _, i := range s.list(filter) {
+			hasRow := slices.ContainsFunc(rows, func(row api.Invoice) bool { return row.Number == i.Number })
+			equal("row of "+i.Number+" with "+filter, true, hasRow || i.Situation == "refused-in-review")
+		}
 	}
 	var printed api.Page[api.Invoice]
 	s.check(json.Unmarshal([]byte(s.run(0, "invoices", "list", "-o", "json")), &printed))
