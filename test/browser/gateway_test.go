@@ -49,13 +49,17 @@ func gatewayTour(t *testing.T) {
 
 	ours := s.ourCertificate("papierwerk")
 	invoice := func(account string) string {
-		return sample(t, "invoice.edi", "3", "3", "NAD+BY", "FII+RB+"+account+"'NAD+BY", "UNT+42", "UNT+43")
+		return sample(t, "invoice.edi", "3", "3", "NAD+BY", "FII+RB+"+account+"'NAD+BY", "UNT+42", "UNT+43",
+			"0914+3'", "0914+3++++1'") // it requests a CONTRL
 	}
 	s.pushAS4("urn:paper", paper, ours, sample(t, "despatch.edi", "1", "1"))
 	s.pushAS4("urn:paper", paper, ours, sample(t, "despatch.edi", "1", "1"))
 	s.pushAS4("urn:coffee", coffee, ours, invoice("DE89370400440532013000"))
 	if n := s.count(`select count(*) from document`); n != 2 {
 		t.Fatalf("%d documents, want one despatch advice and one invoice", n)
+	}
+	if b.open("/failures"); b.text("[data-cause=acknowledgement-not-sent]") != "" {
+		t.Error("a partner that was added without a URL has an unsent acknowledgement")
 	}
 	s.pushAS4("urn:paper", paper, ours, sample(t, "despatch.edi", "1", "1", driftFewer...))
 	despatchDrift := strings.TrimPrefix(s.driftNewest(), "/drift/")
