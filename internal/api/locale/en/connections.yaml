@@ -15,7 +15,7 @@ connections.read_only: Read-only
 connections.server_lead: These settings are made when the gateway is started. A private address, or a URL without HTTPS, works only if it is among the allowed hosts.
 connections.not_set: Not set
 connections.setting.allow_targets: Allowed private hosts (--allow-targets)
-connections.setting.export_dir: Parent of the folders of subscriptions and ERP destinations (--export-dir)
+connections.setting.export_dir: Parent of the export folders (--export-dir)
 connections.setting.hand_over_dir: File export folder for partners with “hand_over” (--hand-over-dir)
 connections.setting.send_dir: Outbound documents (--send-dir)
 connections.setting.acknowledgement_dir: Acknowledgement files (--acknowledgement-dir)

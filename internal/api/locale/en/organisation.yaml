@@ -14,8 +14,8 @@ organisation.reevaluate: Messages that were rejected for an unknown recipient ca
 organisation.moved: Someone changed the organisation after you opened the page, so nothing was saved. Open the page again and repeat your change.
 organisation.entity.add: Add a legal entity
 organisation.entity.change: "Change {0}"
-organisation.entity.lead: A sister company that shares your partners and has its own books.
-organisation.entity.lead.payables: Another name of your own company needs no entry. Enter your VAT identifier, or release one invoice to that name; later ones then pass.
+organisation.entity.lead: A sister company that shares your partners.
+organisation.entity.lead.payables: Another name of your own company needs no entry. Enter your VAT identifier under “Name and identifiers”, or release one invoice to that name; later ones then pass.
 organisation.entity.remove: Remove the legal entity
 organisation.entity.save: Save the legal entity
 organisation.defaults: Defaults for partners
