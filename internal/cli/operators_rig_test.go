@@ -11,9 +11,13 @@ type operated struct {
 	tokens map[string]string
 }
 
-func newOperated(t *testing.T) *operated {
+func newOperated(t *testing.T) *operated { return newOperatedWith(t, "") }
+
+// newOperatedWith adds lines of YAML to the organisation.
+func newOperatedWith(t *testing.T, organisationSettings string) *operated {
 	o := &operated{serveGateway(t), map[string]string{}}
-	o.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	partners := strings.Replace(read(t, "testdata/partners.yaml"), "---\n", organisationSettings+"---\n", 1)
+	o.must(nil, "partners", "apply", "-f", o.write("partners.yaml", partners))
 	for person, role := range map[string]string{"anna": "approver", "bert": "approver", "vera": "viewer"} {
 		o.must(nil, "users", "add", person, "--role", role)
 		o.tokens[person] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", person, "--role", role).out)

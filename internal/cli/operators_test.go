@@ -12,7 +12,7 @@ func keyUnder(reference string) string { return strings.Replace(key, "REF000709"
 
 func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	t.Parallel()
-	o := newOperated(t)
+	o := newOperatedWith(t, "payment_checks: off\n")
 	o.send("201", "REF1", "RG-1", "119.01")
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")

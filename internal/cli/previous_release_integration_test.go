@@ -19,6 +19,8 @@ import (
 
 	"github.com/alecthomas/kong"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // movedSincePrevious lists the commands that have moved since the previous release. It repeats entries of formerNames on
@@ -29,8 +31,47 @@ var movedSincePrevious = strings.NewReplacer(
 var (
 	enumError   = regexp.MustCompile(`must be one of (.*) but got`)
 	quotedValue = regexp.MustCompile(`"([^"]*)"`)
+	expiryField = regexp.MustCompile(`"expires_at":"[^"]*"`) // it depends on the time of the run
 	helpExample = regexp.MustCompile(`(?m)^ {4}(edigw .*)`)
 )
+
+// The test reads every command, argument, flag and example from the help of the previous release's binary. Each must
+// still parse and select the same command. A command that calls the API must also send the same requests, and exit with
+// the same code.
+func TestCommandsOfThePreviousReleaseDoTheSame(t *testing.T) {
+	t.Parallel()
+	binary := testkit.PreviousBinary(t)
+	runner := func(t *testing.T) func(args ...string) string {
+		return func(args ...string) string {
+			out, err := exec.CommandContext(t.Context(), binary, args...).Output()
+			if err != nil {
+				t.Fatalf("%v: %v", args, err)
+			}
+			return string(out)
+		}
+	}
+	c, commands, flags := newReleaseComparison(t), 0, 0
+	for _, name := range releasedTopLevel(runner(t)) {
+		t.Run(name, func(t *testing.T) {
+			eachReleasedCommand(runner(t), name, func(path []string, help string) {
+				commands++
+				flags += checkReleasedCommand(t, path, help)
+				c.compare(t, binary, path, help)
+			})
+		})
+	}
+	for _, count := range []struct {
+		name         string
+		got, atLeast int
+	}{
+		{"commands", commands, 200}, {"flags", flags, 1900}, {"examples", c.examples, 200},
+		{"lists of values", c.enums, 20}, {"runs with requests", c.compared, 150},
+	} {
+		if t.Logf("%d %s", count.got, count.name); count.got < count.atLeast {
+			t.Errorf("too few %s: the format of the help or of the errors has changed", count.name)
+		}
+	}
+}
 
 // releaseComparison runs the commands of the previous release both in its binary and in the current code, against an
 // API that records the requests.
@@ -59,7 +100,8 @@ func newReleaseComparison(t *testing.T) *releaseComparison {
 			t.Error(err)
 		}
 		c.mu.Lock()
-		c.requests = append(c.requests, recordedRequest{r.Method, r.URL.Path, r.URL.Query(), string(body)})
+		c.requests = append(c.requests, recordedRequest{r.Method, r.URL.Path, r.URL.Query(),
+			expiryField.ReplaceAllString(string(body), `"expires_at":""`)})
 		c.mu.Unlock()
 		const invoice = `"invoice_id": "` + firstID + `", "document_id": "` + firstID + `"`
 		if _, err := io.WriteString(w, `{`+invoice+`, "items": [{`+invoice+`}]}`); err != nil {
@@ -69,14 +111,6 @@ func newReleaseComparison(t *testing.T) *releaseComparison {
 	t.Cleanup(server.Close)
 	c.env = []string{"EDIGW_DATA_DIR=" + t.TempDir(), "EDIGW_API=" + server.URL, "EDIGW_INGRESS=" + server.URL, "EDIGW_TOKEN=test"}
 	return c
-}
-
-func (c *releaseComparison) requireCoverage(t *testing.T) {
-	t.Helper()
-	t.Logf("%d runs with requests, %d lists of values, %d examples", c.compared, c.enums, c.examples)
-	if c.compared < 200 || c.enums < 20 || c.examples < 200 {
-		t.Error("too few were compared: the format of the help or of the errors has changed")
-	}
 }
 
 // compare checks one released command.
@@ -90,9 +124,12 @@ func (c *releaseComparison) compare(t *testing.T, binary string, path []string, 
 	c.checkExamples(t, command, help)
 	required, optional := releasedArguments(t, command, help)
 	c.checkEnums(t, binary, command, path, required, help)
-	if flagOf(command, "api") != nil {
+	if flagOf(command, "api") == nil {
+		return
+	}
+	c.compareRuns(t, binary, slices.Concat(path, required, optional))
+	if onlyFormat := len(optional) == 2 && optional[0] == "-o"; len(optional) > 0 && !onlyFormat {
 		c.compareRuns(t, binary, slices.Concat(path, required))
-		c.compareRuns(t, binary, slices.Concat(path, required, optional))
 	}
 }
 

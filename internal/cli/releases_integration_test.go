@@ -22,11 +22,14 @@ var (
 	helpVariable    = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
 )
 
-// The test reads the commands, arguments and flags of each release from the help of its binary. It also runs the
-// commands of the previous release in both programs, and compares them.
+// The test reads the commands, arguments and flags of each release from the help of its binary. For the previous
+// release, TestCommandsOfThePreviousReleaseDoTheSame does so.
 func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 	t.Parallel()
 	for _, commit := range testkit.Releases {
+		if commit == testkit.PreviousRelease {
+			continue
+		}
 		t.Run(commit[:7], func(t *testing.T) {
 			t.Parallel()
 			session := release.Open(t, commit)
@@ -39,41 +42,36 @@ func TestCommandsAndFlagsOfEveryReleaseStillParse(t *testing.T) {
 					return string(out)
 				})
 			}
-			var previous *releaseComparison
-			if commit == testkit.PreviousRelease {
-				previous = newReleaseComparison(t)
-			}
 			commands, flags := 0, 0
-			eachReleasedCommand(run, func(path []string, help string) {
-				commands++
-				flags += checkReleasedCommand(t, path, help)
-				if previous != nil {
-					previous.compare(t, session.Binary(), path, help)
-				}
-			})
+			for _, name := range releasedTopLevel(run) {
+				eachReleasedCommand(run, name, func(path []string, help string) {
+					commands++
+					flags += checkReleasedCommand(t, path, help)
+				})
+			}
 			if t.Logf("%d commands, %d flags", commands, flags); commands < 90 || flags < 5*commands {
 				t.Error("too few were found: the format of the help has changed")
-			}
-			if previous != nil {
-				previous.requireCoverage(t)
 			}
 			session.End()
 		})
 	}
 }
 
-// eachReleasedCommand calls visit with the path and the help of every command that a release lists.
-func eachReleasedCommand(run func(args ...string) string, visit func(path []string, help string)) {
-	for _, name := range strings.Fields(run("completion", "words", "--", "")) {
-		help := run(name, "--help")
-		_, list, isGroup := strings.Cut(help, "\nCommands:\n")
-		if !isGroup {
-			visit([]string{name}, help)
-		}
-		for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
-			path := strings.Fields(m[1])
-			visit(path, run(append(path, "--help")...))
-		}
+// releasedTopLevel returns the top-level commands of the release that run runs.
+func releasedTopLevel(run func(args ...string) string) []string {
+	return strings.Fields(run("completion", "words", "--", ""))
+}
+
+// eachReleasedCommand calls visit with the path and the help of a top-level command, or of every command below it.
+func eachReleasedCommand(run func(args ...string) string, name string, visit func(path []string, help string)) {
+	help := run(name, "--help")
+	_, list, isGroup := strings.Cut(help, "\nCommands:\n")
+	if !isGroup {
+		visit([]string{name}, help)
+	}
+	for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
+		path := strings.Fields(m[1])
+		visit(path, run(append(path, "--help")...))
 	}
 }
 
