@@ -121,7 +121,7 @@ bin/staticcheck-$(STATICCHECK):
 	$(DEV) GOBIN="$(CURDIR)/bin" go install honnef.co/go/tools/cmd/staticcheck@$(STATICCHECK)
 	@mv bin/staticcheck $@
 
-screenshots: setup chromium build ## Save the console's main pages, with the demo's history and with no data, to bin/screenshots (ARGS='-pages queue,report' selects pages; ARGS='-readme docs/images' refreshes the README's)
+screenshots: setup chromium build ## Save the console's main pages, with the demo's history and with no data, to bin/screenshots (ARGS='-pages queue,report' selects pages; ARGS='-readme docs/images' refreshes the manual's)
 	go run ./test/screenshots $(ARGS)
 
 screenshots-tour: setup chromium ## Save every page that the browser tests visit, in both themes and at two widths, to bin/screenshots/tour

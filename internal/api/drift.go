@@ -98,7 +98,12 @@ type DriftDetail struct {
 	PaymentDetails string `json:"payment_details,omitempty"`
 	Confirmation   string `json:"confirmation,omitempty"` // How the proposer confirmed the payment details
 
-	Approvers []string `json:"-"`
+	// The remaining fields are for the console.
+
+	Approvers       []string             `json:"-"`
+	Versions        []DocumentComparison `json:"-"` // the documents that differ or, if none does, the equal ones
+	VersionsPartial bool                 `json:"-"` // the payload has messages that Versions does not cover
+	Document        *uuid.UUID           `json:"-"` // the stored document, if the drift is about exactly one
 }
 
 // DriftInterchanges identifies the compared interchanges of two payloads that contain several.

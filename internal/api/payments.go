@@ -33,6 +33,18 @@ type Payment struct {
 	Assignee        string        `json:"assignee,omitempty"`    // Of its items in the work queue
 	Original        *uuid.UUID    `json:"original_id,omitempty"` // The document that a possible duplicate may repeat. Absent from lists
 	History         []PaymentStep `json:"history,omitempty"`     // Oldest first. Absent from lists
+
+	// The remaining fields are for the console.
+
+	Comparison       *DocumentComparison `json:"-"` // with Original
+	PreviousAccounts []PreviousAccount   `json:"-"` // if a bank account is not confirmed
+}
+
+// PreviousAccount is a bank account that a released invoice of the same supplier names.
+type PreviousAccount struct {
+	Account  string
+	Document uuid.UUID // the latest such invoice
+	Number   string
 }
 
 // PaymentStep is a result of the payment checks, or the action of a user.

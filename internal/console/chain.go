@@ -1,6 +1,9 @@
 package console
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
@@ -16,12 +19,14 @@ type chainView struct {
 	Current uuid.UUID // the document or outbound message that the page shows
 	Class   string    // of its documents
 	Details bool      // the user may see quantities and findings
+
+	Reasons []api.PaymentReason // those that the page states above the chain, if they are about the order
 }
 
 // chain reads the chain of the resource at path, whose ID is current.
 func (v *visit) chain(path string, current uuid.UUID, class string) (chainView, error) {
 	c, err := get[api.Chain](v, path+"/chain")
-	return chainView{c, current, class, api.SeesDocuments(v.who)}, err
+	return chainView{Chain: c, Current: current, Class: class, Details: api.SeesDocuments(v.who)}, err
 }
 
 // Unlinked reports whether the page shows an invoice that cites no order, although the partner has orders.
@@ -32,6 +37,13 @@ func (c chainView) Unlinked() bool {
 // IsCurrent reports whether d is what the page shows.
 func (c chainView) IsCurrent(d api.ChainDocument) bool {
 	return d.ID == c.Current || d.Outbound != nil && *d.Outbound == c.Current
+}
+
+// Stated reports whether the page already gives a finding as a payment reason.
+func (c chainView) Stated(finding string) bool {
+	return slices.ContainsFunc(c.Reasons, func(r api.PaymentReason) bool {
+		return strings.Contains(strings.ToLower(r.Text), strings.ToLower(finding))
+	})
 }
 
 // Kind names the type of d.

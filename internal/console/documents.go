@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
@@ -25,9 +24,9 @@ var documentsPages = []Page{
 	{Method: http.MethodGet, Path: "/documents/{document_id}/pdf", Role: accounts.Viewer, do: (*visit).documentPDF},
 }
 
-// document reads a range of the document that the path names, and records the access in the audit log.
-func (v *visit) document(rows docread.Range) (docread.Page, error) {
-	d, err := get[docread.Page](v, link(at("documents", v.param("document_id")), "offset", rows.Offset, "count", rows.Count))
+// document reads a range of a document, and records the access in the audit log.
+func (v *visit) document(id string, rows docread.Range) (docread.Page, error) {
+	d, err := get[docread.Page](v, link(at("documents", id), "offset", rows.Offset, "count", rows.Count))
 	if err != nil {
 		return d, err
 	}
@@ -35,63 +34,12 @@ func (v *visit) document(rows docread.Range) (docread.Page, error) {
 	return d, v.recordLook(d.Partner, d.MessageID, "document_id", d.ID)
 }
 
-func (v *visit) documentPage() error {
-	rows := docread.Range{Count: documentRows}
-	if v.field("all") != "" {
-		rows.Count = maxDocumentRows
-	}
-	if offset := v.field("offset"); offset != "" {
-		n, err := strconv.ParseUint(offset, 10, 30)
-		if err != nil {
-			return objection(http.StatusBadRequest, "error.form")
-		}
-		rows.Offset = int(n)
-	}
-	if !api.SeesDocuments(v.who) { // the page shows no rows
-		rows.Count = 0
-	}
-	payment, err := v.paymentOf(v.param("document_id"))
-	if err != nil {
-		return err
-	}
-	duplicate, err := v.duplicateOf(payment)
-	if err != nil {
-		return err
-	}
-	d, err := v.document(rows)
-	if err != nil {
-		return err
-	}
-	view := newDocumentView(d, rows)
-	if view.Chain, err = v.chain(at("documents", d.ID), d.ID, d.Class); err != nil {
-		return err
-	}
-	view.Payment = payment
-	view.Duplicate = duplicate
-	if d.Class == documents.ClassInvoice && v.checksPayments() {
-		if view.Invoice, err = v.invoiceSummary(d.ID); err != nil {
-			return err
-		}
-		view.Invoice.Assignee = orZero(payment).Assignee
-	}
-	if view.PDFs, err = v.documentPDFs(d.Stored); err != nil {
-		return err
-	}
-	if view.Timeline, err = v.timelineOf(d.Stored, orZero(payment).History); err != nil {
-		return err
-	}
-	if view.Partners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
-		return err
-	}
-	return v.show("document", view)
-}
-
 // documentDownload sends one document as the interchange that contained it, or as JSON, CSV or UBL.
 func (v *visit) documentDownload() error {
 	if !api.SeesDocuments(v.who) {
 		return v.payloadsWithheld()
 	}
-	d, err := v.document(docread.Range{})
+	d, err := v.document(v.param("document_id"), docread.Range{})
 	if err != nil {
 		return err
 	}

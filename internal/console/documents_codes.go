@@ -5,21 +5,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/api/locale"
 )
-
-// quantityText writes a quantity with the name or symbol of its unit, as in "40 pieces". A rare unit keeps its code.
-func quantityText(n documents.Number, unit string) string {
-	key, form, number := "unit."+ubl.UnitCode(documents.FormatEDIFACT, unit), ".other", ""
-	if n.Valid() {
-		number = grouped(n)
-	}
-	if n.Decimal().Abs().String() == "1" {
-		form = ".one"
-	}
-	return strings.TrimSpace(number + " " + cmp.Or(locale.Optional(key), locale.Optional(key+form), unit))
-}
 
 // TaxCategory names a code of UNTDID 5305. X12 has other codes, which are shown as they are.
 func (d documentView) TaxCategory(code string) string {

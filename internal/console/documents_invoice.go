@@ -41,6 +41,16 @@ func (v *visit) invoiceSummary(id uuid.UUID) (*invoiceSummary, error) {
 	return &invoiceSummary{Invoice: i, Versions: others}, err
 }
 
+// awaitReview names the person who decides a held copy as the next to act.
+func (s *invoiceSummary) awaitReview(a api.AlertItem) {
+	switch {
+	case a.State == "awaiting_approval":
+		s.Next = invoices.Approver
+	case a.Undecided():
+		s.Next = invoices.AccountsPayable
+	}
+}
+
 // UnpostedInvoice returns the held or rejected invoice for which the page of a review or message was opened, or nil.
 func (s screen) UnpostedInvoice() (*invoiceSummary, error) {
 	id, err := uuid.Parse(s.Asked("invoice"))

@@ -81,20 +81,10 @@ func TestAnOriginalLinksItsRenumberedCopies(t *testing.T) {
 			t.Fatalf("want a %s copy between two invoices: %+v", status, list.Items)
 		}
 		for page, want := range map[string]string{list.Items[0].Page: "", list.Items[2].Page: list.Items[1].Page} {
-			if got := captured(`<li><a href="([^"]+)">[^<]*INV-2`, r.pageAs(accounts.Viewer, page)); got != want {
+			if got := captured(`<a class="chip" href="([^"]+)"[^>]*>[^<]*INV-2`, r.pageAs(accounts.Viewer, page)); got != want {
 				t.Errorf("%s copy: %s links %q, want %q", status, page, got, want)
 			}
 		}
-	}
-}
-
-func TestAMismatchShowsItsOrderAboveTheDecision(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	page := at("documents", r.Overbill(10))
-	r.Assess()
-	if got := captured(`(chain-items|decide-payment)`, r.pageAs(accounts.Operator, page)); got != "chain-items decide-payment" {
-		t.Errorf("the page has %q", got)
 	}
 }
 

@@ -21,13 +21,13 @@ type timelineStep struct {
 
 // documentTimeline is the history of a document, from its receipt to the status that the ERP system reported.
 type documentTimeline struct {
-	Steps []timelineStep
-	ERP   *api.ERPStatus
-	More  bool // there are further deliveries
+	Steps  []timelineStep
+	ERP    *api.ERPStatus
+	More   bool // there are further deliveries
+	Alerts []api.AlertItem
 
 	Response api.SupplierResponse
 	Handover *api.ERPHandover
-	Remedies []erpRemedy
 }
 
 // timelineDeliveries limits the deliveries that each search for a timeline returns.
@@ -153,6 +153,7 @@ func (t *documentTimeline) addDrift(a api.AlertItem) {
 	if a.Kind == "document" {
 		what = say("timeline.suspected")
 	}
+	t.Alerts = append(t.Alerts, a)
 	t.add("drift", a.Opened, "warn", page, what, a.Headline)
 	if p := a.Proposed; p != nil {
 		t.add("proposal", p.At, "info", page, say("timeline.proposed", wordOf("drift.decision", p.Decision)), p.By)
@@ -201,9 +202,6 @@ func (v *visit) timelineERP(t *documentTimeline, d *documents.Stored) error {
 	}
 	if t.Handover != nil {
 		t.addHandover(t.Handover, d.Report != nil, api.SeesDocuments(v.who))
-		if t.Remedies, err = v.remediesFor(t.Handover); err != nil {
-			return err
-		}
 	}
 	switch {
 	case d.Report != nil:

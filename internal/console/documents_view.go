@@ -28,10 +28,17 @@ type documentView struct {
 	Chain     chainView
 	PDFs      []api.DocumentPDF
 	Timeline  documentTimeline
-	Invoice   *invoiceSummary // nil for other documents
-	Duplicate *duplicateView
-	Payment   *api.Payment
 	Partners  partnerNames
+	Versions  []documentVersion
+
+	Drift      *driftView      // the review of a held copy, if the page shows one
+	Comparison *comparisonView // with that copy, or else with the original of a possible duplicate
+
+	// These are empty unless payment checks apply.
+	Invoice     *invoiceSummary
+	Payment     *api.Payment
+	PaymentForm *decisionForm
+	Handovers   []handoverCard
 }
 
 // packageNode is a package with its direct contents.
@@ -135,6 +142,11 @@ func (d documentView) Unexplained() bool {
 	return slices.ContainsFunc(d.Steps, func(s documents.Step) bool { return s.Kind == documents.StepUnexplained })
 }
 
+// OtherFindings returns the findings that the page does not already give as payment reasons.
+func (d documentView) OtherFindings() []documents.Finding {
+	return slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f documents.Finding) bool { return d.Chain.Stated(f.Message) })
+}
+
 // Parties returns the document's parties, including a supplier or buyer of which only the name or ID is known.
 func (d documentView) Parties() (list []documents.Party) {
 	for _, p := range []documents.Party{
@@ -156,14 +168,6 @@ func (d documentView) Transports() []documents.Transport {
 		return d.Detail.Transport
 	}
 	return slices.Concat(d.Detail.Transport, d.Detail.Despatch.Transport)
-}
-
-// roleLabel names a party, date, reference or amount by its role or, if it has none, by its qualifier.
-func roleLabel(kind, role, qualifier string) string {
-	if role == "" {
-		return strings.TrimSpace(say("documents.other."+kind) + " " + qualifier)
-	}
-	return wordOf("documents."+kind, role)
 }
 
 // adjustmentLabel names an allowance or charge by the sender's text or by its code.

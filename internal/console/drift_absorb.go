@@ -71,7 +71,7 @@ func (v *visit) driftAbsorb() error {
 // driftAbsorbToo makes the rule where a decision's form asks for it. The decision stands,
 // whatever comes of that.
 func (v *visit) driftAbsorbToo(a driftItem) string {
-	if v.field("absorb") == "" {
+	if v.field("absorb") == "" || v.field("decision") != string(gateway.KeepOriginal) {
 		return ""
 	}
 	said, err := v.driftMakeRule(a.ID.String())

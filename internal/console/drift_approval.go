@@ -11,37 +11,47 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// maxTriedBytes is the largest payload on which the review tries each decision in advance. For a larger one, the
-// preview reports an obstacle instead.
+// maxTriedBytes is the largest payload on which the review tries each decision in advance. For a larger one, the chosen
+// decision is previewed on a second page.
 const maxTriedBytes = 2 << 20
 
 // driftObstacle is a decision that cannot be applied.
 type driftObstacle struct{ Decision, Why string }
 
-// tryChoices removes the decisions that a dry run refuses, and notes whether any of the others needs approval.
+// tryChoices gives each decision the effect that a dry run finds, and removes those that it refuses.
 func (d *driftView) tryChoices() {
 	later := d.Sides[1].Variant
-	if !d.Open() || !d.Decidable() || !d.v.who.Role.AtLeast(accounts.Operator) || later == nil || later.Bytes > maxTriedBytes {
+	mayDecide := d.Open() && d.Decidable() && d.v.who.Role.AtLeast(accounts.Operator)
+	if !mayDecide || later == nil || later.Bytes > maxTriedBytes {
 		return
 	}
-	d.Form.Choices = slices.DeleteFunc(d.Form.Choices, func(c driftChoice) bool {
-		if !slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool { return r.Posts && string(r.Choice) == c.Value }) {
-			return false
-		}
+	var possible []decisionChoice
+	for _, c := range d.Form.Choices {
 		r, err := post[*gateway.Ruling](d.v, at("drift", d.ID, "decide"),
 			map[string]any{"decision": c.Value, "reason": "corrected", "payload_sha256": d.Drift.Compared, "dry_run": true})
-		if err == nil {
+		if no, ok := errors.AsType[*gateway.Refusal](err); ok && slices.Contains(lastingRefusals, no.Code) && decisionPosts(c.Value) {
+			d.Form.Unavailable = append(d.Form.Unavailable, driftObstacle{c.Value, no.Error()})
+			continue
+		}
+		if err == nil { // other errors may pass, so the decision stays on offer
 			d.NeedsApproval = d.NeedsApproval || r.State == "awaiting_approval"
-			return false
+			c.Effect, c.Basis, c.Rule = d.effectOf(c.Value, r), r.Basis, d.ruleOf(c.Value)
 		}
-		// Other errors may pass, so the decision stays on offer.
-		no, ok := errors.AsType[*gateway.Refusal](err)
-		if !ok || !slices.Contains([]gateway.RefusalCode{gateway.DoesNotPost, gateway.InBooks, gateway.NoLongerKept, gateway.NotApplicable}, no.Code) {
-			return false
-		}
-		d.Unavailable = append(d.Unavailable, driftObstacle{c.Value, no.Error()})
-		return true
-	})
+		possible = append(possible, c)
+	}
+	d.Form.Choices = possible
+}
+
+// lastingRefusals are those that trying again does not resolve.
+var lastingRefusals = []gateway.RefusalCode{gateway.DoesNotPost, gateway.InBooks, gateway.NoLongerKept, gateway.NotApplicable}
+
+// effectOf describes the result of a dry run of a decision.
+func (d *driftView) effectOf(decision string, r *gateway.Ruling) []string {
+	effect := d.v.driftEffect(r, d.Partner)
+	if d.Drift.PaymentDetails != "" && decisionPosts(decision) {
+		effect = append(effect, d.v.sayWithPayables("drift.effect.confirmed"))
+	}
+	return effect
 }
 
 // Alone reports whether a decision needs approval and nobody can give it.

@@ -238,19 +238,46 @@ func (b *driftBytes) Text() string {
 	return out.String()
 }
 
-// narrow keeps the raw view to the interchange that is shown, of several. One without a
-// counterpart has no other view.
-func (d *driftView) narrow() {
-	in := d.Drift.Interchanges
-	if in == nil {
-		return
+// compare prepares the comparison in the view that the request asks for.
+func (d *driftView) compare() error {
+	detail := &d.Drift
+	c := d.v.newComparison(detail.Versions)
+	d.Comparison = &c
+	c.URL, c.Partial, c.Withheld = d.To(), detail.VersionsPartial, detail.Withheld
+	c.Segments, c.Interchanges, c.Incomplete = detail.Comparison, detail.Interchanges, detail.Incomplete
+	if detail.Note != say("compared.withheld") { // the page has its own words for that
+		c.Note = detail.Note
 	}
-	for i, r := range []*api.ByteRange{in.Original, in.Later} {
-		d.Sides[i].Bytes.only, d.Sides[i].Lacks = r, r == nil && in.Compared > 0
+	for i, s := range d.Sides {
+		if first := s.First(); first != nil {
+			c.Heads[i].Received = first.Received
+		}
 	}
-	if d.Drift.Comparison == nil && d.v.who.SeesPayloads() {
-		d.View = "raw"
+	if c.View == viewDocuments {
+		return nil
 	}
+	if in := c.Interchanges; in != nil { // the raw view is limited to the selected interchange
+		for i, r := range []*api.ByteRange{in.Original, in.Later} {
+			c.Raw[i].Bytes.only, c.Raw[i].Lacks = r, r == nil && in.Compared > 0
+		}
+		if c.Segments == nil && d.v.who.SeesPayloads() { // one without a counterpart has no other view
+			c.View = viewRaw
+		}
+	}
+	if c.View != viewRaw {
+		c.Table = driftTableOf(c.Segments, c.All)
+		return nil
+	}
+	for i, s := range d.Sides {
+		if s.Variant == nil || c.Raw[i].Lacks {
+			continue
+		}
+		c.Raw[i].Download = link(d.To("raw"), "side", s.Name)
+		if err := d.v.route(&c.Raw[i].Bytes, http.MethodGet, s.rawPath(), nil, nil); err != nil && !isGone(err) {
+			return err
+		}
+	}
+	return nil
 }
 
 // interchangeTabs returns the numbers of the interchanges to show as tabs: the first, the last, and those near the current

@@ -22,32 +22,19 @@ import (
 var driftChoices = []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.ProcessAsNew, gateway.CompleteWith,
 	gateway.RejectAndNotify, gateway.ProcessPayload, gateway.RejectPayload}
 
-// driftForm is what can be decided about a drift, and for which reasons.
-type driftForm struct {
-	Choices []driftChoice
-	Reasons []string
-}
-
-type driftChoice struct {
-	Value, Means string
-	Key          int
-}
-
 // driftLacksOriginal reports whether it is a drift of row I1.
 func driftLacksOriginal(a api.AlertItem) bool {
 	return a.Kind == dedup.KindInterchange && a.Original == ""
 }
 
-func driftFormOf(a api.AlertItem) (f driftForm) {
+func driftFormOf(a api.AlertItem) (f decisionForm) {
 	for i, c := range driftChoices {
 		if slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool {
 			return r.Choice == c && r.Kind == a.Kind && (r.WithoutOriginal || !driftLacksOriginal(a))
 		}) {
-			f.Choices = append(f.Choices, driftChoice{string(c), wordOf("drift.means."+a.Kind, c), i + 1})
+			f.Choices = append(f.Choices, decisionChoice{Value: string(c), Label: wordOf("drift.decision", c),
+				Means: wordOf("drift.means", c), Key: i + 1})
 		}
-	}
-	for _, r := range gateway.DecisionReasons {
-		f.Reasons = append(f.Reasons, r.Code)
 	}
 	return f
 }
@@ -58,23 +45,12 @@ func decisionPosts(decision string) bool {
 		slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool { return r.Posts && string(r.Choice) == decision })
 }
 
-// driftFilled refuses a decision's form that lacks something.
-func (v *visit) driftFilled() error {
-	switch {
-	case v.field("decision") == "" || v.field("reason") == "":
-		return objection(http.StatusUnprocessableEntity, "drift.error.unchosen").About(v.blank("decision", "reason")...)
-	case v.field("reason") == "other" && v.field("note") == "":
-		return objection(http.StatusUnprocessableEntity, "drift.error.note").About("note")
-	}
-	return nil
-}
-
-// driftDecision takes the decision of the form on one payload. Until it is confirmed that is
-// a dry run, whose basis the confirmation has to bring.
-func (v *visit) driftDecision(id, digest, basis string) (*gateway.Ruling, error) {
+// driftDecision applies the form's decision to one payload. Unless it is confirmed, that is a dry run. A confirmed
+// decision needs the basis of the dry run whose effect the user has seen.
+func (v *visit) driftDecision(id, digest, basis string, confirmed bool) (*gateway.Ruling, error) {
 	body := map[string]any{"decision": v.field("decision"), "reason": v.field("reason"), "note": v.field("note"),
-		"payload_sha256": digest, "dry_run": v.field("step") != "confirm"}
-	if v.field("step") == "confirm" {
+		"payload_sha256": digest, "dry_run": !confirmed}
+	if confirmed {
 		if basis == "" {
 			return nil, objection(http.StatusBadRequest, "error.form")
 		}
@@ -155,22 +131,31 @@ func (v *visit) driftLeftToTell(r *gateway.Ruling, partner string) string {
 	return say("drift.effect.subscribed", strings.Join(names, ", "))
 }
 
-// driftDecide shows the effect of a decision, and takes it when that is confirmed.
+// driftDecide applies a decision whose effect the form has shown. It previews any other on a second page.
 func (v *visit) driftDecide() error {
 	if v.field("step") == "change" {
 		return v.driftReview()
 	}
-	if err := v.driftFilled(); err != nil {
+	if err := v.checkDecisionForm(); err != nil {
 		return err
 	}
-	a, err := v.driftAlert(v.param("alert_id"))
+	a, err := v.driftSubject(v.param("alert_id"))
 	if err != nil {
 		return err
 	}
-	if v.field("payloads") != "" && v.field("step") != "confirm" && v.field("seen") != strconv.Itoa(a.Seen) {
+	decision, basis, confirmed := v.field("decision"), v.field("basis"), v.field("step") == "confirm"
+	switch {
+	case confirmed:
+	case v.field("payloads") == "":
+		basis = v.field("basis." + decision)
+		confirmed = basis != ""
+	case v.field("seen") != strconv.Itoa(a.Seen):
 		return objection(http.StatusConflict, "drift.error.further")
 	}
-	r, err := v.driftDecision(a.ID.String(), v.field("digest"), v.field("basis"))
+	if err := v.checkConfirmation(a); err != nil {
+		return err
+	}
+	r, err := v.driftDecision(a.ID.String(), v.field("digest"), basis, confirmed)
 	if err != nil {
 		return err
 	}
@@ -179,46 +164,60 @@ func (v *visit) driftDecide() error {
 		if err != nil {
 			return err
 		}
-		if d.Drift.PaymentDetails != "" && decisionPosts(v.field("decision")) && v.field("confirmation") == "" {
-			return objection(http.StatusUnprocessableEntity, "drift.error.confirmation").About("confirmation")
-		}
-		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", v.driftEffect(r, a.Partner)
-		if d.Drift.PaymentDetails != "" && decisionPosts(v.field("decision")) {
-			d.Effect = append(d.Effect, v.sayWithPayables("drift.effect.confirmed"))
-		}
-		d.Basis, d.Rule = r.Basis, d.ruleOf(v.field("decision"))
-		return v.show("drift_review", d)
+		d.Confirm, d.Proposes = true, r.State == "awaiting_approval"
+		d.Effect, d.Basis, d.Rule = d.effectOf(decision, r), r.Basis, d.ruleOf(decision)
+		return v.showDrift(d)
 	}
 	key := "drift.done.decided"
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftAbsorbToo(a))
+	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a)), v.driftAbsorbToo(a))
 }
 
-// driftTaken names what was decided: the words of an alert of several payloads may be
-// about another one.
+// checkConfirmation refuses to accept new bank details without a record of how they were confirmed.
+func (v *visit) checkConfirmation(a driftItem) error {
+	if !a.PaymentChange || !decisionPosts(v.field("decision")) || v.field("confirmation") != "" {
+		return nil
+	}
+	detail, err := v.driftDetail(a.ID.String())
+	if err == nil && detail.PaymentDetails != "" {
+		return objection(http.StatusUnprocessableEntity, "drift.error.confirmation").About("confirmation")
+	}
+	return err
+}
+
+// driftTaken names the document that was decided. The subject of an alert with several payloads may be that of another
+// payload, so the payload is named too.
 func (v *visit) driftTaken(a driftItem) string {
+	name := say("drift.subject", cmp.Or(a.Subject.Number, a.Key()), a.Subject.Supplier)
 	switch {
 	case a.Seen == 1:
-		return cmp.Or(v.field("heading"), a.Words()) // that of the preview names the document
+		return name
 	case v.field("payloads") != "":
-		return say("drift.payloads", v.field("payloads"))
+		return name + ", " + say("drift.payloads", v.field("payloads"))
 	}
-	return say("drift.payload", fmt.Sprintf("%.12s", v.field("digest")))
+	return name + ", " + say("drift.payload", fmt.Sprintf("%.12s", v.field("digest")))
 }
 
-// driftOnward leads from a decision to what is to be decided next.
+// driftOnward leads from a decision to the next item of the queue. If the page was not opened from the queue, it shows
+// the result instead.
 func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) error {
-	to, then := v.driftHere(), say("drift.done.more")
-	if r.State == "resolved" || r.State == "awaiting_approval" {
+	to, then := v.driftHere(), ""
+	_, fromQueue := v.trail()
+	switch settled := r.State == "resolved" || r.State == "awaiting_approval"; {
+	case !settled:
+		then = say("drift.done.more")
+	case !fromQueue && len(r.Documents) == 1:
+		to = at("documents", r.Documents[0])
+	case fromQueue:
 		switch next, err := v.driftNext(); {
 		case err != nil: // it is decided all the same
-			to, then = v.driftBack(), ""
+			to = v.driftBack()
 		case next == "":
-			to, then, said = v.driftBack(), "", append(said, say("drift.no_next"))
+			to, said = v.driftBack(), append(said, say("drift.no_next"))
 		default:
-			to, then, said = next, "", append(said, say("drift.done.next"))
+			to, said = next, append(said, say("drift.done.next"))
 		}
 	}
 	return v.done(to, strings.Join(said, " ")+caution+v.driftLeftToTell(r, partner)+" "+then)
@@ -231,36 +230,42 @@ func (v *visit) driftHere() string {
 // ProposedAt identifies the displayed proposal.
 func (d *driftView) ProposedAt() string { return d.Proposed.At.Format(time.RFC3339Nano) }
 
-func (v *visit) driftApproval(proposed string, dry bool) (*gateway.Ruling, error) {
-	return v.driftPost(link(at("drift", v.param("alert_id"), "approve"), "proposed_at", proposed, "dry_run", dry), nil)
+func (v *visit) driftApproval(id, proposed string, dry bool) (*gateway.Ruling, error) {
+	return v.driftPost(link(at("drift", id, "approve"), "proposed_at", proposed, "dry_run", dry), nil)
 }
 
 func (v *visit) driftApprove() error {
 	if v.field("proposed_at") == "" {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	a, err := v.driftAlert(v.param("alert_id"))
+	a, err := v.driftSubject(v.param("alert_id"))
 	if err != nil {
 		return err
 	}
-	r, err := v.driftApproval(v.field("proposed_at"), false)
+	r, err := v.driftApproval(a.ID.String(), v.field("proposed_at"), false)
 	if err != nil {
 		return err
 	}
-	return v.driftOnward(r, a.Partner, say("drift.done.approved", a.Partner, v.driftTaken(a)))
+	return v.driftOnward(r, a.Partner, say("drift.done.approved", v.driftTaken(a)))
 }
 
 func (v *visit) driftWithdraw() error {
 	if v.field("proposed_at") == "" {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	if _, err := v.driftPost(link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
+	a, err := v.driftSubject(v.param("alert_id"))
+	if err != nil {
 		return err
 	}
-	if trail, ok := v.trail(); ok && trail.Filters.Get("kind") == api.QueueApproval { // the drift is no longer in that list
-		return v.openNext(trail, say("drift.done.withdrawn"))
+	withdraw := link(at("drift", a.ID, "withdraw"), "proposed_at", v.field("proposed_at"))
+	if _, err := v.driftPost(withdraw, map[string]any{"note": v.field("why")}); err != nil {
+		return err
 	}
-	return v.done(v.driftHere(), say("drift.done.withdrawn"))
+	notice := say("drift.done.withdrawn", v.driftTaken(a))
+	if trail, ok := v.trail(); ok && trail.Filters.Get("kind") == api.QueueApproval { // the drift is no longer in that list
+		return v.openNext(trail, notice)
+	}
+	return v.done(v.driftHere(), notice)
 }
 
 func (v *visit) driftAssign() error {

@@ -39,7 +39,7 @@ func TestDriftAcrossFormatsShowsTheFields(t *testing.T) {
 		t.Errorf("%s alert %q with changes %q, want %q", got.Severity, got.Words, changes, want)
 	}
 	page := r.open(path).Body
-	for _, value := range []string{account, "DE02120300000000202051", "50.00", "57.00"} {
+	for _, value := range []string{account, "DE02120300000000202051", "50.00\u00a0EUR", "57.00\u00a0EUR"} {
 		if !strings.Contains(page, "<mark>"+value+"</mark>") {
 			t.Errorf("the page does not mark %s", value)
 		}

@@ -5,13 +5,13 @@ import (
 	"encoding/hex"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/doc/identity"
 )
 
@@ -26,13 +26,10 @@ type driftView struct {
 	Sides   [2]driftSide // the original, and what came later
 	Waiting []string     // digests of the alert that are undecided
 	Earlier []driftItem
-	Alike   int // undecided ones, with this
 
-	View  string // side, unified or raw
-	All   bool   // equal segments too
-	Table driftTable
+	Comparison *comparisonView
 
-	Form     driftForm
+	Form     decisionForm
 	Effect   []string // of the decision that is to be confirmed, or approved
 	Confirm  bool
 	Basis    string // of the preview
@@ -40,8 +37,7 @@ type driftView struct {
 	Obstacle string // why an approval would be refused
 	Rule     *driftRule
 
-	Unavailable   []driftObstacle // left out of Form
-	NeedsApproval bool            // one of the decisions in Form does
+	NeedsApproval bool // one of the decisions in Form does
 
 	v *visit
 }
@@ -54,8 +50,6 @@ type driftSide struct {
 	Receptions []api.JournalEntry // the latest first
 	Omitted    bool               // there may be older ones
 	Sent       []api.SentAcknowledgement
-	Bytes      driftBytes
-	Lacks      bool // the interchange that is shown
 }
 
 // First returns the earliest listed delivery, or nil.
@@ -70,9 +64,6 @@ func (s driftSide) First() *api.JournalEntry {
 func (d *driftView) To(below ...any) string {
 	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
 }
-
-// List returns the URL of the list that the user came from.
-func (d *driftView) List() string { return d.v.driftBack() }
 
 // Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
 // most severe payload.
@@ -177,11 +168,19 @@ func (v *visit) driftReview() error {
 		return err
 	}
 	d.tryChoices()
+	return v.showDrift(d)
+}
+
+// showDrift shows a review on the page of its document or, if it is not about exactly one, on a page of its own.
+func (v *visit) showDrift(d *driftView) error {
+	if id := d.Drift.Document; id != nil {
+		return v.showDocument(id.String(), d)
+	}
 	return v.show("drift_review", d)
 }
 
-func (v *visit) driftDetail() (api.DriftDetail, error) {
-	return get[api.DriftDetail](v, link(at("drift", v.param("alert_id")), "digest", v.field("digest"), "interchange", v.field("interchange")))
+func (v *visit) driftDetail(id string) (api.DriftDetail, error) {
+	return get[api.DriftDetail](v, link(at("drift", id), "digest", v.field("digest"), "interchange", v.field("interchange")))
 }
 
 // driftSides names the two payloads; the first is empty where no original is known.
@@ -192,40 +191,41 @@ func driftSides(d api.DriftDetail) [2]driftSide {
 	}
 }
 
+// driftView returns the review of the drift that the path names.
 func (v *visit) driftView() (*driftView, error) {
-	detail, err := v.driftDetail()
+	detail, err := v.driftDetail(v.param("alert_id"))
 	if err != nil {
 		return nil, err
 	}
+	return v.reviewOf(detail)
+}
+
+func (v *visit) reviewOf(detail api.DriftDetail) (_ *driftView, err error) {
 	v.partner = detail.Partner
-	d := &driftView{driftItem: v.driftItems([]api.AlertItem{detail.AlertItem})[0], Drift: detail, Sides: driftSides(detail),
-		Form: driftFormOf(detail.AlertItem), View: "side", All: v.field("show") == "all", v: v}
-	if asked := v.field("view"); asked == "unified" || asked == "raw" && v.who.SeesPayloads() {
-		d.View = asked
-	}
-	d.narrow()
-	if d.Owner, err = get[api.PartnerDetail](v, at("partners", d.Partner)); err != nil && !driftGone(err) {
+	d := &driftView{driftItem: v.driftItems([]api.AlertItem{detail.AlertItem})[0], Drift: detail, Sides: driftSides(detail), v: v}
+	if d.Owner, err = get[api.PartnerDetail](v, at("partners", d.Partner)); err != nil && !isGone(err) {
 		return nil, err
 	}
 	for i := range d.Sides {
-		if err := d.gather(&d.Sides[i]); err != nil && !driftGone(err) {
+		if err := d.gather(&d.Sides[i]); err != nil && !isGone(err) {
 			return nil, err
 		}
 	}
-	if d.View != "raw" {
-		d.Table = driftTableOf(detail.Comparison, d.All)
+	if err := d.compare(); err != nil {
+		return nil, err
 	}
 	if d.Decided != nil && !d.Undecided() {
 		d.Rule = d.ruleOf(d.Decided.Decision)
 	}
+	d.Form = driftFormOf(d.AlertItem)
+	d.Form.ID, d.Form.Action = "decide", d.To("decide")
+	d.Form.Hidden = map[string]string{"seen": strconv.Itoa(d.Seen)}
+	d.Form.Confirmation = detail.PaymentDetails != ""
+	if d.Kind == dedup.KindInterchange && len(d.Waiting) > 1 {
+		d.Form.Payloads = len(d.Waiting)
+	}
 	d.tryApproval()
 	return d, d.others()
-}
-
-// driftGone reports whether what was asked for has been purged, or removed.
-func driftGone(err error) bool {
-	status := apiserver.AsProblem(err).Status
-	return status == http.StatusNotFound || status == http.StatusGone
 }
 
 // gather reads the evidence on one side.
@@ -259,10 +259,7 @@ func (d *driftView) gather(s *driftSide) error {
 		}
 		s.Sent = append(s.Sent, receipts.Items...)
 	}
-	if d.View != "raw" || s.Lacks {
-		return nil
-	}
-	return d.v.route(&s.Bytes, http.MethodGet, s.rawPath(), nil, nil)
+	return nil
 }
 
 func (s driftSide) rawPath() string {
@@ -277,7 +274,10 @@ func (d *driftView) others() error {
 	}
 	d.Earlier = d.v.driftItems(list.Items)
 	alike, err := d.v.driftsLike(d.driftItem, "/drift")
-	d.Alike = min(len(slices.DeleteFunc(alike, func(a driftItem) bool { return a.PaymentChange })), driftMaxSeveral)
+	d.Form.Alike = min(len(slices.DeleteFunc(alike, func(a driftItem) bool { return a.PaymentChange })), driftMaxSeveral)
+	if d.Pickable() && d.Form.Alike > 1 {
+		d.Form.AlikeLink = link("/drift/several", "like", d.ID)
+	}
 	return err
 }
 
@@ -291,7 +291,7 @@ func (d *driftView) tryApproval() {
 	if !d.v.driftMayApprove(d.AlertItem) || d.Elsewhere() {
 		return
 	}
-	if r, err := d.v.driftApproval(d.ProposedAt(), true); err != nil {
+	if r, err := d.v.driftApproval(d.ID.String(), d.ProposedAt(), true); err != nil {
 		d.Obstacle = d.v.driftWhy(err)
 	} else {
 		d.Effect = d.v.driftEffect(r, d.Partner)
@@ -303,7 +303,7 @@ func (d *driftView) tryApproval() {
 
 // driftDownload sends one of the two payloads as it came.
 func (v *visit) driftDownload() error {
-	detail, err := v.driftDetail()
+	detail, err := v.driftDetail(v.param("alert_id"))
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type driftSeveralView struct {
 	Group    string // what changed, if the drifts are a group of the queue
 	Items    []driftPicked
 	Excluded []driftPicked // payment changes that the user has not selected
-	Form     driftForm
+	Form     decisionForm
 	Rule     *driftRule
 
 	Confirm     bool
@@ -162,8 +162,8 @@ func (v *visit) driftSeveral() error {
 		if i == 0 {
 			s.Form = form
 		}
-		s.Form.Choices = slices.DeleteFunc(s.Form.Choices, func(c driftChoice) bool {
-			return !slices.ContainsFunc(form.Choices, func(other driftChoice) bool { return other.Value == c.Value })
+		s.Form.Choices = slices.DeleteFunc(s.Form.Choices, func(c decisionChoice) bool {
+			return !slices.ContainsFunc(form.Choices, func(other decisionChoice) bool { return other.Value == c.Value })
 		})
 	}
 	return v.show("drift_several", s)
@@ -191,7 +191,7 @@ func (v *visit) driftDecideSeveral() error {
 	if v.field("step") == "change" || len(s.Items) == 0 || s.Unlike() {
 		return v.driftSeveral()
 	}
-	if err := v.driftFilled(); err != nil {
+	if err := v.checkDecisionForm(); err != nil {
 		return err
 	}
 	left := s.decide(v)
@@ -236,7 +236,7 @@ func (s *driftSeveralView) decide(v *visit) (left string) {
 			continue
 		}
 		id, digest, _ := strings.Cut(d.Picked, ".")
-		r, err := v.driftDecision(id, digest, v.field("basis."+d.ID.String()))
+		r, err := v.driftDecision(id, digest, v.field("basis."+d.ID.String()), !s.Confirm)
 		if err != nil {
 			d.Obstacle = v.driftWhy(err)
 			continue

@@ -94,7 +94,8 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 	other := billed("F", "RE-2", "2.00")
 	other = strings.NewReplacer("UNH+1", "UNH+2", "UNT+14+1", "UNT+14+2", "UNZ+1", "UNZ+2").Replace(other[strings.Index(other, "UNH"):])
 	both := r.drift("", billed("E", "RE-2", "1.00"), strings.Replace(billed("F", "RE-1", "149.00"), "UNZ+1+F'", other, 1))
-	r.shows(r.open(both), "differ from the live documents: INVOIC RE-2<")
+	r.shows(r.open(both), `data-page="drift_review"`, "<mark>149.00", "<mark>2.00")
+	r.shows(r.open(both+"?view=side"), "differ from the live documents: INVOIC RE-2<")
 
 	preview := r.send(webtest.Response{}, third+"/decide", "decision", "replace")
 	r.decide(both, "replace")
@@ -107,17 +108,17 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 	r.twoEyes()
 	first := billed("A", "RE-1", "119.00")
 	path := r.drift("m1", first, strings.ReplaceAll(first, "'", "'\n")+billed("B", "RE-2", "9.00"))
-	r.shows(r.open(path), "also covers: INVOIC RE-2<", "transport ID already used", "!same in both")
-	r.shows(r.open(path+"?interchange=2"), "B is only in the new payload", "MOA+77:9.00", "!MOA+77:119.00")
+	r.shows(r.open(path+"?view=side"), "also covers: INVOIC RE-2<", "transport ID already used", "!same in both")
+	r.shows(r.open(path+"?view=side&interchange=2"), "B is only in the new payload", "MOA+77:9.00", "!MOA+77:119.00")
 	r.decide(path, "process")
 
 	c, d, e := billed("C", "RE-3", "3.00"), billed("D", "RE-4", "4.00"), billed("E", "RE-5", "5.00")
 	path = r.drift("m2", c+d+e, c+billed("E", "RE-5", "55.00")+billed("F", "RE-6", "6.00"))
-	r.shows(r.open(path), "2 with differences, 1 unchanged", "<mark>5.00", "<mark>55.00", "interchange=2")
-	r.shows(r.open(path+"?interchange=2"), "<mark>RE-4", "<mark>RE-6")
-	r.shows(r.open(path+"?interchange=3"), "no interchange number 3")
+	r.shows(r.open(path+"?view=side"), "2 with differences, 1 unchanged", "<mark>5.00", "<mark>55.00", "interchange=2")
+	r.shows(r.open(path+"?view=side&interchange=2"), "<mark>RE-4", "<mark>RE-6")
+	r.shows(r.open(path+"?view=side&interchange=3"), "no interchange number 3")
 	r.One(`with gone as (delete from payload where payload_id in (select payload_id from inbox)) select ''`)
-	r.shows(r.open(path+"?interchange=3"), "F cannot be compared", "MOA+77:6.00")
+	r.shows(r.open(path+"?view=side&interchange=3"), "F cannot be compared", "MOA+77:6.00")
 }
 
 func TestReviewFarDownTheList(t *testing.T) {
@@ -148,7 +149,7 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 	r.shows(r.open("/queue"), "119.00 → 129.00")
 	form := r.open(path)
 	r.shows(form, `"badge">Formatting`, "more serious")
-	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(webtest.SHA256(dearer))), `"badge">Business content`, "Effects of this decision", "!Accept similar")
+	r.shows(r.send(webtest.Response{}, path+"/decide", "decision", "keep_original", "digest", hexOf(webtest.SHA256(dearer))), `"badge">Business content`, "Effects of this decision", "!Accept similar")
 	r.shows(r.send(webtest.Response{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(webtest.SHA256(folded))), "review it separately")
 
 	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")
@@ -166,6 +167,7 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 	path := r.drift("", billed("A", "RE-1", "119.00"), dearer)
 	const numbers = `select sum(next)::text from control_number`
 	before := r.One(numbers)
+	form := r.open(path)
 	one := r.send(webtest.Response{}, path+"/decide", "decision", "replace")
 	several := r.send(webtest.Response{}, "/drift/several", "decision", "replace", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(webtest.SHA256(dearer)))
 	if after := r.One(numbers); after != before {
@@ -174,6 +176,7 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "not notified automatically: acme.")
 	r.twoEyes()
 	r.shows(r.send(one, path+"/decide", "step", "confirm"), "changed since the preview")
+	r.shows(r.send(form, path+"/decide", "decision", "replace"), "changed since the preview")
 	r.shows(r.send(several, "/drift/several", "step", "confirm"), "changed since the preview")
 	r.send(one, path+"/decide", "step", "confirm", "basis", "")
 	if n := r.One(`select count(*)::text from document`); n != "1" {

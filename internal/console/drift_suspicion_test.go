@@ -28,7 +28,7 @@ func TestDriftNamesTheSuspicionAndItsReasons(t *testing.T) {
 	}
 	page := r.open(path)
 	r.shows(page, `data-suspicion="possible-duplicate"`, `data-reason="number-respelled"`, `data-reason="same-supplier"`,
-		`data-reason="same-total"`, `data-reason="changed"`, "/documents/"+got.Suspicions[0].Earlier.ID.String(), "<mark>388</mark>")
+		`data-reason="same-total"`, `data-reason="changed"`, "/documents/"+got.Suspicions[0].Earlier.ID.String(), "<mark>B815</mark>", `data-page="document"`)
 	if strings.Contains(page.Body, "<b>0815") {
 		t.Error("the partner's number is not escaped")
 	}
@@ -44,7 +44,8 @@ func TestInvoiceHeldForANewAccountHasNoOriginal(t *testing.T) {
 	}
 	withAccount := strings.NewReplacer("NAD+BY", "FII+RB+DE89370400440532013000'NAD+BY", "UNT+14", "UNT+15")
 	path := r.drift("", billed("R1", "N1", "119.00"), withAccount.Replace(billed("R2", "N2", "130.00")))
-	r.shows(r.open(path), `data-suspicion="new-bank-account"`, say("compared.no_original"), "!"+say("compared.original_gone"))
+	r.shows(r.open(path), `data-suspicion="new-bank-account"`, say("comparison.absent.original"), "DE89370400440532013000")
+	r.shows(r.open(path+"?view=side"), say("compared.no_original"), "!"+say("compared.original_gone"))
 }
 
 func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
@@ -100,5 +101,5 @@ func TestDriftPageShowsTheCauseOfAHold(t *testing.T) {
 
 	more := regexp.MustCompile(`(InvoicedQuantity[^>]*>)[\d.]+<`).ReplaceAllString(twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("UBL"), "${1}130<")
 	quantity := r.drift("", twin.Invoice{Number: "N2", Lines: "70.00", Total: "70.00"}.In("EDIFACT"), more)
-	r.shows(r.open(quantity), "<mark>130</mark>", "!do not affect deduplication")
+	r.shows(r.open(quantity), "<mark>130 ", "!do not affect deduplication")
 }

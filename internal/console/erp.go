@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -125,10 +126,11 @@ func (v *visit) decideHandover() error {
 	if err != nil {
 		return err
 	}
+	back := cmp.Or(v.referrer(), at("documents", id)) // it may be the page of a later version
 	if v.field("action") == string(erp.Check) {
-		return v.done(at("documents", id), notice)
+		return v.done(back, notice)
 	}
-	return v.decided(at("documents", id), notice)
+	return v.decided(back, notice)
 }
 
 // decideHandovers decides the selected invoices. Each value of the field "invoice" is an ID and a version.
@@ -155,10 +157,14 @@ func (v *visit) decideHandovers() error {
 func (v *visit) sendERPDecision(targets []api.PaymentTarget) (notice string, err error) {
 	page, err := post[api.Page[api.ERPHandover]](v, "/erp/handovers/decisions", api.ERPDecision{Action: v.field("action"), Invoices: targets, Note: v.field("note")})
 	stillStopped := func(h api.ERPHandover) bool { return h.Problem == string(erp.OtherEntry) }
+	notice = wordOf("erp.decided", v.field("action"))
 	if v.field("action") == string(erp.Resend) && slices.ContainsFunc(page.Items, stillStopped) {
-		return say("erp.decided.proposed"), err
+		notice = say("erp.decided.proposed")
 	}
-	return wordOf("erp.decided", v.field("action")), err
+	if len(page.Items) == 1 {
+		notice = say("drift.value", page.Items[0].Number, notice)
+	}
+	return notice, err
 }
 
 // addHandover adds the history of a hand-over to a timeline. The latest status of the ERP is the document's report.

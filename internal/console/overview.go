@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 )
 
 var overviewPeriods = []string{"24h", "7d", "30d", "90d"}
@@ -150,7 +151,7 @@ func currenciesByUse(a api.Activity) []string {
 func invoiceChart(a api.Activity, currency string, amounts bool) *chart {
 	text := func(n decimal.Decimal) string {
 		if amounts {
-			return withCurrency(documents.NumberOf(n), currency)
+			return locale.Amount(documents.NumberOf(n), currency)
 		}
 		return grouped(n)
 	}

@@ -33,17 +33,36 @@ func (v *visit) decidePayment() error {
 	if err != nil {
 		return objection(http.StatusNotFound, "error.nowhere")
 	}
-	result, err := post[api.Page[api.Payment]](v, "/payments/decisions", api.PaymentRequest{Action: v.field("action"),
-		Invoices: []api.PaymentTarget{{Document: id, Version: v.field("version")}}, Note: v.field("note"), Confirmation: v.field("confirmation"),
-		Standing: v.field("action") == "release" && v.field("standing") != ""})
+	action, note := v.field("action"), v.field("note") // the fields of earlier releases
+	if action == "" {
+		if err := v.checkDecisionForm(); err != nil {
+			return err
+		}
+		action, note = v.field("decision"), noteWithReason(v.field("reason"), note)
+	}
+	result, err := post[api.Page[api.Payment]](v, "/payments/decisions", api.PaymentRequest{Action: action,
+		Invoices: []api.PaymentTarget{{Document: id, Version: v.field("version")}}, Note: note, Confirmation: v.field("confirmation"),
+		Standing: action == "release" && v.field("standing") != ""})
 	if err != nil {
 		return err
 	}
-	notice := wordOf("payments.done", result.Items[0].Status)
-	if result.Items[0].Proposal != nil {
-		notice = say("payments.proposed_done")
+	decided := result.Items[0]
+	notice := say("payments.done."+decided.Status, decided.Number)
+	if decided.Proposal != nil {
+		notice = say("payments.proposed_done", decided.Number)
 	}
 	return v.decided(at("documents", id), notice)
+}
+
+// noteWithReason returns the note of a payment decision, which has no field for a reason.
+func noteWithReason(reason, note string) string {
+	switch {
+	case reason == "other":
+		return note
+	case note == "":
+		return wordOf("drift.reason", reason)
+	}
+	return say("drift.value", wordOf("drift.reason", reason), note)
 }
 
 func (v *visit) standingReleases() error {

@@ -75,13 +75,15 @@ func (v *visit) mayApprove(proposer string) bool {
 // proposalActions is the data of the template "proposal-actions".
 type proposalActions struct {
 	Kind, Version, By           string
+	Subject                     string // names the item in the notice
 	Own, MayApprove, MayDecline bool
 }
 
 // Proposal returns what the user can do with a proposal on the page of its item.
-func (s screen) Proposal(kind string, id uuid.UUID, by string, at time.Time) proposalActions {
+func (s screen) Proposal(kind string, id uuid.UUID, by string, at time.Time, subject ...string) proposalActions {
 	return proposalActions{Kind: kind, Version: versionOf(api.ProposalRef{Kind: kind, Alert: id, Proposed: at}), By: by,
-		Own: strings.EqualFold(by, s.Who.Person), MayApprove: s.visit.mayApprove(by), MayDecline: s.May(accounts.Operator)}
+		Subject: strings.Join(subject, " "),
+		Own:     strings.EqualFold(by, s.Who.Person), MayApprove: s.visit.mayApprove(by), MayDecline: s.May(accounts.Operator)}
 }
 
 func (v *visit) approveProposal() error { return v.answerProposal(true) }
@@ -97,6 +99,9 @@ func (v *visit) answerProposal(approve bool) error {
 	back := cmp.Or(v.referrer(), "/queue")
 	if r := result.Items[0]; r.Code != "" {
 		return v.done(back, caution+refusalText(r))
+	}
+	if subject := v.field("subject"); subject != "" && !approve {
+		notice = say("drift.done.withdrawn", subject)
 	}
 	return v.decided(back, notice)
 }

@@ -17,7 +17,7 @@ func TestAnInvoiceThatIsSetAsideCanBeRetriedOrRejected(t *testing.T) {
 	item := r.wantQueue(accounts.Viewer, "", "failure RE-1")[0]
 	page := r.open(kindTrail(item.Kind, item.ID).to(item))
 	r.shows(page, `action="/queue/retry"`)
-	r.shows(page, `name="action" value="reject"`)
+	r.shows(page, `name="decision" value="reject"`)
 
 	r.browse(r.session, http.MethodPost, "/queue/retry", url.Values{"item": {item.ID}})
 	if due := r.One(`select ((retry_at <= now()) is true)::text from job_set_aside`); due != "true" {

@@ -152,12 +152,13 @@ type trailBar struct {
 	Trail        workTrail
 	Item         *api.QueueItem // nil if it has left the queue
 	Place, Count int
+	Summary      string // of the item, unless the page states it
 }
 
-// TrailBar returns nil unless the page was opened from the queue. A drift's page has the same controls of its own.
+// TrailBar returns nil unless the page was opened from the queue.
 func (s screen) TrailBar() *trailBar {
 	t, ok := s.visit.trail()
-	if !ok || s.Who.Person == "" || strings.HasPrefix(s.Name, "drift") {
+	if !ok || s.Who.Person == "" {
 		return nil
 	}
 	items, err := s.visit.workItems(t)
@@ -167,6 +168,21 @@ func (s screen) TrailBar() *trailBar {
 	bar := &trailBar{Trail: t, Count: len(items)}
 	if i := t.indexIn(items); i >= 0 {
 		bar.Item, bar.Place = &items[i], i+1
+		if !s.states(items[i]) {
+			bar.Summary = items[i].Summary
+		}
 	}
 	return bar
+}
+
+// states reports whether the page begins with the summary of a queue item.
+func (s screen) states(item api.QueueItem) bool {
+	switch d := s.Data.(type) {
+	case *driftView:
+		return true
+	case documentView:
+		isReason := func(r api.PaymentReason) bool { return r.Code == item.Cause }
+		return d.Drift != nil && d.Drift.ID.String() == item.ID || slices.ContainsFunc(orZero(d.Payment).Reasons, isReason)
+	}
+	return false
 }

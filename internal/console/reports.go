@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 )
 
@@ -130,17 +129,4 @@ func groupByPartner(rows []api.PreventedRow) (groups []preventedGroup) {
 
 func (v *visit) exportPrevented() error {
 	return v.download(link(v.reportQuery(preventedPath+"/export"), "rows", v.field("rows"), "category", v.field("category")))
-}
-
-// withCurrency formats an amount with at least two decimal places, as in 1 670.70 EUR. It returns "" if there is no amount.
-func withCurrency(amount documents.Number, currency string) string {
-	if !amount.Valid() {
-		return ""
-	}
-	d := amount.Decimal()
-	text := d.StringFixed(2)
-	if !d.Equal(d.Round(2)) {
-		text = d.String()
-	}
-	return strings.TrimSpace(grouped(text) + "\u00a0" + currency)
 }

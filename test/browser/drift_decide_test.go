@@ -66,13 +66,13 @@ func TestDriftEachDecision(t *testing.T) {
 			}
 		}
 		b.open(c.page)
-		b.submit("#decide", "decision", c.decision, "reason", "confirmed_with_partner")
+		b.fill("#decide", "decision", c.decision, "reason", "confirmed_with_partner")
 		b.sees(c.shown)
-		stands("previewed", 0, 0, 0)
-		b.submit("#confirm")
+		stands("chosen", 0, 0, 0)
+		b.submit("#decide")
 		stands("confirmed", c.posts, 1, 1)
 	}
-	b.sees("Decided: Reject the payload", "The queue is empty")
+	b.sees("Decided: Reject the payload")
 
 	partners := read(t, "../../internal/cli/demo/samples/partners.yaml")
 	s.apply(strings.ReplaceAll(partners, "[INVOIC, DESADV]", "[INVOIC]"))
@@ -96,9 +96,9 @@ func TestDriftFourEyes(t *testing.T) {
 	first.open(page)
 	propose := func(note string) {
 		first.follow("#payloads a")
-		first.submit("#decide", "decision", "replace", "reason", "corrected", "note", note)
+		first.fill("#decide", "decision", "replace", "reason", "corrected", "note", note)
 		first.sees("1 earlier document is superseded", "until a second person approves")
-		first.submit("#confirm")
+		first.submit("#decide")
 	}
 	propose("by phone")
 	first.open(page)
@@ -106,7 +106,7 @@ func TestDriftFourEyes(t *testing.T) {
 	first.lacks(`id="approve"`)
 
 	second.open(page)
-	second.sees("by phone", "PRI+AAA:21.90", "1 document is posted") // the payload that is proposed, not the last
+	second.sees("by phone", "at 21.90", "1 document is posted") // the payload that is proposed, not the last
 	first.submit("#withdraw", "why", "asked again")
 	propose("in writing")
 	second.submit("#approve")
@@ -125,8 +125,9 @@ func TestDriftFourEyes(t *testing.T) {
 	second.click("[name=payloads]")
 	second.submit("#decide", "decision", "keep_original", "reason", "sent_by_mistake")
 	second.sees("Apply to all 2 undecided payloads")
+	second.look("drift-preview")
 	second.submit("#confirm")
-	second.sees("The queue is empty")
+	second.sees("Decided: Keep the original (RE-1 from Muster Kaffee GmbH, 2 payloads)")
 }
 
 func TestDriftByKeyboardAlone(t *testing.T) {
@@ -139,6 +140,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 	b.pressOn("j\r")
 	b.pressOn("m")
 	b.sees("In review", "Assigned to dora")
+	b.pressOn("v")
 	b.pressOn("u")
 	b.pressOn("a")
 	b.sees("Speicherweg")
@@ -151,15 +153,14 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 		_, err := chromedp.Call(b.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: "r", Text: "r"})
 		check(t, err)
 	}
-	reason("2")
-	b.pressOn("cont\tnot the agreed price\r")
-	b.pressOn("e")
-	b.pressOn("5\r")
-	b.sees("Reject and notify Content is wrong or was not agreed · not the agreed price")
-	if b.pressOn("y"); !strings.HasPrefix(b.at(), older) || !strings.HasSuffix(b.at(), "show=all&view=unified") {
+	reason("5")
+	if b.pressOn("cont\tnot the agreed price\r"); !strings.HasPrefix(b.at(), older) || !strings.HasSuffix(b.at(), "show=all&view=unified") {
 		t.Errorf("the next one is %s, want %s in the same view", b.at(), older)
 	}
-	b.sees("Decided: Reject and notify")
+	b.sees("Decided: Reject and notify (RE-2 from")
+	if n := s.count(`select count(*) from drift_alert where decided_reason = 'wrong_content' and decided_note = 'not the agreed price'`); n != 1 {
+		t.Error("the reason or the note is not recorded")
+	}
 	b.pressOn("s")
 	b.pressOn("jxd")
 	reason("1")
@@ -220,18 +221,14 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 
 	b.open(regexp.MustCompile(`http://\S+`).FindString(mail))
 	b.submit("main form", "person", "dora", "password", password)
-	b.sees("2 536.60 → 2 622.28 EUR, 1 price", "has not been processed")
-	if !eval[bool](b, `() => document.querySelector("#decide button").getBoundingClientRect().bottom <= innerHeight`) {
-		t.Error("the decision needs scrolling")
-	}
+	b.sees("2 536.60 → 2 622.28 EUR, 1 price", "The new copy is held")
 	b.click("[value=reject_and_notify]")
-	b.submit("#decide", "reason", "wrong_content")
 	b.sees("No subscription forwards the rejection")
 	purchasing, notices := driftMailbox(t)
 	s.api("PUT", "/subscriptions/purchasing", fmt.Sprintf(`{"types": ["notice.*"],
 		"mail": {"server": %q, "tls": "none", "from": "a@b.example", "to": ["c@b.example"]}}`, purchasing), nil)
-	b.submit("#confirm")
-	b.sees("Decided: Reject and notify", "RE-20931", "The queue is empty")
+	b.submit("#decide", "reason", "wrong_content")
+	b.sees("Decided: Reject and notify (RE-20931 from")
 	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The rejection notice is sent to these subscriptions: purchasing.") {
 		t.Errorf("left to do: %q", left)
 	}

@@ -72,24 +72,30 @@ func driftTour(t *testing.T) {
 	b.open("/drift?risk=high&partner=muster-kaffee")
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
-	b.sees("Invoice RE-20931: total", "received a rejection", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact duplicate", "Not signed", "Keep the original · Already processed")
-	b.lacks("Speicherweg")
-	if got := b.text("ins mark"); !strings.HasPrefix(got, "525.60 21.90 ") {
+	b.sees("Invoice RE-20931: total", "received a rejection", "Line 2 (differs) Espresso beans", "Received 2 times", "exact duplicate", "Not signed", "Keep the original · Already processed")
+	if got := b.text(".compared td:last-child mark"); got != "2 622.28 EUR 2 203.60 EUR 418.68 EUR at 21.90 525.60 EUR" {
 		t.Errorf("marked as new: %s", got)
 	}
+	b.lacks("PRI+AAA")
 	b.look("drift-review")
 	b.click("#unavailable summary")
 	b.sees("would post the document twice; if the new version is correct, replace the original")
 	b.look("drift-refused")
+	b.follow("[data-key=v]")
+	b.sees("Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90")
+	if got := b.text("ins mark"); !strings.HasPrefix(got, "525.60 21.90 ") || strings.Contains(b.text("#comparison"), "Speicherweg") {
+		t.Errorf("marked as new in the segments: %s", got)
+	}
 	b.submit("#decide", "decision", "replace", "reason", "corrected", "note", "New price list, confirmed by phone")
-	b.sees("Corrected by the partner · New price list")
-	b.look("drift-preview")
-	b.submit("#confirm")
+	b.sees("Waiting for approval: Replace the original (RE-20931 from Muster Kaffee GmbH)")
 	approver.open(invoice)
+	approver.sees("Corrected by the partner · New price list")
 	approver.look("drift-approval")
 
 	b.open(document)
-	b.sees("A known document number", "DTM+13:20261227", "DTM+13:20261211")
+	b.sees("A known document number", "Due date (differs) 2026-12-27 2026-12-11")
+	b.open(hostile)
+	b.sees("<img src=x onerror=alert(1)>")
 	b.open(hostile + "?view=unified&show=all")
 	b.sees("<img src=x onerror=alert(1)>", "9 (original)", "Added", "Removed", "CPS+1")
 	b.look("drift-unified")
@@ -111,7 +117,8 @@ func driftTour(t *testing.T) {
 	s.send("cedar-mill", sample(t, "invoice.x12", "000004711", "4711"), http.StatusCreated)
 	s.send("cedar-mill", sample(t, "invoice.x12", "000004711", "4711", "18.90", "21.90", "198160", "205360"), http.StatusUnprocessableEntity)
 	b.open(s.driftNewest())
-	b.sees("Invoice INV-4711: total 1 981.60 → 2 053.60 USD", "Espresso beans", "TDS*205360")
+	b.sees("Invoice INV-4711: total 1 981.60 → 2 053.60 USD", "Espresso beans", "2 053.60 USD")
+	b.lacks("TDS*")
 	b.click(".drift-assign summary")
 	b.look("drift-x12")
 
@@ -121,14 +128,19 @@ func driftTour(t *testing.T) {
 	s.send("papierwerk", despatch("88151")+despatch("88152"), http.StatusCreated, "Idempotency-Key", "batch")
 	s.send("papierwerk", despatch("88151")+despatch("88152", driftFewer...)+despatch("88153"), http.StatusUnprocessableEntity, "Idempotency-Key", "batch")
 	b.open(s.driftNewest())
-	b.sees("2 with differences, 1 unchanged", "QTY+12:640")
+	b.sees("Despatch advice LS-88152", "640 pieces", "Despatch advice LS-88153", "None to compare with")
+	b.strict = true
 	b.look("drift-transport")
+	b.follow("[data-key=v]")
+	b.sees("2 with differences, 1 unchanged", "QTY+12:640")
 	b.follow("#interchanges a:last-child")
 	b.sees("88153 is only in the new payload", "BGM+351+LS-88153")
 
 	viewer := s.signedIn("vera", "viewer")
 	viewer.open(invoice + "?view=raw&show=all")
 	viewer.sees("Line 2", "To see values")
+	viewer.lacks("21.90")
+	viewer.follow("[data-key=v]")
 	viewer.lacks("21.90")
 	viewer.lacks("Withdraw")
 	if viewer.open(invoice + "/raw"); viewer.status != http.StatusForbidden {
@@ -160,7 +172,7 @@ func TestDriftEvidence(t *testing.T) {
 	check(t, err)
 	b := s.signedIn("dora", "operator")
 	b.open(s.driftNewest())
-	b.sees("Formatting", "Acknowledgement MDN", "Signed with signing-2026", "not signed with the same certificate")
+	b.sees("Formatting", "The documents themselves are the same", "Acknowledgement MDN", "Signed with signing-2026", "not signed with the same certificate")
 	b.lacks("Delivered")
 
 	s.api("POST", "/users", `{"person": "emil", "role": "operator"}`, nil)

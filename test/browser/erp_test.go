@@ -116,4 +116,40 @@ func erpTour(t *testing.T) {
 	operator.open("/invoices")
 	operator.follow("[data-row] a")
 	operator.sees("Confirmed by the ERP")
+	s.correctsBookedInvoice(operator, admin, body)
+}
+
+// correctsBookedInvoice follows docs/accountant.md. The operator has the page of the invoice with the given body open.
+func (s *site) correctsBookedInvoice(operator, approver *browser, body string) {
+	t, page := s.t, operator.at()
+	s.api(http.MethodPost, page+"/report", `{"is": "posted", "erp_number": "PI-80"}`, nil)
+	body = strings.ReplaceAll(body, ":25'", ":30'")
+	s.send("muster-kaffee", fmt.Sprintf("UNB+UNOC:3+9520001000010:14+9520002000019:14+%s+3'%sUNT+%d+1'UNZ+1+3'",
+		time.Now().Format("060102:1504"), body, strings.Count(body, "'")+1), http.StatusCreated)
+	operator.open(page)
+	operator.sees("Total (differs) 25.00 EUR 30.00 EUR")
+	operator.lacks("report it as refused")
+	operator.open("/queue?kind=drift")
+	operator.follow("#start")
+	operator.fill("#decide", "decision", "replace", "reason", "corrected")
+	operator.sees("must be reversed", "a second person")
+	operator.looksDecidable("invoice-changed", "#decide")
+	operator.submit("#decide")
+
+	approver.open(page)
+	approver.submit("#approve")
+	wait.Until(t, "the reversal is asked for", func() bool {
+		return s.count(`select count(*) from erp_handover where problem = 'remove-entry'`) == 1
+	})
+	operator.open(approver.at())
+	operator.sees("Version 2", "30.00 EUR", "Reverse it in the ERP")
+	operator.strict = true
+	operator.look("invoice-reversal")
+	operator.fill("#decision form[action$=handover]", "note", "Reversed with PI-81")
+	operator.follow("#decision [value=done]")
+	operator.sees("RE-80: Recorded as dealt with")
+	wait.Until(t, "the new version is sent", func() bool {
+		return s.count(`select count(*) from erp_handover join document using (partner_id, document_id)
+			where revision = 2 and erp_handover.state = 'delivered'`) == 1
+	})
 }

@@ -75,11 +75,14 @@ func gatewayTour(t *testing.T) {
 	s.prints("invoice fraud", "drift", "show", strings.TrimPrefix(invoiceDrift, "/drift/"))
 	b.open(invoiceDrift)
 	b.sees("invoice fraud", "DE02120300000000202051")
-	b.submit("#decide", "decision", "replace", "reason", "corrected", "confirmation", "Called Ms Weber")
-	b.sees("The bank details count as confirmed")
-	b.submit("#confirm")
+	b.submit("#decide", "decision", "replace", "reason", "corrected")
+	b.sees("Confirm the bank details with the supplier first", "The bank details count as confirmed")
+	b.submit("#decide", "confirmation", "Called the number on file")
 	s.prints("LS-1", "drift", "show", despatchDrift)
 	s.gatewayCommand("drift", "decide", despatchDrift, "--decision", "keep_original", "--reason", "sent_by_mistake")
+	b.replacesDespatchAdvice(func(changed ...string) {
+		s.pushAS4("urn:paper", paper, ours, sample(t, "despatch.edi", "2", "2", changed...))
+	})
 
 	b.open("/partners/papierwerk/retention")
 	b.submit("#windows", "documents.despatch", "400")
@@ -87,7 +90,7 @@ func gatewayTour(t *testing.T) {
 	s.gatewayCommand("partners", "set", "muster-kaffee", "retention.payloads=60d")
 	s.prints("60", "retention", "show", "muster-kaffee")
 	wait.Until(t, "the feed has the documents", func() bool {
-		return strings.Count(s.gatewayCommand("outbound", "events", "list"), "document.created") == 3
+		return strings.Count(s.gatewayCommand("outbound", "events", "list"), "document.created") == 5
 	})
 
 	b.open("/documents")
@@ -116,6 +119,27 @@ func gatewayTour(t *testing.T) {
 	b.submit("#switch")
 	b.follow(`#menu a[href="/invoices"]`)
 	b.sees("RE-3")
+}
+
+// replacesDespatchAdvice follows docs/drift.md. send delivers the despatch advice LS-2.
+func (b *browser) replacesDespatchAdvice(send func(changed ...string)) {
+	send()
+	send(driftFewer...)
+	b.open("/queue?kind=drift")
+	b.follow("#start")
+	if got := b.text("h1, .compared [data-change]"); got != "Despatch advice LS-2 Live Line 2 (differs) 9520000001247 800 pieces 640 pieces" {
+		b.t.Errorf("the page shows %q", got)
+	}
+	b.fill("#decide", "decision", "replace", "reason", "corrected")
+	b.looksDecidable("despatch-changed", "#decide")
+	b.submit("#decide")
+	b.sees("Decided: Replace the original (LS-2 from Papierwerk Lindau GmbH)")
+	b.open("/documents?number_prefix=LS-2")
+	b.follow("main tbody a")
+	b.sees("640 pieces")
+	if got := b.text("#versions .badge"); got != "Replaced Live" {
+		b.t.Errorf("the versions are %q", got)
+	}
 }
 
 // gatewayCommand runs the command line against the site, and returns its output, which must have no payment term.

@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
@@ -44,25 +42,36 @@ func invoicesTour(t *testing.T) {
 	ask("RE-103", "paid", "Nobody", "reported it as paid", "Possible copy RE-107")
 	b.look("invoice-paid")
 	ask("RE-104", "not_payable", "Nobody", "requests no payment")
-	ask("RE-105", "held", "Accounts payable", "awaits review", "Same number")
+	ask("RE-105", "released", "Accounts payable", "The new copy is held", "600.00 EUR 1 000.00 EUR")
 	b.look("invoice-held")
 	ask("RE-106", "rejected", "Supplier", "must be corrected")
 	b.look("invoice-invalid")
-	ask("RE-108", "blocked", "Accounts payable", "Differs from its order", "Ordered price")
+	ask("RE-108", "blocked", "Accounts payable", "Differs from its order", "Compare all lines")
 	b.look("invoice-mismatch")
 	ask("RE-107", "blocked", "Accounts payable", "Possible duplicate")
-	if got := b.text("#duplicate thead a, #duplicate [data-status]"); got != "Invoice RE-103 Blocked Paid" {
+	renumbered := b.at()
+	if got := b.text(".compared [data-status], .compared [data-change]"); got != "Paid Blocked Number (differs) RE-103 RE-107" {
 		t.Errorf("the comparison shows %q", got)
 	}
-	b.look("invoice-duplicate")
-	b.fill("#decide-payment", "note", "Paid as RE-103")
-	b.click("#decide-payment [name=note]")
-	act(b, chromedp.KeyEvent("\r")) // must not release it
-	b.follow("#decide-payment [value=reject]")
-	ask("RE-107", "rejected", "Nobody", "Rejected by clerk", "Paid as RE-103", "Blocked from payment")
-	if n := s.count(`select count(*) from audit_entry where action in ('payment.proposed', 'payment.released')`); n != 0 {
-		t.Error("Enter in the note has released the duplicate")
+	b.follow("[data-key=v]")
+	b.sees("BGM+380+RE-103", "BGM+380+RE-107")
+	b.open("/queue?kind=payment")
+	b.onLaptop(func() {
+		cut := eval[[]string](b, `() => [...document.querySelectorAll("#queue tbody :is(th, td)")].filter((c) => c.scrollWidth > c.clientWidth).map((c) => c.innerText)`)
+		if len(cut) > 0 {
+			t.Errorf("the queue truncates %q", cut)
+		}
+	})
+	b.follow(`#queue a[href^="` + renumbered + `"]`)
+	b.sees("Keep the original", "Process as new")
+	b.fill("#decide-payment", "decision", "reject", "reason", "already_processed", "note", "Paid as RE-103")
+	b.looksDecidable("invoice-duplicate", "#decide-payment")
+	b.submit("#decide-payment")
+	b.sees("Invoice RE-107 is rejected", "Invoice RE-108") // above the next item
+	if n := strings.Count(strings.ToLower(b.text("main")), "the price is 28"); n != 1 {
+		t.Errorf("the mismatch is stated %d times:\n%s", n, b.text("main"))
 	}
+	ask("RE-107", "rejected", "Nobody", "Rejected by clerk", "Already processed: Paid as RE-103", "Blocked from payment")
 
 	s.apply(`{kind: Organisation, id: south, name: South Trading Ltd, identifiers: [{qualifier: ZZZ, id: south}]}`)
 	b.follow(`#menu a[href="/invoices"]`)

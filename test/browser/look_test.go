@@ -114,7 +114,7 @@ const faults = `async (judged, strict) => {
 	if (document.querySelector(".shell:not([data-page=account], [data-page=error]) .side:not(:has([aria-current]))")) found.push("no item of the menu is current");
 	if (innerWidth <= 360) {
 		// Headings, tabs and filters are not content. A small phone shows 640 pixels, and a line needs 40 of them.
-		const content = [...document.querySelectorAll("main :is(tbody tr, .card, .empty, .stat, .timeline, .facts, pre, [role=alert], .payment, form[method=post] label)")].find((e) => e.checkVisibility());
+		const content = [...document.querySelectorAll("main :is(tbody tr, .card, .empty, .stat, .timeline, .facts, pre, [role=alert], .state-note, form[method=post] label)")].find((e) => e.checkVisibility());
 		const top = (content ?? document.querySelector("main > :last-child")).getBoundingClientRect().top;
 		if (top > 600) found.push("the content starts below the first screen, at " + Math.round(top) + " px");
 	}
@@ -125,6 +125,30 @@ const faults = `async (judged, strict) => {
 	}
 	return found;
 }`
+
+// onLaptop runs do in a window of 1,360 × 768.
+func (b *browser) onLaptop(do func()) {
+	act(b, chromedp.EmulateViewport(1360, 768))
+	do()
+	act(b, chromedp.EmulateViewport(wide, 900))
+}
+
+// looksDecidable is a strict look at a page whose form has been filled in. On a laptop, the whole form and the first
+// difference must be on the first screen.
+func (b *browser) looksDecidable(name, form string) {
+	b.t.Helper()
+	b.onLaptop(func() {
+		for _, selector := range []string{form + " button", "#comparison [data-change]"} {
+			bottom := eval[float64](b, `(s) => { scrollTo(0, 0); return document.querySelector(s).getBoundingClientRect().bottom }`, selector)
+			if bottom == 0 || bottom > 768 {
+				b.t.Errorf("%s: %s ends at %.0f px", name, selector, bottom)
+			}
+		}
+	})
+	defer func(was bool) { b.strict = was }(b.strict)
+	b.strict = true
+	b.look(name)
+}
 
 // keepsWhole fails if word is not on the page, or is broken over two lines at that width.
 func (b *browser) keepsWhole(word string, width int64) {

@@ -28,9 +28,9 @@ func paymentsTour(t *testing.T) {
 	operator.open("/queue")
 	operator.sees("RE-1", "GB82WEST12345698765432")
 	operator.follow("#start")
-	operator.sees("Blocked from payment", "Call the supplier")
+	operator.sees("Blocked from payment", "Call the supplier", "Previous account of this supplier: DE89370400440532013000 (RE-0)")
 	operator.look("document-blocked")
-	operator.submit("#decide-payment", "note", "The supplier has changed banks")
+	operator.submit("#decide-payment", "decision", "release", "reason", "confirmed_with_partner", "note", "The supplier has changed banks")
 	operator.sees("were confirmed")
 	operator.submit("#decide-payment", "confirmation", "Called their accounts department on the number in our ERP")
 	operator.lacks("Approve the release")
@@ -46,6 +46,7 @@ func paymentsTour(t *testing.T) {
 	if n := released(); n != 2 || approver.at() != "/queue" {
 		t.Errorf("%d invoices are released after the approval, which led to %s", n, approver.at())
 	}
+	approver.sees("Invoice RE-1 is released")
 	approver.open("/payments?status=released")
 	approver.sees("RE-0", "RE-1")
 	if approver.at() != "/invoices?status=released" {

@@ -101,7 +101,6 @@ func queueTour(t *testing.T) {
 	clerk.sees("invoice fraud", "account DE89370400440532013000")
 	clerk.look("drift-account")
 	clerk.submit("#decide", "decision", "replace", "reason", "corrected", "confirmation", "Called the number in our ERP")
-	clerk.submit("#confirm")
 	controller.open("/drift/approvals")
 	controller.look("queue-approvals-account")
 	controller.follow("#excluded tbody a")

@@ -30,7 +30,7 @@ func standingReleasesTour(t *testing.T) {
 	operator.open("/queue")
 	operator.follow("#start")
 	operator.click(`#decide-payment [name="standing"]`)
-	operator.submit("#decide-payment", "note", "The ERP makes no transfer to this vendor")
+	operator.submit("#decide-payment", "decision", "release", "reason", "other", "note", "The ERP makes no transfer to this vendor")
 	sendDebit(2, "released")
 
 	operator.open("/standing-releases")

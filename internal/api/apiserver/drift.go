@@ -240,6 +240,11 @@ func (c *call) showDrift() error {
 	if err := c.checkInterchange(&out); err != nil {
 		return err
 	}
+	if c.recorder() != nil {
+		if err := c.compareVersions(a, k, [32]byte(digest), &out); err != nil {
+			return err
+		}
+	}
 	if out.Approvers, err = c.approvers(a); err != nil {
 		return err
 	}
@@ -285,11 +290,13 @@ func drifted(a *dedup.Alert, k *dedup.Key, d []byte) bool {
 // mayCompare takes the values out for those who may not see them, and notes in
 // the audit log who does.
 func (c *call) mayCompare(a *dedup.Alert, out *api.DriftDetail) error {
-	if out.Comparison == nil {
+	if out.Comparison == nil && len(out.Versions) == 0 {
 		return nil
 	}
 	if !c.who.SeesPayloads() {
-		out.Comparison, out.Withheld = out.Comparison.WithoutValues(), true
+		if out.Withheld = true; out.Comparison != nil {
+			out.Comparison = out.Comparison.WithoutValues()
+		}
 		if out.Note == "" {
 			out.Note = locale.Say("compared.withheld")
 		}

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,10 +58,11 @@ func uncompared(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// storedFacts reads a whole document within the memory budget of the comparison, and returns its facts.
-func (c *call) storedFacts(d *documents.Stored) (*identity.Facts, error) {
+// wholeDocument reads a document with its lines within the memory budget of the comparison. It returns nil if that
+// would take more than limit bytes.
+func (c *call) wholeDocument(d *documents.Stored, limit int64) (*documents.Document, error) {
 	size, err := c.api.Documents.Measure(c.ctx(), d.Partner, []uuid.UUID{d.ID}, true)
-	if err != nil {
+	if err != nil || size.Whole() > limit {
 		return nil, err
 	}
 	if err := c.reserveComparison(size.Whole() / compareFactor); err != nil {
@@ -70,7 +72,7 @@ func (c *call) storedFacts(d *documents.Stored) (*identity.Facts, error) {
 	if err != nil {
 		return nil, err
 	}
-	return identity.Of(&whole.Document), nil
+	return &whole.Document, nil
 }
 
 // originalOfHeld takes the first original of a held document that is known.
@@ -103,11 +105,11 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 		otherFormat := d != nil && documents.FormatOf(d.MessageType) != documents.FormatOf(m.Document.MessageType)
 		byFacts := otherFormat && d.Class != documents.ClassGeneric && (!found || pairs != nil)
 		if byFacts { // the stored document is compared, so the original payload is not needed
-			before, err := c.storedFacts(d)
+			before, err := c.wholeDocument(d, math.MaxInt64)
 			if err != nil {
 				return nil, of, "", err
 			}
-			pairs = append(pairs, identity.Pair{Before: before, After: identity.Of(m.Document),
+			pairs = append(pairs, identity.Pair{Before: identity.Of(before), After: identity.Of(m.Document),
 				Reference: strconv.Itoa(m.Index + 1)})
 		}
 		if d != nil && v == nil && (byFacts || pairs == nil) {

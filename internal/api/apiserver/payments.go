@@ -213,6 +213,9 @@ func (c *call) showPayment() error {
 			"it is not a payable invoice, or payment checks are off or were off when it was received"}
 	}
 	out, err := c.paymentInDetail(statuses[d.ID])
+	if err == nil && c.recorder() != nil {
+		err = c.addPaymentEvidence(d, statuses[d.ID], &out)
+	}
 	if err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (c *call) releaseProposal(id uuid.UUID) (*proposal, error) {
 			if err != nil {
 				return out, paymentProblem(err)
 			}
-			return proposalOutcome{text: locale.Word("payments.done", string(list[0].Status))}, nil
+			return proposalOutcome{text: locale.Say("payments.done."+string(list[0].Status), list[0].Number)}, nil
 		},
 		discard: func(note string) (out proposalOutcome, err error) {
 			entry := accounts.Entry{Action: "payment.declined", Subject: id.String(), Partner: x.Partner}

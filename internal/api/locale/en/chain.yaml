@@ -32,3 +32,4 @@ chain.some_orders: Showing the first {0} orders.
 chain.ordered_price: Ordered price
 chain.invoiced_price: Invoiced price
 chain.per: per {0}
+chain.all_lines: Compare all lines with the order

@@ -41,7 +41,7 @@ drift.suspicions: Why it is held
 drift.earlier_document: "Earlier document:"
 drift.payment_change: Check bank details
 drift.case.old: This interchange is older than the deduplication window, so it may have been processed before.
-drift.held: The new payload has not been processed.
+drift.held: The new copy is held.
 drift.told.refused: The partner received a rejection.
 drift.told.received: The partner received a positive receipt.
 drift.no_next: Nothing else in this list needs you.
@@ -102,7 +102,6 @@ drift.same_documents: The documents themselves are the same in both payloads.
 drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for permission to view payloads.
 drift.cut: The comparison is too long to show in full, so the last part lists only changes to amounts, bank accounts and the payee. To see all changes, download both payloads from the “Raw bytes” view and compare them with “edigw diff”.
 drift.raw_cut: Only the beginning of the payload is shown. Download it to see the rest.
-drift.download: Download ({0})
 drift.not_kept: Not kept.
 
 drift.evidence: Evidence
@@ -151,7 +150,7 @@ drift.assign_other: Assign to someone else
 drift.assign_name: User
 drift.assign: Assign
 
-drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep the original or reject the new payload. If in doubt, ask the partner.
+drift.hint.business: Replace the original only if the change is genuine and you accept it. If in doubt, ask the partner.
 drift.hint.suspect: If it is a duplicate, keep the original. If it is a separate document, process it as new. If it is a genuine new version, replace the original.
 drift.hint.formatting: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.
@@ -170,17 +169,13 @@ drift.decision.assign: Assign the email
 drift.decision.payment_checks: Switch payment checks
 drift.decision.go_live: Go live
 drift.decision.reject: Reject the payload
-drift.means.interchange.keep_original: The new payload is not processed.
-drift.means.interchange.replace: The new payload replaces the original.
-drift.means.interchange.process_as_new: Both payloads are processed. Choose this option if the partner reused the control reference for an unrelated interchange.
-drift.means.interchange.complete: The documents that were missing from the original are added.
-drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
-drift.means.document.keep_original: The new document is not posted.
-drift.means.document.replace: The new document becomes the next revision.
-drift.means.document.process_as_new: Both documents remain in effect.
-drift.means.document.reject_and_notify: The original is kept. The preview shows who is notified.
-drift.means.transport.process: The payload is treated as if it had arrived with a new ID.
-drift.means.transport.reject: The payload is not processed.
+drift.means.keep_original: The new copy is not processed.
+drift.means.replace: The new copy becomes the next version.
+drift.means.process_as_new: Both stay in effect, as separate documents.
+drift.means.complete: Documents that the original lacks are added.
+drift.means.reject_and_notify: The new copy is refused with a notice.
+drift.means.process: The payload is treated as if it had a new ID.
+drift.means.reject: The payload is not processed.
 drift.reason: Reason
 drift.reason_choose: – choose –
 drift.reason.sent_by_mistake: Sent by mistake
@@ -195,6 +190,7 @@ drift.note_optional: Note for colleagues (optional)
 drift.for_all: Apply to all {0} undecided payloads
 drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
+drift.decide: Confirm the decision
 drift.alike: Decide {0} similar drifts together
 drift.will: Effects of this decision
 drift.confirm: Confirm
@@ -239,7 +235,7 @@ drift.needs_approver: Nothing has changed yet. An approver other than {0} has to
 drift.overtaken: Another payload arrived after this decision was proposed. Withdraw the proposal and make a new decision.
 drift.other_payload: The proposal concerns a different payload. Show that payload
 drift.pay_to: The new version names
-drift.confirmation_hint: Required to accept the new version. State whom you spoke to, and on which number.
+drift.confirmation_hint: Required to accept them. State whom you spoke to, and on which number.
 drift.effect.confirmed: The bank details count as confirmed.
 drift.effect.confirmed.payables: The invoice is released for payment if it passes the other checks.
 drift.error.confirmation: Confirm the bank details with the supplier first, and record how you did.
@@ -286,12 +282,13 @@ drift.several.proposed.other: "{0} decisions are awaiting approval."
 drift.several.untold: "These partners are not notified automatically: {0}. Contact them yourself, unless a subscription forwards rejection notices."
 drift.several.left: The drifts below were skipped.
 
-drift.done.decided: "Decided: {0} ({1}: {2})."
-drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
-drift.done.approved: "Approved and applied ({0}: {1})."
+drift.subject: "{0} from {1}"
+drift.done.decided: "Decided: {0} ({1})."
+drift.done.proposed: "Waiting for approval: {0} ({1})."
+drift.done.approved: "Approved and applied ({0})."
 drift.done.next: The next item is shown below.
 drift.done.more: This drift has another payload that needs a decision.
-drift.done.withdrawn: The proposal was withdrawn.
+drift.done.withdrawn: "The proposal was withdrawn ({0})."
 drift.done.assigned: Assigned to {0}.
 drift.done.unassigned: The drift is no longer assigned to anyone.
 drift.done.rule: "{0} drifts from {1} will be accepted automatically from now on."
@@ -319,8 +316,7 @@ drift.refused.which-payload: Select one undecided payload. A decision can apply 
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Go to the next or previous change
-drift.keys.views: Switch to the side-by-side, unified or raw view
-drift.keys.all: Switch between showing all segments and showing only the changes
+drift.keys.tabs: Show the comparison or the segments
+drift.keys.views: Show the segments unified, as raw bytes, or with the unchanged ones
 drift.keys.decide: Choose a decision, then a reason
-drift.keys.confirm: Confirm or change the previewed decision
-drift.keys.on: Go to the next drift, or return to the list
+drift.keys.on: Go to the next item, or return to the queue

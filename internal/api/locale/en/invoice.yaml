@@ -1,15 +1,9 @@
 # An invoice's page, and the names of codes.
 invoice.accepted: "These findings were accepted:"
-invoice.comparison: The invoice that it may repeat
 invoice.copy: Possible copy {0}, received
-invoice.differs: differs
 invoice.erp_number: Number in the ERP
-invoice.line: Line {0}
-invoice.more_lines: Only the first lines are shown.
 invoice.next: Next to act
-invoice.references: References
 invoice.specification: Specification
-invoice.this: This one, {0}
 invoice.version: Same number, received
 timeline.payment.blocked: Blocked from payment
 timeline.payment.declined: Proposed release declined

@@ -11,18 +11,24 @@ timeline.response.withdrawn: No rejection was sent to the supplier
 timeline.response.withheld: The rejection was withheld from the supplier
 payments.approved_by: "Approved by {0}."
 payments.checked: Mark as checked
-payments.confirmation: How did you confirm the payment details?
-payments.confirmation_hint: Required for a release. State whom you spoke to, and on which number.
 payments.confirmed: "Confirmation:"
 payments.decide: Release or reject
-payments.done.blocked: The invoice is still blocked, because another check has failed since you opened it.
-payments.done.rejected: The invoice is rejected.
-payments.done.released: The invoice is released for payment.
+payments.done.blocked: Invoice {0} is still blocked, because another check has failed since you opened it.
+payments.done.pending: Invoice {0} is waiting for its checks.
+payments.done.rejected: Invoice {0} is rejected.
+payments.done.released: Invoice {0} is released for payment.
+payments.effect.released: The invoice is released for payment.
 payments.fraud: Changed bank details are the most common form of invoice fraud. Call the supplier on a number that you already had, not one from this invoice or its email.
 payments.legal_entity: "Legal entity: {0}"
-payments.note: Note
-payments.proposed_by: "{0} proposes to release it. A second person must approve."
-payments.proposed_done: The release awaits approval by a second person.
+payments.means.checked: The ERP has not paid it, or the payment has been dealt with.
+payments.means.copy: This invoice is rejected as a copy, and must not be paid.
+payments.means.reject: It must not be paid.
+payments.means.release: You accept the listed reasons. A risky release needs a second person.
+payments.means.separate: Both are owed, so this invoice is released for payment. That may need a second person.
+payments.means.settled: The money has been recovered, or is not owed.
+payments.previous_accounts.one: "Previous account of this supplier:"
+payments.previous_accounts.other: "Previous accounts of this supplier:"
+payments.proposed_done: The release of invoice {0} awaits approval by a second person.
 payments.reason.ended: Replaced or cancelled
 payments.reason.invoice-rejected: Concerns a rejected invoice
 payments.reason.order-mismatch: Differs from its order

@@ -1,0 +1,195 @@
+package apiserver
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
+)
+
+// summaryFacts returns the facts that identify a document, and those that say how much is paid to whom. They precede
+// the lines, so that no number of changed lines can push them off the page.
+func summaryFacts(d *documents.Document) []fact {
+	essential := func(key string, needs access, value string, details ...string) fact {
+		return fact{label: locale.Say(key), needs: needs, essential: true, main: []string{value}, details: details}
+	}
+	ifChanged := func(key string, needs access, value string) fact {
+		return fact{label: locale.Say(key), needs: needs, main: []string{value}}
+	}
+	total := func(key string, n documents.Number) fact {
+		return fact{label: locale.Say(key), needs: withTotals, details: []string{locale.Amount(n, d.Currency)}}
+	}
+	summary, t := identity.Summarise(d), &d.Totals
+	return []fact{
+		essential("documents.number", identifiersOnly, d.Number),
+		ifChanged("comparison.type", identifiersOnly, cmp.Or(locale.Optional("documents.type."+d.TypeCode), typeName(d))),
+		essential("messages.document.issued", identifiersOnly, d.IssueDate),
+		essential("documents.party.supplier", identifiersOnly, cmp.Or(d.Supplier.Name, d.Supplier.ID)),
+		essential("messages.document.order", identifiersOnly, d.OrderReference),
+		essential("comparison.total", withTotals, locale.Amount(firstStated(t.TaxInclusive, t.Payable), d.Currency)),
+		total("documents.step.tax_exclusive", t.TaxExclusive),
+		total("documents.step.tax_total", t.Tax),
+		total("documents.step.allowances", t.Allowances),
+		total("documents.step.charges", t.Charges),
+		total("documents.step.prepaid", t.Prepaid),
+		ifChanged("documents.step.payable", withTotals, dueUnlessTotal(d)),
+		essential("documents.account", allValues, strings.Join(summary.Accounts(), ", "), banksOf(d)),
+		ifChanged("comparison.payee", allValues, summary.Payee()),
+		{label: locale.Say("messages.document.due"), needs: withTotals, details: []string{d.DueDate}},
+	}
+}
+
+func typeName(d *documents.Document) string {
+	if d.Class == "" {
+		return ""
+	}
+	return joined(" ", locale.Word("messages.class", d.Class), d.TypeCode)
+}
+
+func firstStated(a, b documents.Number) documents.Number {
+	if a.Valid() {
+		return a
+	}
+	return b
+}
+
+// dueUnlessTotal returns the amount due, or "" if it only repeats the total.
+func dueUnlessTotal(d *documents.Document) string {
+	due := locale.Amount(d.Totals.Payable, d.Currency)
+	if due == locale.Amount(firstStated(d.Totals.TaxInclusive, d.Totals.Payable), d.Currency) {
+		return ""
+	}
+	return due
+}
+
+func banksOf(d *documents.Document) string {
+	var banks []string
+	for _, p := range d.Detail.Parties {
+		for _, a := range p.Accounts {
+			banks = append(banks, joined(" ", a.Institution.Value, a.Branch.Value, a.Name, a.Holder))
+		}
+	}
+	return joined(", ", banks...)
+}
+
+// detailFacts returns the other facts outside the lines.
+func detailFacts(d *documents.Document) (facts []fact) {
+	add := func(label string, values ...string) {
+		facts = append(facts, fact{label: label, needs: allValues, details: values})
+	}
+	if d.Class != "" {
+		add(locale.Say("queue.change.function"), locale.Word("comparison.function", d.Revision()))
+	}
+	for _, date := range d.Detail.Dates {
+		if date.Role != "issue" && date.Role != "due" {
+			add(locale.Role("date", date.Role, date.Qualifier), joined(" – ", cmp.Or(date.Value, date.Raw), date.End))
+		}
+	}
+	for _, r := range d.Detail.References {
+		if r.Number != d.OrderReference {
+			add(locale.Say("comparison.reference", cmp.Or(locale.Word("documents.reference", r.Role), r.Qualifier)), r.Number)
+		}
+	}
+	for _, p := range d.Detail.Parties {
+		address := joined(", ", slices.Concat(p.Address, p.Street, []string{joined(" ", p.Postcode, p.City), p.Country})...)
+		add(locale.Say("comparison.party", locale.Role("party", p.Role, p.Qualifier)), p.Name, p.ID.Value, address, p.TaxID)
+	}
+	if terms := d.Detail.Invoice; terms != nil {
+		for _, means := range terms.PaymentMeans {
+			add(locale.Say("documents.means"), locale.Word("documents.means", means))
+		}
+		for _, t := range terms.Terms {
+			add(locale.Say("documents.terms"), percentOf(t.Percent), periodOf(t.Count, t.Period), t.Text)
+		}
+	}
+	if despatch := d.Detail.Despatch; despatch != nil {
+		for _, t := range despatch.Transport {
+			add(locale.Say("documents.party.carrier"), t.Name, t.Carrier.Value, t.Reference, t.Vehicle)
+		}
+		add(locale.Say("documents.weight"), quantityOf(despatch.GrossWeight, despatch.WeightUnit))
+	}
+	for _, t := range d.Detail.Texts {
+		if t.Role != "specification" {
+			add(locale.Say("comparison.text"), t.Text)
+		}
+	}
+	return facts
+}
+
+// lineFact describes the line at position i, or nothing if i is negative.
+func lineFact(d *documents.Document, i int) fact {
+	if i < 0 {
+		return fact{}
+	}
+	l := &d.Lines[i]
+	price, sscc := locale.Amount(l.Price, ""), ""
+	if basis := quantityOf(l.PriceBasis, ""); basis != "" && basis != "1" {
+		price = joined(" / ", price, basis)
+	}
+	if l.Package > 0 && l.Package <= len(d.Packages) {
+		sscc = d.Packages[l.Package-1].SSCC
+	}
+	return fact{
+		label: locale.Say("drift.line", lineNumber(d, i)),
+		item:  cmp.Or(l.Description, l.GTIN, l.SupplierItem, l.BuyerItem),
+		needs: allValues,
+		main:  []string{quantityOf(l.Quantity, l.Unit), labelled("comparison.price", price), locale.Amount(l.NetAmount, d.Currency)},
+		details: []string{l.Description, labelled("documents.gtin", l.GTIN), labelled("documents.supplier_item", l.SupplierItem),
+			labelled("documents.buyer_item", l.BuyerItem), labelled("comparison.tax", percentOf(l.TaxRate)),
+			labelled("comparison.order", joined("/", l.OrderReference, l.OrderLine)), labelled("documents.batch", l.Batch),
+			labelled("documents.best_before", l.BestBefore), labelled("comparison.sscc", sscc)},
+	}
+}
+
+// packageFact lists the packages of d that the other document does not have.
+func packageFact(d, other *documents.Document) fact {
+	describe := func(p documents.Package) string {
+		kind := cmp.Or(locale.Optional("documents.package."+p.Type), p.Type)
+		return joined(" ", joined(" × ", quantityOf(p.Quantity, ""), kind), p.SSCC)
+	}
+	common := map[string]int{}
+	for _, p := range other.Packages {
+		common[describe(p)]++
+	}
+	var own []string
+	for _, p := range d.Packages {
+		text := describe(p)
+		if common[text]--; common[text] < 0 {
+			own = append(own, text)
+		}
+	}
+	return fact{label: locale.Say("messages.document.packages"), needs: allValues, details: []string{joined(", ", own...)}}
+}
+
+// labelled puts a value into a text, or returns "" if there is none.
+func labelled(key, value string) string {
+	if value == "" {
+		return ""
+	}
+	return locale.Say(key, value)
+}
+
+// quantityOf formats a quantity without trailing zeros, so that equal quantities have equal texts.
+func quantityOf(n documents.Number, unit string) string {
+	if !n.Valid() {
+		return ""
+	}
+	if trimmed, fault := model.ParseNumber(n.Decimal().String()); fault == nil {
+		n = trimmed
+	}
+	return locale.Quantity(n, unit)
+}
+
+func percentOf(n documents.Number) string { return labelled("comparison.percent", quantityOf(n, "")) }
+
+func periodOf(count, period string) string {
+	if days, err := strconv.Atoi(count); err == nil && cmp.Or(period, "D") == "D" {
+		return locale.Count("documents.days", days)
+	}
+	return joined(" ", count, locale.Optional("documents.period."+period))
+}

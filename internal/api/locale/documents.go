@@ -1,0 +1,42 @@
+package locale
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/ubl"
+)
+
+// Amount formats an amount with at least two decimal places, as in 1 670.70 EUR. It returns "" if there is no amount.
+func Amount(amount documents.Number, currency string) string {
+	if !amount.Valid() {
+		return ""
+	}
+	d := amount.Decimal()
+	text := d.StringFixed(2)
+	if !d.Equal(d.Round(2)) {
+		text = d.String()
+	}
+	return strings.TrimSpace(Number(text) + "\u00a0" + currency)
+}
+
+// Quantity formats a quantity with the name or symbol of its unit, as in "40 pieces". A rare unit keeps its code.
+func Quantity(n documents.Number, unit string) string {
+	key, form, number := "unit."+ubl.UnitCode(documents.FormatEDIFACT, unit), ".other", ""
+	if n.Valid() {
+		number = Number(n)
+	}
+	if n.Decimal().Abs().String() == "1" {
+		form = ".one"
+	}
+	return strings.TrimSpace(number + " " + cmp.Or(Optional(key), Optional(key+form), unit))
+}
+
+// Role names a party, date, reference or amount by its role or, if it has none, by its qualifier.
+func Role(kind, role, qualifier string) string {
+	if role == "" {
+		return strings.TrimSpace(Say("documents.other."+kind) + " " + qualifier)
+	}
+	return Word("documents."+kind, role)
+}
