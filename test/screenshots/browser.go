@@ -19,8 +19,8 @@ type view struct {
 	width, height int64
 }
 
-// views begins with the view that the README shows.
-var views = []view{{"desktop", "light", 1440, 900}, {"desktop", "dark", 1440, 900}, {"phone", "dark", 390, 844}, {"phone", "light", 390, 844}}
+// views begins with the view that the manual shows.
+var views = []view{{"desktop", "light", 1360, 768}, {"desktop", "dark", 1360, 768}, {"phone", "dark", 390, 844}, {"phone", "light", 390, 844}}
 
 const timeout = time.Minute
 
@@ -69,6 +69,15 @@ func signIn(chromium context.Context, link string) (b browser, closeBrowser func
 }
 
 func (b browser) open(address string) error { return b.load(chromedp.Navigate(address)) }
+
+// choose selects a decision in the page's form.
+func (b browser) choose(decision string) error {
+	ctx, cancel := context.WithTimeout(b.ctx, timeout)
+	defer cancel()
+	script := fmt.Sprintf(`document.querySelector("[name=decision][value=%s]").checked = true`, decision)
+	_, err := chromedp.Run(ctx, chromedp.Evaluate[bool](script))
+	return err
+}
 
 // load runs an action that leads to another page, and waits for that page.
 func (b browser) load(action chromedp.Action[chromedp.Void]) error {

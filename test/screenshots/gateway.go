@@ -14,12 +14,13 @@ import (
 	"strings"
 )
 
-// The sets of data.
-const history, empty = "history", "empty"
+// The sets of data. The set despatch has one changed despatch advice, and no payment checks.
+const history, empty, despatch = "history", "empty", "despatch"
 
 // gateway is a running edigw.
 type gateway struct {
 	url, token string
+	ingress    string
 	dir        string
 	cmd        *exec.Cmd // nil if it was already running
 }
@@ -27,7 +28,7 @@ type gateway struct {
 // startGateway starts a gateway with a temporary data directory and waits until it is ready.
 func startGateway(ctx context.Context, set string) (_ *gateway, err error) {
 	g := &gateway{dir: *running}
-	if set == empty || *running == "" {
+	if set != history || *running == "" {
 		if g.dir, err = os.MkdirTemp("", "edigw-screenshots-"); err != nil {
 			return nil, err
 		}
@@ -35,7 +36,7 @@ func startGateway(ctx context.Context, set string) (_ *gateway, err error) {
 			return nil, errors.Join(err, os.RemoveAll(g.dir))
 		}
 	}
-	var access struct{ URL, Token string }
+	var access struct{ URL, Token, Ingress string }
 	text, err := os.ReadFile(filepath.Join(g.dir, "api.json"))
 	if err == nil {
 		err = json.Unmarshal(text, &access)
@@ -43,7 +44,12 @@ func startGateway(ctx context.Context, set string) (_ *gateway, err error) {
 	if err != nil {
 		return nil, errors.Join(err, g.stop())
 	}
-	g.url, g.token = access.URL, access.Token
+	g.url, g.token, g.ingress = access.URL, access.Token, access.Ingress
+	if set == despatch {
+		if err := g.changeDespatchAdvice(ctx); err != nil {
+			return nil, errors.Join(err, g.stop())
+		}
+	}
 	return g, nil
 }
 
@@ -86,26 +92,31 @@ func (g *gateway) stop() error {
 
 // call sends a request to the API and decodes the response into v.
 func (g *gateway) call(ctx context.Context, method, path, body string, v any) error {
-	r, err := http.NewRequestWithContext(ctx, method, g.url+"/api/v1"+path, strings.NewReader(body))
+	status, text, err := request(ctx, method, g.url+"/api/v1"+path, g.token, "application/json", body)
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Authorization", "Bearer "+g.token)
+	if status >= 300 {
+		return fmt.Errorf("%s %s: status %d: %s", method, path, status, text)
+	}
+	return json.Unmarshal(text, v)
+}
+
+func request(ctx context.Context, method, url, token, contentType, body string) (status int, text []byte, err error) {
+	r, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+	if err != nil {
+		return 0, nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+token)
 	if body != "" {
-		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Content-Type", contentType)
 	}
 	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
-		return err
+		return 0, nil, err
 	}
-	text, err := io.ReadAll(resp.Body)
-	if err := errors.Join(err, resp.Body.Close()); err != nil {
-		return err
-	}
-	if resp.StatusCode >= 300 {
-		return fmt.Errorf("%s %s: %s: %s", method, path, resp.Status, text)
-	}
-	return json.Unmarshal(text, v)
+	text, err = io.ReadAll(resp.Body)
+	return resp.StatusCode, text, errors.Join(err, resp.Body.Close())
 }
 
 // signInLink creates the user admin if necessary, and returns a link that sets their password.

@@ -1,5 +1,6 @@
 // Command screenshots saves the console's main pages as PNG files named PAGE-DATA-DEVICE-THEME.png: with the demo's
-// history and with no data, at desktop and phone size, in both themes. Run it with `make screenshots`.
+// history, with no data and with a changed despatch advice, at desktop and phone size, in both themes.
+// Run it with `make screenshots`.
 package main
 
 import (
@@ -20,10 +21,10 @@ var (
 	program = flag.String("program", "bin/edigw", "the edigw binary")
 	out     = flag.String("out", "bin/screenshots", "directory for the files")
 	only    = flag.String("pages", "", "comma-separated names of the pages to save (default: all)")
-	data    = flag.String("data", "history,empty", "the data to show: history, empty or both")
+	data    = flag.String("data", "history,empty,despatch", "comma-separated sets of data to show")
 	running = flag.String("running", "", "data directory of a running `edigw demo --history` to use, instead of loading the history")
 	whole   = flag.Bool("whole", false, "save the whole length of each page, not only its first screen")
-	images  = flag.String("readme", "", "directory in which to refresh the README's screenshots, such as docs/images")
+	images  = flag.String("readme", "", "directory in which to refresh the screenshots of the README and the manual, such as docs/images")
 )
 
 func main() {
@@ -43,11 +44,8 @@ func run(ctx context.Context) error {
 		return err
 	}
 	sets := strings.Split(*data, ",")
-	if slices.ContainsFunc(sets, func(s string) bool { return s != history && s != empty }) {
-		return fmt.Errorf("-data %q: expected %s, %s or both", *data, history, empty)
-	}
-	if *images != "" && !slices.Contains(sets, history) {
-		return errors.New("-readme needs -data history")
+	if slices.ContainsFunc(sets, func(s string) bool { return s != history && s != empty && s != despatch }) {
+		return fmt.Errorf("-data %q: expected %s, %s or %s", *data, history, empty, despatch)
 	}
 	if err := os.MkdirAll(*out, 0o755); err != nil {
 		return err
@@ -87,7 +85,7 @@ func saveSet(ctx context.Context, set string, selected []page) (err error) {
 		return err
 	}
 	for _, p := range selected {
-		if set == empty && p.find != nil {
+		if !p.inSet(set) {
 			continue
 		}
 		if failure := savePage(b, g, set, p); failure != nil {
@@ -107,14 +105,19 @@ func savePage(b browser, g *gateway, set string, p page) (err error) {
 	if err := b.open(g.url + path); err != nil {
 		return err
 	}
+	if p.choose != "" {
+		if err := b.choose(p.choose); err != nil {
+			return err
+		}
+	}
 	for _, v := range views {
 		file := filepath.Join(*out, fmt.Sprintf("%s-%s-%s-%s.png", p.name, set, v.device, v.theme))
 		if err := b.save(file, v, *whole); err != nil {
 			return err
 		}
 	}
-	if *images != "" && set == history && p.readme != "" {
-		if err := b.save(filepath.Join(*images, p.readme), views[0], false); err != nil {
+	if *images != "" && set != empty && p.readme != "" {
+		if err := b.saveForManual(filepath.Join(*images, p.readme)); err != nil {
 			return err
 		}
 	}

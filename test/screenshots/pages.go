@@ -14,13 +14,18 @@ type page struct {
 	name, path string
 	find       func(context.Context, *gateway) (path string, err error) // for a page about a record of the history
 	readme     string                                                   // the file name of its screenshot in the README or the manual
+	choose     string                                                   // the decision to select
+	set        string                                                   // the only set of data that has it, if that is not the history
 }
 
 var pages = []page{
 	{name: "overview", path: "/", readme: "overview.png"},
 	{name: "queue", path: "/queue", readme: "queue.png"},
-	{name: "blocked", find: lastOf("/payments?status=blocked", "/documents/%s", "document_id"), readme: "blocked-invoice.png"},
-	{name: "drift", find: lastOf("/drift?state=open&partner=juniper-flats", "/drift/%s", "alert_id"), readme: "drift-review.png"},
+	{name: "blocked", find: blockedFor("order-mismatch"), readme: "blocked-invoice.png"},
+	{name: "duplicate", find: blockedFor("possible-duplicate"), choose: "reject", readme: "renumbered-invoice.png"},
+	{name: "drift", find: lastOf("/drift?state=open&partner=juniper-flats", "/drift/%s", "alert_id"), choose: "replace", readme: "drift-review.png"},
+	{name: "despatch", set: despatch, find: lastOf("/documents", "/documents/%s", "document_id"), choose: "replace", readme: "drift-despatch.png"},
+	{name: "segments", set: despatch, find: lastOf("/documents", "/documents/%s?view=side", "document_id"), readme: "drift-segments.png"},
 	{name: "batch", path: "/queue/approvals"},
 	{name: "messages", path: "/messages"},
 	{name: "message", find: lastOf("/documents?partner=muster-kaffee&class=invoice&limit=12", "/messages/%s/%s", "partner", "message_id")},
@@ -85,4 +90,17 @@ func lastOf(request, format string, fields ...string) func(context.Context, *gat
 		}
 		return fmt.Sprintf(format, values...), nil
 	}
+}
+
+// blockedFor finds the page of an invoice that is blocked for a reason.
+func blockedFor(reason string) func(context.Context, *gateway) (string, error) {
+	return lastOf("/payments?status=blocked&reason="+reason, "/documents/%s", "document_id")
+}
+
+// inSet reports whether the page is saved for a set of data.
+func (p page) inSet(set string) bool {
+	if p.set != "" {
+		return p.set == set
+	}
+	return set == history || set == empty && p.find == nil
 }
