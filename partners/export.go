@@ -10,7 +10,7 @@ import (
 )
 
 // Write returns specs as YAML, with one document for each spec. It writes every key, so that a later version with
-// different defaults reads the same specs.
+// different defaults reads the same specs. The deprecated hand_over is written only if it is in use.
 func Write(specs []Spec) ([]byte, error) {
 	var out bytes.Buffer
 	for i, s := range specs {
@@ -33,6 +33,9 @@ func Write(specs []Spec) ([]byte, error) {
 			guides, p.Guides = guidesYAML(p.Guides), nil
 			if s.inheritsFourEyes() {
 				p.FourEyes = "" // omitted
+			}
+			if p.HandOver == "none" {
+				p.HandOver = "" // omitted
 			}
 			document = struct {
 				Kind        string `yaml:"kind"`

@@ -397,3 +397,16 @@ func leaves(v any) map[string]any {
 	walk("", reflect.ValueOf(v))
 	return all
 }
+
+func TestWriteHasHandOverOnlyIfItIsInUse(t *testing.T) {
+	for value, written := range map[string]bool{"none": false, "folder": true} {
+		text, err := partners.Write(specs(t, "p.yaml", "{kind: Partner, id: acme, organisation: north, hand_over: "+value+"}\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		read := specs(t, "p.yaml", string(text))[0].Partner.HandOver
+		if read != value || strings.Contains(string(text), "hand_over") != written {
+			t.Errorf("%s is read back as %q from:\n%s", value, read, text)
+		}
+	}
+}

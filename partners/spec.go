@@ -109,7 +109,7 @@ type PartnerSpec struct {
 	AcknowledgeURL    string      `yaml:"acknowledge_url" json:"acknowledge_url"`       // for acknowledge_by: webhook; otherwise "none"
 	AcknowledgeSecret string      `yaml:"acknowledge_secret" json:"acknowledge_secret"` // name of the signing secret; "none" means unsigned
 	AdviseBy          string      `yaml:"advise_by" json:"advise_by"`
-	HandOver          string      `yaml:"hand_over" json:"hand_over"`
+	HandOver          string      `yaml:"hand_over,omitempty" json:"hand_over"`
 	Silence           Silence     `yaml:"silence" json:"silence"`
 	Reading           ReadingSpec `yaml:"reading" json:"reading"`
 
