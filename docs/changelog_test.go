@@ -47,3 +47,13 @@ func TestChangelogBeginsWithTheProgramsVersion(t *testing.T) {
 		t.Errorf("the first section of docs/changelog.md is %q, want %q", got, want)
 	}
 }
+
+func TestHelmChartHasTheProgramsVersion(t *testing.T) {
+	t.Parallel()
+	// Helm requires three parts in the chart's own version.
+	semVer := regexp.MustCompile(`^\d+\.\d+`).ReplaceAllString(version.Number, "${0}.0")
+	want := "\nversion: " + semVer + "\nappVersion: \"" + version.Number + "\"\n"
+	if !strings.Contains(readFile(t, "deploy/helm/edigw/Chart.yaml"), want) {
+		t.Errorf("deploy/helm/edigw/Chart.yaml lacks%s", want)
+	}
+}
