@@ -21,7 +21,7 @@ func (f Filter) Plain() bool {
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)
-	q.If(!f.ReceivedFrom.IsZero(), arrival+` >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
+	q.If(!f.ReceivedFrom.IsZero(), f.startColumn()+` >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
 	q.If(!f.ReceivedTo.IsZero(), arrival+` < ?`, f.ReceivedTo)
 	q.If(!f.ReceivedTo.IsZero(), `d.document_id <= `+endOfPeriod, f.periodArgs()...)
 	q.If(before != uuid.Nil, `d.document_id < ?`, before)

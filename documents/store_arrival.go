@@ -3,6 +3,7 @@ package documents
 import (
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
@@ -20,6 +21,22 @@ func (s *Stored) PostedAt() time.Time {
 		return s.ReceivedAt
 	}
 	return s.PostedLater
+}
+
+// QueueArrivedAt records the arrival of a document that an earlier release posted from storage. It keeps a time that is
+// already recorded.
+func QueueArrivedAt(b *pgx.Batch, ref Ref, at time.Time) {
+	b.Queue(`update document set arrived_at = $3 where partner_id = $1 and document_id = $2 and arrived_at is null`,
+		ref.Partner, ref.ID, at)
+}
+
+// startColumn returns the time that ReceivedFrom is compared with. A period has the documents that arrived in it. A
+// range without an end is a poll for new documents, which must also find those that were posted late.
+func (f *Filter) startColumn() string {
+	if f.ReceivedTo.IsZero() {
+		return `d.received_at`
+	}
+	return arrival
 }
 
 // endOfPeriod is an upper bound, inclusive, of the IDs of the documents that arrived in a period. Its parameters are those of

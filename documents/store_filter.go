@@ -27,6 +27,7 @@ type Filter struct {
 	Batch          string // a batch or lot number, on any line or package or in the header
 
 	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.
+	// Without ReceivedTo, a document that arrived earlier also matches if it was posted at or after ReceivedFrom.
 	ReceivedFrom, ReceivedTo time.Time
 
 	// IssueFrom and IssueTo are inclusive dates, CCYY-MM-DD. They are indexed, and so they also limit the scan.
@@ -200,7 +201,7 @@ func (f *Filter) conditions() *conditions {
 		c.where = append(c.where, "d.document_id in (select document_id from "+source+")")
 	}
 	if !f.ReceivedFrom.IsZero() {
-		c.add(arrival+" >= ?", f.ReceivedFrom)
+		c.add(f.startColumn()+" >= ?", f.ReceivedFrom)
 	}
 	if !f.ReceivedTo.IsZero() {
 		c.add(arrival+" < ?", f.ReceivedTo)

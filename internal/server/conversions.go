@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/arrivals"
 	"github.com/edigw/edigw/internal/projection/conversion"
 	"github.com/edigw/edigw/internal/projection/indexes"
 )
@@ -14,5 +15,8 @@ func (s *Server) conversions() []projection.Projection {
 	return list.Projections(append(s.payables.Conversions(),
 		conversion.Conversion{Projection: projection.Projection{
 			Name: indexes.ShipmentsJob, Interval: 5 * time.Second, Pass: s.indexer().Shipments}},
+		conversion.Conversion{Projection: projection.Projection{
+			Name: arrivals.Job, Interval: 10 * time.Second, Timeout: 2 * time.Minute,
+			Pass: (&arrivals.Backfill{Pool: s.database.Pool}).Pass}},
 	)...)
 }

@@ -61,7 +61,8 @@ var faultCases = map[string]faultCase{
 	"erp_books":     {perUnit: true},
 	"erp_health":    {perUnit: true},
 
-	"recovery": {undivided: true},
+	"recovery":      {undivided: true},
+	"arrival_times": {undivided: true},
 
 	"matching":    {testedBy: "payables/payment/scenarios/setaside_test.go TestMatchingSetsAFailingInvoiceAside"},
 	"responses":   {testedBy: "payables/respond/scenarios/setaside_test.go TestAFailingResponseIsSetAside"},

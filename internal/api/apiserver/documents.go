@@ -114,7 +114,8 @@ var documentConditions = []Parameter{
 	{"buyer", Text, nil, "Filter by buyer ID or by part of the buyer name (case-insensitive)"},
 	{"issue_from", Day, nil, "Return only documents issued on or after this date"},
 	{"issue_to", Day, nil, "Return only documents issued on or before this date"},
-	{"received_from", Time, nil, "Return only documents received at or after this time"},
+	{"received_from", Time, nil, "Return only documents received at or after this time. Without received_to, earlier " +
+		"documents that were posted since then are returned too"},
 	{"received_to", Time, nil, "Return only documents received before this time"},
 	{"currency", Text, nil, ""},
 	{"amount_from", Decimal, nil, "Return only documents whose amount due is at least this value. For documents " +
