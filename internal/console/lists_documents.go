@@ -59,16 +59,23 @@ func (v *visit) showDocuments(target string) (err error) {
 var contentFilters = []string{"q", "number_prefix", "order_reference", "sscc", "batch", "issue_from", "issue_to"}
 
 // currentVersions removes the replaced versions and the cancellation messages, because another row stands for their document.
-// In a search by content, that row may not match, so they stay unless the page has it.
+// In a search by content, that row may not match, so they stay unless the page has it. A version with an open drift stays
+// unless a live document on the page leads to that drift.
 func currentVersions(page []api.DocumentItem, byContent bool) []api.DocumentItem {
-	listed, cancellers := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
+	listed, cancellers, liveAlerts := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
 	for _, d := range page {
 		listed[d.ID] = true
+		if d.Live && d.OpenAlert != nil {
+			liveAlerts[*d.OpenAlert] = true
+		}
 		if d.CancelledBy != nil && *d.CancelledBy != d.ID {
 			cancellers[*d.CancelledBy] = true
 		}
 	}
 	return slices.DeleteFunc(page, func(d api.DocumentItem) bool {
+		if d.OpenAlert != nil && !liveAlerts[*d.OpenAlert] {
+			return false
+		}
 		if d.SupersededBy != nil {
 			return !byContent || listed[*d.SupersededBy]
 		}

@@ -73,7 +73,7 @@ type Invoice struct {
 
 	Key          *uuid.UUID // the document key; nil if it has no document
 	Alert        *uuid.UUID // the review of an invoice without a document
-	Copy         bool       // it has no document, and a live invoice has its supplier and number
+	Copy         bool       // it has no document, and corrects a live invoice or has its supplier and number
 	Detail       string     // the text of its cause, or the note of its rejection
 	VendorNumber string
 	ERPNumber    string

@@ -141,6 +141,9 @@ func (s Store) readUnposted(ctx context.Context, q *columns.Search, rows string)
 		if i.Alert == nil {
 			i.versionOf = uuid.Nil
 		}
+		if i.versionOf != uuid.Nil && !slices.Contains(i.originals, i.versionOf) { // a correction under a new number
+			i.originals = append(i.originals, i.versionOf)
+		}
 		i.ReceivedAt = journal.TimeOf(i.ID)
 		f.Test = i.Test
 		i.Verdict = Derive(*f)

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +15,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/projection/arrivals"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/journal"
 )
@@ -92,6 +90,7 @@ func TestCorrectingABookedInvoiceTakesOneDecisionAndTheReversal(t *testing.T) {
 			for _, list := range []string{"/invoices", "/invoices?status=held", "/invoices?status=booked", "/documents"} {
 				s.expectRows(list, original.String()+" Change awaits review")
 			}
+			s.expectTotals("held 1=0, booked 1=100")
 
 			s.review(c.number, "replace")
 			s.HandOver()
@@ -194,9 +193,10 @@ func TestADocumentThatIsPostedLaterKeepsItsArrivalDate(t *testing.T) {
 			t.Errorf("%s: the period has %d invoices, want all 4", when, len(exported))
 		}
 		period := "received_from=" + from.Format(time.RFC3339) + "&received_to=" + to.Format(time.RFC3339)
+		poll := "received_from=" + to.Format(time.RFC3339)
 		for query, want := range map[string]int{
 			period: 7, period + "&live=true": 5, period + "&class=despatch&live=true": 1, period + "&issue_from=2000-01-01": 7,
-			"received_from=" + to.Format(time.RFC3339): 0,
+			poll: 4, poll + "&live=true": 4, poll + "&received_to=" + time.Now().UTC().Add(time.Hour).Format(time.RFC3339): 0,
 		} {
 			var page api.Page[api.DocumentItem]
 			if s.Get(accounts.Viewer, "/documents?"+query, &page); len(page.Items) != want {
@@ -213,14 +213,22 @@ func TestADocumentThatIsPostedLaterKeepsItsArrivalDate(t *testing.T) {
 		t.Errorf("%s documents have today as their time of posting, want 4", n)
 	}
 
-	migration, err := os.ReadFile(testkit.Root(t, "migrations/00275_arrival.sql"))
-	s.check(err)
-	updates := regexp.MustCompile(`(?ms)^update .*?;$`).FindAllString(string(migration), -1)
-	for when, statements := range map[string][]string{"after an upgrade": updates, "from the alerts alone": updates[1:]} {
+	upgrade := func() {
 		s.MustExec(`update document set arrived_at = null`)
-		s.MustExec(strings.Join(statements, "\n"))
-		check(when)
+		backfill := &arrivals.Backfill{Pool: s.Pool, PageSize: 1}
+		for more := true; more; {
+			var err error
+			more, err = backfill.Pass(t.Context())
+			s.check(err)
+		}
 	}
+	upgrade()
+	check("after an upgrade")
+	for _, table := range []string{"inbox", "variant"} { // as if the keys had been purged and used again
+		s.MustExec(`update ` + table + ` set delivery_id = '` + uuid.Max.String() + `'`)
+	}
+	upgrade()
+	check("from the alerts alone")
 
 	s.Assess()
 	var payments api.Page[api.Payment]
@@ -233,4 +241,15 @@ func TestADocumentThatIsPostedLaterKeepsItsArrivalDate(t *testing.T) {
 	if len(payments.Items) < 4 {
 		t.Errorf("%d payment statuses, want at least 4", len(payments.Items))
 	}
+}
+
+func TestADriftOfAReplacedVersionStaysInTheList(t *testing.T) {
+	s := newSite(t)
+	s.receive(invoice{number: "A-1", total: 10})
+	changed := s.text(invoice{number: "A-1", total: 11})
+	s.receive(invoice{number: "A-1", total: 12, function: "5"})
+	s.Receive("acme", "", changed)
+	current := s.One(`select document_id::text from document where superseded_by is null`)
+	replaced := s.One(`select document_id::text from document where superseded_by is not null`)
+	s.expectRows("/documents", current+" 2 versions", replaced+" Change awaits review")
 }
