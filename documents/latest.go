@@ -21,9 +21,10 @@ func (f Filter) Plain() bool {
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)
-	q.If(!f.ReceivedFrom.IsZero(), f.startColumn()+` >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
-	q.If(!f.ReceivedTo.IsZero(), arrival+` < ?`, f.ReceivedTo)
-	q.If(!f.ReceivedTo.IsZero(), `d.document_id <= `+endOfPeriod, f.periodArgs()...)
+	q.If(!f.ReceivedFrom.IsZero(), f.rangeColumn()+` >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
+	q.If(!f.ReceivedTo.IsZero(), f.rangeColumn()+` < ?`, f.ReceivedTo)
+	last, args := f.lastID()
+	q.If(!f.ReceivedTo.IsZero(), `d.document_id <= `+last, args...)
 	q.If(before != uuid.Nil, `d.document_id < ?`, before)
 	sql := `select ` + listedColumns + ` from document d` + q.Where() + q.Bind(order+` limit ?`, most)
 	list, err := columns.Page(ctx, s.Pool, sql, q.Args, scanListed)

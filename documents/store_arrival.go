@@ -30,23 +30,24 @@ func QueueArrivedAt(b *pgx.Batch, ref Ref, at time.Time) {
 		ref.Partner, ref.ID, at)
 }
 
-// startColumn returns the time that ReceivedFrom is compared with. A period has the documents that arrived in it. A
-// range without an end is a poll for new documents, which must also find those that were posted late.
-func (f *Filter) startColumn() string {
-	if f.ReceivedTo.IsZero() {
-		return `d.received_at`
+// rangeColumn returns the time that ReceivedFrom and ReceivedTo are compared with.
+func (f *Filter) rangeColumn() string {
+	if f.ByArrival {
+		return arrival
 	}
-	return arrival
+	return `d.received_at`
 }
 
-// endOfPeriod is an upper bound, inclusive, of the IDs of the documents that arrived in a period. Its parameters are those of
-// Filter.periodArgs. The subquery reads the index document_posted_late; idSlack covers every other document.
-const endOfPeriod = `greatest(?::uuid, (select document_id from (select document_id from document
+// lastID returns the expression, and its parameters, for an inclusive upper bound of the IDs before ReceivedTo. The subquery
+// reads the index document_posted_late; idSlack covers every other document.
+func (f *Filter) lastID() (expression string, args []any) {
+	id := idAt(f.ReceivedTo.Add(idSlack))
+	if !f.ByArrival {
+		return `?`, []any{id}
+	}
+	return `greatest(?::uuid, (select document_id from (select document_id from document
   where received_at - arrived_at > interval '12 hours' and arrived_at >= ? and arrived_at < ? offset 0) as late
-  order by 1 desc limit 1))`
-
-func (f *Filter) periodArgs() []any {
-	return []any{idAt(f.ReceivedTo.Add(idSlack)), f.ReceivedFrom, f.ReceivedTo}
+  order by 1 desc limit 1))`, []any{id, f.ReceivedFrom, f.ReceivedTo}
 }
 
 // orZeroTime scans a time that may be null.

@@ -27,8 +27,10 @@ type Filter struct {
 	Batch          string // a batch or lot number, on any line or package or in the header
 
 	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.
-	// Without ReceivedTo, a document that arrived earlier also matches if it was posted at or after ReceivedFrom.
+	// It applies to Stored.PostedAt, so that a period does not gain documents after its end. With ByArrival, it applies to
+	// Stored.ReceivedAt.
 	ReceivedFrom, ReceivedTo time.Time
+	ByArrival                bool
 
 	// IssueFrom and IssueTo are inclusive dates, CCYY-MM-DD. They are indexed, and so they also limit the scan.
 	IssueFrom, IssueTo string
@@ -123,7 +125,7 @@ func (f *Filter) ofAnOrder() bool {
 
 // sifts reports whether there are conditions but those of the key.
 func (f *Filter) sifts() bool {
-	return *f != Filter{Partner: f.Partner, ReceivedFrom: f.ReceivedFrom, ReceivedTo: f.ReceivedTo,
+	return *f != Filter{Partner: f.Partner, ReceivedFrom: f.ReceivedFrom, ReceivedTo: f.ReceivedTo, ByArrival: f.ByArrival,
 		After: f.After, Limit: f.Limit, Look: f.Look, known: f.known, first: f.first, last: f.last}
 }
 
@@ -159,7 +161,8 @@ func (f *Filter) window() *conditions {
 		c.add("d.document_id >= ?", idAt(f.ReceivedFrom.Add(-idSlack)))
 	}
 	if !f.ReceivedTo.IsZero() {
-		c.add("d.document_id <= "+endOfPeriod, f.periodArgs()...)
+		last, args := f.lastID()
+		c.add("d.document_id <= "+last, args...)
 	}
 	return c
 }
@@ -201,10 +204,10 @@ func (f *Filter) conditions() *conditions {
 		c.where = append(c.where, "d.document_id in (select document_id from "+source+")")
 	}
 	if !f.ReceivedFrom.IsZero() {
-		c.add(f.startColumn()+" >= ?", f.ReceivedFrom)
+		c.add(f.rangeColumn()+" >= ?", f.ReceivedFrom)
 	}
 	if !f.ReceivedTo.IsZero() {
-		c.add(arrival+" < ?", f.ReceivedTo)
+		c.add(f.rangeColumn()+" < ?", f.ReceivedTo)
 	}
 	if f.Class != "" {
 		c.add("d.class = ?", f.Class)

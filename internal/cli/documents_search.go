@@ -18,8 +18,9 @@ type documentSearch struct {
 	Batch          string `placeholder:"NUMBER" help:"Filter by the batch or lot number of any line or package."`
 	Class          string `placeholder:"WORD" help:"Filter by document class, such as invoice, despatch or order."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
-	ReceivedFrom   string `placeholder:"TIME" help:"Select documents received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
-	ReceivedTo     string `placeholder:"TIME" help:"Select documents received up to this UTC date (inclusive) or time (exclusive)."`
+	ReceivedFrom   string `placeholder:"TIME" help:"Select documents posted on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
+	ReceivedTo     string `placeholder:"TIME" help:"Select documents posted up to this UTC date (inclusive) or time (exclusive)."`
+	ByArrival      bool   `help:"Apply these two limits to the time of arrival, so that a correction counts for the day on which it arrived."`
 	IssueFrom      string `placeholder:"DAY" help:"Select documents issued on or after this date."`
 	IssueTo        string `placeholder:"DAY" help:"Select documents issued on or before this date."`
 	TypeCode       string `placeholder:"CODE" help:"Filter by UNTDID 1001 type code, such as 380 or 381."`
@@ -41,6 +42,10 @@ func (s documentSearch) conditions() (pairs []string, err error) {
 	if s.Live {
 		live = "true"
 	}
+	byArrival := ""
+	if s.ByArrival {
+		byArrival = "true"
+	}
 	from, err := parseDateOrTime("--received-from", s.ReceivedFrom, 0)
 	if err != nil {
 		return nil, err
@@ -51,7 +56,7 @@ func (s documentSearch) conditions() (pairs []string, err error) {
 	}
 	return []string{"partner", s.Partner, "number", s.Number, "number_prefix", s.NumberPrefix, "message_id", s.MessageID,
 		"order_reference", s.OrderReference, "sscc", s.SSCC, "batch", s.Batch, "class", s.Class, "live", live,
-		"received_from", from, "received_to", to,
+		"received_from", from, "received_to", to, "by_arrival", byArrival,
 		"issue_from", s.IssueFrom, "issue_to", s.IssueTo, "type_code", s.TypeCode, "supplier", s.Supplier, "buyer", s.Buyer,
 		"line_order", s.LineOrder, "item", s.Item, "currency", s.Currency, "amount_from", s.AmountFrom, "amount_to", s.AmountTo,
 		"state", s.State, "report", s.Report, "finding", s.Finding}, nil

@@ -114,9 +114,10 @@ var documentConditions = []Parameter{
 	{"buyer", Text, nil, "Filter by buyer ID or by part of the buyer name (case-insensitive)"},
 	{"issue_from", Day, nil, "Return only documents issued on or after this date"},
 	{"issue_to", Day, nil, "Return only documents issued on or before this date"},
-	{"received_from", Time, nil, "Return only documents received at or after this time. Without received_to, earlier " +
-		"documents that were posted since then are returned too"},
-	{"received_to", Time, nil, "Return only documents received before this time"},
+	{"received_from", Time, nil, "Return only documents that were posted at or after this time"},
+	{"received_to", Time, nil, "Return only documents that were posted before this time"},
+	{"by_arrival", Text, []string{"true"}, "Apply received_from and received_to to the time of arrival, which is earlier " +
+		"if a review, a replay or deferred processing posted the document"},
 	{"currency", Text, nil, ""},
 	{"amount_from", Decimal, nil, "Return only documents whose amount due is at least this value. For documents " +
 		"without an amount due, the total including tax is used"},
@@ -145,7 +146,7 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 		Class: c.text["class"], Live: c.text["live"] != "", TypeCode: c.text["type_code"], IssueFrom: c.text["issue_from"], IssueTo: c.text["issue_to"],
 		Supplier: c.text["supplier"], Buyer: c.text["buyer"], LineOrder: c.text["line_order"], Item: c.text["item"], Currency: c.text["currency"],
 		State: documents.State(c.text["state"]), Report: c.text["report"], Finding: c.text["finding"],
-		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"] != "",
+		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"] != "", ByArrival: c.text["by_arrival"] != "",
 	}
 	for name, into := range map[string]*documents.Number{"amount_from": &f.AmountFrom, "amount_to": &f.AmountTo} {
 		if v := c.text[name]; v != "" {

@@ -192,11 +192,13 @@ func TestADocumentThatIsPostedLaterKeepsItsArrivalDate(t *testing.T) {
 		if len(exported) != 4 || len(s.list("period=7d")) != 0 {
 			t.Errorf("%s: the period has %d invoices, want all 4", when, len(exported))
 		}
-		period := "received_from=" + from.Format(time.RFC3339) + "&received_to=" + to.Format(time.RFC3339)
+		posted := "received_from=" + from.Format(time.RFC3339) + "&received_to=" + to.Format(time.RFC3339)
+		period := posted + "&by_arrival=true"
 		poll := "received_from=" + to.Format(time.RFC3339)
 		for query, want := range map[string]int{
 			period: 7, period + "&live=true": 5, period + "&class=despatch&live=true": 1, period + "&issue_from=2000-01-01": 7,
-			poll: 4, poll + "&live=true": 4, poll + "&received_to=" + time.Now().UTC().Add(time.Hour).Format(time.RFC3339): 0,
+			poll: 4, poll + "&live=true": 4, poll + "&received_to=" + time.Now().UTC().Add(time.Hour).Format(time.RFC3339): 4,
+			posted: 3, poll + "&by_arrival=true": 0,
 		} {
 			var page api.Page[api.DocumentItem]
 			if s.Get(accounts.Viewer, "/documents?"+query, &page); len(page.Items) != want {
