@@ -27,6 +27,13 @@
     navigator.clipboard?.writeText(source.textContent).then(() => (button.textContent = button.dataset.copy), () => {});
   });
 
+  // A click on a row of the queue or of a list of records follows the row's link, unless it ends a text selection.
+  document.addEventListener("click", (event) => {
+    const modified = event.ctrlKey || event.metaKey || event.shiftKey;
+    if (modified || event.target.closest("a, button, input, .pick") || !getSelection().isCollapsed) return;
+    event.target.closest(":is(#queue, .record-list) tr[data-row]")?.querySelector("th > a")?.click();
+  });
+
   document.addEventListener("change", ({ target }) => {
     if (target.id !== "select-all") return;
     for (const box of all("tbody .pick input", target.closest("table"))) box.checked = target.checked;
