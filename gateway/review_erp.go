@@ -38,10 +38,11 @@ func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
 			x.pl.toReverse[id] = true
 			return
 		}
-		remedy := "to allow this decision, reverse the document in the ERP system and report it as refused"
+		report := fmt.Sprintf("run `edigw documents report %s refused` unless the ERP reports the reversal", id)
+		remedy := "to allow this decision, reverse the document in the ERP, and then " + report
 		if payable[id] {
 			remedy = "keep the original and ask the supplier to credit or invoice the difference, or else undo the " +
-				"payment and the entry in the ERP system and report the document as refused"
+				"payment and the entry in the ERP, and then " + report
 		}
 		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: %s",
 			number, r.Is, r.By, r.At.UTC().Format(time.DateOnly), remedy))

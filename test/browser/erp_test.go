@@ -128,7 +128,7 @@ func (s *site) correctsBookedInvoice(operator, approver *browser, body string) {
 		time.Now().Format("060102:1504"), body, strings.Count(body, "'")+1), http.StatusCreated)
 	operator.open(page)
 	operator.sees("Total (differs) 25.00 EUR 30.00 EUR")
-	operator.lacks("report it as refused")
+	operator.lacks("edigw documents report")
 	operator.open("/queue?kind=drift")
 	operator.follow("#start")
 	operator.fill("#decide", "decision", "replace", "reason", "corrected")
