@@ -150,7 +150,7 @@ drift.assign_other: Assign to someone else
 drift.assign_name: User
 drift.assign: Assign
 
-drift.hint.business: Replace the original only if the change is genuine and you accept it. If in doubt, ask the partner.
+drift.hint.business: Keep the original unless the change is genuine and you accept it. If in doubt, ask the partner.
 drift.hint.suspect: If it is a duplicate, keep the original. If it is a separate document, process it as new. If it is a genuine new version, replace the original.
 drift.hint.formatting: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.

@@ -75,7 +75,7 @@ lists.erp_means.retrying: Delivery is failing, and is retried.
 lists.erp_means.paused: The subscription is paused.
 lists.erp_means.failed: Delivery failed, and is no longer retried.
 lists.erp_means.not_sent: The document was withheld or is older than its destination, or its event was dismissed.
-lists.erp_means.no_destination: No subscription takes this document. It can be fetched through the API.
+lists.erp_means.no_destination: No subscription takes this document. It can be read from the feed and the API.
 lists.erp_means.unknown: The result was not recorded, or has been purged.
 
 timeline.title: Timeline
@@ -84,10 +84,10 @@ timeline.retry: Retry over {0}
 timeline.duplicate: Duplicate over {0}
 timeline.not_posted: Not processed again
 timeline.stored: Stored
-timeline.revision: Stored as revision {0}
-timeline.replaced: Replaced by a later revision
+timeline.revision: Stored as version {0}
+timeline.replaced: Replaced by a later version
 timeline.cancelled: Cancelled
-timeline.suspected: Suspected duplicate found
+timeline.suspected: Conflicts with an earlier document
 timeline.proposed: "Proposed: {0}"
 timeline.decided: "Decided: {0}"
 timeline.approved: "{0}, approved by {1}"

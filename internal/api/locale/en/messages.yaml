@@ -200,9 +200,9 @@ messages.document.state.replaced: Replaced
 messages.document.state.cancelled: Cancelled
 messages.document.state.cancellation: Cancellation
 messages.document.test: Test
-messages.document.superseded: A later revision has replaced this document.
+messages.document.superseded: A later version has replaced this document.
 messages.document.cancelled: This document was cancelled.
-messages.document.revision: Revision
+messages.document.revision: Version
 messages.document.kept: Kept until
 messages.document.issued: Issue date
 messages.document.due: Due date

@@ -142,7 +142,7 @@ approvals.selected.other: "{0} proposals selected"
 approvals.total: Total difference
 approvals.change: Change and proposed decision
 approvals.releases: To be released for payment
-approvals.own_review: New bank details, emails and requests to go live are not selected. Open each and check it first.
+approvals.own_review: New bank details, emails, and requests to go live or to switch payment checks are not preselected. Check each one, tick it, and choose Update the total.
 approvals.excluded.one: 1 proposal is left out.
 approvals.excluded.other: "{0} proposals are left out."
 approvals.action.release: Approve the release

@@ -81,7 +81,7 @@ status.erp.transport: Delivery to destinations is shown on the page of each inte
 status.erp.test: Test documents are not delivered.
 status.erp.no_documents: No document has been posted.
 status.erp.purged: The events of these documents have been purged.
-status.erp.no_destination: No subscription takes this partner's documents. They can still be fetched through the API.
+status.erp.no_destination: No subscription takes this partner's documents. They can still be read from the feed and the API.
 status.erp.partial: Only the first {0} documents were checked.
 status.erp.remedy.retrying: Fix the destination or its address. The gateway retries automatically.
 status.erp.remedy.paused: Resume the subscription to deliver the documents.
