@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -129,8 +130,8 @@ func (a *app) documentID(at connection, partner, arg string, isCurrent versionTe
 				return nil, err
 			}
 			found = append(found, match{id: d.ID.String(), partner: d.Partner, current: current,
-				series: d.Class + " " + strings.ToLower(d.Supplier.Name),
-				details: joinDetails(d.Type, d.Supplier.Name, amountIn(d.Amount, d.Currency), documentState(d),
+				series: joinDetails(d.Class, d.Supplier.ID, strings.ToLower(d.Supplier.Name)),
+				details: joinDetails(d.Type, cmp.Or(d.Supplier.Name, d.Supplier.ID), amountIn(d.Amount, d.Currency), documentState(d),
 					"received "+formatTimestamp(d.Received))})
 		}
 		return found, nil

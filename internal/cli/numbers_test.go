@@ -52,6 +52,7 @@ func TestANumberSelectsOneRecordOrNone(t *testing.T) {
 		"its chain":                    {"documents chain N-1", documents(replaced, live), secondID, 0},
 		"not a longer number":          {"documents show N-1", documents(other, other), "", exitFailed},
 		"not another partner's":        {"documents show N-1", documents(ofBolt(replaced), live), "", exitUsage},
+		"not another supplier's":       {"documents show N-1", documents(replaced+`, "supplier": {"id": "7"}`, live), "", exitUsage},
 		"not another class":            {"documents show N-1", documents(replaced+`, "class": "order"`, live), "", exitUsage},
 		"no version for a report":      {"documents report N-1 paid", documents(replaced, live), "", exitUsage},
 		"the version that can be done": {"erp decide N-1 --as done", documents(live, replaced), secondID, 0},
