@@ -40,20 +40,25 @@ func (c *call) report(id uuid.UUID, asked api.NewReport) error {
 	return c.replyDocument(id, docread.All, true) // the report is stored, so the response must not be a 503
 }
 
-// documentByID returns the columns of a document, without its detail, lines or packages. It tries each partner in turn,
-// because the partner leads the key.
+// documentByID returns the columns of a document, without its detail, lines or packages. The partner leads the key, so
+// one statement first tries them all.
 func (c *call) documentByID(id uuid.UUID) (*documents.Stored, error) {
 	partners, err := c.partners()
 	if err != nil {
 		return nil, err
 	}
-	for _, partner := range partners {
-		d, err := c.api.Documents.GetPart(c.ctx(), partner, id, documents.Columns)
-		switch {
-		case err == nil:
-			return d, nil
-		case !errors.Is(err, documents.ErrNotFound):
-			return nil, err
+	candidates := make(documents.Refs, len(partners))
+	for i, partner := range partners {
+		candidates[i] = documents.Ref{Partner: partner, ID: id}
+	}
+	found, err := candidates.States(c.ctx(), c.api.Documents.Pool)
+	if err != nil {
+		return nil, err
+	}
+	if len(found) > 0 {
+		d, err := c.api.Documents.GetPart(c.ctx(), found[0].Partner, id, documents.Columns)
+		if !errors.Is(err, documents.ErrNotFound) {
+			return d, err
 		}
 	}
 	return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no document with ID " + id.String()}
