@@ -19,6 +19,8 @@ type invoiceSummary struct {
 	api.Invoice
 	Assignee string
 	Versions []api.Invoice // the supplier's other invoices with its number, and its suspected copies
+
+	suspected map[uuid.UUID]bool // the IDs of those copies
 }
 
 func (v *visit) invoiceSummary(id uuid.UUID) (*invoiceSummary, error) {
@@ -33,12 +35,14 @@ func (v *visit) invoiceSummary(id uuid.UUID) (*invoiceSummary, error) {
 		return nil, err
 	}
 	copies, err := get[api.Page[api.Invoice]](v, link("/invoices", "original", i.ID, "limit", invoiceVersions))
+	suspected := map[uuid.UUID]bool{}
 	for _, c := range copies.Items {
+		suspected[c.ID] = true
 		if !slices.ContainsFunc(others, func(o api.Invoice) bool { return o.ID == c.ID }) {
 			others = append(others, c)
 		}
 	}
-	return &invoiceSummary{Invoice: i, Versions: others}, err
+	return &invoiceSummary{Invoice: i, Versions: others, suspected: suspected}, err
 }
 
 // awaitReview names the person who decides a held copy as the next to act.

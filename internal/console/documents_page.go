@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/docread"
@@ -29,7 +31,7 @@ func (v *visit) showDocument(id string, drift *driftView) error {
 	if err != nil {
 		return err
 	}
-	var open *api.DriftDetail
+	var open uuid.UUID
 	if drift == nil {
 		if open, drift, err = v.openDriftOf(head, payment); err != nil {
 			return err
@@ -37,8 +39,12 @@ func (v *visit) showDocument(id string, drift *driftView) error {
 	}
 	var comparison *comparisonView
 	if drift != nil {
-		open, comparison = &drift.Drift, drift.Comparison
+		open, comparison = drift.ID, drift.Comparison
 	} else if comparison, err = v.duplicateOf(payment); err != nil {
+		return err
+	}
+	copies, err := v.copiesOf(revisions, open)
+	if err != nil {
 		return err
 	}
 
@@ -54,7 +60,7 @@ func (v *visit) showDocument(id string, drift *driftView) error {
 	if view.Handovers, err = v.handoverCards(view.Timeline.Handover, revisions, d.Stored); err != nil {
 		return err
 	}
-	view.Versions = view.versions(revisions, open)
+	view.Versions = view.versions(revisions, copies)
 	view.PaymentForm = v.paymentForm(view)
 	return v.show("document", view)
 }
@@ -77,31 +83,28 @@ func (v *visit) requestedRows() (docread.Range, error) {
 	return rows, nil
 }
 
-// openDriftOf returns the oldest undecided drift that concerns d, or nil. It also returns its review, unless the drift
-// covers other documents too or d itself needs a decision first.
-func (v *visit) openDriftOf(d *documents.Stored, payment *api.Payment) (*api.DriftDetail, *driftView, error) {
+// openDriftOf returns the ID of the oldest undecided drift that concerns d, or zero. It also returns its review, unless
+// the drift covers other documents too or d itself needs a decision first.
+func (v *visit) openDriftOf(d *documents.Stored, payment *api.Payment) (open uuid.UUID, review *driftView, err error) {
 	list, err := get[api.Page[api.DocumentItem]](v, link("/documents", "partner", d.Partner, "q", d.ID, "with", "summary"))
 	if err != nil || len(list.Items) == 0 || list.Items[0].OpenAlert == nil {
-		return nil, nil, err
+		return uuid.Nil, nil, err
 	}
-	detail, err := v.driftDetail(list.Items[0].OpenAlert.String())
-	if err != nil {
-		return nil, nil, err
-	}
+	open = *list.Items[0].OpenAlert
 	handover, err := v.handoverOf(d.ID)
-	if err != nil {
-		return nil, nil, err
-	}
 	needsOwnDecision := orZero(payment).Attention || orZero(handover).Problem != ""
-	if needsOwnDecision || orZero(detail.Document) != d.ID {
-		return &detail, nil, nil
+	if err != nil || needsOwnDecision {
+		return open, nil, err
 	}
-	review, err := v.reviewOf(detail)
-	if err != nil {
-		return nil, nil, err
+	detail, err := v.driftDetail(open.String())
+	if err != nil || orZero(detail.Document) != d.ID {
+		return open, nil, err
+	}
+	if review, err = v.reviewOf(detail); err != nil {
+		return open, nil, err
 	}
 	review.tryChoices()
-	return &detail, review, nil
+	return open, review, nil
 }
 
 // addContext adds the document's order, status, PDFs and history.

@@ -21,10 +21,9 @@ type timelineStep struct {
 
 // documentTimeline is the history of a document, from its receipt to the status that the ERP system reported.
 type documentTimeline struct {
-	Steps  []timelineStep
-	ERP    *api.ERPStatus
-	More   bool // there are further deliveries
-	Alerts []api.AlertItem
+	Steps []timelineStep
+	ERP   *api.ERPStatus
+	More  bool // there are further deliveries
 
 	Response api.SupplierResponse
 	Handover *api.ERPHandover
@@ -136,6 +135,10 @@ func (v *visit) timelineMessages(t *documentTimeline, d *documents.Stored, deliv
 		for _, x := range m.Variants {
 			if slices.ContainsFunc(x.Messages, func(f api.MessageFate) bool { return f.SHA256 == d.MessageSHA256 && f.State == "posted" }) {
 				digest = x.SHA256
+				brought := slices.IndexFunc(deliveries, func(e api.JournalEntry) bool { return e.ID == x.Delivery })
+				if brought >= 0 && !d.PostedLater.IsZero() { // the response preceded the posting
+					arrived = deliveries[brought].Received
+				}
 			}
 		}
 		status, err := get[api.MessageStatus](v, link(path+"/status", "sha256", digest))
@@ -153,7 +156,6 @@ func (t *documentTimeline) addDrift(a api.AlertItem) {
 	if a.Kind == "document" {
 		what = say("timeline.suspected")
 	}
-	t.Alerts = append(t.Alerts, a)
 	t.add("drift", a.Opened, "warn", page, what, a.Headline)
 	if p := a.Proposed; p != nil {
 		t.add("proposal", p.At, "info", page, say("timeline.proposed", wordOf("drift.decision", p.Decision)), p.By)

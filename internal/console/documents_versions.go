@@ -15,8 +15,11 @@ import (
 	"github.com/edigw/edigw/internal/doc/docread"
 )
 
-// maxRevisions limits the earlier and the later revisions that a document's page lists.
-const maxRevisions = 10
+// The limits of the versions that a document's page lists.
+const (
+	maxRevisions = 10 // earlier ones, and later ones
+	maxCopies    = 10
+)
 
 // documentVersion is a stored revision of a document, or a copy that was not accepted as one.
 type documentVersion struct {
@@ -62,8 +65,37 @@ func (v *visit) revisionsOf(id string) (list []api.DocumentItem, head *documents
 	return slices.Concat(earlier, []api.DocumentItem{status.DocumentOf(head)}, later), head, err
 }
 
-// versions lists the revisions and then the copies. open is a drift about the document, or nil.
-func (d documentView) versions(revisions []api.DocumentItem, open *api.DriftDetail) (list []documentVersion) {
+// copiesOf returns the alerts about copies of the revisions, oldest first. They include open, unless that is zero.
+func (v *visit) copiesOf(revisions []api.DocumentItem, open uuid.UUID) (copies []api.AlertItem, err error) {
+	ids, err := status.Reader{Services: v.api.Services}.AlertsOnCopies(v.ctx(), revisions, maxCopies)
+	if err != nil {
+		return nil, err
+	}
+	if open != uuid.Nil && !slices.Contains(ids, open) {
+		ids = append(ids, open)
+	}
+	for _, id := range slices.Backward(ids) {
+		a, err := v.driftFrom("/drift", id.String())
+		if isGone(err) {
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		copies = append(copies, a.AlertItem)
+	}
+	return copies, nil
+}
+
+// copyLabel names a copy of d that has the given number.
+func (d documentView) copyLabel(number string) string {
+	if number != d.Number {
+		return say("versions.other_number", number)
+	}
+	return say("versions.copy")
+}
+
+// versions lists the revisions and then the copies.
+func (d documentView) versions(revisions []api.DocumentItem, copies []api.AlertItem) (list []documentVersion) {
 	listed := map[uuid.UUID]bool{} // documents and alerts
 	var reviewed uuid.UUID
 	if d.Drift != nil {
@@ -79,24 +111,24 @@ func (d documentView) versions(revisions []api.DocumentItem, open *api.DriftDeta
 		if listed[i.ID] {
 			continue
 		}
-		label := say("versions.copy")
-		if i.Number != d.Number {
-			label = say("versions.other_number", i.Number)
+		label := say("versions.same_number") // it may be that of another supplier or year
+		isItsAlert := func(a api.AlertItem) bool { return a.ID == orZero(i.Alert) }
+		if d.Invoice.suspected[i.ID] || slices.ContainsFunc(copies, isItsAlert) {
+			label = d.copyLabel(i.Number)
 		}
 		listed[orZero(i.Alert)] = true
 		list = append(list, documentVersion{Label: label, Link: i.Page, Received: i.ReceivedAt,
 			Amount: locale.Amount(i.Amount, i.Currency), Current: i.Alert != nil && *i.Alert == reviewed, Invoice: &i})
 	}
-	alerts := d.Timeline.Alerts
-	if open != nil {
-		alerts = append(slices.Clip(alerts), open.AlertItem)
-	}
-	for _, a := range alerts {
+	for _, a := range copies {
 		refused := a.Decided != nil && !decisionPosts(a.Decided.Decision)
 		changesDocument := a.Kind == dedup.KindDocument || a.Class == string(compare.Business)
 		if !listed[a.ID] && (a.Undecided() || refused && changesDocument) {
-			listed[a.ID] = true
-			list = append(list, documentVersion{Label: say("versions.copy"), Link: at("drift", a.ID), Received: a.Opened,
+			number := d.Number
+			if a.Kind == dedup.KindDocument && len(a.Documents) == 1 {
+				number = a.Documents[0]
+			}
+			list = append(list, documentVersion{Label: d.copyLabel(number), Link: at("drift", a.ID), Received: a.Opened,
 				Current: a.ID == reviewed, Drift: &a})
 		}
 	}

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -168,16 +167,4 @@ func (d documentView) Transports() []documents.Transport {
 		return d.Detail.Transport
 	}
 	return slices.Concat(d.Detail.Transport, d.Detail.Despatch.Transport)
-}
-
-// adjustmentLabel names an allowance or charge by the sender's text or by its code.
-func adjustmentLabel(a *documents.AllowanceCharge) string {
-	kind := "allowance"
-	if a.Charge {
-		kind = "charge"
-	}
-	if text, err := textOf("documents." + kind + "." + a.Code); err == nil {
-		return cmp.Or(a.Reason, text)
-	}
-	return cmp.Or(a.Reason, strings.TrimSpace(wordOf("documents.step", kind)+" "+a.Code))
 }

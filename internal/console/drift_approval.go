@@ -12,8 +12,8 @@ import (
 )
 
 // maxTriedBytes is the largest payload on which the review tries each decision in advance. For a larger one, the chosen
-// decision is previewed on a second page.
-const maxTriedBytes = 2 << 20
+// decision is previewed on a second page, because each dry run costs as much as the decision and holds the same locks.
+const maxTriedBytes = 128 << 10
 
 // driftObstacle is a decision that cannot be applied.
 type driftObstacle struct{ Decision, Why string }

@@ -248,6 +248,7 @@ func (d *driftView) compare() error {
 	if detail.Note != say("compared.withheld") { // the page has its own words for that
 		c.Note = detail.Note
 	}
+	c.namePartners(d.Sides[0].Partner, d.Sides[1].Partner)
 	for i, s := range d.Sides {
 		if first := s.First(); first != nil {
 			c.Heads[i].Received = first.Received

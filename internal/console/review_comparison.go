@@ -40,6 +40,7 @@ type comparisonHead struct {
 	Name     string // original or new
 	Link     string
 	Received time.Time
+	Partner  string       // set only if the sides have different partners
 	Invoice  *api.Invoice // nil if the side has no invoice status
 }
 
@@ -61,6 +62,12 @@ func (v *visit) newComparison(documents []api.DocumentComparison) comparisonView
 		c.View = viewSide
 	}
 	return c
+}
+
+func (c *comparisonView) namePartners(original, later string) {
+	if original != later {
+		c.Heads[0].Partner, c.Heads[1].Partner = original, later
+	}
 }
 
 // duplicateOf compares a possible duplicate with its original. It returns nil if p names no original, or if that has
@@ -86,6 +93,7 @@ func (v *visit) duplicateOf(p *api.Payment) (*comparisonView, error) {
 		c.Heads[side].Invoice, c.Heads[side].Received = &i, i.ReceivedAt
 	}
 	original := c.Heads[0].Invoice
+	c.namePartners(original.Partner, c.Heads[1].Invoice.Partner)
 	c.Heads[0].Link = original.Page
 	if c.View == viewDocuments || !v.who.SeesPayloads() {
 		return &c, v.recordLook(original.Partner, original.MessageID, "document_id", original.ID)

@@ -34,7 +34,7 @@ var templateFuncs = template.FuncMap{
 	"documentClasses": msgtype.ClassNames,
 	"withCurrency":    locale.Amount,
 	"faultLabel":      faultLabel,
-	"roleLabel":       locale.Role, "adjustmentLabel": adjustmentLabel,
+	"roleLabel":       locale.Role, "adjustmentLabel": locale.Adjustment,
 	"sumText": sumText, "differenceText": differenceText, "capital": capitalised,
 	"invoiceTone": invoiceTone, "quantity": locale.Quantity, "specificationName": specificationName,
 	"sentTone": sentTone, "riskTone": riskTone,

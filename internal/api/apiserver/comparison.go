@@ -103,7 +103,7 @@ func (b *rowBuilder) addAll(before, after []fact) {
 }
 
 func (b *rowBuilder) add(x, y fact) {
-	row := api.ComparedRow{Label: compare.Clean(cmp.Or(y.label, x.label)), Item: displayed(cmp.Or(y.item, x.item))}
+	row := api.ComparedRow{Label: displayed(cmp.Or(y.label, x.label)), Item: displayed(cmp.Or(y.item, x.item))}
 	essential := x.essential || y.essential
 	addValues := func(before, after []string, main bool) {
 		for i := range max(len(before), len(after)) {

@@ -28,6 +28,7 @@ func summaryFacts(d *documents.Document) []fact {
 	return []fact{
 		essential("documents.number", identifiersOnly, d.Number),
 		ifChanged("comparison.type", identifiersOnly, cmp.Or(locale.Optional("documents.type."+d.TypeCode), typeName(d))),
+		ifChanged("queue.change.function", identifiersOnly, functionName(d)),
 		essential("messages.document.issued", identifiersOnly, d.IssueDate),
 		essential("documents.party.supplier", identifiersOnly, cmp.Or(d.Supplier.Name, d.Supplier.ID)),
 		essential("messages.document.order", identifiersOnly, d.OrderReference),
@@ -36,11 +37,11 @@ func summaryFacts(d *documents.Document) []fact {
 		total("documents.step.tax_total", t.Tax),
 		total("documents.step.allowances", t.Allowances),
 		total("documents.step.charges", t.Charges),
-		total("documents.step.prepaid", t.Prepaid),
+		ifChanged("documents.step.prepaid", withTotals, amountUnlessZero(t.Prepaid, d.Currency)),
 		ifChanged("documents.step.payable", withTotals, dueUnlessTotal(d)),
 		essential("documents.account", allValues, strings.Join(summary.Accounts(), ", "), banksOf(d)),
 		ifChanged("comparison.payee", allValues, summary.Payee()),
-		{label: locale.Say("messages.document.due"), needs: withTotals, details: []string{d.DueDate}},
+		ifChanged("messages.document.due", withTotals, d.DueDate),
 	}
 }
 
@@ -49,6 +50,20 @@ func typeName(d *documents.Document) string {
 		return ""
 	}
 	return joined(" ", locale.Word("messages.class", d.Class), d.TypeCode)
+}
+
+func functionName(d *documents.Document) string {
+	if d.Class == "" {
+		return ""
+	}
+	return locale.Word("comparison.function", d.Revision())
+}
+
+func amountUnlessZero(n documents.Number, currency string) string {
+	if n.Decimal().IsZero() {
+		return ""
+	}
+	return locale.Amount(n, currency)
 }
 
 func firstStated(a, b documents.Number) documents.Number {
@@ -82,9 +97,6 @@ func detailFacts(d *documents.Document) (facts []fact) {
 	add := func(label string, values ...string) {
 		facts = append(facts, fact{label: label, needs: allValues, details: values})
 	}
-	if d.Class != "" {
-		add(locale.Say("queue.change.function"), locale.Word("comparison.function", d.Revision()))
-	}
 	for _, date := range d.Detail.Dates {
 		if date.Role != "issue" && date.Role != "due" {
 			add(locale.Role("date", date.Role, date.Qualifier), joined(" – ", cmp.Or(date.Value, date.Raw), date.End))
@@ -105,6 +117,13 @@ func detailFacts(d *documents.Document) (facts []fact) {
 		}
 		for _, t := range terms.Terms {
 			add(locale.Say("documents.terms"), percentOf(t.Percent), periodOf(t.Count, t.Period), t.Text)
+		}
+		for _, a := range terms.AllowanceCharges {
+			add(locale.Adjustment(&a), percentOf(a.Percent), locale.Amount(a.Amount, d.Currency))
+		}
+		for _, t := range terms.Taxes {
+			add(joined(" ", locale.Say("documents.step.tax"), percentOf(t.Rate)), locale.Amount(t.Amount, d.Currency),
+				labelled("documents.of", locale.Amount(t.Basis, d.Currency)), labelled("comparison.tax_category", t.Category), t.Exemption)
 		}
 	}
 	if despatch := d.Detail.Despatch; despatch != nil {
@@ -142,8 +161,21 @@ func lineFact(d *documents.Document, i int) fact {
 		details: []string{l.Description, labelled("documents.gtin", l.GTIN), labelled("documents.supplier_item", l.SupplierItem),
 			labelled("documents.buyer_item", l.BuyerItem), labelled("comparison.tax", percentOf(l.TaxRate)),
 			labelled("comparison.order", joined("/", l.OrderReference, l.OrderLine)), labelled("documents.batch", l.Batch),
-			labelled("documents.best_before", l.BestBefore), labelled("comparison.sscc", sscc)},
+			labelled("documents.best_before", l.BestBefore), labelled("comparison.sscc", sscc),
+			labelled("comparison.tax_category", l.TaxCategory), lineAdjustments(l, d.Currency)},
 	}
+}
+
+// lineAdjustments lists the allowances and charges of a line.
+func lineAdjustments(l *documents.Line, currency string) string {
+	if l.Detail == nil {
+		return ""
+	}
+	var texts []string
+	for _, a := range l.Detail.AllowanceCharges {
+		texts = append(texts, joined(" ", locale.Adjustment(&a), percentOf(a.Percent), locale.Amount(a.Amount, currency)))
+	}
+	return joined(", ", texts...)
 }
 
 // packageFact lists the packages of d that the other document does not have.

@@ -37,7 +37,9 @@ func (c *call) compareVersions(a *dedup.Alert, k *dedup.Key, digest [32]byte, ou
 		pairs, err = c.heldPairs(a, later, carried, out)
 		complete = !a.Undecided() || allHeldAreMapped(a, later, carried)
 	} else {
-		pairs, err = c.resentPairs(a, k, carried)
+		var originalComplete bool
+		pairs, originalComplete, err = c.resentPairs(a, k, carried)
+		complete = complete && originalComplete
 	}
 	if err != nil {
 		return err
@@ -119,29 +121,29 @@ func allHeldAreMapped(a *dedup.Alert, v *dedup.Variant, carried []gateway.Carrie
 }
 
 // resentPairs pairs the documents of a resent payload with those of the original payload. It returns those that differ
-// or, if none does, all of them.
-func (c *call) resentPairs(a *dedup.Alert, k *dedup.Key, carried []gateway.Carried) ([]versionPair, error) {
+// or, if none does, all of them. complete reports whether the original has no other messages.
+func (c *call) resentPairs(a *dedup.Alert, k *dedup.Key, carried []gateway.Carried) (_ []versionPair, complete bool, _ error) {
 	if len(a.Original) != 32 {
-		return pairByNumber(nil, carried), nil
+		return pairByNumber(nil, carried), true, nil
 	}
 	original := k.Find([32]byte(a.Original))
-	before, _, err := c.comparableIn(a.Partner, original)
+	before, complete, err := c.comparableIn(a.Partner, original)
 	if err != nil || len(before) == 0 {
-		return nil, err
+		return nil, false, err
 	}
 	all := pairByNumber(before, carried)
 	changed := slices.DeleteFunc(slices.Clone(all), func(p versionPair) bool {
 		return p.original != nil && p.later != nil && p.original.GuardContent() == p.later.GuardContent()
 	})
 	if len(changed) == 0 {
-		return all, nil
+		return all, complete, nil
 	}
 	p := &changed[0]
 	sameNumber := p.original != nil && p.later != nil && p.original.Number == p.later.Number
 	if a.Kind == dedup.KindInterchange && len(changed) == 1 && sameNumber {
 		p.stored, err = c.storedFrom(a, original, p.original)
 	}
-	return changed, err
+	return changed, complete, err
 }
 
 // pairByNumber pairs documents of the same class and number. If that leaves one on each side, it pairs these too.

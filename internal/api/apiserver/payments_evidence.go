@@ -27,7 +27,7 @@ func (c *call) addPaymentEvidence(d *documents.Stored, p *payment.Payment, out *
 		}
 	}
 	if p.Status == payment.Blocked && p.Has(payment.UnconfirmedAccount) && api.SeesDocuments(c.who) {
-		out.PreviousAccounts, err = c.previousAccounts(p)
+		out.PreviousAccounts, err = c.previousAccounts(d)
 	}
 	return err
 }
@@ -50,19 +50,48 @@ func (c *call) compareStored(original uuid.UUID, d *documents.Stored) (*api.Docu
 	return new(compareDocuments(sides[0], sides[1], accessOf(c.who, api.SeesDocuments(c.who)))), nil
 }
 
-// previousAccounts returns the accounts in the latest released invoices of p's supplier, latest first.
-func (c *call) previousAccounts(p *payment.Payment) (list []api.PreviousAccount, err error) {
-	released, err := c.api.Payments.List(c.ctx(), payment.Filter{Partner: p.Partner, Status: payment.Released, Limit: maxPartnerInvoices})
+// sameSupplier reports whether two invoices of one partner, which may be a hub, are from the same supplier.
+func sameSupplier(a, b documents.Name) bool {
+	if a.ID != "" && b.ID != "" {
+		return a.ID == b.ID
+	}
+	return a == b || a.Name != "" && a.Name == b.Name
+}
+
+// releasedOfSupplier returns the IDs of the latest released invoices of an invoice's supplier.
+func (c *call) releasedOfSupplier(invoice *documents.Stored) (ids []uuid.UUID, err error) {
+	released, err := c.api.Payments.List(c.ctx(), payment.Filter{Partner: invoice.Partner, Status: payment.Released, Limit: maxPartnerInvoices})
 	if err != nil {
 		return nil, err
 	}
-	var ids []uuid.UUID
-	for _, r := range released {
-		if r.Supplier == p.Supplier && len(ids) < maxSupplierInvoices {
-			ids = append(ids, r.Document)
+	ofPartner := make([]uuid.UUID, len(released))
+	for i, p := range released {
+		ofPartner[i] = p.Document
+	}
+	headers, err := c.api.Documents.GetParts(c.ctx(), invoice.Partner, ofPartner, documents.Columns)
+	for _, d := range slices.Backward(headers) {
+		if sameSupplier(d.Supplier, invoice.Supplier) && len(ids) < maxSupplierInvoices {
+			ids = append(ids, d.ID)
 		}
 	}
-	invoices, err := c.api.Documents.GetParts(c.ctx(), p.Partner, ids, documents.WithDetail)
+	return ids, err
+}
+
+// previousAccounts returns the accounts in the latest released invoices of an invoice's supplier, latest first. It
+// returns none if those are too large to read.
+func (c *call) previousAccounts(invoice *documents.Stored) (list []api.PreviousAccount, err error) {
+	ids, err := c.releasedOfSupplier(invoice)
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	size, err := c.api.Documents.Measure(c.ctx(), invoice.Partner, ids, false)
+	if err != nil || size.Detail > maxComparedDocument {
+		return nil, err
+	}
+	if err := c.reserveComparison(size.Detail / compareFactor); err != nil {
+		return nil, err
+	}
+	invoices, err := c.api.Documents.GetParts(c.ctx(), invoice.Partner, ids, documents.WithDetail)
 	slices.SortFunc(invoices, func(a, b documents.Stored) int { return b.ReceivedAt.Compare(a.ReceivedAt) })
 	for _, d := range invoices {
 		for _, account := range identity.Summarise(&d.Document).Accounts() {

@@ -40,3 +40,12 @@ func Role(kind, role, qualifier string) string {
 	}
 	return Word("documents."+kind, role)
 }
+
+// Adjustment names an allowance or charge by the sender's text or by its code.
+func Adjustment(a *documents.AllowanceCharge) string {
+	kind := "allowance"
+	if a.Charge {
+		kind = "charge"
+	}
+	return cmp.Or(a.Reason, Optional("documents."+kind+"."+a.Code), strings.TrimSpace(Word("documents.step", kind)+" "+a.Code))
+}

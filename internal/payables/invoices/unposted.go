@@ -43,17 +43,17 @@ const originalsColumn = `array(
 			and (u.supplier in ('', supplier_name) or document_id::text = suspicion #>> '{earlier,document_id}')
 		limit 10) as d)`
 
-// versionOfColumn is the partner's document of which u is a changed version: the one that it corrects, or else the latest
-// live invoice with its supplier and number.
+// versionOfColumn is the partner's document of which u is a changed version: the one that it corrects, or else a live
+// invoice with its supplier and number: that of its interchange, because a hub's suppliers may have no names, or the latest.
 const versionOfColumn = `case
 	when u.header -> 'test' is not null then null
 	when suspicion #>> '{earlier,partner}' = u.partner_id and (suspicion #>> '{earlier,number}' = u.number
 			or suspicion ->> 'code' in ('booked-invoice', 'unordered-correction', 'payment-changed'))
 		then (suspicion #>> '{earlier,document_id}')::uuid
-	when u.number <> '' then (select document_id from (select document_id from document
+	when u.number <> '' then (select document_id from (select document_id, message_id from document
 		where partner_id = u.partner_id and number = u.number and class = 'invoice' and u.supplier in ('', supplier_name)
 			and not test and superseded_by is null and cancelled_by is null and function_code not in ('1', '17')
-		limit 10) as live order by 1 desc limit 1)
+		limit 10) as live order by live.message_id = u.message_id desc, 1 desc limit 1)
 	end`
 
 // hasLaterVersion is true if a later invoice with the supplier and number of u is held. At most one of them is owed.

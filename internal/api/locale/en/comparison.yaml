@@ -4,6 +4,7 @@ versions.copy: Copy
 versions.other_number: Possible copy {0}
 versions.refused: Refused
 versions.revision: Version {0}
+versions.same_number: Same number
 versions.title: Versions
 
 comparison.absent.new: Missing from the new payload
@@ -27,6 +28,7 @@ comparison.reference: "Reference: {0}"
 comparison.scope: Differences are marked and listed first. Segments has the full technical comparison.
 comparison.sscc: SSCC {0}
 comparison.tax: Tax {0}
+comparison.tax_category: Tax category {0}
 comparison.text: Text
 comparison.total: Total
 comparison.type: Document type
