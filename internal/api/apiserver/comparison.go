@@ -24,7 +24,7 @@ const (
 type access int
 
 const (
-	identifiersOnly access = iota // the number, date, supplier and order
+	identifiersOnly access = iota // the number, date and supplier
 	withTotals                    // also the totals, as in a list
 	allValues
 )

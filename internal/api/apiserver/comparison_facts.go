@@ -31,7 +31,7 @@ func summaryFacts(d *documents.Document) []fact {
 		ifChanged("queue.change.function", identifiersOnly, functionName(d)),
 		essential("messages.document.issued", identifiersOnly, d.IssueDate),
 		essential("documents.party.supplier", identifiersOnly, cmp.Or(d.Supplier.Name, d.Supplier.ID)),
-		essential("messages.document.order", identifiersOnly, d.OrderReference),
+		essential("messages.document.order", allValues, d.OrderReference),
 		essential("comparison.total", withTotals, locale.Amount(firstStated(t.TaxInclusive, t.Payable), d.Currency)),
 		total("documents.step.tax_exclusive", t.TaxExclusive),
 		total("documents.step.tax_total", t.Tax),
