@@ -67,7 +67,13 @@ func (v *visit) revisionsOf(id string) (list []api.DocumentItem, head *documents
 
 // copiesOf returns the alerts about copies of the revisions, oldest first. They include open, unless that is zero.
 func (v *visit) copiesOf(revisions []api.DocumentItem, open uuid.UUID) (copies []api.AlertItem, err error) {
-	ids, err := status.Reader{Services: v.api.Services}.AlertsOnCopies(v.ctx(), revisions, maxCopies)
+	var partners, keys, revisionIDs []string
+	for _, d := range revisions {
+		partners = append(partners, d.Partner)
+		keys = append(keys, d.MessageID)
+		revisionIDs = append(revisionIDs, d.ID.String())
+	}
+	ids, err := v.api.Services.Alerts.OnCopies(v.ctx(), partners, keys, revisionIDs, maxCopies)
 	if err != nil {
 		return nil, err
 	}
