@@ -7,6 +7,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"html"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -88,14 +89,31 @@ func (s site) run(want int, args ...string) string {
 // badges returns the statuses on a page, up to the first occurrence of end after its start.
 func (s site) badges(path, end string) (list []string) {
 	s.T.Helper()
+	page, _, _ := strings.Cut(s.mainOf(path), end)
+	return captured(`data-status="(\w+)"`, page)
+}
+
+// badgeOnPage returns the status that an invoice's page gives it. A copy opens on the page of its original, among the versions.
+func (s site) badgeOnPage(i api.Invoice) []string {
+	s.T.Helper()
+	page := s.mainOf(i.Page)
+	part, _, _ := strings.Cut(page, "</h1>")
+	if _, entry, isCopy := strings.Cut(page, `href="`+html.EscapeString(i.Page)+`"`); isCopy && i.Alert != nil {
+		part, _, _ = strings.Cut(entry, "</a>")
+	}
+	shown := captured(`data-status="(\w+)"`, part)
+	return shown[:min(1, len(shown))]
+}
+
+func (s site) mainOf(path string) string {
+	s.T.Helper()
 	req, w := httptest.NewRequest(http.MethodGet, path, nil), httptest.NewRecorder()
 	req.AddCookie(&http.Cookie{Name: "edigw_session", Value: "session"})
 	if s.Handler.ServeHTTP(w, req); w.Code != http.StatusOK {
 		s.T.Fatalf("%s: status %d: %s", path, w.Code, w.Body)
 	}
 	_, page, _ := strings.Cut(w.Body.String(), "<main")
-	page, _, _ = strings.Cut(page, end)
-	return captured(`data-status="(\w+)"`, page)
+	return page
 }
 
 func captured(pattern, text string) (list []string) {
@@ -246,8 +264,7 @@ func (s site) compareStatuses(want map[string][]string) {
 			var one api.Invoice
 			s.Get(accounts.Viewer, "/invoices/"+i.ID.String(), &one)
 			equal("resource of "+number, i.InvoiceStatus, one.InvoiceStatus)
-			shown := s.badges(i.Page, "</h1>")
-			equal("page of "+number, []string{i.Status}, shown[:min(1, len(shown))])
+			equal("page of "+number, []string{i.Status}, s.badgeOnPage(i))
 			byID[i.ID.String()] = i.Status
 		}
 	}
