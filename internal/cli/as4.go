@@ -21,7 +21,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// as4Message holds the flags that describe an AS4 message, whoever sends it.
+// as4Message holds the AS4 message flags that the send and simulate commands share.
 type as4Message struct {
 	Files []string `arg:"" optional:"" help:"Payload files, in order, or - for standard input. Omit with --ping."`
 
