@@ -159,6 +159,28 @@ func TestOnlyAReleasedRevisionIsDue(t *testing.T) {
 	}
 }
 
+func TestAnOldCursorStopsTheConsumer(t *testing.T) {
+	r := newRig(t)
+	r.api.events = []string{created(1, "a")}
+	pass := func(days int) {
+		t.Helper()
+		if _, err := r.pool.Exec(t.Context(), `update feed_place set caught_up_at = caught_up_at - make_interval(days => $1)`, days); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for range 3 { // a quiet feed does not age the cursor
+		pass(29)
+		if err := r.all(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	pass(31)
+	r.api.events = append(r.api.events, created(2, "b"))
+	if err := follow(t.Context(), r.consumer, r.gw); !errors.Is(err, errOldCursor) || len(r.payables()) != 1 {
+		t.Errorf("got %v and the ledger %v, want errOldCursor and one invoice", err, r.payables())
+	}
+}
+
 func TestFeed(t *testing.T) {
 	t.Run("each invoice is payable once, and what superseded it is heeded", func(t *testing.T) {
 		r := newRig(t)

@@ -94,10 +94,20 @@ const (
 	afterFail = 5 * time.Second
 )
 
-// follow consumes the feed until ctx is cancelled. After an error it retries from the stored cursor.
+// maxLag must be shorter than the retention of every partner's events, because the feed skips expired ones without an error.
+const maxLag = 30 * 24 * time.Hour
+
+var errOldCursor = errors.New("events may have expired since the feed was last read to its end; " +
+	"compare the ledger with `edigw documents export`, then run `update feed_place set caught_up_at = now()`")
+
+// follow consumes the feed until ctx is cancelled or the cursor is too old. After any other error it retries from the
+// stored cursor.
 func follow(ctx context.Context, c *consumer, g *gateway) error {
 	for ctx.Err() == nil {
 		more, err := step(ctx, c, g)
+		if errors.Is(err, errOldCursor) {
+			return err
+		}
 		wait := pause
 		if err != nil && ctx.Err() == nil {
 			slog.Warn("failed to read the feed; retrying", "in", afterFail, "err", err)
@@ -117,9 +127,13 @@ func follow(ctx context.Context, c *consumer, g *gateway) error {
 // step consumes one page. The cursor advances in the last event's transaction, so an interrupted page is read again.
 func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 	var after string
-	err = c.pool.QueryRow(ctx, `select after from feed_place`).Scan(&after)
+	var lag time.Duration
+	err = c.pool.QueryRow(ctx, `select after, now() - caught_up_at from feed_place`).Scan(&after, &lag)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return false, err
+	}
+	if lag > maxLag {
+		return false, errOldCursor
 	}
 	p, err := g.events(ctx, after)
 	if after != "" && isProblem(err, "bad-parameter") {
@@ -135,7 +149,8 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 	keep := func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `
 			insert into feed_place (after) values ($1)
-			on conflict (only_one) do update set after = excluded.after`, p.Next)
+			on conflict (only_one) do update
+			set after = excluded.after, caught_up_at = case when $2 then feed_place.caught_up_at else now() end`, p.Next, p.More)
 		return err
 	}
 	for i, text := range p.Items {
@@ -151,7 +166,8 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 			return false, err
 		}
 	}
-	if len(p.Items) == 0 && p.Next != after { // the page had only other event types
+	moved := p.Next != after // an empty page may have had other event types
+	if len(p.Items) == 0 && (moved || lag > time.Hour) {
 		err = pgx.BeginFunc(ctx, c.pool, keep)
 	}
 	return p.More, err
