@@ -134,7 +134,7 @@ func (q *query) set(p Parameter, v string) error {
 		}
 		b, err := base64.RawURLEncoding.DecodeString(v)
 		if err != nil || !utf8.Valid(b) || bytes.IndexByte(b, 0) >= 0 {
-			return badCursor()
+			return invalidCursor(p.Name)
 		}
 		q.cursor = string(b)
 		if p.Name == "cursor" { // after is a place in the feed, which has no pages
@@ -197,8 +197,10 @@ func unfitParameter(format string, args ...any) error {
 }
 
 // badCursor refuses one that looks like a cursor and is none of this list's.
-func badCursor() error {
-	return unfitParameter("parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it")
+func badCursor() error { return invalidCursor("cursor") }
+
+func invalidCursor(parameter string) error {
+	return unfitParameter("parameter %q is not valid for this list: use \"next\" from the previous page, or omit it", parameter)
 }
 
 // mark begins the cursors of a list: one that another list gave would be a place in

@@ -224,4 +224,7 @@ func TestTheFeedGoesOn(t *testing.T) {
 	if r.Get(accounts.Viewer, "/events?type=document.*&after="+page.Next, &page); len(page.Items) != 1 || page.Items[0].Type != "io.edigw.document.created" {
 		t.Errorf("%+v", page)
 	}
+	if p := r.Ask(r.Tokens[accounts.Viewer], http.MethodGet, "/events?after=invalid", "").Problem(t); !strings.Contains(p.Detail, `"after"`) {
+		t.Errorf("an invalid cursor is reported as %q", p.Detail)
+	}
 }
