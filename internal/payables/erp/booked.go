@@ -262,6 +262,7 @@ func (h *Handover) dealtWith(d demand, now time.Time) {
 		h.set(Delivered, "", "")
 	case h.Problem == RemoveEntry && payable: // the ERP can confirm it
 		h.markAccepted(RemoveEntry)
+		h.Detail = "An operator has confirmed the reversal. edigw is checking that with the ERP."
 		h.Enforced = ""
 		h.pollAt = &now
 	case h.Problem == RemoveEntry, h.Problem == StillPayable, h.Problem == PaidUnreleased && d.over(), h.State == Withdrawing:
