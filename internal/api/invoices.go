@@ -78,6 +78,8 @@ type InvoiceTotal struct {
 	Currency string           `json:"currency"`
 	Count    int              `json:"count"`
 	Amount   documents.Number `json:"amount,omitzero"`
+	// With grouped=true, how many of them the amount omits, because another version of the invoice is counted instead
+	Repeats int `json:"repeat_count,omitempty"`
 }
 
 // Automation says how many invoices have needed no person so far. Invoices that have not been checked are left out.

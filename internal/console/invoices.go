@@ -47,6 +47,7 @@ type invoicesView struct {
 type statusTotal struct {
 	Status, Link string
 	Count        int
+	Repeats      int                // how many of Count the amounts omit
 	Amounts      []api.InvoiceTotal // one for each currency
 }
 
@@ -138,6 +139,7 @@ func (v *visit) statusTotals(totals []api.InvoiceTotal) (list []statusTotal) {
 				continue
 			}
 			s.Count += t.Count
+			s.Repeats += t.Repeats
 			if t.Amount.Valid() {
 				s.Amounts = append(s.Amounts, t)
 			}

@@ -81,7 +81,8 @@ func (v *visit) searchAll() (err error) {
 		view.Rows = append(view.Rows, workRow{item, item.Page})
 	}
 	if v.checksPayments() {
-		view.Invoices, err = searchList(v, &view.Limits, "/invoices?versions=true", func(i api.Invoice) uuid.UUID { return i.ID }, nil)
+		const anyVersion = "/invoices?versions=true&grouped=true"
+		view.Invoices, err = searchList(v, &view.Limits, anyVersion, func(i api.Invoice) uuid.UUID { return i.ID }, nil)
 		if err != nil {
 			return err
 		}

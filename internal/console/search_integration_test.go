@@ -36,8 +36,8 @@ func TestOneSearchFindsReceivedHeldAndSentDocuments(t *testing.T) {
 			"1.234,56": "invoices KB-60052 sent BE-55449", "1,234.56 EUR": "invoices KB-60052 sent BE-55449",
 			"acme 1 234,56 €": "invoices KB-60052", "dune 1234.56": "sent BE-55449", "119,00": "invoices KB-60053",
 			"5544": "sent BE-554490 BE-55449", "BE-55449": "sent BE-55449 BE-554490", "4.321": "invoices KB-60053 queue KB-60053",
-			"acme 4321": "invoices KB-60053 queue KB-60053", "0053": "invoices KB-60053 KB-60053 queue KB-60053",
-			"KB-60053": "invoices KB-60053 KB-60053 queue KB-60053 messages KB-60053",
+			"acme 4321": "invoices KB-60053 queue KB-60053", "0053": "invoices KB-60053 queue KB-60053",
+			"KB-60053": "invoices KB-60053 queue KB-60053 messages KB-60053",
 			"52":       "short", "1234.5": "", "%_%": "short", "": "",
 		} {
 			if got := found(text); got != want {

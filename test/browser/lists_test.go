@@ -54,7 +54,7 @@ func listsTour(t *testing.T) {
 	actions := []func(){
 		func() { b.click("[role=search] input") },
 		func() { b.pressOn("muster kaffee\r") },
-		func() { b.follow("#found-invoices [data-row]:not(:has([data-status=held])) th a") },
+		func() { b.follow("#found-invoices [data-row] th a") },
 	}
 	for _, action := range actions {
 		action()
@@ -69,7 +69,7 @@ func listsTour(t *testing.T) {
 	b.look("document-timeline")
 
 	b.open("/search?q=2005")
-	b.sees("In the queue", "RE-2005", "Booked", "Held")
+	b.sees("In the queue", "RE-2005", "Booked Change awaits review")
 	b.look("search")
 	b.open("/search?q=300")
 	b.sees("RE-3009", "Sent documents")

@@ -39,7 +39,7 @@ var invoiceFilters = []Parameter{
 }
 
 var groupedParameter = Parameter{"grouped", Text, []string{"true"}, "Treat all versions of an invoice as one item, which " +
-	`matches if any of them does, and add up each debt once. It cannot be combined with "versions"`}
+	"matches if any of them does, and add up each debt once"}
 
 var invoiceRoutes = []Route{{
 	Method: http.MethodGet, Path: "/invoices", Role: accounts.Viewer, amounts: redactsAmounts,
@@ -85,9 +85,6 @@ func (c *call) invoiceFilter() (f invoices.Filter, err error) {
 	f = invoices.Filter{Status: t["status"], Partner: t["partner"], Number: t["number"], Currency: t["currency"],
 		Cause: t["cause"], IssueFrom: t["issue_from"], IssueTo: t["issue_to"], DueFrom: t["due_from"], DueTo: t["due_to"],
 		Versions: t["versions"] != "", Grouped: t["grouped"] != "", Quick: t["quick"] != ""}
-	if f.Versions && f.Grouped {
-		return f, AsProblem(unfitParameter(`parameter "grouped" cannot be combined with "versions"; remove one of them`)).About("grouped")
-	}
 	for _, prefix := range []string{"", "issue_", "due_"} {
 		if from, to := prefix+"from", prefix+"to"; t[to] != "" && t[to] < t[from] {
 			return f, AsProblem(unfitParameter("parameter %q must not be before %q", to, from)).About(to)

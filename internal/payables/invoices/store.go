@@ -41,7 +41,7 @@ type Filter struct {
 	DueFrom, DueTo                    string              // likewise
 	Search                            *Search
 	Versions                          bool // also replaced versions, cancellation messages and tests
-	Grouped                           bool // one row for all versions of an invoice, if any of them matches; not with Versions
+	Grouped                           bool // one row for all versions of an invoice, if any of them matches
 	Quick                             bool // limit the rows that are examined, even if there is a period
 
 	history bool // read the facts that only Invoice.ManualCause needs
@@ -65,7 +65,8 @@ func (f *Filter) matches(i *Invoice) bool {
 	is := func(wanted, value string) bool { return wanted == "" || wanted == value }
 	between := func(day, from, to string) bool { return day >= from && (to == "" || day != "" && day <= to) }
 	refusedVersion := i.versionOf != uuid.Nil && i.Status == Rejected
-	return (f.Versions || i.counts()) && !(f.Grouped && refusedVersion) &&
+	listed := i.counts() && !(f.Grouped && refusedVersion)
+	return (f.Versions || listed) &&
 		(is(f.Status, i.Status) || f.Status == Unbooked && i.unbooked()) &&
 		is(f.Partner, i.Partner) && is(f.Number, i.Number) && is(strings.ToUpper(f.Currency), i.Currency) &&
 		(is(f.Cause, i.Cause) || f.Cause == i.ManualCause()) &&

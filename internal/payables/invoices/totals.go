@@ -17,6 +17,7 @@ type Total struct {
 	Status, Currency string
 	Count            int
 	Amount           documents.Number // absent if none of them states one
+	Repeats          int              // how many of Count are not in Amount, because another version stands for their debt
 }
 
 // Totals adds up the matching invoices, in the order of Statuses, after the subtotals for Unbooked. If the filter has no
@@ -27,14 +28,20 @@ func (s Store) Totals(ctx context.Context, f Filter) (list []Total, complete boo
 	changed := map[uuid.UUID]bool{} // the invoices of which a held version has been counted
 	add := func(status string, i *Invoice) {
 		key := [2]string{status, i.Currency}
-		t := Total{status, i.Currency, totals[key].Count + 1, totals[key].Amount}
+		t := totals[key]
+		t.Status, t.Currency = status, i.Currency
+		counted := 1
 		if f.Grouped && i.versionOf != uuid.Nil && status == Held {
 			if changed[i.versionOf] {
-				t.Count--
+				counted = 0
 			}
 			changed[i.versionOf] = true
 		}
-		if i.Total.Valid() && !(f.Grouped && i.repeatsDebt()) {
+		t.Count += counted
+		switch {
+		case f.Grouped && i.repeatsDebt():
+			t.Repeats += counted
+		case i.Total.Valid():
 			t.Amount = model.Add(t.Amount, i.Total)
 		}
 		totals[key] = t

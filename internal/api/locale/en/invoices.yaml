@@ -37,6 +37,8 @@ invoices.periods.90d: 90 days
 invoices.periods.last_month: Last month
 invoices.periods.month: This month
 invoices.received: Received (UTC)
+invoices.repeats.one: Sum omits {0} changed invoice
+invoices.repeats.other: Sum omits {0} changed invoices
 invoices.sentence: "{0}."
 invoices.sentence_with_cause: "{0}: {1}."
 invoices.situation.awaits-reversal: It waits for the reversal of the version that it replaces

@@ -43,7 +43,11 @@ func (s site) expectTotals(want string) {
 	s.Get(accounts.Viewer, "/invoices/totals?grouped=true", &totals)
 	var got []string
 	for _, t := range append(totals.Unbooked, totals.Items...) {
-		got = append(got, fmt.Sprintf("%s %d=%s", t.Status, t.Count, t.Amount.Decimal()))
+		total := fmt.Sprintf("%s %d=%s", t.Status, t.Count, t.Amount.Decimal())
+		if t.Repeats > 0 {
+			total += fmt.Sprint(" without ", t.Repeats)
+		}
+		got = append(got, total)
 	}
 	if strings.Join(got, ", ") != want {
 		s.T.Errorf("totals %q, want %q", strings.Join(got, ", "), want)
@@ -90,7 +94,7 @@ func TestCorrectingABookedInvoiceTakesOneDecisionAndTheReversal(t *testing.T) {
 			for _, list := range []string{"/invoices", "/invoices?status=held", "/invoices?status=booked", "/documents"} {
 				s.expectRows(list, original.String()+" Change awaits review")
 			}
-			s.expectTotals("held 1=0, booked 1=100")
+			s.expectTotals("held 1=0 without 1, booked 1=100")
 
 			s.review(c.number, "replace")
 			s.HandOver()
@@ -103,7 +107,7 @@ func TestCorrectingABookedInvoiceTakesOneDecisionAndTheReversal(t *testing.T) {
 			for _, list := range []string{"/invoices", "/invoices?status=booked", "/invoices?cause=remove-entry", "/documents"} {
 				s.expectRows(list, replacement.ID.String()+" 2 versions")
 			}
-			s.expectTotals("released 1=0, booked 1=100")
+			s.expectTotals("released 1=0 without 1, booked 1=100")
 
 			s.confirmReversal(original)
 			s.expectTotals("unbooked 1=130, released 1=130")
@@ -145,10 +149,13 @@ func TestAChangedInvoiceIsOneRowOnEveryPage(t *testing.T) {
 	s.expect("grouped=true&status=held", "A-1 released")
 	s.expect("grouped=true&status=rejected", "")
 	s.expect("number=A-1", "A-1 refused-in-review, A-1 released, A-1 suspected, A-1 suspected")
-	s.expectTotals("unbooked 4=73, held 1=0, released 4=73")
-	if i := s.list("grouped=true")[0]; i.Versions != 4 || i.Open == nil || i.Open.Alert == nil {
+	s.expectTotals("unbooked 4=73, held 1=0 without 1, released 4=73")
+	i := s.list("grouped=true")[0]
+	if i.Versions != 4 || i.Open == nil || i.Open.Alert == nil {
 		t.Errorf("listed as %+v", i)
 	}
+	s.expect("grouped=true&versions=true&number=A-1", "A-1 released")
+	s.expect("grouped=true&versions=true&status=rejected", "A-1 released")
 }
 
 func TestADocumentThatIsPostedLaterKeepsItsArrivalDate(t *testing.T) {

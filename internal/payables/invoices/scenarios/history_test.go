@@ -258,7 +258,8 @@ func (s site) compareStatuses(want map[string][]string) {
 	byID := map[string]string{}
 	for number := range want {
 		versions := s.list("versions=true&number=" + number)
-		equal("search for "+number, statuses(versions), s.badges("/search?q="+number, "</table>"))
+		rows := s.list("versions=true&grouped=true&number=" + number)
+		equal("search for "+number, statuses(rows), s.badges("/search?q="+number, "</table>"))
 		equal("show "+number, statuses(versions), captured(`Status: +(\w+)`, s.run(0, "invoices", "show", number)))
 		for _, i := range versions {
 			var one api.Invoice
