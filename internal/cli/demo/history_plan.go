@@ -251,4 +251,10 @@ func (p *plan) openWork() {
 
 	mailed := p.purchase(p.supplier(mailPartner))
 	p.add(ago(4), func() error { return p.mailUnassigned(mailed) })
+
+	// An invoice at higher prices than its order. The routine trade has one only by chance.
+	agreed := p.purchase(unanswered.from)
+	p.add(ago(30), func() error { return p.order(agreed, true) })
+	overpriced := agreed.changed(raisePrices)
+	p.add(ago(5), func() error { return p.issue(overpriced, true) })
 }

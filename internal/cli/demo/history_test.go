@@ -76,6 +76,7 @@ func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {
 		"/queue?kind=erp":   0,
 		"/invoices?status=blocked&cause=possible-duplicate":  1,
 		"/invoices?status=blocked&cause=unconfirmed-account": 1,
+		"/invoices?cause=order-mismatch&limit=1":             1,
 		"/invoices?status=booked&limit=1":                    1,
 		"/organisations/nordhandel/suppliers":                12,
 		"/organisations/nordhandel/mappings":                 4,
