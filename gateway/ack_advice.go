@@ -94,7 +94,7 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 // adviseHeld adds one APERAK or 824 for each interchange with held documents. Control references cannot be leased
 // under locks, so a delivery that needs them restarts once for all its interchanges.
 func (g *Gateway) adviseHeld(pl *plan) error {
-	if pl.in.dryRun {
+	if pl.in.mode.isDryRun() {
 		return nil
 	}
 	var due []*result

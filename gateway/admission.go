@@ -122,7 +122,7 @@ func refusalAccount(partner string) string { return partner + "/refused" }
 // The last connection of each share, and of the total, is kept for lookups, so that a delivery with a free key can
 // pass those that are blocked on locked keys.
 func (g *Gateway) acquire(ctx context.Context, in *deliveryState, use connUse) (release func(), err error) {
-	if in.waitBudget == nil {
+	if !in.mode.isLimited() {
 		return func() {}, nil
 	}
 	l := &g.limiters

@@ -12,9 +12,9 @@ import (
 const activeFor = 2 * time.Second
 
 // withCPU runs CPU-bound work for d once a CPU slot is free; only ctx bounds the wait. Queueing here is fair between
-// partners, whereas Go's scheduler favours the partner with the most goroutines. Operator actions pass limited=false.
-func (g *Gateway) withCPU(ctx context.Context, d *Delivery, limited bool, do func() error) error {
-	if !limited || d.Payload == nil {
+// partners, whereas Go's scheduler favours the partner with the most goroutines.
+func (g *Gateway) withCPU(ctx context.Context, d *Delivery, mode deliveryMode, do func() error) error {
+	if !mode.isLimited() || d.Payload == nil {
 		return do()
 	}
 	// Two slots for each core, because some of the work waits for page faults and spool reads.
@@ -50,9 +50,9 @@ func (l *limiters) othersActive(partner string) bool {
 }
 
 // splitPayload runs split in a CPU slot.
-func (g *Gateway) splitPayload(ctx context.Context, d *Delivery) (in *deliveryState, err error) {
-	err = g.withCPU(ctx, d, true, func() error {
-		in, err = g.split(d)
+func (g *Gateway) splitPayload(ctx context.Context, d *Delivery, mode deliveryMode) (in *deliveryState, err error) {
+	err = g.withCPU(ctx, d, mode, func() error {
+		in, err = g.split(d, mode)
 		return err
 	})
 	return in, err

@@ -33,7 +33,7 @@ func TestCPUSlotsForLargePayloads(t *testing.T) {
 					ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 					defer cancel()
 					d := &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}
-					return g.withCPU(ctx, d, true, do)
+					return g.withCPU(ctx, d, modeLive, do)
 				}
 				nothing := func() error { return nil }
 				if err := run(c.previous, 1, nothing); err != nil {

@@ -19,7 +19,7 @@ func withPoolOf(size int32) *Gateway {
 
 // tryConn acquires a connection without waiting.
 func tryConn(g *Gateway, p *partners.Partner, use connUse) (release func(), ok bool) {
-	release, err := g.acquire(context.Background(), &deliveryState{Delivery: &Delivery{Partner: p}, waitBudget: new(time.Duration)}, use)
+	release, err := g.acquire(context.Background(), &deliveryState{Delivery: &Delivery{Partner: p}, mode: modeLive, waitBudget: new(time.Duration)}, use)
 	return release, err == nil
 }
 

@@ -108,7 +108,7 @@ func (g *Gateway) memoryRequest(account string, p *partners.Partner, n int64, wa
 // jobs and operator actions wait until ctx ends. A restarted delivery that needs more, for example because it has
 // become a drift, gets it at once or fails with ErrCrowded.
 func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []*part) (err error) {
-	if len(parts) == 0 || in.memory != nil && in.waitBudget == nil {
+	if len(parts) == 0 || in.memory != nil && !in.mode.isLimited() {
 		return nil
 	}
 	if err := in.measure(parts); err != nil {

@@ -23,7 +23,7 @@ func withMemory(bytes int64) *Gateway { return &Gateway{Memory: bytes} }
 // deliveryOfSize is a delivery of size bytes that may not wait.
 func deliveryOfSize(partner string, size int64) (*deliveryState, []*part) {
 	p := &part{key: dedup.Ref{Partner: partner, ID: "K"}, ic: &edi.Interchange{Length: size}}
-	return &deliveryState{Delivery: &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}, parts: []*part{p}, waitBudget: new(time.Duration)}, []*part{p}
+	return &deliveryState{Delivery: &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}, parts: []*part{p}, mode: modeLive, waitBudget: new(time.Duration)}, []*part{p}
 }
 
 func TestMemoryReservations(t *testing.T) {
@@ -81,7 +81,7 @@ func TestMemoryReservations(t *testing.T) {
 		g := withMemory(16 * mib)
 		first, _ := enter(t, g, "acme", 4*mib)
 		job, parts := deliveryOfSize("bolt", 4*mib)
-		job.waitBudget = nil
+		job.mode, job.waitBudget = modeStored, nil
 		done := make(chan error, 1)
 		go func() { done <- g.reserveMemory(t.Context(), job, parts) }()
 		wait.Until(t, "the job waits", func() bool { return g.limiters.memory.Usage("bolt").Waiting > 0 || len(done) > 0 })

@@ -89,7 +89,7 @@ func (g *Gateway) commitAlone(ctx context.Context, in *deliveryState) (*Receipt,
 	if err != nil {
 		return nil, err
 	}
-	if in.dryRun {
+	if in.mode.isDryRun() {
 		return rows.receipt, nil
 	}
 	g.write(ctx, tx, rows)

@@ -95,7 +95,7 @@ func (g *Gateway) commitInGroup(ctx context.Context, in *deliveryState) (*Receip
 
 // groupable reports whether a delivery is small, in memory, and had no known key at the lookup.
 func (in *deliveryState) groupable() bool {
-	if !in.smallEnoughForGroup() || len(in.keys)+len(in.alsoLock) > 0 || in.Recorded != nil {
+	if !in.smallEnoughForGroup() || len(in.keys)+len(in.alsoLock) > 0 || in.mode.isRecorded() {
 		return false
 	}
 	messages := 0

@@ -62,7 +62,7 @@ func (pl *plan) placePayload() {
 	if newTransportVariant && pl.transportVariant.State == dedup.Quarantined {
 		keep, whole.Month = true, journal.Held
 	}
-	if in.decided != nil && !in.isDecoded() { // stored when it drifted, but without any decoded text
+	if in.mode.isReleased() && !in.isDecoded() { // stored when it drifted, but without any decoded text
 		keep, whole = false, in.stored
 	}
 	if keep {

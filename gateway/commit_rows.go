@@ -106,7 +106,7 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 			Bytes: in.receivedSize(), Took: in.took(), Remote: in.Remote, Filename: in.Filename,
 		}
 		in.carriageOf(owner).record(d)
-		if in.Recorded != nil && d.DeliveredBy == "" {
+		if in.mode.isRecorded() && d.DeliveredBy == "" {
 			d.DeliveredBy = in.Recorded.DeliveredBy
 		}
 		if owner.ID == in.Partner.ID { // certificate labels and the whole payload are private to the sender

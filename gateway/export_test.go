@@ -22,12 +22,11 @@ func (g *Gateway) SkipLookups(partner string) {
 func (g *Gateway) CommitInOneGroup(ctx context.Context, deliveries []*Delivery) error {
 	var members []*member
 	for _, d := range deliveries {
-		in, err := g.splitPayload(ctx, d)
+		in, err := g.splitPayload(ctx, d, modeLive)
 		if err != nil {
 			return err
 		}
 		defer in.close()
-		in.waitBudget = new(g.maxWait())
 		in.clearLookup()
 		if err := g.prepareInterchanges(ctx, in); err != nil {
 			return err

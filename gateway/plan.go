@@ -90,10 +90,10 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 			pl.transportVariant = pl.transportKey.Find(in.SHA256)
 			pl.kept = keptParts(in.acks, pl.transportVariant)
 		}
-		if in.decided != nil { // an operator releases the payload: treat the ID as unknown
+		if in.mode.isReleased() { // an operator releases the payload: treat the ID as unknown
 			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil
 		}
-		if in.decided == nil && in.wasAcceptedWithOtherParts(pl.transportVariant) {
+		if !in.mode.isReleased() && in.wasAcceptedWithOtherParts(pl.transportVariant) {
 			return pl, g.planStoredResponse(pl)
 		}
 		if pl.transport.id == ruleTransportDriftReleased {

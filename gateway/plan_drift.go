@@ -68,7 +68,7 @@ func (g *Gateway) compareWithOriginal(ctx context.Context, in *deliveryState, p 
 		p.compared = nil
 		return err
 	}
-	return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
+	return g.withCPU(ctx, in.Delivery, in.mode, func() error {
 		p.compared, err = g.compareBytes(before, original.SHA256, p)
 		return err
 	})

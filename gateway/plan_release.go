@@ -105,7 +105,7 @@ func (g *Gateway) provesOtherKey(ctx context.Context, in *deliveryState, p *part
 		return false, err
 	}
 	differs := false
-	err = g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
+	err = g.withCPU(ctx, in.Delivery, in.mode, func() error {
 		payload, shape := edi.Bytes(stored), keyShape(p.owner.Policy)
 		f, err := formatAt(payload, g.Formats, 0)
 		if err != nil {

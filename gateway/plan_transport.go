@@ -45,7 +45,7 @@ func (g *Gateway) planTransportKey(pl *plan) {
 		}
 	}
 	pl.transportKey.CarryAll(carried)
-	if in.decided != nil { // the next retry builds its response from those of the interchanges
+	if in.mode.isReleased() { // the next retry builds its response from those of the interchanges
 		pl.transportVariant.State, pl.transportVariant.Answer, pl.transportVariant.Ack = dedup.Accepted, int16(answer), dedup.Stored{}
 		return
 	}
@@ -176,7 +176,7 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 	var open []foundCopy
 	again := false
 	for _, c := range in.copies {
-		if in.decided != nil && c.Alert == in.decided.ID {
+		if in.mode.isReleased() && c.Alert == in.decided.ID {
 			continue
 		}
 		if c.Kind != dedup.KindTransport || c.State != "open" && c.State != "in_review" && c.State != "awaiting_approval" {

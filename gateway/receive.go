@@ -30,7 +30,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	// Find the interchanges in the payload, with their keys and digests.
-	in, err := g.splitPayload(ctx, d)
+	in, err := g.splitPayload(ctx, d, modeOf(d))
 	if errors.As(err, &d.Fault) {
 		return nil, g.recordRejection(ctx, d)
 	}
@@ -42,8 +42,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		return nil, err
 	}
 
-	wait := g.maxWait()
-	in.waitBudget, in.cacheKey, in.cacheGeneration = &wait, key, g.recent.currentGeneration()
+	in.cacheKey, in.cacheGeneration = key, g.recent.currentGeneration()
 	if err := g.lookUpFormerTransportID(ctx, in); err != nil {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, d *Delivery, key
 		return nil, nil
 	}
 	wait := g.maxWait()
-	in := &deliveryState{Delivery: d, id: g.NewID(), started: time.Now(), now: g.Now(), waitBudget: &wait,
+	in := &deliveryState{Delivery: d, mode: modeOf(d), id: g.NewID(), started: time.Now(), now: g.Now(), waitBudget: &wait,
 		key: e.key, parts: e.parts, keys: e.keys, acks: e.acks}
 	if in.now.After(e.expires) {
 		return nil, nil

@@ -14,13 +14,11 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	if d.Fault != nil {
 		return nil, d.Fault
 	}
-	in, err := g.splitPayload(ctx, d)
+	in, err := g.splitPayload(ctx, d, modeDryRun)
 	if err != nil {
 		return nil, err
 	}
 	defer in.close()
-	wait := g.maxWait()
-	in.waitBudget, in.dryRun = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {
 		if err := g.allowAcceptedDuplicates(ctx, in); err != nil {
 			return nil, err

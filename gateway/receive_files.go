@@ -99,7 +99,7 @@ func (r *result) fileOutcome() (outcome, detail string) {
 
 // exhibits returns the evidence of the delivery, with the outcomes of its files.
 func (pl *plan) exhibits() ([]Exhibit, error) {
-	if pl.in.Recorded != nil {
+	if pl.in.mode.isRecorded() {
 		return pl.in.recordedEvidence, nil
 	}
 	if pl.files == nil {

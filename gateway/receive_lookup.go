@@ -51,7 +51,7 @@ const newKeysToTrust = 200
 // group claims every key; if it does not commit the delivery, the delivery restarts with a lookup.
 func (g *Gateway) expectsNewKeys(in *deliveryState) bool {
 	return g.limiters.partner(in.Partner.ID).newInARow.Load() >= newKeysToTrust &&
-		in.Turn == nil && !in.dryRun && in.Recorded == nil && in.formerPayloadKey() == nil &&
+		in.Turn == nil && in.mode.isLive() && in.formerPayloadKey() == nil &&
 		in.smallEnoughForGroup() && !g.committers.excludes(in.Partner.ID) &&
 		!slices.ContainsFunc(in.parts, func(p *part) bool {
 			return p.key.ID == "" || p.owner.ID != in.Partner.ID || len(p.earlierKeys(in.now)) > 0
@@ -71,7 +71,7 @@ func (g *Gateway) lookUp(ctx context.Context, in *deliveryState) error {
 	}
 	refs := dedup.SortRefs(append(append(in.refs(), earlier...), in.formerPayloadKey()...))
 	// A batch hands out each key once, so only keys that this delivery has locked in the process can be batched.
-	if err := g.readKeys(ctx, in, refs, in.waitBudget != nil && len(earlier)+len(in.alsoLock) == 0); err != nil {
+	if err := g.readKeys(ctx, in, refs, in.mode.isLimited() && len(earlier)+len(in.alsoLock) == 0); err != nil {
 		return wrap("look up keys", err)
 	}
 	if in.purged, in.lookedUp = nil, nil; len(in.keys) > 0 {

@@ -45,7 +45,7 @@ func (g *Gateway) prepareInterchanges(ctx context.Context, in *deliveryState) er
 	}
 	parse := func(p *part, checkOnly bool) error {
 		p.checkOnly = checkOnly
-		return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error { return g.parseInterchange(in, p) })
+		return g.withCPU(ctx, in.Delivery, in.mode, func() error { return g.parseInterchange(in, p) })
 	}
 	for _, p := range in.parts {
 		if p.checkOnly { // the delivery has restarted, perhaps because it has become a drift
@@ -93,18 +93,18 @@ func (g *Gateway) gatherEvidence(ctx context.Context, in *deliveryState, p *part
 // worker does from a mapping of its own, or quarantined. Rule I1b does neither to a deferred message. If another rule
 // turns out to apply, the delivery restarts and p is parsed in full.
 func (in *deliveryState) mayCheckOnly(p *part) bool {
-	return in.attempts == 1 && in.waitBudget != nil && !in.dryRun && in.Recorded == nil && p.owner.Policy.Processing.Any() &&
+	return in.attempts == 1 && in.mode.isLive() && p.owner.Policy.Processing.Any() &&
 		Judge(&p.arrival, in.keys[p.key]).is(ruleFirst) && in.keys[in.key].UnseenOriginal() == nil
 }
 
 // presignResponse renders and signs the expected response to a new delivery ahead of the transaction. Signing takes longer than
 // all the statements, and would serialise a group commit. If the outcome differs, the response is rendered again.
 func (g *Gateway) presignResponse(ctx context.Context, in *deliveryState) error {
-	if !in.Signs || in.dryRun || len(in.keys) > 0 {
+	if !in.Signs || in.mode.isDryRun() || len(in.keys) > 0 {
 		return nil
 	}
 	defer in.discardPlan()
-	return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
+	return g.withCPU(ctx, in.Delivery, in.mode, func() error {
 		pl, err := g.planDelivery(in)
 		if err != nil {
 			return err

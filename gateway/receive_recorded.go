@@ -117,7 +117,7 @@ func (in *deliveryState) recordOf(p *part) *recorded.Key {
 // restoreProcessing gives p its recorded hub. If its deferred processing had ended, p is processed at once, because a
 // worker would assign other IDs and send another acknowledgement.
 func (g *Gateway) restoreProcessing(in *deliveryState, p *part) {
-	if in.Recorded == nil {
+	if !in.mode.isRecorded() {
 		return
 	}
 	if hub := in.Recorded.DeliveredBy; hub != "" && p.owner.ID == in.Partner.ID {
@@ -240,7 +240,7 @@ func HasOutcome(state dedup.State, answer Answer, outcome string) bool {
 
 // checkKeys asks Gateway.CheckKeys about a live delivery.
 func (g *Gateway) checkKeys(ctx context.Context, in *deliveryState) error {
-	if g.CheckKeys == nil || in.Recorded != nil {
+	if g.CheckKeys == nil || in.mode.isRecorded() {
 		return nil
 	}
 	return g.CheckKeys(ctx, in.refs)
@@ -248,7 +248,7 @@ func (g *Gateway) checkKeys(ctx context.Context, in *deliveryState) error {
 
 // queueReceivedAt dates the documents of a recorded delivery by their IDs, since searches rely on the two agreeing.
 func (pl *plan) queueReceivedAt(b *pgx.Batch) {
-	if pl.in.Recorded == nil && pl.in.postings == nil {
+	if !pl.in.mode.isRecorded() && pl.in.postings == nil {
 		return
 	}
 	for _, r := range pl.results {

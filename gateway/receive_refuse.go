@@ -24,7 +24,7 @@ const (
 // at a time per partner, where they hold no resource that genuine deliveries need.
 func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	wait := g.maxWait()
-	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
+	in := &deliveryState{Delivery: d, mode: modeOf(d), id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
 	if g.quarantine.isFull(d.Partner.ID, in.now) {
 		return d.beyondQuarantine()
 	}

@@ -24,6 +24,7 @@ import (
 // deliveryState is the state of one delivery during Receive.
 type deliveryState struct {
 	*Delivery
+	mode     deliveryMode
 	postings Postings // see Decision
 
 	id                 uuid.UUID
@@ -47,7 +48,7 @@ type deliveryState struct {
 	written            []*journal.Acknowledgement
 	trace              commitTrace
 
-	waitBudget *time.Duration         // remaining time to wait for local resources; nil for operator actions, which wait only for memory
+	waitBudget *time.Duration         // remaining time to wait for local resources; nil unless mode.isLimited
 	memory     *admission.Reservation // nil until the delivery is prepared
 	extent     Extent                 // of the measured parts together
 
@@ -57,12 +58,10 @@ type deliveryState struct {
 	copies           []foundCopy // drift alerts with the same content
 	metKnownDocument bool        // one of its documents matched an existing document key
 
-	dryRun          bool    // dry run: see Foresee
-	paused          *Paused // set if the sender of any interchange is paused; the whole delivery must then be sent again
-	alreadyReceived bool    // the payload comes from the quarantine or the archive, so a pause does not apply to it
+	paused *Paused // set if the sender of any interchange is paused; the whole delivery must then be sent again
 
 	readAllVariants bool         // read keys with all their drift variants, as decisions and closing a drift require
-	decided         *dedup.Alert // the transport drift that an operator's decision is processing
+	decided         *dedup.Alert // in modeReleased, the transport drift that is being decided
 	stored          dedup.Stored // where that drift's payload is stored
 	cacheGeneration int          // generation of the response cache before the lookup
 	cacheKey        cacheKey     // zero unless the response may be cached
@@ -172,14 +171,12 @@ func (p *part) doc(i int) *documents.Document {
 }
 
 // split finds the interchanges of d with their keys and digests.
-func (g *Gateway) split(d *Delivery) (*deliveryState, error) {
-	return g.splitDelivery(d, d.Recorded != nil)
-}
-
-// splitDelivery is like split. alreadyReceived says that the payload comes from the quarantine or the archive.
-func (g *Gateway) splitDelivery(d *Delivery, alreadyReceived bool) (_ *deliveryState, err error) {
-	in := &deliveryState{Delivery: d, alreadyReceived: alreadyReceived, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
+func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err error) {
+	in := &deliveryState{Delivery: d, mode: mode, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
+	if mode.isLimited() {
+		in.waitBudget = new(g.maxWait())
+	}
 	in.restoreIdentity()
 	stray, err := g.findParts(in)
 	if err == nil {
@@ -297,7 +294,7 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	}
 	owner := g.interchangeOwner(in, p.ic)
 	paused := pausedAmong(in.Partner, owner)
-	exemptFromPause := paused != nil && in.alreadyReceived
+	exemptFromPause := paused != nil && in.mode.ignoresPause()
 	if owner == nil || !exemptFromPause && !g.MaySpeakFor(in.Partner, owner) {
 		in.paused = cmp.Or(in.paused, paused)
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",

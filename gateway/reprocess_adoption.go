@@ -35,7 +35,7 @@ func (g *Gateway) KeepCheckingAdoptions(ctx context.Context) {
 // It posts nothing. An interchange whose payload has been purged stays listed until it is discarded, and one that fails
 // does not stop the others.
 func (g *Gateway) CheckAdoptions(ctx context.Context) error {
-	ctx = context.WithValue(ctx, dryRunKey{}, true) // no acknowledgement is sent, so no control number is leased
+	ctx = context.WithValue(ctx, unsentAcksKey{}, true) // no acknowledgement is sent, so no control number is leased
 	failure := dedup.Inbox{Pool: g.Pool}.HoldUncheckedAdoptions(ctx)
 	for filter := (dedup.LetterFilter{Limit: adoptionBatch}); ; {
 		keys, err := dedup.Inbox{Pool: g.Pool}.UncheckedAdoptions(ctx, filter)
@@ -165,7 +165,7 @@ func (x *replayTask) replayDrifts(ctx context.Context) (posted int) {
 
 // prepareToCloseAdoption refuses to discard an unchecked adoption that can still be re-evaluated.
 func (x *discardTask) prepareToCloseAdoption(ctx context.Context) error {
-	switch err := x.load(context.WithValue(ctx, dryRunKey{}, true), true); {
+	switch err := x.load(context.WithValue(ctx, unsentAcksKey{}, true), true); {
 	case err == nil:
 		return refusal(NothingToDo, "the payload is still stored and may contain new documents; re-evaluate it instead")
 	case !errors.As(err, new(*Refusal)):

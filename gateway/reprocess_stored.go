@@ -40,7 +40,7 @@ func arrivalOf(v *dedup.Variant) time.Time {
 
 // newDeliveryState returns the delivery state for a stored payload that has not been read.
 func (x *reprocessing) newDeliveryState(digest [32]byte) *deliveryState {
-	return &deliveryState{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
+	return &deliveryState{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest}, mode: modeStored,
 		id: x.g.NewID(), payloadID: x.g.NewID(), started: time.Now(), now: x.g.Now(), readAllVariants: true, postings: x.postings}
 }
 

@@ -106,7 +106,7 @@ func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision,
 		task = transportDecisionTask{x}
 	}
 	// A dry run leases no control numbers, because the partner would see a gap.
-	err = x.run(context.WithValue(context.WithoutCancel(ctx), dryRunKey{}, d.DryRun), task)
+	err = x.run(context.WithValue(context.WithoutCancel(ctx), unsentAcksKey{}, d.DryRun), task)
 	if errors.Is(err, errNeedsApproval) {
 		_, err = x.propose(ctx)
 		x.result = Ruling{Alert: a.ID}

@@ -48,12 +48,13 @@ func (x *decisionTask) checkBasis() error {
 	return nil
 }
 
-// dryRunKey is a context key. Its value is true while preparing acknowledgements that will never be sent.
-type dryRunKey struct{}
+// unsentAcksKey is a context key. Its value is true while preparing acknowledgements that will never be sent.
+type unsentAcksKey struct{}
 
-// nextControlNumber leases an interchange control reference for an acknowledgement of p. A dry run gets a placeholder.
+// nextControlNumber leases an interchange control reference for an acknowledgement of p. One that will never be sent
+// gets a placeholder.
 func (g *Gateway) nextControlNumber(ctx context.Context, p *part) (string, error) {
-	if ctx.Value(dryRunKey{}) == true {
+	if ctx.Value(unsentAcksKey{}) == true {
 		return "999999999", nil
 	}
 	by := journal.Numbering{First: p.owner.Send.FirstControlNumber, SendsDocuments: p.owner.ReceivesDocuments()}

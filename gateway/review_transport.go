@@ -54,10 +54,10 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 		return nil, err
 	}
 	transport, _, _ := strings.Cut(x.ref.ID, ":")
-	in, err := x.g.splitDelivery(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
+	in, err := x.g.split(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
 		Parts: layout.Ends, PartNames: layout.Names, Filename: filename,
 		AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true,
-		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }}, true)
+		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }}, modeReleased)
 	if err != nil {
 		return nil, errors.Join(err, body.Close())
 	}
