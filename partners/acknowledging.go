@@ -7,19 +7,18 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// nowhere is the word for no address and no secret.
+// nowhere is the keyword for an unset address, secret or channel.
 const nowhere = "none"
 
-// acknowledgeBy reads how functional acknowledgements leave.
+// acknowledgeBy reads the channel for functional acknowledgements.
 func (d *document) acknowledgeBy(into *string) func(ast.Node, string) {
 	return d.oneOf(into, "response", "webhook", "folder", "as2", "as4", "none")
 }
 
-// asAcknowledged is the word for application advices that leave as functional
-// acknowledgements do.
+// asAcknowledged is the advise_by value that sends application advices through the acknowledge_by channel.
 const asAcknowledged = "as_acknowledged"
 
-// adviseBy is how application advices leave; "response" is no way for them.
+// adviseBy returns the channel for application advices. They are not sent if the result is "response".
 func (s *PartnerSpec) adviseBy() string {
 	if s.AdviseBy == asAcknowledged {
 		return s.AcknowledgeBy
@@ -27,7 +26,7 @@ func (s *PartnerSpec) adviseBy() string {
 	return s.AdviseBy
 }
 
-// acknowledged holds where acknowledgements and advices go against how they leave.
+// acknowledged checks that acknowledge_by and advise_by are consistent with the settings of the channels they select.
 func (d *document) acknowledged(s *PartnerSpec, seen map[string]*token.Token) {
 	webhook, given := false, s.AcknowledgeURL != nowhere
 	for _, way := range []struct{ key, by string }{{"acknowledge_by", s.AcknowledgeBy}, {"advise_by", s.AdviseBy}} {

@@ -21,9 +21,8 @@ import (
 //
 // Call Directory.Reload after the commit. Other processes notice the change within a second.
 func (s *Store) Apply(ctx context.Context, tx pgx.Tx, specs []Spec) (Changes, error) {
-	// The one row is the lock: revisions and uniqueness are judged on what
-	// nobody else is changing. The time is the database's, by which the purge tells
-	// when the grace of a change has passed.
+	// Locking the single configuration row keeps revision numbers and uniqueness checks safe from concurrent changes.
+	// Database time is used because the purge measures a change's grace period by that clock.
 	var now time.Time
 	if err := tx.QueryRow(ctx, `select now() from configuration for update`).Scan(&now); err != nil {
 		return nil, fmt.Errorf("lock configuration: %w", err)
@@ -104,7 +103,7 @@ func (s *Store) validated(ctx context.Context, tx pgx.Tx, before *configuration,
 	return after, nil
 }
 
-// count tells every process that what it holds is old.
+// count increments the configuration counter, which invalidates the cached configuration in every process.
 func (s *Store) count(ctx context.Context, tx pgx.Tx) error {
 	if _, err := tx.Exec(ctx, `update configuration set counter = counter + 1, changed_at = now()`); err != nil {
 		return fmt.Errorf("increment the configuration counter: %w", err)
@@ -169,8 +168,7 @@ func (s *Store) writeOrganisation(ctx context.Context, tx pgx.Tx, now time.Time,
 		if err != nil {
 			return err
 		}
-		// What it was first stands in its row alone, where it is from before there were
-		// revisions.
+		// An organisation that predates revisions has its initial settings only in its own row, so save them first.
 		if _, err := tx.Exec(ctx, `
 			insert into organisation_revision (organisation_id, revision, cause, spec, applied_at)
 			select organisation_id, revision, 'created', spec, applied_at from organisation where organisation_id = $1
@@ -193,10 +191,9 @@ func (s *Store) writeOrganisation(ctx context.Context, tx pgx.Tx, now time.Time,
 	return err
 }
 
-// earlierKeys adds what the key settings were, if they change, and leaves out
-// what has run out or is what they are now. The keys made under a setting live
-// for dedup_window after their last delivery, so the setting is remembered as
-// long: the longer of the two windows, if that changes as well.
+// earlierKeys returns the history of deduplication key settings, newest first. It adds the old settings if spec changes
+// them, and drops entries that have expired or equal the current settings. Keys are kept for dedup_window after their
+// last delivery, so their settings are kept equally long. If dedup_window changes too, the longer value applies.
 func earlierKeys(old *stored, spec PartnerSpec, now time.Time) []KeySettings {
 	earlier := old.earlier
 	if old.spec.ControlReference != spec.ControlReference || old.spec.KeyIncludesApplication != spec.KeyIncludesApplication {
@@ -216,8 +213,8 @@ func earlierKeys(old *stored, spec PartnerSpec, now time.Time) []KeySettings {
 	})
 }
 
-// writeIdentifiers replaces the identifiers of all changed partners: first all
-// go, then all come, so that one may move from a partner to another.
+// writeIdentifiers replaces the identifiers of all changed partners. All deletes precede the inserts, so that an
+// identifier can move from one partner to another.
 func (s *Store) writeIdentifiers(ctx context.Context, tx pgx.Tx, after *configuration, changes Changes) error {
 	var changed, owners, qualifiers, ids []string
 	for _, ch := range changes {
@@ -239,8 +236,7 @@ func (s *Store) writeIdentifiers(ctx context.Context, tx pgx.Tx, after *configur
 	return err
 }
 
-// with gives the configuration as specs would make it, or what is wrong with
-// that.
+// with returns a copy of the configuration with specs applied, and any validation errors in the result.
 func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 	after := &configuration{revisions: c.revisions, organisations: map[string]*OrganisationSpec{}, partners: map[string]*stored{}, tokens: c.tokens}
 	for id, o := range c.organisations {

@@ -81,12 +81,12 @@ const AS2Requested = requested
 // allowed legacy algorithm is processed, and a finding is reported.
 var OldAlgorithms = []string{"3des", "md5", oldRSA, "sha1", "sha224"}
 
-// Words of as2.
+// Keyword values in an AS2Spec.
 const (
 	required      = "required"
 	optional      = "optional"
-	authenticated = "authenticated" // by GCM or CCM, which show a change
-	onlyName      = "only"          // the one name there is
+	authenticated = "authenticated" // GCM or CCM, which detect tampering
+	onlyName      = "only"          // selects the only configured AS2 name
 	rsaPKCS1      = "rsa-pkcs1"
 	rsaPSS        = "rsa-pss"
 	response      = "response"
@@ -99,10 +99,10 @@ func as2Defaults() AS2Spec {
 	}
 }
 
-// as2Name is a name without control characters: RFC 4130 §6.2.
+// as2Name matches an AS2 name, which consists of printable ASCII characters (RFC 4130 §6.2).
 var as2Name = regexp.MustCompile(`^[ -~]{1,128}$`)
 
-// mdnHost is a host, with its port where that is not the scheme's.
+// mdnHost matches a host with an optional port, which is needed only if it is not the scheme's default.
 var mdnHost = regexp.MustCompile(`^([A-Za-z0-9.-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$`)
 
 var oldAlgorithm = regexp.MustCompile(`^(3des|md5|rsa-1024|sha1|sha224)$`)
@@ -152,7 +152,7 @@ func (d *document) organisationAS2(into *OrganisationAS2) func(ast.Node, string)
 	}
 }
 
-// overAS2 holds what is said of AS2 against itself.
+// overAS2 checks that a partner's outbound AS2 settings are valid and consistent with each other.
 func (d *document) overAS2(s *AS2Spec, at map[string]*token.Token) {
 	send := s.Send
 	u, err := url.Parse(send.URL)
@@ -184,7 +184,7 @@ func (d *document) overAS2(s *AS2Spec, at map[string]*token.Token) {
 	}
 }
 
-// over makes the value the transport works with. ours are the organisation's names.
+// over returns the resolved form of s. The argument lists the organisation's AS2 names.
 func (s AS2Spec) over(ours []string) AS2 {
 	v := AS2{Names: s.Names, SignatureRequired: s.Signature == required, EncryptionNeeded: s.Encryption != optional, CBCRefused: s.Encryption == authenticated, OldAlgorithms: s.OldAlgorithms,
 		ExpiredAccepted: s.Expired == "accept", MICRequested: s.MIC == requested, CompressedMIC: s.CompressedMIC, MDNDigest: s.MDNDigest, PSS: s.Scheme == rsaPSS, MDNHosts: s.MDNHosts, Send: AS2Send(s.Send)}
@@ -203,7 +203,7 @@ func (s AS2Spec) over(ours []string) AS2 {
 	return v
 }
 
-// normaliseAS2 sorts what are sets.
+// normalise sorts the lists whose order is not significant.
 func (s *AS2Spec) normalise() {
 	for _, list := range []*[]string{&s.Names, &s.OldAlgorithms, &s.MDNHosts} {
 		sortSet(list)
@@ -217,8 +217,7 @@ func sortSet(list *[]string) {
 	}
 }
 
-// checkAS2 holds a partner's AS2 names against those of all others: a pair of names
-// is one partner.
+// checkAS2 checks that as2.send.from resolves to one of the organisation's AS2 names, if outbound AS2 is enabled.
 func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	p := spec.Partner
 	o := c.organisations[p.Organisation]
@@ -238,7 +237,7 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	return faults
 }
 
-// as2Pair is who sends to whom.
+// as2Pair is an AS2-From/AS2-To pair, which identifies one partner.
 type as2Pair struct{ from, to string }
 
 // ByAS2 returns the partner with the given AS2-From and AS2-To names, or nil. The names must be unquoted.

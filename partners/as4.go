@@ -7,7 +7,7 @@ type AS4 struct {
 	AS4Spec
 }
 
-// as4 makes the value; nil where the partner does not use AS4.
+// value returns the resolved form of s, or nil if the partner does not use AS4.
 func (s AS4Spec) value() *AS4 {
 	if s.Profile == AS4None {
 		return nil
@@ -28,7 +28,7 @@ func (s AS4Spec) value() *AS4 {
 	return v
 }
 
-// as4Pair is what a message is known to be for: who sends it to which of our names.
+// as4Pair holds the eb:From and eb:To party IDs and types, which identify the partner of an inbound message.
 type as4Pair struct{ from, fromType, to, toType string }
 
 func (s *AS4Spec) pair() as4Pair {

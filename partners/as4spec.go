@@ -121,15 +121,15 @@ func AS4DefaultsOf(name string) AS4Spec {
 	return s
 }
 
-// What stands in an as4 mapping at most.
+// The limits of the as4 section.
 const (
 	maxAS4Services   = 20
 	maxAS4Properties = 20
 	maxAS4Value      = 255 // characters
 )
 
-// as4Value is what identifies a party, a service or an action: one word, so that no
-// blank makes two of what people take for one.
+// as4Value matches the identifier of a party, service or action. It excludes white space, which could make values that
+// look identical compare unequal.
 var as4Value = regexp.MustCompile(`^[!-~]+$`)
 
 func (d *document) as4(into *AS4Spec, at map[string]*token.Token) func(ast.Node, string) {
@@ -171,7 +171,7 @@ func (d *document) as4(into *AS4Spec, at map[string]*token.Token) func(ast.Node,
 	}
 }
 
-// as4Profile reads which defaults the other keys stand over; it comes before them.
+// as4Profile returns the defaults of the selected profile. It runs first, so that the other keys override them.
 func (d *document) as4Profile(n ast.Node, path string) AS4Spec {
 	var names []string
 	for _, p := range AS4Profiles {
@@ -280,10 +280,10 @@ func (d *document) as4Signatures(into *[]string) func(ast.Node, string) {
 	}
 }
 
-// agreedOnAS4 holds what is said of AS4 against itself.
+// agreedOnAS4 checks that a partner's AS4 settings are complete and consistent with each other.
 func (d *document) agreedOnAS4(s *AS4Spec, mapping *token.Token, at map[string]*token.Token) {
 	if s.Profile == AS4None {
-		meant := slices.ContainsFunc(d.faults, func(f Fault) bool { return f.Key == "as4.profile" }) // another
+		meant := slices.ContainsFunc(d.faults, func(f Fault) bool { return f.Key == "as4.profile" }) // an invalid profile was given
 		if !meant && !same(withoutAS4, plainAS4(*s)) {
 			d.fault(mapping, "as4", "has no effect without a profile: set profile to edelivery-1.15, edelivery-2.0 or peppol")
 		}
@@ -304,14 +304,14 @@ func (d *document) agreedOnAS4(s *AS4Spec, mapping *token.Token, at map[string]*
 	d.checkConnection(s.Connection, s.URL, at["url"], "as4.url")
 }
 
-// withoutAS4 is what a partner that does not use it has.
+// withoutAS4 holds the settings of a partner that does not use AS4.
 var withoutAS4 = plainAS4(AS4DefaultsOf(AS4None))
 
-// plainAS4 is written key by key.
+// plainAS4 is an AS4Spec without the custom marshalling methods, so it is serialised field by field.
 type plainAS4 AS4Spec
 
-// onlyProfile is how none is written: the other keys then say nothing, and a profile
-// that is named later brings its own.
+// onlyProfile is the serialised form of the profile "none". The other keys are omitted because they have no effect, and
+// would override the defaults of a profile that is selected later.
 type onlyProfile struct {
 	Profile string `yaml:"profile" json:"profile"`
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// otherKeys stands in a byKey for every key that has no word.
+// otherKeys is the byKey entry that applies to every key without an entry of its own.
 const otherKeys = "default"
 
-// byKey is a setting that is one word, or a word for each key; none is what holds
-// where nothing is said.
+// byKey is a setting that is written as a single value or as one value per key. The none argument of its methods is the
+// setting's built-in default.
 type byKey map[string]string
 
-// text gives the one word, or the mapping as YAML writes it.
+// text returns the setting in YAML notation: a single value or a flow mapping.
 func (b byKey) text(none string) string {
 	if len(b) == 0 {
 		return none
@@ -30,7 +30,7 @@ func (b byKey) text(none string) string {
 	return "{" + strings.Join(s, ", ") + "}"
 }
 
-// yaml gives the one word where all keys are alike, else the mapping.
+// yaml returns the value to marshal: a string if there are no per-key entries, and otherwise an ordered mapping.
 func (b byKey) yaml(none string) any {
 	if len(b) == 0 || len(b) == 1 && b[otherKeys] != "" {
 		return b.text(none)
@@ -42,7 +42,7 @@ func (b byKey) yaml(none string) any {
 	return m
 }
 
-// keys gives the default first, then the others in order.
+// keys returns the keys in sorted order, except that "default" is first.
 func (b byKey) keys() []string {
 	keys := slices.Sorted(maps.Keys(b))
 	if i := slices.Index(keys, otherKeys); i > 0 {
@@ -51,7 +51,7 @@ func (b byKey) keys() []string {
 	return keys
 }
 
-// short leaves out what says what is so anyway; nil if that is all.
+// short returns a copy without the entries that only repeat their default, or nil if no entries remain.
 func (b byKey) short(none string) byKey {
 	other := none
 	if word, ok := b[otherKeys]; ok {

@@ -77,7 +77,7 @@ func (c *Certificate) Usable(purpose string, at time.Time) error {
 	return c.accepts(c.X509, purpose, at)
 }
 
-// accepts judges a certificate that was shown, of the same key.
+// accepts checks the purpose, validity period and key usage of a presented certificate that has c's public key.
 func (c *Certificate) accepts(shown *x509.Certificate, purpose string, at time.Time) error {
 	from, until := c.windowOf(shown)
 	switch {
@@ -96,8 +96,7 @@ func (c *Certificate) accepts(shown *x509.Certificate, purpose string, at time.T
 	return nil
 }
 
-// pins reports whether shown is the certificate, or one of its key where that is
-// what is pinned.
+// pins reports whether the presented certificate equals c or, if PinsKey is set, has the same public key.
 func (c *Certificate) pins(shown *x509.Certificate) bool {
 	switch {
 	case c.X509 == nil:
@@ -118,7 +117,7 @@ const (
 	Connects               // the certificate's owner connects as a TLS client
 )
 
-// useOf is the use that a partner's purpose comes to.
+// useOf returns the key operation that a partner certificate's purpose requires.
 func useOf(purpose string) Use {
 	switch purpose {
 	case TLSClient:
@@ -142,14 +141,14 @@ func CheckUsage(c *x509.Certificate, use Use, purpose string) error {
 		usage, name = x509.KeyUsageDigitalSignature, "digitalSignature"
 		extended, extendedName = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}, "clientAuth"
 	case EncryptedTo:
-		// Keys are wrapped, or agreed on: RFC 5753.
+		// Encryption uses either key transport or key agreement (RFC 5753).
 		usage, name = x509.KeyUsageKeyEncipherment|x509.KeyUsageKeyAgreement|x509.KeyUsageDataEncipherment, "keyEncipherment or keyAgreement"
 	}
 	if c.KeyUsage != 0 && c.KeyUsage&usage == 0 {
 		return fmt.Errorf("%w: %s needs %s", ErrUsage, purpose, name)
 	}
-	// QUIRK: AS2 partners sign and encrypt with what they bought for their web
-	// server, so only a client is held to its extended usage.
+	// QUIRK: AS2 partners sign and encrypt with their web server certificates, so extended key usage is enforced only
+	// for TLS clients.
 	none := len(c.ExtKeyUsage) == 0 && len(c.UnknownExtKeyUsage) == 0
 	if extended != nil && !none && !slices.ContainsFunc(c.ExtKeyUsage, func(u x509.ExtKeyUsage) bool {
 		return u == x509.ExtKeyUsageAny || slices.Contains(extended, u)
@@ -218,7 +217,7 @@ func KeyPin(c *x509.Certificate) string {
 	return base64.StdEncoding.EncodeToString(sum[:])
 }
 
-// weak says what is wrong with a certificate's key; nil if nothing is.
+// weak returns an error if a certificate's key is too short for any purpose or has an unsupported type.
 func weak(c *x509.Certificate) error {
 	if key, ok := c.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() < weakestRSA {
 		return fmt.Errorf("has an RSA key of %d bits; the minimum is %d, and 2048 or more is recommended", key.N.BitLen(), weakestRSA)
@@ -229,16 +228,16 @@ func weak(c *x509.Certificate) error {
 	return nil
 }
 
-// strongestRSA is the longest RSA key that crypto/tls takes from a client, in bits.
+// strongestRSA is the largest RSA key size that crypto/tls accepts from a client, in bits.
 const strongestRSA = 8192
 
-// incapable says why a key cannot do what is wanted of it, whatever its certificate
-// allows; nil if it can.
+// incapable returns an error if the type or size of a key rules out the given use, regardless of the certificate's key
+// usage extensions.
 func incapable(c *x509.Certificate, use Use) error {
 	switch key := c.PublicKey.(type) {
 	case ed25519.PublicKey:
 		if use == EncryptedTo {
-			return errors.New("an Ed25519 key cannot be used for encryption") // RFC 8032: it signs
+			return errors.New("an Ed25519 key cannot be used for encryption") // it is for signatures only (RFC 8032)
 		}
 	case *rsa.PublicKey:
 		if use == Connects && key.N.BitLen() > strongestRSA {
@@ -248,8 +247,8 @@ func incapable(c *x509.Certificate, use Use) error {
 	return nil
 }
 
-// agrees tells a certificate of an X25519 key (RFC 8410), with which one agrees on the
-// key to encrypt with. crypto/x509 reads such a key only apart from its certificate.
+// agrees reports whether a certificate has an X25519 key agreement key (RFC 8410). crypto/x509 leaves PublicKey unset
+// for such a certificate, so the SubjectPublicKeyInfo is parsed separately.
 func agrees(c *x509.Certificate) bool {
 	if c.PublicKeyAlgorithm != x509.UnknownPublicKeyAlgorithm {
 		return false
@@ -286,8 +285,8 @@ func (p *Partner) Ends(now time.Time) []End {
 		for moved := true; moved; {
 			moved = false
 			for _, c := range p.Certificates {
-				// A certificate that does not hold at the end so far is one that ended, or
-				// that leaves a gap.
+				// Only a certificate that is usable at end.At extends the coverage. The others have expired by then, or
+				// would leave a gap.
 				if c.Usable(purpose, end.At) != nil {
 					continue
 				}

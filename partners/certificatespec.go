@@ -23,9 +23,8 @@ type CertificateSpec struct {
 	Until       *time.Time `yaml:"until,omitempty" json:"until,omitempty"` // exclusive, UTC
 }
 
-// What stands in a partner's list of certificates at most: how many, and how
-// many bytes of one. RSA 4096 with a dozen names is 2 KB; with the policies and
-// statements of a qualified seal, or a hundred names, it is 4.
+// The limits on the number of a partner's certificates and on the size of each. An RSA-4096 certificate with a dozen
+// names is 2 KB; one with the policies and statements of a qualified seal, or with a hundred names, is 4 KB.
 const (
 	maxCertificates     = 8
 	maxCertificateBytes = 6 << 10
@@ -37,7 +36,7 @@ func (d *document) certificates(into *[]CertificateSpec, purposes map[string]pla
 	}
 }
 
-// certificate reads one and adds it, and notes where its purposes stand.
+// certificate reads one certificate, appends it to the list, and records the position of its purposes key.
 func (d *document) certificate(item ast.Node, path string, into *[]CertificateSpec, purposes map[string]place) {
 	c := CertificateSpec{Pin: "certificate", KeyUsage: "enforce"}
 	before := len(d.faults)
@@ -80,7 +79,7 @@ func (d *document) certificate(item ast.Node, path string, into *[]CertificateSp
 	}
 }
 
-// fits holds what the certificate says against what it is to be for.
+// fits checks that a certificate's key, key usage and validity period suit its configured purposes and dates.
 func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.Token) {
 	value := c.value()
 	if value.X509 == nil {
@@ -112,7 +111,7 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 	}
 }
 
-// decode reads PEM, base64 or DER, and keeps DER in base64.
+// decode parses and validates a certificate in PEM, base64 or DER, and stores it as base64-encoded DER.
 func (d *document) decode(n ast.Node, path string, text []byte, into *CertificateSpec) {
 	cert, err := ParseCertificate(text)
 	if err != nil {
@@ -133,7 +132,7 @@ func (d *document) decode(n ast.Node, path string, text []byte, into *Certificat
 // EncodeCertificate returns the DER encoding in base64, on one line.
 func EncodeCertificate(c *x509.Certificate) string { return base64.StdEncoding.EncodeToString(c.Raw) }
 
-// purposes reads the set of what a certificate is for.
+// purposes reads a certificate's purposes, which must be a non-empty list without duplicates.
 func (d *document) purposes(n ast.Node, path string, into *[]string) {
 	before := len(d.faults)
 	d.sequence(n, path, len(Purposes), func(item ast.Node, path string) {
@@ -156,7 +155,7 @@ func (d *document) purposes(n ast.Node, path string, into *[]string) {
 	}
 }
 
-// referenced reads a file beside the configuration; only who applies it has one.
+// referenced reads the file that n names, relative to the configuration file. It fails if Reader.ReadFile is nil.
 func (d *document) referenced(n ast.Node, path, instead string) ([]byte, bool) {
 	name, ok := d.scalar(n, path)
 	if !ok {
@@ -182,7 +181,7 @@ func (d *document) resolve(name string) string {
 	return filepath.Join(filepath.Dir(d.file), name)
 }
 
-// begins reads a day, from its start in UTC, or an instant.
+// begins reads a start time: an RFC 3339 timestamp, or a date, which means the start of that day in UTC.
 func (d *document) begins(into **time.Time) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
@@ -202,8 +201,8 @@ func (d *document) begins(into **time.Time) func(ast.Node, string) {
 	}
 }
 
-// value makes what the gateway works with. One that was taken once and cannot be
-// read any more (a later x509 may be stricter) is not used, and stops nobody else.
+// value returns the resolved form of s. A stored certificate that no longer parses, as can happen if crypto/x509
+// becomes stricter, has Unread set. It is never used, and the rest of the configuration still loads.
 func (s CertificateSpec) value() *Certificate {
 	c := &Certificate{Label: s.Label, Purposes: s.Purposes, PinsKey: s.Pin == "key", AnyUsage: s.KeyUsage == "ignore"}
 	if s.From != nil {
@@ -224,7 +223,7 @@ func certificatesOf(specs []CertificateSpec) []*Certificate {
 	return list
 }
 
-// normaliseCertificates sorts them by label, and each one's purposes.
+// normaliseCertificates sorts the certificates by label, and sorts the purposes of each.
 func normaliseCertificates(list *[]CertificateSpec) {
 	slices.SortFunc(*list, func(a, b CertificateSpec) int { return strings.Compare(a.Label, b.Label) })
 	for i := range *list {

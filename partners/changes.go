@@ -50,13 +50,12 @@ func (f FieldChange) String() string {
 	return f.Key + ": " + show(f.Before) + " → " + show(f.After)
 }
 
-// changesBetween compares two configurations. A partner has a new revision also
-// where something moved that its deliveries are judged by: our own addresses,
-// or the addresses and state of those it speaks for. Otherwise what was refused
-// because of them would be answered from memory for ever.
+// changesBetween compares two configurations. A partner also gets a new revision when other settings that are used to
+// validate its deliveries change: its organisation's identifiers, or the identifiers or state of a partner in its
+// speaks_for. Otherwise a message that those settings rejected would get the stored rejection on every retry.
 func changesBetween(before, after *configuration) Changes {
 	var changes Changes
-	moved := map[string]string{} // "Organisation north" → why
+	moved := map[string]string{} // the cause of a dependent revision, by a key such as "Organisation north"
 	for id, o := range sorted(after.organisations) {
 		old := before.organisations[id]
 		if old != nil && same(old, o) {
@@ -107,7 +106,7 @@ func changesBetween(before, after *configuration) Changes {
 	return changes
 }
 
-// fieldsBetween gives the keys whose values differ, nested ones with dots.
+// fieldsBetween returns the settings whose values differ. Nested keys are joined with dots.
 func fieldsBetween(before, after any) []FieldChange {
 	a, b := map[string]string{}, map[string]string{}
 	flatten(a, "", encode(before))
@@ -140,18 +139,18 @@ func flatten(into map[string]string, path string, text []byte) {
 	}
 }
 
-// encode is the one JSON form of a spec, by which two are compared.
+// encode returns the canonical JSON of a spec, which is used to compare specs.
 func encode(spec any) []byte {
 	b, err := json.Marshal(spec)
 	if err != nil {
-		return nil // equal to nothing that is stored, and write reports the error
+		return nil // differs from every stored spec, so write runs and reports the error
 	}
 	return b
 }
 
 func same(a, b any) bool { return bytes.Equal(encode(a), encode(b)) }
 
-// sorted walks a map by its keys.
+// sorted iterates over a map in key order.
 func sorted[V any](m map[string]V) iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		for _, k := range slices.Sorted(maps.Keys(m)) {

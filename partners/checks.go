@@ -42,7 +42,7 @@ func (c *Checks) normalise() {
 	}
 }
 
-// checks reads a word, or a mapping of codes to words.
+// checks reads a single effect, or a mapping of finding codes to effects.
 func (d *document) checks(into *Checks) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		*into = Checks{}

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// noClass is how a configuration writes that no class is named. It is stored as nothing, so
-// that a program which does not know classes reads what names none.
+// noClass is the keyword for no retention class. It is stored as an absent key, so that releases without retention
+// classes can still read the settings of a partner that has none.
 const noClass = "none"
 
 // RetentionClass holds retention periods shared by several partners of an organisation, and the legal minimums for
@@ -20,13 +20,13 @@ type RetentionClass struct {
 	AtLeast map[string]Days `json:"at_least,omitempty"`
 }
 
-// classWindows are the windows that a class may set, as configurations write them in order.
-// The others are agreed with one partner.
+// classWindows lists the retention periods that a class may set, in the order in which they are written. The remaining
+// retention settings are specific to each partner.
 var classWindows = []string{"grace", "dedup_window", "retry_window", "payloads", "acknowledgements", "quarantine", "deliveries",
 	"originals", "records", "documents.invoice", "documents.despatch", "documents.other"}
 
-// A grace has a floor, so that nobody is surprised overnight, and a ceiling: one that was set
-// by mistake goes on for as long as it says.
+// The default and limits of the grace period. The minimum leaves time to notice a reduction before data is purged. The
+// maximum is needed because a grace period that was set by mistake must run in full before a shorter one applies.
 const (
 	defaultGrace  Days = 7
 	shortestGrace Days = 1
@@ -40,7 +40,7 @@ const defaultOriginals = 11 * Year
 // OriginalsDays returns Originals, or its default if it is not set.
 func (r RetentionSpec) OriginalsDays() Days { return cmp.Or(r.Originals, defaultOriginals) }
 
-// window is one of classWindows.
+// window returns the field for key, which must be one of classWindows.
 func (r *RetentionSpec) window(key string) *Days {
 	switch key {
 	case "grace":
@@ -69,7 +69,7 @@ func (r *RetentionSpec) window(key string) *Days {
 	return &r.Documents.Other
 }
 
-// value is what a window says.
+// value returns the period for key, substituting the default for an unset grace period.
 func (r RetentionSpec) value(key string) Days {
 	if key == "grace" && r.Grace == 0 {
 		return defaultGrace
@@ -77,16 +77,16 @@ func (r RetentionSpec) value(key string) Days {
 	return *r.window(key)
 }
 
-// normalise leaves out a grace that is the one there is without being said, so that a program
-// which knows no other reads what says no other.
+// normalise clears Grace if it has the default value, so that releases without a configurable grace period can still
+// read the stored settings.
 func (r *RetentionSpec) normalise() {
 	if r.Grace == defaultGrace {
 		r.Grace = 0
 	}
 }
 
-// inherits reports whether a window is not the partner's own. Of one that was never asked
-// for its own those are not that are as they are where nothing is said: so they were shown.
+// inherits reports whether a period is inherited rather than set by the partner. If Own was not recorded, a period
+// counts as inherited when it equals the default, which is how such periods have been displayed.
 func (r *RetentionSpec) inherits(key string) bool {
 	if !slices.Contains(classWindows, key) {
 		return false
@@ -97,8 +97,8 @@ func (r *RetentionSpec) inherits(key string) bool {
 	return !slices.Contains(r.Own, key)
 }
 
-// of gives the windows that a retention has: its own, else those of the first class that
-// says one, else those of who says nothing.
+// of returns r with its inherited periods resolved. Each takes its value from the first class that sets it, or else
+// from the defaults.
 func (r RetentionSpec) of(classes ...RetentionClass) RetentionSpec {
 	is, was := r, Defaults().Retention
 	for _, key := range classWindows {
@@ -128,8 +128,8 @@ func (r *RetentionSpec) keepMigratedOriginals(period Days) {
 	}
 }
 
-// below says which window is shorter than a class of that name allows, the first of them.
-// Documents that are kept for good are kept longest.
+// below returns the key of the first period of r that is below the class's at_least minimum, and an error message that
+// refers to the class as name. Zero means permanent retention, which is longer than any other period.
 func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 	for _, key := range classWindows {
 		least, ok := c.AtLeast[key]
@@ -147,11 +147,11 @@ func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 	return "", ""
 }
 
-// inherit gives every partner that specs touch, itself or by its organisation, the windows
-// of its class and of its organisation. A partner whose class is not there, or whose windows
-// cannot be, is a fault of its own document, or of the organisation's that made it so.
+// inherit resolves the inherited retention periods of each partner that is in specs or whose organisation is. An
+// unknown class or an invalid period is reported in the partner's document if specs has one, and otherwise in that of
+// the organisation that caused it.
 func (c *configuration) inherit(specs []Spec) (faults Faults) {
-	index := map[[2]string]int{} // of specs, by kind and ID
+	index := map[[2]string]int{} // positions in specs, by kind and ID
 	for i, spec := range slices.Backward(specs) {
 		kind, id := spec.name()
 		index[[2]string{kind, id}] = i
@@ -161,14 +161,14 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 		own, hasOwn := index[[2]string{"Partner", id}]
 		theirs, hasTheirs := index[[2]string{"Organisation", p.spec.Organisation}]
 		if !hasOwn && !hasTheirs {
-			continue // as it was
+			continue // not affected by specs
 		}
 		var everybody RetentionClass
 		if organisation != nil && organisation.Retention != nil {
 			everybody = *organisation.Retention
 		}
-		// fault stands in the partner's document, or in that of the organisation under the
-		// key that the partner has to do with.
+		// fault reports an error in the partner's document or, if there is none, in the organisation's document under
+		// the key from which the partner inherits.
 		fault := func(key, window, format string, args ...any) {
 			if hasOwn {
 				faults = append(faults, specs[own].fault("retention."+window, format, args...))
@@ -185,7 +185,7 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 		if r.Class != "" {
 			key = "retention_classes." + r.Class
 			if organisation == nil {
-				continue // a fault of its own
+				continue // reported by checkReferences
 			}
 			class, ok := organisation.RetentionClasses[r.Class]
 			if !ok {
@@ -203,7 +203,7 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 		}
 		*r = r.of(classes...)
 		if r.Class == "" && len(everybody.Windows) == 0 {
-			r.Own = nil // what there is to inherit are the defaults
+			r.Own = nil // there is nothing to inherit but the defaults
 		}
 		if hasOwn && specs[own].Line > 0 {
 			r.keepMigratedOriginals(p.migratedOriginals)

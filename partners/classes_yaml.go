@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// retentionClassName reads which class a partner names.
+// retentionClassName reads the name of a partner's retention class.
 func (d *document) retentionClassName(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		if d.shortName(into)(n, path); *into == noClass {
@@ -20,7 +20,7 @@ func (d *document) retentionClassName(into *string) func(ast.Node, string) {
 	}
 }
 
-// grace reads how long a window that was made shorter goes on.
+// grace reads the grace period: the delay before a shortened retention period takes effect.
 func (d *document) grace(into *Days) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
@@ -36,7 +36,7 @@ func (d *document) grace(into *Days) func(ast.Node, string) {
 	}
 }
 
-// classText is a class as it was read, with the places of its keys.
+// classText is a parsed retention class with the source positions of its keys.
 type classText struct {
 	path         string
 	class        RetentionClass
@@ -71,7 +71,7 @@ func (d *document) retentionClasses(into *map[string]RetentionClass, read *[]cla
 	}
 }
 
-// everybodysRetention reads what partners of an organisation have where they say nothing.
+// everybodysRetention reads the default and minimum retention periods for all partners of an organisation.
 func (d *document) everybodysRetention(into **RetentionClass, read *[]classText) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		c := d.retentionClass(n, path)
@@ -100,8 +100,8 @@ func (d *document) retentionClass(n ast.Node, path string) classText {
 	return c
 }
 
-// judgeClasses holds each class against what the organisation says for everybody: a partner
-// that names it and says nothing itself must be possible.
+// judgeClasses validates each class together with the organisation's defaults and minimums. A partner that selects the
+// class and overrides nothing must have valid periods.
 func (d *document) judgeClasses(s *OrganisationSpec, read []classText) {
 	var everybody RetentionClass
 	if s.Retention != nil {
@@ -119,7 +119,7 @@ func (d *document) judgeClasses(s *OrganisationSpec, read []classText) {
 				if at == nil {
 					at = c.atLeast[key]
 				}
-				if at != nil { // else it stands in the other
+				if at != nil { // otherwise it is reported for the organisation's retention section
 					d.fault(at, join(c.path, key), "%s", text)
 				}
 			}
@@ -136,8 +136,7 @@ func (d *document) judgeClasses(s *OrganisationSpec, read []classText) {
 	}
 }
 
-// windowsOf reads the windows that a class may set and remembers where each stood, with
-// dots where it is nested.
+// windowsOf reads the periods that a class may set, and records their positions. Nested keys are joined with dots.
 func (d *document) windowsOf(n ast.Node, path string, r *RetentionSpec, at map[string]*token.Token, more ...field) {
 	var fields, documents []field
 	for _, key := range classWindows {
@@ -157,7 +156,7 @@ func (d *document) windowsOf(n ast.Node, path string, r *RetentionSpec, at map[s
 	maps.Copy(at, d.mapping(n, path, append(fields, more...)...))
 }
 
-// windowsAsYAML writes windows as a configuration nests them.
+// windowsAsYAML converts periods with dotted keys to the nested form used in configuration files.
 func windowsAsYAML(windows map[string]Days) (list yaml.MapSlice) {
 	var documents yaml.MapSlice
 	for _, key := range classWindows {
@@ -209,9 +208,8 @@ func (r RetentionSpec) MarshalYAML() (any, error) {
 	return append(list, yaml.MapItem{Key: "reuse_after", Value: r.ReuseAfter}, yaml.MapItem{Key: "legal_hold", Value: r.LegalHold}), nil
 }
 
-// asWritten is the JSON of a retention as MarshalYAML would write it, for a change that is
-// merged into it. What is as it is where nothing is said is left out, so that who comes to
-// name a class has its windows.
+// asWritten returns the partner's own retention settings as a JSON object, to which a merge patch can be applied.
+// Inherited and default periods are omitted, so that a patch that selects a class gets the periods of that class.
 func (r RetentionSpec) asWritten() (map[string]any, error) {
 	text, err := json.Marshal(r)
 	if err != nil {

@@ -33,18 +33,18 @@ type Directory struct {
 	// Changes, if not nil, suspends the polling of Watch while nothing changes.
 	Changes periodic.Changes
 
-	loading sync.Mutex // of loads: an older one never replaces a newer
+	loading sync.Mutex // serialises loads, so that an older snapshot never replaces a newer one
 	current atomic.Pointer[view]
-	failing atomic.Bool // what Watch saw last
+	failing atomic.Bool // whether the latest check by Watch failed
 }
 
 // Stale reports whether the latest check for changes failed, so that the snapshot may be out of date.
 func (d *Directory) Stale() bool { return d.failing.Load() }
 
-// view is never changed once it is in use.
+// view is a snapshot of the configuration. It is immutable once published.
 type view struct {
 	counter       int64
-	until         time.Time // a grace ends: another window is in force; zero: none does
+	until         time.Time // when a grace period ends and a reload is due; zero if none is running
 	partners      map[string]*Partner
 	bySender      map[Identifier]*Partner // by identifier, and by its caseless form
 	byAS2         map[as2Pair]*Partner
@@ -127,9 +127,9 @@ func (d *Directory) Load(ctx context.Context) error {
 	return nil
 }
 
-// inForce has partners' rows written by the windows that are in force, and not by those that
-// are to be when their grace has passed: their months would be dropped before. A window that
-// a newer program wrote keeps the purge from running, and nobody from being received.
+// inForce gives each partner the retention periods that are in force now. If rows were written with periods still
+// awaiting the end of their grace period, their monthly partitions would be dropped too early. An unknown retention
+// setting from a newer release is ignored here: it stops the purge, but must not stop messages from being received.
 func (d *Directory) inForce(ctx context.Context, v *view) error {
 	all, err := d.Store.Retentions(ctx)
 	if errors.Is(err, ErrUnknownRetention) {
@@ -143,7 +143,7 @@ func (d *Directory) inForce(ctx context.Context, v *view) error {
 		if r == nil {
 			continue
 		}
-		held := p.Retention.LegalHold // what is written goes where it goes; the purge leaves all of it
+		held := p.Retention.LegalHold // writes follow the configured hold; the purge honours the one in force
 		p.Retention, p.KnownSince = r.InForce, r.KnownSince()
 		p.Retention.LegalHold = held
 		if !r.From.IsZero() && (v.until.IsZero() || r.From.Before(v.until)) {
@@ -179,7 +179,7 @@ func (d *Directory) Watch(ctx context.Context) {
 	})
 }
 
-// look loads if the counter moved. It gives up in time for the next look.
+// look reloads if the counter has changed or a grace period has ended. Its timeout keeps polling from stalling.
 func (d *Directory) look(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -217,8 +217,7 @@ func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 	if v == nil {
 		return nil, false
 	}
-	// The map is asked for the digest, from whose timing nothing can be learned
-	// about a token; the comparison that decides takes the same time always.
+	// The map is keyed by digest, so lookup timing reveals nothing about a token. The final comparison is constant-time.
 	sum := sha256.Sum256([]byte(plain))
 	t, found := v.tokens[sum]
 	equal := subtle.ConstantTimeCompare(sum[:], t.SHA256[:]) == 1

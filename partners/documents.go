@@ -42,7 +42,7 @@ type RolesSpec struct {
 // Roles maps a qualifier to a role name from package roles.
 type Roles map[string]string
 
-// of gives the map of a kind.
+// of returns the field that holds the roles of kind k.
 func (s *RolesSpec) of(k roles.Kind) *Roles {
 	return [...]*Roles{
 		roles.Parties: &s.Parties, roles.References: &s.References, roles.Dates: &s.Dates, roles.Amounts: &s.Amounts,
@@ -76,7 +76,7 @@ func (r Roles) MarshalJSON() ([]byte, error) {
 	return json.Marshal(map[string]string(r))
 }
 
-// normalise makes specs that mean the same equal.
+// normalise puts s in canonical form, so that equivalent specs compare equal.
 func (s *DocumentsSpec) normalise() {
 	sortSet(&s.OptIn)
 	for _, list := range roles.Lists {
@@ -93,18 +93,18 @@ func (s DocumentsSpec) settings() (settings roles.Settings) {
 	return settings
 }
 
-// set gives what the mappers ask. A profile that a later version stored is not known
-// here: messages are then read by what they say of themselves.
+// set returns the role set that the mappers use. If the profile is unknown because a later release stored it, the
+// profile is detected from each message instead.
 func (s DocumentsSpec) set() *roles.Set {
 	settings := s.settings()
 	set, ok := roles.New(s.Profile, settings)
 	if !ok {
-		set, _ = roles.New(roles.Automatic, settings) // which there always is
+		set, _ = roles.New(roles.Automatic, settings) // this profile always exists
 	}
 	return set
 }
 
-// documents reads how documents are read.
+// documents reads a partner's documents section.
 func (d *document) documents(into *DocumentsSpec) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		d.mapping(n, path,
@@ -144,10 +144,10 @@ func (d *document) roles(into *RolesSpec) func(ast.Node, string) {
 	}
 }
 
-// qualifier is what stands in the elements that roles.List names: each is an..3.
+// qualifier matches a value of the data elements that roles.List names, all of which have the format an..3.
 var qualifier = regexp.MustCompile(`^[A-Z0-9]{1,3}$`)
 
-// rolesOf reads a mapping of qualifiers to words.
+// rolesOf reads a mapping of qualifiers to role names.
 func (d *document) rolesOf(into *Roles, list *roles.List) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		*into = Roles{}
@@ -184,7 +184,7 @@ func (d *document) rolesOf(into *Roles, list *roles.List) func(ast.Node, string)
 	}
 }
 
-// role reads a word of the list.
+// role reads a role name, which must be in list.
 func (d *document) role(n ast.Node, path string, list *roles.List) (string, bool) {
 	s, ok := d.scalar(n, path)
 	if !ok || list.Has(s) {

@@ -8,9 +8,9 @@ import (
 	"github.com/edigw/edigw/internal/platform/expiry"
 )
 
-// ExpireRevisions clears the revisions that were superseded before their period. A cleared revision is no longer in the
-// history. It keeps the organisation and the retention periods, which still apply to stored data, and the identifiers
-// that another partner has taken over; see Partner.Predecessors.
+// ExpireRevisions clears the revisions that were superseded before the sweep's cutoff. A cleared revision is no longer
+// in the history. It keeps the organisation and the retention periods, which still apply to stored data, and the
+// identifiers that another partner has taken over; see Partner.Predecessors.
 func ExpireRevisions(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count, error) {
 	return expiry.Rows{
 		Table: "partner_revision",
@@ -24,7 +24,7 @@ func ExpireRevisions(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.C
 	}.Expire(ctx, tx, s)
 }
 
-// ExpireTokens deletes the tokens that were revoked before their period.
+// ExpireTokens deletes the tokens that were revoked before the sweep's cutoff.
 func ExpireTokens(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count, error) {
 	return expiry.Rows{Table: "partner_token", Time: "t.revoked_at"}.Expire(ctx, tx, s)
 }

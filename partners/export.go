@@ -54,11 +54,11 @@ func Write(specs []Spec) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// plainText needs no quotes in YAML, whatever reads it.
+// plainText matches strings that are valid unquoted scalars for any YAML parser.
 var plainText = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*([ ./-][A-Za-z0-9_]+)*$`)
 
-// quoted writes a text. The library leaves some without quotes that cannot be
-// read back: `? A` is the key of a mapping to a YAML reader.
+// quoted marshals a string, with quotes if necessary. The YAML library leaves some strings unquoted that do not
+// round-trip: `? A`, for example, parses as a mapping key.
 func quoted(s string) ([]byte, error) {
 	var other any
 	if plainText.MatchString(s) {
@@ -69,7 +69,7 @@ func quoted(s string) ([]byte, error) {
 	return json.Marshal(s)
 }
 
-// lists gives a copy whose empty lists are written as [], not as null.
+// lists returns a copy whose empty lists are written as [], not as null.
 func (s PartnerSpec) lists() PartnerSpec {
 	s.Identifiers = append([]Identifier{}, s.Identifiers...)
 	s.SpeaksFor = append([]string{}, s.SpeaksFor...)

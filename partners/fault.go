@@ -49,8 +49,8 @@ func (fs Faults) Error() string {
 // Nearest returns the name that most closely resembles the misspelled word, or "" if no name is close enough.
 func Nearest(word string, names []string) string { return nearest(word, names) }
 
-// nearest gives the name most like word, or "" if none is near: at most a third
-// of its letters, and never more than three, are wrong.
+// nearest returns the name with the smallest edit distance from word, or "" if none is close enough. The allowed
+// distance is a third of the word's length, but at least 1 and at most 3.
 func nearest(word string, names []string) string {
 	best, least := "", min(3, max(1, len(word)/3))+1
 	for _, name := range names {
@@ -61,8 +61,8 @@ func nearest(word string, names []string) string {
 	return best
 }
 
-// distance counts the letters to insert, delete, replace or swap with the next
-// one to make b of a (optimal string alignment).
+// distance returns the optimal string alignment distance: the number of insertions, deletions, substitutions and
+// adjacent transpositions that turn a into b.
 func distance(a, b string) int {
 	s, t := []rune(a), []rune(b)
 	rows := make([][]int, len(s)+1)

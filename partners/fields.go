@@ -16,8 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
-// shortName is what partners and organisations are called in keys, tables, URLs
-// and metric labels.
+// shortName matches the ID of a partner or organisation, as used in keys, tables, URLs and metric labels.
 var shortName = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,39}$`)
 
 // messageType is UNH 0065, ST01 or the type of an XML document.
@@ -180,8 +179,8 @@ func (d *document) text(into *string, longest int) func(ast.Node, string) {
 	}
 }
 
-// printable also refuses what PostgreSQL's text cannot hold: NUL and bytes that
-// are no UTF-8.
+// printable reports whether s has only printable characters. This also excludes NUL and invalid UTF-8, which
+// PostgreSQL's text type cannot store.
 func printable(s string) bool {
 	return utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) })
 }
@@ -245,7 +244,7 @@ func (d *document) days(into *Days, off bool) func(ast.Node, string) {
 	}
 }
 
-// list reads a set of words; one that stands twice is a fault.
+// list reads a list of values that match allowed, and rejects duplicates.
 func (d *document) list(into *[]string, allowed *regexp.Regexp, what string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		*into = nil
@@ -277,8 +276,8 @@ func (d *document) types(into *[]string) func(ast.Node, string) {
 
 // identifiers reads interchange addresses.
 //
-// QUIRK: ISA06 is padded to 15 characters, and some people copy it into their
-// configuration with the blanks: trimmed on the right, as on the wire.
+// QUIRK: ISA06 is padded to 15 characters, and some users copy the padding into their configuration. Trailing spaces
+// are trimmed, as they are in received interchanges.
 func (d *document) identifiers(into *[]Identifier) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		d.sequence(n, path, maxItems, func(item ast.Node, path string) {
@@ -332,7 +331,7 @@ func (d *document) knownDocument(into *KnownDocument) func(ast.Node, string) {
 	}
 }
 
-// retention reads the windows and remembers where each stood.
+// retention reads a partner's retention section and records the position of each key.
 func (d *document) retention(r *RetentionSpec, at map[string]*token.Token) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		var documents map[string]*token.Token
@@ -367,8 +366,8 @@ func (d *document) retention(r *RetentionSpec, at map[string]*token.Token) func(
 	}
 }
 
-// windows holds the windows against each other that are both written. What a class, the
-// organisation or nobody gives is known when it is applied.
+// windows reports conflicts between two periods that the document sets explicitly. Inherited and default periods are
+// not known until the configuration is applied, and are checked then.
 func (d *document) windows(r RetentionSpec, at map[string]*token.Token) {
 	for _, rule := range r.broken() {
 		place := at[rule.key]
@@ -379,10 +378,10 @@ func (d *document) windows(r RetentionSpec, at map[string]*token.Token) {
 	}
 }
 
-// contradiction is a window that another does not allow.
+// contradiction is a conflict between two retention periods.
 type contradiction struct{ key, other, text string }
 
-// broken gives what is wrong with the windows together.
+// broken returns the conflicts among the periods of r.
 func (r RetentionSpec) broken() (list []contradiction) {
 	if r.RetryWindow > r.DedupWindow {
 		list = append(list, contradiction{"retry_window", "dedup_window",

@@ -122,8 +122,8 @@ type rowQuerier interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }
 
-// history reads revisions, the latest first, one more than are asked for: what a
-// revision changed is told by the one before it.
+// history reads revisions, newest first. It fetches one more than limit, because the changes of a revision are computed
+// by comparing it with its predecessor.
 func (s *Store) history(ctx context.Context, id, query string, before int32, limit int,
 	decode func([]byte) (spec any, effective []FieldChange, err error)) ([]Revision, error) {
 	most := limit

@@ -50,7 +50,7 @@ func (e *MovedError) Error() string {
 
 func (e *MovedError) Unwrap() error { return ErrMoved }
 
-// mostMoved revisions are told of those that came between.
+// mostMoved is the maximum number of intervening revisions that a MovedError lists.
 const mostMoved = 20
 
 // Number returns the version of the whole configuration: the sum of all revision numbers. It changes whenever the
@@ -93,7 +93,7 @@ func (s *Store) StillAt(ctx context.Context, tx pgx.Tx, on int64) error {
 	return nil
 }
 
-// movedSince gives the last n revisions, at most mostMoved.
+// movedSince returns the latest n revisions, but at most mostMoved.
 func movedSince(ctx context.Context, tx pgx.Tx, n int64) ([]Moved, error) {
 	rows, err := tx.Query(ctx, `
 		select 'Partner', r.partner_id, r.revision, r.applied_by, r.applied_at, r.spec, b.spec
@@ -121,7 +121,7 @@ func movedSince(ctx context.Context, tx pgx.Tx, n int64) ([]Moved, error) {
 	return list, nil
 }
 
-// fieldsOf compares two stored configurations; of one that is new it tells nothing.
+// fieldsOf returns the settings that differ between two stored specs, or nil if there is no earlier spec.
 func fieldsOf(kind string, before, after []byte) ([]FieldChange, error) {
 	if before == nil {
 		return nil, nil
@@ -146,17 +146,17 @@ func fieldsOf(kind string, before, after []byte) ([]FieldChange, error) {
 	return fieldsBetween(old, now), nil
 }
 
-// heading is the comment that an export writes above a document, so that who
-// applies an edited one can be told what others changed since. The instant tells the
-// revision from one of the same number on another gateway.
+// heading returns the comment that an export writes above each document. When an edited export is applied, it allows
+// changes made since the export to be reported. The timestamp distinguishes the revision from one with the same number
+// on another gateway.
 func heading(kind, id string, revision int32, applied time.Time) string {
 	return fmt.Sprintf("# %s %s, revision %d of %s\n", kind, id, revision, applied.UTC().Format(time.RFC3339Nano))
 }
 
 var headingText = regexp.MustCompile(`(?m)^# (Partner|Organisation) (\S+), revision ([0-9]{1,9}) of (\S+)[ \t\r]*$`)
 
-// headed takes from a document's own heading what it is an export of; nothing where
-// there is none, or it is another's.
+// headed sets s.Revision and s.Applied from the document's export heading. It does nothing if the heading is missing or
+// names a different partner or organisation.
 func headed(text []byte, s *Spec) {
 	kind, id := s.name()
 	for _, found := range headingText.FindAllSubmatch(text, -1) {

@@ -33,7 +33,7 @@ type Partner struct {
 	Predecessors []string // IDs of former owners of any of this partner's identifiers; their documents are included in duplicate detection
 
 	PaymentChecksOff   bool      // its organisation has payment_checks: off
-	PaymentChecksSince time.Time // when they were last switched on; zero while they are off, and if they never were
+	PaymentChecksSince time.Time // when they were last switched on; zero if they are off or have never been off
 
 	FormerOrganisations []string // the organisations that it has left, the latest first
 	Types               []string // message types accepted: INVOIC, DESADV, …
@@ -105,7 +105,7 @@ type Policy struct {
 	HandOver               string            // hand_over: export of posted documents, "none" or "folder"
 	PriceTolerance         Percent           // how far an invoiced price may exceed the ordered price
 	QuantityTolerance      Percent           // how far an invoiced quantity may exceed the ordered or despatched quantity
-	AmountTolerance        int               // what an invoice may add to the ordered value, in units of its currency
+	AmountTolerance        int               // how far an invoice may exceed the ordered value, in units of its currency
 	Silence                Silence           // time without a delivery after which the partner is reported as silent
 	Reading                edi.Tolerance     // reading: how strictly payloads are parsed
 	Previous               *KeySettings      // earlier key settings, kept for the duration of dedup_window

@@ -41,8 +41,7 @@ func (s *Store) PatchTx(ctx context.Context, tx pgx.Tx, partner string, revision
 	return s.Apply(ctx, tx, []Spec{{Partner: spec}})
 }
 
-// patched gives the spec with a merge patch applied, judged as if it had been
-// written in full.
+// patched returns the spec with a JSON merge patch applied. The result is validated like a complete document.
 func (s PartnerSpec) patched(patch []byte) (*PartnerSpec, error) {
 	changes, err := objectOf(patch)
 	if err != nil {
@@ -102,12 +101,12 @@ func readMerged(kind string, whole, changes map[string]any) (Spec, error) {
 	if err != nil {
 		return Spec{}, err
 	}
-	// JSON is YAML, so that the one reader finds every fault there can be.
+	// JSON is valid YAML, so Reader can do all the validation.
 	specs, err := Reader{}.Read("", merged)
 	var faults Faults
 	if errors.As(err, &faults) {
 		for i := range faults {
-			faults[i].Line, faults[i].Column = 0, 0 // of a text that nobody has seen
+			faults[i].Line, faults[i].Column = 0, 0 // the user never sees the merged text
 		}
 		return Spec{}, faults
 	}
@@ -117,9 +116,8 @@ func readMerged(kind string, whole, changes map[string]any) (Spec, error) {
 	return specs[0], nil
 }
 
-// objectOf reads a JSON object. Its numbers stay as they are written, since an
-// identifier without quotes is one that a float64 would round; a key that stands
-// twice is a fault, as it is in YAML.
+// objectOf parses a JSON object. Numbers keep their original text, because a float64 could round an unquoted numeric
+// identifier. Duplicate keys are rejected, as they are in YAML.
 func objectOf(text []byte) (map[string]any, error) {
 	if at, twice := jsontext.Twice(text); twice {
 		return nil, Faults{{Key: at, Text: "duplicate key"}}

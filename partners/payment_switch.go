@@ -20,10 +20,10 @@ type PaymentSwitch struct {
 	// NeedsApproval reports that a second person must approve. After an Apply, the setting is then still unchanged.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 
-	Blocked   int `json:"blocked_invoices"`   // that leave or return to the queue
-	Pending   int `json:"pending_invoices"`   // whose checks stop or continue
-	Purgeable int `json:"purgeable_invoices"` // that only an open payment decision keeps beyond their retention period
-	Unchecked int `json:"unchecked_invoices"` // that become evidence for the checks
+	Blocked   int `json:"blocked_invoices"`   // invoices that leave or return to the queue
+	Pending   int `json:"pending_invoices"`   // invoices whose checks stop or continue
+	Purgeable int `json:"purgeable_invoices"` // invoices kept past their retention only by an open payment decision
+	Unchecked int `json:"unchecked_invoices"` // invoices that become evidence for the checks
 
 	Effects []string `json:"effects,omitempty"` // as sentences
 }

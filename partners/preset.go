@@ -48,7 +48,7 @@ func DefaultsOf(name string) PartnerSpec {
 	return s
 }
 
-// preset reads which defaults the other keys stand over; it comes before them.
+// preset returns the defaults of the selected preset. It runs first, so that the other keys override them.
 func (d *document) preset(body ast.Node) PartnerSpec {
 	var names []string
 	for _, p := range Presets {

@@ -43,11 +43,10 @@ func (p Processing) String() string { return byKey(p).text(Inline) }
 // MarshalYAML writes a single value instead of a mapping if all types have the same mode.
 func (p Processing) MarshalYAML() (any, error) { return byKey(p).yaml(Inline), nil }
 
-// normalise leaves out what says what is so anyway.
+// normalise removes the entries that have no effect.
 func (p *Processing) normalise() { *p = Processing(byKey(*p).short(Inline)) }
 
-// processing reads a word, or a mapping of message types to words; it remembers
-// where each type stood.
+// processing reads a single mode, or a mapping of message types to modes, and records the position of each type.
 func (d *document) processing(into *Processing, at map[string]*token.Token) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		*into = Processing{}
@@ -78,8 +77,7 @@ func (d *document) processing(into *Processing, at map[string]*token.Token) func
 	}
 }
 
-// processed holds what is said of types against the list of them: a word for a
-// type that is never accepted is a mistake.
+// processed reports the entries of the processing setting whose message type is not accepted from the partner.
 func (d *document) processed(s *PartnerSpec, at map[string]*token.Token) {
 	for _, key := range slices.Sorted(maps.Keys(at)) {
 		if key != otherKeys && !slices.Contains(s.acceptedTypes(), key) {

@@ -20,7 +20,7 @@ const (
 	mostRate = 1_000_000 // deliveries
 )
 
-// rateUnits are the times by their names, the longest first.
+// rateUnits lists the time units of a rate, longest first.
 var rateUnits = []struct {
 	name   string
 	within time.Duration

@@ -21,13 +21,12 @@ import (
 // settings is 12 MB.
 const MaxText = 16 << 20
 
-// maxDocument bounds one document, since the YAML parser takes time that grows
-// with the square of the length of hostile texts: seconds for this many bytes.
-// The fullest partner that Write may write is shorter.
+// maxDocument limits the size of one document, because the YAML parser takes quadratic time on malicious input: seconds
+// at this size. The largest partner document that Write can produce is smaller.
 const maxDocument = 256 << 10
 
-// maxNesting bounds brackets in brackets, for which the parser takes a minute
-// instead of seconds. Brackets in quotes count too.
+// maxNesting limits the depth of nested brackets, which could otherwise keep the parser busy for a minute rather than
+// seconds. Brackets in quoted strings count too.
 const maxNesting = 1000
 
 // maxItems and maxTokens bound the lists of a partner.
@@ -75,8 +74,7 @@ type part struct {
 // documentsOf cuts text at its document markers: lines that begin with "---" or
 // "...", which YAML 1.2 §9.1.2 forbids inside any document.
 //
-// QUIRK: goccy/go-yaml drops every document that follows an empty one, without a
-// word. One document at a time it reads well.
+// QUIRK: goccy/go-yaml silently drops every document that follows an empty one, so documents are parsed one at a time.
 func documentsOf(text []byte) []part {
 	var parts []part
 	current := part{}
@@ -94,7 +92,7 @@ func documentsOf(text []byte) []part {
 			parts = append(parts, current)
 			current = part{line: line}
 		case l[0] == '%' && blank(current.text):
-			// A directive, YAML 1.2 §6.8. We read neither of the two there are.
+			// Directives (YAML 1.2 §6.8) are ignored: neither %YAML nor %TAG is used.
 			rest = []byte("\n")
 		}
 		current.text = append(current.text, rest...)
@@ -127,7 +125,7 @@ type document struct {
 	guideOrigins guideset.Origins
 }
 
-// read gives nil where the document is empty, or has faults.
+// read parses one document and records its errors in d.faults. It returns nil if the text is empty or unparsable.
 func (d *document) read(text []byte) *Spec {
 	at := Fault{File: d.file, Line: d.before + 1, Column: 1}
 	switch {
@@ -166,7 +164,7 @@ func (d *document) read(text []byte) *Spec {
 	return d.spec(body)
 }
 
-// spec reads kind and goes on to what it names.
+// spec reads the document as an organisation or a partner, according to its kind key.
 func (d *document) spec(body ast.Node) *Spec {
 	kind := ""
 	for _, e := range entriesOf(body) {
@@ -200,7 +198,7 @@ func (d *document) spec(body ast.Node) *Spec {
 	return spec
 }
 
-// syntax turns the parser's error into a fault at its place.
+// syntax records a parser error as a Fault at the position of the error.
 func (d *document) syntax(err error) {
 	f := Fault{File: d.file, Line: d.before + 1, Column: 1, Text: "invalid YAML: " + err.Error()}
 	if at := yaml.Error(nil); errors.As(err, &at) && at.GetToken() != nil {
@@ -215,7 +213,7 @@ func (d *document) fault(at *token.Token, key, format string, args ...any) {
 	if at != nil && at.Position != nil {
 		f.Line, f.Column = d.before+at.Position.Line, at.Position.Column
 	}
-	// A scalar may be looked at twice (kind is): one fault is enough.
+	// Some scalars, such as kind, are visited twice. Report each error only once.
 	if !slices.Contains(d.faults, f) {
 		d.faults = append(d.faults, f)
 	}
@@ -243,7 +241,7 @@ func blank(text []byte) bool {
 	return true
 }
 
-// nesting counts how many brackets are open at once, at most.
+// nesting returns the maximum nesting depth of brackets and braces in text.
 func nesting(text []byte) int {
 	deepest, open := 0, 0
 	for _, c := range text {

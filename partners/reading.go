@@ -73,7 +73,7 @@ func (s PartnerSpec) stored() storedSpec {
 // applied returns the settings as the release that stored them showed them. Unlike spec, it does not reinterpret the
 // defaults of earlier releases.
 func (s storedSpec) applied() PartnerSpec {
-	// Before WithXML existed, only these values of line_wraps tell a release that receives XML from one that does not.
+	// Before WithXML existed, only these values of line_wraps identified a release that receives XML.
 	receivesXML := s.WithXML || s.RefuseLineWraps || s.Reading.LineWraps == detectWraps
 	if receivesXML && slices.Equal(s.Types, segmentTypes) && !s.WithoutXML {
 		if s.Types = s.DefaultTypes; s.Types == nil {
@@ -83,7 +83,7 @@ func (s storedSpec) applied() PartnerSpec {
 	return s.PartnerSpec
 }
 
-// spec undoes stored. Under the lenient preset, refuse was never a default and so was chosen.
+// spec is the inverse of stored. Under the lenient preset, line_wraps: refuse was never a default, so it is explicit.
 func (s storedSpec) spec() PartnerSpec {
 	if s.Reading.LineWraps == "refuse" && !s.RefuseLineWraps && DefaultsOf(s.Preset).Reading.LineWraps != "accept" {
 		s.Reading.LineWraps = detectWraps

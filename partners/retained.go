@@ -41,10 +41,10 @@ type Retained struct {
 
 	Organisation string // the partner's current one
 
-	history []dated          // the oldest first
-	spec    RetentionSpec    // as it is written now
-	of      []RetentionClass // what spec inherits from, the first that says something
-	names   []string         // of of, as origins have them
+	history []dated          // oldest first
+	spec    RetentionSpec    // as currently configured
+	of      []RetentionClass // the classes from which spec inherits, in order of precedence
+	names   []string         // the names of those classes, as Origins reports them
 }
 
 type dated struct {
@@ -87,8 +87,8 @@ func (r *Retained) With(set Retention) *Retained {
 	return &Retained{Set: set, InForce: set, Organisation: r.Organisation, history: r.history}
 }
 
-// longer makes each window at least what it is in o. A class of documents that is kept
-// for good has no longer one.
+// longer extends each period of r to at least its value in o. For documents and records, zero means permanent retention
+// and takes precedence.
 func (r *Retention) longer(o Retention) {
 	if o.OriginalsPeriod() > r.OriginalsPeriod() {
 		r.Originals = o.OriginalsPeriod()
@@ -140,7 +140,7 @@ func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {
 		if err := r.take(organisations, rows, err); err != nil {
 			return err
 		}
-		// A partner that stands here without a revision is from before there were any.
+		// Partners that predate revisions have no row in partner_revision.
 		rows, err = tx.Query(ctx, `
 			select p.partner_id, p.applied_at, coalesce(p.spec->>'organisation', ''), p.spec->'retention'
 			from partner p
@@ -156,7 +156,7 @@ func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {
 	return r, nil
 }
 
-// organisationRetentions reads what organisations say for everybody and by classes.
+// organisationRetentions reads the retention defaults and retention classes of every organisation.
 func organisationRetentions(ctx context.Context, tx pgx.Tx) (map[string]*OrganisationSpec, error) {
 	organisations := map[string]*OrganisationSpec{}
 	rows, err := tx.Query(ctx, `select organisation_id, spec->'retention', spec->'retention_classes' from organisation`)
@@ -187,8 +187,7 @@ func organisationRetentions(ctx context.Context, tx pgx.Tx) (map[string]*Organis
 	return organisations, err
 }
 
-// known reads what is stored, if anything is, and fails where it says what this program
-// does not understand.
+// known decodes stored JSON, unless it is nil, and rejects fields that this release does not recognise.
 func known(stored []byte, into any) error {
 	if stored == nil {
 		return nil
@@ -238,7 +237,7 @@ func (r *Retentions) take(organisations map[string]*OrganisationSpec, rows pgx.R
 	return err
 }
 
-// inherited remembers what is written now, and where what is not is from.
+// inherited records the current spec, and the class and organisation defaults from which it inherits.
 func (p *Retained) inherited(spec RetentionSpec, o *OrganisationSpec) {
 	p.spec, p.of, p.names = spec, nil, nil
 	if o == nil {
@@ -252,8 +251,8 @@ func (p *Retained) inherited(spec RetentionSpec, o *OrganisationSpec) {
 	}
 }
 
-// settle says what is in force at now: of each window the longest whose grace has not
-// passed, and a legal hold that stood in it.
+// settle computes the retention in force at the given time. Each period is the longest of its current value and the
+// former values that are still within their grace period. A legal hold in any of those settings also applies.
 func (p *Retained) settle(now time.Time) {
 	last := p.history[len(p.history)-1]
 	p.Set, p.InForce = last.Retention, last.Retention
@@ -263,7 +262,7 @@ func (p *Retained) settle(now time.Time) {
 		if until := ended.Add(max(p.history[i+1].grace, p.graceAt(i, ended))); until.After(now) {
 			before := p.InForce
 			p.InForce.longer(d.Retention)
-			p.InForce.LegalHold = p.InForce.LegalHold || d.LegalHold // taken away by mistake, it holds on as long
+			p.InForce.LegalHold = p.InForce.LegalHold || d.LegalHold // in case it was lifted by mistake
 			if (p.InForce != before || p.InForce != p.Set) && until.After(p.From) {
 				p.From = until
 			}
@@ -274,8 +273,8 @@ func (p *Retained) settle(now time.Time) {
 	}
 }
 
-// graceAt is the grace in force at a time at which the i-th of history was written: one that
-// was made shorter goes on for as long as it was itself.
+// graceAt returns the grace period in force at a time when history[i] was current. After a grace period is shortened,
+// the old value continues to apply for its own length.
 func (p *Retained) graceAt(i int, at time.Time) time.Duration {
 	grace := p.history[i].grace
 	for j, d := range p.history[:i] {

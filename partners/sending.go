@@ -35,7 +35,7 @@ type Sending struct {
 	// DuplicateCodes lists the partner's own error codes for a duplicate document, separated by commas or spaces.
 	DuplicateCodes string
 
-	// NotifyRejection answers an invoice of the partner that an operator rejects or the ERP refuses.
+	// NotifyRejection sends the partner a response when an operator or the ERP rejects one of its invoices.
 	NotifyRejection bool
 
 	InFlight    int  // messages that may be in flight at once; 0 means 1

@@ -144,7 +144,7 @@ type ReadingSpec struct {
 	LineWraps       string `yaml:"line_wraps" json:"line_wraps"`
 }
 
-// Words for a character set that is not set.
+// The keywords that leave reading.charset and reading.default_charset unset.
 const (
 	declared  = "declared"
 	noCharset = "none"
@@ -152,7 +152,7 @@ const (
 
 var structures = map[string]edi.Structure{"off": edi.StructureIgnored, "note": edi.StructureNoted, "refuse": edi.StructureRefused}
 
-// ownGuide is the word for the association code that a message names itself.
+// ownGuide is the reading.guide value that selects the association code declared in each message.
 const ownGuide = "own"
 
 func (s ReadingSpec) tolerance() edi.Tolerance {
@@ -263,13 +263,13 @@ func (d *Days) UnmarshalText(text []byte) error {
 // Duration converts d to a time.Duration. A day is always 24 hours, since retention is counted in UTC.
 func (d Days) Duration() time.Duration { return time.Duration(d) * 24 * time.Hour }
 
-// Words for what X12 is answered with where nothing is set.
+// The defaults of the X12 acknowledgement settings, functional_acknowledgement and ta1.
 const (
 	byVersion = "by_version"
 	requested = "requested"
 )
 
-// unless is a setting's value, "" where it is the word for none.
+// unless returns value, or "" if it equals the keyword given as none.
 func unless(value, none string) string {
 	if value == none {
 		return ""
@@ -332,8 +332,8 @@ func Defaults() PartnerSpec {
 	}
 }
 
-// normalise makes two specs that mean the same compare equal: lists that are
-// sets are sorted, empty ones are nil.
+// normalise puts s in canonical form, so that equivalent specs compare equal: unordered lists are sorted, and empty
+// ones become nil.
 func (s *PartnerSpec) normalise() {
 	sortIdentifiers(&s.Identifiers)
 	s.Processing.normalise()
@@ -376,7 +376,7 @@ func sortIdentifiers(ids *[]Identifier) {
 	}
 }
 
-// partnerSpec reads a stored spec over the defaults.
+// partnerSpec decodes a stored spec. Absent keys get their default values.
 func partnerSpec(stored []byte) (PartnerSpec, error) { return decodeSpec(stored, storedSpec.spec) }
 
 // decodeSpec is partnerSpec with the given interpretation of the stored values.
@@ -401,8 +401,8 @@ func decodeSpec(stored []byte, interpret func(storedSpec) PartnerSpec) (PartnerS
 	return s, nil
 }
 
-// partner makes the value the gateway works with. earlier is newest first; what
-// ended by now is left out.
+// partner returns the resolved form of s. earlier lists the former key settings, newest first; those that have expired
+// are omitted.
 func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeySettings, now time.Time) *Partner {
 	var previous *KeySettings
 	for _, e := range slices.Backward(earlier) {
@@ -410,7 +410,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 			previous = &KeySettings{e.ControlReference, e.KeyIncludesApplication, e.Until, previous}
 		}
 	}
-	rate, _ := ParseRate(s.Rate) // it was read by it before it was stored
+	rate, _ := ParseRate(s.Rate) // validated before it was stored
 	return &Partner{
 		ID:           s.ID,
 		Name:         s.Name,

@@ -163,8 +163,8 @@ func (s *Store) Export(ctx context.Context, ids ...string) ([]byte, error) {
 	return c.export(slices.Sorted(maps.Keys(c.partners)))
 }
 
-// export writes these partners behind all organisations that were read, each with
-// its revision above it.
+// export returns YAML for all loaded organisations, followed by the given partners. Each document starts with a comment
+// that identifies its revision.
 func (c *configuration) export(ids []string) ([]byte, error) {
 	var out bytes.Buffer
 	write := func(s Spec, revision int32, applied time.Time) error {
@@ -193,14 +193,14 @@ func (c *configuration) export(ids []string) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// configuration is all that stands in the tables at one moment.
+// configuration is a snapshot of the configuration tables.
 type configuration struct {
 	counter       int64
 	organisations map[string]*OrganisationSpec
 	revisions     map[string]int32     // of organisations
 	applied       map[string]time.Time // of organisations
 	partners      map[string]*stored
-	hubs          map[string]*stored // those in route.via, if partners holds only some
+	hubs          map[string]*stored // the hubs named in route.via; set only in a partial snapshot
 	tokens        []Token
 }
 
@@ -232,7 +232,7 @@ var selectPartners = `
 		live_since, migrated_originals, ` + paymentchecks.Since("p.partner_id") + `
 	from partner p`
 
-// snapshot reads everything as of one moment.
+// snapshot reads a consistent snapshot of the whole configuration.
 func (s *Store) snapshot(ctx context.Context) (*configuration, error) {
 	var c *configuration
 	err := s.atOnce(ctx, func(tx pgx.Tx) (err error) {
@@ -242,8 +242,8 @@ func (s *Store) snapshot(ctx context.Context) (*configuration, error) {
 	return c, err
 }
 
-// snapshotOf reads these partners and their organisations as of one moment, and
-// neither the counter nor tokens. The error wraps ErrUnknown if one does not exist.
+// snapshotOf reads a consistent snapshot of the given partners and their organisations and hubs, without the counter or
+// tokens. The error wraps ErrUnknown if a partner does not exist.
 func (s *Store) snapshotOf(ctx context.Context, ids ...string) (*configuration, error) {
 	c := &configuration{organisations: map[string]*OrganisationSpec{}, revisions: map[string]int32{}, applied: map[string]time.Time{}, partners: map[string]*stored{}}
 	err := s.atOnce(ctx, func(tx pgx.Tx) error {
@@ -271,12 +271,12 @@ func (s *Store) snapshotOf(ctx context.Context, ids ...string) (*configuration, 
 	return c, err
 }
 
-// atOnce runs do in a transaction that sees one moment.
+// atOnce runs do in a read-only REPEATABLE READ transaction, so that all its queries see the same snapshot.
 func (s *Store) atOnce(ctx context.Context, do func(tx pgx.Tx) error) error {
 	return pgx.BeginTxFunc(ctx, s.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, do)
 }
 
-// read gives what tx sees.
+// read loads the whole configuration in tx.
 func read(ctx context.Context, tx pgx.Tx) (*configuration, error) {
 	c := &configuration{organisations: map[string]*OrganisationSpec{}, revisions: map[string]int32{}, applied: map[string]time.Time{}, partners: map[string]*stored{}}
 	if err := tx.QueryRow(ctx, `select counter from configuration`).Scan(&c.counter); err != nil {
@@ -297,7 +297,7 @@ func read(ctx context.Context, tx pgx.Tx) (*configuration, error) {
 	return c, err
 }
 
-// takeOrganisations reads the rows of a query that may have failed.
+// takeOrganisations scans organisation rows into c. Its arguments are the results of Query.
 func (c *configuration) takeOrganisations(rows pgx.Rows, err error) error {
 	if err != nil {
 		return err
@@ -317,7 +317,7 @@ func (c *configuration) takeOrganisations(rows pgx.Rows, err error) error {
 	return err
 }
 
-// takePartners reads the rows of a query that may have failed.
+// takePartners scans the rows of selectPartners into c. Its arguments are the results of Query.
 func (c *configuration) takePartners(rows pgx.Rows, err error) error {
 	if err != nil {
 		return err

@@ -11,15 +11,15 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// The shortest keys that are taken, in bits.
+// Minimum key sizes, in bits.
 const (
 	goodRSA    = 2048 // NIST SP 800-131A, draft-ietf-ediint-rfc4130bis
-	weakestRSA = 1024 // what is shorter crypto/rsa refuses
-	goodEC     = 256  // eDelivery AS4 2.0 begins with P-256
+	weakestRSA = 1024 // crypto/rsa rejects shorter keys
+	goodEC     = 256  // P-256 is the smallest curve in eDelivery AS4 2.0
 )
 
-// oldRSA of as2.old_algorithms lets a partner use RSA keys of weakestRSA over AS2: some
-// have certificates that are ten years old, and run for ten more.
+// oldRSA is the as2.old_algorithms value that allows RSA keys as short as weakestRSA for AS2. Some partners have
+// certificates that are ten years old and valid for ten more.
 const oldRSA = "rsa-1024"
 
 // ErrWeak indicates that a certificate's key is too short for its purpose.
@@ -42,8 +42,8 @@ func fewestRSA(purpose string, old []string) int {
 	return goodRSA
 }
 
-// short says that a certificate's key is too short for a purpose; nil if it is not. old
-// are the partner's as2.old_algorithms.
+// short returns an error that wraps ErrWeak if a certificate's key is too short for a purpose. old is the partner's
+// as2.old_algorithms.
 func short(c *x509.Certificate, purpose string, old []string) error {
 	switch key := c.PublicKey.(type) {
 	case *rsa.PublicKey:
@@ -58,14 +58,14 @@ func short(c *x509.Certificate, purpose string, old []string) error {
 	return nil
 }
 
-// place is where something stands in a document.
+// place is the path and source position of a key in a YAML document.
 type place struct {
 	path string
 	at   *token.Token
 }
 
-// longEnough holds the keys of the partner's certificates against what they are for.
-// purposes are where those of a certificate stand, by its label.
+// longEnough checks that the key of each partner certificate is long enough for its purposes. purposes maps each
+// certificate's label to the position at which errors are reported.
 func (d *document) longEnough(s *PartnerSpec, purposes map[string]place) {
 	for _, c := range s.Certificates {
 		value, at := c.value(), purposes[c.Label]

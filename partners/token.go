@@ -149,7 +149,7 @@ func (s *Store) Tokens(ctx context.Context, partner string) ([]Token, error) {
 	return tokens, err
 }
 
-// takeTokens reads the rows of a query that may have failed.
+// takeTokens scans partner_token rows. Its arguments are the results of Query.
 func takeTokens(rows pgx.Rows, err error) ([]Token, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read tokens: %w", err)
@@ -166,8 +166,8 @@ func takeTokens(rows pgx.Rows, err error) ([]Token, error) {
 	return tokens, nil
 }
 
-// writeDeclaredTokens makes the declared tokens of the changed partners those of
-// their specs. Issued ones stay; one whose digest is now declared becomes so.
+// writeDeclaredTokens synchronises the declared tokens of the changed partners with their specs. Issued tokens are
+// kept; one whose digest now appears in the spec becomes a declared token.
 func (s *Store) writeDeclaredTokens(ctx context.Context, tx pgx.Tx, before, after *configuration, changes Changes) error {
 	var changed []string
 	var kept [][]byte
@@ -186,7 +186,7 @@ func (s *Store) writeDeclaredTokens(ctx context.Context, tx pgx.Tx, before, afte
 			}
 		}
 	}
-	// What goes, goes first: a digest or a label may move to another token.
+	// Delete before inserting, because a digest or a label may move to another token.
 	if _, err := tx.Exec(ctx, `
 		delete from partner_token
 		where partner_id = any($1) and declared and revoked_at is null and sha256 <> all($2)`,
@@ -212,7 +212,7 @@ func (s *Store) writeDeclaredToken(ctx context.Context, tx pgx.Tx, partner strin
 	if err != nil {
 		return err
 	}
-	// The digest can only be this partner's, and live: check has seen to that.
+	// checkTokens has ensured that a conflicting row belongs to this partner and is not revoked.
 	_, err = tx.Exec(ctx, `
 		insert into partner_token (partner_id, token_id, label, sha256, declared, created_at, expires_at)
 		values ($1, $2, $3, $4, true, $5, $6)

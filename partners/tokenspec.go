@@ -10,8 +10,8 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// minToken is the fewest bytes of a token that is not of our making: below that
-// it can be guessed from its digest.
+// minToken is the minimum length, in bytes, of a token that the gateway did not issue. A shorter one could be recovered
+// from its digest by brute force.
 const minToken = 16
 
 func (d *document) http(into *HTTPSpec) func(ast.Node, string) {
@@ -25,7 +25,7 @@ func (d *document) http(into *HTTPSpec) func(ast.Node, string) {
 	}
 }
 
-// token reads one token and adds it, digested.
+// token reads one token entry and appends it to into.Tokens. Only the digest of the secret is kept.
 func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 	var t TokenSpec
 	before := len(d.faults)
@@ -92,7 +92,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 	}
 }
 
-// expires reads a day, valid to its end in UTC, or an instant.
+// expires reads an expiry time: an RFC 3339 timestamp, or a date, which means the end of that day in UTC.
 func (d *document) expires(into **time.Time) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)

@@ -9,14 +9,13 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// field is one key of a mapping and what reads its value; path is the value's
-// name in faults.
+// field pairs a mapping key with the function that reads its value. path identifies the value in error messages.
 type field struct {
 	key  string
 	read func(value ast.Node, path string)
 }
 
-// misplaced names where a key belongs that people write a level too high.
+// misplaced maps keys that users tend to write one level too high to the section in which they belong.
 var misplaced = map[string]string{
 	"dedup_window": "retention", "retry_window": "retention", "payloads": "retention",
 	"acknowledgements": "retention", "quarantine": "retention", "deliveries": "retention", "originals": "retention",
@@ -31,8 +30,8 @@ var misplaced = map[string]string{
 	"profile": "as4", "agreement": "as4", "services": "as4", "unsigned": "as4", "unencrypted": "as4", "signatures": "as4",
 }
 
-// mapping reads the keys of n by fields, and gives the place of each key it saw.
-// A key that no field names, or that stands twice, is a fault.
+// mapping reads each entry of n with the matching field, and returns the positions of the keys that it read. Unknown
+// and duplicate keys are errors.
 func (d *document) mapping(n ast.Node, path string, fields ...field) map[string]*token.Token {
 	seen := map[string]*token.Token{}
 	if !d.plain(n, path) {
@@ -77,7 +76,7 @@ func (d *document) unknown(at *token.Token, path, key string, fields []field) {
 	}
 }
 
-// sequence calls each for every item of n, of which there may be most.
+// sequence calls each for every item of the list n. most is the maximum number of items.
 func (d *document) sequence(n ast.Node, path string, most int, each func(item ast.Node, path string)) {
 	if !d.plain(n, path) {
 		return
@@ -96,8 +95,8 @@ func (d *document) sequence(n ast.Node, path string, most int, each func(item as
 	}
 }
 
-// scalar gives the text of a single value as it was written: an identifier
-// 0123456789012 keeps its zero, whether it was quoted or not.
+// scalar returns a single value as it was written, so that an identifier such as 0123456789012 keeps its leading zero
+// even without quotes.
 func (d *document) scalar(n ast.Node, path string) (string, bool) {
 	if !d.plain(n, path) {
 		return "", false
@@ -114,8 +113,8 @@ func (d *document) scalar(n ast.Node, path string) (string, bool) {
 	return "", false
 }
 
-// plain refuses what means something other than it shows: nothing, or YAML's
-// references and tags.
+// plain reports whether n is a literal value. It records an error for a missing or null value, and for an anchor, alias
+// or tag.
 func (d *document) plain(n ast.Node, path string) bool {
 	switch n.(type) {
 	case nil:
@@ -140,8 +139,7 @@ func entriesOf(n ast.Node) []*ast.MappingValueNode {
 	return nil
 }
 
-// keyOf is the key's text. A merge key or a complex one has a text that no field
-// is named, and so is an unknown key.
+// keyOf returns the text of an entry's key. Merge keys and complex keys match no field, so they are reported as unknown.
 func keyOf(e *ast.MappingValueNode) string { return e.Key.GetToken().Value }
 
 // isKey reports whether the key of e is name, in any letter case.

@@ -17,7 +17,7 @@ func (Agreement) Sign(io.Reader, []byte, crypto.SignerOpts) ([]byte, error) {
 	return nil, errors.New("an X25519 key cannot sign")
 }
 
-// usable gives a private key that was read as one that is kept.
+// usable converts a parsed private key to a crypto.Signer, wrapping an X25519 key in Agreement.
 func usable(key any) (crypto.Signer, error) {
 	switch k := key.(type) {
 	case *ecdh.PrivateKey:
@@ -30,7 +30,7 @@ func usable(key any) (crypto.Signer, error) {
 	return nil, unfit("a key of type %T cannot sign", key)
 }
 
-// kept gives what of a key is sealed: PKCS#8 (RFC 5208).
+// kept encodes a private key as PKCS#8 (RFC 5208), the form in which it is encrypted and stored.
 func kept(key crypto.Signer) ([]byte, error) {
 	if a, ok := key.(Agreement); ok {
 		return x509.MarshalPKCS8PrivateKey(a.PrivateKey)
@@ -38,8 +38,8 @@ func kept(key crypto.Signer) ([]byte, error) {
 	return x509.MarshalPKCS8PrivateKey(key)
 }
 
-// publicOf gives the key of a certificate. crypto/x509 leaves out those that verify
-// nothing, and reads them apart.
+// publicOf returns a certificate's public key. crypto/x509 leaves PublicKey nil for keys that cannot verify signatures,
+// such as X25519, so these are parsed separately.
 func publicOf(c *x509.Certificate) (crypto.PublicKey, error) {
 	if c.PublicKey != nil {
 		return c.PublicKey, nil

@@ -69,7 +69,7 @@ func (k *Key) Next(at time.Time) *Certificate {
 	return nil
 }
 
-// sortCertificates puts them into the order in which they are used.
+// sortCertificates sorts the key's certificates in order of use.
 func (k *Key) sortCertificates() {
 	slices.SortStableFunc(k.Certificates, func(a, b Certificate) int {
 		fromA, _ := a.Window()
@@ -104,10 +104,10 @@ func (k *Key) Named(to Recipient) *x509.Certificate {
 	return nil
 }
 
-// sameName compares two names.
+// sameName reports whether two DER-encoded distinguished names are equal.
 //
-// QUIRK: some stacks write the issuer anew, PrintableString as UTF8String, instead
-// of copying it: then the attributes are compared, not their encoding.
+// QUIRK: some implementations re-encode the issuer instead of copying it, turning PrintableString into UTF8String. If
+// the encodings differ, the decoded attributes are therefore compared.
 func sameName(a, b []byte) bool {
 	if bytes.Equal(a, b) {
 		return true
@@ -125,9 +125,8 @@ func sameName(a, b []byte) bool {
 		})
 }
 
-// isOwnKeyID reports whether id is one that a sender makes of the public key where
-// the certificate has none, or in spite of what it has: the digest of the bits of
-// subjectPublicKey (RFC 5280 §4.2.1.2 (1), RFC 7093 §2 (1)).
+// isOwnKeyID reports whether id is a digest of the certificate's subjectPublicKey bits (RFC 5280 §4.2.1.2 (1),
+// RFC 7093 §2 (1)). Senders derive such a key identifier if the certificate has none, and some do so even if it has one.
 func isOwnKeyID(c *x509.Certificate, id []byte) bool {
 	var info struct {
 		Algorithm pkix.AlgorithmIdentifier
@@ -136,7 +135,7 @@ func isOwnKeyID(c *x509.Certificate, id []byte) bool {
 	if _, err := asn1.Unmarshal(c.RawSubjectPublicKeyInfo, &info); err != nil {
 		return false
 	}
-	old := sha1.Sum(info.Key.Bytes) // it names a key, and protects nothing
+	old := sha1.Sum(info.Key.Bytes) // SHA-1 only identifies the key; security does not depend on it
 	sum := sha256.Sum256(info.Key.Bytes)
 	return bytes.Equal(id, old[:]) || bytes.Equal(id, sum[:20])
 }

@@ -67,7 +67,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 		k.Certificates = slices.Delete(k.Certificates, i, i+1)
 	}
 	given.From = from
-	for _, c := range k.Certificates { // of two from the same instant on the one that was given last is shown
+	for _, c := range k.Certificates { // Added breaks ties between equal start times, so the new one must be latest
 		if !given.Added.After(c.Added) {
 			given.Added = c.Added.Add(time.Microsecond)
 		}
@@ -80,14 +80,14 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 	if from.After(now) {
 		return k, nil
 	}
-	// The program before this one knows this column alone.
+	// Earlier releases read only this column, not private_key_certificate.
 	if _, err := tx.Exec(ctx, `update private_key set certificates = $3 where organisation_id = $1 and key_id = $2`, k.Organisation, k.ID, raw(c.Chain)); err != nil {
 		return nil, fmt.Errorf("certify key %q: %w", c.Label, err)
 	}
 	return k, nil
 }
 
-// lasts refuses a certificate that has ended.
+// lasts returns an error if the certificate has expired.
 func lasts(c *x509.Certificate, now time.Time) error {
 	if !now.Before(c.NotAfter.Add(time.Second)) {
 		return unfit("the certificate of %s expired at %s; obtain a new certificate", c.Subject, told(c.NotAfter))
@@ -95,7 +95,7 @@ func lasts(c *x509.Certificate, now time.Time) error {
 	return nil
 }
 
-// fits holds a certificate against what its key is for, as a partner's is.
+// fits checks a certificate's key usage against the key's purposes, by the same rules as for partner certificates.
 func fits(c *x509.Certificate, purposes []string, anyUsage bool) error {
 	for _, p := range purposes {
 		if err := partners.CheckUsage(c, useOf(p), p); err != nil && !anyUsage {
@@ -107,8 +107,7 @@ func fits(c *x509.Certificate, purposes []string, anyUsage bool) error {
 
 func told(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// writeCertificates writes all that the key has; of one that stands there it moves
-// the instant from which it is shown.
+// writeCertificates stores all certificates of a key. Those already stored are updated, including their start time.
 func writeCertificates(ctx context.Context, tx pgx.Tx, k *Key) error {
 	for _, c := range k.Certificates {
 		sum := sha256.Sum256(c.Leaf().Raw)
@@ -123,7 +122,7 @@ func writeCertificates(ctx context.Context, tx pgx.Tx, k *Key) error {
 	return nil
 }
 
-// readCertificates puts to each key those it has, in the order of their use.
+// readCertificates loads the certificates of each key and sorts them in order of use.
 func readCertificates(ctx context.Context, q querier, keys map[uuid.UUID]*Key) error {
 	rows, err := q.Query(ctx, `
 		select key_id, chain, use_from, added_by, added_at

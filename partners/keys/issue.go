@@ -16,9 +16,9 @@ import (
 	"time"
 )
 
-// issue makes the certificate of a key that is made here, whose usage is that of the
-// purposes, with its issuer behind it where it has another one: of its own issue, or,
-// where the key signs nothing, of one that is made for it alone.
+// issue creates the certificate chain of a generated key, with the key usage that the purposes require. The certificate
+// is self-signed unless the key cannot sign (X25519). In that case a single-use CA issues it, and the CA's certificate
+// follows it in the chain.
 func issue(key crypto.Signer, name string, purposes []string, from, until time.Time) ([]*x509.Certificate, error) {
 	template, err := templateOf(key.Public(), name, from, until)
 	if err != nil {
@@ -30,7 +30,7 @@ func issue(key crypto.Signer, name string, purposes []string, from, until time.T
 			template.KeyUsage |= x509.KeyUsageDigitalSignature | x509.KeyUsageContentCommitment
 		case TLSClient:
 			template.KeyUsage |= x509.KeyUsageDigitalSignature
-			if len(purposes) == 1 { // with others beside it, an extended usage would exclude them
+			if len(purposes) == 1 { // an extended key usage would exclude any other purposes
 				template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 			}
 		case AS2Decrypt, AS4Decrypt:
@@ -55,9 +55,9 @@ func issue(key crypto.Signer, name string, purposes []string, from, until time.T
 	return []*x509.Certificate{own, issuer}, err
 }
 
-// agreed makes the certificate of an X25519 key, which crypto/x509 does not: that of an
-// Ed25519 key with the other in its place, signed anew. Both have 32 bytes, and their
-// algorithms no parameters (RFC 8410 §4).
+// agreed creates the certificate of an X25519 key, which crypto/x509 cannot do. It creates one for a placeholder
+// Ed25519 key, substitutes the X25519 key and signs the result again. This works because both keys are 32 bytes long
+// and neither algorithm has parameters (RFC 8410 §4).
 func agreed(template, issuer *x509.Certificate, key Agreement, by ed25519.PrivateKey) (*x509.Certificate, error) {
 	stand, _, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -95,9 +95,9 @@ func agreed(template, issuer *x509.Certificate, key Agreement, by ed25519.Privat
 	return x509.ParseCertificate(der)
 }
 
-// issuerFor makes who issues one certificate and never another: its key is forgotten.
-// An X25519 key cannot sign its own certificate (RFC 8410 §3), and one of our signing
-// keys would, to whoever checks chains, be no authority.
+// issuerFor creates a CA whose key issues one certificate and is then discarded. An X25519 key cannot sign its own
+// certificate (RFC 8410 §3), and the gateway's signing keys are not CAs, so a certificate issued by one of them would
+// fail chain validation.
 func issuerFor(name string, from, until time.Time) (*x509.Certificate, ed25519.PrivateKey, error) {
 	public, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -112,9 +112,8 @@ func issuerFor(name string, from, until time.Time) (*x509.Certificate, ed25519.P
 	return c, key, err
 }
 
-// templateOf is what all certificates that are made here have. The key identifier is
-// there since AS4 partners may name a recipient by it alone (eDelivery AS4 2.0), and
-// not all make one of the key.
+// templateOf returns the fields common to all generated certificates. It includes a subject key identifier, because AS4
+// partners may identify a recipient by that alone (eDelivery AS4 2.0), and not all of them derive one from the public key.
 func templateOf(key crypto.PublicKey, name string, from, until time.Time) (*x509.Certificate, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)) // RFC 5280 §4.1.2.2
 	if err != nil {
@@ -128,7 +127,7 @@ func templateOf(key crypto.PublicKey, name string, from, until time.Time) (*x509
 		NotBefore: from.Truncate(time.Second), NotAfter: until.Truncate(time.Second), BasicConstraintsValid: true}, nil
 }
 
-// keyIDOf makes a key identifier: RFC 7093 §2 (1).
+// keyIDOf derives a subject key identifier from a public key (RFC 7093 §2 (1)).
 func keyIDOf(key crypto.PublicKey) ([]byte, error) {
 	der, err := x509.MarshalPKIXPublicKey(key)
 	if err != nil {

@@ -48,7 +48,7 @@ var Purposes = []string{AS2Sign, AS2Decrypt, AS4Sign, AS4Decrypt, TLSClient, Evi
 // Algorithms lists the key types that can be generated.
 var Algorithms = []string{"rsa-2048", "rsa-3072", "rsa-4096", "ec-p256", "ec-p384", "ec-p521", "ed25519", "x25519"}
 
-// useOf is what a purpose asks of a certificate.
+// useOf returns the key operation that a certificate must permit for a purpose.
 func useOf(purpose string) partners.Use {
 	switch purpose {
 	case TLSClient:
@@ -59,8 +59,7 @@ func useOf(purpose string) partners.Use {
 	return partners.Signs
 }
 
-// signs reports whether a key shows its certificate for a purpose, and is not just
-// encrypted to.
+// signs reports whether a purpose involves signing, which includes TLS client authentication, rather than decryption.
 func signs(purpose string) bool { return useOf(purpose) != partners.EncryptedTo }
 
 // Key describes a gateway key. It does not contain the private key.
@@ -142,7 +141,7 @@ func checkPurposes(purposes []string, key crypto.PublicKey) error {
 	return nil
 }
 
-// generate makes a key of an algorithm.
+// generate creates a private key for one of Algorithms.
 func generate(algorithm string) (crypto.Signer, error) {
 	switch algorithm {
 	case "rsa-2048":
@@ -167,7 +166,7 @@ func generate(algorithm string) (crypto.Signer, error) {
 	return nil, unfit("unknown algorithm %q; valid algorithms are %s", algorithm, strings.Join(Algorithms, ", "))
 }
 
-// algorithmOf names a key's algorithm; the error says what cannot be used.
+// algorithmOf returns the name of a key's algorithm, or an error if its type, size or curve is not supported.
 func algorithmOf(key crypto.PublicKey) (string, error) {
 	switch k := key.(type) {
 	case *rsa.PublicKey:
@@ -183,7 +182,7 @@ func algorithmOf(key crypto.PublicKey) (string, error) {
 	case ed25519.PublicKey:
 		return "ed25519", nil
 	case *ecdh.PublicKey:
-		return "x25519", nil // the others are *ecdsa.PublicKey
+		return "x25519", nil // keys on NIST curves are *ecdsa.PublicKey
 	}
 	return "", unfit("unsupported key type: expected RSA, EC, Ed25519 or X25519")
 }

@@ -53,7 +53,7 @@ func ParseMaster(current string, former ...string) (*Master, error) {
 	return m, nil
 }
 
-// parseMasterKey never tells what it was given.
+// parseMasterKey parses a master key in hex or base64. Its errors never include the input, which is secret.
 func parseMasterKey(text string) (masterKey, error) {
 	key, err := hex.DecodeString(text)
 	if err != nil || len(key) != 32 {
@@ -74,8 +74,8 @@ func parseMasterKey(text string) (masterKey, error) {
 	return masterKey{id: [8]byte(sum[:8]), aead: aead}, nil
 }
 
-// seal encrypts under the present master key. bound is what the ciphertext belongs
-// to: it opens under nothing else, so that rows cannot be swapped.
+// seal encrypts plain with the current master key, and returns the ciphertext and that key's ID. bound is the
+// additional authenticated data, which prevents ciphertexts from being swapped between rows.
 func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 	if len(m.keys) == 0 {
 		return nil, nil, fmt.Errorf("%w: set --master-key, EDIGW_MASTER_KEY or EDIGW_MASTER_KEY_FILE; create one "+
@@ -89,7 +89,7 @@ func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 	return k.aead.Seal(nonce, nonce, plain, bound), k.id[:], nil
 }
 
-// open decrypts what seal made, under the master key it was made under.
+// open decrypts the output of seal. under is the ID of the master key that encrypted it.
 func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	i := slices.IndexFunc(m.keys, func(k masterKey) bool { return string(k.id[:]) == string(under) })
 	if i < 0 {
@@ -106,12 +106,12 @@ func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	return plain, nil
 }
 
-// has reports whether under names one of the keys.
+// has reports whether m contains the master key with the given ID.
 func (m *Master) has(under []byte) bool {
 	return slices.ContainsFunc(m.keys, func(k masterKey) bool { return string(k.id[:]) == string(under) })
 }
 
-// present reports whether under names the key that seals now.
+// present reports whether the given ID is that of the current master key.
 func (m *Master) present(under []byte) bool {
 	return len(m.keys) > 0 && string(m.keys[0].id[:]) == string(under)
 }

@@ -86,7 +86,7 @@ func chainOf(key crypto.Signer, certificates []*x509.Certificate) ([]*x509.Certi
 	for _, c := range certificates {
 		public, err := publicOf(c)
 		if err != nil {
-			continue // of a kind that is not kept
+			continue // unsupported key type
 		}
 		if spki, err := spkiOf(public); err == nil && spki == own {
 			return chain(c, certificates), nil
@@ -139,9 +139,8 @@ func ReadChain(text []byte) ([]*x509.Certificate, error) {
 	return chain(list[0], list), nil
 }
 
-// entire refuses a text of which some blocks cannot be read. The reader of PEM
-// passes them over without a word, so of a file that was half written the issuers
-// would be missing, and partners refuse what is signed.
+// entire returns an error if text has more PEM blocks than were decoded. pem.Decode silently skips malformed blocks, so
+// a truncated file would lose its issuer certificates, and partners would reject the key's signatures.
 func entire(text []byte, read int) error {
 	begun := 0
 	for line := range bytes.Lines(text) {
@@ -155,10 +154,10 @@ func entire(text []byte, read int) error {
 	return nil
 }
 
-// longestChain bounds a chain that does not end.
+// longestChain limits the length of a certificate chain, in case the issuers form a cycle.
 const longestChain = 10
 
-// chain puts behind a certificate whoever issued it, of those at hand.
+// chain returns own followed by its chain of issuers, as far as others contains them.
 func chain(own *x509.Certificate, others []*x509.Certificate) []*x509.Certificate {
 	list := []*x509.Certificate{own}
 	for last := own; len(list) < longestChain && !bytes.Equal(last.RawIssuer, last.RawSubject); {

@@ -31,15 +31,15 @@ type Ring struct {
 	// Changes, if not nil, suspends the polling of Watch while nothing changes.
 	Changes periodic.Changes
 
-	loading sync.Mutex // of loads: an older one never replaces a newer
+	loading sync.Mutex // serialises loads, so that an older snapshot never replaces a newer one
 	current atomic.Pointer[bunch]
-	failing atomic.Bool // what Watch saw last
+	failing atomic.Bool // whether the latest check by Watch failed
 }
 
 // Stale reports whether the latest check for changes failed, so that the ring may be out of date.
 func (r *Ring) Stale() bool { return r.failing.Load() }
 
-// bunch is never changed once it is in use.
+// bunch is a snapshot of the ring's keys. It is immutable once published.
 type bunch struct {
 	stamp   string
 	hanging []*hanging
@@ -48,8 +48,8 @@ type bunch struct {
 // hanging is a key in the ring.
 type hanging struct {
 	*Key
-	private crypto.Signer // nil where err says why
-	err     error         // why it cannot be opened with the master keys of this process
+	private crypto.Signer // nil if this process has never decrypted it; see err
+	err     error         // why this process's master keys cannot decrypt it
 }
 
 // Load reads all keys and replaces the ring. A key that cannot be opened is not an error; see Closed.
@@ -60,7 +60,7 @@ func (r *Ring) Load(ctx context.Context) error {
 }
 
 func (r *Ring) load(ctx context.Context) error {
-	stamp, err := r.Store.stamp(ctx) // first, so that a change meanwhile is seen as one
+	stamp, err := r.Store.stamp(ctx) // read first, so that a concurrent change triggers another load
 	if err != nil {
 		return err
 	}
@@ -92,8 +92,8 @@ func (r *Ring) load(ctx context.Context) error {
 	return nil
 }
 
-// stamp tells one state of all keys from another: which versions of their rows
-// there are. So it sees what any program changes.
+// stamp returns a string that changes whenever a key or certificate does. It is built from row versions (xmin), so it
+// detects changes made by any program.
 func (s *Store) stamp(ctx context.Context) (stamp string, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		select coalesce(string_agg(version, ' ' order by version), '') from (
@@ -170,7 +170,7 @@ func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, err
 		return nil, fmt.Errorf("%s is not a key purpose for signing or TLS", purpose)
 	}
 	var next *hanging
-	for _, h := range r.hanging() { // the one that begins last comes first
+	for _, h := range r.hanging() { // ordered by start time, latest first
 		switch {
 		case h.Organisation != organisation || !h.used(purpose, at):
 			continue
@@ -207,7 +207,7 @@ func (r *Ring) Signers(organisation, purpose string, at time.Time) (list []*Sign
 	return list, nil
 }
 
-// why says why a key does not sign.
+// why explains why the key cannot sign at the given time, for use in an error message.
 func (k *Key) why(at time.Time) string {
 	if at.Before(k.From) {
 		return "does not start signing until " + told(k.From) + "; change the date with `edigw keys sign-from`"

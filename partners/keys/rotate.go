@@ -44,7 +44,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 			return nil, unfit("%q already has a successor, %q, created by %s on %s: rotate the successor, or retire it first", r.Label, o.Label, o.By, told(o.Created))
 		}
 	}
-	if !slices.Contains(Algorithms, old.Algorithm) { // imported
+	if !slices.Contains(Algorithms, old.Algorithm) { // possible only for an imported key
 		return nil, unfit("%s keys cannot be generated; import a replacement key, and retire this key", old.Algorithm)
 	}
 	now := s.now()
@@ -62,7 +62,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 		return nil, err
 	}
 	from := k.From
-	if r.SignFrom.After(from) { // of a key that only opens the day is that of the change all the same
+	if r.SignFrom.After(from) { // a decryption-only key ignores SignFrom, but the overlap still starts then
 		from = r.SignFrom
 	}
 	until := from.Add(r.Overlap)

@@ -36,7 +36,7 @@ func State(list []*Key, k *Key, at time.Time) string {
 	return strings.Join(words, ", ")
 }
 
-// signing says whether k signs, of those that could the one that began last.
+// signing describes the signing status of k. If several keys can sign, the one with the latest start time is used.
 func (k *Key) signing(list []*Key, at time.Time) string {
 	if at.Before(k.From) {
 		return "signs from " + date(k.From)
@@ -64,7 +64,7 @@ func (k *Key) signing(list []*Key, at time.Time) string {
 	if signing == 0 {
 		return "no longer signs"
 	}
-	for _, o := range list { // until another takes over
+	for _, o := range list { // find the earliest time at which another key takes over
 		if o.ID != k.ID && o.Organisation == k.Organisation && o.Retired == nil && o.From.After(at) && (taken.IsZero() || o.From.Before(taken)) &&
 			slices.ContainsFunc(k.Purposes, func(p string) bool { return o.Signs(p, o.From) }) {
 			taken = o.From
@@ -76,7 +76,7 @@ func (k *Key) signing(list []*Key, at time.Time) string {
 	return "signs until " + date(taken)
 }
 
-// later reports whether a is the one to sign where both could: the later.
+// later reports whether a takes precedence over b for signing: it starts later or, in a tie, has the greater ID.
 func later(a, b *Key) bool {
 	if !a.From.Equal(b.From) {
 		return a.From.After(b.From)

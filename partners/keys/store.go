@@ -50,9 +50,8 @@ type New struct {
 	successorOf *uuid.UUID
 }
 
-// alone lets one change of keys happen at a time: each is judged on all keys that there are, and of
-// two that are judged at once neither would see the other. Who reads waits for
-// nothing. It comes before any row is locked, so that nobody waits in a ring.
+// alone serialises key changes with a table lock. Each change is validated against all existing keys, and concurrent
+// changes would not see each other. Readers are not blocked. To avoid deadlocks, call it before locking any row.
 func alone(ctx context.Context, tx pgx.Tx) error {
 	if _, err := tx.Exec(ctx, `lock table private_key in share row exclusive mode`); err != nil {
 		return fmt.Errorf("lock the keys: %w", err)
@@ -106,7 +105,7 @@ func (s *Store) ImportTx(ctx context.Context, tx pgx.Tx, n New, key crypto.Signe
 	return s.keep(ctx, tx, n, key, chain)
 }
 
-// belongs holds a chain against a key: each certificate has issued the one before.
+// belongs checks that the chain starts with a certificate for key, and that each certificate is signed by the next.
 func belongs(key crypto.PublicKey, chain []*x509.Certificate) error {
 	if len(chain) == 0 {
 		return unfit("the key's certificate is required")
@@ -185,9 +184,8 @@ func (s *Store) keep(ctx context.Context, tx pgx.Tx, n New, key crypto.Signer, c
 	return k, writeCertificates(ctx, tx, k)
 }
 
-// beside gives the organisation's keys that are not retired. It refuses a master
-// key under which a new one would stand alone: a gateway with the master key of the
-// others could not open it.
+// beside returns the organisation's keys that are not retired. It fails if an unretired key of any organisation is
+// encrypted with a master key that s lacks, because a gateway that uses that master key could not decrypt the new key.
 func (s *Store) beside(ctx context.Context, tx pgx.Tx, n New) ([]*Key, error) {
 	all, _, err := query(ctx, tx, `where retired_at is null order by organisation_id, key_id`)
 	if err != nil {
@@ -207,8 +205,8 @@ func (s *Store) beside(ctx context.Context, tx pgx.Tx, n New) ([]*Key, error) {
 	return own, nil
 }
 
-// begins says from when a key signs. Where another one does, that has to be said:
-// partners who do not have the new certificate yet would refuse what it signs.
+// begins returns the time at which a new key starts signing. An explicit time is required if another key already signs
+// for one of its purposes, because partners that lack the new certificate would reject its signatures.
 func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, error) {
 	from := k.From
 	for _, o := range others {
@@ -232,7 +230,7 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 	return from, nil
 }
 
-// bound is what a sealed key belongs to.
+// bound returns the additional authenticated data, which ties the encrypted private key to its organisation and ID.
 func (k *Key) bound() []byte {
 	return []byte("edigw private key 1\x00" + k.Organisation + "\x00" + k.ID.String())
 }
@@ -255,7 +253,7 @@ type querier interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }
 
-// query reads keys with what is sealed, then the certificates of all of them.
+// query returns the keys that the SQL clause selects, with their certificates, and the encrypted private key of each.
 func query(ctx context.Context, q querier, which string, args ...any) (list []*Key, sealed [][]byte, err error) {
 	rows, err := q.Query(ctx, `
 		select organisation_id, key_id, label, purposes, algorithm, spki_sha256, sealed, sealed_under, certificates, use_from, use_until, successor_of, created_by, created_at, retired_at
@@ -273,7 +271,7 @@ func query(ctx context.Context, q querier, which string, args ...any) (list []*K
 			return nil, err
 		}
 		k.SPKI = [32]byte(spki)
-		// What it had when it was made, or was given by the program before this one.
+		// This column has the initial chain, or a later one that an earlier release may have stored only here.
 		c, err := certificateOf(chain)
 		if err != nil {
 			return nil, fmt.Errorf("certificate of key %q: %w", k.Label, err)
@@ -292,7 +290,7 @@ func query(ctx context.Context, q querier, which string, args ...any) (list []*K
 	return list, sealed, readCertificates(ctx, q, byID)
 }
 
-// one finds the key of a label that is not retired; lock is `for update` or nothing.
+// one returns the unretired key with the given label, and its encrypted private key. lock is `for update` or empty.
 func one(ctx context.Context, q querier, organisation, label, lock string) (*Key, []byte, error) {
 	list, sealed, err := query(ctx, q, `where organisation_id = $1 and label = $2 and retired_at is null `+lock, organisation, label)
 	if err != nil {
@@ -304,7 +302,7 @@ func one(ctx context.Context, q querier, organisation, label, lock string) (*Key
 	return list[0], sealed[0], nil
 }
 
-// unseal gives the private key.
+// unseal decrypts a private key and verifies that it matches k's public key.
 func (s *Store) unseal(k *Key, sealed []byte) (crypto.Signer, error) {
 	plain, err := s.Master.open(sealed, k.Under, k.bound())
 	if err != nil {

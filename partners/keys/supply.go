@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// suppliedFor is how long the certificate of a key of SupplyTx is valid.
+// suppliedFor is the lifetime of the certificates that SupplyTx creates.
 const suppliedFor = 730 * 24 * time.Hour
 
 // SupplyTx creates and returns the keys that a partner's transports need but that its organisation does not yet have.
@@ -53,8 +53,8 @@ func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by
 	return made, nil
 }
 
-// ofOtherProfile gives a key of an AS4 purpose of n for which all keys are of the wrong kind:
-// eDelivery 2.0 has curves, the others RSA.
+// ofOtherProfile looks for an AS4 purpose of n whose unexpired keys all have the wrong type, and returns one of those
+// keys, or nil. eDelivery 2.0 uses elliptic curves, and the other profiles use RSA.
 func ofOtherProfile(have []*Key, n New, now time.Time) *Key {
 	fits := func(k *Key) bool {
 		return strings.HasPrefix(k.Algorithm, "rsa") == strings.HasPrefix(n.Algorithm, "rsa")
@@ -68,7 +68,7 @@ func ofOtherProfile(have []*Key, n New, now time.Time) *Key {
 	return nil
 }
 
-// neededBy gives the purposes of a partner's transports, with the kind of key that each takes.
+// neededBy returns the purposes and algorithms of the keys that a partner's transports need.
 func neededBy(p *partners.Partner) (needed []New) {
 	if len(p.AS2.Names) > 0 {
 		needed = append(needed, New{Algorithm: "rsa-3072", Purposes: []string{AS2Sign, AS2Decrypt}})
