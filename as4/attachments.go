@@ -178,7 +178,7 @@ func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partn
 	if a.id == "" {
 		return nil, misframed("attachment %d has no Content-ID, so eb:PartInfo cannot refer to it", len(e.before)+len(e.taken)+1)
 	}
-	if a.id == e.root { // RFC 2392 §2: an id is of one part
+	if a.id == e.root { // a Content-ID identifies one part (RFC 2392 §2)
 		return nil, misframed("an attachment has the same Content-ID as the SOAP part, %.80q", a.id)
 	}
 	for _, list := range [][]*attachment{e.before, e.taken} {

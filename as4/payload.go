@@ -19,7 +19,7 @@ import (
 // content is the payload of a message: its decompressed attachments, concatenated in PartInfo order.
 type content struct {
 	payload  *edi.Payload
-	ends     []int64  // of every part but the last
+	ends     []int64  // end offset of every part but the last
 	names    []string // the file name of each part
 	sha256   [32]byte
 	evidence []gateway.Exhibit
@@ -53,7 +53,7 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 		r := &joined{infos: u.Parts, parts: parts, limits: limits}
 		defer r.close()
 		take := h.Spool.Take
-		if len(parts) > 1 { // r hashes each
+		if len(parts) > 1 { // r hashes each part
 			take = h.Spool.TakeUnhashed
 		}
 		taken, err := take(p, r, -1, limits.MaxBody, spooledOf(attachments)...)

@@ -42,7 +42,7 @@ func agreed(a *partners.AS4, u *UserMessage) error {
 		return faulty(ProcessingModeMismatch, "eb:AgreementRef is %.120q; expected %q", c.Agreement.Value, a.Agreement)
 	case u.IsTest():
 		return nil
-	case c.Service == TestService: // core §5.2.2.8: for the test alone
+	case c.Service == TestService: // reserved for test messages (core §5.2.2.8)
 		return faulty(ProcessingModeMismatch, "eb:Action is %.120q; the test service requires %s", c.Action, TestAction)
 	case len(a.Services) > 0 && !slices.ContainsFunc(a.Services, func(s partners.AS4Service) bool {
 		return s.Service == c.Service && s.Type == c.ServiceType && (s.Action == "" || s.Action == c.Action)

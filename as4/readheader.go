@@ -224,7 +224,7 @@ func (r *reader) party(of *etree.Element, name string) (p Party) {
 	case len(ids) == 0:
 		r.fail(InvalidHeader, "eb:%s has no eb:PartyId", name)
 		return p
-	case len(ids) > 1: // core allows several names of one party, eDelivery one
+	case len(ids) > 1: // core allows several IDs for a party, but eDelivery only one
 		r.fail(ValueInconsistent, "eb:%s has %d eb:PartyId elements; send exactly one", name, len(ids))
 		return p
 	}

@@ -11,7 +11,7 @@ import (
 // Classes of error codes (core §6.7, AS4 profile §4). All other codes concern the sender, keys or P-Mode, and affect
 // every message until the configuration is fixed.
 var (
-	// transientErrors are transient errors.
+	// transientErrors may clear on a retry.
 	transientErrors = []string{ConnectionFailure, DysfunctionalReliability, DeliveryFailure}
 	// contentErrors are permanent errors in this message.
 	contentErrors = []string{MimeInconsistency, InvalidHeader, ExternalPayloadError, DecompressionFailure}
@@ -34,7 +34,7 @@ func failureOf(answer *Answered, err error) channel.Failure {
 	case !isRefused:
 	case refused.Proven:
 		f.Cause, f.Ambiguous = refused.cause(), slices.ContainsFunc(refused.Errors, reportsDuplicate)
-	case refused.Again: // only the status can be believed
+	case refused.Again: // only the HTTP status can be trusted
 		f.Cause, f.Ambiguous = channel.DeliveryFailed, f.Response.OK()
 	default: // QUIRK: Domibus does not sign errors. A repeat would get the same response.
 		f.Cause, f.Ambiguous = channel.SettingsRejected, true

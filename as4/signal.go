@@ -102,7 +102,7 @@ func soapFault(code, text string) *etree.Element {
 	return f
 }
 
-// printable removes characters that XML 1.0 §2.2 forbids.
+// printable replaces the characters that XML 1.0 §2.2 forbids with question marks.
 func printable(s string) string {
 	out := make([]rune, 0, len(s))
 	for _, r := range s {

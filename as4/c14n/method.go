@@ -19,8 +19,8 @@ type Method struct {
 	prefixes            []string // InclusiveNamespaces; "" is #default
 }
 
-// maxPrefixes bounds a PrefixList: every element is held against all of it, before
-// anybody is known to have signed. Those of the wild have a dozen.
+// maxPrefixes bounds a PrefixList, because the whole list is processed for every element before the sender is
+// authenticated. Real lists have about a dozen entries.
 const maxPrefixes = 32
 
 // New returns the method with the given identifier. prefixList is the space-separated PrefixList of

@@ -10,10 +10,10 @@ import (
 
 const xmlNamespace = infoset.XMLNamespace
 
-// binding is a prefix, "" for the default, and the namespace it stands for.
+// binding maps a prefix to a namespace. The prefix of the default namespace is "".
 type binding struct{ prefix, space string }
 
-// lookup gives what a prefix is bound to in a list of which the last goes first.
+// lookup returns the namespace bound to prefix. Later bindings shadow earlier ones.
 func lookup(in []binding, prefix string) (space string, ok bool) {
 	for i := len(in) - 1; i >= 0; i-- {
 		if in[i].prefix == prefix {
@@ -23,8 +23,8 @@ func lookup(in []binding, prefix string) (space string, ok bool) {
 	return "", false
 }
 
-// collect gathers the namespaces and attributes that an element is written with, in
-// their order. scope is how many declarations its ancestors made.
+// collect sets c.namespaces and c.attributes to those to be written for an element, in canonical order. scope is the
+// number of namespace declarations made by its ancestors.
 func (c *writer) collect(item infoset.Item, scope int) error {
 	c.namespaces, c.attributes = c.namespaces[:0], c.attributes[:0]
 	first := len(c.open) == 0
@@ -76,8 +76,7 @@ func (c *writer) collect(item infoset.Item, scope int) error {
 	return nil
 }
 
-// render takes the declaration of a prefix among those to be written, if it is in
-// scope and no open element was written with the same one.
+// render adds the declaration of prefix to c.namespaces if it is in scope and not already in effect in the output.
 func (c *writer) render(prefix string) {
 	space, declared := lookup(c.scope, prefix)
 	was, written := lookup(c.rendered, prefix)
@@ -87,7 +86,7 @@ func (c *writer) render(prefix string) {
 	case !declared && prefix != "":
 		return
 	case prefix == "" && !written && space == "":
-		return // xmlns="" undoes nothing
+		return // there is no default namespace for xmlns="" to undeclare
 	case written && was == space:
 		return
 	}
@@ -99,8 +98,7 @@ func (c *writer) render(prefix string) {
 	c.namespaces = append(c.namespaces, binding{prefix, space})
 }
 
-// inherit takes the xml: attributes of the ancestors that the element itself does
-// not have: Canonical XML §2.4.
+// inherit adds the ancestors' xml: attributes that the element does not override (Canonical XML §2.4).
 func (c *writer) inherit() {
 	for _, a := range c.apex {
 		own := slices.ContainsFunc(c.attributes, func(o infoset.Attribute) bool { return o.Prefix == "xml" && o.Local == a.Local })

@@ -51,12 +51,12 @@ type writer struct {
 	scope    []binding // declared by the open elements and their ancestors
 	rendered []binding // written on the open elements
 	open     []mark
-	outside  bool // of the root: notes stand on lines of their own
-	closed   bool // the root is behind
+	outside  bool // writing a whole document, which may have items outside the root
+	closed   bool // the root element has ended
 
 	apex       []infoset.Attribute // xml: attributes of the ancestors, for the first element of an inclusive method
-	namespaces []binding           // of one element, to be written
-	attributes []infoset.Attribute // of one element, to be written
+	namespaces []binding           // to be written for the current element
+	attributes []infoset.Attribute // to be written for the current element
 	converted  []infoset.Attribute
 }
 
@@ -66,7 +66,7 @@ func (m Method) on(w io.Writer) *writer {
 	return &writer{Method: m, out: bufio.NewWriterSize(w, 4<<10)}
 }
 
-// context takes what is in scope at an element that is not written itself.
+// context records the namespaces and xml: attributes in scope at e, an ancestor of the subtree being written.
 func (c *writer) context(e *etree.Element) {
 	if e == nil {
 		return
@@ -77,7 +77,7 @@ func (c *writer) context(e *etree.Element) {
 		if prefix, ok := a.Declares(); ok {
 			c.scope = append(c.scope, binding{prefix, a.Value})
 		} else if a.Prefix == "xml" && !c.exclusive {
-			// Canonical XML §2.4: the nearest ancestor's goes for the others.
+			// The nearest ancestor's value takes precedence (Canonical XML §2.4).
 			c.apex = append(without(c.apex, a.Local), a)
 		}
 	}
@@ -96,7 +96,7 @@ func attribute(a *etree.Attr) infoset.Attribute {
 	return infoset.Attribute{Prefix: a.Space, Local: a.Key, Value: a.Value}
 }
 
-// tree writes an element of a tree.
+// tree writes e and its descendants.
 func (c *writer) tree(e *etree.Element) error {
 	c.converted = c.converted[:0]
 	for i := range e.Attr {
@@ -187,7 +187,7 @@ func (c *writer) start(item infoset.Item) error {
 	return nil
 }
 
-// absolute tells whether a URI has a scheme: RFC 3986 §3.1.
+// absolute reports whether uri has a scheme (RFC 3986 §3.1).
 func absolute(uri string) bool {
 	scheme, _, ok := strings.Cut(uri, ":")
 	if !ok || scheme == "" {
@@ -215,8 +215,8 @@ func (c *writer) instruction(target, text string) {
 	c.note("<?", target, "?>")
 }
 
-// note writes a comment or an instruction; outside the root on a line of its own
-// before it, and after a line end behind it: Canonical XML §2.3.
+// note writes a comment or processing instruction. It is followed by a line feed if it precedes the root element, and
+// preceded by one if it follows the root element (Canonical XML §2.3).
 func (c *writer) note(begin, text, end string) {
 	outside := c.outside && len(c.open) == 0
 	if outside && c.closed {
@@ -244,7 +244,7 @@ func (c *writer) quoted(value string) {
 	c.write(`"`)
 }
 
-// write keeps no error: the buffer does, and Flush says it.
+// write appends s to the buffered output.
 func (c *writer) write(s string) {
-	_, _ = c.out.WriteString(s) // Flush says it
+	_, _ = c.out.WriteString(s) // Flush reports the error
 }

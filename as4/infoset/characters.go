@@ -2,12 +2,12 @@ package infoset
 
 import "unicode/utf8"
 
-// What a byte of text may be.
+// Byte classes for scanning text.
 const (
 	ordinary  = iota
-	special   // < & CR ]: looked at
-	forbidden // no Char: XML 1.0 §2.2
-	multibyte // the first of several, or invalid
+	special   // <, &, CR and ] need special handling
+	forbidden // not a Char (XML 1.0 §2.2)
+	multibyte // part of a UTF-8 sequence, or invalid
 )
 
 var classes = func() (c [256]byte) {
@@ -52,8 +52,7 @@ func isName(c rune) bool {
 
 func isSpace(b byte) bool { return b == ' ' || b == '\t' || b == '\n' || b == '\r' }
 
-// rune looks at the next character, which has to be a Char, and gives its length in
-// bytes.
+// rune returns the next character and its size in bytes without consuming it. It fails if that is not an XML Char.
 func (r *Reader) rune(within string) (c rune, size int, err error) {
 	if r.from < r.to && r.window[r.from] >= ' ' && r.window[r.from] < utf8.RuneSelf {
 		return rune(r.window[r.from]), 1, nil
@@ -108,7 +107,7 @@ func (r *Reader) ncname(of string) (string, error) {
 
 const maxInterned = 512
 
-// intern gives the same string for the same name, of which a document has few.
+// intern returns b as a shared string. A document has few distinct names, so this avoids most allocations.
 func (r *Reader) intern(b []byte) string {
 	if s, ok := r.interned[string(b)]; ok {
 		return s
@@ -127,7 +126,7 @@ func (r *Reader) qname(of string) (prefix, local string, err error) {
 	for n < len(rest) && asciiName[rest[n]] {
 		n++
 	}
-	if n == 0 || n == len(rest) || rest[n] < ' ' || rest[n] >= utf8.RuneSelf { // the name may go on, or be invalid
+	if n == 0 || n == len(rest) || rest[n] < ' ' || rest[n] >= utf8.RuneSelf { // the name may continue, or be invalid
 		return r.parseQName(of)
 	}
 	known := &r.names[(n*31+int(rest[n-1])*7+int(rest[n/2])*3+int(rest[n/3]))%len(r.names)]
@@ -165,7 +164,7 @@ func (r *Reader) parseQName(of string) (prefix, local string, err error) {
 // than receiving it as an item.
 func (r *Reader) SkipSpace() { r.space() }
 
-// space consumes white space and tells whether there was any.
+// space consumes white space and reports whether there was any.
 func (r *Reader) space() (any bool) {
 	for r.from < r.to || r.more() {
 		rest, n := r.window[r.from:r.to], 0

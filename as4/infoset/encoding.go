@@ -12,12 +12,11 @@ import (
 	"golang.org/x/text/encoding/ianaindex"
 )
 
-// encoded is how the text of a document that is not UTF-8 becomes it: a decoder of one
-// character from the beginning of b, which tells how many bytes it took; 0 bytes where
-// more are needed, and no character where there is none.
+// encoded decodes the first character of b from an encoding other than UTF-8, and returns it with its size in bytes. If
+// ok is false, a size of 0 means that more input is needed, and any other size that the bytes are invalid.
 type encoded func(b []byte) (c rune, size int, ok bool)
 
-// utf16In reads UTF-16 in the byte order of unit: RFC 2781 §2.2.
+// utf16In returns a UTF-16 decoder (RFC 2781 §2.2). unit reads one code unit, and so determines the byte order.
 func utf16In(unit func([]byte) rune) encoded {
 	return func(b []byte) (rune, int, bool) {
 		if len(b) < 2 {
@@ -40,7 +39,7 @@ var (
 	utf16LE = utf16In(func(b []byte) rune { return rune(b[1])<<8 | rune(b[0]) })
 )
 
-// octets reads a character set of one byte each by its name at IANA; nil for another.
+// octets returns the decoder of the single-byte character set with the given IANA name, or nil if there is none.
 func octets(name string) encoded {
 	e, err := ianaindex.IANA.Encoding(name)
 	if err != nil {
@@ -59,8 +58,8 @@ func octets(name string) encoded {
 	}
 }
 
-// sniff finds out how a document that is not UTF-8 begins: XML 1.0 appendix F, without
-// what is rarer than UTF-16. It takes a byte order mark.
+// sniff detects the encoding from the first bytes (XML 1.0 appendix F) and consumes any byte order mark. It rejects
+// UTF-32 and EBCDIC.
 func (r *Reader) sniff() error {
 	if !r.limits.Encodings {
 		for _, mark := range []string{"\xFE\xFF", "\xFF\xFE", "\x00<", "<\x00"} {
@@ -87,8 +86,8 @@ func (r *Reader) sniff() error {
 	return nil
 }
 
-// declared takes the encoding that the XML declaration names: XML 1.0 §4.3.3. UTF-16 is
-// known before it can be read.
+// declared applies the encoding named in the XML declaration (XML 1.0 §4.3.3). UTF-16 has already been detected by
+// sniff, since the declaration could not be read otherwise.
 func (r *Reader) declared(name string) error {
 	upper := strings.ToUpper(name)
 	switch {
@@ -113,7 +112,7 @@ func (r *Reader) declared(name string) error {
 	return nil
 }
 
-// recode has what follows read in another encoding.
+// recode switches the rest of the input to another encoding.
 func (r *Reader) recode(name string, decode encoded) {
 	rest := bytes.Clone(r.window[r.from:r.to])
 	r.before += int64(r.from)
@@ -126,18 +125,18 @@ func (r *Reader) recode(name string, decode encoded) {
 	r.failed = nil
 }
 
-// recoder reads text as UTF-8.
+// recoder transcodes its input to UTF-8.
 type recoder struct {
 	name   string
 	decode encoded
 	in     io.Reader
-	raw    []byte // read, and not decoded yet
-	failed error  // what ended the input
-	made   []byte // decoded, and not given yet
+	raw    []byte // read but not yet decoded
+	failed error  // the error that ended the input
+	made   []byte // decoded but not yet returned
 }
 
-// misencoded: the text is not in its encoding, which is fatal by XML 1.0 §4.3.3. To put
-// something in its place would give two texts one digest.
+// misencoded reports bytes that are invalid in the document's encoding, a fatal error (XML 1.0 §4.3.3). Substituting a
+// replacement character would give different documents the same digest.
 type misencoded struct{ encoding string }
 
 // Error returns a message that names the expected encoding.

@@ -23,8 +23,7 @@ type Limits struct {
 	Positions bool
 }
 
-// maxBindings bounds the namespace declarations in scope: each name looks through
-// them.
+// maxBindings bounds the namespace declarations in scope, because they are searched linearly for every name.
 const maxBindings = 256
 
 // Header holds the limits for the SOAP part of a message, which contains no payloads. A parsed tree can need 30 times

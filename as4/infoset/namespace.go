@@ -2,11 +2,11 @@ package infoset
 
 const xmlnsNamespace = "http://www.w3.org/2000/xmlns/"
 
-// binding is a prefix that is bound to a namespace; "" to "" undeclares the default.
+// binding maps a prefix to a namespace. If both are empty, it undeclares the default namespace.
 type binding struct{ prefix, space string }
 
-// bind brings the declarations of the tag into scope, and holds its names against
-// Namespaces in XML 1.0: §3 (reserved), §5 (declared), §6.3 (unique).
+// bind brings the tag's namespace declarations into scope and validates its names against Namespaces in XML 1.0: §3
+// (reserved prefixes), §5 (declared prefixes) and §6.3 (unique attributes).
 func (r *Reader) bind(prefix string) error {
 	for i := range r.attrs {
 		if declared, ok := r.attrs[i].Declares(); ok {
@@ -37,7 +37,7 @@ func (r *Reader) bind(prefix string) error {
 			}
 			key.Space = a.Space
 		} else if a.Prefix == "" {
-			key.Local = "" // xmlns itself, which xmlns:xmlns could not be
+			key.Local = "" // the default namespace declaration; no prefix can have this key
 		}
 		if !several {
 			break
@@ -67,8 +67,8 @@ func (r *Reader) declare(prefix, space string) error {
 	return nil
 }
 
-// resolve gives the namespace of a prefix; false if it is not declared. The default
-// may be undeclared, which is no namespace.
+// resolve returns the namespace bound to prefix, or false if the prefix is not declared. If there is no default
+// namespace, the empty prefix resolves to "".
 func (r *Reader) resolve(prefix string) (string, bool) {
 	if prefix == "xml" {
 		return XMLNamespace, true

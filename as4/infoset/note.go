@@ -20,8 +20,8 @@ func (r *Reader) begin() error {
 	return r.declaration(string(r.text))
 }
 
-// declaration holds the pseudo-attributes of the XML declaration against the one
-// that is read here: version 1.0, then the encoding, then standalone.
+// declaration validates the pseudo-attributes of the XML declaration and applies its encoding. The version must be 1.0,
+// and may be followed by encoding and standalone, in that order.
 func (r *Reader) declaration(text string) error {
 	rest, encoding := text, ""
 	for i, key := range []string{"version", "encoding", "standalone"} {
@@ -66,7 +66,7 @@ func pseudo(text, key string) (value, after string, ok bool) {
 	return strings.Cut(rest[1:], rest[:1])
 }
 
-// note reads up to a terminator into r.text, without it.
+// note reads the text before terminator into r.text, and consumes the terminator.
 func (r *Reader) note(what, terminator string) error {
 	r.text = r.text[:0]
 	for !r.take(terminator) {
@@ -94,7 +94,7 @@ func (r *Reader) note(what, terminator string) error {
 	return nil
 }
 
-// comment is XML 1.0 §2.5.
+// comment reads a comment (XML 1.0 §2.5).
 func (r *Reader) comment() (Item, error) {
 	if err := r.count(1); err != nil {
 		return Item{}, err
@@ -109,7 +109,7 @@ func (r *Reader) comment() (Item, error) {
 	return Item{Kind: Comment, Text: r.text}, nil
 }
 
-// instruction is XML 1.0 §2.6; its target has no colon (Namespaces §7).
+// instruction reads a processing instruction (XML 1.0 §2.6). Its target must not contain a colon (Namespaces §7).
 func (r *Reader) instruction() (Item, error) {
 	if !r.limits.Instructions {
 		return Item{}, r.fault("a processing instruction is not allowed")

@@ -13,14 +13,14 @@ type Reader struct {
 	limits Limits
 
 	window     *[32 << 10]byte
-	from, to   int   // what of the window is not consumed yet
+	from, to   int   // window[from:to] is not yet consumed
 	before     int64 // bytes of the document before the window
-	failed     error // what ended the input or the reading
-	begun      bool  // the byte order mark and the XML declaration are behind
+	failed     error // the first read or syntax error, or io.EOF
+	begun      bool  // any byte order mark and XML declaration have been read
 	rootOpened bool
 	endPending bool   // an empty-element tag was read: its End comes next
-	inSection  bool   // a CDATA section goes on
-	encoding   string // that it is decoded from; "" is UTF-8
+	inSection  bool   // inside a CDATA section
+	encoding   string // the source encoding; "" is UTF-8
 	items      int64
 
 	at      Position // of window[counted]
@@ -33,14 +33,14 @@ type Reader struct {
 	bindings []binding
 	attrs    []Attribute
 	spent    int    // bytes of this element's attribute values
-	text     []byte // of the item that was given last
+	text     []byte // text of the last item returned
 	scratch  []byte
 	seen     map[Name]struct{}
 	interned map[string]string
 	names    *[251]cachedName // indexed by a few of the name's bytes
 }
 
-// opened is an element that is open.
+// opened is an element whose end tag has not been read yet.
 type opened struct {
 	prefix, local string
 	bindings      int // how many namespaces were in scope outside it
@@ -114,7 +114,7 @@ func (r *Reader) next() (Item, error) {
 	}
 }
 
-// markup reads what begins with '<'; no item for a CDATA section without text.
+// markup reads a construct that begins with '<'. It returns the zero Item for an empty CDATA section.
 func (r *Reader) markup() (Item, error) {
 	if r.to-r.from < 2 && !r.more() {
 		return r.startTag()
@@ -139,7 +139,7 @@ func (r *Reader) markup() (Item, error) {
 	return Item{}, r.fault("a markup declaration is not allowed")
 }
 
-// finish is the end of the input: of the document, if all of it was there.
+// finish returns the error for the end of the input, which is io.EOF if the document is complete.
 func (r *Reader) finish() error {
 	switch {
 	case r.failed != io.EOF:
@@ -159,8 +159,8 @@ func (o opened) name() string {
 	return o.prefix + ":" + o.local
 }
 
-// more reads on into the window, keeping what is not consumed; false at the end of
-// the input or after an error, which r.failed says.
+// more refills the window, keeping the unconsumed bytes. It returns false at the end of the input or after an error;
+// r.failed then holds the cause.
 func (r *Reader) more() bool {
 	if r.failed != nil {
 		return false
@@ -192,8 +192,7 @@ func (r *Reader) more() bool {
 	return false
 }
 
-// peek gives the next byte without consuming it; what says within what the document
-// would end.
+// peek returns the next byte without consuming it. what names the current construct, in case the input ends there.
 func (r *Reader) peek(what string) (byte, error) {
 	if r.from < r.to || r.more() {
 		return r.window[r.from], nil
@@ -201,7 +200,7 @@ func (r *Reader) peek(what string) (byte, error) {
 	return 0, r.cut(what)
 }
 
-// has tells whether the input goes on with literal, without consuming it.
+// has reports whether the remaining input starts with literal, without consuming it.
 func (r *Reader) has(literal string) bool {
 	for r.to-r.from < len(literal) {
 		if !r.more() {
@@ -211,7 +210,7 @@ func (r *Reader) has(literal string) bool {
 	return string(r.window[r.from:r.from+len(literal)]) == literal
 }
 
-// take consumes literal if the input goes on with it.
+// take consumes literal if the remaining input starts with it.
 func (r *Reader) take(literal string) bool {
 	if !r.has(literal) {
 		return false
@@ -220,7 +219,7 @@ func (r *Reader) take(literal string) bool {
 	return true
 }
 
-// cut is the error for input that ends too early.
+// cut returns the error for truncated input.
 func (r *Reader) cut(within string) error {
 	if r.failed != nil && r.failed != io.EOF {
 		return r.failed
@@ -228,13 +227,13 @@ func (r *Reader) cut(within string) error {
 	return r.fault("the document ends within %s", within)
 }
 
-// fault is a syntax error at the byte that comes next.
+// fault returns a syntax error located at the next byte.
 func (r *Reader) fault(format string, a ...any) error {
 	at := r.Here()
 	return &SyntaxError{Offset: at.Offset, Line: at.Line, Column: at.Column, What: fmt.Sprintf(format, a...)}
 }
 
-// count is one item more.
+// count adds n to the number of items read and enforces Limits.Items.
 func (r *Reader) count(n int) error {
 	if r.items += int64(n); r.items > r.limits.Items {
 		return r.fault("the document has more than %d elements, attributes, comments and CDATA sections", r.limits.Items)

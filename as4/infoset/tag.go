@@ -89,8 +89,8 @@ func (r *Reader) attribute() error {
 	return nil
 }
 
-// value reads an attribute value up to its quote, normalised: XML 1.0 §3.3.3. White
-// space becomes a space, save what stands as a character reference.
+// value reads and normalises an attribute value up to its closing quote (XML 1.0 §3.3.3). Each literal white space
+// character becomes a space; white space written as a character reference is preserved.
 func (r *Reader) value(quote byte) (string, error) {
 	rest, n := r.window[r.from:r.to], 0
 	for n < len(rest) && rest[n] != quote && rest[n] >= ' ' && classes[rest[n]] == ordinary {
@@ -117,7 +117,7 @@ func (r *Reader) value(quote byte) (string, error) {
 				return "", err
 			}
 		case isSpace(b):
-			if !r.take("\r\n") { // one line end: §2.11 comes first
+			if !r.take("\r\n") { // CRLF becomes one space, because §2.11 applies first
 				r.from++
 			}
 			r.text = append(r.text, ' ')

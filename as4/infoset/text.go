@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// chunk is how much text is given in one item, about.
+// chunk is the approximate maximum size of a Characters item, in bytes.
 const chunk = 16 << 10
 
 // characters reads text up to the next markup, or a chunk of it, into r.text.
@@ -44,8 +44,7 @@ func (r *Reader) characters() error {
 	return r.beside()
 }
 
-// beside is an error if there is text outside the root: XML 1.0 §2.8 has white
-// space there.
+// beside rejects text outside the root element, where only white space is allowed (XML 1.0 §2.8).
 func (r *Reader) beside(more ...byte) error {
 	if len(r.open) > 0 || len(bytes.Trim(r.text, " \t\n")) == 0 && len(more) == 0 {
 		return nil
@@ -64,7 +63,7 @@ func (r *Reader) lineEnd() {
 	r.text = append(r.text, '\n')
 }
 
-// run takes the characters up to the next special one.
+// run appends a run of ordinary bytes to r.text, and validates and appends a multibyte character that ends the run.
 func (r *Reader) run() error {
 	i := r.from
 	for i < r.to && classes[r.window[i]] == ordinary {
@@ -87,8 +86,7 @@ func (r *Reader) run() error {
 	return nil
 }
 
-// reference reads a character reference or one of the five entities and appends
-// what it stands for: XML 1.0 §4.1, §4.6.
+// reference reads a character or predefined entity reference and appends its character (XML 1.0 §4.1, §4.6).
 func (r *Reader) reference(to []byte) ([]byte, error) {
 	const longest = 16 // &#x0010FFFF; with zeros to spare
 	r.from++
@@ -114,7 +112,7 @@ func (r *Reader) reference(to []byte) ([]byte, error) {
 	return nil, r.fault("an entity or character reference is longer than %d bytes", longest)
 }
 
-// referred is what the reference &name; stands for.
+// referred returns the character that &name; denotes.
 func referred(name []byte) (rune, bool) {
 	switch string(name) {
 	case "lt":

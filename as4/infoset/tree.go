@@ -46,7 +46,7 @@ func Namespace(e *etree.Element, prefix string) string {
 	return ""
 }
 
-// declares gives the prefix that an attribute binds; false if it binds none.
+// declares returns the prefix that a binds, or false if a is not a namespace declaration.
 func declares(a *etree.Attr) (prefix string, ok bool) {
 	switch {
 	case a.Space == "xmlns":
@@ -150,7 +150,7 @@ func Parse(text []byte, limits Limits) (*etree.Document, error) {
 	}
 }
 
-// grow adds one item to the tree and gives the element that is open after it.
+// grow adds an item to the tree and returns the innermost element that is then open.
 func grow(at *etree.Element, item Item) *etree.Element {
 	switch item.Kind {
 	case Start:
@@ -170,7 +170,7 @@ func grow(at *etree.Element, item Item) *etree.Element {
 		return at.Parent()
 	case Characters:
 		if at.Parent() == nil {
-			return at // white space beside the root is no item: Infoset §2.1
+			return at // white space outside the root is not an information item (Infoset §2.1)
 		}
 		at.CreateText(string(item.Text))
 	case Comment:

@@ -5,7 +5,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/ed25519"
 	"crypto/rsa"
-	_ "crypto/sha1" // only where Verification.SHA1 says so
+	_ "crypto/sha1" // accepted in signatures only if Verification.SHA1 is set
 	_ "crypto/sha256"
 	_ "crypto/sha512"
 	"crypto/x509"
@@ -40,13 +40,13 @@ const (
 	sha1URI = "http://www.w3.org/2000/09/xmldsig#sha1"
 )
 
-// digests are the digest methods that are read.
+// digests lists the supported digest methods.
 var digests = map[string]crypto.Hash{SHA256: crypto.SHA256, SHA384: crypto.SHA384, SHA512: crypto.SHA512, sha1URI: crypto.SHA1}
 
-// signatures are the signature methods that are read.
+// signatures lists the supported signature methods.
 var signatures = map[string]struct {
 	kind string
-	hash crypto.Hash // 0: the message is signed itself
+	hash crypto.Hash // 0 if the message is signed without prehashing
 }{
 	RSASHA256: {"RSA", crypto.SHA256}, RSASHA384: {"RSA", crypto.SHA384}, RSASHA512: {"RSA", crypto.SHA512},
 	PSSSHA256: {"RSA-PSS", crypto.SHA256}, PSSSHA384: {"RSA-PSS", crypto.SHA384}, PSSSHA512: {"RSA-PSS", crypto.SHA512},
@@ -58,7 +58,7 @@ var signatures = map[string]struct {
 // MinRSA is the default minimum RSA key size in bits (NIST SP 800-131A).
 const MinRSA = 2048
 
-// minEC is the same for elliptic curves: eDelivery AS4 2.0 begins with P-256.
+// minEC is the minimum elliptic curve size in bits. P-256 is the smallest ECDSA curve in eDelivery AS4 2.0.
 const minEC = 256
 
 var errSignature = errors.New("the signature value is invalid")
@@ -91,7 +91,7 @@ func verifyValue(method string, certificate *x509.Certificate, minRSA int, messa
 		if bits := key.Curve.Params().BitSize; bits < minEC {
 			return fmt.Errorf("the ECDSA key has %d bits; the minimum is %d", bits, minEC)
 		}
-		// RFC 4050 §3.3: r and s one after the other, each as long as the curve's order.
+		// The value is r followed by s, each padded to the length of the curve's order (RFC 4050 §3.3).
 		size := (key.Curve.Params().N.BitLen() + 7) / 8
 		if len(value) != 2*size {
 			return fmt.Errorf("the ECDSA signature has %d bytes instead of %d: %w", len(value), 2*size, errSignature)

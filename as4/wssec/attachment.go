@@ -13,12 +13,11 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// form is how the content of a part is digested: SwA profile 1.1 §5.4.2, §5.4.3 as
-// WSS4J reads them.
+// form is the canonical form in which a part is digested (SwA profile 1.1 §5.4.2 and §5.4.3, as WSS4J interprets them).
 type form int
 
 const (
-	rawForm  form = iota // the bytes
+	rawForm  form = iota // the bytes unchanged
 	textForm             // with CRLF as line ends
 	xmlForm              // exclusive canonical XML without comments
 )
@@ -39,13 +38,11 @@ func formOf(mimeType string) form {
 	return rawForm
 }
 
-// form is that of the part: of its MimeType, where the signed header does not say
-// that it is of another.
+// form returns the canonical form for the part's MimeType, or rawForm if the signed header implies a different form.
 //
-// Of XML that was decrypted by AES-CBC the bytes alone are taken. What its canonical form
-// leaves out, comments and namespaces that nothing uses, has room for blocks of another
-// message: that it is still taken would tell that they are well-formed inside (Jager and
-// Somorovsky 2011), and how long we work, how much of it is.
+// XML that was encrypted with AES-CBC is always digested raw. Canonicalisation drops comments and unused namespaces, so
+// an attacker could splice blocks of another message into them. Acceptance would then reveal that those blocks decrypt
+// to well-formed text (Jager and Somorovsky 2011), and timing would reveal how much of it is well-formed.
 func (p *Part) form() form {
 	f := formOf(p.MimeType)
 	if p.cbc && f == xmlForm {
@@ -57,18 +54,17 @@ func (p *Part) form() form {
 	return f
 }
 
-// digest gives the digests of a part that a signature may name: that of its
-// canonical form, and for XML and text that of its bytes too.
+// digest returns the acceptable digests of a part: that of its canonical form, if it has one, and then that of its raw
+// bytes.
 //
-// QUIRK: AS4.NET, and who hands an unparsed part to XML Signature, digest the bytes
-// of XML and text parts. Bytes bind more than their canonical form, so that taking
-// them gives nothing away.
+// QUIRK: AS4.NET, and other senders that pass an unparsed part to XML Signature, digest the raw bytes of XML and text
+// parts. Accepting this is safe, because the raw digest is stricter than the canonical one.
 func (p *Part) digest(h crypto.Hash) (sums [][]byte, err error) {
 	in, err := p.Open()
 	if err != nil {
 		return nil, fmt.Errorf("part %s: %w", p.ContentID, err)
 	}
-	defer in.Close() // it was read to its end, or its error is the one that counts
+	defer in.Close() // only read errors matter
 	raw := h.New()
 	tee := io.TeeReader(in, raw)
 	if sum, err := canonicalDigest(p.form(), tee, h.New()); err != nil {
@@ -76,21 +72,21 @@ func (p *Part) digest(h crypto.Hash) (sums [][]byte, err error) {
 	} else if sum != nil {
 		sums = append(sums, sum)
 	}
-	if _, err := io.Copy(io.Discard, tee); err != nil { // what the reader of XML left
+	if _, err := io.Copy(io.Discard, tee); err != nil { // hash any bytes that canonicalisation did not read
 		return nil, fmt.Errorf("part %s: %w", p.ContentID, err)
 	}
 	return append(sums, raw.Sum(nil)), nil
 }
 
-// canonicalDigest digests the canonical form of what it reads; nil for the raw form,
-// which is digested beside it, and for XML that is none.
+// canonicalDigest returns the digest of the canonical form of in. It returns nil for rawForm, which the caller digests
+// itself, and for XML that cannot be canonicalised.
 func canonicalDigest(f form, in io.Reader, h hash.Hash) ([]byte, error) {
 	if f == rawForm {
 		return nil, nil
 	}
 	source := &reading{in: in}
 	if err := canonicalise(f, source, h); err != nil {
-		return nil, source.err // ours if the part could not be read; else it is not XML
+		return nil, source.err // nil unless reading failed: invalid XML is not an error here
 	}
 	return h.Sum(nil), nil
 }
@@ -108,10 +104,9 @@ func canonicalise(f form, in io.Reader, to io.Writer) error {
 	return m.Stream(to, infoset.NewReader(in, infoset.Payload))
 }
 
-// asDigested has the part read in the canonical form that its digest is over. Where the
-// signed header does not say what a part is, its Content-Type does (SwA profile 1.1
-// §5.4.2), which nobody signs: whoever changes that on the way may change line ends or
-// comments besides, and this takes the change back.
+// asDigested makes p.Open return the canonical form that the signature covers. If the signed header gives no type, the
+// unsigned Content-Type selects the form (SwA profile 1.1 §5.4.2). An attacker who alters it in transit could also
+// alter line endings or comments undetected; returning the canonical form discards such changes.
 func (p *Part) asDigested() {
 	plain, f := p.Open, p.form()
 	p.Canonical, p.Open = true, func() (io.ReadCloser, error) {
@@ -122,13 +117,13 @@ func (p *Part) asDigested() {
 		r, w := io.Pipe()
 		go func() {
 			err := canonicalise(f, in, w)
-			_ = w.CloseWithError(errors.Join(err, in.Close())) // it always gives nil
+			_ = w.CloseWithError(errors.Join(err, in.Close())) // always returns nil
 		}()
 		return r, nil
 	}
 }
 
-// reading keeps the error of what is read apart from those of who reads.
+// reading records the errors of the underlying reader, to distinguish them from parse errors.
 type reading struct {
 	in  io.Reader
 	err error

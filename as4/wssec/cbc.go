@@ -7,9 +7,9 @@ import (
 	"io"
 )
 
-// openCBC decrypts AES-CBC as it reads: XML Encryption 1.1 §5.2.3. Its padding is
-// taken off where it is one, and left where it is none: who tries out paddings
-// (Jager and Somorovsky 2011) learns nothing but that the message cannot be decrypted.
+// openCBC returns a reader that decrypts AES-CBC (XML Encryption 1.1 §5.2.3). Valid padding is removed. Invalid padding
+// is left in place without an error, so that a padding oracle attack (Jager and Somorovsky 2011) sees only the generic
+// decryption failure.
 func openCBC(p Part, block cipher.Block) (io.ReadCloser, error) {
 	in, err := p.Open()
 	if err != nil {
@@ -26,8 +26,8 @@ type cbcReader struct {
 	in     io.Reader
 	mode   cipher.BlockMode
 	buf    [4<<10 + aes.BlockSize]byte
-	from   int // what is decrypted and not given yet begins here
-	to     int // and ends here, but for the last block, which may hold the padding
+	from   int // start of the unread plaintext in buf
+	to     int // its end; the last block is withheld until EOF, because it may hold padding
 	failed error
 }
 
@@ -49,7 +49,7 @@ func (r *cbcReader) Read(p []byte) (int, error) {
 	}
 }
 
-// fill decrypts on; at the end it takes the padding off.
+// fill decrypts more input, and removes the padding at EOF.
 func (r *cbcReader) fill() {
 	r.to = copy(r.buf[:], r.buf[r.from:r.to])
 	r.from = 0

@@ -23,7 +23,7 @@ const (
 	AES256GCM = XENC11 + "aes256-gcm"
 )
 
-// ciphers are the data encryptions that are read.
+// ciphers lists the supported content encryption algorithms.
 var ciphers = map[string]struct {
 	key int // bytes
 	cbc bool
@@ -38,7 +38,7 @@ const (
 	attachmentCiphertext = "http://docs.oasis-open.org/wss/oasis-wss-SwAProfile-1.1#Attachment-Ciphertext-Transform"
 )
 
-// maxKeys bounds the keys of one message: each costs an operation with a private key.
+// maxKeys bounds the encrypted keys in a message, because each costs a private-key operation.
 const maxKeys = 8
 
 // Decryption holds the keys and policy for decrypting one message.
@@ -52,12 +52,12 @@ type Decryption struct {
 	CBC bool
 }
 
-// encrypted is an xenc:EncryptedData that was read.
+// encrypted is a parsed xenc:EncryptedData.
 type encrypted struct {
 	key      *etree.Element // xenc:EncryptedKey
 	method   string
 	mimeType string
-	part     int // of the parts
+	part     int // index into the message's parts
 }
 
 // Encrypted reports whether the Security header lists encrypted parts.
@@ -92,7 +92,7 @@ func (e *Envelope) Decrypt(parts []Part, d Decryption) ([]Part, error) {
 	}
 	result := slices.Clone(parts)
 	opened := map[openedKey]opening{}
-	var failed []error // each part is gone through, whatever went wrong before
+	var failed []error // every part is processed, even after a failure
 	for _, x := range data {
 		length := ciphers[x.method].key
 		at := openedKey{x.key, length}
@@ -127,8 +127,8 @@ type opening struct {
 	err error
 }
 
-// open gives the key, or a random one in its place, so that what follows takes as
-// long whether a key of ours fitted or not.
+// open decrypts the content key. On failure it substitutes a random key, so that the timing of later steps does not
+// reveal whether a private key matched.
 func open(w *wrapped, keys []DecryptionKey, length int) opening {
 	key, err := w.key(keys, length)
 	if err != nil {
@@ -138,8 +138,8 @@ func open(w *wrapped, keys []DecryptionKey, length int) opening {
 	return opening{key, err}
 }
 
-// decryptPart verifies what a part holds and makes it one that decrypts. fault is
-// the message's, err is ours.
+// decryptPart checks the ciphertext of p and makes p.Open return the plaintext. fault reports invalid ciphertext, and
+// err an internal failure.
 func decryptPart(p *Part, x encrypted, key []byte) (fault, err error) {
 	block, err := aes.NewCipher(key)
 	if err != nil {
@@ -150,7 +150,7 @@ func decryptPart(p *Part, x encrypted, key []byte) (fault, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("part %s: %w", p.ContentID, err)
 	}
-	defer in.Close() // it was read to its end, or its error is the one that counts
+	defer in.Close() // only read errors matter
 	if x.mimeType != "" {
 		p.MimeType = x.mimeType
 	}
@@ -186,7 +186,7 @@ func decryptPart(p *Part, x encrypted, key []byte) (fault, err error) {
 	return nil, nil
 }
 
-// reader reads from one and closes another.
+// reader combines a decrypting reader with the Closer of its source.
 type reader struct {
 	io.Reader
 	io.Closer
@@ -221,8 +221,8 @@ func (e *Envelope) encryptedParts(parts []Part, d Decryption) ([]encrypted, erro
 	return data, nil
 }
 
-// nothingElseEncrypted holds that all encryption is of parts: their EncryptedData
-// stand in the Security header, and nowhere else is any.
+// nothingElseEncrypted checks that only MIME parts are encrypted: every xenc:EncryptedData must be a child of the
+// Security header.
 func (e *Envelope) nothingElseEncrypted(at *etree.Element) error {
 	for _, child := range at.ChildElements() {
 		if infoset.Is(child, xenc("EncryptedData")) && at != e.Security {
@@ -269,7 +269,7 @@ func (e *Envelope) parseData(at *etree.Element, parts []Part, d Decryption) (x e
 	return x, nil
 }
 
-// cipherReference gives the URI of xenc:CipherData/xenc:CipherReference.
+// cipherReference returns the URI of xenc:CipherData/xenc:CipherReference.
 func cipherReference(of *etree.Element) (string, error) {
 	data, err := infoset.Only(of, xenc("CipherData"))
 	if err != nil {
@@ -298,9 +298,8 @@ func cipherReference(of *etree.Element) (string, error) {
 	return uri, nil
 }
 
-// keyOf gives the xenc:EncryptedKey that belongs to an xenc:EncryptedData: the one
-// that its KeyInfo names or holds, or without KeyInfo the one whose ReferenceList
-// names it (Holodeck B2B encrypts its second part so).
+// keyOf returns the xenc:EncryptedKey that the KeyInfo of an xenc:EncryptedData references or contains. If there is no
+// KeyInfo, as in the second part from Holodeck B2B, it returns the key whose ReferenceList includes the EncryptedData.
 func (e *Envelope) keyOf(data *etree.Element) (*etree.Element, error) {
 	info, err := infoset.Child(data, ds("KeyInfo"))
 	if err != nil {

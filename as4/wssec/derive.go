@@ -30,11 +30,10 @@ var prfs = map[string]crypto.Hash{
 	"http://www.w3.org/2001/04/xmldsig-more#hmac-sha512": crypto.SHA512,
 }
 
-// derivation is how a shared secret becomes the key of length bytes.
+// derivation derives a key of length bytes from a shared secret.
 type derivation func(secret []byte, length int) ([]byte, error)
 
-// parseDerivation reads an xenc11:KeyDerivationMethod. Errors are about what the
-// message asks for; nothing secret was touched.
+// parseDerivation parses an xenc11:KeyDerivationMethod. Its errors depend only on the message, not on any secret.
 func parseDerivation(agreement *etree.Element) (derivation, error) {
 	e, err := infoset.Only(agreement, xenc11("KeyDerivationMethod"))
 	if err != nil {
@@ -77,8 +76,8 @@ func parseConcat(params *etree.Element) (derivation, error) {
 	return func(secret []byte, length int) ([]byte, error) { return concat(h.New, secret, other, length), nil }, nil
 }
 
-// bitString reads hex whose first byte counts the bits that pad the last; only whole
-// bytes are read: XML Encryption 1.1 §5.4.1.
+// bitString decodes a hexadecimal bit string whose first byte is the number of padding bits (XML Encryption
+// 1.1 §5.4.1). Only whole bytes are supported.
 func bitString(text string) ([]byte, error) {
 	if text == "" {
 		return nil, nil
@@ -158,7 +157,7 @@ func optionalBase64(e *etree.Element, name infoset.Name) ([]byte, error) {
 	return fromBase64(at.FullTag(), text)
 }
 
-// hkdfElement writes what parseHKDF reads, for HMAC-SHA-256 without Info.
+// hkdfElement returns the xenc11:KeyDerivationMethod for HKDF with HMAC-SHA-256 and no Info.
 func hkdfElement(salt []byte, length int) *etree.Element {
 	e := etree.NewElement("xenc11:KeyDerivationMethod")
 	e.CreateAttr("xmlns:xenc11", XENC11)
@@ -171,7 +170,7 @@ func hkdfElement(salt []byte, length int) *etree.Element {
 	return e
 }
 
-// concatElement writes what parseConcat reads, for SHA-256 without other information.
+// concatElement returns the xenc11:KeyDerivationMethod for ConcatKDF with SHA-256 and empty OtherInfo.
 func concatElement() *etree.Element {
 	e := etree.NewElement("xenc11:KeyDerivationMethod")
 	e.CreateAttr("xmlns:xenc11", XENC11)

@@ -32,8 +32,7 @@ type Encrypting struct {
 	Data      string // content encryption: AES128GCM (the default), AES192GCM or AES256GCM
 }
 
-// encrypt adds the key and the encrypted parts to wsse:Security, and gives the parts
-// as they travel.
+// encrypt adds the EncryptedKey and each part's EncryptedData to wsse:Security, and returns the encrypted parts.
 func (x *Encrypting) encrypt(security *etree.Element, parts []Part) ([]Part, error) {
 	if x.Recipient == nil {
 		return nil, errors.New("a recipient certificate is required")
@@ -75,8 +74,8 @@ func (x *Encrypting) encrypt(security *etree.Element, parts []Part) ([]Part, err
 	return sealed, nil
 }
 
-// sealPart makes a part one that encrypts as it is read. Its nonce is drawn once, so
-// that whoever sends it again sends the same.
+// sealPart makes p.Open encrypt the content as it is read. The nonce is generated once, so that a retry sends the same
+// ciphertext.
 func sealPart(p *Part, block cipher.Block) error {
 	nonce := make([]byte, gcmNonce)
 	if _, err := rand.Read(nonce); err != nil {
@@ -95,7 +94,7 @@ func sealPart(p *Part, block cipher.Block) error {
 	return nil
 }
 
-// encryptedData is SwA profile 1.1 §5.5.2.
+// encryptedData returns the xenc:EncryptedData for a part (SwA profile 1.1 §5.5.2).
 func encryptedData(id, method string, p Part) *etree.Element {
 	e := etree.NewElement("xenc:EncryptedData")
 	e.CreateAttr("xmlns:xenc", XENC)
@@ -114,7 +113,7 @@ func encryptedData(id, method string, p Part) *etree.Element {
 	return e
 }
 
-// encryptedKey is XML Encryption 1.1 §3.5.1.
+// encryptedKey returns the xenc:EncryptedKey that carries the content key (XML Encryption 1.1 §3.5.1).
 func (x *Encrypting) encryptedKey(key []byte) (*etree.Element, error) {
 	e := etree.NewElement("xenc:EncryptedKey")
 	e.CreateAttr("xmlns:xenc", XENC)
@@ -153,8 +152,8 @@ func (x *Encrypting) encryptedKey(key []byte) (*etree.Element, error) {
 	return e, nil
 }
 
-// publicKey gives the key of a certificate. crypto/x509 leaves out those that verify
-// nothing: X25519 (RFC 8410), of which it reads the SubjectPublicKeyInfo alone.
+// publicKey returns the public key of c. crypto/x509 leaves PublicKey nil for X25519 (RFC 8410), which is not a
+// signature algorithm, so such a key is parsed from the SubjectPublicKeyInfo.
 func publicKey(c *x509.Certificate) (any, error) {
 	if c.PublicKey != nil {
 		return c.PublicKey, nil
@@ -184,8 +183,8 @@ func (x *Encrypting) oaep(method *etree.Element, public *rsa.PublicKey, key []by
 	return rsa.EncryptOAEPWithOptions(rand.Reader, public, key, options)
 }
 
-// agree wraps the key under one that a fresh key of ours and the recipient's agree
-// on: XML Encryption 1.1 §5.6, eDelivery AS4 2.0.
+// agree wraps the content key with a key derived by ECDH between an ephemeral key and the recipient's key (XML
+// Encryption 1.1 §5.6, eDelivery AS4 2.0).
 func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.PublicKey, key []byte) ([]byte, error) {
 	uri := ECDHES
 	if theirs.Curve() == ecdh.X25519() {
@@ -223,7 +222,7 @@ func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.
 	}
 	agreement.AddChild(originator)
 	agreement.CreateElement("xenc:RecipientKeyInfo").AddChild(recipient)
-	// The wrap is as strong as what it wraps: kw-aes128 for AES-128-GCM, as eDelivery has it.
+	// The wrapping key is as long as the content key: kw-aes128 for AES-128-GCM, as eDelivery specifies.
 	method.CreateAttr("Algorithm", fmt.Sprintf("%skw-aes%d", XENC, len(key)*8))
 	kek, err := derive(secret, len(key))
 	if err != nil {
@@ -236,8 +235,8 @@ func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.
 	return wrapKey(block, key), nil
 }
 
-// originatorElement gives the fresh key: X25519 as DER (eDelivery AS4 2.0), the others
-// as a point on a named curve (XML Signature 1.1 §4.5.2.3).
+// originatorElement returns the xenc:OriginatorKeyInfo for an ephemeral key. An X25519 key is encoded as DER (eDelivery
+// AS4 2.0), and any other as a point on a named curve (XML Signature 1.1 §4.5.2.3).
 func originatorElement(public *ecdh.PublicKey) (*etree.Element, error) {
 	e := etree.NewElement("xenc:OriginatorKeyInfo")
 	for uri, curve := range curves {

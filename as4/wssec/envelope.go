@@ -19,7 +19,7 @@ type Envelope struct {
 	Security  *etree.Element // wsse:Security; nil if there is none
 
 	ids    map[string]*etree.Element
-	proved *proved // by Authenticate
+	proved *proved // cached by Authenticate
 }
 
 // Read parses the SOAP part of a message. The text must be UTF-8, must be within the limits in infoset.Header, and must
@@ -44,8 +44,8 @@ func Read(text []byte) (*Envelope, error) {
 	return e, e.walk(e.Root, false)
 }
 
-// places finds the elements that count where they have to stand: SOAP 1.2 part 1
-// §5.1 has an optional Header, then a Body, and nothing else.
+// places locates the Header, Body, eb:Messaging and wsse:Security elements. An envelope must contain an optional
+// Header, then a Body, and nothing else (SOAP 1.2 part 1 §5.1).
 func (e *Envelope) places() error {
 	for _, child := range e.Root.ChildElements() {
 		switch {
@@ -68,16 +68,15 @@ func (e *Envelope) places() error {
 	if e.Messaging, err = infoset.Child(e.Header, messaging); err != nil {
 		return malformed("%v", err)
 	}
-	// A receiver that is one node has one Security header; several are for several
-	// actors (WSS 1.1 §5), which AS4 does not have.
+	// Several Security headers would have to address different actors (WSS 1.1 §5), which AS4 does not use.
 	if e.Security, err = infoset.Child(e.Header, wsse("Security")); err != nil {
 		return malformed("%v", err)
 	}
 	return nil
 }
 
-// walk notes what identifies each element, and that no element which counts hides
-// in another place, copied within a receipt apart.
+// walk indexes elements by ID, and rejects duplicate IDs and misplaced envelope elements. If copied is set, as it is
+// within a receipt, placement is not checked.
 func (e *Envelope) walk(at *etree.Element, copied bool) error {
 	for i := range at.Attr {
 		a := &at.Attr[i]
@@ -93,7 +92,7 @@ func (e *Envelope) walk(at *etree.Element, copied bool) error {
 		if !copied && e.misplaced(child) {
 			return malformed("%s is not allowed within %s", infoset.NameOf(child), at.FullTag())
 		}
-		// QUIRK: a receipt may hold a copy of what it is for, with all its elements.
+		// QUIRK: a receipt may contain a complete copy of the message that it acknowledges.
 		if infoset.Is(child, infoset.Name{Space: EBMS3, Local: "Receipt"}) {
 			copied = true
 		}
@@ -104,8 +103,8 @@ func (e *Envelope) walk(at *etree.Element, copied bool) error {
 	return nil
 }
 
-// identifies tells an attribute that some program takes for an identifier: wsu:Id,
-// xml:id, the Id of XML signature and encryption, and their spellings.
+// identifies reports whether any implementation might treat a as an ID: wsu:Id, xml:id or the Id of XML Signature and
+// XML Encryption. Prefix and case are ignored.
 func identifies(a *etree.Attr) bool {
 	_, declaration := prefixOf(a)
 	return !declaration && strings.EqualFold(a.Key, "id")
@@ -118,11 +117,11 @@ func prefixOf(a *etree.Attr) (string, bool) {
 	return "", a.Space == "" && a.Key == "xmlns"
 }
 
-// soap is a name of the envelope's own SOAP version.
+// soap returns a name in the envelope's SOAP namespace.
 func (e *Envelope) soap(local string) infoset.Name { return infoset.Name{Space: e.SOAP, Local: local} }
 
 func (e *Envelope) misplaced(at *etree.Element) bool {
-	switch at.Tag { // a namespace is looked up for these alone
+	switch at.Tag { // avoid the namespace lookup for other tags
 	case "Envelope", "Header", "Body", "Security", "Messaging":
 	default:
 		return false

@@ -61,7 +61,7 @@ func nonCompliant(format string, a ...any) error {
 	return &Fault{Reason: NonCompliant, Detail: clip(fmt.Sprintf(format, a...))}
 }
 
-// longest is what of a detail is told: it may quote what the message says.
+// longest is the maximum length of a Detail in bytes. It needs a limit because it may quote the message.
 const longest = 600
 
 func clip(detail string) string {
@@ -71,9 +71,8 @@ func clip(detail string) string {
 	return strings.ToValidUTF8(detail[:longest], "") + "…"
 }
 
-// undecryptable is the one answer to everything that goes wrong with a key or with
-// ciphertext, so that nobody learns from it where it did (XML Encryption 1.1 §6.1,
-// the attacks of Bleichenbacher, Manger and Vaudenay). The cause is for the log.
+// undecryptable returns the same Detail for every key or ciphertext failure, so that the response is not a decryption
+// oracle (XML Encryption 1.1 §6.1; the attacks of Bleichenbacher, Manger and Vaudenay). The cause is only logged.
 func undecryptable(format string, a ...any) error {
 	return &Fault{Reason: Undecryptable, Detail: "the message cannot be decrypted with any of the receiver's keys", Err: fmt.Errorf(format, a...)}
 }

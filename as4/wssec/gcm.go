@@ -18,9 +18,8 @@ const (
 
 var errTag = errors.New("GCM tag mismatch")
 
-// verifyGCM reads nonce, ciphertext and tag to their end, and gives the nonce and the
-// length of the ciphertext if the tag fits. errTag and errShort are the message's;
-// others are of in.
+// verifyGCM reads the nonce, ciphertext and tag, verifies the tag, and returns the nonce and the ciphertext's length.
+// errTag and errShort mean that the message is invalid; any other error is internal, such as a failure to read in.
 func verifyGCM(aesBlock cipher.Block, in io.Reader) (nonce [gcmNonce]byte, length int64, err error) {
 	if _, err := io.ReadFull(in, nonce[:]); err != nil {
 		return nonce, 0, short(err)
@@ -46,7 +45,7 @@ func verifyGCM(aesBlock cipher.Block, in io.Reader) (nonce [gcmNonce]byte, lengt
 
 var errShort = errors.New("invalid ciphertext length")
 
-// short tells a message that ends too early from one that cannot be read.
+// short maps a premature EOF to errShort, and returns other read errors unchanged.
 func short(err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return errShort
@@ -78,19 +77,19 @@ func (h *holdBack) Write(p []byte) (int, error) {
 	return written, nil
 }
 
-// sealing reads plaintext and gives nonce, ciphertext and tag.
+// sealing is a reader that encrypts plain. It yields the nonce, the ciphertext and the tag.
 type sealing struct {
 	plain  io.ReadCloser
 	block  cipher.Block
 	stream cipher.Stream
 	hash   *gcmstream.Hash
 	nonce  []byte
-	ready  []byte // to be given before anything else is read
+	ready  []byte // pending output: the nonce or the tag
 	ended  bool
 }
 
-// seal encrypts what is read. The same key and nonce are only ever used for the same
-// plaintext: Part.Open gives the same bytes each time.
+// seal returns a reader that encrypts plain with AES-GCM. Reusing the key and nonce is safe only because Part.Open
+// returns the same plaintext each time.
 func seal(aesBlock cipher.Block, nonce []byte, plain io.ReadCloser) (io.ReadCloser, error) {
 	hash, err := gcmstream.NewHash(aesBlock)
 	if err != nil {

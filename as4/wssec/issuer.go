@@ -9,11 +9,10 @@ import (
 	"strings"
 )
 
-// issuedBy tells whether a distinguished name in text is that of the certificate's
-// issuer. Stacks write names in ways without number: in either order, with types by
-// name or number, with values that have no string as # and hex (RFC 4514 §2). What is
-// compared is the values that are strings: each has to be one of the issuer's. It only
-// finds a certificate among those that are taken anyway.
+// issuedBy reports whether a distinguished name in string form matches the issuer of c. Implementations format names in
+// many ways: in either order, with attribute types as names or OIDs, and with non-string values as # and hex
+// (RFC 4514 §2). The check is therefore only that every string value occurs in the issuer's name. This is safe because
+// it merely selects among certificates that are already trusted.
 func issuedBy(c *x509.Certificate, name string) bool {
 	var issuer pkix.RDNSequence
 	if _, err := asn1.Unmarshal(c.RawIssuer, &issuer); err != nil {
@@ -33,11 +32,10 @@ func issuedBy(c *x509.Certificate, name string) bool {
 	return true
 }
 
-// folded is how values are compared: RFC 5280 §7.1, roughly.
+// folded normalises case and white space for comparison, approximating RFC 5280 §7.1.
 func folded(value string) string { return strings.ToLower(strings.Join(strings.Fields(value), " ")) }
 
-// values gives the attribute values of a distinguished name: RFC 4514 §3, and the
-// quotes of RFC 1779.
+// values returns the attribute values of a distinguished name (RFC 4514 §3). It also accepts RFC 1779 quoting.
 func values(name string) (all []string) {
 	var value strings.Builder
 	inValue, quoted := false, false

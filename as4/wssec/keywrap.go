@@ -10,7 +10,7 @@ import (
 
 var errUnwrap = errors.New("the wrapped key is invalid")
 
-// unwrapKey opens a key that was wrapped with AES: RFC 3394 §2.2.2.
+// unwrapKey performs the AES key unwrap (RFC 3394 §2.2.2).
 func unwrapKey(kek cipher.Block, wrapped []byte) ([]byte, error) {
 	n := len(wrapped)/8 - 1
 	if len(wrapped)%8 != 0 || n < 2 || n > 8 {

@@ -25,7 +25,7 @@ func ds(local string) infoset.Name     { return infoset.Name{Space: DSIG, Local:
 func xenc(local string) infoset.Name   { return infoset.Name{Space: XENC, Local: local} }
 func xenc11(local string) infoset.Name { return infoset.Name{Space: XENC11, Local: local} }
 
-// plain is an attribute without a namespace.
+// plain returns the name of an attribute without a namespace.
 func plain(local string) infoset.Name { return infoset.Name{Local: local} }
 
 var messaging = infoset.Name{Space: EBMS3, Local: "Messaging"}

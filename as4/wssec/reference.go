@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// attachmentContent signs a part's content without its header: SwA profile 1.1 §5.4.
+// attachmentContent is the transform that covers a part's content but not its MIME headers (SwA profile 1.1 §5.4).
 const attachmentContent = "http://docs.oasis-open.org/wss/oasis-wss-SwAProfile-1.1#Attachment-Content-Signature-Transform"
 
-// maxTransforms bounds what one reference may ask for.
+// maxTransforms bounds the number of transforms in a reference.
 const maxTransforms = 4
 
 // Reference is one ds:Reference of a signature, or of a receipt's
@@ -99,7 +99,7 @@ func parseTransform(e *etree.Element) (Transform, error) {
 	return t, nil
 }
 
-// holds is an error if e holds an element that is none of the names, or text.
+// holds returns an error if e contains an element that is not listed in names, or text other than white space.
 func holds(e *etree.Element, names ...infoset.Name) error {
 	for _, t := range e.Child {
 		switch t := t.(type) {
@@ -116,7 +116,7 @@ func holds(e *etree.Element, names ...infoset.Name) error {
 	return nil
 }
 
-// algorithm gives the Algorithm of the one child with a name.
+// algorithm returns the Algorithm attribute of the single child of e with the given name.
 func algorithm(e *etree.Element, name infoset.Name) (string, error) {
 	c, err := infoset.Only(e, name)
 	if err != nil {
@@ -129,8 +129,7 @@ func algorithm(e *etree.Element, name infoset.Name) (string, error) {
 	return uri, nil
 }
 
-// decoded gives the bytes of base64 text: XML Schema base64Binary, which may hold
-// white space.
+// decoded decodes the text of e as XML Schema base64Binary, which may contain white space.
 func decoded(e *etree.Element) ([]byte, error) {
 	text, err := infoset.Text(e)
 	if err != nil {
@@ -160,7 +159,7 @@ func (r Reference) Element() *etree.Element {
 	return e
 }
 
-// element gives the reference where the prefix ds is declared.
+// element returns a ds:Reference for use where the ds prefix is already declared.
 func (r Reference) element() *etree.Element {
 	e := etree.NewElement("ds:Reference")
 	e.CreateAttr("URI", r.URI)
@@ -186,9 +185,8 @@ func (t Transform) element(tag string) *etree.Element {
 	return e
 }
 
-// canonical gives the reference as bytes that are equal for equal references, and
-// for no others. They are stored as digests: a change lets stored receipts be made
-// afresh.
+// canonical returns an unambiguous encoding of r. Digests of it are stored (see Binding), so changing the encoding
+// causes stored receipts to be regenerated.
 func (r Reference) canonical() []byte {
 	b := fmt.Appendf(nil, "%q %q %x", r.URI, r.DigestMethod, r.DigestValue)
 	for _, t := range r.Transforms {

@@ -25,8 +25,8 @@ type Secured struct {
 	References []Reference // the references that a receipt must list; empty if unsigned
 }
 
-// Ids of what we write. They are the same in every message, so that signing again
-// gives the same references and the receipt of the first sending still fits.
+// IDs of the elements of an outbound message. They are constant, so that signing a message again yields the same
+// references and the receipt for the first attempt still matches.
 const (
 	messagingID = "messaging"
 	bodyID      = "body"
@@ -67,13 +67,13 @@ func (o Outgoing) Secure(signing *Signing, encrypting *Encrypting) (*Secured, er
 	}
 	e.ids = map[string]*etree.Element{}
 	if err := e.walk(e.Root, false); err != nil {
-		return nil, err // an id of the caller's that is one of ours
+		return nil, err // for example, one of the caller's IDs collides with a generated ID
 	}
 	s.SOAP, err = canonical(e.Root, c14n.Inclusive)
 	return s, err
 }
 
-// canonical gives the bytes of an element.
+// canonical serialises e with the given canonicalisation method.
 func canonical(e *etree.Element, method string) ([]byte, error) {
 	m, err := c14n.New(method, "")
 	if err != nil {
@@ -84,7 +84,7 @@ func canonical(e *etree.Element, method string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// envelope builds what is to be secured.
+// envelope builds the SOAP envelope, with an empty Security header if secured is set.
 func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	if o.Messaging == nil {
 		return nil, errors.New("there is no eb:Messaging element to send")

@@ -41,7 +41,7 @@ type Signing struct {
 	Method      string // algorithm URI; defaults to RSA-SHA256, ECDSA-SHA256 or Ed25519, depending on the key
 }
 
-// sign gives the ds:Signature over what stands in the envelope, and its references.
+// sign returns the ds:Signature over eb:Messaging, the Body and the parts, together with its references.
 func (s *Signing) sign(e *Envelope, parts []Part) (*etree.Element, []Reference, error) {
 	method, err := s.method()
 	if err != nil {
@@ -84,8 +84,7 @@ func (s *Signing) Signs(method string) bool {
 	return err == nil
 }
 
-// method gives the signature method that the key goes with, or says that the one
-// asked for does not.
+// method returns s.Method, or the default for the key type. It fails if the key does not support the method.
 func (s *Signing) method() (string, error) {
 	if s.Key == nil || s.Certificate == nil {
 		return "", errors.New("a key and its certificate are required")
@@ -112,7 +111,7 @@ func (s *Signing) method() (string, error) {
 	return s.Method, nil
 }
 
-// references digests what is signed.
+// references digests eb:Messaging, the Body and each part.
 func (s *Signing) references(e *Envelope, parts []Part) ([]Reference, error) {
 	var references []Reference
 	for _, at := range []*etree.Element{e.Messaging, e.Body} {
@@ -159,7 +158,7 @@ func (s *Signing) value(method string, message []byte) ([]byte, error) {
 	if err != nil || known.kind != "ECDSA" {
 		return value, err
 	}
-	// RFC 4050 §3.3: r and s one after the other, not as ASN.1.
+	// XML Signature uses r followed by s instead of ASN.1 (RFC 4050 §3.3).
 	var rs struct{ R, S *big.Int }
 	if _, err := asn1.Unmarshal(value, &rs); err != nil {
 		return nil, err
@@ -171,8 +170,7 @@ func (s *Signing) value(method string, message []byte) ([]byte, error) {
 	return value, nil
 }
 
-// reference gives the wsse:SecurityTokenReference to a certificate; id is that of
-// its BinarySecurityToken where the form has one.
+// reference returns a wsse:SecurityTokenReference to c. id identifies its BinarySecurityToken, if the form uses one.
 func (f TokenForm) reference(c *x509.Certificate, id string) (*etree.Element, error) {
 	e := etree.NewElement("wsse:SecurityTokenReference")
 	switch f {
@@ -190,7 +188,7 @@ func (f TokenForm) reference(c *x509.Certificate, id string) (*etree.Element, er
 		identifier.CreateAttr("ValueType", typeSKI)
 		identifier.SetText(base64.StdEncoding.EncodeToString(subjectKeyID(c)))
 	case IssuerSerial:
-		var issuer pkix.RDNSequence // as it stands: pkix.Name would order it anew
+		var issuer pkix.RDNSequence // preserves the attribute order, unlike pkix.Name
 		if _, err := asn1.Unmarshal(c.RawIssuer, &issuer); err != nil {
 			return nil, err
 		}
@@ -212,7 +210,7 @@ func (f TokenForm) valueType() string {
 	return typeX509v3
 }
 
-// binaryToken gives the signer's wsse:BinarySecurityToken; nil if the form has none.
+// binaryToken returns the signer's wsse:BinarySecurityToken, or nil if the token form does not use one.
 func (s *Signing) binaryToken() *etree.Element {
 	return s.Token.binary(signerID, s.Certificate, s.Chain)
 }
@@ -222,12 +220,12 @@ func (f TokenForm) binary(id string, c *x509.Certificate, chain []*x509.Certific
 	switch f {
 	case BinarySecurityToken:
 	case PKIPath:
-		// X.509 §10.1: from the trust anchor's side to the certificate itself.
+		// The path is ordered from the trust anchor to the leaf (X.509 §10.1).
 		var content []byte
 		for _, issuer := range slices.Backward(chain) {
 			content = append(content, issuer.Raw...)
 		}
-		der, _ = asn1.Marshal(asn1.RawValue{ // of bytes it cannot fail
+		der, _ = asn1.Marshal(asn1.RawValue{ // cannot fail for raw bytes
 			Class: asn1.ClassUniversal, Tag: asn1.TagSequence, IsCompound: true, Bytes: append(content, c.Raw...),
 		})
 	default:

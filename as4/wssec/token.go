@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// What a token is: WSS X.509 certificate token profile 1.1 §3.1, §3.2.
+// Token type and encoding URIs (WSS X.509 certificate token profile 1.1 §3.1, §3.2).
 const (
 	x509Profile = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-x509-token-profile-1.0#"
 	typeX509v3  = x509Profile + "X509v3"
@@ -72,8 +72,8 @@ func (t Token) Names(c *x509.Certificate) bool {
 	return false
 }
 
-// subjectKeyID gives the identifier that a certificate carries, or what RFC 5280
-// §4.2.1.2 (1) makes of its key.
+// subjectKeyID returns the subject key identifier of c. If c has none, it is computed from the public key by method 1
+// of RFC 5280 §4.2.1.2.
 func subjectKeyID(c *x509.Certificate) []byte {
 	if len(c.SubjectKeyId) > 0 {
 		return c.SubjectKeyId
@@ -101,8 +101,7 @@ func Pinned(certificates ...*x509.Certificate) func(Token) (*x509.Certificate, e
 	}
 }
 
-// token reads the ds:KeyInfo of e: one wsse:SecurityTokenReference, or one
-// ds:X509Data in its place.
+// token parses an element's ds:KeyInfo, which holds one wsse:SecurityTokenReference or one ds:X509Data.
 func (e *Envelope) token(of *etree.Element) (Token, error) {
 	info, err := infoset.Only(of, ds("KeyInfo"))
 	if err != nil {
@@ -210,7 +209,7 @@ func keyIdentifier(at *etree.Element) (Token, error) {
 	}
 }
 
-// x509Data reads XML Signature §4.5.4 with one way of naming a certificate in it.
+// x509Data parses a ds:X509Data (XML Signature §4.5.4), which must identify the certificate in exactly one way.
 func x509Data(data *etree.Element) (Token, error) {
 	at, err := onlyChild(data)
 	if err != nil {

@@ -24,8 +24,7 @@ const (
 	X25519       = DSIGMore + "x25519"
 )
 
-// keyWraps are the key wraps with the length of their keys in bytes: XML Encryption
-// 1.1 §5.7.
+// keyWraps maps key wrap algorithms to their key sizes in bytes (XML Encryption 1.1 §5.7).
 var keyWraps = map[string]int{XENC + "kw-aes128": 16, XENC + "kw-aes192": 24, XENC + "kw-aes256": 32}
 
 // masks are the mask generation functions of RSA-OAEP: XML Encryption 1.1 §5.5.2.
@@ -41,15 +40,14 @@ type DecryptionKey struct {
 	Key         crypto.PrivateKey
 }
 
-// wrapped is an xenc:EncryptedKey that was read; open tries one key of ours. All
-// that open says is for the log alone.
+// wrapped is a parsed xenc:EncryptedKey. open tries to decrypt it with one private key; its errors may be logged but
+// must not reach the sender.
 type wrapped struct {
 	token Token
 	open  func(key DecryptionKey) ([]byte, error)
 }
 
-// parseKey reads an xenc:EncryptedKey. Its errors are about what stands in the
-// message for all to see.
+// parseKey parses an xenc:EncryptedKey. Its errors depend only on unencrypted content, so they are safe to disclose.
 func (e *Envelope) parseKey(at *etree.Element) (*wrapped, error) {
 	if err := holds(at, xenc("EncryptionMethod"), ds("KeyInfo"), xenc("CipherData"), xenc("ReferenceList"), xenc("CarriedKeyName")); err != nil {
 		return nil, malformed("%v", err)
@@ -102,9 +100,8 @@ func cipherValue(of *etree.Element) ([]byte, error) {
 	return decoded(value)
 }
 
-// parseOAEP reads the parameters of RSA-OAEP: XML Encryption 1.1 §5.5.2. SHA-1 is not
-// forbidden: RSA-OAEP does not need its hash to be free of collisions, and without an
-// MGF element MGF1 has SHA-1, whatever DigestMethod says.
+// parseOAEP parses the parameters of RSA-OAEP (XML Encryption 1.1 §5.5.2). SHA-1 is allowed, because OAEP does not rely
+// on collision resistance and because MGF1 defaults to SHA-1 without an MGF element, regardless of DigestMethod.
 func parseOAEP(method *etree.Element) (*rsa.OAEPOptions, error) {
 	if err := holds(method, ds("DigestMethod"), xenc11("MGF"), xenc("OAEPparams"), xenc("KeySize")); err != nil {
 		return nil, malformed("%v", err)
@@ -121,7 +118,7 @@ func parseOAEP(method *etree.Element) (*rsa.OAEPOptions, error) {
 			return nil, nonCompliant("the digest method %q is not allowed in RSA-OAEP; use SHA-256", uri)
 		}
 	}
-	// QUIRK: xmlsec1 writes an MGF beside rsa-oaep-mgf1p too, and means it.
+	// QUIRK: xmlsec1 writes an MGF element even with rsa-oaep-mgf1p, and uses the function that it names.
 	mgf, err := infoset.Child(method, xenc11("MGF"))
 	if err != nil {
 		return nil, malformed("%v", err)
@@ -139,8 +136,7 @@ func parseOAEP(method *etree.Element) (*rsa.OAEPOptions, error) {
 	return options, nil
 }
 
-// parseAgreement reads a key that is wrapped under an agreed one: XML Encryption 1.1
-// §5.6.
+// parseAgreement parses an xenc:EncryptedKey that uses key agreement (XML Encryption 1.1 §5.6).
 func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length int) (*wrapped, error) {
 	info, err := infoset.Only(at, ds("KeyInfo"))
 	if err != nil {
@@ -192,13 +188,13 @@ func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length i
 	return w, nil
 }
 
-// agreeing is a private key that agrees on another: *ecdh.PrivateKey, or what holds one.
+// agreeing is a private key that supports key agreement: an *ecdh.PrivateKey or a wrapper around one.
 type agreeing interface {
 	Curve() ecdh.Curve
 	ECDH(*ecdh.PublicKey) ([]byte, error)
 }
 
-// agree gives the shared secret of a key of ours and the originator's.
+// agree computes the ECDH shared secret from a private key and the originator's public key.
 func agree(key DecryptionKey, originator *ecdh.PublicKey) ([]byte, error) {
 	var ours agreeing
 	switch k := key.Key.(type) {
@@ -218,7 +214,7 @@ func agree(key DecryptionKey, originator *ecdh.PublicKey) ([]byte, error) {
 	return ours.ECDH(originator)
 }
 
-// curves are the named curves that are read: RFC 5480 §2.1.1.1.
+// curves lists the supported named curves (RFC 5480 §2.1.1.1).
 var curves = map[string]ecdh.Curve{
 	"urn:oid:1.2.840.10045.3.1.7": ecdh.P256(),
 	"urn:oid:1.3.132.0.34":        ecdh.P384(),
@@ -282,9 +278,8 @@ func originatorKey(agreement *etree.Element) (*ecdh.PublicKey, error) {
 
 func dsig11(local string) infoset.Name { return infoset.Name{Space: DSIG11, Local: local} }
 
-// key opens the key with one of ours: first those that the message names, then the
-// others, since a renewed certificate is often named otherwise by who still has the
-// old one. A key of another length is none.
+// key decrypts the content key. It tries the private keys that the message identifies and then the others, because a
+// sender often still refers to the old certificate after a renewal. A result of the wrong length counts as a failure.
 func (w *wrapped) key(keys []DecryptionKey, length int) ([]byte, error) {
 	named := func(k DecryptionKey) int {
 		if k.Certificate != nil && w.token.Names(k.Certificate) {

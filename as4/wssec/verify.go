@@ -39,11 +39,11 @@ type Signature struct {
 	Parts       []Part         // every part, in the order given
 }
 
-// maxReferences bounds what a signature covers: SignedInfo is canonicalised before
-// anybody is known to have signed it.
+// maxReferences bounds the references in a signature, because SignedInfo is canonicalised before the sender is
+// authenticated.
 const maxReferences = 256
 
-// signed is a ds:Signature as it stands, before anything in it is believed.
+// signed is a parsed ds:Signature that has not been verified.
 type signed struct {
 	info       *etree.Element // ds:SignedInfo
 	method     string
@@ -124,8 +124,7 @@ func (e *Envelope) Authenticate(v Verification) error {
 	return nil
 }
 
-// authenticate verifies the value of the signature with the certificate that is the
-// signer's.
+// authenticate resolves the signer's certificate and verifies the signature value, but not the digests.
 func (e *Envelope) authenticate(v Verification) (_ *signed, certificate *x509.Certificate, err error) {
 	if v.Signer == nil {
 		return nil, nil, errors.New("Verification.Signer is missing")
@@ -157,8 +156,8 @@ func (e *Envelope) authenticate(v Verification) (_ *signed, certificate *x509.Ce
 	return s, certificate, nil
 }
 
-// proved is a signature whose value was verified, by which rules: Verify, which follows
-// Authenticate, does not do that again.
+// proved caches a verified signature value and the policy used, so that Verify need not repeat the check that
+// Authenticate made.
 type proved struct {
 	signed      *signed
 	certificate *x509.Certificate
@@ -197,13 +196,13 @@ func (e *Envelope) Verify(parts []Part, v Verification) (*Signature, error) {
 	return result, nil
 }
 
-// parseSignature reads the ds:Signature and holds it against the closed lists.
+// parseSignature parses the ds:Signature and checks its elements and algorithms against the allowlists.
 func (e *Envelope) parseSignature(v Verification) (*signed, error) {
 	at, err := e.signature()
 	if err != nil {
 		return nil, err
 	}
-	// No ds:Object: nothing of AS4 is signed there, and it is where wrapped elements go.
+	// ds:Object is rejected: AS4 does not use it, and signature wrapping attacks hide elements in it.
 	if err := holds(at, ds("SignedInfo"), ds("SignatureValue"), ds("KeyInfo")); err != nil {
 		return nil, unauthenticated("%v", err)
 	}
@@ -263,9 +262,9 @@ func (s *signed) parseInfo(v Verification) error {
 	return nil
 }
 
-// exclusive gives the one canonicalization there is for signatures: AS4 profiles
-// have exclusive canonical XML alone. "WithComments" would bring comments into what is
-// signed that a reference by Id leaves out (XML Signature §4.4.3.3).
+// exclusive returns the canonicalisation method of t, which must be exclusive canonical XML as the AS4 profiles
+// require. WithComments is rejected because it implies that comments are signed, although a reference by ID omits them
+// (XML Signature §4.4.3.3).
 func (t Transform) exclusive() (c14n.Method, error) {
 	if t.Algorithm != c14n.Exclusive {
 		return c14n.Method{}, nonCompliant("the canonicalization method %q is not allowed; use %s", t.Algorithm, c14n.Exclusive)
@@ -277,15 +276,15 @@ func (t Transform) exclusive() (c14n.Method, error) {
 	return m, nil
 }
 
-// target is what a reference names.
+// target is the element or part that a reference resolves to.
 type target struct {
 	element *etree.Element
-	method  c14n.Method // of an element
+	method  c14n.Method // set only for an element
 	part    *Part
 }
 
-// targets finds what each reference names, once each, and notes in result what of it
-// has to be covered.
+// targets resolves the references, and records in result whether they cover eb:Messaging and the Body. It fails if a
+// target is referenced twice or a part is not referenced.
 func (e *Envelope) targets(references []Reference, parts []Part, result *Signature) ([]target, error) {
 	byID := map[string]*Part{}
 	for i := range parts {
@@ -327,8 +326,7 @@ func (e *Envelope) targets(references []Reference, parts []Part, result *Signatu
 	return targets, nil
 }
 
-// element finds the element that a reference names, and notes in result whether it
-// has to be covered.
+// element resolves a reference to an element, and records the element in result if it is eb:Messaging or the Body.
 func (e *Envelope) element(r Reference, result *Signature) (t target, err error) {
 	if t.element = e.byReference(r.URI); t.element == nil {
 		return t, unauthenticated("the signature covers %q, which matches no wsu:Id in the message", r.URI)
@@ -348,9 +346,8 @@ func (e *Envelope) element(r Reference, result *Signature) (t target, err error)
 	return t, nil
 }
 
-// byReference gives the element that a same-document reference names: by wsu:Id
-// (WSS 1.1 §4.2), or by the Id that XML signature and encryption give their own
-// elements. Read has seen that the value names one element.
+// byReference resolves a same-document reference by wsu:Id (WSS 1.1 §4.2), or by Id for the elements of XML Signature
+// and XML Encryption. It returns nil if nothing matches. Read has already checked that IDs are unique.
 func (e *Envelope) byReference(uri string) *etree.Element {
 	id, ok := strings.CutPrefix(uri, "#")
 	at := e.ids[id]
@@ -367,7 +364,7 @@ func (e *Envelope) byReference(uri string) *etree.Element {
 	return at
 }
 
-// covered holds what the signature covers against what it has to.
+// covered checks that the signature covers eb:Messaging and, unless v exempts it, the Body.
 func (e *Envelope) covered(s *Signature, v Verification) error {
 	switch {
 	case e.Messaging == nil:
@@ -406,8 +403,8 @@ func (t target) fits(r Reference) error {
 		return nil
 	}
 	if t.part != nil && t.part.cbc {
-		// As whatever else is wrong with ciphertext: it can be changed at will, and what
-		// comes out is nothing that anybody may learn of.
+		// CBC ciphertext is malleable, so report the generic decryption failure, which reveals nothing about the
+		// resulting plaintext.
 		return undecryptable("the digest of the AES-CBC-encrypted part %q does not match the signature: the part was "+
 			"modified in transit, or it is XML that was neither compressed nor canonicalised before encryption", r.URI)
 	}
