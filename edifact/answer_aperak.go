@@ -6,9 +6,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// What an APERAK says of what it answers stands in BGM: 4343 where it is sent, else
-// 1225, else the kind of APERAK in 1001. Guides differ; a code that says nothing of
-// acceptance, such as 9 for an original, is passed over.
+// The result of an APERAK is taken from BGM: the response type (4343), else the message function (1225), else the
+// document name (1001). Implementation guides differ, so codes that imply no result, such as 9 (original), are ignored.
 var (
 	responseAcceptance = map[string]edi.Acceptance{ // 4343
 		"AB": edi.AcceptanceReceived, "AC": edi.AcceptedWithErrors, "AD": edi.Accepted, "AJ": edi.AcceptanceReceived,
@@ -21,7 +20,7 @@ var (
 	advices = map[string]edi.Acceptance{"312": edi.Accepted, "313": edi.Rejected} // 1001
 )
 
-// reference says what the DTM or FTX at hand belongs to.
+// reference identifies the segment group that the current DTM or FTX belongs to.
 type reference uint8
 
 const (
@@ -31,9 +30,9 @@ const (
 	toError
 )
 
-// aperak reads BGM, FTX, DOC and RFF with DTM, and ERC with FTX and RFF. Segment
-// groups differ between directories: D.96A has no DOC. Errors are in ERC, so an
-// APERAK that has one and says nothing else rejects, and one without is a receipt.
+// aperak reads an APERAK: BGM, FTX, DOC and RFF with DTM, and ERC with FTX and RFF. Segment groups differ between
+// directories; D.96A has no DOC. If BGM states no result, an APERAK with an error (ERC) is a rejection, and one without
+// only confirms receipt.
 func (r *answering) aperak(b *edi.Body) {
 	r.Judge(edi.Judgement{Level: edi.LevelDocument, Interchange: r.subject}, r.Answer.Location)
 	j, told := r.Last(), edi.Segment{}
@@ -69,7 +68,7 @@ func (r *answering) aperak(b *edi.Body) {
 		}
 	}
 	r.verdict(told, j)
-	// QUIRK: some name the document behind ERC alone.
+	// QUIRK: some senders identify the document only in an RFF after ERC.
 	if len(j.Documents) == 0 {
 		j.Documents = about(j.Objections)
 	}
@@ -78,7 +77,7 @@ func (r *answering) aperak(b *edi.Body) {
 	}
 }
 
-// rff is of the whole before the first ERC, and of the error behind it.
+// rff reads an RFF. Within an ERC group it belongs to that error; elsewhere it identifies the acknowledged document.
 func (r *answering) rff(s edi.Segment, j *edi.Judgement) {
 	ref := edi.AnsweredReference{Qualifier: trim(s.Get(1, 1)), Number: trim(s.Get(1, 2)), Line: trim(s.Get(1, 3)), Version: trim(s.Get(1, 4))}
 	if r.refers != toError {
@@ -91,7 +90,7 @@ func (r *answering) rff(s edi.Segment, j *edi.Judgement) {
 	}
 }
 
-// about gives the documents, each once, that errors are about: without their lines.
+// about returns the distinct documents that the errors refer to, ignoring line numbers.
 func about(list []edi.Objection) (documents []edi.AnsweredReference) {
 	for _, o := range list {
 		for _, ref := range o.About {
@@ -104,10 +103,10 @@ func about(list []edi.Objection) (documents []edi.AnsweredReference) {
 	return documents
 }
 
-// maxAbout keeps that from being slow for somebody who names thousands.
+// maxAbout bounds the result of about, whose search for duplicates would be slow with thousands of documents.
 const maxAbout = 100
 
-// verdict reads BGM, which is the zero Segment where there is none.
+// verdict sets the result of j from bgm, which is the zero Segment if BGM is missing.
 func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 	response, function, kind := trim(bgm.Get(4, 1)), trim(bgm.Get(3, 1)), trim(bgm.Get(1, 1))
 	byResponse, byFunction := responseAcceptance[response], functionAcceptance[function]
@@ -133,7 +132,7 @@ func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 	}
 }
 
-// freeText is what FTX says: C108, or the code of a text in C107.
+// freeText returns the text of an FTX (C108), or else its text code (C107).
 func freeText(s edi.Segment) string {
 	text := ""
 	for c := 1; c <= 5; c++ {
@@ -152,7 +151,7 @@ func joined(a, b string) string {
 	return a + " " + b
 }
 
-// dtmDate is the day of a DTM that tells one, as CCYYMMDD.
+// dtmDate returns the date in a DTM as CCYYMMDD, or "" if it has none in a supported format.
 func dtmDate(s edi.Segment) string {
 	v := trim(s.Get(1, 2))
 	switch trim(s.Get(1, 3)) {

@@ -4,22 +4,20 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// actionAcceptance reads 0083. 1, 2, 3, 5 and 6 are those of CONTRL before
-// version 3, and are still met.
+// actionAcceptance maps action codes (0083) to results. Codes 1, 2, 3, 5 and 6 predate version 3 but are still in use.
 var actionAcceptance = map[string]edi.Acceptance{
 	"1": edi.Accepted,
 	"2": edi.AcceptedWithErrors,
 	"3": edi.PartlyAccepted,
 	"4": edi.Rejected,
-	"5": edi.AcceptanceReceived, // UNB and UNZ alone
-	"6": edi.Rejected,           // likewise, but nothing is left without them
+	"5": edi.AcceptanceReceived, // accepts only UNB and UNZ
+	"6": edi.Rejected,           // rejects UNB and UNZ, and therefore the whole interchange
 	"7": edi.Accepted,
 	"8": edi.AcceptanceReceived,
 }
 
-// contrl reads ISO 9735-4: UCI, then UCM with UCS and UCD, under UCF where there
-// are groups. A message that no UCM names shares what its group or the interchange
-// is told (Answer.On).
+// contrl reads a CONTRL (ISO 9735-4): UCI, then UCM with UCS and UCD, nested under UCF if there are groups. A message
+// without a UCM inherits the result of its group or interchange; see edi.Answer.On.
 func (r *answering) contrl(ic *edi.Interchange, b *edi.Body) {
 	for _, s := range b.Segments[1:] {
 		switch s.Tag() {
@@ -46,7 +44,7 @@ func (r *answering) contrl(ic *edi.Interchange, b *edi.Body) {
 	r.contradictions()
 }
 
-// uci begins the answer. Its parties are those of our UNB, in our order.
+// uci reads the interchange response, which repeats the sender and recipient of the original UNB in the same order.
 func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	if len(r.Answer.Judgements) > 0 {
 		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "UCI must be the first segment of a CONTRL and occur only once")
@@ -57,7 +55,7 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	switch {
 	case sender.ID == ic.Recipient.ID && recipient.ID == ic.Sender.ID:
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
-		// QUIRK: some swap the parties of UCI as they do those of UNB.
+		// QUIRK: some senders swap the parties in UCI as well as in UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
 		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; they are read in reverse order")
 	default:
@@ -66,7 +64,7 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	r.judge(s, edi.Judgement{Level: edi.LevelInterchange}, 1, 4)
 }
 
-// ucm names a message by 0062 and S009, or in version 4 a package by 0800 and S020.
+// ucm reads the response to a message (0062 and S009) or, in version 4, to a package (0800 and S020).
 func (r *answering) ucm(s edi.Segment) {
 	j := edi.Judgement{Level: edi.LevelMessage, Reference: trim(s.Get(1, 1))}
 	j.Type = r.intern(edi.MessageType{Type: trim(s.Get(2, 1)), Version: trim(s.Get(2, 2)), Release: trim(s.Get(2, 3)),
@@ -77,8 +75,8 @@ func (r *answering) ucm(s edi.Segment) {
 	r.judge(s, j, 1, 3)
 }
 
-// judge adds j with the action in element act and, behind it, 0085, the service
-// segment and S011. name is the element with the reference.
+// judge completes j from a response segment and records it. name and act are the positions of the reference and the
+// action code. The action code is followed by the error code (0085), the service segment tag and S011.
 func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 	if j.Level != edi.LevelInterchange && len(r.Answer.Judgements) == 0 {
 		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "%s precedes UCI, so the interchange that it refers to is unknown", s.Tag())
@@ -108,8 +106,8 @@ func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 	}
 }
 
-// ucs tells a segment of our message by its number; it may have no code of its own,
-// where UCD follow.
+// ucs reads a UCS, which locates a segment of the original message. Its error code may be absent if UCD segments
+// follow.
 func (r *answering) ucs(s edi.Segment) {
 	if j := r.Last(); j == nil || j.Level != edi.LevelMessage {
 		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCS does not follow a UCM, so the message that it refers to is unknown")
@@ -148,7 +146,7 @@ func (r *answering) element(s edi.Segment, e int, o *edi.Objection) {
 	o.Place.Element, o.Place.Component, o.Place.Repetition = max(at(1)-1, 0), at(2), at(3)
 }
 
-// contradictions looks for verdicts that cannot both be meant.
+// contradictions reports results that conflict with a higher level or with their own errors.
 func (r *answering) contradictions() {
 	var interchange, group edi.Acceptance
 	for i := range r.Answer.Judgements {
@@ -175,7 +173,7 @@ func (r *answering) contradictions() {
 	}
 }
 
-// name is how a judgement names what it is about.
+// name returns the control reference of the interchange, group or message that j refers to.
 func name(j *edi.Judgement) string {
 	switch {
 	case j.Level == edi.LevelGroup:

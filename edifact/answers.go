@@ -36,7 +36,7 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 	})
 }
 
-// answers reports whether messages of type t answer something.
+// answers reports whether message type t is an acknowledgement or application advice.
 func answers(t string) bool { return t == "CONTRL" || t == "APERAK" }
 
 // Answer interprets b, the body of message i of ic, as a CONTRL (version 2, 3 or 4) or an APERAK. It returns nil for
@@ -59,26 +59,26 @@ func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	return &r.Answer
 }
 
-// answering is the state while an answer is read.
+// answering is the parser state for one CONTRL or APERAK.
 type answering struct {
 	edi.Answering
 	subject *edi.AnsweredInterchange
-	around  *edi.Group         // that the answer stands in, nil without groups
-	group   *edi.AnsweredGroup // that the messages being told stand in
+	around  *edi.Group         // the group that contains the acknowledgement, or nil
+	group   *edi.AnsweredGroup // the group being acknowledged
 	types   map[edi.MessageType]*edi.MessageType
-	place   edi.Location // that UCS told, in our message
+	place   edi.Location // position in the original message, from the last UCS
 	coded   bool         // UCS had a code of its own
 	inside  bool         // a UCS was read since the last UCM
-	refers  reference    // what a DTM or FTX belongs to
+	refers  reference    // the segment group of the next DTM or FTX
 }
 
-// object adds an objection of 0085 with the code's meaning.
+// object records a syntax error, adding the description of its 0085 code.
 func (r *answering) object(o edi.Objection) {
 	o.List, o.Meaning = "0085", ErrorText(o.Code)
 	r.Object(o)
 }
 
-// intern gives t once for all messages that name the same.
+// intern returns a pointer that is shared by all equal message types.
 func (r *answering) intern(t edi.MessageType) *edi.MessageType {
 	known := r.types[t]
 	if known == nil {
@@ -91,7 +91,7 @@ func (r *answering) intern(t edi.MessageType) *edi.MessageType {
 	return known
 }
 
-// whole reads a number of up to nine digits; -1 is none.
+// whole parses an unsigned integer of up to nine digits. It returns -1 if s is not one.
 func whole(s string) int {
 	if s = trim(s); !edi.Digits(s) || len(s) > 9 {
 		return -1
@@ -103,5 +103,5 @@ func whole(s string) int {
 	return n
 }
 
-// brief cuts what is quoted in a text.
+// brief truncates a value for quoting in a finding.
 func brief(s string) string { return strings.ToValidUTF8(s[:min(len(s), 20)], "") }

@@ -10,8 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// APERAK limits: in D.96A a message has 999 ERC, each with one FTX and one RFF, and C108
-// five texts of 70 characters.
+// APERAK limits in D.96A: up to 999 ERC groups, each with one FTX and one RFF, and five lines of 70 characters in C108.
 const (
 	maxERC        = 999
 	freeTexts     = 5
@@ -56,7 +55,7 @@ type aperakSubset struct {
 	release, association string
 }
 
-// subsetOf: D.01B has all that D.96A has, and is what later directories are nearest to.
+// subsetOf selects the APERAK's directory. D.01B is a superset of D.96A, and the closer match for later directories.
 func subsetOf(ic *edi.Interchange, a edi.Advice) (s aperakSubset) {
 	var t *edi.MessageType
 	switch {
@@ -68,7 +67,7 @@ func subsetOf(ic *edi.Interchange, a edi.Advice) (s aperakSubset) {
 		return aperakSubset{release: "96A"}
 	}
 	s.release = "96A"
-	// Releases count within a century: 93A … 99B, then 00A … .
+	// Releases have two-digit years, so 93A to 99B precede 00A.
 	if len(t.Release) == 3 && t.Release < "90" && t.Release >= "01B" {
 		s.release = "01B"
 	}
@@ -85,7 +84,7 @@ type aperakWriter struct {
 	subset aperakSubset
 }
 
-// aperak writes the n-th message, of the messages given.
+// aperak writes the nth APERAK of the interchange, which reports on the given messages.
 func (w *aperakWriter) aperak(n int, messages []edi.AdvisedMessage, last bool) {
 	w.Message(strconv.Itoa(n), edi.MessageType{Type: "APERAK", Version: "D", Release: w.subset.release, Agency: "UN", AssociationCode: w.subset.association})
 	number := w.a.Reference
@@ -96,7 +95,7 @@ func (w *aperakWriter) aperak(n int, messages []edi.AdvisedMessage, last bool) {
 	w.Segment("DTM", E("137", w.a.Prepared.Format("200601021504"), "203"))
 	w.Segment("RFF", E("ACW", w.ic.ControlReference))
 	w.prepared()
-	if len(messages) == 1 { // guides look for the document here
+	if len(messages) == 1 { // implementation guides expect the document reference in the header
 		w.document(&messages[0], true)
 	}
 	omitted := 0
@@ -124,10 +123,9 @@ func (w *aperakWriter) aperak(n int, messages []edi.AdvisedMessage, last bool) {
 	w.EndMessage()
 }
 
-// bgm writes the verdict. UN's own code lists have 1001 = 313 for what is refused, else
-// 312, and 4343. EANCOM 97 has one code for both in 1001 and no 4343, EANCOM 2002 the
-// former two; both tell the verdict in 1225, 6 for what its application has, 27 for what
-// it has not accepted.
+// bgm writes the result. Standard UN/EDIFACT uses 1001 (313 if rejected, otherwise 312) and the response type (4343).
+// EANCOM uses the message function (1225) instead of 4343: 27 if rejected, otherwise 6. In 1001, EANCOM 2002 has the
+// same two codes, while EANCOM 97 has one code for both cases.
 func (w *aperakWriter) bgm(number string) {
 	name, function, response := E("312"), "6", "AJ" // pending
 	switch w.a.Acceptance {
@@ -146,7 +144,7 @@ func (w *aperakWriter) bgm(number string) {
 	w.Segment("BGM", name, E(number), E(function))
 }
 
-// prepared writes S004 of the interchange in DTM, as far as it is a date.
+// prepared writes a DTM with the original interchange's date and time of preparation (S004), if the date is valid.
 func (w *aperakWriter) prepared() {
 	switch t := w.ic.Time; {
 	case len(w.ic.Date) != 8:
@@ -157,8 +155,8 @@ func (w *aperakWriter) prepared() {
 	}
 }
 
-// document names a message by the number of its document, and by its reference where
-// there is none, or room for both.
+// document writes an RFF with the document number of m. It writes one with the message reference if there is no number
+// or if both is true.
 func (w *aperakWriter) document(m *edi.AdvisedMessage, both bool) {
 	subject := &w.ic.Messages[m.Index]
 	if m.Number != "" {
@@ -169,7 +167,7 @@ func (w *aperakWriter) document(m *edi.AdvisedMessage, both bool) {
 	}
 }
 
-// documentReference is the code of 1153 for the number of a document.
+// documentReference returns the reference qualifier (1153) for the document number of a message type.
 func documentReference(messageType string) string {
 	switch messageType {
 	case "INVOIC":
@@ -179,13 +177,13 @@ func documentReference(messageType string) string {
 	case "ORDERS":
 		return "ON"
 	}
-	return "ACE" // of a related document
+	return "ACE" // related document number
 }
 
-// erc tells why. 3055 = 92: a list of the buyer's.
+// erc writes the reason code. Agency 92 (3055) means that the code is assigned by the buyer.
 func (w *aperakWriter) erc() { w.Segment("ERC", E(string(w.a.Reason), "", "92")) }
 
-// words writes FTX, of as much as it holds.
+// words writes an FTX with the number of omitted messages, if any, and text, truncated to fit.
 func (w *aperakWriter) words(text string, omitted int) {
 	if omitted > 0 {
 		text = strings.TrimSpace(fmt.Sprintf("%d more messages are not listed. %s", omitted, text))
@@ -196,8 +194,8 @@ func (w *aperakWriter) words(text string, omitted int) {
 	w.Segment("FTX", E("AAO"), E(), E(), E(wrapped(w.printable(text), freeTextWidth, freeTexts)...))
 }
 
-// printable is text in the characters of levels A and B where the interchange is of
-// these: its sender's program may have no others. ISO 9735 annex A.
+// printable restricts text to character level A or B (ISO 9735 annex A) if the interchange uses that level, because the
+// partner's software may support no other characters.
 func (w *aperakWriter) printable(text string) string {
 	id := w.envelope.SyntaxID
 	if id != "UNOA" && id != "UNOB" {
@@ -214,7 +212,7 @@ func (w *aperakWriter) printable(text string) string {
 	}, text)
 }
 
-// withErrors adds where and what the errors are.
+// withErrors appends the location and description of each error to text.
 func withErrors(text string, errs []*edi.Error) string {
 	for _, e := range errs {
 		place := ""
@@ -226,8 +224,7 @@ func withErrors(text string, errs []*edi.Error) string {
 	return text
 }
 
-// wrapped cuts text between words into parts of width characters, most of them; what
-// is left is dropped, with dots in its place.
+// wrapped word-wraps text into lines of up to width characters. Text beyond the line limit, most, is replaced by "...".
 func wrapped(text string, width, most int) (parts []string) {
 	line := []rune{}
 	words := strings.Fields(text)

@@ -2,8 +2,8 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// bounds finds the end of the interchange at ic.Offset and hashes it. body is the offset behind
-// UNB, and wrapped means that the header contains a line break.
+// bounds finds the end of the interchange at ic.Offset and hashes it. body is the offset after UNB, and wrapped means
+// that the header contains a line break.
 func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64, wrapped bool) error {
 	f := bounds{Bounds: edi.Bounds{Payload: p, Delimiters: ic.Delimiters, Blank: &blanks, Look: &services, Undigested: r.Undigested}, body: body}
 	f.Segment = f.tag
@@ -12,15 +12,15 @@ func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64, wrapped 
 	return err
 }
 
-// bounds is the state of one search.
+// bounds is the state of a search for the end of an interchange.
 type bounds struct {
 	edi.Bounds
-	body     int64 // offset behind UNB
+	body     int64 // offset after UNB
 	messages int
 }
 
-// blanks may stand between segments; services begin those that may end an
-// interchange, or are none of it.
+// blanks marks the bytes allowed between segments. services marks the first bytes of the tags that can end an
+// interchange or start another.
 var blanks, services = func() (blank, service [256]bool) {
 	for b := range 256 {
 		blank[b] = edi.Blank(byte(b))
@@ -29,8 +29,7 @@ var blanks, services = func() (blank, service [256]bool) {
 	return blank, service
 }()
 
-// tag judges the segment that starts with b at offset at; start is where the one
-// before ended.
+// tag inspects the segment at offset at, whose first bytes are b. start is the end of the previous segment.
 func (f *bounds) tag(b []byte, start, at int64) error {
 	if start == f.body { // the search may start over
 		f.messages = 0
@@ -46,8 +45,7 @@ func (f *bounds) tag(b []byte, start, at int64) error {
 	case "UNA", "UNB", "UIB":
 		f.End, f.Found = start, true
 	case "ISA":
-		// A user segment may have this name; X12's header has its separators
-		// at fixed places.
+		// ISA could also be a user segment. An X12 header is recognised by its separators at fixed positions.
 		if len(b) > 17 && b[3] != f.Delimiters.Element && b[6] == b[3] && b[17] == b[3] {
 			f.End, f.Found = start, true
 		}
@@ -58,8 +56,8 @@ func (f *bounds) tag(b []byte, start, at int64) error {
 	return nil
 }
 
-// object skips what a package carries: as many bytes behind its UNO at offset at
-// as 0810 says, if UNP stands there. ISO 9735-8.
+// object skips the binary object of the package whose UNO is at offset at (ISO 9735-8). The declared length (0810) is
+// trusted only if UNP follows the object.
 func (f *bounds) object(at int64) error {
 	b, err := f.Payload.Slice(at, min(MaxHeader, f.Payload.Size()-at))
 	if err != nil {
@@ -81,7 +79,7 @@ func (f *bounds) object(at int64) error {
 	}
 	behind := at + int64(end) + 1 + n
 	if !ok || behind > f.Payload.Size()-3 || behind < at {
-		return nil // Scan will say so
+		return nil // Scan reports the error
 	}
 	unp, err := f.Payload.Slice(behind, 3)
 	if err == nil && string(unp) == "UNP" {

@@ -9,9 +9,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// characters checks the bytes of segments against the character set in force:
-// those of message i, or of the envelope if i is -1. It costs nothing where the
-// lexer saw no byte that needs a look.
+// characters validates segments against the interchange's character set. They belong to message i, or to the envelope
+// if i is -1. The check for a class of bytes is skipped unless the lexer has seen that class.
 func (s *scan) characters(i int, segments []edi.Segment) {
 	if s.Seen&edi.ClassControl != 0 {
 		s.controls(i, segments)
@@ -31,8 +30,8 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 	}
 }
 
-// lineBreak warns of the first line end that stands inside a segment. It is kept as
-// it is: a text of several lines is as likely as one that was wrapped.
+// lineBreak reports the first line break inside a segment. The break is preserved, because it is as likely to be part
+// of a multi-line value as the result of line wrapping.
 func (s *scan) lineBreak(segments []edi.Segment) {
 	seg, k, found := (&edi.Body{Segments: segments}).LineBreak()
 	if found && s.Once("line-break") {
@@ -41,15 +40,15 @@ func (s *scan) lineBreak(segments []edi.Segment) {
 	}
 }
 
-// invalid refuses byte k of a segment.
+// invalid reports byte k of seg as an invalid character.
 func (s *scan) invalid(i int, seg edi.Segment, k int, text string, args ...any) {
 	at := seg.LocationIn(k)
 	s.Add(i, &edi.Error{Code: "character-invalid", Standard: "21", Severity: edi.SeverityError, Text: fmt.Sprintf(text, args...),
 		Location: at, Composite: seg.Components(at.Element) > 1})
 }
 
-// controls refuses NUL, which no database text can hold, and the code extension
-// of UNOX; other control characters pass with a warning.
+// controls rejects NUL, which database text columns cannot store, and the escape sequences of UNOX. Other control
+// characters cause a warning.
 func (s *scan) controls(i int, segments []edi.Segment) {
 	for _, seg := range segments {
 		raw := seg.Raw()
@@ -167,7 +166,7 @@ func plausibleUTF8(text []byte, latin1 bool) bool {
 	return latin1 || count > 1
 }
 
-// detected notes which of its two sets a text of edi.Detect was read in first.
+// detected adds a note with the character set that edi.Detect selects for the first non-ASCII segment.
 func (s *scan) detected(segments []edi.Segment) {
 	for _, seg := range segments {
 		raw := seg.Raw()
@@ -193,9 +192,8 @@ func nextHigh(b []byte, k int) int {
 	return min(k, len(b))
 }
 
-// lower notes the first character of an interchange outside level A. The text
-// stays as it is.
-// QUIRK: most senders who declare UNOA send lower case.
+// lower warns about the first character of an interchange that is outside level A. The text is not changed.
+// QUIRK: most senders that declare UNOA send lower case.
 func (s *scan) lower(segments []edi.Segment) {
 	for _, seg := range segments {
 		for k, b := range seg.Raw() {
@@ -208,9 +206,8 @@ func (s *scan) lower(segments []edi.Segment) {
 	}
 }
 
-// releases notes the first release character that stands before a character
-// which needs none.
-// QUIRK: some release every character that is not a letter; the character counts.
+// releases warns about the first unnecessary release character.
+// QUIRK: some senders escape every character that is not a letter. The escaped character is read as data.
 func (s *scan) releases(segments []edi.Segment) {
 	for _, seg := range segments {
 		if !seg.Released() {

@@ -6,14 +6,14 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// charset is what the bytes of an interchange mean.
+// charset is the character set of an interchange.
 type charset struct {
 	edi.Charset
-	assumed bool // the setting's, not the sender's
+	assumed bool // taken from DefaultCharset, not declared by the sender
 }
 
-// levels are the character sets of 0001, ISO 9735-1 annex A, by IANA's names.
-// UNOX is ISO 2022: without its escape sequences it is ASCII.
+// levels maps syntax identifiers (0001, ISO 9735-1 annex A) to IANA character set names. UNOX is ISO 2022, which is
+// ASCII as long as it has no escape sequences.
 var levels = map[string]string{
 	"UNOA": "US-ASCII", "UNOB": "US-ASCII", "UNOC": "ISO-8859-1", "UNOD": "ISO-8859-2", "UNOE": "ISO-8859-5", "UNOF": "ISO-8859-7",
 	"UNOG": "ISO-8859-3", "UNOH": "ISO-8859-4", "UNOI": "ISO-8859-6", "UNOJ": "ISO-8859-8", "UNOK": "ISO-8859-9", "UNOL": "ISO-8859-15",
@@ -48,8 +48,8 @@ func namedCharset(name string) (charset, bool) {
 	return charset{Charset: c}, ok
 }
 
-// charset settles what is in force for 0001 and 0133. known is false where
-// neither the sender nor the settings name one that we know; ASCII holds then.
+// charset selects the character set from the settings, the syntax identifier (0001) and the encoding (0133). If they do
+// not yield a supported one, it returns ASCII and false.
 func (r Reader) charset(id, encoding string) (c charset, known bool) {
 	if c, ok := namedCharset(strings.ToUpper(r.Charset)); ok {
 		return c, true
@@ -76,7 +76,7 @@ func (r Reader) charset(id, encoding string) (c charset, known bool) {
 	return c, known
 }
 
-// digested is what ContentDigest decodes with: nothing where the text is UTF-8.
+// digested returns the decoder for ContentDigest, or nil if the text is already UTF-8.
 func (c charset) digested() func([]byte) string {
 	if c.UTF8 && c.High == nil {
 		return nil

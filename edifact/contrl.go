@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// CONTRL limits, ISO 9735-4: SG2 UCS 999 a message, UCD 99 a segment.
+// CONTRL limits (ISO 9735-4): UCS groups (SG2) per message, and UCD segments per UCS.
 const (
 	maxUCS = 999
 	maxUCD = 99
@@ -135,7 +135,7 @@ func responses(ic *edi.Interchange, a edi.Acknowledgement) (list []response) {
 			list = append(list, r)
 		}
 	}
-	if a.Action != edi.ActionReceived { // which does not judge the content
+	if a.Action != edi.ActionReceived { // a confirmation of receipt does not report on the content
 		groupsBefore(len(ic.Groups))
 	}
 	return list
@@ -185,9 +185,8 @@ func identifiable(list []response, allRejected bool, version string) (kept []res
 	return kept, omitted
 }
 
-// contrlType is the syntax version and S009 of the answer: version 1 and 2 have
-// CONTRL 2:2, version 3 CONTRL D:3, version 4 CONTRL 4:1. An unsupported version
-// is answered in 3.
+// contrlType returns the syntax version and message identifier (S009) of the CONTRL: 2:2 for versions 1 and 2, D:3 for
+// version 3, and 4:1 for version 4. Any other version is acknowledged in version 3.
 func contrlType(version string) (string, edi.MessageType) {
 	switch version {
 	case "1", "2":
@@ -198,15 +197,14 @@ func contrlType(version string) (string, edi.MessageType) {
 	return "3", edi.MessageType{Type: "CONTRL", Version: "D", Release: "3", Agency: "UN"}
 }
 
-// uci may name UNA, UNB and UNZ; of what is wrong elsewhere, it tells the code.
+// uci writes the interchange response. It can locate errors only in UNA, UNB and UNZ; others get just a code.
 func (w *Writer) uci(ic *edi.Interchange, a edi.Acknowledgement) {
 	e := &w.envelope // has the parties swapped
 	elements := []Element{E(ic.ControlReference), address(e.Recipient, e.RecipientRouting), address(e.Sender, e.SenderRouting), action(a.Action)}
 	w.Segment("UCI", append(elements, w.told(first(a.Errors), "UNA", "UNB", "UNZ")...)...)
 }
 
-// ucf names the group that the following UCM belong to, and what is wrong with
-// UNG or UNE.
+// ucf writes the group response, with any error in UNG or UNE. The UCM segments that follow belong to this group.
 func (w *Writer) ucf(ic *edi.Interchange, g *edi.Group, rejected bool) {
 	act := edi.ActionAcknowledged
 	if rejected {
@@ -217,8 +215,8 @@ func (w *Writer) ucf(ic *edi.Interchange, g *edi.Group, rejected bool) {
 	w.Segment("UCF", append(elements, w.told(first(g.Errors), "UNG", "UNE")...)...)
 }
 
-// ucm tells what is wrong with header or trailer, or with the message as a whole;
-// what is wrong inside it stands in the UCS that follow.
+// ucm writes the message response, with any error in the header, the trailer or the message as a whole. Errors in user
+// segments follow in UCS segments.
 func (w *Writer) ucm(m *edi.Message, a edi.MessageAnswer) {
 	var whole *edi.Error
 	for _, e := range a.Errors {
@@ -242,7 +240,7 @@ func (w *Writer) ucm(m *edi.Message, a edi.MessageAnswer) {
 	w.ucs(a.Errors)
 }
 
-// inUserSegment reports whether UCS tells e.
+// inUserSegment reports whether e is in a user segment, and so belongs in a UCS.
 func inUserSegment(e *edi.Error) bool {
 	switch e.Tag {
 	case "UNH", "UNT", "UNO", "UNP":
@@ -253,21 +251,20 @@ func inUserSegment(e *edi.Error) bool {
 
 func action(a edi.Action) Element { return E(strconv.Itoa(int(a))) }
 
-// told gives 0085, and the service segment (0013, in version 4 0135) and S011
-// where e is in one of those that may be named.
+// told returns the elements that describe e: the error code (0085) and, if e is in one of the given service segments,
+// the tag (0013, or 0135 in version 4) and position (S011).
 func (w *Writer) told(e *edi.Error, service ...string) []Element {
 	if e == nil {
 		return nil
 	}
-	// A service segment that is missing is noticed at another one, which is not
-	// at fault.
+	// A missing service segment is detected at another segment, which must not be reported as the faulty one.
 	if name, _, missing := strings.Cut(e.Code, "-missing"); missing && isService(strings.ToUpper(name)) {
 		if name = strings.ToUpper(name); slices.Contains(service, name) {
 			return []Element{E(e.Standard), E(name)}
 		}
 		return []Element{E(e.Standard)}
 	}
-	// What is empty or mixed is a whole level, not the segment where that shows.
+	// Codes 30 (mixed) and 32 (empty) apply to a whole level, not to the segment at which they are detected.
 	if !slices.Contains(service, e.Tag) || e.Standard == "30" || e.Standard == "32" {
 		return []Element{E(e.Standard)}
 	}
@@ -287,10 +284,9 @@ func first(list []*edi.Error) *edi.Error {
 	return nil
 }
 
-// position is S011: the tag has position 1, so element 1 has 2. The component is
-// told from the second on, and where the element is known to be a composite; the first
-// of a simple element is the element itself. Version 4 adds which
-// occurrence of the element it was.
+// position returns S011 for e. The tag has position 1, so element 1 has position 2. Component 1 is stated only if the
+// element is known to be a composite, since a simple element has no components. Version 4 adds the occurrence of a
+// repeated element.
 func (w *Writer) position(e *edi.Error) Element {
 	if !hasPosition(e) {
 		return E()
@@ -308,7 +304,7 @@ func (w *Writer) position(e *edi.Error) Element {
 // hasPosition reports whether e is in an element that S011 can locate.
 func hasPosition(e *edi.Error) bool { return e.Element > 0 && e.Element < maxElementPosition }
 
-// composites are those of the service segments, ISO 9735-1 annex C.
+// composites marks the composite elements of the service segments (ISO 9735-1 annex C).
 var composites = map[string]map[int]bool{
 	"UNB": {1: true, 2: true, 3: true, 4: true, 6: true},
 	"UNG": {2: true, 3: true, 4: true, 7: true},
@@ -316,7 +312,7 @@ var composites = map[string]map[int]bool{
 	"UNO": {2: true, 3: true, 4: true},
 }
 
-// ucs tells the errors in user segments, by segment.
+// ucs writes the errors in user segments, grouped by segment.
 func (w *Writer) ucs(list []*edi.Error) {
 	inside := make([]*edi.Error, 0, len(list))
 	for _, e := range list {

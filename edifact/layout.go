@@ -21,9 +21,8 @@ func (r Reader) layout(ic *edi.Interchange, t *edi.MessageType) edi.Layout {
 	return func(tag []byte) edi.Shape { return shapeOf(tag, false, false) }
 }
 
-// shapeOf lists the simple elements that hold identifiers or names. Coded elements are left out,
-// because a component behind a code is a qualifier and never part of the code. In INVOIC and
-// DESADV only the composite of COM may repeat.
+// shapeOf lists the simple elements that hold identifiers or names. Coded elements are left out, because a component
+// after a code is a qualifier and never part of the code. In INVOIC and DESADV only the composite of COM may repeat.
 func shapeOf(tag []byte, simpleNumber, unrepeated bool) edi.Shape {
 	s := edi.Shape{Qualified: true, Unrepeated: unrepeated}
 	switch string(tag) {

@@ -6,15 +6,15 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// parcel is the package that is being read, UNO…UNP, ISO 9735-8: an object of
-// any bytes, of which UNO says how long it is.
+// parcel is the state of the package being read (UNO to UNP, ISO 9735-8). A package carries a binary object whose
+// length is declared in UNO.
 type parcel struct {
-	length   int64 // of the object, 0810
-	headers  int   // segments between UNO and the object that are still to come, 0814
-	from, to int64 // of the object in the payload, once no header is to come
+	length   int64 // object length in bytes (0810)
+	headers  int   // header segments (0814) still expected before the object
+	from, to int64 // payload offsets of the object, set after the last header segment
 }
 
-// referencePrefix tells packages' references from messages'.
+// referencePrefix distinguishes package references from message references.
 const referencePrefix = edi.Package + "/"
 
 // uno begins a package.
@@ -54,8 +54,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 	return nil
 }
 
-// packageType gives what UNO says of the package, as one value for packages in a
-// row that say the same.
+// packageType returns the type declared in UNO. Consecutive packages of the same type share one value.
 func (s *scan) packageType(uno *edi.Segment) *edi.MessageType {
 	t := edi.MessageType{Type: edi.Package, Version: uno.Get(2, 1), Release: uno.Get(2, 2)}
 	if s.packages == nil || *s.packages != t {
@@ -81,7 +80,7 @@ func (s *scan) header(seg *edi.Segment) error {
 	return s.object(seg)
 }
 
-// object has the lexer pass over what stands behind seg, if UNP follows it there.
+// object makes the lexer skip the binary object that follows seg. It stops the scan unless UNP follows the object.
 func (s *scan) object(seg *edi.Segment) error {
 	p := s.parcel
 	p.from = seg.End()
@@ -107,8 +106,7 @@ func (s *scan) object(seg *edi.Segment) error {
 	return nil
 }
 
-// lengthWrong ends the scan: where the object ends, and what stands in it, cannot
-// be told.
+// lengthWrong stops the scan, because without a correct length the object cannot be distinguished from later segments.
 func (s *scan) lengthWrong(p *parcel, why string) {
 	uno := s.Lex.Segments[s.Open]
 	s.Stop("package-length-mismatch", "29", uno.Location(4, 1), "UNO 0810 declares an object of %d bytes, but %s", p.length, why)
@@ -141,8 +139,7 @@ func (s *scan) unp(seg *edi.Segment) error {
 	return s.Deliver(i, &edi.Body{Segments: segments})
 }
 
-// passObject has the lexer pass over the object of a package that Scan has read
-// before; raw is the package.
+// passObject makes the lexer skip the binary object in raw, a package that Scan has already validated.
 func passObject(lex *edi.Lexer, raw []byte) {
 	for left := true; left; {
 		left = lex.Lex(64)
@@ -150,7 +147,7 @@ func passObject(lex *edi.Lexer, raw []byte) {
 			continue
 		}
 		uno := lex.Segments[0]
-		length, _ := octets(uno.Get(4, 1)) // Scan has read both
+		length, _ := octets(uno.Get(4, 1)) // Scan has validated both counts
 		headers, _ := octets(uno.Get(4, 2))
 		if n := int(headers) + 1; len(lex.Segments) >= n {
 			lex.Skip(n, lex.Segments[n-1].End()+length)

@@ -22,16 +22,16 @@ func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *e
 	return s.Read(from, s.segments, s.finish)
 }
 
-// pass makes ready to read ic.
+// pass prepares a scan of ic.
 func (r Reader) pass(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) *scan {
 	s := &scan{reader: r, Pass: edi.Pass{Payload: p, Tolerance: r.Tolerance, Limit: r.messageLimit(), Chunk: r.chunk, Undigested: r.Undigested, Check: r.Check, Visit: visit}}
-	s.charset, _ = r.charset(ic.SyntaxID, ic.Encoding) // what is unknown is reported with UNB
+	s.charset, _ = r.charset(ic.SyntaxID, ic.Encoding) // scan.unb reports an unknown one
 	s.Begin(ic, dialect, s.charset.Decode, s.charset.digested())
 	s.Lex.SetLayout(r.layout(ic, nil))
 	return s
 }
 
-// dialect is how ISO 9735 and CONTRL name and code what may be wrong with any text.
+// dialect holds the ISO 9735 terms, limits and CONTRL error codes for the syntax-independent checks of edi.Pass.
 var dialect = &edi.Dialect{
 	Syntax: "edifact", Message: "message", MaxSegments: MaxSegments, MaxMessages: MaxMessages, MaxHeader: MaxHeader,
 	TooLarge: "18", TooMany: "18", LongValue: "39", Stray: "21", Wrapped: "21",
@@ -43,15 +43,15 @@ type scan struct {
 	reader  Reader
 	charset charset
 
-	utf8     bool                        // the current message is UTF-8 against its declaration
-	loose    bool                        // a message stood outside groups
+	utf8     bool                        // the current message is UTF-8 despite its declared character set
+	loose    bool                        // a message was found outside any group
 	orphans  bool                        // in a run of segments outside messages
 	types    map[string]*edi.MessageType // by S009 as sent
 	parcel   *parcel                     // of the open package, nil in a message
 	packages *edi.MessageType            // of the last package
 }
 
-// behindUNA is the payload offset of UNB.
+// behindUNA returns the payload offset of UNB.
 func behindUNA(p *edi.Payload, ic *edi.Interchange) (int64, error) {
 	if !ic.Delimiters.Explicit {
 		return ic.Offset, nil
@@ -64,7 +64,7 @@ func behindUNA(p *edi.Payload, ic *edi.Interchange) (int64, error) {
 	return ic.Offset + int64(len(b)-len(edi.SkipLead(b[min(n, len(b)):]))), nil
 }
 
-// segments looks at what the lexer has completed.
+// segments processes the complete segments that the lexer has produced.
 func (s *scan) segments() error {
 	for s.Next < len(s.Lex.Segments) && !s.Stopped {
 		if s.Open >= 0 && s.parcel == nil && s.Ordinary() {
@@ -82,7 +82,7 @@ func (s *scan) segments() error {
 	return nil
 }
 
-// segment looks at a service segment, or at one in the wrong place or form.
+// segment handles a service segment, or a segment that is misplaced or malformed.
 func (s *scan) segment(seg *edi.Segment, tag []byte) error {
 	if len(tag) == 3 && tag[0] == 'U' && tag[1] == 'N' {
 		if known, err := s.service(seg, tag[2]); known || err != nil {
@@ -102,7 +102,7 @@ func (s *scan) segment(seg *edi.Segment, tag []byte) error {
 	return nil
 }
 
-// orphan reports a segment outside messages, the first of a run.
+// orphan handles a segment outside any message. Only the first of a consecutive run is reported.
 func (s *scan) orphan(seg *edi.Segment) {
 	if !s.orphans {
 		s.Report(-1, edi.SeverityError, "segment-outside-message", "33", seg.Location(0, 0),
@@ -112,7 +112,7 @@ func (s *scan) orphan(seg *edi.Segment) {
 	s.characters(-1, s.Lex.Segments[s.Next:s.Next+1])
 }
 
-// finish reads what stands behind the last terminator, and says what is missing.
+// finish processes the text after the last segment terminator, and reports missing trailers.
 func (s *scan) finish() error {
 	open, dangling := s.Lex.End()
 	if err := s.segments(); err != nil || s.Stopped {

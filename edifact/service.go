@@ -7,8 +7,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// service handles the segment UN followed by kind, and reports whether it is one
-// of the envelope: UNS and UGH are ordinary ones.
+// service handles the segment whose tag is "UN" plus kind, and reports whether it is an envelope segment. UNS and UGH
+// are treated as user segments.
 func (s *scan) service(seg *edi.Segment, kind byte) (known bool, err error) {
 	if s.Open >= 0 && !s.Fits() { // the message may end here
 		return true, nil
@@ -52,14 +52,13 @@ func (s *scan) service(seg *edi.Segment, kind byte) (known bool, err error) {
 	return true, err
 }
 
-// omissions are what ContentDigest leaves out: when the text was prepared, and
-// how it is encoded.
+// omissions lists the elements excluded from ContentDigest: the date and time of preparation, and the character set.
 var omissions = map[byte][]edi.Omission{
 	'B': {{Element: 1, Component: 1}, {Element: 1, Component: 4}, {Element: 4}},
 	'G': {{Element: 4}},
 }
 
-// unb reports what Split has let pass. The error is ours: the payload could not be read.
+// unb reports the header faults that Split tolerates. It returns an error only if the payload cannot be read.
 func (s *scan) unb(seg *edi.Segment) error {
 	ic := s.IC
 	if s.Open >= 0 || ic.Segments > 1 {
@@ -73,7 +72,7 @@ func (s *scan) unb(seg *edi.Segment) error {
 		switch ic.Encoding {
 		case "4", "6":
 			code := "2"
-			if ic.SyntaxVersion == "4" { // its 0085 has one for the character set alone
+			if ic.SyntaxVersion == "4" { // version 4 has a specific 0085 code for character sets
 				code = "46"
 			}
 			s.Report(-1, edi.SeverityError, "encoding-unsupported", code, seg.Location(1, 4), "character encoding %s (0133) is not supported", ic.Encoding)
@@ -95,8 +94,8 @@ func (s *scan) unb(seg *edi.Segment) error {
 	return s.repetition()
 }
 
-// moment reports a date of S004 that is none, or is of another version's length; date
-// is what it was read as.
+// moment warns if the date in S004 is invalid or has the wrong length for the syntax version. date is the parsed value;
+// invalid and length are the codes of the two findings.
 func (s *scan) moment(i int, seg *edi.Segment, date, invalid, length string) {
 	sent, want := trim(seg.Get(4, 1)), digitsOf0017(s.IC.SyntaxVersion)
 	code := "39"
@@ -112,8 +111,8 @@ func (s *scan) moment(i int, seg *edi.Segment, date, invalid, length string) {
 	}
 }
 
-// repetition refuses an interchange whose UNA names a repetition separator that is none:
-// what was cut with it, or not, cannot be known.
+// repetition rejects an interchange whose UNA declares an unusable repetition separator, because its elements cannot be
+// split unambiguously.
 func (s *scan) repetition() error {
 	if !s.IC.Delimiters.Explicit || s.IC.Delimiters.Repetition != 0 {
 		return nil
@@ -131,8 +130,7 @@ func (s *scan) repetition() error {
 	return nil
 }
 
-// padded looks for identifiers of UNB that blanks fill up. ISO 9735-1 §9 has
-// them suppressed.
+// padded reports identifiers in UNB with trailing spaces, which ISO 9735-1 §9 requires senders to suppress.
 func (s *scan) padded(unb *edi.Segment) {
 	for _, at := range [...]place{{2, 1}, {2, 2}, {3, 1}, {3, 2}, {5, 1}} {
 		if v := unb.Get(at[0], at[1]); v != trim(v) {
@@ -231,7 +229,7 @@ func (s *scan) unh(seg *edi.Segment) {
 	}
 }
 
-// begin opens the message or package m, whose header is seg, and gives its index.
+// begin opens the message or package m, whose header is seg, and returns its index.
 func (s *scan) begin(seg *edi.Segment, m edi.Message) int {
 	i, first := s.OpenMessage(seg, m)
 	if s.Group >= 0 {
@@ -246,7 +244,7 @@ func (s *scan) begin(seg *edi.Segment, m edi.Message) int {
 	return i
 }
 
-// messageType gives S009 as one value for all messages that name the same.
+// messageType parses the message identifier (S009). Messages with the same identifier share one value.
 func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 	raw := seg.RawElement(2)
 	if known := s.types[string(raw)]; known != nil {
@@ -280,7 +278,7 @@ func (s *scan) unt(seg *edi.Segment) error {
 	return s.Deliver(i, &body)
 }
 
-// endMessage ends a message in which another header or trailer turned up.
+// endMessage closes a message that is still open when seg, another header or trailer, is reached.
 func (s *scan) endMessage(seg *edi.Segment) {
 	if s.Open >= 0 {
 		seg.Number = int32(s.IC.Segments)
@@ -288,9 +286,8 @@ func (s *scan) endMessage(seg *edi.Segment) {
 	}
 }
 
-// untMissing ends the open message, whose last segment stands before at. What was
-// sent of it ends there for certain, so the messages beside it are not at fault; a
-// package has no such bound.
+// untMissing closes the open message, which ends before at without a trailer. Its extent is unambiguous, so other
+// messages are unaffected. That does not hold for a package, so a missing UNP is an error of the interchange.
 func (s *scan) untMissing(at edi.Location) {
 	segments := s.Lex.Segments[s.Open:s.Next]
 	s.Measure(segments)
@@ -326,7 +323,7 @@ func (s *scan) mixed(at edi.Location) {
 	}
 }
 
-// count compares a control count with what was counted. Leading zeros are fine.
+// count checks a control count against the actual count. Leading zeros are allowed unless RefuseLeadingZeros is set.
 func (s *scan) count(i int, seg *edi.Segment, e, counted int, code, name, what, where string) {
 	text := trim(seg.Get(e, 1))
 	switch n, err := strconv.ParseInt(text, 10, 64); {

@@ -45,7 +45,7 @@ func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	return ic, nil
 }
 
-// header reads UNA and UNB off head and gives the offset behind UNB.
+// header parses UNA and UNB from head and returns the offset after UNB.
 func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *edi.Error) {
 	refuse := func(code, standard, tag, text string) *edi.Error {
 		return &edi.Error{Code: code, Standard: standard, Severity: edi.SeverityError, Text: text,
@@ -102,8 +102,8 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 		return l.Segments[0]
 	}
 	first := segment(nil)
-	ic.Delimiters, _ = settleRepetition(ic.Delimiters, first.Get(1, 2)) // one that is not sound is Scan's to report
-	cs, _ := r.charset(first.Get(1, 1), first.Get(1, 4))                // an unknown one is Scan's to report
+	ic.Delimiters, _ = settleRepetition(ic.Delimiters, first.Get(1, 2)) // Scan reports an invalid separator
+	cs, _ := r.charset(first.Get(1, 1), first.Get(1, 4))                // Scan reports an unknown character set
 	fault = readUNB(ic, segment(cs.Decode))
 	return behind + int64(end) + 1, fault
 }
@@ -121,17 +121,16 @@ func terminator(b []byte, d edi.Delimiters) int {
 	return -1
 }
 
-// isaHead is as much of an ISA as tells it from text.
+// isaHead is the number of bytes needed to recognise an ISA segment.
 const isaHead = 18
 
-// leadsX12 reports whether b begins with the header of an X12 interchange, whose first
-// separators stand in fixed places: it is another reader's, and must not be passed
-// over as text.
+// leadsX12 reports whether b begins with an ISA segment, recognised by its separators at fixed positions. An X12
+// interchange must be left for the X12 reader instead of being skipped as stray text.
 func leadsX12(b []byte) bool {
 	return len(b) >= isaHead && string(b[:3]) == "ISA" && !edi.Alphanumeric(b[3]) && b[6] == b[3] && b[17] == b[3]
 }
 
-// headers are those of either syntax that start a line or stand behind a terminator.
+// headers matches an EDIFACT or X12 header at the start of a line or after a segment terminator.
 var headers = edi.Headers{
 	Names:  "UNA, UNB or ISA",
 	Behind: func(b byte) bool { return b == '\n' || b == '\r' || b == '\'' || b == '~' },

@@ -2,26 +2,25 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// levelA are the service characters where no UNA says otherwise, ISO 9735-1 §7;
-// repetition joins them in syntax version 4.
+// levelA holds the default service characters, which apply without UNA (ISO 9735-1 §7). Syntax version 4 adds a
+// repetition separator.
 var levelA = edi.Delimiters{Component: ':', Element: '+', Decimal: '.', Release: '?', Terminator: '\''}
 
-// levelB are those of UNOB in syntax versions 1 to 3: IS1, IS3 and IS4.
-// QUIRK: hardly anybody sends them under UNOB, so the byte behind "UNB" decides.
+// levelB holds the default separators of UNOB in syntax versions 1 to 3: IS1, IS3 and IS4.
+// QUIRK: few senders that declare UNOB use them, so they are detected from the byte after "UNB".
 var levelB = edi.Delimiters{Component: 0x1F, Element: 0x1D, Decimal: '.', Terminator: 0x1C}
 
 const unaLength = 9
 
-// readUNA reads the service string advice at the start of b, ISO 9735-1 §8, and
-// gives its length. The repetition character stands there as sent: it counts
-// only from syntax version 4 on.
+// readUNA parses the service string advice at the start of b (ISO 9735-1 §8) and returns its characters and length. The
+// repetition separator is returned as sent, although it applies only from syntax version 4; see settleRepetition.
 func readUNA(b []byte) (d edi.Delimiters, n int, fault string) {
 	if len(b) < unaLength {
 		return d, 0, "UNA has fewer than six service characters"
 	}
 	d = edi.Delimiters{Component: b[3], Element: b[4], Decimal: b[5], Release: b[6], Repetition: b[7], Terminator: b[8], Explicit: true}
 	n = unaLength
-	// QUIRK: some leave out the reserved blank: UNA:+.?'UNB
+	// QUIRK: some senders omit the reserved space: UNA:+.?'UNB
 	if b[7] == '\'' && (b[8] == 'U' || b[8] == '\r' || b[8] == '\n') {
 		d.Repetition, d.Terminator = ' ', b[7]
 		n--
@@ -60,10 +59,9 @@ func acceptedUNA(b []byte, ic *edi.Interchange) (d edi.Delimiters, n int) {
 	return d, edi.Unflatten(b, n-1) + 1
 }
 
-// settleRepetition decides, once the syntax version is known, whether the
-// interchange has a repetition separator. sound is false where UNA names one that
-// cannot be told from another service character, a line end or data.
-// QUIRK: versions 1 to 3 send * in the reserved place and * as data.
+// settleRepetition determines the repetition separator, if any, once the syntax version is known. sound is false if UNA
+// declares one that is indistinguishable from another service character, a line break or data.
+// QUIRK: in versions 1 to 3, senders put * in the reserved position and also use it as data.
 func settleRepetition(d edi.Delimiters, version string) (settled edi.Delimiters, sound bool) {
 	if version < "4" || version == versionCompatible {
 		d.Repetition = 0

@@ -10,13 +10,12 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// maxValue is the longest value of UNB in characters. ISO 9735-1 has an..35; beyond
-// that CONTRL repeats what was sent, but its own UNB has to be one that can be read.
+// maxValue is the maximum length of a value in UNB, in characters. ISO 9735-1 allows an..35. Longer values are
+// tolerated up to this limit, which keeps the UNB of a reply that repeats them parseable.
 const maxValue = 256
 
-// readUNB fills ic from its UNB, ISO 9735-1 annex C. The error says that no
-// natural key can be made of it and no CONTRL be written; smaller faults are
-// Scan's to report.
+// readUNB fills ic from its UNB (ISO 9735-1 annex C). An error means that neither an interchange key nor a CONTRL can
+// be derived from the header. Scan reports less serious faults.
 func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	ic.SyntaxID = unb.Get(1, 1)
 	ic.SyntaxVersion = unb.Get(1, 2)
@@ -54,7 +53,7 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 			return tooLong(e, 1)
 		}
 	}
-	for v := range unb.Values() { // what it says goes into keys, answers and the database
+	for v := range unb.Values() { // these values are copied into keys, acknowledgements and the database
 		if strings.ContainsFunc(v.Text, unicode.IsControl) {
 			return &edi.Error{Severity: edi.SeverityError, Code: "unb-malformed", Standard: "21", Location: unb.Location(v.Element, v.Component),
 				Text: inUNB(v.Element) + " contains a line break or another control character"}
@@ -66,7 +65,7 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	return nil
 }
 
-// inUNB names element e to a person.
+// inUNB describes element e of UNB for an error message.
 func inUNB(e int) string {
 	switch e {
 	case 2:
@@ -79,8 +78,8 @@ func inUNB(e int) string {
 	return "UNB"
 }
 
-// testIndicator reads 0035. Version 4 has kinds of test beside 1: 2 syntax only,
-// 3 and 4 echo, 5 with a service provider; none of them is live business.
+// testIndicator reports whether 0035 marks a test. Besides 1, version 4 defines 2 (syntax only), 3 and 4 (echo) and 5
+// (service provider test), none of which is production data.
 func testIndicator(v string) bool {
 	return len(v) == 1 && v[0] >= '1' && v[0] <= '5'
 }
@@ -89,9 +88,9 @@ func party(s edi.Segment, e int) edi.Party {
 	return edi.Party{ID: trim(s.Get(e, 1)), Qualifier: trim(s.Get(e, 2))}
 }
 
-// moment reads S004: 0017 as YYMMDD (n6) or CCYYMMDD (n8, version 4), 0019. The
-// date is "" where it is none.
-// QUIRK: either length comes under any syntax version.
+// moment parses S004: the date (0017) as YYMMDD or, in version 4, CCYYMMDD, and the time (0019). It returns the date as
+// CCYYMMDD, or "" if it is invalid.
+// QUIRK: senders use both date lengths in every syntax version.
 func moment(s edi.Segment, e int) (date, clock string) {
 	date, clock = trim(s.Get(e, 1)), trim(s.Get(e, 2))
 	if len(date) == 6 {
@@ -114,7 +113,7 @@ func moment(s edi.Segment, e int) (date, clock string) {
 // repetition separator, and answered in version 3.
 const versionCompatible = "X"
 
-// digitsOf0017 is how long a date of S004 is: n6 before syntax version 4, n8 in it.
+// digitsOf0017 returns the length of the date in S004: six digits before syntax version 4, and eight in version 4.
 func digitsOf0017(version string) int {
 	if version == "4" || version == versionCompatible {
 		return 8
@@ -122,5 +121,5 @@ func digitsOf0017(version string) int {
 	return 6
 }
 
-// trim takes off trailing blanks, which only fill: ISO 9735-1 §9 suppresses them.
+// trim removes trailing spaces, which are not significant (ISO 9735-1 §9).
 func trim(s string) string { return strings.TrimRight(s, " ") }

@@ -25,7 +25,7 @@ func (f *bounds) wrapped(body int64) error {
 	d, p := f.Delimiters, f.Payload
 	last, released := false, false
 	var tag []byte // the first bytes of the segment
-	start := body  // of the segment, with what stands before it
+	start := body  // offset of the segment, including leading white space
 	for at, size := body, int64(firstChunk); at < p.Size() && !f.Found; size = min(2*size, wrapsChunk) {
 		b, err := p.Slice(at, min(size, p.Size()-at))
 		if err != nil {

@@ -25,12 +25,12 @@ type Writer struct {
 	encode     func([]byte, rune) []byte
 	special    [utf8.RuneSelf]bool
 	out        []byte
-	err        error // the first that there was
+	err        error // the first error
 	replaced   bool  // a character was outside the character set
 
 	envelope Envelope
 	message  string // 0062 of the open message
-	segments int    // in it, UNH counted
+	segments int    // in the open message, including UNH
 	messages int    // in the interchange, or in the open group
 	group    string // 0048 of the open group
 	groups   int
@@ -90,7 +90,7 @@ func newWriter(e Envelope) *Writer {
 	if e.SyntaxVersion == "" {
 		e.SyntaxVersion = "3"
 	}
-	standard, _ := settleRepetition(levelA, e.SyntaxVersion) // of which it is always sound
+	standard, _ := settleRepetition(levelA, e.SyntaxVersion) // the default separator is always valid
 	if e.Delimiters == (edi.Delimiters{}) {
 		e.Delimiters = standard
 	}
@@ -182,7 +182,7 @@ func (w *Writer) value(v string) {
 		n := len(w.out)
 		w.out = w.encode(w.out, r)
 		if r >= utf8.RuneSelf && len(w.out) == n+1 && w.out[n] == '?' {
-			w.replaced = w.replaced || r != utf8.RuneError // no character set has the byte that was not decoded
+			w.replaced = w.replaced || r != utf8.RuneError // a wider character set cannot fix an undecodable byte
 			if w.special['?'] {
 				w.out = append(w.out[:n], w.delimiters.Release, '?')
 			}
@@ -190,7 +190,7 @@ func (w *Writer) value(v string) {
 	}
 }
 
-// encoder gives the function that appends a rune in the character set in force.
+// encoder returns a function that appends a rune in the character set selected by id (0001) and encoding (0133).
 func encoder(r Reader, id, encoding string) func([]byte, rune) []byte {
 	c, _ := r.charset(id, encoding) // an unknown one is written as ASCII
 	return c.Append
@@ -213,7 +213,7 @@ func (w *Writer) unb() {
 		E(e.ApplicationReference), E(), E(flag(e.AckRequested)), E(e.Agreement), E(flag(e.Test)))
 }
 
-// moment is S004 of UNB and UNG.
+// moment returns the date and time of preparation (S004) for UNB and UNG.
 func (e *Envelope) moment() Element {
 	layout := "060102"
 	if digitsOf0017(e.SyntaxVersion) == 8 {
