@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// maxAnswers bounds the transaction sets of a group that are named one by one;
-// beyond it only those that were refused are.
+// maxAnswers is the size of the largest group in which every transaction set gets an AK2. In a larger group, only
+// rejected sets are listed.
 const maxAnswers = 1000
 
 // Acknowledge writes the acknowledgement for ic. The returned kind is "997" or "999", or "TA1" if the acknowledgement
@@ -71,8 +71,8 @@ func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, answe
 	return kind, answer, err
 }
 
-// toAnswer gives the groups that hold more than acknowledgements. GS01 decides where no
-// set tells: an empty group FA would have held some.
+// toAnswer returns the indexes of the groups that contain something other than acknowledgements. An empty group is
+// included unless its GS01 is FA.
 func toAnswer(ic *edi.Interchange) (groups []int) {
 	business := make([]bool, len(ic.Groups))
 	for i := range ic.Messages {
@@ -88,16 +88,16 @@ func toAnswer(ic *edi.Interchange) (groups []int) {
 	return groups
 }
 
-// acknowledges reports whether m is an acknowledgement, which X12 has nobody acknowledge.
-// QUIRK: some send them in a group of what they answer, or something else in a group FA.
+// acknowledges reports whether m is a 997 or 999, which must not itself be acknowledged.
+// QUIRK: some senders give them the GS01 of the acknowledged group, or put other transaction sets in an FA group.
 func acknowledges(m *edi.Message) bool { return m.Type.Type == "997" || m.Type.Type == "999" }
 
-// carriesTA1 reports whether a TA1 stands in the interchange.
+// carriesTA1 reports whether ic contains a TA1.
 func carriesTA1(ic *edi.Interchange) bool {
 	return slices.ContainsFunc(ic.Errors, func(e *edi.Error) bool { return e.Code == codeTA1 })
 }
 
-// version is ISA12 of the answer: that of the subject, if it is one.
+// version returns the control version (ISA12) for a reply: that of ic if it is valid, and otherwise 00401.
 func version(ic *edi.Interchange) string {
 	if controlVersion(ic.SyntaxVersion) {
 		return ic.SyntaxVersion
@@ -105,16 +105,15 @@ func version(ic *edi.Interchange) string {
 	return "00401"
 }
 
-// delimiters are those of the subject, which its sender can read for certain. One that
-// stands in what the envelope copies makes way for another: an identifier in ISA may
-// hold the component separator, since ISA has no composites. So does a terminator that
-// is no ASCII, which would make the answer no text.
+// delimiters returns the delimiters for a reply. It prefers those of ic, which the partner is sure to support, but
+// replaces any that occurs in a copied identifier; ISA has no composites, so its identifiers may contain the component
+// separator. It also replaces a non-ASCII terminator, which would make the reply invalid as text.
 func delimiters(ic *edi.Interchange) edi.Delimiters {
 	d := ic.Delimiters
 	copied := ic.Sender.Qualifier + ic.Sender.ID + ic.Recipient.Qualifier + ic.Recipient.ID
 	for i := range ic.Groups {
 		copied += ic.Groups[i].Sender.ID + ic.Groups[i].Recipient.ID
-		if len(copied) > MaxHeader { // nobody has so many names
+		if len(copied) > MaxHeader { // far more identifiers than any real sender uses
 			break
 		}
 	}
@@ -138,7 +137,7 @@ func delimiters(ic *edi.Interchange) edi.Delimiters {
 	return d
 }
 
-// lastDigits is the end of a number that may have grown beyond its element.
+// lastDigits returns the last n digits of s, a number that may have outgrown its element.
 func lastDigits(s string, n int) string { return s[max(0, len(s)-n):] }
 
 // ta1 writes TA1: ISA13, ISA09 and ISA10 of ic, the result (I17) and its reason (I18). An invalid date or time is
@@ -168,8 +167,8 @@ func (w *Writer) ta1(ic *edi.Interchange, a edi.Acknowledgement) {
 	w.Segment("TA1", E(reference), E(day), E(minute), E(action), E(note))
 }
 
-// interchangeNote is the I18 code of what refuses an interchange. The gateway's own
-// reasons have theirs by name.
+// interchangeNote returns the TA1 note code (I18) for an error that rejects an interchange. Errors raised by the
+// gateway rather than the parser are mapped by their Code.
 func interchangeNote(e *edi.Error) string {
 	switch {
 	case e.Code == "duplicate-reference":
@@ -179,7 +178,7 @@ func interchangeNote(e *edi.Error) string {
 	case len(e.Standard) == 3 && edi.Digits(e.Standard):
 		return e.Standard
 	}
-	return "024" // what stands in the interchange is not right
+	return "024" // invalid interchange content
 }
 
 // batch is one FA group of an acknowledgement. It answers the groups that share an application
@@ -221,9 +220,8 @@ func groupNumbers(reference string, n int) []string {
 	return list
 }
 
-// answerOf is how a group of a version (GS08) is answered: by the version's own 997,
-// or by the 999 of an implementation guide. Without a setting that is for groups
-// which name one themselves: 005010X222A1.
+// answerOf selects the acknowledgement for a group of version gs08: a 997 of the same version, or a 999. If form is
+// empty, a 999 is used when GS08 names an implementation guide, as in 005010X222A1.
 func answerOf(gs08, form string) batch {
 	guide := len(gs08) > 7 && gs08[:6] >= "005010" && gs08[6] == 'X' && edi.Digits(gs08[7:8])
 	if form == "999" || form == "" && guide {
@@ -251,8 +249,7 @@ func (w *Writer) batch(ic *edi.Interchange, a edi.Acknowledgement, b batch, numb
 	w.EndGroup()
 }
 
-// firstOf gives the index of the first transaction set of each group; those of a
-// group stand behind each other.
+// firstOf returns the index of each group's first transaction set. The sets of a group are contiguous.
 func firstOf(ic *edi.Interchange) []int {
 	first := make([]int, len(ic.Groups))
 	for i := len(ic.Messages) - 1; i >= 0; i-- {
@@ -263,7 +260,7 @@ func firstOf(ic *edi.Interchange) []int {
 	return first
 }
 
-// functional answers group g, whose transaction sets begin with first.
+// functional writes AK1 to AK9 for group g, whose first transaction set has index first.
 func (w *Writer) functional(ic *edi.Interchange, a edi.Acknowledgement, b batch, g, first int, answers map[int]*edi.MessageAnswer) {
 	group := &ic.Groups[g]
 	w.Segment("AK1", w.groupIdentity(ic, group, first, b)...)
@@ -296,10 +293,10 @@ func (w *Writer) functional(ic *edi.Interchange, a edi.Acknowledgement, b batch,
 	w.Segment("AK9", append(ak9, codes(group.Errors, b.version)...)...)
 }
 
-// maxIncluded is the most that AK902 can say, and GE01 could: N0 1/6.
+// maxIncluded is the largest valid count in AK902 and GE01 (N0 1/6).
 const maxIncluded = 999_999
 
-// codes gives the different codes of 716 that errors have, as many as AK9 holds.
+// codes returns the distinct group error codes (716) in list, up to the number that AK9 can hold.
 func codes(list []*edi.Error, version string) (out []Element) {
 	for _, e := range list {
 		if e.Severity >= edi.SeverityError && e.Standard != "" {
@@ -312,7 +309,7 @@ func codes(list []*edi.Error, version string) (out []Element) {
 // maxCodes is how many codes AK5 and AK9 hold.
 const maxCodes = 5
 
-// withCode adds a code to list, once; none where there is none to say.
+// withCode appends code to list, unless the code is empty or already present, or the list is full.
 func withCode(list []Element, code string) []Element {
 	if code == "" {
 		return list

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Texts of an 824: TED02 holds 60 characters, NTE02 80; of NTE a TED may have 100.
+// Text limits of an 824. TED02 holds 60 characters and NTE02 holds 80. The standard allows 100 NTE segments per TED.
 const (
 	tedText  = 60
 	noteText = 80
@@ -47,8 +47,7 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err 
 	return "824", advice, err
 }
 
-// advised gives the groups that the advice speaks of; the first is that of its first
-// message.
+// advised returns the group index of each entry in a.Messages, or the indexes of all groups if that list is empty.
 func advised(ic *edi.Interchange, a edi.Advice) (groups []int, err error) {
 	for _, m := range a.Messages {
 		if m.Index < 0 || m.Index >= len(ic.Messages) || ic.Messages[m.Index].Group < 0 {
@@ -112,8 +111,8 @@ func (w *adviceWriter) bgn(version string) {
 	w.Segment("BGN", E("00"), E(lastDigits(w.a.Reference, 30)), E(date), E(w.a.Prepared.Format("1504")))
 }
 
-// set tells of one transaction set: OTI04 to OTI08 are as they were sent in its group,
-// OTI09 to OTI11 as in its header.
+// set writes the OTI loop for one transaction set. OTI04 to OTI08 repeat values of its GS, and OTI09 to OTI11 give its
+// control number, type and release.
 func (w *adviceWriter) set(m *edi.AdvisedMessage, version string, last bool) {
 	s := &w.ic.Messages[m.Index]
 	qualifier, number := documentQualifier(s.Type.Type), m.Number
@@ -132,14 +131,14 @@ func (w *adviceWriter) set(m *edi.AdvisedMessage, version string, last bool) {
 	}
 }
 
-// group tells of a whole group, by the control number of its interchange.
+// group writes the OTI loop for a whole group, with the interchange control number as its reference.
 func (w *adviceWriter) group(g *edi.Group, version string, last bool) {
 	w.Segment("OTI", w.oti("G", "TN", w.ic.ControlReference, g, version)...)
 	w.why(w.a.Text, last)
 }
 
-// oti begins OTI. What is kept to be looked at is accepted with errors: 110 has a code
-// for "on hold" from later versions on alone.
+// oti returns OTI01 to OTI08. A document that is held for review is reported as accepted with errors, because element
+// 110 has an "on hold" code only in later versions.
 func (w *adviceWriter) oti(level, qualifier, number string, g *edi.Group, version string) []Element {
 	verdict := "E"
 	switch w.a.Acceptance {
@@ -158,8 +157,8 @@ func (w *adviceWriter) oti(level, qualifier, number string, g *edi.Group, versio
 	return []Element{E(level + verdict), E(qualifier), E(number), E(code142(g.Sender.ID)), E(code142(g.Recipient.ID)), E(date), E(clock), E(g.Reference)}
 }
 
-// code142 is GS02 or GS03 where OTI04 and OTI05 can hold it: 142 and 124 have 2 to 15
-// characters.
+// code142 returns s (GS02 or GS03) if it fits OTI04 or OTI05, and otherwise "". Their data elements, 142 and 124, hold
+// 2 to 15 characters.
 func code142(s string) string {
 	if n := utf8.RuneCountInString(s); n < 2 || n > 15 {
 		return ""
@@ -167,7 +166,7 @@ func code142(s string) string {
 	return s
 }
 
-// documentQualifier is the code of 128 for the number of a document.
+// documentQualifier returns the reference qualifier (128) for the document number of a transaction set type.
 func documentQualifier(set string) string {
 	switch set {
 	case "810":
@@ -180,7 +179,7 @@ func documentQualifier(set string) string {
 	return "TN"
 }
 
-// why writes the reason, of what is not plainly accepted.
+// why writes a TED with the reason. An acceptance gets none, unless omitted messages have to be mentioned.
 func (w *adviceWriter) why(text string, last bool) {
 	if last && w.a.Omitted > 0 {
 		text = strings.TrimSpace(text + fmt.Sprintf(" %d more messages are not listed.", w.a.Omitted))
@@ -190,7 +189,7 @@ func (w *adviceWriter) why(text string, last bool) {
 	w.ted(w.a.Reason.Condition(), text, nil)
 }
 
-// ted writes TED, and in NTE what of the words it cannot hold.
+// ted writes a TED. Text that does not fit continues in NTE segments.
 func (w *adviceWriter) ted(code, text string, e *edi.Error) {
 	lines := wrapped(plain(text), tedText, noteText, 1+maxNotes)
 	elements := []Element{E(code), E(lines[0])}
@@ -207,7 +206,7 @@ func (w *adviceWriter) ted(code, text string, e *edi.Error) {
 	}
 }
 
-// plain is text in characters that any program for X12 can read.
+// plain replaces non-ASCII characters with question marks, so that any X12 translator can read the text.
 func plain(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= utf8.RuneSelf {
@@ -217,8 +216,8 @@ func plain(text string) string {
 	}, text)
 }
 
-// wrapped cuts text between words into lines, the first of another width than those
-// behind it, and most of them; what is left is dropped, with dots in its place.
+// wrapped word-wraps text. The first line holds up to first bytes, and the others up to width. Text beyond the line
+// limit, most, is replaced by "...".
 func wrapped(text string, first, width, most int) (lines []string) {
 	line, room := "", first
 	words := strings.Fields(text)

@@ -27,7 +27,7 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 	}
 }
 
-// wrappedBody cuts the text of a transaction set without its line ends.
+// wrappedBody tokenises a transaction set from which line wrapping has been removed.
 func wrappedBody(lex *edi.Lexer, flat []byte) *edi.Body {
 	lex.Window(flat, 0)
 	for lex.Lex(len(flat)) {
@@ -35,8 +35,7 @@ func wrappedBody(lex *edi.Lexer, flat []byte) *edi.Body {
 	return lex.Body()
 }
 
-// body cuts raw, the text of one transaction set that starts at payload offset
-// base, BIN and BDS by their lengths.
+// body tokenises raw, a transaction set at payload offset base. BIN and BDS data is delimited by its declared length.
 func body(lex *edi.Lexer, raw []byte, base int64, d edi.Delimiters) *edi.Body {
 	lex.Window(raw, base)
 	next, opaque := 0, int64(-1)

@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// answer writes AK2, what is wrong inside transaction set i, and AK5; in a 999 IK3,
-// IK4 and IK5 take the places of AK3, AK4 and AK5.
+// answer writes the response to transaction set i: AK2, its errors in AK3 and AK4, and AK5. A 999 uses IK3, IK4 and IK5
+// instead of the last three.
 func (w *Writer) answer(ic *edi.Interchange, b batch, i int, a *edi.MessageAnswer, refused bool) {
 	ak2 := w.setIdentity(&ic.Messages[i], b)
 	if ak2 == nil {
@@ -34,8 +34,7 @@ func prefix(form string) string {
 	return "AK"
 }
 
-// inside writes what is wrong with segments and elements, and gives the codes of
-// 718 for the set as a whole.
+// inside writes the segment and element errors, and returns the error codes (718) for the transaction set as a whole.
 func (w *Writer) inside(list []*edi.Error, b batch) []Element {
 	const inSegments = "5" // one or more segments are in error
 	var whole []Element
@@ -70,9 +69,9 @@ func (w *Writer) inside(list []*edi.Error, b batch) []Element {
 	return whole
 }
 
-// segmentErrors writes AK3 for each error of one segment as a whole, and for those
-// of its elements one AK3 with their AK4. AK304 holds a single code. It writes nothing
-// if AK3 cannot identify the segment; AK5 still reports that a segment has errors.
+// segmentErrors writes the errors of one segment. AK304 holds a single code, so each segment-level error gets its own
+// AK3; element errors share one AK3 and get an AK4 each. It writes nothing if AK3 cannot identify the segment; AK5
+// still reports that a segment has errors.
 func (w *Writer) segmentErrors(list []*edi.Error, b batch) {
 	id := w.segmentID(list[0].Tag)
 	if id == "" || list[0].Segment > maxSegmentPosition {
@@ -81,7 +80,7 @@ func (w *Writer) segmentErrors(list []*edi.Error, b batch) {
 	var last Element
 	ak3 := func(e *edi.Error, code string) {
 		code = said(segmentCode, code, b.version)
-		if last != nil && last[0][0] == code { // two looks found the same
+		if last != nil && last[0][0] == code { // two checks reported the same error
 			return
 		}
 		last = E(code)
@@ -123,9 +122,8 @@ const (
 	maxElementErrors   = 99      // AK4 segments after one AK3
 )
 
-// position is C030: the element, the component where the element is a composite or
-// is written as one, and the repetition from the second on, which C030 has only
-// where there are repetitions (00402).
+// position returns C030 for e. The component is stated if the element is defined or was sent as a composite. A
+// repetition after the first is stated in versions that support repetition (00402 and later).
 func position(e *edi.Error, b batch) Element {
 	component, repetition := "", ""
 	if e.Component > 1 && e.Component <= maxElementPosition || e.Component == 1 && e.Composite {

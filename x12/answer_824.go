@@ -4,8 +4,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// application reads an 824: OTI for each thing that is judged, and under it TED for
-// each error. It judges content, by its number as well as by ST02.
+// application reads an 824: an OTI for each acknowledged item, followed by a TED for each of its errors. An 824 reports
+// on business content, which it can identify by document number as well as by ST02.
 func (r *answering) application(b *edi.Body) {
 	inError := false // TED was read since OTI
 	for _, s := range b.Segments[1:] {
@@ -54,8 +54,8 @@ func (r *answering) application(b *edi.Body) {
 	}
 }
 
-// oti reads the verdict in OTI01 (110): its first letter says of what, its second what
-// became of it.
+// oti reads an OTI. The first letter of its acknowledgement code (OTI01, element 110) is the level, and the second is
+// the result.
 func (r *answering) oti(s edi.Segment) {
 	r.place = edi.Location{}
 	j := edi.Judgement{Level: edi.LevelDocument, Interchange: r.subject, Reference: trim(s.Get(9, 1)), Action: trim(s.Get(1, 1))}
@@ -85,7 +85,7 @@ func (r *answering) oti(s edi.Segment) {
 			if j.Group != nil {
 				j.Level = edi.LevelGroup
 			}
-		case 'B', 'I': // a batch within a set, an item
+		case 'B', 'I': // a batch within a transaction set, or an item
 		default:
 			j.Acceptance, known = edi.AcceptanceUnknown, false
 		}
@@ -104,10 +104,10 @@ func (r *answering) oti(s edi.Segment) {
 
 var applicationAcceptance = map[byte]edi.Acceptance{
 	'A': edi.Accepted, 'C': edi.AcceptedWithErrors, 'E': edi.AcceptedWithErrors, 'P': edi.PartlyAccepted, 'R': edi.Rejected,
-	'H': edi.AcceptanceReceived, // on hold, in versions behind 005010
+	'H': edi.AcceptanceReceived, // on hold, in versions after 005010
 }
 
-// note adds NTE to the error it follows, or to what is judged.
+// note appends the text of an NTE to the preceding error, or else to the result of the current OTI.
 func (r *answering) note(s edi.Segment, inError bool) {
 	j := r.Last()
 	if j == nil {

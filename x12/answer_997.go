@@ -7,14 +7,14 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// functionalAcceptance reads AK501 (717) and AK901 (715). M, W and X are failures of
-// security: authentication, assurance, decryption.
+// functionalAcceptance maps AK501 (717) and AK901 (715) to results. M, W and X are failures of authentication,
+// assurance and decryption respectively.
 var functionalAcceptance = map[string]edi.Acceptance{
 	"A": edi.Accepted, "E": edi.AcceptedWithErrors, "P": edi.PartlyAccepted, "R": edi.Rejected, "M": edi.Rejected, "W": edi.Rejected, "X": edi.Rejected,
 }
 
-// functional reads a 997 or 999: AK1, for each set AK2 to AK5 with AK3 and AK4 or their
-// IK, and AK9. A set that no AK2 names shares what the group is told (Answer.On).
+// functional reads a 997 or 999: AK1, a loop of AK2 to AK5 for each transaction set (with IK3 to IK5 in a 999), and
+// AK9. A set without an AK2 inherits the result of its group; see edi.Answer.On.
 func (r *answering) functional(b *edi.Body) {
 	guide := r.Answer.Kind == "999"
 	for _, s := range b.Segments[1:] {
@@ -55,7 +55,7 @@ func list(guide bool, plain, implementation string) string {
 	return plain
 }
 
-// context is what CTX says: names, positions and references, as they stand there.
+// context returns the names, positions and references in a CTX, verbatim and separated by spaces.
 func context(s edi.Segment) string {
 	var b strings.Builder
 	for v := range s.Values() {
@@ -70,7 +70,7 @@ func context(s edi.Segment) string {
 	return b.String()
 }
 
-// ak1 begins the answer to a group: GS01, GS06 and, from 005010 on, GS08.
+// ak1 reads the group response header, which repeats GS01, GS06 and, from 005010 on, GS08.
 func (r *answering) ak1(s edi.Segment) {
 	if r.groupAt >= 0 {
 		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "duplicate AK1: a %s can acknowledge only one group", r.Answer.Kind)
@@ -85,7 +85,7 @@ func (r *answering) ak1(s edi.Segment) {
 	r.Judge(edi.Judgement{Level: edi.LevelGroup, Interchange: r.subject, Group: r.group}, s.Location(0, 0))
 }
 
-// ak2 begins the answer to a transaction set: ST01, ST02 and, from 005010 on, ST03.
+// ak2 reads the transaction set response header, which repeats ST01, ST02 and, from 005010 on, ST03.
 func (r *answering) ak2(s edi.Segment) {
 	if r.groupAt < 0 {
 		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "AK2 precedes AK1, so the acknowledged group cannot be identified")
@@ -102,7 +102,7 @@ func (r *answering) ak2(s edi.Segment) {
 	}
 }
 
-// ak3 tells a segment of our set. It has one code, in old versions up to five.
+// ak3 reads an error in a segment of the original transaction set. It has one code, or up to five in old versions.
 func (r *answering) ak3(s edi.Segment, list string) {
 	if !r.open {
 		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so the transaction set it refers to cannot be identified", s.Tag())
@@ -115,7 +115,7 @@ func (r *answering) ak3(s edi.Segment, list string) {
 	r.codes(s, 4, 8, edi.Objection{List: list, Place: r.place, Loop: r.loop})
 }
 
-// codes adds an objection like o for each code in elements from to to.
+// codes records a copy of o for each error code in the elements [from, to] of s.
 func (r *answering) codes(s edi.Segment, from, to int, o edi.Objection) {
 	for e := from; e <= to; e++ {
 		if o.Code = trim(s.Get(e, 1)); o.Code != "" {
@@ -142,7 +142,7 @@ func (r *answering) ak5(s edi.Segment, list string) {
 	}
 }
 
-// acceptance reads a verdict in the first element of s.
+// acceptance interprets action, the acknowledgement code in the first element of s.
 func (r *answering) acceptance(s edi.Segment, action string) edi.Acceptance {
 	known, ok := functionalAcceptance[action]
 	switch {
@@ -159,7 +159,7 @@ func (r *answering) ak9(s edi.Segment) {
 		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "AK9 has no matching AK1")
 		return
 	}
-	if r.groupAt >= len(r.Answer.Judgements) { // there were too many
+	if r.groupAt >= len(r.Answer.Judgements) { // the group's result was dropped at the limit
 		return
 	}
 	r.ended = true
@@ -184,7 +184,7 @@ func (r *answering) counted(s edi.Segment, e int) int {
 	return n
 }
 
-// agree holds AK9 against the sets that were named, each of which it must count.
+// agree checks the code and counts in AK9 against the results of the listed transaction sets.
 func (r *answering) agree(s edi.Segment) {
 	j := &r.Answer.Judgements[r.groupAt]
 	accepted, rejected := 0, 0
@@ -229,8 +229,8 @@ func (r *answering) agree(s edi.Segment) {
 	}
 }
 
-// endAnswered is reached at the end of what is said of a group.
-// QUIRK: AK5 is left out by some where a set has no error; AK9 then decides.
+// endAnswered completes the response to a group, and reports a missing AK5 or AK9.
+// QUIRK: some senders omit AK5 for a set without errors; the result in AK9 then applies.
 func (r *answering) endAnswered(s edi.Segment) {
 	if r.groupAt >= len(r.Answer.Judgements) {
 		return

@@ -4,11 +4,11 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// interchangeAcceptance reads TA104 (I17).
+// interchangeAcceptance maps TA104 (I17) to results.
 var interchangeAcceptance = map[string]edi.Acceptance{"A": edi.Accepted, "E": edi.AcceptedWithErrors, "R": edi.Rejected}
 
-// ta1Answer reads TA1: ISA13, ISA09 and ISA10 of our interchange, what became of it,
-// and why. It speaks of the envelope; what is in it is judged by 997 and 999.
+// ta1Answer reads a TA1: ISA13, ISA09 and ISA10 of the original interchange, the result and the note code. A TA1 covers
+// only the envelope; a 997 or 999 acknowledges the content.
 func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	var a edi.Answering
 	a.Answer = edi.Answer{Kind: "TA1", Message: -1, Location: s.Location(0, 0)}
@@ -39,7 +39,7 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	return &a.Answer
 }
 
-// headed hands out each TA1 that stands between ISA and the first group.
+// headed calls visit for each TA1 between ISA and the first group.
 func (r Reader) headed(p *edi.Payload, ic *edi.Interchange, visit func(edi.Segment) error) error {
 	c, _ := r.charset()
 	lex := edi.NewLexer(ic.Delimiters, c.Decode)
@@ -80,7 +80,7 @@ func (r Reader) headed(p *edi.Payload, ic *edi.Interchange, visit func(edi.Segme
 		if done, err := look(); done || err != nil {
 			return err
 		}
-		if size, _ := lex.Held(next); int64(size) > r.messageLimit() { // Scan has refused it
+		if size, _ := lex.Held(next); int64(size) > r.messageLimit() { // Scan has rejected the interchange
 			return nil
 		}
 		switch {
@@ -100,5 +100,5 @@ func (r Reader) headed(p *edi.Payload, ic *edi.Interchange, visit func(edi.Segme
 	}
 }
 
-// headBlock is how much is looked at in one go: TA1 stand near the start.
+// headBlock is the number of bytes that headed tokenises at a time. It is small because TA1 segments come first.
 const headBlock = 4 << 10

@@ -18,7 +18,7 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 				Text: "the transaction set or envelope that contains the acknowledgement has errors"})
 		}
 	}
-	if carriesTA1(ic) || ic.DroppedErrors > 0 { // the note may be among those
+	if carriesTA1(ic) || ic.DroppedErrors > 0 { // the TA1 note may be among the dropped findings
 		if err := r.headed(p, ic, func(s edi.Segment) error {
 			a := ta1Answer(ic, s)
 			refused(a, edi.Worst(ic.Errors) >= edi.SeverityError)
@@ -49,7 +49,7 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 	})
 }
 
-// answers reports whether transaction sets of type t answer something.
+// answers reports whether transaction set type t is an acknowledgement or application advice.
 func answers(t string) bool { return t == "997" || t == "999" || t == "824" }
 
 // Answer interprets b, the body of transaction set i of ic, as a 997, 999 or 824 of any version. It returns nil for any
@@ -72,28 +72,27 @@ func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	return &r.Answer
 }
 
-// answering is the state while an answer is read.
+// answering is the parser state for one 997, 999 or 824.
 type answering struct {
 	edi.Answering
 	subject *edi.AnsweredInterchange
-	around  edi.Group          // that the answer stands in
-	group   *edi.AnsweredGroup // that the sets being told stand in
-	groupAt int                // its judgement, -1 none
+	around  edi.Group          // the group that contains the acknowledgement
+	group   *edi.AnsweredGroup // the group being acknowledged
+	groupAt int                // its index in Answer.Judgements, or -1
 	ended   bool               // AK9 was read
 	open    bool               // AK2 was read, and no AK5 since
 	types   map[edi.MessageType]*edi.MessageType
-	place   edi.Location // in our set: AK3, TED
+	place   edi.Location // position in the original set, from the last AK3 or TED
 	loop    string
 }
 
-// object adds an objection with the code's meaning.
+// object records an error, adding the description of its code.
 func (r *answering) object(o edi.Objection) {
 	o.Meaning = ErrorText(o.List, o.Code)
 	r.Object(o)
 }
 
-// messageType gives one value for all sets that name the same: ST01 and what tells the
-// version, as Scan reads it.
+// messageType returns the type for an ST01 and a version, which is split as in Scan. Equal types share one value.
 func (r *answering) messageType(set, version string) *edi.MessageType {
 	t := edi.MessageType{Type: set, Release: version}
 	if len(version) > 6 {
@@ -124,7 +123,7 @@ func (r *answering) position(s edi.Segment, e int, place edi.Location) edi.Locat
 	return place
 }
 
-// whole reads a number of up to nine digits; -1 is none.
+// whole parses an unsigned integer of up to nine digits. It returns -1 if s is not one.
 func whole(s string) int {
 	if !edi.Digits(s) || len(s) > 9 {
 		return -1
@@ -136,5 +135,5 @@ func whole(s string) int {
 	return n
 }
 
-// brief cuts what is quoted in a text.
+// brief truncates a value for quoting in a finding.
 func brief(s string) string { return strings.ToValidUTF8(s[:min(len(s), 20)], "") }

@@ -7,15 +7,14 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// binaryHead is as much of a BIN or BDS as its tag and length take.
+// binaryHead is the number of bytes read from a BIN or BDS to find its length element.
 const binaryHead = 64
 
-// binary reads the head of BIN (length, data) or BDS (filter, length, data) at
-// payload offset at, and gives the offsets of its data and of the byte behind
-// them. ok is false where no length can be read, or the payload of that size ends
-// before a terminator could follow: the segment is then read like any other.
+// binary parses the start of a BIN (length, data) or BDS (filter, length, data) at payload offset at, and returns the
+// start and end offsets of its data. ok is false if the length is invalid or leaves no room for a terminator before
+// offset size; the segment is then parsed like any other.
 func binary(head []byte, at int64, d edi.Delimiters, size int64) (data, behind int64, ok bool) {
-	length := 1 // the element
+	length := 1 // position of the length element
 	switch string(head[:min(3, len(head))]) {
 	case "BIN":
 	case "BDS":

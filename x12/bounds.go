@@ -2,15 +2,14 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// bounds finds where the interchange at ic.Offset ends, reading on from offset
-// body behind its ISA, and hashes it.
+// bounds finds the end of the interchange at ic.Offset and hashes it. body is the offset after ISA.
 func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64, wrapped bool) error {
 	f := bounds{Bounds: edi.Bounds{Payload: p, Delimiters: ic.Delimiters, Look: &services, Undigested: r.Undigested}, body: body}
 	for b := range 256 {
 		f.blank[b] = edi.Blank(byte(b)) && byte(b) != ic.Delimiters.Terminator && byte(b) != ic.Delimiters.Element
 	}
 	f.Blank, f.Segment = &f.blank, f.tag
-	if p.Size()-body > MaxMessages*int64(len("ST*~")) { // a smaller payload need not be counted
+	if p.Size()-body > MaxMessages*int64(len("ST*~")) { // a smaller payload cannot exceed MaxMessages
 		f.Look = &servicesAndSets
 	}
 	err := f.FindWrapped(ic, body, r.Tolerance, edi.Wraps{Search: f.wrapped, Coded: coded, InHeader: wrapped})
@@ -18,16 +17,16 @@ func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64, wrapped 
 	return err
 }
 
-// bounds is the state of one search.
+// bounds is the state of a search for the end of an interchange.
 type bounds struct {
 	edi.Bounds
-	blank [256]bool // between segments
-	body  int64     // offset behind ISA
+	blank [256]bool // bytes allowed between segments
+	body  int64     // offset after ISA
 	sets  int
 }
 
-// services begin the segments that may end an interchange, or are none of it, and
-// those that carry binary data.
+// services marks the first bytes of the tags that can end an interchange, start another or introduce binary data.
+// servicesAndSets also covers ST.
 var services, servicesAndSets = func() (service, sets [256]bool) {
 	for b := range 256 {
 		service[b] = b == 'I' || b == 'B' || b == 'U'
@@ -36,8 +35,7 @@ var services, servicesAndSets = func() (service, sets [256]bool) {
 	return service, sets
 }()
 
-// tag judges the segment that starts with b at offset at; start is where the one
-// before ended.
+// tag inspects the segment at offset at, whose first bytes are b. start is the end of the previous segment.
 func (f *bounds) tag(b []byte, start, at int64) error {
 	if start == f.body { // the search may start over
 		f.sets = 0

@@ -6,9 +6,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// characters checks the bytes of segments: those of transaction set i, or of the
-// envelope if i is -1. It costs nothing where the lexer saw no byte that needs a
-// look and no line break stands in the text.
+// characters validates the bytes of segments, which belong to transaction set i, or to the envelope if i is -1. It
+// returns early if they contain no line break and the lexer has seen no control or non-ASCII byte.
 func (s *scan) characters(i int, segments []edi.Segment) {
 	if len(segments) == 0 {
 		return
@@ -18,7 +17,7 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 		return
 	}
 	for _, seg := range segments {
-		if seg.Is("BIN") || seg.Is("BDS") { // what they carry is no text
+		if seg.Is("BIN") || seg.Is("BDS") { // binary data
 			continue
 		}
 		if s.segmentCharacters(i, seg) {
@@ -27,7 +26,7 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 	}
 }
 
-// segmentCharacters checks one segment, and reports whether it refused the text.
+// segmentCharacters validates the bytes of one segment, and reports whether it found an invalid character.
 func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 	raw := seg.Raw()
 	at := func(k int) edi.Location { return seg.LocationIn(k) }
@@ -52,7 +51,7 @@ func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 	return high && s.high(i, raw, at)
 }
 
-// high checks the bytes ≥ 0x80 of a segment, and reports whether they refused it.
+// high validates the bytes ≥ 0x80 of a segment, and reports whether it found an invalid character.
 func (s *scan) high(i int, raw []byte, at func(int) edi.Location) (refused bool) {
 	c := s.charset
 	if c.UTF8 && utf8.Valid(raw) {

@@ -2,11 +2,10 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// charset is what the bytes of an interchange mean. X12 names no character set in
-// its envelope: the basic and extended sets are ASCII, and what stands above it is
-// agreed on. assumed is true where the partner's settings name none that we know:
-// each value is then UTF-8 where it is that, and else Windows-1252.
-// QUIRK: both arrive, from one sender even.
+// charset returns the character set for reading values. X12 does not declare one: the basic and extended sets are
+// ASCII, and anything else is agreed between partners. assumed is true if the settings name no supported character set;
+// each value is then read as UTF-8 if it is valid, and otherwise as Windows-1252.
+// QUIRK: both encodings occur, even from the same sender.
 func (r Reader) charset() (c edi.Charset, assumed bool) {
 	for _, name := range [...]string{r.Charset, r.DefaultCharset} {
 		if c, ok := edi.NamedCharset(name); ok {
@@ -24,13 +23,13 @@ func (r Reader) TextCharset(*edi.Interchange) edi.Charset {
 	return c
 }
 
-// header reads an element of ISA.
+// header decodes an element of ISA.
 func (r Reader) header(b []byte) string {
 	c, _ := r.charset()
 	return c.Decode(b)
 }
 
-// digested is what ContentDigest decodes with: nothing where the text is UTF-8.
+// digested returns the decoder for ContentDigest, or nil if the text is already UTF-8.
 func digested(c edi.Charset) func([]byte) string {
 	if c.UTF8 && c.High == nil {
 		return nil

@@ -111,7 +111,7 @@ var setErrors = map[string]string{ // 718
 	"6": "identifier invalid or missing", "7": "control number invalid or missing", "23": "control number not unique in the group",
 	"8": "unknown authentication key", "9": "unknown encryption key", "10": "security service not available", "11": "unknown security recipient",
 	"12": "encrypted length mismatch", "13": "authentication failed", "15": "unknown security originator", "16": "decrypted text cannot be read",
-	// 18 and 19 from 004050 on; up to 004010 19 is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
+	// 18 and 19 have these meanings from 004050 on. Up to 004010, 19 means that S1S has no matching S1E.
 	"17": "security not supported", "18": "not in this functional group", "19": "implementation guide reference invalid",
 	"20": "S1E has no matching S1S security header", "21": "S2S has no matching S2E security trailer", "22": "S2E has no matching S2S security header",
 	"24": "S3S has no matching S3E security trailer", "25": "S3E has no matching S3S security header", "26": "S4S has no matching S4E security trailer", "27": "S4E has no matching S4S security header",
@@ -124,7 +124,7 @@ var groupErrors = map[string]string{ // 716
 	"10": "unknown authentication key", "11": "unknown encryption key", "12": "security service not available", "13": "unknown security recipient",
 	"14": "unknown security originator", "15": "decrypted text cannot be read", "16": "security not supported", "17": "encrypted length mismatch",
 	"18": "authentication failed",
-	// 19 from 004050 on; up to 004010 it is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
+	// 19 has this meaning from 004050 on. Up to 004010, it means that S1S has no matching S1E.
 	"19": "control number not unique in the interchange", "20": "S1E has no matching S1S security header", "21": "S2S has no matching S2E security trailer", "22": "S2E has no matching S2S security header",
 	"23": "S3S has no matching S3E security trailer", "24": "S3E has no matching S3S security header", "25": "S4S has no matching S4E security trailer", "26": "S4E has no matching S4S security header",
 	"30": "date invalid", "31": "time invalid", "32": "transaction set headers or trailers invalid",

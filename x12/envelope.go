@@ -6,8 +6,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// service handles a segment of the interchange's or a group's envelope, and
-// reports whether it is one.
+// service handles seg if it is an envelope segment, and reports whether it was.
 func (s *scan) service(seg *edi.Segment, tag string) (known bool, err error) {
 	switch tag {
 	case "ISA", "GS", "ST", "SE", "GE", "IEA":
@@ -52,14 +51,13 @@ func (s *scan) service(seg *edi.Segment, tag string) (known bool, err error) {
 	return true, nil
 }
 
-// What ContentDigest leaves out: when the text was prepared, and with which
-// delimiters it is written.
+// Elements excluded from ContentDigest: the date and time of preparation, and the delimiters.
 var (
 	isaOmissions = []edi.Omission{{Element: 9}, {Element: 10}, {Element: 11}, {Element: 16}}
 	gsOmissions  = []edi.Omission{{Element: 4}, {Element: 5}}
 )
 
-// isa reports what Split has let pass. The error is ours: the payload could not be read.
+// isa reports the header faults that Split tolerates. It returns an error only if the payload cannot be read.
 func (s *scan) isa(seg *edi.Segment) error {
 	ic := s.IC
 	if s.Open >= 0 || ic.Segments > 1 {
@@ -70,7 +68,7 @@ func (s *scan) isa(seg *edi.Segment) error {
 	if err != nil {
 		return err
 	}
-	h, _, _, _ := s.reader.anyISA(head) // Split has refused a wrong one
+	h, _, _, _ := s.reader.anyISA(head) // Split has already rejected a malformed ISA
 	at := func(e int) edi.Location {
 		return edi.Location{Offset: ic.Offset + int64(h.at[e]), Segment: 1, Tag: "ISA", Element: e}
 	}
@@ -135,7 +133,7 @@ func (s *scan) isaValues(h *isa, at func(int) edi.Location) {
 	}
 }
 
-// controlVersion reports whether v is an ISA12 that there is, or may yet be.
+// controlVersion reports whether v is an existing or plausible future control version (ISA12).
 func controlVersion(v string) bool {
 	return len(v) == 5 && edi.Digits(v) && v >= "00200" && v <= "00899"
 }
@@ -148,15 +146,14 @@ func clock(v string) bool {
 	return v[:2] < "24" && v[2:4] < "60" && (len(v) < 6 || v[4:6] < "61")
 }
 
-// codeDate is the warning that ISA09 is no date, with ISA09 as its value.
+// codeDate is the code of the warning about an invalid ISA09. The finding's Value holds ISA09.
 const codeDate = "isa-date-invalid"
 
-// codeTA1 is the note that a TA1 stands in the interchange.
+// codeTA1 is the code of the note that the interchange contains a TA1.
 const codeTA1 = "ta1-received"
 
-// services reads what may stand between ISA and the first GS: acknowledgements of
-// our interchanges (TA1), requests to a network (ISB, ISE, before 00402), and the
-// syntax extension (ISX, from 00704 on).
+// services handles the segments allowed between ISA and the first GS: interchange acknowledgements (TA1), network
+// service requests (ISB and ISE, before 00402) and the syntax extension (ISX, from 00704 on).
 func (s *scan) services(seg *edi.Segment, tag string) {
 	switch tag {
 	case "TA1":
@@ -188,7 +185,7 @@ func (s *scan) iea(seg *edi.Segment) {
 	if n == 0 && s.answers == 0 {
 		report(edi.SeverityError, "interchange-empty", "024", 0, "the interchange contains neither a group nor a TA1")
 	}
-	// QUIRK: an interchange of TA1 alone has no group, and some count the TA1.
+	// QUIRK: in an interchange that contains only a TA1, some senders count it as a group.
 	if n == 0 && s.answers > 0 && trim(seg.Get(1, 1)) == "1" {
 		report(edi.SeverityNote, "iea-count-mismatch", "", 1, "the group count (IEA01) includes the TA1, which is not a group")
 	} else {

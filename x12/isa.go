@@ -11,25 +11,24 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// X12.5: ISA has 16 elements of fixed width, so its separators stand in fixed
-// places, and it is 106 bytes long with its terminator.
+// isaLength is the size of ISA in bytes, including the terminator. Its 16 elements have fixed widths (X12.5), so its
+// separators are at fixed positions.
 const isaLength = 106
 
 var isaWidths = [17]int{3, 2, 10, 2, 10, 2, 15, 2, 15, 6, 4, 1, 5, 9, 1, 1, 1}
 
-// isa is what stands in an ISA, as sent.
+// isa holds the raw elements of an ISA segment.
 type isa struct {
-	element [17][]byte // 1 to 16, padding and all; 0 is the tag
-	at      [17]int    // where each starts, in bytes from ISA
-	length  int        // behind the terminator
-	fixed   bool       // every separator is in its place
-	blank   bool       // blanks stand between ISA16 and the terminator
+	element [17][]byte // ISA01 to ISA16, including padding; index 0 is unused
+	at      [17]int    // offset of each element from the start of ISA
+	length  int        // in bytes, including the terminator
+	fixed   bool       // every separator is at its standard position
+	blank   bool       // there are spaces between ISA16 and the terminator
 	decode  func([]byte) string
 }
 
-// readISA reads ISA at the start of b and with it the delimiters. fault says why
-// the text cannot be cut into segments, with its I18 code and the element at
-// fault.
+// readISA parses the ISA at the start of b and derives the delimiters. A fault means that the text cannot be split into
+// segments; it has the I18 code and the offending element.
 func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	h.decode = r.header
 	refuse := func(standard string, element int, text string, args ...any) *edi.Error {
@@ -51,7 +50,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	d.Component = b[behind]
 	h.element[16], h.at[16] = b[behind:behind+1], behind
 	rest := b[behind+1:]
-	for len(rest) > 1 && rest[0] == ' ' { // QUIRK: a blank before the terminator
+	for len(rest) > 1 && rest[0] == ' ' { // QUIRK: some senders put a space before the terminator
 		rest, h.blank = rest[1:], true
 	}
 	if len(rest) == 0 {
@@ -75,8 +74,8 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	return h, d, nil
 }
 
-// cut finds the elements: by position, or where the separators are not in their
-// places by counting them. It gives the offset of ISA16, or -1.
+// cut splits ISA into elements by position or, if the widths are wrong, at its separators. It returns the offset of
+// ISA16, or -1 if there are too few elements.
 func (h *isa) cut(b []byte) (behind int) {
 	h.fixed = len(b) >= isaLength-1
 	at := 3
@@ -102,16 +101,16 @@ func (h *isa) cut(b []byte) (behind int) {
 	return h.at[16]
 }
 
-// multibyte reports whether b starts with a character of several bytes in UTF-8.
-// A terminator of one byte ≥ 0x80 is none, because a letter follows it.
+// multibyte reports whether b starts with a multibyte UTF-8 character. A single-byte terminator ≥ 0x80 does not match,
+// because a letter follows it.
 func multibyte(b []byte) bool {
 	r, n := utf8.DecodeRune(b)
 	return n > 1 && r != utf8.RuneError
 }
 
-// componentMissing reports whether ISA ended with what was taken for ISA16: the
-// terminator found is a line end, and the segment before the next one ends with
-// that character too, which no segment does.
+// componentMissing reports whether ISA16 is missing, so that the terminator was mistaken for it. In that case the
+// apparent terminator is a line break, and the next line also ends with the apparent component separator, which no
+// valid segment does.
 func componentMissing(rest []byte, d edi.Delimiters) bool {
 	if d.Terminator != '\r' && d.Terminator != '\n' {
 		return false
@@ -125,9 +124,9 @@ func componentMissing(rest []byte, d edi.Delimiters) bool {
 	return len(line) > 0 && line[len(line)-1] == d.Component
 }
 
-// repetition is the repetition separator, 0 where there is none: ISA11 is one
-// from control version 00402 on, before that it names the standard.
-// QUIRK: some go on sending U, which is in the data, under later versions.
+// repetition returns the repetition separator (ISA11), or 0 if there is none. Before control version 00402, ISA11 is
+// the standards identifier instead.
+// QUIRK: some senders still put U there in later versions. A letter occurs in data, so it is ignored.
 func repetition(isa11, isa12 []byte, d edi.Delimiters) byte {
 	if len(isa11) != 1 || len(isa12) != 5 || string(isa12) < "00402" {
 		return 0
@@ -140,11 +139,11 @@ func repetition(isa11, isa12 []byte, d edi.Delimiters) byte {
 	}
 }
 
-// value gives element e without its padding.
+// value returns element e without its padding.
 func (h *isa) value(e int) string { return trim(h.decode(h.element[e])) }
 
-// fill sets ic from ISA. The error says that no natural key can be made of it and
-// no TA1 be written; smaller faults are Scan's to report.
+// fill sets the header fields of ic. An error means that neither an interchange key nor a TA1 can be derived from the
+// ISA. Scan reports less serious faults.
 func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 	ic.SyntaxVersion = h.value(12)
 	ic.Sender = edi.Party{Qualifier: h.value(5), ID: h.value(6)}
@@ -171,7 +170,7 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 			return refuse(m.element, "isa-incomplete", m.standard, "ISA lacks "+m.what+", so the interchange cannot be identified or acknowledged")
 		}
 	}
-	for _, copied := range [...]struct { // into answers
+	for _, copied := range [...]struct { // elements that acknowledgements repeat
 		element  int
 		standard string
 	}{{5, "005"}, {6, "006"}, {7, "007"}, {8, "008"}, {13, "018"}} {
@@ -180,7 +179,7 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 			return refuse(e, "isa-malformed", copied.standard, fmt.Sprintf("ISA%02d has %d characters; the maximum is %d", e, n, isaWidths[e]))
 		}
 	}
-	for e := 1; e < 16; e++ { // what it says goes into keys, answers and the database
+	for e := 1; e < 16; e++ { // these values are copied into keys, acknowledgements and the database
 		if e != 11 && strings.ContainsFunc(h.value(e), unicode.IsControl) {
 			return refuse(e, "isa-malformed", "022", fmt.Sprintf("ISA%02d contains a control character", e))
 		}
@@ -188,9 +187,8 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 	return nil
 }
 
-// controlNumber gives ISA13 as nine digits. What is no number stays as it is, for
-// Scan to refuse.
-// QUIRK: some cut its leading zeros.
+// controlNumber pads ISA13 to nine digits. A non-numeric value is left for Scan to reject.
+// QUIRK: some senders omit the leading zeros.
 func controlNumber(v string) string {
 	v = strings.TrimLeft(v, " ")
 	if edi.Digits(v) && len(v) < 9 {
@@ -199,8 +197,8 @@ func controlNumber(v string) string {
 	return v
 }
 
-// date gives ISA09 or GS04, YYMMDD or CCYYMMDD, as CCYYMMDD, "" where it is no
-// date. ISA09 has no century: 70 to 99 is the twentieth.
+// date converts ISA09 or GS04 (YYMMDD or CCYYMMDD) to CCYYMMDD, or returns "" if it is invalid. Two-digit years are
+// read as 1970 to 2069.
 func date(v string) string {
 	if len(v) == 6 {
 		if v >= "70" {
@@ -218,6 +216,6 @@ func date(v string) string {
 	return v
 }
 
-// trim takes off padding on the right.
-// QUIRK: some pad with no-break spaces.
+// trim removes trailing padding.
+// QUIRK: some senders pad with no-break spaces.
 func trim(s string) string { return strings.TrimRight(s, " \u00A0") }

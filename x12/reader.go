@@ -19,7 +19,7 @@ type Reader struct {
 	Check func(ic *edi.Interchange, i int, b *edi.Body) []*edi.Error
 
 	maxMessage int64 // bytes; 0 means MaxMessage
-	chunk      int   // bytes read from a spool at a time; 0 means the window's own
+	chunk      int   // bytes read from a spool at a time; 0 selects the default
 }
 
 // Size limits. Each transaction set is held in memory as a whole.

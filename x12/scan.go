@@ -20,7 +20,7 @@ func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *e
 	return s.Read(ic.Offset, s.segments, s.finish)
 }
 
-// pass makes ready to read ic.
+// pass prepares a scan of ic.
 func (r Reader) pass(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) *scan {
 	s := &scan{reader: r, Pass: edi.Pass{Payload: p, Tolerance: r.Tolerance, Limit: r.messageLimit(), Chunk: r.chunk, Undigested: r.Undigested, Check: r.Check, Visit: visit}}
 	s.charset, s.assumed = r.charset()
@@ -29,7 +29,7 @@ func (r Reader) pass(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *e
 	return s
 }
 
-// dialect is how X12.5 and TA1 name and code what may be wrong with any text.
+// dialect holds the X12.5 terms, limits and TA1 note codes for the syntax-independent checks of edi.Pass.
 var dialect = &edi.Dialect{
 	Syntax: "x12", Message: "transaction set", MaxSegments: MaxSegments, MaxMessages: MaxMessages, MaxHeader: MaxHeader, ShortTags: true,
 	TooLarge: "024", TooMany: "024", LongValue: "024", Stray: "022",
@@ -40,17 +40,17 @@ type scan struct {
 	edi.Pass
 	reader  Reader
 	charset edi.Charset
-	assumed bool // no setting names it
+	assumed bool // no character set is configured
 
-	answers int                         // TA1 that stand in the interchange
+	answers int                         // number of TA1 segments
 	orphans bool                        // in a run of segments outside transaction sets
 	opaque  int64                       // payload offset of the last BIN or BDS that was read by its length
 	types   map[string]*edi.MessageType // by ST01, ST03 and GS08
-	kind    kind                        // of the set before
+	kind    kind                        // type of the previous transaction set
 }
 
-// segments looks at what the lexer has completed, up to a segment that carries bytes
-// which it took for delimiters: it has to read on before anything else.
+// segments processes the complete segments that the lexer has produced. It returns early at a binary segment, which the
+// lexer must tokenise again because it may have mistaken data for delimiters.
 func (s *scan) segments() error {
 	for s.Next < len(s.Lex.Segments) && !s.Stopped {
 		if s.Open >= 0 && s.Ordinary() {
@@ -76,11 +76,11 @@ func (s *scan) segments() error {
 
 func capital(b byte) bool { return b-'A' <= 25 || b-'0' <= 9 }
 
-// binary makes sure that BIN or BDS was cut by its length, and reports whether it
-// has to be cut anew. A length that no terminator follows is not believed.
+// binary marks the data of a BIN or BDS as opaque, and reports whether the segment must be tokenised again. The
+// declared length is trusted only if a terminator follows the data.
 func (s *scan) binary(seg *edi.Segment) (again bool, err error) {
 	at := seg.Offset()
-	if at == s.opaque && at > 0 || s.Breaks != nil { // what a wrapped text carries has lost its length
+	if at == s.opaque && at > 0 || s.Breaks != nil { // removing line wraps invalidates the declared length
 		return false, nil
 	}
 	head, err := s.Payload.Slice(at, min(binaryHead, s.Payload.Size()-at))
@@ -103,7 +103,7 @@ func (s *scan) binary(seg *edi.Segment) (again bool, err error) {
 	return true, nil
 }
 
-// segment looks at a service segment, or at one in the wrong place or form.
+// segment handles a service segment, or a segment that is misplaced or malformed.
 func (s *scan) segment(seg *edi.Segment) error {
 	tag := seg.RawTag()
 	if known, err := s.service(seg, string(tag)); known || err != nil {
@@ -124,7 +124,7 @@ func (s *scan) segment(seg *edi.Segment) error {
 	return nil
 }
 
-// binaryLength reports a BIN or BDS whose length could not be believed.
+// binaryLength reports a BIN or BDS whose declared length does not match its data.
 func (s *scan) binaryLength(seg *edi.Segment) {
 	e := 1
 	if seg.Is("BDS") {
@@ -134,7 +134,7 @@ func (s *scan) binaryLength(seg *edi.Segment) {
 		"%s declares a data length of %q, but no segment terminator follows that many bytes", seg.Tag(), edi.Clip(seg.RawElement(e)))
 }
 
-// orphan reports a segment outside transaction sets, the first of a run.
+// orphan handles a segment outside any transaction set. Only the first of a consecutive run is reported.
 func (s *scan) orphan(seg *edi.Segment) {
 	if !s.orphans {
 		const text = "segment %s is outside any transaction set: ST is missing, or SE is misplaced"
@@ -148,7 +148,7 @@ func (s *scan) orphan(seg *edi.Segment) {
 	s.characters(-1, s.Lex.Segments[s.Next:s.Next+1])
 }
 
-// finish reads what stands behind the last terminator, and says what is missing.
+// finish processes the text after the last segment terminator, and reports missing trailers.
 func (s *scan) finish() error {
 	open, _ := s.Lex.End()
 	if err := s.segments(); err != nil || s.Stopped {

@@ -37,7 +37,7 @@ func (s *scan) st(seg *edi.Segment) {
 	}
 }
 
-// functional notes a transaction set in a group of another kind.
+// functional warns if the type of transaction set i does not match its group's functional identifier (GS01).
 func (s *scan) functional(i int, seg *edi.Segment) {
 	group, t := s.IC.Groups[s.Group].FunctionalID, s.IC.Messages[i].Type.Type
 	if want, ok := functionalIDs[t]; ok && want != group {
@@ -46,7 +46,7 @@ func (s *scan) functional(i int, seg *edi.Segment) {
 	}
 }
 
-// functionalIDs are the GS01 of the transaction sets that are met most here.
+// functionalIDs maps the most common transaction set types to their GS01.
 var functionalIDs = map[string]string{
 	"810": "IN", "856": "SH", "850": "PO", "855": "PR", "860": "PC", "820": "RA", "846": "IB", "830": "PS", "862": "SS",
 	"997": "FA", "999": "FA", "824": "AG", "861": "RC", "867": "PT", "832": "SC", "940": "OW", "945": "SW", "204": "SM", "214": "QM", "210": "IM",
@@ -62,15 +62,15 @@ var uncheckedFunctionalIDs = map[string]string{
 	"875": "OG", "880": "GP", "943": "AR", "944": "RE", "947": "AW", "990": "GF",
 }
 
-// kind is what the last ST said and meant.
+// kind caches the message type of the most recent ST.
 type kind struct {
 	group          int
 	id, convention string // ST01 and ST03 as sent
 	of             *edi.MessageType
 }
 
-// messageType gives ST01, ST03 and GS08 as one value for all sets that name the
-// same: release 005010 and association code X222A1 of 005010X222A1.
+// messageType returns the type given by ST01, ST03 and GS08; sets of the same type share one value. A version such as
+// 005010X222A1 is split into the release 005010 and the association code X222A1.
 func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 	if k := &s.kind; k.of != nil && k.group == s.Group && string(seg.RawElement(1)) == k.id && string(seg.RawElement(3)) == k.convention {
 		return k.of
@@ -94,7 +94,7 @@ func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 	if len(version) > 6 {
 		t.Release, t.AssociationCode = version[:6], version[6:]
 	}
-	if convention != "" { // ST03 is the one that counts where both are sent
+	if convention != "" { // ST03 takes precedence over GS08
 		t.AssociationCode = convention
 		if len(convention) > 6 && convention[:6] == t.Release {
 			t.AssociationCode = convention[6:]
@@ -128,7 +128,7 @@ func (s *scan) se(seg *edi.Segment) error {
 	return s.Deliver(i, body)
 }
 
-// endMessage ends a transaction set in which another header or trailer turned up.
+// endMessage closes a transaction set that is still open when seg, another header or trailer, is reached.
 func (s *scan) endMessage(seg *edi.Segment) {
 	if s.Open >= 0 {
 		seg.Number = int32(s.IC.Segments)
@@ -136,7 +136,7 @@ func (s *scan) endMessage(seg *edi.Segment) {
 	}
 }
 
-// seMissing ends the open transaction set, whose last segment stands before at.
+// seMissing closes the open transaction set, which ends before at, and reports its missing SE.
 func (s *scan) seMissing(at edi.Location) {
 	segments := s.Lex.Segments[s.Open:s.Next]
 	s.Measure(segments)
@@ -148,10 +148,10 @@ func (s *scan) seMissing(at edi.Location) {
 	s.CutMessage()
 }
 
-// reporting is how count and controlNumbers say what is wrong with element e.
+// reporting is the callback with which count and controlNumbers report a finding in element e.
 type reporting func(severity edi.Severity, code, standard string, e int, text string, args ...any)
 
-// count compares a control count with what was counted. Leading zeros are fine.
+// count checks a control count against the actual count. Leading zeros are allowed unless RefuseLeadingZeros is set.
 func (s *scan) count(seg *edi.Segment, e, counted int, code, standard, name, what, where string, report reporting) {
 	text := trim(seg.Get(e, 1))
 	switch n, err := strconv.ParseInt(text, 10, 64); {
@@ -169,7 +169,7 @@ func (s *scan) count(seg *edi.Segment, e, counted int, code, standard, name, wha
 }
 
 // controlNumbers compares a trailer's control number with its header's.
-// QUIRK: trailers without the header's leading zeros are common, and clear.
+// QUIRK: trailers often omit the header's leading zeros. That is unambiguous, so it is only a warning.
 func controlNumbers(seg *edi.Segment, e int, header, code, standard, name, headerName string, report reporting) {
 	text := trim(seg.Get(e, 1))
 	switch {
@@ -183,7 +183,7 @@ func controlNumbers(seg *edi.Segment, e int, header, code, standard, name, heade
 	}
 }
 
-// number reads digits; what is longer than 18 of them is no number of ours.
+// number converts a string of digits to an int. It ignores digits after the 18th, to avoid overflow.
 func number(s string) int {
 	n := 0
 	for i := 0; i < len(s) && i < 18; i++ {

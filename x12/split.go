@@ -25,7 +25,7 @@ func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	}
 	ic := &edi.Interchange{Syntax: "x12", Offset: at}
 	body, fault := r.envelope(ic, head)
-	if fault != nil && ic.Delimiters.Terminator == 0 { // it cannot be cut into segments
+	if fault != nil && ic.Delimiters.Terminator == 0 { // the delimiters are unknown
 		return ic, edi.SkipText(p, ic, fault, headers)
 	}
 	if err := r.bounds(p, ic, body, bytes.ContainsAny(head[:body-at], "\r\n")); err != nil {
@@ -37,7 +37,7 @@ func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	return ic, nil
 }
 
-// envelope reads ISA off head and gives the offset behind it.
+// envelope parses ISA from head and returns the offset after it.
 func (r Reader) envelope(ic *edi.Interchange, head []byte) (behind int64, fault *edi.Error) {
 	refuse := func(code, tag, text string) *edi.Error {
 		return &edi.Error{Code: code, Severity: edi.SeverityError, Text: text,
@@ -59,13 +59,12 @@ func (r Reader) envelope(ic *edi.Interchange, head []byte) (behind int64, fault 
 	return ic.Offset + int64(length), h.fill(ic)
 }
 
-// headers are those of either syntax that start a line or follow what ends a segment.
+// headers matches an X12 or EDIFACT header at the start of a line or after a possible segment terminator.
 var headers = edi.Headers{Names: "UNA, UNB or ISA", Behind: endsSegment, Starts: starts}
 
 func endsSegment(b byte) bool { return !edi.Alphanumeric(b) && b != ' ' && b != '-' && b != '*' }
 
-// starts reports whether b begins with the header of an interchange: an ISA with
-// its separators in place, or EDIFACT's.
+// starts reports whether b begins with an interchange header: an ISA with correctly placed separators, UNA or UNB.
 func starts(b []byte) bool {
 	if len(b) < isaHead {
 		return false

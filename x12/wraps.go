@@ -38,8 +38,8 @@ func coded(tag []byte, element int) bool {
 	return false
 }
 
-// cutBeforeTerminator reports whether b, which begins with what was taken for the
-// terminator, is a line end with the terminator behind it: no segment begins so.
+// cutBeforeTerminator reports whether a line wrap separates ISA16 from the real terminator. b starts at the apparent
+// terminator, which in that case is a line break followed by a byte that cannot start a segment.
 func cutBeforeTerminator(b []byte) bool {
 	n := 0
 	for n < len(b) && (b[n] == '\r' || b[n] == '\n') {
@@ -55,8 +55,8 @@ const firstChunk, wrapsChunk = 4 << 10, 64 << 10
 func (f *bounds) wrapped(body int64) error {
 	f.sets = 0
 	d, p := f.Delimiters, f.Payload
-	var head []byte // of the segment
-	start := body   // of it, with what stands before it
+	var head []byte // the first bytes of the segment
+	start := body   // offset of the segment, including leading white space
 	for at, size := body, int64(firstChunk); at < p.Size() && !f.Found; size = min(2*size, wrapsChunk) {
 		b, err := p.Slice(at, min(size, p.Size()-at))
 		if err != nil {
@@ -85,5 +85,5 @@ func (f *bounds) wrapped(body int64) error {
 	return nil
 }
 
-// isaHead is as much of an ISA as tells it from text.
+// isaHead is the number of bytes needed to recognise an ISA segment.
 const isaHead = 18

@@ -25,12 +25,12 @@ type Writer struct {
 	envelope Envelope
 	special  [utf8.RuneSelf]bool
 	out      []byte
-	err      error // the first that there was
+	err      error // the first error
 
 	set      string // ST02 of the open transaction set
-	segments int    // in it, ST counted
+	segments int    // in the open transaction set, including ST
 	group    string // GS06 of the open group
-	sets     int    // in it
+	sets     int    // in the open group
 	groups   int
 }
 
@@ -86,7 +86,7 @@ func (w *Writer) isa() error {
 		if pad < 0 {
 			return fmt.Errorf("%q is too long for ISA%02d, which is limited to %d characters", v, i, isaWidths[i])
 		}
-		pad = max(0, isaWidths[i]-len(v)) // in bytes: by them its separators are looked for
+		pad = max(0, isaWidths[i]-len(v)) // pad in bytes, because readers locate the separators by byte offset
 		if i == 11 {
 			w.out = append(w.out, v...)
 		} else {
@@ -160,7 +160,7 @@ func trimComponents(c []string) []string {
 	return c
 }
 
-// value appends v, delimiters and control characters in it as blanks.
+// value appends v, replacing delimiters and control characters with spaces.
 func (w *Writer) value(v string) {
 	for _, r := range v {
 		if r < utf8.RuneSelf && w.special[r] || unicode.IsControl(r) {
@@ -210,5 +210,5 @@ func (w *Writer) Close() ([]byte, error) {
 	return w.out, w.err
 }
 
-// errNoReference: an acknowledgement is an interchange and needs a control number.
+// errNoReference reports a missing or non-numeric control number for the acknowledgement's own interchange.
 var errNoReference = errors.New("an acknowledgement requires its own control number")
