@@ -15,149 +15,19 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/projection/inventory"
 )
 
 // owners maps each table to the only package whose SQL may name it.
-var owners = map[string]string{
-	"inbox":                      "dedup",
-	"variant":                    "dedup",
-	"message_state":              "dedup",
-	"document_decision":          "dedup",
-	"document_key":               "dedup",
-	"document_lock":              "dedup",
-	"drift_alert":                "dedup",
-	"drift_copy":                 "dedup",
-	"job":                        "dedup",
-	"legal_hold":                 "dedup",
-	"job_set_aside":              "internal/projection",
-	"archive":                    "internal/projection/archive",
-	"archive_chunk":              "internal/projection/archive",
-	"archive_cursor":             "internal/projection/archive",
-	"archive_pack":               "internal/projection/archive",
-	"purge":                      "purge",
-	"purge_run":                  "purge",
-	"purge_step":                 "purge",
-	"purge_settled":              "purge",
-	"retention_overdue":          "internal/projection/inventory",
-	"key_import":                 "dedup",
-	"delivery":                   "journal",
-	"payload":                    "journal",
-	"evidence":                   "journal",
-	"acknowledgement":            "journal",
-	"control_number":             "journal",
-	"outbound_message":           "internal/outbound",
-	"outbound_chunk":             "internal/outbound",
-	"outbound_document":          "internal/outbound",
-	"outbound_submission":        "internal/outbound",
-	"outbound_reference":         "internal/outbound",
-	"outbound_forgotten":         "internal/outbound",
-	"outbound_forgotten_number":  "internal/outbound",
-	"outbound_entry":             "internal/outbound",
-	"outbox":                     "outbox",
-	"effect":                     "outbox",
-	"effect_attempt":             "outbox",
-	"effect_pause":               "outbox",
-	"expiry_told":                "outbox",
-	"outgoing":                   "outbox",
-	"restore_marker":             "outbox",
-	"functional_acknowledgement": "outbox",
-	"functional_answer":          "outbox",
-	"subscription":               "outbox",
-	"subscription_stream":        "outbox",
-	"subscription_event":         "outbox",
-	"subscription_attempt":       "outbox",
-	"source":                     "internal/inbound/source/store",
-	"source_gap":                 "internal/inbound/source/store",
-	"source_record":              "internal/inbound/source/store",
-	"source_status":              "internal/inbound/source/store",
-	"connection_secret":          "partners/keys",
-	"database_identity":          "node",
-	"node":                       "node",
-	"recovery_content":           "internal/server/recovery",
-	"recovery_decision":          "internal/server/recovery",
-	"recovery_message":           "internal/server/recovery",
-	"recovery_replay":            "internal/server/recovery",
-	"recovery_delivery":          "internal/server/recovery",
-	"payment_lost":               "internal/payables/payment",
-	"node_return":                "node",
-	"habit":                      "habits",
-	"habit_outage":               "habits",
-	"habit_pass":                 "habits",
-	"habit_series":               "habits",
-	"sequence_gap":               "habits",
-	"erp_mapping":                "internal/payables/complete",
-	"erp_mapping_set":            "internal/payables/complete",
-	"held_message":               "internal/inbound/held",
-	"conversion":                 "internal/projection/conversion",
-	"invoice_unposted":           "internal/payables/invoices",
-	"supplier":                   "internal/payables/suppliers",
-	"supplier_register":          "internal/payables/suppliers",
-	"supplier_response":          "internal/payables/respond",
-	"match_change":               "internal/payables/matching",
-	"service_health":             "internal/platform/health",
-	"books":                      "internal/payables/books",
-	"books_key":                  "internal/payables/books",
-	"books_record":               "internal/payables/books",
-	"books_load":                 "internal/payables/books",
-	"books_watch":                "internal/payables/books",
-	"erp_reconcile":              "internal/payables/erp",
-	"erp_advice":                 "internal/payables/erp",
-	"erp_advice_cursor":          "internal/payables/erp",
-	"erp_destination":            "internal/payables/erp",
-	"erp_dispatch":               "internal/payables/erp",
-	"erp_handover":               "internal/payables/erp",
-	"outbound_restore":           "internal/outbound",
-	"payment":                    "internal/payables/payment",
-	"payment_bill":               "internal/payables/payment",
-	"payment_bill_alias":         "internal/payables/payment",
-	"payment_bill_backlog":       "internal/payables/payment",
-	"payment_bill_key":           "internal/payables/payment",
-	"payment_cursor":             "internal/payables/payment",
-	"payment_horizon":            "internal/payables/payment",
-	"payment_purged":             "internal/payables/payment",
-	"payment_start":              "internal/payables/payment",
-	"payment_standing_release":   "internal/payables/payment",
-	"payment_trust":              "internal/payables/payment",
-	"match_cursor":               "internal/payables/matching",
-	"match_document":             "internal/payables/matching",
-	"match_link":                 "internal/payables/matching",
-	"match_purged":               "internal/payables/matching",
-	"match_reference":            "internal/payables/matching",
-	"report_count":               "internal/projection/reporting",
-	"report_cursor":              "internal/projection/reporting",
-	"report_invoice":             "internal/projection/reporting",
-	"report_recount":             "internal/projection/reporting",
-	"document":                   "documents",
-	"document_line":              "documents",
-	"document_line_pack":         "documents",
-	"document_line_row":          "documents",
-	"document_search":            "documents",
-	"document_search_cursor":     "documents",
-	"document_seller":            "documents",
-	"document_seller_cursor":     "documents",
-	"supplier_account":           "documents",
-	"supplier_account_use":       "documents",
-	"document_shipment":          "documents",
-	"document_package":           "documents",
-	"partner":                    "partners",
-	"partner_payment_checks":     "internal/platform/paymentchecks",
-	"partner_identifier":         "partners",
-	"partner_revision":           "partners",
-	"partner_token":              "partners",
-	"organisation":               "partners",
-	"organisation_revision":      "partners",
-	"configuration":              "partners",
-	"private_key":                "partners/keys",
-	"private_key_certificate":    "partners/keys",
-	"account":                    "accounts",
-	"account_authorization":      "accounts",
-	"account_identity":           "accounts",
-	"account_link":               "accounts",
-	"account_session":            "accounts",
-	"api_token":                  "accounts",
-	"queue_assignment":           "accounts",
-	"audit_entry":                "accounts",
-}
+var owners = func() map[string]string {
+	// The view document_line joins document_line_pack and document_line_row.
+	owners := map[string]string{"document_line": "documents"}
+	for _, rule := range inventory.Catalogue {
+		owners[rule.Table] = rule.Owner
+	}
+	return owners
+}()
 
 // readers lists the tables of other packages that a package may select from. An invoice's status spans every stage, and
 // one statement has to read them, so that they are consistent.
@@ -202,27 +72,15 @@ func TestOnlyTheOwnerUsesATable(t *testing.T) {
 	}
 }
 
+// Package inventory checks that its catalogue has every table.
 func TestEveryTableHasAnOwner(t *testing.T) {
-	files, err := filepath.Glob("migrations/0*.sql")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("migrations: %v, %v", files, err)
-	}
-	created := regexp.MustCompile(`(?mi)^\s*(?:create\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?|` +
-		`alter\s+table\s+\w+\s+rename\s+to\s+)(\w+)(\s+partition\s+of)?`)
-	found := map[string]bool{}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
+	for _, rule := range inventory.Catalogue {
+		if _, err := os.Stat(rule.Owner); err != nil {
+			t.Errorf("the owner of table %s is not a package: %v", rule.Table, err)
 		}
-		for _, m := range created.FindAllStringSubmatch(string(text), -1) {
-			if m[2] == "" { // a partition has the owner of its table
-				found[m[1]] = true
-			}
+		if rule.Owner != owners[rule.Table] {
+			t.Errorf("table %s has two owners, %s and %s", rule.Table, rule.Owner, owners[rule.Table])
 		}
-	}
-	if diff := cmp.Diff(slices.Sorted(maps.Keys(owners)), slices.Sorted(maps.Keys(found))); diff != "" {
-		t.Errorf("owners in tables_test.go, and the tables of the migrations (-owned +created):\n%s", diff)
 	}
 }
 

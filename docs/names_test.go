@@ -37,7 +37,6 @@ func sourceMatches(t *testing.T, glob, pattern string) (names []string) {
 func TestListsAreComplete(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, glob, pattern, page string }{
-		{"tables", "migrations/*.sql", `(?m)^create table (\w+) \(`, "docs/architecture/overview.md"},
 		{"HTTP reasons", "httpin/*.go", `reason: +"([a-z-]+)"`, "docs/reference/metrics.md"},
 		{"AS2 reasons", "as2/*.go", `reason: +"([a-z0-9-]+)"`, "docs/reference/metrics.md"},
 		{"AS2 errors", "as2/fault.go", `(?m)^\t[a-zA-Z]+ += "([a-z-]+)"$`, "docs/reference/metrics.md"},

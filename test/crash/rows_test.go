@@ -12,56 +12,36 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/projection/inventory"
 )
 
-// configured are the tables that a delivery's transaction does not write. Control numbers are leased in blocks outside
-// the transaction, and gaps are legal. Background jobs fill the seller index, the report and the payment
-// statuses.
-var configured = []string{
-	"archive", "archive_chunk", "archive_cursor", "archive_pack",
-	"account_authorization", "account_identity", "connection_secret", "document_seller", "document_seller_cursor",
-	"payment_bill", "payment_bill_alias", "payment_bill_backlog", "payment_bill_key", "payment_horizon", "payment_purged", "match_purged",
-	"document_search", "document_search_cursor", "invoice_unposted", "held_message", "conversion", "queue_assignment",
-	"payment_lost", "payment_standing_release",
-	"recovery_decision", "recovery_content", "recovery_message", "recovery_delivery", "recovery_replay",
-	"payment", "payment_cursor", "payment_start", "payment_trust", "supplier", "supplier_register", "supplier_response",
-	"erp_destination", "erp_dispatch", "erp_handover", "outbound_restore", "restore_marker",
-	"erp_advice", "erp_advice_cursor", "erp_mapping", "erp_mapping_set", "service_health",
-	"books", "books_key", "books_load", "books_record", "books_watch", "erp_reconcile",
-	"report_count", "report_cursor", "report_invoice", "report_recount",
-	"account", "account_link", "account_session", "api_token", "configuration", "control_number", "database_identity", "goose_db_version", "habit", "habit_outage", "habit_pass", "habit_series", "key_import", "node", "node_return", "organisation", "organisation_revision", "outgoing",
-	"partner", "partner_identifier", "partner_revision", "partner_token", "private_key", "private_key_certificate", "purge", "purge_run", "purge_step", "source", "source_gap", "source_record", "source_status", "subscription",
+// writtenApart reports whether a partner may have rows in a table without a committed delivery, because they are
+// configuration or the work of a background job. Control numbers are leased in blocks outside the transaction.
+func writtenApart(rule inventory.Rule) bool {
+	owners := []string{"partners", "purge", "habits", "internal/inbound/held", "internal/payables/", "internal/projection/", "internal/server/"}
+	return slices.ContainsFunc(owners, func(owner string) bool { return strings.HasPrefix(rule.Owner, owner) }) ||
+		slices.Contains([]string{"control_number", "document_search", "document_seller"}, rule.Table)
 }
 
-// tables lists all others, from the catalogue, so that a new one is not missed.
+// tables lists the other tables that have a partner_id. It asks the database, so that a new one is not missed.
 func tables(t testing.TB, pool *pgxpool.Pool) []string {
 	t.Helper()
 	rows, err := pool.Query(context.Background(), `
-		select c.relname::text, exists (
-			select from pg_attribute a where a.attrelid = c.oid and a.attname = 'partner_id' and not a.attisdropped)
-		from pg_class c
+		select c.relname::text
+		from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attname = 'partner_id' and not a.attisdropped
 		where c.relnamespace = 'public'::regnamespace and c.relkind in ('r', 'p') and not c.relispartition
 		order by 1`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var list []string
-	var name string
-	var ofPartner bool
-	_, err = pgx.ForEachRow(rows, []any{&name, &ofPartner}, func() error {
-		switch {
-		case slices.Contains(configured, name):
-		case !ofPartner:
-			return fmt.Errorf("table %s has no partner_id: say in this test what it holds", name)
-		default:
-			list = append(list, name)
-		}
-		return nil
-	})
+	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
 		t.Fatal(err)
 	}
-	return list
+	return slices.DeleteFunc(list, func(table string) bool {
+		return slices.ContainsFunc(inventory.Catalogue, func(r inventory.Rule) bool { return r.Table == table && writtenApart(r) })
+	})
 }
 
 // rows counts what stands in every table for a partner; what is empty is left

@@ -5,22 +5,22 @@ package retention_test
 import (
 	"bytes"
 	"fmt"
-	"os"
-	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/projection/inventory"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
 // payablesTables returns the tables that the packages below internal/payables own.
-func payablesTables(t *testing.T) (tables []string) {
-	source, err := os.ReadFile(testkit.Root(t, "tables_test.go"))
-	check(t, err)
-	for _, match := range regexp.MustCompile(`"(\w+)": +"internal/payables[/"]`).FindAllSubmatch(source, -1) {
-		tables = append(tables, string(match[1]))
+func payablesTables() (tables []string) {
+	for _, rule := range inventory.Catalogue {
+		if strings.HasPrefix(rule.Owner, "internal/payables/") && !slices.Contains(tables, rule.Table) {
+			tables = append(tables, rule.Table)
+		}
 	}
 	return tables
 }
@@ -78,7 +78,7 @@ func TestWithoutPaymentChecksOnlyDriftsAndFailuresAreQueued(t *testing.T) {
 	var m markers
 	in, p := newInstallation(t), newPartner(t, &m, "birch", unchecked)
 	in.start()
-	in.recordWrites(payablesTables(t))
+	in.recordWrites(payablesTables())
 	in.run(organisationYAML(unchecked)+p.yaml(), "partners", "apply", "-f", "-")
 	for round := range rounds {
 		in.overHTTP(p, mixedFiles(p, round))

@@ -7,167 +7,265 @@ import (
 	"github.com/edigw/edigw/internal/projection/lost"
 )
 
-// Catalogue has a retention rule for every table. A partition follows the rule of its table.
-var Catalogue = slices.Concat(received, sent, derived, records, payables, exempt)
+// Catalogue lists every table with its owner and its retention rule. A partition follows the rule of its table.
+var Catalogue = slices.Concat(received, sent, operations, payables)
 
-var received = slices.Concat([]Rule{
-	{Table: "payload", Kind: Payloads, Period: setting("payloads"), Key: "payload_id", Monthly: true,
-		Count: "count(distinct t.payload_id)", Delays: payloadDelays,
-		Suspects: withKeyHold + " union all " + withLegalHold + " union all " + withOriginalsKept},
-	{Table: "archive_pack", Kind: Originals, Period: setting("originals", "payloads"), Dated: "t.newest_at",
-		Created: "least(t.newest_at, " + expiry.TimeOf("t.first_id") + ")", Count: "sum(cardinality(t.items))",
-		Delays: packDelays, Suspects: "select partner_id, newest_at from archive_pack"},
-
-	documentsOf("documents.invoice", "t.class = 'invoice'"),
-	documentsOf("documents.despatch", "t.class = 'despatch'"),
-	documentsOf("documents.other", "t.class not in ('invoice', 'despatch')"),
-
-	{Table: "delivery", Kind: Deliveries, Period: setting("deliveries"), Key: "delivery_id", Monthly: true,
-		Count: "count(distinct t.delivery_id)", Delays: []Delay{legalHoldOn("t.message_id")}, Suspects: withLegalHold},
-	{Table: "sequence_gap", Kind: Deliveries, Period: setting("deliveries"), Created: "t.opened_at",
-		Dated: "coalesce(t.closed_at, t.opened_at)", Delays: []Delay{{OpenGap, "t.closed_at is null"}},
-		Suspects: "select partner_id, opened_at from sequence_gap where closed_at is null"},
-
-	{Table: "inbox", Kind: Keys, Period: setting("dedup_window"), Key: "message_id", Created: "t.first_at",
-		Dated: "t.last_at", Scheduled: "t.purge_on + 2", Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
-	{Table: "document_key", Where: "not t.imported", Kind: DocumentKeys, Key: "document_key", Dated: "t.first_at",
-		Period: Period{Settings: []string{"dedup_window"}, Twice: true}, Scheduled: "t.purge_on + 1",
-		Delays: keyDelays("t.message_id"), Suspects: keptByPurge("guards")},
-	{Table: "document_key", Where: "t.imported", Kind: DocumentKeys, Period: setting("records", "dedup_window"),
-		Key: "document_key", Dated: "t.first_at"},
-	{Table: "drift_copy", Kind: DriftCopies, Period: Period{Days: 90}, Dated: "t.opened_at", IgnoresHold: true},
-	{Table: "legal_hold", Kind: LegalHolds, Dated: "t.held_at"},
-
-	{Table: "acknowledgement", Kind: Acknowledgements, Period: setting("acknowledgements"), Key: "ack_id", Monthly: true,
-		Delays: []Delay{{LegalHold, "t.ack_id in (" + ofKeys("ack_id", legallyHeld) + ")"}}, Suspects: withLegalHold},
-	{Table: "functional_acknowledgement", Kind: Acknowledgements, Period: setting("dedup_window", "acknowledgements"),
-		Key: "event_id", Created: "t.created_at", Dated: "coalesce((select i.last_at " + keyOf("t.message_id") + "), t.created_at)",
-		Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
-
-	{Table: "source_record", Partner: "t.partner = $1", Kind: SourceRecords, Period: Period{Days: 90, OrRecords: true},
-		Created: "t.received_at", Dated: "coalesce(t.resolved_at, t.received_at)", IgnoresHold: true,
-		Delays:   []Delay{{UnresolvedRecord, "t.resolved_at is null"}},
-		Suspects: "select partner, received_at from source_record where resolved_at is null and partner <> ''"},
-},
-	deletedWith("payload", "evidence", "held_message"),
-	deletedWith("archive_pack", "archive_chunk"),
-	deletedWith("document", "document_line_pack", "document_line_row", "document_package", "document_search",
-		"document_seller", "document_shipment"),
-	deletedWith("inbox", "variant", "message_state", "document_decision", "drift_alert", "job", "invoice_unposted"),
-	deletedWith("functional_acknowledgement", "functional_answer"),
+// Reasons why a table needs no retention period.
+const (
+	partnerConfiguration = "current configuration of a partner"
+	configuration        = "configuration of the organisation or the gateway"
+	ownData              = "the organisation's own data, which its next import or load from the ERP replaces"
+	unattributed         = "not attributed to a partner, and deleted or cleared after the longest records period that may apply"
+	users                = "about the gateway's users"
+	perPartnerState      = "a position, counter or date for each partner, which says nothing about a message"
+	locks                = "locks, which are deleted before their transaction commits"
+	gatewayState         = "the state of the gateway and its jobs, which names no partner"
 )
 
-var sent = slices.Concat([]Rule{
-	{Table: "outbox", Kind: Events, Period: setting("payloads"), Key: "event_id", Monthly: true, Delays: eventDelays,
-		Suspects: keptByPurge("events")},
-	{Table: "subscription_attempt", Kind: Events, Period: Period{Days: 30}, Key: "attempt_id", Dated: "t.at", IgnoresHold: true},
-	{Table: "expiry_told", Kind: Events, Period: Period{Days: 30}, Created: "t.told_at", Dated: "t.not_after", IgnoresHold: true},
+var received = slices.Concat(
+	// Received bytes in 1 MiB chunks, signatures, responses and the journal of deliveries.
+	ownedBy("journal", []Rule{
+		{Table: "payload", Kind: Payloads, Period: setting("payloads"), Key: "payload_id", Monthly: true,
+			Count: "count(distinct t.payload_id)", Delays: payloadDelays,
+			Suspects: withKeyHold + " union all " + withLegalHold + " union all " + withOriginalsKept},
+		{Table: "delivery", Kind: Deliveries, Period: setting("deliveries"), Key: "delivery_id", Monthly: true,
+			Count: "count(distinct t.delivery_id)", Delays: []Delay{legalHoldOn("t.message_id")}, Suspects: withLegalHold},
+		{Table: "acknowledgement", Kind: Acknowledgements, Period: setting("acknowledgements"), Key: "ack_id", Monthly: true,
+			Delays: []Delay{{LegalHold, "t.ack_id in (" + ofKeys("ack_id", legallyHeld) + ")"}}, Suspects: withLegalHold},
+	},
+		deletedWith("payload", "evidence"),
+		exemptAs(perPartnerState, "control_number"),
+	),
+	// The location and index of the archive, and its packs if there is no bucket or folder.
+	ownedBy("internal/projection/archive", []Rule{
+		{Table: "archive_pack", Kind: Originals, Period: setting("originals", "payloads"), Dated: "t.newest_at",
+			Created: "least(t.newest_at, " + expiry.TimeOf("t.first_id") + ")", Count: "sum(cardinality(t.items))",
+			Delays: packDelays, Suspects: "select partner_id, newest_at from archive_pack"},
+	},
+		deletedWith("archive_pack", "archive_chunk"),
+		exemptAs(perPartnerState, "archive_cursor"),
+		exemptAs(gatewayState, "archive"),
+	),
+	// Mapped documents, their search and seller indexes, and digests of known bank accounts.
+	ownedBy("documents", []Rule{
+		documentsOf("documents.invoice", "t.class = 'invoice'"),
+		documentsOf("documents.despatch", "t.class = 'despatch'"),
+		documentsOf("documents.other", "t.class not in ('invoice', 'despatch')"),
+		{Table: "supplier_account", Kind: SupplierDigests, Period: setting("records"), Key: "document_id",
+			Created: expiry.TimeOf("t.document_id"), Dated: "greatest(" + expiry.TimeOf("t.document_id") + `, (
+			select d.received_at from document d where d.partner_id = $1 and d.class = 'invoice' order by d.document_id desc limit 1), (
+			select u.used_at from supplier_account_use u where u.partner_id = $1))`},
+	},
+		deletedWith("document", "document_line_pack", "document_line_row", "document_package", "document_search",
+			"document_seller", "document_shipment"),
+		exemptAs(perPartnerState, "supplier_account_use"),
+		exemptAs(gatewayState, "document_search_cursor", "document_seller_cursor"),
+	),
+	// Keys with their payload versions, message states and decisions; drifts, deferred work and imports.
+	ownedBy("dedup", []Rule{
+		{Table: "inbox", Kind: Keys, Period: setting("dedup_window"), Key: "message_id", Created: "t.first_at",
+			Dated: "t.last_at", Scheduled: "t.purge_on + 2", Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
+		{Table: "document_key", Where: "not t.imported", Kind: DocumentKeys, Key: "document_key", Dated: "t.first_at",
+			Period: Period{Settings: []string{"dedup_window"}, Twice: true}, Scheduled: "t.purge_on + 1",
+			Delays: keyDelays("t.message_id"), Suspects: keptByPurge("guards")},
+		{Table: "document_key", Where: "t.imported", Kind: DocumentKeys, Period: setting("records", "dedup_window"),
+			Key: "document_key", Dated: "t.first_at"},
+		{Table: "drift_copy", Kind: DriftCopies, Period: Period{Days: 90}, Dated: "t.opened_at", IgnoresHold: true},
+		{Table: "legal_hold", Kind: LegalHolds, Dated: "t.held_at"},
+	},
+		deletedWith("inbox", "variant", "message_state", "document_decision", "drift_alert", "job"),
+		exemptAs(unattributed, "key_import"),
+		exemptAs(locks, "document_lock"),
+	),
+	// Descriptions of messages without a document.
+	ownedBy("internal/inbound/held", deletedWith("payload", "held_message")),
+	// Sources, their status in each process, rejected records and missing messages.
+	ownedBy("internal/inbound/source/store", []Rule{
+		{Table: "source_record", Partner: "t.partner = $1", Kind: SourceRecords, Period: Period{Days: 90, OrRecords: true},
+			Created: "t.received_at", Dated: "coalesce(t.resolved_at, t.received_at)", IgnoresHold: true,
+			Delays:   []Delay{{UnresolvedRecord, "t.resolved_at is null"}},
+			Suspects: "select partner, received_at from source_record where resolved_at is null and partner <> ''"},
+	},
+		exemptAs(configuration, "source"),
+		exemptAs(gatewayState, "source_gap", "source_status"),
+	),
+)
 
-	outboundOf(OutboundContent, "t.content_id is not null", "payloads"),
-	outboundOf(OutboundMessages, "t.class = 'invoice'", "documents.invoice", "dedup_window", "payloads"),
-	outboundOf(OutboundMessages, "t.class = 'despatch'", "documents.despatch", "dedup_window", "payloads"),
-	outboundOf(OutboundMessages, "t.class not in ('invoice', 'despatch', '')", "documents.other", "dedup_window", "payloads"),
-	outboundOf(OutboundMessages, "t.class = ''", everyDocumentPeriod...),
-	{Table: "outbound_forgotten", Kind: RecoveryRecords, Period: setting("records", "dedup_window"), Dated: "t.submitted_at"},
-},
-	deletedWith("outbox", "effect", "effect_attempt", "subscription_event"),
-	deletedWith("outbound_message", "outbound_chunk", "outbound_document", "outbound_entry", "outbound_reference",
-		"outbound_submission"),
-	deletedWith("outbound_forgotten", "outbound_forgotten_number"),
+var sent = slices.Concat(
+	// Events, outbound tasks, separately sent acknowledgements with their responses, and subscriptions.
+	ownedBy("outbox", []Rule{
+		{Table: "functional_acknowledgement", Kind: Acknowledgements, Period: setting("dedup_window", "acknowledgements"),
+			Key: "event_id", Created: "t.created_at", Dated: "coalesce((select i.last_at " + keyOf("t.message_id") + "), t.created_at)",
+			Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
+		{Table: "outbox", Kind: Events, Period: setting("payloads"), Key: "event_id", Monthly: true, Delays: eventDelays,
+			Suspects: keptByPurge("events")},
+		{Table: "subscription_attempt", Kind: Events, Period: Period{Days: 30}, Key: "attempt_id", Dated: "t.at", IgnoresHold: true},
+		{Table: "expiry_told", Kind: Events, Period: Period{Days: 30}, Created: "t.told_at", Dated: "t.not_after", IgnoresHold: true},
+	},
+		deletedWith("functional_acknowledgement", "functional_answer"),
+		deletedWith("outbox", "effect", "effect_attempt", "subscription_event"),
+		exemptAs(configuration, "subscription"),
+		exemptAs(perPartnerState, "effect_pause", "subscription_stream"),
+		exemptAs(gatewayState, "outgoing", "restore_marker"),
+	),
+	// Submitted messages with their history, and the submissions that a restore has lost.
+	ownedBy("internal/outbound", []Rule{
+		outboundOf(OutboundContent, "t.content_id is not null", "payloads"),
+		outboundOf(OutboundMessages, "t.class = 'invoice'", "documents.invoice", "dedup_window", "payloads"),
+		outboundOf(OutboundMessages, "t.class = 'despatch'", "documents.despatch", "dedup_window", "payloads"),
+		outboundOf(OutboundMessages, "t.class not in ('invoice', 'despatch', '')", "documents.other", "dedup_window", "payloads"),
+		outboundOf(OutboundMessages, "t.class = ''", everyDocumentPeriod...),
+		{Table: "outbound_forgotten", Kind: RecoveryRecords, Period: setting("records", "dedup_window"), Dated: "t.submitted_at"},
+	},
+		deletedWith("outbound_message", "outbound_chunk", "outbound_document", "outbound_entry", "outbound_reference",
+			"outbound_submission"),
+		deletedWith("outbound_forgotten", "outbound_forgotten_number"),
+		exemptAs(gatewayState, "outbound_restore"),
+	),
+)
+
+var operations = slices.Concat(
+	// The documents that background jobs have set aside.
+	ownedBy("internal/projection", []Rule{
+		{Table: "job_set_aside", With: []string{"document", "outbound_message", "report_count"}},
+	}),
+	// The figures of the overview and the report of prevented duplicates.
+	ownedBy("internal/projection/reporting", []Rule{
+		{Table: "report_count", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.starts_at"},
+		{Table: "report_invoice", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.prevented_at"},
+	},
+		exemptAs(gatewayState, "report_cursor", "report_recount"),
+	),
+	// Traffic baselines.
+	ownedBy("habits", []Rule{
+		{Table: "sequence_gap", Kind: Deliveries, Period: setting("deliveries"), Created: "t.opened_at",
+			Dated: "coalesce(t.closed_at, t.opened_at)", Delays: []Delay{{OpenGap, "t.closed_at is null"}},
+			Suspects: "select partner_id, opened_at from sequence_gap where closed_at is null"},
+		{Table: "habit", Kind: Statistics, Period: setting("records"), Where: "t.evidence->'deliveries' <> '0'",
+			Dated: "(t.evidence->>'last')::timestamptz"},
+		{Table: "habit_series", Kind: Statistics, Period: setting("records"), Dated: "t.last_at",
+			Delays: []Delay{{OpenGap, `exists (
+			select from sequence_gap g where g.partner_id = $1 and g.series = t.series and g.closed_at is null)`}},
+			Suspects: "select partner_id, timestamptz 'epoch' from sequence_gap where closed_at is null"},
+	},
+		exemptAs(gatewayState, "habit_outage", "habit_pass"),
+	),
+	ownedBy("purge", []Rule{
+		{Table: "purge_step", Kind: PurgeReports, Period: Period{Days: 400, OrRecords: true}, Count: "count(distinct t.run_id)",
+			Dated: "(select r.started_at from purge_run r where r.run_id = t.run_id)", IgnoresHold: true},
+	},
+		exemptAs(perPartnerState, "purge_settled"),
+		exemptAs(gatewayState, "purge", "purge_run"),
+	),
+	ownedBy("internal/projection/inventory", exemptAs(perPartnerState, "retention_overdue")),
+	// Finished conversions of the rows of earlier releases.
+	ownedBy("internal/projection/conversion", exemptAs(gatewayState, "conversion")),
+	ownedBy("accounts", []Rule{
+		{Table: "audit_entry", Kind: AuditEntries, Period: setting("records"), Dated: "t.at", Delays: auditDelays,
+			Suspects: withLegalHold},
+		{Table: "audit_entry", Partner: changesPartner, Kind: AuditEntries, Period: setting("records"), Dated: "t.at",
+			Delays: []Delay{{SharedRecord, changesOthers}}, Suspects: withSharedChange},
+	},
+		exemptAs(unattributed, "queue_assignment"),
+		exemptAs(users, "account", "account_authorization", "account_identity", "account_link", "account_session",
+			"api_token"),
+	),
+	ownedBy("partners", []Rule{
+		{Table: "partner_revision", Kind: EarlierSettings, Period: setting("records", "dedup_window"), Created: "t.applied_at",
+			Dated: "(select r.applied_at from partner_revision r where r.partner_id = $1 and r.revision = t.revision + 1)",
+			Where: "not t.expired and t.revision < (select max(r.revision) from partner_revision r where r.partner_id = $1)"},
+		{Table: "partner_token", Where: "t.revoked_at is not null", Kind: EarlierSettings, Period: setting("records"),
+			Created: "t.created_at", Dated: "t.revoked_at"},
+	},
+		exemptAs(partnerConfiguration, "partner", "partner_identifier"),
+		exemptAs(configuration, "configuration", "organisation", "organisation_revision"),
+	),
+	ownedBy("partners/keys", exemptAs(configuration, "private_key", "private_key_certificate", "connection_secret")),
+	// The periods in which payment checks were off.
+	ownedBy("internal/platform/paymentchecks", exemptAs(partnerConfiguration, "partner_payment_checks")),
+	// The state of each ERP destination and of the archive, while it is failing.
+	ownedBy("internal/platform/health", exemptAs(unattributed, "service_health")),
+	// Restore detection.
+	ownedBy("node", exemptAs(gatewayState, "database_identity", "node", "node_return")),
+	// The decisions, messages and deliveries that a restore has lost, and the replay of the archive.
+	ownedBy("internal/server/recovery", []Rule{
+		{Table: "recovery_message", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
+		{Table: "recovery_content", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
+		{Table: "recovery_delivery", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
+		{Table: "recovery_decision", Partner: "t.decision->>'partner' = $1", Kind: RecoveryRecords,
+			Period: setting("records"), Dated: "t.at",
+			Delays:   []Delay{{OpenRecovery, "t.outcome = 'waiting' and not t.decision ? 'refused'"}},
+			Suspects: "select decision->>'partner', at from recovery_decision where outcome = 'waiting' and decision ? 'partner'"},
+	},
+		exemptAs(gatewayState, "recovery_replay"),
+	),
+)
+
+var payables = slices.Concat(
+	// Payment statuses, bills, and trusted accounts, payees and buyers.
+	ownedBy("internal/payables/payment", []Rule{
+		{Table: "payment_purged", Kind: PaymentRecords, Period: setting("records"), Created: "t.received_at",
+			Dated: "greatest(t.received_at, t.rejected_at)"},
+		{Table: "payment_trust", Kind: SupplierDigests, Period: setting("records"), Dated: "t.used_at + interval '1 day'",
+			Created: "coalesce(" + expiry.TimeOf("t.document_id") + ", t.used_at)"},
+		{Table: "payment_standing_release", Kind: PaymentRecords, Period: setting("records"), Created: "t.created_at",
+			Dated: "greatest(t.created_at, t.used_at)"},
+		{Table: "payment_lost", Partner: "t.record->>'partner' = $1", Kind: RecoveryRecords, Period: setting("records"),
+			Dated:    "greatest(t.at, (t.record->>'at')::timestamptz, (t.record->>'until')::timestamptz)",
+			Delays:   []Delay{{OpenRecovery, "not t.settled and not t.record ? 'until' and " + lost.AwaitsRepeat("t.record->>'kind'")}},
+			Suspects: "select record->>'partner', at from payment_lost where not settled and record ? 'partner'"},
+		{Table: "payment_bill", With: []string{"document", "payment_purged"}},
+		{Table: "payment_bill_alias", With: []string{"document", "payment_purged"}},
+		{Table: "payment_bill_key", With: []string{"document", "payment_purged"}, NoPartner: true},
+	},
+		deletedWith("document", "payment"),
+		exemptAs(perPartnerState, "payment_bill_backlog", "payment_cursor", "payment_horizon"),
+		exemptAs(gatewayState, "payment_start"),
+	),
+	// Links between orders and their documents.
+	ownedBy("internal/payables/matching", []Rule{
+		{Table: "match_purged", Where: "t.class <> 'order'", Kind: PaymentRecords, Period: setting("records"), Dated: expiry.TimeOf("t.document_id")},
+		{Table: "match_purged", Where: "t.class = 'order'", With: []string{"match_document"}},
+		{Table: "match_document", Where: "t.class = 'purged_order'", Kind: PaymentRecords, Period: setting("records"),
+			Dated: "coalesce(" + expiry.TimeOf("t.document_id") + ", t.stored_at)"},
+		{Table: "match_document", Where: "t.class <> 'purged_order'", With: []string{"document", "outbound_message"}},
+		{Table: "match_reference", With: []string{"document", "outbound_message", "match_document"}},
+		{Table: "match_link", With: []string{"document", "outbound_message", "match_document"}},
+		{Table: "match_change", With: []string{"document", "outbound_message"}},
+	},
+		exemptAs(perPartnerState, "match_cursor"),
+	),
+	// Copies of the ERP's records.
+	ownedBy("internal/payables/books", []Rule{
+		{Table: "books_watch", With: []string{"document"}, NoPartner: true},
+	},
+		exemptAs(ownData, "books", "books_load"),
+		exemptAs(unattributed, "books_key", "books_record"),
+	),
+	// ERP destinations, their leases, and the progress of each invoice towards one.
+	ownedBy("internal/payables/erp", []Rule{
+		{Table: "erp_reconcile", With: []string{"document"}, NoPartner: true},
+	},
+		deletedWith("document", "erp_handover", "erp_advice"),
+		exemptAs(configuration, "erp_destination"),
+		exemptAs(perPartnerState, "erp_advice_cursor"),
+		exemptAs(gatewayState, "erp_dispatch"),
+	),
+	ownedBy("internal/payables/invoices", deletedWith("inbox", "invoice_unposted")),
+	ownedBy("internal/payables/respond", deletedWith("document", "supplier_response")),
+	ownedBy("internal/payables/complete", exemptAs(configuration, "erp_mapping", "erp_mapping_set")),
+	ownedBy("internal/payables/suppliers", exemptAs(ownData, "supplier", "supplier_register")),
 )
 
 var everyDocumentPeriod = []string{"documents.invoice", "documents.despatch", "documents.other", "dedup_window", "payloads"}
 
-var derived = []Rule{
-	{Table: "job_set_aside", With: []string{"document", "outbound_message", "report_count"}},
-	{Table: "report_count", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.starts_at"},
-	{Table: "report_invoice", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.prevented_at"},
-	{Table: "habit", Kind: Statistics, Period: setting("records"), Where: "t.evidence->'deliveries' <> '0'",
-		Dated: "(t.evidence->>'last')::timestamptz"},
-	{Table: "habit_series", Kind: Statistics, Period: setting("records"), Dated: "t.last_at",
-		Delays: []Delay{{OpenGap, `exists (
-			select from sequence_gap g where g.partner_id = $1 and g.series = t.series and g.closed_at is null)`}},
-		Suspects: "select partner_id, timestamptz 'epoch' from sequence_gap where closed_at is null"},
-	{Table: "purge_step", Kind: PurgeReports, Period: Period{Days: 400, OrRecords: true}, Count: "count(distinct t.run_id)",
-		Dated: "(select r.started_at from purge_run r where r.run_id = t.run_id)", IgnoresHold: true},
+func ownedBy(owner string, lists ...[]Rule) []Rule {
+	rules := slices.Concat(lists...)
+	for i := range rules {
+		rules[i].Owner = owner
+	}
+	return rules
 }
-
-var records = []Rule{
-	{Table: "supplier_account", Kind: SupplierDigests, Period: setting("records"), Key: "document_id",
-		Created: expiry.TimeOf("t.document_id"), Dated: "greatest(" + expiry.TimeOf("t.document_id") + `, (
-			select d.received_at from document d where d.partner_id = $1 and d.class = 'invoice' order by d.document_id desc limit 1), (
-			select u.used_at from supplier_account_use u where u.partner_id = $1))`},
-	{Table: "audit_entry", Kind: AuditEntries, Period: setting("records"), Dated: "t.at", Delays: auditDelays,
-		Suspects: withLegalHold},
-	{Table: "audit_entry", Partner: changesPartner, Kind: AuditEntries, Period: setting("records"), Dated: "t.at",
-		Delays: []Delay{{SharedRecord, changesOthers}}, Suspects: withSharedChange},
-	{Table: "partner_revision", Kind: EarlierSettings, Period: setting("records", "dedup_window"), Created: "t.applied_at",
-		Dated: "(select r.applied_at from partner_revision r where r.partner_id = $1 and r.revision = t.revision + 1)",
-		Where: "not t.expired and t.revision < (select max(r.revision) from partner_revision r where r.partner_id = $1)"},
-	{Table: "partner_token", Where: "t.revoked_at is not null", Kind: EarlierSettings, Period: setting("records"),
-		Created: "t.created_at", Dated: "t.revoked_at"},
-	{Table: "recovery_message", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
-	{Table: "recovery_content", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
-	{Table: "recovery_delivery", Kind: RecoveryRecords, Period: setting("records"), Dated: "t.restored_at"},
-	{Table: "recovery_decision", Partner: "t.decision->>'partner' = $1", Kind: RecoveryRecords,
-		Period: setting("records"), Dated: "t.at",
-		Delays:   []Delay{{OpenRecovery, "t.outcome = 'waiting' and not t.decision ? 'refused'"}},
-		Suspects: "select decision->>'partner', at from recovery_decision where outcome = 'waiting' and decision ? 'partner'"},
-}
-
-// payables has the tables that only payment checks write.
-var payables = slices.Concat([]Rule{
-	{Table: "payment_purged", Kind: PaymentRecords, Period: setting("records"), Created: "t.received_at",
-		Dated: "greatest(t.received_at, t.rejected_at)"},
-	{Table: "match_purged", Where: "t.class <> 'order'", Kind: PaymentRecords, Period: setting("records"), Dated: expiry.TimeOf("t.document_id")},
-	{Table: "match_purged", Where: "t.class = 'order'", With: []string{"match_document"}},
-	{Table: "match_document", Where: "t.class = 'purged_order'", Kind: PaymentRecords, Period: setting("records"),
-		Dated: "coalesce(" + expiry.TimeOf("t.document_id") + ", t.stored_at)"},
-	{Table: "payment_trust", Kind: SupplierDigests, Period: setting("records"), Dated: "t.used_at + interval '1 day'",
-		Created: "coalesce(" + expiry.TimeOf("t.document_id") + ", t.used_at)"},
-	{Table: "payment_standing_release", Kind: PaymentRecords, Period: setting("records"), Created: "t.created_at",
-		Dated: "greatest(t.created_at, t.used_at)"},
-	{Table: "payment_lost", Partner: "t.record->>'partner' = $1", Kind: RecoveryRecords, Period: setting("records"),
-		Dated:    "greatest(t.at, (t.record->>'at')::timestamptz, (t.record->>'until')::timestamptz)",
-		Delays:   []Delay{{OpenRecovery, "not t.settled and not t.record ? 'until' and " + lost.AwaitsRepeat("t.record->>'kind'")}},
-		Suspects: "select record->>'partner', at from payment_lost where not settled and record ? 'partner'"},
-
-	{Table: "payment_bill", With: []string{"document", "payment_purged"}},
-	{Table: "payment_bill_alias", With: []string{"document", "payment_purged"}},
-	{Table: "payment_bill_key", With: []string{"document", "payment_purged"}, NoPartner: true},
-	{Table: "match_document", Where: "t.class <> 'purged_order'", With: []string{"document", "outbound_message"}},
-	{Table: "match_reference", With: []string{"document", "outbound_message", "match_document"}},
-	{Table: "match_link", With: []string{"document", "outbound_message", "match_document"}},
-	{Table: "match_change", With: []string{"document", "outbound_message"}},
-	{Table: "books_watch", With: []string{"document"}, NoPartner: true},
-	{Table: "erp_reconcile", With: []string{"document"}, NoPartner: true},
-},
-	deletedWith("document", "payment", "erp_handover", "erp_advice", "supplier_response"),
-)
-
-var exempt = slices.Concat(
-	exemptAs("current configuration of a partner",
-		"partner", "partner_identifier", "partner_payment_checks"),
-	exemptAs("configuration of the organisation or the gateway",
-		"configuration", "organisation", "organisation_revision", "private_key", "private_key_certificate",
-		"connection_secret", "source", "subscription", "erp_destination", "erp_mapping", "erp_mapping_set"),
-	exemptAs("the organisation's own data, which its next import or load from the ERP replaces",
-		"supplier", "supplier_register", "books", "books_load"),
-	exemptAs("not attributed to a partner, and deleted or cleared after the longest records period that may apply",
-		"books_key", "books_record", "key_import", "queue_assignment", "service_health"),
-	exemptAs("about the gateway's users",
-		"account", "account_authorization", "account_identity", "account_link", "account_session", "api_token"),
-	exemptAs("a position, counter or date for each partner, which says nothing about a message",
-		"archive_cursor", "control_number", "effect_pause", "erp_advice_cursor", "match_cursor", "payment_bill_backlog",
-		"payment_cursor", "payment_horizon", "purge_settled", "retention_overdue", "subscription_stream",
-		"supplier_account_use"),
-	exemptAs("locks, which are deleted before their transaction commits",
-		"document_lock"),
-	exemptAs("the state of the gateway and its jobs, which names no partner",
-		"archive", "database_identity", "document_search_cursor", "document_seller_cursor", "erp_dispatch", "habit_outage",
-		"habit_pass", "node", "node_return", "conversion", "outbound_restore", "outgoing", "payment_start", "purge",
-		"purge_run", "recovery_replay", "report_cursor", "report_recount", "restore_marker", "source_gap", "source_status"),
-)
 
 func documentsOf(period, where string) Rule {
 	return Rule{Table: "document", Where: where, Kind: Documents, Period: setting(period), Key: "document_id",

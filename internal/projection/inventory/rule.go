@@ -8,6 +8,7 @@ package inventory
 // In the SQL fragments, t is the table and $1 is the partner ID.
 type Rule struct {
 	Table string
+	Owner string // the only package whose SQL may write the table, by its path in the module
 
 	Kind   string   // the kind of data under which the rows are reported
 	With   []string // the rows are deleted with rows of these tables, which are reported instead
