@@ -51,8 +51,11 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	$(DEV) $< -tags integration ./...
 	$(DEV) $< -tags faults ./internal/server/faults
 
-schema: setup ## Regenerate migrations/schema.sql
-	$(DEV) go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations -write
+generate: setup phive ## Rewrite the generated files: schemas, reference pages and expected test output (PACKAGES selects packages)
+	$(DEV) GOFLAGS+=' -tags=integration -vet=off' go generate $(PACKAGES)
+
+schema: setup ## Rewrite only migrations/schema.sql
+	$(DEV) go generate ./migrations
 
 help: ## Show this list
 	@echo Daily work

@@ -2,6 +2,7 @@ package compare_test
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +14,8 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 )
+
+//go:generate go test . -run ^(TestJSON|TestText)$ -update
 
 func TestChanges(t *testing.T) {
 	for _, c := range []struct {
@@ -174,11 +177,13 @@ type full struct{}
 
 func (full) Write([]byte) (int, error) { return 0, os.ErrClosed }
 
-// golden compares with testdata, or writes it where EDIGW_GOLDEN is set.
+var update = flag.Bool("update", false, "rewrite the expected files")
+
+// golden compares got with a file in testdata, which -update rewrites.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
-	if os.Getenv("EDIGW_GOLDEN") != "" {
+	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}

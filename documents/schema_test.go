@@ -19,6 +19,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
+//go:generate go test . -run ^TestSchema$ -update
+
 // wordsFile holds descriptions that replace the source comments in the schema.
 const wordsFile = "testdata/schema_words.txt"
 
@@ -136,7 +138,7 @@ func TestSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(b), string(is)); diff != "" {
-		t.Errorf("the types (-) and schema.json (+) differ; `go test ./documents -run TestSchema -update` regenerates the file:\n%s", diff)
+		t.Errorf("the types (-) and schema.json (+) differ; `make generate` regenerates the file:\n%s", diff)
 	}
 	t.Run("what it names is there", func(t *testing.T) {
 		for _, ref := range regexp.MustCompile(`"#/\$defs/([A-Za-z]+)"`).FindAllSubmatch(b, -1) {

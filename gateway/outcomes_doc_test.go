@@ -13,6 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/posting"
 )
 
+//go:generate go test . -run ^TestOutcomesDoc$ -update
+
 var update = flag.Bool("update", false, "write generated documentation")
 
 // outcomesDoc renders the tables that Receive executes as the reference page.
@@ -70,7 +72,7 @@ func markdown(s string) string { return strings.ReplaceAll(s, "´", "`") }
 var outcomesHead = markdown(`# Outcomes
 
 This page lists the effect of every delivery and the response to it. It is generated from the tables in packages
-´gateway´ and ´posting´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
+´gateway´ and ´posting´; after changing them, run ´make generate´.
 
 ## Example
 
@@ -190,6 +192,6 @@ func TestOutcomesDoc(t *testing.T) {
 		t.Fatal(err)
 	}
 	if d := cmp.Diff(want, string(got)); d != "" {
-		t.Errorf("docs/reference/outcomes.md is out of date; run with -update (-tables +document):\n%s", d)
+		t.Errorf("docs/reference/outcomes.md is out of date; run `make generate` (-tables +document):\n%s", d)
 	}
 }

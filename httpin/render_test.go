@@ -16,6 +16,8 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
+//go:generate go test . -run ^TestRender$ -update
+
 var update = flag.Bool("update", false, "write testdata/receipts as Render makes them now")
 
 // item is an interchange's part of a receipt, as the gateway writes it.

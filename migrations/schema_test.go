@@ -14,7 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var write = flag.Bool("write", false, "write schema.sql instead of comparing it (make schema)")
+//go:generate go test . -run ^TestSchemaIsFresh$ -update
+
+var update = flag.Bool("update", false, "write schema.sql instead of comparing it")
 
 // TestSchemaIsFresh compares schema.sql, which shows people the result of all
 // migrations, with what pg_dump says of a database that was just migrated.
@@ -33,7 +35,7 @@ func TestSchemaIsFresh(t *testing.T) {
 		t.Fatalf("pg_dump: %v\n%s", err, stderr.String())
 	}
 	got := normalise(out)
-	if *write {
+	if *update {
 		if err := os.WriteFile("schema.sql", got, 0o644); err != nil {
 			t.Fatal(err)
 		}

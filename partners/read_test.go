@@ -19,6 +19,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
+//go:generate go test . -run ^TestReadFaults$ -update
+
 var update = flag.Bool("update", false, "write the faults that were found to testdata/faults")
 
 // reader resolves the references in testdata.

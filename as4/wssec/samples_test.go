@@ -18,6 +18,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
+//go:generate go test . -run ^TestSamples$ -update
+
 // sample reads a third-party AS4 sample.
 func sample(t *testing.T, path string) []byte {
 	t.Helper()

@@ -18,6 +18,8 @@ import (
 	"github.com/edigw/edigw/x12"
 )
 
+//go:generate go test . -run ^TestGolden$ -update
+
 var update = flag.Bool("update", false, "write the expected files anew")
 
 // mapped maps the only message of EDIFACT or X12 text.

@@ -15,12 +15,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var updateReference = flag.Bool("update-reference", false, "regenerate docs/reference/cli.md")
+//go:generate go test . -run ^(TestReferenceIsUpToDate|TestInspect|TestDiff)$ -update
+
+var update = flag.Bool("update", false, "regenerate docs/reference/cli.md and the expected output in testdata")
 
 const (
 	referencePath = "../../docs/reference/cli.md"
 	// referenceMarker separates the page's introduction from its generated part.
-	referenceMarker = "<!-- The rest of this page is generated: go test ./internal/cli -run TestReference -update-reference -->\n"
+	referenceMarker = "<!-- The rest of this page is generated: make generate -->\n"
 )
 
 // sharedFlags maps the flags that the reference describes only once to their section.
@@ -44,12 +46,12 @@ func TestReferenceIsUpToDate(t *testing.T) {
 		t.Fatalf("the page lacks the line %s", referenceMarker)
 	}
 	want := introduction + referenceMarker + generateReference(commandTree(t))
-	if *updateReference {
+	if *update {
 		if err := os.WriteFile(referencePath, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if diff := cmp.Diff(want, page); diff != "" {
-		t.Errorf("the reference is out of date; rerun with -update-reference (-want +got):\n%s", diff)
+		t.Errorf("the reference is out of date; run `make generate` (-want +got):\n%s", diff)
 	}
 	for _, path := range docPath.FindAllString(commandDetails, -1) {
 		if _, err := os.Stat("../../" + path); err != nil {

@@ -146,11 +146,11 @@ func TestDiff(t *testing.T) {
 	})
 }
 
-// golden compares with a file of testdata; EDIGW_GOLDEN=write makes it anew.
+// golden compares got with a file in testdata, which -update rewrites.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
-	if os.Getenv("EDIGW_GOLDEN") == "write" {
+	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -45,7 +45,7 @@ func TestReferenceListsEveryResource(t *testing.T) {
 }
 
 // generatedMarker ends the written part of the reference.
-const generatedMarker = "<!-- The rest of this page is generated: go test ./internal/api/apiserver -run TestGenerated -update -->\n"
+const generatedMarker = "<!-- The rest of this page is generated: make generate -->\n"
 
 func TestGeneratedReferenceIsFresh(t *testing.T) {
 	b, err := os.ReadFile(referenceFile)

@@ -76,7 +76,7 @@ func (m answersMade) check(t *testing.T) {
 		}
 		checkGenerated(t, "examples.json", b.Bytes())
 	}
-	const hint = "run `go test ./internal/api/apiserver -run TestAnswersFitTheirSchemas -update` to regenerate the file"
+	const hint = "run `make generate` to regenerate the file"
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(m)), slices.Sorted(maps.Keys(shown))); diff != "" {
 		t.Errorf("answered (-) and in examples.json (+); %s:\n%s", hint, diff)
 	}

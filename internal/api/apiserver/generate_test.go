@@ -20,6 +20,10 @@ import (
 	"github.com/edigw/edigw/internal/api/schemagen"
 )
 
+// The examples are recorded in a second run, because requests are validated against the embedded openapi.json.
+//go:generate go test . -run ^TestGenerated -update
+//go:generate go test . -run ^TestAnswersFitTheirSchemas$ -update
+
 var update = flag.Bool("update", false, "regenerate openapi.json, examples.json and the operations in docs/reference/api.md")
 
 // obj makes a JSON object from names and values in turn.
@@ -38,7 +42,7 @@ func checkGenerated(t *testing.T, file string, want []byte) {
 		t.Fatal(err)
 	}
 	if diff := gocmp.Diff(string(got), string(want)); diff != "" {
-		t.Errorf("%s is stale; run `go test ./internal/api/apiserver -run TestGenerated -update` (-file +generated):\n%s", file, diff)
+		t.Errorf("%s is stale; run `make generate` (-file +generated):\n%s", file, diff)
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit/phive"
 )
 
+//go:generate go test . -run ^TestListsMatchArtefacts$ -update-tables
+
 // TestListsMatchArtefacts compares lists.txt with the codes that the official validation artefacts allow.
 func TestListsMatchArtefacts(t *testing.T) {
 	t.Parallel()

@@ -14,6 +14,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit/phive"
 )
 
+//go:generate go test . -run ^TestTablesMatchSchemas$ -update-tables
+
 // TestTablesMatchSchemas compares the tables with the content models of the official schemas.
 func TestTablesMatchSchemas(t *testing.T) {
 	t.Parallel()

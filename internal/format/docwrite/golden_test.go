@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+//go:generate go test . -run ^TestExamplesAreWrittenAsExpected$ -update
+
 var update = flag.Bool("update", false, "rewrite the expected messages in testdata")
 
 func golden(t *testing.T, name, got string) {
@@ -24,6 +26,6 @@ func golden(t *testing.T, name, got string) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("the message differs from %s; run the test with -update if that is intended:\n%s", path, diff)
+		t.Errorf("the message differs from %s; run `make generate` if that is intended:\n%s", path, diff)
 	}
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
+//go:generate go test . -run ^TestReferenceOfFindings$ -update
+
 func TestEachCheck(t *testing.T) {
 	has := func(text []byte, code string) bool {
 		_, all := read(t, text)
@@ -164,6 +166,6 @@ func TestReferenceOfFindings(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(want, strings.TrimRight(got, "\n")+"\n"); diff != "" {
-		t.Errorf("the table of findings is out of date; run with -update (-want +got):\n%s", diff)
+		t.Errorf("the table of findings is out of date; run `make generate` (-want +got):\n%s", diff)
 	}
 }

@@ -28,7 +28,7 @@ func TestFieldsDoc(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s is out of date; run `go test ./internal/format/segments -run TestFieldsDoc -update` (-page +generated):\n%s",
+		t.Errorf("%s is out of date; run `make generate` (-page +generated):\n%s",
 			page, diff)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
+//go:generate go test . -run ^(TestGolden|TestFieldsDoc)$ -update
+
 var update = flag.Bool("update", false, "write the expected files anew")
 
 // TestGolden maps whole messages and compares what they became with a file that

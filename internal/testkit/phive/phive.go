@@ -63,7 +63,7 @@ func CheckTable(t testing.TB, file, want string) {
 		}
 	}
 	if got, err := os.ReadFile(file); err != nil || string(got) != want {
-		t.Errorf("%s differs from the artefacts (%v): run this test with -update-tables", file, err)
+		t.Errorf("%s differs from the artefacts (%v): run `make generate`", file, err)
 	}
 }
 
