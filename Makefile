@@ -75,10 +75,11 @@ list_targets = awk -F ':.*\#\# ' \
 
 ##@ checks: Check a change
 
-test-integration: setup tools ## Run only the crash, browser, model, upgrade, docs and deployment tests
+test-integration: setup tools ## Run the other tests of CI: front ends, payables, optional transports, crashes, browser and upgrades
 	@test/run integration $(PACKAGES)
 
-test-long: setup tools ## Run the short drills and the other tests that are too long for CI
+test-long: setup tools ## Run the tests that are too long for CI: drills, real ERPs and brokers, the manual's commands and the full race detection
+	@test/install spin schemathesis tryton odoo
 	@test/run long $(PACKAGES)
 
 test-all: test test-integration test-long interop ## Run the fast, integration, long and interoperability tests

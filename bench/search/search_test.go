@@ -1,7 +1,5 @@
 //go:build integration
 
-//edigw:long
-
 package main
 
 import (

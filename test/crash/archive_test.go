@@ -1,7 +1,5 @@
 //go:build integration && linux
 
-//edigw:long
-
 package crash_test
 
 import (

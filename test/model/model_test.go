@@ -1,7 +1,5 @@
 //go:build integration
 
-//edigw:long
-
 // Package model_test has spin search every state of the model of receiving
 // (edigw.pml): two nodes, three deliveries, two jobs of the back office. The
 // invariants of docs/reference/outcomes.md hold in all of them, and in each
