@@ -141,7 +141,7 @@ func (m *moving) run(t *testing.T, env []string, args ...string) (string, *os.Pr
 	return string(out), cmd.ProcessState
 }
 
-// killedMoves are where a move is killed; CI takes the first.
+// killedMoves are where a move is killed; `make test-long` takes the first.
 var killedMoves = []string{
 	"complete", "old looked at", "new made", "checked", "copied", "settings carried", "new looked at", "exchanged",
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// shortDrill is the number of invoices in CI, which drills only Odoo.
+// shortDrill is the number of invoices in `make test-long`, which drills only Odoo.
 const shortDrill = 22
 
 var (

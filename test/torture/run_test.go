@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Building the gateway with a planted bug takes too long for CI; `make torture-planted` does it for every bug.
+// Building the gateway with a planted bug takes too long for this test; `make torture-planted` does it for every bug.
 func TestShortSeedViolatesNothing(t *testing.T) {
 	var out bytes.Buffer
 	if err := program(t.Context(), []string{"-size", "quick", "-from", "1", "-reports", t.TempDir()}, &out); err != nil {
