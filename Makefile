@@ -78,7 +78,7 @@ list_targets = awk -F ':.*\#\# ' \
 test-integration: setup tools ## Run the other tests of CI: front ends, payables, optional transports, crashes, browser and upgrades
 	@test/run integration $(PACKAGES)
 
-test-long: setup tools ## Run the tests that are too long for CI: drills, real ERPs and brokers, the manual's commands and the full race detection
+test-long: setup tools ## Run the tests that are too long for CI: drills, real ERPs, the manual's commands and the full race detection
 	@test/install spin schemathesis tryton odoo
 	@test/run long $(PACKAGES)
 
@@ -93,6 +93,7 @@ test-postgresql: ## Run the database tests on the oldest and newest supported Po
 		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages || status=1; \
 		test/run integration ./test/postgres ./gateway ./outbox ./internal/payables/{erp,payment}/scenarios \
 			./internal/payables/matching ./internal/projection/reporting ./internal/outbound/submit/scenarios || status=1; \
+		test/run long ./gateway ./internal/payables/erp/scenarios || status=1; \
 	done; exit $$status
 
 verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql

@@ -19,9 +19,11 @@ import (
 // writtenApart reports whether a partner may have rows in a table without a committed delivery, because they are
 // configuration or the work of a background job. Control numbers are leased in blocks outside the transaction.
 func writtenApart(rule inventory.Rule) bool {
-	owners := []string{"partners", "purge", "habits", "internal/inbound/held", "internal/payables/", "internal/projection/", "internal/server/"}
-	return slices.ContainsFunc(owners, func(owner string) bool { return strings.HasPrefix(rule.Owner, owner) }) ||
-		slices.Contains([]string{"control_number", "document_search", "document_seller"}, rule.Table)
+	owners := []string{"partners", "internal/inbound/held", "internal/projection/archive", "internal/projection/reporting",
+		"internal/server/recovery", "internal/payables/erp", "internal/payables/invoices", "internal/payables/payment",
+		"internal/payables/respond"}
+	tables := []string{"control_number", "document_search", "document_seller", "habit", "habit_series", "match_purged", "purge_step"}
+	return slices.Contains(owners, rule.Owner) || slices.Contains(tables, rule.Table)
 }
 
 // tables lists the other tables that have a partner_id. It asks the database, so that a new one is not missed.
