@@ -162,7 +162,7 @@ func (a *attempt) receiveIfLost(ctx context.Context, e *evidence, d *recorded.De
 	if !a.isReplayable(d) {
 		return nil
 	}
-	return pgx.BeginFunc(ctx, a.Pool, func(tx pgx.Tx) error {
+	err := pgx.BeginFunc(ctx, a.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, `select pg_advisory_xact_lock(hashtextextended('edigw replay ' || $1, 0))`, d.Partner); err != nil {
 			return err
 		}
@@ -180,8 +180,6 @@ func (a *attempt) receiveIfLost(ctx context.Context, e *evidence, d *recorded.De
 			cause, detail = node.CauseFailed, err.Error()
 			if errors.Is(err, recorded.ErrDiverges) {
 				cause = node.CauseOtherOutcome
-			} else {
-				behind[d.Partner] = cause
 			}
 		}
 		// Nobody relies on a message that was refused, or on a document that the purge would delete.
@@ -194,6 +192,11 @@ func (a *attempt) receiveIfLost(ctx context.Context, e *evidence, d *recorded.De
 		}
 		return err
 	})
+	// After any failure, such as a lock timeout, a later original could overtake this one, as a cancellation its invoice.
+	if err != nil && !errors.Is(err, recorded.ErrDiverges) {
+		behind[d.Partner] = node.CauseFailed
+	}
+	return err
 }
 
 func (a *attempt) receive(ctx context.Context, d *recorded.Delivery) (err error) {
