@@ -87,7 +87,8 @@ func when(marker, replacement string) func(string) string {
 	}
 }
 
-// long returns a signed email whose marker lies beyond the start that is kept of it.
+// long returns a signed email whose marker lies beyond the start that is kept of it. The marker needs a hyphen, or it
+// could also occur in the base64 of the signature or the attachment.
 func (m *mailbox) long(marker, number string) []byte {
 	return m.signed(number, hybridFile(number), mailtest.Text(strings.Repeat("Terms of business.\r\n", 5000)+marker))
 }
@@ -97,12 +98,12 @@ func TestSlowMailIsRetriedAfterTheOthers(t *testing.T) {
 	m := newMailbox(t)
 	var stalled atomic.Bool
 	m.relay(func(line string) string {
-		if strings.Contains(line, "SLOW") && !stalled.Swap(true) {
+		if strings.Contains(line, "SLOW-DOWN") && !stalled.Swap(true) {
 			return stall
 		}
 		return line
 	})
-	m.server.Deliver(m.long("SLOW", "A1"), m.signed("2", hybridFile("A2")))
+	m.server.Deliver(m.long("SLOW-DOWN", "A1"), m.signed("2", hybridFile("A2")))
 	m.check(m.spec.Complete())
 	m.change(store.Put(m.spec))
 	connector, err := m.NewEnv(&m.spec).Open()
@@ -120,9 +121,9 @@ func TestSlowMailIsRetriedAfterTheOthers(t *testing.T) {
 func TestMailThatCannotBeDownloadedIsListed(t *testing.T) {
 	t.Parallel()
 	m := newMailbox(t)
-	m.relay(when("CUT", hangUp))
+	m.relay(when("CUT-OFF", hangUp))
 	// More emails end the connection than one poll tolerates. Not even the start of the first can be downloaded.
-	m.server.Deliver(m.signed("CUT", hybridFile("A0")), m.long("CUT", "A1"), m.long("CUT", "A2"), m.long("CUT", "A3"), m.signed("4", hybridFile("A4")))
+	m.server.Deliver(m.signed("CUT-OFF", hybridFile("A0")), m.long("CUT-OFF", "A1"), m.long("CUT-OFF", "A2"), m.long("CUT-OFF", "A3"), m.signed("4", hybridFile("A4")))
 	poll := m.open()
 	wait.Until(m.t, "three emails are listed", func() bool {
 		if poll() == nil {
