@@ -83,6 +83,20 @@ func checkNothingLeftBehind(t *testing.T, direct *pgxpool.Pool, pooledURL string
 	}
 }
 
+// runningClock returns a clock that can be advanced and also runs by itself. On a stopped clock, the retry after any
+// transient failure would never become due.
+func runningClock(t *testing.T, url string) *pgtest.Clock {
+	t.Helper()
+	clock := pgtest.ClockOn(t, url, time.Now())
+	for name, volatility := range map[string]string{"now": "stable", "clock_timestamp": "volatile"} {
+		execute(t, clock.Pool, fmt.Sprintf(`
+			create or replace function clock.%[1]s() returns timestamptz language sql %[2]s
+			as $$ select t + (pg_catalog.%[1]s() - timestamptz '%[3]s') from clock.at $$`,
+			name, volatility, clock.Now().Format(time.RFC3339Nano)))
+	}
+	return clock
+}
+
 func TestTransactionPooling(t *testing.T) {
 	t.Parallel()
 	url := pgtest.EmptyURL(t)
@@ -104,7 +118,7 @@ func TestTransactionPooling(t *testing.T) {
 	}
 	checkNothingLeftBehind(t, direct, g.url)
 
-	clock := pgtest.ClockOn(t, url, time.Now())
+	clock := runningClock(t, url)
 	recordCommits(t, direct)
 	g.url = startPgBouncer(t, url, "transaction") // its sessions see the clock
 	g.serve()
@@ -159,11 +173,15 @@ func TestTransactionPooling(t *testing.T) {
 	clock.Advance(100 * 24 * time.Hour)
 	execute(t, clock.Pool, `set local session_replication_role = replica; update purge set seen_at = now()`)
 	g.serve()
-	wait.Until(t, "the purge is complete", func() bool {
+	wait.Progress(t, "the purge is complete", func() (string, bool) {
 		// A run may yield to other work, and is then repeated.
-		return g.command("retention", "purge").Run() == nil && query[bool](t, direct, `
-			select not exists (select from document left join payment using (document_id) where status is distinct from 'blocked')
-				and exists (select from payment_purged) and to_regclass('`+partition+`') is null`)
+		err := g.command("retention", "purge").Run()
+		left := query[string](t, direct, `
+			select concat_ws(', ', to_regclass('`+partition+`'),
+				(select 'no payment record' where not exists (select from payment_purged)),
+				(select string_agg(concat_ws(' ', d.number, p.status), ', ' order by d.number)
+					from document d left join payment p using (document_id) where p.status is distinct from 'blocked'))`)
+		return fmt.Sprintf("error: %v; left: %s", err, left), err == nil && left == ""
 	})
 	g.stop()
 
