@@ -130,7 +130,7 @@ screenshots: setup chromium build ## Save the console's main pages, with the dem
 	go run ./test/screenshots $(ARGS)
 
 screenshots-tour: setup chromium ## Save every page that the browser tests visit, in both themes and at two widths, to bin/screenshots/tour
-	$(LONG_TEST) -run '^TestEveryPage$$' ./test/browser -screenshots "$(CURDIR)/bin/screenshots/tour"
+	$(LONG_TEST) -run '^TestEveryPage' ./test/browser -screenshots "$(CURDIR)/bin/screenshots/tour"
 
 ##@ release: Install and release
 

@@ -39,24 +39,24 @@ func TestEveryPage(t *testing.T) {
 		"onboarding":  onboardingTour,
 		"stage":       stageTour,
 		"documents":   documentsTour,
-		"invoices":    invoicesTour,
 		"lists":       listsTour,
 		"sent":        sentTour,
-		"erp":         erpTour,
-		"payments":    paymentsTour,
-		"standing":    standingReleasesTour,
 		"guides":      guidesTour,
 		"mappings":    mappingsTour,
-		"suppliers":   suppliersTour,
 		"queue":       queueTour,
 	}
+	runTours(t, tours, func(page string) bool { return !isPayablesPage(page) })
+}
+
+// runTours also checks that the tours have opened every template that they must cover.
+func runTours(t *testing.T, tours map[string]func(*testing.T), mustCover func(page string) bool) {
 	left := len(tours) // by -run
 	t.Cleanup(func() {
 		files, err := os.ReadDir("../../internal/console/templates")
 		check(t, err)
 		for _, f := range files {
 			name := strings.TrimSuffix(f.Name(), ".html")
-			if _, seen := looked.Load(name); !seen && left == 0 && name != "layout" && name[0] != '_' {
+			if _, seen := looked.Load(name); !seen && left == 0 && name != "layout" && name[0] != '_' && mustCover(name) {
 				t.Errorf("no tour looks at %s", f.Name())
 			}
 		}
