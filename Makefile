@@ -119,7 +119,7 @@ fixtures: postgresql-15 ## Build the earlier releases, and record the responses 
 	rm -rf {test/{compat,crash,erp,postgres,retention},internal/cli}/testdata/releases
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m ./test/compat
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m \
-		-run 'UpgradeBehindAReader|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease|UpgradeChangesNoStatus' \
+		-run 'UpgradeBehindAReader|ReleasesTakeTurns|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease|UpgradeChangesNoStatus|ExpiresNoSooner' \
 		./test/{crash,erp,postgres,retention} ./internal/cli
 
 bin/staticcheck-$(STATICCHECK):

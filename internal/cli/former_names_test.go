@@ -32,6 +32,7 @@ func TestOnlyTheCommandPathIsRenamed(t *testing.T) {
 		"outgoing show":                       "outbound show",
 		"outgoing hold --reason hold":         "outbound pause --reason hold",
 		"outgoing erp show erp":               "erp show erp",
+		"partners suppliers list":             "suppliers list",
 		"partners mappings set unit a b":      "suppliers mappings set unit a b",
 		"--data-dir users users add users":    "--data-dir users access users add users",
 		"--config=a outgoing --tables b hold": "--config=a outbound pause --tables b",

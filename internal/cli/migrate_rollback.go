@@ -12,7 +12,7 @@ func (c *migrateSchema) checkRollback(a *app, db *server.Database) error {
 	if err := db.CheckSchema(a.ctx); err != nil {
 		return err
 	}
-	features, err := rollback.UnknownAt(a.ctx, db.Pool, rollback.Level-1)
+	features, err := rollback.UnknownAt(a.ctx, db.Pool, rollback.PreviousLevel)
 	if err != nil {
 		return err
 	}

@@ -25,8 +25,7 @@ import (
 
 // movedSincePrevious lists the commands that have moved since the previous release. It repeats entries of formerNames on
 // purpose, so that a wrong entry there fails the test.
-var movedSincePrevious = strings.NewReplacer(
-	"outbound erp ", "erp ", "partners suppliers ", "suppliers ", "partners mappings ", "suppliers mappings ")
+var movedSincePrevious = strings.NewReplacer()
 
 var (
 	enumError   = regexp.MustCompile(`must be one of (.*) but got`)
@@ -250,9 +249,6 @@ func (c *releaseComparison) compareRuns(t *testing.T, binary string, args []stri
 		t.Errorf("%v (-release +current):\n%s", args, diff)
 	}
 	for _, released := range want {
-		if released.Query.Get("number") == firstID { // the release searched for an invoice ID as a number first
-			continue
-		}
 		if !slices.ContainsFunc(got, released.isCoveredBy) {
 			t.Errorf("%v no longer requests %v; got %v", args, released, got)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
-// The previous release stored other quantities for these advices. A content digest covers the segments rather than the
+// Release 67662624 stored other quantities for these advices. A content digest covers the segments rather than the
 // mapped lines, so a resend is a duplicate whichever lines a release stored, even if the payload is gone.
 func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 	t.Parallel()
@@ -36,7 +36,7 @@ func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 	for _, purged := range []bool{false, true} {
 		t.Run(fmt.Sprint("payloads purged ", purged), func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, testkit.PreviousRelease)
+			s := newSite(t, testkit.FifthRelease)
 			expect := func(p *process, payload, state string) {
 				t.Helper()
 				if r := p.send(partner, "", payload); r.State != state {
@@ -47,7 +47,7 @@ func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 				expect(s.previous, inNewEnvelope(payload, 10+i), "posted")
 			}
 			if got := value[string](s, fmt.Sprintf(quantities, "%")); got != "60 60 0" {
-				t.Fatalf("the previous release stored %s", got)
+				t.Fatalf("release 67662624 stored %s", got)
 			}
 			if purged {
 				s.count(`with purged as (delete from payload returning 1) select count(*) from purged`)
@@ -74,7 +74,7 @@ func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 	}
 }
 
-// The key of a load covers its quantities, so it differs from the one that the previous release stored.
+// The key of a load covers its quantities, so it differs from the one that release 67662624 stored.
 func TestRenumberedCopyOfAMisreadLoadIsHeld(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../documents/testdata/despatch/01-stores.edi")
@@ -85,7 +85,7 @@ func TestRenumberedCopyOfAMisreadLoadIsHeld(t *testing.T) {
 		return inNewEnvelope(strings.NewReplacer("LS-201", fmt.Sprint("LS-", n), "NAD+SU", "RFF+BM:77012'NAD+SU", "UNT+12", "UNT+13",
 			"QTY+12:40", "QTY+12:"+quantity).Replace(string(text)), n)
 	}
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.FifthRelease)
 	if r := s.previous.send(partner, "", advice(1, "40")); r.State != "posted" {
 		t.Fatalf("got %d %s", r.Status, r.Body)
 	}

@@ -106,7 +106,7 @@ func TestReleasesTakeTurnsDecidingPayments(t *testing.T) {
 		t.Parallel()
 		s := beginTurns(t)
 		s.session.Do("upgrade to the next release and roll back", func() {
-			s.replaceBy(testkit.ReleaseBinary(t, testkit.Releases[4]))
+			s.replaceBy(testkit.ReleaseBinary(t, testkit.FifthRelease))
 			s.afterUpgrade()
 			// Release 289dfa72 finds only a rebill for the same total.
 			s.rollBack(s.session.Binary(), firstTurn+", MORE order-mismatch, FIRST released, DEARER released, SAME possible-duplicate")

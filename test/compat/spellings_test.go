@@ -24,10 +24,10 @@ func trade(reference, n int, messageType, number, day, references string) string
 	return fmt.Sprintf("UNB+UNOC:3+W00:ZZ+BUYER:ZZ+261222:0900+%d'%sUNT+%d+1'UNZ+1+%[1]d'", reference, body, strings.Count(body, "'")+1)
 }
 
-// The previous release stored only the joined form of a delivery note.
-func TestDeliveryNotesOfThePreviousReleaseAreFoundInAnySpelling(t *testing.T) {
+// Release 67662624 stored only the joined form of a delivery note.
+func TestDeliveryNotesOfAnEarlierReleaseAreFoundInAnySpelling(t *testing.T) {
 	t.Parallel()
-	s, pairs, reference := newSite(t, testkit.PreviousRelease), spellings.Pairs(), 0
+	s, pairs, reference := newSite(t, testkit.FifthRelease), spellings.Pairs(), 0
 	send := func(p *process, supplier int, messageType, number, day, note string) string {
 		reference++
 		return p.send(partner, "", trade(reference, supplier, messageType, number, day, "RFF+DQ:"+note+"'")).State
@@ -52,7 +52,7 @@ func TestDeliveryNotesOfThePreviousReleaseAreFoundInAnySpelling(t *testing.T) {
 
 	if _, err := s.pool.Exec(t.Context(), `
 		update partner_revision set spec = jsonb_set(spec, '{retention}', coalesce(spec -> 'retention', '{}') || '{"documents": {"invoice": "365d"}}');
-		update document set purge_on = current_date - 2, received_at = now() - interval '1100 days' where class = 'invoice';
+		update document set purge_on = now()::date - 2, received_at = now() - interval '1100 days' where class = 'invoice';
 		delete from inbox; delete from document_key`); err != nil {
 		t.Fatal(err)
 	}

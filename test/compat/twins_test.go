@@ -8,12 +8,12 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// The previous release gave possible-duplicate to an invoice for another meter, and the finding is stored.
-func TestAFindingOfThePreviousReleaseDoesNotBlockAnotherMeter(t *testing.T) {
+// Release 67662624 gave possible-duplicate to an invoice for another meter, and the finding is stored.
+func TestAFindingOfAnEarlierReleaseDoesNotBlockAnotherMeter(t *testing.T) {
 	t.Parallel()
 	const flagged = `select string_agg(number, ' ' order by number) from document where detail -> 'findings' @> '[{"code": "possible-duplicate"}]'`
 	const released = `select coalesce(string_agg(number, ' ' order by number), '') from payment where not due and status = 'released'`
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.FifthRelease)
 	s.previous.send(partner, "", trade(1, 1, "INVOIC", "A1", "01", "RFF+MG:1'"))
 	s.previous.send(partner, "", trade(2, 1, "INVOIC", "B2", "01", "RFF+MG:2'"))
 	s.await(released, "A1 B2")

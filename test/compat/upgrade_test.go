@@ -72,6 +72,7 @@ func (s *site) upgrade(env ...string) *process {
 	s.t.Helper()
 	s.previous.stop()
 	s.session.EndWithDatabase(s.url)
+	s.pool.Reset() // only new connections use the clock of a loaded database
 	return serve(s.t, testkit.Binary(s.t), s.url, token, env...)
 }
 

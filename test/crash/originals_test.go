@@ -10,14 +10,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
@@ -168,24 +166,4 @@ func TestKillOriginals(t *testing.T) {
 		})
 	}
 	receiver.noPanic(t)
-}
-
-func TestPreviousReleaseLeavesOriginalsToThisOne(t *testing.T) {
-	t.Parallel()
-	site, endpoint := newSite(t, 1), newTranslatorEndpoint(t)
-	p := site.partner(t)
-	previous := startProgram(t, testkit.PreviousBinary(t), t.TempDir(), slices.Concat(endpoint.env, []string{"EDIGW_DATABASE_URL=" + site.url})...)
-	want := p.sendOriginals(t, previous)
-	site.subscribeToOriginals(t, p, endpoint.spec)
-	const failing = `select count(*) from subscription where failure <> ''`
-	wait.Until(t, "the previous release has found no destination", func() bool { return site.countOf(t, failing) == 1 })
-	previous.kill(t)
-	if streams := site.countOf(t, `select count(*) from subscription_stream`); streams != 0 || strings.Contains(previous.said(), "panic") {
-		t.Errorf("the previous release has started %d streams, or has panicked", streams)
-	}
-	site.finishOriginals(t, p, len(want), endpoint.env)
-	endpoint.received(t, want)
-	if site.countOf(t, failing) != 0 {
-		t.Error("the subscription is still failing")
-	}
 }

@@ -110,8 +110,7 @@ func playTwice(t *testing.T, h *history, program string) {
 // compare checks that disturbances release nothing more, and reports how many further invoices need a person.
 func compare(t *testing.T, calm, disturbed *run) {
 	for x, count := range disturbed.released {
-		isPlain := disturbed.plain.byNumber[x.number] != nil // only the rollback switches its checks on; its own oracle judges it
-		if count > calm.released[x] && !isPlain {
+		if count > calm.released[x] {
 			t.Errorf("%+v (%s) is released %d times, but %d times without disturbances",
 				x, calm.byNumber[x.number].debt.Kind, count, calm.released[x])
 		}

@@ -46,7 +46,6 @@ type plainInvoice struct {
 	documents int  // that have been acknowledged: the invoice, and perhaps its cancellation
 	changed   bool // a changed copy has been sent
 	decided   bool // the clerk has refused that copy
-	checked   bool // it arrived while the checks were on for a rollback
 }
 
 func (i *plainInvoice) number() string { return fmt.Sprint("PL-", i.serial) }
@@ -70,7 +69,6 @@ type plainFile struct {
 type plainOracle struct {
 	byNumber map[string]*plainInvoice // those that have been sent
 	files    []*plainFile
-	checksOn bool
 }
 
 // noteDecision reports whether a number belongs to the plain organisation, and records that the clerk decides its drift.
@@ -82,7 +80,7 @@ func (o *plainOracle) noteDecision(number string) bool {
 	return i != nil
 }
 
-// addPlainOrganisation follows the upgrade, because the previous release does not know the setting.
+// addPlainOrganisation adds the organisation without payment checks, its partners and its subscriptions.
 func (r *run) addPlainOrganisation() {
 	yaml := "kind: Organisation\nid: " + plainOrganisation + "\npayment_checks: off\nfour_eyes: 'off'\n"
 	add := func(id, more string) {
@@ -108,7 +106,6 @@ func (r *run) plainSteps(day int) (steps [3][]func()) {
 		steps[shift] = append(steps[shift], func() {
 			r.plain.byNumber[i.number()] = i
 			r.plain.files = append(r.plain.files, f)
-			i.checked = i.checked || r.plain.checksOn
 			if v == plainChanged {
 				i.changed = true
 			} else {
@@ -222,7 +219,7 @@ func (r *run) plainProblems() (problems []string) {
 		switch {
 		case documents[number] != i.documents:
 			problem = fmt.Sprintf("has %d documents instead of %d", documents[number], i.documents)
-		case statuses[number] > 0 && !i.checked:
+		case statuses[number] > 0:
 			problem = "has a payment status"
 		case i.changed && !i.decided:
 			problem = "has been changed, but the clerk has seen no drift"

@@ -16,13 +16,19 @@ import (
 // dump holds the rows of every table. The rows of a partition are listed under its table.
 type dump map[string][]object
 
+// tables lists the tables without their partitions.
+func (in *installation) tables() []string {
+	in.t.Helper()
+	return in.query(`
+		select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = c.relnamespace
+		where c.relkind in ('r', 'p', 'm') and not c.relispartition and n.nspname not in ('information_schema', 'clock')
+			and n.nspname !~ '^pg_'`)
+}
+
 func (in *installation) dump() dump {
 	in.t.Helper()
 	all := dump{}
-	for _, table := range in.query(`
-		select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = c.relnamespace
-		where c.relkind in ('r', 'p', 'm') and not c.relispartition and n.nspname not in ('information_schema', 'clock')
-			and n.nspname !~ '^pg_'`) {
+	for _, table := range in.tables() {
 		all[table] = nil
 		for _, text := range in.query(`select to_jsonb(t.*)::text from ` + table + ` t`) {
 			var row object

@@ -4,15 +4,14 @@ package retention_test
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/server"
@@ -22,14 +21,17 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// The previous release keeps one copy of its demo, and the other copy is upgraded.
 func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
 	t.Parallel()
-	demo := previousDemo(t)
+	compareWithPreviousRelease(t, releasedDemo(t, testkit.PreviousRelease))
+}
+
+// compareWithPreviousRelease runs the previous release on one copy of a demo, and the current build on another.
+func compareWithPreviousRelease(t *testing.T, demo string) {
 	previous, upgraded := openCopy(t, demo, testkit.PreviousBinary(t)), openCopy(t, demo, testkit.Binary(t))
 	both := []*installation{previous, upgraded}
-	keys := previous.primaryKeys()
-	original := previous.dump().values(keys)
+	queries := previous.cellQueries()
+	original := previous.cells(queries)
 
 	for _, in := range both {
 		in.start()
@@ -56,9 +58,9 @@ func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
 			}
 			in.purge()
 		}
-		remaining, lost := upgraded.dump().values(keys), map[string]int{}
+		remaining, lost := upgraded.cells(queries), map[string]int{}
 		still := map[cell]bool{}
-		for c := range previous.dump().values(keys) {
+		for c := range previous.cells(queries) {
 			if !kept[c] {
 				continue
 			}
@@ -73,14 +75,15 @@ func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
 		if days > 0 && len(still) == len(kept) {
 			t.Errorf("after %d more days, the previous release has deleted nothing", days)
 		}
+		t.Logf("after %d more days, %d of %d values remain", days, len(still), len(original))
 		kept = still
 	}
 }
 
-// previousDemo returns a data directory with the month of history that the previous release's demo generates.
-func previousDemo(t *testing.T) (dir string) {
+// releasedDemo returns a data directory with the month of history that a release's demo generates.
+func releasedDemo(t *testing.T, commit string) (dir string) {
 	dir = pgtest.Dir(t)
-	session := release.OpenRecorded(t, testkit.PreviousRelease)
+	session := release.OpenRecorded(t, commit)
 	session.Variable("data directory", dir)
 	keyFile := server.GeneratedMasterKeyFile(dir)
 	key := release.Step(session, "demo --history", func() []byte {
@@ -97,7 +100,7 @@ func previousDemo(t *testing.T) (dir string) {
 	return dir
 }
 
-// openCopy copies the directory of previousDemo, whose clock runs on from the time of the recording. The demo's peers are
+// openCopy copies the directory of releasedDemo, whose clock runs on from the time of the recording. The demo's peers are
 // gone, and without --allow-targets the gateway does not connect to their addresses.
 func openCopy(t *testing.T, from, binary string) *installation {
 	dir := pgtest.Dir(t)
@@ -126,54 +129,45 @@ func (in *installation) statuses() map[string]string {
 	return all
 }
 
-// primaryKeys returns the key columns of each table, without the month by which the purge moves rows between partitions.
-func (in *installation) primaryKeys() map[string][]string {
-	keys := map[string][]string{}
-	for _, name := range in.query(`
-		select c.conrelid::regclass || '.' || a.attname
-		from pg_constraint c join pg_attribute a on a.attrelid = c.conrelid and a.attnum = any (c.conkey)
-		where c.contype = 'p' and a.attname <> 'purge_month' order by 1`) {
-		table, column, _ := strings.Cut(name, ".")
-		keys[table] = append(keys[table], column)
+// cellQueries returns a query for each table that has rows. It yields each row's identity, and the names of its columns that
+// are not empty, so that clearing a column counts as a deletion too.
+//
+// A row is identified by its primary key, or else by its contents. That excludes the month by which the purge moves rows
+// between partitions, and the build that has described a held message, because a new build replaces the description.
+func (in *installation) cellQueries() map[string]string {
+	queries := map[string]string{}
+	for _, table := range in.tables() {
+		if in.count(table) == 0 {
+			continue
+		}
+		queries[table] = in.query(`
+			select format('select row(%s)::text, concat_ws('' '', %s) from %s',
+				string_agg(quote_ident(a.attname), ', ') filter (where (k.oid is null or a.attnum = any (k.conkey))
+					and a.attname <> 'purge_month' and ($1::text, a.attname) <> ('held_message', 'reader')),
+				string_agg(format($$case when %I::text not in ('', '{}', '[]', 'null') then %1$L end$$, a.attname), ', '), $1::text)
+			from pg_attribute a left join pg_constraint k on k.conrelid = a.attrelid and k.contype = 'p'
+			where a.attrelid = $1::text::regclass and a.attnum > 0 and not a.attisdropped`, table)[0]
 	}
-	return keys
+	return queries
 }
 
 // cell identifies a value in the database.
 type cell struct{ table, row, column string }
 
-// values returns the cells that are not empty, so that clearing a column counts as a deletion too. A row without a primary key
-// is identified by its contents.
-func (d dump) values(keys map[string][]string) map[cell]bool {
+// cells runs the queries of cellQueries.
+func (in *installation) cells(queries map[string]string) map[cell]bool {
 	cells := map[cell]bool{}
-	for table, rows := range d {
-		for _, row := range rows {
-			columns := keys[table]
-			if columns == nil {
-				columns = slices.Sorted(maps.Keys(row))
+	for table, sql := range queries {
+		rows, err := in.db.Query(in.t.Context(), sql)
+		check(in.t, err)
+		var row, columns string
+		_, err = pgx.ForEachRow(rows, []any{&row, &columns}, func() error {
+			for column := range strings.FieldsSeq(columns) {
+				cells[cell{table, row, column}] = true
 			}
-			var id strings.Builder
-			for _, column := range columns {
-				if row[column] != nil {
-					fmt.Fprintln(&id, row[column])
-				}
-			}
-			for column, value := range row {
-				if !isEmpty(value) {
-					cells[cell{table, id.String(), column}] = true
-				}
-			}
-		}
+			return nil
+		})
+		check(in.t, err)
 	}
 	return cells
-}
-
-func isEmpty(value any) bool {
-	switch value := value.(type) {
-	case object:
-		return len(value) == 0
-	case []any:
-		return len(value) == 0
-	}
-	return value == nil || value == ""
 }

@@ -17,6 +17,9 @@ import (
 // Level is the highest level of the features and payment checks that this release knows. Release 67662624 has level 0.
 const Level = 1
 
+// PreviousLevel is the Level of the previous release. The two are equal until this release needs a level of its own.
+const PreviousLevel = 1
+
 // LevelSetting is the session setting in which a process states its level to the database's triggers.
 const LevelSetting = "edigw.level"
 
