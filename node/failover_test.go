@@ -70,6 +70,26 @@ func TestFailoverPausesDeliveryOnlyIfAMessageIsMissing(t *testing.T) {
 	}
 }
 
+func TestALossThatIsKnownIsNoSecondRestore(t *testing.T) {
+	t.Parallel()
+	w := newRig(t)
+	failOver := w.replaceableServer()
+	m := w.open()
+	defer w.close(m)
+	for step, c := range []struct {
+		loses bool
+		want  int64
+	}{{true, 1}, {false, 1}, {true, 2}} {
+		if c.loses {
+			m.Acknowledged(missing(m, time.Now()), false)
+		}
+		failOver()
+		if err := m.Check(t.Context(), w.newConnection()); err != nil || m.Restores() != c.want {
+			t.Errorf("failover %d: %d restores, want %d (%v)", step+1, m.Restores(), c.want, err)
+		}
+	}
+}
+
 func TestDeposedPrimaryDoesNotPauseTheRealOne(t *testing.T) {
 	t.Parallel()
 	primary, deposed := newRig(t), newRig(t) // copies of one template, with the same identity

@@ -52,7 +52,12 @@ func (m *Mark) verify(ctx context.Context, conn *pgx.Conn, k *durableState) erro
 
 // messagesLost reports whether a message that was acknowledged since the last checkpoint is missing from the database.
 func (m *Mark) messagesLost(ctx context.Context, conn *pgx.Conn, k *durableState) (bool, error) {
-	since := k.checkpoint.coveredUntil()
+	// The losses before a recorded restore are known. Soon after it, they would otherwise count as a second restore.
+	var since time.Time
+	if err := conn.QueryRow(ctx, `select greatest($2, max(found_at)) from node_return where node_id = $1`,
+		k.checkpoint.Node, k.checkpoint.coveredUntil()).Scan(&since); err != nil {
+		return false, fmt.Errorf("read the restore history: %w", err)
+	}
 	last := m.recent.all()
 	if m.Receipts != "" {
 		if err := receiptlog.Last(m.Receipts, since, func(e *receiptlog.Entry) { last = append(last, e) }); err != nil {
