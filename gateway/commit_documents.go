@@ -22,9 +22,10 @@ const (
 // postedDocument is a document row with the interchange that it came from.
 type postedDocument struct {
 	documents.Row
-	pl   *plan
-	r    *result
-	live bool // when the transaction ends
+	pl      *plan
+	r       *result
+	live    bool      // when the transaction ends
+	version uuid.UUID // see doccheck.Check.VersionID
 }
 
 // eachDocumentChunk calls visit with bounded chunks of the documents that the plans post. Every chunk but the last is
@@ -39,8 +40,12 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 				if err != nil {
 					return err
 				}
+				version, err := pl.check.VersionID(&r.checked, i)
+				if err != nil {
+					return err
+				}
 				live := !pl.check.Voids(d.ID) && d.Revision() != documents.RevisionCancel
-				chunk, size = append(chunk, postedDocument{row, pl, r, live}), size+r.p.ic.Messages[i].Length
+				chunk, size = append(chunk, postedDocument{row, pl, r, live, version}), size+r.p.ic.Messages[i].Length
 				if len(chunk) < chunkDocuments && size < chunkBytes {
 					return nil
 				}
@@ -146,6 +151,7 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, d.Document.Class, hexOf(d.MessageSHA256),
 		d.Document.Number, d.Document.TypeCode, d.Key, d.live, d.Document.Revision().String(), d.Document.Effect(),
 		model.IsSelfBilled(d.Document), warningCodes(d.Document), reverses})
+	e.Stable = stableDocumentEvent(d.version, p.owner, d.Document.Class)
 	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}

@@ -30,12 +30,14 @@ func appendEvent(events []outbox.Event, e *outbox.Event) []outbox.Event {
 // events returns the outbox rows that a plan causes, except document.created, which writeDocuments produces. Test
 // interchanges are acknowledged but publish no events.
 func (g *Gateway) events(pl *plan) (events []outbox.Event) {
-	publish := func(partner, typ, subject string, data any) {
-		events = append(events, g.newEvent(pl.in.now, pl.ownerOf(partner), outbox.KindEvent, typ, subject, data))
+	publish := func(partner, typ, subject string, stable outbox.Stable, data any) {
+		e := g.newEvent(pl.in.now, pl.ownerOf(partner), outbox.KindEvent, typ, subject, data)
+		e.Stable = stable
+		events = append(events, e)
 	}
 	opened := func(a *dedup.Alert) {
 		if a.State == "open" && !a.Test {
-			publish(a.Partner, outbox.DriftOpened, a.MessageID, map[string]any{"alert_id": a.ID, "kind": a.Kind,
+			publish(a.Partner, outbox.DriftOpened, a.MessageID, outbox.Stable{}, map[string]any{"alert_id": a.ID, "kind": a.Kind,
 				"message_id": a.MessageID, "class": a.Class, "severity": a.Severity, "words": a.Headline})
 		}
 	}
@@ -53,7 +55,7 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 			opened(r.drift.alert)
 		}
 		if r.row.Effect.works() && r.row != &deferredRow { // a deferred job publishes message.processed instead
-			publish(r.key.Partner, outbox.MessageReceived, r.key.ID, map[string]any{"message_id": r.key.ID,
+			publish(r.key.Partner, outbox.MessageReceived, r.key.ID, r.stableReceivedEvent(), map[string]any{"message_id": r.key.ID,
 				"verdict": r.verdict, "outcome": r.variant.State.String(), "payload_sha256": hexOf(r.p.ic.PayloadSHA256),
 				"documents": len(r.posts), "delivery_id": pl.in.id})
 		}
@@ -62,7 +64,8 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 	liveKeys := pl.check.LiveKeys()
 	for _, x := range pl.check.Ended {
 		if !x.Test {
-			publish(x.Partner, outbox.DocumentSuperseded, x.Old.String(), documentSuperseded{Document: x.Old, By: x.New,
+			stable := stableDocumentEvent(x.ID, pl.ownerOf(x.Partner), x.Class)
+			publish(x.Partner, outbox.DocumentSuperseded, x.Old.String(), stable, documentSuperseded{Document: x.Old, By: x.New,
 				Cancelled: x.Cancel, Number: x.Number, Class: x.Class, Key: x.OldKey, KeyLive: liveKeys[x.OldKey],
 				Reverse: pl.toReverse[x.Old]})
 		}

@@ -20,9 +20,11 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 	var ids []uuid.UUID
 	for _, d := range x.omitted() {
 		if ids = append(ids, d.ID); !x.alert.Test {
-			events = append(events, x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
+			e := x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
 				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key,
-					Reverse: x.pl.toReverse[d.ID]}))
+					Reverse: x.pl.toReverse[d.ID]})
+			e.Stable = x.stableOmittedEvent(d)
+			events = append(events, e)
 		}
 	}
 	if x.result.Cancelled = len(ids); len(ids) > 0 {

@@ -1447,7 +1447,9 @@ CREATE TABLE public.outbox (
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
     next_at timestamp with time zone,
-    traceparent text
+    traceparent text,
+    stable_id uuid,
+    checked_invoice boolean DEFAULT false NOT NULL
 )
 PARTITION BY RANGE (purge_month);
 
@@ -1464,7 +1466,9 @@ CREATE TABLE public.outbox_default (
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
     next_at timestamp with time zone,
-    traceparent text
+    traceparent text,
+    stable_id uuid,
+    checked_invoice boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.outbox_held (
@@ -1480,7 +1484,17 @@ CREATE TABLE public.outbox_held (
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
     next_at timestamp with time zone,
-    traceparent text
+    traceparent text,
+    stable_id uuid,
+    checked_invoice boolean DEFAULT false NOT NULL
+);
+
+CREATE TABLE public.outbox_purged (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    type text NOT NULL,
+    xid xid8 NOT NULL,
+    event_id uuid NOT NULL,
+    purge bigint NOT NULL
 );
 
 CREATE TABLE public.outgoing (
@@ -1820,11 +1834,18 @@ CREATE TABLE public.recovery_delivery (
     restored_at timestamp with time zone NOT NULL
 );
 
+CREATE TABLE public.recovery_gap (
+    restored_at timestamp with time zone NOT NULL,
+    since timestamp with time zone NOT NULL,
+    until timestamp with time zone NOT NULL
+);
+
 CREATE TABLE public.recovery_message (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     message_id text NOT NULL COLLATE pg_catalog."C",
     payload_sha256 bytea NOT NULL,
-    restored_at timestamp with time zone NOT NULL
+    restored_at timestamp with time zone NOT NULL,
+    acknowledged_at timestamp with time zone
 );
 
 CREATE TABLE public.recovery_replay (
@@ -2015,7 +2036,8 @@ CREATE TABLE public.subscription_event (
     attempts integer DEFAULT 0 NOT NULL,
     failure text DEFAULT ''::text NOT NULL,
     due_at timestamp with time zone DEFAULT now() NOT NULL,
-    since timestamp with time zone DEFAULT now() NOT NULL
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    uncertain boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.subscription_stream (
@@ -2415,6 +2437,9 @@ ALTER TABLE ONLY public.outbox_default
 ALTER TABLE ONLY public.outbox_held
     ADD CONSTRAINT outbox_held_pkey PRIMARY KEY (partner_id, event_id, purge_month);
 
+ALTER TABLE ONLY public.outbox_purged
+    ADD CONSTRAINT outbox_purged_pkey PRIMARY KEY (partner_id, type);
+
 ALTER TABLE ONLY public.outgoing
     ADD CONSTRAINT outgoing_pkey PRIMARY KEY (id);
 
@@ -2513,6 +2538,9 @@ ALTER TABLE ONLY public.recovery_decision
 
 ALTER TABLE ONLY public.recovery_delivery
     ADD CONSTRAINT recovery_delivery_pkey PRIMARY KEY (partner_id, recipient, message_id, content);
+
+ALTER TABLE ONLY public.recovery_gap
+    ADD CONSTRAINT recovery_gap_pkey PRIMARY KEY (restored_at);
 
 ALTER TABLE ONLY public.recovery_message
     ADD CONSTRAINT recovery_message_pkey PRIMARY KEY (partner_id, message_id, payload_sha256);

@@ -27,7 +27,7 @@ const CloudEventType = "application/cloudevents+json"
 // distributed tracing extension.
 func (r *Record) AppendCloudEvent(b []byte) []byte {
 	b = append(b, `{"specversion":"1.0","id":"`...)
-	b = append(b, r.ID.String()...)
+	b = append(b, r.PublishedID().String()...)
 	b = append(b, `","source":"/partners/`...)
 	b = append(b, r.Partner...) // [a-z0-9._-], nothing to escape
 	b = append(b, `","type":"`+TypePrefix...)

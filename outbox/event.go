@@ -101,10 +101,11 @@ var Types = []string{
 	PaymentBlocked, PaymentRejected, PaymentReleased, SequenceGap, SequenceGapClosed,
 }
 
-// Event is an outbox row to be written. Consumers use its ID as an idempotency key.
+// Event is an outbox row to be written.
 type Event struct {
 	Partner string
-	ID      uuid.UUID
+	ID      uuid.UUID // of the row; it begins with the time
+	Stable  Stable
 	Month   time.Time // partition: the month in which the event will be purged
 	Kind    string
 	Type    string
@@ -119,7 +120,7 @@ type Event struct {
 
 // eventArrays expands the parameters that every event has.
 const eventArrays = `unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]),
-	unnest($6::text[]), unnest($7::jsonb[])`
+	unnest($6::text[]), unnest($7::jsonb[]), unnest($8::uuid[]), unnest($9::bool[])`
 
 // QueueEvents queues one statement that writes the events and one that writes their outbound tasks. The events form a
 // log that is read by cursor; delivery state is in the effect table.
@@ -128,7 +129,7 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 	if len(events) == 0 {
 		return nil
 	}
-	var partner, id, month, kind, typ, subject, body columns.Column
+	var partner, id, month, kind, typ, subject, body, stable, checked columns.Column
 	for _, e := range events {
 		partner.Text(e.Partner)
 		id.UUID(e.ID)
@@ -137,6 +138,12 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 		typ.Text(e.Type)
 		subject.Text(e.Subject)
 		body.Marshal(e.Data)
+		if e.Stable.ID == uuid.Nil {
+			stable.Null()
+		} else {
+			stable.UUID(e.Stable.ID)
+		}
+		checked.Bool(e.Stable.CheckedInvoice)
 	}
 	if err := columns.Err(&subject, &body); err != nil {
 		return fmt.Errorf("queue events: %w", err)
@@ -148,14 +155,14 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 			traceparent.TextOrNull(e.Traceparent)
 		}
 		columns.Queue(b, `
-			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, traceparent)
-			select `+eventArrays+`, unnest($8::text[])`,
-			&partner, &id, &month, &kind, &typ, &subject, &body, &traceparent)
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice, traceparent)
+			select `+eventArrays+`, unnest($10::text[])`,
+			&partner, &id, &month, &kind, &typ, &subject, &body, &stable, &checked, &traceparent)
 	} else {
 		columns.Queue(b, `
-			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body)
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice)
 			select `+eventArrays,
-			&partner, &id, &month, &kind, &typ, &subject, &body)
+			&partner, &id, &month, &kind, &typ, &subject, &body, &stable, &checked)
 	}
 	queueTasks(b, events)
 	var acks []Acknowledgement

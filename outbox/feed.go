@@ -40,8 +40,14 @@ type FeedPage struct {
 // Read returns the events after a cursor. An event is withheld while a running transaction could still commit an
 // earlier event, so a reader that follows the returned cursor misses nothing. A cursor stays valid through a restore if the
 // backup has its event; otherwise the error may be ErrAhead. All events are withheld until [Outgoing.Look] has
-// renumbered those of another cluster.
+// renumbered those of another cluster. Read does not detect purged events; [Feed.Follow] does.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
+	page, _, err := f.read(ctx, a)
+	return page, err
+}
+
+// read also returns the current position of a.After.
+func (f Feed) read(ctx context.Context, a FeedFilter) (FeedPage, Place, error) {
 	for {
 		sql, args := readAllPartners, []any{a.After.XID, a.After.ID, a.Types, a.Limit}
 		if a.Partner != "" {
@@ -49,14 +55,15 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 		}
 		all, err := columns.Page(ctx, f.Pool, sql, args, scanRecord)
 		if err != nil {
-			return FeedPage{}, fmt.Errorf("read the feed: %w", err)
+			return FeedPage{}, a.After, fmt.Errorf("read the feed: %w", err)
 		}
 		current, err := f.locate(ctx, a.After) // afterwards, so that a concurrent renumbering is noticed
 		if err != nil {
-			return FeedPage{}, err
+			return FeedPage{}, a.After, err
 		}
 		if current == a.After {
-			return pageOf(all, a.After, a.Limit), nil
+			publishTo(a.Types, all...)
+			return pageOf(all, a.After, a.Limit), a.After, nil
 		}
 		a.After = current
 	}
@@ -113,14 +120,14 @@ const inFeed = `octet_length(kind) >= 0`
 const readAllPartners = `
 	select ` + recordColumns + `, case when o.type = any($3) then o.body end
 	from outbox o
-	where ` + inFeed + ` and (o.xid, o.event_id) > ($1, $2) and o.xid < pg_snapshot_xmin(pg_current_snapshot())
+	where ` + inFeed + ` and (o.xid, o.event_id) > ($1, $2) and o.xid < ` + horizon + `
 		and not ` + eventsAhead + `
 	order by o.xid, o.event_id limit $4::bigint`
 
 const readOnePartner = `
 	select ` + recordColumns + `, case when o.type = any($3) then o.body end
 	from outbox o
-	where o.partner_id = $5 and (o.xid, o.event_id) > ($1, $2) and o.xid < pg_snapshot_xmin(pg_current_snapshot())
+	where o.partner_id = $5 and (o.xid, o.event_id) > ($1, $2) and o.xid < ` + horizon + `
 		and not ` + eventsAhead + `
 	order by o.xid, o.event_id limit $4::bigint`
 
@@ -155,8 +162,12 @@ func EventTypes(patterns ...string) (types []string, unknown string) {
 	return types, ""
 }
 
-// Event returns one event, or ErrNoSuchEvent.
+// Event returns the event with a published ID or a row ID, or ErrNoSuchEvent.
 func (f Feed) Event(ctx context.Context, partner string, id uuid.UUID) (*Record, error) {
+	id, err := rowID(ctx, f.Pool, partner, id)
+	if err != nil {
+		return nil, err
+	}
 	return readEvent(ctx, f.Pool, partner, id)
 }
 

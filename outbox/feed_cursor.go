@@ -25,7 +25,7 @@ func (f Feed) locate(ctx context.Context, p Place) (Place, error) {
 	}
 	type surroundings struct {
 		BeyondCounter bool
-		Preceding     uuid.UUID // the last event at or before p, or uuid.Nil
+		Preceding     uuid.UUID // the last event at or before p, even if it was purged, or uuid.Nil
 		PrecedingXID  uint64
 		RenumberedAt  *time.Time
 	}
@@ -33,7 +33,10 @@ func (f Feed) locate(ctx context.Context, p Place) (Place, error) {
 		select $1::xid8 > pg_snapshot_xmax(pg_current_snapshot()), coalesce(e.event_id, $3), coalesce(e.xid, '0'),
 			(select renumbered_at from outgoing)
 		from (select) as one left join (
-			select xid, event_id from outbox where `+inFeed+` and (xid, event_id) <= ($1::xid8, $2::uuid)
+			(select xid, event_id from outbox where `+inFeed+` and (xid, event_id) <= ($1::xid8, $2::uuid)
+			order by xid desc, event_id desc limit 1)
+			union all
+			select xid, event_id from outbox_purged where (xid, event_id) <= ($1::xid8, $2::uuid)
 			order by xid desc, event_id desc limit 1) as e on true`,
 		[]any{p.XID, p.ID, uuid.Nil}, pgx.RowToStructByPos[surroundings])
 	if err != nil {
@@ -49,6 +52,8 @@ func (f Feed) locate(ctx context.Context, p Place) (Place, error) {
 			with recursive `+partnerIDs+`
 			select e.xid from partner_ids p cross join lateral (
 				select xid from outbox where partner_id = p.id and event_id = $1 limit 1) as e
+			union all
+			select xid from outbox_purged where event_id = $1
 			limit 1`, []any{p.ID}, pgx.RowTo[uint64])
 		if err != nil {
 			return p, fmt.Errorf("locate the feed cursor: %w", err)

@@ -42,7 +42,8 @@ func ParsePlace(s string) (p Place, err error) {
 // Record is a stored event or notice.
 type Record struct {
 	Partner string
-	ID      uuid.UUID
+	ID      uuid.UUID // of the row; see PublishedID
+	Stable  Stable
 	Place   Place
 	Month   time.Time // partition: the month in which the record will be purged
 	Kind    string
@@ -58,11 +59,15 @@ type Record struct {
 
 // recordColumns lists the columns of outbox o that scanRecord reads, except the body, which must follow them.
 const recordColumns = `o.partner_id, o.event_id, o.xid, o.purge_month, o.kind, o.type, o.subject, o.created_at,
-	coalesce(o.traceparent, '')`
+	coalesce(o.traceparent, ''), ` + stableID + `, o.checked_invoice`
+
+// stableID selects Stable.ID.
+const stableID = `coalesce(stable_id, '00000000-0000-0000-0000-000000000000')`
 
 func scanRecord(row pgx.CollectableRow) (*Record, error) {
 	var r Record
-	err := row.Scan(&r.Partner, &r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Traceparent, &r.Body)
+	err := row.Scan(&r.Partner, &r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Traceparent,
+		&r.Stable.ID, &r.Stable.CheckedInvoice, &r.Body)
 	r.Place.ID = r.ID
 	return &r, err
 }
@@ -73,11 +78,12 @@ func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Pl
 	list, err := pgrows.All(ctx, pool, scanRecord, `
 		select `+recordColumns+`, case when type = any($4) then body end
 		from outbox o
-		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < pg_snapshot_xmin(pg_current_snapshot())
+		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < `+horizon+`
 		order by xid, event_id limit $5`, partner, after.XID, after.ID, types, limit)
 	if err != nil {
 		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
+	publishTo(types, list...)
 	return list, nil
 }
 

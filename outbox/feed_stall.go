@@ -12,7 +12,7 @@ import (
 // stallAfter is how long an open transaction may withhold an event before that counts as a stall.
 const stallAfter = time.Minute
 
-// Stalled reports an open transaction, in any database of the server, that has withheld events from all readers for more
+// Stalled reports an open transaction that has withheld events from consumers or from the payment checks for more
 // than a minute. since is the time of the first such event, and holder is as for [Subscriptions.Holder]. Without a stall,
 // and while the feed's index is being built, holder is empty.
 //
@@ -22,7 +22,7 @@ func (f Feed) Stalled(ctx context.Context) (since time.Time, holder string, err 
 		select created_at from (
 			select created_at from outbox
 			where `+feedIndexed+` and `+inFeed+`
-				and xid >= pg_snapshot_xmin(pg_current_snapshot()) and xid < pg_snapshot_xmax(pg_current_snapshot())
+				and xid >= `+slowestHorizon+` and xid < pg_snapshot_xmax(pg_current_snapshot())
 			order by xid limit 1) as withheld
 		where created_at < now() - $1::interval`, stallAfter).Scan(&since)
 	if errors.Is(err, pgx.ErrNoRows) {

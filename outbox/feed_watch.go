@@ -16,6 +16,7 @@ type FeedWatch struct {
 	since  uint64    // earlier transactions have been reported
 	origin string    // identifies the database that since belongs to
 	swept  time.Time // when all partners were last reported
+	local  bool      // ignore the transactions of other databases; see horizon
 }
 
 // sweepInterval bounds the delay after a change that writes no event, such as a cursor that was reset by hand.
@@ -62,9 +63,13 @@ const (
 // because [Outgoing.Look] will renumber all events and cursors.
 func (w *FeedWatch) Poll(ctx context.Context, f Feed, types []string) (latest map[string]Place, withheld bool, err error) {
 	next := *w
+	end := serverHorizon
+	if w.local {
+		end = horizon
+	}
 	var indexed bool
 	err = f.Pool.QueryRow(ctx, `
-		select pg_snapshot_xmin(pg_current_snapshot()), `+feedIndexed+`,
+		select `+end+`, `+feedIndexed+`,
 			concat_ws(' ', extract(epoch from pg_postmaster_start_time()), oid, 'outbox'::regclass::oid)
 		from pg_database where datname = current_database()`).Scan(&next.since, &indexed, &next.origin)
 	if err != nil {
@@ -89,7 +94,7 @@ func (w *FeedWatch) Poll(ctx context.Context, f Feed, types []string) (latest ma
 	for _, e := range events {
 		switch {
 		case e.Foreign:
-			*w = FeedWatch{}
+			*w = FeedWatch{local: w.local}
 			return nil, true, nil
 		case e.XID >= next.since:
 			withheld = true

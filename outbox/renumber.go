@@ -18,6 +18,7 @@ import (
 var positionColumns = []struct{ table, column string }{
 	{"subscription", "from_xid"},
 	{"subscription_stream", "xid"},
+	{"outbox_purged", "xid"},
 	{"payment", "xid"},
 	{"report_cursor", "seen_xid"},
 }
@@ -39,6 +40,7 @@ const eventsAhead = `coalesce(pg_snapshot_xmax(pg_current_snapshot()) <= case
 const xidsAheadSQL = `
 	select exists (select from subscription where from_xid > pg_snapshot_xmax(pg_current_snapshot()))
 		or exists (select from subscription_stream where xid > pg_snapshot_xmax(pg_current_snapshot()))
+		or exists (select from outbox_purged where xid > pg_snapshot_xmax(pg_current_snapshot()))
 		or ` + eventsAhead
 
 // xidsWereAheadSQL reports whether a cursor or event was ahead of this cluster when its row was restored. The counter may
@@ -49,6 +51,7 @@ const xidsWereAheadSQL = `
 		select from (
 			select xid, xmin as writer from outbox
 			union all select xid, xmin from subscription_stream
+			union all select xid, xmin from outbox_purged
 			union all select from_xid, xmin from subscription) as p
 		where age(xid::xid) < age(writer)
 			and xid > (select greatest(pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1000000000, 0)::text::xid8))`

@@ -166,6 +166,7 @@ func TestRestoreRenumbersEveryPosition(t *testing.T) {
 		update subscription set from_xid = %[1]s;
 		delete from payment_start;
 		insert into subscription_stream (partner_id, subscription, xid, event_id) values ('acme', 'erp', %[1]s, %[2]s);
+		insert into outbox_purged values ('acme', 'document.created', %[1]s, %[2]s, 1);
 		insert into match_cursor (partner_id, xid, event_id, written_xid, marker_id) values ('acme', '9', %[2]s, %[3]s);
 		insert into payment_cursor (partner_id, xid, event_id, written_xid, marker_id) values ('acme', '9', %[2]s, %[3]s);
 		insert into erp_advice_cursor (partner_id, xid, event_id, written_xid, marker_id) values ('acme', '9', %[2]s, %[3]s);

@@ -25,7 +25,8 @@ type Sink struct {
 	// that event is parked. ErrGone pauses the subscription. Any other error is retried indefinitely.
 	Send func(ctx context.Context, batch []*Record) (sent int, log []Attempt, err error)
 	// Delivered, if not nil, returns the IDs of the events in a batch whose content the destination already has. The
-	// stream omits them, but a resend or backfill does not.
+	// stream omits them, but a resend or backfill does not. It may also remove some messages from a posting.
+	// ErrUncertain parks the first event of the batch.
 	Delivered func(ctx context.Context, partner string, batch []*Record) ([]uuid.UUID, error)
 	// Batch is the maximum number of events for one Send; 0 means 1.
 	Batch int
@@ -86,7 +87,7 @@ type Streams struct {
 // Source returns the work queue of the streams.
 func (s *Streams) Source() lease.Source {
 	var mu sync.Mutex
-	var watch FeedWatch
+	watch := FeedWatch{local: true}
 	latest := map[string]Place{}
 	due := func(ctx context.Context) ([]string, error) {
 		mu.Lock()
@@ -123,7 +124,7 @@ func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]s
 				or (select true from outbox o where o.partner_id = p.id -- the order prevents a scan of all the partner's events
 					and coalesce((p.xid, p.event_id) > (t.xid, t.event_id), p.xid >= s.from_xid)
 					and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))
-					and o.xid < pg_snapshot_xmin(pg_current_snapshot())
+					and o.xid < `+horizon+`
 					order by o.xid, o.event_id limit 1))
 		order by p.id collate "C"`, s.Spec.Name, owners, xids, ids)
 	if err != nil {
@@ -146,7 +147,7 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 					and `+deliveryEnabled+`
 					and (exists (select from subscription_event e where e.partner_id = $2 and e.subscription = $1 and e.state = 1 and e.due_at <= now())
 						or (select true from outbox o where o.partner_id = $2 and (o.xid, o.event_id) > (t.xid, t.event_id)
-							and o.xid < pg_snapshot_xmin(pg_current_snapshot())
+							and o.xid < `+horizon+`
 							order by o.xid, o.event_id limit 1))
 				for update of t skip locked)
 			update subscription_stream as t set lease_id = $3, due_at = now() + $4

@@ -33,8 +33,9 @@ type Posting struct {
 
 // PostedMessage identifies a message in its interchange.
 type PostedMessage struct {
-	Index  int
-	SHA256 [32]byte
+	Index    int
+	SHA256   [32]byte
+	StableID uuid.UUID // of its document.created event; zero if release 0.6 wrote that
 }
 
 // The documents of a posting have the same ID except for its last five hexadecimal digits, which are the index of the
@@ -153,7 +154,7 @@ func (l *leasedStream) omitsOriginal(r *Record) bool {
 // errStillAhead reports a resend of an original that the stream has yet to deliver.
 var errStillAhead = errors.New("the original has not been delivered yet")
 
-// resendOriginal sends the posting that any of its events belongs to, under the ID of the first.
+// resendOriginal sends the posting that any of its events belongs to.
 func (l *leasedStream) resendOriginal(ctx context.Context, r *Record) ([]Attempt, error) {
 	d, err := createdDataOf(r)
 	if err != nil {
@@ -187,14 +188,14 @@ func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, er
 			where partner_id = $1 and subscription = $2 and lease_id = $3`, r.ID.String(), note)
 	}}
 	events := l.postings[d.posting()]
-	var document uuid.UUID
+	var document, stable uuid.UUID
 	var digest []byte
-	err = pgrows.Each(ctx, l.streams.Pool, []any{&document, &digest}, func() {
-		m := PostedMessage{Index: int(binary.BigEndian.Uint32(document[12:]) & 0xfffff)}
+	err = pgrows.Each(ctx, l.streams.Pool, []any{&document, &digest, &stable}, func() {
+		m := PostedMessage{Index: int(binary.BigEndian.Uint32(document[12:]) & 0xfffff), StableID: stable}
 		copy(m.SHA256[:], digest)
 		p.Messages = append(p.Messages, m)
 	}, `
-		select (body ->> 'document_id')::uuid, decode(body ->> 'message_sha256', 'hex') from outbox
+		select (body ->> 'document_id')::uuid, decode(body ->> 'message_sha256', 'hex'), `+stableID+` from outbox
 		where partner_id = $1 and xid = $2 and event_id between $3 and $4 and type = $5 and `+postingOfBody+` = $6
 			and `+hasEffect+`
 		order by 1`, l.partner, r.Place.XID, events.First, events.Last, DocumentCreated, d.posting())

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -18,7 +19,7 @@ type AsideState int16
 // The states of a parked event. SQL statements use the numeric values. The row is deleted when the event has been sent.
 const (
 	ToBeSent AsideState = 1 // queued by a resend or a backfill
-	SetAside AsideState = 2 // rejected by the destination; an operator must resend or dismiss it
+	SetAside AsideState = 2 // rejected by the destination, or uncertain; an operator must resend or dismiss it
 )
 
 // String returns the name of the state.
@@ -45,6 +46,10 @@ type Aside struct {
 
 // DismissTx discards a parked event. It returns ErrNotSetAside if the event is not parked.
 func DismissTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
+	event, err := rowID(ctx, tx, partner, event)
+	if err != nil {
+		return err
+	}
 	tag, err := tx.Exec(ctx, `delete from subscription_event where partner_id = $1 and subscription = $2 and event_id = $3 and state = 2`, partner, name, event)
 	if err != nil {
 		return fmt.Errorf("dismiss %s: %w", event, err)
@@ -83,7 +88,7 @@ func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, err
 	return list, nil
 }
 
-// park moves the cursor past a rejected event and leaves the event to an operator.
+// park moves the cursor past a rejected or uncertain event and leaves the event to an operator.
 func (l *leasedStream) park(ctx context.Context, r *Record, log []Attempt, cause error) error {
 	var b pgx.Batch
 	lost := l.queueLeased(&b, `
@@ -91,10 +96,10 @@ func (l *leasedStream) park(ctx context.Context, r *Record, log []Attempt, cause
 			update subscription_stream set xid = $4, event_id = $5, attempts = 0, refusals = 0, failure = '', failing_since = null
 			where partner_id = $1 and subscription = $2 and lease_id = $3
 			returning partner_id, subscription)
-		insert into subscription_event as e (partner_id, subscription, event_id, event_month, state, attempts, failure)
-		select partner_id, subscription, $5, $6, 2, $7, left($8, 1000) from moved
+		insert into subscription_event as e (partner_id, subscription, event_id, event_month, state, attempts, failure, uncertain)
+		select partner_id, subscription, $5, $6, 2, $7, left($8, 1000), $9 from moved
 		on conflict (partner_id, subscription, event_id) do update set state = 2, attempts = e.attempts + excluded.attempts, failure = excluded.failure`,
-		r.Place.XID, r.ID, r.Month, l.attempts+1, firstLine(cause))
+		r.Place.XID, r.ID, r.Month, l.attempts+1, firstLine(cause), errors.Is(cause, ErrUncertain))
 	l.queueForgetNotes(&b, log)
 	l.queueLog(&b, log)
 	if err := l.commit(ctx, &b, lost); err != nil {
@@ -114,7 +119,7 @@ func (l *leasedStream) pauseIfAllRejected(ctx context.Context) (bool, error) {
 	var n int
 	if err := s.Pool.QueryRow(ctx, `
 		select count(*) from subscription_event e
-		where e.subscription = $1 and e.state = 2
+		where e.subscription = $1 and e.state = 2 and not e.uncertain
 			and e.since > coalesce((select max(t.sent_at) from subscription_stream t where t.subscription = $1), '-infinity')`, s.Spec.Name).Scan(&n); err != nil {
 		return false, fmt.Errorf("count the parked events of subscription %s: %w", s.Spec.Name, err)
 	}

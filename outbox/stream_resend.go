@@ -38,6 +38,7 @@ func (l *leasedStream) resendRequested(ctx context.Context) error {
 		case err == nil && s.Spec.Originals:
 			log, err = l.resendOriginal(ctx, r)
 		case err == nil:
+			publishTo(s.Spec.Wants(), r)
 			_, log, err = s.send(ctx, []*Record{r})
 		case !errors.Is(err, ErrNoSuchEvent):
 			return err
@@ -92,7 +93,8 @@ func (l *leasedStream) recordResend(ctx context.Context, id uuid.UUID, attempts 
 			state = SetAside
 		}
 		lost = l.queueLeased(&b, `
-			update subscription_event set state = $5, attempts = attempts + 1, failure = left($6, 1000), due_at = now() + $7
+			update subscription_event set state = $5, attempts = attempts + 1, failure = left($6, 1000), due_at = now() + $7,
+				uncertain = false
 			where partner_id = $1 and subscription = $2 and event_id = $4
 				and exists (select from subscription_stream t where t.partner_id = $1 and t.subscription = $2 and t.lease_id = $3)`,
 			id, state, firstLine(cause), lease.Backoff(attempts+1, time.Second, 5*time.Minute))
@@ -107,8 +109,12 @@ func (l *leasedStream) recordResend(ctx context.Context, id uuid.UUID, attempts 
 // ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. It returns
 // ErrNoSubscription if the subscription does not exist, and ErrNoSuchEvent if the event does not exist.
 func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
+	event, err := rowID(ctx, tx, partner, event)
+	if err != nil {
+		return err
+	}
 	var month time.Time
-	err := tx.QueryRow(ctx, `select purge_month from outbox where partner_id = $1 and event_id = $2`, partner, event).Scan(&month)
+	err = tx.QueryRow(ctx, `select purge_month from outbox where partner_id = $1 and event_id = $2`, partner, event).Scan(&month)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return ErrNoSuchEvent
 	}

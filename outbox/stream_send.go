@@ -190,10 +190,12 @@ func (l *leasedStream) prepareBatch(ctx context.Context, batch []*Record) (short
 	return shortened, nil
 }
 
-// handleFailure parks an event that has been rejected too often, or else backs off.
+// handleFailure parks an event that is uncertain or has been rejected too often, or else backs off.
 func (l *leasedStream) handleFailure(ctx context.Context, r *Record, log []Attempt, cause error) (parked bool, err error) {
 	s := l.streams
 	switch {
+	case errors.Is(cause, ErrUncertain):
+		return true, l.park(ctx, r, log, cause)
 	case errors.Is(cause, ErrGone):
 		s.Log.Error("subscription paused: the destination no longer accepts events", "subscription", s.Spec.Name, "err", cause)
 		if err := (Subscriptions{s.Pool}).pause(ctx, s.Spec.Name, firstLine(cause)); err != nil {

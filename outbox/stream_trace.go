@@ -33,7 +33,7 @@ func (s *Streams) send(ctx context.Context, batch []*Record) (sent int, log []At
 		if span.Recording() {
 			span.SetString("edigw.subscription", s.Spec.Name)
 			span.SetString("edigw.partner", r.Partner)
-			span.SetString("cloudevents.event_id", r.ID.String())
+			span.SetString("cloudevents.event_id", r.PublishedID().String())
 			span.SetString("cloudevents.event_type", TypePrefix+r.Type)
 		}
 	}

@@ -92,7 +92,7 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 	}
 	tag, err := tx.Exec(ctx, `
 		insert into subscription as s (name, spec, from_xid)
-		values ($1, $2, case when $3 then '0'::xid8 else pg_snapshot_xmin(pg_current_snapshot()) end)
+		values ($1, $2, case when $3 then '0'::xid8 else `+horizon+` end)
 		on conflict (name) do update set spec = $2, revision = s.revision + 1, failure = '', changed_at = now()
 		where s.spec <> $2`, spec.Name, text, spec.From == FromBeginning)
 	if err != nil {

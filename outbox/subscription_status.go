@@ -84,12 +84,12 @@ func (s Subscriptions) Health(ctx context.Context) (h Health, err error) {
 	return h, nil
 }
 
-// Holder describes the oldest open transaction in the cluster and explains how to end it. Such a transaction can delay
-// event delivery. Holder returns "" if there is no such transaction. Prepared transactions are included, although
+// Holder describes the oldest open transaction that can delay events or payment checks, and explains how to end
+// it. Holder returns "" if there is no such transaction. Prepared transactions are included, although
 // pg_stat_activity does not show them.
 func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 	err = s.Pool.QueryRow(ctx, `
-		with oldest as (select pg_snapshot_xmin(pg_current_snapshot())::xid as xid)
+		with oldest as (select `+slowestHorizon+`::xid as xid)
 		select format('process %s of %s in database %s, %s; to end it, run select pg_terminate_backend(%s)', a.pid, coalesce(nullif(a.application_name, ''), a.usename, 'an unknown application'), a.datname,
 			coalesce('open since ' || to_char(a.xact_start at time zone 'utc', 'YYYY-MM-DD HH24:MI:SS') || 'Z', 'owned by another role'), a.pid)
 		from pg_stat_activity a join oldest o on o.xid = a.backend_xid

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/lease"
@@ -106,6 +107,8 @@ func (l *Later) Unwrap() error { return l.Why }
 type Step struct {
 	Effect
 	Caused
+	// StableID is the Stable.ID of the event.
+	StableID uuid.UUID
 	// Doubtful is set if an earlier attempt may have arrived, that is, if the task was already Started.
 	Doubtful bool
 	// Interrupted is set if the process of the previous attempt ended or stalled before it recorded a result.

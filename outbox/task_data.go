@@ -38,10 +38,10 @@ const taskAndEvent = `e.partner_id = $1 and e.event_id = $2 and e.target = $3
 func loadStep(ctx context.Context, q rowQuerier, e *Effect) (*Step, error) {
 	s := &Step{Effect: *e}
 	err := q.QueryRow(ctx, `
-		select o.type, o.subject, o.created_at, coalesce(d.data, '{}'),
+		select o.type, o.subject, o.created_at, `+stableID+`, coalesce(d.data, '{}'),
 			case when d.data <> '{}' and jsonb_typeof(o.body) = 'object' then o.body || d.data else o.body end
 		from effect e, outbox o, lateral (select `+taskDataSQL+` as data) as d
-		where `+taskAndEvent, e.Partner, e.Event, e.Target).Scan(&s.Type, &s.Subject, &s.At, &s.data, &s.Body)
+		where `+taskAndEvent, e.Partner, e.Event, e.Target).Scan(&s.Type, &s.Subject, &s.At, &s.StableID, &s.data, &s.Body)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, ErrNoEvent
 	}

@@ -53,6 +53,14 @@ func moveRows(ctx context.Context, tx pgx.Tx, kind, partner string, ids []uuid.U
 	return err
 }
 
+// deleteRows deletes a partner's rows from one month.
+func deleteRows(ctx context.Context, tx pgx.Tx, kind, partner string, ids []uuid.UUID, month time.Time) (int64, error) {
+	if kind == kindEvents { // the feed must know what its readers have missed
+		return outbox.DeleteEvents(ctx, tx, partner, ids, month)
+	}
+	return tableOf(kind).Delete(ctx, tx, partner, ids, month)
+}
+
 func idsOf(rows []months.Row) (ids []uuid.UUID) {
 	for _, row := range rows {
 		ids = append(ids, row.ID)

@@ -252,7 +252,7 @@ func (r *run) rescheduleRows(ctx context.Context, tx pgx.Tx, t tally, partner, k
 		}
 	}
 	for _, g := range expired {
-		if _, err := tableOf(kind).Delete(ctx, tx, partner, g.ids, g.from); err != nil {
+		if _, err := deleteRows(ctx, tx, kind, partner, g.ids, g.from); err != nil {
 			return after, false, err
 		}
 		// Roll back if a hold has appeared since the page was read.

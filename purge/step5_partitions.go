@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -115,16 +116,35 @@ func (r *run) readVersion(ctx context.Context, q months.Querier) (v version, err
 // countTimeout is generous, because counting reads a whole partition. It locks no rows.
 const countTimeout = time.Hour
 
-// countPartition returns the rows and bytes of a partition, by partner.
-func (r *run) countPartition(ctx context.Context, p months.Partition) (sizes map[string]months.Has, err error) {
-	err = pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
+// scanPartition runs read in a transaction that may read a whole partition.
+func (r *run) scanPartition(ctx context.Context, read func(pgx.Tx) error) error {
+	return pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, fmt.Sprintf(`set local statement_timeout = %d; set local enable_seqscan = on`, countTimeout.Milliseconds())); err != nil {
 			return err
 		}
+		return read(tx)
+	})
+}
+
+// countPartition returns the rows and bytes of a partition, by partner.
+func (r *run) countPartition(ctx context.Context, p months.Partition) (sizes map[string]months.Has, err error) {
+	err = r.scanPartition(ctx, func(tx pgx.Tx) error {
 		sizes, err = p.Count(ctx, tx)
 		return err
 	})
 	return sizes, err
+}
+
+// prepareDrop returns the change that must commit with the drop of a partition.
+func (r *run) prepareDrop(ctx context.Context, kind string, p months.Partition) (change outbox.Change, err error) {
+	if kind != kindEvents {
+		return outbox.All(), nil
+	}
+	err = r.scanPartition(ctx, func(tx pgx.Tx) error {
+		change, err = outbox.PrepareDrop(ctx, tx, p.Month)
+		return err
+	})
+	return change, err
 }
 
 // dropPartition drops a partition and reports its sizes, given by partner, as deleted. Under the lock, it returns
@@ -134,7 +154,11 @@ func (r *run) dropPartition(ctx context.Context, kind string, p months.Partition
 	for partner, size := range sizes {
 		t.add(partner, kind, "", size)
 	}
-	err := p.Drop(ctx, r.Pool, r.dropTries(), func(tx pgx.Tx) error {
+	record, err := r.prepareDrop(ctx, kind, p)
+	if err != nil {
+		return err
+	}
+	err = p.Drop(ctx, r.Pool, r.dropTries(), func(tx pgx.Tx) error {
 		if err := r.renewLease(ctx, tx, r.id); err != nil {
 			return err
 		}
@@ -150,6 +174,9 @@ func (r *run) dropPartition(ctx context.Context, kind string, p months.Partition
 			return err
 		} else if found {
 			return errRetained
+		}
+		if err := record(ctx, tx); err != nil {
+			return err
 		}
 		return t.save(ctx, tx, r.id)
 	})
@@ -178,7 +205,7 @@ func (r *run) deleteFromDefault(ctx context.Context, kind string, p months.Parti
 			if err := r.checkNoneRetained(ctx, tx, partner, kind, ids); err != nil {
 				return false, err
 			}
-			n, err := p.Table.Delete(ctx, tx, partner, ids, p.Month)
+			n, err := deleteRows(ctx, tx, kind, partner, ids, p.Month)
 			if err == nil && n == 0 {
 				err = fmt.Errorf("the %s of partner %s for the month %s were not deleted", kind, partner, p.Month.Format("2006-01"))
 			}

@@ -11,12 +11,14 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
 
-// Export delivers the events of a subscription as files named <Root>/<Name>/<partner>/<event ID>.json, in the layout
+// Export delivers the events of a subscription as files named <Root>/<Name>/<partner>/<row ID>.json, in the layout
 // of [Folder]. Files appear atomically, and an event whose file is present or in "taken" is not written again. No
-// path leaves Root, even through a symbolic link.
+// path leaves Root, even through a symbolic link. Consumers read the files in name order, so the published ID is only
+// in the content.
 type Export struct {
 	Root    string // must exist
 	Name    string
@@ -55,7 +57,7 @@ func sendEach(batch []*outbox.Record, deliver func(*outbox.Record) error) (sent 
 // Check creates the folder and verifies that files can be written and linked in it. It leaves no file behind.
 func (e *Export) Check() error {
 	return e.inRoot(func(root *os.Root) error {
-		if err := root.MkdirAll(e.Name, 0o770); err != nil {
+		if err := groupfile.MkdirAll(root, e.Name); err != nil {
 			return err
 		}
 		probe := filepath.Join(e.Name, "."+uuid.NewString()+".test")
@@ -79,7 +81,7 @@ func (e *Export) inRoot(do func(*os.Root) error) error {
 }
 
 func exportFile(root *os.Root, dir, name string, body []byte) error {
-	if err := root.MkdirAll(filepath.Join(dir, taken), 0o770); err != nil {
+	if err := groupfile.MkdirAll(root, filepath.Join(dir, taken)); err != nil {
 		return err
 	}
 	final := filepath.Join(dir, name)
@@ -113,7 +115,7 @@ func syncDirs(root *os.Root, dirs ...string) error {
 // linkNew writes body under a hidden name, syncs it and links it to name, unless that exists.
 func linkNew(root *os.Root, name string, body []byte) error {
 	part := filepath.Join(filepath.Dir(name), "."+uuid.NewString()+".part")
-	file, err := root.OpenFile(part, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o660)
+	file, err := groupfile.Create(root, part)
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -43,7 +44,7 @@ const identity = ".edigw-folder"
 
 // Open creates the folder and its ID file if they do not exist.
 func (f *Folder) Open() error {
-	if err := os.MkdirAll(f.Dir, 0o770); err != nil {
+	if err := groupfile.MkdirAll(groupfile.Host{}, f.Dir); err != nil {
 		return err
 	}
 	name := filepath.Join(f.Dir, identity)
@@ -120,7 +121,7 @@ const taken = "taken"
 
 // task returns the file of a task and its message, without content.
 func (f *Folder) task(s *outbox.Step) (channel.File, *channel.Message) {
-	partner, name := s.Partner, s.Event.String()+cmp.Or(f.Ending, ".json")
+	partner, name := s.Partner, cmp.Or(s.StableID, s.Event).String()+cmp.Or(f.Ending, ".json")
 	if s.Type == outbox.AcknowledgementDue {
 		if m, err := channel.Acknowledgement(s); err == nil { // otherwise Content reports the error
 			partner, name = cmp.Or(m.Carrier, partner), cmp.Or(m.RoutedFilename(), name)
@@ -158,7 +159,7 @@ func writeSynced(path string, body []byte) error {
 
 // createSynced writes a new file and waits until it is on the disk.
 func createSynced(path string, content func(io.Writer) error) (created bool, err error) {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o660)
+	file, err := groupfile.Create(groupfile.Host{}, path)
 	if err != nil {
 		return false, err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -83,7 +84,7 @@ func (d localDirectory) List(prefix string) (names []string, err error) {
 }
 
 func (d localDirectory) Create(name string, content func(io.Writer) error) (created bool, err error) {
-	if err := os.MkdirAll(filepath.Join(d.path, taken), 0o770); err != nil {
+	if err := groupfile.MkdirAll(groupfile.Host{}, filepath.Join(d.path, taken)); err != nil {
 		return false, err
 	}
 	return createSynced(filepath.Join(d.path, name), content)

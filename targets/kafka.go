@@ -179,7 +179,7 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 			Topic: k.Spec.Topic, Key: []byte(r.Partner), Value: values[from:len(values):len(values)],
 			Headers: []kgo.RecordHeader{
 				{Key: "content-type", Value: kafkaContentType},
-				{Key: "ce_id", Value: []byte(r.ID.String())},
+				{Key: "ce_id", Value: []byte(r.PublishedID().String())},
 				{Key: "ce_type", Value: []byte(outbox.TypePrefix + r.Type)},
 			},
 		}

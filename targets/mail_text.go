@@ -51,7 +51,7 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 			fmt.Fprintf(&b, "%s\r\n\r\n", call.text)
 		}
 		for _, r := range groups[class] {
-			fmt.Fprintf(&b, "  %s  %s%s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), m.linkTo(r), r.ID)
+			fmt.Fprintf(&b, "  %s  %s%s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), m.linkTo(r), r.PublishedID())
 		}
 		b.WriteString("\r\n")
 	}

@@ -10,9 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
@@ -68,7 +70,7 @@ func (f *OriginalsFolder) deliver(ctx context.Context, root *os.Root, r *outbox.
 	}
 	f.reached("original noted")
 	dir := filepath.Join(f.Name, r.Partner)
-	if err := root.MkdirAll(dir, 0o770); err != nil {
+	if err := groupfile.MkdirAll(root, dir); err != nil {
 		return err
 	}
 	if err := root.Rename(f.staging(file.Staged), filepath.Join(dir, file.Name)); err != nil {
@@ -98,9 +100,11 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	if err != nil {
 		return file, err
 	}
-	if err := f.write(root, f.staging(file.Staged), o); err != nil {
+	if err := writeDurably(root, f.staging(file.Staged), o.Open(), o.Size); err != nil {
 		return file, errors.Join(err, root.RemoveAll(f.staging(file.Staged)))
 	}
+	// Consumers order the files by this time, and the kernel's own may be too coarse. A share may refuse to set it.
+	_ = root.Chtimes(f.staging(file.Staged), time.Time{}, time.Now())
 	f.reached("original staged")
 	note, err := json.Marshal(file)
 	if err == nil {
@@ -123,24 +127,45 @@ func (f *OriginalsFolder) identify(root *os.Root) (string, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return string(id), err
 	}
-	if err := root.MkdirAll(f.staging(""), 0o770); err != nil {
+	// Renaming a directory cannot replace the ID of another process, and needs no hard links.
+	fresh := uuid.NewString()
+	part := filepath.Join(f.Name, "."+fresh+".part")
+	if err := groupfile.MkdirAll(root, part); err != nil {
 		return "", err
 	}
-	if err := linkNew(root, f.staging(identity), []byte(uuid.NewString())); err != nil {
+	err = writeDurably(root, filepath.Join(part, identity), strings.NewReader(fresh), int64(len(fresh)))
+	if err == nil && root.Rename(part, f.staging("")) != nil {
+		if _, err = root.Lstat(f.staging(identity)); errors.Is(err, fs.ErrNotExist) { // the directory exists without an ID
+			err = root.Rename(filepath.Join(part, identity), f.staging(identity))
+		}
+	}
+	if err := errors.Join(err, root.RemoveAll(part)); err != nil {
 		return "", err
 	}
 	id, err = root.ReadFile(f.staging(identity))
 	return string(id), errors.Join(err, syncDirs(root, f.Name, "."))
 }
 
-// write creates a file durably.
-func (f *OriginalsFolder) write(root *os.Root, name string, o *Original) error {
-	file, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o660)
+// Check creates the folder, and verifies that files can be written in it. It leaves only the staging directory behind.
+func (f *OriginalsFolder) Check() error {
+	export := Export{Root: f.Root, Name: f.Name}
+	return export.inRoot(func(root *os.Root) error {
+		if _, err := f.identify(root); err != nil {
+			return err
+		}
+		probe := f.staging(uuid.NewString() + ".test")
+		return errors.Join(writeDurably(root, probe, strings.NewReader("\n"), 1), root.RemoveAll(probe))
+	})
+}
+
+// writeDurably creates a file, and waits until it and its name are on the disk.
+func writeDurably(root *os.Root, name string, content io.Reader, size int64) error {
+	file, err := groupfile.Create(root, name)
 	if err != nil {
 		return err
 	}
-	_, err = io.CopyN(file, o.Open(), o.Size)
-	return errors.Join(err, file.Sync(), file.Close(), syncDirs(root, f.staging("")))
+	_, err = io.CopyN(file, content, size)
+	return errors.Join(err, file.Sync(), file.Close(), syncDirs(root, filepath.Dir(name)))
 }
 
 // resume returns the file that an earlier attempt has noted. In another staging directory its absence proves nothing, so

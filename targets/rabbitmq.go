@@ -42,7 +42,7 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 		messages[i] = rabbitmq.Message{
 			Exchange: q.Spec.Exchange, Key: cmp.Or(q.Spec.Queue, q.Spec.RoutingKey, r.Type),
 			Publishing: amqp.Publishing{
-				MessageId: r.ID.String(), Type: outbox.TypePrefix + r.Type, Timestamp: r.At, AppId: "edigw",
+				MessageId: r.PublishedID().String(), Type: outbox.TypePrefix + r.Type, Timestamp: r.At, AppId: "edigw",
 				ContentType: outbox.CloudEventType, Headers: amqp.Table{"partnerid": r.Partner}, Body: r.AppendCloudEvent(nil),
 			},
 		}

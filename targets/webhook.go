@@ -140,7 +140,7 @@ func (w *Webhook) post(ctx context.Context, r *outbox.Record, a *outbox.Attempt)
 	if err != nil {
 		return err
 	}
-	p := &posting{url: w.URL, id: r.ID.String(), at: a.At, keys: keys, header: http.Header{}, secret: headers}
+	p := &posting{url: w.URL, id: r.PublishedID().String(), at: a.At, keys: keys, header: http.Header{}, secret: headers}
 	if parent := r.TraceHeader(); parent != "" {
 		p.header.Set(tracing.Header, parent)
 	}

@@ -186,7 +186,7 @@ func (r *run) arrived(ctx context.Context) error {
 // judge holds what each receiver has against what was committed.
 func (r *run) judge(ctx context.Context, webhook, mailbox string) error {
 	committed := map[string][]string{}
-	rows, err := r.site.Pool.Query(ctx, `select partner_id, event_id::text from outbox where kind = 'event' and type not like 'payment.%' order by xid, event_id`)
+	rows, err := r.site.Pool.Query(ctx, `select partner_id, coalesce(stable_id, event_id)::text from outbox where kind = 'event' and type not like 'payment.%' order by xid, event_id`)
 	if err != nil {
 		return err
 	}

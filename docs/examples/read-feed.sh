@@ -16,49 +16,58 @@ store() {
     while read -r key document; do save "$key.json" <<< "$document"; done
 }
 
-# apply handles the page of events in .response. Handling an event twice does no harm.
+# .seen lists the IDs of handled events, and the states of documents that were applied: "DOCUMENT_ID created" or "… ended".
+[[ -f .seen ]] || { rm -f .cursor; touch .seen; }
+
+# apply handles the page of events in .response, and skips known IDs.
 apply() {
-  local events type id key key_live
-  events=$(jq -r '.items[] | "\(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.key_live)")"' .response)
-  while read -r type id key key_live; do
-    case $type in
-      io.edigw.document.created)
+  local events event type id key live key_live known
+  events=$(jq -r '.items[] | "\(.id) \(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.live) \(.key_live)")"' .response)
+  [[ -n $events ]] || return 0
+  while read -r event type id key live key_live; do
+    known=$(grep -cxF -m1 "$event" .seen || true)
+    case $known-$type in
+      0-io.edigw.document.created)
         get "documents/$id"
-        case $status in 200) store ;; 404 | 410) echo "$id was purged" >&2 ;; *) fail ;; esac ;;
-      io.edigw.document.superseded)
+        case $status in 200) store ;; 404 | 410) echo "edigw no longer has $id" >&2; continue ;; *) fail ;; esac ;;
+      0-io.edigw.document.superseded)
         [[ $key_live == true ]] || rm -f "$key.json" ;;
     esac
+    printf '%s\n' "$event" "$id created" >> .seen
+    [[ $live != false ]] || echo "$id ended" >> .seen
   done <<< "$events"
 }
 
-# reload applies the current state of every document, for when events may have been missed.
+# reload applies the changes whose events have been purged. It leaves a key alone if all its states are known, because
+# after a restore the directory is ahead of edigw.
 reload() {
   get documents/export
   [[ $status == 200 ]] || fail
-  jq -rn 'reduce inputs as $d ({}; .[$d.document_key] |= (. or $d.live))
-    | to_entries[] | select(.value | not) | "\(.key).json"' .response | xargs rm -f
+  local states='def states: "\(.document_id) created", (select(.live | not) | "\(.document_id) ended");'
+  jq -cs --rawfile seen .seen "$states"'INDEX($seen | split("\n")[]; .) as $known
+    | group_by(.document_key)[] | select(any(.[] | states; $known[.] | not)) | .[]' .response > .changed
+  mv .changed .response
+  jq -rs 'group_by(.document_key)[] | select(any(.live) | not) | "\(.[0].document_key).json"' .response | xargs rm -f
   store
+  jq -r "$states states" .response >> .seen
 }
 
-# Events expire, so an old cursor is not trusted. Without a cursor, skip to the end of the feed and reload.
-find . -name .cursor -mtime +30 -delete
+# Without a cursor, read the feed from its beginning, and then reload.
 cursor=
 [[ ! -f .cursor ]] || cursor=$(< .cursor)
 more=true
 while [[ $more == true ]]; do
   get "events?type=document.*&limit=500${cursor:+&after=$cursor}"
-  if [[ -f .cursor && $status =~ 400|422 ]]; then # the cursor is invalid, as after a restore
-    rm .cursor
+  if [[ -n $cursor && $status =~ 400|422 ]]; then # events were purged, or edigw was restored
+    rm -f .cursor
     cursor=
     continue
   fi
   [[ $status == 200 ]] || fail
   cursor=$(jq -r .next .response)
   more=$(jq -r .more .response)
-  if [[ -f .cursor ]]; then
-    apply
-    save .cursor <<< "$cursor" # only after the page's documents are stored
-  fi
+  apply
+  [[ ! -f .cursor ]] || save .cursor <<< "$cursor" # only after the page's documents are stored
 done
 if [[ ! -f .cursor ]]; then
   reload

@@ -41,11 +41,16 @@ var errNotKept = errors.New("the document has been purged")
 // event only if that transaction rolled back.
 func (c *consumer) consume(ctx context.Context, e event, also func(pgx.Tx) error) error {
 	effect, err := c.effectOf(ctx, e) // outside the transaction, because it calls the API
-	if err != nil {
+	// Retrying would block all later events. The ID is not stored, because a restore may have removed the document, which
+	// then returns under that ID.
+	missing := errors.Is(err, errNotKept)
+	if missing {
+		slog.Error("skipping event: edigw no longer has its document", "event", e.ID, "partner", e.Partner, "err", err)
+	} else if err != nil {
 		return fmt.Errorf("event %s: %w", e.ID, err)
 	}
 	err = pgx.BeginFunc(ctx, c.pool, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, `insert into consumed_event (event_id) values ($1) on conflict do nothing`, e.ID)
+		tag, err := tx.Exec(ctx, `insert into consumed_event (event_id) select $1 where not $2 on conflict do nothing`, e.ID, missing)
 		if err != nil {
 			return err
 		}
@@ -93,10 +98,6 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 		}, nil
 	}
 	d, err := c.document(ctx, data.Document)
-	if errors.Is(err, errNotKept) { // retrying would block all later events
-		slog.Error("skipping event: its document has been purged", "event", e.ID, "partner", e.Partner, "document", data.Document, "err", err)
-		return nothing, nil
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -111,8 +112,8 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 	if d.Effect == "unknown" { // a person must decide its sign, even if it is released
 		state = "review"
 	}
-	// After a restore, a resent invoice has new event and document IDs but the same key, so it overwrites its entry.
-	// A real ERP must keep the entry's payments.
+	// A reader of payment statuses gets an invoice again if it returns after a restore, because later statuses name its new
+	// document ID. It has the same key, so it overwrites its entry. A real ERP must keep the entry's payments.
 	return func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `
 			insert into payable (document_key, document_id, partner, number, amount, currency, state)

@@ -38,11 +38,12 @@ func created(id int, document string) string {
 // edigwAPI answers as edigw's API does: the feed, two events at a time, and each
 // document as an invoice of its name.
 type edigwAPI struct {
-	mu     sync.Mutex
-	events []string
-	void   map[string]bool // documents that do not stand
-	purged map[string]bool // documents that are no longer kept
-	fails  int             // how often a document cannot be told
+	mu      sync.Mutex
+	events  []string
+	void    map[string]bool // documents that do not stand
+	purged  map[string]bool // documents that are no longer kept
+	expired int             // the number of purged events
+	fails   int             // how often a document cannot be told
 }
 
 func (a *edigwAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -71,6 +72,11 @@ func (a *edigwAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		var err error
 		if from, err = strconv.Atoi(v); err != nil || r.URL.Query().Get("type") != "document.*,payment.*" {
 			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
+		if from < a.expired {
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprint(w, `{"type":"https://edigw.dev/problems/cursor-expired","status":400}`)
 			return
 		}
 		if from > len(a.events) { // restored from a backup
@@ -159,25 +165,25 @@ func TestOnlyAReleasedRevisionIsDue(t *testing.T) {
 	}
 }
 
-func TestAnOldCursorStopsTheConsumer(t *testing.T) {
+func TestAnExpiredCursorStopsTheConsumer(t *testing.T) {
 	r := newRig(t)
 	r.api.events = []string{created(1, "a")}
-	pass := func(days int) {
-		t.Helper()
-		if _, err := r.pool.Exec(t.Context(), `update feed_place set caught_up_at = caught_up_at - make_interval(days => $1)`, days); err != nil {
-			t.Fatal(err)
-		}
+	if err := r.all(); err != nil {
+		t.Fatal(err)
 	}
-	for range 3 { // a quiet feed does not age the cursor
-		pass(29)
-		if err := r.all(); err != nil {
-			t.Fatal(err)
-		}
+	r.api.events = append(r.api.events, created(2, "b"), created(3, "c"))
+	r.api.expired = 2
+	if err := follow(t.Context(), r.consumer, r.gw); !errors.Is(err, errExpired) || len(r.payables()) != 1 {
+		t.Errorf("got %v and the ledger %v, want errExpired and one invoice", err, r.payables())
 	}
-	pass(31)
-	r.api.events = append(r.api.events, created(2, "b"))
-	if err := follow(t.Context(), r.consumer, r.gw); !errors.Is(err, errOldCursor) || len(r.payables()) != 1 {
-		t.Errorf("got %v and the ledger %v, want errOldCursor and one invoice", err, r.payables())
+}
+
+func TestADocumentThatWasMissingIsBookedWhenItReturns(t *testing.T) {
+	r := newRig(t)
+	r.api.events = []string{created(1, "lost"), created(1, "resent")}
+	r.api.purged["lost"] = true
+	if err := r.all(); err != nil || len(r.payables()) != 1 {
+		t.Errorf("got %v and the ledger %v, want one invoice", err, r.payables())
 	}
 }
 
@@ -270,7 +276,7 @@ func TestFeed(t *testing.T) {
 		if err := r.all(); err != nil || len(r.payables()) != 1 {
 			t.Errorf("%v, %v", err, r.payables())
 		}
-		if ids := lines(t, r.pool, `select event_id from consumed_event order by 1`); len(ids) != 2 {
+		if ids := lines(t, r.pool, `select event_id from consumed_event order by 1`); fmt.Sprint(ids) != "[event-2]" {
 			t.Errorf("%v are kept", ids)
 		}
 	})

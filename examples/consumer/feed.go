@@ -94,18 +94,15 @@ const (
 	afterFail = 5 * time.Second
 )
 
-// maxLag must be shorter than the retention of every partner's events, because the feed skips expired ones without an error.
-const maxLag = 30 * 24 * time.Hour
+var errExpired = errors.New("edigw has purged events that this service had not read; " +
+	"compare the ledger with `edigw documents export`, then run `delete from feed_place`")
 
-var errOldCursor = errors.New("events may have expired since the feed was last read to its end; " +
-	"compare the ledger with `edigw documents export`, then run `update feed_place set caught_up_at = now()`")
-
-// follow consumes the feed until ctx is cancelled or the cursor is too old. After any other error it retries from the
+// follow consumes the feed until ctx is cancelled or the cursor has expired. After any other error it retries from the
 // stored cursor.
 func follow(ctx context.Context, c *consumer, g *gateway) error {
 	for ctx.Err() == nil {
 		more, err := step(ctx, c, g)
-		if errors.Is(err, errOldCursor) {
+		if errors.Is(err, errExpired) {
 			return err
 		}
 		wait := pause
@@ -127,15 +124,14 @@ func follow(ctx context.Context, c *consumer, g *gateway) error {
 // step consumes one page. The cursor advances in the last event's transaction, so an interrupted page is read again.
 func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 	var after string
-	var lag time.Duration
-	err = c.pool.QueryRow(ctx, `select after, now() - caught_up_at from feed_place`).Scan(&after, &lag)
+	err = c.pool.QueryRow(ctx, `select after from feed_place`).Scan(&after)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return false, err
 	}
-	if lag > maxLag {
-		return false, errOldCursor
-	}
 	p, err := g.events(ctx, after)
+	if isProblem(err, "cursor-expired") {
+		return false, errExpired
+	}
 	if after != "" && isProblem(err, "bad-parameter") {
 		// The cursor is from another gateway, or edigw's database was restored. Restarting is safe, because known
 		// event IDs are ignored.
@@ -149,8 +145,7 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 	keep := func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `
 			insert into feed_place (after) values ($1)
-			on conflict (only_one) do update
-			set after = excluded.after, caught_up_at = case when $2 then feed_place.caught_up_at else now() end`, p.Next, p.More)
+			on conflict (only_one) do update set after = excluded.after`, p.Next)
 		return err
 	}
 	for i, text := range p.Items {
@@ -167,7 +162,7 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 		}
 	}
 	moved := p.Next != after // an empty page may have had other event types
-	if len(p.Items) == 0 && (moved || lag > time.Hour) {
+	if len(p.Items) == 0 && moved {
 		err = pgx.BeginFunc(ctx, c.pool, keep)
 	}
 	return p.More, err

@@ -10,9 +10,6 @@ create table if not exists feed_place (
   after    text not null
 );
 
--- When the end of the feed was last reached. Events expire, so an old cursor may have missed some.
-alter table feed_place add column if not exists caught_up_at timestamptz not null default now();
-
 -- The ledger, with one entry for each document key.
 create table if not exists payable (
   document_id text primary key, -- of the latest revision

@@ -63,6 +63,7 @@ var Titles = map[string]string{
 	"method-not-allowed":    "Method not allowed",
 	"not-acceptable":        "No acceptable response type",
 	"unknown-parameter":     "Unknown parameter",
+	"cursor-expired":        "Cursor expired",
 	"bad-parameter":         "Invalid parameter",
 	"bad-body":              "Invalid request body",
 	"too-large":             "Request body too large",

@@ -105,6 +105,8 @@ type QueueItem struct {
 	Dismissible bool `json:"dismissible,omitempty"`
 	// Whether the item is a document that a background job has set aside, and can try again
 	Retryable bool `json:"retryable,omitempty"`
+	// The text that asks a partner to resend the messages that a restore has removed
+	Request string `json:"resend_request,omitempty"`
 
 	Change string `json:"change,omitempty"` // The group of a drift
 	// Whether the bank account or the payee changed, or may have changed

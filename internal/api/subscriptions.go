@@ -65,6 +65,8 @@ type ParkedEvent struct {
 	*outbox.Aside
 	State string `json:"state" enum:"to_be_sent,set_aside"`
 	Type  string `json:"type,omitempty"` // The event's type; absent if the event has been purged
+	// The event's id in the feed, if that differs from event_id
+	Published uuid.UUID `json:"published_id,omitzero"`
 	// The document that the event is about, if there is one and it is still stored
 	Document *DocumentItem `json:"document,omitempty"`
 }

@@ -72,6 +72,9 @@ func (c *queueList) Run(a *app) error {
 		if out.WriteString(line); i == 0 || i > len(items) {
 			continue
 		}
+		for text := range strings.Lines(items[i-1].Request) {
+			fmt.Fprintf(&out, "    > %s\n", display.Printable(strings.TrimSpace(text)))
+		}
 		for _, command := range commandsFor(items[i-1]) {
 			fmt.Fprintf(&out, "    %s\n", display.Printable(command))
 		}

@@ -169,6 +169,14 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case api.CauseJobFailed:
 		l.add("doctor")
 		l.add("queue retry %s", item.ID)
+	case api.CauseLostMessages:
+		l.add("database recovery show")
+		if partner != "" {
+			l.add("database recovery close %s", partner)
+		}
+	case api.CauseUncertainOriginals:
+		l.add("subscriptions parked %s", record)
+		l.add("database recovery originals deliver")
 	case "long_transaction":
 		l.add("doctor")
 	default:

@@ -15,9 +15,10 @@ import (
 )
 
 type recoveryCommand struct {
-	Show   recoveryShow   `cmd:"" help:"List received messages and outbound submissions that are missing after a restore."`
-	Replay recoveryReplay `cmd:"" help:"Receive the archived originals that wait for an operator after a restore."`
-	Close  recoveryClose  `cmd:"" help:"Stop waiting for the missing messages of a partner."`
+	Show      recoveryShow      `cmd:"" help:"List received messages and outbound submissions that are missing after a restore."`
+	Replay    recoveryReplay    `cmd:"" help:"Receive the archived originals that wait for an operator after a restore."`
+	Originals recoveryOriginals `cmd:"" help:"Deliver or skip the files that a translator may have taken before a restore."`
+	Close     recoveryClose     `cmd:"" help:"Stop waiting for the missing messages of a partner."`
 }
 
 type recoveryClose struct {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -297,7 +298,7 @@ type subscriptionsParked struct {
 func (c *subscriptionsParked) Run(a *app) error {
 	return list(a, c.listing, "/subscriptions/"+url.PathEscape(c.Name)+"/set-aside", c.filters("partner", c.Partner),
 		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e api.ParkedEvent) []string {
-			return []string{display.Time(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event.String(), e.Failure}
+			return []string{display.Time(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), cmp.Or(e.Published, e.Event).String(), e.Failure}
 		})
 }
 

@@ -69,7 +69,11 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 			Event    string `json:"event_id"`
 			Document struct{ Number string }
 		}
-		err := json.Unmarshal([]byte(read(t, filepath.Join(export, "books", "acme", event+".json"))), &file)
+		files, err := filepath.Glob(filepath.Join(export, "books", "acme", "*.json"))
+		if err != nil || len(files) != 1 {
+			t.Fatalf("got %v, %v", files, err)
+		}
+		err = json.Unmarshal([]byte(read(t, files[0])), &file)
 		if err != nil || file.Event != event || file.Document.Number != "RG-44" {
 			t.Errorf("got %+v, %v", file, err)
 		}

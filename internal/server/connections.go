@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/outbound/originals"
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"
@@ -196,7 +196,7 @@ func (c *connections) export(spec *outbox.FolderSpec) (*targets.Export, error) {
 		return nil, errNoExportDir
 	}
 	if c.ownExport {
-		if err := os.MkdirAll(c.exportDir, 0o770); err != nil {
+		if err := groupfile.MkdirAll(groupfile.Host{}, c.exportDir); err != nil {
 			return nil, err
 		}
 	}
@@ -231,7 +231,7 @@ func (c *connections) dataWithDocument(ctx context.Context, r *outbox.Record) ([
 }
 
 func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte, error) {
-	event := exportedEvent{r.ID, r.Type, r.At.UTC(), r.Body}
+	event := exportedEvent{r.PublishedID(), r.Type, r.At.UTC(), r.Body}
 	if !slices.Contains(outbox.DocumentTypes, r.Type) { // with the document, it could be mistaken for another invoice
 		file, err := json.MarshalIndent(event, "", "  ")
 		return append(file, '\n'), err
@@ -249,6 +249,9 @@ func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of
 		export, err := c.export(spec.Folder)
 		if err != nil {
 			return err
+		}
+		if spec.Originals {
+			return (&targets.OriginalsFolder{Root: export.Root, Name: export.Name}).Check()
 		}
 		return export.Check()
 	}

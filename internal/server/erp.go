@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"os"
 	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/web"
 )
@@ -25,7 +25,7 @@ func (s *Server) newERP() {
 	store.Env = func(d *erp.Destination, entered map[string]string) adapter.Env {
 		secret := c.secrets(web.Secrets{Owner: erp.SecretOwner(d.Name), Uses: store.Secrets(d), Values: entered})
 		if c.ownExport && d.Kind == "folder" {
-			_ = os.MkdirAll(c.exportDir, 0o770) // the adapter reports a missing directory
+			_ = groupfile.MkdirAll(groupfile.Host{}, c.exportDir) // the adapter reports a missing directory
 		}
 		return adapter.Env{Destination: d.Name, Organisation: d.Organisation, Guard: c.guard, ExportDir: c.exportDir,
 			Secret: func(field string) (string, error) {

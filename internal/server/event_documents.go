@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -64,7 +65,7 @@ func (e eventDocuments) file(ctx context.Context, partner string, event exported
 }
 
 func (e eventDocuments) stepFile(ctx context.Context, s *outbox.Step) ([]byte, error) {
-	return e.file(ctx, s.Partner, exportedEvent{s.Event, s.Type, s.At.UTC(), s.Body})
+	return e.file(ctx, s.Partner, exportedEvent{cmp.Or(s.StableID, s.Event), s.Type, s.At.UTC(), s.Body})
 }
 
 // embed returns the document that data refers to, between start and end.

@@ -79,7 +79,7 @@ func (s *Server) openSink(spec outbox.Spec) (outbox.Sink, error) {
 	if err != nil {
 		return sink, err
 	}
-	return s.keeper.TrackSink(spec.Name, sink), nil
+	return s.keeper.TrackSink(spec, sink), nil
 }
 
 // change runs do and writes its audit entry.

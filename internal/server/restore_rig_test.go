@@ -254,9 +254,7 @@ func (s *site) expectDecisions(want ...string) {
 	s.check(json.Unmarshal(s.call("GET", "/recovery", "", ""), &report))
 	var got []string
 	for _, d := range report.Decisions {
-		if d.Action != "partner_token.revoked" { // send uses a temporary token
-			got = append(got, d.Action+" "+d.Outcome)
-		}
+		got = append(got, d.Action+" "+d.Outcome)
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		s.t.Errorf("decisions: %q, want %q", got, want)

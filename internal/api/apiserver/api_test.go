@@ -146,6 +146,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"POST /outgoing/hold":                         {{"POST", "/outgoing/hold", "application/json", `{"reason":"the ERP moves"}`}, {"POST", "/outgoing/hold", "application/json", `{"reason":" "}`}},
 		"POST /outgoing/confirm":                      {{"POST", "/outgoing/confirm", "application/json", `{"note":"it has moved"}`}, {"POST", "/outgoing/confirm", "application/json", `{"note":"it has moved"}`}, {"POST", "/outgoing/confirm", "application/json", `{"note":""}`}},
 		"GET /recovery":                               {{"GET", "/recovery", "", ""}, {"GET", "/recovery?since=2026-11-28T09:14:00Z", "", ""}, {"GET", "/recovery?since=yesterday", "", ""}},
+		"POST /recovery/originals":                    {{"POST", "/recovery/originals", "application/json", `{"decision": "deliver"}`}, {"POST", "/recovery/originals", "application/json", `{"decision": "skip", "files": 3}`}},
 		"POST /recovery/replay":                       {{"POST", "/recovery/replay?partner=acme", "", ""}, {"POST", "/recovery/replay?partner=nobody", "", ""}},
 		"POST /recovery/partners/{partner}/close":     {{"POST", "/recovery/partners/acme/close", "", ""}, {"POST", "/recovery/partners/nobody/close", "", ""}},
 		"GET /archive":                                {{"GET", "/archive", "", ""}},

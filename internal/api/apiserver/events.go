@@ -15,7 +15,8 @@ import (
 var eventRoutes = []Route{{
 	Method: http.MethodGet, Path: "/events", Role: accounts.Viewer, amounts: revealsAmounts, exposes: wholeDocuments,
 	id: "listEvents", do: (*call).listEvents, Query: feedFilters,
-	summary: "Read events in order from a cursor, without gaps",
+	summary:     "Read events in order from a cursor, without gaps",
+	description: "If selected events after the cursor have been purged, the status is 400 and the problem is `cursor-expired`.",
 	response: ok[api.EventPage](`A page of events. Use the "next" cursor to continue, even if ` +
 		"the page is empty"),
 }, {
@@ -47,22 +48,20 @@ func (c *call) listEvents() error {
 		return unknownType(unknown)
 	}
 	f.Types = types
-	if c.cursor != "" {
-		var err error
-		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
-			return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
-				"response, or omit the parameter to start at the oldest event")
-		}
-	}
-	read, err := c.api.Feed.Read(c.ctx(), f)
-	if errors.Is(err, outbox.ErrAhead) {
+	read, next, err := c.api.Feed.Follow(c.ctx(), f, c.cursor)
+	switch {
+	case errors.Is(err, outbox.ErrCursor):
+		return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
+			"response, or omit the parameter to start at the oldest event")
+	case errors.Is(err, outbox.ErrAhead):
 		return badParameter("parameter \"after\": %v", err)
-	}
-	if err != nil {
+	case errors.Is(err, outbox.ErrPurged): // not 410, because released readers reload after status 400
+		return &api.Problem{Status: http.StatusBadRequest, Type: "cursor-expired", Detail: err.Error()}
+	case err != nil:
 		return err
 	}
 	out := api.EventPage{Items: make([]json.RawMessage, len(read.Events)),
-		Next: base64.RawURLEncoding.EncodeToString([]byte(read.Next.String())), More: read.More}
+		Next: base64.RawURLEncoding.EncodeToString([]byte(next)), More: read.More}
 	for i, r := range read.Events {
 		out.Items[i] = r.AppendCloudEvent(nil)
 	}
@@ -82,7 +81,7 @@ func (c *call) showEvent() error {
 	if err != nil {
 		return SubscriptionProblem(err)
 	}
-	log, err := c.api.Subscriptions.Attempts(c.ctx(), partner, id)
+	log, err := c.api.Subscriptions.Attempts(c.ctx(), partner, r.ID)
 	if err != nil {
 		return err
 	}

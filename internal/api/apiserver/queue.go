@@ -198,6 +198,9 @@ func (c *call) listQueue() error {
 		if err := c.status().AddDueDates(c.ctx(), items); err != nil {
 			return err
 		}
+		if err := c.status().AddResendRequests(c.ctx(), items); err != nil {
+			return err
+		}
 	}
 	for _, w := range items {
 		if w.Detail != "" && c.who.SeesAmounts() {

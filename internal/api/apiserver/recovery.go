@@ -1,11 +1,14 @@
 package apiserver
 
 import (
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/outbox"
 )
 
 var recoveryRoutes = []Route{{
@@ -31,6 +34,14 @@ var recoveryRoutes = []Route{{
 	description: "Includes the originals that no receipt log confirms, and those that wait for a lost change of their partner. " +
 		"`GET /recovery` lists them before, and any that are left afterwards.",
 	response: noContent("The archive has been replayed"),
+}, {
+	Method: http.MethodPost, Path: "/recovery/originals", Role: accounts.Operator, amounts: noAmounts,
+	id: "decideOriginals", do: (*call).decideOriginals,
+	summary: "Deliver or skip the originals that a translator may have taken before a restore",
+	description: "Applies to all subscriptions and partners. The files are listed among each subscription's parked events, " +
+		"where they can also be resent or dismissed one by one.",
+	request:  jsonBody[api.OriginalsDecision](`{"decision": "deliver"}`),
+	response: ok[api.OriginalsDecided]("The number of files"),
 }}
 
 var recoveryFilters = []Parameter{
@@ -77,4 +88,29 @@ func (c *call) replayArchive() error {
 	}
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+func (c *call) decideOriginals() error {
+	var asked api.OriginalsDecision
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	entry := accounts.Entry{Action: "recovery.originals_skipped", Subject: "originals"}
+	deliver := asked.Decision == "deliver"
+	if deliver {
+		entry.Action = api.OriginalsDelivered
+	}
+	var decided api.OriginalsDecided
+	err := c.api.Change(c.ctx(), c.who, entry, &decided, outbox.DecideUncertain(deliver, func(files int) error {
+		decided.Files = files
+		if deliver || files == asked.Files {
+			return nil
+		}
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf(
+			"nothing was skipped: the number of withheld files is %d, not %d; check that the translator has them all", files, asked.Files)}
+	}))
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, decided)
 }

@@ -136,6 +136,8 @@ type Services struct {
 	EndRecoveryWait func(ctx context.Context, by accounts.Identity, partner string) error
 	// ReplayArchive receives the archived originals that a restore has removed, of one partner or, if it is "", of all.
 	ReplayArchive func(ctx context.Context, by accounts.Identity, partner string) error
+	// Restores supplies the work queue with the losses of a restore. It may be nil.
+	Restores Restores
 	// RestoreWarning returns the advice for resuming outbound delivery without a complete receipt log, or "". It may be nil.
 	RestoreWarning func(context.Context) (string, error)
 	// Expiries returns the expiry times of gateway keys and of active partners' certificates. Keys and certificates

@@ -23,6 +23,7 @@ func (r Reader) ParkedEventOf(ctx context.Context, a *outbox.Aside) (api.ParkedE
 		return parked, err
 	}
 	parked.Type = e.Type
+	parked.Published = e.Stable.ID
 	var data struct {
 		Document uuid.UUID `json:"document_id"`
 	}

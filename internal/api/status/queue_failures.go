@@ -171,8 +171,17 @@ func (s *problemSearch) parkedEvents(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	uncertain, err := s.Subscriptions.Uncertain(ctx)
+	if err != nil {
+		return err
+	}
+	withheld := map[[2]string]int{} // they have an item of their own
+	for _, u := range uncertain {
+		withheld[[2]string{u.Subscription, u.Partner}] = u.Count
+	}
 	for _, t := range streams {
-		if t.SetAside == 0 {
+		t.SetAside -= withheld[[2]string{t.Subscription, t.Partner}]
+		if t.SetAside <= 0 {
 			continue
 		}
 		item := api.QueueItem{ID: itemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure,

@@ -106,6 +106,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 		d.fileExport(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
+	d.restore(ctx, db.Pool)
 	d.eventFeed(ctx, db.Pool)
 	d.setAsideDocuments(ctx, db.Pool)
 	d.sources(ctx, db.Pool)

@@ -30,7 +30,7 @@
   // A click on a row of the queue or of a list of records follows the row's link, unless it ends a text selection.
   document.addEventListener("click", (event) => {
     const modified = event.ctrlKey || event.metaKey || event.shiftKey;
-    if (modified || event.target.closest("a, button, input, .pick") || !getSelection().isCollapsed) return;
+    if (modified || event.target.closest("a, button, details, input, .pick") || !getSelection().isCollapsed) return;
     event.target.closest(":is(#queue, .record-list) tr[data-row]")?.querySelector("th > a")?.click();
   });
 

@@ -16,7 +16,8 @@ import (
 
 // Ending replaces or cancels a document.
 type Ending struct {
-	Partner  string // of Old
+	ID       uuid.UUID // the same after a restore; see endingID
+	Partner  string    // of Old
 	Old, New uuid.UUID
 	OldKey   uuid.UUID // the document key of Old
 	Stamp    string    // Sent, or documents.StampOfDecision
@@ -30,7 +31,8 @@ type Ending struct {
 // placement relates a document that the slow path posts to its other revisions.
 type placement struct {
 	documentKey  uuid.UUID
-	lineage      [32]byte // see documents.Row.Lineage
+	version      uuid.UUID // see VersionID
+	lineage      [32]byte  // see documents.Row.Lineage
 	action       posting.Action
 	original     uuid.UUID
 	revision     int // zero for a separate document
@@ -106,6 +108,10 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 		}
 	}
 	placed.documentKey = m.documentKey(x, d.Under, m.Ended[before:])
+	placed.version = x.versionID(x.Owner.ID, placed.documentKey, countRepeats(e, d), d.Action == posting.PostOutdated)
+	for i := before; i < len(m.Ended); i++ {
+		m.Ended[i].ID = endingID(d.Matched, &m.Ended[i], placed.version)
+	}
 	if d.Under.Key != x.profile.Key() {
 		placed.lineage = d.Under.Key
 	}

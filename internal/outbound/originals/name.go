@@ -19,7 +19,7 @@ const maxLabel = 100
 // mediaTypes has the media types of files in other formats, by extension.
 var mediaTypes = map[string]string{"csv": "text/csv", "json": "application/json", "txt": "text/plain", "xml": "application/xml"}
 
-// describe sets the media type and the name, EVENT[-LABEL][.rewritten].EXTENSION. The label is the control reference. For
+// describe sets the media type and the name, ID[-LABEL][.rewritten].EXTENSION. The label is the control reference. For
 // a file in another format than EDIFACT, X12 and XML, label and extension come from the name that it arrived with.
 func (r Reader) describe(ctx context.Context, f *File, event *outbox.Record, s *stored) (err error) {
 	var ic *edi.Interchange
@@ -42,7 +42,7 @@ func (r Reader) describe(ctx context.Context, f *File, event *outbox.Record, s *
 		label, extension = splitName(received)
 		f.MediaType = cmp.Or(mediaTypes[extension], "application/octet-stream")
 	}
-	f.Name = event.ID.String()
+	f.Name = event.PublishedID().String()
 	if label != "" {
 		f.Name += "-" + header.TokenUpTo(label, maxLabel)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/stableid"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/outbox"
 )
@@ -122,8 +123,12 @@ func TestBackfillAndResendDeliverWholePostings(t *testing.T) {
 	}
 	r.expect("backfill", "-1.edi", first)
 
+	var members []uuid.UUID
+	for id := range strings.FieldsSeq(r.One(`select string_agg(stable_id::text, ' ') from outbox where type = 'document.created'`)) {
+		members = append(members, uuid.MustParse(id))
+	}
 	r.must(r.change(outbox.Resend("translator", "acme", r.event("2"))))
-	if got, want := r.deliver(), []file{{r.event("1").String() + "-1.edi", first}}; !cmp.Equal(got, want) {
+	if got, want := r.deliver(), []file{{stableid.OfSet(members).String() + "-1.edi", first}}; !cmp.Equal(got, want) {
 		t.Errorf("resend: got %v, want %v", got, want)
 	}
 

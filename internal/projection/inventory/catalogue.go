@@ -105,7 +105,7 @@ var sent = slices.Concat(
 		deletedWith("functional_acknowledgement", "functional_answer"),
 		deletedWith("outbox", "effect", "effect_attempt", "subscription_event"),
 		exemptAs(configuration, "subscription"),
-		exemptAs(perPartnerState, "effect_pause", "subscription_stream"),
+		exemptAs(perPartnerState, "effect_pause", "subscription_stream", "outbox_purged"),
 		exemptAs(gatewayState, "outgoing", "restore_marker"),
 	),
 	// Submitted messages with their history, and the submissions that a restore has lost.
@@ -197,7 +197,7 @@ var operations = slices.Concat(
 			Delays:   []Delay{{OpenRecovery, "t.outcome = 'waiting' and not t.decision ? 'refused'"}},
 			Suspects: "select decision->>'partner', at from recovery_decision where outcome = 'waiting' and decision ? 'partner'"},
 	},
-		exemptAs(gatewayState, "recovery_replay"),
+		exemptAs(gatewayState, "recovery_replay", "recovery_gap"),
 	),
 )
 

@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/partners/keys"
 )
 
 // A restore revives the credentials, rights, sources and subscriptions that were withdrawn after the backup. They are
@@ -149,6 +150,21 @@ func (k *Keeper) revokeTokens(ctx context.Context, partner string, at time.Time,
 		}
 	}
 	return err
+}
+
+// retireKey retires a key again. The audit entry names it, because a second restore may remove that entry too.
+func (k *Keeper) retireKey(ctx context.Context, d *decision) error {
+	return pgx.BeginFunc(ctx, k.Pool, func(tx pgx.Tx) error {
+		err := keys.RetireAgainTx(ctx, tx, d.Key, d.At)
+		if err == nil {
+			err = k.Accounts.Audit(ctx, tx, accounts.Entry{Who: "recovery", Action: "key.retired", Subject: d.Subject,
+				Detail: fmt.Appendf(nil, `{"key_id": %q}`, d.Key)})
+		}
+		if err != nil && !errors.Is(err, keys.ErrUnknown) {
+			return err
+		}
+		return finish(ctx, tx, applied, d.ID)
+	})
 }
 
 // change makes an audited change.

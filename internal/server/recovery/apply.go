@@ -48,10 +48,10 @@ func (k *Keeper) Decisions(ctx context.Context, since time.Time) ([]node.Decisio
 	if err != nil {
 		return nil, fmt.Errorf("list the lost decisions: %w", err)
 	}
-	return list, nil
+	return slices.DeleteFunc(list, isHousekeeping), nil
 }
 
-// applyWaiting applies legal holds, revocations, register changes and settings. With all, it also follows imports and
+// applyWaiting applies legal holds, revocations, retirements, register changes and settings. With all, it also follows imports and
 // refused payloads.
 func (k *Keeper) applyWaiting(ctx context.Context, all bool) error {
 	list, err := pgrows.All(ctx, k.Pool, pgx.RowToAddrOf[decision], `
@@ -71,6 +71,8 @@ func (k *Keeper) applyWaiting(ctx context.Context, all bool) error {
 			err = errors.Join(err, k.pausePurge(ctx, d))
 		case d.Action == standingRevoked:
 			err = errors.Join(err, k.revokeStanding(ctx, d))
+		case d.Key != uuid.Nil:
+			err = errors.Join(err, k.retireKey(ctx, d))
 		case d.Access != nil:
 			err = errors.Join(err, k.restrictAccess(ctx, d))
 		case d.Changes != nil:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"time"
 
@@ -12,9 +13,9 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// A message or decision that returns after a restore queues its acknowledgements, notices and originals again, under new
-// IDs by which their recipients could not recognise them. Each delivery is therefore logged, and one is omitted only if the
-// log shows that the same recipient got the same content.
+// A message or decision that returns after a restore queues its acknowledgements, notices and originals again. Their
+// recipients, which are partners, mailboxes and translators, do not skip known IDs. Each delivery is therefore logged, and one
+// is omitted only if the log shows that the same recipient got the same content.
 
 const kindDelivery = "delivered"
 
@@ -46,7 +47,7 @@ func (k *Keeper) logDelivery(d delivery) {
 
 func (k *Keeper) replayDeliveries(ctx context.Context, since, detected time.Time) error {
 	b := &pgx.Batch{}
-	if err := receiptlog.ReadRecords(k.Dir, kindDelivery, since, detected.Add(clockError), func(d *delivery) (err error) {
+	add := func(d *delivery) (err error) {
 		b.Queue(`
 			insert into recovery_delivery (partner_id, recipient, message_id, content, restored_at)
 			values ($1, $2, $3, $4, $5) on conflict do nothing`, d.Partner, d.Recipient, d.MessageID, d.Content, detected)
@@ -55,7 +56,12 @@ func (k *Keeper) replayDeliveries(ctx context.Context, since, detected time.Time
 			b = &pgx.Batch{}
 		}
 		return err
-	}); err != nil {
+	}
+	until := detected.Add(clockError)
+	if err := errors.Join(
+		receiptlog.ReadRecords(k.Dir, kindDelivery, since, until, add),
+		receiptlog.ReadRecords(k.Dir, kindOriginal, since, until, func(o *loggedOriginal) error { return o.each(add) }),
+	); err != nil {
 		return fmt.Errorf("recover the logged deliveries: %w", err)
 	}
 	return k.Pool.SendBatch(ctx, b).Close()

@@ -36,8 +36,13 @@ func deliveryOf(r *outbox.Record) (d delivery, ok bool) {
 	return d, true
 }
 
-// deliveriesIn returns the originals and partner notices in a subscription's batch, by event ID. The recipient includes the
-// subscription's time of creation. That is read for each batch, because a sink briefly serves a successor with the same name.
+// recipientOf names a subscription in the log. Its time of creation distinguishes it from others that had the name.
+func recipientOf(s *outbox.Subscription) string {
+	return s.Name + " " + s.Created.UTC().Format(time.RFC3339Nano)
+}
+
+// deliveriesIn returns the partner notices in a subscription's batch, by event ID. The subscription is read
+// for each batch, because a sink briefly serves a successor with the same name.
 func (k *Keeper) deliveriesIn(ctx context.Context, subscription string, batch []*outbox.Record) (map[uuid.UUID]delivery, error) {
 	found := map[uuid.UUID]delivery{}
 	var recipient string
@@ -51,7 +56,7 @@ func (k *Keeper) deliveriesIn(ctx context.Context, subscription string, batch []
 			if err != nil {
 				return nil, err
 			}
-			recipient = s.Name + " " + s.Created.UTC().Format(time.RFC3339Nano)
+			recipient = recipientOf(s)
 		}
 		d.Recipient = recipient
 		found[r.ID] = d
@@ -61,10 +66,13 @@ func (k *Keeper) deliveriesIn(ctx context.Context, subscription string, batch []
 
 // TrackSink makes the sink of a subscription log the originals and partner notices that it delivers, and omit those that
 // it delivered in a period which a restore has removed.
-func (k *Keeper) TrackSink(subscription string, sink outbox.Sink) outbox.Sink {
+func (k *Keeper) TrackSink(spec outbox.Spec, sink outbox.Sink) outbox.Sink {
+	if spec.Originals {
+		return k.trackOriginals(spec.Name, sink)
+	}
 	send := sink.Send
 	sink.Send = func(ctx context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
-		deliveries, err := k.deliveriesIn(ctx, subscription, batch)
+		deliveries, err := k.deliveriesIn(ctx, spec.Name, batch)
 		if err != nil {
 			return 0, nil, err
 		}
@@ -77,7 +85,7 @@ func (k *Keeper) TrackSink(subscription string, sink outbox.Sink) outbox.Sink {
 		return sent, log, err
 	}
 	sink.Delivered = func(ctx context.Context, partner string, batch []*outbox.Record) ([]uuid.UUID, error) {
-		deliveries, err := k.deliveriesIn(ctx, subscription, batch)
+		deliveries, err := k.deliveriesIn(ctx, spec.Name, batch)
 		if len(deliveries) == 0 {
 			return nil, err
 		}

@@ -23,7 +23,10 @@ type commit struct {
 	At       time.Time   `json:"at"`
 	Database uuid.UUID   `json:"database"`
 	Earliest time.Time   `json:"earliest"`
-	Entries  []uuid.UUID `json:"entries"`
+	Entries  []uuid.UUID `json:"entry_ids"`
+	// Release 0.6 wrote this list instead. It must not read Entries, because it would take the actions that it does not log
+	// for lost ones.
+	FormerEntries []uuid.UUID `json:"entries,omitempty"`
 }
 
 // logDecisions appends the committed decisions that the receipt log lacks, and syncs it. If the log loses a line meanwhile,
@@ -48,7 +51,7 @@ func (k *Keeper) logDecisions(ctx context.Context) error {
 	}
 	since := k.copiedAt.Add(-overlap)
 	maps.DeleteFunc(k.copied, func(_ uuid.UUID, at time.Time) bool { return at.Before(since) })
-	entries, err := accounts.AuditSince(ctx, k.Pool, since, logged.String(), slices.Collect(maps.Keys(k.copied)))
+	entries, err := accounts.AuditSince(ctx, k.Pool, since, loggedActions, slices.Collect(maps.Keys(k.copied)))
 	if err != nil {
 		return err
 	}
@@ -112,7 +115,7 @@ func (k *Keeper) committedSince(database uuid.UUID, since time.Time) (ids map[uu
 		if c.Earliest.Before(earliest) {
 			earliest = c.Earliest
 		}
-		for _, id := range c.Entries {
+		for _, id := range slices.Concat(c.Entries, c.FormerEntries) {
 			ids[id] = true
 		}
 		return nil
@@ -126,7 +129,7 @@ func (k *Keeper) AnyLost(ctx context.Context, conn *pgx.Conn, database uuid.UUID
 	if err != nil || len(missing) == 0 {
 		return false, err
 	}
-	entries, err := accounts.AuditSince(ctx, conn, earliest, logged.String(), nil)
+	entries, err := accounts.AuditSince(ctx, conn, earliest, loggedActions, nil)
 	if err != nil {
 		return false, err
 	}

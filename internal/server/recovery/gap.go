@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -172,10 +173,20 @@ func (k *Keeper) gapInLog(r node.Return) (*gap, error) {
 	return g, nil
 }
 
-// blockGap blocks the invoices that a gap may concern. g may be nil.
+// blockGap records a gap for the originals and the work queue, and blocks the invoices that it may concern. g may be nil.
 func (k *Keeper) blockGap(ctx context.Context, g *gap) error {
 	if g == nil {
 		return nil
+	}
+	restored, err := outbound.LastRestore(ctx, k.Pool)
+	if err != nil {
+		return err
+	}
+	if _, err := k.Pool.Exec(ctx, `
+		insert into recovery_gap as g (restored_at, since, until) values ($1, $2, $3)
+		on conflict (restored_at) do update set since = least(g.since, $2), until = greatest(g.until, $3)`,
+		restored, g.from, g.until); err != nil {
+		return fmt.Errorf("record the period that no receipt log covers: %w", err)
 	}
 	return k.Invoices.Block(ctx, lost.Loss{Kind: lost.Unlogged, At: g.from, Number: g.lastDay()})
 }

@@ -11,7 +11,7 @@ const logTimeout = 30 * time.Second
 
 // Audited implements accounts.Store.Audited.
 func (k *Keeper) Audited(action string) {
-	if logged.MatchString(action) {
+	if r := rules[action]; r.ignored == "" && !r.frequent {
 		k.audited.Add(1)
 	}
 }

@@ -31,8 +31,9 @@ type message struct {
 	Partner, ID string
 	SHA256      []byte
 	RestoredAt  time.Time
-	Outcome     string // see recorded.Key
-	Content     []byte `db:"-"` // see gateway.Taken; set only when it is read from the receipt log
+	Outcome     string    // see recorded.Key
+	Content     []byte    `db:"-"` // see gateway.Taken; set only when it is read from the receipt log
+	At          time.Time `db:"-"` // of its acknowledgement
 
 	fallsShort bool // split has found it, but without its acknowledged outcome
 }
@@ -87,7 +88,8 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 		}
 		var b pgx.Batch
 		for _, m := range missing {
-			b.Queue(`insert into recovery_message values ($1, $2, $3, $4) on conflict do nothing`, m.Partner, m.ID, m.SHA256, detected)
+			b.Queue(`insert into recovery_message values ($1, $2, $3, $4, $5) on conflict do nothing`,
+				m.Partner, m.ID, m.SHA256, detected, m.At)
 			b.Queue(`
 				insert into recovery_content as c values ($1, $2, $3, $4, $5, $6)
 				on conflict (partner_id, message_id, payload_sha256) do update set restored_at = excluded.restored_at,
@@ -111,7 +113,7 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 	}
 	if _, err := receiptlog.Read(k.Dir, since, detected.Add(clockError), func(e *receiptlog.Entry) error {
 		for _, i := range e.Interchanges {
-			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:]}
+			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: e.At}
 			if e.Outcome == recorded.Accepted || e.Outcome == recorded.Partly {
 				m.Outcome = e.Outcome
 			}

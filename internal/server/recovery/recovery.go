@@ -9,7 +9,6 @@ package recovery
 import (
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -75,12 +74,6 @@ const driftApproved = "drift.approved"
 
 const endless = 100 * 365 * 24 * time.Hour
 
-// logged matches the audit actions that are recorded.
-var logged = regexp.MustCompile(`^(payment\.(rejected|released|declined|standing_revoked)|drift\.(decided|approved)|message\.discarded|legal_hold\.|` +
-	`suppliers\.loaded|erp\.(arrived|resend|manual|done)|erp_destination\.(applied|deleted|books_loaded)|mappings\.|import\.finished|` +
-	`retention\.(paused|resumed)|source\.mail_declined|(source|subscription)\.(paused|resumed|deleted)|` +
-	`partners?\.(applied|changed|restored|went_live)|(partner_)?token\.revoked|user\.(disabled|role|amounts|payloads|password|unlinked)$)`)
-
 // decision is a record in the receipt log. It has the data that is needed to apply it again.
 type decision struct {
 	node.Decision
@@ -96,6 +89,7 @@ type decision struct {
 	Changes  partners.Changes `json:"changes,omitempty"` // see restrictionsOf
 	Access   *access          `json:"access,omitempty"`
 	Route    string           `json:"route,omitempty"` // see lost.Destination
+	Key      uuid.UUID        `json:"key_id,omitzero"` // of a retirement; a label can be used again
 
 	Document uuid.UUID   `json:"document_id,omitzero"` // of a release
 	Accepted *acceptance `json:"accepted,omitempty"`
@@ -122,6 +116,7 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		Decision                gateway.Choice
 		Digests                 json.RawMessage `json:"payload_sha256"`
 		Postings                gateway.Postings
+		Key                     uuid.UUID `json:"key_id"`
 		Added, Changed, Removed int
 	}
 	_ = json.Unmarshal(e.Detail, &detail) // actions that are only listed may use these names for other types
@@ -131,23 +126,27 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 	if detail.Number != "" {
 		d.Subject = detail.Number
 	}
-	switch e.Action {
-	case "payment.rejected":
+	switch rules[e.Action].again {
+	case noEffect:
+		if isHousekeeping(d.Decision) {
+			return nil, nil
+		}
+	case rejection:
 		d.Outcome = applied
 		d.Invoice, err = k.Invoices.InvoiceRecord(ctx, e)
-	case "payment.released":
+	case release:
 		d.Document = id
 		d.Invoice, err = k.Invoices.InvoiceRecord(ctx, e)
-	case "erp.manual", "erp.resend":
+	case booking:
 		if d.Invoice, err = k.Invoices.InvoiceRecord(ctx, e); d.Invoice != nil {
 			d.Outcome = restricted
 		}
-	case booksLoaded, keysImported:
+	case importing:
 		if d.Import = importOf(e); d.Import == "" {
 			return nil, nil
 		}
 		d.Outcome = waiting
-	case configured, "partner.changed", "partner.restored":
+	case settingChange:
 		if d.Changes = restrictionsOf(e); d.Changes != nil {
 			d.Outcome = waiting
 			first := d.Changes[0]
@@ -156,18 +155,20 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 				d.Subject += ", and more"
 			}
 		}
-	case destinationApplied:
+	case destinationChange:
 		err = k.describeDestination(ctx, d)
-	case "user.role", "user.amounts", "user.payloads":
+	case rightChange:
 		d.Outcome = waiting
 		err = json.Unmarshal(e.Detail, &d.Access)
-	case "token.revoked", partnerTokenRevoked, "user.disabled", "user.password", "user.unlinked",
-		"source.paused", "source.deleted", "subscription.paused", "subscription.deleted":
+	case withdrawal:
 		d.Outcome = waiting
 		d.Access = &access{}
-	case holdAdded, purgePaused, standingRevoked:
+	case retirement:
 		d.Outcome = waiting
-	case "suppliers.loaded":
+		d.Key = detail.Key
+	case safeguard:
+		d.Outcome = waiting
+	case registerChange:
 		if detail.Added+detail.Changed+detail.Removed == 0 {
 			return nil, nil
 		}
@@ -177,11 +178,11 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		if err == nil {
 			k.revisions[e.Subject] = revision
 		}
-	case "message.discarded":
+	case discarding:
 		d.Outcome = restricted
 		d.Refused = []string{""}
 		err = json.Unmarshal(detail.Digests, &d.Refused[0])
-	case "drift.decided", driftApproved:
+	case driftDecision:
 		alerts, err := dedup.Alerts{Pool: k.Pool}.List(ctx, dedup.AlertFilter{ID: &id, Limit: 1})
 		if len(alerts) == 0 {
 			return d, err
@@ -217,7 +218,7 @@ func (k *Keeper) lostDecisions(ctx context.Context, q pgrows.Querier, since time
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
-	entries, err := accounts.AuditSince(ctx, q, earliest, logged.String(), nil)
+	entries, err := accounts.AuditSince(ctx, q, earliest, loggedActions, nil)
 	kept := map[uuid.UUID]bool{}
 	for _, e := range entries {
 		kept[e.ID] = true

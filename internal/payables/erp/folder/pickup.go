@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -135,7 +136,7 @@ func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 	case err != nil:
 		return err
 	case waiting:
-		if err := errors.Join(os.MkdirAll(f.path(withdrawn), 0o770), ref.Remember(ctx, []string{noteWithdrawing})); err != nil {
+		if err := errors.Join(groupfile.MkdirAll(groupfile.Host{}, f.path(withdrawn)), ref.Remember(ctx, []string{noteWithdrawing})); err != nil {
 			return fmt.Errorf("%w: %w", adapter.ErrNotDone, err)
 		}
 		if err := os.Rename(f.path(fileName(ref)), target); errors.Is(err, fs.ErrNotExist) {

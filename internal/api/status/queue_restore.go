@@ -1,0 +1,96 @@
+package status
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+)
+
+// RestoreProblems returns the items for the messages that a restore has removed, and for the originals that are withheld
+// because of it.
+func (r Reader) RestoreProblems(ctx context.Context) ([]Work, error) {
+	lost, err := r.lostMessages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	uncertain, err := r.uncertainOriginals(ctx)
+	return append(lost, uncertain...), err
+}
+
+func (s *problemSearch) restores(ctx context.Context) error {
+	items, err := s.RestoreProblems(ctx)
+	for _, w := range items {
+		s.queue(w)
+	}
+	return err
+}
+
+func (r Reader) lostMessages(ctx context.Context) (items []Work, err error) {
+	if r.Restores == nil {
+		return nil, nil
+	}
+	losses, err := r.Restores.Losses(ctx)
+	for _, l := range losses {
+		item := api.QueueItem{ID: itemID(api.CauseLostMessages, l.Partner, l.RestoredAt.UnixMicro()), Kind: api.QueueFailure,
+			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
+			Summary: locale.Say("restore.lost", l.Partner), Page: api.Path("partners", l.Partner)}
+		if l.Partner == "" { // nothing shows when all have resent, so a dismissal does not expire
+			dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction, Subject: item.ID, Limit: 1})
+			if err != nil {
+				return nil, err
+			}
+			if len(dismissals) > 0 {
+				continue
+			}
+			item.Supplier = locale.Say("restore.all_partners")
+			item.Summary = locale.Say("restore.unlogged")
+			item.Request = locale.Say("restore.unlogged_request", l.Since.Add(-time.Minute).UTC().Format(time.DateTime),
+				l.RestoredAt.UTC().Format(time.DateTime))
+			item.Page = "/partners"
+			item.Dismissible = true
+		}
+		items = append(items, Work{QueueItem: item})
+	}
+	return items, err
+}
+
+// AddResendRequests completes the items about a partner's lost messages. It looks up each message, so call it only for the
+// items that are shown.
+func (r Reader) AddResendRequests(ctx context.Context, items []Work) (err error) {
+	for i, w := range items {
+		if w.Cause != api.CauseLostMessages || w.Partner == "" {
+			continue
+		}
+		if items[i].Request, err = r.Restores.RequestFor(ctx, w.Partner); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// uncertainOriginals returns at most one item, for all partners and subscriptions.
+func (r Reader) uncertainOriginals(ctx context.Context) ([]Work, error) {
+	streams, err := r.Subscriptions.Uncertain(ctx)
+	if err != nil || len(streams) == 0 {
+		return nil, err
+	}
+	files := 0
+	var names []string
+	for _, t := range streams {
+		files += t.Count
+		if !slices.Contains(names, t.Subscription) {
+			names = append(names, t.Subscription)
+		}
+	}
+	translators := strings.Join(names, ", ")
+	return []Work{{QueueItem: api.QueueItem{
+		ID: itemID(api.CauseUncertainOriginals), Kind: api.QueueFailure, Cause: api.CauseUncertainOriginals, Risk: "high",
+		Since: streams[0].Since, Subject: api.Subject{Supplier: translators},
+		Summary: locale.Count("restore.uncertain", files, translators), Page: api.Path("outbox", "subscriptions", names[0]),
+	}}}, nil
+}

@@ -1,0 +1,57 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/receiptlog"
+)
+
+// The work queue must be the same in every process, so these methods read no receipt log.
+
+// Losses implements backend.Restores. It needs only Pool.
+func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
+	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Loss], `
+		select partner_id, max(restored_at), coalesce(min(acknowledged_at), 'epoch') from recovery_message group by 1
+		union all
+		select '', max(restored_at), min(since) from recovery_gap
+		where restored_at > (select max(restored_at) from recovery_gap) - $1::interval having count(*) > 0
+		order by 1`, resendPeriod)
+	if err != nil {
+		return nil, fmt.Errorf("list the partners with missing messages: %w", err)
+	}
+	return list, nil
+}
+
+// RequestFor implements backend.Restores.
+func (k *Keeper) RequestFor(ctx context.Context, partner string) (string, error) {
+	list, err := pgrows.All(ctx, k.Pool, func(row pgx.CollectableRow) (m message, err error) {
+		var at *time.Time
+		err = row.Scan(&at, &m.Partner, &m.ID, &m.SHA256, &m.RestoredAt, &m.Outcome)
+		if at != nil {
+			m.At = *at
+		}
+		return m, err
+	}, `select acknowledged_at, `+messageRows+` where partner_id = $1 order by acknowledged_at nulls first, message_id`, partner)
+	if err != nil {
+		return "", fmt.Errorf("list the missing messages of partner %s: %w", partner, err)
+	}
+	_, missing, err := k.split(ctx, list)
+	if err != nil || len(missing) == 0 {
+		return "", err
+	}
+	if missing[0].At.IsZero() { // release 0.6 handled the restore, so only the report knows the period
+		return "", nil
+	}
+	p := node.Partner{Partner: partner, Missing: len(missing), First: missing[0].At, Last: missing[len(missing)-1].At}
+	for _, m := range missing[:min(len(missing), batchSize)] {
+		p.Messages = append(p.Messages, node.Message{At: m.At, MessageID: m.ID, Interchanges: []receiptlog.Interchange{{MessageID: m.ID}}})
+	}
+	return k.ResendRequest(ctx, &p)
+}

@@ -1,0 +1,63 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/platform/stableid"
+)
+
+// Stable is the identity of an event that follows from what happened, and is therefore the same after a restore. If it is
+// zero, consumers get the ID of the event's row.
+type Stable struct {
+	ID             uuid.UUID
+	CheckedInvoice bool // the event is about an invoice that gets a payment status
+}
+
+// PublishedID returns the ID that consumers see, and use as an idempotency key. For an original it covers all messages,
+// so that a file with further ones is not taken for a repeat.
+func (r *Record) PublishedID() uuid.UUID {
+	if r.Posting == nil || r.Stable.ID == uuid.Nil {
+		return cmp.Or(r.Stable.ID, r.ID)
+	}
+	members := make([]uuid.UUID, len(r.Posting.Messages))
+	for i, m := range r.Posting.Messages {
+		members[i] = m.StableID
+	}
+	return stableid.OfSet(members)
+}
+
+// publishTo prepares events for a consumer of the given types. A payment status names a document ID, which changes when an
+// invoice is resent after a restore. A consumer of statuses must not skip that invoice, or it would miss every later
+// release and block.
+func publishTo(types []string, events ...*Record) {
+	readsStatuses := slices.ContainsFunc(types, func(typ string) bool { return strings.HasPrefix(typ, PaymentPrefix) })
+	for _, r := range events {
+		if readsStatuses && r.Stable.CheckedInvoice {
+			r.Stable = Stable{}
+		}
+	}
+}
+
+// rowID returns the ID of the latest row that was published under id. Any other ID is returned unchanged. It reads the
+// partner's events backwards, because an index would slow down every delivery for the sake of an operator's rare request.
+func rowID(ctx context.Context, q rowQuerier, partner string, id uuid.UUID) (uuid.UUID, error) {
+	if !stableid.Is(id) {
+		return id, nil
+	}
+	first, last := stableid.Range(id)
+	err := q.QueryRow(ctx, `
+		select event_id from outbox where partner_id = $1 and stable_id between $2 and $3
+		order by event_id desc limit 1`, partner, first, last).Scan(&id)
+	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return id, fmt.Errorf("find event %s: %w", id, err)
+	}
+	return id, nil
+}
