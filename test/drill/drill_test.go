@@ -5,6 +5,7 @@
 // A history (history_test.go, stories_test.go) says what is owed, sent and decided. A run (run_test.go) plays it against two
 // gateways, with or without disturbances (disturbances_test.go). The oracle (oracle_test.go) judges what the ERP books.
 // An organisation without payment checks (plain_test.go) and two subscribers (subscribers_test.go) have their own oracles.
+// A separate scenario (consumers*_test.go) follows the documents into the programs behind the gateway.
 package drill_test
 
 import (
@@ -47,13 +48,21 @@ func must(t *testing.T, err error) {
 
 // TestDrill is `make drill`. With -twice, its short form is also the property test.
 func TestDrill(t *testing.T) {
-	if *withPlanted {
-		findPlanted(t)
-		return
-	}
 	program := *binary
 	if program == "" {
 		program = testkit.Binary(t)
+	}
+	t.Run("consumers", func(t *testing.T) {
+		t.Parallel()
+		invoices := short.invoices
+		if *fullSize {
+			invoices = full.invoices / 10
+		}
+		playConsumers(t, program, invoices, allLosses...).judge()
+	})
+	if *withPlanted {
+		findPlanted(t)
+		return
 	}
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
@@ -69,19 +78,27 @@ func TestDrill(t *testing.T) {
 	}
 }
 
+// consumerBugs has the bugs that the consumers' scenario must find, with the restores that it needs for each.
+var consumerBugs = map[string][]loss{"consumer-gets-a-resend-again": {{dataDirectory: true}}, "consumer-skips-purged-events": nil}
+
 // findPlanted removes one fix at a time. Only a violation counts as finding it; a run that breaks down fails the test.
 func findPlanted(t *testing.T) {
 	bugs, err := planted.Read(os.DirFS(testkit.Root(t, "test/drill")))
 	must(t, err)
 	for _, bug := range bugs {
 		t.Run(bug.Name, func(t *testing.T) {
+			t.Parallel()
 			dir := t.TempDir()
 			overlay, err := bug.Overlay(dir)
 			must(t, err)
 			program := filepath.Join(dir, "edigw")
 			must(t, site.Build(t.Context(), program, "-overlay", overlay))
-			t.Parallel()
-			r := play(t, newHistory(*firstSeed, short), program, true)
+			var r *run
+			if losses, ok := consumerBugs[bug.Name]; ok {
+				r = playConsumers(t, program, short.invoices, losses...).run
+			} else {
+				r = play(t, newHistory(*firstSeed, short), program, true)
+			}
 			if len(r.violations) == 0 {
 				t.Fatalf("the drill passes although %s", bug.Description)
 			}

@@ -110,8 +110,7 @@ func (r *run) missingEvents() (problems []string) {
 	return problems
 }
 
-// missingPlainEvents requires that each acknowledged document was created, and that a cancelled one was then superseded. A
-// restore can repeat these events under new IDs.
+// missingPlainEvents requires that each acknowledged document was created, and that a cancelled one was then superseded.
 func (r *run) missingPlainEvents(subscriber string) (problems []string) {
 	numbers := map[string]string{} // of the created documents
 	created, superseded := map[string]int{}, map[string]bool{}
@@ -121,7 +120,7 @@ func (r *run) missingPlainEvents(subscriber string) (problems []string) {
 			numbers[document] = e.Data.Number
 			created[e.Data.Number]++
 		case e.Type == "document.superseded":
-			superseded[numbers[document]] = true
+			superseded[e.Data.Number] = created[e.Data.Number] > 0 // a resend has changed the document ID
 		}
 	}
 	for number, i := range r.plain.byNumber {
