@@ -93,10 +93,8 @@ func (e *Envelope) walk(at *etree.Element, copied bool) error {
 			return malformed("%s is not allowed within %s", infoset.NameOf(child), at.FullTag())
 		}
 		// QUIRK: a receipt may contain a complete copy of the message that it acknowledges.
-		if infoset.Is(child, infoset.Name{Space: EBMS3, Local: "Receipt"}) {
-			copied = true
-		}
-		if err := e.walk(child, copied); err != nil {
+		isReceipt := infoset.Is(child, infoset.Name{Space: EBMS3, Local: "Receipt"})
+		if err := e.walk(child, copied || isReceipt); err != nil {
 			return err
 		}
 	}
