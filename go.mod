@@ -2,6 +2,9 @@ module github.com/edigw/edigw
 
 go 1.26.0
 
+// Some partners have certificates with a negative serial number (RFC 5280 §4.1.2.2).
+godebug x509negativeserial=1
+
 require (
 	cel.dev/cel-go v0.33.4
 	github.com/alecthomas/kong v1.17.0
