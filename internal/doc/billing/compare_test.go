@@ -353,3 +353,16 @@ func TestADamagedBillIsRefused(t *testing.T) {
 		t.Errorf("the bill has changed: %+v, %v", again, err)
 	}
 }
+
+func TestFeeAtAnotherRateRepeatsItsPeriod(t *testing.T) {
+	fee := bill("R-100 10-31 contract=C-77 period=10-01/10-31 | FEE 100")
+	for later, want := range map[string]string{
+		"contract=C-77 period=10-01/10-31 | FEE 115":  SamePeriod,
+		"contract=C-77 period=10-01/10-31 | FEE 15":   "",
+		"contract=C-77 period=10-01/10-31 | HIRE 115": "",
+		"contract=C-77 period=11-01/11-30 | FEE 115":  "",
+		"contract=C-78 period=10-01/10-31 | FEE 115":  "",
+	} {
+		t.Run(later, func(t *testing.T) { check(t, fee, bill("R-277 11-09 "+later), SameSupplier, want) })
+	}
+}

@@ -3,6 +3,8 @@ package billing
 import (
 	"fmt"
 	"slices"
+
+	"github.com/edigw/edigw/internal/doc/docnumber"
 )
 
 // This file finds a received invoice in a ledger entry whose number a person has mistyped, embellished or replaced. Two
@@ -24,7 +26,7 @@ func (p *pair) keyedCopy() Result {
 		return result(Overlap, SimilarNumber, "The totals are equal, and a reference of the entry is the invoice's number.")
 	}
 	if !p.sameDay {
-		return Result{}
+		return p.bookedDelivery(entry, invoice)
 	}
 	for _, text := range append([]number{entry.number}, entry.references...) {
 		if text.Quotes(invoice.number.Number) {
@@ -39,6 +41,30 @@ func (p *pair) keyedCopy() Result {
 		return result(Overlap, TransposedNumber, "Both have the same date and total, and two characters of the number are exchanged.")
 	}
 	return Result{}
+}
+
+// bookedDelivery finds an entry of another date that has the total of an invoice, and one of its deliveries as a reference.
+func (p *pair) bookedDelivery(entry, invoice *Bill) Result {
+	if p.days >= docnumber.ReuseDays {
+		return Result{}
+	}
+	for _, m := range invoice.deliveriesBilledOnce() {
+		if slices.ContainsFunc(entry.references, parseNumber(m.label).equals) {
+			return result(Overlap, SameDelivery, fmt.Sprintf("Both have the same total, and the entry names %s %s.", kindNames[m.kind], m.label))
+		}
+	}
+	return Result{}
+}
+
+// deliveriesBilledOnce returns the delivery notes and despatch advices of b, except those that equal invoices may cite again, as
+// instalments and hire do.
+func (b *Bill) deliveriesBilledOnce() (marks []mark) {
+	for i := range b.parts {
+		if p := &b.parts[i]; p.from == 0 && !b.is(instalment) {
+			marks = append(append(marks, p.of(deliveryNote)...), p.of(despatchAdvice)...)
+		}
+	}
+	return marks
 }
 
 // deliveryNamedBy returns a delivery of b whose number is in a typed text, or nil.

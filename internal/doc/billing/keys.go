@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/edigw/edigw/internal/doc/docnumber"
 )
 
 // MaxCandidates is the number of bills to read at first for one key. If it has more, see [Bill.FurtherProbes].
@@ -32,6 +34,9 @@ func (b *Bill) probes() []digest {
 	}
 	for _, total := range b.totals() {
 		keys = append(keys, dayKey(b.day, total).text("unnumbered"))
+		for _, m := range b.deliveriesBilledOnce() { // a ledger entry is stored under its references
+			keys = append(keys, digitsKey(total, docnumber.Split(m.label)))
+		}
 	}
 	if !b.bare() { // the original may lack a reference or a suffix
 		for _, stem := range []string{b.number.stem(1), b.number.stem(2)} {

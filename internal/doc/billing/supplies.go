@@ -103,11 +103,20 @@ func (p *pair) period(x, y *part) Result {
 	case otherReference(x, y) != "" || differ(x, y, deliveryDay) && !p.datedByIssue(x, y):
 		return Result{}
 	case sameItems(x, y) && similarRates(x, y): // a corrected price, or a quarter that includes a billed month
+	case repricedFee(x, y):
 	case !p.repeats(x, y) && (shared(x.of(account), y.of(account)) == nil || otherItems(x, y) != ""):
 		return Result{}
 	}
 	return result(Overlap, SamePeriod, fmt.Sprintf("Both bill %s from %s to %s.", subject,
 		timeOf(max(x.from, y.from)).Format(time.DateOnly), timeOf(min(x.to, y.to)).Format(time.DateOnly)))
+}
+
+// repricedFee reports whether two parts bill the same items under one contract for exactly the same period. One that costs
+// less than half of the other is a supplement.
+func repricedFee(x, y *part) bool {
+	a, b := abs(x.amount), abs(y.amount)
+	sameTerm := shared(x.of(contract), y.of(contract)) != nil && x.from == y.from && x.to == y.to
+	return sameTerm && len(x.items) > 0 && slices.Equal(x.items, y.items) && min(a, b) >= max(a, b)/2
 }
 
 // datedByIssue reports whether the delivery dates only repeat the issue dates, and one lies outside its period.

@@ -19,7 +19,7 @@ func dateNotation(order string, from1904 bool) notation {
 	parse := func(text string) [2]string {
 		readings, cached := cache[text]
 		if !cached {
-			if readings = parseDate(text, epoch); len(cache) < maxCached {
+			if readings = parseDate(text, epoch, order == "mdy"); len(cache) < maxCached {
 				cache[strings.Clone(text)] = readings
 			}
 		}
@@ -40,8 +40,9 @@ var (
 )
 
 // parseDate reads a date with the day first and with the month first. Most forms have only one meaning: those with the
-// year first, a month's name or dots, and a spreadsheet's serial number, which counts days from epoch.
-func parseDate(text string, epoch time.Time) [2]string {
+// year first, a month's name or dots, and a spreadsheet's serial number, which counts days from epoch. Dots put the
+// day first unless monthFirst is set.
+func parseDate(text string, epoch time.Time, monthFirst bool) [2]string {
 	certain := func(date string) [2]string { return [2]string{date, date} }
 	if serialNumber.MatchString(text) {
 		days, _ := strconv.Atoi(text[:5]) // they are digits
@@ -60,7 +61,7 @@ func parseDate(text string, epoch time.Time) [2]string {
 		return certain(isoDate(p[2], p[0], p[1]))
 	case len(p[0]) == 4:
 		return certain(isoDate(p[0], p[1], p[2]))
-	case namedMonth(p[1]) > 0, strings.Contains(text, "."):
+	case namedMonth(p[1]) > 0, strings.Contains(text, ".") && !monthFirst:
 		return certain(isoDate(p[2], p[1], p[0]))
 	}
 	return [2]string{isoDate(p[2], p[1], p[0]), isoDate(p[2], p[0], p[1])}

@@ -98,7 +98,8 @@ func (f *File) invoiceRow() *invoiceRow {
 }
 
 func (f *File) paymentCurrency() string {
-	if code := strings.ToUpper(f.cell(f.row, "currency")); isCurrencyCode(code) {
+	code := cmp.Or(strings.ToUpper(f.cell(f.row, "currency")), currencyMark(f.cell(f.row, "total")))
+	if isCurrencyCode(code) {
 		return code
 	}
 	return ""

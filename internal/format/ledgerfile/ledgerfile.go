@@ -55,7 +55,8 @@ type File struct {
 	err     error        // a fault that ends the reading
 	company companyFilter
 
-	shownCells int // see maxShownCells
+	currencySign string // the first beside an amount without a currency
+	shownCells   int    // see maxShownCells
 }
 
 // Open opens the one table of an export. A fault in the file or the options is a *table.Error or a *ColumnsError.

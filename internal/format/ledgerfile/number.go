@@ -84,6 +84,18 @@ func parseNumber(text string) (readings [2]string) {
 	return readings
 }
 
+// currencyMark returns the currency code or sign beside an amount, or "".
+func currencyMark(amount string) string {
+	mark := strings.TrimFunc(amount, func(r rune) bool { return !unicode.IsUpper(r) && !unicode.Is(unicode.Sc, r) })
+	if mark == "" {
+		return ""
+	}
+	if code := currencyCode.FindString(mark); code != "" {
+		return strings.Clone(code)
+	}
+	return strings.TrimFunc(mark, func(r rune) bool { return !unicode.Is(unicode.Sc, r) })
+}
+
 const digits = "0123456789"
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, digits) == "" }

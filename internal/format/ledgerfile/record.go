@@ -22,8 +22,13 @@ var (
 	draftWords     = strings.Fields("draft parked rfq quotation waiting entwurf vorerfasst")
 	paidWords      = strings.Fields("paid paidinfull cleared bezahlt ausgeglichen")
 	receivedWords  = strings.Fields("done received posted booked closed complete completed gebucht")
-	yesWords       = strings.Fields("yes y true 1 x ja wahr")
-	noWords        = strings.Fields("no n false 0 nein falsch")
+	inForceWords   = strings.Fields("open active approved authorised authorized released confirmed acknowledged accepted issued " +
+		"ordered sent purchase purchaseorder openorder processing inprogress locked partial partiallyreceived partlyreceived " +
+		"fullyreceived delivered partiallydelivered pendingreceipt pendingbill pendingbilling pendingbillingpartiallyreceived " +
+		"toreceive tobill toreceiveandbill billed partiallybilled fullybilled invoiced " +
+		"offen aktiv freigegeben genehmigt bestätigt bestellt geliefert teilgeliefert abgeschlossen erledigt")
+	yesWords = strings.Fields("yes y true 1 x ja wahr")
+	noWords  = strings.Fields("no n false 0 nein falsch")
 )
 
 // record converts the current row of a file of orders, receipts or blocks.
@@ -47,7 +52,21 @@ func (f *File) order() *ledger.Order {
 	}
 	deleted := f.says("deleted", yesWords) || f.says("deleted", []string{"l", "s"}) // SAP: deleted or blocked
 	return &ledger.Order{Number: f.identifier("number"), Vendor: f.vendor(), Date: f.read(&f.dates, "date"),
-		Currency: f.currency(), Cancelled: f.notInForce() || deleted, Lines: []ledger.OrderLine{line}}
+		Currency: f.currency(), Cancelled: !f.orderInForce() || deleted, Lines: []ledger.OrderLine{line}}
+}
+
+// orderInForce reports whether the order has no status, or one that is known to commit the buyer.
+func (f *File) orderInForce() bool {
+	status := f.text("status")
+	if status == "" || f.says("status", inForceWords) || f.says("status", receivedWords) {
+		return true
+	}
+	if known := f.notInForce() || f.says("status", unapprovedWords); !known && !f.Summary.hasUnknownStatus {
+		f.Summary.hasUnknownStatus = true
+		f.Summary.warn("Orders with an unknown status, such as %.40q, are not in force. If they are, write \"open\", or leave "+
+			"this column unread.", status)
+	}
+	return false
 }
 
 func (f *File) receipt() *ledger.Receipt {
@@ -179,10 +198,28 @@ func (f *File) identifier(field string) string {
 	return text
 }
 
+// currency returns the code in the currency column, or else the one beside the amount.
 func (f *File) currency() string {
 	code := strings.ToUpper(f.text("currency"))
 	if code != "" && !isCurrencyCode(code) {
 		f.fail("currency", "%.40q is not an ISO 4217 currency code, such as EUR", code)
+	}
+	field := "total"
+	if f.kind == ledger.Orders {
+		field = "price"
+	}
+	mark := currencyMark(f.cell(f.row, field))
+	switch {
+	case mark == "":
+	case isCurrencyCode(mark) && code != "" && mark != code:
+		f.fail(field, "the amount is in %s, but the currency column says %s; correct one of them", mark, code)
+	case isCurrencyCode(mark):
+		return mark
+	case code != "":
+	case f.currencySign != "" && f.currencySign != mark: // a sign such as $ does not name its currency
+		f.abort(field, "the amounts are in %s and in %s; add a currency column", f.currencySign, mark)
+	default:
+		f.currencySign = strings.Clone(mark)
 	}
 	return code
 }

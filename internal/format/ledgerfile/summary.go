@@ -23,6 +23,7 @@ type Summary struct {
 	// Doubt is set if the rows could be read, but the number column does not seem to hold the suppliers' numbers.
 	Doubt *ColumnsError
 
+	hasUnknownStatus bool
 	hasDottedVendors bool // and a warning about them
 }
 

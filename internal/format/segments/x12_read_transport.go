@@ -1,6 +1,11 @@
 package segments
 
-import "github.com/edigw/edigw/internal/doc/model"
+import (
+	"slices"
+
+	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/model"
+)
 
 // fob reads FOB: 01 who pays, 02 and 03 up to where, 04 and 05 an Incoterm, 06 and 07
 // where the risk passes.
@@ -43,6 +48,25 @@ func cad(s *segment) model.Transport {
 		t.Carrier.Scheme, t.Carrier.Raw = carrierScheme("2")
 	}
 	return t
+}
+
+// ladingOfCarrier reads CAD07 and CAD08 like a REF, if they name a bill of lading.
+func (m *reader) ladingOfCarrier(s *segment) {
+	at := 7
+	if s.peek(8, 1) == "" { // QUIRK: the empty status, CAD06, is left out
+		at = 6
+	}
+	role, number := m.Role(roles.References, s.peek(at, 1)), model.TrimBlanks(s.peek(at+1, 1))
+	if role != "bill_of_lading" || number == "" {
+		return
+	}
+	qualifier := s.get(at, 1)
+	s.get(at+1, 1) // marks it as read
+	isStated := func(r model.Reference) bool { return r.Role == role && r.Number == number }
+	const searched = 100 // a repeat does no harm, so a long list is not searched for every CAD
+	if header := m.Doc.Detail.References; len(header) > searched || !slices.ContainsFunc(header, isStated) {
+		m.AddFound(model.Reference{Role: role, Qualifier: qualifier, Number: number})
+	}
 }
 
 // iss reads ISS or G31, the totals of the shipment: 01 units, 03 weight, 05 volume.

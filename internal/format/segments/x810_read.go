@@ -102,6 +102,7 @@ func (m *x810) segment(s *segment, _ int) {
 		m.Doc.Detail.DeliveryTerms = append(m.Doc.Detail.DeliveryTerms, fob(s))
 	case "CAD":
 		m.Doc.Detail.Transport = append(m.Doc.Detail.Transport, cad(s))
+		m.ladingOfCarrier(s)
 	case "ISS":
 		m.iss(s)
 	case "CTP":

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/identity"
@@ -50,11 +51,21 @@ func vendorKeys(kind ledger.Kind, organisation string, aliases []string) (keys [
 
 // AliasesOf returns the names of a vendor, as package suppliers spells them.
 func AliasesOf(v ledger.Vendor) []string {
-	party := identity.Claim{Name: v.Name, Identifiers: []string{v.TaxID}}
+	party := identity.Claim{Name: v.Name}
+	if isTaxID(v.TaxID) {
+		party.Identifiers = []string{v.TaxID}
+	}
 	if v.Number != "" {
 		party.VendorNumbers = []string{v.Number}
 	}
 	return suppliers.Aliases("", party)
+}
+
+// isTaxID reports whether a value may be a tax number, unlike "Not registered", "Exempt under §19" or a row of nines.
+func isTaxID(value string) bool {
+	const minDigits = 5
+	digits := strings.Join(strings.FieldsFunc(value, func(r rune) bool { return !unicode.IsDigit(r) }), "")
+	return len(digits) >= minDigits && strings.Trim(digits, "0") != "" && strings.Trim(value, "9 -") != ""
 }
 
 // BillOf returns an entry in the form that package billing compares.

@@ -6,6 +6,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/payables/suppliers"
 )
 
 func TestEveryReferenceOfAnEntryIsCompared(t *testing.T) {
@@ -26,6 +27,15 @@ func TestEveryReferenceOfAnEntryIsCompared(t *testing.T) {
 		c.entry.Currency, c.entry.Total = "EUR", total
 		if r := billing.Compare(BillOf(&c.entry), billing.Of(d), billing.SameSupplier); r.Duplicate() != c.want {
 			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
+func TestOnlyATaxNumberJoinsVendors(t *testing.T) {
+	for value, joins := range map[string]bool{"DE 811 234 567": true, "Not registered": false, "Exempt under §19": false, "999999999": false} {
+		first := suppliers.Resolved{All: AliasesOf(ledger.Vendor{Name: "Mill", TaxID: value})}
+		if got := first.Is(AliasesOf(ledger.Vendor{Name: "Dairy", TaxID: value})); got != joins {
+			t.Errorf("%q: joined is %t", value, got)
 		}
 	}
 }

@@ -240,6 +240,7 @@ func TestFindingsAreTheSameInEveryOrder(t *testing.T) {
 
 		{"codes for a piece", "order PO; A 10 unit=PCE | invoice 1; A 5 unit=EA | invoice 2; A 6", "2/1 quantity-exceeds-order 11>10"},
 		{"kilograms and grams", "order PO; A 2 unit=KGM | invoice 1; A 2500 unit=GRM price=0.01", "1/1 quantity-exceeds-order 2.5>2"},
+		{"an ERP's word for pieces", "order PO; A 10 unit=PCS price=1 | invoice 1; A 5 unit=PCE price=2", "1/1 price-differs 2.00>1.00"},
 		{"dozens", "order PO; A 1 unit=DZN price=12 | invoice 1; A 4 unit=PCE price=1 | invoice 2; A 8 unit=PCE price=1", ""},
 		{"cartons with their content", "order PO; A 2 unit=CT per_package=3 price=30 | invoice 1; A 2 unit=PCE | invoice 2; A 2 unit=PCE | " +
 			"invoice 3; A 2 unit=PCE | invoice 4; A 3 unit=PCE", "4/1 quantity-exceeds-order 3>2"},

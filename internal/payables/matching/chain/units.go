@@ -25,6 +25,10 @@ const pieces = "C62"
 var units = map[string]unit{
 	"": {pieces, 1}, pieces: {pieces, 1}, "EA": {pieces, 1}, "H87": {pieces, 1}, "NAR": {pieces, 1}, "PCE": {pieces, 1},
 	"NMB": {pieces, 1}, "ST": {pieces, 1}, "XPP": {pieces, 1},
+	// QUIRK: the exports of ERPs have abbreviations in place of codes.
+	"PC": {pieces, 1}, "PCS": {pieces, 1}, "PIECE": {pieces, 1}, "PIECES": {pieces, 1}, "EACH": {pieces, 1},
+	"UNIT": {pieces, 1}, "UNITS": {pieces, 1}, "STÜCK": {pieces, 1}, "KG": {"MGM", 1e6}, "L": {"MLT", 1e3},
+
 	"DZN": {pieces, 12}, "DPC": {pieces, 12}, "GRO": {pieces, 144}, "CEN": {pieces, 100}, "MIL": {pieces, 1e3}, "T3": {pieces, 1e3},
 	"MGM": {"MGM", 1}, "GRM": {"MGM", 1e3}, "KGM": {"MGM", 1e6}, "DTN": {"MGM", 1e8}, "TNE": {"MGM", 1e9},
 	"ONZ": {"ONZ", 1}, "LBR": {"ONZ", 16},
