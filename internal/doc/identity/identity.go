@@ -208,8 +208,11 @@ func (p *pair) oppositeEffects() bool {
 	return !correction || msgtype.EffectOf(p.e.TypeCode) != msgtype.EffectOf(p.l.TypeCode)
 }
 
-// otherSupplier reports whether the suppliers differ, and nothing suggests that one invoice changed its supplier.
+// otherSupplier reports whether the suppliers differ, and nothing suggests that one document changed its supplier.
 func (p *pair) otherSupplier() bool {
+	if p.mayCorrectShipper() {
+		return false
+	}
 	switch p.supplier.relation {
 	case otherParty:
 		sameAccount := p.days == 0 && overlap(p.e.accounts, p.l.accounts)

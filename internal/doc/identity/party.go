@@ -30,6 +30,8 @@ type party struct {
 
 func (s *party) empty() bool { return s.name == "" && s.vat == "" && s.id == "" && len(s.ids) == 0 }
 
+func (s *party) isWarehouse() bool { return s.role == "ship_from" || s.role == "consignor" }
+
 // partyOf merges the parties of d that have the first of the roles that d states.
 func partyOf(d *documents.Document, roles ...string) party {
 	for _, role := range roles {
@@ -104,6 +106,7 @@ type evidence struct {
 
 	anonymous bool // neither document names a party, so the senders were compared
 	indirect  bool // anonymous, or a warehouse or payee takes the place of the supplier
+	warehouse bool // a despatch advice names only the party that ships, of which one supplier may have several
 }
 
 // relate compares two parties. sameSender reports whether their identifiers come from the same list.
@@ -176,6 +179,7 @@ func (p *pair) supplierRelation() evidence {
 	}
 	direct := func(s *party) bool { return s.role == "supplier" || s.role == "issuer" || s.role == "buyer" }
 	r.indirect = !direct(&e.supplier) && !direct(&l.supplier)
+	r.warehouse = e.supplier.isWarehouse() || l.supplier.isWarehouse()
 	if r.relation >= likelySame {
 		return r
 	}

@@ -119,7 +119,30 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		s.relation != otherParty && sameOrder {
 		return keys
 	}
+	// Each warehouse may count its own delivery notes, so those need the same goods as well.
+	onlyNotes := len(shipment.Notes(keys)) == len(keys)
+	if p.mayCorrectShipper() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
+		return keys
+	}
 	return nil
+}
+
+// mayCorrectShipper reports whether two despatch advices of one partner may be for one shipment, even if they name different
+// suppliers or warehouses. An order is placed with one supplier, and another warehouse is no evidence by itself.
+func (p *pair) mayCorrectShipper() bool {
+	e, l := p.e, p.l
+	if e.Class != msgtype.Despatch || l.Class != msgtype.Despatch || p.scope == OtherPartner || p.days > nearDays {
+		return false
+	}
+	if !e.Whole() || !l.Whole() { // the orders may be in the lines
+		return true
+	}
+	a, b := e.body.shipment, l.body.shipment
+	order := compareText(e.order, l.order)
+	if order == agree || shipment.SameOrder(a, b) {
+		return true
+	}
+	return p.supplier.warehouse && order != differ && !shipment.OtherGoods(a, b)
 }
 
 // replacesShipment reports whether the later advice is a replacement that names no original, but restates the whole

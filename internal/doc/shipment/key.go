@@ -72,7 +72,7 @@ func allKeys(d *model.Document) (keys []Key, notes []string, statesNote bool) {
 	if !statesNote {
 		keys = r.note(keys, d.Number)
 	}
-	keys = append(keys, loadKeys(d)...)
+	keys = append(keys, r.loadKeys()...)
 	slices.Sort(keys)
 	slices.Sort(r.notes)
 	return slices.Compact(keys), slices.Clone(slices.Compact(r.notes)), statesNote
@@ -102,6 +102,7 @@ type reader struct {
 	expanded uint64
 	notes    []string        // those that it has found
 	assets   map[string]bool // see isAsset
+	tracked  map[string]int  // see packagesWith
 	hasNote  bool            // otherwise an EDIFACT packing list stands for the delivery note
 }
 

@@ -22,7 +22,7 @@ const (
 // Codes of UNTDID 7405 and X12 element 88.
 var (
 	// labelSchemes number a package for one journey. The last is the scheme of a UBL line's further packages.
-	labelSchemes = []string{"BJ", "ML", "AW", "GM", "AA", "AI", "CP", "E1", "E2", "E3", "package"}
+	labelSchemes = []string{"BJ", "ML", "AW", "GM", "AA", "AI", "CP", "2I", "E1", "E2", "E3", "package"}
 	// shipperSchemes are X12 case, master carton, pallet, roll and skid numbers. Beside an SSCC, they may name the
 	// enclosing unit, so they count only where there is none.
 	shipperSchemes = []string{"CA", "MC", "W", "SM", "SR", "SS"}
@@ -45,6 +45,7 @@ func (r *reader) ofPackage(keys []Key, p *model.Package) []Key {
 	if d := p.Detail; d != nil {
 		last = d.SSCCTo
 		keys = r.references(r.identifiers(keys, d.Identifiers, isSSCC(p.SSCC)), d.References)
+		keys = r.trackingLabels(keys, p)
 	}
 	if r.isAsset(p.SSCC) {
 		return keys

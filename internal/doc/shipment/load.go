@@ -16,10 +16,11 @@ import (
 // IsReturn reports whether the type code of an advice is that of a returns advice, in EANCOM or UNTDID 1001.
 func IsReturn(typeCode string) bool { return typeCode == "35E" || typeCode == "729" }
 
-// loadKeys returns a key for each bill of lading and tracking number in the header. Many advices may travel under one
+// loadKeys returns a key for each bill of lading and tracking number of the consignment. Many advices may travel under one
 // such number, so the key also covers the place of delivery and the goods.
-func loadKeys(d *model.Document) (keys []Key) {
-	numbers := transportNumbers(d)
+func (r *reader) loadKeys() (keys []Key) {
+	d := r.d
+	numbers := append(transportNumbers(d), r.consignmentNumbers()...)
 	if len(numbers) == 0 {
 		return nil
 	}
@@ -48,8 +49,7 @@ func Loads(keys []Key) []Key {
 
 func transportNumbers(d *model.Document) (numbers []string) {
 	for _, r := range d.Detail.References {
-		if r.Role == "bill_of_lading" || r.Role == "transport_document" ||
-			r.Role == "" && slices.Contains([]string{"CN", "AWB", "MAN CP"}, r.Qualifier) {
+		if r.Role == "bill_of_lading" || isTracking(&r) {
 			numbers = append(numbers, r.Number)
 		}
 	}

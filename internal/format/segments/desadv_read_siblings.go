@@ -1,20 +1,13 @@
 package segments
 
 import (
-	"slices"
-
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // A CPS may have several PAC groups. A further PAC is inside the one before it, as cartons are on a pallet, unless both
 // describe the same kind of package. The CPS then becomes a package without a type that contains both.
-
-// isPallet reports whether a package type (7065: UN/ECE Recommendation 21, or a GS1 code) is a pallet.
-func isPallet(code string) bool {
-	return slices.Contains([]string{"PX", "PB", "PD", "PE", "AG", "AH", "8A", "08", "09", "200", "201", "202", "203", "204",
-		"205", "206", "210", "211", "212"}, code)
-}
 
 // besideOuter reports whether the PAC in s describes packages beside those of m.outer rather than inside them.
 func (m *desadv) besideOuter(s *segment) bool {
@@ -25,7 +18,7 @@ func (m *desadv) besideOuter(s *segment) bool {
 	if level != "" && p.Level != "" && level != p.Level {
 		return false
 	}
-	return kind == p.Type || isPallet(kind) && isPallet(p.Type)
+	return kind == p.Type || shipment.IsPallet(kind) && shipment.IsPallet(p.Type)
 }
 
 // openSibling adds a package beside m.outer, and makes it the current one. If lines precede it, the following lines are

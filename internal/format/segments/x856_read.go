@@ -37,6 +37,9 @@ type x856 struct {
 	levelParties map[int][]int // indexes in Detail.Parties, by level
 	releases     int           // the number of levels with a release number
 
+	orders int                   // the number of order levels
+	units  map[sharedUnit]*level // the latest level of each package; see earlierPackage
+
 	structured bool // BSN05 names a known structure
 
 	begun bool
@@ -267,14 +270,7 @@ func (m *x856) td1(s *segment) {
 	switch p := m.CurrentPackage(); {
 	case p != nil:
 		measures, grossWeight, weightUnit = &model.EnsurePackageDetail(p).Measures, &p.GrossWeight, &p.WeightUnit
-		if p.Type == "" {
-			p.Type = packageType(s)
-		}
-		if !p.Quantity.Valid() {
-			p.Quantity = number
-		} else {
-			s.unread(2, 1)
-		}
+		m.countPackages(p, s, number)
 	case number.Valid():
 		count.Unit = packageType(s)
 		m.Doc.Detail.Counts = append(m.Doc.Detail.Counts, count)

@@ -22,6 +22,7 @@ type level struct {
 	release string // its PRF02
 
 	inferred bool // HL02 does not give its parent
+	repeats  bool // its package has been listed under another order
 
 	nearest [len(levelKinds) + 1]int // the nearest level of each kind among it and those it stands beneath, from 1, of others last; 0 for none
 }
@@ -116,6 +117,9 @@ func (m *x856) placeLevels() {
 		}
 		l.nearest[kindAt(l.kind)] = last + 1
 		m.levels = append(m.levels, l)
+		if l.kind == "O" {
+			m.orders++
+		}
 	}
 	if m.hasNestedGoods() {
 		m.classifyLevels()
@@ -212,6 +216,11 @@ func kindAt(kind string) int {
 
 func (m *x856) openPackage(id, parent string) {
 	l := &m.levels[m.at-1]
+	if l.pack = m.earlierPackage(); l.pack > 0 {
+		l.repeats = true
+		m.PackageAt = l.pack
+		return
+	}
 	p := model.Package{HierarchyID: id, HierarchyParent: parent, Level: "1"} // 7075: inner
 	if l.kind == "T" {
 		p.Level = "3" // outer
@@ -288,6 +297,7 @@ func (m *x856) settle() []model.Party {
 	m.placeLines(within)
 	m.checkRestatedTotals(parents, func(line int) int { return containers[line] })
 	m.unpack()
+	m.settleTares()
 	m.markings.handDown(m.Doc.Lines, parents, func(line int) int { return levelOf[line] })
 	for i := 0; i < len(levelOf) && m.releases > 1; i++ { // a single release is the document's
 		if at := levelOf[i]; at > 0 && within[at-1].release != "" {
@@ -355,7 +365,7 @@ func (m *x856) man(s *segment) {
 // mark stores the mark or range that follows element e of a MAN.
 func (m *x856) mark(kind, from, to string, s *segment, e int) {
 	sscc, p := model.TrimSSCC(from), m.CurrentPackage()
-	labelled := kind == "GM" || kind == "AA" || kind == "AI"
+	labelled := marksSSCC(kind)
 	isSSCC := labelled && len(sscc) == 18 && model.IsDigits(sscc)
 	if p != nil && m.levels[m.at-1].labels == 0 && m.Line == nil { // a package's own label is checked even if it is malformed
 		isSSCC = labelled && len(sscc) <= mapping.MaxIndexed
@@ -366,6 +376,7 @@ func (m *x856) mark(kind, from, to string, s *segment, e int) {
 		if isSSCC {
 			m.labels.Add(&m.State, cmp.Or(m.goods, len(m.Doc.Lines))-1, sscc, model.TrimSSCC(to), s.Location(e+1, 1))
 		}
+	case isSSCC && p != nil && p.SSCC == sscc && m.levels[m.at-1].repeats:
 	case isSSCC && (p == nil || p.SSCC != sscc):
 		m.unit(sscc, model.TrimSSCC(to), s.Location(e+1, 1))
 	case p != nil:

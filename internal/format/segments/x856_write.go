@@ -222,6 +222,11 @@ func (w *x856Composer) pack(i int, parent string) string {
 		count = packageCount(p)
 	}
 	w.td1(p, &p.Type, count, &p.GrossWeight, &p.WeightUnit, rest.Measures)
+	for j := range rest.Quantities {
+		if q := &rest.Quantities[j]; q.Role == "packages" && kind == "T" {
+			w.td1(q, &q.Unit, draftValue(&q.Quantity), new(model.Number), new(string), nil)
+		}
+	}
 	w.refs(rest.References)
 	if p.SSCC != "" { // GM has the application identifier 00 before the SSCC
 		w.add(&p.SSCC, "MAN", "GM", derived(&p.SSCC, "00"+p.SSCC), onlyIf(rest.SSCCTo != "", derived(&rest.SSCCTo, "00"+rest.SSCCTo)))
