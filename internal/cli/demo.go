@@ -62,7 +62,7 @@ func (c *demoCommand) Run(a *app) (err error) {
 		return err
 	}
 	failures, err := demo.Run(a.ctx, s, demo.Options{
-		DataDir: a.grammar.DataDir, Supplier: supplier, Out: a.stdout, Color: a.color(c.Color),
+		DataDir: a.grammar.DataDir, Supplier: supplier, Out: unfiltered(a.stdout), Color: a.color(c.Color),
 		Verbose: c.Verbose, NextSteps: !c.Once,
 	})
 	switch {

@@ -2,8 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"io"
-	"os"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/api/inspect"
@@ -80,7 +78,7 @@ func (c *diffCommand) table(a *app, pairs []inspect.Pair) error {
 				return err
 			}
 		}
-		if err := p.Result.Text(a.stdout, layout, a.color(c.Color)); err != nil {
+		if err := p.Result.Text(unfiltered(a.stdout), layout, a.color(c.Color)); err != nil {
 			return err
 		}
 	}
@@ -96,13 +94,4 @@ func (a *app) color(when string) bool {
 		return false
 	}
 	return terminal(a.stdout)
-}
-
-func terminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	if !ok {
-		return false
-	}
-	st, err := f.Stat()
-	return err == nil && st.Mode()&os.ModeCharDevice != 0
 }

@@ -185,7 +185,7 @@ func (p *exportProgress) Write(b []byte) (int, error) {
 		line = display.Plural(p.count, "document") + ", " + line
 	}
 	if p.terminal {
-		fmt.Fprintf(p.a.stderr, "\r\x1b[K%s", line)
+		fmt.Fprintf(unfiltered(p.a.stderr), "\r\x1b[K%s", line)
 	} else {
 		p.a.progress("%s", line)
 	}
@@ -195,7 +195,7 @@ func (p *exportProgress) Write(b []byte) (int, error) {
 // end clears the progress line.
 func (p *exportProgress) end() {
 	if p.terminal {
-		fmt.Fprint(p.a.stderr, "\r\x1b[K")
+		fmt.Fprint(unfiltered(p.a.stderr), "\r\x1b[K")
 	}
 }
 

@@ -156,7 +156,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	if d.Comparison != nil {
 		// The heading would otherwise rate the drift on a second scale. A decided drift has no risk.
 		d.Comparison.Severity = compare.Severity(cmp.Or(risk, d.State))
-		if err := d.Comparison.Text(a.stdout, compare.Unified, color); err != nil {
+		if err := d.Comparison.Text(unfiltered(a.stdout), compare.Unified, color); err != nil {
 			return err
 		}
 	}

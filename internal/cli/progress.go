@@ -24,7 +24,7 @@ type progress struct {
 }
 
 func (a *app) progressOf(total int) *progress {
-	return &progress{w: a.stderr, terminal: terminal(a.stderr), total: total, word: "failed", begun: time.Now(),
+	return &progress{w: unfiltered(a.stderr), terminal: terminal(a.stderr), total: total, word: "failed", begun: time.Now(),
 		printedAt: time.Now()}
 }
 

@@ -65,6 +65,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 
 // execute runs one command, prints its error and returns its exit code.
 func (a *app) execute(args []string) int {
+	a.stdout, a.stderr = filtered(a.stdout), filtered(a.stderr)
 	a.grammar = &grammar{}
 	err := a.run(args)
 	if err == nil {

@@ -53,7 +53,7 @@ func Resolve(path string) (p Path, err error) {
 
 // IsFile reports whether w is already the file at path. The shell may have opened it for appending.
 func IsFile(w io.Writer, path string) bool {
-	f, ok := w.(*os.File)
+	f, ok := w.(interface{ Stat() (os.FileInfo, error) })
 	if !ok {
 		return false
 	}
