@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/unwrap"
 )
 
@@ -214,7 +215,8 @@ func (g *Gateway) findUnwrappedParts(in *deliveryState) (stray []*edi.Error, err
 	received := in.Payload
 	u := &Unwrapped{Payload: received, formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}),
 		estimate: received.Size() + freeBuffer}
-	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true},
+	acceptsFiles := len(in.Parts) == 0 && slices.Contains(in.Partner.Types, msgtype.File) // another part could be a document
+	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true, AcceptsFiles: acceptsFiles},
 		func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) })
 	if fault := edi.AsError(err); fault != nil {
 		in.parts = nil

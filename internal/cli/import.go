@@ -52,6 +52,9 @@ func (c *importsRun) Run(a *app) (err error) {
 	if keyimport.IsZIP(c.File, p) {
 		return c.importFiles(a, keyimport.ZIP(p))
 	}
+	if keyimport.IsPayload(p) {
+		return c.importFiles(a, keyimport.Single(c.File, p))
+	}
 	if c.Partner != "" {
 		return usage.Errorf("--partner applies only to a folder or ZIP archive; a CSV file names the partner in each row")
 	}

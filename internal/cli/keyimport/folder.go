@@ -1,12 +1,16 @@
 package keyimport
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/unwrap/filekind"
 )
 
 // Store calls visit for each file of a folder or archive, in an order that is the same while nothing changes. It keeps
@@ -104,4 +108,21 @@ func cause(err error) string {
 		return fault.Err.Error()
 	}
 	return err.Error()
+}
+
+// Single returns a store with one file.
+func Single(name string, file *edi.Payload) Store {
+	return func(visit func(File) error) error {
+		return visit(File{Name: filepath.Base(name), Open: func() (io.ReadCloser, int64, error) {
+			return io.NopCloser(file.Reader(0, file.Size())), file.Size(), nil
+		}})
+	}
+}
+
+// IsPayload reports whether a file is an interchange, an XML or PDF document, or gzip or tar data, and so not a table of keys.
+func IsPayload(file *edi.Payload) bool {
+	head, _ := file.Slice(0, min(file.Size(), filekind.HeadSize)) // reading it as CSV reports an error
+	const tarMagicAt = 257
+	isPacked := bytes.HasPrefix(head, []byte("\x1F\x8B")) || bytes.HasPrefix(head[min(len(head), tarMagicAt):], []byte("ustar"))
+	return isPacked || slices.Contains([]filekind.Kind{filekind.EDI, filekind.XML, filekind.PDF}, filekind.Of(head))
 }

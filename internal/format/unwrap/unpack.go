@@ -24,6 +24,9 @@ type unpacker struct {
 	seen      map[[32]byte]bool // digests of the documents
 	displayed map[reference]bool
 	copies    copies.Index
+
+	mayBeFile bool           // see Options.AcceptsFiles
+	postponed []func() error // examine the text files, which is needed only beside a document
 }
 
 // reference is a content ID within one email.
@@ -72,6 +75,7 @@ func (e *entry) skip(err error) error {
 // unpack unwraps the outermost container.
 func (out *output) unpack(w wrapped) error {
 	u := &unpacker{out: out, seen: map[[32]byte]bool{}, displayed: map[reference]bool{}}
+	u.mayBeFile = out.AcceptsFiles && w.by.name == FormatZIP
 	defer func(file int) { out.file = file }(out.file)
 	root, inside := &entry{}, place{nesting: 1}
 	if w.by.name != FormatEmail { // the list of an email starts with its parts
@@ -79,6 +83,9 @@ func (out *output) unpack(w wrapped) error {
 		root.Bytes = w.size()
 	}
 	if err := u.open(root, w.by.open, member{input: w.input}, inside); err != nil {
+		return err
+	}
+	if err := u.readPostponed(); err != nil {
 		return err
 	}
 	if err := u.resolve(); err != nil {

@@ -140,6 +140,9 @@ func (u *unpacker) readFile(e *entry, m member) error {
 		return nil
 	case !s.found && s.stray == nil:
 		return e.skip(unreadable("it is empty; send the file again"))
+	case u.mayBeFile && e.kind == filekind.Text && !s.found && !m.body:
+		u.postponed = append(u.postponed, func() error { return u.readText(e, m) })
+		return e.skip(unsupported(e.kind))
 	case e.kind.IsText() && e.kind != filekind.EDI && (e.kind != filekind.XML || m.body):
 		if readable && m.body && m.media != "text/html" {
 			e.quoted = &m.input
@@ -181,6 +184,19 @@ func readImage(e *entry, m member) error {
 	default:
 		e.mayBeCopy = true
 		return e.skip(unsupported(filekind.Image + ", and there is no text recognition"))
+	}
+	return nil
+}
+
+// readPostponed examines the text files of an archive that has turned out to hold a document.
+func (u *unpacker) readPostponed() error {
+	if u.documents == 0 {
+		return nil
+	}
+	for _, read := range u.postponed {
+		if err := read(); err != nil {
+			return err
+		}
 	}
 	return nil
 }

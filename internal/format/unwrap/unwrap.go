@@ -94,6 +94,9 @@ type Options struct {
 
 	MaxBody int64 // the transport's size limit, or 0
 
+	// AcceptsFiles is set if the caller takes a ZIP archive without documents as an unparsed file, and examines its text.
+	AcceptsFiles bool
+
 	// KeepReceived puts the received bytes before the unwrapped text. Both are then stored as one payload: the delivery
 	// and its evidence refer to the first half, and the interchanges to the second, so that nothing has to be unwrapped
 	// again for drift comparison, replay or deferred work.
