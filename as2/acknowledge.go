@@ -64,10 +64,12 @@ func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *N
 	}
 	said := acknowledges(p, n, m.Signed, event.String()+messageIDSuffix, checks)
 	why = said
-	switch failureOf(n, said).ForAcknowledgement() {
-	case outbox.Refused:
+	switch failure := failureOf(n, said); {
+	case failure.Taken():
+		said = channel.Inconclusive(why)
+	case failure.ForAcknowledgement() == outbox.Refused:
 		said = fmt.Errorf("%w: %w", outbox.ErrFinal, why)
-	case outbox.Unexplained:
+	case failure.ForAcknowledgement() == outbox.Unexplained:
 		said = fmt.Errorf("%w: %w", outbox.ErrUnexplained, why)
 	}
 	return true, why, a.Settle(ctx, s, said)

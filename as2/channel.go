@@ -30,8 +30,8 @@ type Channel struct {
 // messageIDSuffix is the suffix of outbound Message-IDs.
 const messageIDSuffix = "@edigw"
 
-// mdnWait is the timeout for an asynchronous MDN, after which the message is resent. Other products wait 16 to 30
-// minutes.
+// mdnWait is the timeout for an asynchronous MDN, after which a document is overdue and an acknowledgement becomes
+// unknown. Other products wait 16 to 30 minutes.
 const mdnWait = 30 * time.Minute
 
 // Send implements channel.Channel.

@@ -20,7 +20,7 @@ import (
 const mdnAttempts = 200
 
 // Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that the URL's host
-// is in the partner's mdn_hosts.
+// is that of the partner's AS2 URL, or is in its mdn_hosts.
 type Deliverer struct {
 	Partner func(id string) *partners.Partner
 	// Client must enforce an egress policy, because the sender chooses the URL; see targets.Guard.Client.

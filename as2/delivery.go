@@ -49,6 +49,7 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) (err 
 		return nil
 	}
 	d.Filename = o.m.Parts[0].Filename
+	d.Charsets = []string{o.m.Parts[0].charset}
 	if decoded {
 		o.payload(d)
 	}
@@ -71,6 +72,7 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 			o.m = &Opened{}
 		}
 		o.m.Notes = append(o.m.Notes, "the asynchronous MDN URL "+why)
+		d.UnsentReceipt = o.wanted.asyncOrigin()
 		return
 	}
 	d.Elsewhere = &gateway.Elsewhere{Type: "MDN", Target: MDNTarget, Address: o.wanted.Async}
@@ -115,6 +117,10 @@ func (o *opened) payload(d *gateway.Delivery) {
 // setPayload makes the concatenated parts the payload of d.
 func setPayload(d *gateway.Delivery, parts []Part) {
 	d.Filename = parts[0].Filename
+	d.Charsets = nil
+	for _, p := range parts {
+		d.Charsets = append(d.Charsets, p.charset)
+	}
 	if len(parts) == 1 {
 		d.Payload = edi.Bytes(parts[0].Body)
 		return

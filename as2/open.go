@@ -283,7 +283,8 @@ func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 // plain accepts a body that needs no decoding. It stays in the spool.
 func (h *Handler) plain(r *http.Request, o *opened) error {
 	e := outerEntity(r.Header, nil)
-	o.m = &Opened{Parts: []Part{{Type: e.ContentType().Word, Filename: e.Filename(), EDI: true}}}
+	o.m = &Opened{Parts: []Part{{Type: e.ContentType().Word, Filename: e.Filename(), EDI: true,
+		charset: e.ContentType().Parameters["charset"]}}}
 	rules := &opening{Opener: &Opener{Partner: o.partner}, m: o.m}
 	hash, name := o.wanted.mic()
 	var err error

@@ -67,6 +67,8 @@ type Part struct {
 	Filename string // a label, never a path
 	Body     []byte // decoded
 	EDI      bool   // the part starts with an interchange, or Opener.Leads is nil
+
+	charset string // the parameter of its Content-Type
 }
 
 // size returns the total bytes of all parts.
@@ -312,7 +314,8 @@ func (o *opening) part(e *entity.Entity) error {
 	if err != nil {
 		return malformed(err, "A part has an invalid transfer encoding.")
 	}
-	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body) || edi.MayHoldInterchange(body)})
+	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body) || edi.MayHoldInterchange(body),
+		charset: e.ContentType().Parameters["charset"]})
 	return nil
 }
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/edigw/edigw/internal/platform/header"
 )
 
 // Wanted describes the MDN that a sender requests (RFC 4130 §7.3).
@@ -113,9 +115,6 @@ func (w Wanted) spelling(h crypto.Hash, micalg string) string {
 	return digestName(h)
 }
 
-// usualPort holds the default port of each scheme (RFC 9110 §4.2).
-var usualPort = map[string]string{"http": ":80", "https": ":443"}
-
 // asyncURL validates the sender's MDN URL. It must be HTTP or HTTPS, without credentials, on one of hosts. Otherwise
 // the second result says why not.
 func (w Wanted) asyncURL(hosts []string) (*url.URL, string) {
@@ -127,10 +126,17 @@ func (w Wanted) asyncURL(hosts []string) (*url.URL, string) {
 		return nil, "must use http or https"
 	case u.User != nil:
 		return nil, "must not contain credentials"
-	case !slices.ContainsFunc(hosts, func(h string) bool {
-		return strings.EqualFold(h, u.Host) || strings.EqualFold(h+usualPort[u.Scheme], u.Host)
-	}):
+	case !header.HasHost(hosts, w.Async):
 		return nil, "has a host that is not listed in the partner's mdn_hosts setting"
 	}
 	return u, ""
+}
+
+// asyncOrigin returns gateway.Delivery.UnsentReceipt for the sender's MDN URL. It omits the path, which may hold a secret.
+func (w Wanted) asyncOrigin() string {
+	u, _ := w.asyncURL([]string{header.HostPort(w.Async)})
+	if u == nil {
+		return "invalid"
+	}
+	return u.Scheme + "://" + u.Host
 }

@@ -64,6 +64,7 @@ func failureOf(n *Notification, err error) channel.Failure {
 		f.Cause = channel.RejectedVaguely
 	case errors.Is(err, ErrUnproven):
 		f.Cause = channel.Unconfirmed
+		f.Declined = n != nil && provesRejection(n)
 	}
 	return f
 }

@@ -247,6 +247,14 @@ func TestAcknowledgements(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 	})
+	t.Run("an unsigned MDN ends the attempts unless it is negative", func(t *testing.T) {
+		for modifier, want := range map[string]bool{"": true, "error: duplicate-document": true, "error: authentication-failed": false} {
+			n := &Notification{Disposition: Disposition{Kind: "processed", Modifier: modifier}}
+			if got := failureOf(n, ErrUnproven).Taken(); got != want {
+				t.Errorf("%q: taken is %t", modifier, got)
+			}
+		}
+	})
 	t.Run("what each answer tells of an acknowledgement", func(t *testing.T) {
 		for err, want := range map[error]outbox.Ending{ErrRefused: outbox.Refused, ErrUnexplained: outbox.Unexplained, ErrShut: outbox.TryOn,
 			ErrUnproven: outbox.Lost, ErrLost: outbox.Lost, ErrNotConfigured: outbox.TryOn, errors.New("answered 400"): outbox.TryOn} {

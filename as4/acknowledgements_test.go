@@ -165,7 +165,8 @@ func TestAcknowledgements(t *testing.T) {
 		s.handler.Signers = func(context.Context, string) ([]*wssec.Signing, error) {
 			return []*wssec.Signing{signedBy(mallory())}, nil
 		}
-		if err := a.Target().Send(t.Context(), step("talquist")); !errors.Is(err, as4.ErrInvalidReceipt) || errors.Is(err, outbox.ErrNotDone) || errors.Is(err, outbox.ErrFinal) {
+		if err := a.Target().Send(t.Context(), step("talquist")); !errors.Is(err, as4.ErrInvalidReceipt) || !errors.Is(err, outbox.ErrInconclusive) ||
+			errors.Is(err, outbox.ErrNotDone) || errors.Is(err, outbox.ErrFinal) {
 			t.Errorf("its receipt is signed by somebody else, and it may have arrived: %v", err)
 		}
 		if err := a.Target().Send(t.Context(), step("nobody")); !errors.Is(err, outbox.ErrNotDone) {

@@ -39,6 +39,9 @@ func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Mess
 	default:
 		receipt.Evidence = channel.Entity(http.Header{"Content-Type": {soapType}}, answer.SOAP)
 		receipt.Confirmed, receipt.Signed = answer.Receipt, answer.Signer != nil
+		if answer.Receipt {
+			receipt.Warning = describeErrors(answer.Signal.Errors)
+		}
 	}
 	if err == nil || answer == nil && ctx.Err() != nil {
 		return receipt, err

@@ -98,6 +98,8 @@ func TestResponseWithoutAReceiptIsExplainedAndStored(t *testing.T) {
 		"500 with a SOAP 1.1 Fault":            {500, "text/xml", fault11, `Fault: "` + reason, errMayHaveArrived},
 		"an error whose reason is in a SOAP Fault": {500, soap,
 			strings.Replace(signal("EBMS:0101", "failure", ""), "<S12:Body/>", "<S12:Body>"+fault+"</S12:Body>", 1), reason, outbox.ErrInconclusive},
+		"an error with a stack trace": {500, soap, signal("EBMS:0004", "failure",
+			"<eb:ErrorDetail>"+reason+strings.Repeat("\n at a.B.c(B.java:1)", 80)+"</eb:ErrorDetail>"), reason, outbox.ErrInconclusive},
 		"400 with a text":               {400, "text/plain", reason, reason, outbox.ErrFinal},
 		"400 with a text labelled SOAP": {400, soap, reason, reason, outbox.ErrFinal},
 		"400 that reports a duplicate":  {400, "text/plain", strings.Repeat("x", 2000) + " duplicate", "400", outbox.ErrInconclusive},

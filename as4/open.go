@@ -36,6 +36,7 @@ type opened struct {
 	content    *content
 	delivery   *gateway.Delivery
 	ping       *gateway.Rendered // the response to a test service message
+	expired    error             // set if wsu:Expires had passed on arrival, so that only a retry is accepted
 	closed     bool
 }
 
@@ -133,6 +134,7 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 		return nil, nil, err
 	}
 	o.key, o.formerKeys = transportKeys(u.To.ID, u.MessageInfo.MessageID)
+	o.expired = expired(env.Security, o.h.now())
 	err = o.h.authenticate(o.partner, env, len(u.Parts), client.Certificate)
 	switch {
 	case o.partner.Active:
@@ -282,6 +284,9 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 	if err != nil {
 		return err
 	}
+	if u.IsTest() && o.expired != nil {
+		return o.expired
+	}
 	if u.IsTest() {
 		rendered, err := o.receipt(u, proved)
 		o.ping = &rendered
@@ -295,6 +300,8 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		Parts:       o.content.ends,
 		Filename:    o.content.filename(),
 		PartNames:   o.content.names,
+		Charsets:    o.content.charsets,
+		Expired:     o.expired,
 		SHA256:      o.content.sha256,
 		Received:    o.h.now(),
 		Remote:      client.Address,

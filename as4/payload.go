@@ -21,6 +21,7 @@ type content struct {
 	payload  *edi.Payload
 	ends     []int64  // end offset of every part but the last
 	names    []string // the file name of each part
+	charsets []string // the CharacterSet of each part
 	sha256   [32]byte
 	evidence []gateway.Exhibit
 	owned    []*gateway.Spooled // spooled copies other than the attachments as received
@@ -75,6 +76,9 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 	}
 	for _, a := range attachments {
 		c.names = append(c.names, a.file)
+	}
+	for _, info := range u.Parts {
+		c.charsets = append(c.charsets, info.CharacterSet)
 	}
 	c.sha256 = dedup.PartsDigest(sums, u.Collaboration.Service, u.Collaboration.Action, u.From.ID, u.To.ID)
 	return c, h.collectEvidence(p, c, u, attachments, parts)

@@ -1,6 +1,7 @@
 package as4
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -387,11 +388,11 @@ func (r *reader) errorSignal(e *etree.Element) ErrorSignal {
 	if s.Code == "" || s.Severity != "failure" && s.Severity != "warning" {
 		r.fail(InvalidHeader, `an eb:Error must have an errorCode and a severity of "failure" or "warning"`)
 	}
-	// The texts are informational, so an unreadable one is ignored.
+	// The texts are informational, so an unreadable one is ignored and a long one is cut.
 	for name, into := range map[string]*string{"Description": &s.Description, "ErrorDetail": &s.Detail} {
 		if child := r.optional(e, name); child != nil {
-			quiet := reader{}
-			*into = quiet.text(child)
+			text, _ := infoset.Text(child)
+			*into = fmt.Sprintf("%.*s", maxValue, strings.Trim(text, linearSpace))
 		}
 	}
 	return s

@@ -28,6 +28,7 @@ func failureOf(answer *Answered, err error) channel.Failure {
 		f.Response = answer.response
 	}
 	refused, isRefused := errors.AsType[*Refused](err)
+	f.Declined = isRefused && !refused.Proven && !slices.ContainsFunc(refused.Errors, reportsDuplicate)
 	switch {
 	case errors.Is(err, ErrInvalidReceipt): // whatever the status, the partner has probably processed the message
 		f.Cause = channel.Unconfirmed

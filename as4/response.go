@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/beevik/etree"
+
+	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound/channel"
@@ -46,6 +49,9 @@ func signalIn(soap []byte) (*SignalMessage, error) {
 	if env.Messaging == nil {
 		return nil, errors.New("the response has no eb:Messaging element")
 	}
+	if signals := infoset.Children(env.Messaging, eb("SignalMessage")); len(signals) > 1 {
+		return mergeSignals(signals)
+	}
 	head, err := readHeader(env.Messaging)
 	if err != nil {
 		return nil, err
@@ -54,6 +60,25 @@ func signalIn(soap []byte) (*SignalMessage, error) {
 		return nil, errors.New("the response is a user message; expected a receipt")
 	}
 	return head.signal, nil
+}
+
+// mergeSignals reads a receipt and an error signal as one. A header may have one signal of each type (core §5.2.3).
+func mergeSignals(elements []*etree.Element) (*SignalMessage, error) {
+	var receipt, problems *SignalMessage
+	for _, e := range elements {
+		switch s, err := readSignal(e); {
+		case err != nil:
+			return nil, err
+		case s.Receipt != nil && receipt == nil:
+			receipt = s
+		case len(s.Errors) > 0 && problems == nil:
+			problems = s
+		default:
+			return nil, fmt.Errorf("the response has %d signals; expected at most one receipt and one error signal", len(elements))
+		}
+	}
+	receipt.Errors = problems.Errors
+	return receipt, nil
 }
 
 // faultReason returns the reason of a SOAP Fault in the response, or "" (SOAP 1.2 part 1 §5.4.2, SOAP 1.1 §4.4).

@@ -29,11 +29,6 @@ type verifiedMessage struct {
 // allowed. It runs before the attachments are read, so it does not verify their digests.
 func (h *Handler) authenticate(p *partners.Partner, env *wssec.Envelope, parts int, shown *x509.Certificate) error {
 	now := h.now()
-	if env.Security != nil {
-		if err := expired(env.Security, now); err != nil {
-			return err
-		}
-	}
 	if !isSigned(env) {
 		return unsigned(p, env, parts, shown, now)
 	}
@@ -143,8 +138,11 @@ func signerOf(p *partners.Partner, now time.Time) func(wssec.Token) (*x509.Certi
 // skew is the tolerated clock difference.
 const skew = 5 * time.Minute
 
-// expired checks an optional wsu:Timestamp (WSS 1.1 §10).
+// expired checks an optional wsu:Timestamp (WSS 1.1 §10). security may be nil.
 func expired(security *etree.Element, now time.Time) error {
+	if security == nil {
+		return nil
+	}
 	for _, stamp := range infoset.Children(security, infoset.Name{Space: nsWSU, Local: "Timestamp"}) {
 		for _, e := range infoset.Children(stamp, infoset.Name{Space: nsWSU, Local: "Expires"}) {
 			text, err := infoset.Text(e)
@@ -156,7 +154,9 @@ func expired(security *etree.Element, now time.Time) error {
 				return faulty(InvalidHeader, "invalid wsu:Expires %.40q", text)
 			}
 			if now.After(t.Add(skew)) {
-				return faulty(PolicyNoncompliance, "the message expired at %s and the time is now %s; check for clock skew", t.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339))
+				return &Error{Code: PolicyNoncompliance, Reason: "message-expired", Detail: fmt.Sprintf(
+					"the message expired at %s and the time is now %s; check for clock skew, and sign it again",
+					t.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339))}
 			}
 		}
 	}

@@ -112,7 +112,7 @@ func (s Sender) send(ctx context.Context, address string, c *Composed, v *wssec.
 // judge verifies the signal against the sent message.
 func (a *Answered) judge(c *Composed, v *wssec.Verification) error {
 	ref := a.Signal.MessageInfo.RefToMessageID
-	if len(a.Signal.Errors) > 0 {
+	if len(a.Signal.Errors) > 0 && a.Signal.Receipt == nil {
 		refused := &Refused{Again: true}
 		for _, e := range a.Signal.Errors {
 			// A warning is not a rejection (core §6.2.4).
@@ -134,6 +134,9 @@ func (a *Answered) judge(c *Composed, v *wssec.Verification) error {
 	}
 	if a.Signal.Receipt == nil {
 		return fmt.Errorf("%w: the response is neither a receipt nor an error", ErrMissingReceipt)
+	}
+	if slices.ContainsFunc(a.Signal.Errors, func(e ErrorSignal) bool { return e.Severity == "failure" }) {
+		return fmt.Errorf("%w: the response also reports a failure: %s", ErrInvalidReceipt, describeErrors(a.Signal.Errors))
 	}
 	if ref != c.MessageID {
 		return fmt.Errorf("%w: the receipt refers to another message, %.120q", ErrInvalidReceipt, ref)

@@ -106,13 +106,13 @@ select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::te
   unnest($28::numeric[]), unnest($29::numeric[]), unnest($30::numeric[]), unnest($31::numeric[]), unnest($32::numeric[]), unnest($33::numeric[]),
   unnest($34::int[]), unnest($35::int[]), unnest($36::text[]), unnest($37::int[]), unnest($38::bytea[]), unnest($39::text[]), unnest($40::int[]),
   unnest($41::date[]), unnest($42::jsonb[]), unnest($43::jsonb[]), unnest($44::uuid[]), unnest($45::bytea[]), unnest($46::text[]),
-  unnest($47::int8[]), true, true, unnest($48::jsonb[]), unnest($49::timestamptz[])`
+  unnest($47::int8[]), true, true, true, unnest($48::jsonb[]), unnest($49::timestamptz[])`
 
 const documentColumnNames = `document_id, class, type_code, number, issue_date, function_code, test, state, revision,
   supersedes, superseded_by, cancelled_by, stamp, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name,
   order_reference, currency, due_date, line_total, allowance_total, charge_total, tax_exclusive, tax_total, tax_inclusive, prepaid,
   rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments,
-  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, as4, arrived_at`
+  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, shipment_tracked, as4, arrived_at`
 
 func queueDocuments(b *pgx.Batch, rows []Row) error {
 	var id, class, typeCode, number, issueDate, function, test, state, revision, supersedes, supersededBy, cancelledBy, stamp, messageType,

@@ -166,8 +166,8 @@ func indexShipments(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.U
 	return tx.SendBatch(ctx, &b).Close()
 }
 
-// outdatedShipment selects the indexed despatch advices whose keys rest on the lines that an earlier release stored.
-const outdatedShipment = `class = 'despatch' and shipment_current is null and shipment_indexed and received_at > now() - interval '1 year'`
+// outdatedShipment selects the indexed despatch advices whose keys an earlier release has derived.
+const outdatedShipment = `class = 'despatch' and shipment_tracked is null and shipment_indexed and received_at > now() - interval '1 year'`
 
 // HasOutdatedShipments reports whether QueueOutdatedShipments could find an advice.
 func HasOutdatedShipments(ctx context.Context, q Querier) (bool, error) {
@@ -192,9 +192,8 @@ func QueueOutdatedShipmentsOf(b *pgx.Batch, among []uuid.UUID, limit int, found 
 
 // QueueCurrentShipment adds keys to an advice that QueueOutdatedShipments has locked, which is then no longer outdated.
 func QueueCurrentShipment(b *pgx.Batch, c *Candidate, keys []shipment.Key) {
-	for _, key := range keys {
-		b.Queue(`insert into document_shipment (partner_id, document_id, shipment_key) values ($1, $2, $3) on conflict do nothing`,
-			c.Partner, c.ID, int64(key))
-	}
-	b.Queue(`update document set shipment_current = true where partner_id = $1 and document_id = $2`, c.Partner, c.ID)
+	b.Queue(`insert into document_shipment (partner_id, document_id, shipment_key)
+		select $1, $2, unnest($3::int8[]) on conflict do nothing`, c.Partner, c.ID, keys)
+	b.Queue(`update document set shipment_current = true, shipment_tracked = true
+		where partner_id = $1 and document_id = $2`, c.Partner, c.ID)
 }

@@ -79,3 +79,15 @@ returning d.document_id`, partners, ids, &status, &by, &note, &number, maxNote, 
 	}
 	return changed, nil
 }
+
+// PublishedState returns the state that the API and exports show. It is "live" only if the document is in effect. A posted
+// document that is not is "test" if it is test data, and otherwise "void": replaced, cancelled or itself a cancellation.
+func (s *Stored) PublishedState() State {
+	switch {
+	case s.State != StateLive || s.Live:
+		return s.State
+	case s.Test:
+		return "test"
+	}
+	return "void"
+}

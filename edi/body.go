@@ -9,6 +9,22 @@ type Body struct {
 	// UTF8 is set if the message is evidently UTF-8, although the interchange declares a single-byte character set. Get
 	// and the digests still follow the declaration; see Segment.AsUTF8.
 	UTF8 bool
+	// Charset is set if the transport has declared the character set of the message. Get and the digests ignore it, because
+	// another delivery of the same bytes may declare none; see Recode.
+	Charset *Charset
+}
+
+// Recode returns a copy of s, a segment of b, that reads its values as b.UTF8 or b.Charset says. It returns nil if s
+// already reads that way.
+func (b *Body) Recode(s *Segment) *Segment {
+	if !b.UTF8 && b.Charset == nil {
+		return nil
+	}
+	recoded := s.AsUTF8()
+	if recoded != nil && !b.UTF8 {
+		recoded.text.decode = b.Charset.Decode
+	}
+	return recoded
 }
 
 // Len returns the number of segments, including header and trailer.

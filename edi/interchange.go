@@ -27,6 +27,7 @@ type Interchange struct {
 	Time                 string    // HHMM or HHMMSS as sent
 	Test                 bool      // 0035 = 1, ISA15 = T
 	AckRequested         bool      // 0031 = 1, ISA14 = 1
+	ReceiptRequested     bool      // 0031 = 2 (syntax version 4)
 
 	Offset, Length int64 // byte range in the payload, from UNA, UNB or ISA through the last terminator
 	PayloadSHA256  [32]byte

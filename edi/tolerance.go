@@ -11,6 +11,10 @@ type Tolerance struct {
 	// DefaultCharset is empty, such bytes are errors.
 	DefaultCharset string
 
+	// TransportCharset is the single-byte character set that the transport declared for an X12 interchange. It applies
+	// unless Charset or DefaultCharset is set, and does not affect digests; see Body.Charset.
+	TransportCharset string
+
 	RefuseByteOrderMark  bool // reject the bytes EF BB BF before the first header
 	RefuseBlankLines     bool // reject anything but a single line break between segments
 	RefuseUnpadded       bool // reject padded identifiers in UNB and unpadded elements in ISA

@@ -28,6 +28,7 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	ic.ControlReference = trim(unb.Get(5, 1))
 	ic.ApplicationReference = trim(unb.Get(7, 1))
 	ic.AckRequested = unb.Get(9, 1) == "1"
+	ic.ReceiptRequested = unb.Get(9, 1) == "2"
 	ic.Agreement = trim(unb.Get(10, 1))
 	ic.Test = testIndicator(unb.Get(11, 1))
 	for _, m := range [...]struct {

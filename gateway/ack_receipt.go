@@ -309,7 +309,7 @@ func (g *Gateway) acknowledge(pl *plan, r *result) (*FunctionalAcknowledgement, 
 	p := r.p
 	p.noAcknowledgement = nil
 	if p.key.ID == "" || p.format == nil || p.format.Acknowledge == nil || p.number == "" || g.isAcknowledgement(p) ||
-		p.route(partners.ForAcknowledgements).Channel == "none" {
+		!p.wantsAcknowledgement() {
 		return nil, nil
 	}
 	a := edi.Acknowledgement{Reference: p.number, Prepared: pl.in.now, Action: r.answer.Told().Action, Form: p.owner.Policy.Form, TA1: p.owner.Policy.TA1}

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -14,29 +15,52 @@ import (
 type carriage struct {
 	hub *partners.Partner   // nil if the owner delivered the interchange itself, or if that is no longer known
 	as4 *header.Correlation // nil for other transports
+
+	charset string // see edi.Tolerance.TransportCharset
 }
 
 // carriageOf returns the carriage of owner's interchanges in d.
 func (d *Delivery) carriageOf(owner *partners.Partner) carriage {
-	if d.Partner.ID == owner.ID {
-		return carriage{as4: d.AS4}
+	c := carriage{as4: d.AS4, charset: d.declaredCharset()}
+	if d.Partner.ID != owner.ID {
+		c.hub = d.Partner
 	}
-	return carriage{hub: d.Partner, as4: d.AS4}
+	return c
+}
+
+// declaredCharset returns the single-byte character set that all parts of the payload declare, or "".
+func (d *Delivery) declaredCharset() (name string) {
+	for _, declared := range d.Charsets {
+		c, known := edi.NamedCharset(declared)
+		if !known || c.UTF8 || c.ASCII || name != "" && name != c.Name {
+			return ""
+		}
+		name = c.Name
+	}
+	return name
+}
+
+// setCarriage records how p arrived. Call it after p.read is set.
+func (p *part) setCarriage(c carriage) {
+	p.carriage = c
+	p.read.TransportCharset = c.charset
 }
 
 // storedCarriage reads the carriage of a stored variant from the journal.
 func (g *Gateway) storedCarriage(ctx context.Context, q journal.RowQuerier, partner string, v *dedup.Variant) (c carriage, err error) {
-	hub, as4, err := journal.Origin(ctx, q, partner, v.DeliveryID)
-	if hub != "" {
-		c.hub = g.Partner(hub)
+	row, err := journal.Carriage(ctx, q, partner, v.DeliveryID)
+	if row.DeliveredBy != "" {
+		c.hub = g.Partner(row.DeliveredBy)
 	}
-	c.as4 = as4
+	c.as4 = row.AS4
+	c.charset = row.Charset
 	return c, err
 }
 
 // record adds the carriage to a journal row.
 func (c carriage) record(d *journal.Delivery) {
 	d.AS4 = c.as4
+	d.Charset = c.charset
 	if c.hub != nil {
 		d.DeliveredBy = c.hub.ID
 	}
@@ -57,6 +81,21 @@ func (p *part) correlationFor(carrier *partners.Partner) *header.Correlation {
 // acknowledgesInResponse reports whether the functional acknowledgement of p is part of the response.
 func (p *part) acknowledgesInResponse() bool {
 	return p.route(partners.ForAcknowledgements).Carrier.Policy.AnswersInResponse()
+}
+
+// wantsAcknowledgement reports whether the owner of p has requested or agreed to its functional acknowledgement. The X12
+// writer decides on the TA1.
+func (p *part) wantsAcknowledgement() bool {
+	switch choice := p.owner.Policy.CONTRL; {
+	case p.route(partners.ForAcknowledgements).Channel == "none":
+		return false
+	case p.ic.Syntax != "edifact":
+		return true
+	case choice == "requested":
+		return p.ic.AckRequested || p.ic.ReceiptRequested
+	default:
+		return choice != "never"
+	}
 }
 
 // accepts reports whether the owner of p may send a message type.

@@ -73,6 +73,20 @@ func (g *Gateway) commitAlone(ctx context.Context, in *deliveryState) (*Receipt,
 	}
 	defer tx.End()
 	tx.Point(ctx, "begin")
+	rows, err := g.planUnderLocks(ctx, tx, pl)
+	if err != nil {
+		return nil, err
+	}
+	if in.mode.isDryRun() {
+		return rows.receipt, nil
+	}
+	g.write(ctx, tx, rows)
+	return rows.receipt, g.isolateOnFailure(ctx, tx, rows.plan, tx.Commit(ctx))
+}
+
+// planUnderLocks claims the new keys of a plan, locks its known ones, and returns the rows to write.
+func (g *Gateway) planUnderLocks(ctx context.Context, tx *pgtx.Tx, pl *plan) (_ *rowSet, err error) {
+	in := pl.in
 	if err := g.claimKeys(ctx, tx, pl); err != nil {
 		return nil, err
 	}
@@ -85,15 +99,7 @@ func (g *Gateway) commitAlone(ctx context.Context, in *deliveryState) (*Receipt,
 		}
 	}
 	tx.Point(ctx, "claim")
-	rows, err := g.completePlan(ctx, tx, pl)
-	if err != nil {
-		return nil, err
-	}
-	if in.mode.isDryRun() {
-		return rows.receipt, nil
-	}
-	g.write(ctx, tx, rows)
-	return rows.receipt, g.isolateOnFailure(ctx, tx, pl, tx.Commit(ctx))
+	return g.completePlan(ctx, tx, pl)
 }
 
 // replan classifies a delivery again, from the keys as read under their locks, and takes over the earlier plan's claims.

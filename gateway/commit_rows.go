@@ -104,6 +104,7 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 			Received: in.now, Transport: in.Transport, TransportID: in.TransportID, SHA256: in.SHA256[:],
 			Verdict: string(r.Verdict), Outcome: outcome, Status: r.status(in.Delivery),
 			Bytes: in.receivedSize(), Took: in.took(), Remote: in.Remote, Filename: in.Filename,
+			UnsentReceipt: in.UnsentReceipt,
 		}
 		in.carriageOf(owner).record(d)
 		if in.mode.isRecorded() && d.DeliveredBy == "" {

@@ -51,6 +51,13 @@ type Delivery struct {
 	AddAttachments func()
 	// AS4 holds the identifiers of an AS4 message. They are stored with its documents, and an acknowledgement can repeat them.
 	AS4 *header.Correlation
+	// Charsets has the character set that the transport declares for each part of the payload, or "". If they agree, that
+	// character set applies to X12, which has none of its own.
+	Charsets []string
+
+	// Expired is set if the message is too old to be accepted as new. Receive returns this error and stores nothing, unless
+	// the same payload has arrived under TransportID before.
+	Expired error
 
 	// Fault is set if the request names a known partner but could not be verified or decoded. The delivery is then
 	// refused and recorded in the journal, and no key is stored.
@@ -80,6 +87,9 @@ type Delivery struct {
 	// Elsewhere, if set, causes the response to be sent through the outbox, as is required for an asynchronous MDN.
 	// Receive clears Elsewhere if the delivery has a Fault and the partner has exceeded its daily quarantine quota.
 	Elsewhere *Elsewhere
+	// UnsentReceipt is set if the sender asked for the response at a URL that is not allowed. It holds the scheme and host
+	// of that URL, or "invalid" if no setting could allow it, and is stored in the journal.
+	UnsentReceipt string
 	// WithAcknowledgement specifies that functional acknowledgements are included in the response.
 	WithAcknowledgement bool
 	// ReplySource names the source whose reply destination receives the functional acknowledgements that would otherwise

@@ -137,7 +137,12 @@ func (g *Gateway) scanVariant(ctx context.Context, partner string, owner *partne
 	}
 	defer func() { _ = body.Close() }() // an unlinked file: there is nothing to recover
 	scan.stored = true
+	arrived, err := g.storedCarriage(ctx, g.Pool, partner, v)
+	if err != nil {
+		return scan, err
+	}
 	read := readingOf(owner)
+	read.TransportCharset = arrived.charset
 	payload := body.Payload
 	decoded, err := Decode(payload, g.Formats, read)
 	if err != nil && !isFaultOfContent(err) {

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
-// IndexLoads reads some despatch advices of earlier releases again, and adds the keys that their loads have today. The key
-// of a load covers its quantities, so a renumbered copy would not find an advice whose quantities were misread. IndexLoads
+// IndexLoads reads some despatch advices of earlier releases again, and adds the keys that they have today. A renumbered
+// copy would not otherwise find an advice whose tracking numbers were ignored, or whose quantities were misread. IndexLoads
 // reports whether more may be waiting. Concurrent calls are safe.
 func (g *Gateway) IndexLoads(ctx context.Context) (more bool, err error) {
 	const batch = 100
@@ -40,7 +40,7 @@ func (g *Gateway) IndexLoadsOf(ctx context.Context, among []uuid.UUID, limit int
 	originals := &originalReader{g: g, s: tx}
 	defer originals.close()
 	for _, c := range outdated {
-		keys, err := g.currentLoadKeys(ctx, tx, originals, c)
+		keys, err := g.currentShipmentKeys(ctx, tx, originals, c)
 		if err != nil {
 			return 0, fmt.Errorf("read despatch advice %s again: %w", c.ID, err)
 		}
@@ -49,15 +49,16 @@ func (g *Gateway) IndexLoadsOf(ctx context.Context, among []uuid.UUID, limit int
 	return len(outdated), tx.Commit(ctx)
 }
 
-// currentLoadKeys returns none if the advice names no load, or its payload is no longer stored.
-func (g *Gateway) currentLoadKeys(ctx context.Context, tx *pgtx.Tx, originals *originalReader, c *documents.Candidate) ([]shipment.Key, error) {
-	headers, err := documents.LoadHeaders(ctx, tx.Conn, c.Partner, []uuid.UUID{c.ID})
-	if err != nil {
+// currentShipmentKeys returns the keys of a stored advice and, while its payload is stored, the loads in that.
+func (g *Gateway) currentShipmentKeys(ctx context.Context, tx *pgtx.Tx, originals *originalReader, c *documents.Candidate) ([]shipment.Key, error) {
+	stored, err := documents.Load(ctx, tx.Conn, c.Partner, []uuid.UUID{c.ID})
+	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
+	current := shipment.Keys(&stored[0].Document)
 	owner := g.Partner(c.Partner)
-	if owner == nil || len(headers) == 0 || !shipment.NamesLoad(&headers[0].Document) {
-		return nil, nil
+	if owner == nil || !shipment.NamesLoad(&stored[0].Document) {
+		return current, nil
 	}
 	ref := dedup.Ref{Partner: c.Partner, ID: c.MessageID}
 	keys, err := dedup.Load(ctx, tx.Conn, []dedup.Ref{ref})
@@ -66,7 +67,7 @@ func (g *Gateway) currentLoadKeys(ctx context.Context, tx *pgtx.Tx, originals *o
 	}
 	d, err := originals.Document(ctx, keys[ref], c.MessageIndex, c.MessageSHA256, owner)
 	if err != nil || d == nil {
-		return nil, err
+		return current, err
 	}
-	return shipment.Loads(shipment.Keys(d)), nil
+	return append(current, shipment.Loads(shipment.Keys(d))...), nil
 }

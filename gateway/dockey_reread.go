@@ -76,10 +76,13 @@ func (o *originalReader) interchange(ctx context.Context, partner string, v *ded
 	if spool == nil {
 		spool = &Spool{Dir: o.g.SpoolDir}
 	}
+	arrived, err := o.g.storedCarriage(ctx, o.s.Conn, partner, v)
+	if err != nil {
+		return nil, err
+	}
 	stored := journal.PayloadReader(ctx, o.s.Conn, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
-	var err error
 	if in.spooled, err = spool.Take(nil, stored, v.Length, v.Length); err == nil {
-		err = in.parse(o.g.Formats, owner)
+		err = in.parse(o.g.Formats, owner, arrived)
 	}
 	if unreadable := (*edi.Error)(nil); errors.Is(err, journal.ErrPurged) || errors.As(err, &unreadable) {
 		return in, nil
@@ -87,8 +90,9 @@ func (o *originalReader) interchange(ctx context.Context, partner string, v *ded
 	return in, err
 }
 
-func (in *original) parse(formats []Format, owner *partners.Partner) (err error) {
+func (in *original) parse(formats []Format, owner *partners.Partner, arrived carriage) (err error) {
 	p := &part{payload: in.spooled.Payload, owner: owner, read: readingOf(owner)}
+	p.setCarriage(arrived)
 	if p.format, err = formatAt(p.payload, formats, 0); err != nil {
 		return err
 	}

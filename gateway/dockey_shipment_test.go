@@ -254,3 +254,27 @@ func TestShipmentOutlastsAShortDedupWindow(t *testing.T) {
 		t.Errorf("%d stored keys were purged after a year, want the advice's", n)
 	}
 }
+
+func TestTrackingNumbersOfAnEarlierReleaseAreIndexed(t *testing.T) {
+	t.Parallel()
+	r := newShipmentRig(t)
+	send := func(n int) {
+		a := renumbered(advice.EANCOM, n)
+		envelope, _, _ := strings.Cut(a.Text("acme", n), "UNH+")
+		_, trailer, _ := strings.Cut(a.Text("acme", n), "UNZ+")
+		if _, err := r.deliver("acme", "", envelope+"UNH+1+DESADV:D:96A:UN'BGM+351+"+a.Number+"+9'DTM+137:20261127:102'NAD+SU+M1::92'"+
+			"CPS+1'PAC+1++CT'PCI+17'RFF+CN:940000003033'LIN+1++A1:SA'QTY+12:1'UNT+11+1'UNZ+"+trailer); err != nil {
+			t.Fatal(err)
+		}
+	}
+	send(1)
+	r.exec(`with removed as (delete from document_shipment where shipment_key >> 61 > 0) update document set shipment_tracked = null`)
+	if _, err := r.IndexLoads(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	send(2)
+	r.wantLiveAdvices("LS-1")
+	if n := r.count(`select count(*) from drift_alert`); n != 1 {
+		t.Errorf("%d advices are held, want 1", n)
+	}
+}

@@ -189,6 +189,9 @@ func (x *FileImport) addInterchange(ctx context.Context, p *part, inDamagedFile 
 		return fmt.Errorf("import %s: %w", p.key.ID, err)
 	}
 	x.noteForbiddenTypes(p)
+	if p.ic.Test {
+		x.note(noteTestFlagged, p.owner.ID, "")
+	}
 	if read.rejection != "" {
 		x.note(noteInvalid, "", read.rejection)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/dedup"
@@ -162,5 +163,15 @@ func TestDriftWithoutAnOriginalPostsNewInvoicesAndHoldsChangedOnes(t *testing.T)
 				t.Errorf("live documents: %s, want %s and no open alert", got, want)
 			}
 		})
+	}
+}
+
+func TestFileImportWarnsOfTheTestIndicator(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	flagged := strings.Replace(invoiceDated("260603", "77", "R-1"), "+77'", "+77++++++1'", 1)
+	counts, notes := r.importBatch(r.beginFileImport(false), flagged, invoiceDated("260603", "78", "R-2"))
+	if counts != (dedup.ImportCounts{Added: 2}) || !slices.Equal(notes, []string{"test-flagged acme"}) {
+		t.Errorf("%+v, %q", counts, notes)
 	}
 }

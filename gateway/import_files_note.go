@@ -14,7 +14,7 @@ type ImportNote struct {
 	Row     int64  `json:"row"` // the file, counted from 1
 	Code    string `json:"code"`
 	Ignored bool   `json:"ignored,omitempty"` // the content needs no import
-	Warning bool   `json:"warning,omitempty"` // the content was imported, but a delivery like it would be rejected
+	Warning bool   `json:"warning,omitempty"` // the content was imported, but a delivery like it would not be posted
 	Address string `json:"address,omitempty"`
 	Detail  string `json:"detail,omitempty"`
 	Remedy  string `json:"remedy,omitempty"`
@@ -32,6 +32,9 @@ var (
 
 	noteTypeNotAllowed = ImportNote{Code: "type-not-allowed", Warning: true,
 		Remedy: "New messages of this type would be rejected. If the partner still sends it, add it to the partner's types."}
+	noteTestFlagged = ImportNote{Code: "test-flagged", Warning: true,
+		Remedy: "New interchanges with the test indicator would be acknowledged, but reach no ERP or translator. If these are " +
+			"real documents, ask the partner to send ISA15 as P, or to omit UNB 0035."}
 
 	noteUnknownSender = ImportNote{Code: "unknown-sender",
 		Remedy: "Add a partner with this identifier, or add the identifier to its partner."}

@@ -12,8 +12,8 @@ import (
 //
 // Receive returns ErrBusy if another copy of the message is still in progress, ErrCrowded if the partner has exceeded its
 // limits or the process is at capacity, a *Paused if the sender of an interchange is paused, and a *Rejection if the
-// delivery was refused before any key was recorded. Any other error is an internal failure, after which the partner can
-// safely send the delivery again.
+// delivery was refused before any key was recorded. Any other error except Delivery.Expired is an internal failure, after
+// which the partner can safely send the delivery again.
 //
 // Cancelling ctx does not stop the work, so that a client that disconnects cannot interrupt a commit. The work is
 // bounded by Gateway.Patience instead.
@@ -64,6 +64,9 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		}
 		if err := g.checkKeys(ctx, in); err != nil {
 			return nil, err
+		}
+		if d.Expired != nil && in.variant(in.key, in.SHA256) == nil {
+			return nil, d.Expired
 		}
 
 		// Parse, validate and map the messages, and compare possible drifts. No connection is held while computing.

@@ -51,7 +51,7 @@ const newKeysToTrust = 200
 // group claims every key; if it does not commit the delivery, the delivery restarts with a lookup.
 func (g *Gateway) expectsNewKeys(in *deliveryState) bool {
 	return g.limiters.partner(in.Partner.ID).newInARow.Load() >= newKeysToTrust &&
-		in.Turn == nil && in.mode.isLive() && in.formerPayloadKey() == nil &&
+		in.Turn == nil && in.Expired == nil && in.mode.isLive() && in.formerPayloadKey() == nil &&
 		in.smallEnoughForGroup() && !g.committers.excludes(in.Partner.ID) &&
 		!slices.ContainsFunc(in.parts, func(p *part) bool {
 			return p.key.ID == "" || p.owner.ID != in.Partner.ID || len(p.earlierKeys(in.now)) > 0

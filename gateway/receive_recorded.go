@@ -48,7 +48,8 @@ func (g *Gateway) ReceiveRecorded(ctx context.Context, past *recorded.Delivery, 
 		files = append(files, spooled)
 	}
 	d := &Delivery{Transport: past.Transport, Partner: partner, Payload: files[0].Payload, SHA256: files[0].SHA256,
-		MaxBody: maxBody, Received: past.At, Filename: past.Filename, Signer: past.Signer, AS4: past.AS4, Recorded: past}
+		MaxBody: maxBody, Received: past.At, Filename: past.Filename, Signer: past.Signer, AS4: past.AS4,
+		Charsets: []string{past.Charset}, Recorded: past}
 	for i, x := range past.Evidence {
 		d.Evidence = append(d.Evidence, Exhibit{Name: x.Name, MediaType: x.MediaType, Body: files[i+1].Payload})
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -145,7 +146,8 @@ func (in *deliveryState) arrivedInTesting(p *part, t *dedup.Key, first *dedup.Va
 	if testing != production && first.State == dedup.Accepted {
 		return testing
 	}
-	return precedesGoLive(first, p.owner) || precedesGoLive(first, in.Partner)
+	addedLater := !p.owner.Testing && journal.TimeOf(first.DeliveryID).Before(p.owner.TestedFrom) // a hub's new supplier
+	return !addedLater && precedesGoLive(first, p.owner) || precedesGoLive(first, in.Partner)
 }
 
 // precedesGoLive reports whether v arrived while the partner was in testing. An imported variant has no delivery.

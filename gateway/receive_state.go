@@ -299,7 +299,7 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 		in.paused = cmp.Or(in.paused, paused)
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
 			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
-				"ask us to add it to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
+				"ask us to add it to your identifiers; if you deliver for its owner, ask us to add that partner to your speaks_for.", in.Partner.ID, address(p.ic.Sender))}
 		return
 	}
 	g.assignOwner(in, p, owner)
@@ -307,8 +307,9 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 
 // assignOwner gives p its key under the partner that owns its sender address.
 func (g *Gateway) assignOwner(in *deliveryState, p *part, owner *partners.Partner) {
-	p.owner, p.carriage = owner, in.carriageOf(owner)
+	p.owner = owner
 	p.read = readingOf(owner)
+	p.setCarriage(in.carriageOf(owner))
 	p.assignKey(owner.Testing || in.Partner.Testing)
 	p.arrival = Arrival{SHA256: p.ic.PayloadSHA256, Date: p.ic.Date, Policy: p.policy(), Window: owner.Retention.DedupWindow, KnownSince: owner.KnownSince,
 		Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()},

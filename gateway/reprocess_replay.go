@@ -42,6 +42,9 @@ type Replayed struct {
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
 	x := &replayTask{deadLetterTask: g.newDeadLetterTask(l, by, dry)}
 	did, err := x.execute(ctx, x)
+	if namesInterchange := x.key != nil && x.key.Kind == dedup.Interchange; err != nil && !namesInterchange {
+		did, err = g.replayUnassigned(ctx, l, by, dry, err)
+	}
 	if err == nil && x.wasAdoption && !dry {
 		did.Posted += x.replayDrifts(ctx)
 	}

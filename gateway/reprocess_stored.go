@@ -83,9 +83,11 @@ func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup
 	case p.ic.PayloadSHA256 != v.SHA256:
 		return fmt.Errorf("the stored payload of %s has digest %x, expected %x", p.key.ID, p.ic.PayloadSHA256, v.SHA256)
 	}
-	if p.carriage, err = g.storedCarriage(ctx, g.Pool, owner.ID, v); err != nil {
+	arrived, err := g.storedCarriage(ctx, g.Pool, owner.ID, v)
+	if err != nil {
 		return err
 	}
+	p.setCarriage(arrived)
 	p.arrival = Arrival{SHA256: v.SHA256, Date: p.ic.Date, Policy: p.policy(), Window: owner.Retention.DedupWindow,
 		KnownSince: owner.KnownSince, Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
 	if err := g.reserveMemory(ctx, in, in.parts); err != nil {

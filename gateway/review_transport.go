@@ -56,7 +56,7 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	transport, _, _ := strings.Cut(x.ref.ID, ":")
 	in, err := x.g.split(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
 		Parts: layout.Ends, PartNames: layout.Names, Filename: filename,
-		AS4: arrived.as4, Received: x.g.Now(), WithAcknowledgement: true,
+		AS4: arrived.as4, Charsets: []string{arrived.charset}, Received: x.g.Now(), WithAcknowledgement: true,
 		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }}, modeReleased)
 	if err != nil {
 		return nil, errors.Join(err, body.Close())

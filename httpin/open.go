@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
@@ -105,6 +106,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		Received:            h.now(),
 		Remote:              client.Address,
 		Filename:            filename(r.Header),
+		Charsets:            []string{entity.ParseValue(r.Header.Get("Content-Type")).Parameters["charset"]},
 		Render:              Render,
 		WithAcknowledgement: p.Policy.Acknowledge == "response",
 	}

@@ -43,6 +43,9 @@ type Delivery struct {
 	DeliveredBy string              `json:"delivered_by,omitempty"` // the hub that delivered the partner's interchange
 	AS4         *header.Correlation `json:"as4,omitempty"`
 
+	Charset       string `json:"-"` // that the transport declared for an X12 interchange
+	UnsentReceipt string `json:"-"` // see gateway.Delivery
+
 	Diagnosis       *Diagnosis `json:"-"` // nil unless verification or processing failed
 	DocumentNumbers []string   `json:"-"` // if some documents were not posted; see also QueueSetNumbers
 }
@@ -56,7 +59,7 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 	}
 	var partner, id, seq, month, received, transport, transportID, messageID, sha, verdict, outcome, rule, status columns.Column
 	var bytes, took, payload, payloadIn, ack, ackIn, alert, remote, filename, detail, signer, numbers columns.Column
-	var deliveredBy, as4 columns.Column
+	var deliveredBy, as4, charset, unsentReceipt columns.Column
 	for _, d := range ds {
 		partner.Text(d.Partner)
 		id.UUID(d.ID)
@@ -84,6 +87,8 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 		textOrNull(&signer, d.Signer)
 		numbers.TextOrNull(joinNumbers(d.DocumentNumbers))
 		deliveredBy.TextOrNull(d.DeliveredBy)
+		charset.TextOrNull(d.Charset)
+		textOrNull(&unsentReceipt, d.UnsentReceipt)
 		if d.AS4 == nil {
 			as4.Null()
 		} else {
@@ -93,26 +98,35 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 	columns.Queue(b, `
 		insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, message_id, payload_sha256,
 			verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer,
-			document_numbers, order_numbers, delivered_by, as4)
+			document_numbers, order_numbers, delivered_by, as4, charset, unsent_receipt)
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int4[]), unnest($4::date[]), unnest($5::timestamptz[]), unnest($6::text[]),
 			unnest($7::text[]), unnest($8::text[]), unnest($9::bytea[]), unnest($10::text[]), unnest($11::text[]), unnest($12::text[]),
 			unnest($13::int2[]), unnest($14::int8[]), unnest($15::int4[]), unnest($16::uuid[]), unnest($17::date[]), unnest($18::uuid[]),
 			unnest($19::date[]), unnest($20::uuid[]), unnest($21::text[]), unnest($22::text[]), unnest($23::text[]), unnest($24::text[]),
-			unnest($25::text[]), left(unnest($25::text[]), 0), unnest($26::text[]), unnest($27::jsonb[])
+			unnest($25::text[]), left(unnest($25::text[]), 0), unnest($26::text[]), unnest($27::jsonb[]),
+			unnest($28::text[]), unnest($29::text[])
 		`+onConflict,
 		&partner, &id, &seq, &month, &received, &transport, &transportID, &messageID, &sha, &verdict, &outcome, &rule, &status,
-		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer, &numbers, &deliveredBy, &as4)
+		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer, &numbers, &deliveredBy, &as4,
+		&charset, &unsentReceipt)
 	queueDiagnoses(b, ds)
 }
 
 // Origin returns the DeliveredBy and AS4 fields of one of the partner's deliveries. They are zero if it has been purged.
 func Origin(ctx context.Context, q RowQuerier, partner string, delivery uuid.UUID) (deliveredBy string, as4 *header.Correlation, err error) {
-	err = q.QueryRow(ctx, `select coalesce(delivered_by, ''), as4 from delivery where partner_id = $1 and delivery_id = $2 limit 1`,
-		partner, delivery).Scan(&deliveredBy, &as4)
+	d, err := Carriage(ctx, q, partner, delivery)
+	return d.DeliveredBy, d.AS4, err
+}
+
+// Carriage is like Origin, but returns a row in which Charset is set too.
+func Carriage(ctx context.Context, q RowQuerier, partner string, delivery uuid.UUID) (d Delivery, err error) {
+	err = q.QueryRow(ctx, `
+		select coalesce(delivered_by, ''), as4, coalesce(charset, '') from delivery
+		where partner_id = $1 and delivery_id = $2 limit 1`, partner, delivery).Scan(&d.DeliveredBy, &d.AS4, &d.Charset)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return "", nil, fmt.Errorf("read the origin of delivery %s: %w", delivery, err)
+		return Delivery{}, fmt.Errorf("read the origin of delivery %s: %w", delivery, err)
 	}
-	return deliveredBy, as4, nil
+	return d, nil
 }
 
 // Committed reports whether the journal has a row for the delivery.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // Diagnosis is the actual cause of a failed delivery. It is for operators and must never reach the sender: it can
@@ -148,4 +150,21 @@ func (r Reader) Answers(ctx context.Context, refs []AckRef) (map[uuid.UUID][]byt
 		return nil, fmt.Errorf("read stored responses: %w", err)
 	}
 	return answers, nil
+}
+
+// UnsentReceipts examines the newest depth rows of each partner, and returns the latest of its own deliveries for each
+// value of Delivery.UnsentReceipt, newest first.
+func (r Reader) UnsentReceipts(ctx context.Context, partners []string, depth int) ([]*Delivery, error) {
+	list, err := pgrows.All(ctx, r.Pool, scanDelivery, `
+		select * from (
+			select distinct on (d.partner_id, d.unsent_receipt) d.* from unnest($1::text[]) as p (id) cross join lateral (
+				select `+deliveryColumns+` from delivery where partner_id = p.id collate "C"
+				order by delivery_id desc, seq desc limit $2) as d
+			where d.unsent_receipt is not null and d.delivered_by is null
+			order by d.partner_id, d.unsent_receipt, d.delivery_id desc) as latest
+		order by delivery_id desc`, partners, depth)
+	if err != nil {
+		return nil, fmt.Errorf("find the deliveries whose MDN was not sent: %w", err)
+	}
+	return list, nil
 }

@@ -523,7 +523,9 @@ CREATE TABLE public.delivery (
     document_numbers text,
     order_numbers text,
     delivered_by text,
-    as4 jsonb
+    as4 jsonb,
+    charset text,
+    unsent_receipt text
 )
 PARTITION BY RANGE (purge_month);
 
@@ -556,7 +558,9 @@ CREATE TABLE public.delivery_default (
     document_numbers text,
     order_numbers text,
     delivered_by text,
-    as4 jsonb
+    as4 jsonb,
+    charset text,
+    unsent_receipt text
 );
 
 CREATE TABLE public.delivery_held (
@@ -588,7 +592,9 @@ CREATE TABLE public.delivery_held (
     document_numbers text,
     order_numbers text,
     delivered_by text,
-    as4 jsonb
+    as4 jsonb,
+    charset text,
+    unsent_receipt text
 );
 
 CREATE TABLE public.document (
@@ -649,7 +655,8 @@ CREATE TABLE public.document (
     shipment_indexed boolean,
     shipment_current boolean,
     as4 jsonb,
-    arrived_at timestamp with time zone
+    arrived_at timestamp with time zone,
+    shipment_tracked boolean
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -2812,7 +2819,11 @@ CREATE INDEX document_shipment_key ON public.document_shipment USING btree (ship
 
 CREATE INDEX document_shipment_outdated ON public.document USING btree (received_at) WHERE ((class = 'despatch'::text) AND (shipment_current IS NULL));
 
+CREATE INDEX document_shipment_untracked ON public.document USING btree (received_at) WHERE ((class = 'despatch'::text) AND (shipment_tracked IS NULL));
+
 CREATE INDEX document_split_number ON public.document USING btree (regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+'::text, ''::text, 'g'::text)) WHERE (number ~ '[0-9][^0-9A-Za-z]+0'::text);
+
+CREATE INDEX document_test_flagged ON public.document USING btree (received_at) WHERE (test AND (message_id !~~ 'testing:%'::text));
 
 CREATE INDEX document_unscreened ON public.document USING btree (partner_id, "left"(issuer_id, 100), issue_date) WHERE ((erp_key IS NULL) AND (class = 'invoice'::text));
 

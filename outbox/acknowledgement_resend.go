@@ -10,8 +10,9 @@ type Acknowledged struct {
 }
 
 // QueueAcknowledgeAgain queues a resend of the latest functional acknowledgement and the latest application advice of
-// each interchange. The original bytes are sent. An acknowledgement is resent only if its task is GivenUp or Unknown
-// and is not locked by another transaction. Unlike QueueResolve, this does not end the partner's backoff.
+// each interchange. The original bytes are sent. An acknowledgement is resent only if its task is GivenUp or Unknown,
+// the partner's server has not taken it, and no other transaction has locked it.
+// Unlike QueueResolve, this does not end the partner's backoff.
 func QueueAcknowledgeAgain(b *pgx.Batch, list []Acknowledged) {
 	if len(list) == 0 {
 		return
@@ -27,7 +28,7 @@ func QueueAcknowledgeAgain(b *pgx.Batch, list []Acknowledged) {
 				join functional_acknowledgement a on a.partner_id = k.partner_id collate "C" and a.message_id = k.message_id collate "C"
 					and a.payload_sha256 = k.payload_sha256
 				join effect e on e.partner_id = a.partner_id and e.event_id = a.event_id
-			where e.state in (4, 5) and `+isAcknowledgement+`
+			where e.state in (4, 5) and e.place <> '`+placeTaken+`' and `+isAcknowledgement+`
 				and not exists (
 					select from functional_acknowledgement later
 					where later.partner_id = a.partner_id and later.message_id = a.message_id and later.payload_sha256 = a.payload_sha256

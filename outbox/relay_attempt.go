@@ -92,6 +92,8 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 		return t.finish(ctx, Done, nil)
 	case async:
 		return t.awaitResult(ctx, later)
+	case errors.Is(err, ErrInconclusive) && t.task.Kind.IsReply():
+		return t.finishUnconfirmed(ctx, err)
 	case errors.Is(err, ErrInconclusive):
 		if t.queue != nil {
 			t.health = failing
@@ -113,6 +115,9 @@ func (t *leasedTask) Do(ctx context.Context) (err error) {
 func (t *leasedTask) reconcile(ctx context.Context, s *Step) (resend bool, err error) {
 	if t.relay.Target.Ask == nil {
 		return false, t.finish(ctx, Unknown, errors.New("the delivery was started, but the target cannot be queried for the result"))
+	}
+	if t.task.Place == placeTaken {
+		return false, t.finishUnconfirmed(ctx, fmt.Errorf("no valid receipt arrived in time: %s", t.task.Failure))
 	}
 	if t.task.Place == placeCollecting {
 		return false, t.finish(ctx, Unknown, errors.New("the interchange was still collecting documents when the backup "+
@@ -148,7 +153,19 @@ func (t *leasedTask) awaitResult(ctx context.Context, later *Later) error {
 	if n >= t.relay.Target.maxAttempts() {
 		state = Unknown
 	}
-	return t.release(ctx, state, `attempts = $6, due_at = now() + $7, failure = left($8, 1000)`, n, later.In, firstLine(later))
+	return t.release(ctx, state, `attempts = $6, due_at = now() + $7, failure = left($8, 1000),
+		place = case when $9 then '`+placeTaken+`' else place end`, n, later.In, firstLine(later), t.task.Kind.IsReply())
+}
+
+// placeTaken marks an acknowledgement that the partner's server has taken without a valid receipt. It is sent again only if
+// the partner rejects it or an operator asks for that.
+const placeTaken = "taken"
+
+// finishUnconfirmed ends such an acknowledgement as Unknown. The server is reachable, so the later ones do not wait.
+func (t *leasedTask) finishUnconfirmed(ctx context.Context, cause error) error {
+	t.health, t.cause = healthy, cause
+	t.relay.Log.Warn("the partner took an acknowledgement without confirming it", "effect", t, "err", cause)
+	return t.release(ctx, Unknown, `attempts = greatest(attempts, 1), failure = left($6, 1000), place = $7`, firstLine(cause), placeTaken)
 }
 
 // retryInDoubt handles an attempt that may have arrived. The task stays Started, so the next attempt first asks the

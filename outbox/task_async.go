@@ -49,7 +49,7 @@ func (s Awaited) FindAmong(ctx context.Context, others []string, r EffectRef) (*
 // Settle records the result that the target reported. If result is nil, the task is marked as done. If it is ErrFinal,
 // the task is abandoned, and if it is ErrUnexplained, the task is retried a limited number of times. Any other error is
 // recorded, and the task keeps waiting. If the task ends unsuccessfully, Settle writes failureEvent, unless that is
-// nil. A Done task is never changed.
+// nil. A Done task is never changed. After ErrInconclusive, an acknowledgement is not sent again when its wait ends.
 func (s Awaited) Settle(ctx context.Context, step *Step, result error, failureEvent *Event) error {
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		switch {
@@ -64,8 +64,9 @@ func (s Awaited) Settle(ctx context.Context, step *Step, result error, failureEv
 			return s.settleUnexplained(ctx, tx, step, result, failureEvent)
 		}
 		_, err := tx.Exec(ctx, `
-			update effect set failure = left($4, 1000)
-			where partner_id = $1 and event_id = $2 and target = $3 and state not in (3, 4)`, step.Partner, step.Event, step.Target, firstLine(result))
+			update effect set failure = left($4, 1000), place = case when $5 and place = '`+placeTaken+`' then '' else place end
+			where partner_id = $1 and event_id = $2 and target = $3 and state not in (3, 4)`,
+			step.Partner, step.Event, step.Target, firstLine(result), !errors.Is(result, ErrInconclusive))
 		return err
 	})
 	if err != nil {

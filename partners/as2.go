@@ -7,6 +7,8 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/edigw/edigw/internal/platform/header"
 )
 
 // AS2Spec holds a partner's AS2 settings (RFC 4130).
@@ -56,7 +58,7 @@ type AS2 struct {
 	CompressedMIC     string   // MIC input for a compressed, unsigned message; one of AS2CompressedMICs
 	MDNDigest         string   // digest algorithm of the MDN signature, or AS2Requested
 	PSS               bool     // signature_scheme: sign with RSASSA-PSS
-	MDNHosts          []string // hosts allowed as asynchronous MDN destinations
+	MDNHosts          []string // hosts allowed as asynchronous MDN destinations: mdn_hosts, and that of Send.URL
 	Send              AS2Send
 }
 
@@ -189,6 +191,9 @@ func (s AS2Spec) over(ours []string) AS2 {
 	v := AS2{Names: s.Names, SignatureRequired: s.Signature == required, EncryptionNeeded: s.Encryption != optional, CBCRefused: s.Encryption == authenticated, OldAlgorithms: s.OldAlgorithms,
 		ExpiredAccepted: s.Expired == "accept", MICRequested: s.MIC == requested, CompressedMIC: s.CompressedMIC, MDNDigest: s.MDNDigest, PSS: s.Scheme == rsaPSS, MDNHosts: s.MDNHosts, Send: AS2Send(s.Send)}
 	v.Send.URL, v.Send.MDNTo = unless(s.Send.URL, nowhere), unless(s.Send.MDNTo, response)
+	if own := header.HostPort(v.Send.URL); own != "" && !header.HasHost(s.MDNHosts, v.Send.URL) {
+		v.MDNHosts = append(slices.Clip(s.MDNHosts), own)
+	}
 	only := func(name string, names []string) string {
 		if name != onlyName {
 			return name

@@ -10,7 +10,8 @@ import (
 )
 
 // Write returns specs as YAML, with one document for each spec. It writes every key, so that a later version with
-// different defaults reads the same specs. The deprecated hand_over is written only if it is in use.
+// different defaults reads the same specs. The deprecated hand_over is written only if it is in use. So is
+// contrl, which release 0.6 would reject.
 func Write(specs []Spec) ([]byte, error) {
 	var out bytes.Buffer
 	for i, s := range specs {
@@ -34,6 +35,7 @@ func Write(specs []Spec) ([]byte, error) {
 			if s.inheritsFourEyes() {
 				p.FourEyes = "" // omitted
 			}
+			p.CONTRL = unless(p.CONTRL, always)
 			if p.HandOver == "none" {
 				p.HandOver = "" // omitted
 			}

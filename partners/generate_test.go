@@ -83,6 +83,7 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 		".Documents.Roles.Totals": anyRoles(t, "payable"), ".Documents.Roles.Quantities": anyRoles(t, "free"), ".Documents.Roles.Prices": anyRoles(t, "gross"), ".Documents.Roles.Texts": anyRoles(t, "note"),
 		".AcknowledgeBy": by, ".AdviseBy": advise, ".AcknowledgeURL": address, ".AcknowledgeSecret": secret,
 		".FunctionalAcknowledgement": oneOf("by_version", "997", "999"), ".TA1": oneOf("requested", "always", "never"),
+		".CONTRL":     oneOf("requested", "always", "never"),
 		".Processing": anyProcessing(t), ".HandOver": oneOf("none", "folder"), ".Silence": rapid.SampledFrom([]partners.Silence{partners.SilenceAuto, partners.SilenceOff, 1, 72, 9600}).Draw(t, "silence"),
 		".PriceTolerance":    partners.Percent(rapid.IntRange(0, 10000).Draw(t, "tolerance")),
 		".QuantityTolerance": partners.Percent(rapid.IntRange(0, 10000).Draw(t, "quantity tolerance")),

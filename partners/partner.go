@@ -98,6 +98,7 @@ type Policy struct {
 	RequireOrder           bool              // documents.require_order
 	Form                   string            // functional_acknowledgement: "997", "999", or "" to choose by group version
 	TA1                    string            // ta1: "always", "never", or "" to send a TA1 only on request or when the envelope is rejected
+	CONTRL                 string            // contrl: "requested" (in UNB 0031), "never", or "" to answer every interchange
 	Acknowledge            string            // acknowledge_by: "response", "webhook", "folder", "as2", "as4" or "none"
 	Advise                 string            // advise_by: channel for APERAK and 824, as for Acknowledge; "", "response" and "none" disable them
 	AcknowledgeURL         string            // for "webhook"

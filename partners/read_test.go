@@ -107,7 +107,7 @@ func TestRead(t *testing.T) {
 			AdviseBy:                  "folder",
 			AcknowledgeURL:            "https://varied.example/edi",
 			AcknowledgeSecret:         "varied-2026",
-			FunctionalAcknowledgement: "999", TA1: "always",
+			FunctionalAcknowledgement: "999", TA1: "always", CONTRL: "requested",
 			Documents: partners.DocumentsSpec{Profile: "retail-x12", OptIn: []string{"order"}, RequireOrder: true, Roles: partners.RolesSpec{
 				Parties: partners.Roles{"CN": "none"}, References: partners.Roles{"ON": "customer_reference"}, Dates: partners.Roles{"10E": "best_before"},
 				Amounts: partners.Roles{"66": "line_net"}, Totals: partners.Roles{"128": "tax_inclusive"}, Quantities: partners.Roles{"1": "ordered"},
@@ -158,7 +158,7 @@ func TestRead(t *testing.T) {
 			".Predecessors": true, ".FormerOrganisations": true, ".PaymentChecksOff": true, ".PaymentChecksSince": true,
 			".Policy.Previous": true, ".Via": true, ".BehindSendingHub": true}
 		// No setting selects these, or varied.yaml has another value of the same setting: see TestLineWraps.
-		for _, key := range []string{"KeepLineBreaks", "SplitSimpleElements", "RefuseLineWraps"} {
+		for _, key := range []string{"KeepLineBreaks", "SplitSimpleElements", "RefuseLineWraps", "TransportCharset"} {
 			fixed[".Policy.Reading."+key] = true
 		}
 		varied := leaves(*partners.PartnerOf(*variedPartner(t)))
@@ -182,7 +182,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:197 partner small",
+			"testdata/varied.yaml:198 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

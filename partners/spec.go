@@ -105,6 +105,8 @@ type PartnerSpec struct {
 	FunctionalAcknowledgement string `yaml:"functional_acknowledgement" json:"functional_acknowledgement"`
 	TA1                       string `yaml:"ta1" json:"ta1"`
 
+	CONTRL string `yaml:"contrl,omitempty" json:"contrl"`
+
 	AcknowledgeBy     string      `yaml:"acknowledge_by" json:"acknowledge_by"`
 	AcknowledgeURL    string      `yaml:"acknowledge_url" json:"acknowledge_url"`       // for acknowledge_by: webhook; otherwise "none"
 	AcknowledgeSecret string      `yaml:"acknowledge_secret" json:"acknowledge_secret"` // name of the signing secret; "none" means unsigned
@@ -263,10 +265,11 @@ func (d *Days) UnmarshalText(text []byte) error {
 // Duration converts d to a time.Duration. A day is always 24 hours, since retention is counted in UTC.
 func (d Days) Duration() time.Duration { return time.Duration(d) * 24 * time.Hour }
 
-// The defaults of the X12 acknowledgement settings, functional_acknowledgement and ta1.
+// The defaults of functional_acknowledgement, ta1 and contrl.
 const (
 	byVersion = "by_version"
 	requested = "requested"
+	always    = "always"
 )
 
 // unless returns value, or "" if it equals the keyword given as none.
@@ -301,6 +304,7 @@ func Defaults() PartnerSpec {
 		Documents:                 DocumentsSpec{Profile: roles.Automatic},
 		FunctionalAcknowledgement: byVersion,
 		TA1:                       requested,
+		CONTRL:                    always,
 		AcknowledgeBy:             "response",
 		AcknowledgeURL:            nowhere,
 		AcknowledgeSecret:         nowhere,
@@ -447,6 +451,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 			RequireOrder:           s.Documents.RequireOrder,
 			Form:                   unless(s.FunctionalAcknowledgement, byVersion),
 			TA1:                    unless(s.TA1, requested),
+			CONTRL:                 unless(s.CONTRL, always),
 			Acknowledge:            s.AcknowledgeBy,
 			Advise:                 s.adviseBy(),
 			AcknowledgeURL:         unless(s.AcknowledgeURL, nowhere),

@@ -9,6 +9,10 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 	c, _ := r.charset()
 	lex := edi.NewLexer(ic.Delimiters, c.Decode)
 	text := edi.Texts(p, ic)
+	withCharset := func(b *edi.Body) *edi.Body {
+		b.Charset = r.transportCharset(b.Segments)
+		return b
+	}
 	return func(i int) (*edi.Body, error) {
 		raw, err := text(i)
 		if err != nil {
@@ -20,10 +24,10 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 		if r.Unwraps(ic) {
 			if flat, breaks := edi.Unwrap(raw, from, ic.Delimiters); breaks != nil {
 				lex.Unwrapped(breaks)
-				return wrappedBody(lex, flat), nil
+				return withCharset(wrappedBody(lex, flat)), nil
 			}
 		}
-		return body(lex, raw, from, ic.Delimiters), nil
+		return withCharset(body(lex, raw, from, ic.Delimiters)), nil
 	}
 }
 

@@ -67,7 +67,7 @@ func (s *scan) high(i int, raw []byte, at func(int) edi.Location) (refused bool)
 		case c.ASCII || !c.UTF8 && c.High[raw[k]-0x80] == utf8.RuneError:
 			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is undefined in %s, the partner's configured character set", raw[k], c.Name)
 			return true
-		case s.assumed && s.Once("charset-assumed"):
+		case s.assumed && !s.declared && s.Once("charset-assumed"):
 			s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(k), "byte 0x%02X is not valid UTF-8; values that contain such bytes are read as Windows-1252 unless reading.charset is set", raw[k])
 			return false
 		}

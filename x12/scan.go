@@ -38,9 +38,10 @@ var dialect = &edi.Dialect{
 // scan is the state of one pass.
 type scan struct {
 	edi.Pass
-	reader  Reader
-	charset edi.Charset
-	assumed bool // no character set is configured
+	reader   Reader
+	charset  edi.Charset
+	declared bool // the transport has declared the character set of the segments that are being checked
+	assumed  bool // no character set is configured
 
 	answers int                         // number of TA1 segments
 	orphans bool                        // in a run of segments outside transaction sets

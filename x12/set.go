@@ -122,8 +122,10 @@ func (s *scan) se(seg *edi.Segment) error {
 	}
 	s.count(seg, 1, len(segments), "se-count-mismatch", "4", "SE01", "segments", "the transaction set", report)
 	controlNumbers(seg, 2, s.IC.Messages[i].Reference, "se-reference-mismatch", "3", "SE02", "ST02", report)
+	body := &edi.Body{Segments: segments, Charset: s.reader.transportCharset(segments)}
+	s.declared = body.Charset != nil
 	s.characters(i, segments)
-	body := &edi.Body{Segments: segments}
+	s.declared = false
 	s.Judge(i, body)
 	return s.Deliver(i, body)
 }

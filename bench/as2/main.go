@@ -16,6 +16,7 @@
 //
 //	go run ./bench/as2 [-peers-only] [-short] [-by pyas2] [-dir bin/peers]
 //	go run ./bench/as2 -cutover [-short]
+//	go run ./bench/as2 -onboarding
 //	go run ./bench/as2 -rate [-rounds 5] [-compare NAME=PATH]
 //	go run ./bench/as2 -send-rate [-rounds 5] [-messages 400]
 //	go run ./bench/as2 -send-bytes 1073741824
@@ -28,6 +29,7 @@
 // turns (package rate). With -send-rate edigw and OpenAS2 send the same documents to one
 // receiver. With -send-bytes edigw sends one large interchange, and its peak memory is reported.
 // With -cutover, edigw replaces OpenAS2 (package cutover). -short includes a small cut-over.
+// With -onboarding, only OpenAS2 sends, to partners from `partners add`. The full run includes that.
 package main
 
 import (
@@ -54,6 +56,7 @@ func main() {
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
 	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
 	flag.BoolVar(&r.cutover, "cutover", false, "test only the migration from OpenAS2 to edigw")
+	flag.BoolVar(&r.onboarding, "onboarding", false, "test only asynchronous MDNs to OpenAS2 as a newly added partner")
 	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, libas2, openssl, openas2 or edigw")
 	flag.BoolVar(&r.rate, "rate", false, "measure how fast edigw, phase2, OpenAS2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
@@ -72,6 +75,8 @@ func main() {
 	switch {
 	case r.cutover:
 		part = func(ctx context.Context) error { return r.cutOver(ctx, r.program) }
+	case r.onboarding:
+		part = func(ctx context.Context) error { return r.onboard(ctx, r.program) }
 	case r.rate:
 		part = r.measureRates
 	case r.sendRate:
@@ -86,7 +91,7 @@ func main() {
 	if r.short && !r.cutover {
 		r.Choice = peers.Chosen(few)
 	}
-	if r.short && (*peersOnly || r.rate || r.sendRate || r.bigSize > 0 || r.backlog > 0 || r.by != "") {
+	if r.short && (*peersOnly || r.onboarding || r.rate || r.sendRate || r.bigSize > 0 || r.backlog > 0 || r.by != "") {
 		fmt.Fprintln(os.Stderr, "as2: -short is one choice of what is done, -peers-only, -rate and -by are others: give one of them")
 		os.Exit(2)
 	}
@@ -114,6 +119,7 @@ type run struct {
 	limit      string // path of pg-limit
 	rate       bool
 	cutover    bool
+	onboarding bool
 	sendRate   bool
 	bigSize    int64 // bytes that -send-bytes sends
 	backlog    int   // invoices that are queued for a slow endpoint

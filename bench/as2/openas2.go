@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,7 @@ type variant struct {
 	nameless         bool   // the name of the file goes with it nowhere
 	ownMIC           bool   // its MIC is over other bytes than the specifications say, so that it takes no MDN
 	url              string // "" is the receiver's
+	mdnURL           string // for asynchronous MDNs; "" is its own port for them
 }
 
 // variants are what OpenAS2 sends.
@@ -199,7 +201,7 @@ func (o *openAS2) partnerships(url string, list []variant, received []string) st
 			set("compression_mode", "compress-after-signing")
 		}
 		if v.async {
-			set("as2_receipt_option", fmt.Sprint("http://127.0.0.1:", o.mdns))
+			set("as2_receipt_option", cmp.Or(v.mdnURL, fmt.Sprint("http://127.0.0.1:", o.mdns)))
 		}
 		b.WriteString("</partnership>\n<partnership name=\"" + receiver + "-" + alias(i) + "\"><sender name=\"" + receiver + "\"/><receiver name=\"" + alias(i) + "\"/></partnership>\n")
 	}

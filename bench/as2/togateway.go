@@ -83,10 +83,16 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if err := r.bothWays(ctx, g, servers, ports); err != nil || !r.short {
+	if err := r.bothWays(ctx, g, servers, ports); err != nil {
 		return err
 	}
-	return r.cutOver(ctx, g.Program)
+	switch {
+	case r.short:
+		return r.cutOver(ctx, g.Program)
+	case r.by == "" || r.by == "openas2":
+		return r.onboard(ctx, g.Program)
+	}
+	return nil
 }
 
 // bothWays has edigw send to the receivers, and OpenAS2, which is one of them, to edigw.

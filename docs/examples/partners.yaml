@@ -11,4 +11,6 @@ name: Muster Kaffee GmbH
 organisation: nordhandel
 identifiers:
   - {qualifier: "14", id: "9520001000010"}
+contrl: requested
+advise_by: none
 types: [INVOIC, DESADV]

@@ -19,7 +19,7 @@ type DocumentItem struct {
 	TypeCode  string          `json:"type_code"`
 	Number    string          `json:"number"`
 	IssueDate string          `json:"issue_date,omitempty" format:"date"`
-	State     documents.State `json:"state" enum:"live,held"`
+	State     documents.State `json:"state" enum:"live,held,void,test"`
 	// Whether the document is live. False for replaced, cancelled, held and test documents
 	Live     bool           `json:"live"`
 	Test     bool           `json:"test"`

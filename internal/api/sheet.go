@@ -180,10 +180,12 @@ type SheetAcknowledgements struct {
 	By         string `json:"acknowledge_by"`
 	Functional string `json:"functional_acknowledgement"`
 	TA1        string `json:"ta1"`
+	CONTRL     string `json:"contrl"`
 	Receipt    int    `json:"receipt_action"`
 	Acceptance string `json:"acceptance"`
 
-	Refusing []string `json:"refusing"` // The codes of the document findings that cause a message to be rejected
+	Refusing []string       `json:"refusing"`       // The codes of the document findings that cause a message to be rejected
+	Gets     []OutboundType `json:"outbound_types"` // The message types that the partner gets
 }
 
 // SheetLimits holds the limits that apply to the partner.

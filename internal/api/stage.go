@@ -16,6 +16,14 @@ type Checklist struct {
 	NoApprover bool `json:"no_approver,omitempty"`
 	// The message types of which the gateway can send a sample to this partner, the default first
 	Samples []string `json:"sample_types"`
+	// The message types that the partner gets under the current settings
+	Gets []OutboundType `json:"outbound_types"`
+}
+
+// OutboundType is a message type that the gateway sends to a partner.
+type OutboundType struct {
+	Type string `json:"type"`
+	When string `json:"when"` // The occasion on which it is sent, in words
 }
 
 // ChecklistItem is one test. It passes only if a stored message, receipt or test result proves it.

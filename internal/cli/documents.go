@@ -58,14 +58,9 @@ func withoutUnusedInvoiceStatus(titles []string, rows [][]string) ([]string, [][
 	return titles[:last], shorter
 }
 
+// documentState also understands release 0.6, which gives every posted document the state "live".
 func documentState(d api.DocumentItem) string {
-	switch {
-	case d.State != documents.StateLive || d.Live:
-		return string(d.State)
-	case d.Test:
-		return "test"
-	}
-	return "void" // replaced or cancelled
+	return string((&documents.Stored{State: d.State, Live: d.Live, Document: documents.Document{Test: d.Test}}).PublishedState())
 }
 
 func documentRow(d api.DocumentItem) []string {

@@ -165,6 +165,7 @@ func TestPartnersAdd(t *testing.T) {
 	first := spec("first")
 	check("an AS2 supplier", []any{first.Stage, first.Types, first.AcknowledgeBy, first.AS2.Encryption, first.Send == nil},
 		[]any{"testing", []string{"810"}, "as2", "required", true})
+	check("unrequested messages", []string{first.CONTRL, first.AdviseBy}, []string{"requested", "none"})
 	var item api.PartnerItem
 	g.must(&item, "partners", "show", "first", "-o", "json")
 	check("managed by", item.ManagedBy, partners.ByConsole)

@@ -47,12 +47,28 @@ func (c *partnersChecklist) Run(a *app) error {
 		if err := a.table([]string{"STATE", "TEST", "DETAIL"}, rows); err != nil {
 			return err
 		}
+		if err := a.printOutboundTypes(list.Gets); err != nil {
+			return err
+		}
 		return a.printStage(&list)
 	})
 	if err == nil && list.Stage == partners.StageTesting && !list.Complete {
 		return findings()
 	}
 	return err
+}
+
+func (a *app) printOutboundTypes(list []api.OutboundType) error {
+	if len(list) == 0 {
+		return nil
+	}
+	var rows [][]string
+	for _, t := range list {
+		rows = append(rows, []string{t.Type, t.When})
+	}
+	fmt.Fprintln(a.stdout)
+	defer fmt.Fprintln(a.stdout)
+	return a.table([]string{"THE PARTNER GETS", "WHEN"}, rows)
 }
 
 // printStage prints a partner's stage with the next step.

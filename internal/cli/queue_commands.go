@@ -189,6 +189,8 @@ func (l *commandList) addForWarning(item api.QueueItem, record string) {
 	case item.Cause == "gap":
 		l.add("messages gaps list --partner %s", item.Partner)
 		l.add("messages gaps dismiss %s %s --reason TEXT", item.Partner, item.ID)
+	case item.Cause == "test_flagged":
+		l.add("documents list --partner %s", item.Partner)
 	case item.Cause == "response":
 		l.add("documents show %s", record)
 	case item.Cause == "certificate" && item.Partner == "":

@@ -73,7 +73,7 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	causes := map[string][]string{
 		api.QueueSend:    {"paused", "held", "rejected", "set_aside", "overdue", "unknown", "failed"},
 		api.QueueFailure: {"dead_letter", "stuck_task", "parked_events", "subscription", "source", "rejection", "unchecked_duplicates", "job_failed"},
-		api.QueueWarning: {"gap", "response", "certificate", "silent_partner"},
+		api.QueueWarning: {"gap", "response", "certificate", "silent_partner", "test_flagged"},
 	}
 	for _, kind := range api.QueueKinds {
 		for _, cause := range append(causes[kind], "other") {

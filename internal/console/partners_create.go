@@ -240,7 +240,7 @@ func (d *partnersDraft) partner(organisation string, certificates []any) error {
 		d.needs("as4.from.id", "as4.to.id")
 	}
 	transport := partnersTransports[d.field("transport")]
-	document := map[string]any{"kind": "Partner", "organisation": organisation}
+	document := map[string]any{"kind": "Partner", "organisation": organisation, "contrl": "requested", "advise_by": "none"}
 	// During testing the certificate may follow, so that neither side has to send its own first.
 	if transport.encrypts != "" && d.field("stage") != partners.StageTesting {
 		d.needs("certificates")

@@ -52,6 +52,10 @@ func partnersOptions(name string) (options []string) {
 		return []string{partners.AnyCredential, partners.TokenAlone, partners.CertificateAlone, partners.BothCredentials}
 	case "acknowledge_by":
 		return []string{"response", "as2", "as4", "webhook", "folder", "none"}
+	case "contrl":
+		return []string{"requested", "always", "never"}
+	case "advise_by":
+		return []string{"none", "as_acknowledged", "as2", "as4", "webhook", "folder"}
 	case "as2.send.encryption":
 		return []string{"aes128-cbc", "aes192-cbc", "aes256-cbc", "aes128-gcm", "aes192-gcm", "aes256-gcm", "3des", "none"}
 	case "send.by":

@@ -67,6 +67,9 @@ func TestNewPartnerFormSetsUpBothDirections(t *testing.T) {
 	form.Set("as2.send.url", "https://elm.example/as2")
 	d.taken("/partners/_new", form)
 	p := d.storedPartner("elm")
+	if p.Policy.CONTRL != "requested" || p.Policy.Advise != "none" {
+		t.Errorf("contrl is %q, and advise_by %q", p.Policy.CONTRL, p.Policy.Advise)
+	}
 	if !p.Testing || p.Send.By != "as2" || fmt.Sprint(d.spec("elm").AgreedTypes) != "{[880 INVOIC ORDCHG RECADV] [ORDERS]}" {
 		t.Errorf("testing %t, sending by %q, agreed %v", p.Testing, p.Send.By, d.spec("elm").AgreedTypes)
 	}

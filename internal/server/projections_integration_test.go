@@ -134,7 +134,7 @@ func newFaultRig(t *testing.T) *faultRig {
 		update document set supplier_name = 'Seller';
 		insert into document select copy.* from (select * from document limit 2) as d, jsonb_populate_record(d::document, jsonb_build_object(
 			'document_id', '01000000' || substr(d.document_id::text, 9), 'class', 'despatch', 'line_count', 0,
-			'shipment_indexed', null, 'shipment_current', null)) as copy;
+			'shipment_indexed', null, 'shipment_current', null, 'shipment_tracked', null)) as copy;
 		delete from document_seller_cursor; delete from document_search_cursor`)
 	return r
 }

@@ -64,6 +64,7 @@ documents:
     texts: {ZZZ: note}
 functional_acknowledgement: 999
 ta1: always
+contrl: requested
 acknowledge_by: webhook
 advise_by: folder
 acknowledge_url: https://varied.example/edi

@@ -91,7 +91,7 @@ func TestRenumberedCopyOfAMisreadLoadIsHeld(t *testing.T) {
 	}
 	current := s.upgrade()
 	wait.Until(t, "the advice has been read again", func() bool {
-		return s.count(`select count(*) from document where shipment_current is null`) == 0
+		return s.count(`select count(*) from document where shipment_tracked is null`) == 0
 	})
 	for n, c := range []struct{ quantity, state string }{{"40", "held"}, {"41", "posted"}} {
 		if r := current.send(partner, "", advice(2+n, c.quantity)); r.State != c.state {

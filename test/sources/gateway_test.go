@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,6 +26,11 @@ import (
 
 // partner is the partner in docs/examples/partners.yaml, which every gateway has.
 const partner = "muster-kaffee"
+
+// examplePartners returns that file with an agreed CONTRL, because the example interchanges request none.
+func examplePartners(t *testing.T) string {
+	return strings.Replace(string(example(t, "partners.yaml")), "contrl: requested", "contrl: always", 1)
+}
 
 // gateway is an edigw process with its own database. It may connect to 127.0.0.1.
 type gateway struct {
@@ -50,7 +56,7 @@ func newGateway(t *testing.T, env ...string) *gateway {
 		"EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_LISTEN=" + g.ingress, "EDIGW_OPS_LISTEN=" + reserve(t),
 	}}
 	g.start(env...)
-	g.apply("partners", string(example(t, "partners.yaml")))
+	g.apply("partners", examplePartners(t))
 	return g
 }
 

@@ -151,7 +151,7 @@ func TestRabbitMQSourceAcknowledgesOnlyAfterTheDeadLetterIsConfirmed(t *testing.
 func (g *gateway) pausePartner(paused bool) {
 	g.t.Helper()
 	state := map[bool]string{true: "paused", false: "active"}[paused]
-	g.apply("partners", string(example(g.t, "partners.yaml"))+"state: "+state+"\n")
+	g.apply("partners", examplePartners(g.t)+"state: "+state+"\n")
 }
 
 // holdMessages publishes messages that a running source receives but cannot store, because the partner is paused.

@@ -137,6 +137,9 @@ func (g *gateway) feedTranslator(ctx context.Context, all []*traffic) error {
 		if !c.isHub() {
 			list = append(list, []string{"partners", "set", c.Partner, "acknowledge_by=none"})
 		}
+		for _, id := range c.SpeaksFor { // their interchanges request no CONTRL, but they are used to one
+			list = append(list, []string{"partners", "set", id, "contrl=always"})
+		}
 	}
 	return g.commands(ctx, list...)
 }

@@ -19,7 +19,8 @@ var deadLetterRoutes = []Route{{
 	id: "listRefused", do: (*call).listRefused, Query: letterFilters,
 	summary: "List payloads that were rejected, held as drift or taken for duplicates under earlier settings or rules",
 	response: ok[api.Page[api.RefusedLetter]]("A page of payloads, ordered by partner and deduplication key. The limit "+
-		"parameter counts the deduplication keys examined, not the payloads returned, so a page may be empty").
+		"parameter counts the deduplication keys examined, not the payloads returned, so a page may be empty. The last "+
+		"page also has the payloads with a sender that was not allowed").
 		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
 }, {
 	Method: http.MethodPost, Path: "/messages/re-evaluate", Role: accounts.Operator, amounts: redactsAmounts,
@@ -118,6 +119,13 @@ func (c *call) listRefused() error {
 	})
 	if err != nil {
 		return err
+	}
+	if out.Next == "" {
+		unassigned, err := c.unassignedLetters()
+		if err != nil {
+			return err
+		}
+		out.Items = append(out.Items, unassigned...)
 	}
 	return c.reply(http.StatusOK, out)
 }

@@ -148,6 +148,9 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 		State: documents.State(c.text["state"]), Report: c.text["report"], Finding: c.text["finding"],
 		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"] != "", ByArrival: c.text["by_arrival"] != "",
 	}
+	if f.State == documents.StateLive { // in the store, it also covers the documents that are no longer in effect
+		f.State, f.Live = "", true
+	}
 	for name, into := range map[string]*documents.Number{"amount_from": &f.AmountFrom, "amount_to": &f.AmountTo} {
 		if v := c.text[name]; v != "" {
 			if err := into.UnmarshalJSON([]byte(v)); err != nil {

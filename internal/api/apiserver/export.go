@@ -327,6 +327,7 @@ func newJSONLines(e *export) *jsonLines {
 
 func (w *jsonLines) write(d *documents.Stored) error {
 	w.e.count++
+	d.State = d.PublishedState()
 	return w.json.Encode(d)
 }
 

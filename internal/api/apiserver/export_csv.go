@@ -63,7 +63,7 @@ var documentColumns = []csvColumn{
 	ofDocument("issue_date", false, func(d *documents.Stored) string { return d.IssueDate }),
 	ofDocument("function_code", true, func(d *documents.Stored) string { return d.Function }),
 	ofDocument("test", false, func(d *documents.Stored) string { return strconv.FormatBool(d.Test) }),
-	ofDocument("state", false, csvState),
+	ofDocument("state", false, func(d *documents.Stored) string { return string(d.PublishedState()) }),
 	ofDocument("live", false, func(d *documents.Stored) string { return strconv.FormatBool(d.Live) }),
 	ofDocument("revision", false, func(d *documents.Stored) string { return strconv.Itoa(d.Revision) }),
 	ofDocument("supersedes", false, func(d *documents.Stored) string { return idOrNone(d.Supersedes) }),
@@ -150,14 +150,6 @@ var (
 		}, true},
 	}
 )
-
-// csvState returns the state of a document, with "test" in place of "live" for a test document.
-func csvState(d *documents.Stored) string {
-	if d.Test && d.State == documents.StateLive {
-		return "test"
-	}
-	return string(d.State)
-}
 
 // foreignTotals lists the totals that were sent only in another currency, such as "payable 1110.00 SEK".
 func foreignTotals(d *documents.Stored) string {

@@ -36,6 +36,7 @@ func (c *call) partnerSheet() error {
 		Tokens: []api.SheetToken{}, Certificates: []api.SheetCertificate{}, Ours: []api.SheetKey{},
 		Told: api.SheetAcknowledgements{By: p.Route(partners.ForAcknowledgements, nil).Channel, Functional: cmp.Or(p.Policy.Form, "by_version"),
 			TA1:     cmp.Or(p.Policy.TA1, "requested"),
+			CONTRL:  cmp.Or(p.Policy.CONTRL, "always"),
 			Receipt: int(p.Policy.ReceiptAction), Acceptance: p.Policy.Acceptance, Refusing: append([]string{}, p.Policy.Checks.Refusing()...)},
 		Limits: api.SheetLimits{Bytes: front.MaxBody, RetryDays: DaysOf(p.Retention.RetryWindow),
 			KnownDays: DaysOf(p.Retention.DedupWindow), Share: p.Share},
@@ -44,6 +45,9 @@ func (c *call) partnerSheet() error {
 		o := organisations[i]
 		s.Organisation = api.SheetOrganisation{ID: o.ID, Name: o.Name, Identifiers: append([]partners.Identifier{}, o.Identifiers...)}
 		s.AS2 = overAS2(p, o.AS2.Names, front.URL())
+	}
+	if s.Told.Gets, err = c.status().OutboundTypes(c.ctx(), p); err != nil {
+		return err
 	}
 	if s.AS2 != nil {
 		s.AS2.MaxBytes = cmp.Or(front.MaxAS2, front.MaxBody)

@@ -282,6 +282,8 @@ func acknowledgementCause(a api.SentAcknowledgement) string {
 		return ""
 	case a.Type == "MDN":
 		return "undelivered-mdn"
+	case state == outbox.Unknown && (a.By == "as2" || a.By == "as4"):
+		return causeUnconfirmed
 	}
 	return "undelivered-by-" + a.By
 }
@@ -291,6 +293,8 @@ func AcknowledgementRemedy(a api.SentAcknowledgement) string {
 	switch {
 	case acknowledgementCause(a) == "":
 		return ""
+	case acknowledgementCause(a) == causeUnconfirmed:
+		return remedyFor(causeUnconfirmed)
 	case a.Acknowledgement.State == outbox.Pending || a.Acknowledgement.State == outbox.Started:
 		return remedyFor(acknowledgementCause(a)) + " " + locale.Say("remedy.retried")
 	}

@@ -31,6 +31,10 @@ const (
 	MaxUnsentDepth = 1000
 )
 
+func unsentDepth(partners int) int {
+	return min(max(unsentBudget/max(partners, 1), minUnsentDepth), MaxUnsentDepth)
+}
+
 func (s *failureSearch) add(f api.Failure) {
 	if s.Counts[f.Kind]++; s.unlimited || s.Counts[f.Kind] <= MaxFailures {
 		f.At = f.At.UTC()
@@ -265,13 +269,12 @@ func isTypoOf(a, b string) bool {
 
 // unsentAcknowledgements finds the partners that have a recent interchange whose functional acknowledgement was not
 // sent, because it came over a transport whose response cannot carry one, or because no valid one exists. It
-// reports the latest for each partner.
+// reports the latest for each partner, and then the unsent MDNs.
 func (s *failureSearch) unsentAcknowledgements(ctx context.Context) error {
 	ids := slices.DeleteFunc(slices.Clone(s.ids), func(id string) bool {
 		return !s.partners[id].Active || s.partners[id].Policy.Acknowledge == "none"
 	})
-	depth := min(max(unsentBudget/max(len(ids), 1), minUnsentDepth), MaxUnsentDepth)
-	rows, err := s.Journal.PossiblyUnacknowledged(ctx, ids, depth)
+	rows, err := s.Journal.PossiblyUnacknowledged(ctx, ids, unsentDepth(len(ids)))
 	if err != nil {
 		return err
 	}
@@ -304,7 +307,7 @@ func (s *failureSearch) unsentAcknowledgements(ctx context.Context) error {
 		}
 		rows = slices.DeleteFunc(rows[len(lines):], func(d *journal.Delivery) bool { return found[d.Partner] })
 	}
-	return nil
+	return s.unsentMDNs(ctx)
 }
 
 // usesAS reports whether a partner can deliver over AS2 or AS4. An HTTP partner fetches the acknowledgement of deferred

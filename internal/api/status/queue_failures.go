@@ -131,8 +131,13 @@ func (s *problemSearch) connectionFailures(ctx context.Context) error {
 		case "unsent_acknowledgement":
 			// It is one condition of the partner, whichever message is the latest.
 			item.Page, identity = api.WithQuery("/failures", "kind", f.Kind), []any{f.Kind, f.Partner}
-			if f.Diagnosis.Cause == edi.CodeNoAcknowledgement { // dismissing the other cause does not hide this one
+			if f.Diagnosis.Cause == edi.CodeNoAcknowledgement || f.Diagnosis.Cause == causeMDNNotSent { // each has its own dismissal
 				identity = append(identity, f.Diagnosis.Cause)
+			}
+		case "acknowledgement":
+			if f.Diagnosis.Cause == causeUnconfirmed { // likewise
+				item.Page = api.WithQuery("/failures", "kind", f.Kind)
+				identity = []any{f.Kind, f.Partner, f.Diagnosis.Cause}
 			}
 		case "subscription", "source":
 			item.Risk, item.Supplier = "high", f.Name

@@ -17,7 +17,6 @@ import (
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -38,6 +37,9 @@ func (r Reader) Checklist(ctx context.Context, p *partners.Partner) (*api.Checkl
 	agreed := spec.AgreedTypes
 	list := &api.Checklist{Partner: p.ID, Stage: StageOf(p), NeedsApproval: p.Policy.FourEyes != "off",
 		Samples: append([]string{}, submit.SampleTypes(p, agreed.Send)...)}
+	if list.Gets, err = r.OutboundTypes(ctx, p); err != nil {
+		return nil, err
+	}
 	if !p.LiveSince.IsZero() {
 		list.LiveSince = &p.LiveSince
 	}
@@ -212,36 +214,4 @@ func (r Reader) checkGuide(ctx context.Context, c *check, p *partners.Partner, m
 		}
 	}
 	return nil
-}
-
-// acknowledgementOut passes once the latest acknowledgement that is sent separately has reached the partner. If there is
-// none, the receipt in the response to an accepted delivery is the acknowledgement.
-func (r Reader) acknowledgementOut(ctx context.Context, p *partners.Partner, rows []*journal.Delivery) (api.ChecklistItem, error) {
-	c, page := newCheck("acknowledgement_out", ""), "/acknowledgements?partner="+p.ID
-	sent, err := r.Acknowledgements.List(ctx, outbox.AcknowledgementFilter{Partner: p.ID, Limit: evidenceRows})
-	if err != nil {
-		return c.ChecklistItem, err
-	}
-	// An MDN and a 997 take different ways, so the latest of each way counts.
-	seen := map[string]bool{}
-	for _, a := range sent {
-		switch way := a.Type + " " + a.By; {
-		case seen[way], a.State == outbox.Withdrawn:
-		case a.Acceptance == "rejected":
-			return c.set(api.CheckFailed, a.Created, page, locale.Say("stage.failed.acknowledgement_rejected", a.Type)), nil
-		case a.State == outbox.Done:
-			if seen[way] = true; c.At == nil {
-				c.set(api.CheckPassed, a.Created, page, locale.Say("stage.passed.acknowledgement_out", a.Type))
-			}
-		case a.Failure != "":
-			return c.set(api.CheckFailed, a.Created, page, locale.Say("stage.failed.acknowledgement_out", a.Type, a.Failure)), nil
-		default:
-			return c.set(api.CheckWaiting, a.Created, page, locale.Say("stage.waiting.sending", a.Type)), nil
-		}
-	}
-	i := slices.IndexFunc(rows, func(d *journal.Delivery) bool { return d.Outcome == "accepted" })
-	if len(sent) == 0 && i >= 0 {
-		c.set(api.CheckPassed, rows[i].Received, deliveriesPage(p), locale.Say("stage.passed.receipt_only"))
-	}
-	return c.ChecklistItem, nil
 }

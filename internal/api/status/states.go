@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -73,9 +74,34 @@ func (r Reader) AddStates(ctx context.Context, lines []api.JournalEntry) error {
 	if err := r.addDeliveryStates(ctx, lines, keys, progress, carried); err != nil {
 		return err
 	}
+	if err := r.markAssigned(ctx, lines); err != nil {
+		return err
+	}
 	numbers, err := r.Documents.Numbers(ctx, origins, MaxNumbers+1)
 	for i, some := range numbers {
 		lines[i].Numbers, lines[i].NumbersOmitted = some[:min(len(some), MaxNumbers)], len(some) > MaxNumbers
+	}
+	return err
+}
+
+// markAssigned marks the rejection of a sender as superseded if the interchange has been re-evaluated or resent since.
+func (r Reader) markAssigned(ctx context.Context, lines []api.JournalEntry) error {
+	var rows []*journal.Delivery
+	var states []*api.MessageStates
+	for i, d := range lines {
+		if orZero(d.Diagnosis).Cause == gateway.CauseSenderNotAllowed {
+			rows = append(rows, d.Delivery)
+			states = append(states, &lines[i].States)
+		}
+	}
+	if rows == nil {
+		return nil
+	}
+	assigned, err := r.Journal.Assigned(ctx, rows)
+	for i := range assigned {
+		if assigned[i] {
+			states[i].Processing = "superseded"
+		}
 	}
 	return err
 }

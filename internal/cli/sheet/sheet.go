@@ -124,11 +124,18 @@ func (s *connectionSheet) markdown() string {
 		line("No channel for functional acknowledgements is agreed yet, and an MDN or AS4 receipt cannot carry them. " +
 			"Send us the URL for them, or tell us that you need none.")
 	case s.Told.By == "response":
-		line("The functional acknowledgement is returned in the response. EDIFACT: CONTRL (action code %d for an "+
-			"accepted interchange). X12: %s. TA1: %s.", s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
+		line("The functional acknowledgement is returned in the response.")
 	default:
-		line("Delivery channel for functional acknowledgements: %s. EDIFACT: CONTRL (action code %d for an accepted interchange). X12: %s. TA1: %s.",
-			s.Told.By, s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
+		line("Delivery channel for functional acknowledgements: %s.", s.Told.By)
+	}
+	if len(s.Told.Gets) > 0 {
+		line("\n| We send you | When |\n|---|---|")
+	}
+	for _, t := range s.Told.Gets {
+		if t.Type == "CONTRL" {
+			t.When += fmt.Sprintf(" (action code %d for an accepted interchange)", s.Told.Receipt)
+		}
+		line("| %s | %s |", t.Type, t.When)
 	}
 	if s.Told.Acceptance == "message" {
 		line("\nIf an interchange contains invalid messages, its valid messages are still accepted.")
@@ -149,8 +156,4 @@ var (
 		partners.CertificateAlone: "Use your client certificate.",
 		partners.BothCredentials:  "Use both a token (`Authorization: Bearer …`) and your client certificate.",
 	}
-	functional = map[string]string{"by_version": "997 or 999, depending on the version of the functional group",
-		"997": "997", "999": "999"}
-	ta1 = map[string]string{"requested": "when ISA14 requests it or the interchange is rejected",
-		"always": "always", "never": "never"}
 )

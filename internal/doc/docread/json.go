@@ -30,6 +30,7 @@ func (r Reader) JSON(ctx context.Context, out *Output, partner string, id uuid.U
 		if err != nil {
 			return err
 		}
+		d.State = d.PublishedState()
 		segments := d.Segments
 		d.Segments = nil
 		w := &jsonWriter{out: bufio.NewWriterSize(out, 32<<10), Style: style}

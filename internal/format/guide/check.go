@@ -105,9 +105,7 @@ func (b body) is(i int, tag string) bool { return b.Segments[i].Is(tag) }
 
 func (b body) get(i int, at Position) string {
 	s := &b.Segments[i]
-	if b.UTF8 {
-		s = s.AsUTF8()
-	}
+	s = cmp.Or(b.Recode(s), s)
 	return model.TrimBlanks(s.Get(at.Element, max(at.Component, 1)))
 }
 

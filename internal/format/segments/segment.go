@@ -115,10 +115,9 @@ func (s *segment) elements() int {
 	return len(s.first)
 }
 
-// decodeAsUTF8 makes get ignore the declared character set; see edi.Body.UTF8. The digests have been computed by then,
-// from the text as declared.
-func (s *segment) decodeAsUTF8() {
-	if recoded := s.AsUTF8(); recoded != nil {
+// recode makes get use the true character set of b; see edi.Body.Recode. The digests have been computed by then.
+func (s *segment) recode(b *edi.Body) {
+	if recoded := b.Recode(s.Segment); recoded != nil {
 		s.Segment, s.odd = recoded, s.odd|oddEscaped
 	}
 }

@@ -31,8 +31,8 @@ func (m *reader) read(b *edi.Body, visit func(s *segment, at int)) bool {
 	measureAt := FreeExpansion / segmentExpansion
 	at := digestSegments(m.Doc, m.Interchange, b, m.CheckOnly, func(s *segment, at int) {
 		if !m.TooLarge {
-			if b.UTF8 {
-				s.decodeAsUTF8()
+			if b.UTF8 || b.Charset != nil {
+				s.recode(b)
 			}
 			s.unreadAll()
 			m.Places.Now = at

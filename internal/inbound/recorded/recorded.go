@@ -28,6 +28,7 @@ type Delivery struct {
 	Transport, Filename, Signer string
 	DeliveredBy                 string // the hub, if that is known
 	AS4                         *header.Correlation
+	Charset                     string // that the transport declared
 
 	Documents []uuid.UUID // those that its interchanges had posted
 	Classes   []string    // of those documents

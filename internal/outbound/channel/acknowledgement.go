@@ -23,8 +23,8 @@ type Acknowledgements struct {
 	Logged bool
 }
 
-// Target returns the outbox target. It retries for about two days. An acknowledgement that may have arrived is sent
-// again under the same ID, because a second copy does no harm.
+// Target returns the outbox target. It retries for about two days. An acknowledgement whose response was lost is sent
+// again under the same ID; one that was answered with 2xx is not.
 func (a Acknowledgements) Target(name string) outbox.Target {
 	return outbox.Target{
 		Name: name, Send: a.send, Most: 15 * time.Minute, Attempts: 200,

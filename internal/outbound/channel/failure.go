@@ -28,7 +28,7 @@ const (
 const noRepeat outbox.Ending = -1
 
 // results is the table of results for AS2 and AS4. The columns differ because a partner may process a second copy of a
-// document, whereas a second copy of an acknowledgement does no harm.
+// document, whereas an acknowledgement is repeated until the partner's server has taken it; see [Failure.Taken].
 var results = map[Cause]struct{ document, acknowledgement outbox.Ending }{
 	NotAccepted:      {outbox.TryOn, outbox.TryOn},
 	ResponseLost:     {outbox.Lost, outbox.Lost},
@@ -48,6 +48,8 @@ type Failure struct {
 	// Ambiguous is set if a rejection does not prove that the partner has no copy, for example because it is not
 	// authenticated or reports a duplicate. A document then becomes unknown.
 	Ambiguous bool
+	// Declined is set if a response that cannot be verified says that the message was not processed.
+	Declined bool
 }
 
 func (f Failure) cause() Cause {
@@ -68,13 +70,20 @@ func (f Failure) cause() Cause {
 	return NotAccepted
 }
 
+// Taken reports whether the partner's server has answered 2xx, and nothing says that it lacks the message. An
+// acknowledgement is then not repeated, whatever the table says.
+func (f Failure) Taken() bool {
+	answeredOK := f.Response != nil && f.Response.OK()
+	return !f.Declined && (f.cause() == Unconfirmed || f.Ambiguous && answeredOK)
+}
+
 // ForAcknowledgement returns the result of the failure if the message is an acknowledgement.
 func (f Failure) ForAcknowledgement() outbox.Ending { return results[f.cause()].acknowledgement }
 
 // Fail returns the error with which Channel.Send reports f.
 func (m *Message) Fail(f Failure) error {
 	switch cause := f.cause(); {
-	case m.Acknowledgement:
+	case m.Acknowledgement && !f.Taken():
 		return m.End(f.Err, results[cause].acknowledgement)
 	case f.Ambiguous, results[cause].document == noRepeat:
 		return Inconclusive(f.Err)

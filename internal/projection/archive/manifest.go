@@ -27,6 +27,7 @@ type record struct {
 	Status    string    `json:"status,omitempty"`
 
 	DeliveredBy string              `json:"delivered_by,omitempty"`
+	Charset     string              `json:"charset,omitempty"`
 	AS4         *header.Correlation `json:"as4,omitempty"`
 
 	Documents        []document        `json:"documents,omitempty"`

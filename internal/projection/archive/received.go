@@ -217,6 +217,7 @@ func (p *payload) addDelivery(d *journal.Delivery) {
 	p.known, p.refused = true, d.Verdict == "refused"
 	p.Transport, p.Filename, p.Signer = cmp.Or(p.Transport, d.Transport), cmp.Or(p.Filename, d.Filename), cmp.Or(p.Signer, d.Signer)
 	p.DeliveredBy, p.AS4 = cmp.Or(p.DeliveredBy, d.DeliveredBy), cmp.Or(p.AS4, d.AS4)
+	p.Charset = cmp.Or(p.Charset, d.Charset)
 	if d.Payload != nil && *d.Payload == p.ID {
 		p.receivedSize = d.Bytes
 	}

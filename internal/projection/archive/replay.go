@@ -168,7 +168,8 @@ func (p *pack) delivery(r *record) (*recorded.Delivery, error) {
 		return recorded.File{Name: f.Name, MediaType: f.MediaType, Size: f.Bytes, Open: func() (io.Reader, error) { return p.open(f) }}
 	}
 	d := &recorded.Delivery{Payload: r.ID, Partner: r.Partner, At: r.At, Transport: r.Transport, Filename: r.Filename,
-		Signer: r.Signer, DeliveredBy: r.DeliveredBy, AS4: r.AS4, Body: fileOf(r.find(roleOriginal, uuid.Nil))}
+		Signer: r.Signer, DeliveredBy: r.DeliveredBy, AS4: r.AS4, Charset: r.Charset,
+		Body: fileOf(r.find(roleOriginal, uuid.Nil))}
 	for _, f := range r.Files {
 		if f.Role == roleEvidence {
 			d.Evidence = append(d.Evidence, fileOf(f))

@@ -219,7 +219,7 @@ partners.option.as2.encryption.optional: Optional
 partners.option.as2.encryption.required: Required
 partners.option.as2.encryption.authenticated: Required, with GCM or CCM
 partners.field.as2.mdn_hosts: Hosts for asynchronous MDNs
-partners.hint.as2.mdn_hosts: Separated by commas. Leave empty if the partner uses synchronous MDNs.
+partners.hint.as2.mdn_hosts: Separated by commas. The host and port of the partner's AS2 URL are always allowed.
 partners.field.as4.profile: Profile
 partners.hint.as4.profile: Both sides must use the same profile.
 partners.option.as4.profile.edelivery-1.15: eDelivery 1.15
@@ -372,6 +372,7 @@ partners.sheet.by.folder: Written to a folder
 partners.sheet.by.as2: Sent to you over AS2
 partners.sheet.by.as4: Sent to you over AS4
 partners.sheet.by.none: Not sent
+partners.sheet.gets: We send you
 partners.sheet.refusing: Checks that cause a message to be rejected
 partners.sheet.retries: If you get no response
 partners.sheet.retries_mean: Resend the message unchanged within {0} days. Duplicates are recognised for {1} days and are not processed twice.

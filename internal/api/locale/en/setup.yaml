@@ -42,6 +42,18 @@ partners.option.acknowledge_by.as4: Over AS4
 partners.option.acknowledge_by.webhook: To the partner's webhook
 partners.option.acknowledge_by.folder: To the folder set by --acknowledgement-dir
 partners.option.acknowledge_by.none: Never (the partner expects none)
+partners.field.contrl: Send a CONTRL
+partners.option.contrl.requested: If the interchange requests it
+partners.option.contrl.always: Always
+partners.option.contrl.never: Never
+partners.field.advise_by: Send APERAK and 824
+partners.hint.advise_by: These report held documents and your decisions. Send them only if the partner has agreed.
+partners.option.advise_by.none: Never
+partners.option.advise_by.as_acknowledged: Like acknowledgements
+partners.option.advise_by.as2: Over AS2
+partners.option.advise_by.as4: Over AS4
+partners.option.advise_by.webhook: To the partner's webhook
+partners.option.advise_by.folder: To the folder set by --acknowledgement-dir
 partners.field.acknowledge_url: Their webhook URL
 partners.hint.acknowledge_url: Only if acknowledgements are sent to the partner's webhook.
 partners.field.as2.send.url: Their AS2 URL

@@ -15,6 +15,8 @@ stage.waiting.acknowledgement_out: This is checked when the partner's first docu
 stage.waiting.acknowledgement_in: This is checked when our first document has arrived.
 stage.waiting.channel: The partner has no channel for documents. Choose one under Settings, Channel for documents (send.by).
 stage.waiting.sending: "{0} is being sent."
+stage.waiting.receipt: The receipt for the latest message has not been delivered yet.
+stage.waiting.mdn: The host for asynchronous MDNs is now allowed. Ask the partner to send a message again.
 stage.waiting.answer: "{0} {1} has arrived, and awaits the partner's acknowledgement."
 
 stage.passed.connection_in: A message arrived over {0} and was authenticated.
@@ -27,12 +29,25 @@ stage.passed.acknowledgement_in: The partner acknowledged {0} {1}.
 stage.passed.receipt_in: The partner returned a receipt for {0} {1}. No further acknowledgement is expected.
 
 stage.failed.acknowledgement_out: "Our {0} did not reach the partner: {1}"
+stage.failed.acknowledgement_unconfirmed: "Our {0} was sent, but the partner did not confirm it: {1}"
 stage.failed.acknowledgement_rejected: The partner rejected our {0}. Its reasons are under Acknowledgements.
 stage.failed.acknowledgement_in: The partner has not acknowledged {0} {1} in time. Ask it whether it returns acknowledgements, and by which channel.
 stage.failed.document_out: "{0} {1}: {2}"
 stage.failed.guide: "{0} {1} was accepted, but does not meet the partner's guide. Its page lists the violations. Ask for a corrected document."
 stage.waiting.guide: The guide has changed since the last {0} arrived. Ask the partner for another.
 stage.failed.status: its status is {0}.
+
+stage.gets.mdn: If an AS2 message requests it
+stage.gets.signal: For every AS4 message
+stage.gets.contrl_always: For every EDIFACT interchange
+stage.gets.contrl_requested: If an EDIFACT interchange requests it in UNB 0031
+stage.gets.by_version: For an X12 functional group, depending on its version
+stage.gets.group: For every X12 functional group
+stage.gets.ta1_requested: If ISA14 requests it, or the X12 envelope is rejected
+stage.gets.ta1_always: For every X12 interchange
+stage.gets.advice: If a document is held for review or cannot be processed, and after the decision
+stage.gets.rejection: If an invoice in that syntax is rejected after it was received
+stage.gets.document: When we submit one
 
 stage.proof.as2: The partner returned a positive MDN for the test message.
 stage.proof.as2_rejected: The partner read the test message and returned a valid MDN. It rejected the content, as expected for a message without a document.
@@ -77,6 +92,7 @@ checklist.progress: "{0} of {1} passed"
 checklist.state.passed: Passed
 checklist.state.waiting: Waiting
 checklist.state.failed: Failed
+checklist.gets: The partner gets
 checklist.details: Details
 checklist.test: Test the connection
 checklist.test_passed: The connection test passed.

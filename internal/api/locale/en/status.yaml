@@ -19,7 +19,7 @@ failures.kind.mail: Unresolved email
 failures.about.partner: The latest attempt in the name of each of these partners failed. A successful delivery clears the entry.
 failures.about.unknown_sender: AS2 and AS4 IDs that matched no active partner in the last 24 hours. Anyone can send any ID. Each gateway process keeps its own list until it restarts.
 failures.about.rejection: Deliveries that were rejected, wholly or in part, in the last 24 hours.
-failures.about.unsent_acknowledgement: Each of these partners has one or more recent interchanges whose functional acknowledgement was not sent. The latest one is shown.
+failures.about.unsent_acknowledgement: Each of these partners has one or more recent interchanges whose functional acknowledgement or asynchronous MDN was not sent. The latest one is shown.
 failures.about.acknowledgement: Acknowledgements and receipts that could not be delivered to the partner.
 failures.about.subscription: Subscriptions whose destination is not accepting events.
 failures.about.source: Sources that are not consuming records or files.
@@ -33,6 +33,8 @@ failures.known_sender: These IDs now match partner {0}.
 failures.no_as2_name: The sender is partner {0}, but our organisation has no AS2 name.
 failures.wrong_recipient: The sender is partner {0}, but the recipient ID is not “{1}”.
 failures.sender_type: The sender ID belongs to partner {0}, but its type differs from the configured “{1}”.
+failures.mdn_host: The partner gets no asynchronous MDN, because {0} is not in as2.mdn_hosts.
+failures.mdn_host.remedy: If {0} belongs to the partner, add it to as2.mdn_hosts. The partner gets a missing MDN when it sends that message again.
 failures.send_all: Send all unsent acknowledgements
 failures.send_all.done.one: 1 acknowledgement is queued for delivery.
 failures.send_all.done.other: "{0} acknowledgements are queued for delivery."
@@ -107,6 +109,9 @@ partners.cause.processing-failed: Deferred processing failed.
 partners.cause.acknowledgement-impossible: No functional acknowledgement was sent, because it would have to repeat an invalid party or control reference from the interchange header.
 partners.cause.acknowledgement-not-sent: The functional acknowledgement was created but not sent, because the partner had no channel for acknowledgements.
 partners.cause.undelivered-mdn: The asynchronous MDN could not be delivered.
+partners.cause.mdn-not-sent: The partner gets no asynchronous MDN, because the URL that it requests cannot be used.
+partners.cause.acknowledgement-unconfirmed: Acknowledgements were sent, but the partner returned no valid MDN or receipt for them.
+partners.cause.message-expired: The message was new, but its security timestamp had expired.
 partners.cause.undelivered-by-as2: The acknowledgement could not be delivered to the partner's AS2 address.
 partners.cause.undelivered-by-as4: The acknowledgement could not be delivered to the partner's AS4 address.
 partners.cause.undelivered-by-webhook: The acknowledgement could not be delivered to the partner's webhook.
@@ -160,12 +165,15 @@ remedy.request-timeout: The partner must resend. If this recurs, check the netwo
 remedy.disk-low: Free space on the database's volume. The partner can then resend.
 remedy.internal-error: Fix the reported error, and check System on the overview. The partner can then resend.
 remedy.rejected: Send the partner the error, and ask it to correct the message and resend it. The message's page shows all findings.
-remedy.sender-not-allowed: If the sender address is the partner's own, add it under “Identifiers” in the partner's settings. Otherwise, ask the partner to correct the interchange header. The partner must then resend the message.
+remedy.sender-not-allowed: If the partner is a hub, add the sender as a live partner, and list it in the hub's speaks_for. If the sender address is the partner's own, add it under “Identifiers” in the partner's settings. Then run “edigw messages re-evaluate” for the partner. Otherwise, ask the partner to correct the interchange header and resend the message.
 remedy.recipient-unknown: Ask the partner to correct the recipient, or add the identifier to our organisation and re-evaluate the message.
 remedy.unsupported-message-type: Add the type to the partner's settings and re-evaluate the message, or ask the partner to stop sending it. For orders and order responses, add the class under “Optional document classes” (documents.opt_in) instead.
 remedy.handler-failed: This is a fault in the gateway. Report it with the details, install the fix, and replay the dead letter.
 remedy.storage-failed: Fix the reported database error, then replay the dead letter.
 remedy.processing-failed: Fix the reported error. If the message has become a dead letter, replay it.
+remedy.mdn-not-sent: Ask the partner to put an HTTP or HTTPS URL without credentials in Receipt-Delivery-Option, or to request synchronous MDNs.
+remedy.acknowledgement-unconfirmed: They are not repeated, because the partner probably has them. Ask it to correct its receipts, or adjust its certificate or as2.send.mdn. If it lacks one, use “edigw outbound acknowledgements resend”.
+remedy.message-expired: Compare the clocks of both systems, and ask the partner to sign the message again and resend it.
 remedy.acknowledgement-impossible: Tell the partner the result of this interchange, and ask it to correct the UNB or ISA of future interchanges.
 remedy.acknowledgement-not-sent: In the partner's settings, set the acknowledgement channel (acknowledge_by) and the partner's address, or name its hub (route.via), then send the acknowledgement from the message's page. Choose “none” if the partner wants no acknowledgements.
 remedy.undelivered-mdn: Ask the partner to check the URL in its Receipt-Delivery-Option header and its firewall.
