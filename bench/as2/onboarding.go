@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/bench/internal/cutover"
@@ -50,7 +51,8 @@ func (r *run) onboard(ctx context.Context, program string) (err error) {
 			return err
 		}
 	}
-	if err := r.launchOpenAS2(ctx, o, sender, receiver, openAS2Config, o.partnerships("http://"+g.Running.Address+"/as2", list, nil)); err != nil {
+	config := strings.Replace(openAS2Config, "DIR/in/", "DIR/in/$msg.receiver.as2_id$-", 1) // both partners get the same file name
+	if err := r.launchOpenAS2(ctx, o, sender, receiver, config, o.partnerships("http://"+g.Running.Address+"/as2", list, nil)); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, o.process.Stop()) }()
