@@ -5,7 +5,7 @@ type Class string
 
 // The classes of drift. The zero Class means that there is no difference.
 const (
-	Formatting        Class = "formatting"         // only separators, line breaks, character set or padding differ
+	Formatting        Class = "formatting"         // only separators, line breaks, character set, padding or number notation differ
 	Envelope          Class = "envelope"           // only envelope references, times or indicators differ
 	Business          Class = "business"           // segments of a document differ
 	DifferentDocument Class = "different_document" // a different number, message type, sender or receiver

@@ -27,7 +27,6 @@ type dialect struct {
 	parents map[string]int
 	control map[string]bool
 	account map[string]bool
-	numeric func(tag string, element, component int) bool
 	payee   map[string]bool // NAD 3035, N1 98: who is paid
 	seller  map[string]bool // who is paid where no payee is named
 	party   string          // tag of a party
@@ -62,22 +61,9 @@ var edifact = dialect{
 	parents:    map[string]int{"CPS": 2},
 	control:    tags("UNH", "UNT", "UNB", "UNZ", "UNG", "UNE"),
 	account:    tags("FII"),
-	numeric: func(tag string, element, component int) bool {
-		switch tag {
-		case "MOA", "PRI", "QTY", "PCD", "CNT", "RTE": // C516 5004, C509 5118, C186 6060, C501 5482, C270 6066, C128 5420
-			return element == 1 && component == 2
-		case "TAX": // 5286 basis, C243 5278 rate
-			return element == 4 || element == 5 && component == 4
-		case "CUX": // 5402 rate of exchange
-			return element == 3
-		case "MEA": // C174 6314
-			return element == 3 && component == 2
-		}
-		return false
-	},
-	payee:  tags("PE", "RE", "BE"),
-	seller: tags("SE", "SU", "II"),
-	party:  "NAD",
+	payee:      tags("PE", "RE", "BE"),
+	seller:     tags("SE", "SU", "II"),
+	party:      "NAD",
 }
 
 // x12: loops as 810, 850 and 856 of 003040 to 005010 have them.
@@ -95,7 +81,6 @@ var x12 = dialect{
 	parents:    map[string]int{"HL": 2},
 	control:    tags("ST", "SE", "ISA", "IEA", "GS", "GE"),
 	account:    tags("BPR"),
-	numeric:    func(string, int, int) bool { return false }, // X12 R has one decimal mark
 	payee:      tags("PE", "RE", "RI"),
 	seller:     tags("SE", "SU", "VN", "II"),
 	party:      "N1",

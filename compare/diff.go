@@ -3,6 +3,7 @@ package compare
 import (
 	"fmt"
 	"hash/maphash"
+	"slices"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
@@ -49,8 +50,11 @@ func Diff(a, b *Interchange, names Names) *Result {
 	if n := max(a.Withheld, b.Withheld); n > 0 {
 		r.Partial = fmt.Sprintf("%d of %d messages compared by digest only", n, max(len(a.Messages), len(b.Messages)))
 	}
+	if d.respelled > 0 {
+		r.Formatting = append(r.Formatting, plural(d.respelled, "number", "numbers")+" written differently")
+	}
 	r.classify(!related || foreign(a.Envelope, b.Envelope))
-	r.Headline = r.words(a, b)
+	r.Headline = r.words(a, b, d.respelled > 0)
 	return r
 }
 
@@ -87,12 +91,16 @@ type differ struct {
 	syntax string
 	listed int // changes kept so far
 
+	respelled int // numbers with the same value in another notation
+
 	sameWriting bool // equal bytes are equal segments
 
 	m       *MessageResult // the message at hand
 	t       *tally
 	invoice bool
 	payee   bool // a payee is named in it
+
+	hasInvoiceDate bool // both versions have a DTM+3
 }
 
 // lone is a message that only one side has.
@@ -141,6 +149,7 @@ func (d *differ) message(a, b *Message) {
 	before := d.r.Counts
 	x, y := d.o.outline(a.Segments), d.o.outline(b.Segments)
 	d.payee = x.payee || y.payee
+	d.hasInvoiceDate = slices.ContainsFunc(x.head, isInvoiceDate) && slices.ContainsFunc(y.head, isInvoiceDate)
 	d.t.currencies(d.d, a, b)
 	d.nodes(x.head, y.head, place{})
 	d.blocks(x.blocks, y.blocks, place{})

@@ -61,7 +61,7 @@ func TestChanges(t *testing.T) {
 			"1 other segment",
 			[]string{"changed other UNH 96A → 01B"}},
 		{"a despatched quantity in a package", "desadv.edi", []string{"QTY+12:100:PCE'\nCPS", "QTY+12:90:PCE'\nCPS"},
-			"1 quantity",
+			"line 2: quantity 100 → 90",
 			[]string{"changed quantity package 2 line 2 QTY 100 → 90"}},
 		{"a package taken out", "desadv.edi", []string{"CPS+3+1'\nPAC+1++CT'\nPCI+33E'\nGIN+BJ+395200010000000021'\nLIN+3++9520000001025:EN'\nQTY+12:100:PCE'\n", "", "UNT+23", "UNT+17"},
 			"1 package removed",
@@ -89,7 +89,7 @@ func TestX12(t *testing.T) {
 		want  told
 	}{
 		{"the total has two implied decimals", []string{"TDS*12000", "TDS*220050", "IT1*1*10*EA*10.00", "IT1*1*11*EA*10.00"},
-			told{compare.Business, compare.Critical, "total 120.00 → 2 200.50 USD, 1 quantity"}},
+			told{compare.Business, compare.Critical, "total 120.00 → 2 200.50 USD, line 1: quantity 10 → 11"}},
 		{"the account money is remitted to", []string{"0001234567", "0009999999"},
 			told{compare.Business, compare.Critical, "bank account 0001…4567 → 0009…9999"}},
 		{"who money is remitted to", []string{"HARBOR BANK", "QUICK BANK"},
@@ -99,7 +99,7 @@ func TestX12(t *testing.T) {
 		{"a line put in front", []string{"IT1*2*", "IT1*3*1*EA*1.00**VN*TQ-300~\nIT1*2*", "CTT*2", "CTT*3", "SE*15", "SE*16"},
 			told{compare.Business, compare.Critical, "1 line added"}},
 		{"another invoice", []string{"INV-34", "INV-35"},
-			told{compare.DifferentDocument, compare.High, "different document: 810 INV-34 from TALQUIST to NORDHAFEN → 810 INV-35 from TALQUIST to NORDHAFEN"}},
+			told{compare.DifferentDocument, compare.High, "different document: 810 INV-34 → 810 INV-35"}},
 		{"other control numbers", []string{"ST*810*0001", "ST*810*0002", "SE*15*0001", "SE*15*0002"},
 			told{compare.Envelope, compare.Low, "envelope only: control number 0001 → 0002"}},
 		{"padding of ISA", []string{"*ZZ*TALQUIST       *", "*ZZ*TALQUIST*"},

@@ -26,9 +26,6 @@ const (
 	Amount    Facet = "amount"  // derived amounts: line amounts, tax amounts, sums
 	Count     Facet = "count"   // control totals, line numbers
 	Control   Facet = "control" // UNH, UNT, ST, SE and the envelope
-
-	// sameWorth marks an equal amount in a different notation. It does not appear in the API.
-	sameWorth Facet = "same value"
 )
 
 // sensitive are the facets that make a difference in an invoice critical.

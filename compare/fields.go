@@ -106,6 +106,9 @@ func VersionWords(changes []Change, currencyBefore, currencyAfter string) string
 		switch {
 		case c.Line != "" && (c.Facet == Price || c.Facet == Quantity):
 			lines.counts[c.Facet]++
+			if c.Field == "lines.quantity" {
+				lines.quantity = quantityWords(c.Line, c.Before, c.After)
+			}
 		case c.Line != "":
 			otherLines++
 		case c.Facet == Total:

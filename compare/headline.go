@@ -11,14 +11,16 @@ import (
 const maxTold = 3
 
 // words is the line of the whole result.
-func (r *Result) words(a, b *Interchange) string {
+func (r *Result) words(a, b *Interchange, respelled bool) string {
 	line := ""
 	switch r.Class {
 	case "":
 		line = "no difference"
 	case Formatting:
 		line = "same segments: " + strings.Join(r.Formatting, ", ")
-		if r.syntax == edi.SyntaxXML {
+		if respelled {
+			line = "same values: " + strings.Join(r.Formatting, ", ")
+		} else if r.syntax == edi.SyntaxXML {
 			line = "same elements: white space, comments, namespace prefixes or encoding"
 		} else if len(r.Formatting) == 0 {
 			line += "line breaks, padding or empty elements"
@@ -26,7 +28,8 @@ func (r *Result) words(a, b *Interchange) string {
 	case Envelope:
 		line = "envelope only: " + r.envelopeWords()
 	case DifferentDocument:
-		line = "different document: " + about(a) + " → " + about(b)
+		withParties := foreign(a.Envelope, b.Envelope)
+		line = "different document: " + about(a, withParties) + " → " + about(b, withParties)
 	case Business:
 		line = r.messageWords(max(len(a.Messages), len(b.Messages)))
 	}
@@ -93,8 +96,8 @@ func some(parts []string) string {
 	return strings.Join(parts, "; ")
 }
 
-// about names what an interchange holds and between whom.
-func about(ic *Interchange) string {
+// about names what an interchange holds and, optionally, its sender and recipient.
+func about(ic *Interchange, withParties bool) string {
 	what := "no message"
 	if len(ic.Messages) > 0 {
 		m := &ic.Messages[0]
@@ -103,7 +106,7 @@ func about(ic *Interchange) string {
 			what += fmt.Sprintf(" and %d more", n)
 		}
 	}
-	if ic.Envelope.Syntax == edi.SyntaxXML && ic.Envelope.Sender.ID == "" {
+	if !withParties || ic.Envelope.Syntax == edi.SyntaxXML && ic.Envelope.Sender.ID == "" {
 		return what
 	}
 	return fmt.Sprintf("%s from %s to %s", what, quoteNone(short(ic.Envelope.Sender.ID)), quoteNone(short(ic.Envelope.Recipient.ID)))

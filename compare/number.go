@@ -1,6 +1,9 @@
 package compare
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // A decimal is split, never made a float: digits only, without sign or mark.
 type decimal struct {
@@ -33,24 +36,20 @@ func parseDecimal(s string) (decimal, bool) {
 	return d, true
 }
 
-// sameNumber reports whether both are numbers of one value: 10 and 10.00.
-func sameNumber(x, y string) bool {
-	a, ok := parseDecimal(x)
+// canonicalNumber returns the shortest notation of a number, such as 10 for 010.00. Other text is returned unchanged.
+func canonicalNumber(s string) string {
+	d, ok := parseDecimal(s)
 	if !ok {
-		return false
+		return s
 	}
-	b, ok := parseDecimal(y)
-	if !ok {
-		return false
+	text := cmp.Or(strings.TrimLeft(d.whole, "0"), "0")
+	if fraction := strings.TrimRight(d.fraction, "0"); fraction != "" {
+		text += "." + fraction
 	}
-	for _, d := range []*decimal{&a, &b} {
-		d.whole = strings.TrimLeft(d.whole, "0")
-		d.fraction = strings.TrimRight(d.fraction, "0")
-		if d.whole == "" && d.fraction == "" {
-			d.negative = false
-		}
+	if d.negative && text != "0" {
+		return "-" + text
 	}
-	return a == b
+	return text
 }
 
 // money writes an amount for people, thousands apart: 1670.76 as 1 670.76.

@@ -146,11 +146,7 @@ func (o *outliner) hash(h *maphash.Hash, s *Segment, bare bool) {
 			continue
 		}
 		writeSum(h, uint64(v.Element)<<32|uint64(v.Repetition)<<16|uint64(v.Component))
-		if o.d.numeric(s.Tag, e, int(v.Component)) {
-			writeText(h, point(v.Text))
-		} else {
-			writeText(h, v.Text)
-		}
+		writeText(h, o.d.canonical(s.Tag, v))
 	}
 	writeSum(h, ^uint64(0))
 }

@@ -137,7 +137,7 @@ type Change struct {
 	After      string `json:"after,omitempty"`
 	BeforeText string `json:"before_text,omitempty"` // description of a code
 	AfterText  string `json:"after_text,omitempty"`
-	SameValue  bool   `json:"same_value,omitempty"` // numerically equal, like 10.0 and 10.00
+	SameValue  bool   `json:"same_value,omitempty"` // never set: a number with an equal value is not a change
 
 	BeforeSegment *SegmentText  `json:"before_segment,omitempty"`
 	AfterSegment  *SegmentText  `json:"after_segment,omitempty"`

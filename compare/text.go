@@ -182,9 +182,6 @@ func what(list []Change) string {
 		if c.BeforeText != "" || c.AfterText != "" {
 			n += fmt.Sprintf(" (%s → %s)", quoteNone(c.BeforeText), quoteNone(c.AfterText))
 		}
-		if c.SameValue {
-			n += ", same value"
-		}
 		names = append(names, n)
 	}
 	if names == nil {

@@ -217,7 +217,7 @@ func (d *differ) segment(a, b *Segment, at place) {
 		default:
 			v, w, x, y = x[0], y[0], x[1:], y[1:]
 		}
-		if v.Text == w.Text || writes(b.Tag, v.Element) || d.samePoint(b, &v, &w) {
+		if v.Text == w.Text || writes(b.Tag, v.Element) || d.sameNumber(b.Tag, &v, &w) {
 			continue
 		}
 		touched = append(touched, d.element(a, b, v, w, at))
@@ -232,10 +232,14 @@ func (d *differ) segment(a, b *Segment, at place) {
 	d.t.addChanged(a, b, at, touched)
 }
 
-// samePoint forgives another decimal mark: ISO 9735-1 §10.1 allows comma and
-// point, whatever UNA says.
-func (d *differ) samePoint(s *Segment, v, w *Value) bool {
-	return d.d.numeric(s.Tag, int(v.Element), int(v.Component)) && point(v.Text) == point(w.Text)
+// sameNumber reports whether two texts are notations of one number. It counts those that differ in more than the
+// decimal mark.
+func (d *differ) sameNumber(tag string, v, w *Value) bool {
+	same := d.d.canonical(tag, v) == d.d.canonical(tag, w)
+	if same && point(v.Text) != point(w.Text) {
+		d.respelled++
+	}
+	return same
 }
 
 func point(s string) string { return strings.Replace(s, ",", ".", 1) }
@@ -244,18 +248,24 @@ func point(s string) string { return strings.Replace(s, ",", ".", 1) }
 func (d *differ) element(a, b *Segment, v, w Value, at place) Facet {
 	e, c := int(v.Element), int(v.Component)
 	f := d.d.facet(b, at, e, c)
-	if !sensitive[f] && f != Control && (namesAccount(v.Text) || namesAccount(w.Text)) {
+	switch {
+	case f == Control || d.describesTransmission(a, b, &v, &w, at):
+		f = Control
+	case sameAccount(v.Text, w.Text):
+		if f == Account {
+			f = Other
+		}
+	case !sensitive[f] && (namesAccount(v.Text) || namesAccount(w.Text)):
 		f = Account
+	case f == Quantity && at.line != "" && d.d.isNumber(b.Tag, &w):
+		d.t.quantity = quantityWords(at.line, v.Text, w.Text)
 	}
-	same := sensitive[f] && sameNumber(v.Text, w.Text)
-	if !same {
-		d.grave(f)
-	}
+	d.grave(f)
 	if d.listed >= maxChanges {
 		d.r.Counts.ChangesLeftOut++
 	} else {
 		ch := d.change(Changed, b, at)
-		ch.Facet, ch.SameValue = f, same
+		ch.Facet = f
 		ch.Element, ch.Component = e, c
 		if v.Repetition > 1 {
 			ch.Repetition = int(v.Repetition)
@@ -269,9 +279,6 @@ func (d *differ) element(a, b *Segment, v, w Value, at place) Facet {
 		before, after := d.text(a), d.text(b)
 		ch.BeforeSegment, ch.AfterSegment = &before, &after
 		d.list(ch)
-	}
-	if same {
-		return sameWorth
 	}
 	return f
 }

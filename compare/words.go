@@ -19,7 +19,7 @@ type tally struct {
 	currencyA       string // of the document
 	currencyB       string
 	lines, packages [3]int // added, removed, moved
-	rewritten       int
+	quantity        string // describes the last changed quantity of a line
 	dialect         *dialect
 }
 
@@ -66,10 +66,6 @@ func (t *tally) addChanged(a, b *Segment, at place, touched []Facet) {
 			continue
 		}
 		t.content = true
-		if f == sameWorth {
-			t.rewritten++
-			continue
-		}
 		t.counts[f]++
 		t.detail(f, a, b, at)
 	}
@@ -287,9 +283,6 @@ func (t *tally) words() string {
 	if t.counts[Total]+t.counts[Due] == 0 {
 		t.say(&parts, Amount)
 	}
-	if t.rewritten > 0 {
-		say(plural(t.rewritten, "amount", "amounts") + " written differently")
-	}
 	if len(parts) == 0 {
 		t.say(&parts, Amount, Count)
 	}
@@ -306,10 +299,18 @@ var nouns = map[Facet][2]string{
 
 func (t *tally) say(parts *[]string, facets ...Facet) {
 	for _, f := range facets {
-		if n := t.counts[f]; n > 0 {
+		switch n := t.counts[f]; {
+		case f == Quantity && n == 1 && t.quantity != "":
+			*parts = append(*parts, t.quantity)
+		case n > 0:
 			*parts = append(*parts, plural(n, nouns[f][0], nouns[f][1]))
 		}
 	}
+}
+
+// quantityWords describes a changed quantity, as in "line 1: quantity 300 → 280".
+func quantityWords(line, before, after string) string {
+	return "line " + short(line) + ": " + textChange{before, after}.words("quantity")
 }
 
 func sayWhole(parts *[]string, n [3]int, one, many string) {

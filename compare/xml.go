@@ -23,7 +23,7 @@ const sbdhTag = "SBDH"
 func newXMLDialect() *dialect {
 	d := &dialect{
 		xml: true, level: map[string]int{}, lineNumber: map[string]int{}, control: tags(sbdhTag),
-		numeric: func(string, int, int) bool { return false }, vocabulary: &noVocabulary,
+		vocabulary: &noVocabulary,
 	}
 	for _, t := range msgtype.Types {
 		if t.XML != nil && t.XML.Line != "" {
@@ -191,6 +191,11 @@ func (s *Segment) writeXML() string {
 func (d *dialect) xmlFacet(s *Segment, element int) Facet {
 	if number := d.vocabulary.Number; len(number) == 1 && s.Tag == number[0] { // too short to be a word
 		return Reference
+	}
+	for _, path := range d.vocabulary.Ignored {
+		if strings.HasPrefix(s.Tag+"/", strings.Join(path, "/")+"/") {
+			return Control
+		}
 	}
 	for _, rule := range d.vocabulary.Comparison.Facets {
 		for _, word := range rule.Words {

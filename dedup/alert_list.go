@@ -44,6 +44,18 @@ func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 	return alerts, nil
 }
 
+// UndecidedAfter returns up to limit undecided alerts of a partner that were opened after the given one, oldest first.
+func (s Alerts) UndecidedAfter(ctx context.Context, partner string, after uuid.UUID, limit int) ([]*Alert, error) {
+	alerts, err := columns.Page(ctx, s.Pool, `
+		select `+alertColumns+` from drift_alert a
+		where a.partner_id || '' = $2 and a.state in ('open', 'in_review', 'awaiting_approval') and a.alert_id > $3
+		order by a.alert_id limit $1`, []any{limit, partner, after}, scanAlert)
+	if err != nil {
+		return nil, fmt.Errorf("list undecided drift alerts: %w", err)
+	}
+	return alerts, nil
+}
+
 // statement includes only the conditions that are set, so that a generic plan can use the right index.
 func (f AlertFilter) statement() (string, []any) {
 	where, args := "true", []any{f.Limit}

@@ -40,6 +40,26 @@ func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	return list, nil
 }
 
+// RecentByPartner counts the payloads of the undecided alerts that were opened in the last day, up to 100 for each alert.
+// Like Undecided, it omits test interchanges.
+func (a Alerts) RecentByPartner(ctx context.Context) (map[string]int, error) {
+	rows, err := a.Pool.Query(ctx, `
+		select partner_id, sum(cardinality(digests))
+		from drift_alert
+		where state in ('open', 'in_review', 'awaiting_approval') and not test and opened_at > now() - interval '1 day'
+		group by partner_id`)
+	if err != nil {
+		return nil, fmt.Errorf("count recent drift: %w", err)
+	}
+	counts := map[string]int{}
+	var partner string
+	var n int
+	if _, err := pgx.ForEachRow(rows, []any{&partner, &n}, func() error { counts[partner] = n; return nil }); err != nil {
+		return nil, fmt.Errorf("count recent drift: %w", err)
+	}
+	return counts, nil
+}
+
 // Desk holds the counts of undecided alerts that are shown to one user.
 type Desk struct {
 	Undecided int `json:"undecided"`

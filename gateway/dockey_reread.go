@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
@@ -34,8 +35,33 @@ type original struct {
 // Document implements doccheck.Originals.
 func (o *originalReader) Document(ctx context.Context, k *dedup.Key, i int, digest [32]byte,
 	owner *partners.Partner) (*documents.Document, error) {
+	p, body, err := o.message(ctx, k, i, digest, owner)
+	if err != nil || body == nil {
+		return nil, err
+	}
+	p.key = k.Ref // it tells whether the document is from the testing stage
+	if d, _, failed := o.g.mapMessage(p, i, body); failed == nil {
+		return d, nil
+	}
+	return nil, nil
+}
+
+// Comparable implements doccheck.Originals.
+func (o *originalReader) Comparable(ctx context.Context, k *dedup.Key, i int, digest [32]byte,
+	owner *partners.Partner) (*compare.Interchange, error) {
+	p, body, err := o.message(ctx, k, i, digest, owner)
+	if err != nil || body == nil {
+		return nil, err
+	}
+	return p.comparableMessage(i, body)
+}
+
+// message returns message i under k, which has the given digest, and its interchange. Both are nil if k is nil, or the
+// message is no longer stored or no longer parses.
+func (o *originalReader) message(ctx context.Context, k *dedup.Key, i int, digest [32]byte,
+	owner *partners.Partner) (*part, *edi.Body, error) {
 	if k == nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	for _, v := range k.Variants {
 		if i >= len(v.Messages) || v.Messages[i].SHA256 != digest {
@@ -43,22 +69,16 @@ func (o *originalReader) Document(ctx context.Context, k *dedup.Key, i int, dige
 		}
 		in, err := o.interchange(ctx, k.Partner, v, owner)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if in.part == nil || i >= len(in.part.ic.Messages) || in.part.ic.Messages[i].SHA256 != digest ||
 			in.part.ic.Refused(i) {
 			continue
 		}
 		body, err := in.body(i)
-		if err != nil {
-			return nil, err
-		}
-		in.part.key = k.Ref // it tells whether the document is from the testing stage
-		if d, _, failed := o.g.mapMessage(in.part, i, body); failed == nil {
-			return d, nil
-		}
+		return in.part, body, err
 	}
-	return nil, nil
+	return nil, nil, nil
 }
 
 // interchange opens the stored payload of v, or returns it if it is open.

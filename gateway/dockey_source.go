@@ -8,7 +8,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/partners"
@@ -79,6 +81,26 @@ func (m partMessages) ParseAgain(i int) (d *documents.Document, err error) {
 		return nil, errors.Join(fmt.Errorf("read message %d of %s again", i+1, p.key.ID), err)
 	}
 	return d, nil
+}
+
+func (m partMessages) Comparable(i int) (*compare.Interchange, error) {
+	p := m.p
+	body, err := p.format.Again(p.payload, p.ic, p.read)(i)
+	if err != nil {
+		return nil, fmt.Errorf("read message %d of %s again: %w", i+1, p.key.ID, err)
+	}
+	return p.comparableMessage(i, body)
+}
+
+// maxComparableMessage bounds the memory for the values of one message, in bytes. A larger one counts as changed.
+const maxComparableMessage = 16 << 20
+
+// comparableMessage returns message i, without its envelope, as one side of a comparison.
+func (p *part) comparableMessage(i int, body *edi.Body) (*compare.Interchange, error) {
+	alone := &edi.Interchange{Syntax: p.ic.Syntax, Complete: true, Messages: []edi.Message{{Type: p.ic.Messages[i].Type, Group: -1}}}
+	b := compare.Builder{Envelope: alone, Limits: compare.Limits{Bytes: maxComparableMessage}}
+	err := b.Visit(0, body)
+	return b.Interchange(), err
 }
 
 // spoolIdentities makes p store its identities in the delivery's file, which is created in dir if necessary.

@@ -228,7 +228,7 @@ var Interchanges = []Row{
 		}},
 	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
 		Found: "D is unknown; the current variant is accepted; the drift class is listed in the `absorb` setting (empty " +
-			"by default); and the content digests are equal, or the class is `envelope` and the messages of D are valid",
+			"by default); and the content digests are equal, or the messages of D are valid",
 		Then:   "accept D, treat its messages as duplicates, and resolve the alert automatically",
 		Answer: "return a positive response",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
@@ -338,11 +338,11 @@ func sameContent(a *Arrival, v *dedup.Variant) bool {
 }
 
 // isAbsorbedBy reports whether the absorb setting makes the interchange a duplicate of the current variant. The content
-// digest covers references and the order of messages, so an envelope drift can have another one.
+// digest covers references, the order of messages and the notation of numbers, so unchanged messages can have another one.
 func (a *Arrival) isAbsorbedBy(current *dedup.Variant) bool {
-	onlyEnvelopeDiffers := a.SameContentAs == string(compare.Envelope) && a.valid
+	unchanged := a.SameContentAs == string(compare.Envelope) || a.SameContentAs == string(compare.Formatting)
 	return current.State == dedup.Accepted && slices.Contains(a.Policy.Absorb, a.SameContentAs) &&
-		(sameContent(a, current) || onlyEnvelopeDiffers)
+		(sameContent(a, current) || unchanged && a.valid)
 }
 
 func (a *Arrival) digest(i int) [32]byte { return a.Messages[i].SHA256 }

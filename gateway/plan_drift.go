@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -23,6 +22,8 @@ type comparison struct {
 	words    string
 	numbers  []string // of the first documents that differ, sanitised for display
 	changes  []string // the facets that differ, sorted
+
+	repeatsImportedFile bool // at most the envelope differs from an original of which only the digests were imported
 }
 
 // maxNotifiedNumbers bounds the document numbers in an alert notification.
@@ -100,6 +101,7 @@ func (c *comparison) describeImportedFile(p *part, original *dedup.Variant) {
 	c.class, c.severity, c.words = compare.OriginalPurged, compare.Medium, "the content differs from the imported original"
 	if sameContent(&p.arrival, original) {
 		c.severity, c.words = compare.Low, "only the formatting or the preparation time differs from the imported original"
+		c.repeatsImportedFile = true
 	}
 }
 
@@ -118,12 +120,7 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 		return nil, err
 	}
 	d := compare.Diff(a, b, compare.Names{})
-	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words()}
-	for _, facet := range slices.Sorted(maps.Keys(d.Counts.Facets)) {
-		if d.Partial == "" && d.Counts.MessagesAdded == 0 { // otherwise the list is incomplete
-			c.changes = append(c.changes, string(facet))
-		}
-	}
+	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d)}
 	for _, m := range d.Messages {
 		if m.Number != "" && len(c.numbers) < maxNotifiedNumbers {
 			c.numbers = append(c.numbers, compare.Clean(fmt.Sprintf("%.70s", m.Number)))
@@ -161,6 +158,9 @@ func (c *comparison) classAgainst(k *dedup.Key) string {
 	if c == nil || k == nil || k.Current() == nil || c.with != k.Current().SHA256 {
 		return ""
 	}
+	if c.repeatsImportedFile {
+		return string(compare.Envelope)
+	}
 	return string(c.class)
 }
 
@@ -194,11 +194,13 @@ func (g *Gateway) quarantineVariant(pl *plan, r *result, c *comparison) {
 
 // importedOriginal describes a drift from an original that was imported without a digest.
 func importedOriginal(p *part) *comparison {
-	words := "the reference was imported, but the imported document numbers do not confirm a duplicate"
+	c := &comparison{class: compare.OriginalPurged, severity: compare.Medium,
+		words: "the reference was imported, but the imported document numbers do not confirm a duplicate"}
 	if p.arrival.imported == postdatesImport {
-		words = "dated " + p.ic.Date + ", after the previous gateway received this reference"
+		c.words = "dated " + p.ic.Date + ", after the previous gateway received this reference"
+		c.changes = []string{string(compare.Date), dedup.NotCompared}
 	}
-	return &comparison{class: compare.OriginalPurged, severity: compare.Medium, words: words}
+	return c
 }
 
 // compareWithin compares p with an earlier interchange of the same delivery that has just become the current variant

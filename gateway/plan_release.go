@@ -74,7 +74,7 @@ func (g *Gateway) gatherReleaseEvidence(ctx context.Context, in *deliveryState, 
 	e := releaseEvidence{hasFreeKey: found[own] == nil, otherKey: map[[32]byte]bool{}, idle: arrived.Sub(previous)}
 	for _, v := range k.Variants { // also the held ones, because this delivery may release them first
 		if e.hasFreeKey && v.SHA256 != p.ic.PayloadSHA256 {
-			if e.otherKey[v.SHA256], err = g.provesOtherKey(ctx, in, p, k.Partner, v); err != nil {
+			if e.otherKey[v.SHA256], err = g.provesOtherKey(ctx, in, p, k, v); err != nil {
 				return wrap("compare the keys of the variants of "+k.ID, err)
 			}
 		}
@@ -84,22 +84,23 @@ func (g *Gateway) gatherReleaseEvidence(ctx context.Context, in *deliveryState, 
 }
 
 // provesOtherKey reports whether the current settings give p and another variant v different keys. Unless the key is
-// the digest, that takes the envelope of v, so the result is false if v was imported, is purged or is too large.
-func (g *Gateway) provesOtherKey(ctx context.Context, in *deliveryState, p *part, partner string, v *dedup.Variant) (bool, error) {
+// the digest, that takes the envelope of v, or its date if v was imported, is purged or is too large.
+func (g *Gateway) provesOtherKey(ctx context.Context, in *deliveryState, p *part, k *dedup.Key, v *dedup.Variant) (bool, error) {
 	if p.hasDigestKey() {
 		return true, nil
 	}
+	hasLaterKey := p.owner.Policy.ControlReference == "unique_per_day" && postdates(p.ic.Date, k, v)
 	if v.Length == 0 || v.Length > compareLimit {
-		return false, nil
+		return hasLaterKey, nil
 	}
 	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return false, err
 	}
-	stored, err := journal.ReadPayload(ctx, g.Pool, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
+	stored, err := journal.ReadPayload(ctx, g.Pool, k.Partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
 	release()
 	if errors.Is(err, journal.ErrPurged) {
-		return false, nil
+		return hasLaterKey, nil
 	}
 	if err != nil {
 		return false, err
@@ -119,6 +120,19 @@ func (g *Gateway) provesOtherKey(ctx context.Context, in *deliveryState, p *part
 		return err
 	})
 	return differs, err
+}
+
+// postdates reports whether an interchange date is later than that of variant v of k, whose envelope is not available.
+func postdates(date string, k *dedup.Key, v *dedup.Variant) bool {
+	isImportedFile := v.Length == 0 && v.ContentVersion != 0 && len(v.Messages) == 0
+	switch {
+	case v != k.Variants[0]:
+		return v.DeliveryID.Version() == 7 && datedAfter(date, arrivalOf(v))
+	case isImportedFile: // the key has the end of the file's own date, so time zones do not matter; see FileImport.receivedAt
+		d, err := time.Parse("20060102", date)
+		return err == nil && !d.Before(k.FirstAt)
+	}
+	return datedAfter(date, k.FirstAt)
 }
 
 // completeArrival adds the inputs to the outcome table that depend on the key as it was last read.

@@ -158,10 +158,10 @@ func TestDriftIsNotReleasedWithoutAComparison(t *testing.T) {
 		}
 	}
 	for name, arrange := range map[string]func(*rig){
-		"the original is purged":                     postedThen(`delete from payload`),
-		"the original is too large":                  postedThen(`update inbox set payload_length = 9 << 20`),
-		"the original was imported with a digest":    func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-01", hexDigest(original))) },
-		"the original was imported without a digest": func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-01", "")) },
+		"the original is purged":                  postedThen(`delete from payload`),
+		"the original is too large":               postedThen(`update inbox set payload_length = 9 << 20`),
+		"the original was imported with a digest": func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-23", hexDigest(original))) },
+		"the original was imported as a file":     func(r *rig) { r.importFrom("acme", original) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -175,6 +175,33 @@ func TestDriftIsNotReleasedWithoutAComparison(t *testing.T) {
 			r.wantPostedAndOpen(posted, 1)
 			r.changeControlReference("unreliable") // the digests are the keys, and they differ
 			r.must("", sameDay, gateway.Reevaluation, gateway.ToldAccepted, "I7b")
+			r.wantPostedAndOpen(posted+1, 0)
+		})
+	}
+}
+
+func TestUniquePerDayReleasesALaterDriftWithoutTheOriginal(t *testing.T) {
+	t.Parallel()
+	original, nextDay := invoiceDated("261123", "1", "R-1"), invoiceDated("261124", "1", "R-2")
+	for name, arrange := range map[string]func(*rig){
+		"imported as a file":        func(r *rig) { r.importFrom("acme", original) },
+		"imported with a digest":    func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-01", hexDigest(original))) },
+		"imported without a digest": func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-01", "")) },
+		"purged": func(r *rig) {
+			r.must("", invoiceDated("261101", "1", "R-1"), gateway.First, gateway.ToldAccepted, "I1b")
+			r.exec(`delete from payload`)
+			r.exec(`update inbox set first_at = '2026-11-01 12:00Z'`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			arrange(r)
+			posted := r.posted()
+			r.must("", nextDay, gateway.Drift, gateway.ToldDrift, "I13")
+			r.changeControlReference("unique_per_day")
+			r.reevaluate(r.wantReevaluable(1)[0], false)
+			r.must("", nextDay, gateway.Duplicate, gateway.ToldAccepted, "I2")
 			r.wantPostedAndOpen(posted+1, 0)
 		})
 	}

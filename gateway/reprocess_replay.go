@@ -85,6 +85,7 @@ func (x *deadLetterTask) execute(ctx context.Context, task reprocessTask) (*Repl
 	if x.owner == nil {
 		return nil, refusal(NoLongerKept, "partner %s is not configured", x.ref.Partner)
 	}
+	ctx = context.WithValue(ctx, unsentAcksKey{}, x.dryRun)
 	if err := x.run(context.WithoutCancel(ctx), task); err != nil {
 		return nil, err
 	}

@@ -121,6 +121,9 @@ func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision,
 	}
 	if x.result.DryRun = d.DryRun; d.DryRun {
 		x.result.Documents = nil // the real run assigns other IDs
+		if err := x.countOnlyCopies(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return &x.result, nil
 }

@@ -205,6 +205,11 @@ type Ruling struct {
 
 	// Differences is set by a dry run. It is the change in the sum owed for live invoices, for each currency.
 	Differences []documents.Money `json:"difference_amounts,omitempty"`
+
+	// OnlyCopies is set by a dry run of a refusal. It counts the refused documents that exist in no other version.
+	OnlyCopies int `json:"only_copies,omitempty"`
+	// OnlyCopyAmounts is the sum of the invoices among them, for each currency.
+	OnlyCopyAmounts []documents.Money `json:"only_copy_amounts,omitempty"`
 }
 
 // RefusalCode classifies a Refusal.

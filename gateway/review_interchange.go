@@ -34,13 +34,9 @@ func (x *decisionTask) resolveInterchange() error {
 	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, WithoutOriginal: withoutOriginal}
 	current, done := x.key.Current(), processedMessages(x.key, x.v)
 	if x.row.Choice == Replace {
-		// The key's documents in this epoch are superseded, except those that the new payload repeats byte for byte.
 		done = x.effectiveMessages()
-		repeated := messageDigests(x.v)
-		for _, d := range x.documents {
-			if d.Epoch == x.key.Epoch && !(repeated[d.MessageSHA256] && done[d.MessageSHA256]) {
-				x.pl.ruling.Supersede(d)
-			}
+		if err := x.supersedeDocuments(done); err != nil {
+			return err
 		}
 	}
 	if err := x.accept(x.addResult(&decisionRule, Drift), done); err != nil {
@@ -53,6 +49,40 @@ func (x *decisionTask) resolveInterchange() error {
 	x.v.Epoch = x.key.Epoch
 	x.supersedeVariants(current)
 	x.key.SetCurrent(x.v)
+	return nil
+}
+
+// supersedeDocuments passes the key's documents in this epoch to the document check, which keeps those that are
+// unchanged and replaces or cancels the others. Those that the new payload repeats byte for byte need no check.
+//
+// done has the effective messages. One that was only ever absorbed may be another notation of such a document, which
+// would then seem to be omitted, so it is removed from done and checked too.
+func (x *decisionTask) supersedeDocuments(done map[[32]byte]bool) error {
+	repeated, liveNumbers := messageDigests(x.v), map[string]bool{}
+	for _, d := range x.documents {
+		if d.Epoch == x.key.Epoch && !(repeated[d.MessageSHA256] && done[d.MessageSHA256]) {
+			x.pl.ruling.Supersede(d, done[d.MessageSHA256])
+			liveNumbers[d.Number] = liveNumbers[d.Number] || !d.Over
+		}
+	}
+	postedOrHeld := map[[32]byte]bool{}
+	for _, v := range x.key.Variants {
+		for _, i := range messagesWith(v, dedup.Posted, dedup.Held, dedup.HeldClosed) {
+			postedOrHeld[v.Messages[i].SHA256] = true
+		}
+	}
+	p := x.in.parts[0]
+	for i, m := range p.results {
+		digest := p.ic.Messages[i].SHA256
+		if !done[digest] || postedOrHeld[digest] || !m.mapped {
+			continue
+		}
+		profile, err := p.ids.Profile(i)
+		if err != nil {
+			return err
+		}
+		done[digest] = !liveNumbers[profile.Number]
+	}
 	return nil
 }
 

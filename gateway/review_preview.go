@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -46,6 +47,34 @@ func (x *decisionTask) checkBasis() error {
 		x.result.Basis = basis
 	}
 	return nil
+}
+
+// countOnlyCopies adds to the result of a dry run the documents that would be lost by refusing them.
+func (x *decisionTask) countOnlyCopies(ctx context.Context) error {
+	refused, refusesHeld := x.rejected, x.row.Kind == dedup.KindDocument && !x.row.Posts
+	if refusesHeld {
+		refused = []*dedup.Variant{x.v}
+	}
+	only := doccheck.OnlyCopies{DB: x.g.Pool, Host: checkHost{x.g}}
+	for _, v := range refused {
+		_, err := x.g.scanVariant(ctx, x.ref.Partner, x.owner, v, func(p *part, _, i int, b *edi.Body) error {
+			if _, held := slices.BinarySearch(x.held, i); refusesHeld && !held || p.ic.Messages[i].Type == nil {
+				return nil
+			}
+			p.key, p.arrival.Now = x.ref, arrivalOf(v)
+			d, _, _ := x.g.mapMessage(p, i, b) // a message that cannot be mapped is no document
+			if d == nil {
+				return nil
+			}
+			return only.Add(ctx, p.origin(), i, b, d)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	err := only.Flush(ctx)
+	x.result.OnlyCopies, x.result.OnlyCopyAmounts = only.Count, only.Amounts
+	return err
 }
 
 // unsentAcksKey is a context key. Its value is true while preparing acknowledgements that will never be sent.

@@ -257,6 +257,14 @@ groups:
           summary: 'A critical drift needs review'
           description: 'A drift alert of class {{ $labels.class }} reports a change to the amounts, quantities, bank account or payee.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
+      - alert: EdigwDriftFlood
+        expr: 'max by (partner) (edigw_drift_recent) > 10'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Many of a partner''s messages are held as drift'
+          description: 'More than 10 payloads that {{ $labels.partner }} sent in the last day are awaiting a decision.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-partner-has-many-drifts
       - alert: EdigwDriftWaits
         expr: 'max(edigw_drift_oldest_seconds) > 2 * 86400'
         for: 15m

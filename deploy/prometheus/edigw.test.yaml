@@ -487,6 +487,30 @@ tests:
       - alertname: EdigwDriftCritical
         eval_time: 5m
         exp_alerts: []
+  - name: EdigwDriftFlood, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_drift_recent{partner="acme",job="edigw",instance="a:8081"}', values: '0+20x15'}
+      - {series: 'edigw_drift_recent{partner="acme",job="edigw",instance="b:8081"}', values: '0+20x15'}
+    alert_rule_test:
+      - alertname: EdigwDriftFlood
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {partner: 'acme', severity: 'warning'}
+            exp_annotations:
+              summary: 'Many of a partner''s messages are held as drift'
+              description: 'More than 10 payloads that acme sent in the last day are awaiting a decision.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-partner-has-many-drifts
+  - name: EdigwDriftFlood, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_drift_recent{partner="acme",job="edigw",instance="a:8081"}', values: '8x15'}
+      - {series: 'edigw_drift_recent{partner="acme",job="edigw",instance="b:8081"}', values: '8x15'}
+      - {series: 'edigw_drift_recent{partner="bolt",job="edigw",instance="a:8081"}', values: '8x15'}
+    alert_rule_test:
+      - alertname: EdigwDriftFlood
+        eval_time: 15m
+        exp_alerts: []
   - name: EdigwDriftWaits, fires
     interval: 1m
     input_series:

@@ -57,6 +57,10 @@ type AlertItem struct {
 	Change  string   `json:"change,omitempty"` // The alert's group in the work queue
 	// Whether the bank account or the payee changed, or may have changed because the payloads were not compared
 	PaymentChange bool `json:"payment_change,omitempty"`
+	// For a drift with payment_change, what the comparison found
+	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,payee,not_compared"`
+	// The cause of an undecided drift, if a partner setting removes it
+	Cause string `json:"cause,omitempty" enum:"reformatted,new_envelope,counter_reset,reused_reference"`
 
 	// Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of
 	// alerts

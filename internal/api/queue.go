@@ -39,7 +39,7 @@ type QueueSummary struct {
 	Counts   map[string]int `json:"counts"`   // The number of items of each kind
 }
 
-// Queue is one page of the work queue. Its counts and groups cover the whole queue, whatever the filters.
+// Queue is one page of the work queue. Its counts and groups follow the partner filter, and ignore the others.
 type Queue struct {
 	QueueSummary
 	Groups []QueueGroup `json:"groups"` // The drifts grouped by what changed, largest group first
@@ -110,12 +110,17 @@ type QueueItem struct {
 
 	Change string `json:"change,omitempty"` // The group of a drift
 	// Whether the bank account or the payee changed, or may have changed
-	PaymentChange bool            `json:"payment_change,omitempty"`
-	Assignee      string          `json:"assignee,omitempty"`
-	Proposed      *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
-	ProposalKind  string          `json:"proposal_kind,omitempty" enum:"drift,release,mail,go_live,payment_checks"`
+	PaymentChange bool `json:"payment_change,omitempty"`
+	// For a drift with payment_change, what the comparison found
+	PaymentWarning string          `json:"payment_warning,omitempty" enum:"account,payee,not_compared"`
+	Assignee       string          `json:"assignee,omitempty"`
+	Proposed       *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
+	ProposalKind   string          `json:"proposal_kind,omitempty" enum:"drift,release,mail,go_live,payment_checks"`
 	// How the proposer confirmed the payment details with the supplier
 	Confirmation string `json:"confirmation,omitempty"`
+
+	// Present if the item represents all drifts with one cause, which needs causes=grouped. Its item_id is no alert ID
+	Group *DriftCause `json:"group,omitempty"`
 }
 
 // NeedsOwnReview reports whether a proposal is left out of a batch unless the approver selects it.

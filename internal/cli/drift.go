@@ -20,6 +20,7 @@ type driftCommand struct {
 	Show driftShow `cmd:"" help:"Show an alert with a segment-by-segment comparison."`
 
 	Decide   driftDecide   `cmd:"" help:"Decide how to resolve a drift alert."`
+	Resolve  driftResolve  `cmd:"" help:"Resolve all of a partner's drifts with one cause, by changing its setting and re-evaluating them."`
 	Approve  driftApprove  `cmd:"" help:"Approve and apply a decision that another user proposed."`
 	Withdraw driftWithdraw `cmd:"" help:"Withdraw a decision that is awaiting approval."`
 
@@ -128,7 +129,11 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	}
 	warning := ""
 	if d.PaymentChange && d.Undecided() {
-		warning = locale.Say("payments.fraud")
+		warning = locale.PaymentWarning(d.PaymentWarning)
+	}
+	recommended := ""
+	if d.Cause != "" {
+		recommended = fmt.Sprintf("edigw drift resolve %s %s --dry-run", shellWord(d.Partner), d.Cause)
 	}
 	several := ""
 	if in := d.Interchanges; in != nil && in.Differing > 1 {
@@ -137,7 +142,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
 		{"awaiting approval", proposed}, {"decided", decisionText(d.Decided)}, {"closed", d.Reason}, {"interchange",
 			several}, {"note", d.Note},
-		{"warning", warning}, {"bank details", d.PaymentDetails}, {"confirmation", d.Confirmation}} {
+		{"recommended", recommended}, {"warning", warning}, {"bank details", d.PaymentDetails}, {"confirmation", d.Confirmation}} {
 		if line.text == "" {
 			continue
 		}

@@ -24,6 +24,7 @@ type driftDecide struct {
 	Confirmation string `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. The invoice then needs no separate release for them."`
 	Digest       string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
 	Payloads     int    `placeholder:"N" help:"Apply the decision to all N undecided payloads. Allowed only for decisions that do not post documents. Fails if the number of undecided payloads is no longer N."`
+	DryRun       bool   `help:"Show the effect without changing anything."`
 	actionFlags
 }
 
@@ -51,7 +52,7 @@ func (c *driftAssign) Run(a *app) error {
 func (c *driftDecide) Run(a *app) error {
 	return c.send(a, c.alertRef, "decide",
 		api.NewDecision{Decision: c.Decision, Reason: c.Reason, Note: c.Note, SHA256: c.Digest, Payloads: c.Payloads,
-			Confirmation: c.Confirmation})
+			Confirmation: c.Confirmation, DryRun: c.DryRun})
 }
 
 func (c *driftApprove) Run(a *app) error { return c.send(a, c.alertRef, "approve", nil) }
@@ -77,6 +78,13 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 	}
 	if c.Output == "json" {
 		return a.rawJSON(text)
+	}
+	if did.DryRun {
+		did.State = "dry run"
+	}
+	if did.OnlyCopies > 0 {
+		a.progress("documents that exist in no other version, and would never be posted: %s",
+			joinDetails(fmt.Sprint(did.OnlyCopies), moneyList(did.OnlyCopyAmounts)))
 	}
 	if did.Held > 0 {
 		a.progress("messages held for a decision of their own: %d; see `edigw queue`", did.Held)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
@@ -38,7 +39,7 @@ func (c *queueList) Run(a *app) error {
 	row := func(item api.QueueItem) []string {
 		items = append(items, item)
 		if item.PaymentChange {
-			item.Summary = "check bank details: " + item.Summary
+			item.Summary = strings.ToLower(locale.Word("drift.badge", cmp.Or(item.PaymentWarning, api.WarnAccount))) + ": " + item.Summary
 		}
 		if p := item.Proposed; p != nil {
 			item.Summary = fmt.Sprintf("%s proposes %s: %s", p.By, p.Decision, item.Summary)
@@ -46,8 +47,14 @@ func (c *queueList) Run(a *app) error {
 		if item.Test {
 			item.Summary = "test data: " + item.Summary
 		}
-		return []string{item.Risk, item.Kind, item.Supplier, item.Number, strings.TrimSpace(item.Amount.String() + " " + item.Currency),
-			item.DueDate, item.Assignee, item.Change, item.Summary, item.ID}
+		amount := strings.TrimSpace(item.Amount.String() + " " + item.Currency)
+		if g := item.Group; g != nil {
+			item.Number = locale.Count("cause.interchanges", g.Payloads)
+			item.Summary += " (" + g.Period() + ")"
+			item.ID = "" // no command takes it
+			amount = heldAmountText(g)
+		}
+		return []string{item.Risk, item.Kind, item.Supplier, item.Number, amount, item.DueDate, item.Assignee, item.Change, item.Summary, item.ID}
 	}
 	assigned := ""
 	if c.Mine {
@@ -60,6 +67,7 @@ func (c *queueList) Run(a *app) error {
 	if c.Output == "json" {
 		return list(a, c.listing, "/queue", q, titles, row)
 	}
+	q.Set("causes", "grouped")
 
 	// The commands are inserted after the table is laid out, because a line without cells would end its columns.
 	var table, notes, out strings.Builder

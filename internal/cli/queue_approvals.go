@@ -74,7 +74,7 @@ func (c *proposalBatch) proposals(a *app, kind string, named []string) (items []
 			a.progress("left out, because it needs a review of its own: %s (edigw queue approvals %s)", name, item.ID)
 			continue
 		case item.Risk == "critical":
-			a.progress("%s: %s Confirmation: %s", name, locale.Say("payments.fraud"), display.Printable(orDash(item.Confirmation)))
+			a.progress("%s: %s Confirmation: %s", name, locale.PaymentWarning(item.PaymentWarning), display.Printable(orDash(item.Confirmation)))
 		}
 		if len(refs) == api.MaxProposals {
 			a.progress("a batch holds %d proposals; repeat the command for the rest", api.MaxProposals)

@@ -38,6 +38,11 @@ func (l *commandList) add(format string, values ...string) {
 // commandsFor returns the command that shows a queue item, followed by those that decide it. Words in capitals are for
 // the user to fill in.
 func commandsFor(item api.QueueItem) (l commandList) {
+	if item.Group != nil {
+		l.add("drift resolve %s %s --dry-run", item.Partner, item.Cause)
+		l.add("drift resolve %s %s", item.Partner, item.Cause)
+		return l
+	}
 	// The console's page identifies the record that the item is about, such as a source or a document.
 	page, err := url.Parse(item.Page)
 	if err != nil {

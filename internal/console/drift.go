@@ -13,12 +13,15 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/locale"
 )
 
 var driftPages = []Page{
 	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, do: (*visit).redirectDriftList},
 	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftSeveral},
 	{Method: http.MethodPost, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftDecideSeveral, again: (*visit).driftSeveral},
+	{Method: http.MethodGet, Path: "/drift/cause", Role: accounts.Viewer, do: (*visit).driftCause},
+	{Method: http.MethodPost, Path: "/drift/cause", Role: accounts.Operator, do: (*visit).resolveDriftCause, again: (*visit).driftCause},
 	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Approver, do: (*visit).redirectApprovals},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},
@@ -28,7 +31,6 @@ var driftPages = []Page{
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/approve", Role: accounts.Approver, do: (*visit).driftApprove, again: (*visit).driftReview},
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/withdraw", Role: accounts.Operator, do: (*visit).driftWithdraw, again: (*visit).driftReview},
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/alone", Role: accounts.Admin, do: (*visit).driftDecideAlone, again: (*visit).driftReview},
-	{Method: http.MethodPost, Path: "/drift/{alert_id}/absorb", Role: accounts.Admin, do: (*visit).driftAbsorb, again: (*visit).driftReview},
 }
 
 // driftAlong hands the trail in the page's address, and more of its parameters, on to a path.
@@ -58,6 +60,9 @@ func (v *visit) driftItems(list []api.AlertItem) []driftItem {
 
 // Words describes what changed.
 func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.class", d.Class)) }
+
+// Warning returns the advice for a payment change.
+func (d driftItem) Warning() string { return locale.PaymentWarning(d.PaymentWarning) }
 
 var spacedAmount = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
 

@@ -35,7 +35,7 @@ func (d *driftView) tryChoices() {
 		}
 		if err == nil { // other errors may pass, so the decision stays on offer
 			d.NeedsApproval = d.NeedsApproval || r.State == "awaiting_approval"
-			c.Effect, c.Basis, c.Rule = d.effectOf(c.Value, r), r.Basis, d.ruleOf(c.Value)
+			c.Effect, c.Basis = d.effectOf(c.Value, r), r.Basis
 		}
 		possible = append(possible, c)
 	}

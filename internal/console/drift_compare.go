@@ -105,7 +105,7 @@ var driftGraveTags = strings.Fields("BGM FII NAD CUX MOA PRI QTY TAX ALC PCD BIG
 // driftConcern says what a row changes about money or who gets it; "" if nothing.
 func driftConcern(a compare.Aligned) string {
 	for _, c := range a.Changes {
-		if c.Facet.Sensitive() && !c.SameValue {
+		if c.Facet.Sensitive() {
 			return string(c.Facet)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -17,8 +18,7 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// driftChoices are the decisions in the order of their keys, 1 to 7: a key means the same on
-// every drift.
+// driftChoices are the decisions in the order in which they are offered.
 var driftChoices = []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.ProcessAsNew, gateway.CompleteWith,
 	gateway.RejectAndNotify, gateway.ProcessPayload, gateway.RejectPayload}
 
@@ -28,13 +28,17 @@ func driftLacksOriginal(a api.AlertItem) bool {
 }
 
 func driftFormOf(a api.AlertItem) (f decisionForm) {
-	for i, c := range driftChoices {
+	for _, c := range driftChoices {
 		if slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool {
 			return r.Choice == c && r.Kind == a.Kind && (r.WithoutOriginal || !driftLacksOriginal(a))
 		}) {
 			f.Choices = append(f.Choices, decisionChoice{Value: string(c), Label: wordOf("drift.decision", c),
-				Means: wordOf("drift.means", c), Key: i + 1})
+				Means: wordOf("drift.means", c), Reasons: reasonsFor(c)})
 		}
+	}
+	isNew := func(c decisionChoice) bool { return c.Value == string(gateway.ProcessAsNew) }
+	if i := slices.IndexFunc(f.Choices, isNew); i > 0 && a.Class == string(compare.DifferentDocument) { // refusing it would lose it
+		f.Choices = slices.Concat(f.Choices[i:i+1], f.Choices[:i], f.Choices[i+1:])
 	}
 	return f
 }
@@ -81,8 +85,13 @@ func (v *visit) driftWhy(err error) string { return v.explain(err).Detail }
 // driftEffect says what a dry run has found, a sentence for each thing. partner is empty
 // where the ruling is the sum of several.
 func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
-	if r.Posted+r.Replaced+r.Cancelled == 0 {
+	if r.OnlyCopies > 0 {
+		said = append(said, sayCount("drift.effect.only_copies", r.OnlyCopies))
+	} else if r.Posted+r.Replaced+r.Cancelled == 0 {
 		said = append(said, say("drift.effect.nothing"))
+	}
+	for _, m := range r.OnlyCopyAmounts {
+		said = append(said, say("drift.effect.only_copy_amount", sumText(m.Amount, m.Currency)))
 	}
 	for _, count := range []struct {
 		n    int
@@ -136,7 +145,7 @@ func (v *visit) driftDecide() error {
 	if v.field("step") == "change" {
 		return v.driftReview()
 	}
-	if err := v.checkDecisionForm(); err != nil {
+	if err := v.checkDriftForm(); err != nil {
 		return err
 	}
 	a, err := v.driftSubject(v.param("alert_id"))
@@ -165,14 +174,14 @@ func (v *visit) driftDecide() error {
 			return err
 		}
 		d.Confirm, d.Proposes = true, r.State == "awaiting_approval"
-		d.Effect, d.Basis, d.Rule = d.effectOf(decision, r), r.Basis, d.ruleOf(decision)
+		d.Effect, d.Basis = d.effectOf(decision, r), r.Basis
 		return v.showDrift(d)
 	}
 	key := "drift.done.decided"
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a)), v.driftAbsorbToo(a))
+	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a)))
 }
 
 // checkConfirmation refuses to accept new bank details without a record of how they were confirmed.

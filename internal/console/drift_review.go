@@ -35,7 +35,6 @@ type driftView struct {
 	Basis    string // of the preview
 	Proposes bool   // to confirm it asks a second person
 	Obstacle string // why an approval would be refused
-	Rule     *driftRule
 
 	NeedsApproval bool // one of the decisions in Form does
 
@@ -78,14 +77,6 @@ func (d *driftView) Shown() dedup.Alert {
 		a.Class, a.Headline = classes[i], ""
 	}
 	return a
-}
-
-// ruleOf offers the alert's rule where the payload shown is of its class.
-func (d *driftView) ruleOf(decision string) *driftRule {
-	if d.Shown().Class != d.Class {
-		return nil
-	}
-	return driftRuleOf(d.AlertItem, decision, d.Owner)
 }
 
 // Verdict summarises the changes in the displayed payload in one line.
@@ -214,9 +205,6 @@ func (v *visit) reviewOf(detail api.DriftDetail) (_ *driftView, err error) {
 	if err := d.compare(); err != nil {
 		return nil, err
 	}
-	if d.Decided != nil && !d.Undecided() {
-		d.Rule = d.ruleOf(d.Decided.Decision)
-	}
 	d.Form = driftFormOf(d.AlertItem)
 	d.Form.ID, d.Form.Action = "decide", d.To("decide")
 	d.Form.Hidden = map[string]string{"seen": strconv.Itoa(d.Seen)}
@@ -273,6 +261,9 @@ func (d *driftView) others() error {
 		return err
 	}
 	d.Earlier = d.v.driftItems(list.Items)
+	if d.Cause != "" { // the page offers the action for the cause instead
+		return nil
+	}
 	alike, err := d.v.driftsLike(d.driftItem, "/drift")
 	d.Form.Alike = min(len(slices.DeleteFunc(alike, func(a driftItem) bool { return a.PaymentChange })), driftMaxSeveral)
 	if d.Pickable() && d.Form.Alike > 1 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
@@ -23,7 +24,6 @@ type driftSeveralView struct {
 	Items    []driftPicked
 	Excluded []driftPicked // payment changes that the user has not selected
 	Form     decisionForm
-	Rule     *driftRule
 
 	Confirm     bool
 	Effect      []string
@@ -163,7 +163,8 @@ func (v *visit) driftSeveral() error {
 			s.Form = form
 		}
 		s.Form.Choices = slices.DeleteFunc(s.Form.Choices, func(c decisionChoice) bool {
-			return !slices.ContainsFunc(form.Choices, func(other decisionChoice) bool { return other.Value == c.Value })
+			cancelsUnrelated := c.Value == string(gateway.Replace) && d.Class == string(compare.DifferentDocument)
+			return cancelsUnrelated || !slices.ContainsFunc(form.Choices, func(other decisionChoice) bool { return other.Value == c.Value })
 		})
 	}
 	return v.show("drift_several", s)
@@ -191,19 +192,11 @@ func (v *visit) driftDecideSeveral() error {
 	if v.field("step") == "change" || len(s.Items) == 0 || s.Unlike() {
 		return v.driftSeveral()
 	}
-	if err := v.checkDecisionForm(); err != nil {
+	if err := v.checkDriftForm(); err != nil {
 		return err
 	}
 	left := s.decide(v)
-	first := s.Items[max(0, slices.IndexFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }))].driftItem
 	if s.Confirm {
-		if !slices.ContainsFunc(s.Items, func(d driftPicked) bool { return d.Partner != first.Partner }) {
-			p, err := get[api.PartnerDetail](v, at("partners", first.Partner))
-			if err != nil {
-				return err
-			}
-			s.Rule = driftRuleOf(first.AlertItem, v.field("decision"), p)
-		}
 		return v.show("drift_several", s)
 	}
 	if s.Taken > s.Waiting || s.Taken == 0 {
@@ -212,7 +205,7 @@ func (v *visit) driftDecideSeveral() error {
 	if s.Waiting > 0 {
 		s.Done += " " + sayCount("drift.several.proposed", s.Waiting)
 	}
-	s.Done += " " + v.driftAbsorbToo(first) + caution + left
+	s.Done += caution + left
 	if s.Items = slices.DeleteFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }); len(s.Items) > 0 {
 		s.Done = strings.ReplaceAll(s.Done, caution, " ") // the whole text is shown as a warning
 		return v.show("drift_several", s)
@@ -256,6 +249,10 @@ func (s *driftSeveralView) decide(v *visit) (left string) {
 		sum.Reversals += r.Reversals
 		sum.Posted, sum.Replaced, sum.Cancelled = sum.Posted+r.Posted, sum.Replaced+r.Replaced, sum.Cancelled+r.Cancelled
 		sum.Held += r.Held
+		sum.OnlyCopies += r.OnlyCopies
+		for _, m := range r.OnlyCopyAmounts {
+			sum.OnlyCopyAmounts = documents.AddMoney(sum.OnlyCopyAmounts, m)
+		}
 		sum.Absorbed, sum.Notices, sum.Advices = sum.Absorbed+r.Absorbed, sum.Notices+r.Notices, sum.Advices+r.Advices
 	}
 	if s.Effect = v.driftEffect(&sum, ""); s.Waiting > 0 {

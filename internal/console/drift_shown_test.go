@@ -46,7 +46,7 @@ var reviewHidden = regexp.MustCompile(`type="hidden" name="([^"]+)" value="([^"]
 
 // send posts the hidden fields of a page, and more.
 func (r reviewer) send(from webtest.Response, path string, more ...string) webtest.Response {
-	form := url.Values{"reason": {"corrected"}}
+	form := url.Values{"reason": {"confirmed_with_partner"}}
 	for _, m := range reviewHidden.FindAllStringSubmatch(from.Body, -1) {
 		form.Set(m[1], html.UnescapeString(m[2]))
 	}

@@ -51,10 +51,7 @@ func (v *visit) paymentForm(d documentView) *decisionForm {
 // paymentChoice names an action. A possible duplicate poses the same question as a held copy, so it has the same answers,
 // except beside a drift, whose comparison the page shows instead.
 func (d documentView) paymentChoice(action payment.Action, name string) decisionChoice {
-	c := decisionChoice{Value: string(action), Label: say("payments." + name), Means: say("payments.means." + name), Key: 1}
-	if action == payment.Release {
-		c.Key = 3
-	}
+	c := decisionChoice{Value: string(action), Label: say("payments." + name), Means: say("payments.means." + name)}
 	if d.Payment.Original == nil || d.Payment.WasReleased || d.Drift != nil {
 		return c
 	}

@@ -25,8 +25,8 @@ var workPages = []Page{
 	{Method: http.MethodPost, Path: "/queue/decline", Role: accounts.Operator, do: (*visit).declineProposal},
 }
 
-// queueSource is the API's queue as the console shows it, with all proposals in one list.
-const queueSource = "/queue?approvals=all"
+// queueSource is the API's queue as the console shows it, with all proposals in one list, and each cause once.
+const queueSource = "/queue?approvals=all&causes=grouped"
 
 const (
 	maxChangeChips  = 8

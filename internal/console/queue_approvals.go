@@ -20,10 +20,10 @@ import (
 
 // batchView is the page on which an approver approves or declines several proposals.
 type batchView struct {
-	Rows           []proposalRow
-	Excluded       []proposalRow // those that need a review of their own, unless the approver has selected them
-	More           bool          // further proposals are waiting
-	PaymentChanges bool
+	Rows     []proposalRow
+	Excluded []proposalRow // those that need a review of their own, unless the approver has selected them
+	More     bool          // further proposals are waiting
+	Warnings []string      // for the payment changes
 
 	Selected    int
 	Differences []documents.Money // of the selected drift decisions
@@ -183,7 +183,9 @@ func (v *visit) showBatch(b batchView) error {
 				b.Differences = documents.AddMoney(b.Differences, m)
 			}
 		}
-		b.PaymentChanges = b.PaymentChanges || row.Risk == "critical"
+		if warning := locale.PaymentWarning(row.PaymentWarning); row.Risk == "critical" && !slices.Contains(b.Warnings, warning) {
+			b.Warnings = append(b.Warnings, warning)
+		}
 		if row.NeedsOwnReview() && !row.Selected {
 			b.Excluded = append(b.Excluded, row)
 		} else {

@@ -152,6 +152,7 @@ type trailBar struct {
 	Trail        workTrail
 	Item         *api.QueueItem // nil if it has left the queue
 	Place, Count int
+	HasAssignee  bool   // the page has its own form for assigning the item
 	Summary      string // of the item, unless the page states it
 }
 
@@ -168,6 +169,7 @@ func (s screen) TrailBar() *trailBar {
 	bar := &trailBar{Trail: t, Count: len(items)}
 	if i := t.indexIn(items); i >= 0 {
 		bar.Item, bar.Place = &items[i], i+1
+		bar.HasAssignee = s.reviews(items[i])
 		if !s.states(items[i]) {
 			bar.Summary = items[i].Summary
 		}
@@ -178,11 +180,20 @@ func (s screen) TrailBar() *trailBar {
 // states reports whether the page begins with the summary of a queue item.
 func (s screen) states(item api.QueueItem) bool {
 	switch d := s.Data.(type) {
-	case *driftView:
+	case *driftView, causeView:
 		return true
 	case documentView:
 		isReason := func(r api.PaymentReason) bool { return r.Code == item.Cause }
-		return d.Drift != nil && d.Drift.ID.String() == item.ID || slices.ContainsFunc(orZero(d.Payment).Reasons, isReason)
+		return s.reviews(item) || slices.ContainsFunc(orZero(d.Payment).Reasons, isReason)
 	}
 	return false
+}
+
+// reviews reports whether the page is the review of a queue item that is a drift.
+func (s screen) reviews(item api.QueueItem) bool {
+	drift, _ := s.Data.(*driftView)
+	if d, ok := s.Data.(documentView); ok {
+		drift = d.Drift
+	}
+	return drift != nil && drift.ID.String() == item.ID
 }

@@ -24,6 +24,24 @@ type retentionView struct {
 	Habits  *habits.Report
 }
 
+// Only returns the view with either the two periods that most sites change, or all others.
+func (r retentionView) Only(main bool) retentionView {
+	r.Windows = slices.DeleteFunc(slices.Clone(r.Windows), func(w retentionWindow) bool {
+		return main != (w.Key == "dedup_window" || w.Key == "payloads")
+	})
+	return r
+}
+
+// HasWarning reports whether the partner's deliveries show that one of the view's periods is too short.
+func (r retentionView) HasWarning() bool {
+	for _, warning := range r.Habits.Warnings {
+		if slices.ContainsFunc(r.Windows, func(w retentionWindow) bool { return w.Key == warning.Setting }) {
+			return true
+		}
+	}
+	return false
+}
+
 type retentionWindow struct {
 	Key, Origin  string
 	Set, InForce partners.Days

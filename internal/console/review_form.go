@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/edigw/edigw/gateway"
 )
@@ -25,12 +26,11 @@ type decisionForm struct {
 // decisionChoice is one answer in a decisionForm.
 type decisionChoice struct {
 	Value, Label, Means string
-	Key                 int
+	Reasons             []string // the codes that fit; nil means all
 
 	// The result of a dry run. A choice without a basis is previewed before it is applied.
 	Effect []string
 	Basis  string
-	Rule   *driftRule
 }
 
 type remark struct{ ID, Tone, Text string }
@@ -41,6 +41,31 @@ func (decisionForm) Reasons() (codes []string) {
 		codes = append(codes, r.Code)
 	}
 	return codes
+}
+
+// Key returns the keyboard shortcut of choice i.
+func (decisionForm) Key(i int) int { return i + 1 }
+
+// reasonsFor returns the codes of the reasons that fit a decision on a drift. The API accepts any reason.
+func reasonsFor(decision gateway.Choice) []string {
+	always := []string{"confirmed_with_partner", "other"}
+	switch decision {
+	case gateway.Replace, gateway.CompleteWith:
+		return append(always, "corrected", "our_fault")
+	case gateway.ProcessAsNew, gateway.ProcessPayload:
+		return append(always, "number_reused", "our_fault")
+	}
+	return append(always, "sent_by_mistake", "already_processed", "wrong_content", "number_reused")
+}
+
+// checkDriftForm is like checkDecisionForm, and also refuses a reason that does not fit the decision.
+func (v *visit) checkDriftForm() error {
+	decision, reason := v.field("decision"), v.field("reason")
+	if err := v.checkDecisionForm(); err != nil || slices.Contains(reasonsFor(gateway.Choice(decision)), reason) {
+		return err
+	}
+	return objection(http.StatusUnprocessableEntity, "drift.error.reason", wordOf("drift.reason", reason),
+		wordOf("drift.decision", decision)).About("reason")
 }
 
 // checkDecisionForm refuses a form that lacks a decision, a reason, or the note that its reason needs.

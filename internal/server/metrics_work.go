@@ -37,6 +37,8 @@ var (
 
 	driftOpen = prometheus.NewDesc("edigw_drift_open", "Drift alerts awaiting a decision, across all processes.",
 		[]string{"class", "severity"}, nil)
+	driftRecent = prometheus.NewDesc("edigw_drift_recent",
+		"Payloads of the undecided drift alerts that were opened in the last day, across all processes.", []string{"partner"}, nil)
 	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
 		"Age in seconds of the oldest drift alert awaiting a decision, or 0 if there is none.", nil, nil)
 	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with at least one message that could not be processed (a dead letter), across all processes.", nil, nil)
@@ -57,7 +59,7 @@ const collectTimeout = 3 * time.Second
 // Describe implements prometheus.Collector.
 func (c workCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{deferredWaiting, deferredFailed, deferredOldest, effectsWaiting, effectsStuck, effectsOldest,
-		driftOpen, driftOldest, deadLetters, setAside, acknowledgementsWaiting, acknowledgementsStuck, acknowledgementsOldest} {
+		driftOpen, driftRecent, driftOldest, deadLetters, setAside, acknowledgementsWaiting, acknowledgementsStuck, acknowledgementsOldest} {
 		to <- d
 	}
 }
@@ -103,6 +105,10 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 		}
 		gauge(driftOldest, oldest.Seconds())
 	}
+	recent, errRecent := dedup.Alerts{Pool: c.pool}.RecentByPartner(ctx)
+	for partner, n := range recent {
+		to <- prometheus.MustNewConstMetric(driftRecent, prometheus.GaugeValue, float64(n), partner)
+	}
 	dead, err4 := dedup.DeadKeys(ctx, c.pool)
 	if err4 == nil {
 		gauge(deadLetters, float64(dead))
@@ -115,7 +121,7 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	for labels, n := range counts {
 		to <- prometheus.MustNewConstMetric(setAside, prometheus.GaugeValue, float64(n), labels[:]...)
 	}
-	if err := errors.Join(err, err2, err3, err4, err5); err != nil {
+	if err := errors.Join(err, err2, err3, errRecent, err4, err5); err != nil {
 		c.fail(err)
 	}
 }

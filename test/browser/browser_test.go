@@ -238,3 +238,12 @@ func (b *browser) lacks(text string) {
 		b.t.Fatalf("%s has %q:\n%s", b.at(), text, b.text("main"))
 	}
 }
+
+// awaitPath waits until pages that lead on by themselves have arrived at a path.
+func (b *browser) awaitPath(path string) {
+	b.t.Helper()
+	b.until("the browser is at "+path, func() bool {
+		at, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.readyState + " " + location.pathname`))
+		return err == nil && at == "complete "+path // it fails while a page is being replaced
+	})
+}

@@ -153,7 +153,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 		_, err := chromedp.Call(b.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: "r", Text: "r"})
 		check(t, err)
 	}
-	reason("5")
+	reason("3")
 	if b.pressOn("cont\tnot the agreed price\r"); !strings.HasPrefix(b.at(), older) || !strings.HasSuffix(b.at(), "show=all&view=unified") {
 		t.Errorf("the next one is %s, want %s in the same view", b.at(), older)
 	}
@@ -169,38 +169,33 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 	b.sees("1 drift was decided", "The queue is empty")
 }
 
-func TestDriftSeveralAtOnceAndARule(t *testing.T) {
+func TestDriftSeveralAtOnce(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
-	s.api("PUT", "/partners?managed_by=console", read(t, "../../internal/cli/demo/samples/partners.yaml"), nil, "Content-Type", "application/yaml")
+	s := newSite(t).withPartners()
 	var page string
 	for _, number := range []string{"1", "2", "3"} {
-		page = s.driftOf("papierwerk", "despatch.edi", number, driftLater...)
+		page = s.driftOf("papierwerk", "despatch.edi", number, driftFewer...)
 	}
-	s.driftOf("papierwerk", "despatch.edi", "4", driftFewer...)
+	s.driftOf("papierwerk", "despatch.edi", "4", driftLater...)
 	b := s.signedIn("ada", "admin")
 	b.open("/queue")
-	b.pressOn("jxjxd")
+	b.pressOn("jxjjjxd")
 	b.sees("only if they are of the same kind and class")
 	b.open(page)
 	b.follow("#alike")
 	b.submit("#several", "decision", "keep_original", "reason", "other")
 	b.sees("add a note that explains", "One decision for 3 drifts")
-	b.submit("#several", "note", "their system stamps every retry")
+	b.submit("#several", "note", "the warehouse has counted them")
 	b.sees("The decision applies to 3 of 3")
 
 	// What arrives after the count is not decided unseen.
-	s.driftOf("papierwerk", "despatch.edi", "5", driftLater...)
-	s.send("papierwerk", sample(t, "despatch.edi", "3", "3", driftFewer...), http.StatusUnprocessableEntity)
-	b.click("[name=absorb]")
+	s.driftOf("papierwerk", "despatch.edi", "5", driftFewer...)
+	s.send("papierwerk", sample(t, "despatch.edi", "3", "3", driftLater...), http.StatusUnprocessableEntity)
 	b.submit("#several")
-	b.sees("2 drifts were decided", "accepted automatically from now on", "another payload arrived")
+	b.sees("2 drifts were decided", "another payload arrived")
 	if n := s.count(`select count(*) from drift_alert where state = 'open'`); n != 3 {
 		t.Errorf("%d drifts are open, want 3", n)
 	}
-	s.request("POST", s.ingress+"/in/papierwerk", s.tokens["papierwerk"], sample(t, "despatch.edi", "1", "1", ":0914", ":1500"))
-	b.open(s.driftNewest())
-	b.sees("Closed by a rule")
 }
 
 // The steps of docs/drift-commands.md.

@@ -64,7 +64,7 @@ func driftTour(t *testing.T) {
 	b.awaits("Total 2 536.60 → 2 622.28 EUR, 1 price")
 	b.open("/drift")
 	b.look("drift-list")
-	b.keepsWhole("88141", narrow)
+	b.keepsWhole("88120", narrow)
 
 	b.follow("#decided")
 	b.sees("RE-20877", "Keep the original")
@@ -106,12 +106,14 @@ func driftTour(t *testing.T) {
 		t.Errorf("the download of the original: %s", got)
 	}
 	b.open(alike)
-	b.follow("#alike")
+	b.follow("#cause")
+	b.sees("managed in a file", "absorb: [envelope]")
+	b.follow("#members")
+	b.follow("[data-batch]")
 	b.submit("#several", "decision", "keep_original", "reason", "already_processed")
 	b.sees("2 drifts will be closed. This cannot be undone.")
 	b.look("drift-several")
 	b.open(earlier)
-	b.sees("managed in a file", "absorb: [envelope]")
 	b.look("drift-decided")
 
 	s.send("cedar-mill", sample(t, "invoice.x12", "000004711", "4711"), http.StatusCreated)

@@ -44,6 +44,7 @@ func TestEveryPage(t *testing.T) {
 		"guides":      guidesTour,
 		"mappings":    mappingsTour,
 		"queue":       queueTour,
+		"flood":       floodTour,
 	}
 	runTours(t, tours, func(page string) bool { return !isPayablesPage(page) })
 }

@@ -95,7 +95,12 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /messages/refused":                         {{"GET", "/messages/refused", "", ""}, {"GET", "/messages/refused?partner=acme&limit=1", "", ""}},
 		"POST /messages/re-evaluate": {{"POST", "/messages/re-evaluate", "application/json", `{"letters":[{"partner":"acme","message_id":"` + webtest.KeyOf4 + `"}],"dry_run":true}`},
 			{"POST", "/messages/re-evaluate", "application/json", `{"letters":[{"partner":"acme","message_id":"` + webtest.KeyOf4 + `"}]}`}},
-		"GET /drift":                    {{"GET", "/drift", "", ""}, {"GET", "/drift?limit=1", "", ""}},
+		"GET /drift":        {{"GET", "/drift", "", ""}, {"GET", "/drift?limit=1", "", ""}},
+		"GET /drift/causes": {{"GET", "/drift/causes", "", ""}},
+		"POST /drift/resolve": {
+			{"POST", "/drift/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","dry_run":true}`},
+			{"POST", "/drift/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","setting":"four_eyes: off"}`},
+		},
 		"GET /drift/{alert_id}":         {{"GET", "/drift/" + uuid.NewString(), "", ""}},
 		"POST /drift/{alert_id}/assign": {{"POST", "/drift/" + interchange + "/assign", "application/json", `{"person":"p. operator"}`}},
 		"POST /drift/{alert_id}/decide": {

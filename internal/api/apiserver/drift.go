@@ -100,6 +100,8 @@ func alertOf(a *dedup.Alert) api.AlertItem {
 		Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
 	out.Changes = a.Review().Changes
 	out.Change, out.PaymentChange = status.ChangeOf(a), status.MayChangePayment(a)
+	out.PaymentWarning = status.PaymentWarningOf(a)
+	out.Cause = status.CauseOf(a)
 	if len(a.Original) == 32 {
 		out.Original = hexOf([32]byte(a.Original))
 	}

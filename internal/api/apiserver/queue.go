@@ -33,6 +33,7 @@ var queueRoutes = []Route{{
 		{"assigned", Text, []string{"me", "nobody"}, "Return only the caller's items, or only the unassigned ones"},
 		{"item_id", Text, nil, "Return only this item"},
 		approvalsParameter,
+		{"causes", Text, []string{"grouped"}, "List a partner's drifts with one cause as one item, unless change, item_id or q is given"},
 		{"sort", Text, []string{"risk", "due"}, `With "due", the earliest due date comes first, and items without one last`},
 		{"q", Text, nil, "Search by part of the supplier's name or of the number, by amount, or by a name and one of these. " +
 			"An item about several documents has the number of the first and the sum of all"},
@@ -102,6 +103,10 @@ func (c *call) queuedProblems(filter *status.QueueFilter) (status.Problems, erro
 		filter = &status.QueueFilter{Selects: func(api.QueueItem) bool { return false }}
 	}
 	found, err := c.status().QueuedProblems(ctx, *filter)
+	if filter.Partner != "" { // the counts are that partner's
+		cache.until = began
+		return found, err
+	}
 	cache.last = status.Problems{Counts: found.Counts, Proposed: found.Proposed, Critical: found.Critical}
 	cache.until = began
 	if err == nil {
@@ -110,8 +115,7 @@ func (c *call) queuedProblems(filter *status.QueueFilter) (status.Problems, erro
 	return found, err
 }
 
-func (c *call) queueSummary(problems status.Problems) (api.QueueSummary, error) {
-	alerts, err := c.api.Alerts.Backlog(c.ctx())
+func (c *call) queueSummary(problems status.Problems, alerts dedup.AlertBacklog) api.QueueSummary {
 	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals,
 		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}}
 	for _, kind := range api.QueueKinds {
@@ -126,7 +130,7 @@ func (c *call) queueSummary(problems status.Problems) (api.QueueSummary, error) 
 			s.Counts[api.QueueApproval] += problems.Proposed[kind]
 		}
 	}
-	return s, err
+	return s
 }
 
 func (c *call) showQueueSummary() error {
@@ -134,11 +138,11 @@ func (c *call) showQueueSummary() error {
 	if err != nil {
 		return err
 	}
-	summary, err := c.queueSummary(problems)
+	alerts, err := c.api.Alerts.Backlog(c.ctx())
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, summary)
+	return c.reply(http.StatusOK, c.queueSummary(problems, alerts))
 }
 
 func (c *call) listQueue() error {
@@ -154,22 +158,17 @@ func (c *call) listQueue() error {
 	if err != nil {
 		return err
 	}
-	alerts, more, err := c.status().QueuedAlerts(c.ctx(), status.QueueFilter{})
+	counts := alertCounts{call: c, groups: map[string]*api.QueueGroup{}}
+	alerts, more, err := c.status().QueuedAlerts(c.ctx(), filter, counts.add)
 	if err != nil {
 		return err
 	}
-	out := api.Queue{Offset: from, Items: []api.QueueItem{}, Groups: c.queueGroups(alerts, problems.PaymentChanges)}
-	filters := []string{"partner", "kind", "change", "q", "risk", "assignee", "assigned", "item_id"}
-	if more && slices.ContainsFunc(filters, func(name string) bool { return c.text[name] != "" }) {
-		if alerts, more, err = c.status().QueuedAlerts(c.ctx(), filter); err != nil {
-			return err
-		}
-	}
-	out.Truncated = problems.Truncated || more
-	if out.QueueSummary, err = c.queueSummary(problems); err != nil {
+	out := api.Queue{QueueSummary: c.queueSummary(problems, counts.backlog), Offset: from, Items: []api.QueueItem{},
+		Groups: counts.sortedGroups(problems.PaymentChanges), Truncated: problems.Truncated || more}
+	items := slices.Concat(alerts, problems.Items)
+	if err := c.addHeldAmounts(items); err != nil {
 		return err
 	}
-	items := slices.DeleteFunc(slices.Concat(alerts, problems.Items), func(w status.Work) bool { return !filter.Selects(w.QueueItem) })
 	if err := c.addSubjects(items); err != nil {
 		return err
 	}
@@ -214,6 +213,9 @@ func (c *call) listQueue() error {
 func (c *call) queueFilter() (status.QueueFilter, error) {
 	filter := status.QueueFilter{Partner: c.text["partner"], Selects: c.selects, WithoutAmounts: !c.who.SeesAmounts(),
 		ByDueDate: c.text["sort"] == "due", AllApprovals: c.text["approvals"] != ""}
+	if c.text["causes"] != "" && c.text["change"]+c.text["item_id"]+c.text["q"] == "" {
+		filter.GroupFrom = 2
+	}
 	if c.text["assigned"] == "nobody" { // the items of a user who has left would otherwise be on nobody's list
 		users, err := c.api.Accounts.Users(c.ctx())
 		if err != nil {
@@ -264,59 +266,4 @@ func (c *call) selects(item api.QueueItem) bool {
 // mayApprove reports whether p is another user's proposal, and the caller an approver.
 func (c *call) mayApprove(p *dedup.Proposed) bool {
 	return p != nil && c.who.Role.AtLeast(accounts.Approver) && !strings.EqualFold(p.By, c.who.Person)
-}
-
-// queueGroups counts the alerts by what changed. A payment change is counted both in its own group and in "payment",
-// which also has the invoices that are blocked for their account or payee.
-func (c *call) queueGroups(alerts []status.Work, blocked int) []api.QueueGroup {
-	groups, index := []api.QueueGroup{}, map[string]int{}
-	count := func(change string) *api.QueueGroup {
-		if _, known := index[change]; !known {
-			index[change], groups = len(groups), append(groups, api.QueueGroup{Change: change})
-		}
-		g := &groups[index[change]]
-		g.Count++
-		return g
-	}
-	if blocked > 0 {
-		count(api.PaymentChange).Count = blocked
-	}
-	for _, w := range alerts {
-		switch g := count(w.Change); {
-		case w.PaymentChange:
-			if w.Change != api.PaymentChange {
-				count(api.PaymentChange)
-			}
-		case w.Proposed != nil:
-			if c.mayApprove(w.Proposed) {
-				g.Approvable++
-			}
-		case w.Alert.DigestsSeen() == 1:
-			g.Decidable++
-		}
-	}
-	slices.SortFunc(groups, func(a, b api.QueueGroup) int { return cmp.Or(b.Count-a.Count, strings.Compare(a.Change, b.Change)) })
-	return groups
-}
-
-// maxBatches limits the batches that the queue lists.
-const maxBatches = 100
-
-// queueBatches counts the drifts that QueueGroup.Decidable counts, but for each supplier. The items need their subjects.
-func queueBatches(items []status.Work) (batches []api.QueueBatch) {
-	counts := map[api.QueueBatch]int{}
-	for _, w := range items {
-		if w.Alert != nil && !w.PaymentChange && w.Proposed == nil && w.Alert.DigestsSeen() == 1 {
-			counts[api.QueueBatch{Change: w.Change, Partner: w.Partner, Supplier: w.Supplier}]++
-		}
-	}
-	for b, n := range counts {
-		b.Count = n
-		batches = append(batches, b)
-	}
-	slices.SortFunc(batches, func(a, b api.QueueBatch) int {
-		return cmp.Or(b.Count-a.Count, strings.Compare(a.Change, b.Change), strings.Compare(a.Partner, b.Partner),
-			strings.Compare(a.Supplier, b.Supplier))
-	})
-	return batches[:min(len(batches), maxBatches)]
 }

@@ -24,7 +24,7 @@ func (c *call) queueItems(ids []string) (status.Problems, error) {
 	if err != nil || len(found.Items) == len(ids) {
 		return found, err
 	}
-	alerts, _, err := c.status().QueuedAlerts(c.ctx(), filter)
+	alerts, _, err := c.status().QueuedAlerts(c.ctx(), filter, nil)
 	found.Items = append(alerts, found.Items...)
 	return found, err
 }

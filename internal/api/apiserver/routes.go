@@ -11,7 +11,7 @@ import (
 // Routes lists every API operation. Each group is declared beside its handlers.
 var Routes = slices.Concat(
 	schemaRoutes, partnerRoutes, stageRoutes, configurationRoutes, baselineRoutes, messageRoutes, deadLetterRoutes, driftRoutes,
-	proposalRoutes, queueRoutes,
+	driftCauseRoutes, proposalRoutes, queueRoutes,
 	outboundTaskRoutes, overviewRoutes, failureRoutes, settingsRoutes, outboundDeliveryRoutes, recoveryRoutes,
 	retentionRoutes, purgeRoutes, archiveRoutes, acknowledgementRoutes, eventRoutes, sourceRoutes, subscriptionRoutes,
 	documentRoutes, outboundMessageRoutes, outboundQueueRoutes, chainRoutes, importRoutes, auditRoutes, userRoutes, tokenRoutes,

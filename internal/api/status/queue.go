@@ -36,7 +36,8 @@ const (
 type Work struct {
 	api.QueueItem
 	Alert    *dedup.Alert
-	Rejected *dedup.Asked // a payload with rejected or dead messages
+	Members  []*dedup.Alert // the latest drifts of a group, at most MaxQueuedAlerts
+	Rejected *dedup.Asked   // a payload with rejected or dead messages
 	Outbound *outbound.Message
 	SetAside *projection.SetAside
 	Invoice  uuid.UUID // the stored document, which supplies the due date
@@ -62,7 +63,7 @@ func (w *Work) propose(kind string, p dedup.Proposed) {
 type Problems struct {
 	Items     []Work // those that the filter selects
 	Truncated bool
-	Counts    map[string]int // of all items, by kind
+	Counts    map[string]int // of all items of the filter's partner, by kind
 	Proposed  map[string]int // of those that have a proposal
 	Critical  int
 	Closed    map[string]string // the assignments whose items have left the queue
@@ -174,6 +175,12 @@ func (s *problemSearch) queue(w Work) {
 		return
 	}
 	s.listed[w.ID], w.Since = true, w.Since.UTC()
+	key := w.AssignmentID()
+	w.Assignee = s.assignees[key]
+	delete(s.found.Closed, key)
+	if partner := s.shortlist.filter.Partner; partner != "" && partner != w.Partner {
+		return
+	}
 	s.found.Counts[w.Kind]++
 	if w.Proposed != nil {
 		s.found.Proposed[w.Kind]++
@@ -187,9 +194,6 @@ func (s *problemSearch) queue(w Work) {
 	if w.PaymentChange {
 		s.found.PaymentChanges++
 	}
-	key := w.AssignmentID()
-	w.Assignee = s.assignees[key]
-	delete(s.found.Closed, key)
 	if f := s.shortlist.filter; f.ByDueDate && w.Invoice != uuid.Nil && f.selects(w.QueueItem) {
 		s.undated = append(s.undated, w)
 	} else {

@@ -17,15 +17,23 @@ import (
 const MaxQueuedAlerts = 2000
 
 // QueuedAlerts returns the queue items for the undecided alerts that the filter selects, and whether there are more.
-func (r Reader) QueuedAlerts(ctx context.Context, filter QueueFilter) (items []Work, truncated bool, err error) {
-	list := newShortlist(filter, MaxQueuedAlerts)
+// It passes every undecided alert of the filter's partner to count, unless that is nil.
+func (r Reader) QueuedAlerts(ctx context.Context, filter QueueFilter, count func(Work)) (items []Work, truncated bool, err error) {
+	list, groups := newShortlist(filter, MaxQueuedAlerts), causeGroups{}
 	for a := range records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
 		return r.Alerts.List(ctx, dedup.AlertFilter{State: dedup.Undecided, Partner: filter.Partner, Before: last.ID, Limit: queuePage})
 	}) {
-		list.offer("", WorkOf(a))
+		w := WorkOf(a)
+		if count != nil {
+			count(w)
+		}
+		grouped := filter.GroupFrom > 0 && filter.selects(w.QueueItem) && groups.add(w)
+		if !grouped {
+			list.offer("", w)
+		}
 	}
 	items, truncated = list.result()
-	return items, truncated, err
+	return append(items, groups.items(filter.GroupFrom)...), truncated, err
 }
 
 // AlertsWithRisk returns the latest undecided alerts of a filter that can have a risk. Only the amounts in the payloads
@@ -56,7 +64,8 @@ func WorkOf(a *dedup.Alert) Work {
 	w := Work{Alert: a, QueueItem: api.QueueItem{ID: a.ID.String(), Kind: api.QueueDrift, Cause: a.Class,
 		Risk: riskOf(a), Partner: a.Partner, Since: a.Opened.UTC(), Test: a.Test,
 		Summary: cmp.Or(a.Headline, locale.Word("drift.class", a.Class)), Page: api.Path("drift", a.ID),
-		Change: ChangeOf(a), PaymentChange: MayChangePayment(a), Assignee: a.Assignee}}
+		Change: ChangeOf(a), PaymentWarning: PaymentWarningOf(a), Assignee: a.Assignee}}
+	w.PaymentChange = w.PaymentWarning != ""
 	if len(a.Documents) > 0 {
 		w.Number, w.More = a.Documents[0], len(a.Documents)-1
 		w.Summary = strings.TrimPrefix(w.Summary, a.HeldClass()+" "+w.Number+" changed: ") // the row shows the number
@@ -102,13 +111,22 @@ func (w *Work) RuleOutIncrease() {
 // MayChangePayment reports whether accepting an alert's payload may send money to another account or payee. That cannot
 // be ruled out for a severe alert whose changes are not known, as in one that an earlier release opened.
 // [dedup.Alerts.Backlog] counts by the same rule.
-func MayChangePayment(a *dedup.Alert) bool {
-	changes := a.Review().Changes
-	if slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee)) {
-		return true
+func MayChangePayment(a *dedup.Alert) bool { return PaymentWarningOf(a) != "" }
+
+// PaymentWarningOf returns the reason for MayChangePayment, or "".
+func PaymentWarningOf(a *dedup.Alert) string {
+	review := a.Review()
+	incomplete := len(review.Changes) == 0 || slices.Contains(review.Changes, dedup.NotCompared) || a.DigestsSeen() > 1+review.Merged
+	mayConcernInvoice := a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
+	switch {
+	case slices.Contains(review.Changes, string(compare.Account)):
+		return api.WarnAccount
+	case slices.Contains(review.Changes, string(compare.Payee)):
+		return api.WarnPayee
+	case incomplete && mayConcernInvoice:
+		return api.WarnNotCompared
 	}
-	unknown := len(changes) == 0 || slices.Contains(changes, dedup.NotCompared) || a.DigestsSeen() > 1+a.Review().Merged
-	return unknown && a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
+	return ""
 }
 
 // ChangeOf names the group of an alert: the facets that changed, joined by hyphens, or else its class.
@@ -134,9 +152,7 @@ func ChangeOf(a *dedup.Alert) string {
 			payment = true
 		case compare.Count, compare.Control, dedup.NotCompared:
 		default:
-			if !strings.Contains(change, " ") { // not the facet of an equal amount in another notation
-				facets = append(facets, change)
-			}
+			facets = append(facets, change)
 		}
 	}
 	switch {

@@ -88,8 +88,12 @@ func (s *problemSearch) queueRejections(ctx context.Context, lines []api.Journal
 	if err := s.AddStates(ctx, lines); err != nil {
 		return err
 	}
+	corrected, err := s.corrected(ctx, lines)
+	if err != nil {
+		return err
+	}
 	for _, d := range lines {
-		if d.States.Validation == "valid" || d.Diagnosed == nil || d.States.Processing == "superseded" {
+		if d.States.Validation == "valid" || d.Diagnosed == nil || d.States.Processing == "superseded" || corrected[d.Delivery] {
 			continue
 		}
 		w := Work{QueueItem: api.QueueItem{ID: rejectionID(d.Delivery), Kind: api.QueueFailure, Cause: "rejection",

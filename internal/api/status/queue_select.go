@@ -23,6 +23,8 @@ type QueueFilter struct {
 	// AllApprovals gives every item with a proposal the kind approval. Otherwise only alerts have it, because clients use
 	// the ID of such an item as an alert ID, and look for every blocked invoice under the kind payment.
 	AllApprovals bool
+	// GroupFrom, if positive, is the number of payloads from which the drifts with one cause become one item.
+	GroupFrom int
 }
 
 func (f QueueFilter) selects(item api.QueueItem) bool {
@@ -45,6 +47,7 @@ func (f QueueFilter) Sort(items []Work) {
 		}
 		order := cmp.Or(
 			cmp.Compare(slices.Index(api.QueueRisks, a.Risk), slices.Index(api.QueueRisks, b.Risk)),
+			cmp.Compare(first(a.Group == nil), first(b.Group == nil)), // a large group must not outrank a real change
 			cmp.Compare(first(a.Amount.Valid()), first(b.Amount.Valid())))
 		if order == 0 && a.Amount.Valid() {
 			order = cmp.Or(strings.Compare(a.Currency, b.Currency), b.Amount.Decimal().Abs().Cmp(a.Amount.Decimal().Abs()))

@@ -124,8 +124,10 @@ type Operator struct {
 	WithoutOriginal bool
 
 	// Superseded has the documents of the payloads that a drifted interchange replaces, and says whether each is live.
-	// They do not count as duplicates.
+	// Only an unchanged message is a duplicate of one.
 	Superseded map[uuid.UUID]bool
+	// Current has those whose message no earlier decision has replaced, even if the partner has since ended them.
+	Current map[uuid.UUID]bool
 }
 
 // Held describes the alert under which a message was held.

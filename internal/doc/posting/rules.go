@@ -12,6 +12,13 @@ import (
 // repeatRules apply first, also when an operator posts the message.
 var repeatRules = []Rule{
 	{
+		Name: "unchanged-in-replacement", Action: Absorb,
+		When: "An operator replaces an interchange, and the message is [unchanged](review.md#unchanged-messages). Its " +
+			"document keeps its state.",
+		applies: func(s *situation) bool { return s.unchangedOriginal() >= 0 },
+		detail:  func(s *situation, d *Decision) { s.absorbInto(d, s.unchangedOriginal()) },
+	},
+	{
 		Name: "return-to-earlier-content", Action: Hold,
 		When: "Its content is in force or imported, but is not known to be the latest in its " +
 			"[series](identity.md#series), and no operator has seen it.",

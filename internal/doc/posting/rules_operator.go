@@ -327,6 +327,21 @@ func (s *situation) revisions() revisions {
 	return r
 }
 
+// unchangedOriginal returns the index in the matched lineage of the replaced payload's document that has the message's
+// content, or -1.
+func (s *situation) unchangedOriginal() int {
+	if s.Operator == nil || s.lineage == nil {
+		return -1
+	}
+	for i, id := range slices.Backward(s.lineage.Documents) {
+		inReplacedPayload := s.Operator.supersedes(id) && (s.lineage.InForce(i) || s.Operator.Current[id])
+		if inReplacedPayload && s.lineage.Contents[i] == s.Facts.Content {
+			return i
+		}
+	}
+	return -1
+}
+
 // lacksOriginal reports whether the message is a suspect that no decision on its interchange can settle.
 func (s *situation) lacksOriginal() bool {
 	replacesEarlier := s.lineage != nil && len(s.revisions().replaced) > 0

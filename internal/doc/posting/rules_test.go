@@ -184,6 +184,8 @@ var ruleCases = []struct {
 		result{posting.Absorb, 1, []int{1}, ""}},
 	{"drift-repeats-imported", []step{importNumber, driftAsNew(invoice{})},
 		result{posting.Absorb, 0, nil, ""}},
+	{"unchanged-in-replacement", []step{original, driftReplacing(invoice{})},
+		result{posting.Absorb, 1, []int{1}, ""}},
 	{"drift-replaces-payload", []step{original, driftReplacing(invoice{total: "7"})},
 		result{posting.Supersede, 1, []int{2}, ""}},
 	{"drift-live-elsewhere", []step{cancel, fromHub, asNew, driftAsNew(invoice{})},

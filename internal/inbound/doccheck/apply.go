@@ -56,6 +56,7 @@ func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 		return
 	case d.Action == posting.Absorb:
 		x.absorb(d.Original)
+		m.Ruling.keep(d.Original.ID)
 	case d.Action == posting.Refuse:
 		m.Ruling.refuse(x.i, d)
 	default:

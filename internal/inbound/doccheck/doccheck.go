@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
@@ -45,6 +46,8 @@ type Messages interface {
 	Waived(i int) bool
 	// ParseAgain returns a document that was not kept in memory.
 	ParseAgain(i int) (*documents.Document, error)
+	// Comparable returns the message as one side of a comparison.
+	Comparable(i int) (*compare.Interchange, error)
 }
 
 // Origin says where an interchange came from.

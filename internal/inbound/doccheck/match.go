@@ -30,7 +30,8 @@ type matcher struct {
 	added      []*dedup.Guard           // keys that have no row yet
 	records    []dedup.DocumentDecision // not yet queued
 
-	repeatsLast map[postRef]bool // see loadSeries
+	repeatsLast map[postRef]bool       // see loadSeries
+	unchanged   map[postRef]*candidate // see findUnchanged
 }
 
 // match decides the messages in a range of groups that the fast path did not find to be new.
@@ -54,6 +55,9 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		return err
 	}
 	if err := m.refresh(ctx, tx, originals); err != nil {
+		return err
+	}
+	if err := m.findUnchanged(ctx, tx, originals); err != nil {
 		return err
 	}
 	if err := m.loadSeries(ctx, tx); err != nil {
@@ -85,6 +89,7 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 				return err
 			}
 			x.ref, x.group = ref, i
+			m.adoptContent(x)
 			if err := f(x); err != nil {
 				return err
 			}
@@ -145,6 +150,7 @@ func (m *matcher) compareAll(x *message) (list []compared, err error) {
 			if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
 				return nil, err
 			}
+			m.adoptContent(x)
 			if c.Uncommitted {
 				if c.Facts, err = m.wholeFacts(c.posted, c.Facts); err != nil {
 					return nil, err

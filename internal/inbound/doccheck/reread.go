@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
@@ -27,6 +28,8 @@ type Originals interface {
 	// Document maps message i under k, which has the given digest, with the current settings of owner. It returns nil if
 	// k is nil, or the message is no longer stored or no longer maps.
 	Document(ctx context.Context, k *dedup.Key, i int, digest [32]byte, owner *partners.Partner) (*documents.Document, error)
+	// Comparable is like Document, but returns the message as one side of a comparison.
+	Comparable(ctx context.Context, k *dedup.Key, i int, digest [32]byte, owner *partners.Partner) (*compare.Interchange, error)
 }
 
 // reread is a candidate that is to be read again, for the given message.

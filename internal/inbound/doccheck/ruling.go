@@ -24,16 +24,27 @@ type Ruling struct {
 
 	superseded []*documents.Brought
 	live       map[uuid.UUID]bool // by ID of the superseded documents
+	current    map[uuid.UUID]bool // see posting.Operator
 	why        map[int]string     // by message index: why it cannot be posted
 }
 
-// Supersede adds a document of a payload that the interchange replaces.
-func (u *Ruling) Supersede(d *documents.Brought) {
+// Supersede adds a document of a payload that the interchange replaces. current says that no earlier decision has
+// replaced its message.
+func (u *Ruling) Supersede(d *documents.Brought, current bool) {
 	if u.live == nil {
 		u.live = map[uuid.UUID]bool{}
+		u.current = map[uuid.UUID]bool{}
 	}
+	u.current[d.ID] = current
 	u.live[d.ID] = !d.Over
 	u.superseded = append(u.superseded, d)
+}
+
+// keep reverses Supersede for a document that the interchange repeats.
+func (u *Ruling) keep(document uuid.UUID) {
+	if u != nil {
+		delete(u.live, document)
+	}
 }
 
 func (u *Ruling) supersedes(document uuid.UUID) bool {
@@ -51,7 +62,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	if u == nil {
 		return nil
 	}
-	o := &posting.Operator{Replace: u.Replace, WithoutOriginal: u.WithoutOriginal, Superseded: u.live}
+	o := &posting.Operator{Replace: u.Replace, WithoutOriginal: u.WithoutOriginal, Superseded: u.live, Current: u.current}
 	if u.releases() {
 		shown, _ := u.Alert.HeldOriginal(i)
 		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: shown}
@@ -96,7 +107,7 @@ func (ck *Check) Omitted() []*documents.Brought {
 	}
 	var list []*documents.Brought
 	for _, d := range ck.Ruling.superseded {
-		if !d.Over && !ck.void[d.ID] {
+		if ck.Ruling.live[d.ID] && !ck.void[d.ID] {
 			list = append(list, d)
 		}
 	}

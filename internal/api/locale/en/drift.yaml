@@ -39,7 +39,12 @@ drift.case.document: A known document number arrived in a new interchange with d
 drift.case.suspect: A document in a new interchange needs your review before it can be posted.
 drift.suspicions: Why it is held
 drift.earlier_document: "Earlier document:"
-drift.payment_change: Check bank details
+drift.badge.account: Check bank details
+drift.badge.payee: Check the payee
+drift.badge.not_compared: Not fully compared
+drift.warning.payee: The name, address or identifier of the party to be paid has changed. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.not_compared: Some of the content could not be compared with an earlier version. No change of bank details was found, but check them before you accept it.
+drift.to_decision: Go to the decision
 drift.case.old: This interchange is older than the deduplication window, so it may have been processed before.
 drift.held: The new copy is held.
 drift.told.refused: The partner received a rejection.
@@ -203,6 +208,9 @@ drift.payload_decided: A decision has been made on this payload.
 drift.payload_open: Go to an undecided payload
 
 drift.effect.nothing: No document is posted or changed.
+drift.effect.only_copies.one: 1 document exists in no other version, and will never be posted.
+drift.effect.only_copies.other: "{0} documents exist in no other version, and will never be posted."
+drift.effect.only_copy_amount: The amount refused is {0}.
 drift.effect.posted.one: 1 document is posted.
 drift.effect.posted.other: "{0} documents are posted."
 drift.effect.superseded.one: 1 earlier document is superseded.
@@ -245,13 +253,6 @@ drift.error.no_details.payables: ", and release each blocked invoice afterwards"
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason for withdrawing (optional)
 
-drift.rule.make: Accept similar drifts automatically from now on
-drift.rule.formatting: If this partner resends an accepted interchange and only the formatting differs, the copy is acknowledged without being processed or reviewed.
-drift.rule.envelope: If this partner resends an accepted interchange and only the envelope differs, the copy is acknowledged without being processed or reviewed.
-drift.rule.add: Add the rule
-drift.rule.in_file: "This partner is managed in a file. Add the following line to the file, then apply the file again:"
-drift.rule.by_admin: After the decision, an administrator can add the rule on this drift's page.
-
 drift.several.title: Decide several drifts
 drift.several.none: No drift is selected. Select at least one in the list.
 drift.several.unlike: Drifts can be decided together only if they are of the same kind and class. Deselect the ones that differ.
@@ -291,14 +292,12 @@ drift.done.more: This drift has another payload that needs a decision.
 drift.done.withdrawn: "The proposal was withdrawn ({0})."
 drift.done.assigned: Assigned to {0}.
 drift.done.unassigned: The drift is no longer assigned to anyone.
-drift.done.rule: "{0} drifts from {1} will be accepted automatically from now on."
-drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
+drift.error.reason: “{0}” is not a reason for “{1}”. Choose another reason.
 drift.error.further: Another payload arrived after you opened this page. Review it before you apply a decision to all payloads.
 drift.error.note: If you choose “Other” as the reason, add a note that explains your decision.
 drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
-drift.error.no_rule: No rule can be created from this decision, or the partner already has the rule.
 drift.error.in_file: "This partner is managed in a file. Add this line to the file: {0}"
 
 # By the code of a refusal; {0} is the gateway's own account.

@@ -74,6 +74,7 @@ queue.change.quantity: Quantity
 queue.change.tax: Tax
 queue.change.allowance: Allowance or charge
 queue.change.date: Date
+queue.change.messages: Documents added or removed
 queue.change.line: Lines
 queue.change.package: Packages
 queue.change.item: Item
@@ -94,6 +95,7 @@ queue.needs_approval: To approve
 queue.due: Due
 queue.overdue: Overdue
 queue.by_due: Sort by due date
+queue.filter: Filter and sort
 queue.view: Assignee and order
 queue.assigned_to.me: Mine
 queue.assigned_to.nobody: Unassigned

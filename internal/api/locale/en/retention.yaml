@@ -23,6 +23,7 @@ retention.hint: Enter days, such as 400, or years, such as 11y. Leave a field em
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on
+retention.more: Other periods, retention class and legal hold
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
 retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.

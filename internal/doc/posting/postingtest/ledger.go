@@ -76,7 +76,7 @@ func (l *Ledger) Release(held Outcome, replace bool) Outcome {
 }
 
 // AcceptDrift decides a drifted message. The operator's choice is replace if it lists the documents of the original
-// payload, and otherwise process_as_new. Unless the decision is refused, none of those documents stays live.
+// payload, and otherwise process_as_new. Unless the decision is refused, only an unchanged one stays live.
 func (l *Ledger) AcceptDrift(m Message, replaced ...uuid.UUID) Outcome {
 	operator := &posting.Operator{Replace: len(replaced) > 0, Superseded: map[uuid.UUID]bool{}}
 	for _, d := range l.documents {
@@ -86,7 +86,8 @@ func (l *Ledger) AcceptDrift(m Message, replaced ...uuid.UUID) Outcome {
 	}
 	outcome := l.decide(m, operator)
 	for _, d := range l.Live() {
-		if operator.Superseded[d.ID] && outcome.Action != posting.Refuse {
+		unchanged := outcome.Action == posting.Absorb && outcome.Original.ID == d.ID
+		if operator.Superseded[d.ID] && !unchanged && outcome.Action != posting.Refuse {
 			d.Lineage.Over(d.ID, lineage.End{Cancelled: true, Decided: true})
 		}
 	}
