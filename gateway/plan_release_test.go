@@ -158,10 +158,9 @@ func TestDriftIsNotReleasedWithoutAComparison(t *testing.T) {
 		}
 	}
 	for name, arrange := range map[string]func(*rig){
-		"the original is purged":                  postedThen(`delete from payload`),
-		"the original is too large":               postedThen(`update inbox set payload_length = 9 << 20`),
-		"the original was imported with a digest": func(r *rig) { r.importRows(r.referenceRow("1", "2026-11-23", hexDigest(original))) },
-		"the original was imported as a file":     func(r *rig) { r.importFrom("acme", original) },
+		"the original is purged":              postedThen(`delete from payload`),
+		"the original is too large":           postedThen(`update inbox set payload_length = 9 << 20`),
+		"the original was imported as a file": func(r *rig) { r.importFrom("acme", original) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -178,6 +177,19 @@ func TestDriftIsNotReleasedWithoutAComparison(t *testing.T) {
 			r.wantPostedAndOpen(posted+1, 0)
 		})
 	}
+}
+
+func TestDriftThatMayBeAnImportedOriginalStaysHeld(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.importRows(r.referenceRow("1", "2026-11-23", hexDigest(invoiceDated("261123", "1", "R-1"))))
+	sameDay := invoiceDated("261123", "1", "R-2")
+	r.must("", sameDay, gateway.Drift, gateway.ToldDrift, "I13")
+	for _, setting := range []string{"unique_per_day", "unreliable"} {
+		r.changeControlReference(setting)
+		r.must("", sameDay, gateway.Drift, gateway.ToldDrift, "I7")
+	}
+	r.wantPostedAndOpen(0, 1)
 }
 
 func TestUniquePerDayReleasesALaterDriftWithoutTheOriginal(t *testing.T) {
