@@ -76,7 +76,8 @@ func (d *differ) describesTransmission(a, b *Segment, v, w *Value, at place) boo
 		return false
 	}
 	// In other classes, such as stock reports, the time may be all that tells two documents apart.
-	datedByDay := d.invoice || msgtype.ClassOfType(d.m.Type).Name == msgtype.Despatch
+	class := msgtype.ClassOfType(d.m.Type)
+	datedByDay := d.invoice || class != nil && class.Name == msgtype.Despatch
 	switch tag, element := b.Tag, v.Element; {
 	case d.d.xml:
 		return datedByDay && tag == "IssueTime"

@@ -52,8 +52,8 @@ type place struct {
 // zero stands for the segment as a whole.
 func (d *dialect) facet(s *Segment, at place, element, component int) Facet {
 	if d.control[s.Tag] {
-		if s.Tag == "UNH" && element == 2 || s.Tag == "ST" && element != 2 && element != 0 {
-			return Other // S009, ST01, ST03: the version says how to read the rest
+		if s.Tag == "UNH" && element >= 2 || s.Tag == "ST" && element != 2 && element != 0 {
+			return Other // the version, the business case (0068) and the part of a transfer (S010) are content
 		}
 		return Control
 	}
