@@ -68,6 +68,14 @@ func (w *world) absorbs(current *modelVariant, s *sending) bool {
 	return slices.Contains(w.absorb, "envelope") && envelopeDiffers && w.valid(s) && slices.Equal(documents(current.sent), documents(s))
 }
 
+// withdrawsFrom reports whether s has a document of v, but fewer messages.
+func (s *sending) withdrawsFrom(v *modelVariant) bool {
+	isShared := func(d draft) bool {
+		return slices.ContainsFunc(v.sent.messages, func(e draft) bool { return d.kind == e.kind && d.number == e.number })
+	}
+	return v.sent != nil && v.content != "" && len(s.messages) < len(v.sent.messages) && slices.ContainsFunc(s.messages, isShared)
+}
+
 // heldRow is the rule for a resend of held variant v.
 func (w *world) heldRow(k *modelKey, v *modelVariant, s *sending) string {
 	own := s.key(w.controlReference)
@@ -78,7 +86,7 @@ func (w *world) heldRow(k *modelKey, v *modelVariant, s *sending) string {
 	case v.byI1 || v.heldUnder == w.revision:
 	case w.absorbs(k.current, s), k.awaitsOriginal() && w.repeatsImport(s, k.imported):
 		return "I7a"
-	case w.valid(s) && k.holds()&(4|8) == 0 && !k.mayBeOriginal(s) && !w.keysBefore[own] && !sharesKey:
+	case w.valid(s) && k.holds()&(4|8) == 0 && !k.mayBeOriginal(s) && !w.keysBefore[own] && !sharesKey && !s.withdrawsFrom(k.current):
 		return "I7b"
 	}
 	return "I7"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/stagekey"
@@ -23,6 +24,8 @@ type releaseEvidence struct {
 	otherKey   map[[32]byte]bool // the variants, by digest, that were shown to have a different key under those settings
 	idle       time.Duration     // how long the key had been unused when the interchange first arrived
 	proposed   bool              // a decision on its alert awaits approval
+
+	needsDecision bool // see part.needsDecision
 }
 
 // isStaleDrift reports whether v was held under older settings or rules, and the current ones could release it.
@@ -36,7 +39,7 @@ func (a *Arrival) isStaleDrift(k *dedup.Key, v *dedup.Variant) bool {
 // isNewUnderCurrentSettings reports whether held variant v would now be processed as a new interchange. A new epoch
 // must not strand pending or dead messages, and an invalid interchange stays with the operator.
 func (a *Arrival) isNewUnderCurrentSettings(k *dedup.Key, v *dedup.Variant) bool {
-	if !a.valid || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
+	if !a.valid || a.release.needsDecision || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
 		return false
 	}
 	mayShareKey := func(w *dedup.Variant) bool { return w.State != dedup.Quarantined && !a.release.otherKey[w.SHA256] }
@@ -145,6 +148,19 @@ func (in *deliveryState) completeArrival(p *part, k *dedup.Key) {
 		return
 	}
 	a.release.proposed = in.hasProposal(k, k.Find(a.SHA256))
+	a.release.needsDecision = p.needsDecision(k)
+}
+
+// needsDecision reports whether p differs from the current variant of k in a way that the document check would not
+// hold again: it withdraws messages, or its new document has another bank account.
+func (p *part) needsDecision(k *dedup.Key) bool {
+	switch compare.Class(p.compared.classAgainst(k)) {
+	case compare.Business:
+		return slices.Contains(p.compared.changes, messagesChange) && len(p.ic.Messages) < len(k.Current().Messages)
+	case compare.DifferentDocument:
+		return slices.Contains(p.compared.changes, string(compare.Account))
+	}
+	return false
 }
 
 // hasProposal reports whether a decision on the alert of v awaits approval. Alerts are known only under the key's lock.

@@ -219,6 +219,42 @@ func TestUniquePerDayReleasesALaterDriftWithoutTheOriginal(t *testing.T) {
 	}
 }
 
+func TestWiderKeyReleasesNoWithdrawalAndNoOtherAccount(t *testing.T) {
+	t.Parallel()
+	paidTo := func(iban, date, number string) string {
+		return "UNB+UNOC:3+9520001000010:14+9520002000019:14+" + date + ":0900+1'UNH+1+INVOIC:D:96A:UN'BGM+380+" + number +
+			"+9'DTM+137:20261123:102'NAD+SU+9520001000010::9'FII+RB+" + iban + "'NAD+BY+9520002000019::9'CUX+2:EUR:4'" +
+			"LIN+1++9520000001018:EN'QTY+47:1'MOA+203:5'PRI+AAA:5'UNS+S'MOA+79:5'MOA+77:5'UNT+15+1'UNZ+1+1'"
+	}
+	const known, other = "DE89370400440532013000", "GB29NWBK60161331926819"
+	both := interchangeFrom("9520001000010:14", "261123:0900", "1", message{number: "R-1"}, message{number: "R-2"})
+	for name, c := range map[string]struct {
+		original, later string
+		released        bool
+	}{
+		"a withdrawn invoice": {both, invoiceDated("261124", "1", "R-2"), false},
+		"fewer, new invoices": {both, invoiceDated("261124", "1", "R-3"), true},
+		"another account":     {paidTo(known, "261123", "R-1"), paidTo(other, "261124", "R-2"), false},
+		"the same account":    {paidTo(known, "261123", "R-1"), paidTo(known, "261124", "R-2"), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.must("", c.original, gateway.First, gateway.ToldAccepted, "I1b")
+			posted := r.posted()
+			r.must("", c.later, gateway.Drift, gateway.ToldDrift, "I13")
+			r.changeControlReference("unique_per_day")
+			if c.released {
+				r.must("", c.later, gateway.Reevaluation, gateway.ToldAccepted, "I7b")
+				return
+			}
+			r.must("", c.later, gateway.Drift, gateway.ToldDrift, "I7")
+			r.reevaluate(r.wantReevaluable(1)[0], false)
+			r.wantPostedAndOpen(posted, 1)
+		})
+	}
+}
+
 func TestDriftWithAProposalIsNotReleased(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

@@ -91,7 +91,11 @@ func resolutionText(g api.DriftCause, r api.Resolution) string {
 	if r.Setting != "" {
 		lines = append(lines, "Setting: "+r.Setting, locale.SettingEffect(r.Setting))
 	}
-	lines = append(lines, r.Effects()...)
+	if noRemedy := r.Accepted == 0 && r.Setting == "" && r.Examined >= g.Payloads; noRemedy {
+		lines = append(lines, locale.Say("cause.no_remedy"))
+	} else {
+		lines = append(lines, r.Effects()...)
+	}
 	if r.DryRun && r.Examined < g.Payloads {
 		lines = append(lines, locale.Say("cause.sample", r.Examined, g.Payloads))
 	}

@@ -86,6 +86,7 @@ func (m *matcher) refresh(ctx context.Context, tx *pgtx.Tx, originals Originals)
 
 func (r reread) refresh(ctx context.Context, originals Originals, k *dedup.Key) error {
 	c := r.candidate
+	revision := slices.Index(c.Lineage.Documents, c.ID)
 	d, err := originals.Document(ctx, k, c.messageIndex, c.messageSHA256, r.Owner)
 	switch {
 	case err != nil:
@@ -94,11 +95,15 @@ func (r reread) refresh(ctx context.Context, originals Originals, k *dedup.Key) 
 		stored := c.Facts
 		c.Facts = factsOfDocument(d)
 		c.Facts.Sender, c.Facts.Sent = stored.Sender, stored.Sent
+		// A respelled return to earlier content keeps that digest, because event IDs count such returns; see adoptContent.
+		if slices.Contains(c.Lineage.Contents[:revision], stored.Content) {
+			c.Facts.Content = stored.Content
+		}
 	case c.messageSHA256 == r.Variant.Messages[r.i].SHA256: // the very same bytes
 		c.Facts.Content = r.content
 	default:
 		c.Facts.Unverified = true
 	}
-	c.Lineage.Contents[slices.Index(c.Lineage.Documents, c.ID)] = c.Facts.Content
+	c.Lineage.Contents[revision] = c.Facts.Content
 	return nil
 }

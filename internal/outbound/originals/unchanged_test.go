@@ -149,3 +149,14 @@ func TestUnchangedMessagesDoNotUndoOrRepeatCorrections(t *testing.T) {
 	r.receiveAndReplace(respell(sentAt("0100", invoic(7, 1), invoic(8, 2), invoic(9, 3))))
 	r.wantEvents("the respelled originals and a new invoice", 5, 2)
 }
+
+func TestEveryRespelledReturnToEarlierContentHasItsOwnEventID(t *testing.T) {
+	r := newRig(t)
+	for i, price := range []string{"1.00", "2", "1.0", "3", "1.00", "4", "1", "5", "1.0"} {
+		r.receiveAndReplace(interchange("1", strings.Replace(invoic(i+1, 1), "PRI+AAA:1.00", "PRI+AAA:"+price, 1)))
+		r.wantEvents("the price "+price, i+1, i)
+		if got := r.One(`select count(distinct stable_id)::text from outbox where type = 'document.created'`); got != fmt.Sprint(i+1) {
+			t.Fatalf("%d versions have %s event IDs", i+1, got)
+		}
+	}
+}
