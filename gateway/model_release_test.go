@@ -60,7 +60,7 @@ func (w *world) absorbs(current *modelVariant, s *sending) bool {
 	}
 	documents := func(s *sending) (list []string) {
 		for _, m := range s.messages {
-			list = append(list, m.says()+m.function)
+			list = append(list, m.says())
 		}
 		return slices.Sorted(slices.Values(list))
 	}
