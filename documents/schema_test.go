@@ -40,7 +40,7 @@ var (
 		reflect.TypeFor[Number]():          obj("$ref", "#/$defs/Number"),
 		reflect.TypeFor[uuid.UUID]():       obj("type", "string", "format", "uuid"),
 		reflect.TypeFor[time.Time]():       obj("type", "string", "format", "date-time"),
-		reflect.TypeFor[State]():           obj("enum", []State{StateLive, StateHeld}),
+		reflect.TypeFor[State]():           obj("enum", []State{StateLive, StateHeld, "void", "test"}),
 		reflect.TypeFor[Reported]():        obj("enum", Reports),
 		reflect.TypeFor[json.RawMessage](): obj("$ref", "#/$defs/Segment"),
 	}

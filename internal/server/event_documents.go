@@ -75,6 +75,7 @@ func (e eventDocuments) embed(ctx context.Context, partner string, data []byte, 
 	if err != nil {
 		return nil, err
 	}
+	style.InEvent = true
 	b := bytes.NewBufferString(start)
 	if err := e.reader.JSON(ctx, &docread.Output{To: b, Dir: e.spoolDir}, partner, id, docread.All, style); err != nil {
 		return nil, err

@@ -335,6 +335,10 @@ func TestReplacedDocumentIsNotLive(t *testing.T) {
 		t.Fatalf("all: %+v; live: %+v", all.Items, live.Items)
 	}
 	requireText(t, r.get("/documents/"+all.Items[1].ID.String(), nil), `"void"`)
+	requireText(t, r.get("/schemas/document.json", nil), `"void"`)
+	event, err := r.eventDocuments().data(t.Context(), "mill", fmt.Appendf(nil, `{"document_id":%q}`, all.Items[1].ID))
+	r.check(err)
+	requireText(t, string(event), `"state":"live"`, `"live":false`)
 	for _, format := range []string{"csv", "jsonl"} {
 		export := "/documents/export?number=SH-1&format=" + format
 		requireText(t, r.get(export, nil), "void")

@@ -11,10 +11,13 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// Style sets the options of json.Encoder.
+// Style sets the options of json.Encoder, and the meaning of "state".
 type Style struct {
 	Prefix, Indent string
 	EscapeHTML     bool
+
+	// InEvent gives every posted document the state "live", as version 1 of the events defines it.
+	InEvent bool
 }
 
 // JSON writes a document as a json.Encoder would, including the final newline, but holds only
@@ -30,7 +33,9 @@ func (r Reader) JSON(ctx context.Context, out *Output, partner string, id uuid.U
 		if err != nil {
 			return err
 		}
-		d.State = d.PublishedState()
+		if !style.InEvent {
+			d.State = d.PublishedState()
+		}
 		segments := d.Segments
 		d.Segments = nil
 		w := &jsonWriter{out: bufio.NewWriterSize(out, 32<<10), Style: style}

@@ -99,6 +99,20 @@ func TestDecomposedAccentIsWrittenAsOneLetter(t *testing.T) {
 	}
 }
 
+func TestCartonsAreWrittenOnATareLevel(t *testing.T) {
+	for want, edits := range map[string][]string{
+		"*T~TD1*CTN*12*": {`packages.0.type="CT"`, `packages.0.quantity="12"`},
+		"~TD1*CTN*12~":   {`packages.0.detail={"quantities":[{"role":"packages","quantity":"12","unit":"CT"}]}`},
+	} {
+		m, err := docwrite.Write(edited(t, "despatch", edits...), docwrite.Target{Format: x4010})
+		if err != nil {
+			t.Errorf("%s: %v", edits, err)
+		} else if !strings.Contains(string(m.Content), want) {
+			t.Errorf("%s lacks %s", m.Content, want)
+		}
+	}
+}
+
 func TestProblemsNameTheirFields(t *testing.T) {
 	long := func(n int) string { return strconv.Quote(strings.Repeat("ä", n)) }
 	for _, c := range []struct {

@@ -181,7 +181,25 @@ func (c *comparison) restate() {
 	c.restateParties()
 	if c.standard == documents.FormatX12 {
 		c.restateTotals()
+		for i := range min(len(want.Packages), len(got.Packages)) {
+			restateTare(&want.Packages[i], &got.Packages[i])
+		}
 	}
+}
+
+// restateTare accounts for several cartons that form one outer package. An 856 states them like a pallet of those cartons.
+func restateTare(want, got *documents.Package) {
+	if want.Type == got.Type || got.Type != "PX" || got.Quantity.Valid() || got.Detail == nil {
+		return
+	}
+	rest := *got.Detail
+	i := slices.IndexFunc(rest.Quantities, func(q documents.Quantity) bool { return q.Role == "packages" })
+	if i < 0 {
+		return
+	}
+	got.Type, got.Quantity = rest.Quantities[i].Unit, rest.Quantities[i].Quantity
+	rest.Quantities = slices.Concat(rest.Quantities[:i], rest.Quantities[i+1:])
+	got.Detail = &rest
 }
 
 func (c *comparison) restateLine(want, got *documents.Line) {

@@ -108,6 +108,15 @@ func TestFindingsOfAReceivedMessage(t *testing.T) {
 	}
 }
 
+func TestUTF8MessageThatDeclaresUNOCIsChecked(t *testing.T) {
+	message := strings.Replace(invoicSample, "AAJ:B7", "AAJ:Köln", 1)
+	_, findings := receive(t, invoic+"segments: [{segment: RFF+AAJ, elements: {1.2: {max_length: 4}}}, "+
+		"{segment: BGM, elements: {2: {max_length: 1}}}]\n", message)
+	if got, want := describe(findings), "segment 39 BGM 2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func describe(findings []*edi.Error) string {
 	var list []string
 	for _, e := range findings {
