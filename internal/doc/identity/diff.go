@@ -89,6 +89,12 @@ func Diff(a, b *Facts) []compare.Change {
 	if msgtype.ClassOf(a.Class).FromBuyer() {
 		issuer, recipient = recipient, field{"supplier", "BG-4", "supplier", compare.Party}
 	}
+	if a.Class == msgtype.Despatch { // nobody is paid for it
+		issuer.facet = compare.Party
+		if a.supplier.isWarehouse() && b.supplier.isWarehouse() {
+			issuer.name = "ship-from party"
+		}
+	}
 	supplier := relate(&a.supplier, &b.supplier, true).relation
 	report(supplier == otherParty || supplier == likelyOther && (a.supplier.vat != "" && b.supplier.vat != "" || !overlap(a.accounts, b.accounts)),
 		issuer, a.supplier.label, b.supplier.label)

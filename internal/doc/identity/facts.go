@@ -75,6 +75,8 @@ type body struct {
 
 	shipment *shipment.Shipment // nil unless the document is a despatch advice
 	addition bool               // its function says that it adds to an earlier message
+
+	onlyTracked bool // see shipment.OnlyTracked
 }
 
 // orderFacts holds the facts that only orders and order responses have.
@@ -147,6 +149,7 @@ func Of(d *documents.Document) *Facts {
 	if b.shipment = shipment.Of(d); b.shipment != nil {
 		f.Shipment = b.shipment.Keys
 		b.addition = d.Function == "2" // UNTDID 1225
+		b.onlyTracked = shipment.OnlyTracked(d, f.Shipment)
 	}
 	b.counted = countedOf(b.lines)
 	if msgtype.ClassOf(d.Class).FromBuyer() {

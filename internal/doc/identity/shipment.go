@@ -142,7 +142,8 @@ func (p *pair) mayCorrectShipper() bool {
 	if order == agree || shipment.SameOrder(a, b) {
 		return true
 	}
-	return p.supplier.warehouse && order != differ && !shipment.OtherGoods(a, b)
+	sameGoods := order != differ && !shipment.OtherGoods(a, b)
+	return p.supplier.warehouse && (sameGoods || p.mayReviseShipment())
 }
 
 // replacesShipment reports whether the later advice is a replacement that names no original, but restates the whole
@@ -177,7 +178,9 @@ func (p *pair) continues() bool {
 	// If the number stands for the delivery note, the rule for a split delivery applies.
 	split := !a.StatesNote && !b.StatesNote && shipment.Has(shipment.Shared(a.Keys, b.Keys), shipment.Note) &&
 		shipment.Repeated(a, b) == nil
-	return l.body.addition || e.Format == l.Format && !restarts || split || shipment.OtherLoad(a, b)
+	// A carrier issues a new number when the address or the weight of a parcel is corrected.
+	mayBeRelabelled := l.body.onlyTracked && !shipment.OtherGoods(a, b)
+	return l.body.addition || e.Format == l.Format && !restarts || !mayBeRelabelled && (split || shipment.OtherLoad(a, b))
 }
 
 // regenerated reports whether two despatch advices were issued on one day. A sender that generates an advice again

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -149,6 +150,10 @@ func TestWarehousesAndTrackingNumbers(t *testing.T) {
 		"another warehouse":              {lading: 1, second: []string{"1 X*92*W1", "2 X*92*W2"}, want: posting.Hold},
 		"another warehouse and quantity": {lading: 1, second: []string{"1 X*92*W1", "2 X*92*W2", "**60", "**40"}, want: posting.Hold},
 		"another warehouse, replacing":   {lading: 1, second: []string{"1 X*92*W1", "2 X*92*W2", "BSN*00", "BSN*05"}, want: posting.Hold},
+		"another warehouse and order":    {second: []string{"1 X*92*W1", "2 X*92*W2", "BSN*00", "BSN*05", "PRF*72", "PRF*73"}, want: posting.Hold},
+		"relabelled for a new quantity":  {0, 7, byRef, nil, []string{"0007~", "0008~", "**60", "**40"}, posting.Hold},
+		"relabelled for a new address":   {0, 7, byMark, nil, []string{"0007~", "0008~", "*92*S1", "*92*S2"}, posting.Hold},
+		"a page with another item":       {0, 7, byRef, nil, []string{"0007~", "0008~", "VN*A1", "VN*A2"}, posting.Post},
 		"a second parcel":                {1, 7, byMark, nil, []string{"SH-1", "SH-2", "0007~", "0008~"}, posting.Post},
 		"a renumbered parcel":            {0, 7, byRef, nil, []string{"SH-1", "SH-2"}, posting.Hold},
 		"its number moves to the header": {0, 7, byRef, nil, []string{"SH-1", "SH-2", tag, "", "**S~", "**S~" + tag}, posting.Hold},
@@ -160,7 +165,11 @@ func TestWarehousesAndTrackingNumbers(t *testing.T) {
 		var l postingtest.Ledger
 		first := strings.NewReplacer(c.both...).Replace(p.text())
 		receiveAdvice(t, &l, first)
-		if got := receiveAdvice(t, &l, strings.NewReplacer(c.second...).Replace(first)); got.Action != c.want {
+		got := receiveAdvice(t, &l, strings.NewReplacer(c.second...).Replace(first))
+		if got.Compared != nil && identity.MovesPayment(got.Compared.Result.Changes) {
+			t.Errorf("%s is reported as a change of the payee", name)
+		}
+		if got.Action != c.want {
 			t.Errorf("%s: rule %s gives %v, want %v", name, got.Rule, got.Action, c.want)
 		}
 	}

@@ -94,6 +94,31 @@ func (r *reader) consignmentNumbers() (numbers []string) {
 	return slices.DeleteFunc(slices.Compact(numbers), func(number string) bool { return isPlaceholder(r.d, number) })
 }
 
+// OnlyTracked reports whether the packages of d, whose keys are given, have no labels other than carriers' numbers.
+func OnlyTracked(d *model.Document, keys []Key) bool {
+	if !Has(keys, Label) || Has(keys, SSCC) {
+		return false
+	}
+	r := reader{d: d}
+	var numbers []string
+	r.eachTracking(func(ref *model.Reference, _ *model.Package) { numbers = append(numbers, ref.Number) })
+	for i := range d.Packages {
+		if detail := d.Packages[i].Detail; detail != nil {
+			numbers = appendTrackingMarks(numbers, detail.Identifiers)
+		}
+	}
+	for i := range d.Lines {
+		if detail := d.Lines[i].Detail; detail != nil {
+			numbers = appendTrackingMarks(numbers, detail.Identifiers)
+		}
+	}
+	tracked := map[Key]bool{}
+	for _, number := range numbers {
+		tracked[KeyOf(Label, bareLabel(number))] = true
+	}
+	return !slices.ContainsFunc(keys, func(k Key) bool { return k.IsPackage() && !tracked[k] })
+}
+
 func appendTrackingMarks(numbers []string, marks []model.Identifier) []string {
 	for _, id := range marks {
 		if id.Scheme == "CP" || id.Scheme == "2I" {
