@@ -215,6 +215,14 @@ func TestTestIndicatorOfALivePartnerIsReportedOnce(t *testing.T) {
 	}
 	requireText(t, r.wantQueued("mill", "test_flagged", 1), "2 ")
 	r.wantQueued("forge", "test_flagged", 0)
+
+	var queue api.Queue
+	r.get("/queue?partner=mill&kind=warning", &queue)
+	_, err := r.client.Call(t.Context(), http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: []string{queue.Items[0].ID}}, nil)
+	r.check(err)
+	r.wantQueued("mill", "test_flagged", 0)
+	r.relay("MILL", strings.Replace(x12Invoice("MILL", "BUYER", 4, "T-4"), "*0*P*", "*0*T*", 1))
+	requireText(t, r.wantQueued("mill", "test_flagged", 1), "1 ")
 }
 
 // reevaluate re-evaluates all that is listed for it, and returns the number of posted messages.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 )
@@ -11,9 +12,43 @@ import (
 // testFlagged warns of the live partners whose recent documents have the test indicator. Those are acknowledged, but reach no
 // ERP or translator. Answers are left out, because they repeat the indicator of a test that the gateway sent.
 func (s *problemSearch) testFlagged(ctx context.Context) error {
-	return s.Documents.CountTestFlagged(ctx, s.now.Add(-queueWindow), answerTypes, func(partner string, count int, first time.Time) {
-		s.queue(Work{QueueItem: api.QueueItem{ID: itemID("test_flagged", partner), Kind: api.QueueWarning, Cause: "test_flagged",
-			Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
-			Page: api.WithQuery("/messages", "partner", partner), Dismissible: true}})
+	var dismissed []string
+	if err := s.Documents.CountTestFlagged(ctx, s.now.Add(-queueWindow), answerTypes, func(partner string, count int, first time.Time) {
+		if s.dismissed[testFlaggedID(partner)] {
+			dismissed = append(dismissed, partner)
+		} else {
+			s.queueTestFlagged(partner, count, first)
+		}
+	}); err != nil {
+		return err
+	}
+	for _, partner := range dismissed {
+		if err := s.testFlaggedSinceDismissal(ctx, partner); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// testFlaggedSinceDismissal warns again, because a dismissal says nothing about later documents.
+func (s *problemSearch) testFlaggedSinceDismissal(ctx context.Context, partner string) error {
+	id := testFlaggedID(partner)
+	latest, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction, Subject: id, Limit: 1})
+	if err != nil || len(latest) == 0 {
+		return err
+	}
+	return s.Documents.CountTestFlagged(ctx, latest[0].At, answerTypes, func(sender string, count int, first time.Time) {
+		if sender == partner {
+			delete(s.dismissed, id)
+			s.queueTestFlagged(partner, count, first)
+		}
 	})
+}
+
+func testFlaggedID(partner string) string { return itemID("test_flagged", partner) }
+
+func (s *problemSearch) queueTestFlagged(partner string, count int, first time.Time) {
+	s.queue(Work{QueueItem: api.QueueItem{ID: testFlaggedID(partner), Kind: api.QueueWarning, Cause: "test_flagged",
+		Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
+		Page: api.WithQuery("/messages", "partner", partner), Dismissible: true}})
 }

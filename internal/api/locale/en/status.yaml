@@ -33,7 +33,7 @@ failures.known_sender: These IDs now match partner {0}.
 failures.no_as2_name: The sender is partner {0}, but our organisation has no AS2 name.
 failures.wrong_recipient: The sender is partner {0}, but the recipient ID is not “{1}”.
 failures.sender_type: The sender ID belongs to partner {0}, but its type differs from the configured “{1}”.
-failures.mdn_host: The partner gets no asynchronous MDN, because {0} is not in as2.mdn_hosts.
+failures.mdn_host: The partner gets no asynchronous MDN, because {0} is not in as2.mdn_hosts. After adding it, ask the partner to resend the messages that have no MDN.
 failures.mdn_host.remedy: If {0} belongs to the partner, add it to as2.mdn_hosts. The partner gets a missing MDN when it sends that message again.
 failures.send_all: Send all unsent acknowledgements
 failures.send_all.done.one: 1 acknowledgement is queued for delivery.
