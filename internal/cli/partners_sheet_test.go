@@ -46,7 +46,7 @@ func TestPartnersSheet(t *testing.T) {
 		"the server's fingerprint":       fingerprint(certFile),
 		"its token, by its label":        "- token \"warehouse\", no expiry",
 		"how long to send again":         "for up to 30 days",
-		"how it is answered in X12":      "997 or 999, depending on the version of the functional group",
+		"how it is answered in X12":      "| 997 | For an X12 functional group, depending on its version |\n| 999 |",
 		"what a faulty message means":    "the whole interchange is rejected.",
 		"who it is for, and who we are":  "# Sending EDI to North\n\nFor ACME (`acme`).",
 		"the action of CONTRL":           "action code 7",
