@@ -136,3 +136,23 @@ func TestOnlyATransactionOfTheSameDatabaseDelaysEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A snapshot does not list the statement's own transaction. On a standby, it lists none.
+func TestTheHorizonCountsATransactionThatTheSnapshotDoesNotList(t *testing.T) {
+	p := newStreamRig(t, webhookSpec())
+	late := webhookSpec()
+	late.Name = "late"
+	late.From = ""
+	var covered bool
+	p.must(func(tx pgx.Tx) error {
+		write(t, tx, "acme", outbox.DocumentCreated, "1")
+		p.write("acme", "2")
+		if _, err := outbox.PutTx(t.Context(), tx, late); err != nil {
+			return err
+		}
+		return tx.QueryRow(t.Context(), `select from_xid <= pg_current_xact_id() from subscription where name = 'late'`).Scan(&covered)
+	})
+	if !covered {
+		t.Error("the subscription starts after a transaction that is still open")
+	}
+}
