@@ -109,7 +109,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 		}
 	}
 	placed.documentKey = m.documentKey(x, d.Under, m.Ended[before:])
-	placed.version = x.versionID(x.Owner.ID, placed.documentKey, countRepeats(e, d), d.Action == posting.PostOutdated)
+	placed.version = x.versionID(x.Owner.ID, placed.documentKey, countRepeats(e, d))
 	for i := before; i < len(m.Ended); i++ {
 		m.Ended[i].ID = endingID(d.Matched, &m.Ended[i], placed.version)
 	}

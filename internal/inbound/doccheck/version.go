@@ -12,8 +12,8 @@ import (
 )
 
 // A version ID identifies a posted document by what it says, so that it is the same when the document returns after a
-// restore. It ignores the envelope, the transport and the hub. It also ignores the revision number, which changes if an
-// earlier revision does not return.
+// restore. It ignores the envelope, the transport and the hub. It also ignores the revision number and whether the
+// revision is outdated, which change if revisions return in another order or not at all.
 
 // VersionID returns the version ID of the posted message i of r.
 func (ck *Check) VersionID(r *Interchange, i int) (uuid.UUID, error) {
@@ -22,14 +22,13 @@ func (ck *Check) VersionID(r *Interchange, i int) (uuid.UUID, error) {
 		return placed.version, nil
 	}
 	id, err := p.digests()
-	return id.versionID(r.Owner.ID, id.documentKey, 0, false), err
+	return id.versionID(r.Owner.ID, id.documentKey, 0), err
 }
 
 // versionID derives a version ID. repeats is the number of earlier revisions with the same content, so that a return to
-// earlier content is a new version. An outdated revision has no effect, and must not hide one that has.
-func (d *digests) versionID(partner string, documentKey uuid.UUID, repeats int, outdated bool) uuid.UUID {
-	return stableid.New("version", partner, string(documentKey[:]), string(d.key[:]), string(d.content[:]),
-		strconv.Itoa(repeats), strconv.FormatBool(outdated))
+// earlier content is a new version.
+func (d *digests) versionID(partner string, documentKey uuid.UUID, repeats int) uuid.UUID {
+	return stableid.New("version", partner, string(documentKey[:]), string(d.key[:]), string(d.content[:]), strconv.Itoa(repeats))
 }
 
 // endingID identifies the replacement or cancellation of a document in gd by a version.
