@@ -177,8 +177,8 @@ func (d *drill) back(t *testing.T, gateway *program, pool *pgxpool.Pool) {
 		err := pool.QueryRow(context.Background(), `select count(*) from effect where state <> 3`).Scan(&open)
 		return err == nil && open == 0
 	})
-	if now := d.files(t); now-was < len(lost) {
-		t.Errorf("%d documents were handed over of %d that were received", now-was, len(lost))
+	if now := d.files(t); now != d.count() { // a document that returns has its former file name
+		t.Errorf("%d files were handed over for %d documents", now, d.count())
 	}
 	gateway.noPanic(t)
 }
