@@ -22,7 +22,11 @@ store() {
 # apply handles the page of events in .response, and skips known IDs.
 apply() {
   local events event type id key live key_live known
-  events=$(jq -r '.items[] | "\(.id) \(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.live) \(.key_live)")"' .response)
+  # A cancellation without an original also ends its key, because a restore may have removed the original.
+  events=$(jq -r '.items[]
+    | if .data | .function == "cancel" and any(.findings[]?; . == "original-not-found")
+      then .type = "io.edigw.document.superseded" else . end
+    | "\(.id) \(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.live) \(.key_live)")"' .response)
   [[ -n $events ]] || return 0
   while read -r event type id key live key_live; do
     known=$(grep -cxF -m1 "$event" .seen || true)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -84,12 +85,14 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 	if err := json.Unmarshal(e.Data, &data); err != nil || data.Document == "" {
 		return nil, fmt.Errorf("%s has no document ID: %s", e.Type, e.Data)
 	}
-	if e.Type == documentSuperseded {
+	// A restore may have removed the original from edigw, but not from the ledger.
+	cancelsUnknown := data.Function == "cancel" && slices.Contains(data.Findings, "original-not-found")
+	if e.Type == documentSuperseded || cancelsUnknown {
 		if data.KeyLive { // its replacement overwrites the entry
 			return nothing, nil
 		}
 		state := "replaced"
-		if data.Cancelled {
+		if data.Cancelled || cancelsUnknown {
 			state = "cancelled"
 		}
 		return func(tx pgx.Tx) error {

@@ -187,6 +187,18 @@ func TestADocumentThatWasMissingIsBookedWhenItReturns(t *testing.T) {
 	}
 }
 
+func TestACancellationEndsAnInvoiceThatARestoreHasRemoved(t *testing.T) {
+	r := newRig(t)
+	r.api.events = []string{created(1, "a"), told(2, "document.created",
+		`{"document_id":"x","document_key":"a","function":"cancel","findings":["original-not-found"]}`)}
+	if err := r.all(); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]string{"a acme N-a 119.00 EUR cancelled"}, r.payables()); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestFeed(t *testing.T) {
 	t.Run("each invoice is payable once, and what superseded it is heeded", func(t *testing.T) {
 		r := newRig(t)

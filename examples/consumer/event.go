@@ -34,10 +34,12 @@ func readEvent(text []byte) (e event, err error) {
 
 // documentEvent is the data of document.created, document.superseded and the payment events.
 type documentEvent struct {
-	Document  string `json:"document_id"`
-	Key       string `json:"document_key"` // absent in events of earlier releases, whose documents have their ID as key
-	Cancelled bool   `json:"cancelled"`    // superseded without a replacement
-	KeyLive   bool   `json:"key_live"`     // the replacement has the same key
+	Document  string   `json:"document_id"`
+	Key       string   `json:"document_key"` // absent in events of earlier releases, whose documents have their ID as key
+	Cancelled bool     `json:"cancelled"`    // superseded without a replacement
+	KeyLive   bool     `json:"key_live"`     // the replacement has the same key
+	Function  string   `json:"function"`
+	Findings  []string `json:"findings"`
 }
 
 // document holds the fields of an API document that this service uses. Amounts are strings to avoid rounding.

@@ -9,9 +9,11 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml"
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
@@ -264,6 +266,11 @@ type subscriptionsResend struct {
 }
 
 func (c *subscriptionsResend) Run(a *app) error {
+	id, err := uuid.Parse(c.Partner)
+	partnerIsEventID := err == nil && (id.Version() == 7 || id.Version() == 8)
+	if partnerIsEventID && c.Event == "" {
+		return usage.Errorf("%s is an event ID; specify its partner before it", c.Partner)
+	}
 	body := map[string]any{"partner": c.Partner}
 	if c.Event != "" {
 		body["event_id"] = c.Event

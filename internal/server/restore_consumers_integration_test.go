@@ -168,3 +168,48 @@ func TestRestoreKeepsAKeyRetiredAndListsNoHousekeeping(t *testing.T) {
 	s.await(`select string_agg(label, ' ') from private_key where retired_at is not null`, "old")
 	s.expectDecisions("key.retired applied", "key.created listed")
 }
+
+// Responses that share a number get their document keys, and thus their IDs, in the order of arrival.
+func TestRestoreAsksAboutAnOriginalThatReturnsUnderAnotherDocumentKey(t *testing.T) {
+	s := newSite(t, 1)
+	s.patch(`{"types": ["INVOIC", "ORDRSP"], "documents": {"opt_in": ["order_response"]}}`)
+	s.addTranslator()
+	respond := func(n int) {
+		text := trade{reference: n, number: "AB-1", pieces: n}.text()
+		s.deliver("acme", "", strings.NewReplacer("INVOIC", "ORDRSP", "BGM+380", "BGM+231", "QTY+47", "QTY+21").Replace(text))
+	}
+	backup := s.backup()
+	respond(1)
+	s.expectSent("translator", 1)
+
+	s.restore(backup)
+	respond(2)
+	respond(1)
+	s.expectSent("translator", 1)
+	if got := s.one(uncertainFiles); got != "1" {
+		t.Errorf("%s files are withheld, want 1", got)
+	}
+}
+
+func TestRestoreAsksAboutACorrectionOfAWithheldOriginal(t *testing.T) {
+	s := newSite(t, 1)
+	s.addTranslator()
+	backup := s.backup()
+	s.send(invoiceA)
+	s.loseDataDir(0)
+	s.restore(backup)
+	later := time.Now().AddDate(0, 0, 3).Format("060102")
+	// Only the envelope of the original is dated before the restore.
+	s.deliver("acme", "", strings.Replace(trade{reference: 1, number: "B", pieces: 1}.text(), "20261221", "20"+later, 1))
+	s.deliver("acme", "", strings.ReplaceAll(trade{reference: 2, number: "B", pieces: 2, function: "5"}.text(), "261221", later))
+	s.expectSent("translator", 0)
+	if got := s.one(uncertainFiles); got != "2" {
+		t.Fatalf("%s files are withheld, want 2", got)
+	}
+
+	s.exec(`update subscription_event set state = 1, due_at = now() + interval '1 day'`) // as in a long backlog
+	s.deliver("acme", "", strings.ReplaceAll(trade{reference: 3, number: "B", pieces: 2, function: "1"}.text(), "261221", later))
+	s.await(`select count(*) from subscription_stream where attempts > 0 and sent = 0`, "1")
+	s.exec(`update subscription_event set due_at = now()`)
+	s.expectSent("translator", 3)
+}

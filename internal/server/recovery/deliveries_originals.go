@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/stableid"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -25,7 +26,7 @@ const (
 	stepDelivered = "#delivered"
 )
 
-// loggedOriginal is a record of up to batchSize messages of an original.
+// loggedOriginal is a record of up to batchSize loggedIDs of an original.
 type loggedOriginal struct {
 	At        time.Time   `json:"at"`
 	Partner   string      `json:"partner"`
@@ -43,10 +44,17 @@ func (o *loggedOriginal) each(visit func(*delivery) error) error {
 	return nil
 }
 
-func stableIDs(p *outbox.Posting) (ids []uuid.UUID) {
+// bytesID identifies a message by its interchange key and bytes. It recognises a resend whose stable ID has changed with
+// its document key, as when documents that share a number return in another order.
+func bytesID(p *outbox.Posting, m outbox.PostedMessage) uuid.UUID {
+	return stableid.New("bytes", p.MessageID, string(m.SHA256[:]))
+}
+
+// loggedIDs returns the IDs under which the messages of a posting are logged.
+func loggedIDs(p *outbox.Posting) (ids []uuid.UUID) {
 	for _, m := range p.Messages {
 		if m.StableID != uuid.Nil {
-			ids = append(ids, m.StableID)
+			ids = append(ids, m.StableID, bytesID(p, m))
 		}
 	}
 	return ids
@@ -57,7 +65,7 @@ func (k *Keeper) logOriginal(recipient, step string, r *outbox.Record) {
 		return
 	}
 	now := k.Now()
-	for ids := range slices.Chunk(stableIDs(r.Posting), batchSize) {
+	for ids := range slices.Chunk(loggedIDs(r.Posting), batchSize) {
 		k.Own.AppendRecord(kindOriginal, now, loggedOriginal{now, r.Partner, recipient, step, ids})
 	}
 	// Release 0.6 gave no stable IDs, and that of an unparsed file changes with its transport ID.
@@ -121,7 +129,7 @@ func (k *Keeper) omitDelivered(ctx context.Context, subscription string, r *outb
 	if err := pgrows.Each(ctx, k.Pool, []any{&step, &content}, func() { logged[[2]string{step, content}] = true }, `
 		select message_id, content from recovery_delivery
 		where partner_id = $1 and recipient = $2 and message_id = any($3) and content = any($4::uuid[]::text[] || $5::text)`,
-		r.Partner, file.Recipient, []string{stepStaged, stepDelivered, file.MessageID}, stableIDs(p), file.Content); err != nil {
+		r.Partner, file.Recipient, []string{stepStaged, stepDelivered, file.MessageID}, loggedIDs(p), file.Content); err != nil {
 		return fmt.Errorf("find the messages that were delivered before a restore: %w", err)
 	}
 	p.Messages = slices.DeleteFunc(p.Messages, func(m outbox.PostedMessage) bool {
@@ -130,16 +138,41 @@ func (k *Keeper) omitDelivered(ctx context.Context, subscription string, r *outb
 	if len(p.Messages) == 0 {
 		return nil
 	}
-	uncertain := slices.ContainsFunc(p.Messages, func(m outbox.PostedMessage) bool {
-		return logged[[2]string{stepStaged, m.StableID.String()}]
+	uncertain := slices.ContainsFunc(loggedIDs(p), func(id uuid.UUID) bool {
+		return logged[[2]string{stepStaged, id.String()}] || logged[[2]string{stepDelivered, id.String()}]
 	})
 	if !uncertain {
 		uncertain, err = k.mayBeUnlogged(ctx, s, r, file)
+	}
+	if err == nil && !uncertain {
+		uncertain, err = k.followsWithheld(ctx, subscription, r)
 	}
 	if err != nil || !uncertain {
 		return err
 	}
 	return fmt.Errorf("file %s: %w", r.PublishedID(), outbox.ErrUncertain)
+}
+
+// followsWithheld reports whether a file would overtake a withheld version of one of its documents. If an operator has
+// released that version, it returns an error until the version is sent, so that the stream retries.
+func (k *Keeper) followsWithheld(ctx context.Context, subscription string, r *outbox.Record) (bool, error) {
+	var withheld, queued bool
+	if err := k.Pool.QueryRow(ctx, `
+		select coalesce(bool_or(e.state = 2), false), coalesce(bool_or(e.state = 1), false)
+		from subscription_event e
+		cross join lateral (select body from outbox where partner_id = $1 and event_id = e.event_id limit 1) as o
+		cross join lateral (
+			select document_id, erp_key from document where partner_id = $1 and message_id = o.body ->> 'message_id' offset 0) as earlier
+		where e.partner_id = $1 and e.subscription = $2 and e.uncertain and e.event_id <> $4
+			and (earlier.erp_key in (select erp_key from document where partner_id = $1 and message_id = $3)
+				or earlier.document_id in (select supersedes from document where partner_id = $1 and message_id = $3))`,
+		r.Partner, subscription, r.Posting.MessageID, r.ID).Scan(&withheld, &queued); err != nil {
+		return false, fmt.Errorf("look for withheld versions of a document: %w", err)
+	}
+	if queued && !withheld {
+		return false, fmt.Errorf("file %s waits until an earlier version of its document has been sent", r.PublishedID())
+	}
+	return withheld, nil
 }
 
 // mayBeUnlogged reports whether a subscription may have delivered a file without logging its stable IDs, and no operator has

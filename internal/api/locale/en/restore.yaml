@@ -4,5 +4,5 @@ restore.all_partners: All partners
 restore.unlogged: A restore may have removed acknowledged messages, and no receipt log shows which. Ask all partners to resend.
 restore.unlogged_request: "We had to restore our EDI gateway from a backup. Messages that you sent between {0} and {1} UTC may have been lost. Please resend everything from that period except tests, unchanged and with the same references and message IDs."
 restore.request: Resend request
-restore.uncertain.one: 1 file is withheld, because {1} may have taken it before the restore.
-restore.uncertain.other: "{0} files are withheld, because {1} may have taken them before the restore."
+restore.uncertain.one: 1 file is withheld, because {1} may have taken it before the restore. It may also be new.
+restore.uncertain.other: "{0} files are withheld, because {1} may have taken them before the restore. Some may be new."
