@@ -43,6 +43,12 @@ func filled(expr string) string {
 	return strings.NewReplacer("$job", "edigw", "$partner", ".*", "$__rate_interval", "15s").Replace(expr)
 }
 
+// awaitResult repeats a query until it has a result. After a scrape that timed out, every series is stale until the next.
+func awaitResult(t *testing.T, prometheusURL, expr string) {
+	t.Helper()
+	wait.Until(t, expr+" has a result", func() bool { return len(ask(t, prometheusURL, expr)) > 0 })
+}
+
 var labelValues = regexp.MustCompile(`^label_values\(([a-z_]+), ([a-z]+)\)$`)
 
 // TestOnARunningGateway asks every query of the dashboard, every rule and every command of
@@ -74,8 +80,8 @@ func TestOnARunningGateway(t *testing.T) {
 				asked++
 				if expr := filled(q.Expr); strings.Contains(expr, "$") {
 					t.Errorf("%s: %s has a variable that is not filled", p.Title, expr)
-				} else if len(ask(t, at, expr)) == 0 {
-					t.Errorf("%s: %s gives nothing", p.Title, expr)
+				} else {
+					awaitResult(t, at, expr)
 				}
 			}
 		}
@@ -89,8 +95,8 @@ func TestOnARunningGateway(t *testing.T) {
 			m := labelValues.FindStringSubmatch(v.Definition)
 			if m == nil {
 				t.Errorf("the variable %s is made of %q", v.Name, v.Definition)
-			} else if len(ask(t, at, fmt.Sprintf("count by (%s) (%s)", m[2], m[1]))) == 0 {
-				t.Errorf("the variable %s has no value", v.Name)
+			} else {
+				awaitResult(t, at, fmt.Sprintf("count by (%s) (%s)", m[2], m[1]))
 			}
 		}
 	})

@@ -1,5 +1,8 @@
 //go:build integration && linux
 
+// The number of calls to Odoo depends on how many invoices are ready at once.
+//edigw:alone
+
 package erp_test
 
 import (

@@ -227,6 +227,8 @@ func (in *installation) awaitJobs() {
 				behind = append(behind, name)
 			}
 		}
-		return fmt.Sprint(behind), len(jobs) > 0 && len(behind) == 0
+		// After a jump of the clock, the reports recount thousands of hours.
+		recounts := in.query(`select coalesce(sum(stage), 0)::text from report_recount`)
+		return fmt.Sprint(behind, " after the recounts ", recounts), len(jobs) > 0 && len(behind) == 0
 	})
 }
