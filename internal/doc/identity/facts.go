@@ -147,7 +147,7 @@ func Of(d *documents.Document) *Facts {
 	b := &body{buyer: partyOf(d, "buyer", "invoicee"), totals: d.Totals, dueDate: d.DueDate, orderText: d.OrderReference,
 		lines: linesOf(d), paymentText: paymentTextOf(d), statement: statementOf(d)}
 	if b.shipment = shipment.Of(d); b.shipment != nil {
-		f.Shipment = b.shipment.Keys
+		f.Shipment = shipment.WithTracking(d, b.shipment.Keys)
 		b.addition = d.Function == "2" // UNTDID 1225
 		b.onlyTracked = shipment.OnlyTracked(d, f.Shipment)
 	}

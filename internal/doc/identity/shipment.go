@@ -71,9 +71,17 @@ func (p *pair) withShipment(r Result) Result {
 // an earlier release misread the quantities.
 func (f *Facts) AddLoads(keys []shipment.Key) {
 	if loads := shipment.Loads(keys); len(loads) > 0 && f.Whole() && f.body.shipment != nil {
-		f.Shipment = slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Shipment, loads))))
-		f.body.shipment.Keys = f.Shipment
+		added := slices.DeleteFunc(slices.Clone(loads), func(k shipment.Key) bool {
+			_, known := slices.BinarySearch(f.Shipment, k)
+			return known
+		})
+		f.Shipment = mergeKeys(f.Shipment, added)
+		f.body.shipment.Keys = mergeKeys(f.body.shipment.Keys, added)
 	}
+}
+
+func mergeKeys(a, b []shipment.Key) []shipment.Key {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // restates reports whether the function of a whole advice says that it is a copy or a version of an earlier one.
@@ -104,7 +112,7 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		if byGoods {
 			keys = shipment.Repeated(a, b)
 		} else {
-			keys = shipment.Shared(a.Keys, b.SpelledLike(a).Keys)
+			keys = mergeKeys(shipment.Shared(a.Keys, b.SpelledLike(a).Keys), shipment.Loads(keys))
 		}
 		sameOrder = sameOrder && shipment.SameOrder(a, b)
 	}
@@ -188,6 +196,10 @@ func (p *pair) continues() bool {
 func (p *pair) regenerated() bool { return p.l.Class == msgtype.Despatch && p.e.Date == p.l.Date }
 
 func (p *pair) shipmentReasons(keys []shipment.Key) (list []Reason) {
+	announced := p.l.Shipment
+	if p.l.Whole() && p.l.body.shipment != nil { // there, a tracking number counts once
+		announced = p.l.body.shipment.Keys
+	}
 	for _, x := range [...]struct {
 		kind       shipment.Kind
 		code, name string
@@ -202,7 +214,7 @@ func (p *pair) shipmentReasons(keys []shipment.Key) (list []Reason) {
 		}
 		if n := count(keys); n > 0 {
 			list = append(list, Reason{x.code, fmt.Sprintf("Despatch advice %s already announces these %s (%d of %d).",
-				quoted(p.e.Number), x.name, n, count(p.l.Shipment))})
+				quoted(p.e.Number), x.name, n, max(n, count(announced)))})
 		}
 	}
 	return list

@@ -21,7 +21,16 @@ type parcel struct {
 	supplier, warehouse, shipTo   int
 	order, lading, note, tracking int
 	trackedBy                     int // selects the segment of the tracking number
+	trackedOn                     int // its level
 }
+
+const (
+	onPackage = iota
+	onHeader
+	onOrder
+	onLine
+	trackingLevels
+)
 
 func (p parcel) text() string {
 	var b strings.Builder
@@ -30,29 +39,42 @@ func (p parcel) text() string {
 			fmt.Fprintf(&b, format, value)
 		}
 	}
+	track := func(level int, format string) {
+		if p.trackedOn == level {
+			add(format, p.tracking)
+		}
+	}
 	if p.x12 {
+		ref := []string{"REF*CN", "REF*2I"}[p.trackedBy%2] + "*9400%08d~"
 		add("ST*856*0001~BSN*0"+strings.Replace(p.function, "9", "0", 1)+"*SH-%d*20261127*0900~HL*1**S~", p.number)
+		track(onHeader, ref)
 		add("REF*BM*55%d~", p.lading)
 		add("REF*PK*DN%d~", p.note)
 		add("N1*VN*MILL %d X*92*M%[1]d~", p.supplier)
 		add("N1*SF*DEPOT %d X*92*W%[1]d~", p.warehouse)
 		add("N1*ST*STORE*92*S%d~HL*2*1*O~", p.shipTo)
 		add("PRF*72%d~", p.order)
+		track(onOrder, ref)
 		b.WriteString("HL*3*2*P~")
-		add([]string{"MAN*CP", "MAN*2I", "REF*CN", "REF*2I"}[p.trackedBy%4]+"*9400%08d~", p.tracking)
+		track(onPackage, []string{"MAN*CP", "MAN*2I", "REF*CN", "REF*2I"}[p.trackedBy%4]+"*9400%08d~")
 		fmt.Fprintf(&b, "HL*4*3*I~LIN**VN*A%d~SN1**%d*EA~", p.item, p.quantity)
+		track(onLine, ref)
 		return fmt.Sprintf("ISA*00*          *00*          *ZZ*MILL           *ZZ*HOME           *261127*0900*U*00401*000000001*0*P*>~"+
 			"GS*SH*MILL*HOME*20261127*0900*1*X*004010~%sSE*%d*0001~GE*1*1~IEA*1*000000001~", &b, strings.Count(b.String(), "~")+1)
 	}
 	add("UNH+1+DESADV:D:96A:UN'BGM+351+SH-%d+"+p.function+"'DTM+137:20261127:102'", p.number)
+	const ref = "RFF+CN:9400%08d'"
+	track(onHeader, ref)
 	add("RFF+ON:72%d'", p.order)
+	track(onOrder, ref)
 	add("RFF+BM:55%d'", p.lading)
 	add("RFF+DQ:DN%d'", p.note)
 	add("NAD+SU+M%d::92++MILL %[1]d X'", p.supplier)
 	add("NAD+SF+W%d::92++DEPOT %[1]d X'", p.warehouse)
 	add("NAD+DP+S%d::92'CPS+1'PAC+1++CT'", p.shipTo)
-	add("PCI+17'"+[]string{"GIN+ML+", "RFF+CN:", "RFF+AAS:", "RFF+AWB:"}[p.trackedBy%4]+"9400%08d'", p.tracking)
+	track(onPackage, "PCI+17'"+[]string{"GIN+ML+", "RFF+CN:", "RFF+AAS:", "RFF+AWB:"}[p.trackedBy%4]+"9400%08d'")
 	fmt.Fprintf(&b, "LIN+1++A%d:SA'QTY+12:%d'", p.item, p.quantity)
+	track(onLine, ref)
 	return fmt.Sprintf("UNB+UNOC:3+MILL:ZZ+HOME:ZZ+261127:0900+1'%sUNT+%d+1'UNZ+1+1'", &b, strings.Count(b.String(), "'")+1)
 }
 
@@ -132,6 +154,37 @@ func TestShipmentWithOneChangeIsLiveOnce(t *testing.T) {
 	t.Logf("%d of %d distinct shipments were posted; %d changed advices were recognised", posted, distinct, same)
 	if 100*posted < 99*distinct || same < distinct {
 		t.Error("too many distinct shipments need a person, or too few changes were tried")
+	}
+}
+
+func TestRenumberedReplacementWithAnotherQuantityIsLiveOnce(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(92, 5))
+	for range 200 {
+		p := parcel{x12: random.IntN(2) == 0, function: "9", number: 1, item: 1, quantity: 60, supplier: random.IntN(2), shipTo: 1,
+			order: random.IntN(2), tracking: 7, trackedBy: 1 + random.IntN(3), trackedOn: random.IntN(trackingLevels)}
+		var l postingtest.Ledger
+		receiveAdvice(t, &l, p.text())
+		expect := func(l *postingtest.Ledger, q parcel, live int) postingtest.Outcome {
+			outcome := receiveAdvice(t, l, q.text())
+			if len(l.Live()) != live {
+				t.Fatalf("rule %s leaves %d advices live, want %d:\n%+v\n%+v", outcome.Rule, len(l.Live()), live, p, q)
+			}
+			return outcome
+		}
+		q := p
+		q.function, q.number, q.quantity, q.trackedOn = "5", 2, 1+random.IntN(59), random.IntN(trackingLevels)
+		expect(l.Clone(), q, 1)
+		if p.trackedOn == onPackage {
+			continue
+		}
+		// A further advice on the same truck needs no person, and nor does its own replacement.
+		q.function = "9"
+		expect(&l, q, 2)
+		q.function, q.quantity = "5", 70
+		if outcome := expect(&l, q, 2); outcome.Action == posting.Hold {
+			t.Fatalf("rule %s holds a replacement under its own number: %+v", outcome.Rule, q)
+		}
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 	Note  Kind = iota // a delivery note; unique for one supplier
 	SSCC              // unique worldwide
 	Label             // another package number; unique for one supplier
-	Load              // a bill of lading or tracking number, together with the goods; see loadKeys
+	Load              // a bill of lading or tracking number, together with the goods; see loadKeys and WithTracking
 	kinds
 )
 
@@ -51,7 +51,7 @@ func KeysAndNotes(d *model.Document) (keys []Key, notes []string) {
 		return nil, nil
 	}
 	keys, notes, _ = allKeys(d)
-	return keys, notes
+	return WithTracking(d, keys), notes
 }
 
 // allKeys also reports whether d states a delivery note. If it does not, it is its own delivery note.

@@ -20,7 +20,7 @@ func IsReturn(typeCode string) bool { return typeCode == "35E" || typeCode == "7
 // such number, so the key also covers the place of delivery and the goods.
 func (r *reader) loadKeys() (keys []Key) {
 	d := r.d
-	numbers := append(transportNumbers(d), r.consignmentNumbers()...)
+	numbers := append(transportNumbers(d, isTransportNumber), r.consignmentNumbers()...)
 	if len(numbers) == 0 {
 		return nil
 	}
@@ -38,8 +38,35 @@ func (r *reader) loadKeys() (keys []Key) {
 	return keys
 }
 
+// maxTrackingKeys bounds the pairs of a tracking number and an order. Each number is paired with at least one order.
+const maxTrackingKeys = 1000
+
+// WithTracking returns the sorted keys of d, and one for each tracking number of the consignment with an order and the place
+// of delivery. Those find the original of a revision with other quantities. They do not show that goods are repeated, so a
+// Shipment does not have them.
+func WithTracking(d *model.Document, keys []Key) []Key {
+	r := reader{d: d}
+	numbers := append(transportNumbers(d, isTracking), r.consignmentNumbers()...)
+	if len(numbers) == 0 {
+		return keys
+	}
+	orders := map[string]bool{}
+	for i := 0; i < len(d.Lines) && len(orders)*len(numbers) < maxTrackingKeys; i++ {
+		orders[lineOf(d, &d.Lines[i]).Order] = true
+	}
+	keys = slices.Clone(keys)
+	for order := range orders {
+		digest := sha256.Sum256([]byte(docnumber.Joined(shipTo(d)) + " " + order))
+		for _, number := range numbers {
+			keys = append(keys, KeyOf(Load, fmt.Sprintf("%xT%s", digest, number)))
+		}
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
 // NamesLoad reports whether the header of d has a bill of lading or a tracking number.
-func NamesLoad(d *model.Document) bool { return len(transportNumbers(d)) > 0 }
+func NamesLoad(d *model.Document) bool { return len(transportNumbers(d, isTransportNumber)) > 0 }
 
 // Loads returns those of the sorted keys that identify a load.
 func Loads(keys []Key) []Key {
@@ -47,9 +74,11 @@ func Loads(keys []Key) []Key {
 	return keys[first:]
 }
 
-func transportNumbers(d *model.Document) (numbers []string) {
-	for _, r := range d.Detail.References {
-		if r.Role == "bill_of_lading" || isTracking(&r) {
+func isTransportNumber(r *model.Reference) bool { return r.Role == "bill_of_lading" || isTracking(r) }
+
+func transportNumbers(d *model.Document, wanted func(*model.Reference) bool) (numbers []string) {
+	for i := range d.Detail.References {
+		if r := &d.Detail.References[i]; wanted(r) {
 			numbers = append(numbers, r.Number)
 		}
 	}
