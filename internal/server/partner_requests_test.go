@@ -74,6 +74,20 @@ func (r operatorRig) wantQueued(partner, cause string, n int) string {
 	return strings.Join(summaries, "\n")
 }
 
+// dismiss dismisses the one queue item of a partner that has the cause.
+func (r operatorRig) dismiss(partner, cause string) {
+	r.t.Helper()
+	var queue api.Queue
+	r.get("/queue?partner="+partner, &queue)
+	for _, item := range queue.Items {
+		if item.Cause == cause {
+			_, err := r.client.Call(r.t.Context(), http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: []string{item.ID}}, nil)
+			r.check(err)
+		}
+	}
+	r.wantQueued(partner, cause, 0)
+}
+
 func (r operatorRig) wantCheck(partner, state string) string {
 	r.t.Helper()
 	var list api.Checklist
@@ -130,6 +144,13 @@ func TestAsynchronousMDNArrivesOrIsReported(t *testing.T) {
 	r.wantCount(`effect where partner_id = 'mill'`, 0)
 	requireText(t, r.wantQueued("mill", "unsent_acknowledgement", 1), host, "as2.mdn_hosts")
 	requireText(t, r.wantCheck("mill", api.CheckFailed), host, "as2.mdn_hosts")
+
+	r.relay("MILL", x12Invoice("MILL", "BUYER", 3, "M-3")) // with a synchronous MDN
+	requireText(t, r.wantCheck("mill", api.CheckFailed), host)
+	r.dismiss("mill", "unsent_acknowledgement")
+	r.wantCheck("mill", api.CheckPassed)
+	send("MILL", 4)
+	r.wantQueued("mill", "unsent_acknowledgement", 1)
 
 	r.partners(`mill acknowledge_by: none, as2: {names: [MILL], signature: optional, mdn_hosts: ["` + host + `"]}`)
 	r.wantQueued("mill", "unsent_acknowledgement", 0)
@@ -204,6 +225,11 @@ func TestAcknowledgementAnsweredWith2xxIsSentOnce(t *testing.T) {
 	if len(ids) != invoices+1 || len(r.requests) > 0 {
 		t.Errorf("%d acknowledgements arrived, and %d further requests", len(ids), len(r.requests))
 	}
+
+	r.dismiss("mill", "acknowledgement")
+	r.relay("MILL", x12Invoice("MILL", "BUYER", 99, "M-99"))
+	r.awaitCount(`effect where state = 5`, invoices+2)
+	r.wantQueued("mill", "acknowledgement", 1)
 }
 
 func TestTestIndicatorOfALivePartnerIsReportedOnce(t *testing.T) {
@@ -216,11 +242,7 @@ func TestTestIndicatorOfALivePartnerIsReportedOnce(t *testing.T) {
 	requireText(t, r.wantQueued("mill", "test_flagged", 1), "2 ")
 	r.wantQueued("forge", "test_flagged", 0)
 
-	var queue api.Queue
-	r.get("/queue?partner=mill&kind=warning", &queue)
-	_, err := r.client.Call(t.Context(), http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: []string{queue.Items[0].ID}}, nil)
-	r.check(err)
-	r.wantQueued("mill", "test_flagged", 0)
+	r.dismiss("mill", "test_flagged")
 	r.relay("MILL", strings.Replace(x12Invoice("MILL", "BUYER", 4, "T-4"), "*0*P*", "*0*T*", 1))
 	requireText(t, r.wantQueued("mill", "test_flagged", 1), "1 ")
 }

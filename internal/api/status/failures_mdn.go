@@ -3,11 +3,14 @@ package status
 import (
 	"context"
 	"slices"
+	"time"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
 )
 
 const (
@@ -26,8 +29,7 @@ func (s *failureSearch) unsentMDNs(ctx context.Context) error {
 	rows, err := s.Journal.UnsentReceipts(ctx, ids, unsentDepth(len(ids)))
 	found := map[string]bool{}
 	for _, d := range rows {
-		allowedSince := header.HasHost(s.partners[d.Partner].AS2.MDNHosts, d.UnsentReceipt)
-		if found[d.Partner] || allowedSince || s.now.Sub(d.Received) > queueWindow {
+		if found[d.Partner] || !stillLacksMDN(s.partners[d.Partner], d, s.now) {
 			continue
 		}
 		found[d.Partner] = true
@@ -37,6 +39,26 @@ func (s *failureSearch) unsentMDNs(ctx context.Context) error {
 		s.add(f)
 	}
 	return err
+}
+
+// stillLacksMDN reports whether a delivery with an unsent MDN is recent, and its URL is still not allowed.
+func stillLacksMDN(p *partners.Partner, d *journal.Delivery, now time.Time) bool {
+	return now.Sub(d.Received) <= queueWindow && !header.HasHost(p.AS2.MDNHosts, d.UnsentReceipt)
+}
+
+// openUnsentMDN returns the delivery behind a partner's queue item for unsent MDNs, or nil if there is no such item.
+func (r Reader) openUnsentMDN(ctx context.Context, p *partners.Partner) (*journal.Delivery, error) {
+	rows, err := r.Journal.UnsentReceipts(ctx, []string{p.ID}, MaxUnsentDepth)
+	i := slices.IndexFunc(rows, func(d *journal.Delivery) bool { return stillLacksMDN(p, d, time.Now()) })
+	if err != nil || i < 0 || len(p.AS2.Names) == 0 {
+		return nil, err
+	}
+	dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction,
+		Subject: itemID("unsent_acknowledgement", p.ID, causeMDNNotSent), Since: rows[i].Received, Limit: 1})
+	if err != nil || len(dismissals) > 0 {
+		return nil, err
+	}
+	return rows[i], nil
 }
 
 func diagnoseUnsentMDN(d *journal.Delivery) *api.Diagnosis {

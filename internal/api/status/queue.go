@@ -78,7 +78,7 @@ type finder func(context.Context) error
 type problemSearch struct {
 	*failureSearch
 	found     Problems
-	dismissed map[string]bool
+	dismissed map[string]time.Time
 	listed    map[string]bool
 	assignees map[string]string
 	undated   []Work // to be offered to the shortlist once their due dates are known
@@ -95,7 +95,7 @@ func (r Reader) QueuedProblems(ctx context.Context, filter QueueFilter) (Problem
 		return Problems{}, err
 	}
 	failures.unlimited = true
-	s := &problemSearch{failureSearch: failures, dismissed: map[string]bool{}, listed: map[string]bool{},
+	s := &problemSearch{failureSearch: failures, dismissed: map[string]time.Time{}, listed: map[string]bool{},
 		paused: map[string]bool{}, shortlist: newShortlist(filter, MaxQueuedOfCause),
 		found: Problems{Counts: map[string]int{}, Proposed: map[string]int{}}}
 	for _, find := range slices.Concat([]finder{s.readDismissals, s.readAssignments, s.services}, s.payablesFinders(), []finder{
@@ -154,13 +154,25 @@ func (s *problemSearch) readDismissals(ctx context.Context) error {
 	for {
 		entries, err := s.Accounts.ListAudit(ctx, filter)
 		for _, e := range entries {
-			s.dismissed[e.Subject] = true
+			if e.At.After(s.dismissed[e.Subject]) {
+				s.dismissed[e.Subject] = e.At
+			}
 		}
 		if err != nil || len(entries) < filter.Limit {
 			return err
 		}
 		filter.Before = &entries[len(entries)-1]
 	}
+}
+
+func (s *problemSearch) isDismissed(id string) bool { return !s.dismissed[id].IsZero() }
+
+// queueRecurring adds an item that covers all occurrences of a problem. A dismissal says nothing about later ones.
+func (s *problemSearch) queueRecurring(w Work) {
+	if w.Since.After(s.dismissed[w.ID]) {
+		delete(s.dismissed, w.ID)
+	}
+	s.queue(w)
 }
 
 // itemID returns an ID that is the same in every process, for the values that identify one problem.
@@ -171,7 +183,7 @@ func itemID(identity ...any) string {
 
 // queue adds an item, unless it has been dismissed or is listed already.
 func (s *problemSearch) queue(w Work) {
-	if s.listed[w.ID] || w.Dismissible && s.dismissed[w.ID] {
+	if s.listed[w.ID] || w.Dismissible && s.isDismissed(w.ID) {
 		return
 	}
 	s.listed[w.ID], w.Since = true, w.Since.UTC()

@@ -71,7 +71,7 @@ func (s *problemSearch) rejectionsOf(ctx context.Context, partners []string) err
 		}
 		s.found.Truncated = s.found.Truncated || len(rows) == maxRejectionsRead
 		for _, d := range rows {
-			if id := rejectionID(d); !seen[id] && !s.dismissed[id] && !isProbe(d) {
+			if id := rejectionID(d); !seen[id] && !s.isDismissed(id) && !isProbe(d) {
 				seen[id], lines = true, append(lines, EntryOf(d))
 			}
 		}
@@ -150,7 +150,11 @@ func (s *problemSearch) connectionFailures(ctx context.Context) error {
 			}
 		}
 		item.ID = itemID(identity...)
-		s.queue(Work{QueueItem: item})
+		if f.Diagnosis.Cause == causeUnconfirmed || f.Diagnosis.Cause == causeMDNNotSent {
+			s.queueRecurring(Work{QueueItem: item})
+		} else {
+			s.queue(Work{QueueItem: item})
+		}
 	}
 	return nil
 }

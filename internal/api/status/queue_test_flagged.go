@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 )
@@ -14,7 +13,7 @@ import (
 func (s *problemSearch) testFlagged(ctx context.Context) error {
 	var dismissed []string
 	if err := s.Documents.CountTestFlagged(ctx, s.now.Add(-queueWindow), answerTypes, func(partner string, count int, first time.Time) {
-		if s.dismissed[testFlaggedID(partner)] {
+		if s.isDismissed(testFlaggedID(partner)) {
 			dismissed = append(dismissed, partner)
 		} else {
 			s.queueTestFlagged(partner, count, first)
@@ -30,16 +29,11 @@ func (s *problemSearch) testFlagged(ctx context.Context) error {
 	return nil
 }
 
-// testFlaggedSinceDismissal warns again, because a dismissal says nothing about later documents.
+// testFlaggedSinceDismissal counts only the documents that followed the dismissal.
 func (s *problemSearch) testFlaggedSinceDismissal(ctx context.Context, partner string) error {
-	id := testFlaggedID(partner)
-	latest, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction, Subject: id, Limit: 1})
-	if err != nil || len(latest) == 0 {
-		return err
-	}
-	return s.Documents.CountTestFlagged(ctx, latest[0].At, answerTypes, func(sender string, count int, first time.Time) {
+	since := s.dismissed[testFlaggedID(partner)]
+	return s.Documents.CountTestFlagged(ctx, since, answerTypes, func(sender string, count int, first time.Time) {
 		if sender == partner {
-			delete(s.dismissed, id)
 			s.queueTestFlagged(partner, count, first)
 		}
 	})
@@ -48,7 +42,7 @@ func (s *problemSearch) testFlaggedSinceDismissal(ctx context.Context, partner s
 func testFlaggedID(partner string) string { return itemID("test_flagged", partner) }
 
 func (s *problemSearch) queueTestFlagged(partner string, count int, first time.Time) {
-	s.queue(Work{QueueItem: api.QueueItem{ID: testFlaggedID(partner), Kind: api.QueueWarning, Cause: "test_flagged",
+	s.queueRecurring(Work{QueueItem: api.QueueItem{ID: testFlaggedID(partner), Kind: api.QueueWarning, Cause: "test_flagged",
 		Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
 		Page: api.WithQuery("/messages", "partner", partner), Dismissible: true}})
 }

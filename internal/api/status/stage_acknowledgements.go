@@ -42,10 +42,16 @@ func (r Reader) acknowledgementOut(ctx context.Context, p *partners.Partner, row
 		}
 	}
 	if i := slices.IndexFunc(rows, func(d *journal.Delivery) bool { return d.Outcome == "accepted" }); i >= 0 {
-		err = r.checkAcknowledged(ctx, c, p, rows[i])
+		if err := r.checkAcknowledged(ctx, c, p, rows[i]); err != nil {
+			return c.ChecklistItem, err
+		}
 	}
 	if i := slices.IndexFunc(rows, func(d *journal.Delivery) bool { return d.Transport == "as2" && d.Verdict != "refused" }); i >= 0 {
 		c.checkMDN(p, rows[i])
+	}
+	unsent, err := r.openUnsentMDN(ctx, p)
+	if unsent != nil {
+		c.checkMDN(p, unsent)
 	}
 	return c.ChecklistItem, err
 }
