@@ -190,6 +190,9 @@ func (w *world) interchange(s *sending, carriedBefore bool) *wanted {
 		v := w.variant(r, id)
 		v.state, v.byI1, v.heldUnder = "quarantined", r.row == "I1", w.revision
 		v.alert = w.drift("interchange", id, v.sha, purged)
+		if r.row == "I13" {
+			v.alert.causes = append(v.alert.causes, w.reuseOf(k, s))
+		}
 		w.keepDrifted(s, v.alert)
 		r.alert = v.alert
 		w.acknowledge(r, w.toldDrift())

@@ -68,12 +68,33 @@ func (w *world) absorbs(current *modelVariant, s *sending) bool {
 	return slices.Contains(w.absorb, "envelope") && envelopeDiffers && w.valid(s) && slices.Equal(documents(current.sent), documents(s))
 }
 
-// withdrawsFrom reports whether s has a document of v, but fewer messages.
-func (s *sending) withdrawsFrom(v *modelVariant) bool {
-	isShared := func(d draft) bool {
-		return slices.ContainsFunc(v.sent.messages, func(e draft) bool { return d.kind == e.kind && d.number == e.number })
+// reuseOf returns the cause of drift s if it has only other documents than the original of k, and otherwise "".
+func (w *world) reuseOf(k *modelKey, s *sending) string {
+	if original := k.current; original.content != "" && !original.noDigest {
+		isShared := func(d draft) bool {
+			return slices.ContainsFunc(original.sent.messages, func(e draft) bool { return d.document() == e.document() })
+		}
+		if slices.ContainsFunc(s.messages, isShared) {
+			return ""
+		}
+		return "counter_reset"
 	}
-	return v.sent != nil && v.content != "" && len(s.messages) < len(v.sent.messages) && slices.ContainsFunc(s.messages, isShared)
+	seen := map[string]bool{formerInvoice.document(): true}
+	for _, d := range s.messages {
+		if seen[d.document()] || w.guards[d.document()] != nil {
+			return ""
+		}
+		seen[d.document()] = true
+	}
+	if !w.valid(s) || k.mayBeOriginal(s) {
+		return ""
+	}
+	return "reused_reference"
+}
+
+// isReuse reports whether all payloads of a have the same cause, which a wider key removes.
+func (a *modelAlert) isReuse() bool {
+	return len(a.causes) == len(a.digests) && !slices.ContainsFunc(a.causes, func(c string) bool { return c == "" || c != a.causes[0] })
 }
 
 // heldRow is the rule for a resend of held variant v.
@@ -86,7 +107,7 @@ func (w *world) heldRow(k *modelKey, v *modelVariant, s *sending) string {
 	case v.byI1 || v.heldUnder == w.revision:
 	case w.absorbs(k.current, s), k.awaitsOriginal() && w.repeatsImport(s, k.imported):
 		return "I7a"
-	case w.valid(s) && k.holds()&(4|8) == 0 && !k.mayBeOriginal(s) && !w.keysBefore[own] && !sharesKey && !s.withdrawsFrom(k.current):
+	case w.valid(s) && k.holds()&(4|8) == 0 && !k.mayBeOriginal(s) && !w.keysBefore[own] && !sharesKey && v.alert.isReuse():
 		return "I7b"
 	}
 	return "I7"

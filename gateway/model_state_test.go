@@ -139,6 +139,7 @@ type modelPart struct {
 }
 
 type modelAlert struct {
+	causes           []string // of the payloads that rule I13 held
 	kind, key, state string
 	digests          [][32]byte
 	receptions       int

@@ -173,7 +173,7 @@ var Interchanges = []Row{
 	{Name: "I7b", id: ruleDriftReleased, Verdict: Reevaluation, Effect: Process, Reply: ByOutcome,
 		Found: "D was held by rule I13 under older settings or rules; no decision on it awaits approval; its messages " +
 			"are valid; nothing under K is dead or pending; D cannot be an imported original; " +
-			"D neither withdraws messages of the current variant nor has a new document with another bank account; " +
+			"its drift has the cause `counter_reset` or `reused_reference`; " +
 			"and the settings now give D an unused key that is shown to differ from that of every variant that is not " +
 			"held, or `reuse_after` had passed when D first arrived",
 		Then:   "start a new epoch, process the interchange, and close the alert as in rule I7a",

@@ -178,6 +178,9 @@ func (g *Gateway) planDrift(pl *plan, r *result) error {
 	case c == nil || r.key.Current().SHA256 != c.with:
 		return errRestart // the key changed after the comparison
 	}
+	if c.class == compare.OriginalPurged && !purged {
+		c.changes = p.uncomparedChanges
+	}
 	g.newVariant(pl, r).ViaPurge = purged
 	g.quarantineVariant(pl, r, c)
 	g.setResponse(pl, r, driftResponse(p.policy().OnDrift))
@@ -198,7 +201,6 @@ func importedOriginal(p *part) *comparison {
 		words: "the reference was imported, but the imported document numbers do not confirm a duplicate"}
 	if p.arrival.imported == postdatesImport {
 		c.words = "dated " + p.ic.Date + ", after the previous gateway received this reference"
-		c.changes = []string{string(compare.Date), dedup.NotCompared}
 	}
 	return c
 }
@@ -248,7 +250,13 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 				a.Proposal = "control_reference: unreliable"
 			}
 			a.ID = known.ID
+			review := known.Review() // a later interchange of this delivery may be a retry, which rule I7b judges by it
+			if len(review.Changes) > 0 && len(c.changes) > 0 {
+				review.Changes = append(review.Changes, c.changes...)
+				review.Merged++
+			}
 			known.SetClasses(classes)
+			known.SetReview(review)
 			return &driftChange{alert: a, added: true, changes: c.changes}
 		}
 	}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/platform/stagekey"
 	"github.com/edigw/edigw/journal"
 )
@@ -24,8 +24,7 @@ type releaseEvidence struct {
 	otherKey   map[[32]byte]bool // the variants, by digest, that were shown to have a different key under those settings
 	idle       time.Duration     // how long the key had been unused when the interchange first arrived
 	proposed   bool              // a decision on its alert awaits approval
-
-	needsDecision bool // see part.needsDecision
+	isReuse    bool              // a reused control reference explains its alert
 }
 
 // isStaleDrift reports whether v was held under older settings or rules, and the current ones could release it.
@@ -39,7 +38,7 @@ func (a *Arrival) isStaleDrift(k *dedup.Key, v *dedup.Variant) bool {
 // isNewUnderCurrentSettings reports whether held variant v would now be processed as a new interchange. A new epoch
 // must not strand pending or dead messages, and an invalid interchange stays with the operator.
 func (a *Arrival) isNewUnderCurrentSettings(k *dedup.Key, v *dedup.Variant) bool {
-	if !a.valid || a.release.needsDecision || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
+	if !a.valid || !a.release.isReuse || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
 		return false
 	}
 	mayShareKey := func(w *dedup.Variant) bool { return w.State != dedup.Quarantined && !a.release.otherKey[w.SHA256] }
@@ -147,25 +146,26 @@ func (in *deliveryState) completeArrival(p *part, k *dedup.Key) {
 	if k == nil {
 		return
 	}
-	a.release.proposed = in.hasProposal(k, k.Find(a.SHA256))
-	a.release.needsDecision = p.needsDecision(k)
+	v := k.Find(a.SHA256)
+	a.release.proposed = in.hasProposal(k, v)
+	alert := in.alertOf(k, v)
+	a.release.isReuse = alert != nil && keyreuse.Explains(alert)
 }
 
-// needsDecision reports whether p differs from the current variant of k in a way that the document check would not
-// hold again: it withdraws messages, or its new document has another bank account.
-func (p *part) needsDecision(k *dedup.Key) bool {
-	switch compare.Class(p.compared.classAgainst(k)) {
-	case compare.Business:
-		return slices.Contains(p.compared.changes, messagesChange) && len(p.ic.Messages) < len(k.Current().Messages)
-	case compare.DifferentDocument:
-		return slices.Contains(p.compared.changes, string(compare.Account))
+// alertOf returns the undecided alert of v, or nil. Alerts are known only under the key's lock.
+func (in *deliveryState) alertOf(k *dedup.Key, v *dedup.Variant) *dedup.Alert {
+	for _, a := range in.alerts[k.Ref] {
+		if v != nil && a.ID == v.AlertID {
+			return a
+		}
 	}
-	return false
+	return nil
 }
 
-// hasProposal reports whether a decision on the alert of v awaits approval. Alerts are known only under the key's lock.
+// hasProposal reports whether a decision on the alert of v awaits approval.
 func (in *deliveryState) hasProposal(k *dedup.Key, v *dedup.Variant) bool {
-	return v != nil && slices.ContainsFunc(in.alerts[k.Ref], func(a *dedup.Alert) bool { return a.ID == v.AlertID && a.Proposed != nil })
+	alert := in.alertOf(k, v)
+	return alert != nil && alert.Proposed != nil
 }
 
 // planRelease plans rule I7a or I7b.

@@ -74,7 +74,7 @@ func TestReevaluationReleasesOnlyDriftsWhoseCauseIsGone(t *testing.T) {
 		invoiceDated("261127", "1", "R-2"),
 		invoiceDated("261128", "1", "R-3"),
 		interchange("1", message{number: "R-4", bad: "count"}),
-		interchange("1", message{number: "R-1", amount: "200.00"}),
+		interchange("1", message{number: "R-3", amount: "200.00"}),
 	} {
 		r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
 	}
@@ -96,7 +96,7 @@ func TestReevaluationReleasesOnlyDriftsWhoseCauseIsGone(t *testing.T) {
 	if got, want := outcomes(2), "accepted 1/0, quarantined 0/0"; got != want {
 		t.Errorf("state and posted/held under unreliable: %s, want %s", got, want)
 	}
-	r.wantPostedAndOpen(3, 2) // the invalid interchange, and the changed R-1
+	r.wantPostedAndOpen(3, 2) // the invalid interchange, and the changed R-3
 }
 
 func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
@@ -106,8 +106,9 @@ func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
 	changed := func(date, number string) string {
 		return interchangeFrom("9520001000010:14", date+":0900", "1", message{number: number, amount: "200.00"})
 	}
-	changedMonday := changed("261123", "R-1")
+	changedMonday := changed("261123", "R-0")
 	r.must("", invoiceDated("261123", "1", "R-1"), gateway.First, gateway.ToldAccepted, "I1b")
+	r.must("", invoiceDated("261123", "9", "R-0"), gateway.First, gateway.ToldAccepted, "I1b")
 	alert := r.must("", invoiceDated("261124", "1", "R-2"), gateway.Drift, gateway.ToldDrift, "I13").AlertID
 	for _, text := range []string{changedMonday, invoiceDated("261125", "1", "R-3"), changed("261124", "R-2")} {
 		r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
@@ -125,7 +126,7 @@ func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
 	for _, choice := range []gateway.Choice{gateway.Replace, gateway.CompleteWith} {
 		r.refused(gateway.Decision{Alert: alert, Digest: digest[:], Choice: choice}, gateway.NotApplicable)
 	}
-	r.wantPostedAndOpen(3, 1)
+	r.wantPostedAndOpen(4, 1)
 
 	// Under a new reference, the document check finds the right original.
 	decide := func(d gateway.Decision) {
@@ -143,8 +144,8 @@ func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
 	}
 	decide(replacement)
 	const void = `select count(*) from document where (superseded_by is not null or cancelled_by is not null)`
-	if all, first := r.count(void), r.count(void+` and number = 'R-1'`); all != 1 || first != 1 {
-		t.Errorf("%d documents are void, %d of them R-1; want only R-1", all, first)
+	if all, first := r.count(void), r.count(void+` and number = 'R-0'`); all != 1 || first != 1 {
+		t.Errorf("%d documents are void, %d of them R-0; want only R-0", all, first)
 	}
 }
 
@@ -159,7 +160,6 @@ func TestDriftIsNotReleasedWithoutAComparison(t *testing.T) {
 	}
 	for name, arrange := range map[string]func(*rig){
 		"the original is purged":              postedThen(`delete from payload`),
-		"the original is too large":           postedThen(`update inbox set payload_length = 9 << 20`),
 		"the original was imported as a file": func(r *rig) { r.importFrom("acme", original) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -252,6 +252,43 @@ func TestWiderKeyReleasesNoWithdrawalAndNoOtherAccount(t *testing.T) {
 			r.reevaluate(r.wantReevaluable(1)[0], false)
 			r.wantPostedAndOpen(posted, 1)
 		})
+	}
+}
+
+func TestRetryReleasesNoChangeOfKnownDocuments(t *testing.T) {
+	t.Parallel()
+	dated := func(date string, messages ...message) string {
+		return interchangeFrom("9520001000010:14", date+":0900", "1", messages...)
+	}
+	first, second := message{number: "R-1"}, message{number: "R-2"}
+	original := dated("261123", first, second)
+	post := func(r *rig) { r.must("", original, gateway.First, gateway.ToldAccepted, "I1b") }
+	for state, arrange := range map[string]func(*rig){
+		"stored":    post,
+		"purged":    func(r *rig) { post(r); r.exec(`delete from payload`) },
+		"too large": func(r *rig) { post(r); r.exec(`update inbox set payload_length = 9 << 20`) },
+		"imported":  func(r *rig) { r.importFrom("acme", original) },
+	} {
+		for change, texts := range map[string][]string{
+			"withdrawn and added":       {dated("261126", first, message{number: "R-3"})},
+			"withdrawn after a sibling": {invoiceDated("261125", "1", "R-3"), dated("261126", first)},
+			"changed before a sibling":  {dated("261126", message{number: "R-1", amount: "200.00"}), invoiceDated("261127", "1", "R-3")},
+		} {
+			t.Run(state+", "+change, func(t *testing.T) {
+				t.Parallel()
+				r := newRig(t)
+				arrange(r)
+				posted := r.posted()
+				for _, text := range texts {
+					r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
+				}
+				r.changeControlReference("unreliable")
+				for _, text := range texts {
+					r.must("", text, gateway.Drift, gateway.ToldDrift, "I7")
+				}
+				r.wantPostedAndOpen(posted, 1)
+			})
+		}
 	}
 }
 

@@ -83,7 +83,12 @@ func (g *Gateway) gatherEvidence(ctx context.Context, in *deliveryState, p *part
 	if err := g.gatherReleaseEvidence(ctx, in, p, k); err != nil {
 		return err
 	}
-	return g.compareWithOriginal(ctx, in, p, k)
+	err := g.compareWithOriginal(ctx, in, p, k)
+	if err != nil {
+		return err
+	}
+	p.uncomparedChanges, err = g.changesWithoutOriginal(ctx, in, p, k)
+	return err
 }
 
 // mayCheckOnly reports whether the deferred messages of p need only be validated.

@@ -122,6 +122,8 @@ type part struct {
 
 	inboundAcks []*inboundAck // inbound acknowledgements that it contains
 	matched     bool          // they have been matched against outbound ones
+
+	uncomparedChanges []string // see changesWithoutOriginal
 }
 
 // messageResult is the result of validating and mapping one message. It is kept small because an interchange may hold

@@ -135,7 +135,11 @@ func TestChangedContentJoinsNoCauseAndWidensNoKey(t *testing.T) {
 
 	r.importFile(edited(4))
 	r.drift("", edited(4, "119.00", "120.00"))
-	r.resolve(accounts.Admin, api.NewResolution{Cause: api.CauseReusedReference, DryRun: true}, api.Resolution{Examined: 1})
+	r.importFile(yesterday(yesterday(edited(5))))
+	r.drift("", edited(5, "47:10:", "47:11:"))
+	r.importFile(edited(6, account("DE89370400440532013000")...))
+	r.drift("", edited(6, account("GB29NWBK60161331926819")...))
+	r.resolve(accounts.Admin, api.NewResolution{Cause: api.CauseReusedReference, DryRun: true}, api.Resolution{})
 }
 
 func TestInterruptedResolutionCanBeRepeated(t *testing.T) {

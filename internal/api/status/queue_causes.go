@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/inbound/keyreuse"
 )
 
 // CauseOf returns the cause of an undecided drift if a partner setting removes it, and otherwise "". All payloads of
@@ -23,16 +24,14 @@ func CauseOf(a *dedup.Alert) string {
 		return !slices.ContainsFunc(classes, func(class string) bool { return !slices.Contains(allowed, compare.Class(class)) })
 	}
 	repeatsImportedFile := only(compare.OriginalPurged) && a.Severity == string(compare.Low)
-	// Without a digest or a later date, the payload may be the original itself.
-	differsFromOriginal := len(a.Original) > 0 || slices.Contains(a.Review().Changes, string(compare.Date))
 	switch {
 	case only(compare.Formatting):
 		return api.CauseReformatted
 	case only(compare.Formatting, compare.Envelope), repeatsImportedFile:
 		return api.CauseNewEnvelope
-	case only(compare.DifferentDocument):
+	case only(compare.DifferentDocument) && keyreuse.Explains(a):
 		return api.CauseCounterReset
-	case only(compare.OriginalPurged) && differsFromOriginal:
+	case only(compare.OriginalPurged) && keyreuse.Explains(a):
 		return api.CauseReusedReference
 	}
 	return ""

@@ -101,3 +101,24 @@ func (c *OnlyCopies) Flush(ctx context.Context) error {
 	c.pending = nil
 	return nil
 }
+
+// AllNew reports whether the given messages of r are distinct documents of which no version was posted or imported.
+func AllNew(ctx context.Context, db Batcher, host Host, r *Interchange, indexes []int) (bool, error) {
+	c := OnlyCopies{DB: db, Host: host}
+	for chunk := range slices.Chunk(indexes, documentsPerLoad) {
+		for _, i := range chunk {
+			x, err := post{r, i}.message()
+			if err != nil {
+				return false, err
+			}
+			as := x.importedAs()
+			c.pending = append(c.pending, heldCopy{owner: r.Owner, facts: x.facts,
+				key:     x.ownRef(),
+				markers: slices.Concat(as.BySender, as.Probable, x.fileProbes(), [][32]byte{as.AnyIssuer, x.profile.Key()})})
+		}
+		if err := c.Flush(ctx); err != nil {
+			return false, err
+		}
+	}
+	return c.Count == len(indexes), nil
+}
