@@ -187,7 +187,7 @@ func TestOpenEveryWrapping(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					if diff := cmp.Diff([]Part{{Type: "application/edifact", Filename: "invoic.edi", Body: edifact.Body, EDI: true}}, o.Parts); diff != "" {
+					if diff := cmp.Diff([]Part{{Type: "application/edifact", Filename: "invoic.edi", Body: edifact.Body, EDI: true}}, o.Parts, cmp.AllowUnexported(Part{})); diff != "" {
 						t.Error(diff)
 					}
 					if !o.MIC.Equal(mic) {

@@ -1,3 +1,6 @@
+// Programs that import this package do not have the setting in go.mod.
+//go:debug x509negativeserial=0
+
 package partners_test
 
 import (
