@@ -149,6 +149,7 @@ type item struct {
 	Actions     []string
 	Dismissible bool
 	Attention   bool `json:"needs_attention"`
+	Live        bool
 }
 
 // list returns the items of all pages. filters are pairs of names and values.
