@@ -51,7 +51,7 @@ func TestDriftEachDecision(t *testing.T) {
 		{"process_as_new", held("83"), "1 document is posted.", 1},
 		{"reject_and_notify", held("84"), "1 rejection notice", 0},
 		{"process", s.driftOfTransport("6"), "1 document is posted.", 1},
-		{"reject", s.driftOfTransport("7"), "No document is posted", 0},
+		{"reject", s.driftOfTransport("7"), "1 document exists in no other version", 0},
 	} {
 		if c.decision == "reject" {
 			b.withoutScripts()
