@@ -102,10 +102,17 @@ func TestPoliciesYield(t *testing.T) {
 			t.Errorf("ruling: %+v", got)
 		}
 	})
-	t.Run("a decision that would post it is refused", func(t *testing.T) {
+	t.Run("a replacement keeps it if it is unchanged", func(t *testing.T) {
 		r := stands(t)
 		r.must("", at("261129:1200", "REF1", message{number: "R-2", amount: "90.00", ref: "8"}), gateway.Drift, gateway.ToldDrift, "I13")
-		if why := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost); !strings.Contains(why.Error(), "the line amount is 90.00") {
+		if got := r.decide(gateway.Replace); got.Posted != 0 || got.Absorbed != 1 {
+			t.Errorf("ruling: %+v", got)
+		}
+	})
+	t.Run("a decision that would post it is refused", func(t *testing.T) {
+		r := stands(t)
+		r.must("", at("261129:1200", "REF1", message{number: "R-2", amount: "80.00", ref: "8"}), gateway.Drift, gateway.ToldDrift, "I13")
+		if why := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost); !strings.Contains(why.Error(), "the line amount is 80.00") {
 			t.Errorf("why: %s", why)
 		}
 	})
