@@ -112,7 +112,7 @@ func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 	f.Choices, f.Channel = choicesOf(name, f.Value), channelOf(name)
 	p, existing := s.Data.(partnersView)
 	switch {
-	case existing && (name == "send.by" || name == "acknowledge_by"): // offer only the choices that have fields
+	case existing && (name == "send.by" || name == "acknowledge_by" || name == "advise_by"): // offer only the choices that have fields
 		f.Options = slices.DeleteFunc(f.Options, func(by string) bool { return !p.uses(by) })
 	case name == "speaks_for":
 		all, _ := p.Own.([]api.PartnerItem) // loaded by partnersSettings
