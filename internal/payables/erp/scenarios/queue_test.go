@@ -31,10 +31,13 @@ func TestNewerBlocksDoNotDisplaceACriticalItem(t *testing.T) {
 	if q.Critical != 1 || q.Counts[api.QueuePayment] != 1201 || !q.Truncated || q.Items[0].Number != "STRANGER" || q.Items[1].Number != "N1200X" {
 		t.Errorf("%+v, starting with %+v", q.QueueSummary, q.Items[:2])
 	}
-	for query, want := range map[string]string{"q=STRANGER": "STRANGER", "partner=acme": "STRANGER", "q=N2X": "N2X", "partner=small": "N1X"} {
+	for query, want := range map[string]string{"q=STRANGER": "STRANGER", "partner=acme": "STRANGER", "q=N2X": "N2X"} {
 		if q := r.workQueue(query); len(q.Items) == 0 || q.Items[0].Number != want || q.Critical != 1 {
 			t.Errorf("%s: %d items and %d critical, want %s first", query, len(q.Items), q.Critical, want)
 		}
+	}
+	if q := r.workQueue("partner=small"); len(q.Items) != 1 || q.Items[0].Number != "N1X" || q.Critical != 0 {
+		t.Errorf("the other partner has %d items and %d critical, want only N1X", len(q.Items), q.Critical)
 	}
 }
 
