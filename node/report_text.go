@@ -32,11 +32,11 @@ func (r Recovery) sendsFiles(ctx context.Context, p *Partner) (bool, error) {
 	return slices.Contains(configured.Types, msgtype.File), nil
 }
 
-// ResendRequest returns Partner.Text for messages that are known without a receipt log. Whether tests were lost too is
-// then unknown, so the text warns against resending them.
-func (r Recovery) ResendRequest(ctx context.Context, p *Partner) (string, error) {
+// ResendRequest returns Partner.Text for messages that are known without a receipt log. With lostTests, it warns
+// against resending the messages of the testing stage.
+func (r Recovery) ResendRequest(ctx context.Context, p *Partner, lostTests bool) (string, error) {
 	sendsFiles, err := r.sendsFiles(ctx, p)
-	return resendRequest(p, true, sendsFiles), err
+	return resendRequest(p, lostTests, sendsFiles), err
 }
 
 // resendRequest returns the text that asks a partner to resend its lost messages. An unparsed file under a new transport

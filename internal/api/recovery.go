@@ -4,6 +4,7 @@ package api
 const (
 	CauseLostMessages       = "lost_messages"
 	CauseUncertainOriginals = "uncertain_originals"
+	CauseUncertainVersion   = "uncertain_version"
 )
 
 // OriginalsDelivered is the audit action of the decision to deliver. Its entry ends the withholding for earlier restores.

@@ -182,6 +182,8 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case api.CauseUncertainOriginals:
 		l.add("subscriptions parked %s", record)
 		l.add("database recovery originals deliver")
+	case api.CauseUncertainVersion:
+		l.add("documents show %s", record)
 	case "long_transaction":
 		l.add("doctor")
 	default:

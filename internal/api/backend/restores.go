@@ -3,6 +3,8 @@ package backend
 import (
 	"context"
 	"time"
+
+	"github.com/google/uuid"
 )
 
 // Restores reports the acknowledged messages that restores of the database have removed.
@@ -11,6 +13,17 @@ type Restores interface {
 	Losses(context.Context) ([]Loss, error)
 	// RequestFor returns the text that asks a partner to resend, or "".
 	RequestFor(ctx context.Context, partner string) (string, error)
+	// UncertainVersions returns the latest such version of each document number, unless its item is the subject of an audit
+	// entry with the action dismissal.
+	UncertainVersions(ctx context.Context, dismissal string) ([]Version, error)
+}
+
+// Version is a document about which consumers may disagree with the database after a restore.
+type Version struct {
+	Item, Partner string
+	Document      uuid.UUID
+	Number        string
+	ReceivedAt    time.Time
 }
 
 // Loss is a period from which messages are missing.

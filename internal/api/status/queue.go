@@ -100,7 +100,7 @@ func (r Reader) QueuedProblems(ctx context.Context, filter QueueFilter) (Problem
 		found: Problems{Counts: map[string]int{}, Proposed: map[string]int{}}}
 	for _, find := range slices.Concat([]finder{s.readDismissals, s.readAssignments, s.services}, s.payablesFinders(), []finder{
 		s.deadLetters, s.uncheckedAdoptions, s.openRejections, s.connectionFailures,
-		s.stuckTasks, s.parkedEvents, s.setAsideDocuments, s.restores,
+		s.stuckTasks, s.parkedEvents, s.setAsideDocuments, s.restores, s.uncertainVersions,
 		s.sends, s.pausedQueues, s.mail, s.goLiveRequests, s.switchRequests, s.certificates, s.partnerWarnings, s.testFlagged,
 	}) {
 		if err := find(ctx); err != nil {

@@ -30,6 +30,19 @@ func (s *problemSearch) restores(ctx context.Context) error {
 	return err
 }
 
+func (s *problemSearch) uncertainVersions(ctx context.Context) error {
+	if s.Restores == nil {
+		return nil
+	}
+	versions, err := s.Restores.UncertainVersions(ctx, DismissalAction)
+	for _, v := range versions {
+		s.queue(Work{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: api.CauseUncertainVersion, Risk: "high",
+			Partner: v.Partner, Since: v.ReceivedAt, Summary: locale.Say("restore.version", v.Number),
+			Page: api.Path("documents", v.Document), Dismissible: true}})
+	}
+	return err
+}
+
 func (r Reader) lostMessages(ctx context.Context) (items []Work, err error) {
 	if r.Restores == nil {
 		return nil, nil

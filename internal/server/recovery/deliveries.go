@@ -19,6 +19,17 @@ import (
 
 const kindDelivery = "delivered"
 
+// The table recovery_delivery also has rows about inbound deliveries, with these values in place of a recipient.
+const (
+	lostMessage      = "#lost"      // content is the logged delivery ID, followed by the interchange's digest
+	lostTest         = "#lost test" // the partner has lost a message of its testing stage
+	uncertainVersion = "#version"   // message_id is a document ID; see followVersions
+)
+
+const insertDelivery = `
+	insert into recovery_delivery (partner_id, recipient, message_id, content, restored_at)
+	values ($1, $2, $3, $4, $5) on conflict do nothing`
+
 // delivery is a record of an acknowledgement, partner notice or original that has reached its recipient.
 type delivery struct {
 	At        time.Time `json:"at"`
@@ -48,9 +59,7 @@ func (k *Keeper) logDelivery(d delivery) {
 func (k *Keeper) replayDeliveries(ctx context.Context, since, detected time.Time) error {
 	b := &pgx.Batch{}
 	add := func(d *delivery) (err error) {
-		b.Queue(`
-			insert into recovery_delivery (partner_id, recipient, message_id, content, restored_at)
-			values ($1, $2, $3, $4, $5) on conflict do nothing`, d.Partner, d.Recipient, d.MessageID, d.Content, detected)
+		b.Queue(insertDelivery, d.Partner, d.Recipient, d.MessageID, d.Content, detected)
 		if b.Len() == batchSize {
 			err = k.Pool.SendBatch(ctx, b).Close()
 			b = &pgx.Batch{}

@@ -20,6 +20,8 @@ import (
 
 const kindOriginal = "original"
 
+const furthestTimeZone = `interval '14 hours'`
+
 // The steps of a delivery. In the table recovery_delivery, they take the place of the interchange key, and sort before all keys.
 const (
 	stepStaged    = "#staged" // the file is about to appear in its folder
@@ -178,7 +180,6 @@ func (k *Keeper) followsWithheld(ctx context.Context, subscription string, r *ou
 // mayBeUnlogged reports whether a subscription may have delivered a file without logging its stable IDs, and no operator has
 // decided to deliver such files. A resend looks like any new file, so only the dates can show that it is none.
 func (k *Keeper) mayBeUnlogged(ctx context.Context, s *outbox.Subscription, r *outbox.Record, file delivery) (may bool, err error) {
-	const furthestTimeZone = `interval '14 hours'`
 	if err := k.Pool.QueryRow(ctx, `
 		with unlogged as (
 			select restored_at, until from recovery_gap where restored_at > $6

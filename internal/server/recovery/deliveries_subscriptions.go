@@ -64,11 +64,14 @@ func (k *Keeper) deliveriesIn(ctx context.Context, subscription string, batch []
 	return found, nil
 }
 
-// TrackSink makes the sink of a subscription log the originals and partner notices that it delivers, and omit those that
+// TrackSink makes the sink of a subscription log the files and partner notices that it delivers, and omit those that
 // it delivered in a period which a restore has removed.
 func (k *Keeper) TrackSink(spec outbox.Spec, sink outbox.Sink) outbox.Sink {
 	if spec.Originals {
 		return k.trackOriginals(spec.Name, sink)
+	}
+	if spec.Folder != nil {
+		return k.trackJSONFiles(spec.Name, sink)
 	}
 	send := sink.Send
 	sink.Send = func(ctx context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {

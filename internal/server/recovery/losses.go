@@ -53,5 +53,10 @@ func (k *Keeper) RequestFor(ctx context.Context, partner string) (string, error)
 	for _, m := range missing[:min(len(missing), batchSize)] {
 		p.Messages = append(p.Messages, node.Message{At: m.At, MessageID: m.ID, Interchanges: []receiptlog.Interchange{{MessageID: m.ID}}})
 	}
-	return k.ResendRequest(ctx, &p)
+	var lostTests bool
+	if err := k.Pool.QueryRow(ctx, `select exists (select from recovery_delivery where partner_id = $1 and recipient = $2)`,
+		partner, lostTest).Scan(&lostTests); err != nil {
+		return "", fmt.Errorf("look for lost tests of partner %s: %w", partner, err)
+	}
+	return k.ResendRequest(ctx, &p, lostTests)
 }

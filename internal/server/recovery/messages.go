@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
@@ -35,7 +36,8 @@ type message struct {
 	Content     []byte    `db:"-"` // see gateway.Taken; set only when it is read from the receipt log
 	At          time.Time `db:"-"` // of its acknowledgement
 
-	fallsShort bool // split has found it, but without its acknowledged outcome
+	delivery   uuid.UUID // from the receipt log, or from the database if split has found it
+	fallsShort bool      // split has found it, but without its acknowledged outcome
 }
 
 func (m message) name() [3]string { return [3]string{m.Partner, m.ID, string(m.SHA256)} }
@@ -68,6 +70,7 @@ func (k *Keeper) split(ctx context.Context, list []message) (stored, missing []m
 			}
 			m.fallsShort = v != nil && !hasOutcome(v, m.Outcome)
 			if v != nil && v.State != dedup.Received && !m.fallsShort {
+				m.delivery = v.DeliveryID
 				stored = append(stored, m)
 			} else {
 				missing = append(missing, m)
@@ -88,6 +91,11 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 		}
 		var b pgx.Batch
 		for _, m := range missing {
+			if stagekey.Is(m.ID) {
+				b.Queue(insertDelivery, m.Partner, lostTest, "", "", detected)
+				continue
+			}
+			b.Queue(insertDelivery, m.Partner, lostMessage, m.ID, fmt.Sprintf("%s %x", m.delivery, m.SHA256), detected)
 			b.Queue(`insert into recovery_message values ($1, $2, $3, $4, $5) on conflict do nothing`,
 				m.Partner, m.ID, m.SHA256, detected, m.At)
 			b.Queue(`
@@ -113,16 +121,14 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 	}
 	if _, err := receiptlog.Read(k.Dir, since, detected.Add(clockError), func(e *receiptlog.Entry) error {
 		for _, i := range e.Interchanges {
-			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: e.At}
+			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: e.At, delivery: e.Delivery}
 			if e.Outcome == recorded.Accepted || e.Outcome == recorded.Partly {
 				m.Outcome = e.Outcome
 			}
 			if i.Content != (receiptlog.Digest{}) {
 				m.Content = i.Content[:]
 			}
-			if !stagekey.Is(i.MessageID) {
-				batch = append(batch, m)
-			}
+			batch = append(batch, m)
 		}
 		if len(batch) < batchSize {
 			return nil
@@ -213,13 +219,18 @@ func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.
 	})
 }
 
-// noteRecovered tells the layer which partners still have messages to resend after a recent restore. It follows Ready, so
-// every gateway has replayed its log, or the gap has been recorded.
-func (k *Keeper) noteRecovered(ctx context.Context) error {
+// followRestore acts only after a recent restore. It follows Ready, so every gateway has replayed its log, or the gap has
+// been recorded.
+func (k *Keeper) followRestore(ctx context.Context) error {
 	restored, err := outbound.LastRestore(ctx, k.Pool)
 	if err != nil || k.Now().Sub(restored) > resendPeriod || k.resuming.Load() > 0 {
 		return err
 	}
+	return errors.Join(k.noteRecovered(ctx, restored), k.followVersions(ctx, restored))
+}
+
+// noteRecovered tells the layer which partners still have messages to resend.
+func (k *Keeper) noteRecovered(ctx context.Context, restored time.Time) error {
 	history, err := k.history(ctx)
 	if err != nil || len(history.Returns) == 0 || history.Returns[0].FoundAt.Before(restored.Add(-replayTimeout)) {
 		return err // no gateway knows what this restore has removed

@@ -43,6 +43,7 @@ type Keeper struct {
 
 	archive  archiveReplay
 	arrivals arrivals
+	versions versionCheck
 
 	audited  atomic.Int64 // the decisions that this process has begun
 	resuming atomic.Int64 // the calls of BeforeResume in progress

@@ -6,3 +6,4 @@ restore.unlogged_request: "We had to restore our EDI gateway from a backup. Mess
 restore.request: Resend request
 restore.uncertain.one: 1 file is withheld, because {1} may have taken it before the restore. It may also be new.
 restore.uncertain.other: "{0} files are withheld, because {1} may have taken them before the restore. Some may be new."
+restore.version: Your programs may have the wrong version of {0}, because its messages may have changed order after a restore. Confirm it with the partner.

@@ -1,0 +1,132 @@
+package recovery
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/outbox"
+)
+
+// The key and events of a document depend on the earlier documents with its number. After a restore, they agree with those that
+// consumers have only if the lost messages return unchanged, in their order, and before new ones. Unless the receipt log shows
+// that, a document with such a history is listed in the work queue.
+
+// versionCheck is the progress of followVersions. A new process starts again, and finds the same documents.
+type versionCheck struct {
+	sync.Mutex
+	restored time.Time
+	unlogged bool
+	cursor   outbox.Place
+}
+
+// followVersions checks the documents that have been posted since a restore.
+func (k *Keeper) followVersions(ctx context.Context, restored time.Time) error {
+	c := &k.versions
+	c.Lock()
+	defer c.Unlock()
+	var unlogged bool
+	if err := k.Pool.QueryRow(ctx, `select exists (select from recovery_gap where restored_at > $1)`,
+		restored.Add(-resendPeriod)).Scan(&unlogged); err != nil {
+		return fmt.Errorf("look for a period that no receipt log covers: %w", err)
+	}
+	if !c.restored.Equal(restored) || c.unlogged != unlogged {
+		c.cursor = outbox.Place{}
+		if err := pgrows.Each(ctx, k.Pool, []any{&c.cursor.XID, &c.cursor.ID}, func() {}, `
+			select xid, event_id from outbox where octet_length(kind) >= 0 and created_at < $1 -- uses the index outbox_feed
+			order by xid desc, event_id desc limit 1`, restored); err != nil {
+			return fmt.Errorf("find the last event before the restore: %w", err)
+		}
+		c.restored = restored
+		c.unlogged = unlogged
+	}
+	page, err := outbox.Feed{Pool: k.Pool}.Read(ctx,
+		outbox.FeedFilter{Types: []string{outbox.DocumentCreated}, After: c.cursor, Limit: 10 * batchSize})
+	if err != nil {
+		return err
+	}
+	versions, err := k.versionsIn(ctx, page.Events, restored)
+	if err != nil {
+		return err
+	}
+	var b pgx.Batch
+	orders := map[string]*returnOrder{}
+	for _, v := range versions {
+		if orders[v.Partner] == nil {
+			if orders[v.Partner], err = k.returnOrderOf(ctx, v.Partner, restored); err != nil {
+				return err
+			}
+		}
+		if unlogged || v.Overtaken || slices.ContainsFunc(v.History, orders[v.Partner].isOutOfTurn) {
+			b.Queue(insertDelivery, v.Partner, uncertainVersion, v.ID.String(), "", restored)
+		}
+	}
+	if err := k.Pool.SendBatch(ctx, &b).Close(); err != nil {
+		return fmt.Errorf("record the uncertain versions: %w", err)
+	}
+	c.cursor = page.Next
+	return nil
+}
+
+// version is a document that replaces or cancels another, or shares its number.
+type version struct {
+	Partner   string
+	ID        uuid.UUID
+	History   []arrival // the document, and those with its number that have arrived since the restore
+	Overtaken bool      // it was replayed from the archive after a newer one had been posted
+}
+
+// versionsIn returns the versions among the documents of some events, unless their whole history is dated after the restore.
+func (k *Keeper) versionsIn(ctx context.Context, events []*outbox.Record, restored time.Time) ([]version, error) {
+	if len(events) == 0 {
+		return nil, nil
+	}
+	list, err := json.Marshal(events)
+	if err != nil {
+		return nil, err
+	}
+	versions, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[version], `
+		select d.partner_id, d.document_id, h.arrivals, h.overtaken
+		from jsonb_to_recordset($1) as e ("Partner" text, "At" timestamptz, "Body" jsonb)
+		cross join lateral (
+			select * from document where partner_id = e."Partner" and document_id = (e."Body" ->> 'document_id')::uuid limit 1) as d
+		cross join lateral (
+			select count(*) as documents,
+				bool_or(s.received_at < $2 or coalesce(s.issue_date <= ($2 + `+furthestTimeZone+`)::date, true)) as predates,
+				bool_or(d.received_at < $2 and s.received_at between $2 and e."At") as overtaken,
+				jsonb_agg(jsonb_build_object('Key', s.message_id, 'ID', s.document_id))
+					filter (where s.received_at >= $2 or s.document_id = d.document_id) as arrivals
+			from document s
+			where s.partner_id = d.partner_id and s.number = d.number and s.class = d.class and not s.test and d.number <> '') as h
+		where h.documents > 1 and h.predates or h.documents = 1 and e."Body" ->> 'function' in ('replace', 'cancel')`,
+		list, restored)
+	if err != nil {
+		return nil, fmt.Errorf("read the histories of the documents since the restore: %w", err)
+	}
+	return versions, nil
+}
+
+// UncertainVersions implements backend.Restores.
+func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]backend.Version, error) {
+	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Version], `
+		select * from (
+			select distinct on (d.partner_id, d.class, d.number)
+				left(encode(sha256(uuid_send(d.document_id)), 'hex'), 20) as item, d.partner_id, d.document_id, d.number, d.received_at
+			from recovery_delivery r cross join lateral (
+				select * from document where partner_id = r.partner_id and document_id = r.message_id::uuid limit 1) as d
+			where r.partner_id = any(array(select partner_id from partner)) and r.recipient = $1
+			order by d.partner_id, d.class, d.number, d.document_id desc) as latest
+		where not exists (select from audit_entry where left(subject, 200) = item and action = $2)`, uncertainVersion, dismissal)
+	if err != nil {
+		return nil, fmt.Errorf("list the uncertain versions: %w", err)
+	}
+	return list, nil
+}
