@@ -221,12 +221,14 @@ func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.
 
 // followRestore acts only after a recent restore. It follows Ready, so every gateway has replayed its log, or the gap has
 // been recorded.
-func (k *Keeper) followRestore(ctx context.Context) error {
+func (k *Keeper) followRestore(ctx context.Context) (more bool, err error) {
 	restored, err := outbound.LastRestore(ctx, k.Pool)
 	if err != nil || k.Now().Sub(restored) > resendPeriod || k.resuming.Load() > 0 {
-		return err
+		return false, err
 	}
-	return errors.Join(k.noteRecovered(ctx, restored), k.followVersions(ctx, restored))
+	noted := k.noteRecovered(ctx, restored)
+	more, err = k.followVersions(ctx, restored)
+	return more, errors.Join(noted, err)
 }
 
 // noteRecovered tells the layer which partners still have messages to resend.

@@ -45,7 +45,9 @@ func (k *Keeper) Pass(ctx context.Context) (more bool, err error) {
 	if ready := k.Ready(ctx); logged != nil || ready != nil {
 		return false, errors.Join(logged, replayed, ready)
 	}
-	return false, errors.Join(replayed, k.applyWaiting(ctx, true), k.recogniseResends(ctx), k.followResends(ctx), k.followRestore(ctx))
+	followed := errors.Join(replayed, k.applyWaiting(ctx, true), k.recogniseResends(ctx), k.followResends(ctx))
+	more, err = k.followRestore(ctx)
+	return more, errors.Join(followed, err)
 }
 
 // Ready replays the receipt log if a restore requires it. It returns projection.ErrWaiting until the archive has been

@@ -28,22 +28,22 @@ type versionCheck struct {
 	cursor   outbox.Place
 }
 
-// followVersions checks the documents that have been posted since a restore.
-func (k *Keeper) followVersions(ctx context.Context, restored time.Time) error {
+// followVersions checks the next documents that have been posted since a restore.
+func (k *Keeper) followVersions(ctx context.Context, restored time.Time) (more bool, err error) {
 	c := &k.versions
 	c.Lock()
 	defer c.Unlock()
 	var unlogged bool
 	if err := k.Pool.QueryRow(ctx, `select exists (select from recovery_gap where restored_at > $1)`,
 		restored.Add(-resendPeriod)).Scan(&unlogged); err != nil {
-		return fmt.Errorf("look for a period that no receipt log covers: %w", err)
+		return false, fmt.Errorf("look for a period that no receipt log covers: %w", err)
 	}
 	if !c.restored.Equal(restored) || c.unlogged != unlogged {
 		c.cursor = outbox.Place{}
 		if err := pgrows.Each(ctx, k.Pool, []any{&c.cursor.XID, &c.cursor.ID}, func() {}, `
 			select xid, event_id from outbox where octet_length(kind) >= 0 and created_at < $1 -- uses the index outbox_feed
 			order by xid desc, event_id desc limit 1`, restored); err != nil {
-			return fmt.Errorf("find the last event before the restore: %w", err)
+			return false, fmt.Errorf("find the last event before the restore: %w", err)
 		}
 		c.restored = restored
 		c.unlogged = unlogged
@@ -51,18 +51,18 @@ func (k *Keeper) followVersions(ctx context.Context, restored time.Time) error {
 	page, err := outbox.Feed{Pool: k.Pool}.Read(ctx,
 		outbox.FeedFilter{Types: []string{outbox.DocumentCreated}, After: c.cursor, Limit: 10 * batchSize})
 	if err != nil {
-		return err
+		return false, err
 	}
 	versions, err := k.versionsIn(ctx, page.Events, restored)
 	if err != nil {
-		return err
+		return false, err
 	}
 	var b pgx.Batch
 	orders := map[string]*returnOrder{}
 	for _, v := range versions {
 		if orders[v.Partner] == nil {
 			if orders[v.Partner], err = k.returnOrderOf(ctx, v.Partner, restored); err != nil {
-				return err
+				return false, err
 			}
 		}
 		if unlogged || v.Overtaken || slices.ContainsFunc(v.History, orders[v.Partner].isOutOfTurn) {
@@ -70,10 +70,10 @@ func (k *Keeper) followVersions(ctx context.Context, restored time.Time) error {
 		}
 	}
 	if err := k.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("record the uncertain versions: %w", err)
+		return false, fmt.Errorf("record the uncertain versions: %w", err)
 	}
 	c.cursor = page.Next
-	return nil
+	return page.More, nil
 }
 
 // version is a document that replaces or cancels another, or shares its number.
