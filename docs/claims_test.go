@@ -14,9 +14,9 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	if measured == nil {
 		t.Fatal("docs/performance.md has no rate for 32 clients")
 	}
-	pipeline := regexp.MustCompile(`(?m)^\| Instant ERP, 20 partners \| ([0-9,]+) \|`).FindStringSubmatch(readFile(t, "docs/performance.md"))
+	pipeline := regexp.MustCompile(`(?m)^\| Instant ERP, 20 partners \| ([0-9,]+) \|`).FindStringSubmatch(readFile(t, "docs/erp/performance.md"))
 	if pipeline == nil {
-		t.Fatal("docs/performance.md has no rate into the ERP")
+		t.Fatal("docs/erp/performance.md has no rate into the ERP")
 	}
 	readme := strings.Fields(readFile(t, "README.md"))
 	for _, figure := range append(measured[1:], pipeline[1]) {

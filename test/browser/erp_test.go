@@ -119,7 +119,7 @@ func erpTour(t *testing.T) {
 	s.correctsBookedInvoice(operator, admin, body)
 }
 
-// correctsBookedInvoice follows docs/accountant.md. The operator has the page of the invoice with the given body open.
+// correctsBookedInvoice follows docs/erp/accountant.md. The operator has the page of the invoice with the given body open.
 func (s *site) correctsBookedInvoice(operator, approver *browser, body string) {
 	t, page := s.t, operator.at()
 	s.api(http.MethodPost, page+"/report", `{"is": "posted", "erp_number": "PI-80"}`, nil)

@@ -36,7 +36,7 @@ func StateNames() (names []string) {
 	return names
 }
 
-// Problem is the reason why a hand-over is in the work queue. docs/reference/erp.md describes the problems.
+// Problem is the reason why a hand-over is in the work queue. docs/erp/reference/erp.md describes the problems.
 type Problem string
 
 // The problems.

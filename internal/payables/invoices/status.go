@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 )
 
-// The statuses; docs/reference/invoices.md defines them.
+// The statuses; docs/erp/reference/invoices.md defines them.
 const (
 	Received   = "received"
 	Held       = "held"

@@ -25,7 +25,7 @@ const (
 	Withdrawn State = "withdrawn" // the rejection ended before it was submitted
 )
 
-// The codes that explain a state. docs/reference/responses.md describes them.
+// The codes that explain a state. docs/erp/reference/responses.md describes them.
 const (
 	Acknowledged  = "acknowledged"
 	Accepted      = "accepted"

@@ -1,5 +1,5 @@
 // Package httpapi is the ERP adapter that posts each invoice as UBL to a URL, and can look it up at another.
-// docs/reference/erp-adapters.md defines the requests and responses.
+// docs/erp/reference/erp-adapters.md defines the requests and responses.
 package httpapi
 
 import (
