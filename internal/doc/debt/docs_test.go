@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheManualListsEveryRule(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/identity.md")
+	page, err := os.ReadFile("../../../docs/erp/reference/double-billing.md")
 	if err != nil {
 		t.Fatal(err)
 	}
