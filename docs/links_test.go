@@ -79,14 +79,26 @@ func TestLinksResolve(t *testing.T) {
 	}
 }
 
-func TestEveryPageIsInAnIndex(t *testing.T) {
+// indexOf returns the index that must list a page under docs. The gateway's index lists the other indexes.
+func indexOf(file string) string {
+	for _, dir := range []string{"docs/erp/", "docs/architecture/", "docs/runbook/"} {
+		if strings.HasPrefix(file, dir) && file != dir+"README.md" {
+			return dir + "README.md"
+		}
+	}
+	return "docs/README.md"
+}
+
+func TestEveryPageIsInItsIndex(t *testing.T) {
 	t.Parallel()
-	indexed := slices.Concat(readPage(t, "docs/README.md").links(), readPage(t, "docs/runbook/README.md").links())
+	links := map[string][]link{}
 	for _, p := range pages(t) {
-		// The files that are named after an alert only forward the links of installed rules.
-		if strings.HasPrefix(p.path, "docs/") && p.path != "docs/README.md" && !strings.HasPrefix(p.path, "docs/runbook/Edigw") &&
-			!slices.Contains(indexed, link{file: p.path}) {
-			t.Errorf("no index links to %s", p.path)
+		links[p.path] = p.links()
+	}
+	for file := range links {
+		index := indexOf(file)
+		if strings.HasPrefix(file, "docs/") && file != index && !slices.Contains(links[index], link{file: file}) {
+			t.Errorf("%s does not link to %s", index, file)
 		}
 	}
 }

@@ -4,12 +4,9 @@ package docs_test
 
 import (
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 // gitOutput runs git in the repository, whose history must include every release.
@@ -38,28 +35,21 @@ func TestChangelogGivesTheSchemaOfEachRelease(t *testing.T) {
 	}
 }
 
-// Installed copies of released rules link to a file that is named after the alert. No other alert needs such a file.
-func TestRunbookStubsAreThoseThatReleasedRulesLinkTo(t *testing.T) {
+// Installed alert rules link to the current runbooks, which therefore keep the headings of the last two releases.
+func TestRunbookLinksOfReleasedRulesResolve(t *testing.T) {
 	t.Parallel()
-	stubLink := regexp.MustCompile(`runbook_url: \S+/docs/runbook/(Edigw\w+\.md)`)
-	var linked []string
-	for _, r := range releases(t) {
+	runbookLink := regexp.MustCompile(`runbook_url: \S+/(docs/runbook/\w+\.md)#(\S+)`)
+	all := releases(t)
+	for _, r := range all[len(all)-2:] {
 		rules := gitOutput(t, "show", r.commit+":deploy/prometheus/edigw.rules.yaml")
-		for _, m := range stubLink.FindAllStringSubmatch(rules, -1) {
-			linked = append(linked, m[1])
+		links := runbookLink.FindAllStringSubmatch(rules, -1)
+		if len(links) == 0 {
+			t.Errorf("the rules of release %s link to no runbook", r.number)
 		}
-	}
-	slices.Sort(linked)
-
-	paths, err := filepath.Glob(filepath.Join(root, "docs/runbook/Edigw*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stubs []string
-	for _, path := range paths {
-		stubs = append(stubs, filepath.Base(path))
-	}
-	if diff := cmp.Diff(slices.Compact(linked), stubs); diff != "" {
-		t.Errorf("links of released rules (-) and files in docs/runbook (+):\n%s", diff)
+		for _, m := range links {
+			if !slices.Contains(readPage(t, m[1]).anchors(), m[2]) {
+				t.Errorf("release %s: no heading #%s in %s", r.number, m[2], m[1])
+			}
+		}
 	}
 }
