@@ -198,7 +198,7 @@ func TestDriftSeveralAtOnce(t *testing.T) {
 	}
 }
 
-// The steps of docs/drift-commands.md.
+// The steps of docs/drift.md.
 func TestDriftFromTheAlertMail(t *testing.T) {
 	t.Parallel()
 	server, mails := driftMailbox(t)
