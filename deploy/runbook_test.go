@@ -33,6 +33,7 @@ func runbookCommands(t *testing.T) (list []runbookCommand) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	files = append(files, filepath.Join(root, "docs/erp/runbook.md"))
 	seen := map[string]bool{}
 	for _, file := range files {
 		text, err := os.ReadFile(file)

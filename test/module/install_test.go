@@ -70,7 +70,7 @@ func TestInstallFromGitAndRunTheDemo(t *testing.T) {
 	run(repository, "git", "tag", version)
 
 	const target = module + "/cmd/edigw@latest"
-	if manual, err := os.ReadFile(filepath.Join(root, "docs", "getting-started.md")); err != nil || !strings.Contains(string(manual), "go install "+target) {
+	if manual, err := os.ReadFile(filepath.Join(root, "docs", "operations", "deploy.md")); err != nil || !strings.Contains(string(manual), "go install "+target) {
 		t.Errorf("the manual does not have this command: %v", err)
 	}
 	run(bin, "go", "install", "-trimpath", "-modcacherw", "-ldflags=-w", target)
