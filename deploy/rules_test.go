@@ -172,7 +172,7 @@ func known(reference, name string) bool {
 }
 
 func TestAlertsHaveLabelsAnnotationsAndKnownMetrics(t *testing.T) {
-	reference := readFile(t, "docs/reference/metrics.md")
+	reference := readFile(t, "docs/reference/metrics.md") + readFile(t, "docs/erp/reference/metrics.md")
 	seen := map[string]bool{}
 	for _, r := range alerts(t) {
 		if seen[r.Alert] {

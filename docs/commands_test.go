@@ -4,7 +4,6 @@ package docs_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"net/url"
 	"os"
@@ -19,8 +18,6 @@ import (
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/pgtest"
 )
-
-var update = flag.Bool("update", false, "rewrite the expected-output blocks that no longer match")
 
 // partitionedServer has the monthly partitions that a gateway would create on its first start.
 var partitionedServer = pgtest.PreparedServer(partitions.Ensure)

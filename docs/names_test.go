@@ -66,7 +66,8 @@ type commandTree map[string]bool
 func readCommandTree(t *testing.T) commandTree {
 	t.Helper()
 	tree := commandTree{}
-	for _, m := range commandHeading.FindAllStringSubmatch(readPage(t, "docs/reference/cli.md").text, -1) {
+	reference := readPage(t, "docs/reference/cli.md").text + readPage(t, "docs/erp/reference/cli.md").text
+	for _, m := range commandHeading.FindAllStringSubmatch(reference, -1) {
 		words := strings.Fields(m[1])
 		for i := range words {
 			path := strings.Join(words[:i+1], " ")

@@ -23,6 +23,7 @@
 package docs_test
 
 import (
+	"flag"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -33,6 +34,8 @@ import (
 )
 
 const root = ".."
+
+var update = flag.Bool("update", false, "rewrite the generated tables and the expected output that no longer match")
 
 // page is one Markdown file. Paths are relative to the repository.
 type page struct {

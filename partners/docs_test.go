@@ -10,10 +10,16 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/testkit/manual"
 	"github.com/edigw/edigw/partners"
 )
 
-const reference = "../docs/reference/partners.md"
+//go:generate go test . -run ^TestReferenceOfPresetsAndProfiles$ -update
+
+const (
+	reference         = "../docs/reference/partners.md"
+	payablesReference = "../docs/erp/reference/settings.md"
+)
 
 // documented gives the default of every key in the tables of the section that
 // begins with heading, up to the next kind of document.
@@ -22,7 +28,7 @@ func documented(t *testing.T, heading string) map[string]string {
 	row := regexp.MustCompile("^\\| `([a-z0-9_.\\[\\]]+)` \\| (.*?) \\| ")
 	rows := map[string]string{}
 	in := false
-	for line := range strings.Lines(string(readFile(t, reference))) {
+	for line := range strings.Lines(string(readFile(t, reference)) + string(readFile(t, payablesReference))) {
 		if strings.HasPrefix(line, "## ") {
 			in = strings.HasPrefix(line, "## "+heading)
 		}
@@ -175,46 +181,28 @@ func defaultsByKey(s partners.PartnerSpec) map[string]string {
 	return rows
 }
 
-func TestReferenceOfAS4Profiles(t *testing.T) {
-	text := string(readFile(t, reference))
+func TestReferenceOfPresetsAndProfiles(t *testing.T) {
+	const columns = " | Use | Changed defaults |\n|---|---|---|\n"
+	presets, profiles := "| Preset"+columns, "| Profile"+columns
+	for _, p := range partners.Presets {
+		presets += defaultsRow(p.Name, p.For, partners.Defaults(), partners.DefaultsOf(p.Name))
+	}
 	none := partners.PartnerSpec{AS4: partners.AS4DefaultsOf(partners.AS4None)}
 	for _, p := range partners.AS4Profiles {
-		t.Run(p.Name, func(t *testing.T) {
-			before, after := defaultsByKey(none), defaultsByKey(partners.PartnerSpec{AS4: partners.AS4DefaultsOf(p.Name)})
-			var differs []string
-			for key, value := range after {
-				if key != "as4.profile" && value != before[key] {
-					differs = append(differs, "`"+strings.TrimPrefix(key, "as4.")+": "+strings.Trim(value, "`")+"`")
-				}
-			}
-			slices.Sort(differs)
-			requireRow(t, text, p.Name, differs)
-		})
+		profiles += defaultsRow(p.Name, p.For, none, partners.PartnerSpec{AS4: partners.AS4DefaultsOf(p.Name)})
 	}
+	manual.Generate(t, reference, *update, map[string]string{"presets": presets, "profiles": profiles})
 }
 
-func TestReferenceOfPresets(t *testing.T) {
-	text := string(readFile(t, reference))
-	for _, p := range partners.Presets {
-		t.Run(p.Name, func(t *testing.T) {
-			standard, own := defaultsByKey(partners.Defaults()), defaultsByKey(partners.DefaultsOf(p.Name))
-			var differs []string
-			for key, value := range own {
-				if key != "preset" && value != standard[key] {
-					differs = append(differs, "`"+key+": "+strings.Trim(value, "`")+"`")
-				}
-			}
-			slices.Sort(differs)
-			requireRow(t, text, p.Name, differs)
-		})
+// defaultsRow returns the table row of a preset or profile, with the defaults in which it differs from base.
+func defaultsRow(name, use string, base, own partners.PartnerSpec) string {
+	before := defaultsByKey(base)
+	var changed []string
+	for key, value := range defaultsByKey(own) {
+		if key != "preset" && key != "as4.profile" && value != before[key] {
+			changed = append(changed, "`"+key+": "+strings.Trim(value, "`")+"`")
+		}
 	}
-}
-
-// requireRow checks that the table row of a preset or profile lists exactly these changed defaults.
-func requireRow(t *testing.T, text, name string, changed []string) {
-	t.Helper()
-	list := strings.Join(changed, ", ")
-	if !regexp.MustCompile(`(?m)^\| .` + regexp.QuoteMeta(name) + `. \|[^|]+\| ?` + regexp.QuoteMeta(list) + ` \|$`).MatchString(text) {
-		t.Errorf("no row for %s with %s", name, list)
-	}
+	slices.Sort(changed)
+	return fmt.Sprintf("| `%s` | %s | %s |\n", name, use, strings.Join(changed, ", "))
 }

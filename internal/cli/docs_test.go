@@ -1,7 +1,7 @@
 package cli
 
 import (
-	stdcmp "cmp"
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -12,25 +12,27 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
-	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit/manual"
 )
 
 //go:generate go test . -run ^(TestReferenceIsUpToDate|TestInspect|TestDiff)$ -update
 
-var update = flag.Bool("update", false, "regenerate docs/reference/cli.md and the expected output in testdata")
+var update = flag.Bool("update", false, "regenerate the command references and the expected output in testdata")
 
-const (
-	referencePath = "../../docs/reference/cli.md"
-	// referenceMarker separates the page's introduction from its generated part.
-	referenceMarker = "<!-- The rest of this page is generated: make generate -->\n"
-)
-
-// sharedFlags maps the flags that the reference describes only once to their section.
-var sharedFlags = map[string]string{
-	"help": "Global", "version": "Global", "config": "Global", "data-dir": "Global", "tables": "Global",
-	"api": "API", "token": "API",
-	"database-url": "Database", "database-connections": "Database",
-	"master-key": "Master key", "former-master-keys": "Master key",
+// sharedFlags lists the sets of flags that the reference describes once. Each is a range of one command's flags. Another
+// command refers to a set only if it has all of those flags, with the same descriptions and defaults.
+var sharedFlags = []struct{ title, command, first, last string }{
+	{"Global", "", "help", "version"},
+	{"Output", "drift list", "output", "output"},
+	{"Paging", "drift list", "limit", "all"},
+	{"API", "drift list", "api", "token"},
+	{"Listener", "serve", "listen", "pprof"},
+	{"Database", "serve", "database-url", "database-connections"},
+	{"Master key", "serve", "master-key", "former-master-keys"},
+	{"Proxy", "serve", "outbound-proxy", "outbound-proxy-bypass"},
+	{"Document filter", "documents export", "partner", "finding"},
+	{"Outbound filter", "outbound messages list", "search", "reference"},
 }
 
 var (
@@ -40,19 +42,12 @@ var (
 
 func TestReferenceIsUpToDate(t *testing.T) {
 	t.Parallel()
-	page := read(t, referencePath)
-	introduction, _, found := strings.Cut(page, referenceMarker)
-	if !found {
-		t.Fatalf("the page lacks the line %s", referenceMarker)
-	}
-	want := introduction + referenceMarker + generateReference(commandTree(t))
-	if *update {
-		if err := os.WriteFile(referencePath, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if diff := cmp.Diff(want, page); diff != "" {
-		t.Errorf("the reference is out of date; run `make generate` (-want +got):\n%s", diff)
-	}
+	root := commandTree(t)
+	gateway := referenceWriter{t: t, root: root}
+	manual.Generate(t, "../../docs/reference/cli.md", *update, map[string]string{"commands": gateway.page()})
+	payables := referenceWriter{t: t, root: root, payables: true}
+	manual.Generate(t, "../../docs/erp/reference/cli.md", *update,
+		map[string]string{"commands": strings.ReplaceAll(payables.page(), "](../", "](../../")})
 	for _, path := range docPath.FindAllString(commandDetails, -1) {
 		if _, err := os.Stat("../../" + path); err != nil {
 			t.Errorf("help.md refers to a missing page: %v", err)
@@ -60,34 +55,69 @@ func TestReferenceIsUpToDate(t *testing.T) {
 	}
 }
 
-// referenceWriter writes the command reference.
+// referenceWriter writes the command reference of one manual. Its links are relative to docs/reference.
 type referenceWriter struct {
 	strings.Builder
-	sections []string
-	shared   map[string][]string // list items by section
+	t        *testing.T
+	root     *kong.Node
+	payables bool
+	shared   []flagSet
 }
 
-func generateReference(root *kong.Node) string {
-	w := referenceWriter{shared: map[string][]string{}}
-	w.contents(root)
-	for _, command := range root.Leaves(true) {
-		for _, f := range slices.Concat(command.AllFlags(true)...) {
-			w.share(f)
+// flagSet is a link that replaces some items in a command's list of flags.
+type flagSet struct {
+	link  string
+	items []string
+}
+
+func (w *referenceWriter) page() string {
+	w.contents(w.root)
+	w.shared = []flagSet{{headingLink("`serve`", "edigw serve"), flagItems(w.command("serve").Flags)}}
+	for _, s := range sharedFlags {
+		flags := w.command(s.command).Flags
+		first := slices.IndexFunc(flags, func(f *kong.Flag) bool { return f.Name == s.first })
+		last := slices.IndexFunc(flags, func(f *kong.Flag) bool { return f.Name == s.last })
+		if first < 0 || last < first {
+			w.t.Fatalf("%q has no flags from --%s to --%s", s.command, s.first, s.last)
 		}
+		set := flagSet{headingLink(s.title, s.title+" flags"), flagItems(flags[first : last+1])}
+		if w.payables {
+			set.link = strings.Replace(set.link, "(#", "(../reference/cli.md#", 1)
+		} else {
+			fmt.Fprintf(w, "\n## %s flags\n\n%s\n", s.title, strings.Join(set.items, "\n"))
+		}
+		w.shared = append(w.shared, set)
 	}
-	for _, section := range w.sections {
-		fmt.Fprintf(&w, "\n## %s flags\n\n%s\n", section, strings.Join(w.shared[section], "\n"))
-	}
-	w.commandsBelow(root)
-	w.formerCommands(root)
+	w.commandsBelow(w.root, "##")
+	w.formerCommands(w.root)
 	return w.String()
+}
+
+func (w *referenceWriter) command(path string) *kong.Node {
+	command, err := findCommand(w.root, strings.Fields(path))
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return command
+}
+
+// covers reports whether a command or flag belongs in this manual.
+func (w *referenceWriter) covers(path string) bool {
+	if strings.HasPrefix(path, "--") {
+		return !w.payables
+	}
+	isPayables := path == "documents report" || topLevel(w.command(path)).Tag.Get("section") == payablesSection
+	return isPayables == w.payables
 }
 
 func (w *referenceWriter) contents(root *kong.Node) {
 	w.WriteString("\n## Commands\n\n| Group | Command | Description |\n|---|---|---|\n")
 	previous := ""
 	for _, command := range root.Children {
-		group := stdcmp.Or(command.Tag.Get("section"), "Other")
+		if !w.covers(command.Path()) {
+			continue
+		}
+		group := cmp.Or(command.Tag.Get("section"), "Other")
 		title := group
 		if group == previous {
 			title = ""
@@ -97,23 +127,24 @@ func (w *referenceWriter) contents(root *kong.Node) {
 	}
 }
 
-func (w *referenceWriter) share(f *kong.Flag) {
-	section := sharedFlags[f.Name]
-	if section == "" || slices.Contains(w.shared[section], flagItem(f)) {
-		return
+func flagItems(flags []*kong.Flag) (items []string) {
+	for _, f := range flags {
+		if !f.Hidden {
+			items = append(items, flagItem(f))
+		}
 	}
-	if w.shared[section] == nil {
-		w.sections = append(w.sections, section)
-	}
-	w.shared[section] = append(w.shared[section], flagItem(f))
+	return items
 }
 
-func (w *referenceWriter) commandsBelow(parent *kong.Node) {
+func (w *referenceWriter) commandsBelow(parent *kong.Node, level string) {
 	for _, command := range parent.Children {
 		if command.Hidden {
 			continue
 		}
-		level := strings.Repeat("#", 1+len(strings.Fields(command.Path())))
+		if !w.covers(command.Path()) {
+			w.commandsBelow(command, level)
+			continue
+		}
 		fmt.Fprintf(w, "\n%s edigw %s\n\n%s\n", level, command.Path(), markdown(command.Help))
 		if command.Leaf() {
 			fmt.Fprintf(w, "\n```\n%s\n```\n", usageLine(command))
@@ -124,7 +155,7 @@ func (w *referenceWriter) commandsBelow(parent *kong.Node) {
 		if command.Leaf() {
 			w.argumentsAndExamples(command)
 		}
-		w.commandsBelow(command)
+		w.commandsBelow(command, level+"#")
 	}
 }
 
@@ -164,18 +195,21 @@ func (w *referenceWriter) argumentsAndExamples(command *kong.Node) {
 	for _, arg := range command.Positional {
 		items = append(items, fmt.Sprintf("- `%s`: %s", argumentName(arg), markdown(arg.Help)))
 	}
-	shared := map[string][]string{} // names by section
-	for _, f := range slices.Concat(command.AllFlags(true)...) {
-		if section := sharedFlags[f.Name]; section != "" {
-			shared[section] = append(shared[section], "`--"+f.Name+"`")
-		} else {
-			items = append(items, flagItem(f))
+	items = append(items, flagItems(slices.Concat(command.AllFlags(true)[1:]...))...)
+	sets := w.shared
+	if command.Path() == "serve" {
+		sets = sets[1:] // it cannot refer to itself
+	}
+	var links []string
+	for _, set := range sets {
+		rest := slices.DeleteFunc(slices.Clone(items), func(item string) bool { return slices.Contains(set.items, item) })
+		if len(items)-len(rest) == len(set.items) {
+			items = rest
+			links = append(links, set.link)
 		}
 	}
-	for _, section := range w.sections {
-		if names := shared[section]; names != nil && section != "Global" {
-			items = append(items, fmt.Sprintf("- %s: See %s.", strings.Join(names, ", "), headingLink(section+" flags", section+" flags")))
-		}
+	if links != nil {
+		items = append(items, "- Shared flags: "+strings.Join(links, ", "))
 	}
 	if items != nil {
 		fmt.Fprintf(w, "\n%s\n", strings.Join(items, "\n"))
@@ -191,14 +225,19 @@ func (w *referenceWriter) formerCommands(root *kong.Node) {
 	w.WriteString("\n## Former commands\n\nA former name still works, and covers its subcommands: `users list` is now " +
 		"`access users list`.\n\n| Former name | Current name |\n|---|---|\n")
 	for _, former := range slices.Sorted(maps.Keys(formerNames)) {
-		fmt.Fprintf(w, "| `%s` | `%s` |\n", former, formerNames[former])
+		if w.covers(formerNames[former]) {
+			fmt.Fprintf(w, "| `%s` | `%s` |\n", former, formerNames[former])
+		}
 	}
 	w.WriteString("\nThese commands also still work, with their own arguments and output, which `--help` describes.\n\n" +
 		"| Former command | Successor |\n|---|---|\n")
 	for _, command := range root.Leaves(false) {
-		if successor := command.Tag.Get("successor"); successor != "" {
+		if successor := command.Tag.Get("successor"); successor != "" && w.covers(successor) {
 			fmt.Fprintf(w, "| `%s` | %s |\n", command.Path(), headingLink("`"+successor+"`", "edigw "+successor))
 		}
+	}
+	if w.payables {
+		return
 	}
 	fmt.Fprintf(w, "| `outbound as4 send` without `--partner` | %s |\n", headingLink("`partners simulate`", "edigw partners simulate"))
 }
@@ -219,9 +258,9 @@ func flagSyntax(f *kong.Flag) string {
 	case f.Enum != "":
 		return name + " " + strings.Join(slices.DeleteFunc(f.EnumSlice(), func(v string) bool { return v == "" }), "|")
 	case f.Target.CanInt() && f.Target.Type().Name() != "Duration":
-		return name + " " + stdcmp.Or(f.PlaceHolder, "N")
+		return name + " " + cmp.Or(f.PlaceHolder, "N")
 	}
-	return name + " " + stdcmp.Or(f.PlaceHolder, strings.ToUpper(f.Name[strings.LastIndex(f.Name, "-")+1:]))
+	return name + " " + cmp.Or(f.PlaceHolder, strings.ToUpper(f.Name[strings.LastIndex(f.Name, "-")+1:]))
 }
 
 func flagItem(f *kong.Flag) string {

@@ -15,9 +15,12 @@ import (
 var examplesText string
 
 // examplesOf returns the examples of a command. For a group of commands, it returns the first example of each of its
-// first three subcommands.
+// first three common subcommands.
 func examplesOf(node *kong.Node) (examples []string) {
-	for _, child := range node.Children[:min(len(node.Children), 3)] {
+	for _, child := range node.Children {
+		if len(examples) == 3 || !isCommon(node, child.Name) {
+			continue
+		}
 		if below := examplesOf(child); len(below) > 0 {
 			examples = append(examples, below[0])
 		}

@@ -80,7 +80,7 @@ func commandWords(args []string) (positions []int) {
 			if !hasValue {
 				i++
 			}
-		case "--help", "-h", "--version", "--":
+		case "--help", helpAll, "-h", "--version", "--":
 		default:
 			if strings.HasPrefix(name, "-") {
 				return positions

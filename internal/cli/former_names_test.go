@@ -102,7 +102,7 @@ func TestHelpOmitsFormerNames(t *testing.T) {
 		"outbound as4 send": "--from", "serve": "--hand-over",
 		"scan": " -o", "documents export": " -o", "messages evidence": " -o", "archive export": " -o",
 	} {
-		r := edigw(t, "", nil, append(strings.Fields(command), "--help")...)
+		r := edigw(t, "", nil, append(strings.Fields(command), helpAll)...)
 		if r.code != exitOK || regexp.MustCompile(former+`[ ,=_-]`).MatchString(r.out) {
 			t.Errorf("the help of %s shows %q:\n%s", command, former, r.out)
 		}

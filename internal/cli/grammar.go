@@ -11,7 +11,7 @@ import (
 // grammar defines the command line for kong. The tag "introspects" marks a command that reads the definitions of the
 // others, such as their settings or help texts. The tag "section" lists a command in the top-level help. When you
 // rename or move a command, add it to formerNames. If its successor behaves differently, keep the command instead, and
-// give it the tags "hidden" and "successor".
+// give it the tags "hidden" and "successor". commonNames selects the commands and flags of the short help.
 type grammar struct {
 	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
@@ -93,6 +93,7 @@ func (a *app) parser(settings *settings, only string) (*kong.Kong, error) {
 		kong.Help(printHelp),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, Summary: true, FlagsLast: true, WrapUpperBound: 100}),
 		kong.PostBuild(func(k *kong.Kong) error {
+			acceptHelpAll(k.Model)
 			help = detachHelp(k.Model)
 			groupGlobalFlags(k.Model)
 			acceptFormerFlags(k.Model.Node)

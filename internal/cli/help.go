@@ -76,6 +76,12 @@ func groupGlobalFlags(model *kong.Application) {
 	}
 }
 
+// acceptHelpAll adds --help-all. It is an alias because kong selects a default subcommand after any flag but its own.
+func acceptHelpAll(model *kong.Application) {
+	model.HelpFlag.Aliases = []string{strings.TrimPrefix(helpAll, "--")}
+	model.HelpFlag.Help = "Show the common commands and flags. " + helpAll + " shows all."
+}
+
 type helpCommand struct {
 	Command []string `arg:"" optional:"" help:"Command to describe, such as \"partners apply\"."`
 }
@@ -88,34 +94,68 @@ func (c *helpCommand) Run(a *app) error {
 	return a.run(append(slices.Clone(c.Command), "--help"))
 }
 
-// printHelp is a kong.HelpPrinter that replaces the top-level help with a grouped overview.
+// printHelp is a kong.HelpPrinter. It omits the less common commands and flags unless the flag was --help-all.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
-	if ctx.Selected() != nil && slices.ContainsFunc(ctx.Args, func(arg string) bool { return arg == topLevel(ctx.Selected()).Name }) {
-		selected := ctx.Selected()
-		selected.Detail = detailWithExamples(selected)
-		if successor := selected.Tag.Get("successor"); successor != "" {
-			selected.Detail = fmt.Sprintf("This command remains for existing scripts. Use \"edigw %s\" instead.", successor)
-		}
+	selected, all := ctx.Selected(), slices.Contains(ctx.Args, helpAll)
+	if selected == nil || !slices.Contains(ctx.Args, topLevel(selected).Name) {
+		return printOverview(ctx, all)
+	}
+	selected.Detail = detailWithExamples(selected)
+	if successor := selected.Tag.Get("successor"); successor != "" {
+		selected.Detail = fmt.Sprintf("This command remains for existing scripts. Use \"edigw %s\" instead.", successor)
+	}
+	if all {
 		return kong.DefaultHelpPrinter(options, ctx)
 	}
+	commands, flags := len(selected.Leaves(true)), len(slices.Concat(selected.AllFlags(true)...))
+	hideUncommonCommands(selected)
+	hideUncommonFlags(selected)
+	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
+		return err
+	}
+	var err error
+	if commands > len(selected.Leaves(true)) {
+		_, err = fmt.Fprintf(ctx.Stdout, "\nRun \"%s %s\" for all %d commands.\n", selected.FullPath(), helpAll, commands)
+	} else if commonNames[selected.Path()] != "" {
+		_, err = fmt.Fprintf(ctx.Stdout, "\nRun \"%s %s\" for all %d flags.\n", selected.FullPath(), helpAll, flags)
+	}
+	return err
+}
+
+// printOverview prints the top-level commands by section.
+func printOverview(ctx *kong.Context, all bool) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Usage: edigw [COMMAND] [flags]\n\n%s\n", ctx.Model.Help)
-	group := ""
+	var heading string
+	var payables, others []string
 	for _, command := range ctx.Model.Children {
-		if !command.Tag.Has("section") {
-			continue
+		switch section := command.Tag.Get("section"); {
+		case section == "": // listed as a global flag
+		case all || isCommon(ctx.Model.Node, command.Name):
+			if section != heading {
+				heading = section
+				fmt.Fprintf(&b, "\n%s:\n", heading)
+			}
+			fmt.Fprintf(&b, "  %-15s%s\n", command.Name, command.Help)
+		case section == payablesSection:
+			payables = append(payables, command.Name)
+		default:
+			others = append(others, command.Name)
 		}
-		if command.Tag.Get("section") != group {
-			group = command.Tag.Get("section")
-			fmt.Fprintf(&b, "\n%s:\n", group)
-		}
-		fmt.Fprintf(&b, "  %-15s%s\n", command.Name, command.Help)
 	}
-	b.WriteString(`
+	if all {
+		b.WriteString(`
 Global flags: --config FILE, --data-dir DIR, --tables PATH, --version, --help.
 Flags override environment variables, which override the configuration file.
 Exit codes: 0 success, 1 failure, 2 usage error, 3 findings, 5 partial success.
-Run "edigw COMMAND --help" for a command's subcommands, flags and examples.
+`)
+	} else {
+		fmt.Fprintf(&b, "\nMore commands: %s\n", strings.Join(others, ", "))
+		fmt.Fprintf(&b, "%s: %s\n", payablesSection, strings.Join(payables, ", "))
+	}
+	b.WriteString(`
+Run "edigw COMMAND --help" for its common subcommands, flags and examples.
+Use --help-all instead of --help to see all commands and flags.
 To connect your first partner, start with "edigw partners --help".
 `)
 	_, err := io.WriteString(ctx.Stdout, b.String())

@@ -1,13 +1,17 @@
 package cli
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit/terms"
 )
 
 func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 	t.Parallel()
-	r := edigw(t, "", nil, "--help")
+	r := edigw(t, "", nil, helpAll)
 	lines := strings.Split(strings.TrimSuffix(r.out, "\n"), "\n")
 	if r.code != exitOK || len(lines) > 60 {
 		t.Errorf("exit %d, %d lines", r.code, len(lines))
@@ -31,9 +35,65 @@ func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 	}
 }
 
+func TestShortHelpHasOneLineOnAccountsPayable(t *testing.T) {
+	t.Parallel()
+	out := edigw(t, "", nil, "--help").out
+	before, after, found := strings.Cut(out, "\nAccounts payable: invoices, suppliers, erp, scan\n")
+	if !found || terms.Payment(before+after) != nil || !strings.Contains(after, helpAll) {
+		t.Error(out)
+	}
+}
+
+func TestShortHelpListsTheCommonNamesAndFullHelpAll(t *testing.T) {
+	t.Parallel()
+	root := commandTree(t)
+	for path, names := range commonNames {
+		words := strings.Fields(path)
+		command, err := findCommand(root, words)
+		if err != nil {
+			t.Fatal(err)
+		}
+		entries := map[string]string{} // the start of each name's line
+		for _, child := range command.Children {
+			if !child.Hidden {
+				entries[child.Name] = child.Path()
+			}
+		}
+		for _, f := range command.Flags {
+			if !f.Hidden {
+				entries["--"+f.Name] = `(-\w, |    )?--(\[no-\])?` + f.Name
+			}
+		}
+		common := strings.Fields(names)
+		for _, name := range common {
+			if entries[name] == "" {
+				t.Errorf("%q has no %s", path, name)
+			}
+		}
+		if command == root {
+			continue
+		}
+		short := edigw(t, "", nil, append(words, "--help")...).out
+		full := edigw(t, "", nil, append(words, helpAll)...).out
+		if !strings.Contains(short, path+" "+helpAll) {
+			t.Errorf("the help of %s does not lead to the full help:\n%s", path, short)
+		}
+		for name, entry := range entries {
+			line := regexp.MustCompile(`(?m)^  ` + entry + `[= \n]`)
+			inShort, inFull := line.MatchString(short), line.MatchString(full)
+			if !inFull || inShort != slices.Contains(common, name) {
+				t.Errorf("%s %s: in the short help %v, in the full help %v", path, name, inShort, inFull)
+			}
+			if !inShort && slices.Contains(strings.Fields(strings.Join(examplesOf(command), " ")), name) {
+				t.Errorf("an example of %s uses %s, which its help omits", path, name)
+			}
+		}
+	}
+}
+
 func TestHelpShowsGlobalFlagsLast(t *testing.T) {
 	t.Parallel()
-	for command, own := range map[string]string{"drift list": "--risk=", "serve": "--stop-timeout=", "outbound": "outbound pause"} {
+	for command, own := range map[string]string{"drift list": "--risk=", "serve": "--log-format=", "outbound": "outbound pause"} {
 		out := edigw(t, "", nil, append(strings.Fields(command), "--help")...).out
 		if i := strings.Index(out, own); i < 0 || i > strings.Index(out, "--config=") {
 			t.Errorf("%s: %s does not precede the global flags:\n%s", command, own, out)
@@ -49,6 +109,7 @@ func TestHelpAndVersionHaveBothSpellings(t *testing.T) {
 		"help partners":       "partners --help",
 		"help partners apply": "partners apply --help",
 		"help migrate":        "migrate --help",
+		"--help-all users":    "access users --help-all",
 		"version":             "--version",
 	} {
 		got, want := edigw(t, "", nil, strings.Fields(command)...), edigw(t, "", nil, strings.Fields(flag)...)

@@ -100,7 +100,8 @@ func (c *partnersApply) Run(a *app) error {
 		return s.Partner != nil &&
 			s.Partner.HandOver == targets.FolderName
 	}) {
-		a.progress("the setting `hand_over: folder` requires a gateway started with --hand-over-dir; `edigw doctor` reports documents that are waiting to be exported")
+		a.progress("`hand_over: folder` is deprecated and exports no cancellations. Use a folder subscription instead: " +
+			"`edigw subscriptions template folder`. Until you switch, one gateway must run with --hand-over-dir DIR.")
 	}
 	return nil
 }

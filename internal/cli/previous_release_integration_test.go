@@ -156,7 +156,7 @@ func releasedArguments(t *testing.T, command *kong.Node, help string) (required,
 	var exclusive []string
 	for _, m := range helpFlag.FindAllStringSubmatch(strings.ReplaceAll(help, "\\\n", ""), -1) {
 		f := releasedFlag(command, m[4])
-		if f == nil || f.Tag.Has("setting") || sharedFlags[f.Name] != "" {
+		if f == nil || f.Tag.Has("setting") || f.Name == "help" || f.Name == "version" || f.Name == "config" {
 			continue // checkReleasedCommand reports a missing flag
 		}
 		if slices.ContainsFunc(f.Xor, func(group string) bool { return slices.Contains(exclusive, group) }) {

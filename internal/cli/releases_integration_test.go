@@ -64,14 +64,17 @@ func releasedTopLevel(run func(args ...string) string) []string {
 
 // eachReleasedCommand calls visit with the path and the help of a top-level command, or of every command below it.
 func eachReleasedCommand(run func(args ...string) string, name string, visit func(path []string, help string)) {
-	help := run(name, "--help")
+	flag, help := "--help", run(name, "--help")
+	if strings.Contains(help, helpAll) {
+		flag, help = helpAll, run(name, helpAll)
+	}
 	_, list, isGroup := strings.Cut(help, "\nCommands:\n")
 	if !isGroup {
 		visit([]string{name}, help)
 	}
 	for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
 		path := strings.Fields(m[1])
-		visit(path, run(append(path, "--help")...))
+		visit(path, run(append(path, flag)...))
 	}
 }
 

@@ -18,16 +18,20 @@ func TestEveryProjectionRunsAndIsDocumented(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	reference, err := os.ReadFile("../../docs/reference/metrics.md")
-	if err != nil {
-		t.Fatal(err)
+	var reference string
+	for _, path := range []string{"../../docs/reference/metrics.md", "../../docs/erp/reference/metrics.md"} {
+		page, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reference += string(page)
 	}
 	list := s.listProjections()
 	for _, p := range list {
 		if err := s.projections.CatchUp(t.Context(), p.Name); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
-		if !strings.Contains(string(reference), "\n| `"+p.Name+"` |") {
+		if !strings.Contains(reference, "\n| `"+p.Name+"` |") {
 			t.Errorf("the metrics reference lacks the projection %s", p.Name)
 		}
 	}

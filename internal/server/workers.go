@@ -33,7 +33,8 @@ func (s *Server) prepareWork() error {
 	}
 	if c.HandOverDir == "" {
 		if waiting := folderExportPartners(s.Admin.directory.Partners()); len(waiting) > 0 {
-			s.log.Warn("--hand-over-dir is not set; another process must export these partners' documents", "partners", waiting)
+			s.log.Warn("these partners have the deprecated setting hand_over, which needs a gateway with --hand-over-dir; "+
+				"use a folder subscription instead (edigw subscriptions template folder)", "partners", waiting)
 		}
 		return nil
 	}

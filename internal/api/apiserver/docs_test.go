@@ -5,14 +5,36 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/manual"
 )
 
-const referenceFile = "../../../docs/reference/api.md"
+const (
+	referenceFile         = "../../../docs/reference/api.md"
+	payablesReferenceFile = "../../../docs/erp/reference/api.md"
+)
+
+// payablesPath matches the routes that the accounts-payable manual describes.
+var payablesPath = regexp.MustCompile(`^/(erp|invoices|payments|standing-releases|document-keys|` +
+	`organisations/[^/]+/(suppliers|mappings)|documents/[^/]+/(report|payment|response|handover))(/|$)`)
+
+// routesByPage returns the routes of each reference page.
+func routesByPage() map[string][]Route {
+	pages := map[string][]Route{}
+	for _, rt := range Routes {
+		page := referenceFile
+		if payablesPath.MatchString(rt.Path) {
+			page = payablesReferenceFile
+		}
+		pages[page] = append(pages[page], rt)
+	}
+	return pages
+}
 
 func TestReferenceListsEveryProblemType(t *testing.T) {
 	b, err := os.ReadFile(referenceFile)
@@ -31,38 +53,31 @@ func TestReferenceListsEveryProblemType(t *testing.T) {
 }
 
 func TestReferenceListsEveryResource(t *testing.T) {
-	b, err := os.ReadFile(referenceFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(b), "| Routes under |")
-	table, _, _ = strings.Cut(table, "\n\n")
-	for _, rt := range Routes {
-		if !strings.Contains(table, "`/"+resourceOf(rt)+"`") {
-			t.Errorf("the table of routes does not cover %s %s", rt.Method, rt.Path)
+	for page, routes := range routesByPage() {
+		b, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, table, _ := strings.Cut(string(b), "| Routes under |")
+		table, _, _ = strings.Cut(table, "\n\n")
+		for _, rt := range routes {
+			if !strings.Contains(table, "`/"+resourceOf(rt)+"`") {
+				t.Errorf("the table of routes does not cover %s %s", rt.Method, rt.Path)
+			}
 		}
 	}
 }
 
-// generatedMarker ends the written part of the reference.
-const generatedMarker = "<!-- The rest of this page is generated: make generate -->\n"
-
 func TestGeneratedReferenceIsFresh(t *testing.T) {
-	b, err := os.ReadFile(referenceFile)
-	if err != nil {
-		t.Fatal(err)
+	for page, routes := range routesByPage() {
+		manual.Generate(t, page, *update, map[string]string{"operations": operationTables(routes)})
 	}
-	written, _, found := strings.Cut(string(b), generatedMarker)
-	if !found {
-		t.Fatalf("%s lacks the line %s", referenceFile, generatedMarker)
-	}
-	checkGenerated(t, referenceFile, []byte(written+generatedMarker+operationTables()))
 }
 
 // operationTables returns a Markdown table of operations for each resource, in alphabetical order.
-func operationTables() string {
+func operationTables(routes []Route) string {
 	rows := map[string]string{}
-	for _, rt := range Routes {
+	for _, rt := range routes {
 		rows[resourceOf(rt)] += fmt.Sprintf("| %s | `%s` | %s | %s | %s |\n",
 			rt.Method, rt.Path, roleCell(rt), strings.ReplaceAll(rt.summary, "|", `\|`), parametersCell(rt))
 	}

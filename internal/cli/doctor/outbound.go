@@ -33,7 +33,8 @@ func (d *doctor) fileExport(ctx context.Context, pool *pgxpool.Pool) {
 	case err != nil:
 		d.Fail("hand-over", "try again", "%v", err)
 	case since > maxExportDelay:
-		d.Fail("hand-over", "start a gateway with --hand-over-dir",
+		d.Fail("hand-over", "export them with `edigw serve --hand-over-dir DIR`; then replace the deprecated partner setting "+
+			"hand_over with a folder subscription (`edigw subscriptions template folder`)",
 			"documents have been waiting for %s, and no process is exporting them", since.Round(time.Second))
 	default:
 		d.Pass("hand-over", "no documents are waiting")

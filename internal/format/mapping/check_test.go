@@ -2,7 +2,6 @@ package mapping_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/testkit/manual"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -140,32 +140,11 @@ func TestJudge(t *testing.T) {
 }
 
 func TestReferenceOfFindings(t *testing.T) {
-	const page = "../../../docs/reference/documents.md"
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	const head = "| Code | Severity | 0085 | 647 | Meaning |\n|---|---|---|---|---|\n"
 	var b strings.Builder
+	b.WriteString("| Code | Severity | 0085 | 647 | Meaning |\n|---|---|---|---|---|\n")
 	for _, c := range checks.All {
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", c.Code, c.Severity, c.EDIFACT, c.Advice, c.Meaning)
 	}
-	want := strings.ReplaceAll(b.String(), "|  |", "| |")
-	before, rest, ok := strings.Cut(string(text), head)
-	if !ok {
-		t.Fatalf("%s has no table of findings", page)
-	}
-	got, after, more := strings.Cut(rest, "\n\n")
-	if more {
-		after = "\n" + after
-	}
-	if *update {
-		if err := os.WriteFile(page, []byte(before+head+want+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if diff := cmp.Diff(want, strings.TrimRight(got, "\n")+"\n"); diff != "" {
-		t.Errorf("the table of findings is out of date; run `make generate` (-want +got):\n%s", diff)
-	}
+	manual.Generate(t, "../../../docs/reference/documents.md", *update,
+		map[string]string{"findings": strings.ReplaceAll(b.String(), "|  |", "| |")})
 }

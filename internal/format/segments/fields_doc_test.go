@@ -1,46 +1,24 @@
 package segments
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/testkit/manual"
 )
 
 // TestFieldsDoc checks that docs/reference/fields.md matches the tested mappings and the qualifier tables.
 func TestFieldsDoc(t *testing.T) {
-	const page = "../../../docs/reference/fields.md"
-	got := fieldsPage()
-	if *update {
-		if err := os.WriteFile(page, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("%s is out of date; run `make generate` (-page +generated):\n%s",
-			page, diff)
-	}
+	manual.Generate(t, "../../../docs/reference/fields.md", *update,
+		map[string]string{"fields": fieldsDoc(), "profiles": profilesDoc(), "roles": rolesDoc()})
 }
 
-func fieldsPage() []byte {
-	var b bytes.Buffer
-	b.WriteString(`# Document fields
-
-This page gives the source of each [document](documents.md) field. Fields are listed by JSON name and EN 16931 business
-term. A row with a profile name in parentheses applies only under that profile. If a field is inside a list, its mapping
-applies to each element. References, dates, notes and amounts without a field of their own are identified by their [role](#roles).
-`)
+func fieldsDoc() string {
+	var b strings.Builder
 	for _, part := range []struct {
 		heading string
 		facts   []fact
@@ -52,30 +30,12 @@ applies to each element. References, dates, notes and amounts without a field of
 			}
 		}
 	}
-	b.WriteString(`
-## Dates
+	return b.String()
+}
 
-Dates are stored in ISO 8601 format, in the sender's local time, together with the time zone if one was sent. Other
-formats are [stored as sent](documents.md#findings). BDEW's UTC times become German time, and a period that ends at
-midnight, or at 06:00 for gas, ends on the day before.
-
-| Kind | Formats (2379; X12 1250) |
-|---|---|
-| Day | 2-4, 101-103, 105; D6, D8 |
-| Day and time | 5, 10, 201-208, 301-304, 307; DT |
-| Time | 401, 402, 404; TM, TS |
-| Year, semester, quarter, month, week | 601-604, 608-610, 615, 616; CM, CY |
-| Period | 501, 502, 701, 702, 707-710, 713, 715-719; RD6, RD8, RDT |
-| Duration | 801-807 |
-
-## Profiles
-
-A profile adapts the roles to an implementation guide. edigw selects the profile from the message header, unless the
-[partner's settings](partners.md) name one.
-
-| Profile | Guide | Selected by | Differences from the base table |
-|---|---|---|---|
-`)
+func profilesDoc() string {
+	var b strings.Builder
+	b.WriteString("| Profile | Guide | Selected by | Differences from the base table |\n|---|---|---|---|\n")
 	for _, p := range roles.Profiles {
 		var differences []string
 		for _, list := range roles.Lists {
@@ -89,7 +49,11 @@ A profile adapts the roles to an implementation guide. edigw selects the profile
 		}
 		writeRow(&b, "`"+p.Name+"`", p.For, p.By, strings.Join(differences, "; "))
 	}
-	b.WriteString("\n## Roles\n\nEach heading is a key of `documents.roles`. Qualifiers are listed in order of precedence. `none` removes a role.\n")
+	return b.String()
+}
+
+func rolesDoc() string {
+	var b strings.Builder
 	for _, list := range roles.Lists {
 		fmt.Fprintf(&b, "\n### %s\n\n| Role | %s | %s |\n|---|---|---|\n", list.Name, list.EDIFACT, list.X12)
 		for _, w := range list.Words {
@@ -100,7 +64,7 @@ A profile adapts the roles to an implementation guide. edigw selects the profile
 			writeRow(&b, role, qualifiersOf(roles.BaseEDIFACT[list.Kind], w.Role), qualifiersOf(roles.BaseX12[list.Kind], w.Role))
 		}
 	}
-	return b.Bytes()
+	return b.String()
 }
 
 func qualifiersOf(entries []roles.Entry, role string) string {
@@ -118,7 +82,7 @@ func qualifiersOf(entries []roles.Entry, role string) string {
 	return strings.Join(names, ", ")
 }
 
-func writeRow(b *bytes.Buffer, cells ...string) {
+func writeRow(b *strings.Builder, cells ...string) {
 	for _, c := range cells {
 		b.WriteString("|")
 		if c != "" {

@@ -16,7 +16,7 @@ connections.server_lead: These settings are made when the gateway is started. A 
 connections.not_set: Not set
 connections.setting.allow_targets: Allowed private hosts (--allow-targets)
 connections.setting.export_dir: Parent of the export folders (--export-dir)
-connections.setting.hand_over_dir: File export folder for partners with “hand_over” (--hand-over-dir)
+connections.setting.hand_over_dir: Folder for the deprecated “hand_over” setting; use a folder subscription instead (--hand-over-dir)
 connections.setting.send_dir: Outbound documents (--send-dir)
 connections.setting.acknowledgement_dir: Acknowledgement files (--acknowledgement-dir)
 connections.setting.secrets_dir: Secret files (--secrets-dir)
