@@ -82,7 +82,7 @@ func (e *examples) scriptProblems(script string, live map[string]int) []string {
 		text, err := os.ReadFile(file)
 		must(t, err)
 		must(t, json.Unmarshal(text, &d))
-		amount, err := strconv.Atoi(d.Totals.Gross)
+		amount, err := strconv.Atoi(strings.TrimSuffix(d.Totals.Gross, ".00"))
 		must(t, err)
 		got[d.Number] += amount
 	}

@@ -12,7 +12,7 @@ import (
 // The partners of the consumers' scenario are named after the way in which they resend.
 const (
 	redated    = "redated"    // with a new time
-	regrouped  = "regrouped"  // like renumbered, but in one interchange and with a new invoice
+	regrouped  = "regrouped"  // like renumbered, but in one interchange, with a new invoice and with 100.00 for 100
 	renumbered = "renumbered" // with a new time, control reference and message references
 	silent     = "silent"     // not at all
 	unchanged  = "unchanged"
@@ -34,14 +34,15 @@ type interchange struct {
 	reference int
 	sent      time.Time
 	messages  []invoiceVersion
+	decimals  string // follows each amount
 }
 
 func (x interchange) text() []byte {
 	sender := strings.ToUpper(x.partner)
 	text := fmt.Appendf(nil, "UNB+UNOC:3+%s:ZZ+BUYER:ZZ+%s+%d'", sender, x.sent.Format("060102:1504"), x.reference)
 	for i, m := range x.messages {
-		text = fmt.Appendf(text, "UNH+%d+INVOIC:D:96A:UN'BGM+380+%s+%s'DTM+137:%s:102'NAD+SU+%s::92'CUX+2:EUR:4'UNS+S'MOA+77:%d'UNT+8+%[1]d'",
-			1000*x.reference+i, m.number, m.function, m.date.Format("20060102"), sender, m.amount)
+		text = fmt.Appendf(text, "UNH+%d+INVOIC:D:96A:UN'BGM+380+%s+%s'DTM+137:%s:102'NAD+SU+%s::92'CUX+2:EUR:4'UNS+S'MOA+77:%d%s'UNT+8+%[1]d'",
+			1000*x.reference+i, m.number, m.function, m.date.Format("20060102"), sender, m.amount, x.decimals)
 	}
 	return fmt.Appendf(text, "UNZ+%d+%d'", len(x.messages), x.reference)
 }
@@ -49,7 +50,7 @@ func (x interchange) text() []byte {
 // envelope returns a new interchange, which is at least a minute later than the previous one.
 func (c *consumerRun) envelope(partner string, messages ...invoiceVersion) interchange {
 	c.serial++
-	return interchange{partner, c.serial, c.now().UTC().Truncate(24 * time.Hour).Add(time.Duration(c.serial) * time.Minute), messages}
+	return interchange{partner, c.serial, c.now().UTC().Truncate(24 * time.Hour).Add(time.Duration(c.serial) * time.Minute), messages, ""}
 }
 
 func (c *consumerRun) transmit(x interchange) {
@@ -122,7 +123,9 @@ func (c *consumerRun) resend(mayRegroup bool) {
 	if mayRegroup {
 		added := c.newInvoice(regrouped, "X")
 		c.note(added)
-		c.transmit(c.envelope(regrouped, append(collected, added)...))
+		x := c.envelope(regrouped, append(collected, added)...)
+		x.decimals = ".00"
+		c.transmit(x)
 		c.counts["messages resent"] += len(collected)
 	}
 }

@@ -109,9 +109,9 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 		}
 	}
 	placed.documentKey = m.documentKey(x, d.Under, m.Ended[before:])
-	placed.version = x.versionID(x.Owner.ID, placed.documentKey, countRepeats(e, d))
+	placed.version = x.revisionID(placed.documentKey, e, d)
 	for i := before; i < len(m.Ended); i++ {
-		m.Ended[i].ID = endingID(d.Matched, &m.Ended[i], placed.version)
+		m.Ended[i].ID = endingID(placed.version, m.Ended[i].OldKey, i-before)
 	}
 	if d.Under.Key != x.profile.Key() {
 		placed.lineage = d.Under.Key

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/notation"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -23,6 +24,7 @@ type digests struct {
 	key         [32]byte  // the stored key; see documents.Document.GuardKey
 	content     [32]byte  // documents.Document.GuardContent
 	copy        [32]byte  // documents.Document.ContentWithoutNumberAndDate
+	values      [32]byte  // notation.Digest; without a number, the content
 	documentKey uuid.UUID // identity.Facts.DocumentKey, unless another document has taken it
 	number      uint64    // the first of numberHashes
 	fingerprint int64     // identity.Facts.Fingerprint
@@ -31,7 +33,7 @@ type digests struct {
 }
 
 // digestsSize is the length of encoded digests. In a file, the encoded summary and profile follow them.
-const digestsSize = 3*32 + 16 + 8 + 8 + 1
+const digestsSize = 4*32 + 16 + 8 + 8 + 1
 
 func (d *digests) append(b []byte) []byte {
 	b = append(append(append(append(b, d.key[:]...), d.content[:]...), d.copy[:]...), d.documentKey[:]...)
@@ -43,12 +45,12 @@ func (d *digests) append(b []byte) []byte {
 	if d.sampled {
 		flags |= 2
 	}
-	return append(b, flags)
+	return append(append(b, flags), d.values[:]...)
 }
 
 func parseDigests(b []byte) digests {
-	return digests{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), uuid.UUID(b[96:]), binary.BigEndian.Uint64(b[112:]),
-		int64(binary.BigEndian.Uint64(b[120:])), b[128]&1 != 0, b[128]&2 != 0}
+	return digests{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), [32]byte(b[129:]), uuid.UUID(b[96:]),
+		binary.BigEndian.Uint64(b[112:]), int64(binary.BigEndian.Uint64(b[120:])), b[128]&1 != 0, b[128]&2 != 0}
 }
 
 // identify returns the digests and the summary of d, the document of message i.
@@ -58,6 +60,10 @@ func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *
 	hashes := numberHashes(f)
 	id := digests{key: d.GuardKey(), content: d.GuardContent(), copy: d.ContentWithoutNumberAndDate(), number: hashes[0],
 		documentKey: f.DocumentKey(owner, 0), fingerprint: f.Fingerprint(owner, d), moreNumbers: len(hashes) > 1}
+	id.values = id.content
+	if f.Numbered() {
+		id.values = notation.Digest(o.Envelope.Messages[i].Type.Type, b)
+	}
 	if o.keyedAsGeneric(i, msgtype.ClassOf(d.Class)) && b.XML == nil {
 		if generic, _ := documents.Generic(o.Envelope, i, b); generic != nil {
 			id.key = generic.GuardKey()
