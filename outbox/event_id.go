@@ -46,16 +46,18 @@ func publishTo(types []string, events ...*Record) {
 	}
 }
 
-// rowID returns the ID of the latest row that was published under id. Any other ID is returned unchanged. It reads the
-// partner's events backwards, because an index would slow down every delivery for the sake of an operator's rare request.
+// rowID returns the ID of the latest row that was published under id, or whose file in a folder has that ID. Any other ID is
+// returned unchanged. stable_id has no index, which would slow down every delivery for the sake of an operator's rare request.
 func rowID(ctx context.Context, q rowQuerier, partner string, id uuid.UUID) (uuid.UUID, error) {
-	if !stableid.Is(id) {
-		return id, nil
-	}
+	match := `event_id between $2 and $3 and (event_id = $4 or stable_id is not null) order by event_id = $4 desc`
 	first, last := stableid.Range(id)
-	err := q.QueryRow(ctx, `
-		select event_id from outbox where partner_id = $1 and stable_id between $2 and $3
-		order by event_id desc limit 1`, partner, first, last).Scan(&id)
+	args := []any{partner, first, last}
+	if stableid.Is(id) {
+		match = `stable_id between $2 and $3 order by event_id desc`
+	} else {
+		args = append(args, id)
+	}
+	err := q.QueryRow(ctx, `select event_id from outbox where partner_id = $1 and `+match+` limit 1`, args...).Scan(&id)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return id, fmt.Errorf("find event %s: %w", id, err)
 	}

@@ -10,11 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/platform/groupfile"
+	"github.com/edigw/edigw/internal/platform/stableid"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )
@@ -82,6 +82,13 @@ func (f *OriginalsFolder) deliver(ctx context.Context, root *os.Root, r *outbox.
 	return syncDirs(root, dir, f.staging(""), f.Name)
 }
 
+// sortableName makes the names in a folder sort by time. A translator takes them in that order, and would otherwise apply a
+// correction before its original. A restore loses the time, so only the end of the ID outlasts it.
+func sortableName(o *Original, r *outbox.Record) string {
+	id := r.PublishedID()
+	return strings.Replace(o.Name, id.String(), stableid.Sortable(r.ID, id).String(), 1)
+}
+
 // stage writes the original to the staging directory and notes it.
 func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Record) (file stagedFile, err error) {
 	o, err := f.Original(ctx, r)
@@ -90,7 +97,7 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	}
 	defer o.Close()
 	prefix := r.ID.String() + "." + f.Subscription + "+"
-	file = stagedFile{Staged: prefix + uuid.NewString() + ".part", Name: o.Name}
+	file = stagedFile{Staged: prefix + uuid.NewString() + ".part", Name: sortableName(o, r)}
 	if file.Folder, err = f.identify(root); err != nil {
 		return file, err
 	}
@@ -103,8 +110,6 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	if err := writeDurably(root, f.staging(file.Staged), o.Open(), o.Size); err != nil {
 		return file, errors.Join(err, root.RemoveAll(f.staging(file.Staged)))
 	}
-	// Consumers order the files by this time, and the kernel's own may be too coarse. A share may refuse to set it.
-	_ = root.Chtimes(f.staging(file.Staged), time.Time{}, time.Now())
 	f.reached("original staged")
 	note, err := json.Marshal(file)
 	if err == nil {

@@ -51,3 +51,9 @@ func Range(id uuid.UUID) (first, last uuid.UUID) {
 	copy(last[:], id[:sharedBytes])
 	return first, last
 }
+
+// Sortable returns an ID that sorts like the UUIDv7 row and shares its Range, but ends with the last 12 digits of id.
+func Sortable(row, id uuid.UUID) uuid.UUID {
+	copy(row[sharedBytes:], id[sharedBytes:])
+	return row
+}

@@ -1,0 +1,72 @@
+package originals_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/outbox"
+)
+
+// The second database represents one that was restored without a receipt log.
+func TestARespelledResendKeepsItsEventIDsAndAChangedOneDoesNot(t *testing.T) {
+	before, after := newRig(t), newRig(t)
+	for _, r := range []*rig{before, after} {
+		r.configure("types: [INVOIC, \"810\", UBL-INVOICE]\n")
+	}
+	s := speller{rand.New(rand.NewPCG(9, 1))}
+	n := 100
+	for _, write := range []func(int, []bill) string{s.edifact, s.x12, s.ubl, s.ublWithHeader} {
+		for round := range *respellings {
+			n++
+			b := bill{fmt.Sprint("RE-", n), fmt.Sprint(7000 + n), "815", "532013000", 14, n}
+			resent := b
+			if round == 0 {
+				resent.item = "0815"
+			}
+			for range 1 + round%2 { // the second is a correction
+				before.receiveAndReplace(write(n, []bill{b}))
+				after.receiveAndReplace(write(1000+n, []bill{resent}))
+				b.quantity++
+				resent.quantity++
+			}
+			ids := `select string_agg(stable_id::text, ' ' order by event_id) from outbox where body ->> 'number' = '` + b.number + `'`
+			if x, y := before.One(ids), after.One(ids); (x == y) != (b == resent) {
+				t.Errorf("%v has the IDs %s, and %v has %s", b, x, resent, y)
+			}
+		}
+	}
+}
+
+func TestARespelledReturnToPurgedContentHasItsOwnEventID(t *testing.T) {
+	r := newRig(t)
+	for i, quantity := range []string{"5", "1", "2", "1.0", "3", "1.00", "4", "1"} {
+		text := strings.Replace(invoic(1, 1), "QTY+47:1:", "QTY+47:"+quantity+":", 1)
+		if i > 0 {
+			text = strings.Replace(text, "RE-1+9", "RE-1+5", 1)
+		}
+		r.Receive("acme", "", interchange(fmt.Sprint(i+1), text))
+		r.MustExec(`delete from payload`)
+	}
+	if got := r.One(`select count(distinct stable_id)::text from outbox where type like 'document.%'`); got != "15" {
+		t.Errorf("8 versions and 7 replacements have %s event IDs", got)
+	}
+}
+
+func TestFileNamesSortInTheOrderOfPosting(t *testing.T) {
+	r := newRig(t)
+	r.subscribe(outbox.Spec{})
+	var want, got []string
+	for n := range 8 {
+		want = append(want, interchange(fmt.Sprint(9-n), invoic(1, n+1)))
+		r.Receive("acme", "", want[n])
+	}
+	for _, f := range r.deliver() {
+		got = append(got, f.Text)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
