@@ -165,6 +165,23 @@ func TestOnlyAReleasedRevisionIsDue(t *testing.T) {
 	}
 }
 
+func TestAnInvoiceThatReturnsKeepsOneEntryAndTakesItsNewStatus(t *testing.T) {
+	r := newRig(t)
+	r.document = func(ctx context.Context, id string) (document, error) {
+		d, err := r.gw.document(ctx, id)
+		d.Key = "key"
+		return d, err
+	}
+	r.api.events = []string{created(1, "lost"), told(2, "payment.released", `{"document_id":"lost"}`),
+		created(3, "resent"), told(4, "payment.blocked", `{"document_id":"resent"}`)}
+	if err := r.all(); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]string{"resent acme N-resent 119.00 EUR blocked"}, r.payables()); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestAnExpiredCursorStopsTheConsumer(t *testing.T) {
 	r := newRig(t)
 	r.api.events = []string{created(1, "a")}

@@ -4,6 +4,7 @@ package server
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -77,6 +78,47 @@ func TestRestoreQueuesADocumentWhoseHistoryReturnsInAnotherOrder(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRestoreQueuesUnnumberedDocumentsOnceIfTheyOvertakeAResend(t *testing.T) {
+	s := newSite(t, 1)
+	s.patch(`{"types": ["INVOIC", "INVRPT"]}`)
+	report := func(reference, stock int) {
+		header, _, _ := strings.Cut(trade{reference: reference, number: "X", pieces: 1}.text(), "UNH+")
+		s.deliver("acme", "", header+fmt.Sprintf("UNH+1+INVRPT:D:96A:UN'BGM+35'DTM+137:20261221:102'NAD+SU+9520001000010::9'"+
+			"LIN+1++9520000001018:EN'QTY+145:%d'UNT+7+1'UNZ+1+%d'", stock, reference))
+	}
+	expect := func(want int) []api.QueueItem {
+		t.Helper()
+		items := s.uncertainVersions()
+		if len(items) != want {
+			t.Fatalf("got %+v, want %d items", items, want)
+		}
+		return items
+	}
+	backup := s.backup()
+	report(1, 10)
+	report(2, 20)
+	report(3, 30)
+	s.restore(backup)
+	report(1, 10)
+	expect(0)
+	report(4, 20) // it gets the event ID of report 2
+	s.post("/queue/dismiss", `{"item_ids": ["`+expect(1)[0].ID+`"]}`)
+	report(5, 50)
+	expect(0)
+}
+
+func TestRestoreDeliversADocumentThatReusesALostNumberAndKeepsTheLossQueued(t *testing.T) {
+	s := newSite(t, 1)
+	s.addTranslator()
+	backup := s.backup()
+	s.send(trade{reference: 1, number: "N", pieces: 1})
+	s.expectSent("translator", 1)
+	s.restore(backup)
+	s.send(trade{reference: 2, number: "N", pieces: 2})
+	s.expectSent("translator", 1)
+	s.expectFailures("lost_messages acme")
 }
 
 func TestRestoreWritesNoJSONFileAgainWithoutAsking(t *testing.T) {

@@ -36,8 +36,12 @@ func (s *problemSearch) uncertainVersions(ctx context.Context) error {
 	}
 	versions, err := s.Restores.UncertainVersions(ctx, DismissalAction)
 	for _, v := range versions {
+		summary := locale.Say("restore.version", v.Number)
+		if v.Number == "" {
+			summary = locale.Say("restore.unnumbered")
+		}
 		s.queue(Work{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: api.CauseUncertainVersion, Risk: "high",
-			Partner: v.Partner, Since: v.ReceivedAt, Summary: locale.Say("restore.version", v.Number),
+			Partner: v.Partner, Since: v.ReceivedAt, Summary: summary,
 			Page: api.Path("documents", v.Document), Dismissible: true}})
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/outbox"
 )
@@ -76,7 +77,8 @@ func (k *Keeper) followVersions(ctx context.Context, restored time.Time) (more b
 	return page.More, nil
 }
 
-// version is a document that replaces or cancels another, or shares its number.
+// version is a document that replaces or cancels another, or shares its number. A document without a number is one
+// too, because only its place in the series tells a repeat from a return to earlier content.
 type version struct {
 	Partner   string
 	ID        uuid.UUID
@@ -104,17 +106,21 @@ func (k *Keeper) versionsIn(ctx context.Context, events []*outbox.Record, restor
 				bool_or(d.received_at < $2 and s.received_at between $2 and e."At") as overtaken,
 				jsonb_agg(jsonb_build_object('Key', s.message_id, 'ID', s.document_id))
 					filter (where s.received_at >= $2 or s.document_id = d.document_id) as arrivals
-			from document s
-			where s.partner_id = d.partner_id and s.number = d.number and s.class = d.class and not s.test and d.number <> '') as h
-		where h.documents > 1 and h.predates or h.documents = 1 and e."Body" ->> 'function' in ('replace', 'cancel')`,
-		list, restored)
+			from (
+				select document_id, message_id, received_at, issue_date from document
+				where partner_id = d.partner_id and number = d.number and class = d.class and not test and d.number <> ''
+				union select d.document_id, d.message_id, d.received_at, d.issue_date) as s) as h
+		where h.predates and (h.documents > 1 or d.number = '' and e."Body" ->> 'type' <> all($3))
+			or h.documents = 1 and e."Body" ->> 'function' in ('replace', 'cancel')`,
+		list, restored, msgtype.Acknowledgements)
 	if err != nil {
 		return nil, fmt.Errorf("read the histories of the documents since the restore: %w", err)
 	}
 	return versions, nil
 }
 
-// UncertainVersions implements backend.Restores.
+// UncertainVersions implements backend.Restores. A further version reopens a dismissed item. Documents without a number are
+// represented by the first since the restore, so that a daily report does not.
 func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]backend.Version, error) {
 	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Version], `
 		select * from (
@@ -123,7 +129,8 @@ func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]bac
 			from recovery_delivery r cross join lateral (
 				select * from document where partner_id = r.partner_id and document_id = r.message_id::uuid limit 1) as d
 			where r.partner_id = any(array(select partner_id from partner)) and r.recipient = $1
-			order by d.partner_id, d.class, d.number, d.document_id desc) as latest
+			order by d.partner_id, d.class, d.number, r.restored_at desc,
+				case when d.number = '' then d.document_id end, d.document_id desc) as listed
 		where not exists (select from audit_entry where left(subject, 200) = item and action = $2)`, uncertainVersion, dismissal)
 	if err != nil {
 		return nil, fmt.Errorf("list the uncertain versions: %w", err)

@@ -1,5 +1,5 @@
 # Queue items after a restore.
-restore.lost: A restore has removed acknowledged messages. Ask {0} to resend them.
+restore.lost: A restore has removed acknowledged messages. Ask {0} to resend them. Without them, a document that reuses one of their numbers is not held.
 restore.all_partners: All partners
 restore.unlogged: A restore may have removed acknowledged messages, and no receipt log shows which. Ask all partners to resend.
 restore.unlogged_request: "We had to restore our EDI gateway from a backup. Messages that you sent between {0} and {1} UTC may have been lost. Please resend everything from that period except tests, unchanged and with the same references and message IDs."
@@ -7,3 +7,4 @@ restore.request: Resend request
 restore.uncertain.one: 1 file is withheld, because {1} may have taken it before the restore. It may also be new.
 restore.uncertain.other: "{0} files are withheld, because {1} may have taken them before the restore. Some may be new."
 restore.version: Your programs may have the wrong version of {0}, because its messages may have changed order after a restore. Confirm it with the partner.
+restore.unnumbered: Your programs may have skipped or repeated documents without a number after a restore. Compare this one and the later ones with the partner's records.
