@@ -174,6 +174,9 @@ func (m *MessageResult) differsFrom(a *Message) {
 // differ, its changes as the envelope's.
 func (d *differ) finish(before Counts) {
 	if d.t.content {
+		if d.t.counts[Account] > 0 {
+			_, d.t.account = d.m.payment()
+		}
 		d.m.Headline = d.t.words()
 		d.r.Counts.MessagesChanged++
 		for f, n := range d.t.counts {

@@ -52,7 +52,7 @@ func TestChanges(t *testing.T) {
 			[]string{"changed price line 2 PRI 4.52 → 452", "changed price line 2 PRI  → NTP", "changed price line 2 PRI  → 100"}},
 		{"a party group that was taken out", "invoic.edi",
 			[]string{"NAD+SU+9520001000010::9++Talquist Werke GmbH+Hafenstr. 1+Kiel++24103+DE'\nFII+RB+DE89370400440532013000:Talquist Werke GmbH+COBADEFFXXX'\nRFF+VA:DE123456789'\n", "", "UNT+42", "UNT+39"},
-			"bank account",
+			"bank account removed DE89…3000",
 			[]string{"removed account NAD NAD+SU+9520001000010::9++Talquist Werke GmbH+Hafenstr. 1+Kiel++24103+DE", "changed control UNT 42 → 39"}},
 		{"a reference between its like", "invoic.edi", []string{"RFF+ON:BE-55012'", "RFF+ON:BE-1'\nRFF+ON:BE-55012'", "UNT+42", "UNT+43"},
 			"1 reference",

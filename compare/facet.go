@@ -118,6 +118,9 @@ func (d *dialect) facetEDIFACT(s *Segment, at place, element, component int) Fac
 	case "NAD", "CTA", "COM", "LOC":
 		return Party
 	case "RFF", "DOC":
+		if accountReference(d, s) {
+			return Account
+		}
 		return Reference
 	case "CNT":
 		return Count

@@ -28,7 +28,7 @@ func (r *Result) Text(w io.Writer, layout Layout, color bool) error {
 	if r.Class == "" {
 		p.line(bold, r.Headline)
 	} else {
-		p.line(bold, fmt.Sprintf("%s (%s): %s", strings.ReplaceAll(string(r.Class), "_", " "), r.Severity, r.Headline))
+		p.line(bold, strings.ReplaceAll(string(r.Class), "_", " ")+": "+r.Headline)
 	}
 	for _, note := range r.Formatting {
 		p.line(plain, "  "+note)

@@ -259,6 +259,8 @@ func (d *differ) element(a, b *Segment, v, w Value, at place) Facet {
 		f = Account
 	case f == Quantity && at.line != "" && d.d.isNumber(b.Tag, &w):
 		d.t.quantity = quantityWords(at.line, v.Text, w.Text)
+	case f == Date && d.t.date == (textChange{}):
+		d.t.date = textChange{v.Text, w.Text}
 	}
 	d.grave(f)
 	if d.listed >= maxChanges {

@@ -12,7 +12,9 @@ type tally struct {
 	content bool // something beside UNH, UNT, ST and SE differs
 
 	total, due      moneyChange
-	account, payee  textChange
+	account         string // describes the changed payment details
+	payee           textChange
+	date            textChange // the first changed value of a date
 	document        textChange
 	function        textChange
 	currency        textChange
@@ -117,8 +119,6 @@ func (t *tally) detail(f Facet, a, b *Segment, at place) {
 		t.total.see(t, a, b, 1)
 	case Due:
 		t.due.see(t, a, b, 3)
-	case Account:
-		t.account = textChange{t.accountOf(a), t.accountOf(b)}
 	case Payee:
 		if x, y := partyName(a), partyName(b); x != y {
 			t.payee = textChange{x, y}
@@ -200,20 +200,7 @@ func (c textChange) words(what string) string {
 	return what + " " + short(c.before) + " → " + short(c.after)
 }
 
-// accountOf is the account of FII C078 3194 or REF02, its middle masked: the
-// headline goes into mails and logs.
-func (t *tally) accountOf(s *Segment) string {
-	if s == nil || s.Tag != "FII" && s.Tag != "REF" && s.Tag != "RFF" {
-		return ""
-	}
-	account := s.value(2, 1)
-	if s.Tag == "RFF" {
-		account = s.value(1, 2)
-	}
-	return masked(account)
-}
-
-// masked hides the middle of an account number.
+// masked hides the middle of an account number, because headlines are emailed and logged.
 func masked(account string) string {
 	r := []rune(strings.ReplaceAll(account, " ", ""))
 	if len(r) <= 8 {
@@ -252,11 +239,8 @@ func (t *tally) words() string {
 	if t.counts[Due] > 0 && (t.counts[Total] == 0 || t.due.before != t.total.before || t.due.after != t.total.after) {
 		say(t.due.words("due"))
 	}
-	switch n := t.counts[Account]; {
-	case n == 1:
-		say(t.account.words("bank account"))
-	case n > 1:
-		say(fmt.Sprintf("%d bank accounts", n))
+	if t.counts[Account] > 0 {
+		say(t.account)
 	}
 	if t.counts[Payee] > 0 {
 		if t.payee == (textChange{}) {
@@ -302,6 +286,8 @@ func (t *tally) say(parts *[]string, facets ...Facet) {
 		switch n := t.counts[f]; {
 		case f == Quantity && n == 1 && t.quantity != "":
 			*parts = append(*parts, t.quantity)
+		case f == Date && n == 1 && t.date != (textChange{}):
+			*parts = append(*parts, t.date.words("date"))
 		case n > 0:
 			*parts = append(*parts, plural(n, nouns[f][0], nouns[f][1]))
 		}

@@ -255,8 +255,6 @@ func (t *tally) xmlDetail(f Facet, a, b *Segment) {
 		t.total = sum
 	case Due:
 		t.due = sum
-	case Account:
-		t.account = textChange{masked(change.before), masked(change.after)}
 	case Payee:
 		ends := func(ending string) bool { return strings.HasSuffix(tag, ending) }
 		if slices.ContainsFunc(t.dialect.vocabulary.Comparison.PayeeNames, ends) {

@@ -111,11 +111,14 @@ func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.Que
 }
 
 // QueueAlertDigest adds another payload to an undecided alert and reopens the alert. The alert keeps the severity,
-// class and headline of its most severe payload. Only the first 50 and the last 50 digests and classes are stored,
-// along with the total count, because a partner that always uses the same control reference adds a digest with every
+// class and headline of its most severe payload; among equals, a business change prevails.
+//
+// Only the first 50 and the last 50 digests and classes are stored, along
+// with the total count, because a partner that always uses the same control reference adds a digest with every
 // file. The result has the same meaning as for QueueAlertReception.
 func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []byte, class, severity, headline, proposal string) *pgx.QueuedQuery {
-	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)`
+	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)
+		or $5 = severity and class = 'business' and $4 <> 'business'`
 	return b.Queue(`
 		update drift_alert set receptions = receptions + 1, updated_at = now(), state = 'open',
 			digests = case when cardinality(digests) < 100 then digests else digests[:50] || digests[52:] end || $3::bytea,

@@ -47,6 +47,10 @@ type Review struct {
 // NotCompared is an element of Review.Changes: some held document could not be compared with an earlier one.
 const NotCompared = "not_compared"
 
+// Found is the prefix of the elements of Review.Changes that are not facets, but details for a warning, such as a result
+// of compare.MessageResult.PaymentFinding.
+const Found = "found_"
+
 // Review returns the review data of the alert.
 func (a *Alert) Review() Review {
 	var r Review
@@ -68,6 +72,13 @@ func QueueAlertChanges(b *pgx.Batch, partner string, alert uuid.UUID, changes []
 				select jsonb_array_elements_text(detail->'changes') union select unnest($3::text[])) as merged (c)),
 			'changes_merged', coalesce((detail->>'changes_merged')::int, 0) + 1)
 		where partner_id = $1 and alert_id = $2 and detail ? 'changes'`, partner, alert, changes)
+}
+
+// QueueAlertFingerprint stores the fingerprint of an added payload, with which the alert's later payloads are compared.
+func QueueAlertFingerprint(b *pgx.Batch, partner string, alert uuid.UUID, fingerprint string) {
+	b.Queue(`
+		update drift_alert set detail = jsonb_set(detail, '{fingerprints}', detail->'fingerprints' || to_jsonb($3::text))
+		where partner_id = $1 and alert_id = $2 and detail ? 'fingerprints'`, partner, alert, fingerprint)
 }
 
 // SetReview adds review data to a new alert. Call it after SetHeld or SetClasses.

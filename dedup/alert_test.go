@@ -81,3 +81,28 @@ func TestAnAlertThatIsGoneIsNoticed(t *testing.T) {
 		t.Errorf("rows (-want +got)\n%s", diff)
 	}
 }
+
+func TestAnAlertOfManyDigestsKeepsABusinessChange(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	a := alert(key("unb:a:14:b:14:1", dedup.Interchange, time.Now()), "open")
+	a.Class = "different_document"
+	send(t, pool, func(b *pgx.Batch) {
+		dedup.QueueAlert(b, a)
+		for i := 1; i < 130; i++ {
+			class := a.Class
+			if i == 60 {
+				class = "business"
+			}
+			d := [32]byte{byte(i)}
+			dedup.QueueAlertDigest(b, a.Partner, a.ID, d[:], class, "high", fmt.Sprint("payload ", i), "")
+		}
+	})
+	got, err := dedup.Alerts{Pool: pool}.Get(t.Context(), a.Partner, a.ID)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.Class != "business" || got.Headline != "payload 60" {
+		t.Errorf("class %s, headline %q", got.Class, got.Headline)
+	}
+}

@@ -77,6 +77,9 @@ func (pl *plan) writeAlerts(ctx context.Context, tx *pgtx.Tx) {
 			joins++
 			dedup.QueueAlertDigest(tx.Batch, a.Partner, a.ID, a.Digests[0], a.Class, a.Severity, a.Headline, a.Proposal).Exec(count)
 			dedup.QueueAlertChanges(tx.Batch, a.Partner, a.ID, d.changes)
+			if d.fingerprint != "" {
+				dedup.QueueAlertFingerprint(tx.Batch, a.Partner, a.ID, d.fingerprint)
+			}
 		}
 		if len(copies) > 0 { // digests by which later deliveries recognise the quarantined content
 			dedup.QueueCopy(tx.Batch, d.alert.Partner, d.alert.ID, copies)

@@ -192,6 +192,7 @@ func (w *world) interchange(s *sending, carriedBefore bool) *wanted {
 		v.alert = w.drift("interchange", id, v.sha, purged)
 		if r.row == "I13" {
 			v.alert.causes = append(v.alert.causes, w.reuseOf(k, s))
+			v.alert.held = append(v.alert.held, s)
 		}
 		w.keepDrifted(s, v.alert)
 		r.alert = v.alert

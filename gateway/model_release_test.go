@@ -92,8 +92,17 @@ func (w *world) reuseOf(k *modelKey, s *sending) string {
 	return "reused_reference"
 }
 
-// isReuse reports whether all payloads of a have the same cause, which a wider key removes.
+// isReuse reports whether all payloads of a have the same cause, which a wider key removes, and none revises another.
 func (a *modelAlert) isReuse() bool {
+	contentOf := map[string]string{}
+	for _, s := range a.held {
+		for _, d := range s.messages {
+			if content, ok := contentOf[d.document()]; ok && content != s.content() {
+				return false
+			}
+			contentOf[d.document()] = s.content()
+		}
+	}
 	return len(a.causes) == len(a.digests) && !slices.ContainsFunc(a.causes, func(c string) bool { return c == "" || c != a.causes[0] })
 }
 

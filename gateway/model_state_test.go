@@ -139,7 +139,8 @@ type modelPart struct {
 }
 
 type modelAlert struct {
-	causes           []string // of the payloads that rule I13 held
+	held             []*sending // the payloads that rule I13 held
+	causes           []string   // of the payloads that rule I13 held
 	kind, key, state string
 	digests          [][32]byte
 	receptions       int

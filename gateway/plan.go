@@ -71,6 +71,8 @@ type driftChange struct {
 
 	numbers []string // of the documents that differ, for the notification
 	changes []string // facets in which an added payload differs from the original
+
+	fingerprint string // of an added payload that has only documents of its own
 }
 
 // errUnprepared restarts a delivery whose keys changed so that an interchange now has to be parsed.

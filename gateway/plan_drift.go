@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -23,7 +24,8 @@ type comparison struct {
 	numbers  []string // of the first documents that differ, sanitised for display
 	changes  []string // the facets that differ, sorted
 
-	repeatsImportedFile bool // at most the envelope differs from an original of which only the digests were imported
+	fingerprint         string // set if it has no document of the original; see package keyreuse
+	repeatsImportedFile bool   // at most the envelope differs from an original of which only the digests were imported
 }
 
 // maxNotifiedNumbers bounds the document numbers in an alert notification.
@@ -121,6 +123,9 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 	}
 	d := compare.Diff(a, b, compare.Names{})
 	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d)}
+	if d.Class == compare.DifferentDocument {
+		c.fingerprint = keyreuse.Fingerprint(p.ic.ContentSHA256, b.Messages)
+	}
 	for _, m := range d.Messages {
 		if m.Number != "" && len(c.numbers) < maxNotifiedNumbers {
 			c.numbers = append(c.numbers, compare.Clean(fmt.Sprintf("%.70s", m.Number)))
@@ -179,7 +184,7 @@ func (g *Gateway) planDrift(pl *plan, r *result) error {
 		return errRestart // the key changed after the comparison
 	}
 	if c.class == compare.OriginalPurged && !purged {
-		c.changes = p.uncomparedChanges
+		c.changes, c.fingerprint = p.uncompared.changes, p.uncompared.fingerprint
 	}
 	g.newVariant(pl, r).ViaPurge = purged
 	g.quarantineVariant(pl, r, c)
@@ -242,30 +247,47 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 	}
 	if state == "open" {
 		for _, known := range pl.in.alerts[r.key.Ref] {
-			if known.Kind != dedup.KindInterchange || !known.Undecided() {
-				continue
+			if known.Kind == dedup.KindInterchange && known.Undecided() {
+				return joinDrift(known, a, c)
 			}
-			classes := append(known.Classes(), string(c.class))
-			if n := len(classes); n >= 3 && !slices.ContainsFunc(classes[n-3:], func(s string) bool { return s != string(compare.DifferentDocument) }) {
-				a.Proposal = "control_reference: unreliable"
-			}
-			a.ID = known.ID
-			review := known.Review() // a later interchange of this delivery may be a retry, which rule I7b judges by it
-			if len(review.Changes) > 0 && len(c.changes) > 0 {
-				review.Changes = append(review.Changes, c.changes...)
-				review.Merged++
-			}
-			known.SetClasses(classes)
-			known.SetReview(review)
-			return &driftChange{alert: a, added: true, changes: c.changes}
 		}
 	}
 	a.ID = g.newAlertID(pl.in, r)
 	a.SetReview(dedup.Review{Changes: c.changes})
+	if c.fingerprint != "" {
+		keyreuse.Set(a, []string{c.fingerprint})
+	}
 	known := *a // for later interchanges of this delivery to join
-	known.SetClasses([]string{string(c.class)})
 	pl.in.alerts[r.key.Ref] = append(pl.in.alerts[r.key.Ref], &known)
 	return &driftChange{alert: a, opened: true, numbers: c.numbers}
+}
+
+// joinDrift adds the payload that a and c describe to an open alert. It also updates known, because a later interchange of
+// this delivery may be a retry, which rule I7b judges by it.
+func joinDrift(known, a *dedup.Alert, c *comparison) *driftChange {
+	a.ID = known.ID
+	classes := append(known.Classes(), a.Class)
+	isOtherClass := func(class string) bool { return class != string(compare.DifferentDocument) }
+	if n := len(classes); n >= 3 && !slices.ContainsFunc(classes[n-3:], isOtherClass) {
+		a.Proposal = "control_reference: unreliable"
+	}
+	d := &driftChange{alert: a, added: true, changes: slices.Clone(c.changes)}
+	isNew, shares := keyreuse.Judge(known, c.class, c.fingerprint)
+	if shares {
+		d.changes = append(d.changes, keyreuse.SharedDocument)
+	}
+	review, fingerprints := known.Review(), keyreuse.Fingerprints(known)
+	review.Changes = slices.Compact(slices.Sorted(slices.Values(append(review.Changes, d.changes...))))
+	if slices.Contains(review.Changes, keyreuse.SharedDocument) {
+		a.Headline = "two held files differ, but have a document in common; " + a.Headline
+	}
+	known.SetClasses(classes) // drops the fingerprints
+	known.SetReview(review)
+	if isNew {
+		d.fingerprint = c.fingerprint
+		keyreuse.Set(known, append(fingerprints, c.fingerprint))
+	}
+	return d
 }
 
 // rawBytes returns the bytes of the interchange.

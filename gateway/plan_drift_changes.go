@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
@@ -18,11 +19,12 @@ func changesIn(d *compare.Result) (changes []string) {
 		return []string{string(compare.Control)}
 	case compare.DifferentDocument: // the differences between unrelated documents are not changes
 		samePayee := d.Counts.Facets[compare.Payee] == 0
-		if samePayee && slices.ContainsFunc(d.Messages, namesTwoAccounts) {
-			changes = append(changes, string(compare.Account))
+		if samePayee && slices.ContainsFunc(d.Messages, replacesPaymentDetail) {
+			changes = append(paymentFindings(d), string(compare.Account))
 		}
 		return append(changes, keyreuse.MessagesChange, dedup.NotCompared)
 	}
+	changes = paymentFindings(d)
 	for facet := range d.Counts.Facets {
 		changes = append(changes, string(facet))
 	}
@@ -39,42 +41,83 @@ func changesIn(d *compare.Result) (changes []string) {
 	return changes
 }
 
-func namesTwoAccounts(m compare.MessageResult) bool {
+// paymentFindings returns the elements of dedup.Review.Changes that say how the payment details differ.
+func paymentFindings(d *compare.Result) (findings []string) {
+	if d.Counts.Facets[compare.Account] == 0 {
+		return nil
+	}
+	for _, m := range d.Messages {
+		if m.Kind != compare.Changed {
+			continue
+		}
+		if finding := m.PaymentFinding(); finding != "" && !slices.Contains(findings, dedup.Found+finding) {
+			findings = append(findings, dedup.Found+finding)
+		}
+	}
+	return findings
+}
+
+func replacesPaymentDetail(m compare.MessageResult) bool {
 	return slices.ContainsFunc(m.Changes, func(c compare.Change) bool {
 		return c.Facet == compare.Account && c.Before != "" && c.After != ""
 	})
 }
 
-// changesWithoutOriginal returns the dedup.Review.Changes for a new payload under k whose original was imported or purged.
-// The list is empty unless p has only new documents. A later date suffices only for messages that are not mapped,
-// because a correction can have one too.
-func (g *Gateway) changesWithoutOriginal(ctx context.Context, in *deliveryState, p *part, k *dedup.Key) ([]string, error) {
+// newDocuments is the evidence that a payload whose original was imported or purged has only new documents.
+type newDocuments struct {
+	changes     []string // for dedup.Review
+	fingerprint string   // "" if the payload is too large to compare
+}
+
+// describeWithoutOriginal returns the zero value unless isNewWithoutOriginal holds.
+func (g *Gateway) describeWithoutOriginal(ctx context.Context, in *deliveryState, p *part, k *dedup.Key) (found newDocuments, err error) {
+	if isNew, err := g.isNewWithoutOriginal(ctx, in, p, k); err != nil || !isNew {
+		return found, err
+	}
+	found.changes = []string{keyreuse.MessagesChange, dedup.NotCompared}
+	if p.ic.Length > compareLimit {
+		return found, nil
+	}
+	err = g.withCPU(ctx, in.Delivery, in.mode, func() error {
+		raw, err := p.rawBytes()
+		if err != nil {
+			return err
+		}
+		parsed, err := g.parseForComparison(edi.Bytes(raw), p.read, nil)
+		if err == nil {
+			found.fingerprint = keyreuse.Fingerprint(p.ic.ContentSHA256, parsed.Messages)
+		}
+		return err
+	})
+	return found, err
+}
+
+// isNewWithoutOriginal reports whether p is a new payload under k whose original was imported or purged, and has only new
+// documents. A later date suffices only for messages that are not mapped, because a correction can have one too.
+func (g *Gateway) isNewWithoutOriginal(ctx context.Context, in *deliveryState, p *part, k *dedup.Key) (bool, error) {
 	if k == nil || k.Current() == nil || k.Find(p.ic.PayloadSHA256) != nil || len(p.results) == 0 {
-		return nil, nil
+		return false, nil
 	}
 	lacksOriginal := k.Current().NoDigest || p.compared.classAgainst(k) == string(compare.OriginalPurged)
 	if !lacksOriginal || p.arrival.mayBeOriginalOf(k) {
-		return nil, nil
+		return false, nil
 	}
 	var mapped []int
 	for i, m := range p.results {
 		switch {
 		case m.status != dedup.Posted, m.checkedOnly:
-			return nil, nil
+			return false, nil
 		case m.mapped:
 			mapped = append(mapped, i)
 		case !postdates(p.ic.Date, k, k.Current()):
-			return nil, nil
+			return false, nil
 		}
 	}
 	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	defer release()
 	checked := g.toCheck(p)
-	if allNew, err := doccheck.AllNew(ctx, g.Pool, checkHost{g}, &checked, mapped); err != nil || !allNew {
-		return nil, err
-	}
-	return []string{keyreuse.MessagesChange, dedup.NotCompared}, nil
+	return doccheck.AllNew(ctx, g.Pool, checkHost{g}, &checked, mapped)
 }

@@ -70,11 +70,12 @@ func TestReevaluationReleasesOnlyDriftsWhoseCauseIsGone(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.must("", invoiceDated("261127", "1", "R-1"), gateway.First, gateway.ToldAccepted, "I1b")
+	r.must("", invoiceDated("261127", "9", "R-0"), gateway.First, gateway.ToldAccepted, "I1b")
 	for _, text := range []string{
 		invoiceDated("261127", "1", "R-2"),
 		invoiceDated("261128", "1", "R-3"),
 		interchange("1", message{number: "R-4", bad: "count"}),
-		interchange("1", message{number: "R-3", amount: "200.00"}),
+		interchange("1", message{number: "R-0", amount: "200.00"}),
 	} {
 		r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
 	}
@@ -96,7 +97,7 @@ func TestReevaluationReleasesOnlyDriftsWhoseCauseIsGone(t *testing.T) {
 	if got, want := outcomes(2), "accepted 1/0, quarantined 0/0"; got != want {
 		t.Errorf("state and posted/held under unreliable: %s, want %s", got, want)
 	}
-	r.wantPostedAndOpen(3, 2) // the invalid interchange, and the changed R-3
+	r.wantPostedAndOpen(4, 2) // the invalid interchange, and the changed R-0
 }
 
 func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
@@ -110,7 +111,7 @@ func TestReleasedDriftDoesNotBecomeTheOriginalOfOthers(t *testing.T) {
 	r.must("", invoiceDated("261123", "1", "R-1"), gateway.First, gateway.ToldAccepted, "I1b")
 	r.must("", invoiceDated("261123", "9", "R-0"), gateway.First, gateway.ToldAccepted, "I1b")
 	alert := r.must("", invoiceDated("261124", "1", "R-2"), gateway.Drift, gateway.ToldDrift, "I13").AlertID
-	for _, text := range []string{changedMonday, invoiceDated("261125", "1", "R-3"), changed("261124", "R-2")} {
+	for _, text := range []string{changedMonday, invoiceDated("261125", "1", "R-3"), changed("261124", "R-4")} {
 		r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
 	}
 	r.changeControlReference("unique_per_day")
@@ -270,6 +271,8 @@ func TestRetryReleasesNoChangeOfKnownDocuments(t *testing.T) {
 		"imported":  func(r *rig) { r.importFrom("acme", original) },
 	} {
 		for change, texts := range map[string][]string{
+			"withdrawn from a sibling":  {dated("261125", message{number: "R-3"}, message{number: "R-4"}), dated("261126", message{number: "R-3"})},
+			"changed in a sibling":      {dated("261125", message{number: "R-3"}), dated("261126", message{number: "R-3", amount: "200.00"})},
 			"withdrawn and added":       {dated("261126", first, message{number: "R-3"})},
 			"withdrawn after a sibling": {invoiceDated("261125", "1", "R-3"), dated("261126", first)},
 			"changed before a sibling":  {dated("261126", message{number: "R-1", amount: "200.00"}), invoiceDated("261127", "1", "R-3")},
@@ -289,6 +292,43 @@ func TestRetryReleasesNoChangeOfKnownDocuments(t *testing.T) {
 				r.wantPostedAndOpen(posted, 1)
 			})
 		}
+	}
+}
+
+func TestEveryPayloadOfALongDriftCounts(t *testing.T) {
+	t.Parallel()
+	file := func(date string, n int) string { return invoiceDated(date, "1", fmt.Sprint("R-", n)) }
+	for name, c := range map[string]struct {
+		sixtieth           string
+		imported, released bool
+	}{
+		"a resend in a new envelope":  {sixtieth: file("261126", 55), released: true},
+		"a new invoice, after import": {sixtieth: file("261126", 999), imported: true, released: true},
+		"a changed sibling":           {sixtieth: interchange("1", message{number: "R-55", amount: "200.00"})},
+		"a harmless business change":  {sixtieth: strings.Replace(file("261126", 0), "R-0+9", "R-0+5", 1)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			if c.imported {
+				r.importFrom("acme", file("261123", 0))
+			} else {
+				r.must("", file("261123", 0), gateway.First, gateway.ToldAccepted, "I1b")
+			}
+			for n := 1; n <= 112; n++ {
+				text := file("261125", n)
+				if n == 60 {
+					text = c.sixtieth
+				}
+				r.must("", text, gateway.Drift, gateway.ToldDrift, "I13")
+			}
+			r.changeControlReference("unreliable")
+			if c.released {
+				r.must("", file("261125", 1), gateway.Reevaluation, gateway.ToldAccepted, "I7b")
+			} else {
+				r.must("", file("261125", 1), gateway.Drift, gateway.ToldDrift, "I7")
+			}
+		})
 	}
 }
 

@@ -87,7 +87,7 @@ func (g *Gateway) gatherEvidence(ctx context.Context, in *deliveryState, p *part
 	if err != nil {
 		return err
 	}
-	p.uncomparedChanges, err = g.changesWithoutOriginal(ctx, in, p, k)
+	p.uncompared, err = g.describeWithoutOriginal(ctx, in, p, k)
 	return err
 }
 

@@ -123,7 +123,7 @@ type part struct {
 	inboundAcks []*inboundAck // inbound acknowledgements that it contains
 	matched     bool          // they have been matched against outbound ones
 
-	uncomparedChanges []string // see changesWithoutOriginal
+	uncompared newDocuments // see describeWithoutOriginal
 }
 
 // messageResult is the result of validating and mapping one message. It is kept small because an interchange may hold

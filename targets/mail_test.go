@@ -132,6 +132,9 @@ func TestMail(t *testing.T) {
 				t.Errorf("event %s does not stand in it:\n%s", r.ID, got)
 			}
 		}
+		if strings.Contains(got.String(), "critical") {
+			t.Error("the mail rates a drift by its severity, which is not its risk")
+		}
 		if strings.Count(got.String(), "drift.opened (business)\r\n") != 1 || !strings.Contains(got.String(), "total 119.00 → 191.00") {
 			t.Error(got.String())
 		}

@@ -62,7 +62,7 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 // calls say, of the events that wait for a person, what that person has to do.
 var calls = map[string]struct{ subject, text string }{
 	outbox.AlertOpened: {"decision needed", "This message may be a duplicate or a modified version of an earlier " +
-		"message.\r\nIt is held until an operator makes a decision."},
+		"message.\r\nThe drift is open until an operator decides it."},
 	outbox.AlertProposed:    {"approval needed", "A decision has been proposed. It takes effect when a second user approves it."},
 	outbox.OutboundHeld:     {"submission held", "This submission may repeat an earlier document. It is not sent until an operator releases it."},
 	outbox.OutboundRejected: {"document rejected", "The partner rejected this message, or part of it."},
@@ -102,7 +102,6 @@ func (m *Mail) linkTo(r *outbox.Record) string {
 type told struct {
 	Alert    string `json:"alert_id"`
 	Class    string `json:"class"`
-	Severity string `json:"severity"`
 	Words    string `json:"words"`
 	Headline string `json:"headline"`
 }
@@ -128,12 +127,10 @@ func wordsOf(r *outbox.Record) string {
 	if words == "" {
 		words = t.Headline
 	}
-	for _, s := range []*string{&words, &t.Severity} {
-		if *s != "" {
-			*s = "\r\n      " + shortText(*s, 300)
-		}
+	if words != "" {
+		words = "\r\n      " + shortText(words, 300)
 	}
-	return t.Severity + documentsOf(r, "\r\n      document ") + words
+	return documentsOf(r, "\r\n      document ") + words
 }
 
 // shortText keeps a stranger's text from being a line or a header of its own.

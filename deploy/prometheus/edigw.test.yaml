@@ -476,7 +476,7 @@ tests:
         exp_alerts:
           - exp_labels: {class: 'business', severity: 'critical'}
             exp_annotations:
-              summary: 'A critical drift needs review'
+              summary: 'An open drift could change a payment'
               description: 'A drift alert of class business reports a change to the amounts, quantities, bank account or payee.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
   - name: EdigwDriftCritical, is quiet
@@ -521,8 +521,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A drift has been undecided for two days'
-              description: 'At least one drift alert has been awaiting a decision for more than two days.'
+              summary: 'A drift has been open for two days'
+              description: 'At least one drift has been open for more than two days.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
   - name: EdigwDriftWaits, is quiet
     interval: 1m

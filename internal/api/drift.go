@@ -58,7 +58,7 @@ type AlertItem struct {
 	// Whether the bank account or the payee changed, or may have changed because the payloads were not compared
 	PaymentChange bool `json:"payment_change,omitempty"`
 	// For a drift with payment_change, what the comparison found
-	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,payee,not_compared"`
+	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
 	// The cause of an undecided drift, if a partner setting removes it
 	Cause string `json:"cause,omitempty" enum:"reformatted,new_envelope,counter_reset,reused_reference"`
 

@@ -23,8 +23,13 @@ var DriftCauses = []string{CauseReformatted, CauseNewEnvelope, CauseCounterReset
 const (
 	WarnAccount     = "account"
 	WarnPayee       = "payee"
+	WarnDetails     = "details" // other payment details differ, or it was not recorded which
 	WarnNotCompared = "not_compared"
 )
+
+// PaymentFindings are the warnings that name a difference, most serious first. All but WarnPayee are results of
+// compare.MessageResult.PaymentFinding.
+var PaymentFindings = []string{WarnAccount, "account_added", WarnPayee, "account_removed", "bank", "holder", "means"}
 
 // DriftCause summarises a partner's undecided drifts that have one cause.
 type DriftCause struct {

@@ -112,7 +112,7 @@ type QueueItem struct {
 	// Whether the bank account or the payee changed, or may have changed
 	PaymentChange bool `json:"payment_change,omitempty"`
 	// For a drift with payment_change, what the comparison found
-	PaymentWarning string          `json:"payment_warning,omitempty" enum:"account,payee,not_compared"`
+	PaymentWarning string          `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
 	Assignee       string          `json:"assignee,omitempty"`
 	Proposed       *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
 	ProposalKind   string          `json:"proposal_kind,omitempty" enum:"drift,release,mail,go_live,payment_checks"`

@@ -30,7 +30,7 @@ func (c *deadlettersList) Run(a *app) error {
 			if d.Diagnosis != nil {
 				cause = d.Diagnosis.Detail
 			}
-			return []string{formatTimestamp(d.LastAt), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
+			return []string{formatTimestamp(d.LastAt), d.Partner, stateWord(d.State), d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
 				strconv.Itoa(d.Attempts), d.MessageID, cause}
 		})
 }
@@ -156,7 +156,7 @@ func (c *messageSelection) show(a *app, results []reprocessResult) error {
 		if d := r.Diagnosis; d != nil {
 			a.progress("%s of %s: %s", display.Printable(r.MessageID), display.Printable(r.Partner), display.Printable(d.Detail))
 		}
-		rows[i] = []string{r.Partner, r.State, strconv.Itoa(r.Posted), strconv.Itoa(r.Held), strconv.Itoa(r.Refused),
+		rows[i] = []string{r.Partner, stateWord(r.State), strconv.Itoa(r.Posted), strconv.Itoa(r.Held), strconv.Itoa(r.Refused),
 			strconv.Itoa(r.Dead), strconv.Itoa(r.Discarded), strconv.Itoa(r.Notices), r.MessageID}
 	}
 	return a.table([]string{"PARTNER", "STATE", "POSTED", "HELD", "REFUSED", "DEAD", "DISCARDED", "NOTICES", "MESSAGE ID"}, rows)

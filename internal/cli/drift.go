@@ -60,6 +60,17 @@ func decisionText(d *dedup.Decided) string {
 	return text
 }
 
+// stateWord returns a state or outcome as the console names it: a drift is open, and its payload is held.
+func stateWord(state string) string {
+	switch state {
+	case "in_review":
+		return "open, assigned"
+	case "quarantined":
+		return "held"
+	}
+	return state
+}
+
 var driftTitles = []string{"OPENED", "ALERT", "NUMBER", "PARTNER", "RISK", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
 
 func driftRow(d api.AlertItem) []string {
@@ -70,7 +81,7 @@ func driftRow(d api.AlertItem) []string {
 			number += " and others"
 		}
 	}
-	return []string{display.Time(d.Opened), d.ID.String(), orDash(number), d.Partner, orDash(d.Risk), d.Class, d.State,
+	return []string{display.Time(d.Opened), d.ID.String(), orDash(number), d.Partner, orDash(d.Risk), d.Class, stateWord(d.State),
 		strconv.Itoa(d.Receptions), d.Headline, d.MessageID}
 }
 
@@ -122,7 +133,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 		risk = d.Risk + " risk"
 	}
 	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
-		d.ID, joinDetails(d.Kind, d.Class, risk, d.State), display.Printable(d.Headline), display.Printable(d.Partner),
+		d.ID, joinDetails(d.Kind, d.Class, risk, stateWord(d.State)), display.Printable(d.Headline), display.Printable(d.Partner),
 		display.Printable(d.MessageID), orDash(original), d.Compared)
 	if err != nil {
 		return err
@@ -159,8 +170,6 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 		return err
 	}
 	if d.Comparison != nil {
-		// The heading would otherwise rate the drift on a second scale. A decided drift has no risk.
-		d.Comparison.Severity = compare.Severity(cmp.Or(risk, d.State))
 		if err := d.Comparison.Text(unfiltered(a.stdout), compare.Unified, color); err != nil {
 			return err
 		}

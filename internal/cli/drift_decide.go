@@ -96,6 +96,6 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 		a.progress("%s", did.Needs)
 	}
 	_, err = fmt.Fprintf(a.stdout, "%s: %d posted, %d superseded, %d cancelled, %d treated as duplicates, %d partner notices queued\n",
-		did.State, did.Posted, did.Replaced, did.Cancelled, did.Absorbed, did.Notices)
+		stateWord(did.State), did.Posted, did.Replaced, did.Cancelled, did.Absorbed, did.Notices)
 	return err
 }

@@ -152,7 +152,7 @@ func (c *ingestCommand) print(a *app, results []client.Result, refused int) erro
 	}
 	rows := make([][]string, len(results))
 	for i, s := range results {
-		rows[i] = []string{s.File, strconv.Itoa(s.Status), s.Verdict, s.Outcome, s.Error}
+		rows[i] = []string{s.File, strconv.Itoa(s.Status), s.Verdict, stateWord(s.Outcome), s.Error}
 	}
 	if err := a.table([]string{"FILE", "STATUS", "VERDICT", "OUTCOME", "ERROR"}, rows); err != nil {
 		return err

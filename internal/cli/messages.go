@@ -69,7 +69,7 @@ var acceptedWithoutPosting = map[string]string{
 }
 
 func deliveryRow(d api.JournalEntry) []string {
-	outcome := d.Outcome
+	outcome := stateWord(d.Outcome)
 	if s := d.Summary; s != nil && d.Outcome == "accepted" {
 		outcome += acceptedWithoutPosting[s.Result]
 	}
@@ -148,7 +148,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 		if v.Current {
 			current = "current"
 		}
-		rows = append(rows, []string{display.Shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10),
+		rows = append(rows, []string{display.Shorten(v.SHA256, 20), stateWord(v.State), v.Answer, strconv.FormatInt(v.Bytes, 10),
 			strconv.Itoa(len(v.Messages) + v.MessagesOmitted), current, alert})
 	}
 	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "RESPONSE", "BYTES", "MESSAGES", "", "ALERT"},
@@ -190,7 +190,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 	}
 	rows = nil
 	for _, d := range m.Alerts {
-		rows = append(rows, []string{display.Time(d.Opened), d.ID.String(), d.Class, d.State, strconv.Itoa(d.Receptions), d.Headline})
+		rows = append(rows, []string{display.Time(d.Opened), d.ID.String(), d.Class, stateWord(d.State), strconv.Itoa(d.Receptions), d.Headline})
 	}
 	if err := a.section("Drift", []string{"OPENED", "ALERT", "CLASS", "STATE", "COPIES", "WHAT CHANGED"}, rows); err != nil {
 		return err

@@ -146,7 +146,7 @@ func (a *app) alertID(at connection, partner, arg string) (string, *api.AlertIte
 		for _, d := range all {
 			alerts[d.ID.String()] = &d
 			found = append(found, match{id: d.ID.String(), partner: d.Partner, current: d.Undecided(),
-				details: joinDetails(d.State, "opened "+display.Time(d.Opened), d.Headline)})
+				details: joinDetails(stateWord(d.State), "opened "+display.Time(d.Opened), d.Headline)})
 		}
 		return found, err
 	}}.resolve(arg)

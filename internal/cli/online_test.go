@@ -177,7 +177,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			t.Errorf("%+v", f)
 		}
 		r := edigw(t, string(changed), []string{"EDIGW_DATA_DIR=" + g.dir}, "ingest", "-", "--partner", "acme")
-		if r.code != exitFailed || !strings.Contains(r.out, "422     drift    quarantined") {
+		if r.code != exitFailed || !strings.Contains(r.out, "422     drift    held") {
 			t.Errorf("exit %d\n%s", r.code, r.out)
 		}
 	})
@@ -216,7 +216,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			t.Errorf("%q", r.stderr)
 		}
 		r := g.must(nil, "messages", "show", "acme", key)
-		for _, want := range []string{"interchange key " + key, "Variants", "quarantined", "Receptions", "Drift", "total 119.01 → 129.01 EUR", "Documents", "RG-44"} {
+		for _, want := range []string{"interchange key " + key, "Variants", "held", "Receptions", "Drift", "total 119.01 → 129.01 EUR", "Documents", "RG-44"} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%q is missing in\n%s", want, r.out)
 			}

@@ -23,7 +23,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 
 	o.expect("vera", exitFailed, "requires the operator role", "drift", "assign", alert, "anna")
 	o.expect("anna as operator", exitFailed, `there is no active user "nobody"`, "drift", "assign", alert, "nobody")
-	o.expect("anna as operator", exitOK, "in_review", "drift", "assign", alert, "Anna")
+	o.expect("anna as operator", exitOK, "open, assigned", "drift", "assign", alert, "Anna")
 	if r := o.must(nil, "drift", "show", alert); !strings.Contains(r.out, "anna") {
 		t.Errorf("nobody is assigned:\n%s", r.out)
 	}

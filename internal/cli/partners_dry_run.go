@@ -100,7 +100,7 @@ func printTrial(a *app, t *api.TrialResult) error {
 		}
 	}
 	if d := t.Delivery; d != nil {
-		fmt.Fprintf(&b, "the response would be %d: %s", d.Status, d.Outcome)
+		fmt.Fprintf(&b, "the response would be %d: %s", d.Status, stateWord(d.Outcome))
 		if d.Verdict != "" {
 			fmt.Fprintf(&b, ", %s (%s)", d.Verdict, strings.Join(d.Rules, ", "))
 		}

@@ -190,7 +190,7 @@ func printMissing(a *app, r *node.Report) error {
 			if n := len(ids) + m.More - 3; n > 0 {
 				ids = append(ids[:min(len(ids), 3)], strconv.Itoa(n)+" more")
 			}
-			rows = append(rows, []string{p.Partner, display.Time(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
+			rows = append(rows, []string{p.Partner, display.Time(m.At), m.MessageID, strings.Join(ids, " "), stateWord(m.Outcome), note})
 		}
 		if p.More > 0 {
 			rows = append(rows, []string{p.Partner, "", strconv.Itoa(p.More) + " more", "", "", ""})

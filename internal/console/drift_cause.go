@@ -17,6 +17,7 @@ type causeView struct {
 	Group  *api.DriftCause // nil if no drift has the cause, and while the action runs
 	Result api.Resolution  // of the preview, or of the steps so far
 	Total  int             // the number of held interchanges at the start
+	Trail  string          // the workTrail by which the page was opened, if any
 }
 
 // InFile reports whether the partner is managed in a file, and so cannot be changed in the console.
@@ -27,6 +28,7 @@ func (c causeView) Means() string { return locale.SettingEffect(c.Result.Setting
 
 func (v *visit) newCauseView() (c causeView, err error) {
 	c.Cause = v.field("cause")
+	c.Trail = v.field(trailParameter)
 	c.Owner, err = get[api.PartnerDetail](v, at("partners", v.field("partner")))
 	return c, err
 }
@@ -73,7 +75,8 @@ func (v *visit) resolveDriftCause() error {
 	}
 	c.Result.Add(api.Resolution{Examined: count("examined"), Accepted: count("accepted"), Posted: count("posted"), Held: count("held")})
 	if c.Result.Next == "" {
-		return v.done("/queue", strings.Join(c.Result.Effects(), " "))
+		trail, _ := parseTrail(c.Trail) // without one, the whole queue
+		return v.done(trail.List(), strings.Join(c.Result.Effects(), " "))
 	}
 	c.Total = max(count("total"), c.Result.Examined)
 	return v.show("drift_cause", c)

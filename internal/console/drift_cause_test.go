@@ -127,6 +127,8 @@ func TestChangedContentJoinsNoCauseAndWidensNoKey(t *testing.T) {
 	r.drift("", edited(1), edited(1, "47:10:", "47:10.0:"), edited(1, "47:10:", "47:11:"), edited(1, "47:10:", "47:10.00:"))
 	r.drift("", edited(2), edited(2, "20261127", "20261126"), edited(2, "OLD-", "NEW-"))
 	r.drift("", edited(3, account("DE89370400440532013000")...), edited(3, append(account("GB29NWBK60161331926819"), "OLD-", "NEW-")...))
+	r.drift("", edited(7), edited(7, "OLD-", "NEW-")+edited(7, "OLD-", "NEW-", "119.00", "120.00"))
+	r.shows(r.open("/queue"), "have a document in common")
 	var causes api.Page[api.DriftCause]
 	if r.Get(accounts.Viewer, "/drift/causes", &causes); len(causes.Items) != 0 {
 		t.Errorf("%+v", causes.Items)
@@ -153,13 +155,13 @@ func TestInterruptedResolutionCanBeRepeated(t *testing.T) {
 	r.drift("", originals, reset)
 	page := "/drift/cause?partner=acme&cause=counter_reset"
 	r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\ncontrol_reference: unique_per_day", 1))
-	progress := r.send(webtest.Response{}, page, "total", fmt.Sprint(n))
+	progress := r.send(webtest.Response{}, page, "total", fmt.Sprint(n), "queue", "x.0.partner=acme")
 	r.shows(progress, fmt.Sprintf(`<progress value="%d" max="%d">`, apiserver.MaxLetters, n))
 
-	again := r.open(page)
+	again := r.open(link(page, "queue", "x.0.partner=acme"))
 	r.shows(again, sayCount("drift.effect.posted", 2), say("cause.keep"))
 	for _, form := range []webtest.Response{again, progress} {
-		if to := r.send(form, page).Header.Get("Location"); to != "/queue" {
+		if to := r.send(form, page).Header.Get("Location"); to != "/queue?partner=acme" {
 			t.Errorf("the last step leads to %q", to)
 		}
 	}
@@ -212,12 +214,45 @@ func TestWarningStatesWhatWasFound(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	fraud, payee, incomplete := say("payments.fraud"), say("drift.warning.payee"), say("drift.warning.not_compared")
-	r.shows(r.open(r.changedAccount("BANK")), fraud)
+	r.shows(r.open(r.changedAccount("BANK")), say("drift.warning.account_added"), "!"+fraud)
 	r.shows(r.open(r.drift("", edited(1), edited(1, "47:10:", "47:10.00:"))), `data-risk="low"`, `!id="fraud"`)
 	r.shows(r.open(r.drift("", edited(2), edited(2, "::9'NAD+BY", "::9++Other Ltd'NAD+BY"))), payee, "!"+fraud)
 	old := r.changedTotal("OLD", "10.00")
 	r.MustExec(`update drift_alert set detail = detail - 'changes' where message_id like '%:OLD'`) // as in an earlier release
 	r.shows(r.open(old), incomplete, "!"+fraud)
+}
+
+func TestOnlyTwoAccountsAreAChangeOfAccount(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	const known, other = "FII+RB+DE89370400440532013000:Acme+COBADEFF'", "FII+RB+GB29NWBK60161331926819'"
+	invoice := func(reference, number, segments string) string {
+		count := fmt.Sprint("UNT+", 14+strings.Count(segments, "'"))
+		return strings.NewReplacer("NAD+BY", segments+"NAD+BY", "UNT+14", count).Replace(billed(reference, number, "119.00"))
+	}
+	for i, c := range []struct{ before, after, newReference, want string }{
+		{known, other, "", "account"},
+		{known, other, "B", "account"},
+		{"", known, "", "account_added"},
+		{"", known, "B", "account_added"},
+		{known, other + known, "", "account_added"},
+		{known, other + known, "B", "account_added"},
+		{known, "", "", "account_removed"},
+		{known, strings.Replace(known, "Acme", "Other", 1), "", "holder"},
+		{known, strings.Replace(known, "COBA", "DEUT", 1), "", "bank"},
+		{known, strings.Replace(known, "Acme", "Acme::USD", 1), "", "details"},
+	} {
+		n := fmt.Sprint("N", i)
+		path := r.drift("", invoice(n, n, c.before), invoice(n+c.newReference, n, c.after))
+		var got api.DriftDetail
+		r.Get(accounts.Viewer, path, &got)
+		if got.PaymentWarning != c.want || got.Risk != "critical" || got.Change != api.PaymentChange {
+			t.Errorf("%+v: warning %q, risk %s, group %s", c, got.PaymentWarning, got.Risk, got.Change)
+		}
+		if c.want != api.WarnAccount {
+			r.shows(r.open(path), say("drift.warning."+c.want), "!"+say("payments.fraud"))
+		}
+	}
 }
 
 func TestReasonMustFitTheDecision(t *testing.T) {

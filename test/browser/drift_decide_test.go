@@ -139,7 +139,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 	b.pressOn("gq")
 	b.pressOn("j\r")
 	b.pressOn("m")
-	b.sees("In review", "Assigned to dora")
+	b.sees("Open", "Assigned to dora")
 	b.pressOn("v")
 	b.pressOn("u")
 	b.pressOn("a")

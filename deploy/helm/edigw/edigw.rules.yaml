@@ -254,7 +254,7 @@ groups:
         expr: 'sum by (class) (edigw_drift_open{severity="critical"}) > 0'
         labels: {severity: critical}
         annotations:
-          summary: 'A critical drift needs review'
+          summary: 'An open drift could change a payment'
           description: 'A drift alert of class {{ $labels.class }} reports a change to the amounts, quantities, bank account or payee.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
       - alert: EdigwDriftFlood
@@ -270,8 +270,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A drift has been undecided for two days'
-          description: 'At least one drift alert has been awaiting a decision for more than two days.'
+          summary: 'A drift has been open for two days'
+          description: 'At least one drift has been open for more than two days.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
       - alert: EdigwDeadLetters
         expr: 'max(edigw_dead_letters) > 0'

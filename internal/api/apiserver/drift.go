@@ -98,7 +98,7 @@ var DriftFilters = append([]Parameter{
 func alertOf(a *dedup.Alert) api.AlertItem {
 	out := api.AlertItem{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(),
 		Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
-	out.Changes = a.Review().Changes
+	out.Changes = status.FacetsOf(a)
 	out.Change, out.PaymentChange = status.ChangeOf(a), status.MayChangePayment(a)
 	out.PaymentWarning = status.PaymentWarningOf(a)
 	out.Cause = status.CauseOf(a)

@@ -118,15 +118,24 @@ func PaymentWarningOf(a *dedup.Alert) string {
 	review := a.Review()
 	incomplete := len(review.Changes) == 0 || slices.Contains(review.Changes, dedup.NotCompared) || a.DigestsSeen() > 1+review.Merged
 	mayConcernInvoice := a.Class == string(compare.Business) && (a.Severity == string(compare.Critical) || a.Kind != dedup.KindDocument)
+	changesPayee := slices.Contains(review.Changes, string(compare.Payee))
+	for _, finding := range api.PaymentFindings {
+		if slices.Contains(review.Changes, dedup.Found+finding) || finding == api.WarnPayee && changesPayee {
+			return finding
+		}
+	}
 	switch {
 	case slices.Contains(review.Changes, string(compare.Account)):
-		return api.WarnAccount
-	case slices.Contains(review.Changes, string(compare.Payee)):
-		return api.WarnPayee
+		return api.WarnDetails
 	case incomplete && mayConcernInvoice:
 		return api.WarnNotCompared
 	}
 	return ""
+}
+
+// FacetsOf returns the kinds of value that differ, without the details for warnings.
+func FacetsOf(a *dedup.Alert) []string {
+	return slices.DeleteFunc(a.Review().Changes, func(change string) bool { return strings.HasPrefix(change, dedup.Found) })
 }
 
 // ChangeOf names the group of an alert: the facets that changed, joined by hyphens, or else its class.
@@ -144,7 +153,7 @@ func ChangeOf(a *dedup.Alert) string {
 	}
 	var facets []string
 	var total, payment bool
-	for _, change := range a.Review().Changes {
+	for _, change := range FacetsOf(a) {
 		switch compare.Facet(change) {
 		case compare.Total, compare.Due, compare.Amount:
 			total = true

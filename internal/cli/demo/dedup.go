@@ -87,7 +87,7 @@ func (d *demo) decideDrift() error {
 	if err != nil {
 		return err
 	}
-	d.detail("operator: %s, %s: %s", alert.Severity, alert.Class, alert.Headline)
+	d.detail("operator: open drift, %s: %s", alert.Class, alert.Headline)
 	decision := api.NewDecision{Decision: "keep_original", Reason: "sent_by_mistake"}
 	var ruling gateway.Ruling
 	if _, err := d.api.Call(d.ctx, http.MethodPost, api.Path("drift", alert.ID, "decide"), nil, decision, &ruling); err != nil {
@@ -127,7 +127,7 @@ func (d *demo) showInvoiceDrift() error {
 	if err != nil {
 		return err
 	}
-	d.detail("operator: %s, %s: %s", alert.Severity, alert.Class, alert.Headline)
+	d.detail("operator: open drift, %s: %s", alert.Class, alert.Headline)
 	var detail api.DriftDetail
 	if _, err := d.api.Call(d.ctx, http.MethodGet, api.Path("drift", alert.ID), nil, nil, &detail); err != nil {
 		return err

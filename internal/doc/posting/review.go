@@ -48,6 +48,7 @@ type Review struct {
 	Suspicion    identity.Suspicion
 	Reasons      []identity.Reason
 	Changes      []compare.Facet // the kinds of value that differ from the original
+	Payment      string          // see compare.MessageResult.PaymentFinding
 	NotCompared  bool            // Changes may be incomplete
 	Detail       string          // a more specific form of Phrase, if there is one
 	Confidential bool            // the partner must not learn the reason
@@ -118,6 +119,7 @@ func (s *situation) describeChanges(r *Review) {
 	for i := range changes {
 		r.Changes = append(r.Changes, changes[i].Facet)
 	}
+	r.Payment = (&compare.MessageResult{Changes: changes}).PaymentFinding()
 	r.NotCompared = !earlier.Whole() || !s.Facts.Whole() || s.with.Result.Verdict != identity.Suspect
 	if !r.NotCompared && len(changes) == 0 {
 		r.Changes = append(r.Changes, compare.Other)
@@ -156,6 +158,7 @@ func (s *situation) holdPayable(d *Decision, why identity.Suspicion) {
 	}
 	if s.NewAccount {
 		d.Review.Changes = []compare.Facet{compare.Account}
+		d.Review.Payment = "account_added"
 		d.Review.addReason(checks.NewBankAccount, NewAccountText)
 	}
 }

@@ -281,6 +281,22 @@ func TestChangesAreClassified(t *testing.T) {
 	}
 }
 
+func TestPaymentFindingNamesTheDifference(t *testing.T) {
+	t.Parallel()
+	const iban, other = "DE02120300000000202051", "0137075030"
+	for _, c := range []struct{ file, from, to, want string }{
+		{"invoice", iban, other, "account"},
+		{"invoice", iban + "</cbc:ID>", iban + "</cbc:ID><cbc:Name>Other Ltd</cbc:Name>", "holder"},
+		{"invoice", "</cbc:PaymentMeansCode>", "0</cbc:PaymentMeansCode>", "means"},
+		{"cii", iban, other, "account"},
+	} {
+		a, b := read(t, sample(t, c.file)), read(t, sample(t, c.file, c.from, c.to))
+		if got := compare.Diff(a.side, b.side, compare.Names{}).Messages[0].PaymentFinding(); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
 func TestFaultsAreLocated(t *testing.T) {
 	t.Parallel()
 	invoice := func(changes ...string) string { return sample(t, "invoice", changes...) }

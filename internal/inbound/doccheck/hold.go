@@ -61,6 +61,9 @@ func (r *Review) merge(one *posting.Review) {
 	for _, facet := range one.Changes {
 		r.Changes = append(r.Changes, string(facet))
 	}
+	if one.Payment != "" {
+		r.Changes = append(r.Changes, dedup.Found+one.Payment)
+	}
 	if one.NotCompared {
 		r.Changes = append(r.Changes, dedup.NotCompared)
 	}

@@ -1,31 +1,95 @@
 // Package keyreuse decides whether a drift consists of new interchanges under a used control reference. The queue groups
 // drifts by this rule and the gateway releases them by it, so a retry posts nothing that the group's action would keep.
+//
+// An alert stores a fingerprint for each payload that was shown, when it was held, to share no document with the original
+// or with an earlier held payload. A payload without one, for whatever reason, keeps the whole drift open.
 package keyreuse
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 )
 
-// MessagesChange is the element of dedup.Review.Changes for whole messages that were added or removed. A payload without
-// an original has it only if its documents are new, and otherwise has no changes.
-const MessagesChange = "messages"
+// Elements of dedup.Review.Changes.
+const (
+	// MessagesChange says that whole messages were added or removed. A payload without an original has it only if its
+	// documents are new, and otherwise has no changes.
+	MessagesChange = "messages"
+	// SharedDocument says that two held payloads with different content have a document in common.
+	SharedDocument = dedup.Found + "shared_document"
+)
 
-// Explains reports whether every payload of an alert was found, when it was held, to have only other documents than
-// the original, and none was found to change the payment details.
+// maxDocuments bounds the documents in an alert's fingerprints, because each further payload rewrites its row.
+const maxDocuments = 10_000
+
+// Fingerprint returns short digests of an interchange's content and of each message's type and number, separated by
+// spaces. It returns "" if the interchange has no messages or too many.
+func Fingerprint(content [32]byte, messages []compare.Message) string {
+	if len(messages) == 0 || len(messages) > maxDocuments {
+		return ""
+	}
+	short := func(digest [32]byte) string { return base64.RawStdEncoding.EncodeToString(digest[:6]) }
+	digests := []string{short(content)}
+	for i := range messages {
+		digests = append(digests, short(sha256.Sum256([]byte(messages[i].Type.Type+" "+messages[i].Number))))
+	}
+	return strings.Join(digests, " ")
+}
+
+// Fingerprints returns those that are stored with an alert.
+func Fingerprints(a *dedup.Alert) []string {
+	var detail struct{ Fingerprints []string }
+	if json.Unmarshal(a.Detail, &detail) != nil {
+		return nil
+	}
+	return detail.Fingerprints
+}
+
+// Set gives an alert its fingerprints, in memory. Call it after SetReview.
+func Set(a *dedup.Alert, fingerprints []string) {
+	var detail map[string]json.RawMessage
+	if json.Unmarshal(a.Detail, &detail) == nil {
+		detail["fingerprints"], _ = json.Marshal(fingerprints) // strings and valid JSON always marshal
+		a.Detail, _ = json.Marshal(detail)
+	}
+}
+
+// Judge compares a further payload with those that an alert holds. isNew says that its fingerprint is to be stored, and
+// shares that it has a document of a payload with other content. A resend in a new envelope has the same content.
+func Judge(a *dedup.Alert, class compare.Class, fingerprint string) (isNew, shares bool) {
+	if fingerprint == "" {
+		return false, false
+	}
+	documents := strings.Fields(fingerprint)[1:]
+	slices.Sort(documents)
+	held, total := Fingerprints(a), len(documents)
+	for _, other := range held {
+		for _, document := range strings.Fields(other)[1:] {
+			if _, found := slices.BinarySearch(documents, document); found && other != fingerprint {
+				return false, true
+			}
+			total++
+		}
+	}
+	return string(class) == a.Class && len(held) >= payloads(a) && total <= maxDocuments, false
+}
+
+// payloads includes those that the current delivery has added, which so far have only a class.
+func payloads(a *dedup.Alert) int { return max(a.DigestsSeen(), len(a.Classes())) }
+
+// Explains reports whether every payload of an alert has only documents of its own, and none was found to change the
+// payment details.
 func Explains(a *dedup.Alert) bool {
-	review, classes := a.Review(), a.Classes()
-	changesPayment := slices.Contains(review.Changes, string(compare.Account)) ||
-		slices.Contains(review.Changes, string(compare.Payee))
-	mixesClasses := slices.ContainsFunc(classes, func(class string) bool { return class != a.Class })
-	if changesPayment || mixesClasses {
-		return false
-	}
-	if a.Class == string(compare.OriginalPurged) {
-		coversEveryPayload := 1+review.Merged >= max(a.DigestsSeen(), len(classes))
-		return coversEveryPayload && slices.Contains(review.Changes, MessagesChange)
-	}
-	return a.Class == string(compare.DifferentDocument)
+	changes := a.Review().Changes
+	changesPayment := slices.Contains(changes, string(compare.Account)) || slices.Contains(changes, string(compare.Payee))
+	hasOtherDocuments := a.Class == string(compare.DifferentDocument) ||
+		a.Class == string(compare.OriginalPurged) && slices.Contains(changes, MessagesChange)
+	n := payloads(a)
+	return hasOtherDocuments && !changesPayment && (n == 1 || len(Fingerprints(a)) >= n)
 }

@@ -16,9 +16,9 @@ drift.age.hours: "{0} h"
 drift.age.days: "{0} days"
 
 drift.state.any: Any
-drift.state.undecided: Undecided
+drift.state.undecided: Open
 drift.state.open: Open
-drift.state.in_review: In review
+drift.state.in_review: Open
 drift.state.awaiting_approval: Awaiting approval
 drift.state.resolved: Decided
 drift.state.auto_resolved: Closed by a rule
@@ -42,6 +42,18 @@ drift.earlier_document: "Earlier document:"
 drift.badge.account: Check bank details
 drift.badge.payee: Check the payee
 drift.badge.not_compared: Not fully compared
+drift.badge.account_added: Bank account added
+drift.badge.account_removed: Bank account removed
+drift.badge.bank: Check the bank
+drift.badge.holder: Check the account holder
+drift.badge.means: Check the means of payment
+drift.badge.details: Check payment details
+drift.warning.account_added: This invoice names a bank account that was not stated before, which can be a sign of invoice fraud. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.account_removed: A bank account of the original is no longer stated. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.bank: The bank or branch differs from the original. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.holder: The name of the account holder differs from the original. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.means: The means of payment differs from the original. Call the supplier on a number that you already had, not one from this invoice or its email.
+drift.warning.details: The payment details differ from the original; see the comparison. Call the supplier on a number that you already had, not one from this invoice or its email.
 drift.warning.payee: The name, address or identifier of the party to be paid has changed. Call the supplier on a number that you already had, not one from this invoice or its email.
 drift.warning.not_compared: Some of the content could not be compared with an earlier version. No change of bank details was found, but check them before you accept it.
 drift.to_decision: Go to the decision
@@ -53,7 +65,7 @@ drift.no_next: Nothing else in this list needs you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
-drift.several_payloads: "{0} different payloads arrived after the original (still undecided: {1}). The comparison and the decision apply to the payload selected below."
+drift.several_payloads: "{0} different payloads arrived after the original (still held: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
 drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
@@ -192,7 +204,7 @@ drift.reason.confirmed_with_partner: Confirmed with the partner
 drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
-drift.for_all: Apply to all {0} undecided payloads
+drift.for_all: Apply to all {0} held payloads
 drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
 drift.decide: Confirm the decision
@@ -205,7 +217,7 @@ drift.by: By {0}
 drift.approved_by: Approved by {0}
 drift.needs_operator: Making a decision requires the Operator role.
 drift.payload_decided: A decision has been made on this payload.
-drift.payload_open: Go to an undecided payload
+drift.payload_open: Go to a held payload
 
 drift.effect.nothing: No document is posted or changed.
 drift.effect.only_copies.one: 1 document exists in no other version, and will never be posted.
@@ -233,8 +245,8 @@ drift.effect.untold: No subscription forwards the rejection to this partner, so 
 drift.effect.subscribed: "The rejection notice is sent to these subscriptions: {0}. If none of them reaches the partner, contact the partner yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
 drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves the decision.
-drift.effect.state.open: The drift stays open because it has other undecided payloads.
-drift.effect.state.in_review: The drift stays in review because it has other undecided payloads.
+drift.effect.state.open: The drift stays open because it has other held payloads.
+drift.effect.state.in_review: The drift stays open because it has other held payloads.
 
 drift.proposed: Proposed decision
 drift.if_approved: "If you approve:"
@@ -274,8 +286,8 @@ drift.several.waits.one: 1 drift affects an invoice, so its decision must first 
 drift.several.waits.other: "{0} drifts affect an invoice, so their decisions must first be approved by a second person."
 drift.several.closes.one: 1 drift will be closed. This cannot be undone.
 drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
-drift.several.stays.one: 1 drift will stay open because it has other undecided payloads.
-drift.several.stays.other: "{0} drifts will stay open because they have other undecided payloads."
+drift.several.stays.one: 1 drift will stay open because it has other held payloads.
+drift.several.stays.other: "{0} drifts will stay open because they have other held payloads."
 drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
 drift.several.proposed.one: 1 decision is awaiting approval.
@@ -311,7 +323,7 @@ drift.refused.still-pending: An earlier message with this ID is still being proc
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
 drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked or paid. Specifically, {0}."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
+drift.refused.which-payload: Select one held payload. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Go to the next or previous change

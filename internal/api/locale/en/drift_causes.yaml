@@ -23,7 +23,7 @@ cause.partial: partial sum
 cause.period: Period
 cause.between: "{0} to {1} UTC"
 cause.list: List the drifts one by one
-cause.none: No undecided drift of this partner has this cause.
+cause.none: No open drift of this partner has this cause.
 cause.offer: "{0}: one action resolves all such drifts of this partner."
 cause.action: Recommended action
 cause.change: "Change this setting of the partner, and re-evaluate the held interchanges:"

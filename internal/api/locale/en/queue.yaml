@@ -62,7 +62,7 @@ queue.item.failure: Failure
 queue.item.send: Outbound message
 queue.item.mail: Email
 queue.item.warning: Warning
-queue.change.payment: Bank details
+queue.change.payment: Payment details
 queue.change.duplicate: Suspected duplicate
 queue.change.transport: Reused transport ID
 queue.change.total: Total
