@@ -165,7 +165,7 @@ var Interchanges = []Row{
 	{Name: "I7a", id: ruleDriftAbsorbed, Verdict: Reevaluation, Effect: Absorb, Reply: Positive,
 		Found: "D was held by rule I13 under older settings or rules; no decision on it awaits approval; and it now " +
 			"meets the condition of rule I8b or I11",
-		Then:   "accept D, treat its messages as duplicates, and close the alert unless it has other undecided payloads",
+		Then:   "accept D, treat its messages as duplicates, and close the alert unless it has other held payloads",
 		Answer: "return a positive response",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return a.isStaleDrift(k, v) && !a.release.proposed && (a.repeatsImportOf(k) || a.isAbsorbedBy(k.Current()))

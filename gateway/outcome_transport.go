@@ -60,7 +60,7 @@ var Transports = []TransportRow{
 		Found: "D is held as transport drift; no decision on it awaits approval; `transport_id` is now `unreliable`; " +
 			"and D cannot be an imported original",
 		Then: ToInterchanges,
-		Text: "apply the interchange rules, and close the alert unless it has other undecided payloads",
+		Text: "apply the interchange rules, and close the alert unless it has other held payloads",
 		id:   ruleTransportDriftReleased,
 		fits: func(a *TransportArrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined && !a.proposed && a.ignoresID(k)

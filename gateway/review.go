@@ -147,12 +147,12 @@ func (x *decisionTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
 	case named >= 0:
 		return open[named], nil
 	case x.d.Digest != nil:
-		return nil, refusal(WhichPayload, "the alert has no undecided payload with digest %x", x.d.Digest)
+		return nil, refusal(WhichPayload, "the alert has no held payload with digest %x", x.d.Digest)
 	case len(open) > 1 && (x.row.Kind == dedup.KindTransport || x.row.Posts):
-		return nil, refusal(WhichPayload, "the alert has %d undecided payloads: specify one of them by its digest", len(open))
+		return nil, refusal(WhichPayload, "the alert has %d held payloads: specify one of them by its digest", len(open))
 	case len(open) > 1 && x.d.Payloads != len(open): // never reject a payload that the operator has not seen
 		return nil, refusal(WhichPayload,
-			"the alert has %d undecided payloads: specify one of them by its digest, or confirm that the decision covers %[1]d payloads", len(open))
+			"the alert has %d held payloads: specify one of them by its digest, or confirm that the decision covers %[1]d payloads", len(open))
 	}
 	return open[0], nil
 }

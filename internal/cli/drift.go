@@ -40,7 +40,7 @@ type driftList struct {
 	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. Use \"undecided\" to match any of the first three."`
 	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
-	Risk      string `placeholder:"WORD" help:"Show only undecided alerts with this risk, as in \"edigw queue\": critical, high, medium or low."`
+	Risk      string `placeholder:"WORD" help:"Show only open drifts with this risk, as in \"edigw queue\": critical, high, medium or low."`
 	Severity  string `hidden:"" placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
 	listing
 }
@@ -96,7 +96,7 @@ func (c *driftList) Run(a *app) error {
 
 type driftShow struct {
 	alertRef
-	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest undecided payload, or the latest payload)."`
+	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest held payload, or the latest payload)."`
 	Interchange string `placeholder:"N" help:"Interchange to compare, if several interchanges in the payload differ (default: the first)."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`

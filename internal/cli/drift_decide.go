@@ -23,7 +23,7 @@ type driftDecide struct {
 	Note         string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
 	Confirmation string `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. The invoice then needs no separate release for them."`
 	Digest       string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
-	Payloads     int    `placeholder:"N" help:"Apply the decision to all N undecided payloads. Allowed only for decisions that do not post documents. Fails if the number of undecided payloads is no longer N."`
+	Payloads     int    `placeholder:"N" help:"Apply the decision to all N held payloads. Allowed only for decisions that do not post documents. Fails if the number of held payloads is no longer N."`
 	DryRun       bool   `help:"Show the effect without changing anything."`
 	actionFlags
 }

@@ -38,7 +38,7 @@ var (
 	driftOpen = prometheus.NewDesc("edigw_drift_open", "Drift alerts awaiting a decision, across all processes.",
 		[]string{"class", "severity"}, nil)
 	driftRecent = prometheus.NewDesc("edigw_drift_recent",
-		"Payloads of the undecided drift alerts that were opened in the last day, across all processes.", []string{"partner"}, nil)
+		"Payloads of the open drift alerts that were opened in the last day, across all processes.", []string{"partner"}, nil)
 	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
 		"Age in seconds of the oldest drift alert awaiting a decision, or 0 if there is none.", nil, nil)
 	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with at least one message that could not be processed (a dead letter), across all processes.", nil, nil)

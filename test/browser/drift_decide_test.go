@@ -124,7 +124,7 @@ func TestDriftFourEyes(t *testing.T) {
 	second.open(page)
 	second.click("[name=payloads]")
 	second.submit("#decide", "decision", "keep_original", "reason", "sent_by_mistake")
-	second.sees("Apply to all 2 undecided payloads")
+	second.sees("Apply to all 2 held payloads")
 	second.look("drift-preview")
 	second.submit("#confirm")
 	second.sees("Decided: Keep the original (RE-1 from Muster Kaffee GmbH, 2 payloads)")

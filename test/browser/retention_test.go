@@ -63,7 +63,7 @@ func retentionTour(t *testing.T) {
 	b.look("partner-retention")
 	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
 	b.sees("400 days → 40 days", "Forever → 45 days", "has resent messages up to 24 days after the original", "Data due to be purged even without this change: nothing",
-		"Deduplication keys muster-kaffee 3", "A drift is undecided", "Under a legal hold", "at least 7 days")
+		"Deduplication keys muster-kaffee 3", "A drift is open", "Under a legal hold", "at least 7 days")
 	b.look("retention-preview")
 	s.api("PATCH", "/partners/muster-kaffee", `{"name": "Muster Kaffee AG"}`, nil, "If-Match", `"1"`)
 	b.submit("#confirm")
@@ -101,7 +101,7 @@ func retentionTour(t *testing.T) {
 	keys(2)
 
 	b.open("/partners/muster-kaffee/retention")
-	b.sees("kept data beyond its retention period", "A drift is undecided. Decide the drift.")
+	b.sees("kept data beyond its retention period", "A drift is open. Decide the drift.")
 	b.follow("#overdue a")
 	b.sees("Deduplication keys, with their drifts 2 2026-12-05 40 days", "Under a legal hold: 1, the oldest from 2026-12-05")
 	b.look("retention-inventory")

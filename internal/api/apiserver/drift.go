@@ -33,7 +33,7 @@ var driftRoutes = []Route{{
 	id: "showDrift", do: (*call).showDrift,
 	Query: []Parameter{
 		{"digest", Digest, nil, "The digest of the payload to compare. Defaults to the payload of the proposed " +
-			"decision. If there is no proposal, defaults to the latest undecided payload or, failing that, the latest " +
+			"decision. If there is no proposal, defaults to the latest held payload or, failing that, the latest " +
 			"payload"},
 		{"interchange", Whole, nil, "If several interchanges differ, the number of the one to compare. The differing " +
 			"interchanges are numbered from 1. Defaults to 1"},
@@ -46,7 +46,7 @@ var driftRoutes = []Route{{
 }, {
 	Method: http.MethodPost, Path: "/drift/{alert_id}/assign", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "assignDrift", do: (*call).assignDrift,
-	summary: "Assign or unassign an undecided drift alert",
+	summary: "Assign or unassign an open drift alert",
 	request: jsonBody[api.Assignment](`{"person": "dora"}`),
 	response: ok[gateway.Ruling]("The updated alert").
 		or(http.StatusAccepted, "The updated alert, which has a proposed decision that is still awaiting approval"),
@@ -87,7 +87,7 @@ var DriftFilters = append([]Parameter{
 	{"kind", Text, []string{dedup.KindTransport, dedup.KindInterchange, dedup.KindDocument}, ""},
 	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}, ""},
 	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}, ""},
-	{"risk", Text, api.QueueRisks, "Return only undecided alerts with this risk in the work queue. For high and medium, " +
+	{"risk", Text, api.QueueRisks, "Return only open drifts with this risk in the work queue. For high and medium, " +
 		"only the latest 2,000 candidates are considered; if there are more, the response has the header Edigw-Truncated"},
 	{"assignee", Text, nil, ""},
 	{"not_proposed_by", Text, nil, "Omit alerts for which this user has proposed a decision that is awaiting approval"},

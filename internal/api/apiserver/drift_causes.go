@@ -15,7 +15,7 @@ var driftCauseRoutes = []Route{{
 	Method: http.MethodGet, Path: "/drift/causes", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "listDriftCauses", do: (*call).listDriftCauses,
 	Query:    append([]Parameter{partnerFilter, {"cause", Text, api.DriftCauses, "Return only this cause"}}, paging...),
-	summary:  "List the causes of undecided drifts that a partner setting removes",
+	summary:  "List the causes of open drifts that a partner setting removes",
 	response: ok[api.Page[api.DriftCause]]("A page, ordered by partner and cause"),
 }, {
 	Method: http.MethodPost, Path: "/drift/resolve", Role: accounts.Operator, amounts: noAmounts,

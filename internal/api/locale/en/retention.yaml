@@ -175,7 +175,7 @@ purge.reason.legal_hold: Under a legal hold
 purge.reason.month_not_ended: The data is deleted by the month
 purge.reason.next_purge: Due for the next purge
 purge.reason.object_lock: The archive has locked the object
-purge.reason.open_drift: A drift is undecided
+purge.reason.open_drift: A drift is open
 purge.reason.open_gap: A sequence gap is open
 purge.reason.open_recovery: The recovery after a restore is unfinished
 purge.reason.pending: A message is waiting to be processed
