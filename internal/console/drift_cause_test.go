@@ -133,7 +133,8 @@ func TestChangedContentJoinsNoCauseAndWidensNoKey(t *testing.T) {
 	if r.Get(accounts.Viewer, "/drift/causes", &causes); len(causes.Items) != 0 {
 		t.Errorf("%+v", causes.Items)
 	}
-	r.wantQueue(accounts.Viewer, "?change=payment", "drift NEW-3 119.00 EUR")
+	// NEW-2 adds an invoice to a business change, so it is not fully compared, in either order of arrival.
+	r.wantQueue(accounts.Viewer, "?change=payment", "drift NEW-2 119.00 EUR", "drift NEW-3 119.00 EUR")
 
 	r.importFile(edited(4))
 	r.drift("", edited(4, "119.00", "120.00"))
