@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// The rows of docs/reference/outcomes.md, "What the partner is told", for AS4.
+// The rows of docs/reference/outcomes.md, "Responses", for AS4.
 func TestWhatIsToldOverAS4(t *testing.T) {
 	t.Parallel()
 	send := func(r *rig, id, text string) *answer { return r.send(r.compose(message(id), gzipped(text))) }

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// end holds a whole history against the invariants of outcomes.md. 3, 4, 6 and 7
+// end holds a whole history against the invariants of docs/architecture/testing.md. 3, 4, 6 and 7
 // are held by the comparison after every action.
 func (m *machine) end(t *rapid.T) {
 	m.compare(t, true)

@@ -195,7 +195,7 @@ func positive(a gateway.Answer) bool {
 	return s >= 200 && s < 300
 }
 
-// judgeState is the state of a variant that was judged: outcomes.md, States.
+// judgeState is the state of a variant that was judged: outcomes.md, Terms.
 func judgeState(ms []modelMessage) string {
 	var effect, no, died, waits bool
 	for _, m := range ms {

@@ -164,7 +164,7 @@ func TestDecisionsAfterPurge(t *testing.T) {
 	})
 }
 
-// TestLastYearsFile is story (f) of outcomes.md, from its first delivery on.
+// TestLastYearsFile follows last year's file from its first delivery on.
 func TestLastYearsFile(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

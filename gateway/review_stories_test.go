@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// TestDecidedStories covers the scenarios of outcomes.md that need an operator.
+// TestDecidedStories covers the scenarios that need an operator.
 func TestDecidedStories(t *testing.T) {
 	t.Parallel()
 	t.Run("a: 39 of 40 posted; the corrected and regenerated file is a drift, and complete posts the rest", func(t *testing.T) {

@@ -44,7 +44,7 @@ const (
 	ERPJob      = erp.PlanningJob
 )
 
-// Jobs returns the background jobs. docs/reference/metrics.md lists their names.
+// Jobs returns the background jobs. docs/erp/reference/metrics.md lists their names.
 func (l *Layer) Jobs(log ReceiptLog) []projection.Projection {
 	checks := l.checksFeature()
 	anERP := &projection.Feature{Used: l.ERP.Used}

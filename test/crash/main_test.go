@@ -2,7 +2,7 @@
 
 // Package crash_test kills the gateway, cuts its connections and stops its database, then resends as a partner
 // would. It uses real processes and a PostgreSQL with production durability, and checks the invariants of
-// docs/reference/outcomes.md: one effect per message, the committed acknowledgement, and no trace of uncommitted work.
+// docs/architecture/testing.md: one effect per message, the committed acknowledgement, and no trace of uncommitted work.
 //
 // Failures are injected through the build tag "faults". Each case runs once; `make crash` runs each 20 times.
 package crash_test

@@ -1,6 +1,6 @@
 //go:build integration && linux
 
-// Package drill_test runs the whole product through three simulated years. CONTRIBUTING.md describes it.
+// Package drill_test runs the whole product through three simulated years. docs/architecture/testing.md describes it.
 //
 // A history (history_test.go, stories_test.go) says what is owed, sent and decided. A run (run_test.go) plays it against two
 // gateways, with or without disturbances (disturbances_test.go). The oracle (oracle_test.go) judges what the ERP books.

@@ -1,5 +1,5 @@
 /*
- * The invariants of docs/reference/outcomes.md, by their numbers there, and what
+ * The invariants of docs/architecture/testing.md, by their numbers there, and what
  * is remembered for them alone.
  */
 #define holds(number, what) assert(number && (what))

@@ -2,8 +2,8 @@
 
 // Package model_test has spin search every state of the model of receiving
 // (edigw.pml): two nodes, three deliveries, two jobs of the back office. The
-// invariants of docs/reference/outcomes.md hold in all of them, and in each
-// mutation named in docs/architecture/testing.md one does not: the page's table is
+// invariants of docs/architecture/testing.md hold in all of them, and in each
+// mutation named there one does not: the page's table is
 // what is run. It needs spin and a C compiler.
 package model_test
 

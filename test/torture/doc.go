@@ -1,6 +1,6 @@
 // Torture receives a plan of messages while everything around them fails, and
 // then holds what the partners were told and what the database holds against the
-// invariants of docs/reference/outcomes.md.
+// invariants of docs/architecture/testing.md.
 //
 // A seed is one run: several gateways, built to be told to fail, on one
 // PostgreSQL that flushes to disk, behind a balancer; partners who send, lose
@@ -11,5 +11,5 @@
 //
 // The checker never asks package gateway what is right: it judges histories. It
 // reads the names of states and the packed message records from package dedup
-// alone. CONTRIBUTING.md describes the violation report.
+// alone. docs/architecture/testing.md describes the violation report.
 package main

@@ -13,7 +13,7 @@ import (
 
 // violation is something that no outcome allows.
 type violation struct {
-	invariant string // of docs/reference/outcomes.md: "2", or what else was promised
+	invariant string // of docs/architecture/testing.md: "2", or what else was promised
 	text      string
 	key       ref // whose history shows it; zero for none
 }

@@ -32,7 +32,7 @@ const (
 // Statuses lists the statuses.
 var Statuses = []string{string(Pending), string(Released), string(Blocked), string(Rejected)}
 
-// The codes of reasons, most serious first. docs/erp/payment.md describes them.
+// The codes of reasons, most serious first. docs/erp/reference/payment.md describes them.
 const (
 	Overpaid           = "overpaid" // only for a paid invoice, which stays released
 	UnconfirmedAccount = "unconfirmed-account"

@@ -1,5 +1,5 @@
-// Package reporting computes the figures of the overview and of the report of prevented duplicates; docs/prevented.md
-// defines them.
+// Package reporting computes the figures of the overview and of the report of prevented duplicates;
+// docs/reference/report.md defines them.
 //
 // Receiving writes nothing for this package. An [Aggregator] derives everything from the journal, the keys, the
 // decisions and the stored payloads, so it also covers what an earlier release stored:
