@@ -31,6 +31,8 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 		}
 		for lex.Lex(len(raw)) {
 		}
-		return lex.Body(), nil
+		b := lex.Body()
+		b.UTF8 = m.Type.Type != edi.Package && r.firstMisdeclared(cs, b.Segments) >= 0
+		return b, nil
 	}
 }

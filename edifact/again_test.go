@@ -76,3 +76,35 @@ func indexes(n int) []int {
 	}
 	return list
 }
+
+func TestAgainReadsMisdeclaredUTF8AsScanDoes(t *testing.T) {
+	for _, c := range []struct {
+		syntax, number, name string
+		want                 bool
+	}{
+		{"UNOC:3", "1", "Müller", true},
+		{"UNOC:3", "1", "M\xFCller", false},
+		{"UNOC:3", "1", "Mueller", false},
+		{"UNOC:3", "1", "CAF\xC9\xAE", false},
+		{"UNOC:3", "Ü1", "Müller", false},
+		{"UNOW:4", "1", "Müller", false},
+	} {
+		p := edi.Bytes([]byte("UNB+" + c.syntax + "+A+B+261129:0915+1'UNH+1+INVOIC:D:96A:UN'BGM+380+" + c.number +
+			"'NAD+SU+++" + c.name + "'UNT+4+1'UNZ+1+1'"))
+		ic, err := Reader{}.Split(p, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var scanned bool
+		if err := (Reader{}).Scan(p, ic, func(_ int, b *edi.Body) error { scanned = b.UTF8; return nil }); err != nil {
+			t.Fatal(err)
+		}
+		b, err := Reader{}.Again(p, ic)(0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if scanned != c.want || b.UTF8 != c.want {
+			t.Errorf("%+v: Scan says %t, Again says %t", c, scanned, b.UTF8)
+		}
+	}
+}

@@ -123,22 +123,8 @@ func (s *scan) high(i int, segments []edi.Segment) {
 
 // misdeclared reports whether a message that is valid UTF-8 should be read as such, against its declaration. If so, it
 // records that in s.utf8 and in a note.
-// QUIRK: many senders declare UNOC and write UTF-8.
 func (s *scan) misdeclared(segments []edi.Segment) bool {
-	if s.reader.Charset != "" || s.charset.ASCII || !plausibleUTF8((&edi.Body{Segments: segments}).Raw(), s.charset.IsWindows()) {
-		return false
-	}
-	first := -1
-	for i := range segments {
-		if raw := segments[i].Raw(); nextHigh(raw, 0) < len(raw) {
-			if segments[i].Is("BGM") { // a document number must keep the spelling under which it may have been stored
-				return false
-			}
-			if first < 0 {
-				first = i
-			}
-		}
-	}
+	first := s.reader.firstMisdeclared(s.charset, segments)
 	if first < 0 {
 		return false
 	}
@@ -148,6 +134,28 @@ func (s *scan) misdeclared(segments []edi.Segment) bool {
 	}
 	s.utf8 = true
 	return true
+}
+
+// firstMisdeclared returns the first segment that is not ASCII, if the message is to be read as UTF-8 although it is
+// declared as c. Otherwise it returns -1.
+// QUIRK: many senders declare UNOC and write UTF-8.
+func (r Reader) firstMisdeclared(c charset, segments []edi.Segment) int {
+	text := (&edi.Body{Segments: segments}).Raw()
+	if r.Charset != "" || c.ASCII || c.UTF8 || nextHigh(text, 0) == len(text) || !utf8.Valid(text) || !plausibleUTF8(text, c.IsWindows()) {
+		return -1
+	}
+	first := -1
+	for i := range segments {
+		if raw := segments[i].Raw(); nextHigh(raw, 0) < len(raw) {
+			if segments[i].Is("BGM") { // a document number must keep the spelling under which it may have been stored
+				return -1
+			}
+			if first < 0 {
+				first = i
+			}
+		}
+	}
+	return first
 }
 
 // plausibleUTF8 reports whether valid UTF-8 is unlikely to be single-byte text that is valid by accident, as "É®" is.
