@@ -704,6 +704,7 @@ CREATE TABLE public.document_line_pack (
     first_line integer NOT NULL,
     lines public.document_line_value[] NOT NULL
 );
+ALTER TABLE ONLY public.document_line_pack ALTER COLUMN lines SET STATISTICS 0;
 ALTER TABLE ONLY public.document_line_pack ALTER COLUMN lines SET STORAGE MAIN;
 ALTER TABLE ONLY public.document_line_pack ALTER COLUMN lines SET COMPRESSION lz4;
 
