@@ -22,6 +22,9 @@ const (
 	minShare   = 8
 	competeFor = 50 * time.Millisecond
 
+	// A partner has a backlog if its load exceeds this multiple of its share.
+	backlogFactor = 4
+
 	maxFillWait = 25 * time.Millisecond // for a batch to reach its target size
 
 	// A batch that runs longer than overdue is probably waiting for a lock. A relief worker replaces its worker, so that
@@ -133,7 +136,7 @@ func (b *batcher[T]) setTarget(workers int, wait time.Duration, expired func()) 
 	load, share := b.load()
 	total := 0
 	for _, n := range load {
-		total += min(n, share)
+		total += places(n, share)
 	}
 	if b.fillTimer != nil {
 		b.fillTimer.Stop()
@@ -161,6 +164,15 @@ func (b *batcher[T]) load() (load map[string]int, share int) {
 	return load, math.MaxInt
 }
 
+// places returns how many items of a partner's load may be in flight. A partner with a backlog gets half its share: it
+// refills its places at once, whereas the others need a round trip to their clients.
+func places(load, share int) int {
+	if load/backlogFactor > share {
+		return share / 2
+	}
+	return min(load, share)
+}
+
 // growStack enlarges a new goroutine's stack while it is empty. Otherwise the database driver's deep calls would have
 // the runtime copy it several times.
 //
@@ -178,7 +190,7 @@ func (b *batcher[T]) take() (items []*batchItem[T]) {
 	load, share := b.load()
 	eligible := 0
 	for partner, n := range load {
-		eligible += max(0, min(n, share)-b.inFlight[partner])
+		eligible += max(0, places(n, share)-b.inFlight[partner])
 	}
 	if eligible < b.target && time.Now().Before(b.targetUntil) {
 		return nil
@@ -187,7 +199,9 @@ func (b *batcher[T]) take() (items []*batchItem[T]) {
 		b.inFlight = map[string]int{}
 	}
 	for size := int64(0); len(items) < maxBatchItems && size < maxBatchBytes; {
-		item, ok := b.waiting.Next(func(item *batchItem[T]) bool { return b.inFlight[item.partner] < share })
+		item, ok := b.waiting.Next(func(item *batchItem[T]) bool {
+			return b.inFlight[item.partner] < places(load[item.partner], share)
+		})
 		if !ok {
 			break
 		}

@@ -21,7 +21,8 @@ func TestBatchesAreFair(t *testing.T) {
 		want   []counts // batches that run at the same time
 	}{
 		{"a lone partner fills every batch", counts{"acme": 100}, 4000, []counts{{"acme": maxBatchItems}, {"acme": 100 - maxBatchItems}}},
-		{"a busy partner is limited while another competes", counts{"acme": 100, "bolt": 2}, 4000, []counts{{"acme": minShare, "bolt": 2}, {}}},
+		{"a busy partner is limited while another competes", counts{"acme": 30, "bolt": 2}, 4000, []counts{{"acme": minShare, "bolt": 2}, {}}},
+		{"a backlog gets half the places", counts{"acme": 256, "bolt": 8}, 4000, []counts{{"acme": 4, "bolt": 8}, {}}},
 		{"two busy partners share equally", counts{"acme": 40, "bolt": 40}, 4000, []counts{{"acme": 32, "bolt": 32}, {"acme": 8, "bolt": 8}}},
 		{"large items make small batches", counts{"acme": 20}, groupPayload, []counts{{"acme": maxBatchBytes / groupPayload}}},
 	} {
