@@ -67,7 +67,7 @@ type Limits struct {
 	MaxBody   int64         // maximum body size in bytes; default 2 GiB
 	MaxOpened int64         // maximum size of a message decoded in memory; default 256 MiB, capped by Memory
 	Memory    int64         // total memory for decoding large messages, in bytes; default 1 GiB
-	Wait      time.Duration // how long a message may wait for memory to become available; default 2 s
+	Wait      time.Duration // how long a message may wait for memory to become available; default 20 s
 	Pace      time.Duration // timeout for reading each 32 KiB of the body; default 30 s
 }
 
@@ -83,7 +83,7 @@ func (l Limits) withDefaults() Limits {
 	// A message that could never fit gets 413 rather than a retryable error.
 	l.MaxOpened = min(l.MaxOpened, maxPerMessage(l.Memory)/decodeFactor)
 	if l.Wait == 0 {
-		l.Wait = memoryWait
+		l.Wait = admission.MemoryWait
 	}
 	return l
 }

@@ -3,7 +3,6 @@ package as2
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/partners"
@@ -15,8 +14,6 @@ const (
 	smallMessage = 1 << 20
 	// The last 1/reserveDivisor of Limits.Memory is kept for partners that hold at most 1/lightDivisor of it.
 	reserveDivisor, lightDivisor = 8, 32
-	// memoryWait is the default of Limits.Wait.
-	memoryWait = 2 * time.Second
 )
 
 // Errors returned by Opener.Room.

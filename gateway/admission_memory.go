@@ -69,17 +69,27 @@ func (in *deliveryState) measure(parts []*part) error {
 	return nil
 }
 
-// retains reports whether the documents of in stay in memory until COMMIT, instead of being mapped twice. A payload
-// that consists mostly of one message gains nothing from a second pass.
+// retains reports whether the documents of in stay in memory until COMMIT, instead of being mapped twice.
 func (g *Gateway) retains(in *deliveryState) bool {
-	return in.Payload.Size() <= g.maxRetained() && in.extent.Segments-in.extent.MessageSegments <= retainedSegments
+	fits := in.Payload.Size() <= g.maxRetained() || g.isOneLargeMessage(in)
+	return fits && in.extent.Segments-in.extent.MessageSegments <= retainedSegments
+}
+
+// isOneLargeMessage reports whether a second pass would save no memory, because the payload is little more than one
+// message. A drift is an exception: its document would be held during the comparison.
+func (g *Gateway) isOneLargeMessage(in *deliveryState) bool {
+	if len(in.parts) != 1 || in.parts[0].ic.Length-in.extent.MessageBytes > g.maxRetained()/16 {
+		return false
+	}
+	p := in.parts[0]
+	return p.differsFrom(in.keys[p.key]) == nil
 }
 
 // estimateMemory returns the bytes needed to prepare and write parts.
 func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
 	size, e := in.Payload.Size(), in.extent
 	// Ordinary segments take a third of segmentBytes. The estimate by segments decides only if they are unusually short.
-	n := max(size*retainedFactor, e.Segments*segmentBytes/3)
+	n := max(min(size, g.maxRetained())*retainedFactor, e.Segments*segmentBytes/3)
 	if !g.retains(in) {
 		n = max(streamedBase, e.Segments*min(size, chunkBytes)/size*segmentBytes/3) + size/streamedDivisor
 	}
@@ -104,7 +114,18 @@ func (g *Gateway) memoryRequest(account string, p *partners.Partner, n int64, wa
 	return admission.MemoryRequest{Account: account, Total: total, Share: admission.Share(p, total), N: n, Wait: wait}
 }
 
-// reserveMemory waits until there is memory to prepare parts. A delivery waits for at most in.waitBudget; deferred
+// memoryWait returns the time that in may wait for memory, or nil if there is no limit.
+//
+// A delivery in a Sequence gets only the short wait, because later ones may hold the memory until it has committed.
+// Its source delivers it again.
+func (g *Gateway) memoryWait(in *deliveryState) *time.Duration {
+	if in.waitBudget == nil || g.Wait > 0 || in.Turn != nil {
+		return in.waitBudget
+	}
+	return new(admission.MemoryWait)
+}
+
+// reserveMemory waits until there is memory to prepare parts. A delivery waits for at most memoryWait; deferred
 // jobs and operator actions wait until ctx ends. A restarted delivery that needs more, for example because it has
 // become a drift, gets it at once or fails with ErrCrowded.
 func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []*part) (err error) {
@@ -114,7 +135,7 @@ func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []
 	if err := in.measure(parts); err != nil {
 		return err
 	}
-	r := g.memoryRequest(in.Partner.ID, in.Partner, g.estimateMemory(in, parts), in.waitBudget)
+	r := g.memoryRequest(in.Partner.ID, in.Partner, g.estimateMemory(in, parts), g.memoryWait(in))
 	if in.memory != nil {
 		return g.limiters.memory.Grow(in.memory, r)
 	}

@@ -3,6 +3,7 @@ package gateway
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -18,7 +19,7 @@ func reserved(g *Gateway) int64 {
 	return g.limiters.memory.Usage("acme").Held + g.limiters.memory.Usage("bolt").Held
 }
 
-func withMemory(bytes int64) *Gateway { return &Gateway{Memory: bytes} }
+func withMemory(bytes int64) *Gateway { return &Gateway{Memory: bytes, Wait: time.Nanosecond} }
 
 // deliveryOfSize is a delivery of size bytes that may not wait.
 func deliveryOfSize(partner string, size int64) (*deliveryState, []*part) {
@@ -54,7 +55,6 @@ func TestMemoryReservations(t *testing.T) {
 	t.Run("oversized deliveries and reads run one at a time, beside small deliveries", func(t *testing.T) {
 		for name, size := range map[string]int64{"retained": 4 * mib, "streamed": 100 * mib} {
 			g := withMemory(16 * mib)
-			g.Wait = time.Nanosecond
 			in, ok := enter(t, g, "acme", size)
 			if !ok {
 				t.Fatalf("%s: the first delivery was refused", name)
@@ -175,4 +175,57 @@ func TestMemoryReservations(t *testing.T) {
 			t.Error(diff)
 		}
 	})
+}
+
+func TestDeliveriesWaitForMemory(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name         string
+		turn         *Turn
+		busy, waited time.Duration
+		want         error
+	}{
+		{"ordinary load gets its turn", nil, 19 * time.Second, 19 * time.Second, nil},
+		{"an overload is refused", nil, time.Minute, 20 * time.Second, ErrCrowded},
+		{"a broker's record is soon given back", &Turn{}, time.Minute, 2 * time.Second, ErrCrowded},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			g := withMemory(16 << 20)
+			first, parts := deliveryOfSize("acme", 1<<20)
+			if err := g.reserveMemory(t.Context(), first, parts); err != nil {
+				t.Fatal(err)
+			}
+			defer time.AfterFunc(c.busy, first.close).Stop()
+			in, parts := deliveryOfSize("acme", 1<<20)
+			g.Wait, in.Turn, in.waitBudget = 0, c.turn, new(defaultWait)
+			began := time.Now()
+			if err := g.reserveMemory(t.Context(), in, parts); !errors.Is(err, c.want) || time.Since(began) != c.waited {
+				t.Errorf("%s: got %v after %s", c.name, err, time.Since(began))
+			}
+			if c.want == nil && *in.waitBudget != defaultWait {
+				t.Errorf("%s: only %s are left to wait for a connection", c.name, *in.waitBudget)
+			}
+		})
+	}
+}
+
+func TestOneLargeMessageIsMappedOnce(t *testing.T) {
+	t.Parallel()
+	const size = 10 << 20
+	g := &Gateway{}
+	in, parts := deliveryOfSize("acme", size)
+	in.extent = Extent{Segments: 400_000, MessageSegments: 280_000, MessageBytes: 7 << 20}
+	if g.retains(in) {
+		t.Error("3 MiB of further messages are retained beside the large one")
+	}
+	in.extent = Extent{Segments: 400_000, MessageSegments: 399_999, MessageBytes: size - 70}
+	if !g.retains(in) {
+		t.Error("a lone message is mapped twice")
+	}
+	k := dedup.NewKey(parts[0].key, dedup.Interchange, time.Now(), time.Now())
+	k.Add(&dedup.Variant{SHA256: [32]byte{1}, Length: size})
+	in.keys = map[dedup.Ref]*dedup.Key{k.Ref: k}
+	if g.retains(in) {
+		t.Error("a drift is retained during its comparison")
+	}
 }

@@ -95,13 +95,13 @@ type Gateway struct {
 
 	// Wait limits the total time that a delivery waits in this process for a connection, for memory and for an earlier
 	// copy of the message to finish. Waits for other processes are limited by the database's lock_timeout. The default is
-	// two seconds.
+	// two seconds, and another 20 seconds for memory.
 	Wait time.Duration
 	// Patience is the timeout for one delivery. It prevents an unresponsive database from keeping the partner waiting.
 	// The default is 30 seconds. The timeout is extended by one second for each 128 KiB of payload.
 	Patience time.Duration
 	// Retained is the size in bytes of the largest payload whose documents stay in memory between validation and
-	// COMMIT. Larger payloads are parsed twice. The default is 4 MiB.
+	// COMMIT. Larger payloads are parsed twice, unless they consist of one message. The default is 4 MiB.
 	Retained int64
 	// Memory limits the estimated memory, in bytes, that deliveries and reads use for documents and comparisons.
 	// Work that needs more than half of it runs one at a time.

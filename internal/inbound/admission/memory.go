@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// MemoryWait is how long a delivery waits for memory before it is refused. Some senders never retry after a 503, so it is
+// long. It still leaves time for processing before a timeout of one minute, which is common in senders and proxies.
+const MemoryWait = 20 * time.Second
+
 // Memory divides the memory for documents between deliveries and reads, by their estimated needs.
 //
 // A document at the size limit can need more than the whole budget. Work that needs more than half of it is oversized:
