@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/model"
@@ -17,8 +16,8 @@ import (
 type lineRecord []byte
 
 // set replaces the record, and reports whether the line may have a batch number.
-func (r *lineRecord) set(position int, l *Line) (mayHaveBatch bool, err error) {
-	rest, err := detailJSON(l)
+func (r *lineRecord) set(position int, l *Line, details *detailEncoder) (mayHaveBatch bool, err error) {
+	rest, err := details.encode(l)
 	if err != nil {
 		return false, err
 	}
@@ -35,48 +34,73 @@ func (r *lineRecord) set(position int, l *Line) (mayHaveBatch bool, err error) {
 	r.number(l.NetAmount)
 	r.text(l.TaxCategory)
 	r.number(l.TaxRate)
-	r.text(l.OrderReference, l.OrderLine, l.Batch, l.BestBefore, rest)
-	*r = append(*r, ')')
+	r.text(l.OrderReference, l.OrderLine, l.Batch, l.BestBefore)
+	*r = append(appendField(*r, rest), ')')
 
 	var day columns.Column // the server accepts other notations too
 	day.Day(l.BestBefore)
-	hasMarker := slices.ContainsFunc(batchMarkers, func(marker string) bool { return strings.Contains(rest, marker) })
+	hasMarker := slices.ContainsFunc(batchMarkers, func(marker string) bool { return bytes.Contains(rest, []byte(marker)) })
 	return l.Batch != "" || hasMarker, columns.Err(&day)
 }
 
-// detailJSON returns "" if the line has no detail, and an error if jsonb cannot store it.
-func detailJSON(l *Line) (string, error) {
-	if l.Detail == nil {
-		return "", nil
-	}
-	var text bytes.Buffer
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(l.Detail); err != nil {
-		return "", fmt.Errorf("encode JSON: %w", err)
-	}
-	var checked columns.Column
-	checked.JSON(text.Bytes())
-	return text.String(), columns.Err(&checked)
+// detailEncoder encodes the details of many lines in one buffer. The zero value is ready to use.
+type detailEncoder struct {
+	text bytes.Buffer
+	json *json.Encoder
 }
 
-var needsEscape = [256]bool{',': true, '(': true, ')': true, '"': true, '\\': true}
-
-// text escapes with backslashes instead of quoting. The server keeps white space either way.
-func (r *lineRecord) text(fields ...string) {
-	b := *r
-	for _, s := range fields {
-		b = append(b, ',')
-		from := 0
-		for i := range len(s) {
-			if needsEscape[s[i]] {
-				b = append(append(b, s[from:i]...), '\\')
-				from = i
-			}
-		}
-		b = append(b, s[from:]...)
+// encode returns nil if the line has no detail, and an error if jsonb cannot store it. The result is valid until the next
+// call.
+func (e *detailEncoder) encode(l *Line) ([]byte, error) {
+	if l.Detail == nil {
+		return nil, nil
 	}
-	*r = b
+	if e.json == nil {
+		e.json = json.NewEncoder(&e.text)
+		e.json.SetEscapeHTML(false)
+	}
+	e.text.Reset()
+	if err := e.json.Encode(l.Detail); err != nil {
+		return nil, fmt.Errorf("encode JSON: %w", err)
+	}
+	text := e.text.Bytes()
+	if bytes.IndexByte(text, '\\') < 0 { // jsonb refuses only an escape
+		return text, nil
+	}
+	var checked columns.Column
+	checked.JSON(text)
+	return text, columns.Err(&checked)
+}
+
+// escapeLength is 1 for the bytes that need a backslash.
+var escapeLength = [256]uint8{',': 1, '(': 1, ')': 1, '"': 1, '\\': 1}
+
+// appendField escapes with backslashes instead of quoting. The server keeps white space either way. The loop has no
+// branch, because every fifth byte of JSON needs an escape.
+func appendField[T string | []byte](b []byte, s T) []byte {
+	const step = 4 << 10 // so that a long value does not take twice its size
+	b = append(b, ',')
+	for len(s) > 0 {
+		piece := s[:min(len(s), step)]
+		s = s[len(piece):]
+		n := len(b)
+		b = slices.Grow(b, 2*len(piece))[:n+2*len(piece)]
+		for i := range len(piece) {
+			c := piece[i]
+			b[n] = '\\'
+			n += int(escapeLength[c])
+			b[n] = c
+			n++
+		}
+		b = b[:n]
+	}
+	return b
+}
+
+func (r *lineRecord) text(fields ...string) {
+	for _, s := range fields {
+		*r = appendField(*r, s)
+	}
 }
 
 func (r *lineRecord) number(fields ...Number) {

@@ -19,6 +19,9 @@ import (
 // the value must never decrease.
 const linesPerPack = 100
 
+// lineBytesToSend is the size at which a statement ends with its current pack, so that the server can start on it.
+const lineBytesToSend = 192 << 10
+
 // lineFields are the fields of the SQL type document_line_value, in order.
 const lineFields = `line, line_no, sub_of, package, gtin, supplier_item, buyer_item, description, quantity, unit,
   ordered_quantity, price, price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line,
@@ -54,7 +57,14 @@ type lineColumns struct {
 
 func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 	c := &lineColumns{}
-	record := make(lineRecord, 0, 256)
+	send := func() error {
+		if err := c.queue(b); err != nil {
+			return err
+		}
+		c = &lineColumns{}
+		return flush()
+	}
+	record, details := make(lineRecord, 0, 256), &detailEncoder{}
 	remaining := 0
 	for i := range rows {
 		remaining += len(rows[i].Document.Lines)
@@ -62,7 +72,7 @@ func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 	for i := range rows {
 		d := rows[i].Document
 		for at := range d.Lines {
-			mayHaveBatch, err := record.set(at+1, &d.Lines[at])
+			mayHaveBatch, err := record.set(at+1, &d.Lines[at], details)
 			if err != nil {
 				return err
 			}
@@ -74,14 +84,11 @@ func queueLines(b *pgx.Batch, rows []Row, flush func() error) error {
 			if !mayHaveBatch && c.packs.lines.Rows() == sampledLines {
 				c.reserve(remaining)
 			}
-			if c.full() {
-				if err := c.queue(b); err != nil {
+			endsPack := at+1 == len(d.Lines) || (at+1)%linesPerPack == 0
+			if endsPack && c.size() >= lineBytesToSend || c.size() >= detailBytesAtOnce {
+				if err := send(); err != nil {
 					return err
 				}
-				if err := flush(); err != nil {
-					return err
-				}
-				c = &lineColumns{}
 			}
 		}
 	}
@@ -94,13 +101,10 @@ const sampledLines = 10
 // reserve allocates once for the remaining lines of the statement, with a margin for their longer line numbers.
 func (c *lineColumns) reserve(remaining int) {
 	perLine := c.packs.lines.EncodedLen() / sampledLines
-	c.packs.lines.Reserve(min(min(remaining, linesAtOnce)*(perLine+perLine/8), detailBytesAtOnce))
+	c.packs.lines.Reserve(min(min(remaining, linesAtOnce)*(perLine+perLine/8), lineBytesToSend+linesPerPack*perLine, detailBytesAtOnce))
 }
 
-func (c *lineColumns) full() bool {
-	packed, single := &c.packs.lines, &c.rows.line
-	return packed.Rows()+single.Rows() == linesAtOnce || packed.EncodedLen()+single.EncodedLen() >= detailBytesAtOnce
-}
+func (c *lineColumns) size() int { return c.packs.lines.EncodedLen() + c.rows.line.EncodedLen() }
 
 func (c *lineColumns) add(partner string, id uuid.UUID, position int, record lineRecord, ownRow bool) {
 	if ownRow {

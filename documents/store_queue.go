@@ -48,7 +48,7 @@ type Row struct {
 	AS4 *header.Correlation // nil unless it arrived over AS4
 }
 
-// A statement for lines or packages ends at either limit, so a long document takes several.
+// No statement for lines or packages goes beyond either limit, so a long document takes several.
 const (
 	linesAtOnce       = 20_000
 	detailBytesAtOnce = 4 << 20

@@ -204,7 +204,7 @@ func TestQueue(t *testing.T) {
 		var lines, packages int
 		err := pool.QueryRow(ctx, `select (select count(*) from document_line where partner_id = 'parts' and rest is not null),
 			(select count(*) from document_package where partner_id = 'parts')`).Scan(&lines, &packages)
-		if err != nil || lines != d.LineCount || packages != d.PackageCount || !slices.Equal(parts, []int{2, 1, 2, 1}) {
+		if err != nil || lines != d.LineCount || packages != d.PackageCount || !slices.Equal(parts, []int{2, 1, 1, 1, 1}) {
 			t.Errorf("%d lines and %d packages in parts of %v statements, %v", lines, packages, parts, err)
 		}
 	})

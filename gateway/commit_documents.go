@@ -90,8 +90,9 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 		}
 		tx.Check(outbox.QueueEvents(tx.Batch, events))
 		events = nil
-		return tx.Flush(ctx)
+		return tx.Start(ctx)
 	}))
+	tx.Check(tx.Wait())
 	for _, pl := range plans {
 		pl.queueReceivedAt(tx.Batch)
 		pl.check.QueueAccountUses(tx.Batch)
@@ -109,14 +110,14 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 	return events
 }
 
-// queueDocuments queues one statement per table. The lines and packages of a long document take several, which are sent
-// as they fill.
+// queueDocuments queues one statement per table. Many lines or packages take several, and the database stores each
+// while the next is encoded.
 func queueDocuments(ctx context.Context, tx *pgtx.Tx, chunk []postedDocument) {
 	rows := make([]documents.Row, len(chunk))
 	for i := range chunk {
 		rows[i] = chunk[i].Row
 	}
-	tx.Check(documents.QueueInParts(tx.Batch, rows, func() error { return tx.Flush(ctx) }))
+	tx.Check(documents.QueueInParts(tx.Batch, rows, func() error { return tx.Start(ctx) }))
 }
 
 // documentCreated is the data of the document.created event.

@@ -35,7 +35,8 @@ type Tx struct {
 	OnEnd func()
 
 	notices *Notices
-	open    bool // BEGIN was sent, and neither COMMIT nor ROLLBACK has completed
+	open    bool             // BEGIN was sent, and neither COMMIT nor ROLLBACK has completed
+	started pgx.BatchResults // of Start, until they have been read
 	err     error
 }
 
@@ -57,10 +58,28 @@ func (tx *Tx) Check(err error) { tx.err = cmp.Or(tx.err, err) }
 
 // Flush sends the queued statements and waits for their results.
 func (tx *Tx) Flush(ctx context.Context) error {
-	if tx.err != nil || tx.Batch.Len() == 0 {
-		return tx.err
+	if err := tx.Start(ctx); err != nil {
+		return err
 	}
-	tx.err = tx.Classify(tx.send(ctx).Close())
+	return tx.Wait()
+}
+
+// Start sends the queued statements without waiting for their results, so that the caller can prepare further ones while
+// the server works. The next Wait, Start, Flush or Commit runs their callbacks and returns their error. Conn is busy
+// until then.
+func (tx *Tx) Start(ctx context.Context) error {
+	if tx.Wait() == nil && tx.Batch.Len() > 0 {
+		tx.started = tx.send(ctx)
+	}
+	return tx.err
+}
+
+// Wait reads the results of Start, if there are any, and returns the transaction's error.
+func (tx *Tx) Wait() error {
+	if results := tx.started; results != nil {
+		tx.started = nil
+		tx.Check(tx.Classify(results.Close()))
+	}
 	return tx.err
 }
 
@@ -113,7 +132,8 @@ var disconnectStates = []string{"57P01", "57P02", "57P03", "08"}
 // Commit sends the queued statements and COMMIT. After ErrUnknownCommit or ErrNotDurable the transaction may have
 // taken effect. After any other error it has not.
 func (tx *Tx) Commit(ctx context.Context) error {
-	if tx.Point(ctx, "before commit"); tx.err != nil {
+	tx.Point(ctx, "before commit")
+	if tx.Wait() != nil {
 		return tx.err
 	}
 	var tag pgconn.CommandTag
@@ -149,6 +169,7 @@ func (tx *Tx) AwaitDurability(ctx context.Context) error {
 
 // End rolls back unless the transaction was committed, and releases the connection. Further calls do nothing.
 func (tx *Tx) End() {
+	_ = tx.Wait() // the transaction is abandoned
 	if tx.open && !tx.Conn.Conn().IsClosed() {
 		ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
 		defer cancel()

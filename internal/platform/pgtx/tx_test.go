@@ -41,6 +41,17 @@ func TestTx(t *testing.T) {
 		sum  int
 	}{
 		{"statements of several batches commit together", func(tx *pgtx.Tx) { tx.Check(tx.Flush(ctx)); insert(tx, 2) }, is(nil), 3},
+		{"started batches commit together", func(tx *pgtx.Tx) {
+			tx.Check(tx.Start(ctx))
+			insert(tx, 2)
+			tx.Check(tx.Start(ctx))
+		}, is(nil), 3},
+		{"the error of a started batch is returned by Commit", func(tx *pgtx.Tx) { insert(tx, 0); tx.Check(tx.Start(ctx)) }, pgtx.IsDataError, 0},
+		{"an error after Start prevents the commit", func(tx *pgtx.Tx) { tx.Check(tx.Start(ctx)); tx.Check(errEncoding) }, is(errEncoding), 0},
+		{"Try undoes a started batch", func(tx *pgtx.Tx) {
+			_, err := tx.Try(ctx, func() { insert(tx, 2); tx.Check(tx.Start(ctx)); tx.Check(errEncoding) })
+			tx.Check(err)
+		}, is(nil), 1},
 		{"a failed statement rolls everything back", func(tx *pgtx.Tx) { insert(tx, 0) }, pgtx.IsDataError, 0},
 		{"an ignored Flush error is returned by Commit", func(tx *pgtx.Tx) { insert(tx, 0); _ = tx.Flush(ctx) }, pgtx.IsDataError, 0},
 		{"the first checked error prevents the commit", func(tx *pgtx.Tx) {
