@@ -6,6 +6,7 @@ package invoic
 import (
 	"bytes"
 	_ "embed"
+	"sync"
 )
 
 // Sender and Recipient are the addresses in UNB elements 0004 and 0010. Qualifier is their qualifier (element 0007).
@@ -38,21 +39,33 @@ type Template struct {
 	text       []byte
 	references [2]int
 	number     int
-	delivery   int
+	deliveries []int
 }
 
 // NewTemplate returns a template of the 20-line invoice. The head parameter gives the number of spare bytes to reserve
 // at the start of the buffer.
-func NewTemplate(head int) *Template {
-	t := &Template{text: append(make([]byte, head, head+len(twenty)), twenty...)}
-	t.references = [2]int{head + bytes.Index(twenty, []byte(reference)), head + bytes.LastIndex(twenty, []byte(reference))}
-	t.number = head + bytes.Index(twenty, []byte(number))
-	t.delivery = head + bytes.Index(twenty, []byte(delivery))
+func NewTemplate(head int) *Template { return newTemplate(head, twenty) }
+
+// NewOrdinaryTemplate is like NewTemplate, with realistic lines.
+func NewOrdinaryTemplate(head int) *Template { return newTemplate(head, ordinary()) }
+
+var ordinary = sync.OnceValue(func() []byte { return Realistic(twenty) })
+
+func newTemplate(head int, text []byte) *Template {
+	t := &Template{text: append(make([]byte, head, head+len(text)), text...)}
+	t.references = [2]int{head + bytes.Index(text, []byte(reference)), head + bytes.LastIndex(text, []byte(reference))}
+	t.number = head + bytes.Index(text, []byte(number))
+	for at := bytes.LastIndex(text, []byte(delivery)); at >= 0; at = bytes.LastIndex(text[:at], []byte(delivery)) {
+		t.deliveries = append(t.deliveries, head+at)
+	}
 	return t
 }
 
 // Size returns the length of the 20-line interchange in bytes.
 func Size() int { return len(twenty) }
+
+// OrdinarySize is like Size, with realistic lines.
+func OrdinarySize() int { return len(ordinary()) }
 
 // Set writes interchange n into the buffer and returns the buffer, including the spare bytes at its start. The result
 // is valid until the next call.
@@ -61,7 +74,9 @@ func (t *Template) Set(n int64) []byte {
 		digits(t.text[at:at+len(reference)], n)
 	}
 	digits(t.text[t.number+2:t.number+len(number)], n)
-	digits(t.text[t.delivery+1:t.delivery+len(delivery)], n)
+	for _, at := range t.deliveries {
+		digits(t.text[at+1:at+len(delivery)], n)
+	}
 	return t.text
 }
 

@@ -62,6 +62,17 @@ func TestTheLoadIsSound(t *testing.T) {
 			t.Error("two interchanges bring the same document")
 		}
 	})
+	t.Run("realistic lines without a finding", func(t *testing.T) {
+		for want, text := range map[int][]byte{20: Ordinary(42), LinesPerMB: Large(42, 1), 256 * 20: Batch(42)} {
+			_, lines := read(t, text)
+			if allowances := bytes.Count(text, []byte("ALC+")); lines != want || allowances != want/2 {
+				t.Errorf("%d lines with %d allowances, want %d lines", lines, allowances, want)
+			}
+		}
+		if size := len(Large(42, 1)); size < 980_000 || size > 1_020_000 {
+			t.Errorf("%d bytes, want about a megabyte", size)
+		}
+	})
 	t.Run("an invoice of a megabyte without a finding", func(t *testing.T) {
 		text := Long(42, 5300)
 		one, lines := read(t, text)
