@@ -22,13 +22,7 @@ func (g *Gateway) withCPU(ctx context.Context, d *Delivery, mode deliveryMode, d
 	limiter, limits := &g.limiters.cpu, admission.Limits{Total: 2 * cores, Share: 2 * cores}
 	g.limiters.partner(d.Partner.ID).lastActive.Store(time.Now().UnixNano())
 	if d.Payload.Size() > groupPayload {
-		// Large payloads on every core make small deliveries several times slower, so one core is left to other active
-		// partners. The last slot is always kept for another partner.
-		share := cores
-		if g.limiters.othersActive(d.Partner.ID) {
-			share = max(1, cores-1)
-		}
-		limiter, limits = &g.limiters.bulkCPU, admission.Limits{Total: cores + 1, Share: share}
+		limiter, limits = &g.limiters.bulkCPU, g.limiters.bulkLimits(d.Partner.ID)
 	}
 	lease, err := limiter.Acquire(ctx, admission.Request{Limits: limits, Partner: d.Partner.ID, N: 1})
 	if err != nil {
@@ -36,6 +30,26 @@ func (g *Gateway) withCPU(ctx context.Context, d *Delivery, mode deliveryMode, d
 	}
 	defer lease.Release()
 	return do()
+}
+
+// bulkLimits returns a partner's limits for large payloads. Large payloads on every core make small deliveries several
+// times slower, so one core is left to other active partners. The last slot is always kept for another partner.
+func (l *limiters) bulkLimits(partner string) admission.Limits {
+	cores := int64(runtime.GOMAXPROCS(0))
+	if l.othersActive(partner) {
+		return admission.Limits{Total: cores + 1, Share: max(1, cores-1)}
+	}
+	return admission.Limits{Total: cores + 1, Share: cores}
+}
+
+// idleBulkCPU takes up to n further slots for a large payload, without waiting.
+func (l *limiters) idleBulkCPU(partner string, n int64) *admission.Lease {
+	lease, limits := l.bulkCPU.Lease(partner), l.bulkLimits(partner)
+	limits.Total-- // the last slot has no core of its own
+	for n > 0 && lease.Resize(n, limits) != nil {
+		n--
+	}
+	return lease
 }
 
 // othersActive reports whether a partner other than the given one is active.

@@ -157,12 +157,16 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 		}
 	}
 	var addressee edi.Party
-	err := p.format.Scan(in.Payload, p.ic, p.read, func(i int, b *edi.Body) error {
+	err := g.scanMessages(in, p, func(i int, b *edi.Body) error {
 		if err := p.rejectUnterminatedBefore(i); err != nil {
 			return err
 		}
 		j, doc := g.classifyMessage(p, i, b, p.checkOnly && p.owner.Policy.Processing.Defers(p.ic.Messages[i].Type.Type))
-		err := p.keep(j, b, doc)
+		var id doccheck.Identity
+		if doc != nil && !j.checkedOnly {
+			id = doccheck.Identify(p.origin(), i, b, doc)
+		}
+		err := p.keep(j, doc, id)
 		if doc != nil && b.XML != nil {
 			addressee = addresseeOf(doc)
 		}
@@ -237,7 +241,7 @@ func recipientElement(ic *edi.Interchange) int {
 // rejectUnterminatedBefore rejects the messages before i that Scan did not visit because they have no trailer.
 func (p *part) rejectUnterminatedBefore(i int) error {
 	for len(p.results) < i {
-		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil, nil); err != nil {
+		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil, doccheck.Identity{}); err != nil {
 			return err
 		}
 	}
@@ -245,7 +249,7 @@ func (p *part) rejectUnterminatedBefore(i int) error {
 }
 
 // keep records the result of the next message.
-func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error {
+func (p *part) keep(j messageResult, doc *documents.Document, id doccheck.Identity) error {
 	if j.status == dedup.Posted && !j.checkedOnly {
 		p.noteSSCCs(len(p.results), doc)
 	}
@@ -260,17 +264,24 @@ func (p *part) keep(j messageResult, b *edi.Body, doc *documents.Document) error
 	if p.retained {
 		p.docs = append(p.docs, doc)
 	}
-	if j.checkedOnly {
-		doc = nil
-	}
-	return p.ids.Add(p.origin(), b, doc)
+	return p.ids.Add(id)
+}
+
+func (p *part) hasSyntaxError(i int) bool {
+	return edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError
+}
+
+// resultOf returns the result of a valid message.
+func (p *part) resultOf(doc *documents.Document) messageResult {
+	return messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.classIndex(doc.Class), mapped: true,
+		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
 }
 
 // classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
 // message a dead letter. For checkOnly, see documents.Reading.CheckOnly.
 func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (messageResult, *documents.Document) {
 	m := &p.ic.Messages[i]
-	if p.tooMany || edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError { // tooMany rejects the whole interchange
+	if p.tooMany || p.hasSyntaxError(i) { // tooMany rejects the whole interchange
 		return p.rejectMessage(i), nil
 	}
 	if !p.accepts(m.Type.Type) {
@@ -295,8 +306,8 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (
 		}
 	}
 	doc.ID = documentID(p.base, i)
-	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.classIndex(doc.Class), mapped: true,
-		corrected: documents.IsCorrectedInvoice(doc.TypeCode), checkedOnly: checkOnly && sound != nil}
+	j := p.resultOf(doc)
+	j.checkedOnly = checkOnly && sound != nil
 	if sound == nil { // rejected, unless it repeats a posted document
 		j.status = dedup.RefusedMsg
 		p.noteWaivable(i, found)

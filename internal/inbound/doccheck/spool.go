@@ -54,12 +54,23 @@ func (f *Spool) Next() Identities { return Identities{file: f, first: f.size} }
 // len returns the number of messages.
 func (x *Identities) len() int { return len(x.kept) + len(x.ends) }
 
-// Add appends the next message. d is nil if the message has no document.
-func (x *Identities) Add(o Origin, b *edi.Body, d *documents.Document) error {
-	var id digests
-	var summary *identity.Facts
+// Identity is the entry of one message in Identities. It is zero for a message that has no document.
+type Identity struct {
+	digests digests
+	summary *identity.Facts
+	doc     *documents.Document
+}
+
+// Identify returns the identity of d, the document of message i. Messages may be identified concurrently.
+func Identify(o Origin, i int, b *edi.Body, d *documents.Document) Identity {
+	id, summary := o.identify(i, b, d)
+	return Identity{id, summary, d}
+}
+
+// Add appends the next message.
+func (x *Identities) Add(m Identity) error {
+	id, summary, d := m.digests, m.summary, m.doc
 	if d != nil {
-		id, summary = o.identify(x.len(), b, d)
 		id.sampled = x.limitShipment(summary)
 	}
 	if x.file == nil {
