@@ -252,6 +252,12 @@ funnel: setup build ## Count the invoices below DIR that reach a folder ERP unto
 
 ##@ bench: Measure speed and cost
 
+# The benchmarks compile as the release does, and therefore share its build cache.
+bench: export CGO_ENABLED = 0
+bench: export GOFLAGS += -trimpath
+bench-%: export CGO_ENABLED = 0
+bench-%: export GOFLAGS += -trimpath
+
 bench-pipeline: setup ## Measure the whole path into a mock ERP (ARGS='-against PATH' adds another binary)
 	go run ./bench/receive -what pipeline -invoices 4000 $(ARGS)
 
@@ -288,7 +294,10 @@ PREVIOUS_RELEASE := $(shell sed -n 's/^const PreviousRelease = "\(.\{8\}\).*/\1/
 # The tests' build of that release is not optimised.
 bin/edigw-$(PREVIOUS_RELEASE):
 	src=$$(mktemp -d) && trap 'rm -rf "$$src"' EXIT && git archive $(PREVIOUS_RELEASE) | tar -xC "$$src" && \
-		go build -C "$$src" -buildvcs=false -trimpath -ldflags=-w -o "$(CURDIR)/$@" ./cmd/edigw
+		CGO_ENABLED=0 go build -C "$$src" -buildvcs=false -trimpath -ldflags=-w -o "$(CURDIR)/$@" ./cmd/edigw
+
+bench-defaults: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare small invoices, batches, a flood, large invoices and ANALYZE with the previous release (ARGS='-rows batch,flood' selects workloads)
+	go run ./bench/receive -what defaults -seconds 2 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
 
 bench-cost: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare the costs of receiving, archiving and idling with those of the previous release (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)

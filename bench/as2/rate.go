@@ -27,12 +27,12 @@ type load struct {
 	content func(n int64) []byte
 }
 
-// loads are messages of 4 KB and of 1 MB.
+// loads are messages of 6 KB and of 1 MB.
 func (r *run) loads() []load {
 	return []load{
-		{rate.Load{Name: "AS2, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.TwentyLines},
-		{rate.Load{Name: "AS2, 1 MB: one invoice of 5,300 lines", Messages: max(rate.Clients, r.messages/16), Lines: 5300, Bar: 0.5},
-			func(n int64) []byte { return invoic.Long(n, 5300) }},
+		{rate.Load{Name: "AS2, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.Ordinary},
+		{rate.Load{Name: "AS2, 1 MB: one invoice of 3,900 lines", Messages: max(rate.Clients, r.messages/16), Lines: invoic.LinesPerMB, Bar: 0.5},
+			func(n int64) []byte { return invoic.Large(n, 1) }},
 	}
 }
 
@@ -52,7 +52,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		return err
 	}
 	startPlain := func(program string) (*gateway, error) {
-		return r.startProgram(ctx, site.Options{Program: program, Partners: yaml, Plain: true}, "GOMEMLIMIT=1GiB")
+		return r.startProgram(ctx, site.Options{Program: program, Partners: yaml, Plain: true})
 	}
 	g, err := startPlain(r.program)
 	if err != nil {

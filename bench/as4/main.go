@@ -51,11 +51,11 @@ func main() {
 	measured := flag.Bool("rate", false, "measure how fast edigw and phase4's servlet receive the same messages")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
-	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
+	flag.IntVar(&r.messages, "messages", 400, "messages of 6 KB that -rate sends in a round, and a sixteenth of 1 MB")
 	flag.IntVar(&r.warm, "warm", 8, "warm-up rounds of -rate")
 	flag.StringVar(&r.program, "edigw", "", "edigw binary to test (default: build the working tree)")
 	flag.Var(&r.compared, "compare", "`NAME=PATH` of another edigw binary for -rate to measure; may be repeated")
-	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
+	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '6 KB'")
 	flag.Parse()
 	part := r.withGateway
 	if r.short && !*onlyCutOver {

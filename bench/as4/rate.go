@@ -36,19 +36,20 @@ type load struct {
 	deferred bool // left to workers, of which there are none: what is measured is the receipt alone
 }
 
-// loads are messages of 4 KB and of 1 MB.
+// loads are messages of 6 KB and of 1 MB.
 func (r *run) loads() []load {
 	large := max(rate.Clients, r.messages/16)
 	return []load{
-		{rate.Load{Name: "AS4, 4 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.TwentyLines, false},
-		{rate.Load{Name: "AS4, 1 MB: one invoice of 5,300 lines", Messages: large, Lines: 5300, Bar: 0.5, Times: 2}, func(n int64) []byte { return invoic.Long(n, 5300) }, false},
+		{rate.Load{Name: "AS4, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.Ordinary, false},
+		{rate.Load{Name: "AS4, 1 MB: one invoice of 3,900 lines", Messages: large, Lines: invoic.LinesPerMB, Bar: 0.5, Times: 2}, func(n int64) []byte { return invoic.Large(n, 1) }, false},
 		{rate.Load{Name: "AS4, 1 MB: unmapped type", Messages: large, Times: 0.5}, func(n int64) []byte {
-			return bytes.Replace(invoic.Long(n, 5300), []byte("INVOIC:"), []byte(keptType+":"), 1)
+			return bytes.Replace(invoic.Large(n, 1), []byte("INVOIC:"), []byte(keptType+":"), 1)
 		}, false},
-		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 5,300 lines", Messages: large, Times: 1}, func(n int64) []byte { return invoic.Long(n, 5300) }, true},
-		{rate.Load{Name: "AS4, 1 MB: 256 invoices of 20 lines", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, func(n int64) (b []byte) {
+		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 3,900 lines", Messages: large, Times: 1}, func(n int64) []byte { return invoic.Large(n, 1) }, true},
+		{rate.Load{Name: "AS4, 1.5 MB: batch of 256 invoices in one interchange", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, invoic.Batch, false},
+		{rate.Load{Name: "AS4, 1.5 MB: 256 interchanges of one invoice", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, func(n int64) (b []byte) {
 			for i := range int64(256) {
-				b = append(b, invoic.TwentyLines(n*1000+i)...)
+				b = append(b, invoic.Ordinary(1e11+n*1000+i)...)
 			}
 			return b
 		}, false},
@@ -62,8 +63,8 @@ func isReceipt(body []byte) bool { return bytes.Contains(body, []byte("NonRepudi
 // encrypted and compressed, made before and all different, by turns.
 func (r *run) measureRates(ctx context.Context) (err error) {
 	startPlain := func(program string) (*gateway, error) {
-		// Eight documents of 1 MB at once exceed one partner's share of the default memory limit.
-		return r.startProgram(ctx, site.Options{Program: program, Plain: true}, "GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0")
+		// Workers handle only the deferred load, which is measured up to its receipt.
+		return r.startProgram(ctx, site.Options{Program: program, Plain: true}, "EDIGW_WORKERS=0")
 	}
 	g, err := startPlain(r.program)
 	if err != nil {

@@ -26,7 +26,8 @@ type bench struct {
 	program string // empty: built from this tree
 	against string // a second binary to measure in the same rounds, or empty
 	keys    int64
-	checks  bool // keep the payment checks on where a plain gateway is measured by default
+	scale   float64 // of -what defaults
+	checks  bool    // keep the payment checks on where a plain gateway is measured by default
 
 	measured string // the indexes for -what indexes
 	profiles string // the directory for the profiles of -what count, or empty

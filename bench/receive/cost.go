@@ -140,8 +140,8 @@ func (b *bench) cost(ctx context.Context, p costPlan) (err error) {
 	return printSummary(os.Stdout, programs, results)
 }
 
-// meteredSettings count statements. Vacuuming is measured as a separate step, and no timed checkpoint may fall into another.
-var meteredSettings = map[string]string{"autovacuum": "off", "checkpoint_timeout": "1d", "shared_preload_libraries": "pg_stat_statements"}
+// meteredSettings count statements. Checkpoints are measured as a separate step, so no timed one may fall into another.
+var meteredSettings = map[string]string{"checkpoint_timeout": "1d", "shared_preload_libraries": "pg_stat_statements"}
 
 // httpSide is one program's part in measureHTTP.
 type httpSide struct {
@@ -224,6 +224,9 @@ func (s *httpSide) receive(ctx context.Context, invoices int64) error {
 }
 
 func (s *httpSide) measureGrowth(ctx context.Context) (err error) {
+	if err := s.meterAutovacuum(ctx, &s.concurrent); err != nil {
+		return err
+	}
 	if err := s.meter(ctx, &s.vacuum, s.concurrent.invoices, func() error { return s.freeze(ctx) }); err != nil {
 		return err
 	}
@@ -307,6 +310,22 @@ func (r *costRun) freeze(ctx context.Context) error {
 	return err
 }
 
+// meterAutovacuum vacuums and analyses the tables that have been filled, and adds the cost to total. Autovacuum would do
+// that within a minute, which is longer than a measurement.
+func (r *costRun) meterAutovacuum(ctx context.Context, total *resources) error {
+	var tables string
+	err := r.site.Pool.QueryRow(ctx, `
+		select coalesce(string_agg(relid::regclass::text, ', '), '') from pg_stat_user_tables
+		where pg_relation_size(relid) > 100000`).Scan(&tables)
+	if err != nil || tables == "" {
+		return err
+	}
+	return r.meter(ctx, total, 0, func() error {
+		_, err := r.site.Pool.Exec(ctx, `vacuum (analyze) `+tables)
+		return err
+	})
+}
+
 // meter adds the resources that work consumes to total.
 func (r *costRun) meter(ctx context.Context, total *resources, invoices int64, work func() error) error {
 	read := func() (now resources, err error) {
@@ -352,7 +371,7 @@ func (r *costRun) sizes(ctx context.Context) (map[string]relationSize, error) {
 
 func (c costs) print(to io.Writer) error {
 	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "Cost per invoice of %d bytes (%d invoices from %d partners)\n\n", invoic.Size(), c.concurrent.invoices, costPartners)
+	fmt.Fprintf(w, "Cost per invoice of %d bytes (%d invoices from %d partners)\n\n", invoic.OrdinarySize(), c.concurrent.invoices, costPartners)
 	fmt.Fprintln(w, "step\tgateway CPU, ms\tdatabase CPU, ms\tWAL, kB")
 	for _, step := range []struct {
 		name string

@@ -27,7 +27,6 @@ import (
 )
 
 const (
-	largeLines = 5300 // make an invoice of 1 MB
 	// smallPerLarge is the number of small invoices in the whole run for each large message in one round.
 	smallPerLarge = 500
 
@@ -93,13 +92,22 @@ func (p costPlan) measureLarge(ctx context.Context, results []costs) (err error)
 				return err
 			}
 		}
+		for _, s := range sides {
+			if err := s.meterAutovacuum(ctx, transport.total(s)); err != nil {
+				return err
+			}
+			// The next transport is not charged for analysing these lines again.
+			if _, err := s.site.Pool.Exec(ctx, `truncate document_line_pack`); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
 
 // open starts a database and a gateway that has the receiver's key. The caller calls close, also after an error.
 func (s *largeSide) open(ctx context.Context, o site.Options, receiver identity) error {
-	k, err := site.OpenKeyedWith(ctx, o, "GOMEMLIMIT=1GiB")
+	k, err := site.OpenKeyedWith(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -199,7 +207,7 @@ func (p tradingPair) as2Message(n int64) (m rate.Message, err error) {
 		Signature: &cms.Signature{Key: p.sender.key, Certificate: signer, Time: time.Now()},
 		Envelope:  &cms.Envelope{Recipients: []*cms.Certificate{recipient}, Encryption: cms.AES256CBC},
 	}
-	c, _, err := w.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Body: invoic.Long(n, largeLines)}, crypto.SHA256)
+	c, _, err := w.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Body: invoic.Large(n, 1)}, crypto.SHA256)
 	return rate.Message{Body: c.Body, Header: http.Header{
 		"AS2-Version":                      {"1.2"},
 		"AS2-From":                         {"BRENNHOLM"},
@@ -219,7 +227,7 @@ func (p tradingPair) as4Message(n int64) (m rate.Message, err error) {
 		To:            as4.Party{ID: "nordhafen", Type: as4PartyType, Role: as4Roles + "responder"},
 		Collaboration: as4.CollaborationInfo{Service: "urn:edigw:edi", Action: "deliver", ConversationID: "cost"},
 	}
-	part := as4.Bytes(invoic.Long(n, largeLines), "application/EDIFACT")
+	part := as4.Bytes(invoic.Large(n, 1), "application/EDIFACT")
 	part.Compress = true
 	c, err := as4.Compose(u, []as4.Payload{part}, &wssec.Signing{Key: p.sender.key, Certificate: p.sender.certificate},
 		&wssec.Encrypting{Recipient: p.receiver.certificate})

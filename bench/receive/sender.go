@@ -51,8 +51,12 @@ func requestHead(s sender, address string, size int) string {
 }
 
 func newEnvelope(s sender, address string) *envelope {
-	head := requestHead(s, address, invoic.Size())
-	text := invoic.NewTemplate(len(head))
+	return envelopeOf(s, address, invoic.OrdinarySize(), invoic.NewOrdinaryTemplate)
+}
+
+func envelopeOf(s sender, address string, size int, template func(head int) *invoic.Template) *envelope {
+	head := requestHead(s, address, size)
+	text := template(len(head))
 	text.From(s.address)
 	return &envelope{head, text, strings.Index(head, keyTemplate) + 1}
 }

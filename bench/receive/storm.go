@@ -47,10 +47,10 @@ type storm struct {
 	built string
 	next  int64
 
-	copies, others weather
+	copies weather
 }
 
-// weather is one kind of storm, round by round.
+// weather is the result of a storm, round by round.
 type weather struct {
 	calm, during []float64 // the other partner's messages a second
 	tryAgain     int64     // 409 and 503 that it was told
@@ -98,8 +98,7 @@ func (b *bench) checkFaults() error {
 	return nil
 }
 
-// round measures the calm and then the storm, of copies of one message and of
-// messages of its own each.
+// round measures the calm and then a storm of copies of one message.
 func (x *storm) round(ctx context.Context) error {
 	if err := x.site.Empty(ctx); err != nil {
 		return err
@@ -112,9 +111,8 @@ func (x *storm) round(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, calm.Kill())
 	}
-	x.others.calm, x.copies.calm = append(x.others.calm, rate), append(x.copies.calm, rate)
-	err = x.blow(ctx, &x.others, calm, false)
-	if err = errors.Join(err, calm.Stop()); err != nil {
+	x.copies.calm = append(x.copies.calm, rate)
+	if err := calm.Stop(); err != nil {
 		return err
 	}
 
@@ -135,7 +133,7 @@ func (x *storm) round(ctx context.Context) error {
 			return errors.New("the first copy does not come to its claim")
 		}
 	}
-	return x.blow(ctx, &x.copies, g, true)
+	return x.blow(ctx, &x.copies, g)
 }
 
 // once sends one request and waits for its answer.
@@ -152,7 +150,7 @@ func once(address string, request []byte) error {
 }
 
 // blow measures the other partner's rate during a storm.
-func (x *storm) blow(ctx context.Context, w *weather, g *site.Gateway, copies bool) error {
+func (x *storm) blow(ctx context.Context, w *weather, g *site.Gateway) error {
 	if w.told == nil {
 		w.told = map[string]int64{}
 	}
@@ -168,11 +166,8 @@ func (x *storm) blow(ctx context.Context, w *weather, g *site.Gateway, copies bo
 		conns[i] = conn
 		wg.Go(func() {
 			text, answer := newEnvelope(senderNumber(stormy), g.Address), bufio.NewReaderSize(conn, 16<<10)
-			for n := int64(i) + 1; ; n += stormClients {
-				request := text.request(n, n)
-				if copies {
-					request = text.request(copied, copied)
-				}
+			request := text.request(copied, copied)
+			for {
 				if _, err := conn.Write(request); err != nil {
 					return // the storm is over
 				}
@@ -245,25 +240,19 @@ func connections(g *site.Gateway, partner string) (int, error) {
 // print writes what came of all rounds.
 func (x *storm) print(w io.Writer) {
 	fmt.Fprintf(w, "\nstorm: %d clients of one partner, %d of another, whose rate is measured\n", stormClients, limitClients)
-	for _, k := range []struct {
-		what string
-		bar  string
-		w    *weather
-	}{
-		{"copies of one message whose first copy is stopped inside its transaction", fmt.Sprint(stormBar), &x.copies},
-		{"new messages, all of them taken", "-", &x.others},
-	} {
-		ratios := make([]float64, len(k.w.during))
-		for i := range ratios {
-			ratios[i] = k.w.during[i] / k.w.calm[i]
-		}
-		var told []string
-		for _, status := range slices.Sorted(maps.Keys(k.w.told)) {
-			told = append(told, fmt.Sprintf("%s ×%d", status, k.w.told[status]))
-		}
-		fmt.Fprintf(w, "  %s:\n    the other keeps %.2f of %.0f msg/s (bar %s; %.2f to %.2f), and is told \"try again\" %d times\n    the stormer is told %s; it holds %d connections at most\n",
-			k.what, median(ratios), median(k.w.calm), k.bar, slices.Min(ratios), slices.Max(ratios), k.w.tryAgain, strings.Join(told, ", "), k.w.connections)
+	c := &x.copies
+	ratios := make([]float64, len(c.during))
+	for i := range ratios {
+		ratios[i] = c.during[i] / c.calm[i]
 	}
+	var told []string
+	for _, status := range slices.Sorted(maps.Keys(c.told)) {
+		told = append(told, fmt.Sprintf("%s ×%d", status, c.told[status]))
+	}
+	fmt.Fprintln(w, "  copies of one message whose first copy is stopped inside its transaction (a build with fault points):")
+	fmt.Fprintf(w, "    the other partner keeps %.2f of %.0f msg/s (target %.1f; %.2f to %.2f), and is refused %d times\n",
+		median(ratios), median(c.calm), stormBar, slices.Min(ratios), slices.Max(ratios), c.tryAgain)
+	fmt.Fprintf(w, "    the copies get %s, and hold at most %d connections\n", strings.Join(told, ", "), c.connections)
 }
 
 func (x *storm) close(ctx context.Context) error { return x.site.Close(context.WithoutCancel(ctx)) }

@@ -64,7 +64,7 @@ func (b *bench) xmlRates(ctx context.Context) error {
 	for round := range b.rounds + 1 {
 		for i := range kinds {
 			k := &kinds[i]
-			l := load{Address: b.gateway.Address, Clients: xmlClients, Seconds: b.seconds, From: next, Status: 201, UBLLines: k.lines}
+			l := load{Address: b.gateway.Address, Clients: xmlClients, Seconds: b.seconds, From: next, Status: 201, UBLLines: k.lines, BareLines: true}
 			if k.lines > 200 {
 				l.Clients = 2 // more would exceed the partner's share of memory
 			}

@@ -23,10 +23,11 @@ func (s *Site) Build(ctx context.Context) (string, error) {
 	return path, Build(ctx, path)
 }
 
-// Build builds edigw at path, passing flags to go build.
+// Build builds edigw at path as a release does, but with symbols for profiles. It passes flags to go build.
 func Build(ctx context.Context, path string, flags ...string) error {
 	args := append(append([]string{"build", "-trimpath", "-ldflags=-w", "-o", path}, flags...), "github.com/edigw/edigw/cmd/edigw")
 	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build the program: %w\n%s", err, out)
 	}

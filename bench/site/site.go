@@ -38,10 +38,8 @@ const (
 // NoPartners, in place of the YAML of partners, leaves a site without any organisation or partner.
 const NoPartners = "none"
 
-// settings are those of the cluster that the database's limit is measured on.
-var settings = map[string]string{
-	"shared_buffers": "1GB", "max_wal_size": "8GB", "wal_compression": "lz4", "max_connections": "200",
-}
+// settings are the only differences from the embedded server's defaults. Several gateways may share a site.
+var settings = map[string]string{"max_connections": "200"}
 
 // Site is a benchmark database in a temporary directory, with its partners already configured.
 type Site struct {
