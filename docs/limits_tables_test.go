@@ -36,7 +36,8 @@ var limitTables = map[string][]limit{
 	"time": {
 		{"Delivery deadline, base", "gateway.defaultTimeout", inSeconds, "503"},
 		{"Payload size that extends the deadline by one second", "gateway.minThroughput", inBytes, "503"},
-		{"Total wait for an earlier copy, a connection and memory", "gateway.defaultWait", inSeconds, "HTTP 409 if waiting for a copy, otherwise 503"},
+		{"Total wait for an earlier copy and a connection", "gateway.defaultWait", inSeconds, "HTTP 409 if waiting for a copy, otherwise 503"},
+		{"Wait for memory", "internal/inbound/admission.MemoryWait", inSeconds, "503"},
 		{"Time to receive the request headers", "internal/server.readHeaderTimeout", inSeconds, "Connection closed"},
 		{"Time to receive each 32 KiB of a body", "wire.DefaultPace", inSeconds, "408"},
 	},
