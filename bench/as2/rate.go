@@ -31,7 +31,7 @@ type load struct {
 func (r *run) loads() []load {
 	return []load{
 		{rate.Load{Name: "AS2, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.Ordinary},
-		{rate.Load{Name: "AS2, 1 MB: one invoice of 3,900 lines", Messages: max(rate.Clients, r.messages/16), Lines: invoic.LinesPerMB, Bar: 0.5},
+		{rate.Load{Name: "AS2, 1 MB: one invoice of 4,000 lines", Messages: max(rate.Clients, r.messages/16), Lines: invoic.LinesPerMB, Bar: 0.5},
 			func(n int64) []byte { return invoic.Large(n, 1) }},
 	}
 }

@@ -41,11 +41,11 @@ func (r *run) loads() []load {
 	large := max(rate.Clients, r.messages/16)
 	return []load{
 		{rate.Load{Name: "AS4, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, invoic.Ordinary, false},
-		{rate.Load{Name: "AS4, 1 MB: one invoice of 3,900 lines", Messages: large, Lines: invoic.LinesPerMB, Bar: 0.5, Times: 2}, func(n int64) []byte { return invoic.Large(n, 1) }, false},
+		{rate.Load{Name: "AS4, 1 MB: one invoice of 4,000 lines", Messages: large, Lines: invoic.LinesPerMB, Bar: 0.5, Times: 2}, func(n int64) []byte { return invoic.Large(n, 1) }, false},
 		{rate.Load{Name: "AS4, 1 MB: unmapped type", Messages: large, Times: 0.5}, func(n int64) []byte {
 			return bytes.Replace(invoic.Large(n, 1), []byte("INVOIC:"), []byte(keptType+":"), 1)
 		}, false},
-		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 3,900 lines", Messages: large, Times: 1}, func(n int64) []byte { return invoic.Large(n, 1) }, true},
+		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 4,000 lines", Messages: large, Times: 1}, func(n int64) []byte { return invoic.Large(n, 1) }, true},
 		{rate.Load{Name: "AS4, 1.5 MB: batch of 256 invoices in one interchange", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, invoic.Batch, false},
 		{rate.Load{Name: "AS4, 1.5 MB: 256 interchanges of one invoice", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, func(n int64) (b []byte) {
 			for i := range int64(256) {

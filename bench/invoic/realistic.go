@@ -7,7 +7,7 @@ import (
 )
 
 // LinesPerMB is the number of realistic lines in an invoice of one megabyte.
-const LinesPerMB = 3900
+const LinesPerMB = 4000
 
 // Realistic returns the interchanges of this package with the details that suppliers usually send. Each line gets a
 // delivery date and a delivery note, and every second line a gross price and an allowance of 20%. The totals stay the same.
