@@ -149,7 +149,7 @@ func TestQueue(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
-	t.Run("many documents are one statement a table", func(t *testing.T) {
+	t.Run("many documents share their statements", func(t *testing.T) {
 		var rows []Row
 		for range 100 {
 			rows = append(rows, row(t, "invoic-d96a.edi"), row(t, "desadv-d96a.edi"))
@@ -158,7 +158,7 @@ func TestQueue(t *testing.T) {
 		if err := Queue(&b, "acme", rows); err != nil {
 			t.Fatal(err)
 		}
-		if b.Len() != 5 { // documents, packs of lines, lines with a batch number, packages and shipment keys
+		if b.Len() != 7 { // documents, packages, shipment keys, and two parts each of packs and of lines with a batch number
 			t.Errorf("%d statements", b.Len())
 		}
 		send(t, pool, &b)
