@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/months"
 )
 
@@ -367,6 +368,11 @@ func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]
 			returning partner_id, pg_column_size(t.*) as bytes)
 		select partner_id, count(*), sum(bytes)::bigint from gone group by 1`, limit)
 	return has, add(has, "drift_copies", rows, err)
+}
+
+// ExpireCopies deletes the rows of drift_copy from before the sweep's cutoff that ForgetCopies would keep.
+func ExpireCopies(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count, error) {
+	return expiry.Rows{Table: "drift_copy", Time: "t.opened_at", Where: `t.opened_at >= now() - ` + copyKept}.Expire(ctx, tx, s)
 }
 
 // CountCopies counts the rows that ForgetCopies would delete if it had no limit.

@@ -31,7 +31,8 @@ CREATE FUNCTION public.audit_entry_check_expired() RETURNS trigger
 begin
     if exists (
         with periods as (
-            select partner_id, rtrim(spec #>> '{retention,records}', 'd')::integer * interval '24 hours' as days from partner)
+            select partner_id, least(rtrim(spec #>> '{retention,records}', 'd')::integer,
+                rtrim(spec #>> '{retention,at_most}', 'd')::integer) * interval '24 hours' as days from partner)
         select from deleted d left join periods p using (partner_id)
         where (d.at < now() - case when p.partner_id is null then (select min(days) from periods) else p.days end) is not true)
     then
@@ -1147,6 +1148,15 @@ CREATE TABLE public.held_message (
     payload_id uuid NOT NULL,
     description bytea NOT NULL,
     detail bytea
+);
+
+CREATE TABLE public.hub_copy (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    delivery_id uuid NOT NULL,
+    hub_id text NOT NULL COLLATE pg_catalog."C",
+    message_id text COLLATE pg_catalog."C",
+    payload_id uuid,
+    purged boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.inbox (
@@ -2354,6 +2364,9 @@ ALTER TABLE ONLY public.habit_series
 
 ALTER TABLE ONLY public.held_message
     ADD CONSTRAINT held_message_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, reader, revision, "position");
+
+ALTER TABLE ONLY public.hub_copy
+    ADD CONSTRAINT hub_copy_pkey PRIMARY KEY (partner_id, delivery_id);
 
 ALTER TABLE ONLY public.inbox
     ADD CONSTRAINT inbox_pkey PRIMARY KEY (partner_id, message_id);

@@ -91,11 +91,17 @@ func notePurged(ctx context.Context, tx pgx.Tx, query string, args ...any) error
 	return nil
 }
 
-// DeleteEvents deletes a partner's events from a month, and records that for [Feed.Follow].
+// DeleteEvents deletes a partner's events from a month with their finished tasks, and records that for [Feed.Follow].
 func DeleteEvents(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID, month time.Time) (int64, error) {
 	query := lastEvents(`partner_id = $1 and event_id = any($2) and purge_month = $3`)
 	if err := notePurged(ctx, tx, query, partner, ids, month); err != nil {
 		return 0, err
+	}
+	if _, err := tx.Exec(ctx, `
+		with done as (delete from effect where partner_id = $1 and event_id = any($2) and state = 3 returning event_id, target)
+		delete from effect_attempt a using done where a.partner_id = $1 and a.event_id = done.event_id and a.target = done.target`,
+		partner, ids); err != nil {
+		return 0, fmt.Errorf("purge finished outbound tasks: %w", err)
 	}
 	return Table.Delete(ctx, tx, partner, ids, month)
 }

@@ -23,7 +23,7 @@ type RetentionClass struct {
 // classWindows lists the retention periods that a class may set, in the order in which they are written. The remaining
 // retention settings are specific to each partner.
 var classWindows = []string{"grace", "dedup_window", "retry_window", "payloads", "acknowledgements", "quarantine", "deliveries",
-	"originals", "records", "documents.invoice", "documents.despatch", "documents.other"}
+	"originals", "records", limitKey, "documents.invoice", "documents.despatch", "documents.other"}
 
 // The default and limits of the grace period. The minimum leaves time to notice a reduction before data is purged. The
 // maximum is needed because a grace period that was set by mistake must run in full before a shorter one applies.
@@ -59,6 +59,8 @@ func (r *RetentionSpec) window(key string) *Days {
 		return &r.Deliveries
 	case "originals":
 		return &r.Originals
+	case limitKey:
+		return &r.AtMost
 	case "records":
 		return &r.Records
 	case "documents.invoice":
@@ -128,9 +130,12 @@ func (r *RetentionSpec) keepMigratedOriginals(period Days) {
 	}
 }
 
-// below returns the key of the first period of r that is below the class's at_least minimum, and an error message that
+// below returns the key of the first period of r that breaks the class's at_least or at_most, and an error message that
 // refers to the class as name. Zero means permanent retention, which is longer than any other period.
 func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
+	if text := c.limitConflict(r, name); text != "" {
+		return limitKey, text
+	}
 	for _, key := range classWindows {
 		least, ok := c.AtLeast[key]
 		is := r.value(key)

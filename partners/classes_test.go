@@ -88,7 +88,7 @@ func TestRetentionClasses(t *testing.T) {
 	t.Run("each value tells where it is from", func(t *testing.T) {
 		want := map[string]string{"dedup_window": "default", "retry_window": "default", "payloads": "class invoices-10y", "acknowledgements": "default",
 			"quarantine": "partner", "deliveries": "default", "originals": "default", "records": "default", "grace": "default", "documents.invoice": "class invoices-10y", "documents.despatch": "default",
-			"documents.other": "class invoices-10y", "legal_hold": "partner"}
+			"documents.other": "class invoices-10y", "legal_hold": "partner", "at_most": "default"}
 		if diff := cmp.Diff(want, retained("acme").Origins()); diff != "" {
 			t.Error(diff)
 		}

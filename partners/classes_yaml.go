@@ -142,6 +142,8 @@ func (d *document) windowsOf(n ast.Node, path string, r *RetentionSpec, at map[s
 	for _, key := range classWindows {
 		if word, nested := strings.CutPrefix(key, "documents."); nested {
 			documents = append(documents, field{word, d.days(r.window(key), true)})
+		} else if key == limitKey {
+			fields = append(fields, field{key, d.limit(&r.AtMost)})
 		} else if key == "grace" {
 			fields = append(fields, field{key, d.grace(&r.Grace)})
 		} else {
@@ -220,7 +222,7 @@ func (r RetentionSpec) asWritten() (map[string]any, error) {
 		return nil, err
 	}
 	delete(whole, "own")
-	for _, key := range []string{"grace", "records"} { // the JSON omits their defaults
+	for _, key := range []string{"grace", "records", limitKey} { // the JSON omits their defaults
 		if slices.Contains(r.Own, key) {
 			whole[key] = r.value(key).String()
 		}

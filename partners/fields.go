@@ -348,6 +348,7 @@ func (d *document) retention(r *RetentionSpec, at map[string]*token.Token) func(
 			field{"deliveries", d.days(&r.Deliveries, false)},
 			field{"originals", d.days(&r.Originals, false)},
 			field{"records", d.days(&r.Records, true)},
+			field{limitKey, d.limit(&r.AtMost)},
 			field{"documents", func(n ast.Node, path string) {
 				documents = d.mapping(n, path,
 					field{"invoice", d.days(&r.Documents.Invoice, true)},

@@ -50,7 +50,7 @@ func anyIdentifiers(t *rapid.T) []partners.Identifier {
 // field that is not known here fails the test.
 // allOwn are all windows: what is written out in full inherits none.
 var allOwn = []string{"grace", "dedup_window", "retry_window", "payloads", "acknowledgements", "quarantine", "deliveries",
-	"originals", "records", "documents.invoice", "documents.despatch", "documents.other"}
+	"originals", "records", "at_most", "documents.invoice", "documents.despatch", "documents.other"}
 
 func anyPartner(t *rapid.T) *partners.PartnerSpec {
 	oneOf := func(words ...string) string { return rapid.SampledFrom(words).Draw(t, "word") }
@@ -95,7 +95,7 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 		".Retention.Class": "", ".Retention.Own": allOwn, ".Retention.Grace": partners.Days(rapid.SampledFrom([]int{0, 1, 6, 8, 90}).Draw(t, "grace")), ".Retention.DedupWindow": days(), ".Retention.RetryWindow": retry, ".Retention.ReuseAfter": partners.Days(rapid.IntRange(0, 29).Draw(t, "days")),
 		".Retention.Payloads": days(), ".Retention.Acknowledgements": days(), ".Retention.Quarantine": days(), ".Retention.Deliveries": days(),
 		".Retention.Documents.Invoice": days(), ".Retention.Documents.Despatch": days(), ".Retention.Documents.Other": partners.Days(rapid.IntRange(0, 29).Draw(t, "days")),
-		".Retention.Originals": days(), ".Retention.Records": days(),
+		".Retention.Originals": days(), ".Retention.Records": days(), ".Retention.AtMost": max(days(), 30),
 		".Retention.LegalHold": rapid.Bool().Draw(t, "hold"), ".HTTP.Tokens": anyTokens(t),
 		".AS2.Names": some("ACME-AS2", `Acme "Works"`, "007"), ".AS2.Signature": oneOf("required", "optional"), ".AS2.Encryption": oneOf("required", "optional", "authenticated"),
 		".AS2.OldAlgorithms": some("3des", "md5", "sha1"), ".AS2.Expired": oneOf("refuse", "accept"), ".AS2.MIC": oneOf("signature", "requested"),

@@ -83,10 +83,13 @@ func glnWarning(id string) string {
 
 func allDigits(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
-// Warnings returns one sentence for each added identifier that is probably mistyped.
+// Warnings returns one sentence for each added identifier that is probably mistyped, and for each new retention limit.
 func (cs Changes) Warnings() (warnings []string) {
 	for _, c := range cs {
 		for _, f := range c.Fields {
+			if warning := f.limitWarning(); warning != "" && !slices.Contains(warnings, warning) {
+				warnings = append(warnings, warning)
+			}
 			var before, after []Identifier
 			if f.Key != "identifiers" || json.Unmarshal([]byte(f.After), &after) != nil {
 				continue

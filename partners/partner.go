@@ -139,6 +139,8 @@ type Retention struct {
 	Originals time.Duration `json:",omitempty"` // 0 if it is not set; see OriginalsPeriod
 	// Records applies to the records that outlast messages and documents, such as audit entries. 0 means forever.
 	Records time.Duration `json:",omitempty"`
+	// AtMost is the age at which all data is deleted. The other periods are already cut to it. 0 means no limit.
+	AtMost time.Duration `json:",omitempty"`
 }
 
 // OriginalsPeriod returns how long archived originals are kept.

@@ -94,7 +94,7 @@ func TestPatch(t *testing.T) {
 		strings.Repeat("[", 1<<20):   "the change must be a JSON object containing the settings to update",
 		`[]`:                         "the change must be a JSON object containing the settings to update",
 		`null`:                       "the change must be a JSON object containing the settings to update",
-		`{"retention": "short"}`:     "retention: must be a mapping with the keys class, grace, dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, originals, records, documents, legal_hold",
+		`{"retention": "short"}`:     "retention: must be a mapping with the keys class, grace, dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, originals, records, at_most, documents, legal_hold",
 		`{"http": {"tokens": [{}]}}`: "http.tokens[1]: requires exactly one of \"sha256\", \"env\" and \"file\"",
 		`{"kind": "Organisation"}`:   "",
 	} {

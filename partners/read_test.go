@@ -116,9 +116,9 @@ func TestRead(t *testing.T) {
 			Processing: partners.Processing{"INVOIC": "deferred"}, HandOver: "folder", Silence: 72, PriceTolerance: 50, QuantityTolerance: 500, AmountTolerance: 20,
 			Reading: partners.ReadingSpec{Charset: "UTF-8", DefaultCharset: "ISO-8859-15", ByteOrderMark: "refuse", BlankLines: "refuse",
 				Padding: "refuse", LeadingZeros: "refuse", SurroundingText: "refuse", Structure: "refuse", Guide: "EAN008", LineWraps: "accept"},
-			Retention: partners.RetentionSpec{Class: "invoices-10y", Own: []string{"grace", "dedup_window", "retry_window", "payloads", "acknowledgements", "quarantine", "deliveries", "originals", "records",
+			Retention: partners.RetentionSpec{Class: "invoices-10y", Own: []string{"grace", "dedup_window", "retry_window", "payloads", "acknowledgements", "quarantine", "deliveries", "originals", "records", "at_most",
 				"documents.invoice", "documents.despatch", "documents.other"}, Grace: 14, DedupWindow: 200, RetryWindow: 20, ReuseAfter: 100, Payloads: 60,
-				Acknowledgements: 70, Quarantine: 80, Deliveries: 300, Originals: 4000, Records: 4100, Documents: partners.DocumentsRetention{Invoice: 3650, Despatch: 500, Other: 600}, LegalHold: true},
+				Acknowledgements: 70, Quarantine: 80, Deliveries: 300, Originals: 4000, Records: 4100, AtMost: 5000, Documents: partners.DocumentsRetention{Invoice: 3650, Despatch: 500, Other: 600}, LegalHold: true},
 			Certificates: []partners.CertificateSpec{{Label: "2027", Certificate: base64Of(t, "testdata/varied.pem"), Purposes: []string{"as2_encrypt", "tls_client"},
 				Pin: "key", KeyUsage: "ignore", From: &from, Until: &expires}},
 			HTTP: partners.HTTPSpec{Credentials: "both", Tokens: []partners.TokenSpec{
@@ -182,7 +182,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:198 partner small",
+			"testdata/varied.yaml:199 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

@@ -13,8 +13,11 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-func (s RetentionSpec) windows() Retention {
+func (s RetentionSpec) windows() Retention { return s.Limited().durations() }
+
+func (s RetentionSpec) durations() Retention {
 	return Retention{
+		AtMost:           s.AtMost.Duration(),
 		DedupWindow:      s.DedupWindow.Duration(),
 		RetryWindow:      s.RetryWindow.Duration(),
 		Payloads:         s.Payloads.Duration(),
@@ -101,7 +104,7 @@ func (r *Retention) longer(o Retention) {
 	}
 	for _, w := range []struct{ mine, other *time.Duration }{
 		{&r.Invoices, &o.Invoices}, {&r.Despatches, &o.Despatches}, {&r.OtherDocuments, &o.OtherDocuments},
-		{&r.Records, &o.Records},
+		{&r.Records, &o.Records}, {&r.AtMost, &o.AtMost},
 	} {
 		if *w.mine != 0 && *w.other != 0 {
 			*w.mine = max(*w.mine, *w.other)
@@ -308,7 +311,7 @@ func (r *Retained) First() Retention { return r.history[0].Retention }
 func (r Retention) Spec() RetentionSpec {
 	days := func(d time.Duration) Days { return Days(d / (24 * time.Hour)) }
 	return RetentionSpec{DedupWindow: days(r.DedupWindow), RetryWindow: days(r.RetryWindow), Payloads: days(r.Payloads), Acknowledgements: days(r.Acknowledgements),
-		Quarantine: days(r.Quarantine), Deliveries: days(r.Deliveries), Originals: days(r.Originals), LegalHold: r.LegalHold,
+		Quarantine: days(r.Quarantine), Deliveries: days(r.Deliveries), Originals: days(r.Originals), LegalHold: r.LegalHold, AtMost: days(r.AtMost),
 		Records: days(r.Records), Documents: DocumentsRetention{Invoice: days(r.Invoices), Despatch: days(r.Despatches), Other: days(r.OtherDocuments)}}
 }
 
@@ -334,9 +337,13 @@ func (r *Retained) Origins() map[string]string {
 	return origins
 }
 
-// Specs returns the configured and the effective periods in configuration form, with the grace period.
+// Specs returns the configured and the effective periods in configuration form, with the grace period. Only the
+// effective ones are cut to at_most.
 func (r *Retained) Specs() (set, inForce RetentionSpec) {
 	set, inForce = r.Set.Spec(), r.InForce.Spec()
+	if r.spec.AtMost > 0 {
+		set = r.spec.durations().Spec()
+	}
 	set.Grace, inForce.Grace = r.spec.value("grace"), Days(r.Grace/(24*time.Hour))
 	return set, inForce
 }

@@ -189,6 +189,8 @@ type RetentionSpec struct {
 	Own   []string `yaml:"-" json:"own,omitzero"`        // the periods that the partner sets itself; nil if it inherits none
 	Grace Days     `yaml:"grace" json:"grace,omitempty"` // delay before a reduction takes effect; 0 means the default
 
+	AtMost Days `yaml:"at_most,omitempty" json:"at_most,omitempty"` // the upper limit of all periods; absent means none
+
 	DedupWindow      Days `yaml:"dedup_window" json:"dedup_window"`
 	RetryWindow      Days `yaml:"retry_window" json:"retry_window"`
 	ReuseAfter       Days `yaml:"reuse_after" json:"reuse_after"` // 0 means off

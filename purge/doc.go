@@ -7,9 +7,9 @@
 //  1. Reschedule the data of partners whose retention periods have changed.
 //  2. Delete expired deduplication keys, with their variants, alerts and acknowledgement records.
 //  3. Delete expired stored keys ("guards" in reports).
-//  4. Delete expired documents, drift copies and outbound messages.
+//  4. Delete expired documents, drift copies, outbound messages, and hubs' copies beyond retention.at_most.
 //  5. Drop the expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events.
-//  6. Release rows from the held partition whose hold has ended.
+//  6. Release rows from the held partition whose hold has ended, and delete the rows beyond retention.at_most.
 //  7. Delete expired lasting records, such as audit entries, and old purge reports.
 //  8. Delete the expired packs of the archive.
 //

@@ -92,6 +92,15 @@ func (r *run) previewSteps(ctx context.Context, tx pgx.Tx, changed []string) err
 	if err := r.previewRecords(ctx, tx); err != nil {
 		return err
 	}
+	if _, err := r.limitDriftCopies(ctx, tx, r.tally); err != nil {
+		return err
+	}
+	if err := r.previewHubCopies(ctx, tx); err != nil {
+		return err
+	}
+	if err := r.previewBeyondLimit(ctx, tx, changed); err != nil {
+		return err
+	}
 	return r.previewPartitions(ctx, tx, changed)
 }
 
@@ -174,7 +183,10 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		}
 		return nil
 	}
-	for _, partner := range changed {
+	for _, partner := range r.partnerIDs() {
+		if !slices.Contains(changed, partner) && !r.rules.isLimited(partner) {
+			continue
+		}
 		period := storedKeyPeriod(r.rules.Partners[partner])
 		if err := dedup.PagesOfShortenedGuards(ctx, tx, partner, period, r.rules.today(), previewPageSize, count); err != nil {
 			return err

@@ -152,6 +152,17 @@ func TestAuditEntriesExpireByTheirOwnersPeriod(t *testing.T) {
 	r.expect(left, "held")
 }
 
+func TestAuditEntriesExpireAtTheLimit(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.configure("acme", "retention: {at_most: 30d}")
+	r.audit("old", "acme", "{}")
+	r.purgeAfter(29 * day)
+	r.audit("young", "acme", "{}")
+	r.purgeAfter(2 * day)
+	r.expect(`select subject from audit_entry`, "young")
+}
+
 func TestEarlierSettingsExpireButStillLeadToAPredecessor(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

@@ -30,7 +30,7 @@ var Kinds = []string{
 	"keys", "variants", "message_states", "document_decisions", "alerts", "drift_copies", "guards",
 	"sent_acknowledgements", "answers",
 	"documents", "document_lines", "document_packages", "payloads", "evidence", "acknowledgements", "deliveries", "events",
-	"outbound_content", "outbound_messages", kindOriginals, kindRecords,
+	"outbound_content", "outbound_messages", kindOriginals, kindRecords, "hub_copies",
 }
 
 // States of a run.

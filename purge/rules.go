@@ -40,6 +40,14 @@ func day(t time.Time) time.Time {
 	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 }
 
+// recheck returns the purge date of a kept row. Under a limit, the row is examined again as soon as possible.
+func (r rules) recheck(partner string, days int) time.Time {
+	if r.isLimited(partner) {
+		return r.today()
+	}
+	return r.today().AddDate(0, 0, days)
+}
+
 // legalHold reports whether all of a partner's data is under legal hold.
 func (r rules) legalHold(partner string) bool {
 	p := r.Partners[partner]
@@ -72,15 +80,14 @@ func (r rules) keyExpiry(d *dedup.Due) time.Time {
 
 // keepKey applies the rules to a deduplication key.
 func (r rules) keepKey(d *dedup.Due) (reason string, recheck time.Time) {
-	today := r.today()
 	if d.Hold != 0 {
 		return dedup.HeldFor(d.Hold), d.PurgeOn
 	}
 	if r.legalHold(d.Partner) || d.Legal {
-		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+		return LegalHold, r.recheck(d.Partner, recheckLegalHold)
 	}
 	if d.Alert {
-		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+		return OpenDrift, r.recheck(d.Partner, recheckOpen)
 	}
 	if on := r.keyExpiry(d); !r.keyExpired(on) {
 		return InForce, on
@@ -92,7 +99,12 @@ func (r rules) keepKey(d *dedup.Due) (reason string, recheck time.Time) {
 // at most one duplicate a day, so its last delivery may be a day later than recorded.
 func (r rules) keyExpired(on time.Time) bool { return on.AddDate(0, 0, 1).Before(r.today()) }
 
-func storedKeyPeriod(p *partners.Retained) time.Duration { return 2 * p.InForce.DedupWindow }
+func storedKeyPeriod(p *partners.Retained) time.Duration {
+	if limit := p.InForce.AtMost; limit > 0 {
+		return min(2*p.InForce.DedupWindow, limit)
+	}
+	return 2 * p.InForce.DedupWindow
+}
 
 // keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window and at least as
 // long as its deduplication key. The reviewed parameter says that an open drift concerns one of its documents. If the
@@ -102,10 +114,10 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 	keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
 	today := r.today()
 	if r.legalHold(g.Partner) || g.Legal {
-		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+		return LegalHold, r.recheck(g.Partner, recheckLegalHold)
 	}
 	if reviewed {
-		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+		return OpenDrift, r.recheck(g.Partner, recheckOpen)
 	}
 	if p := r.Partners[g.Partner]; p != nil {
 		if on := day(g.First.Add(storedKeyPeriod(p))); !on.Before(today) {
@@ -116,7 +128,7 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 		return InForce, on
 	}
 	if g.Key != nil && !keyDeleted(g.Key) {
-		recheck = today.AddDate(0, 0, recheckSoon)
+		recheck = r.recheck(g.Partner, recheckSoon)
 		if on := r.keyExpiry(g.Key); on.After(recheck) {
 			recheck = on
 		}
@@ -132,11 +144,11 @@ func (r rules) keepDocument(partner, class string, received time.Time, kept dedu
 	p := r.Partners[partner]
 	switch {
 	case r.legalHold(partner) || kept.Legal:
-		return LegalHold, today.AddDate(0, 0, recheckLegalHold)
+		return LegalHold, r.recheck(partner, recheckLegalHold)
 	case kept.Hold != 0:
-		return dedup.HeldFor(kept.Hold), today.AddDate(0, 0, recheckOpen)
+		return dedup.HeldFor(kept.Hold), r.recheck(partner, recheckOpen)
 	case reviewed:
-		return OpenDrift, today.AddDate(0, 0, recheckOpen)
+		return OpenDrift, r.recheck(partner, recheckOpen)
 	case p == nil:
 		return "", time.Time{}
 	}

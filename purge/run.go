@@ -50,18 +50,22 @@ func (r *run) runSteps(ctx context.Context) error {
 	}
 	for _, step := range []func(context.Context) error{
 		r.archiveOriginals,            // step 0
+		r.noteHubCopies,               // for step 4
 		r.reschedule,                  // step 1
 		r.purgeKeys,                   // step 2
 		r.purgeOrphanAcknowledgements, // step 2
+		r.limitStoredKeys,             // step 3
 		r.purgeStoredKeys,             // step 3
 		r.purgeDocuments,              // step 4
 		r.purgeDecisions,              // step 4
 		r.purgeDriftCopies,            // step 4
 		r.purgeOutbound,               // step 4
 		r.purgeGaps,                   // step 4
+		r.purgeHubCopies,              // step 4
 		r.purgeFigures,                // step 4
 		r.purgePartitions,             // step 5
 		r.releaseHeld,                 // step 6
+		r.purgeBeyondLimit,            // step 6
 		r.purgeDescriptions,           // step 6
 		r.purgeSetAside,               // step 6
 		r.purgeRecords,                // step 7

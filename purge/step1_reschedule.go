@@ -23,7 +23,7 @@ import (
 func periodsOf(p *partners.Retained) partners.Retention { return scheduled(p.InForce) }
 
 func scheduled(periods partners.Retention) partners.Retention {
-	periods.LegalHold, periods.Originals, periods.Records = false, 0, 0
+	periods.LegalHold, periods.Originals, periods.Records, periods.AtMost = false, 0, 0, 0
 	return periods
 }
 

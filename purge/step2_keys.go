@@ -71,7 +71,7 @@ func (r *run) classifyKeys(ctx context.Context, q months.Querier, list []dedup.D
 	for _, k := range candidates {
 		if reason := undelivered[k]; reason != "" {
 			t.add(k.Partner, "keys", reason, months.Has{Rows: 1})
-			keep, days = append(keep, dedup.Ref(k)), append(days, r.rules.today().AddDate(0, 0, recheckSoon))
+			keep, days = append(keep, dedup.Ref(k)), append(days, r.rules.recheck(k.Partner, recheckSoon))
 			continue
 		}
 		expired = append(expired, dedup.Ref(k))

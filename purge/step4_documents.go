@@ -95,7 +95,7 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 		compared := in.Has(d.Number) || slices.Contains(originals, d.ID)
 		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], compared)
 		if reason == "" && open[d.ID] != "" {
-			reason, recheck = open[d.ID], r.rules.today().AddDate(0, 0, recheckOpen)
+			reason, recheck = open[d.ID], r.rules.recheck(d.Partner, recheckOpen)
 		}
 		if reason == "" {
 			expired = append(expired, d)
@@ -139,7 +139,10 @@ func (r *run) purgeDriftCopies(ctx context.Context) error {
 	return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 		has, err := dedup.ForgetCopies(ctx, tx, 10*r.batchSize())
 		t.addDeleted(has)
-		return len(has) > 0, err
+		if err != nil || len(has) > 0 {
+			return true, err
+		}
+		return r.limitDriftCopies(ctx, tx, t)
 	})
 }
 

@@ -20,6 +20,11 @@ func (r *run) purgeArchive(ctx context.Context) error {
 		return err
 	}
 	for _, partner := range partners {
+		if r.rules.isLimited(partner) {
+			if err := r.guard.SplitAt(ctx, r.archivePolicy(partner), r.rules.limitCutoff(partner)); err != nil {
+				return err
+			}
+		}
 		if err := r.guard.SeparateHeld(ctx, r.archivePolicy(partner)); err != nil {
 			return err
 		}

@@ -51,6 +51,7 @@ func previewFiles(a *app, c *retentionPreview) error {
 				return err
 			}
 		}
+		warnOfLimit(a, ch.Set)
 		if err := printPreviews(a, display.Time(p.At), ch.Now, ch.Then); err != nil {
 			return err
 		}

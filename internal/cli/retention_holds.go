@@ -113,6 +113,7 @@ func (c *retentionShow) Run(a *app) error {
 			}
 			return err
 		}
+		warnOfLimit(a, p.Set)
 		return printPreviews(a, formatTimestamp(p.At), p.Now, p.Then)
 	}
 	var r api.PartnerRetention
@@ -128,6 +129,7 @@ func (c *retentionShow) Run(a *app) error {
 		name    string
 		set, is partners.Days
 	}{
+		{"at_most", r.Set.AtMost, r.InForce.AtMost},
 		{"grace", r.Set.Grace, r.InForce.Grace},
 		{"dedup_window", r.Set.DedupWindow, r.InForce.DedupWindow}, {"retry_window", r.Set.RetryWindow, r.InForce.RetryWindow},
 		{"payloads", r.Set.Payloads, r.InForce.Payloads}, {"acknowledgements", r.Set.Acknowledgements, r.InForce.Acknowledgements},
@@ -139,6 +141,9 @@ func (c *retentionShow) Run(a *app) error {
 		{"documents.other", r.Set.Documents.Other, r.InForce.Documents.Other},
 	} {
 		in, then := w.is.String(), w.set
+		if limit := r.Set.AtMost; limit > 0 && (then == 0 || then > limit) {
+			then = limit
+		}
 		if w.name == "originals" {
 			then = archive.OriginalsPeriod(r.Set)
 		}
@@ -147,7 +152,8 @@ func (c *retentionShow) Run(a *app) error {
 		}
 		rows = append(rows, []string{w.name, w.set.String(), r.Origin[w.name], in})
 	}
-	if r.Deletion != nil {
+	warnOfLimit(a, r.Set)
+	if r.Deletion != nil && r.Deletion.Setting != "at_most" {
 		a.progress("warning: %s", r.Deletion)
 	}
 	if r.Set.LegalHold {
@@ -159,4 +165,10 @@ func (c *retentionShow) Run(a *app) error {
 		return err
 	}
 	return printOverdue(a, overdueTitle, r.Overdue)
+}
+
+func warnOfLimit(a *app, set partners.RetentionSpec) {
+	if warning := set.LimitWarning(); warning != "" {
+		a.progress("warning: %s", warning)
+	}
 }

@@ -34,7 +34,11 @@ func (c *retentionInventory) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return printInventory(a, &v)
+	if err := printInventory(a, &v); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.stdout, "\n%s\n", v.NotCovered)
+	return err
 }
 
 func printInventory(a *app, v *inventory.Inventory) error {

@@ -24,10 +24,10 @@ type retentionView struct {
 	Habits  *habits.Report
 }
 
-// Only returns the view with either the two periods that most sites change, or all others.
+// Only returns the view with either the limit and the two periods that most sites change, or all others.
 func (r retentionView) Only(main bool) retentionView {
 	r.Windows = slices.DeleteFunc(slices.Clone(r.Windows), func(w retentionWindow) bool {
-		return main != (w.Key == "dedup_window" || w.Key == "payloads")
+		return main != (w.Key == "at_most" || w.Key == "dedup_window" || w.Key == "payloads")
 	})
 	return r
 }
@@ -52,6 +52,7 @@ type retentionWindow struct {
 // retentionWindows returns the periods that result from the settings.
 func retentionWindows(s partners.RetentionSpec) []retentionWindow {
 	return []retentionWindow{
+		{Key: "at_most", Set: s.AtMost},
 		{Key: "dedup_window", Set: s.DedupWindow}, {Key: "retry_window", Set: s.RetryWindow}, {Key: "reuse_after", Set: s.ReuseAfter},
 		{Key: "payloads", Set: s.Payloads}, {Key: "acknowledgements", Set: s.Acknowledgements}, {Key: "quarantine", Set: s.Quarantine},
 		{Key: "deliveries", Set: s.Deliveries}, {Key: "originals", Set: archive.OriginalsPeriod(s)},
@@ -66,6 +67,8 @@ func (w retentionWindow) Words(d partners.Days) string {
 	switch {
 	case d > 0:
 		return sayCount("retention.days", int(d))
+	case w.Key == "at_most":
+		return say("retention.no_limit")
 	case w.Key == "reuse_after":
 		return say("never")
 	}
@@ -92,16 +95,20 @@ func (v *visit) readRetention() (r retentionView, err error) {
 	if reuse := spec.Retention.ReuseAfter; reuse > 0 {
 		r.Set.ReuseAfter, r.InForce.ReuseAfter, r.Origin["reuse_after"] = reuse, reuse, "partner"
 	}
-	r.PartnerItem, r.Tab, r.Windows = p.PartnerItem, "retention", retentionWindows(r.Set)
+	r.PartnerItem, r.Tab, r.Windows = p.PartnerItem, "retention", retentionWindows(r.Set.Limited())
+	configured := retentionWindows(r.Set)
 	for i, inForce := range retentionWindows(r.InForce) {
 		w := &r.Windows[i]
 		origin, class, _ := strings.Cut(cmp.Or(r.Origin[w.Key], "default"), " ")
 		w.InForce, w.Origin, w.Seen = inForce.Set, say("retention.origin."+origin, class), retentionSeen(w.Key, r.Habits)
-		own := w.Set
+		own := configured[i].Set
 		if w.Key == "originals" {
 			if own = r.Set.OriginalsDays(); own != w.Set {
 				w.Origin = say("retention.same_as_payloads")
 			}
+		}
+		if w.Set == r.Set.AtMost && own != w.Set {
+			w.Origin = say("retention.window.at_most")
 		}
 		if origin == "partner" {
 			w.Own = strings.TrimSuffix(own.String(), "d")
@@ -188,7 +195,8 @@ type retentionProposal struct {
 	retentionView
 	Preview  api.RetentionPreview
 	Changes  []retentionDifference
-	Delay    int // days of grace, where anything gets shorter
+	Fields   []string // those that the form changes; Changes also lists the periods that follow from them
+	Delay    int      // days of grace, where anything gets shorter
 	Warnings []string
 }
 
@@ -243,6 +251,9 @@ func (v *visit) previewRetention() error {
 			p.Warnings = append(p.Warnings, say("retention.too_short", wordOf("retention.window", w.Key), after, retentionSpan(longest)))
 		}
 	}
+	if limit := p.Preview.Set.AtMost; limit > 0 {
+		p.Warnings = append(p.Warnings, say("retention.limit_warning", sayCount("retention.days", int(limit))))
+	}
 	if d := archive.DeletionUnder(r.Partner, p.Preview.Set); d != nil {
 		p.Warnings = append(p.Warnings, say("retention.deletes.originals", d.Partner, sayCount("retention.days", d.Days)))
 	}
@@ -253,6 +264,11 @@ func (v *visit) previewRetention() error {
 		p.Changes = append(p.Changes, retentionDifference{"legal_hold", wordOf("yes", r.Set.LegalHold), wordOf("yes", hold)})
 		if r.Set.LegalHold {
 			p.Delay = grace
+		}
+	}
+	for _, change := range p.Changes {
+		if v.r.Form.Has(change.Key) {
+			p.Fields = append(p.Fields, change.Key)
 		}
 	}
 	return v.show("retention_preview", p)

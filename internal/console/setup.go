@@ -192,7 +192,7 @@ func (v *visit) setupPartners(list []api.PartnerItem, days partners.Days, fourEy
 		if err := json.Unmarshal(p.Configuration, &spec); err != nil {
 			return "", err
 		}
-		if max(spec.Retention.OriginalsDays(), spec.Retention.Payloads) < days {
+		if r := spec.Retention.Limited(); max(r.OriginalsDays(), r.Payloads) < days {
 			shorter = append(shorter, p.ID)
 		}
 		switch {

@@ -97,6 +97,7 @@ retention:
   deliveries: 300d
   originals: 4000d
   records: 4100d
+  at_most: 5000d
   documents:
     invoice: 3650d
     despatch: 500d

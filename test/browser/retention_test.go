@@ -112,5 +112,14 @@ func retentionTour(t *testing.T) {
 	b.open("/partners/muster-kaffee/retention")
 	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
 	b.submit("#confirm")
-	b.sees("original message arrives. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
+	b.sees("last delivery of a message. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
+
+	b.submit("#windows", "dedup_window", "500")
+	b.submit("#confirm")
+	b.submit("#windows", "at_most", "90")
+	b.sees("None → 90 days", "500 days → 90 days", "not recognised as a duplicate", "the law requires")
+	b.submit("#confirm")
+	b.sees("500 days 90 days after the grace period Upper limit")
+	b.submit("#windows", "at_most", "")
+	b.sees("90 days → 500 days") // the limit has not replaced the partner's own period
 }

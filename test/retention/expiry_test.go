@@ -3,9 +3,11 @@
 package retention_test
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
@@ -50,6 +53,21 @@ func TestDataOfAnEarlierReleaseExpiresNoSooner(t *testing.T) {
 
 func TestNoMarkerOutlastsItsPeriod(t *testing.T) {
 	t.Parallel()
+	checkExpiry(t, expiry, func(tr *trade, p, _ *partner) { tr.setPeriods(p, shortPeriod) })
+}
+
+// The purge runs on day 92, because checkExpiry lets one day pass first.
+func TestNoMarkerOutlastsTheLimit(t *testing.T) {
+	t.Parallel()
+	checkExpiry(t, 91*day, func(tr *trade, p, other *partner) {
+		tr.sendThroughHub(p, other)
+		tr.run("", "partners", "set", p.id, "retention.at_most=90d")
+	})
+}
+
+// checkExpiry trades with four partners, and calls shorten for two of them, each with a lasting partner of its organisation.
+// A purge after one day and the given time must remove all data of those two, and none of the others.
+func checkExpiry(t *testing.T, elapsed time.Duration, shorten func(tr *trade, p, other *partner)) {
 	var m markers
 	archive := t.TempDir()
 	expiring := []*partner{newPartner(t, &m, "alder", checked), newPartner(t, &m, "birch", unchecked)}
@@ -82,9 +100,10 @@ func TestNoMarkerOutlastsItsPeriod(t *testing.T) {
 	tr.decideEverything()
 	removeMasterData()
 	tr.decideEverything()
-	for _, p := range expiring {
-		tr.setPeriods(p, shortPeriod)
+	for i, p := range expiring {
+		shorten(tr, p, lasting[i])
 	}
+	tr.decideEverything()
 
 	tr.pass(day) // the search indexes and reports leave out the latest documents
 	tr.decideEverything()
@@ -109,7 +128,7 @@ func TestNoMarkerOutlastsItsPeriod(t *testing.T) {
 		tr.checkInventory("before the purge", p, rowsBefore)
 	}
 
-	tr.pass(expiry)
+	tr.pass(elapsed)
 	tr.purge()
 	tr.awaitJobs() // no job may bring anything back
 	rowsAfter, after := search()
@@ -137,6 +156,30 @@ func TestNoMarkerOutlastsItsPeriod(t *testing.T) {
 	}
 	for _, p := range all {
 		tr.checkInventory("after the purge", p, rowsAfter)
+	}
+}
+
+// sendThroughHub adds a hub with long periods for p and other. It stores whole files of both, and has an invoice of its own
+// with the markers of other. It also sends a file of p that is unreadable, and one under a reused transport ID.
+func (tr *trade) sendThroughHub(p, other *partner) {
+	hub := &partner{id: "hub-" + p.id, organisation: p.organisation, markers: tr.markers}
+	tr.partners[hub.id] = hub
+	tr.run(hub.yaml()+fmt.Sprintf("speaks_for: [%s, %s]\n", p.id, other.id), "partners", "apply", "-f", "-")
+	tr.setPeriods(hub, longPeriod)
+	send := func(key string, of *partner, file []byte) {
+		tr.postFile("/in/"+hub.id, file, http.Header{"Authorization": {"Bearer " + token(hub)}, "Idempotency-Key": {key},
+			"Content-Disposition": {"attachment; filename=" + of.mark("file name at a hub")}})
+	}
+	invoice := func(of *partner) []byte { return of.write("edifact", "invoice", of.newPurchase()) }
+	for _, x := range []*partner{p, other} {
+		send("plain-"+x.id, x, invoice(x))
+		send("zip-"+x.id, x, mailtest.ZIP(mailtest.Member{Name: x.mark("name in a ZIP file") + ".edi", Content: invoice(x)}))
+	}
+	send("own", other, bytes.Replace(invoice(other), []byte(other.address()), []byte(hub.address()), 1))
+	send("plain-"+p.id, p, invoice(p))
+	send("unreadable", p, []byte("Dear "+p.mark("unreadable file")+", this is no document.\n"))
+	if n := tr.count(`payload where partner_id = $1`, hub.id); n != 5 {
+		tr.t.Errorf("the hub has stored %d files, want 5", n)
 	}
 }
 

@@ -63,6 +63,7 @@ func (d dump) inventory(partner string) map[string]int {
 		"supplier_digests":  rows("supplier_account", "payment_trust"),
 		"audit_entries":     rows("audit_entry") + d.appliedFiles(partner),
 		"legal_holds":       rows("legal_hold"),
+		"hub_copies":        rows("hub_copy"),
 		"leftovers":         0,
 	}
 }
@@ -75,8 +76,12 @@ func (in *installation) checkInventory(when string, p *partner, d dump) {
 			Kind  string
 			Count int
 		}
+		NotCovered string `json:"not_covered"`
 	}
 	check(in.t, json.Unmarshal([]byte(in.run("", "retention", "inventory", p.id, "-o", "json")), &inventory))
+	if inventory.NotCovered == "" {
+		in.t.Errorf("%s, the inventory of %s does not say what it omits", when, p.id)
+	}
 	got := map[string]int{}
 	for _, x := range inventory.Items {
 		got[x.Kind] += x.Count

@@ -238,7 +238,11 @@ func (tr *trade) decideEverything() {
 		refusal = nil
 		tr.awaitJobs()
 		for _, x := range tr.list("/drift", "state", "open") {
-			decide("/drift/"+x.Alert+"/decide", object{"decision": alternate("keep_original"), "reason": "other", "note": note(x)})
+			decision := "keep_original"
+			if x.Kind == "transport" {
+				decision = "reject"
+			}
+			decide("/drift/"+x.Alert+"/decide", object{"decision": alternate(decision), "reason": "other", "note": note(x)})
 		}
 		for _, x := range tr.list("/sources/mail/rejected") {
 			decisions++

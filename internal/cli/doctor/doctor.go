@@ -41,6 +41,7 @@ func Run(ctx context.Context, o Options) Report {
 	d := &doctor{Options: o}
 	d.Pass("program", "%s", o.Version)
 	d.dataDir()
+	d.setAsideDatabases()
 	d.listeners(ctx, o.ListenConfig)
 	d.CheckExposure(o.ListenConfig, o.Secrets)
 	d.database(ctx)

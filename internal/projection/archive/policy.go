@@ -47,6 +47,7 @@ func PolicyOf(all *partners.Retentions, partner string, hasArchive bool) Policy 
 // OriginalsPeriod returns how long the original of an invoice is kept. A payload is an original, so it is never shorter
 // than the period for payloads.
 func OriginalsPeriod(s partners.RetentionSpec) partners.Days {
+	s = s.Limited()
 	return max(s.OriginalsDays(), s.Payloads)
 }
 
@@ -56,8 +57,8 @@ func (p Policy) expired(at time.Time) bool { return !p.Hold && at.Add(p.Period).
 // Deletion is an explicit setting under which the only originals of a partner's invoices are deleted within ten years.
 type Deletion struct {
 	Partner string `json:"partner"`
-	Setting string `json:"setting" enum:"payloads,originals"` // The retention period that causes the deletion
-	Days    int    `json:"days"`                              // The age at which originals are deleted
+	Setting string `json:"setting" enum:"payloads,originals,at_most"` // The retention period that causes the deletion
+	Days    int    `json:"days"`                                      // The age at which originals are deleted
 }
 
 // String describes the deletion and how to prevent it.
@@ -83,6 +84,9 @@ func DeletionUnder(partner string, set partners.RetentionSpec) *Deletion {
 	d := &Deletion{partner, "originals", int(OriginalsPeriod(set))}
 	if d.Days >= tenYears {
 		return nil
+	}
+	if d.Days == int(set.AtMost) {
+		d.Setting = "at_most"
 	}
 	return d
 }

@@ -151,6 +151,9 @@ var operations = slices.Concat(
 		exemptAs(gatewayState, "habit_outage", "habit_pass"),
 	),
 	ownedBy("purge", []Rule{
+		{Table: "hub_copy", Kind: HubCopies, Period: setting("at_most"), Key: "delivery_id",
+			Delays:   []Delay{{LegalHold, hubCopyOnHold}, {OpenDrift, hubCopyInReview}, {ObjectLock, "t.purged"}},
+			Suspects: "select partner_id, " + expiry.TimeOf("delivery_id") + " from hub_copy"},
 		{Table: "purge_step", Kind: PurgeReports, Period: Period{Days: 400, OrRecords: true}, Count: "count(distinct t.run_id)",
 			Dated: "(select r.started_at from purge_run r where r.run_id = t.run_id)", IgnoresHold: true},
 	},

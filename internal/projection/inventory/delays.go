@@ -134,6 +134,19 @@ var eventDelays = []Delay{
 	{UndeliveredOriginal, "t.type = 'document.created' and t.body->>'message_id' in (" + owedOriginals + ")"},
 }
 
+// Conditions on a row of hub_copy. A file can have data of several partners, so a legal hold of any of them keeps it.
+const (
+	hubCopyOnHold = `exists (select from legal_hold h where h.partner_id = t.hub_id and h.message_id = t.message_id)
+		or t.delivery_id in (select d.delivery_id from legal_hold h join delivery d using (partner_id, message_id))
+		or t.hub_id in (select hub.partner_id from partner hub join partner p
+			on p.partner_id = hub.partner_id or hub.spec -> 'speaks_for' ? p.partner_id
+			where p.spec #> '{retention,legal_hold}' = 'true')`
+	hubCopyInReview = `exists (select from inbox i where i.partner_id = t.hub_id and i.message_id = t.message_id and i.hold <> 0)`
+
+	// HubCopyIsKept is the condition under which the purge keeps an expired row t.
+	HubCopyIsKept = hubCopyOnHold + " or " + hubCopyInReview
+)
+
 // Queries for Rule.Suspects.
 const (
 	withLegalHold     = "select partner_id, timestamptz 'epoch' from legal_hold"

@@ -17,10 +17,21 @@ import (
 
 // Inventory lists the data that is stored about a partner, apart from its current settings.
 type Inventory struct {
-	Partner   string       `json:"partner"`
-	At        time.Time    `json:"at"`
-	LegalHold bool         `json:"legal_hold"` // Whether a legal hold on the partner is in force
-	Items     []StoredData `json:"items"`      // One item for each kind of data and period; kinds without data are omitted
+	Partner    string       `json:"partner"`
+	At         time.Time    `json:"at"`
+	LegalHold  bool         `json:"legal_hold"`            // Whether a legal hold on the partner is in force
+	Items      []StoredData `json:"items"`                 // One item for each kind of data and period; kinds without data are omitted
+	NotCovered string       `json:"not_covered,omitempty"` // A sentence that names the places in which more data may remain
+}
+
+// notCovered names the data that neither the inventory nor the purge reaches.
+func notCovered(r partners.Retention) string {
+	hubs := "files that a hub has stored under its own keys"
+	if r.AtMost > 0 {
+		hubs = "files that also contain a hub's own documents"
+	}
+	return "Not covered: backups, databases that a restore has set aside, process logs, other gateways' receipt logs, " +
+		"source and export folders, " + hubs + ", and disk pages and WAL that PostgreSQL has not yet overwritten."
 }
 
 // StoredData describes the data of one kind that has the same retention period.
@@ -75,6 +86,7 @@ func (r *Reader) Inventory(ctx context.Context, partner string, purge PurgeState
 		return nil, fmt.Errorf("%w: no partner with the ID %q has ever been configured", partners.ErrUnknown, partner)
 	}
 	v := &Inventory{Partner: partner, At: r.Retentions.Now.UTC(), LegalHold: retained.InForce.LegalHold, Items: []StoredData{}}
+	v.NotCovered = notCovered(retained.Set)
 	for i := range Catalogue {
 		var err error
 		switch rule := &Catalogue[i]; {
@@ -99,7 +111,8 @@ func (r *Reader) Inventory(ctx context.Context, partner string, purge PurgeState
 func (r *Reader) addRows(ctx context.Context, v *Inventory, rule *Rule, s schedule, purge PurgeState) error {
 	groups, err := r.count(ctx, rule, v.Partner, s, !purge.Rescheduling)
 	for _, g := range groups {
-		if g.reason == NextPurge {
+		waitsForMonth := rule.Monthly && (g.reason == MonthNotEnded || g.reason == Scheduled)
+		if g.reason == NextPurge || waitsForMonth && s.inForce == s.limit {
 			g.reason = purge.Due
 		}
 		item := v.item(rule.Kind, s.setting, s.inForce)

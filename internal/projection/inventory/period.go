@@ -12,13 +12,21 @@ const day = 24 * time.Hour
 func settings(r partners.Retention) map[string]time.Duration {
 	return map[string]time.Duration{
 		"dedup_window": r.DedupWindow, "payloads": r.Payloads, "acknowledgements": r.Acknowledgements,
-		"deliveries": r.Deliveries, "originals": r.OriginalsPeriod(), "records": r.Records,
+		"deliveries": r.Deliveries, "originals": r.OriginalsPeriod(), "records": r.Records, "at_most": r.AtMost,
 		"documents.invoice": r.Invoices, "documents.despatch": r.Despatches, "documents.other": r.OtherDocuments,
 	}
 }
 
 // under returns the length of the period, which is zero if it has no end, and the setting that determines it.
 func (p Period) under(r partners.Retention) (length time.Duration, setting string) {
+	length, setting = p.unlimited(r)
+	if r.AtMost > 0 && length >= r.AtMost {
+		return r.AtMost, "at_most"
+	}
+	return length, setting
+}
+
+func (p Period) unlimited(r partners.Retention) (length time.Duration, setting string) {
 	length = time.Duration(p.Days) * day
 	if p.OrRecords && !r.LegalHold && r.Records > 0 && r.Records < length {
 		return r.Records, "records"
@@ -40,16 +48,19 @@ func (p Period) under(r partners.Retention) (length time.Duration, setting strin
 
 // schedule is the retention of one partner's rows under one rule.
 type schedule struct {
-	today        time.Time
-	set, inForce time.Duration // zero means forever
-	setting      string        // determines inForce
-	graceEnds    time.Time
-	held         bool // a legal hold on the partner keeps the rows
-	monthly      bool
+	today            time.Time
+	set, inForce     time.Duration // zero means forever
+	setting          string        // determines inForce
+	graceEnds        time.Time
+	held             bool // a legal hold on the partner keeps the rows
+	monthly, twice   bool
+	limit, nextLimit time.Duration // at_most, in force and as set; zero means none
 }
 
 func scheduleOf(rule *Rule, r *partners.Retained, now time.Time) schedule {
 	s := schedule{today: dayOf(now), graceEnds: r.From, held: r.InForce.LegalHold && !rule.IgnoresHold, monthly: rule.Monthly}
+	s.twice = rule.Period.Twice
+	s.limit, s.nextLimit = r.InForce.AtMost, r.Set.AtMost
 	s.set, _ = rule.Period.under(r.Set)
 	s.inForce, s.setting = rule.Period.under(r.InForce)
 	return s
@@ -86,6 +97,13 @@ func (s schedule) next(g group) time.Time {
 	}
 	if shorter := s.deletion(g.dated, s.set); s.set != s.inForce && !shorter.IsZero() {
 		on = earlier(on, later(shorter, dayOf(s.graceEnds)))
+	}
+	if s.nextLimit > 0 && !g.dated.IsZero() && (s.monthly || s.twice) { // their stored dates ignore the limit
+		limited := dayOf(g.dated.Add(s.nextLimit)).Add(day)
+		if s.limit != s.nextLimit {
+			limited = later(limited, dayOf(s.graceEnds))
+		}
+		on = earlier(on, limited)
 	}
 	if on.IsZero() {
 		return on

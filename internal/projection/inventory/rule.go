@@ -54,6 +54,7 @@ func setting(keys ...string) Period { return Period{Settings: keys} }
 const (
 	Payloads         = "payloads"
 	Originals        = "originals"
+	HubCopies        = "hub_copies" // the deliveries of which a hub has stored something
 	Documents        = "documents"
 	Deliveries       = "deliveries"
 	Keys             = "keys"
@@ -78,7 +79,7 @@ const (
 
 // Kinds lists the kinds of data in the order in which they are reported.
 var Kinds = []string{
-	Payloads, Originals, Documents, Deliveries, Keys, DocumentKeys, DriftCopies, Acknowledgements, Events, OutboundContent,
-	OutboundMessages, SourceRecords, Statistics, SupplierDigests, PaymentRecords, RecoveryRecords, AuditEntries,
-	EarlierSettings, LegalHolds, PurgeReports, ReceiptLines, Leftovers,
+	Payloads, Originals, HubCopies, Documents, Deliveries, Keys, DocumentKeys, DriftCopies, Acknowledgements, Events,
+	OutboundContent, OutboundMessages, SourceRecords, Statistics, SupplierDigests, PaymentRecords, RecoveryRecords,
+	AuditEntries, EarlierSettings, LegalHolds, PurgeReports, ReceiptLines, Leftovers,
 }

@@ -51,7 +51,7 @@ func restricts(f partners.FieldChange) bool {
 	switch section, name, _ := strings.Cut(f.Key, "."); {
 	case name == "require_order", name == "legal_hold", section == threeWay:
 		return after == "true"
-	case f.Key == "retention.records": // unset means forever
+	case f.Key == "retention.records", f.Key == "retention.at_most": // unset means forever
 		return daysOf(cmp.Or(after, "off")) > daysOf(cmp.Or(before, "off"))
 	case section == "retention":
 		return slices.Contains(periods, name) && daysOf(after) > daysOf(before)

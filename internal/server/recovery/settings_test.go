@@ -24,6 +24,7 @@ func TestOnlyTheStricterDirectionOfAChangeRestricts(t *testing.T) {
 		{"retention.legal_hold", "false", "true"},
 		{"retention.payloads", `"90d"`, `"730d"`},
 		{"retention.records", `"730d"`, ""},
+		{"retention.at_most", `"90d"`, ""},
 		{"retention.originals", `"730d"`, ""},
 		{"retention.documents.invoice", `"730d"`, `"off"`},
 	} {

@@ -26,9 +26,11 @@ retention.in_grace: A change is in its grace period and can still be undone. It 
 retention.more: Other periods, retention class and legal hold
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
+retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate."
 retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
+retention.means.at_most: Everything about this partner is deleted at this age, even if another period is longer.
 retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.
-retention.means.dedup_window: How long duplicates are recognised after the original message arrives.
+retention.means.dedup_window: How long duplicates are recognised after the last delivery of a message.
 retention.means.deliveries: The journal entry recorded for each delivery.
 retention.means.documents.despatch: Despatch advices, including their lines and packages.
 retention.means.documents.invoice: Invoices and credit notes, including their lines.
@@ -44,6 +46,7 @@ retention.means.reuse_after: How long a control reference must be unused before 
 retention.minutes.one: "{0} minute"
 retention.minutes.other: "{0} minutes"
 retention.moved: Someone changed this partner after your preview, so nothing was saved. Preview your change again.
+retention.no_limit: None
 retention.no_partners: There are no partners yet.
 retention.of: "Retention for {0}"
 retention.origin.class: "Class {0}"
@@ -65,6 +68,7 @@ retention.to_runs: Purge runs
 retention.too_short: "“{0}” would be set to {1}, but this partner has resent messages up to {2} after the original."
 retention.unchanged: These are the current values. Change a value to see a preview.
 retention.window.acknowledgements: Stored responses
+retention.window.at_most: Upper limit
 retention.window.class: Retention class
 retention.window.dedup_window: Duplicate detection
 retention.window.deliveries: Journal
@@ -99,6 +103,7 @@ inventory.kind.documents: Documents
 inventory.kind.drift_copies: Keys of held copies
 inventory.kind.earlier_settings: Earlier settings
 inventory.kind.events: Events
+inventory.kind.hub_copies: Deliveries stored under a hub
 inventory.kind.keys: Deduplication keys, with their drifts
 inventory.kind.leftovers: Leftover rows
 inventory.kind.legal_holds: Legal holds
@@ -149,6 +154,7 @@ purge.kind.drift_copies: Drift fingerprints
 purge.kind.events: Events
 purge.kind.evidence: Signature evidence
 purge.kind.guards: Document keys
+purge.kind.hub_copies: Deliveries stored under a hub
 purge.kind.keys: Deduplication keys
 purge.kind.message_states: Message states
 purge.kind.originals: Archived originals
