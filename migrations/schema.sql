@@ -2030,7 +2030,8 @@ CREATE TABLE public.subscription (
     reason text DEFAULT ''::text NOT NULL,
     failure text DEFAULT ''::text NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
-    changed_at timestamp with time zone DEFAULT now() NOT NULL
+    changed_at timestamp with time zone DEFAULT now() NOT NULL,
+    stable_names boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.subscription_attempt (

@@ -29,6 +29,8 @@ type Posting struct {
 	// Remember stores a note durably. If it returns lease.ErrLost, another process has taken over and nothing was stored.
 	// After any other error, the note may have been stored.
 	Remember func(ctx context.Context, note string) error
+	// NamedByTime is set if release 0.6 created the subscription, whose translator may therefore take files in name order.
+	NamedByTime bool
 }
 
 // PostedMessage identifies a message in its interchange.
@@ -209,8 +211,9 @@ func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, er
 		return nil, Unsendable("interchange %s posted no message that has an effect; dismiss the event", d.MessageID)
 	}
 	err = l.streams.Pool.QueryRow(ctx, `
-		select coalesce(notes ->> $4::text, '') from subscription_stream where partner_id = $1 and subscription = $2 and lease_id = $3`,
-		l.partner, l.streams.Spec.Name, l.lease, r.ID.String()).Scan(&p.Note)
+		select coalesce(notes ->> $4::text, ''), exists (select from subscription where name = $2 and not stable_names)
+		from subscription_stream where partner_id = $1 and subscription = $2 and lease_id = $3`,
+		l.partner, l.streams.Spec.Name, l.lease, r.ID.String()).Scan(&p.Note, &p.NamedByTime)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, lease.ErrLost
 	}

@@ -91,8 +91,8 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 		return false, fmt.Errorf("subscription %s: %w", spec.Name, err)
 	}
 	tag, err := tx.Exec(ctx, `
-		insert into subscription as s (name, spec, from_xid)
-		values ($1, $2, case when $3 then '0'::xid8 else `+horizon+` end)
+		insert into subscription as s (name, spec, from_xid, stable_names)
+		values ($1, $2, case when $3 then '0'::xid8 else `+horizon+` end, true)
 		on conflict (name) do update set spec = $2, revision = s.revision + 1, failure = '', changed_at = now()
 		where s.spec <> $2`, spec.Name, text, spec.From == FromBeginning)
 	if err != nil {

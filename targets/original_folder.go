@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -82,9 +83,12 @@ func (f *OriginalsFolder) deliver(ctx context.Context, root *os.Root, r *outbox.
 	return syncDirs(root, dir, f.staging(""), f.Name)
 }
 
-// sortableName makes the names in a folder sort by time. A translator takes them in that order, and would otherwise apply a
-// correction before its original. A restore loses the time, so only the end of the ID outlasts it.
-func sortableName(o *Original, r *outbox.Record) string {
+// nameInFolder returns the name of an original, which is the same after a restore unless it has to sort by time. In that
+// case only the end of its ID is.
+func nameInFolder(o *Original, r *outbox.Record) string {
+	if !r.Posting.NamedByTime {
+		return o.Name
+	}
 	id := r.PublishedID()
 	return strings.Replace(o.Name, id.String(), stableid.Sortable(r.ID, id).String(), 1)
 }
@@ -97,7 +101,7 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	}
 	defer o.Close()
 	prefix := r.ID.String() + "." + f.Subscription + "+"
-	file = stagedFile{Staged: prefix + uuid.NewString() + ".part", Name: sortableName(o, r)}
+	file = stagedFile{Staged: prefix + uuid.NewString() + ".part", Name: nameInFolder(o, r)}
 	if file.Folder, err = f.identify(root); err != nil {
 		return file, err
 	}
@@ -110,6 +114,8 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	if err := writeDurably(root, f.staging(file.Staged), o.Open(), o.Size); err != nil {
 		return file, errors.Join(err, root.RemoveAll(f.staging(file.Staged)))
 	}
+	// Consumers order the files by this time, and the kernel's own may be too coarse. A share may refuse to set it.
+	_ = root.Chtimes(f.staging(file.Staged), time.Time{}, time.Now())
 	f.reached("original staged")
 	note, err := json.Marshal(file)
 	if err == nil {

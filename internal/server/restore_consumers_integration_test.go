@@ -26,7 +26,7 @@ func (s *site) addTranslator() {
 	s.call("PUT", "/subscriptions/translator", "application/json", `{"originals": true, "folder": {"name": "translator"}}`)
 }
 
-// collect removes the translator's files, and returns their contents by the part of the name that outlasts a restore.
+// collect removes the translator's files, and returns their contents by name.
 func (s *site) collect() map[string]string {
 	paths, err := filepath.Glob(filepath.Join(s.configs[0].ExportDir, "translator/acme/*"))
 	s.check(err)
@@ -35,7 +35,7 @@ func (s *site) collect() map[string]string {
 		text, err := os.ReadFile(path)
 		s.check(err)
 		s.check(os.Remove(path))
-		files[filepath.Base(path)[24:]] = string(text)
+		files[filepath.Base(path)] = string(text)
 	}
 	return files
 }

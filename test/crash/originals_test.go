@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/testkit/pickup"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
@@ -65,8 +66,7 @@ func (p partner) sendOriginals(t *testing.T, to *program) []string {
 // collectFiles reads and deletes the files in a directory, as a translator does.
 func collectFiles(t *testing.T, dir string) (texts []string) {
 	t.Helper()
-	paths, _ := filepath.Glob(filepath.Join(dir, "*")) // the pattern is valid
-	for _, path := range paths {
+	for _, path := range pickup.OldestFirst(t, filepath.Join(dir, "*")) {
 		text, err := os.ReadFile(path)
 		if err == nil {
 			err = os.Remove(path)

@@ -94,15 +94,9 @@ func (p *programs) connect() {
 	p.token = issued.Token
 }
 
-// lastGroup returns the digits of a file's ID that outlast a restore.
-func lastGroup(id string) string { return id[strings.LastIndexByte(id, '-')+1:] }
-
 func (p *programs) has(program, id string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if program == folderTranslator {
-		id = lastGroup(id)
-	}
 	return p.known[[2]string{program, id}]
 }
 
@@ -198,7 +192,7 @@ func (p *programs) collectFiles() {
 		counter = "files collected by another user"
 	}
 	for line := range strings.Lines(p.output(cmd)) {
-		p.takeFile(folderTranslator, lastGroup(fileID.FindString(line)), []byte(line))
+		p.takeFile(folderTranslator, fileID.FindString(line), []byte(line))
 		r.counts[counter]++
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -55,18 +57,26 @@ func TestARespelledReturnToPurgedContentHasItsOwnEventID(t *testing.T) {
 	}
 }
 
-func TestFileNamesSortInTheOrderOfPosting(t *testing.T) {
+func TestASubscriptionOfAnEarlierReleaseKeepsNamesThatSortByTime(t *testing.T) {
 	r := newRig(t)
 	r.subscribe(outbox.Spec{})
+	r.MustExec(`update subscription set stable_names = default`)
+	r.subscribe(outbox.Spec{Partners: []string{"acme"}}) // an update does not change the names
 	var want, got []string
 	for n := range 8 {
 		want = append(want, interchange(fmt.Sprint(9-n), invoic(1, n+1)))
 		r.Receive("acme", "", want[n])
 	}
-	for _, f := range r.deliver() {
+	files := r.deliver()
+	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.Name, b.Name) })
+	for _, f := range files {
 		got = append(got, f.Text)
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Fatalf("got %q, want %q", got, want)
+	}
+	r.must(r.change(outbox.Resend("translator", "acme", uuid.MustParse(files[0].Name[:36]))))
+	if again := r.deliver(); !slices.Equal(again, files[:1]) {
+		t.Errorf("resend by the ID in the name: got %v, want %v", again, files[:1])
 	}
 }

@@ -127,20 +127,16 @@ func TestBackfillAndResendDeliverWholePostings(t *testing.T) {
 	for id := range strings.FieldsSeq(r.One(`select string_agg(stable_id::text, ' ') from outbox where type = 'document.created'`)) {
 		members = append(members, uuid.MustParse(id))
 	}
-	published := stableid.OfSet(members)
-	inFolder := r.event("1").String()[:24] + published.String()[24:]
-	for _, id := range []uuid.UUID{r.event("2"), published, uuid.MustParse(inFolder)} {
-		r.must(r.change(outbox.Resend("translator", "acme", id)))
-		if got, want := r.deliver(), []file{{inFolder + "-1.edi", first}}; !cmp.Equal(got, want) {
-			t.Errorf("resend of %s: got %v, want %v", id, got, want)
-		}
+	r.must(r.change(outbox.Resend("translator", "acme", r.event("2"))))
+	if got, want := r.deliver(), []file{{stableid.OfSet(members).String() + "-1.edi", first}}; !cmp.Equal(got, want) {
+		t.Errorf("resend: got %v, want %v", got, want)
 	}
 
 	r.Receive("acme", "", second)
 	r.must(r.change(outbox.Resend("translator", "acme", r.event("4"))))
 	r.expect("resend before the delivery", "-2.edi", second)
-	if sent := r.One(`select sum(sent)::text from subscription_stream`); sent != "5" {
-		t.Errorf("%s files were sent, want 5", sent)
+	if sent := r.One(`select sum(sent)::text from subscription_stream`); sent != "3" {
+		t.Errorf("%s files were sent, want 3", sent)
 	}
 }
 

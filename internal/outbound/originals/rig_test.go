@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/outbound/originals"
+	"github.com/edigw/edigw/internal/testkit/pickup"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -92,9 +93,7 @@ func (r *rig) deliver() (files []file) {
 	r.MustExec(`update subscription_stream set due_at = now()`)
 	r.AwaitFeed()
 	r.work(r.streams.Source())
-	paths, err := filepath.Glob(filepath.Join(r.folder.Root, "translator", "[ab]*", "*"))
-	r.must(err)
-	for _, path := range paths {
+	for _, path := range pickup.OldestFirst(r.T, filepath.Join(r.folder.Root, "translator", "[ab]*", "*")) {
 		text, err := os.ReadFile(path)
 		r.must(err)
 		r.must(os.Remove(path))
