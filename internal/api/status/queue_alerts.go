@@ -70,6 +70,9 @@ func WorkOf(a *dedup.Alert) Work {
 		w.Number, w.More = a.Documents[0], len(a.Documents)-1
 		w.Summary = strings.TrimPrefix(w.Summary, a.HeldClass()+" "+w.Number+" changed: ") // the row shows the number
 	}
+	if a.Kind == dedup.KindInterchange && a.DigestsSeen() > 1 { // the row's number and amount are those of the payload at issue
+		w.Summary = locale.Say("queue.several_payloads", w.Summary, a.DigestsSeen())
+	}
 	if a.State == "awaiting_approval" && a.Proposed != nil {
 		w.Kind = api.QueueApproval
 		w.propose(approval.Drift, *a.Proposed)

@@ -62,6 +62,7 @@ queue.item.failure: Failure
 queue.item.send: Outbound message
 queue.item.mail: Email
 queue.item.warning: Warning
+queue.several_payloads: "{0} (the most serious of {1} payloads, which may concern other documents)"
 queue.change.payment: Payment details
 queue.change.duplicate: Suspected duplicate
 queue.change.transport: Reused transport ID

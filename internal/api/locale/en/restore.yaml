@@ -1,7 +1,7 @@
 # Queue items after a restore.
 restore.lost: A restore has removed acknowledged messages. Ask {0} to resend them. Without them, a document that reuses one of their numbers is not held.
 restore.all_partners: All partners
-restore.unlogged: A restore may have removed acknowledged messages, and no receipt log shows which. Ask all partners to resend.
+restore.unlogged: A restore may have removed acknowledged messages, and no receipt log shows which. Ask all partners to resend. If a partner gives a document a new date, your programs may take it twice without a warning.
 restore.unlogged_request: "We had to restore our EDI gateway from a backup. Messages that you sent between {0} and {1} UTC may have been lost. Please resend everything from that period except tests, unchanged and with the same references and message IDs."
 restore.request: Resend request
 restore.uncertain.one: 1 file is withheld, because {1} may have taken it before the restore. It may also be new.
