@@ -297,7 +297,7 @@ bin/edigw-$(PREVIOUS_RELEASE):
 		CGO_ENABLED=0 go build -C "$$src" -buildvcs=false -trimpath -ldflags=-w -o "$(CURDIR)/$@" ./cmd/edigw
 
 bench-defaults: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare small invoices, batches, a flood, large invoices and ANALYZE with the previous release (ARGS='-rows batch,flood' selects workloads)
-	go run ./bench/receive -what defaults -seconds 2 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
+	go run ./bench/receive -what defaults -seconds 2 -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
 
 bench-cost: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare the costs of receiving, archiving and idling with those of the previous release (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
