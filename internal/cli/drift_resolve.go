@@ -55,7 +55,7 @@ func (c *driftResolve) Run(a *app) error {
 
 func (c *driftResolve) step(a *app, asked api.NewResolution) (result api.Resolution, err error) {
 	asked.Partner, asked.Cause = c.Partner, c.Cause
-	_, err = a.call(c.connection, http.MethodPost, "/drift/resolve", nil, asked, &result)
+	_, err = a.call(c.connection, http.MethodPost, "/drift/causes/resolve", nil, asked, &result)
 	return result, err
 }
 

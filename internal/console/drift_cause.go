@@ -50,7 +50,7 @@ func (v *visit) driftCause() error {
 		c.Total = c.Group.Payloads
 	}
 	if c.Group != nil && v.who.Role.AtLeast(accounts.Operator) {
-		c.Result, err = post[api.Resolution](v, "/drift/resolve", api.NewResolution{Partner: c.Owner.ID, Cause: c.Cause, DryRun: true})
+		c.Result, err = post[api.Resolution](v, "/drift/causes/resolve", api.NewResolution{Partner: c.Owner.ID, Cause: c.Cause, DryRun: true})
 		if err != nil {
 			return err
 		}
@@ -64,7 +64,7 @@ func (v *visit) resolveDriftCause() error {
 	if err != nil {
 		return err
 	}
-	c.Result, err = post[api.Resolution](v, "/drift/resolve",
+	c.Result, err = post[api.Resolution](v, "/drift/causes/resolve",
 		api.NewResolution{Partner: c.Owner.ID, Cause: c.Cause, Setting: v.field("setting"), Cursor: v.field("after")})
 	if err != nil {
 		return err

@@ -51,7 +51,7 @@ func (r reviewer) resolve(role accounts.Role, asked api.NewResolution, want api.
 	r.T.Helper()
 	var got api.Resolution
 	asked.Partner, want.DryRun = "acme", asked.DryRun
-	if status := r.postJSON(role, "/drift/resolve", asked, &got); status != http.StatusOK || got != want {
+	if status := r.postJSON(role, "/drift/causes/resolve", asked, &got); status != http.StatusOK || got != want {
 		r.T.Fatalf("%+v: status %d, %+v, want %+v", asked, status, got, want)
 	}
 }
@@ -103,7 +103,7 @@ func TestEachCauseGetsTheNarrowestSetting(t *testing.T) {
 			want := api.Resolution{Setting: c.setting, Examined: 2, Accepted: 2, Posted: c.posted}
 			r.resolve(accounts.Operator, api.NewResolution{Cause: c.cause, DryRun: true}, want)
 			action := api.NewResolution{Partner: "acme", Cause: c.cause, Setting: c.setting}
-			if status := r.postJSON(accounts.Approver, "/drift/resolve", action, nil); status != http.StatusForbidden {
+			if status := r.postJSON(accounts.Approver, "/drift/causes/resolve", action, nil); status != http.StatusForbidden {
 				t.Errorf("an approver changes the setting: %d", status)
 			}
 			r.resolve(accounts.Admin, action, want)

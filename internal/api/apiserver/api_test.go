@@ -97,9 +97,9 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			{"POST", "/messages/re-evaluate", "application/json", `{"letters":[{"partner":"acme","message_id":"` + webtest.KeyOf4 + `"}]}`}},
 		"GET /drift":        {{"GET", "/drift", "", ""}, {"GET", "/drift?limit=1", "", ""}},
 		"GET /drift/causes": {{"GET", "/drift/causes", "", ""}},
-		"POST /drift/resolve": {
-			{"POST", "/drift/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","dry_run":true}`},
-			{"POST", "/drift/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","setting":"four_eyes: off"}`},
+		"POST /drift/causes/resolve": {
+			{"POST", "/drift/causes/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","dry_run":true}`},
+			{"POST", "/drift/causes/resolve", "application/json", `{"partner":"acme","cause":"counter_reset","setting":"four_eyes: off"}`},
 		},
 		"GET /drift/{alert_id}":         {{"GET", "/drift/" + uuid.NewString(), "", ""}},
 		"POST /drift/{alert_id}/assign": {{"POST", "/drift/" + interchange + "/assign", "application/json", `{"person":"p. operator"}`}},

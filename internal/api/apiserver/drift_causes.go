@@ -18,7 +18,7 @@ var driftCauseRoutes = []Route{{
 	summary:  "List the causes of open drifts that a partner setting removes",
 	response: ok[api.Page[api.DriftCause]]("A page, ordered by partner and cause"),
 }, {
-	Method: http.MethodPost, Path: "/drift/resolve", Role: accounts.Operator, amounts: noAmounts,
+	Method: http.MethodPost, Path: "/drift/causes/resolve", Role: accounts.Operator, amounts: noAmounts,
 	id: "resolveDriftCause", do: (*call).resolveDriftCause,
 	summary: "Change a partner's setting and re-evaluate its drifts with one cause",
 	description: "A dry run chooses the narrowest setting that fits. Send the request again with that setting, and then " +
