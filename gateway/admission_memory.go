@@ -45,6 +45,8 @@ const (
 	minMeasured = 16 << 10
 	// retainedSegments keeps the documents of a payload with very short segments from being retained.
 	retainedSegments = 250_000
+	// retainedMessageSegments leaves room to map a stored original beside one large message that repeats it.
+	retainedMessageSegments = 600_000
 )
 
 // measure sets in.extent from the parts that have not been measured.
@@ -82,7 +84,7 @@ func (g *Gateway) isOneLargeMessage(in *deliveryState) bool {
 		return false
 	}
 	p := in.parts[0]
-	return p.differsFrom(in.keys[p.key]) == nil
+	return in.extent.MessageSegments <= retainedMessageSegments && p.differsFrom(in.keys[p.key]) == nil
 }
 
 // estimateMemory returns the bytes needed to prepare and write parts.

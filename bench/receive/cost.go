@@ -316,7 +316,7 @@ func (r *costRun) meterAutovacuum(ctx context.Context, total *resources) error {
 	var tables string
 	err := r.site.Pool.QueryRow(ctx, `
 		select coalesce(string_agg(relid::regclass::text, ', '), '') from pg_stat_user_tables
-		where pg_relation_size(relid) > 100000`).Scan(&tables)
+		where pg_relation_size(relid) > 100000 and n_mod_since_analyze > 50 + 0.1 * n_live_tup`).Scan(&tables)
 	if err != nil || tables == "" {
 		return err
 	}
