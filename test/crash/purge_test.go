@@ -115,8 +115,9 @@ var kinds = map[string]string{
 	"documents": "document", "document_lines": "document_line", "document_packages": "document_package",
 	"payloads": "payload", "evidence": "evidence", "acknowledgements": "acknowledgement", "deliveries": "delivery", "events": "outbox",
 	"outbound_content": "outbound_message where content_id is not null", "outbound_messages": "outbound_message",
-	"originals": "archive_pack, unnest(items) where not expired",
-	"records":   "partner_revision where not expired",
+	"originals":  "archive_pack, unnest(items) where not expired",
+	"records":    "partner_revision where not expired",
+	"hub_copies": "hub_copy where not purged",
 }
 
 // counts says how many rows there are of each kind.
