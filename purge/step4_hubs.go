@@ -17,36 +17,30 @@ import (
 )
 
 // A hub stores a journal row, a transport key, a receipt and sometimes the whole file for each delivery. These hub copies
-// follow the limit of the partners in the delivery. Only the journal links the two, and it may expire first, so the purge
-// notes the links in hub_copy. Receiving pays nothing for that.
+// follow a partner's limit if the whole delivery is that partner's. Only the journal links the two, and it may expire first,
+// so the purge notes the links in hub_copy. Receiving pays nothing for that.
 
-// hubsOf selects the current and former hubs of the partners in $1, and the time in which they spoke for them.
+// hubsOf selects the current and former hubs of the partners in $1.
 const hubsOf = `
-	select p.id collate "C" as partner_id, h.partner_id as hub_id, min(h.applied_at) as since, max(h.until) as until
-	from (select partner_id, spec, applied_at,
-			lead(applied_at, 1, 'infinity') over (partition by partner_id order by revision) as until from partner_revision) h
-		join unnest($1::text[]) as p (id) on h.spec -> 'speaks_for' ? p.id
-	group by 1, 2`
+	select distinct p.id collate "C" as partner_id, h.partner_id as hub_id
+	from partner_revision h join unnest($1::text[]) as p (id) on h.spec -> 'speaks_for' ? p.id`
 
-// isInterchange is the condition that journal row o has an interchange key. An unreadable file may have its digest instead.
-const isInterchange = `(o.message_id <> '' and o.message_id not like 'payload:%')`
+// isClosingRow is the condition that journal row o describes no content. A hub gets such a row, after all others, only if
+// every part of its delivery belongs to another partner. Its seq is therefore the number of parts.
+const isClosingRow = `coalesce(o.message_id, '') = '' and o.rule = '' and o.detail = ''`
 
-// journalledCopies selects rows of hub_copy for the partners in $1. Content without an interchange key, such as a file
-// under a reused transport ID, may be from any partner of the hub. A delivery with an interchange of the hub itself is the
-// hub's original, and is left out.
+// journalledCopies selects rows of hub_copy for the partners in $1. It counts the partner's parts instead of looking for
+// those of other partners, whose journal rows may have expired.
 const journalledCopies = `
 	with hub as materialized (` + hubsOf + `),
 	link as (
-		select d.partner_id, d.delivery_id, hub.hub_id from hub join delivery d using (partner_id)
-		where coalesce(d.delivered_by, hub.hub_id) = hub.hub_id
-		union
-		select hub.partner_id, o.delivery_id, hub.hub_id from hub join delivery o on o.partner_id = hub.hub_id
-		where (o.seq = 0 or o.detail <> '') and ` + isInterchange + ` is not true and o.received_at between hub.since and hub.until)
-	select l.partner_id, l.delivery_id, l.hub_id, max(coalesce(nullif(o.transport_id, '') collate "C", o.message_id)) as message_id,
-		max(o.payload_id::text)::uuid as payload_id, false as purged
+		select d.partner_id, d.delivery_id, hub.hub_id, count(distinct d.seq) as parts, max(d.seq) as last_part
+		from hub join delivery d using (partner_id)
+		where coalesce(d.delivered_by, hub.hub_id) = hub.hub_id group by 1, 2, 3)
+	select l.partner_id, l.delivery_id, l.hub_id, nullif(o.transport_id, '') collate "C" as message_id, o.payload_id, false as purged
 	from link l join delivery o on o.partner_id = l.hub_id and o.delivery_id = l.delivery_id
-	where not exists (select from hub_copy c where c.partner_id = l.partner_id and c.delivery_id = l.delivery_id)
-	group by 1, 2, 3 having bool_or(` + isInterchange + `) is not true`
+	where ` + isClosingRow + ` and o.seq = l.parts and o.seq > l.last_part
+		and not exists (select from hub_copy c where c.partner_id = l.partner_id and c.delivery_id = l.delivery_id)`
 
 // copyIsDue is the condition that copy t is older than $2, and that nothing keeps it.
 var copyIsDue = `not t.purged and ` + expiry.TimeOf("t.delivery_id") + ` < $2 and not (` + inventory.HubCopyIsKept + `)`

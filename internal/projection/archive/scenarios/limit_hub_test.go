@@ -1,0 +1,97 @@
+package scenarios_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/partners"
+)
+
+func TestALimitSparesHubFilesThatMayBeAnotherSenders(t *testing.T) {
+	t.Parallel()
+	const limited, other, hub, unknown = "9520001000010", "9520004000017", "9520003000018", "9520005000016"
+	r := newLimitRig(t, "at_most: 40d")
+	specs, err := partners.Reader{}.Read("", []byte(`kind: Partner
+id: van
+organisation: north
+identifiers: [{qualifier: "14", id: "`+hub+`"}]
+speaks_for: [acme, other]
+---
+kind: Partner
+id: other
+organisation: north
+identifiers: [{qualifier: "14", id: "`+other+`"}]
+`))
+	r.must(err)
+	r.change(func(ctx context.Context, tx pgx.Tx) error {
+		_, err := r.store.Apply(ctx, tx, specs)
+		return err
+	})
+	r.must(r.directory.Load(t.Context()))
+
+	r.deliverAsHub("kept unreadable", "This is no document.")
+	r.deliverAsHub("deleted single", r.compressedInterchanges(limited))
+	senders := []string{limited, other, hub, unknown}
+	for _, first := range senders {
+		for _, second := range senders {
+			fate := "kept "
+			if first == limited && second == limited {
+				fate = "deleted "
+			}
+			r.deliverAsHub(fate+first+second, r.compressedInterchanges(first, second))
+		}
+	}
+	r.work()
+	r.exec(`delete from delivery where partner_id = 'other'`) // as under a short period for deliveries
+	r.days(42)
+	r.purge()
+
+	// A hub stores a gzip file only if a part has no other owner. For the other three, it has just a journal row.
+	const kept = 13
+	for rows, want := range map[string]int{
+		`payload where partner_id = 'van'`:                     kept,
+		`archive_pack, unnest(items) where partner_id = 'van'`: kept,
+		`payload where partner_id = 'acme'`:                    0,
+		`delivery where filename like 'deleted%'`:              0,
+		`delivery where partner_id = 'van' and seq = 2`:        3,
+	} {
+		if got := r.count(rows); got != want {
+			t.Errorf("%d rows in %s, want %d", got, rows, want)
+		}
+	}
+}
+
+// compressedInterchanges returns a gzip file with one despatch advice of each sender.
+func (r *rig) compressedInterchanges(senders ...string) string {
+	var file bytes.Buffer
+	w := gzip.NewWriter(&file)
+	for _, sender := range senders {
+		r.received++
+		body := fmt.Sprintf(despatchBody, r.received)
+		_, err := fmt.Fprintf(w, "UNB+UNOC:3+%s:14+9520002000019:14+%s+R%d'UNH+1+%sUNT+%d+1'UNZ+1+R%[3]d'",
+			sender, r.Now().UTC().Format("060102:1504"), r.received, body, strings.Count(body, "'")+1)
+		r.must(err)
+	}
+	r.must(w.Close())
+	return file.String()
+}
+
+func (r *rig) deliverAsHub(name, file string) {
+	r.t.Helper()
+	_, err := r.gateway.Receive(r.t.Context(), &gateway.Delivery{Transport: "http", Partner: r.directory.Partner("van"),
+		Payload: edi.Bytes([]byte(file)), SHA256: sum(file), Received: r.Now(), Filename: name,
+		TransportID: dedup.TransportKey("http", "north", name),
+		Render: func(*gateway.Receipt) (gateway.Rendered, error) {
+			return gateway.Rendered{Status: 201, ContentType: "text/plain", Body: []byte("receipt")}, nil
+		}})
+	r.must(err)
+}
