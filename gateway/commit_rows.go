@@ -140,6 +140,8 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 			} else if res.p.fault != nil {
 				d.Detail = res.p.fault.Error()
 			}
+		} else { // the transport ID decided for the whole payload
+			d.Detail = in.soleSenderTag()
 		}
 		if res.answer == ToldSenderNotAllowed { // the status of an AS2 or AS4 response does not show the cause
 			d.Diagnosis = &Diagnosis{Cause: CauseSenderNotAllowed, Detail: d.Detail}

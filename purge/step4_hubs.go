@@ -30,17 +30,23 @@ const hubsOf = `
 const isClosingRow = `coalesce(o.message_id, '') = '' and o.rule = '' and o.detail = ''`
 
 // journalledCopies selects rows of hub_copy for the partners in $1. It counts the partner's parts instead of looking for
-// those of other partners, whose journal rows may have expired.
+// those of other partners, whose journal rows may have expired. A file under a reused transport ID has only the hub's row,
+// which the gateway tags with the sole sender.
 const journalledCopies = `
 	with hub as materialized (` + hubsOf + `),
 	link as (
 		select d.partner_id, d.delivery_id, hub.hub_id, count(distinct d.seq) as parts, max(d.seq) as last_part
 		from hub join delivery d using (partner_id)
-		where coalesce(d.delivered_by, hub.hub_id) = hub.hub_id group by 1, 2, 3)
-	select l.partner_id, l.delivery_id, l.hub_id, nullif(o.transport_id, '') collate "C" as message_id, o.payload_id, false as purged
-	from link l join delivery o on o.partner_id = l.hub_id and o.delivery_id = l.delivery_id
-	where ` + isClosingRow + ` and o.seq = l.parts and o.seq > l.last_part
-		and not exists (select from hub_copy c where c.partner_id = l.partner_id and c.delivery_id = l.delivery_id)`
+		where coalesce(d.delivered_by, hub.hub_id) = hub.hub_id group by 1, 2, 3),
+	whole as (
+		select l.partner_id, o.delivery_id, l.hub_id, o.transport_id, o.payload_id
+		from link l join delivery o on o.partner_id = l.hub_id and o.delivery_id = l.delivery_id
+		where ` + isClosingRow + ` and o.seq = l.parts and o.seq > l.last_part
+		union all
+		select hub.partner_id, o.delivery_id, hub.hub_id, o.transport_id, o.payload_id
+		from hub join delivery o on o.partner_id = hub.hub_id and o.detail = 'sole_sender=' || hub.partner_id)
+	select partner_id, delivery_id, hub_id, nullif(transport_id, '') collate "C" as message_id, payload_id, false as purged
+	from whole w where not exists (select from hub_copy c where c.partner_id = w.partner_id and c.delivery_id = w.delivery_id)`
 
 // copyIsDue is the condition that copy t is older than $2, and that nothing keeps it.
 var copyIsDue = `not t.purged and ` + expiry.TimeOf("t.delivery_id") + ` < $2 and not (` + inventory.HubCopyIsKept + `)`

@@ -160,7 +160,7 @@ func checkExpiry(t *testing.T, elapsed time.Duration, shorten func(tr *trade, p,
 }
 
 // sendThroughHub adds a hub with long periods for p and other. It stores whole files of both, and has an invoice of its own
-// with the markers of other. It also sends a file of other that is unreadable, and one under a reused transport ID.
+// with the markers of other. It also sends a file of other that is unreadable, and one of each under a reused transport ID.
 func (tr *trade) sendThroughHub(p, other *partner) {
 	hub := &partner{id: "hub-" + p.id, organisation: p.organisation, markers: tr.markers}
 	tr.partners[hub.id] = hub
@@ -176,10 +176,11 @@ func (tr *trade) sendThroughHub(p, other *partner) {
 		send("zip-"+x.id, x, mailtest.ZIP(mailtest.Member{Name: x.mark("name in a ZIP file") + ".edi", Content: invoice(x)}))
 	}
 	send("own", other, bytes.Replace(invoice(other), []byte(other.address()), []byte(hub.address()), 1))
+	send("plain-"+p.id, p, invoice(p))
 	send("plain-"+other.id, other, invoice(other))
 	send("unreadable", other, []byte("Dear "+other.mark("unreadable file")+", this is no document.\n"))
-	if n := tr.count(`payload where partner_id = $1`, hub.id); n != 5 {
-		tr.t.Errorf("the hub has stored %d files, want 5", n)
+	if n := tr.count(`payload where partner_id = $1`, hub.id); n != 6 {
+		tr.t.Errorf("the hub has stored %d files, want 6", n)
 	}
 }
 

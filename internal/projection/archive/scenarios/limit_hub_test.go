@@ -16,20 +16,21 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func TestALimitSparesHubFilesThatMayBeAnotherSenders(t *testing.T) {
-	t.Parallel()
-	const limited, other, hub, unknown = "9520001000010", "9520004000017", "9520003000018", "9520005000016"
+const limitedGLN, otherGLN, hubGLN, unknownGLN = "9520001000010", "9520004000017", "9520003000018", "9520005000016"
+
+// newSharedHubRig has a hub for one partner with a limit of 40 days and one without.
+func newSharedHubRig(t *testing.T) *rig {
 	r := newLimitRig(t, "at_most: 40d")
 	specs, err := partners.Reader{}.Read("", []byte(`kind: Partner
 id: van
 organisation: north
-identifiers: [{qualifier: "14", id: "`+hub+`"}]
+identifiers: [{qualifier: "14", id: "`+hubGLN+`"}]
 speaks_for: [acme, other]
 ---
 kind: Partner
 id: other
 organisation: north
-identifiers: [{qualifier: "14", id: "`+other+`"}]
+identifiers: [{qualifier: "14", id: "`+otherGLN+`"}]
 `))
 	r.must(err)
 	r.change(func(ctx context.Context, tx pgx.Tx) error {
@@ -37,14 +38,60 @@ identifiers: [{qualifier: "14", id: "`+other+`"}]
 		return err
 	})
 	r.must(r.directory.Load(t.Context()))
+	return r
+}
 
+func TestALimitCoversAReusedTransportIDOnlyWithASoleSender(t *testing.T) {
+	t.Parallel()
+	r := newSharedHubRig(t)
+	reuse := func(name, firstSender, file string, choice gateway.Choice) {
+		r.deliverAsHub(name, r.compressedInterchanges(firstSender))
+		r.deliverAsHub(name, file)
+		r.deliverAsHub(name, file) // a retry has its own journal row
+		d := gateway.Decision{Choice: choice, By: r.operator(), Reason: "other", Note: "The hub reused an ID."}
+		r.must(r.Pool.QueryRow(t.Context(), `select alert_id from drift_alert where state = 'open'`).Scan(&d.Alert))
+		_, err := r.gateway.Decide(t.Context(), d)
+		r.must(err)
+		if r.count(`drift_alert where state = 'awaiting_approval'`) > 0 {
+			_, err = r.gateway.Approve(t.Context(), d.Alert, gateway.Person{Name: "ben", Role: "admin"})
+			r.must(err)
+		}
+	}
+	reuse("deleted rejected", limitedGLN, r.compressedInterchanges(limitedGLN, limitedGLN), gateway.RejectPayload)
+	reuse("deleted processed", limitedGLN, r.compressedInterchanges(limitedGLN), gateway.ProcessPayload)
+	// Under each of the following IDs, exactly one stored file is not the limited partner's alone.
+	reuse("first of the hub", hubGLN, r.compressedInterchanges(limitedGLN), gateway.RejectPayload)
+	reuse("kept unreadable", limitedGLN, "This is no document.", gateway.RejectPayload)
+	reuse("kept other", limitedGLN, r.compressedInterchanges(otherGLN), gateway.RejectPayload)
+	for _, sender := range []string{otherGLN, hubGLN, unknownGLN} {
+		reuse("kept "+sender, limitedGLN, r.compressedInterchanges(limitedGLN, sender), gateway.RejectPayload)
+	}
+	r.work()
+	r.days(42)
+	r.purge()
+
+	for rows, want := range map[string]int{
+		`payload where partner_id = 'van'`:                                                 6,
+		`archive_pack, unnest(items) where partner_id = 'van'`:                             6,
+		`payload join delivery using (partner_id, payload_id) where filename like 'kept%'`: 5,
+		`delivery where filename like 'deleted%'`:                                          0,
+	} {
+		if got := r.count(rows); got != want {
+			t.Errorf("%d rows in %s, want %d", got, rows, want)
+		}
+	}
+}
+
+func TestALimitSparesHubFilesThatMayBeAnotherSenders(t *testing.T) {
+	t.Parallel()
+	r := newSharedHubRig(t)
 	r.deliverAsHub("kept unreadable", "This is no document.")
-	r.deliverAsHub("deleted single", r.compressedInterchanges(limited))
-	senders := []string{limited, other, hub, unknown}
+	r.deliverAsHub("deleted single", r.compressedInterchanges(limitedGLN))
+	senders := []string{limitedGLN, otherGLN, hubGLN, unknownGLN}
 	for _, first := range senders {
 		for _, second := range senders {
 			fate := "kept "
-			if first == limited && second == limited {
+			if first == limitedGLN && second == limitedGLN {
 				fate = "deleted "
 			}
 			r.deliverAsHub(fate+first+second, r.compressedInterchanges(first, second))

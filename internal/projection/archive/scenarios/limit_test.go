@@ -86,7 +86,6 @@ func TestOpenWorkAndTheGracePeriodOutlastTheLimit(t *testing.T) {
 	plain := r.deliver("van", despatchBody, "")
 	r.deliver("van", despatchBody, "")
 	r.exec(`update inbox set message_id = replace(message_id, 'T2', 'T3') where partner_id = 'van'`)
-	r.exec(`update delivery set transport_id = replace(transport_id, 'T2', 'T3')`)
 	r.deliver("van", despatchBody, "") // its transport ID is now taken
 	r.work()
 	r.days(50)
