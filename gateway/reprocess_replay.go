@@ -32,6 +32,7 @@ type Replayed struct {
 	Dry       bool   `json:"dry_run,omitempty"` // nothing was changed
 
 	Diagnosis *Diagnosis `json:"-"` // why messages are still dead after a replay
+	Arrived   time.Time  `json:"-"` // when the partner delivered the payload
 }
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
@@ -111,7 +112,7 @@ func (x *deadLetterTask) summarize() {
 	x.result = Replayed{
 		Partner: x.ref.Partner, MessageID: x.ref.ID, SHA256: hexOf(x.v.SHA256), State: x.v.State.String(), Dry: x.dryRun,
 		Held: len(messagesWith(x.v, dedup.Held)), Refused: countRefused(x.v), Dead: countDead(x.v),
-		Discarded: len(messagesWith(x.v, dedup.Discarded)),
+		Discarded: len(messagesWith(x.v, dedup.Discarded)), Arrived: arrivalOf(x.v),
 	}
 }
 

@@ -58,6 +58,9 @@ func TestReplay(t *testing.T) {
 		if err != nil || got.Posted != 2 || got.State != "accepted" || got.Verdict != "retry" {
 			t.Fatalf("%+v, %v", got, err)
 		}
+		if got.Arrived.IsZero() || !got.Arrived.Equal(dry.Arrived) {
+			t.Errorf("the payload arrived at %s, but at %s before the replay", got.Arrived, dry.Arrived)
+		}
 		rec := r.must("", text, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		if !strings.Contains(string(rec.Items[0].JSON), "UCI+REF1") {
 			t.Errorf("no acknowledgement after the replay: %s", rec.Items[0].JSON)

@@ -35,7 +35,7 @@ func (g *Gateway) replayUnassigned(ctx context.Context, l Letter, by Person, dry
 		return nil, cmp.Or(err, notFound)
 	}
 	x.result = Replayed{Partner: l.Partner, MessageID: l.MessageID, SHA256: hexOf([32]byte(rows[0].SHA256)),
-		Verdict: string(Reevaluation), State: dedup.Rejected.String(), Dry: dry}
+		Verdict: string(Reevaluation), State: dedup.Rejected.String(), Dry: dry, Arrived: rows[0].Received}
 	wanted := map[[32]byte]bool{}
 	for _, row := range rows {
 		wanted[[32]byte(row.SHA256)] = true

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -24,7 +25,8 @@ func findMissing(ctx context.Context, q dedup.Querier, batch []*receiptlog.Entry
 		return nil, err
 	}
 	for _, e := range batch {
-		m := Message{At: e.At, Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256, Outcome: e.Outcome, entry: e}
+		m := Message{At: cmp.Or(e.Arrived, e.At), Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256,
+			Outcome: e.Outcome, entry: e}
 		for _, i := range keysOf(e) {
 			k := found[dedup.Ref{Partner: i.Partner, ID: i.MessageID}]
 			var v *dedup.Variant

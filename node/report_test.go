@@ -203,3 +203,15 @@ func TestReportDoesNotRequestTestsAgain(t *testing.T) {
 		t.Errorf("%d are missing since %s: %s", rep.Missing, p.First, p.Text)
 	}
 }
+
+func TestAReplayedMessageIsRequestedFromItsArrival(t *testing.T) {
+	t.Parallel()
+	n := newLogRig(t)
+	arrived := daysAgo(3)
+	n.log.Append(&receiptlog.Entry{At: daysAgo(1), Arrived: arrived, Database: n.database, Partner: "acme", MessageID: "unb:1",
+		Interchanges: []receiptlog.Interchange{{Partner: "acme", MessageID: "unb:1"}}})
+	p := n.report(new(daysAgo(2))).Partners[0]
+	if !p.First.Equal(arrived) || !strings.Contains(p.Text, "between "+arrived.UTC().Format(time.DateTime)) {
+		t.Errorf("missing since %s, want %s: %s", p.First, arrived, p.Text)
+	}
+}

@@ -45,6 +45,9 @@ type Entry struct {
 	Outcome      string        `json:"outcome"`
 	Interchanges []Interchange `json:"interchanges,omitempty"` // all accepted interchanges
 	More         int           `json:"more,omitempty"`         // number of interchanges omitted by older versions, which logged at most 50
+
+	// Arrived is when the partner delivered the message, if that was before At because an operator has replayed it.
+	Arrived time.Time `json:"arrived_at,omitzero"`
 }
 
 // Interchange is an acknowledged interchange key.

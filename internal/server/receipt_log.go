@@ -60,7 +60,8 @@ func (s *Server) logReposted(r *gateway.Replayed) {
 	i := receiptlog.Interchange{Partner: r.Partner, MessageID: r.MessageID}
 	_ = i.SHA256.UnmarshalText([]byte(r.SHA256)) // the gateway has encoded it
 	s.receipts.Append(&receiptlog.Entry{At: s.gateway.Now(), Database: s.database.mark.Load().Identity(), Partner: r.Partner,
-		MessageID: r.MessageID, SHA256: i.SHA256, Verdict: r.Verdict, Outcome: r.State, Interchanges: []receiptlog.Interchange{i}})
+		Arrived: r.Arrived, MessageID: r.MessageID, SHA256: i.SHA256, Verdict: r.Verdict, Outcome: r.State,
+		Interchanges: []receiptlog.Interchange{i}})
 }
 
 func receiptEntry(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *receiptlog.Entry {

@@ -121,7 +121,7 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 	}
 	if _, err := receiptlog.Read(k.Dir, since, detected.Add(clockError), func(e *receiptlog.Entry) error {
 		for _, i := range e.Interchanges {
-			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: e.At, delivery: e.Delivery}
+			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: cmp.Or(e.Arrived, e.At), delivery: e.Delivery}
 			if e.Outcome == recorded.Accepted || e.Outcome == recorded.Partly {
 				m.Outcome = e.Outcome
 			}
