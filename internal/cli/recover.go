@@ -131,7 +131,7 @@ func printLostDecisions(a *app, list []node.Decision) error {
 	outcomes := map[string]string{
 		"applied":    "in force again",
 		"waiting":    "repeat it; the invoices that it concerns are blocked meanwhile",
-		"restricted": "only its restrictions apply; repeat the rest",
+		"restricted": "repeat it; only blocks and longer retention apply again",
 		"listed":     "not applied; repeat it if it is still right",
 	}
 	var rows [][]string
