@@ -63,7 +63,7 @@ queue.item.send: Outbound message
 queue.item.mail: Email
 queue.item.warning: Warning
 queue.several_payloads: "{0} (the most serious of {1} payloads, which may concern other documents)"
-queue.change.payment: Payment details
+queue.change.payment: Bank details
 queue.change.duplicate: Suspected duplicate
 queue.change.transport: Reused transport ID
 queue.change.total: Total
