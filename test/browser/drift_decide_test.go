@@ -210,7 +210,7 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	b.follow("#sign-out")
 	wait.Until(t, "a mail arrives", func() bool { return len(mails) > 0 })
 	mail := <-mails
-	if !strings.Contains(mail, "Subject: edigw: muster-kaffee: decision needed on RE-20931") || !strings.Contains(mail, "It is held") {
+	if !strings.Contains(mail, "Subject: edigw: muster-kaffee: decision needed on RE-20931") || !strings.Contains(mail, "The drift is open") {
 		t.Errorf("the mail does not say what is asked:\n%s", mail)
 	}
 
