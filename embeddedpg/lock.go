@@ -31,6 +31,12 @@ func (e *InUseError) Error() string {
 	return fmt.Sprintf("in use by process %s: stop that gateway, or use another data directory", e.Pid)
 }
 
+// unlockDir releases the lock of lockDir. Closing the file is not enough: a child process that another goroutine is
+// starting shares the descriptor, and so the lock, until it calls exec.
+func unlockDir(f *os.File) error {
+	return errors.Join(syscall.Flock(int(f.Fd()), syscall.LOCK_UN), f.Close())
+}
+
 // lockDir locks the directory. The operating system releases the lock when the process ends.
 func lockDir(dir string) (*os.File, error) {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)

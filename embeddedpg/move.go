@@ -108,7 +108,7 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 	if err != nil {
 		return moved, err
 	}
-	defer func() { err = errors.Join(err, lock.Close()) }()
+	defer func() { err = errors.Join(err, unlockDir(lock)) }()
 	left, err := settle(ctx, m.dir, m.Log)
 	if err != nil {
 		return moved, err

@@ -46,7 +46,7 @@ func restore(ctx context.Context, from, dir string, log *slog.Logger, ready func
 	if err != nil {
 		return "", err
 	}
-	defer func() { err = errors.Join(err, lock.Close()) }()
+	defer func() { err = errors.Join(err, unlockDir(lock)) }()
 	if err := clearStalePid(ctx, filepath.Join(dir, "data"), log); err != nil {
 		return "", err
 	}

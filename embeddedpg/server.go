@@ -115,7 +115,7 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, s.lock.Close())
+			err = errors.Join(err, unlockDir(s.lock))
 		}
 	}()
 	left, err := settle(ctx, s.dir, s.log)
@@ -230,7 +230,7 @@ func (s *Server) Stop(ctx context.Context) error {
 		c.settle()
 		s.stopped = errors.Join(err, s.socket.remove())
 		if s.lock != nil { // else who moves the cluster holds it
-			s.stopped = errors.Join(s.stopped, s.lock.Close())
+			s.stopped = errors.Join(s.stopped, unlockDir(s.lock))
 		}
 	})
 	return s.stopped
