@@ -9,6 +9,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/google/uuid"
@@ -199,7 +200,8 @@ func (m *Mark) release() error {
 		_ = m.conn.Close(ctx) // no work is pending
 	}
 	if m.lock != nil {
-		return m.lock.Close()
+		// A child process that is being started shares the descriptor, and would keep the lock.
+		return errors.Join(syscall.Flock(int(m.lock.Fd()), syscall.LOCK_UN), m.lock.Close())
 	}
 	return nil
 }
