@@ -91,7 +91,11 @@ func (k *Keeper) versionsIn(ctx context.Context, events []*outbox.Record, restor
 	if len(events) == 0 {
 		return nil, nil
 	}
-	list, err := json.Marshal(events)
+	rows := make([]map[string]any, len(events))
+	for i, e := range events {
+		rows[i] = map[string]any{"Partner": e.Partner, "At": e.At, "Body": e.Body}
+	}
+	list, err := json.Marshal(rows)
 	if err != nil {
 		return nil, err
 	}
