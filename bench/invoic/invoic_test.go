@@ -63,13 +63,18 @@ func TestTheLoadIsSound(t *testing.T) {
 		}
 	})
 	t.Run("realistic lines without a finding", func(t *testing.T) {
-		for want, text := range map[int][]byte{20: Ordinary(42), LinesPerMB: Large(42, 1), 256 * 20: Batch(42)} {
+		var batch bytes.Buffer
+		if err := Many(&batch, 42, 256, 20); err != nil {
+			t.Fatal(err)
+		}
+		large := Realistic(Long(42, 4000))
+		for want, text := range map[int][]byte{20: NewOrdinaryTemplate(0).Set(42), 4000: large, 256 * 20: Realistic(batch.Bytes())} {
 			_, lines := read(t, text)
 			if allowances := bytes.Count(text, []byte("ALC+")); lines != want || allowances != want/2 {
 				t.Errorf("%d lines with %d allowances, want %d lines", lines, allowances, want)
 			}
 		}
-		if size := len(Large(42, 1)); size < 980_000 || size > 1_020_000 {
+		if size := len(large); size < 980_000 || size > 1_020_000 {
 			t.Errorf("%d bytes, want about a megabyte", size)
 		}
 	})

@@ -6,9 +6,6 @@ import (
 	"strconv"
 )
 
-// LinesPerMB is the number of realistic lines in an invoice of one megabyte.
-const LinesPerMB = 4000
-
 // Realistic returns the interchanges of this package with the details that suppliers usually send. Each line gets a
 // delivery date and a delivery note, and every second line a gross price and an allowance of 20%. The totals stay the same.
 func Realistic(text []byte) []byte {
@@ -60,17 +57,4 @@ func Realistic(text []byte) []byte {
 		}
 	}
 	return out
-}
-
-// Ordinary returns interchange n of [TwentyLines] with realistic lines, which is about 6 kB long.
-func Ordinary(n int64) []byte { return NewOrdinaryTemplate(0).Set(n) }
-
-// Large returns interchange n of [Long] with realistic lines, and a length of about mb megabytes.
-func Large(n int64, mb float64) []byte { return Realistic(Long(n, int64(mb*LinesPerMB))) }
-
-// Batch returns interchange n of [Many] with 256 invoices of 20 realistic lines.
-func Batch(n int64) []byte {
-	var b bytes.Buffer
-	_ = Many(&b, n, 256, 20) // a Buffer never fails
-	return Realistic(b.Bytes())
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/site"
 )
 
@@ -371,7 +371,7 @@ func (r *costRun) sizes(ctx context.Context) (map[string]relationSize, error) {
 
 func (c costs) print(to io.Writer) error {
 	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "Cost per invoice of %d bytes (%d invoices from %d partners)\n\n", invoic.OrdinarySize(), c.concurrent.invoices, costPartners)
+	fmt.Fprintf(w, "Cost per invoice of %d bytes (%d invoices from %d partners)\n\n", realistic.OrdinarySize(), c.concurrent.invoices, costPartners)
 	fmt.Fprintln(w, "step\tgateway CPU, ms\tdatabase CPU, ms\tWAL, kB")
 	for _, step := range []struct {
 		name string

@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
@@ -207,7 +208,7 @@ func (p tradingPair) as2Message(n int64) (m rate.Message, err error) {
 		Signature: &cms.Signature{Key: p.sender.key, Certificate: signer, Time: time.Now()},
 		Envelope:  &cms.Envelope{Recipients: []*cms.Certificate{recipient}, Encryption: cms.AES256CBC},
 	}
-	c, _, err := w.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Body: invoic.Large(n, 1)}, crypto.SHA256)
+	c, _, err := w.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Body: realistic.Large(n, 1)}, crypto.SHA256)
 	return rate.Message{Body: c.Body, Header: http.Header{
 		"AS2-Version":                      {"1.2"},
 		"AS2-From":                         {"BRENNHOLM"},
@@ -227,7 +228,7 @@ func (p tradingPair) as4Message(n int64) (m rate.Message, err error) {
 		To:            as4.Party{ID: "nordhafen", Type: as4PartyType, Role: as4Roles + "responder"},
 		Collaboration: as4.CollaborationInfo{Service: "urn:edigw:edi", Action: "deliver", ConversationID: "cost"},
 	}
-	part := as4.Bytes(invoic.Large(n, 1), "application/EDIFACT")
+	part := as4.Bytes(realistic.Large(n, 1), "application/EDIFACT")
 	part.Compress = true
 	c, err := as4.Compose(u, []as4.Payload{part}, &wssec.Signing{Key: p.sender.key, Certificate: p.sender.certificate},
 		&wssec.Encrypting{Recipient: p.receiver.certificate})

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/site"
 )
 
@@ -20,10 +20,10 @@ type payloadKind struct {
 	text     func(n int64) []byte
 }
 
-var batchOf256 = payloadKind{256, invoic.Batch}
+var batchOf256 = payloadKind{256, realistic.Batch}
 
 func invoiceOfMB(mb float64) payloadKind {
-	return payloadKind{1, func(n int64) []byte { return invoic.Large(n, mb) }}
+	return payloadKind{1, func(n int64) []byte { return realistic.Large(n, mb) }}
 }
 
 // burst is the result of postBurst. Its resources count payloads instead of invoices.

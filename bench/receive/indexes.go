@@ -15,7 +15,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/site"
 )
 
@@ -94,7 +94,7 @@ func indexBlock(ctx context.Context, sides []*bench, names, create string, invoi
 func (b *bench) post(ctx context.Context, invoices int, filename bool) error {
 	var body []byte
 	for range invoices {
-		body = append(body, invoic.Ordinary(b.next)...)
+		body = append(body, realistic.Ordinary(b.next)...)
 		b.next++
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+b.gateway.Address+"/in/"+site.Partner, bytes.NewReader(body))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/site"
 )
@@ -51,7 +52,7 @@ func requestHead(s sender, address string, size int) string {
 }
 
 func newEnvelope(s sender, address string) *envelope {
-	return envelopeOf(s, address, invoic.OrdinarySize(), invoic.NewOrdinaryTemplate)
+	return envelopeOf(s, address, realistic.OrdinarySize(), invoic.NewOrdinaryTemplate)
 }
 
 func envelopeOf(s sender, address string, size int, template func(head int) *invoic.Template) *envelope {

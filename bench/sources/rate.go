@@ -13,7 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/internal/inbound/source/store"
@@ -75,7 +75,7 @@ func (b *benchmark) run(ctx context.Context, brokers []string) (err error) {
 func (b *benchmark) measure(ctx context.Context, channel string, round int) (s sample, err error) {
 	list := make([]message, b.invoices)
 	for n := range list {
-		list[n] = message{n, "m-" + strconv.Itoa(n), invoic.Ordinary(int64(n))}
+		list[n] = message{n, "m-" + strconv.Itoa(n), realistic.Ordinary(int64(n))}
 	}
 	if from := b.brokers[channel]; from != nil {
 		name := channel + "-" + strconv.Itoa(round)
@@ -137,7 +137,7 @@ func post(ctx context.Context, g *site.Gateway, list []message) error {
 
 // report prints medians and the highest memory use, and returns an error for each missed target.
 func (b *benchmark) report(channels []string, samples map[string][]sample) error {
-	fmt.Printf("\n%d invoices of %d bytes from one partner, medians of %d rounds\n", b.invoices, invoic.OrdinarySize(), b.rounds)
+	fmt.Printf("\n%d invoices of %d bytes from one partner, medians of %d rounds\n", b.invoices, realistic.OrdinarySize(), b.rounds)
 	fmt.Printf("HTTP with %d clients, Kafka with %d partitions, RabbitMQ with one quorum queue\n\n", httpClients, partitions)
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "\tinvoices/s\tratio to HTTP\tgateway and database CPU µs\tpeak MiB\t")
