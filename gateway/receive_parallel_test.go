@@ -1,3 +1,5 @@
+//edigw:race
+
 package gateway_test
 
 import (
