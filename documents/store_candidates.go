@@ -43,6 +43,7 @@ type Candidate struct {
 	Key           uuid.UUID // see Stored.Key
 	Lineage       [32]byte  // see Row.Lineage
 	Live          bool      // not replaced, not cancelled, and not a cancellation
+	ValuesHash    int64     // see Row.ValuesHash
 }
 
 // QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given NumberForms
@@ -82,7 +83,8 @@ const candidateColumns = `partner_id, document_id, test, class, type_code, numbe
 	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency,
 	payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
 	detail->'dates', message_id, message_index, message_sha256, stamp, received_at, coalesce(erp_key, document_id),
-	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end`
+	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end,
+	coalesce(values_hash, 0) as values_hash`
 
 // scanCandidates reads rows that have one column of type T, followed by candidateColumns.
 func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
@@ -96,7 +98,7 @@ func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
 			&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
 			orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
 			&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
-			&c.Received, &c.Key, &lineage, &c.Live, &segments); err != nil {
+			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash); err != nil {
 			return err
 		}
 		for _, part := range [...]struct {

@@ -657,7 +657,8 @@ CREATE TABLE public.document (
     shipment_current boolean,
     as4 jsonb,
     arrived_at timestamp with time zone,
-    shipment_tracked boolean
+    shipment_tracked boolean,
+    values_hash bigint
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;
@@ -2020,6 +2021,10 @@ CREATE TABLE public.source_status (
     risks text[]
 );
 
+CREATE TABLE public.status_reader (
+    read_on date NOT NULL
+);
+
 CREATE TABLE public.subscription (
     name text NOT NULL COLLATE pg_catalog."C",
     spec jsonb NOT NULL,
@@ -2605,6 +2610,9 @@ ALTER TABLE ONLY public.source_record
 
 ALTER TABLE ONLY public.source_status
     ADD CONSTRAINT source_status_pkey PRIMARY KEY (source, process_id);
+
+ALTER TABLE ONLY public.status_reader
+    ADD CONSTRAINT status_reader_pkey PRIMARY KEY (read_on);
 
 ALTER TABLE ONLY public.subscription_attempt
     ADD CONSTRAINT subscription_attempt_pkey PRIMARY KEY (partner_id, attempt_id);

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -38,7 +36,7 @@ func (r *Record) PublishedID() uuid.UUID {
 // invoice is resent after a restore. A consumer of statuses must not skip that invoice, or it would miss every later
 // release and block.
 func publishTo(types []string, events ...*Record) {
-	readsStatuses := slices.ContainsFunc(types, func(typ string) bool { return strings.HasPrefix(typ, PaymentPrefix) })
+	readsStatuses := hasStatuses(types)
 	for _, r := range events {
 		if readsStatuses && r.Stable.CheckedInvoice {
 			r.Stable = Stable{}

@@ -48,6 +48,8 @@ type Entry struct {
 
 	// Arrived is when the partner delivered the message, if that was before At because an operator has replayed it.
 	Arrived time.Time `json:"arrived_at,omitzero"`
+	// StableIDs is false if a release up to 0.6 acknowledged the message, so that its events return under new IDs.
+	StableIDs bool `json:"stable_ids,omitempty"`
 }
 
 // Interchange is an acknowledged interchange key.

@@ -10,10 +10,18 @@ get() { status=$(curl -sS -o .response -w '%{http_code}' -H "Authorization: Bear
 fail() { echo "edigw answered $status: $(cat .response)" >&2; exit 1; }
 save() { cat > .new && sync .new && mv .new "$1"; }
 
-# store saves the live invoices and despatch advices in .response. A replacement overwrites the file of its key.
+# store saves the live invoices and despatch advices in .response. A replacement overwrites the file of its key. An original
+# finds another document there only if edigw has lost that one, so its file is kept for a person to compare.
 store() {
-  jq -r 'select(.live and (.class | IN("invoice", "despatch"))) | "\(.document_key) \(tojson)"' .response |
-    while read -r key document; do save "$key.json" <<< "$document"; done
+  jq -r 'select(.live and (.class | IN("invoice", "despatch")))
+    | "\(.document_key) \(.document_id) \(.supersedes == null and .function != "replace") \(tojson)"' .response |
+    while read -r key id original document; do
+      if [[ $original == true && -f $key.json && $(jq -r .document_id "$key.json") != "$id" ]]; then
+        mv "$key.json" "$key.$id.lost"
+        echo "edigw has lost an earlier document with the key $key; compare $key.$id.lost" >&2
+      fi
+      save "$key.json" <<< "$document"
+    done
 }
 
 # .seen lists the IDs of handled events, and the states of documents that were applied: "DOCUMENT_ID created" or "… ended".

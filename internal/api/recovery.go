@@ -3,6 +3,8 @@ package api
 // The causes of the queue items about a restore.
 const (
 	CauseLostMessages       = "lost_messages"
+	CauseNewDocumentIDs     = "new_document_ids"
+	CauseNewEventIDs        = "new_event_ids"
 	CauseUncertainOriginals = "uncertain_originals"
 	CauseUncertainVersion   = "uncertain_version"
 )

@@ -174,7 +174,7 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case api.CauseJobFailed:
 		l.add("doctor")
 		l.add("queue retry %s", item.ID)
-	case api.CauseLostMessages:
+	case api.CauseLostMessages, api.CauseNewEventIDs, api.CauseNewDocumentIDs:
 		l.add("database recovery show")
 		if partner != "" {
 			l.add("database recovery close %s", partner)

@@ -61,13 +61,13 @@ func (s *Server) logReposted(r *gateway.Replayed) {
 	_ = i.SHA256.UnmarshalText([]byte(r.SHA256)) // the gateway has encoded it
 	s.receipts.Append(&receiptlog.Entry{At: s.gateway.Now(), Database: s.database.mark.Load().Identity(), Partner: r.Partner,
 		Arrived: r.Arrived, MessageID: r.MessageID, SHA256: i.SHA256, Verdict: r.Verdict, Outcome: r.State,
-		Interchanges: []receiptlog.Interchange{i}})
+		Interchanges: []receiptlog.Interchange{i}, StableIDs: true})
 }
 
 func receiptEntry(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *receiptlog.Entry {
 	e := &receiptlog.Entry{At: g.Now(), Database: database, Delivery: r.Delivery, Partner: r.Partner,
 		MessageID: r.MessageID, SHA256: r.SHA256,
-		Verdict: string(r.Verdict), Outcome: r.Outcome()}
+		Verdict: string(r.Verdict), Outcome: r.Outcome(), StableIDs: true}
 	for _, t := range r.Taken {
 		e.Interchanges = append(e.Interchanges, receiptlog.Interchange{Partner: t.Partner, MessageID: t.ID, SHA256: t.SHA256,
 			Content: t.Content})

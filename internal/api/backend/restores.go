@@ -16,6 +16,14 @@ type Restores interface {
 	// UncertainVersions returns the latest such version of each document number, unless its item is the subject of an audit
 	// entry with the action dismissal.
 	UncertainVersions(ctx context.Context, dismissal string) ([]Version, error)
+	// ChangedIDs returns the reasons why consumers may not recognise the documents that return.
+	ChangedIDs(context.Context) ([]IDChange, error)
+}
+
+// IDChange is a kind of ID that changes when documents return after a restore.
+type IDChange struct {
+	Cause      string // of its queue item
+	RestoredAt time.Time
 }
 
 // Version is a document about which consumers may disagree with the database after a restore.

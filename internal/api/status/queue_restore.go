@@ -11,15 +11,19 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 )
 
-// RestoreProblems returns the items for the messages that a restore has removed, and for the originals that are withheld
-// because of it.
+// RestoreProblems returns the items for the messages that a restore has removed, for the IDs that change when they return,
+// and for the originals that are withheld.
 func (r Reader) RestoreProblems(ctx context.Context) ([]Work, error) {
 	lost, err := r.lostMessages(ctx)
 	if err != nil {
 		return nil, err
 	}
+	changed, err := r.changedIDs(ctx)
+	if err != nil {
+		return nil, err
+	}
 	uncertain, err := r.uncertainOriginals(ctx)
-	return append(lost, uncertain...), err
+	return slices.Concat(lost, changed, uncertain), err
 }
 
 func (s *problemSearch) restores(ctx context.Context) error {
@@ -52,18 +56,14 @@ func (r Reader) lostMessages(ctx context.Context) (items []Work, err error) {
 		return nil, nil
 	}
 	losses, err := r.Restores.Losses(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, l := range losses {
 		item := api.QueueItem{ID: itemID(api.CauseLostMessages, l.Partner, l.RestoredAt.UnixMicro()), Kind: api.QueueFailure,
 			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
 			Summary: locale.Say("restore.lost", l.Partner), Page: api.Path("partners", l.Partner)}
-		if l.Partner == "" { // nothing shows when all have resent, so a dismissal does not expire
-			dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction, Subject: item.ID, Limit: 1})
-			if err != nil {
-				return nil, err
-			}
-			if len(dismissals) > 0 {
-				continue
-			}
+		if l.Partner == "" {
 			item.Supplier = locale.Say("restore.all_partners")
 			item.Summary = locale.Say("restore.unlogged")
 			item.Request = locale.Say("restore.unlogged_request", l.Since.Add(-time.Minute).UTC().Format(time.DateTime),
@@ -73,7 +73,44 @@ func (r Reader) lostMessages(ctx context.Context) (items []Work, err error) {
 		}
 		items = append(items, Work{QueueItem: item})
 	}
-	return items, err
+	return r.undismissed(ctx, items)
+}
+
+func (r Reader) changedIDs(ctx context.Context) (items []Work, err error) {
+	if r.Restores == nil {
+		return nil, nil
+	}
+	changes, err := r.Restores.ChangedIDs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range changes {
+		summary := locale.Say("restore.new_event_ids")
+		if c.Cause == api.CauseNewDocumentIDs {
+			summary = locale.Say("restore.new_document_ids")
+		}
+		items = append(items, Work{QueueItem: api.QueueItem{ID: itemID(c.Cause, c.RestoredAt.UnixMicro()), Kind: api.QueueFailure,
+			Cause: c.Cause, Risk: "high", Since: c.RestoredAt, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")},
+			Summary: summary, Page: "/partners", Dismissible: true}})
+	}
+	return r.undismissed(ctx, items)
+}
+
+// undismissed omits the items that were ever dismissed. Nothing else shows that their work is done, so a dismissal does not expire.
+func (r Reader) undismissed(ctx context.Context, items []Work) (open []Work, err error) {
+	for _, w := range items {
+		if w.Dismissible {
+			dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: DismissalAction, Subject: w.ID, Limit: 1})
+			if err != nil {
+				return nil, err
+			}
+			if len(dismissals) > 0 {
+				continue
+			}
+		}
+		open = append(open, w)
+	}
+	return open, nil
 }
 
 // AddResendRequests completes the items about a partner's lost messages. It looks up each message, so call it only for the

@@ -34,7 +34,7 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 		case w.Cause == api.CauseUncertainOriginals:
 			remedy = "list them with `edigw subscriptions parked NAME`, then run `edigw database recovery originals`"
 		case w.Partner == "":
-			remedy = "when they have resent, run `edigw queue dismiss " + w.ID + "`"
+			remedy = "when that is done, run `edigw queue dismiss " + w.ID + "`"
 		}
 		d.Fail(check, remedy, "%s", w.Summary)
 	}

@@ -109,7 +109,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 		}
 	}
 	placed.documentKey = m.documentKey(x, d.Under, m.Ended[before:])
-	placed.version = x.revisionID(placed.documentKey, e, d)
+	placed.version = x.revisionID(placed.documentKey, m.candidates[x.group], d.Under, e.Own, e.Known, e.Separate)
 	for i := before; i < len(m.Ended); i++ {
 		m.Ended[i].ID = endingID(placed.version, m.Ended[i].OldKey, i-before)
 	}
@@ -120,7 +120,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	posted := posting.Document{Partner: d.Under.Partner, ID: e.ID, Facts: x.facts, Stamp: e.Stamp, Lineage: d.Under,
 		Uncommitted: true}
 	m.candidates[x.group] = append(m.candidates[x.group],
-		&candidate{Document: posted, key: placed.documentKey, posted: x.post})
+		&candidate{Document: posted, key: placed.documentKey, values: x.valuesHash(), posted: x.post})
 }
 
 // documentKey chooses the key by which the ERP books a message that was posted to gd, and notes the keys of the
@@ -203,6 +203,7 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 	}
 	row.Key = id.documentKey
 	row.Fingerprint = id.fingerprint
+	row.ValuesHash = id.valuesHash()
 	row.Revision = 1
 	if placed, ok := ck.placements[row.Document.ID]; ok {
 		placed.complete(row)

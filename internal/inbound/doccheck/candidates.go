@@ -33,6 +33,7 @@ const (
 type candidate struct {
 	posting.Document
 	key    uuid.UUID // its document key
+	values int64     // see digests.valuesHash
 	posted post      // its message, if this transaction posts it
 
 	// If an earlier transaction posted it:
@@ -54,6 +55,7 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 		Document: posting.Document{Partner: d.Partner, ID: d.ID, Facts: identity.Summarise(&d.Document), Stamp: d.Stamp,
 			WasLive: d.Live},
 		key:       d.Key,
+		values:    d.ValuesHash,
 		rows:      d.LineCount + d.PackageCount,
 		messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256,
 	}

@@ -1,13 +1,13 @@
 package doccheck
 
 import (
+	"encoding/binary"
 	"slices"
 	"strconv"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/stableid"
 )
 
@@ -31,33 +31,41 @@ func (d *digests) versionID(partner string, documentKey uuid.UUID, repeats int) 
 	return stableid.New("version", partner, string(documentKey[:]), string(d.key[:]), string(d.values[:]), strconv.Itoa(repeats))
 }
 
+// valuesHash returns the part of d.values that is stored with the document. A collision only makes repeats larger.
+func (d *digests) valuesHash() int64 { return int64(binary.BigEndian.Uint64(d.values[:])) }
+
 // revisionID returns the version ID of a message that the slow path posts, which differs from that of every document under
-// the keys that could list it. Only their content digests are stored. If one may therefore have the message's values in
-// another notation, the notation counts: a reader must never skip a return to earlier values.
-func (x *message) revisionID(documentKey uuid.UUID, e *posting.Evidence, d *posting.Decision) uuid.UUID {
-	otherValues := map[uuid.UUID]bool{}
-	for _, c := range e.Candidates {
-		otherFunction := c.Facts.Revision != e.Facts.Revision && (c.Facts.Corrects() || e.Facts.Corrects())
-		otherValues[c.ID] = otherFunction || c.Result.OtherGoods
-	}
-	version := x.digests
-	repeats := 0
-	keys := []*dedup.Guard{d.Under, e.Own, e.Known, e.Separate}
+// the keys that could list it. If one of those is no candidate, as after a purge, only its content digest is known. The
+// notation then counts, because a reader must never skip a return to earlier values.
+func (x *message) revisionID(documentKey uuid.UUID, candidates []*candidate, keys ...*dedup.Guard) uuid.UUID {
+	unknown := map[uuid.UUID]bool{}
+	sameContent, sameValues := 0, 0
 	for i, gd := range keys {
 		if gd == nil || slices.Contains(keys[:i], gd) {
 			continue
 		}
 		for j, id := range gd.Documents {
 			switch {
-			case id == e.ID:
-			case gd.Contents[j] == e.Facts.Content:
-				repeats++
-			case !otherValues[id]:
-				version.values = x.content
+			case id == x.documentID():
+			case gd.Contents[j] == x.content:
+				sameContent++
+			default:
+				unknown[id] = true
 			}
 		}
 	}
-	return version.versionID(x.Owner.ID, documentKey, repeats)
+	for _, c := range candidates {
+		if unknown[c.ID] && c.values == x.valuesHash() {
+			sameValues++
+		}
+		delete(unknown, c.ID)
+	}
+	if len(unknown) == 0 {
+		return x.versionID(x.Owner.ID, documentKey, sameContent+sameValues)
+	}
+	byContent := x.digests
+	byContent.values = x.content
+	return byContent.versionID(x.Owner.ID, documentKey, sameContent)
 }
 
 // endingID identifies the nth replacement or cancellation by a version.

@@ -43,17 +43,29 @@ func TestARespelledResendKeepsItsEventIDsAndAChangedOneDoesNot(t *testing.T) {
 }
 
 func TestARespelledReturnToPurgedContentHasItsOwnEventID(t *testing.T) {
-	r := newRig(t)
-	for i, quantity := range []string{"5", "1", "2", "1.0", "3", "1.00", "4", "1"} {
-		text := strings.Replace(invoic(1, 1), "QTY+47:1:", "QTY+47:"+quantity+":", 1)
-		if i > 0 {
-			text = strings.Replace(text, "RE-1+9", "RE-1+5", 1)
+	play := func(afterEach string, quantities ...string) string {
+		r := newRig(t)
+		for i, quantity := range quantities {
+			text := strings.Replace(invoic(1, 1), "QTY+47:1:", "QTY+47:"+quantity+":", 1)
+			if i > 0 {
+				text = strings.Replace(text, "RE-1+9", "RE-1+5", 1)
+			}
+			r.Receive("acme", "", interchange(fmt.Sprint(i+1), text))
+			r.MustExec(afterEach)
 		}
-		r.Receive("acme", "", interchange(fmt.Sprint(i+1), text))
-		r.MustExec(`delete from payload`)
+		if got := r.One(`select count(distinct stable_id)::text from outbox where type like 'document.%'`); got != "15" {
+			t.Errorf("%s: 8 versions and 7 replacements have %s event IDs", afterEach, got)
+		}
+		return r.One(`select string_agg(stable_id::text, ' ' order by event_id) from outbox where type = 'document.created'`)
 	}
-	if got := r.One(`select count(distinct stable_id)::text from outbox where type like 'document.%'`); got != "15" {
-		t.Errorf("8 versions and 7 replacements have %s event IDs", got)
+	const purged = `delete from payload`
+	const mappedDifferently = purged + `; update document set payable = 77, tax_inclusive = 77, tax_exclusive = 77`
+	respelled := []string{"5", "1", "2", "1.0", "3", "1.00", "4", "1"}
+	want := play(`select`, "5", "1", "2", "1", "3", "1", "4", "1")
+	for _, change := range []string{purged, mappedDifferently} {
+		if got := play(change, respelled...); got != want {
+			t.Errorf("%s: got %s, want %s", change, got, want)
+		}
 	}
 }
 

@@ -106,7 +106,7 @@ var sent = slices.Concat(
 		deletedWith("outbox", "effect", "effect_attempt", "subscription_event"),
 		exemptAs(configuration, "subscription"),
 		exemptAs(perPartnerState, "effect_pause", "subscription_stream", "outbox_purged"),
-		exemptAs(gatewayState, "outgoing", "restore_marker"),
+		exemptAs(gatewayState, "outgoing", "restore_marker", "status_reader"),
 	),
 	// Submitted messages with their history, and the submissions that a restore has lost.
 	ownedBy("internal/outbound", []Rule{

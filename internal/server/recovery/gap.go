@@ -188,6 +188,9 @@ func (k *Keeper) blockGap(ctx context.Context, g *gap) error {
 		restored, g.from, g.until); err != nil {
 		return fmt.Errorf("record the period that no receipt log covers: %w", err)
 	}
+	if err := k.markUnstableGap(ctx, restored); err != nil {
+		return err
+	}
 	return k.Invoices.Block(ctx, lost.Loss{Kind: lost.Unlogged, At: g.from, Number: g.lastDay()})
 }
 

@@ -37,6 +37,7 @@ type message struct {
 	At          time.Time `db:"-"` // of its acknowledgement
 
 	delivery   uuid.UUID // from the receipt log, or from the database if split has found it
+	unstable   bool      // see receiptlog.Entry.StableIDs
 	fallsShort bool      // split has found it, but without its acknowledged outcome
 }
 
@@ -95,6 +96,9 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 				b.Queue(insertDelivery, m.Partner, lostTest, "", "", detected)
 				continue
 			}
+			if m.unstable {
+				b.Queue(insertDelivery, m.Partner, lostUnstable, "", detected.UTC().String(), detected)
+			}
 			b.Queue(insertDelivery, m.Partner, lostMessage, m.ID, fmt.Sprintf("%s %x", m.delivery, m.SHA256), detected)
 			b.Queue(`insert into recovery_message values ($1, $2, $3, $4, $5) on conflict do nothing`,
 				m.Partner, m.ID, m.SHA256, detected, m.At)
@@ -122,6 +126,7 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 	if _, err := receiptlog.Read(k.Dir, since, detected.Add(clockError), func(e *receiptlog.Entry) error {
 		for _, i := range e.Interchanges {
 			m := message{Partner: i.Partner, ID: i.MessageID, SHA256: i.SHA256[:], At: cmp.Or(e.Arrived, e.At), delivery: e.Delivery}
+			m.unstable = !e.StableIDs
 			if e.Outcome == recorded.Accepted || e.Outcome == recorded.Partly {
 				m.Outcome = e.Outcome
 			}

@@ -1,0 +1,55 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/outbox"
+)
+
+// ChangedIDs implements backend.Restores. It needs only Pool.
+func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, err error) {
+	restored, err := outbound.LastRestore(ctx, k.Pool)
+	if err != nil || restored.IsZero() {
+		return nil, err
+	}
+	var unstable, recentLoss *time.Time
+	if err := k.Pool.QueryRow(ctx, `
+		with marks as not materialized (select * from recovery_delivery where partner_id = any(array(select partner_id from partner)))
+		select (select max(restored_at) from marks where recipient = $1),
+			case when now() < $3 then
+				greatest((select max(restored_at) from marks where recipient = $2), (select max(restored_at) from recovery_gap)) end`,
+		lostUnstable, lostMessage, restored.Add(resendPeriod)).Scan(&unstable, &recentLoss); err != nil {
+		return nil, fmt.Errorf("look for documents that return under new IDs: %w", err)
+	}
+	if unstable != nil {
+		changes = append(changes, backend.IDChange{Cause: api.CauseNewEventIDs, RestoredAt: *unstable})
+	}
+	if recentLoss == nil {
+		return changes, nil
+	}
+	apart, err := outbox.Feed{Pool: k.Pool}.StatusesReadApart(ctx, restored.Add(-resendPeriod))
+	if apart {
+		changes = append(changes, backend.IDChange{Cause: api.CauseNewDocumentIDs, RestoredAt: *recentLoss})
+	}
+	return changes, err
+}
+
+// markUnstableGap assumes that the release that published the backup's last document also ran in the unlogged period.
+func (k *Keeper) markUnstableGap(ctx context.Context, restored time.Time) error {
+	if _, err := k.Pool.Exec(ctx, `
+		insert into recovery_delivery (partner_id, recipient, message_id, content, restored_at)
+		select partner_id, $1, '', $2, $3 from (
+			select partner_id, stable_id from outbox
+			where octet_length(kind) >= 0 and type = $4 and created_at < $3 -- uses the index outbox_feed
+			order by xid desc, event_id desc limit 1) as last
+		where stable_id is null on conflict do nothing`,
+		lostUnstable, restored.UTC().String(), restored, outbox.DocumentCreated); err != nil {
+		return fmt.Errorf("find the release that published the backup's last document: %w", err)
+	}
+	return nil
+}

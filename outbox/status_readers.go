@@ -1,0 +1,42 @@
+package outbox
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A program may read payment statuses and documents in separate requests or subscriptions. publishTo cannot recognise its
+// reader of documents, so an operator must be warned after a restore.
+
+func hasStatuses(types []string) bool {
+	return slices.ContainsFunc(types, func(typ string) bool { return strings.HasPrefix(typ, PaymentPrefix) })
+}
+
+func hasStatusesApart(types []string) bool {
+	return hasStatuses(types) && !slices.Contains(types, DocumentCreated)
+}
+
+func (f Feed) noteStatusReader(ctx context.Context, types []string) error {
+	if !hasStatusesApart(types) {
+		return nil
+	}
+	if _, err := f.Pool.Exec(ctx, `insert into status_reader values (current_date) on conflict do nothing`); err != nil {
+		return fmt.Errorf("record a reader of payment statuses: %w", err)
+	}
+	return nil
+}
+
+// StatusesReadApart reports whether a program gets payment statuses without their documents, from a subscription or,
+// since the given day, from the feed.
+func (f Feed) StatusesReadApart(ctx context.Context, since time.Time) (apart bool, err error) {
+	if err := f.Pool.QueryRow(ctx, `select exists (select from status_reader where read_on >= $1)`, since).Scan(&apart); err != nil {
+		return false, fmt.Errorf("look for readers of payment statuses: %w", err)
+	}
+	subscriptions, err := Subscriptions{Pool: f.Pool}.List(ctx)
+	return apart || slices.ContainsFunc(subscriptions, func(s *Subscription) bool {
+		return s.Spec.Mail == nil && hasStatusesApart(s.Spec.Wants())
+	}), err
+}
