@@ -1,5 +1,5 @@
 -- +goose Up
--- The days on which a program read payment statuses from the feed without the events of their documents.
+-- The last day on which a program read payment statuses from the feed without the events of their documents.
 create table status_reader (read_on date primary key);
 
 -- +goose Down

@@ -32,8 +32,8 @@ func (f Feed) Follow(ctx context.Context, a FeedFilter, cursor string) (page Fee
 	if a.After, knownPurge, err = parseCursor(cursor); err != nil {
 		return FeedPage{}, "", ErrCursor
 	}
-	if err := f.noteStatusReader(ctx, a.Types); err != nil {
-		return FeedPage{}, "", err
+	if cursor != "" && hasStatusesApart(a.Types) {
+		f.noteStatusReader(ctx)
 	}
 	page, from, failure := f.read(ctx, a)
 	positionLost := errors.Is(failure, ErrAhead)

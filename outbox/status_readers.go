@@ -19,14 +19,11 @@ func hasStatusesApart(types []string) bool {
 	return hasStatuses(types) && !slices.Contains(types, DocumentCreated)
 }
 
-func (f Feed) noteStatusReader(ctx context.Context, types []string) error {
-	if !hasStatusesApart(types) {
-		return nil
-	}
-	if _, err := f.Pool.Exec(ctx, `insert into status_reader values (current_date) on conflict do nothing`); err != nil {
-		return fmt.Errorf("record a reader of payment statuses: %w", err)
-	}
-	return nil
+// noteStatusReader ignores a failure, which must not stop the feed. The reader's next request tries again.
+func (f Feed) noteStatusReader(ctx context.Context) {
+	_, _ = f.Pool.Exec(ctx, `
+		with earlier as (delete from status_reader where read_on < current_date)
+		insert into status_reader values (current_date) on conflict do nothing`)
 }
 
 // StatusesReadApart reports whether a program gets payment statuses without their documents, from a subscription or,

@@ -10,17 +10,22 @@ get() { status=$(curl -sS -o .response -w '%{http_code}' -H "Authorization: Bear
 fail() { echo "edigw answered $status: $(cat .response)" >&2; exit 1; }
 save() { cat > .new && sync .new && mv .new "$1"; }
 
-# store saves the live invoices and despatch advices in .response. A replacement overwrites the file of its key. An original
-# finds another document there only if edigw has lost that one, so its file is kept for a person to compare.
+# keep_lost KEY ID DOCUMENT copies an older file that differs from a new original, because edigw has lost that document.
+keep_lost() {
+  [[ -f $1.json ]] && ! grep -qxF "$2 created" .seen || return 0
+  jq -e --slurpfile old "$1.json" 'def content: [.issue_date, .totals, .lines];
+    .revision == 1 and .function == "original" and .document_id > $old[0].document_id and content != ($old[0] | content)
+    ' <<< "$3" > /dev/null || return 0
+  save "$1.$2.lost" < "$1.json"
+  echo "edigw has lost an earlier document with this number; compare $1.$2.lost" >&2
+}
+
+# store saves the live invoices and despatch advices in .response. A replacement overwrites the file of its key.
 store() {
-  jq -r 'select(.live and (.class | IN("invoice", "despatch")))
-    | "\(.document_key) \(.document_id) \(.supersedes == null and .function != "replace") \(tojson)"' .response |
-    while read -r key id original document; do
-      if [[ $original == true && -f $key.json && $(jq -r .document_id "$key.json") != "$id" ]]; then
-        mv "$key.json" "$key.$id.lost"
-        echo "edigw has lost an earlier document with the key $key; compare $key.$id.lost" >&2
-      fi
-      save "$key.json" <<< "$document"
+  jq -r 'select(.class | IN("invoice", "despatch")) | "\(.document_key) \(.document_id) \(.live) \(tojson)"' .response |
+    while read -r key id live document; do
+      keep_lost "$key" "$id" "$document"
+      [[ $live != true ]] || save "$key.json" <<< "$document"
     done
 }
 

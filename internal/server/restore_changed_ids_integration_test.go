@@ -4,7 +4,6 @@ package server
 
 import (
 	"encoding/json"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -43,7 +42,9 @@ func TestRestoreQueuesTheNewDocumentIDsIfStatusesAreReadApart(t *testing.T) {
 	backup := s.backup()
 	s.send(invoiceA)
 	s.restore(backup)
-	s.call("GET", "/events?type="+url.QueryEscape("document.*,payment.*"), "", "")
+	var listed struct{ Next string }
+	s.check(json.Unmarshal(s.call("GET", "/events?type=payment.*", "", ""), &listed))
+	s.call("GET", "/events?type=document.*,payment.*&after="+listed.Next, "", "")
 	s.expectFailures("lost_messages acme")
 
 	s.call("PUT", "/subscriptions/statuses", "application/json", `{"types": ["payment.*"], "folder": {"name": "statuses"}}`)
@@ -51,15 +52,15 @@ func TestRestoreQueuesTheNewDocumentIDsIfStatusesAreReadApart(t *testing.T) {
 	s.call("DELETE", "/subscriptions/statuses", "", "")
 	s.expectFailures("lost_messages acme")
 
-	s.call("GET", "/events?type=payment.*", "", "")
+	s.call("GET", "/events?type=payment.*&after="+listed.Next, "", "")
 	s.expectFailures("lost_messages acme", "new_document_ids")
 }
 
 func TestTheManualsReaderKeepsALostDocumentWhoseNumberIsReused(t *testing.T) {
 	s := newSite(t, 1)
 	dir := t.TempDir()
-	read := func(document trade) (warning string) {
-		s.send(document)
+	read := func(documents ...trade) (warning string) {
+		s.send(documents...)
 		s.await(`select max(xid) < pg_snapshot_xmin(pg_current_snapshot()) from outbox`, "true")
 		access := s.servers[0].Access
 		cmd := exec.Command("bash", testkit.Root(t, "docs/examples/read-feed.sh"), dir)
@@ -73,8 +74,8 @@ func TestTheManualsReaderKeepsALostDocumentWhoseNumberIsReused(t *testing.T) {
 	backup := s.backup()
 	quiet := read(trade{reference: 1, number: "N", pieces: 1})
 	s.restore(backup)
-	warning := read(trade{reference: 2, number: "N", pieces: 2})
-	quiet += read(trade{reference: 3, number: "N", pieces: 3, function: "5"})
+	warning := read(trade{reference: 2, number: "N", pieces: 2}, trade{reference: 4, number: "N", pieces: 4, function: "5"})
+	quiet += read(trade{reference: 5, number: "N", pieces: 3, function: "5"})
 	if quiet != "" || !strings.Contains(warning, ".lost") {
 		t.Errorf("got %q for the reused number and %q for the others, want only the first", warning, quiet)
 	}

@@ -71,6 +71,9 @@ func (e *examples) scriptProblems(script string, live map[string]int) []string {
 	t := e.run.t
 	files, err := filepath.Glob(filepath.Join(e.dir, script, "*.json"))
 	must(t, err)
+	if lost, _ := filepath.Glob(filepath.Join(e.dir, script, "*.lost")); len(lost) > 0 {
+		return []string{fmt.Sprint("no number was reused, but the script reports ", lost)}
+	}
 	got, want := map[string]int{}, maps.Clone(live)
 	for _, file := range files {
 		var d struct {

@@ -55,7 +55,7 @@ func (x *message) revisionID(documentKey uuid.UUID, candidates []*candidate, key
 		}
 	}
 	for _, c := range candidates {
-		if unknown[c.ID] && c.values == x.valuesHash() {
+		if unknown[c.ID] && c.values == x.valuesHash() { // earlier releases stored no hash, but derived no ID either
 			sameValues++
 		}
 		delete(unknown, c.ID)

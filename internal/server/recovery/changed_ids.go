@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -17,26 +20,23 @@ func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, er
 	if err != nil || restored.IsZero() {
 		return nil, err
 	}
-	var unstable, recentLoss *time.Time
-	if err := k.Pool.QueryRow(ctx, `
+	statusesApart, err := outbox.Feed{Pool: k.Pool}.StatusesReadApart(ctx, restored.Add(-resendPeriod))
+	if err != nil {
+		return nil, err
+	}
+	if changes, err = pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.IDChange], `
 		with marks as not materialized (select * from recovery_delivery where partner_id = any(array(select partner_id from partner)))
-		select (select max(restored_at) from marks where recipient = $1),
-			case when now() < $3 then
-				greatest((select max(restored_at) from marks where recipient = $2), (select max(restored_at) from recovery_gap)) end`,
-		lostUnstable, lostMessage, restored.Add(resendPeriod)).Scan(&unstable, &recentLoss); err != nil {
+		select cause, max(restored_at) from (
+			select $1::text as cause, restored_at from marks where recipient = $2
+			union all
+			select $3, restored_at from (
+				select restored_at from marks where recipient = $4 union all select restored_at from recovery_gap) as losses
+			where $5 and restored_at > now() - $6::interval) as changes
+		group by cause order by cause`,
+		api.CauseNewEventIDs, lostUnstable, api.CauseNewDocumentIDs, lostMessage, statusesApart, resendPeriod); err != nil {
 		return nil, fmt.Errorf("look for documents that return under new IDs: %w", err)
 	}
-	if unstable != nil {
-		changes = append(changes, backend.IDChange{Cause: api.CauseNewEventIDs, RestoredAt: *unstable})
-	}
-	if recentLoss == nil {
-		return changes, nil
-	}
-	apart, err := outbox.Feed{Pool: k.Pool}.StatusesReadApart(ctx, restored.Add(-resendPeriod))
-	if apart {
-		changes = append(changes, backend.IDChange{Cause: api.CauseNewDocumentIDs, RestoredAt: *recentLoss})
-	}
-	return changes, err
+	return changes, nil
 }
 
 // markUnstableGap assumes that the release that published the backup's last document also ran in the unlogged period.

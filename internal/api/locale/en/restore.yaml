@@ -8,5 +8,5 @@ restore.uncertain.one: 1 file is withheld, because {1} may have taken it before 
 restore.uncertain.other: "{0} files are withheld, because {1} may have taken them before the restore. Some may be new."
 restore.version: Your programs may have the wrong version of {0}, because its messages may have changed order after a restore. Confirm it with the partner.
 restore.unnumbered: Your programs may have skipped or repeated documents without a number after a restore. Compare this one and the later ones with the partner's records.
-restore.new_event_ids: A restore has gone back to before the upgrade. Documents that the earlier release published after the backup return under new event IDs, so your programs take them again. Look for repeated document keys in their records.
+restore.new_event_ids: A restore has gone back to before the upgrade. Documents that the earlier release published after the backup return under new event IDs, so your programs may take them again. Look for repeated document keys in their records.
 restore.new_document_ids: A program reads payment statuses apart from document events, and invoices return from a restore under new document IDs. Have it match statuses by document key.
