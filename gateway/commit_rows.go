@@ -141,7 +141,7 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 				d.Detail = res.p.fault.Error()
 			}
 		} else { // the transport ID decided for the whole payload
-			d.Detail = in.soleSenderTag()
+			d.Detail = pl.soleSenderTag()
 		}
 		if res.answer == ToldSenderNotAllowed { // the status of an AS2 or AS4 response does not show the cause
 			d.Diagnosis = &Diagnosis{Cause: CauseSenderNotAllowed, Detail: d.Detail}
@@ -155,7 +155,9 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 		hasOwnRow = hasOwnRow || owner.ID == in.Partner.ID
 	}
 	if !hasOwnRow {
-		add(in.Partner)
+		if d := add(in.Partner); d.Payload != nil {
+			d.Detail = pl.soleSenderTag()
+		}
 	}
 	return rows
 }

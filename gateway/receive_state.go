@@ -38,6 +38,7 @@ type deliveryState struct {
 	decoded            *Unwrapped         // received bytes and unwrapped text; nil unless the payload was wrapped
 	identityFile       *doccheck.Spool    // nil while documents are kept in memory
 	textStart          int64              // offset of the decoded text in Payload
+	skippedContent     bool               // the payload has unread bytes beside its interchanges
 	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
 	unkeyed            dedup.Revision     // the revision recorded for parts without a key
 	overRejectionQuota bool               // the partner's daily quota of stored rejections is used up
@@ -198,6 +199,7 @@ func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err e
 	if len(in.parts)+len(stray) == 0 {
 		stray = append(stray, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "The payload is empty."})
 	}
+	in.skippedContent = slices.ContainsFunc(stray, skipsContent)
 	in.attachStray(stray)
 	g.assignKeys(in)
 	if in.paused != nil {

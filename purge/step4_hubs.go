@@ -30,8 +30,8 @@ const hubsOf = `
 const isClosingRow = `coalesce(o.message_id, '') = '' and o.rule = '' and o.detail = ''`
 
 // journalledCopies selects rows of hub_copy for the partners in $1. It counts the partner's parts instead of looking for
-// those of other partners, whose journal rows may have expired. A file under a reused transport ID has only the hub's row,
-// which the gateway tags with the sole sender.
+// those of other partners, whose journal rows may have expired. A stored file can have more than its parts, such as an
+// unread attachment, so it is selected only if the gateway has tagged the hub's row with the sole sender.
 const journalledCopies = `
 	with hub as materialized (` + hubsOf + `),
 	link as (
@@ -41,7 +41,7 @@ const journalledCopies = `
 	whole as (
 		select l.partner_id, o.delivery_id, l.hub_id, o.transport_id, o.payload_id
 		from link l join delivery o on o.partner_id = l.hub_id and o.delivery_id = l.delivery_id
-		where ` + isClosingRow + ` and o.seq = l.parts and o.seq > l.last_part
+		where ` + isClosingRow + ` and o.payload_id is null and o.seq = l.parts and o.seq > l.last_part
 		union all
 		select hub.partner_id, o.delivery_id, hub.hub_id, o.transport_id, o.payload_id
 		from hub join delivery o on o.partner_id = hub.hub_id and o.detail = 'sole_sender=' || hub.partner_id)

@@ -28,7 +28,7 @@ type Inventory struct {
 func notCovered(r partners.Retention) string {
 	hubs := "files that a hub has stored under its own keys"
 	if r.AtMost > 0 {
-		hubs = "a hub's files whose sender is unknown or that have other senders too"
+		hubs = "a hub's files with unread content or with an unknown or second sender"
 	}
 	return "Not covered: backups, databases that a restore has set aside, process logs, other gateways' receipt logs, " +
 		"source and export folders, " + hubs + ", and disk pages and WAL that PostgreSQL has not yet overwritten."

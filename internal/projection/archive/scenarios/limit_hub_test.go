@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -117,28 +118,75 @@ func TestALimitSparesHubFilesThatMayBeAnotherSenders(t *testing.T) {
 	}
 }
 
+func TestALimitSparesHubFilesWithUnreadContent(t *testing.T) {
+	t.Parallel()
+	r := newSharedHubRig(t)
+	zipWith := func(name, content string) string {
+		return string(mailtest.ZIP(mailtest.Member{Name: "advice.edi", Content: []byte(r.interchanges(limitedGLN))},
+			mailtest.Member{Name: name, Content: []byte(content)}))
+	}
+	for name, file := range map[string]string{
+		"deleted two advices": zipWith("second.edi", r.interchanges(limitedGLN)),
+		"deleted empty":       zipWith("done.txt", "\n"),
+		"kept table":          zipWith("other.csv", "invoice;total\nRE-1;1200.00 EUR\n"),
+		"kept letter":         zipWith("letter.txt", "We have moved to a new office.\n"),
+		"kept trailing text":  zipWith("second.edi", r.interchanges(limitedGLN)+"\nA note from another supplier\n"),
+		"kept untagged":       zipWith("second.edi", r.interchanges(limitedGLN)),
+	} {
+		r.deliverAsHub(name, file)
+		r.deliverAsHub(name, file) // a retry has its own journal row
+	}
+	r.deliverAsHub("kept omitted attachment", zipWith("done.txt", "\n"), func(d *gateway.Delivery) { d.AddAttachments = func() {} })
+	r.work()
+	r.exec(`update delivery set detail = '' where filename = 'kept untagged'`) // as release 0.6 stored it
+	r.days(42)
+	r.purge()
+
+	for rows, want := range map[string]int{
+		`payload where partner_id = 'van'`:                                                          5,
+		`archive_pack, unnest(items) where partner_id = 'van'`:                                      5,
+		`payload where payload_id in (select payload_id from delivery where filename like 'kept%')`: 5,
+		`payload where partner_id = 'acme'`:                                                         0,
+		`delivery where filename like 'deleted%'`:                                                   0,
+	} {
+		if got := r.count(rows); got != want {
+			t.Errorf("%d rows in %s, want %d", got, rows, want)
+		}
+	}
+}
+
 // compressedInterchanges returns a gzip file with one despatch advice of each sender.
 func (r *rig) compressedInterchanges(senders ...string) string {
 	var file bytes.Buffer
 	w := gzip.NewWriter(&file)
-	for _, sender := range senders {
-		r.received++
-		body := fmt.Sprintf(despatchBody, r.received)
-		_, err := fmt.Fprintf(w, "UNB+UNOC:3+%s:14+9520002000019:14+%s+R%d'UNH+1+%sUNT+%d+1'UNZ+1+R%[3]d'",
-			sender, r.Now().UTC().Format("060102:1504"), r.received, body, strings.Count(body, "'")+1)
-		r.must(err)
-	}
+	_, err := w.Write([]byte(r.interchanges(senders...)))
+	r.must(err)
 	r.must(w.Close())
 	return file.String()
 }
 
-func (r *rig) deliverAsHub(name, file string) {
+func (r *rig) interchanges(senders ...string) string {
+	var file strings.Builder
+	for _, sender := range senders {
+		r.received++
+		body := fmt.Sprintf(despatchBody, r.received)
+		fmt.Fprintf(&file, "UNB+UNOC:3+%s:14+9520002000019:14+%s+R%d'UNH+1+%sUNT+%d+1'UNZ+1+R%[3]d'",
+			sender, r.Now().UTC().Format("060102:1504"), r.received, body, strings.Count(body, "'")+1)
+	}
+	return file.String()
+}
+
+func (r *rig) deliverAsHub(name, file string, options ...func(*gateway.Delivery)) {
 	r.t.Helper()
-	_, err := r.gateway.Receive(r.t.Context(), &gateway.Delivery{Transport: "http", Partner: r.directory.Partner("van"),
+	d := &gateway.Delivery{Transport: "http", Partner: r.directory.Partner("van"),
 		Payload: edi.Bytes([]byte(file)), SHA256: sum(file), Received: r.Now(), Filename: name,
 		TransportID: dedup.TransportKey("http", "north", name),
 		Render: func(*gateway.Receipt) (gateway.Rendered, error) {
 			return gateway.Rendered{Status: 201, ContentType: "text/plain", Body: []byte("receipt")}, nil
-		}})
+		}}
+	for _, set := range options {
+		set(d)
+	}
+	_, err := r.gateway.Receive(r.t.Context(), d)
 	r.must(err)
 }
