@@ -135,7 +135,7 @@ func printLostDecisions(a *app, list []node.Decision) error {
 		"listed":     "not applied; repeat it if it is still right",
 	}
 	var rows [][]string
-	for _, d := range list {
+	for _, d := range collapseDecisions(list) {
 		now := outcomes[d.Outcome]
 		if d.Outcome == "waiting" && strings.HasPrefix(d.Action, "drift.") {
 			now = "applies again when its message has returned"
@@ -143,6 +143,28 @@ func printLostDecisions(a *app, list []node.Decision) error {
 		rows = append(rows, []string{display.Time(d.At), d.Who, d.Action, d.Partner, d.Subject, now})
 	}
 	return a.table([]string{"DECIDED", "BY", "ACTION", "PARTNER", "SUBJECT", "NOW"}, rows)
+}
+
+// collapseDecisions replaces many decisions that differ only in time and subject by the first, so that a bulk action does
+// not bury the others.
+func collapseDecisions(list []node.Decision) (collapsed []node.Decision) {
+	const maxSimilar = 20
+	groupOf := func(d node.Decision) [4]string { return [4]string{d.Who, d.Action, d.Partner, d.Outcome} }
+	sizes := map[[4]string]int{}
+	for _, d := range list {
+		sizes[groupOf(d)]++
+	}
+	for _, d := range list {
+		size, unlisted := sizes[groupOf(d)]
+		if size > maxSimilar {
+			d.Subject += fmt.Sprintf(" and %d more (see -o json)", size-1)
+			delete(sizes, groupOf(d))
+		}
+		if unlisted {
+			collapsed = append(collapsed, d)
+		}
+	}
+	return collapsed
 }
 
 // printForgotten lists the outbound submissions that a restore has removed.

@@ -29,7 +29,8 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 		d.Pass(check, "no messages are missing")
 	}
 	for _, w := range items {
-		remedy := "send the request that `edigw database recovery show` prints, or run `edigw database recovery close " + w.Partner + "`"
+		remedy := "send the request that `edigw database recovery show` prints for the partner or its hub, " +
+			"or run `edigw database recovery close " + w.Partner + "`"
 		switch {
 		case w.Cause == api.CauseUncertainOriginals:
 			remedy = "list them with `edigw subscriptions parked NAME`, then run `edigw database recovery originals`"

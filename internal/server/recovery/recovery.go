@@ -150,12 +150,8 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 	case settingChange:
 		if d.Changes = restrictionsOf(e); d.Changes != nil {
 			d.Outcome = waiting
-			first := d.Changes[0]
-			d.Subject = first.ID + " " + summaryOf(first.Fields[0])
-			if len(d.Changes) > 1 || len(first.Fields) > 1 {
-				d.Subject += ", and more"
-			}
 		}
+		d.Subject = settingsSubject(e)
 	case destinationChange:
 		err = k.describeDestination(ctx, d)
 	case rightChange:

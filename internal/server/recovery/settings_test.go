@@ -1,8 +1,10 @@
 package recovery
 
 import (
+	"encoding/json"
 	"testing"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -31,6 +33,22 @@ func TestOnlyTheStricterDirectionOfAChangeRestricts(t *testing.T) {
 		if !restricts(partners.FieldChange{Key: c.key, Before: c.lax, After: c.strict}) ||
 			restricts(partners.FieldChange{Key: c.key, Before: c.strict, After: c.lax}) {
 			t.Errorf("%s: only the change from %q to %q must restrict", c.key, c.lax, c.strict)
+		}
+	}
+}
+
+func TestALostChangeNamesItsSettingWithoutCredentials(t *testing.T) {
+	reset := partners.FieldChange{Key: "control_reference", Before: `"unique"`, After: `"unique_per_day"`}
+	for want, fields := range map[string][]partners.FieldChange{
+		"acme control_reference: unique → unique_per_day": {reset},
+		"acme retention.at_most: 90d, and more":           {reset, {Key: "retention.at_most", After: `"90d"`}},
+		"acme route.headers.Key":                          {{Key: "route.headers.Key", After: `"secret"`}},
+		"acme acknowledge_to":                             {{Key: "acknowledge_to", After: `"https://acme.example/?key=secret"`}},
+		"configuration":                                   nil,
+	} {
+		detail, err := json.Marshal(map[string]any{"changes": partners.Changes{{ID: "acme", Fields: fields}}})
+		if got := settingsSubject(accounts.Entry{Subject: "configuration", Detail: detail}); err != nil || got != want {
+			t.Errorf("subject %q (%v), want %q", got, err, want)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func newReturnOrder(lost []arrival) *returnOrder {
 }
 
 // isOutOfTurn reports whether a message has overtaken a lost one, or was overtaken by one. A resend in another envelope counts
-// as a new message, because it cannot be told from a return to earlier content.
+// as a new message, because it is indistinguishable from a return to earlier content.
 func (o *returnOrder) isOutOfTurn(a arrival) bool {
 	if out, wasLost := o.outOfTurn[a.Key]; wasLost {
 		return out
