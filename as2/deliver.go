@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// mdnAttempts covers about two days at intervals of up to 15 minutes. Partners wait for an MDN for at least a day.
+// mdnAttempts covers about 36 hours at intervals of up to 15 minutes. Partners wait for an MDN for at least a day.
 const mdnAttempts = 200
 
 // Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that the URL's host

@@ -113,8 +113,7 @@ func (f *Folder) Target() outbox.Target {
 	return outbox.Target{Name: name, Place: f.id, Send: f.send, Ask: f.ask, Most: 15 * time.Minute, Attempts: folderAttempts}
 }
 
-// folderAttempts at 15 minutes apart are about two days: a disk that is full on a Saturday
-// is empty again on Monday.
+// folderAttempts covers about 36 hours at intervals of up to 15 minutes, which leaves time to free a full disk.
 const folderAttempts = 200
 
 const taken = "taken"

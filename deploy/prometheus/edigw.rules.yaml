@@ -254,8 +254,8 @@ groups:
         expr: 'sum by (class) (edigw_drift_open{severity="critical"}) > 0'
         labels: {severity: critical}
         annotations:
-          summary: 'An open drift could change a payment'
-          description: 'A drift alert of class {{ $labels.class }} reports a change to the amounts, quantities, bank account or payee.'
+          summary: 'An open drift changes the figures or payee of an invoice'
+          description: 'A drift of class {{ $labels.class }} changes the amounts, quantities, bank account or payee. The work queue shows its risk: medium, high or critical.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
       - alert: EdigwDriftFlood
         expr: 'max by (partner) (edigw_drift_recent) > 10'

@@ -476,8 +476,8 @@ tests:
         exp_alerts:
           - exp_labels: {class: 'business', severity: 'critical'}
             exp_annotations:
-              summary: 'An open drift could change a payment'
-              description: 'A drift alert of class business reports a change to the amounts, quantities, bank account or payee.'
+              summary: 'An open drift changes the figures or payee of an invoice'
+              description: 'A drift of class business changes the amounts, quantities, bank account or payee. The work queue shows its risk: medium, high or critical.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#a-drift-needs-review
   - name: EdigwDriftCritical, is quiet
     interval: 1m

@@ -73,6 +73,7 @@ func TestDoctorWarnsOfASettingThatDeletesOriginals(t *testing.T) {
 		{"retention.originals=30d", true, "4026d until"},
 		{"retention.originals=3660d", false, "4026d until"},
 		{"retention.payloads=5000d", false, "5000d\n"},
+		{"retention.at_most=4500d", false, "5000d until .*, then 4500d\n"},
 	} {
 		g.must(nil, "partners", "set", "acme", c.setting)
 		if out := g.must(nil, "retention", "show", "acme").out; !regexp.MustCompile(`originals +\w+ +\w+ +` + c.inForce).MatchString(out) {

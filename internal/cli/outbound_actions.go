@@ -13,7 +13,7 @@ import (
 
 type outboundAction struct {
 	ID   string `arg:"" optional:"" help:"Outbound message ID. Without it, the action applies to every message that matches the filters, which must include --status or --needs-attention."`
-	Note string `placeholder:"TEXT" help:"Reason, which is recorded in the history and the audit log. Required to release or reissue a payable document."`
+	Note string `placeholder:"TEXT" help:"Reason, which is recorded in the history and the audit log. Required to release or reissue a billing document, such as an invoice."`
 	outboundFilter
 	DryRun bool   `help:"Count the matching messages, and change nothing."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`

@@ -87,8 +87,11 @@ func (c *partnersAdd) Run(a *app) error {
 	spec := specs[len(specs)-1].Partner
 	if c.transports() != (transports{}) {
 		if _, err := gw.Call(a.ctx, http.MethodPost, api.Path("partners", spec.ID, "our-keys"), nil, nil, nil); err != nil {
-			return &exit{exitPartly, fmt.Errorf("partner %s was added, but our private key was not created: %w; "+
-				"create it with `edigw keys create`", spec.ID, err)}
+			const remedy = "`edigw keys create`"
+			if !strings.Contains(err.Error(), remedy) {
+				err = fmt.Errorf("%w; create it with %s", err, remedy)
+			}
+			return &exit{exitPartly, fmt.Errorf("partner %s was added, but our private key was not created: %w", spec.ID, err)}
 		}
 	}
 	if c.Output == "json" {

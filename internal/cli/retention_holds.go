@@ -149,6 +149,9 @@ func (c *retentionShow) Run(a *app) error {
 		}
 		if w.name != "grace" && w.is != then && r.From != "" {
 			in += " until " + formatTimestamp(r.From)
+			if then != w.set {
+				in += ", then " + then.String()
+			}
 		}
 		rows = append(rows, []string{w.name, w.set.String(), r.Origin[w.name], in})
 	}

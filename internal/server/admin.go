@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -159,8 +160,8 @@ func (s *Admin) supplyKeys(ctx context.Context, by accounts.Identity, p *partner
 	switch {
 	case errors.Is(err, keys.ErrNoMaster):
 		return fmt.Errorf("%w: cannot create a key until the gateway is restarted with a master key (%w)", accounts.ErrUnfit, err)
-	case errors.Is(err, keys.ErrUnfit):
-		return fmt.Errorf("%w: %w", accounts.ErrUnfit, err)
+	case errors.Is(err, keys.ErrUnfit): // both errors have the same text
+		return fmt.Errorf("%w: %s", accounts.ErrUnfit, strings.TrimPrefix(err.Error(), keys.ErrUnfit.Error()+": "))
 	}
 	return err
 }

@@ -29,7 +29,7 @@ func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by
 	now := s.now()
 	for _, n := range neededBy(p) {
 		if k := ofOtherProfile(have, n, now); k != nil {
-			return nil, unfit("no key was created: %s was created for a different AS4 profile, and %s requires %s. "+
+			return nil, unfit("%s is for a different AS4 profile, and %s requires %s. "+
 				"Other partners may rely on that key, so add a new key with `edigw keys create`",
 				k, p.AS4.Profile, n.Algorithm)
 		}

@@ -33,8 +33,8 @@ func (r *rig) breaks(begins string) (mend func()) {
 	return func() { r.gateway.Handlers = whole }
 }
 
-// TestAS2Outcomes holds what partners are told over AS2 to outcomes.md, "Responses",
-// each time, and again. Together they are told every answer there is.
+// TestAS2Outcomes checks the AS2 responses to a first delivery and to its retry against outcomes.md, "Responses".
+// The cases cover every response.
 func TestAS2Outcomes(t *testing.T) {
 	t.Parallel()
 	broken := func(ref, number string) string {

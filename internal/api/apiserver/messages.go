@@ -68,7 +68,7 @@ var messageRoutes = []Route{{
 }, {
 	Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/status", Role: accounts.Viewer, amounts: redactsAmounts,
 	id: "showMessageStatus", do: (*call).showMessageStatus, Query: []Parameter{payloadVariant},
-	summary:  "Get the state of a message's transport receipt, functional acknowledgement and ERP delivery",
+	summary:  "Get the state of a message's transport receipt, functional acknowledgement and onward delivery",
 	response: ok[api.MessageStatus]("The three states"),
 }, {
 	Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, amounts: redactsAmounts,

@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// A reply is retried for about two days, like other acknowledgements.
+// A reply is retried for about 36 hours, like other acknowledgements.
 const (
 	replyAttempts  = 600
 	lastReplyRetry = 5 * time.Minute

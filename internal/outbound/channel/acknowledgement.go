@@ -23,7 +23,7 @@ type Acknowledgements struct {
 	Logged bool
 }
 
-// Target returns the outbox target. It retries for about two days. An acknowledgement whose response was lost is sent
+// Target returns the outbox target. It retries for about 36 hours. An acknowledgement whose response was lost is sent
 // again under the same ID; one that was answered with 2xx is not.
 func (a Acknowledgements) Target(name string) outbox.Target {
 	return outbox.Target{
