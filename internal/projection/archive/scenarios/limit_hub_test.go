@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -121,6 +122,7 @@ func TestALimitSparesHubFilesThatMayBeAnotherSenders(t *testing.T) {
 func TestALimitSparesHubFilesWithUnreadContent(t *testing.T) {
 	t.Parallel()
 	r := newSharedHubRig(t)
+	r.gateway.Later = &journal.Batch{Pool: r.Pool, Log: r.gateway.Log}
 	zipWith := func(name, content string) string {
 		return string(mailtest.ZIP(mailtest.Member{Name: "advice.edi", Content: []byte(r.interchanges(limitedGLN))},
 			mailtest.Member{Name: name, Content: []byte(content)}))
@@ -137,6 +139,7 @@ func TestALimitSparesHubFilesWithUnreadContent(t *testing.T) {
 		r.deliverAsHub(name, file) // a retry has its own journal row
 	}
 	r.deliverAsHub("kept omitted attachment", zipWith("done.txt", "\n"), func(d *gateway.Delivery) { d.AddAttachments = func() {} })
+	r.gateway.Later.Flush(t.Context())
 	r.work()
 	r.exec(`update delivery set detail = '' where filename = 'kept untagged'`) // as release 0.6 stored it
 	r.days(42)
