@@ -50,6 +50,8 @@ func (pl *plan) placePayload() {
 	for _, r := range pl.results {
 		switch {
 		case r.p != nil && r.p.owner.ID != in.Partner.ID:
+			hasAttachments := in.AddAttachments != nil // they are in the evidence, which only the whole payload has
+			keep = keep || hasAttachments && pl.storesPayload(r)
 		case pl.storesPayload(r):
 			if keep = true; blocksPurge(r.variant) {
 				whole.Month = journal.Held

@@ -138,7 +138,7 @@ func TestALimitSparesHubFilesWithUnreadContent(t *testing.T) {
 		r.deliverAsHub(name, file)
 		r.deliverAsHub(name, file) // a retry has its own journal row
 	}
-	r.deliverAsHub("kept omitted attachment", zipWith("done.txt", "\n"), func(d *gateway.Delivery) { d.AddAttachments = func() {} })
+	r.deliverAsHub("kept omitted attachment", r.interchanges(limitedGLN), func(d *gateway.Delivery) { d.AddAttachments = func() {} })
 	r.gateway.Later.Flush(t.Context())
 	r.work()
 	r.exec(`update delivery set detail = '' where filename = 'kept untagged'`) // as release 0.6 stored it
