@@ -287,6 +287,11 @@ func setRetention(r *partners.RetentionSpec, f partners.FieldChange) error {
 	if r.Own != nil && slices.Contains(periods, name) && !slices.Contains(r.Own, name) {
 		r.Own = append(r.Own, name)
 	}
+	unlimitedIfUnset := map[string]*partners.Days{"at_most": &r.AtMost, "records": &r.Records}
+	if period := unlimitedIfUnset[name]; period != nil && f.After == "" {
+		*period = 0
+		return nil
+	}
 	text := cmp.Or(f.After, fmt.Sprintf(`"%.0fd"`, daysOf("")))
 	for _, key := range slices.Backward(strings.Split(name, ".")) {
 		text = fmt.Sprintf("{%q: %s}", key, text)

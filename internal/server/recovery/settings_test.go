@@ -52,3 +52,15 @@ func TestALostChangeNamesItsSettingWithoutCredentials(t *testing.T) {
 		}
 	}
 }
+
+func TestARemovedLimitIsRemovedAgain(t *testing.T) {
+	r := partners.RetentionSpec{AtMost: 90, Records: 90}
+	for _, key := range []string{"retention.at_most", "retention.records"} {
+		if err := setRetention(&r, partners.FieldChange{Key: key, Before: `"90d"`}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if r.AtMost != 0 || r.Records != 0 {
+		t.Errorf("at_most is %v and records %v, want both unset", r.AtMost, r.Records)
+	}
+}
