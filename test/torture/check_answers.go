@@ -61,7 +61,7 @@ func (c *checker) sameAnswer() {
 		w := what{ref{d.sender.id(), ""}, d.id, d.digest()}
 		if first := told[w]; first == nil || d.completes(first) {
 			told[w] = d
-		} else if first.body != d.body && !c.excused(first, d) && (!first.completes(d) || d.sent.After(first.answered)) {
+		} else if first.body != d.body && !c.excused(first, d) && !c.mayHaveOvertaken(d, first) {
 			c.add("3", d.contents[0].key(), "the same again got another answer: %s: %s; and %s: %s", first, cutText(first.body), d, cutText(d.body))
 		}
 		for i, it := range d.receipt.items {
@@ -78,6 +78,11 @@ func (c *checker) sameAnswer() {
 		}
 	}
 	c.triedAgain()
+}
+
+// mayHaveOvertaken reports whether d was sent before first was answered, and their answers are valid if d took effect earlier.
+func (c *checker) mayHaveOvertaken(d, first *delivery) bool {
+	return !d.sent.After(first.answered) && (first.completes(d) || c.excused(d, first))
 }
 
 // completes reports whether d is the answer first with the acknowledgement that

@@ -272,6 +272,22 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+func TestAFailedRetryMayOverlapASuccessfulOneButNotFollowIt(t *testing.T) {
+	for _, overlaps := range []bool{true, false} {
+		w := newWorld(t)
+		x := w.dead(t)
+		succeeded := w.send(t, x, "", 201, "retry", "accepted", "")
+		failed := w.send(t, x, "", 202, "retry", "dead", "")
+		if overlaps {
+			succeeded.answered = failed.answered.Add(time.Millisecond)
+		}
+		check(&w.findings, w.ledger, w.rows)
+		if unstable := slices.ContainsFunc(w.list, func(v violation) bool { return v.invariant == "3" }); unstable == overlaps {
+			t.Errorf("overlaps is %v, but the checker finds %v", overlaps, w.list)
+		}
+	}
+}
+
 func TestAnswers(t *testing.T) {
 	hold, reject := company()[2], company()[0]
 	if hold.onDrift != "hold" || reject.onDrift != "reject" {
