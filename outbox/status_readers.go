@@ -32,7 +32,7 @@ func (f Feed) StatusesReadApart(ctx context.Context, since time.Time) (apart boo
 	if err := f.Pool.QueryRow(ctx, `select exists (select from status_reader where read_on >= $1)`, since).Scan(&apart); err != nil {
 		return false, fmt.Errorf("look for readers of payment statuses: %w", err)
 	}
-	subscriptions, err := Subscriptions{Pool: f.Pool}.List(ctx)
+	subscriptions, err := Subscriptions(f).List(ctx)
 	return apart || slices.ContainsFunc(subscriptions, func(s *Subscription) bool {
 		return s.Spec.Mail == nil && hasStatusesApart(s.Spec.Wants())
 	}), err
