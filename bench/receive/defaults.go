@@ -116,6 +116,9 @@ func printMedians(sides []*side) {
 				fmt.Printf(" %6.2f", own/other)
 			}
 		}
+		if len(sides[0].samples[measure]) > 1 {
+			fmt.Printf("  (this build: %s)", formatRange(sides[0].samples[measure], 2))
+		}
 		fmt.Println()
 	}
 }

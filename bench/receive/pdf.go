@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"time"
 
 	"github.com/edigw/edigw/bench/invoic"
@@ -75,12 +74,12 @@ func (b *bench) pdfRates(ctx context.Context) error {
 			}
 		}
 	}
-	middle := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
-	fmt.Printf("%-16s %12s %16s %16s %16s\n", "", "invoices/s", "gateway CPU, µs", "worker CPU, µs", "database CPU, µs")
+	fmt.Printf("%-16s %12s %14s %16s %16s %16s\n", "", "invoices/s", "range", "gateway CPU, µs", "worker CPU, µs", "database CPU, µs")
 	for _, k := range kinds {
-		fmt.Printf("%-16s %12.0f %16.0f %16.0f %16.0f\n", k.name, middle(k.rate), middle(k.gateway), middle(k.workers), middle(k.database))
+		fmt.Printf("%-16s %12.0f %14s %16.0f %16.0f %16.0f\n", k.name, median(k.rate), formatRange(k.rate, 0),
+			median(k.gateway), median(k.workers), median(k.database))
 	}
-	fmt.Printf("PDF rate / XML rate: %.2f (target: at least 0.3)\n", middle(kinds[1].rate)/middle(kinds[0].rate))
+	fmt.Printf("PDF rate / XML rate: %.2f (target: at least 0.3)\n", median(kinds[1].rate)/median(kinds[0].rate))
 	return nil
 }
 

@@ -28,10 +28,17 @@ func (s *series) add(clients int, m measurement) {
 // measurements are those of one number of clients, round by round.
 type measurements []measurement
 
-// rate is the median of messages a second.
-func (ms measurements) rate() float64 {
-	return ms.each(func(m measurement) float64 { return float64(m.Messages) / m.Seconds })
+// rates returns the messages a second in each round.
+func (ms measurements) rates() []float64 {
+	rates := make([]float64, len(ms))
+	for i, m := range ms {
+		rates[i] = float64(m.Messages) / m.Seconds
+	}
+	return rates
 }
+
+// rate is the median of messages a second.
+func (ms measurements) rate() float64 { return median(ms.rates()) }
 
 // each is the median of f.
 func (ms measurements) each(f func(measurement) float64) float64 {
@@ -61,7 +68,7 @@ func (r *results) print(w io.Writer) {
 	fmt.Fprintf(w, "pg-limit, %d clients: single %.0f msg/s (%.0f to %.0f), group8 %.0f, duplicate %.0f; medians of %d\n\n",
 		limitClients, median(single), slices.Min(single), slices.Max(single), median(r.limits["group8"]), median(r.limits["duplicate"]), len(single))
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
-	head := "clients\tmsg/s\tratio\tbar\tp50 ms\tp99 ms\tCPU µs a message: gateway\tdatabase\tgenerator\t"
+	head := "clients\tmsg/s\trange\tratio\tbar\tp50 ms\tp99 ms\tCPU µs a message: gateway\tdatabase\tgenerator\t"
 	fmt.Fprintln(t, "new\t"+head)
 	for _, n := range r.clients {
 		bar := "-"
@@ -82,7 +89,8 @@ func (r *results) print(w io.Writer) {
 }
 
 func (r *results) row(w io.Writer, what string, clients int, ms measurements, denominator float64, bar string) {
-	fmt.Fprintf(w, "%s\t%d\t%.0f\t%.2f\t%s\t%.1f\t%.1f\t%.0f\t%.0f\t%.0f\t\n", what, clients, ms.rate(), ms.rate()/denominator, bar,
+	fmt.Fprintf(w, "%s\t%d\t%.0f\t%s\t%.2f\t%s\t%.1f\t%.1f\t%.0f\t%.0f\t%.0f\t\n", what, clients,
+		ms.rate(), formatRange(ms.rates(), 0), ms.rate()/denominator, bar,
 		ms.each(func(m measurement) float64 { return milliseconds(m.P50) }), ms.each(func(m measurement) float64 { return milliseconds(m.P99) }),
 		ms.each(func(m measurement) float64 { return perMessage(m.gateway, m.Messages) }),
 		ms.each(func(m measurement) float64 { return perMessage(m.database, m.Messages) }),
@@ -103,4 +111,9 @@ func median(v []float64) float64 {
 	}
 	v = slices.Sorted(slices.Values(v))
 	return v[len(v)/2]
+}
+
+// formatRange returns the lowest and the highest of at least one sample.
+func formatRange(samples []float64, decimals int) string {
+	return fmt.Sprintf("%.*f to %.*f", decimals, slices.Min(samples), decimals, slices.Max(samples))
 }

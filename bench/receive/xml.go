@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/bench/invoic"
@@ -80,15 +79,15 @@ func (b *bench) xmlRates(ctx context.Context) error {
 			}
 		}
 	}
-	middle := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
-	fmt.Printf("%-18s %12s %16s %16s\n", "", "invoices/s", "gateway CPU, µs", "database CPU, µs")
+	fmt.Printf("%-18s %12s %14s %16s %16s\n", "", "invoices/s", "range", "gateway CPU, µs", "database CPU, µs")
 	for _, k := range kinds {
-		fmt.Printf("%-18s %12.0f %16.0f %16.0f\n", k.name, middle(k.rate), middle(k.gateway), middle(k.database))
+		fmt.Printf("%-18s %12.0f %14s %16.0f %16.0f\n", k.name, median(k.rate), formatRange(k.rate, 0),
+			median(k.gateway), median(k.database))
 	}
-	fmt.Printf("UBL rate / INVOIC rate: %.2f (target: at least 0.6)\n", middle(kinds[1].rate)/middle(kinds[0].rate))
+	fmt.Printf("UBL rate / INVOIC rate: %.2f (target: at least 0.6)\n", median(kinds[1].rate)/median(kinds[0].rate))
 	for i := 2; i < len(kinds); i++ {
 		fmt.Printf("gateway CPU for %d lines / %d lines: %.1f (target: at most 13)\n", kinds[i].lines, kinds[i-1].lines,
-			middle(kinds[i].gateway)/middle(kinds[i-1].gateway))
+			median(kinds[i].gateway)/median(kinds[i-1].gateway))
 	}
 	return nil
 }

@@ -16,8 +16,8 @@ func measureLedger(rows int) error {
 		return err
 	}
 	defer os.RemoveAll(folder)
-	fmt.Println("| Rows | Seconds | CPU seconds | Peak memory |")
-	fmt.Println("|--:|--:|--:|--:|")
+	fmt.Println("| Rows | Seconds | CPU seconds | Range | Peak memory |")
+	fmt.Println("|--:|--:|--:|--:|--:|")
 	var cpu []float64
 	for _, n := range []int{rows / 10, rows} {
 		s := &series{task: "scan", folder: filepath.Join(folder, "ledger.csv"), want: n / repeatEvery}
@@ -30,7 +30,7 @@ func measureLedger(rows int) error {
 			}
 		}
 		cpu = append(cpu, median(s.cpu))
-		fmt.Printf("| %d | %.1f | %.1f | %d MiB |\n", n, median(s.elapsed), median(s.cpu), s.peak>>10)
+		fmt.Printf("| %d | %.1f | %.1f | %s | %d MiB |\n", n, median(s.elapsed), median(s.cpu), formatRange(s.cpu), s.peak>>10)
 	}
 	fmt.Printf("\nCPU growth: %.1f\n", cpu[1]/cpu[0])
 	return nil

@@ -61,8 +61,8 @@ func main() {
 		return
 	}
 	fmt.Printf("%d files, %d cores\n\n", *files, runtime.GOMAXPROCS(0))
-	fmt.Println("| Input | Read and map | Scan | Ratio | CPU ratio | Scan of a tenth | Growth | CPU growth | Peak memory |")
-	fmt.Println("|---|--:|--:|--:|--:|--:|--:|--:|--:|")
+	fmt.Println("| Input | Read and map | Scan | Range | Ratio | CPU ratio | Scan of a tenth | Growth | CPU growth | Peak memory |")
+	fmt.Println("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|")
 	for _, in := range inputs {
 		if strings.Contains(in.name, *only) {
 			if err := measure(in); err != nil {
@@ -98,10 +98,14 @@ func measure(in input) error {
 		}
 	}
 	elapsed, cpu := median(whole.elapsed), median(whole.cpu)
-	fmt.Printf("| %s | %.2f s | %.2f s | %.2f | %.2f | %.2f s | %.1f | %.1f | %d MiB |\n", in.name,
-		median(read.elapsed), elapsed, elapsed/median(read.elapsed), cpu/median(read.cpu),
+	fmt.Printf("| %s | %.2f s | %.2f s | %s | %.2f | %.2f | %.2f s | %.1f | %.1f | %d MiB |\n", in.name,
+		median(read.elapsed), elapsed, formatRange(whole.elapsed), elapsed/median(read.elapsed), cpu/median(read.cpu),
 		median(tenth.elapsed), elapsed/median(tenth.elapsed), cpu/median(tenth.cpu), whole.peak>>10)
 	return nil
+}
+
+func formatRange(values []float64) string {
+	return fmt.Sprintf("%.1f–%.1f", slices.Min(values), slices.Max(values))
 }
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
