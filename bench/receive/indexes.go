@@ -37,10 +37,10 @@ func (b *bench) indexes(ctx context.Context) error {
 	}
 	b.against = b.program
 	return b.withSides(ctx, false, func(sides []*bench) error {
-		var create string
+		var drop, create []string
 		if err := sides[0].site.Pool.QueryRow(ctx, `
-			select string_agg(replace(pg_get_indexdef(name::regclass), ' ON ONLY ', ' ON '), '; ')
-			from string_to_table($1, ', ') as name`, b.measured).Scan(&create); err != nil {
+			select array_agg('drop index if exists ' || name), array_agg(replace(pg_get_indexdef(name::regclass), ' ON ONLY ', ' ON '))
+			from string_to_table($1, ', ') as name`, b.measured).Scan(&drop, &create); err != nil {
 			return err
 		}
 		t := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -48,7 +48,7 @@ func (b *bench) indexes(ctx context.Context) error {
 		for _, l := range indexLoads {
 			added := make([]float64, b.rounds)
 			for block := range 2 * b.rounds {
-				ratio, err := indexBlock(ctx, inTurn(sides, block), b.measured, create, l.invoices, l.filename)
+				ratio, err := indexBlock(ctx, inTurn(sides, block), drop, create, l.invoices, l.filename)
 				if err != nil {
 					return err
 				}
@@ -62,13 +62,16 @@ func (b *bench) indexes(ctx context.Context) error {
 }
 
 // indexBlock gives only the first side the indexes, and returns its CPU time as a ratio to that of the second.
-func indexBlock(ctx context.Context, sides []*bench, names, create string, invoices int, filename bool) (float64, error) {
+func indexBlock(ctx context.Context, sides []*bench, drop, create []string, invoices int, filename bool) (float64, error) {
 	const replanned = 8 // requests until the statements have generic plans again
 	var backends [2][]int
-	for i, sql := range []string{create, ""} {
+	for i, statements := range [][]string{slices.Concat(drop, create), drop} {
 		pool := sides[i].site.Pool
-		if _, err := pool.Exec(ctx, "drop index if exists "+names+"; "+sql); err != nil {
-			return 0, err
+		// One transaction for all would lock several tables, and could deadlock with a background job that reads them.
+		for _, sql := range statements {
+			if _, err := pool.Exec(ctx, sql); err != nil {
+				return 0, err
+			}
 		}
 		const gateway = `select array_agg(pid) from pg_stat_activity where application_name like 'edigw%'`
 		if err := pool.QueryRow(ctx, gateway).Scan(&backends[i]); err != nil {
