@@ -2,11 +2,9 @@ package cli
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/edigw/edigw/internal/platform/rollback"
 	"github.com/edigw/edigw/internal/server"
-	"github.com/edigw/edigw/partners"
 )
 
 // checkRollback lists the features with which the previous release would refuse to start. Each is a finding.
@@ -16,9 +14,6 @@ func (c *migrateSchema) checkRollback(a *app, db *server.Database) error {
 	}
 	features, err := rollback.UnknownAt(a.ctx, db.Pool, rollback.PreviousLevel)
 	if err != nil {
-		return err
-	}
-	if err := warnOfStoppedPurge(a, &partners.Store{Pool: db.Pool}); err != nil {
 		return err
 	}
 	if c.Output == "json" {
@@ -32,22 +27,6 @@ func (c *migrateSchema) checkRollback(a *app, db *server.Database) error {
 		return findings()
 	}
 	return err
-}
-
-// warnOfStoppedPurge warns if a partner has ever had retention.at_most. That is no finding, because release 0.6 still
-// starts, and removing the limit does not help.
-func warnOfStoppedPurge(a *app, store *partners.Store) error {
-	all, err := store.Retentions(a.ctx)
-	if err != nil {
-		return err
-	}
-	for _, p := range all.Partners {
-		if slices.ContainsFunc(p.Ever(), func(r partners.Retention) bool { return r.AtMost > 0 }) {
-			a.progress("warning: retention.at_most has been used, so release 0.6 will neither purge nor archive until you upgrade again")
-			break
-		}
-	}
-	return nil
 }
 
 func printRollbackSteps(a *app, features []rollback.Feature) error {

@@ -11,9 +11,12 @@ import (
 	"testing"
 )
 
-// PreviousRelease is the commit of the last release, with schema 276. It is the only release that tests run. Package
+// PreviousRelease is the commit of the last release, with schema 307. It is the only release that tests run. Package
 // release replays the earlier ones from fixtures.
-const PreviousRelease = "58ac7e7e712a812272ecfa205b07fc4e4e259920"
+const PreviousRelease = "143bc49f7a2d633147bf397bd95fc9c2ea8bf2c3"
+
+// SixthRelease is the commit of the release with schema 276.
+const SixthRelease = "58ac7e7e712a812272ecfa205b07fc4e4e259920"
 
 // FifthRelease is the commit of the release with schema 185.
 const FifthRelease = "6766262455d1e0f7a0f6c87aaf1134b74262c03d"
@@ -31,7 +34,8 @@ const SecondRelease = "6226452de67d2289cec12d814848d52ca290407c"
 const FirstRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
 
 // Releases lists the commits of all releases, oldest first.
-var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, FourthRelease, FifthRelease, PreviousRelease}
+var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, FourthRelease, FifthRelease, SixthRelease,
+	PreviousRelease}
 
 // RecordingFixtures reports whether `make fixtures` is running the tests.
 func RecordingFixtures() bool { return os.Getenv("EDIGW_RECORD_FIXTURES") != "" }

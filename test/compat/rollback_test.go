@@ -38,14 +38,13 @@ func TestARollbackIsRefusedOnlyForAnUnknownFeature(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, testkit.PreviousRelease)
 	current := s.upgrade()
-	check := func(want int) (warnsOfLimit bool) {
+	check := func(want int) {
 		t.Helper()
 		cmd := current.client("EDIGW_DATABASE_URL="+s.url).Command("database", "migrate", "--check-rollback")
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState.ExitCode() != want || strings.Contains(string(out), screeningRemedy) != (want != 0) {
 			t.Fatalf("%v, want status %d: %s", err, want, out)
 		}
-		return strings.Contains(string(out), "warning: retention.at_most")
 	}
 	current.run("", nil, "partners", "set", partner, "route.subject=Invoices") // a feature of level 1
 	check(0)
@@ -62,14 +61,6 @@ func TestARollbackIsRefusedOnlyForAnUnknownFeature(t *testing.T) {
 	previous.send(partner, "", invoic("A"))
 	s.await(`select count(*) from payment where status <> 'pending'`, 1)
 	previous.stop()
-
-	before := check(0)
-	if _, err := s.pool.Exec(t.Context(), `update partner_revision set spec = jsonb_set(spec, '{retention,at_most}', '"90d"')`); err != nil {
-		t.Fatal(err)
-	}
-	if after := check(0); before || !after {
-		t.Errorf("warning of a stopped purge: %t without a limit, %t with one", before, after)
-	}
 
 	s.useScreening(rollback.Level + 1)
 	s.expectRefusal(current.client(), screeningRemedy)
