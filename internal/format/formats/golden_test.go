@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/notation"
 	"github.com/edigw/edigw/internal/format/formats"
 )
 
@@ -26,10 +27,11 @@ var (
 	sampleRoot = flag.String("samples", "../../..", "the directory that contains the samples")
 )
 
-const goldenHeader = "# sample\tmessage\tstored key\tcontent digest\tundated digest\tJSON digest\n"
+const goldenHeader = "# sample\tmessage\tstored key\tcontent digest\tundated digest\tJSON digest\tvalue digest\n"
 
-// A stored key or content digest that changes breaks the deduplication of stored documents. The JSON digest changes
-// with every new field or finding. To accept such a change or to add new samples, run
+// A stored key or content digest that changes breaks the deduplication of stored documents, and another value
+// digest (notation.Digest) changes their event IDs. The JSON digest changes with every new field or finding. To accept
+// such a change or to add new samples, run
 //
 //	go test ./internal/format/formats -run TestSamplesKeep -update
 func TestSamplesKeepTheirKeysDigestsAndJSON(t *testing.T) {
@@ -122,8 +124,9 @@ func describeSample(t *testing.T, name string) (lines string) {
 			if d != nil {
 				identity = fmt.Sprintf("%.8x\t%.8x\t%.8x", d.GuardKey(), d.GuardContent(), d.ContentWithoutNumberAndDate())
 			}
+			values := notation.Digest(ic.Messages[i].Type.Type, b)
 			count++
-			lines += fmt.Sprintf("%s\t%d\t%s\t%.8x\n", name, count, identity, sha256.Sum256(encoded))
+			lines += fmt.Sprintf("%s\t%d\t%s\t%.8x\t%.8x\n", name, count, identity, sha256.Sum256(encoded), values)
 			return err
 		})
 		if err != nil {
