@@ -102,9 +102,18 @@ func TestReferenceOfPartners(t *testing.T) {
 			var got []string
 			for key := range documented(t, heading) {
 				got = append(got, key)
+				// A mapping needs no row of its own, but a list does.
+				if i := strings.LastIndex(key, "."); i >= 0 && !strings.HasSuffix(key[:i], "[]") {
+					got = append(got, key[:i])
+				}
+				// The row of as4.connection refers to these keys.
+				if name, ok := strings.CutPrefix(key, "as2.send.connection."); ok {
+					got = append(got, "as4.connection."+name)
+				}
 			}
 			slices.Sort(want)
 			slices.Sort(got)
+			got = slices.Compact(got)
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s: known - documented +\n%s", heading, diff)
 			}
