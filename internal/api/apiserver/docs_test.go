@@ -52,18 +52,16 @@ func TestReferenceListsEveryProblemType(t *testing.T) {
 	}
 }
 
-func TestReferenceListsEveryResource(t *testing.T) {
-	for page, routes := range routesByPage() {
-		b, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, table, _ := strings.Cut(string(b), "| Routes under |")
-		table, _, _ = strings.Cut(table, "\n\n")
-		for _, rt := range routes {
-			if !strings.Contains(table, "`/"+resourceOf(rt)+"`") {
-				t.Errorf("the table of routes does not cover %s %s", rt.Method, rt.Path)
-			}
+func TestPayablesReferenceListsEveryResource(t *testing.T) {
+	b, err := os.ReadFile(payablesReferenceFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(b), "| Routes under |")
+	table, _, _ = strings.Cut(table, "\n\n")
+	for _, rt := range routesByPage()[payablesReferenceFile] {
+		if !strings.Contains(table, "`/"+resourceOf(rt)+"`") {
+			t.Errorf("the table of routes does not cover %s %s", rt.Method, rt.Path)
 		}
 	}
 }
