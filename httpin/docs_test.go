@@ -11,18 +11,15 @@ import (
 )
 
 func TestReference(t *testing.T) {
-	problems, http := page(t, "problems.md"), page(t, "http.md")
-	sections := map[string]string{}
-	for _, section := range strings.Split(problems, "\n### ")[1:] {
-		name, text, _ := strings.Cut(section, "\n")
-		sections[name] = text
+	http := page(t, "http.md")
+	_, table, _ := strings.Cut(http, "\n## Problems\n")
+	listed := map[string]string{} // statuses by problem name
+	for _, row := range regexp.MustCompile("(?m)^\\|`([a-z-]+)`\\|([0-9, ]+)\\|").FindAllStringSubmatch(table, -1) {
+		listed[row[1]] = row[2]
 	}
 	documented := func(name string, status int) {
-		text, ok := sections[name]
-		if !ok {
-			t.Errorf("problems.md has no section %s", name)
-		} else if !strings.Contains(text, fmt.Sprint(status)) {
-			t.Errorf("problems.md does not say that %s is a %d", name, status)
+		if !strings.Contains(listed[name], fmt.Sprint(status)) {
+			t.Errorf("http.md does not list the problem %s with status %d", name, status)
 		}
 	}
 	seen := map[string]bool{}
@@ -40,9 +37,9 @@ func TestReference(t *testing.T) {
 			t.Errorf("http.md does not name the outcome %s", told.Word)
 		}
 	}
-	for name := range sections {
+	for name := range listed {
 		if !seen[name] {
-			t.Errorf("problems.md tells of %s, which is never answered", name)
+			t.Errorf("http.md lists the problem %s, which is never returned", name)
 		}
 	}
 	for _, p := range Problems {
