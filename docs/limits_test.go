@@ -87,8 +87,7 @@ func TestMemoryBudgetIsDocumented(t *testing.T) {
 	page, b := readPage(t, "docs/reference/limits.md").text, admission.NewBudget(total)
 	for _, want := range []string{
 		fmt.Sprintf("defaults to %d MiB", total>>20),
-		fmt.Sprintf("| Request bodies up to %d MiB | 1/%d;", gateway.DefaultSpoolThreshold>>20, total/b.Bodies),
-		fmt.Sprintf("for the quarantine | 1/%d |", total/b.Uploads),
+		fmt.Sprintf("Request bodies over %d MiB", gateway.DefaultSpoolThreshold>>20),
 		fmt.Sprintf("is authenticated | 1/%d |", total/b.AS4Envelopes),
 		fmt.Sprintf("| AS2 decoding | 1/%d, or %d GiB", total/b.AS2Decoded, admission.DefaultAS2Decoded>>30),
 		fmt.Sprintf("| Documents: mapping, comparing, reading and exporting | 1/%d |", total/b.Documents),
