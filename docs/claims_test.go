@@ -9,19 +9,21 @@ import (
 
 func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	t.Parallel()
-	row := regexp.MustCompile(`(?m)^\| New invoices, 32 clients \| ([0-9,]+) \|.*\| ([0-9.]+) \|$`)
-	measured := row.FindStringSubmatch(readFile(t, "docs/performance.md"))
-	if measured == nil {
-		t.Fatal("docs/performance.md has no rate for 32 clients")
-	}
-	pipeline := regexp.MustCompile(`(?m)^\| Instant ERP, 20 partners \| ([0-9,]+) \|`).FindStringSubmatch(readFile(t, "docs/erp/performance.md"))
-	if pipeline == nil {
-		t.Fatal("docs/erp/performance.md has no rate into the ERP")
-	}
-	readme := strings.Fields(readFile(t, "README.md"))
-	for _, figure := range append(measured[1:], pipeline[1]) {
-		if !slices.Contains(readme, figure) {
-			t.Errorf("README.md does not quote %s from docs/performance.md", figure)
+	measurements := readFile(t, "docs/performance.md")
+	_, section, _ := strings.Cut(readFile(t, "README.md"), "\n## Performance\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	quoted := strings.Fields(section)
+	for name, row := range map[string]string{
+		"HTTP rate":      `\| New invoices, 32 clients \| ([0-9,]+) \|`,
+		"AS2 rate":       `\| AS2, 6 KB \| ([0-9,]+) \|`,
+		"ratio for 6 KB": `\| AS2, 6 KB \|.*\n\| \| \| OpenAS2 \| ([0-9.]+) \|`,
+		"ratio for 1 MB": `\| AS2, 1 MB \|.*\n\| \| \| OpenAS2 \| ([0-9.]+) \|`,
+	} {
+		measured := regexp.MustCompile(row).FindStringSubmatch(measurements)
+		if measured == nil {
+			t.Errorf("docs/performance.md has no %s", name)
+		} else if !slices.Contains(quoted, measured[1]) {
+			t.Errorf("README.md does not quote the %s, which is %s in docs/performance.md", name, measured[1])
 		}
 	}
 }
