@@ -11,7 +11,7 @@ import (
 )
 
 // ProblemBase is the prefix of every problem type URI (RFC 9457 §3.1.1). It is followed by the name of the problem.
-// The names are documented in docs/reference/problems.md.
+// The names are documented in docs/reference/http.md.
 const ProblemBase = "https://edigw.dev/problems/"
 
 // Problem describes one kind of error response.

@@ -11,6 +11,9 @@
 //   - The event feed is ordered by commit. An event from an earlier hour schedules that hour again, however late it is.
 //   - A delivery or invoice that cannot be examined or counted is set aside (setaside.go, isolate.go).
 //
+// The figures omit a duplicate that is first recognised in a replay more than a day after it arrived, and a retry whose
+// journal row was lost in a crash. The first run also omits cases that it can tell only from a purged payload.
+//
 // Every gateway runs an Aggregator. Counts change only under a lock, and recording an invoice twice has no effect.
 package reporting
 
