@@ -120,7 +120,8 @@ func (c *coverage) line(i int, l *model.Line) {
 		return
 	}
 	for _, q := range l.Detail.Quantities {
-		if q.Role == "" || noQuantity != "" && q.Role != "free" && len(q.Qualifier) <= 3 { // longer ones name an element
+		isUnbilled := q.Role == "free" && c.m.Doc.Class == model.ClassInvoice         // free goods are still despatched
+		if q.Role == "" || noQuantity != "" && !isUnbilled && len(q.Qualifier) <= 3 { // longer ones name an element
 			c.add(roles.Quantities, q.Qualifier, i, noQuantity)
 		}
 	}
@@ -129,7 +130,8 @@ func (c *coverage) line(i int, l *model.Line) {
 	}
 	noAmount := ""
 	// The net amount follows from the price of an 810, and from the goods total with the allowances and charges.
-	derivable := c.m.Interchange.Syntax == "x12" && l.Price.Valid() || len(l.Detail.AllowanceCharges) > 0 && model.AmountWithRole(l.Detail.Amounts, "goods").Valid()
+	hasAdjustments := len(l.Detail.AllowanceCharges)+len(l.Detail.InformationalCharges) > 0
+	derivable := c.m.Interchange.Syntax == "x12" && l.Price.Valid() || hasAdjustments && model.AmountWithRole(l.Detail.Amounts, "goods").Valid()
 	if !l.NetAmount.Valid() && !derivable && l.SubOf == "" {
 		noAmount = "net_amount"
 	}

@@ -86,18 +86,15 @@ func (m *desadv) partQuantity(q model.Quantity, s *segment) {
 		m.orderedParts.add(m.part.partKind, measured{q.Quantity, q.Unit})
 		d := model.EnsureLineDetail(l)
 		d.Quantities = append(d.Quantities, q)
-	case ofBatch && (despatched || m.quantityRank > 0):
+	case !despatched: // such as the contents of each marked package
+		m.lineQuantity(q, &despatchQuantities)
+	case ofBatch:
 		b.Quantity, b.Unit = q.Quantity, q.Unit
 		s.code(1, 1, "12")
-		if !despatched { // such as the contents of each marked package
-			return
-		}
 		if first.Quantity.Valid() { // a further batch of the same PCI
 			m.parts.add(m.part.partKind, measured{first.Quantity, first.Unit})
 		}
 		*first = q
-	case !despatched:
-		m.lineQuantity(q, &despatchQuantities)
 	case first.Quantity.Valid():
 		restates := q.Qualifier != first.Qualifier && model.Sub(q.Quantity, first.Quantity).Sign() == 0
 		if sameMeasure(q.Unit, first.Unit) && !restates {
