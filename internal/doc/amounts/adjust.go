@@ -174,21 +174,24 @@ func (c *Calculation) statedEffects(lines model.Number) (effects []model.Number)
 
 // adjustmentReading is a list of the document's allowances and charges, with the note that explains it.
 type adjustmentReading struct {
-	list []model.AllowanceCharge
-	note string
+	list  []model.AllowanceCharge
+	note  string
+	omits func(model.AllowanceCharge) bool // the entries that it leaves out, or nil
 }
 
 // adjustmentReadings returns the readings that differ in their effect, the usual one first.
 func (c *Calculation) adjustmentReadings() []adjustmentReading {
 	all := c.pricedAdjustments()
 	readings := []adjustmentReading{{list: all}}
-	add := func(list []model.AllowanceCharge, note string) {
-		if !slices.ContainsFunc(readings, func(r adjustmentReading) bool { return equal(EffectOf(r.list), EffectOf(list)) }) {
-			readings = append(readings, adjustmentReading{list, note})
+	offer := func(next adjustmentReading) {
+		if !slices.ContainsFunc(readings, func(r adjustmentReading) bool { return equal(EffectOf(r.list), EffectOf(next.list)) }) {
+			readings = append(readings, next)
 		}
 	}
+	add := func(list []model.AllowanceCharge, note string) { offer(adjustmentReading{list: list, note: note}) }
 	omit := func(matches func(model.AllowanceCharge) bool) {
-		add(slices.DeleteFunc(slices.Clone(all), matches), "the allowances and charges, without those that the total does not include")
+		offer(adjustmentReading{list: slices.DeleteFunc(slices.Clone(all), matches), omits: matches,
+			note: "the allowances and charges, without those that the total does not include"})
 	}
 	const summed = "an allowance or charge for their stated total"
 	add(c.itemised(all), summed)

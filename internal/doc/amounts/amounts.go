@@ -51,6 +51,9 @@ type Calculation struct {
 	lines      lineSum
 	unadjusted bool           // prices already include the allowances and charges of their lines
 	shares     []model.Number // of PriceRounding, by line
+
+	omits     func(model.AllowanceCharge) bool // the document's entries that Adjustments lacks; nil if there are none
+	confirmed bool                             // the first stated total that includes Adjustments agrees with them
 }
 
 // Note describes a derived value.
@@ -69,8 +72,8 @@ func (c *Calculation) note(term, format string, values ...model.Number) {
 
 var noInvoice model.Invoice
 
-// Calculate calculates an invoice, which must include its lines.
-func Calculate(d *model.Document, purpose Purpose) Calculation {
+// newCalculation adds up the lines under their usual reading.
+func newCalculation(d *model.Document, purpose Purpose) Calculation {
 	start := Calculation{doc: d, invoice: cmp.Or(d.Detail.Invoice, &noInvoice), format: model.FormatOf(d.MessageType),
 		purpose: purpose, wholeUnits: InWholeUnits(d), stated: d.Totals, Tree: treeOf(d.Lines)}
 	if due := SeparateAmountDue(d); due.Valid() && equal(due, d.Totals.Payable) && !equal(due, d.Totals.TaxInclusive) {
@@ -81,6 +84,12 @@ func Calculate(d *model.Document, purpose Purpose) Calculation {
 		start.Flattened = true
 	}
 	start.addLines()
+	return start
+}
+
+// Calculate calculates an invoice, which must include its lines.
+func Calculate(d *model.Document, purpose Purpose) Calculation {
+	start := newCalculation(d, purpose)
 	usual := start
 	usual.total(usual.pricedAdjustments(), false)
 	if len(usual.Differences) == 0 {
@@ -116,6 +125,7 @@ func (c Calculation) search(usual Calculation) Calculation {
 					continue
 				}
 				other := lines
+				other.omits = adjustments.omits
 				if adjustments.note != "" {
 					other.note("BG-20", adjustments.note)
 				}

@@ -64,11 +64,17 @@ func (c *Calculation) expect(sum Sum, calculated, stated model.Number, roundings
 func (c *Calculation) compare() {
 	t := &c.stated
 	sum, roundings, doubt := c.lines.total, len(c.doc.Lines), c.lines.doubt
+	adjustmentsCompared := false
 	step := func(kind Sum, stated model.Number) {
-		if stated.Valid() {
-			c.expect(kind, sum, stated, roundings, doubt)
-			sum, roundings, doubt = stated, 0, Doubt{}
+		if !stated.Valid() {
+			return
 		}
+		if kind != LineTotal && !adjustmentsCompared {
+			adjustmentsCompared = true
+			c.confirmed = model.Near(sum, stated, c.tolerance(max(roundings, len(c.doc.Lines))))
+		}
+		c.expect(kind, sum, stated, roundings, doubt)
+		sum, roundings, doubt = stated, 0, Doubt{}
 	}
 	step(LineTotal, t.Lines)
 

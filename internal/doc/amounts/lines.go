@@ -19,7 +19,7 @@ type lineSum struct {
 // goodsOf returns the amount of a line before its allowances and charges. It is absent if it is unknown.
 func goodsOf(l *model.Line) model.Number {
 	goods := model.PricingOf(l).Goods()
-	if !goods.Valid() && l.Detail != nil && len(l.Detail.AllowanceCharges) > 0 {
+	if !goods.Valid() && l.Detail != nil && len(l.Detail.AllowanceCharges)+len(l.Detail.InformationalCharges) > 0 {
 		return model.AmountWithRole(l.Detail.Amounts, "goods")
 	}
 	return goods

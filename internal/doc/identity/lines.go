@@ -93,7 +93,7 @@ func netAmount(l *documents.Line) documents.Number {
 		return l.NetAmount
 	}
 	quantity := l.PricedQuantity()
-	if !quantity.Valid() || !l.Price.Valid() || l.Detail != nil && len(l.Detail.AllowanceCharges) > 0 {
+	if !quantity.Valid() || !l.Price.Valid() || hasBillableAdjustment(l) {
 		return l.NetAmount
 	}
 	amount := quantity.Decimal().Mul(l.Price.Decimal())

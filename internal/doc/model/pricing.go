@@ -175,6 +175,12 @@ func Adjust(list []AllowanceCharge, of, quantity Number) (sum adjustment) {
 // InPrice reports whether an allowance or charge describes the price rather than the line.
 func InPrice(a *AllowanceCharge) bool { return AmountWithRole(a.Amounts, "price_discount").Valid() }
 
+// SettledOutside reports whether the settlement code of an allowance or charge (UNTDID 4471) is neither "off invoice" nor
+// "to be paid by the customer".
+func SettledOutside(a *AllowanceCharge) bool {
+	return a.Settlement != "" && a.Settlement != "2" && a.Settlement != "6"
+}
+
 func AmountWithRole(list []Amount, role string) Number {
 	for i := range list {
 		if list[i].Role == role {

@@ -73,7 +73,7 @@ func (m *reader) pensionFunds(s summary) {
 
 // taxableGap returns the sum of the lines, and the part of the taxable amounts that they and the charges do not explain.
 func (m *reader) taxableGap(s summary) (lines, gap model.Number) {
-	lines = mapping.WorthOf(m.Doc).Own
+	lines = mapping.SumOfLines(m.Doc)
 	return lines, model.Sub(s.taxable, model.Add(lines, model.Adjust(m.Invoice.AllowanceCharges, lines, model.Number{}).All))
 }
 

@@ -10,7 +10,7 @@ import (
 // taxes are the sums of the tax amounts that a document states, and that its lines state.
 type taxes struct{ Document, Lines model.Number }
 
-// SumTaxes is like [WorthOf], for the taxes.
+// SumTaxes is like [SumOfLines], for the taxes.
 func (m *State) SumTaxes() (t taxes) {
 	for _, x := range m.Doc.Detail.Invoice.Taxes {
 		if x.Amount.Valid() {

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/edi"
@@ -34,9 +35,11 @@ var sumFindings = [...]struct {
 	amounts.DueFromLines:   {"invoice-total", TotalPayable, invoiceText},
 }
 
-// CheckTotals reports the totals and taxes that contradict the calculation of the invoice.
+// CheckTotals reports the totals and taxes that contradict the calculation of the invoice. If the totals add up only
+// without some allowances or charges, it makes those informational.
 func (m *State) CheckTotals() {
 	c := amounts.Calculate(m.Doc, amounts.Check)
+	m.setAsideOmitted(&c)
 	skipped := false
 	for _, d := range c.Differences {
 		f := sumFindings[d.Sum]
@@ -69,6 +72,33 @@ func (m *State) CheckTotals() {
 	}
 }
 
+// setAsideOmitted stores the reading that c has chosen.
+func (m *State) setAsideOmitted(c *amounts.Calculation) {
+	v := m.Doc.Detail.Invoice
+	setAside(&v.AllowanceCharges, &v.InformationalCharges, c.Omits)
+	for i := range m.Doc.Lines {
+		if d := m.Doc.Lines[i].Detail; d != nil {
+			setAside(&d.AllowanceCharges, &d.InformationalCharges, func(a model.AllowanceCharge) bool { return c.OmitsFromLine(i, a) })
+		}
+	}
+}
+
+// setAside moves the matching entries from list to aside. It does not overwrite the array of list.
+func setAside(list, aside *[]model.AllowanceCharge, matches func(model.AllowanceCharge) bool) {
+	if !slices.ContainsFunc(*list, matches) {
+		return
+	}
+	var counted []model.AllowanceCharge
+	for _, a := range *list {
+		if matches(a) {
+			*aside = append(*aside, a)
+		} else {
+			counted = append(counted, a)
+		}
+	}
+	*list = counted
+}
+
 func (m *State) reportDifference(d amounts.Difference, code string, at somewhere, text string) {
 	if d.Reversed {
 		code = "sign-mismatch"
@@ -87,27 +117,20 @@ func brief(n model.Number) model.Number {
 	return n
 }
 
-// worth is the sum of an invoice's lines, without sub-lines.
-type worth struct {
-	Own     model.Number
-	OfLines model.Number // allowances and charges of the lines whose amount is derived from quantity and price
-}
-
-// WorthOf adds up the lines without rounding, for a reader that has to decide what an ambiguous value means.
-func WorthOf(d *model.Document) (w worth) {
+// SumOfLines adds up the lines without rounding, for a reader that has to decide what an ambiguous value means. A line that
+// states no amount counts as quantity × price.
+func SumOfLines(d *model.Document) (sum model.Number) {
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		amount := l.NetAmount
 		if !amount.Valid() && model.Counts(l, true) {
-			if amount = model.PricingOf(l).Goods(); amount.Valid() && l.Detail != nil {
-				w.OfLines = model.Add(w.OfLines, model.Adjust(l.Detail.AllowanceCharges, amount, l.Quantity).All)
-			}
+			amount = model.PricingOf(l).Goods()
 		}
 		if amount.Valid() && model.Counts(l, false) {
-			w.Own = model.Add(w.Own, amount)
+			sum = model.Add(sum, amount)
 		}
 	}
-	return w
+	return sum
 }
 
 // TypeReversal is the reversal of a debit (UNTDID 1001). In EDIFACT its effect depends on the total, so CheckSign checks it.

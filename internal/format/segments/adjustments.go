@@ -3,12 +3,14 @@ package segments
 import (
 	"slices"
 
+	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // Guides disagree on which allowances and charges change the amount due, and on their sign. The functions in this file
-// choose the reading that the invoice's own totals confirm, so that AllowanceCharges holds exactly the entries that count.
+// apply what only the syntax shows, such as the section of an entry, and let package amounts test it against the totals.
+// mapping.State.CheckTotals sets aside any further entries, so that AllowanceCharges holds only those that count.
 
 // settleAdjustments runs once the totals are known. The invoice's allowances and charges from index summary on were sent
 // in the summary section.
@@ -29,9 +31,7 @@ func (m *reader) settleAdjustments(summary int) {
 		m.setAside(true, func(a *model.AllowanceCharge) bool {
 			return a.Settlement == informationOnly && m.Interchange.Syntax == "x12"
 		})
-		m.setAside(false, func(a *model.AllowanceCharge) bool {
-			return a.Settlement != "" && a.Settlement != "2" && a.Settlement != "6"
-		})
+		m.setAside(false, model.SettledOutside)
 		m.setAside(false, func(a *model.AllowanceCharge) bool {
 			return !a.Charge && a.Code == "95" && m.Interchange.Syntax == "x12"
 		})
@@ -45,29 +45,6 @@ func (m *reader) settleAdjustments(summary int) {
 
 // informationOnly is the code of X12 element 331 for an amount that is neither added nor subtracted.
 const informationOnly = "15"
-
-// balances reports whether the lines, allowances and charges add up to a stated total. Unlike CheckTotals, it accepts
-// only one reading.
-func (m *reader) balances() bool {
-	d, t := m.Doc, m.Doc.Totals
-	sum := t.Lines
-	if !sum.Valid() {
-		w := mapping.WorthOf(d)
-		sum = model.Add(w.Own, w.OfLines)
-	}
-	sum = model.Add(sum, model.Adjust(d.Detail.Invoice.AllowanceCharges, sum, model.Number{}).All)
-	tax := t.Tax
-	if due := m.SumTaxes(); !tax.Valid() {
-		if tax = due.Document; !tax.Valid() {
-			tax = due.Lines
-		}
-	}
-	fits := func(n, stated model.Number) bool {
-		return stated.Valid() && model.Near(n, stated, m.Tolerance(len(d.Lines)))
-	}
-	return fits(sum, t.TaxExclusive) || fits(model.Add(sum, tax), t.TaxInclusive) ||
-		fits(model.Sub(model.Add(model.Add(sum, tax), t.Rounding), t.Prepaid), t.Payable)
-}
 
 // adjustmentLists visits the allowances and charges that enter the totals directly: those of the invoice, and those of
 // lines that state no amount. The argument aside is the corresponding list of informational entries.
@@ -90,10 +67,10 @@ func (m *reader) setAside(presumed bool, matches func(*model.AllowanceCharge) bo
 			found = found || matches(&(*list)[i])
 		}
 	})
-	if !found || m.balances() {
+	if !found || amounts.AddsUp(m.Doc) {
 		return
 	}
-	if undo := m.moveAside(matches); !presumed && !m.balances() {
+	if undo := m.moveAside(matches); !presumed && !amounts.AddsUp(m.Doc) {
 		undo()
 	}
 }
@@ -181,11 +158,11 @@ func (m *reader) setAsideTaxes() {
 			}
 		}
 	})
-	if !tax.Valid() || t.Charges.Valid() || t.TaxExclusive.Valid() && m.balances() { // the stated totals count it as a charge
+	if !tax.Valid() || t.Charges.Valid() || t.TaxExclusive.Valid() && amounts.AddsUp(m.Doc) { // the stated totals count it as a charge
 		return
 	}
 	undo := m.moveAside(isTax)
-	if t.Tax = tax; !m.balances() {
+	if t.Tax = tax; !amounts.AddsUp(m.Doc) {
 		undo()
 		t.Tax = model.Number{}
 	}
@@ -224,7 +201,7 @@ func (m *reader) unsignAllowances() {
 	if total := &m.Doc.Totals.Allowances; len(signed) > 0 && total.Sign() < 0 {
 		signed = append(signed, total)
 	}
-	try(m.balances)
+	try(func() bool { return amounts.AddsUp(m.Doc) })
 }
 
 // includesAdjustments reports whether the line's amount is quantity × price plus its allowances and charges.

@@ -164,7 +164,7 @@ var invoiceFacts = []fact{
 	{"BT-132", "lines.order_line", "RFF+ON 1156 of the line", "IT1, PL", []string{"L RFF+ON:B-1:10"}, []string{"I IT1*1*1*EA*1**PL*10"}, "10"},
 	{"BT-133", "lines.detail.references.role", "RFF+AWQ of the line", "", []string{"L RFF+AWQ:K-1"}, nil, "buyer_accounting"},
 	{"BT-134", "lines.detail.dates.role", "DTM+167, 194 of the line", "DTM+186 of the line", []string{"L DTM+167:20261101:102"}, []string{"L DTM*186*20261101"}, "period_start"},
-	{"BG-27, BG-28", "lines.detail.allowance_charges.amount", "ALC of the line", "SAC of the line", []string{"L ALC+A+:95", "L MOA+204:3.00"}, []string{"L SAC*A*C300***300"}, "3.00"},
+	{"BG-27, BG-28", "lines.detail.allowance_charges.amount", "ALC of the line", "SAC of the line", []string{"L ALC+A+:95", "L MOA+204:3.00"}, []string{"I IT1*1*1*EA*4", "L SAC*A*C300***300"}, "3.00"},
 	{"BT-146", "lines.price", "PRI+AAA, else INV, CAL or AAB", "IT104; if empty, CTP+NET or UCP", []string{"L PRI+AAA:5.0000"}, []string{"I IT1*1*1*EA*5.0000"}, "5.0000"},
 	{"BT-147", "lines.detail.allowance_charges.amounts.role", "MOA+509 under ALC", "", []string{"L ALC+A", "L MOA+509:0.50"}, nil, "price_discount"},
 	{"BT-148", "lines.detail.prices.role", "PRI+AAB", "CTP+LPR", []string{"L PRI+AAB:5.50"}, []string{"L CTP**LPR*5.50"}, "gross"},

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // summaryCharges holds the qualifiers of UNTDID 5025 that name a charge, with its code in UNTDID 7161.
@@ -24,16 +24,16 @@ var summaryCharges = map[string]struct{ code, reason string }{
 // amount may also be informational, or repeat an ALC group.
 func (m *invoic) adoptSummaryCharges() {
 	d, v := &m.Doc.Detail, m.invoice
-	amounts, charges := d.Amounts, v.AllowanceCharges
+	sent, charges := d.Amounts, v.AllowanceCharges
 	isCharge := func(a model.Amount) bool {
 		_, named := summaryCharges[a.Qualifier]
 		_, rank := m.Guide.Role(roles.Totals, a.Qualifier)
 		return named && a.Role == "" && rank == 0 && a.Amount.Sign() > 0 && !m.IsForeign(&a)
 	}
-	if m.Refused > 0 || !slices.ContainsFunc(amounts, isCharge) {
+	if m.Refused > 0 || !slices.ContainsFunc(sent, isCharge) {
 		return
 	}
-	if m.WholeUnits = mapping.InWholeUnits(m.Doc); m.balances() {
+	if amounts.AddsUp(m.Doc) {
 		return
 	}
 	stated := map[string]bool{}
@@ -42,7 +42,7 @@ func (m *invoic) adoptSummaryCharges() {
 	}
 	for _, withRepeats := range [...]bool{false, true} {
 		d.Amounts, v.AllowanceCharges = nil, slices.Clone(charges)
-		for _, a := range amounts {
+		for _, a := range sent {
 			if !isCharge(a) || !withRepeats && stated[a.Amount.Decimal().String()] {
 				d.Amounts = append(d.Amounts, a)
 				continue
@@ -51,11 +51,11 @@ func (m *invoic) adoptSummaryCharges() {
 			v.AllowanceCharges = append(v.AllowanceCharges,
 				model.AllowanceCharge{Charge: true, Code: kind.code, Reason: kind.reason, Amount: a.Amount})
 		}
-		if m.balances() {
+		if amounts.AddsUp(m.Doc) {
 			return
 		}
 	}
-	d.Amounts, v.AllowanceCharges = amounts, charges
+	d.Amounts, v.AllowanceCharges = sent, charges
 }
 
 // adoptChargeAsLineAmount takes the only amount of a line, such as MOA+106 on a line for packing, as its net amount if
@@ -92,7 +92,7 @@ func (m *invoic) setAsideConvertedCharges() {
 	if converted == nil {
 		return
 	}
-	if undo := m.moveAside(func(a *model.AllowanceCharge) bool { return converted[a] }); !m.balances() {
+	if undo := m.moveAside(func(a *model.AllowanceCharge) bool { return converted[a] }); !amounts.AddsUp(m.Doc) {
 		undo()
 	}
 }

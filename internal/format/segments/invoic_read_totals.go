@@ -164,7 +164,7 @@ func (m *invoic) resolveMessageTotal() {
 	gross := t[mapping.TotalTaxExclusive].Amount.Amount
 	if !gross.Valid() {
 		if gross = t[mapping.TotalLines].Amount.Amount; !gross.Valid() {
-			gross = mapping.WorthOf(m.Doc).Own
+			gross = mapping.SumOfLines(m.Doc)
 		}
 		gross = model.Sub(model.Add(gross, t[mapping.TotalCharges].Amount.Amount), t[mapping.TotalAllowances].Amount.Amount)
 	}
