@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
-	"path"
 	"strings"
-	"unicode"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/entity"
@@ -105,7 +103,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		SHA256:              o.spooled.SHA256,
 		Received:            h.now(),
 		Remote:              client.Address,
-		Filename:            filename(r.Header),
+		Filename:            entity.Filename(r.Header.Get("Content-Disposition"), r.Header.Get("Content-Type")),
 		Charsets:            []string{entity.ParseValue(r.Header.Get("Content-Type")).Parameters["charset"]},
 		Render:              Render,
 		WithAcknowledgement: p.Policy.Acknowledge == "response",
@@ -150,27 +148,4 @@ func acceptable(header http.Header) error {
 		return &refusal{problem: "unsupported-content-type", detail: fmt.Sprintf("Content-Type %s is not supported. %s", media, hint)}
 	}
 	return nil
-}
-
-// filename returns the sender's file name without any path.
-func filename(header http.Header) string {
-	// RFC 6266 defines the header for responses, but senders use it in requests too.
-	_, params, err := mime.ParseMediaType(header.Get("Content-Disposition"))
-	if err != nil {
-		return ""
-	}
-	name := path.Base(strings.ReplaceAll(params["filename"], `\`, "/"))
-	name = strings.Map(func(r rune) rune {
-		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
-			return -1
-		}
-		return r
-	}, name)
-	if name == "." || name == "/" || name == ".." {
-		return ""
-	}
-	if runes := []rune(name); len(runes) > 200 {
-		name = string(runes[:200])
-	}
-	return name
 }

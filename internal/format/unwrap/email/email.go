@@ -17,6 +17,7 @@ import (
 	"github.com/emersion/go-message"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/entity"
 )
 
 // Limits on one message. No transfer encoding expands its input, so the attachments fit in MaxBytes too.
@@ -134,7 +135,7 @@ func (w *walker) part(h fields, body io.Reader, depth int) error {
 	}
 	contentType, disposition := h.Get("Content-Type"), h.Get("Content-Disposition")
 	p := Part{
-		State: Damaged, Name: decodeWords(cmp.Or(parameter(disposition, "filename"), parameter(contentType, "name"))),
+		State: Damaged, Name: entity.Filename(disposition, contentType),
 		MediaType: mediaType(contentType), ContentID: strings.Trim(h.Get("Content-Id"), "<> \t"), Message: w.current, Level: w.level,
 	}
 	p.Body = p.Name == "" && mediaType(disposition) != "attachment" && slices.Contains(bodyTypes, p.MediaType)
@@ -144,7 +145,7 @@ func (w *walker) part(h fields, body io.Reader, depth int) error {
 		w.found = append(w.found, p)
 		return nil
 	case strings.HasPrefix(p.MediaType, "multipart/"):
-		return w.multipart(body, parameter(contentType, "boundary"), depth)
+		return w.multipart(body, entity.ParseValue(contentType).Get("boundary"), depth)
 	}
 
 	// Without a Content-Type, the library leaves the character set alone.

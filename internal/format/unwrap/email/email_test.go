@@ -63,6 +63,7 @@ func TestPartsKeepTheirBytesAndLabels(t *testing.T) {
 		"quoted-printable": {"Content-Transfer-Encoding: Quoted-Printable\r\n\r\nUNB+UNOC:3+=\r\n=FC'", email.Part{Body: true}, "UNB+UNOC:3+\xFC'"},
 		"encoded word":     {file("=?windows-1252?Q?f=FCr.pdf?=", pdf), email.Part{Name: "für.pdf", MediaType: binary}, pdf},
 		"unquoted name":    {mailtest.Base64([]byte(pdf), "Content-Type: application/pdf; name=RE 1.pdf"), email.Part{Name: "RE 1.pdf", MediaType: "application/pdf"}, pdf},
+		"Cyrillic name":    {file("=?koi8-r?B?896j1A==?=.pdf", pdf), email.Part{Name: "Счёт.pdf", MediaType: binary}, pdf},
 		"attached text":    {mailtest.Base64([]byte("a"), "Content-Disposition: attachment", "Content-ID: <a@b>"), email.Part{ContentID: "a@b"}, "a"},
 		"forwarded as a file": {
 			mailtest.File("a.eml", mailtest.Message(from, "s", file("a.pdf", pdf))), email.Part{Name: "a.pdf", MediaType: binary, Message: 1, Level: 1}, pdf,

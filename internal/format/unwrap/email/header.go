@@ -6,11 +6,8 @@ import (
 	"io"
 	"mime"
 	"net/mail"
-	"net/url"
 	"regexp"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/emersion/go-message/textproto"
 	"golang.org/x/text/encoding/charmap"
@@ -88,56 +85,6 @@ func decodeWords(s string) string {
 func mediaType(field string) string {
 	value, _, _ := strings.Cut(field, ";")
 	return strings.ToLower(strings.TrimSpace(value))
-}
-
-var looseParameter = regexp.MustCompile(`;\s*([\w*-]+)\s*=\s*(?:"([^"]*)"|([^;]*))`)
-
-// parameter returns a parameter of a Content-Type or Content-Disposition field.
-func parameter(field, name string) string {
-	if value := extendedParameter(field, name); value != "" {
-		return value
-	}
-	if _, parameters, err := mime.ParseMediaType(field); err == nil {
-		return parameters[name]
-	}
-	// QUIRK: senders leave values with "=" or spaces unquoted, and repeat parameters.
-	for _, m := range looseParameter.FindAllStringSubmatch(field, 20) {
-		if strings.EqualFold(m[1], name) {
-			return m[2] + strings.TrimSpace(m[3])
-		}
-	}
-	return ""
-}
-
-// extendedParameter returns a parameter that is encoded or divided into sections (RFC 2231). Package mime drops the
-// sections in any character set other than UTF-8. Here they are read as Windows-1252, like encoded words.
-func extendedParameter(field, name string) string {
-	const most = 100
-	values := map[string]string{}
-	for _, m := range looseParameter.FindAllStringSubmatch(field, most) {
-		values[strings.ToLower(m[1])] = m[2] + strings.TrimSpace(m[3])
-	}
-	if whole, ok := values[name+"*"]; ok {
-		values = map[string]string{name + "*0*": whole}
-	}
-	var text string
-	for i := range most {
-		key := name + "*" + strconv.Itoa(i)
-		section, encoded := values[key+"*"]
-		if labelled := strings.SplitN(section, "'", 3); i == 0 && len(labelled) == 3 { // character set and language
-			section = labelled[2]
-		}
-		if !encoded {
-			section = values[key]
-		} else if decoded, err := url.PathUnescape(section); err == nil {
-			section = decoded
-		}
-		text += section
-	}
-	if !utf8.ValidString(text) {
-		text, _ = charmap.Windows1252.NewDecoder().String(text) // every byte has a mapping
-	}
-	return text
 }
 
 var (
