@@ -51,7 +51,9 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) (err 
 	d.Filename = o.m.Parts[0].Filename
 	d.Charsets = []string{o.m.Parts[0].charset}
 	if decoded {
-		o.payload(d)
+		if err := o.payload(d, h.Leads); err != nil {
+			return err
+		}
 	}
 	d.Evidence = o.evidence()
 	d.Signs = true
@@ -78,40 +80,45 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 	d.Elsewhere = &gateway.Elsewhere{Type: "MDN", Target: MDNTarget, Address: o.wanted.Async}
 }
 
-// payload concatenates the EDI parts, or all parts if none is recognised as EDI. The digest covers all parts, in
-// order.
-func (o *opened) payload(d *gateway.Delivery) {
-	parts, notes := o.m.Parts, o.m.Notes
+// payload concatenates the parts that are not attachments. The digest covers all parts, in order.
+func (o *opened) payload(d *gateway.Delivery, leads func([]byte) bool) error {
+	parts := o.m.Parts
 	if len(parts) == 1 {
 		d.Payload, d.SHA256 = edi.HashBytes(parts[0].Body)
-		return
+		return nil
 	}
-	hasEDI := slices.ContainsFunc(parts, func(p Part) bool { return p.EDI })
 	var sums [][32]byte
-	var chosen []Part
-	for i := range parts {
-		p := &parts[i]
+	var ranges []unwrap.MessagePart
+	for _, p := range parts {
 		sums = append(sums, sha256.Sum256(p.Body))
-		p.EDI = p.EDI || hasEDI && unwrap.HoldsDocuments(p.Body) // other PDFs remain attachments
-		if hasEDI && !p.EDI {
-			o.m.Notes = append(o.m.Notes, fmt.Sprintf("a part of type %.60q was stored but not processed", p.Type))
-			continue
-		}
-		chosen = append(chosen, *p)
+		ranges = append(ranges, unwrap.MessagePart{Payload: edi.Bytes(p.Body), To: int64(len(p.Body))})
 	}
 	d.SHA256 = dedup.PartsDigest(sums)
-	setPayload(d, chosen)
-	if len(chosen) == len(parts) {
-		return
+	attached, err := unwrap.FindAttachments(ranges, leads)
+	if err != nil {
+		return err
 	}
-	// Only the gateway can tell whether a part such as a ZIP archive holds a document.
-	d.AddAttachments = func() {
-		for i := range parts {
-			parts[i].EDI = true
+	o.selectParts(d, attached)
+	if attached != nil {
+		// Only the gateway can tell whether a part such as a ZIP archive holds a document.
+		d.AddAttachments = func() {
+			o.selectParts(d, nil)
+			d.Evidence = o.evidence()
 		}
-		setPayload(d, parts)
-		d.Evidence, o.m.Notes = o.evidence(), notes
 	}
+	return nil
+}
+
+// selectParts makes the parts that are not attached the payload of d. attached is nil if none is.
+func (o *opened) selectParts(d *gateway.Delivery, attached []bool) {
+	var selected []Part
+	for i := range o.m.Parts {
+		p := &o.m.Parts[i]
+		if p.EDI = attached == nil || !attached[i]; p.EDI {
+			selected = append(selected, *p)
+		}
+	}
+	setPayload(d, selected)
 }
 
 // setPayload makes the concatenated parts the payload of d.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/partners"
 )
@@ -314,7 +313,7 @@ func (o *opening) part(e *entity.Entity) error {
 	if err != nil {
 		return malformed(err, "A part has an invalid transfer encoding.")
 	}
-	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body) || edi.MayHoldInterchange(body),
+	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body),
 		charset: e.ContentType().Parameters["charset"]})
 	return nil
 }

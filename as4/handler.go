@@ -36,6 +36,9 @@ type Handler struct {
 	Client func(*http.Request) (proxy.Client, error)
 	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
+	// Leads reports whether text starts with an interchange. Beside one, a part that cannot hold a document is stored as
+	// evidence only. If Leads is nil, every part is processed.
+	Leads func(text []byte) bool
 	// Admit applies admission control to a delivery before its attachments are read; see gateway.Gateway.AdmitUnproved.
 	// The sender counts as unauthenticated at this point, because the envelope may be a replay. Admit may be nil.
 	Admit func(p *partners.Partner, address string) (*gateway.Entry, bool)

@@ -292,21 +292,19 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		o.ping = &rendered
 		return err
 	}
+	documents, err := o.h.withoutAttachments(o.partner, o.content, attachments, proved.parts)
+	if err != nil {
+		return err
+	}
 	o.delivery = &gateway.Delivery{
 		Transport:   Transport,
 		Partner:     o.partner,
 		TransportID: o.key,
-		Payload:     o.content.payload,
-		Parts:       o.content.ends,
-		Filename:    o.content.filename(),
-		PartNames:   o.content.names,
-		Charsets:    o.content.charsets,
 		Expired:     o.expired,
 		SHA256:      o.content.sha256,
 		Received:    o.h.now(),
 		Remote:      client.Address,
 		Signer:      o.signer,
-		Evidence:    o.content.evidence,
 		Render:      o.render(u, proved),
 		Refusal:     o.refused,
 		Signs:       true,
@@ -317,6 +315,11 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		AS4: &header.Correlation{
 			MessageID: u.MessageInfo.MessageID, ConversationID: u.Collaboration.ConversationID, RefToMessageID: u.MessageInfo.RefToMessageID,
 		},
+	}
+	o.content.fill(o.delivery)
+	if documents != nil {
+		documents.fill(o.delivery)
+		o.delivery.AddAttachments = func() { o.content.fill(o.delivery) }
 	}
 	return nil
 }

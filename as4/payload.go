@@ -35,6 +35,14 @@ func (c *content) filename() string {
 	return c.names[0]
 }
 
+// fill makes c the payload of d.
+func (c *content) fill(d *gateway.Delivery) {
+	d.Payload, d.Parts = c.payload, c.ends
+	d.Filename, d.PartNames = c.filename(), c.names
+	d.Charsets = c.charsets
+	d.Evidence = c.evidence
+}
+
 func (c *content) close() {
 	for _, s := range c.owned {
 		_ = s.Close() // the payload is discarded either way
@@ -95,16 +103,12 @@ func spooledOf(list []*attachment) (held []*gateway.Spooled) {
 // collectEvidence stores each attachment as it was signed, so that the signature can be verified again. A compressed one is
 // stored whole, because gzip output is not reproducible; any other is a range of the payload.
 func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessage, attachments []*attachment, parts []wssec.Part) error {
-	from := int64(0)
 	for i := range parts {
-		end := c.payload.Size()
-		if i < len(c.ends) {
-			end = c.ends[i]
-		}
+		at := c.part(i)
 		x := gateway.Exhibit{Name: fmt.Sprintf("part-%d", i+1), MediaType: parts[i].MimeType}
 		switch {
 		case u.Parts[i].CompressionType == "":
-			x.Body, x.Stretches = edi.Bytes(nil), []journal.Stretch{{Offset: from, Length: end - from}}
+			x.Body, x.Stretches = edi.Bytes(nil), []journal.Stretch{{Offset: at.From, Length: at.To - at.From}}
 		case !parts[i].Encrypted:
 			x.Body = attachments[i].spooled.Payload
 		default:
@@ -120,7 +124,6 @@ func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessag
 			x.Body = taken.Payload
 		}
 		c.evidence = append(c.evidence, x)
-		from = end
 	}
 	return nil
 }

@@ -26,8 +26,9 @@ func (pl *plan) soleSenderTag() string {
 // mayHaveUnreadContent reports whether the payload or its evidence may have content outside the interchanges.
 func (pl *plan) mayHaveUnreadContent() bool {
 	in := pl.in
-	// AS2 keeps attachments in the evidence, which is not examined when an archived original is received again.
-	mayOmitAttachments := in.AddAttachments != nil || in.mode.isRecorded() && in.Transport == "as2"
+	// Attachments are kept in the evidence, which is not examined when an archived original is received again.
+	mayHaveParts := in.Transport == "as2" || in.layout.isMultipart()
+	mayOmitAttachments := in.AddAttachments != nil || in.mode.isRecorded() && mayHaveParts
 	return mayOmitAttachments || in.skippedContent || slices.ContainsFunc(pl.files, hasUnknownOwner)
 }
 

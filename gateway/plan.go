@@ -95,7 +95,7 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 		if in.mode.isReleased() { // an operator releases the payload: treat the ID as unknown
 			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil
 		}
-		if !in.mode.isReleased() && in.wasAcceptedWithOtherParts(pl.transportVariant) {
+		if !in.mode.isReleased() && in.keepsFormerResponse(pl.transportVariant) {
 			return pl, g.planStoredResponse(pl)
 		}
 		if pl.transport.id == ruleTransportDriftReleased {

@@ -70,6 +70,22 @@ func (in *deliveryState) wasAcceptedWithOtherParts(v *dedup.Variant) bool {
 	return v != nil && in.hasFiles() && v.State == dedup.Accepted && Answer(v.Answer).positive() && len(v.Messages) > 0 && !in.hasPartsOf(v)
 }
 
+// wasAnsweredWithAttachments reports whether v, the variant of the delivery's transport ID, has the response of a release
+// that took an attachment for an interchange. A retry gets that response, and a rejection lasts until the settings or
+// rules change.
+func (in *deliveryState) wasAnsweredWithAttachments(v *dedup.Variant) bool {
+	if v == nil || in.AddAttachments == nil || v.State != dedup.Accepted || Answer(v.Answer) == ToldTryAgain {
+		return false
+	}
+	isOutdated := func(m dedup.MessageState) bool { return m.Fate == dedup.RefusedMsg && m.Revision.Before(in.unkeyed) }
+	return len(v.Messages) > len(in.parts) && !slices.ContainsFunc(v.Messages, isOutdated)
+}
+
+// keepsFormerResponse reports whether a retry gets the response of v although this release splits the payload differently.
+func (in *deliveryState) keepsFormerResponse(v *dedup.Variant) bool {
+	return in.wasAcceptedWithOtherParts(v) || in.wasAnsweredWithAttachments(v)
+}
+
 // hasPartsOf reports whether the delivery has the parts that a transport variant records.
 func (in *deliveryState) hasPartsOf(v *dedup.Variant) bool {
 	return slices.EqualFunc(v.Messages, in.parts, func(m dedup.MessageState, p *part) bool { return m.SHA256 == p.ic.PayloadSHA256 })

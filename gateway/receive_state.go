@@ -199,6 +199,10 @@ func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err e
 	if len(in.parts)+len(stray) == 0 {
 		stray = append(stray, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "The payload is empty."})
 	}
+	if d.AddAttachments != nil {
+		stray = append(stray, &edi.Error{Code: edi.CodeFormat, Severity: edi.SeverityWarning,
+			Text: "the message has attachments that are not structured documents; they were stored but not processed"})
+	}
 	in.skippedContent = slices.ContainsFunc(stray, skipsContent)
 	in.attachStray(stray)
 	g.assignKeys(in)

@@ -57,7 +57,7 @@ func (s *Server) newAS4Handler(receive receiveFunc) *as4.Handler {
 	g, ring := s.gateway, s.keyring()
 	return &as4.Handler{
 		ByParties: s.Admin.directory.ByAS4, Client: s.proxies.Of,
-		Signers: ring.AS4Signers, NamedSigner: ring.as4NamedSigner, Decrypters: ring.as4Decrypters,
+		Signers: ring.AS4Signers, NamedSigner: ring.as4NamedSigner, Decrypters: ring.as4Decrypters, Leads: startsInterchange(g.Formats),
 		Receive: receive, Admit: g.AdmitUnproved, Reserve: g.ReserveUnproved, Spool: g.Spool,
 		Limits:  as4.Limits{MaxBody: s.config.MaxBody},
 		Metrics: s.metrics, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,

@@ -68,6 +68,11 @@ const unregistered = "urn:oasis:names:tc:ebcore:partyid-type:unregistered"
 // where they are not nil.
 func composeAS4(t testing.TB, id string, payload as4.Payload, by, to *accessPoint) *as4.Composed {
 	t.Helper()
+	return composeAS4Parts(t, id, []as4.Payload{payload}, by, to)
+}
+
+func composeAS4Parts(t testing.TB, id string, payloads []as4.Payload, by, to *accessPoint) *as4.Composed {
+	t.Helper()
 	u := &as4.UserMessage{
 		MessageInfo:   as4.MessageInfo{Timestamp: time.Date(2026, 11, 29, 10, 15, 0, 0, time.UTC), MessageID: id + "@talquist.example"},
 		From:          as4.Party{ID: "talquist-ap", Type: unregistered, Role: as4.InitiatorRole},
@@ -82,7 +87,7 @@ func composeAS4(t testing.TB, id string, payload as4.Payload, by, to *accessPoin
 	if to != nil {
 		encrypting = &wssec.Encrypting{Recipient: to.certificate}
 	}
-	c, err := as4.Compose(u, []as4.Payload{payload}, signing, encrypting)
+	c, err := as4.Compose(u, payloads, signing, encrypting)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -141,6 +141,7 @@ func (r *rig) serve(g *gateway.Gateway, log *slog.Logger) string {
 		Leads: func(text []byte) bool { return edifact.Leads(text) || x12.Leads(text) }, Spool: in.Spool, Now: g.Now, Log: log}
 	routes.Handle("/as2", r.as2)
 	routes.Method(http.MethodPost, "/as4", &as4.Handler{ByParties: r.directory.ByAS4, Receive: r.noted(g.Receive), Admit: g.AdmitUnproved, Reserve: g.ReserveUnproved, Spool: in.Spool, Now: g.Now, Log: log,
+		Leads: r.as2.Leads,
 		Signers: func(context.Context, string) ([]*wssec.Signing, error) {
 			return []*wssec.Signing{oursAP().signing()}, nil
 		},

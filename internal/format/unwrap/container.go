@@ -178,18 +178,3 @@ func IsCompleteContainer(p *edi.Payload) (container, complete bool, err error) {
 	}
 	return true, err == nil, err
 }
-
-// HoldsDocuments reports whether a MIME part beside a document must be unwrapped too, because it is a hybrid PDF or
-// another container. It also returns true if a local failure prevents the check, so that the part is not mistaken for
-// a mere attachment.
-func HoldsDocuments(file []byte) bool {
-	w, _ := locate(whole(edi.Bytes(file))) // reading memory cannot fail
-	switch {
-	case w.by == nil:
-		return false
-	case w.by.name == edi.FormatPDF:
-		_, err := new(pdfCounts).read(w.input)
-		return edi.AsError(err) == nil
-	}
-	return true
-}
