@@ -38,6 +38,7 @@ type Replayed struct {
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
 // It applies rule I4, but ignores the limit on attempts and does not increase the attempt count. It also applies rules
 // I7a and I7b to a drift, and corrects an unchecked adoption (see CheckAdoptions) and then the drifts under its key. If
+// the outcome is unchanged, the stored response is kept, and no acknowledgement or event is sent. If
 // dry is set, Replay reports the result and changes nothing. If the interchange cannot be replayed, the error is a
 // *Refusal that gives the reason.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
@@ -146,6 +147,7 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 	if pending(x.key) {
 		return errDeferredPending
 	}
+	former := x.formerOutcome()
 	r, err := x.plan()
 	if err != nil {
 		return err
@@ -173,6 +175,9 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 	}
 	if r != nil && !r.stored {
 		tx.Check(x.g.buildItem(x.pl, 0, r))
+		if former.isRepeatedBy(r) {
+			x.keepResponse(former)
+		}
 	}
 	x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: x.pl.interchangeAcks()})
 	action := "message.replayed"
