@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -18,7 +19,7 @@ func DiagnosisOf(d *journal.Diagnosis) *api.Diagnosis {
 		return nil
 	}
 	return &api.Diagnosis{
-		Cause: d.Cause, Detail: d.Detail, From: d.From, To: d.To, Signer: d.Signer,
+		Cause: d.Cause, Detail: display.Readable(d.Detail), From: d.From, To: d.To, Signer: d.Signer,
 		Summary: cmp.Or(locale.Optional("partners.cause."+d.Cause), locale.Say("partners.cause.other", d.Cause)),
 		Remedy:  remedyFor(d.Cause),
 	}

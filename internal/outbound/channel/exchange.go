@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/wire"
 )
 
@@ -83,7 +84,7 @@ func (r *Response) String() string {
 	if text = OneLine(text); text == "" {
 		return fmt.Sprintf("HTTP %d without text", r.Status)
 	}
-	return fmt.Sprintf("HTTP %d: %.400q", r.Status, text)
+	return fmt.Sprintf("HTTP %d: %.400q", r.Status, display.Readable(text))
 }
 
 // OneLine collapses the white space in a partner's text, because only the first line of an error is shown.
