@@ -4,10 +4,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/ruling"
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/outbox"
 )
 
 type driftAssign struct {
@@ -79,23 +83,31 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
+	lines := []string{stateWord(did.State)}
 	if did.DryRun {
-		did.State = "dry run"
+		lines[0] = "dry run"
 	}
-	if did.OnlyCopies > 0 {
-		a.progress("documents that exist in no other version, and would never be posted: %s",
-			joinDetails(fmt.Sprint(did.OnlyCopies), moneyList(did.OnlyCopyAmounts)))
-	}
-	if did.Held > 0 {
-		a.progress("messages held for a decision of their own: %d; see `edigw queue`", did.Held)
-	}
-	if did.Reversals > 0 {
-		a.progress("booked invoices whose entries must be reversed in the ERP: %d", did.Reversals)
+	if isDecision := verb == "decide" || verb == "approve"; isDecision {
+		lines = append(lines, ruling.Describe(&did, func() ([]api.Subscription, error) { return c.noticeForwarders(a, alert) })...)
 	}
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s: %d posted, %d superseded, %d cancelled, %d treated as duplicates, %d partner notices queued\n",
-		stateWord(did.State), did.Posted, did.Replaced, did.Cancelled, did.Absorbed, did.Notices)
+	_, err = fmt.Fprintln(a.stdout, display.PrintableLines(strings.Join(lines, "\n  ")))
 	return err
+}
+
+// noticeForwarders returns the subscriptions that receive the rejection notices of an alert's partner.
+func (c *actionFlags) noticeForwarders(a *app, alert string) ([]api.Subscription, error) {
+	var drift struct {
+		Partner string `json:"partner"`
+	}
+	if _, err := a.call(c.connection, http.MethodGet, "/drift/"+url.PathEscape(alert), nil, nil, &drift); err != nil {
+		return nil, err
+	}
+	gw, err := a.client(c.connection)
+	if err != nil {
+		return nil, err
+	}
+	return allItems[api.Subscription](a, gw, "/subscriptions", url.Values{"partner": {drift.Partner}, "type": {outbox.NoticeRefused}})
 }

@@ -31,7 +31,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 
 	o.expect("anna as operator", exitFailed, `reason: "because" is not one of sent_by_mistake`, "drift", "decide", alert, "--decision", "replace", "--reason", "because")
 	o.expect("anna as operator", exitFailed, "a different version of document RG-1 was already posted", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
-	o.expect("anna as operator", exitOK, "awaiting_approval: 0 posted", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected", "--note", "by phone")
+	o.expect("anna as operator", exitOK, "awaiting_approval\n  No document is posted", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected", "--note", "by phone")
 	o.expect("bert", exitFailed, "approve or withdraw that proposal first", "drift", "decide", alert, "--decision", "keep_original", "--reason", "corrected")
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
 	o.expect("bert", exitFailed, "no decision has been proposed", "drift", "approve", alert)
@@ -42,7 +42,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
-	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 treated as duplicates, 0 partner notices queued", "drift", "approve", "RG-1")
+	o.expect("bert", exitOK, "resolved\n  1 document is posted.\n  1 earlier document is superseded.", "drift", "approve", "RG-1")
 	o.expect("vera", exitOK, "Drift "+alert, "drift", "show", "RG-1")
 	o.expect("anna", exitOK, "129.01", "documents", "show", "RG-1")
 	o.expect("anna", exitUsage, "2 documents have the number", "documents", "report", "RG-1", "paid")
@@ -180,6 +180,6 @@ func TestERPStatusAtTheCommandLine(t *testing.T) {
 	o.expect("erp", exitOK, "is: paid", "documents", "report", id, "paid")
 	o.expect("bert", exitFailed, "document RG-1 was reported as paid by erp", "drift", "approve", alert)
 	o.expect("erp", exitOK, "is: refused", "documents", "report", id, "refused")
-	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded", "drift", "approve", alert)
+	o.expect("bert", exitOK, "resolved\n  1 document is posted.\n  1 earlier", "drift", "approve", alert)
 	o.expect("erp", exitFailed, "is no longer live", "documents", "report", id, "posted")
 }

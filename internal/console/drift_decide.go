@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/ruling"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -82,62 +83,18 @@ func (v *visit) driftPost(target string, body any) (*gateway.Ruling, error) {
 // driftWhy says in one line why a decision cannot be taken.
 func (v *visit) driftWhy(err error) string { return v.explain(err).Detail }
 
-// driftEffect says what a dry run has found, a sentence for each thing. partner is empty
-// where the ruling is the sum of several.
-func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
-	if r.OnlyCopies > 0 {
-		said = append(said, sayCount("drift.effect.only_copies", r.OnlyCopies))
-	} else if r.Posted+r.Replaced+r.Cancelled == 0 {
-		said = append(said, say("drift.effect.nothing"))
-	}
-	for _, m := range r.OnlyCopyAmounts {
-		said = append(said, say("drift.effect.only_copy_amount", sumText(m.Amount, m.Currency)))
-	}
-	for _, count := range []struct {
-		n    int
-		what string
-	}{{r.Posted, "posted"}, {r.Replaced, "superseded"}, {r.Cancelled, "cancelled"}, {r.Absorbed, "absorbed"},
-		{r.Held, "held"}, {r.Notices, "notices"}, {r.Advices, "advices"}} {
-		if count.n > 0 {
-			said = append(said, sayCount("drift.effect."+count.what, count.n))
-		}
-	}
-	if r.Reversals > 0 {
-		said = append(said, sayCount("drift.effect.reversals", r.Reversals))
-	}
-	for _, m := range r.Differences {
-		if m.Amount.Sign() != 0 {
-			said = append(said, say("drift.effect.difference", differenceText(m)))
-		}
-	}
-	if left := v.driftLeftToTell(r, partner); left != "" {
-		said = append(said, left)
-	}
-	if r.State != "" {
-		said = append(said, wordOf("drift.effect.state", r.State))
-	}
-	return said
+// driftEffect describes a decision. partner is empty if r is the sum of several.
+func (v *visit) driftEffect(r *gateway.Ruling, partner string) []string {
+	return ruling.Describe(r, v.noticeForwarders(partner))
 }
 
-// driftLeftToTell says who learns of a refusal that the partner's system is not sent.
-func (v *visit) driftLeftToTell(r *gateway.Ruling, partner string) string {
-	if r.Notices == 0 || r.Advices > 0 || partner == "" {
-		return ""
+func (v *visit) noticeForwarders(partner string) ruling.Forwarders {
+	if partner == "" {
+		return nil
 	}
-	list, err := getAll[api.Subscription](v, link("/subscriptions", "partner", partner, "type", outbox.NoticeRefused))
-	switch {
-	case err != nil: // what holds in any case: the decision may be taken already
-		return say("drift.effect.no_advice")
-	case len(list) == 0:
-		return say("drift.effect.untold")
+	return func() ([]api.Subscription, error) {
+		return getAll[api.Subscription](v, link("/subscriptions", "partner", partner, "type", outbox.NoticeRefused))
 	}
-	names := make([]string, len(list))
-	for i, s := range list {
-		if names[i] = s.Name; s.State != "active" {
-			names[i] += " (" + wordOf("subscription.state", s.State) + ")"
-		}
-	}
-	return say("drift.effect.subscribed", strings.Join(names, ", "))
 }
 
 // driftDecide applies a decision whose effect the form has shown. It previews any other on a second page.
@@ -229,7 +186,7 @@ func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) e
 			to, said = next, append(said, say("drift.done.next"))
 		}
 	}
-	return v.done(to, strings.Join(said, " ")+caution+v.driftLeftToTell(r, partner)+" "+then)
+	return v.done(to, strings.Join(said, " ")+caution+ruling.NotificationWarning(r, v.noticeForwarders(partner))+" "+then)
 }
 
 func (v *visit) driftHere() string {
