@@ -1,0 +1,55 @@
+//go:build integration
+
+package compat_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+// Release 0.7 stored a pack size as the quantity of a batch, listed a charge that the total omits, and had no finding for a
+// line of free goods.
+func TestDocumentsThatAreNowReadDifferentlyAreStillDuplicates(t *testing.T) {
+	t.Parallel()
+	advice := func(number, quantities string) string {
+		segments := "UNH+1+DESADV:D:01B:UN'\nBGM+351+" + number + "+9'\nDTM+137:20261221:102'\nNAD+SU+S1::92'\nCPS+1'\nLIN+1++YEAST:SA'\n" + quantities
+		return fmt.Sprintf("UNB+UNOC:3+W00:ZZ+BUYER:ZZ+261222:0900+1'\n%s\nUNT+%d+1'\nUNZ+1+1'\n", segments, strings.Count(segments, "'")+1)
+	}
+	const invoice = "ISA*00*          *00*          *ZZ*W00            *ZZ*BUYER          *261222*0900*U*00401*000000001*0*P*:~\n" +
+		"GS*IN*W00*BUYER*20261222*0900*1*X*004010~\nST*810*0001~\nBIG*20261221*9034**4510~\nN1*VN*MILL SUPPLY*92*V1~\n" +
+		"IT1*1*10*EA*2.5**VN*SALT~\nSAC*C*D240***300~\nIT1*2*4*EA*2.5**VN*MALT~\nTDS*4100~\nSAC*C*D240***600~\nSE*9*0001~\n" +
+		"GE*1*1~\nIEA*1*000000001~\n"
+	payloads := []string{advice("LS-40", "QTY+12:120'PCI+36E'QTY+52:12'GIN+BX+L1'"), advice("LS-41", "QTY+192:6'"), invoice}
+	for _, purged := range []bool{false, true} {
+		t.Run(fmt.Sprint("payloads purged ", purged), func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t, testkit.PreviousRelease)
+			var stored []response
+			for i, payload := range payloads {
+				stored = append(stored, s.previous.send(partner, "", inNewEnvelope(payload, 10+i)))
+			}
+			if purged {
+				s.count(`with purged as (delete from payload returning 1) select count(*) from purged`)
+			}
+			current := s.upgrade()
+			for i, payload := range payloads {
+				if r := current.send(partner, "", inNewEnvelope(payload, 10+i)); r.State != "posted" || r.Body != stored[i].Body {
+					t.Errorf("the retry got %s, want %s", r.Body, stored[i].Body)
+				}
+				if r := current.send(partner, "", inNewEnvelope(payload, 20+i)); r.State != "absorbed" {
+					t.Errorf("the resend got %d %s", r.Status, r.Body)
+				}
+			}
+			if documents, alerts := s.count(`select count(*) from document`), s.count(`select count(*) from drift_alert`); documents != 3 || alerts != 0 {
+				t.Errorf("%d documents and %d alerts after the resends, want 3 and none", documents, alerts)
+			}
+			current.send(partner, "", inNewEnvelope(strings.Replace(invoice, "9034", "9035", 1), 30))
+			if got := value[string](s, `select count(fingerprint) || ' ' || count(distinct fingerprint) from document`); got != "2 1" {
+				t.Errorf("invoices and their distinct fingerprints: %s, want 2 1", got)
+			}
+		})
+	}
+}
