@@ -149,7 +149,6 @@ type item struct {
 	Actions     []string
 	Dismissible bool
 	Attention   bool `json:"needs_attention"`
-	Live        bool
 }
 
 // list returns the items of all pages. filters are pairs of names and values.

@@ -123,9 +123,6 @@ func (in *installation) statuses() map[string]string {
 	for _, path := range []string{"/invoices", "/payments", "/erp/handovers", "/documents", "/drift", "/outbound/messages", "/queue"} {
 		for _, x := range in.list(path) {
 			id := strings.Join([]string{path, x.Partner, x.Number, x.ID, x.Invoice, x.Document, x.Alert, x.Outbound}, " ")
-			if path == "/documents" && x.State == "live" && !x.Live {
-				x.State = "void" // release 0.6 also called a replaced document live
-			}
 			all[id] = strings.Join([]string{x.Status, x.State, x.Situation, x.Kind, x.Cause, fmt.Sprint(x.Attention)}, " ")
 		}
 	}
