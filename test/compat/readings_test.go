@@ -4,9 +4,13 @@ package compat_test
 
 import (
 	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/testkit"
 )
 
@@ -51,5 +55,62 @@ func TestDocumentsThatAreNowReadDifferentlyAreStillDuplicates(t *testing.T) {
 				t.Errorf("invoices and their distinct fingerprints: %s, want 2 1", got)
 			}
 		})
+	}
+}
+
+// Release 0.7 read every part of an AS4 message. It accepted a JPEG image beside a document, and rejected a BMP image.
+func TestAS4MessagesWithAttachmentsKeepTheirResponses(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testkit.PreviousRelease)
+	s.previous.run(`
+kind: Partner
+id: mill
+organisation: buyer
+identifiers: [{qualifier: ZZ, id: MILL}]
+as4: {profile: edelivery-1.15, from: {id: "urn:mill"}, to: {id: "urn:home"}, unsigned: accept, unencrypted: accept}
+`, nil, "partners", "apply", "-f", "-")
+	binary := strings.Repeat("\x01\x02\x80\xfe", 50)
+	compose := func(n int, image string) *as4.Composed {
+		text := inNewEnvelope(invoic(fmt.Sprint("R-", n), "W00", "MILL", "20.00", fmt.Sprint(n)), n)
+		c, err := as4.Compose(&as4.UserMessage{
+			MessageInfo:   as4.MessageInfo{Timestamp: time.Now(), MessageID: fmt.Sprint(n, "@mill.example")},
+			From:          as4.Party{ID: "urn:mill", Role: as4.InitiatorRole},
+			To:            as4.Party{ID: "urn:home", Role: as4.ResponderRole},
+			Collaboration: as4.CollaborationInfo{Service: "urn:x", Action: "Store", ConversationID: "c1"},
+		}, []as4.Payload{as4.Bytes([]byte(image), "application/octet-stream"), as4.Bytes([]byte(text), "application/edifact")}, nil, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
+	push := func(p *process, c *as4.Composed) string {
+		resp, err := http.Post(p.gateway.Ingress+"/as4", c.ContentType, c.Body())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(body)
+	}
+	stored := map[*as4.Composed]string{}
+	for want, c := range map[string]*as4.Composed{"Receipt>": compose(2, "\xff\xd8\xff"+binary+"\xff\xd9"), "EBMS:0004": compose(3, "BM"+binary)} {
+		if stored[c] = push(s.previous, c); !strings.Contains(stored[c], want) {
+			t.Fatalf("release 0.7 responded without %s: %s", want, stored[c])
+		}
+	}
+	current := s.upgrade()
+	for c, want := range stored {
+		if got := push(current, c); got != want {
+			t.Errorf("the retry got\n%s\nwant\n%s", got, want)
+		}
+	}
+	if got := push(current, compose(4, "BM"+binary)); !strings.Contains(got, "Receipt>") {
+		t.Errorf("a new message with a BMP image got %s", got)
+	}
+	if got := value[string](s, `select string_agg(number, ' ' order by number) from document`); got != "R-2 R-4" {
+		t.Errorf("posted %s, want R-2 R-4", got)
 	}
 }

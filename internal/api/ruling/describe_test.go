@@ -9,11 +9,12 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/ruling"
+	"github.com/edigw/edigw/outbox"
 )
 
 func TestRejectionSaysWhetherThePartnerIsNotified(t *testing.T) {
 	t.Parallel()
-	var relay api.Subscription
+	relay := api.Subscription{Subscription: &outbox.Subscription{}}
 	relay.Name = "relay"
 	relay.State = "active"
 	for _, c := range []struct {
