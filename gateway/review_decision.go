@@ -193,7 +193,7 @@ type Ruling struct {
 	Cancelled int         `json:"cancelled"`           // documents cancelled
 	Absorbed  int         `json:"absorbed"`            // messages recognised as duplicates
 	Held      int         `json:"held,omitempty"`      // messages held for a review of their own
-	Notices   int         `json:"notices"`             // notices queued for the partner
+	Notices   int         `json:"notices"`             // rejection notices recorded for subscriptions
 	Advices   int         `json:"advices,omitempty"`   // APERAK or 824 messages queued
 	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents
 	Needs     string      `json:"needs,omitempty"`     // a human-readable description of the next step
