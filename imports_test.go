@@ -99,7 +99,7 @@ var packageRules = []importRule{
 	{"cms", pure, nil},
 	{"entity", pure, nil},
 	{"receiptlog", pure, nil},
-	{"compare", pure, []string{"edi", "internal/doc/notation"}},
+	{"compare", pure, []string{"edi", "internal/doc/iban", "internal/doc/notation"}},
 	{"edifact", pure, []string{"edi"}},
 	{"x12", pure, []string{"edi"}},
 	{"structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
