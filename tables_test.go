@@ -39,6 +39,7 @@ var readers = map[string][]string{
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"}, // for the files and versions that a restore leaves uncertain
+	"internal/inbound/doccheck":      {"document"},                                                           // for the earlier messages of an unmapped series
 	"internal/inbound/held":          {"payload", "inbox"},                                                   // a description is deleted with them
 	"internal/projection":            {"document", "outbound_message", "payload"},                            // a record of a failed job is deleted with them
 	"internal/projection/conversion": {"node"},                                                               // for the last checkpoint of an earlier release

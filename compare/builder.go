@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/notation"
 )
 
 // Limits bounds the data that a Builder keeps for one interchange. Messages beyond the limits are compared by digest
@@ -59,10 +59,12 @@ func (b *Builder) Visit(i int, body *edi.Body) error {
 		b.messages = append(b.messages, Message{Withheld: true})
 	}
 	m := Message{}
+	m.Location, m.Number = body.Start(), notation.NumberOf(body)
 	if i < len(b.Envelope.Messages) {
 		m.SHA256 = b.Envelope.Messages[i].SHA256
+		m.header = notation.HeaderOf(b.Envelope.Messages[i].Type, body)
+		m.unnumbered = notation.Unnumbered(m.header, body)
 	}
-	m.Location, m.Number = body.Start(), documentNumber(body)
 	if body.XML != nil && b.sbdh == nil {
 		b.sbdh = sbdhSegment(b.Envelope, body.XML.Header)
 	}
@@ -74,13 +76,6 @@ func (b *Builder) Visit(i int, body *edi.Body) error {
 	}
 	b.messages[i] = m
 	return nil
-}
-
-func documentNumber(body *edi.Body) string {
-	if body.XML != nil {
-		return body.XML.Number()
-	}
-	return trimBlanks(msgtype.DocumentNumber(body.Segments))
 }
 
 // keep copies the segments of body, and says false when that breaks a limit.

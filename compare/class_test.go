@@ -76,6 +76,8 @@ func TestClasses(t *testing.T) {
 		{"a message time on another day is content", []string{"DTM+137:20261127:102", "DTM+137:202611281405:203"},
 			told{compare.Business, compare.High, "date 20261127 → 202611281405"}},
 		{"another number", []string{"RG-900", "RG-901"},
+			told{compare.Business, compare.High, "may be a resend: RG-901 equals RG-900 apart from its number"}},
+		{"another number and date", []string{"RG-900", "RG-901", "DTM+137:2026", "DTM+137:2027"},
 			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-900 → INVOIC RG-901"}},
 		{"another type", []string{"INVOIC:", "ORDERS:"},
 			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-900 → ORDERS RG-900"}},
@@ -268,7 +270,7 @@ func TestSharedCases(t *testing.T) {
 		{"36-same-ref-other-sender-a.edi", "36-same-ref-other-sender-b.edi",
 			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-20 from 9520001000010 to 9520002000019 → INVOIC RG-21 from 9520001000027 to 9520002000019"}},
 		{"38-ref-reuse-after-year-a.edi", "38-ref-reuse-after-year-b.edi",
-			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-25-900 → INVOIC RG-26-900"}},
+			told{compare.Business, compare.High, "may be a resend: RG-26-900 equals RG-25-900 apart from its number"}},
 	} {
 		t.Run(c.a, func(t *testing.T) {
 			got := tell(compare.Diff(parse(t, string(testkit.Case(t, c.a))), parse(t, string(testkit.Case(t, c.b))), compare.Names{}))

@@ -3,9 +3,9 @@ package compare
 import (
 	"fmt"
 	"hash/maphash"
-	"slices"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/notation"
 )
 
 const (
@@ -53,8 +53,16 @@ func Diff(a, b *Interchange, names Names) *Result {
 	if d.respelled > 0 {
 		r.Formatting = append(r.Formatting, plural(d.respelled, "number", "numbers")+" written differently")
 	}
-	r.classify(!related || foreign(a.Envelope, b.Envelope))
+	var before, after *Message
+	if !related {
+		before, after = renumbered(a.Messages, b.Messages)
+	}
+	r.classify(!related && after == nil || foreign(a.Envelope, b.Envelope))
 	r.Headline = r.words(a, b, d.respelled > 0)
+	if r.Class == Business && after != nil {
+		r.Headline = fmt.Sprintf("may be a resend: %s equals %s apart from its number", quoteNone(short(after.Number)),
+			quoteNone(short(before.Number)))
+	}
 	return r
 }
 
@@ -100,7 +108,7 @@ type differ struct {
 	invoice bool
 	payee   bool // a payee is named in it
 
-	hasInvoiceDate bool // both versions have a DTM+3
+	before, after notation.Header // of its two versions
 }
 
 // lone is a message that only one side has.
@@ -149,7 +157,7 @@ func (d *differ) message(a, b *Message) {
 	before := d.r.Counts
 	x, y := d.o.outline(a.Segments), d.o.outline(b.Segments)
 	d.payee = x.payee || y.payee
-	d.hasInvoiceDate = slices.ContainsFunc(x.head, isInvoiceDate) && slices.ContainsFunc(y.head, isInvoiceDate)
+	d.before, d.after = a.header, b.header
 	d.t.currencies(d.d, a, b)
 	d.nodes(x.head, y.head, place{})
 	d.blocks(x.blocks, y.blocks, place{})

@@ -99,7 +99,7 @@ func TestX12(t *testing.T) {
 		{"a line put in front", []string{"IT1*2*", "IT1*3*1*EA*1.00**VN*TQ-300~\nIT1*2*", "CTT*2", "CTT*3", "SE*15", "SE*16"},
 			told{compare.Business, compare.Critical, "1 line added"}},
 		{"another invoice", []string{"INV-34", "INV-35"},
-			told{compare.DifferentDocument, compare.High, "different document: 810 INV-34 → 810 INV-35"}},
+			told{compare.Business, compare.High, "may be a resend: INV-35 equals INV-34 apart from its number"}},
 		{"other control numbers", []string{"ST*810*0001", "ST*810*0002", "SE*15*0001", "SE*15*0002"},
 			told{compare.Envelope, compare.Low, "envelope only: control number 0001 → 0002"}},
 		{"padding of ISA", []string{"*ZZ*TALQUIST       *", "*ZZ*TALQUIST*"},

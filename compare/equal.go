@@ -3,12 +3,12 @@ package compare
 import (
 	"strings"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/iban"
 	"github.com/edigw/edigw/internal/doc/notation"
 )
 
-// This file defines which differences leave a message unchanged. Every value that it does not list is compared as
-// text, so 0815 and 815 are different identifiers. Event IDs ignore the same differences; see notation.Digest.
+// Package notation defines which differences leave a message unchanged. Every other value is compared as text, so 0815 and
+// 815 are different identifiers.
 
 // isNumber reports whether v is compared by its numeric value.
 func (d *dialect) isNumber(tag string, v *Value) bool {
@@ -27,37 +27,25 @@ func (d *dialect) canonical(tag string, v *Value) string {
 	return v.Text
 }
 
-// describesTransmission reports whether a changed value says only when the message was generated, or that it is a copy.
-// Such a value belongs to the envelope. v is the value in segment a, and w the one in b.
-func (d *differ) describesTransmission(a, b *Segment, v, w *Value, at place) bool {
-	if at != (place{}) { // in a group or a line
-		return false
+// sameContent reports whether two values differ only in what describes the transmission. v is the value in segment a, and w
+// the one in b.
+func (d *differ) sameContent(a, b *Segment, v, w *Value, at place) bool {
+	content := func(h *notation.Header, s *Segment, v *Value) string {
+		at := notation.Place{Tag: s.Tag, Element: int(v.Element), Component: int(v.Component), Qualifier: s.value(1, 1),
+			Format: s.value(1, 3)}
+		return notation.Content(h, &at, v.Text)
 	}
-	datedByDay := d.invoice || notation.DatedByDay(d.m.Type)
-	switch tag, element := b.Tag, v.Element; {
-	case d.d.xml:
-		return datedByDay && tag == "IssueTime"
-	case tag == "BGM" && element == 3:
-		return notation.IsOriginalOrCopy(v.Text) && notation.IsOriginalOrCopy(w.Text)
-	case tag == "BIG" && element == 8, tag == "BSN" && element == 1:
-		return notation.IsOriginalOrCopy(msgtype.FunctionOfX12(v.Text)) && notation.IsOriginalOrCopy(msgtype.FunctionOfX12(w.Text))
-	case tag == "BSN": // the date and time at which the transaction set was created; the year is part of its identity
-		return element == 4 || element == 3 && samePrefix(v.Text, w.Text, len("CCYY"))
-	case tag == "DTM" && isMessageDate(a) && isMessageDate(b):
-		return d.hasInvoiceDate || datedByDay && samePrefix(a.value(1, 2), b.value(1, 2), len("CCYYMMDD"))
-	}
-	return false
+	inHeader := at == place{}
+	return inHeader && content(&d.before, a, v) == content(&d.after, b, w)
 }
 
-// isMessageDate reports whether s is a DTM+137 in a format that begins with CCYYMMDD.
-func isMessageDate(s *Segment) bool {
-	return s.value(1, 1) == "137" && notation.BeginsWithDay(s.value(1, 3))
+// facetOf is dialect.facet, except that a segment which is no content belongs to the envelope.
+func (d *differ) facetOf(s *Segment, at place, element, component int) Facet {
+	if d.after.Omits(s.Tag) && !(d.d.xml && at.inLine) { // in a line, paths do not start at the root
+		return Control
+	}
+	return d.d.facet(s, at, element, component)
 }
-
-// isInvoiceDate reports whether n is a DTM+3, beside which DTM+137 dates only the message.
-func isInvoiceDate(n node) bool { return n.key == "DTM+3" && n.seg.value(1, 2) != "" }
-
-func samePrefix(a, b string, n int) bool { return len(a) >= n && len(b) >= n && a[:n] == b[:n] }
 
 // sameAccount reports whether two texts name the same account, ignoring spaces and the words around it.
 func sameAccount(a, b string) bool {
@@ -66,5 +54,5 @@ func sameAccount(a, b string) bool {
 		text = strings.ReplaceAll(text, " ", "")
 		return text[max(strings.IndexAny(text, digits)-countryCode, 0) : strings.LastIndexAny(text, digits)+1]
 	}
-	return iban(account(a)) && account(a) == account(b)
+	return iban.Is(account(a)) && account(a) == account(b)
 }

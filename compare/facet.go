@@ -243,49 +243,6 @@ func accountReference(d *dialect, s *Segment) bool {
 	return s.Tag == "RFF" && s.value(1, 1) == "PY"
 }
 
-// iban reports whether s is an IBAN in the compact or the printed form
-// (ISO 13616-1: two letters, two check digits, up to 30 characters, modulo 97).
-func iban(s string) bool {
-	n, sum := 0, 0
-	var head [4]byte
-	for i := range len(s) {
-		c := s[i]
-		if c == ' ' {
-			continue
-		}
-		if n < 4 {
-			head[n] = c
-			if (n < 2) != (c >= 'A' && c <= 'Z') || n >= 2 && (c < '0' || c > '9') {
-				return false
-			}
-		} else if sum = checkDigit(sum, c); sum < 0 {
-			return false
-		}
-		if n++; n > 34 {
-			return false
-		}
-	}
-	if n < 15 {
-		return false
-	}
-	for _, c := range head {
-		sum = checkDigit(sum, c)
-	}
-	return sum == 1
-}
-
-// checkDigit carries the modulo 97 of ISO 7064 over one character, -1 if it
-// may not stand in an IBAN.
-func checkDigit(sum int, c byte) int {
-	switch {
-	case c >= '0' && c <= '9':
-		return (sum*10 + int(c-'0')) % 97
-	case c >= 'A' && c <= 'Z':
-		return (sum*100 + int(c-'A') + 10) % 97
-	}
-	return -1
-}
-
 // itemFacet classifies an element of a segment that opens a line. The quantity and its unit are in the elements from
 // quantity to unit, and the price follows them up to element price.
 func itemFacet(element, quantity, unit, price int) Facet {

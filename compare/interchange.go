@@ -2,6 +2,7 @@ package compare
 
 import (
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/notation"
 )
 
 // Interchange is one side of a comparison: the envelope and the segment values of each message. Use a Builder to
@@ -25,6 +26,9 @@ type Message struct {
 	Segments  []Segment // nil if Withheld or Same
 	Withheld  bool      // the message exceeds the Limits, so only its digest is compared
 	Same      bool      // the message is byte-identical on both sides
+
+	header     notation.Header
+	unnumbered [2][32]byte // see notation.Unnumbered; zero if unknown
 }
 
 // Segment is a tag with its non-empty values, in order. Trailing spaces are treated as padding and removed (ISO 9735-1

@@ -1,5 +1,7 @@
 package compare
 
+import "cmp"
+
 // pairMessages finds for each message of a its partner in b and gives both in
 // the order of b. A partner has, in this order: the same bytes; the same type,
 // document number and reference; type and number; type and reference;
@@ -24,6 +26,24 @@ func pairMessages(a, b *Interchange) []pair {
 		p.toA[0], p.toB[0] = 0, 0
 	}
 	return p.ordered()
+}
+
+// renumbered returns a message of a and one of b that are equal apart from their numbers, wherever they stand, or nil. A
+// sender whose mapping has changed writes other numbers into the files that it sends again.
+func renumbered(a, b []Message) (before, after *Message) {
+	earlier := map[[32]byte]*Message{}
+	for i := range a {
+		for _, digest := range a[i].unnumbered {
+			earlier[digest] = &a[i]
+		}
+	}
+	delete(earlier, [32]byte{})
+	for j := range b {
+		if before := cmp.Or(earlier[b[j].unnumbered[0]], earlier[b[j].unnumbered[1]]); before != nil {
+			return before, &b[j]
+		}
+	}
+	return nil, nil
 }
 
 // pairing is who belongs to whom, -1 for nobody.

@@ -38,18 +38,6 @@ func TestSameNumber(t *testing.T) {
 	}
 }
 
-func TestIBAN(t *testing.T) {
-	for s, want := range map[string]bool{
-		"DE89370400440532013000": true, "GB29 NWBK 6016 1331 9268 19": true, "NO9386011117947": true,
-		"DE89370400440532013001": false, "DE89": false, "de89370400440532013000": false, "": false, "9520001000010": false,
-		"DE89370400440532013000DE89370400440532013000": false,
-	} {
-		if got := iban(s); got != want {
-			t.Errorf("iban(%q) = %v", s, got)
-		}
-	}
-}
-
 // Every alignment holds each index of both sides once, those of a pair rising.
 func TestAlignmentsAreComplete(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {

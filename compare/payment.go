@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edigw/edigw/internal/doc/iban"
 )
 
 // PaymentFinding says how the values of the facet Account differ. It returns the first of these that applies:
@@ -46,7 +48,6 @@ var (
 	xmlAccount = regexp.MustCompile(`(FinancialAccount/(ID|IBANID|ProprietaryID)|FinancialCard/ID|/PrimaryAccountNumberID|/IBAN)$`)
 	xmlBank    = regexp.MustCompile(`FinancialInstitution|IstitutoFinanziario|/(ABI|CAB|BIC)$`)
 	xmlMeans   = regexp.MustCompile(`(PaymentMeansCode|PaymentMeans/TypeCode|ModalitaPagamento)$`)
-	ibanStart  = regexp.MustCompile(`\b[A-Z]{2}\d\d[A-Z\d ]{11,40}`)
 )
 
 // accountDetails are the payment details other than the account number, most serious first.
@@ -111,12 +112,7 @@ func accountsIn(s *Segment) (accounts []string) {
 		accounts = []string{s.value(1, 1)}
 	}
 	for i := range s.Values {
-		for _, text := range ibanStart.FindAllString(s.Values[i].Text, -1) {
-			for text != "" && !iban(text) { // drop the words that follow it
-				text = text[:max(strings.LastIndexByte(text, ' '), 0)]
-			}
-			accounts = append(accounts, text)
-		}
+		accounts = append(accounts, iban.In(s.Values[i].Text)...)
 	}
 	for i, account := range accounts {
 		accounts[i] = strings.ToUpper(strings.ReplaceAll(account, " ", ""))

@@ -1,6 +1,10 @@
 package compare
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/edigw/edigw/internal/doc/iban"
+)
 
 // nodes compares one header, line or summary of both sides.
 func (d *differ) nodes(a, b []node, at place) {
@@ -114,7 +118,7 @@ func (d *differ) wholeFacet(n *node, at place) Facet {
 // segmentFacet is what a lone segment touches: the gravest of its values, else
 // what the segment as a whole is.
 func (d *differ) segmentFacet(s *Segment, at place) Facet {
-	f := d.d.facet(s, at, 0, 0)
+	f := d.facetOf(s, at, 0, 0)
 	if f == Control || sensitive[f] {
 		return f
 	}
@@ -247,9 +251,9 @@ func point(s string) string { return strings.Replace(s, ",", ".", 1) }
 // element lists one changed element and says what it touches.
 func (d *differ) element(a, b *Segment, v, w Value, at place) Facet {
 	e, c := int(v.Element), int(v.Component)
-	f := d.d.facet(b, at, e, c)
+	f := d.facetOf(b, at, e, c)
 	switch {
-	case f == Control || d.describesTransmission(a, b, &v, &w, at):
+	case f == Control || d.sameContent(a, b, &v, &w, at):
 		f = Control
 	case sameAccount(v.Text, w.Text):
 		if f == Account {
@@ -295,7 +299,7 @@ func namesAccount(s string) bool {
 			return true
 		}
 	}
-	return iban(s)
+	return len(iban.In(s)) > 0
 }
 
 // change fills what every change of s tells.

@@ -192,11 +192,6 @@ func (d *dialect) xmlFacet(s *Segment, element int) Facet {
 	if number := d.vocabulary.Number; len(number) == 1 && s.Tag == number[0] { // too short to be a word
 		return Reference
 	}
-	for _, path := range d.vocabulary.Ignored {
-		if strings.HasPrefix(s.Tag+"/", strings.Join(path, "/")+"/") {
-			return Control
-		}
-	}
 	for _, rule := range d.vocabulary.Comparison.Facets {
 		for _, word := range rule.Words {
 			switch {

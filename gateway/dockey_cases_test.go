@@ -249,7 +249,7 @@ func TestEventsSayWhatToBook(t *testing.T) {
 // An empty database stands for one that was restored to before the deliveries.
 func TestDocumentKeyDoesNotDependOnTheDatabaseOrTheOrder(t *testing.T) {
 	t.Parallel()
-	payloads := []string{billed("R1", "N1", bill{supplier: "S1::92++Alpha"}), billed("R2", "N1", bill{supplier: "S2::92++Beta"}),
+	payloads := []string{billed("R1", "N1", bill{supplier: "S1::92++Alpha"}), billed("R2", "N1", bill{supplier: "S2::92++Beta", total: "8"}),
 		billed("R3", "N1", bill{supplier: "S1::92++Alpha", kind: "381"}), billed("R4", "N2", bill{supplier: "++Gamma"}),
 		billed("R5", "N2", bill{supplier: "++Delta", total: "7"}), twin.Invoice{Number: "N3", VAT: "DE999999999"}.In("EDIFACT")}
 	keys := func(payloads []string) (list []uuid.UUID) {

@@ -112,7 +112,7 @@ func testFactsDecideAcrossFormats(t *testing.T, r receiver) {
 		{"date, GLN as electronic address", v{Name: "Other"}, v{Date: "2026-11-20", Endpoint: gln}, heldHigh},
 
 		{"invoice and its credit note", v{}, v{Type: "381"}, "posted"},
-		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, "posted"},
+		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, "held document-held critical"},
 		{"another name and total", v{Name: "Other", Lines: "7", Total: "7"}, v{}, "posted"},
 		{"another year and total", v{Lines: "7", Total: "7"}, v{Date: "2025-11-27"}, "posted"},
 	} {

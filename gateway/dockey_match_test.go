@@ -134,8 +134,9 @@ func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 		{"debit note for another amount", bill{}, bill{kind: "383", total: "7"}, posted, 2},
 		{"another identifier and total", bill{}, bill{supplier: "S2::92", total: "7"}, posted, 2},
 		{"another name and total", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", total: "7"}, posted, 2},
-		{"another name and identifier", bill{supplier: "S1::92++Alpha"}, bill{supplier: "S2::92++Beta"}, posted, 2},
-		{"another VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2"}, posted, 2},
+		{"another name and identifier", bill{supplier: "S1::92++Alpha"}, bill{supplier: "S2::92++Beta"}, held, 1},
+		{"another VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2"}, held, 1},
+		{"another VAT identifier and total", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2", total: "7"}, posted, 2},
 
 		{"replacement in January", bill{}, bill{function: "5", date: january, total: "150", sent: later}, posted, 1},
 		{"cancellation in January", bill{}, bill{function: "1", date: january, sent: later}, posted, 0},

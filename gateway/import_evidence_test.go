@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -55,7 +56,16 @@ func invoiceRow(number string) gateway.ImportRow {
 
 // invoiceDated returns an interchange of the given day (YYMMDD) with one invoice.
 func invoiceDated(date, ref, number string) string {
-	return interchangeFrom("9520001000010:14", date+":0900", ref, message{number: number})
+	return interchangeFrom("9520001000010:14", date+":0900", ref, distinct(number))
+}
+
+// distinct returns an invoice whose amount depends on its number, so that it is no renumbered copy of another.
+func distinct(number string) message {
+	amount := 100
+	if serial, err := strconv.Atoi(strings.TrimPrefix(number, "R-")); err == nil && serial != 1 {
+		amount = 1000 + serial
+	}
+	return message{number: number, amount: fmt.Sprint(amount, ".00")}
 }
 
 func hexDigest(text string) string { return fmt.Sprintf("%x", sha(text)) }

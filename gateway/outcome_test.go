@@ -136,7 +136,7 @@ var rowTests = map[string]func(*testing.T, *rig){
 	},
 	"I7b": func(t *testing.T, r *rig) {
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
-		second, third := interchange("REF1", message{number: "R-2"}), interchange("REF1", message{number: "R-3"})
+		second, third := interchange("REF1", distinct("R-2")), interchange("REF1", distinct("R-3"))
 		r.must("", second, gateway.Drift, gateway.ToldDrift, "I13")
 		r.must("", third, gateway.Drift, gateway.ToldDrift, "I13")
 		r.changeControlReference("unreliable")
@@ -256,7 +256,7 @@ var rowTests = map[string]func(*testing.T, *rig){
 			r := r.fresh(t)
 			r.must("", interchange("1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 			for _, n := range []string{"R-2", "R-3", "R-4"} {
-				r.must("", interchange("1", message{number: n}), gateway.Drift, gateway.ToldDrift, "I13")
+				r.must("", interchange("1", distinct(n)), gateway.Drift, gateway.ToldDrift, "I13")
 			}
 			if n := r.count(`select count(*) from drift_alert where proposal = 'control_reference: unreliable'`); n != 1 {
 				t.Error("the alert proposes nothing")

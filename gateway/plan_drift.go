@@ -109,7 +109,7 @@ func (c *comparison) describeImportedFile(p *part, original *dedup.Variant) {
 
 // compareBytes compares p with the original's bytes.
 func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*comparison, error) {
-	a, err := g.parseForComparison(edi.Bytes(before), p.read, nil)
+	a, err := g.parseForComparison(edi.Bytes(before), p.read, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -117,14 +117,15 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 	if err != nil {
 		return nil, err
 	}
-	b, err := g.parseForComparison(edi.Bytes(after), p.read, a)
+	var held keyreuse.Documents
+	b, err := g.parseForComparison(edi.Bytes(after), p.read, a, &held)
 	if err != nil {
 		return nil, err
 	}
 	d := compare.Diff(a, b, compare.Names{})
 	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d)}
 	if d.Class == compare.DifferentDocument {
-		c.fingerprint = keyreuse.Fingerprint(p.ic.ContentSHA256, b.Messages)
+		c.fingerprint = held.Fingerprint(p.ic.ContentSHA256)
 	}
 	for _, m := range d.Messages {
 		if m.Number != "" && len(c.numbers) < maxNotifiedNumbers {
@@ -134,8 +135,9 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 	return c, nil
 }
 
-// parseForComparison parses one side of a comparison.
-func (g *Gateway) parseForComparison(p *edi.Payload, o Reading, other *compare.Interchange) (*compare.Interchange, error) {
+// parseForComparison parses one side of a comparison, and adds its messages to held unless that is nil.
+func (g *Gateway) parseForComparison(p *edi.Payload, o Reading, other *compare.Interchange, held *keyreuse.Documents,
+) (*compare.Interchange, error) {
 	f, err := formatAt(p, g.Formats, 0)
 	if err != nil {
 		return nil, err
@@ -152,7 +154,13 @@ func (g *Gateway) parseForComparison(p *edi.Payload, o Reading, other *compare.I
 	if other != nil {
 		b.Other = other.Envelope
 	}
-	if err := f.Scan(p, ic, o, b.Visit); err != nil {
+	visit := func(i int, body *edi.Body) error {
+		if held != nil {
+			held.Add(ic.Messages[i].Type, body)
+		}
+		return b.Visit(i, body)
+	}
+	if err := f.Scan(p, ic, o, visit); err != nil {
 		return nil, fmt.Errorf("compare: %w", err)
 	}
 	return b.Interchange(), nil

@@ -3,9 +3,11 @@ package gateway
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
@@ -18,11 +20,7 @@ func changesIn(d *compare.Result) (changes []string) {
 	case compare.Formatting, compare.Envelope:
 		return []string{string(compare.Control)}
 	case compare.DifferentDocument: // the differences between unrelated documents are not changes
-		samePayee := d.Counts.Facets[compare.Payee] == 0
-		if samePayee && slices.ContainsFunc(d.Messages, replacesPaymentDetail) {
-			changes = append(paymentFindings(d), string(compare.Account))
-		}
-		return append(changes, keyreuse.MessagesChange, dedup.NotCompared)
+		return []string{keyreuse.MessagesChange, dedup.NotCompared}
 	}
 	changes = paymentFindings(d)
 	for facet := range d.Counts.Facets {
@@ -57,12 +55,6 @@ func paymentFindings(d *compare.Result) (findings []string) {
 	return findings
 }
 
-func replacesPaymentDetail(m compare.MessageResult) bool {
-	return slices.ContainsFunc(m.Changes, func(c compare.Change) bool {
-		return c.Facet == compare.Account && c.Before != "" && c.After != ""
-	})
-}
-
 // newDocuments is the evidence that a payload whose original was imported or purged has only new documents.
 type newDocuments struct {
 	changes     []string // for dedup.Review
@@ -83,9 +75,9 @@ func (g *Gateway) describeWithoutOriginal(ctx context.Context, in *deliveryState
 		if err != nil {
 			return err
 		}
-		parsed, err := g.parseForComparison(edi.Bytes(raw), p.read, nil)
-		if err == nil {
-			found.fingerprint = keyreuse.Fingerprint(p.ic.ContentSHA256, parsed.Messages)
+		var held keyreuse.Documents
+		if _, err = g.parseForComparison(edi.Bytes(raw), p.read, nil, &held); err == nil {
+			found.fingerprint = held.Fingerprint(p.ic.ContentSHA256)
 		}
 		return err
 	})
@@ -118,6 +110,35 @@ func (g *Gateway) isNewWithoutOriginal(ctx context.Context, in *deliveryState, p
 		return false, err
 	}
 	defer release()
+	if repeats, err := g.mayRenumber(ctx, p, k, mapped); err != nil || repeats {
+		return false, err
+	}
 	checked := g.toCheck(p)
 	return doccheck.AllNew(ctx, g.Pool, checkHost{g}, &checked, mapped)
+}
+
+// mayRenumber reports whether one of the given messages of p may be a renumbered resend of an original whose payload is gone:
+// it has the class, date and total of a document that was posted under k, or is not dated after an imported file.
+func (g *Gateway) mayRenumber(ctx context.Context, p *part, k *dedup.Key, messages []int) (bool, error) {
+	outline := func(d documents.Profile) [3]string {
+		return [...]string{d.Class, d.IssueDate, d.Total().Decimal().String()}
+	}
+	posted := map[[3]string]bool{}
+	err := documents.Store{Pool: g.Pool}.EachOfMessages(ctx, k.Partner, []string{k.ID}, func(d *documents.Stored) {
+		posted[outline(d.Profile())] = true
+	})
+	if err != nil {
+		return false, err
+	}
+	for _, i := range messages {
+		profile, err := p.ids.Profile(i)
+		if err != nil {
+			return false, err
+		}
+		issued := strings.ReplaceAll(profile.IssueDate, "-", "")
+		if posted[outline(profile)] || isImportedFile(k.Current()) && !postdates(issued, k, k.Current()) {
+			return true, nil
+		}
+	}
+	return false, nil
 }

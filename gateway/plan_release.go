@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
@@ -38,7 +39,9 @@ func (a *Arrival) isStaleDrift(k *dedup.Key, v *dedup.Variant) bool {
 // isNewUnderCurrentSettings reports whether held variant v would now be processed as a new interchange. A new epoch
 // must not strand pending or dead messages, and an invalid interchange stays with the operator.
 func (a *Arrival) isNewUnderCurrentSettings(k *dedup.Key, v *dedup.Variant) bool {
-	if !a.valid || !a.release.isReuse || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
+	// An earlier release may have taken a renumbered resend for another document.
+	isReuse := a.release.isReuse && a.SameContentAs != string(compare.Business)
+	if !a.valid || !isReuse || a.mayBeOriginalOf(k) || k.Hold()&(dedup.HoldPending|dedup.HoldDead) != 0 {
 		return false
 	}
 	mayShareKey := func(w *dedup.Variant) bool { return w.State != dedup.Quarantined && !a.release.otherKey[w.SHA256] }
@@ -126,15 +129,18 @@ func (g *Gateway) provesOtherKey(ctx context.Context, in *deliveryState, p *part
 
 // postdates reports whether an interchange date is later than that of variant v of k, whose envelope is not available.
 func postdates(date string, k *dedup.Key, v *dedup.Variant) bool {
-	isImportedFile := v.Length == 0 && v.ContentVersion != 0 && len(v.Messages) == 0
 	switch {
 	case v != k.Variants[0]:
 		return v.DeliveryID.Version() == 7 && datedAfter(date, arrivalOf(v))
-	case isImportedFile: // the key has the end of the file's own date, so time zones do not matter; see FileImport.receivedAt
+	case isImportedFile(v): // the key has the end of the file's own date, so time zones do not matter; see FileImport.receivedAt
 		d, err := time.Parse("20060102", date)
 		return err == nil && !d.Before(k.FirstAt)
 	}
 	return datedAfter(date, k.FirstAt)
+}
+
+func isImportedFile(v *dedup.Variant) bool {
+	return v.Length == 0 && v.ContentVersion != 0 && len(v.Messages) == 0
 }
 
 // completeArrival adds the inputs to the outcome table that depend on the key as it was last read.

@@ -78,7 +78,7 @@ func TestStories(t *testing.T) {
 	})
 	t.Run("e: a constant reference: loud drifts, then unreliable, nothing posted twice", func(t *testing.T) {
 		r := newRig(t)
-		day := func(n int) string { return interchange("1", message{number: fmt.Sprintf("R-%d", n)}) }
+		day := func(n int) string { return interchange("1", distinct(fmt.Sprintf("R-%d", n))) }
 		r.must("", day(1), gateway.First, gateway.ToldAccepted, "I1b")
 		for n := 2; n <= 4; n++ {
 			r.must("", day(n), gateway.Drift, gateway.ToldDrift, "I13")

@@ -187,7 +187,7 @@ func (c *candidate) repeatedBy(d *Document) []string {
 		return []string{"The same document " + c.where()}
 	}
 	later := identity.Summarise(&d.Header)
-	result := identity.Compare(identity.Summarise(&c.Header), later, identity.OwnPartner)
+	result := identity.CompareHeaders(identity.Summarise(&c.Header), later, identity.OwnPartner)
 	if result.Verdict == identity.Different || later.Corrects() && c.Header.Revision() != later.Revision {
 		return nil
 	}

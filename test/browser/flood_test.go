@@ -26,7 +26,7 @@ func floodTour(t *testing.T) {
 	}{
 		{"new_envelope", "absorb: [envelope]", driftLater, 0},
 		{"reformatted", "absorb: [envelope, formatting]", []string{"47:24:", "47:24.00:"}, 0},
-		{"counter_reset", "control_reference: unique_per_day", []string{"+261128:", "+261130:", "+RE-", "+NEW-"}, n + 1},
+		{"counter_reset", "control_reference: unique_per_day", []string{"+261128:", "+261130:", "+RE-", "+NEW-", "+ON:", "+ON:N"}, n + 1},
 	} {
 		send := func(i, status int, edits ...string) {
 			t.Helper()

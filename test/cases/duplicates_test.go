@@ -19,7 +19,7 @@ var duplicates = []situation{
 			{name: "reuse_after: off", steps: []step{
 				{send: "38-ref-reuse-after-year-a.edi", want: accepted("04711", "RG-25-900", dated), stored: invoice("RG-25-900", "")},
 				{send: "38-ref-reuse-after-year-b.edi", aged: 380 * day, want: []string{"422 drift payload-drift", "04711 quarantined"}},
-			}, run: showsDrift("different_document")},
+			}, run: showsDrift("business")},
 			{name: "reuse_after: 365d", settings: "reuse_after: 365d", steps: []step{
 				{send: "38-ref-reuse-after-year-a.edi", want: accepted("04711", "RG-25-900", dated), stored: invoice("RG-25-900", "")},
 				{send: "38-ref-reuse-after-year-b.edi", aged: 380 * day,

@@ -133,7 +133,8 @@ func (c *call) resentPairs(a *dedup.Alert, k *dedup.Key, carried []gateway.Carri
 	}
 	all := pairByNumber(before, carried)
 	changed := slices.DeleteFunc(slices.Clone(all), func(p versionPair) bool {
-		return p.original != nil && p.later != nil && p.original.GuardContent() == p.later.GuardContent()
+		return p.original != nil && p.later != nil && p.original.GuardContent() == p.later.GuardContent() &&
+			p.original.IssueDate == p.later.IssueDate // the digest of an 856 omits it
 	})
 	if len(changed) == 0 {
 		return all, complete, nil

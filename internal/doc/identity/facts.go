@@ -3,13 +3,13 @@ package identity
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/iban"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
@@ -46,7 +46,10 @@ type Facts struct {
 	byContent                 bool          // see documents.Document.KeyedByContent
 	accounts                  []string      // for payment; sorted and distinct
 	cites                     []citation
-	notes                     []string // some delivery notes of a despatch advice; see ShipmentLookups
+	notes                     []string       // some delivery notes of a despatch advice; see ShipmentLookups
+	shipTo                    string         // the ID of a despatch advice's place of delivery
+	tracked                   []shipment.Key // see shipment.Shipment.Tracked
+	address                   string         // the interchange sender, if it takes the place of the issuer
 
 	body *body // nil in a summary
 }
@@ -65,7 +68,8 @@ type body struct {
 	buyer                 party       // the recipient, which for an order is the supplier
 	order                 *orderFacts // nil in other documents
 	totals                documents.Totals
-	dueDate, otherDates   string
+	dueDate               string
+	orders                []string // normalised, sorted and distinct; see ordersOf
 	orderText, paymentRef string
 	means, debited, ssccs []string // sorted and distinct
 	lines                 []line
@@ -75,8 +79,6 @@ type body struct {
 
 	shipment *shipment.Shipment // nil unless the document is a despatch advice
 	addition bool               // its function says that it adds to an earlier message
-
-	onlyTracked bool // see shipment.OnlyTracked
 }
 
 // orderFacts holds the facts that only orders and order responses have.
@@ -105,6 +107,9 @@ func Summarise(d *documents.Document) *Facts {
 	if class.Payable {
 		f.buyer = partyOf(d, "buyer", "invoicee")
 		f.stage = msgtype.FunctionOf(d.Function).Stage
+	}
+	if strings.HasPrefix(d.Issuer.Scheme, "unb:") || strings.HasPrefix(d.Issuer.Scheme, "isa:") {
+		f.address = d.Issuer.Value
 	}
 	f.setShipment(d)
 	f.accounts, _ = accountsOf(d)
@@ -145,11 +150,10 @@ func (f *Facts) cite(r documents.Reference) {
 func Of(d *documents.Document) *Facts {
 	f := Summarise(d)
 	b := &body{buyer: partyOf(d, "buyer", "invoicee"), totals: d.Totals, dueDate: d.DueDate, orderText: d.OrderReference,
-		lines: linesOf(d), paymentText: paymentTextOf(d), statement: statementOf(d)}
+		orders: ordersOf(d), lines: linesOf(d), paymentText: paymentTextOf(d), statement: statementOf(d)}
 	if b.shipment = shipment.Of(d); b.shipment != nil {
 		f.Shipment = shipment.WithTracking(d, b.shipment.Keys)
 		b.addition = d.Function == "2" // UNTDID 1225
-		b.onlyTracked = shipment.OnlyTracked(d, f.Shipment)
 	}
 	b.counted = countedOf(b.lines)
 	if msgtype.ClassOf(d.Class).FromBuyer() {
@@ -168,11 +172,6 @@ func Of(d *documents.Document) *Facts {
 	for _, r := range d.Detail.References {
 		if r.Role == "payment" {
 			b.paymentRef = cmp.Or(b.paymentRef, r.Number)
-		}
-	}
-	for _, date := range d.Detail.Dates {
-		if date.Role != "issue" && date.Role != "invoice" {
-			b.otherDates += date.Qualifier + date.Role + "=" + cmp.Or(date.Value+date.End, date.Raw) + " "
 		}
 	}
 	if d.Detail.Invoice != nil {
@@ -272,10 +271,8 @@ func accountsOf(d *documents.Document) (credited, debited []string) {
 	return set(credited), set(debited)
 }
 
-var ibanLike = regexp.MustCompile(`[A-Z]{2}\d\d(?: ?[A-Z0-9]){11,30}`)
-
 // paymentTextOf returns everything in the header of d that may direct a payment, mapped or not: the payee, accounts
-// and anything like an IBAN. It is comparable only within one format.
+// and any IBAN. It is comparable only within one format.
 func paymentTextOf(d *documents.Document) string {
 	var details []any
 	for _, p := range d.Detail.Parties {
@@ -293,7 +290,7 @@ func paymentTextOf(d *documents.Document) string {
 	header := d.Detail
 	header.Findings, header.Validation = nil, nil
 	all, err := json.Marshal(header)
-	text, errDetails := json.Marshal(append(details, set(ibanLike.FindAllString(string(all), -1))))
+	text, errDetails := json.Marshal(append(details, set(iban.In(string(all)))))
 	if err != nil || errDetails != nil {
 		return "" // unreachable: the document is stored as JSON
 	}

@@ -86,7 +86,17 @@ const (
 // Either document may be a summary; see [Summarise]. A Different verdict on summaries also holds for the whole
 // documents, so the caller needs to load only the other pairs.
 func Compare(earlier, later *Facts, scope Scope) Result {
-	p := pair{e: earlier, l: later, scope: scope, days: daysBetween(earlier.Date, later.Date)}
+	return (&pair{e: earlier, l: later, scope: scope}).compare()
+}
+
+// CompareHeaders is like Compare for a caller that has only summaries, and will not load the whole documents.
+func CompareHeaders(earlier, later *Facts, scope Scope) Result {
+	return (&pair{e: earlier, l: later, scope: scope, onlyHeaders: true}).compare()
+}
+
+func (p *pair) compare() Result {
+	earlier, later := p.e, p.l
+	p.days = daysBetween(earlier.Date, later.Date)
 	if !p.sameKind() {
 		return different("other-kind", "The documents are of different kinds.")
 	}
@@ -131,6 +141,8 @@ type pair struct {
 	days     int // between the issue dates; 0 if either is unknown
 	link     link
 	supplier evidence
+
+	onlyHeaders bool // see CompareHeaders
 }
 
 func (p *pair) sameKind() bool {
@@ -210,17 +222,14 @@ func (p *pair) oppositeEffects() bool {
 
 // otherSupplier reports whether the suppliers differ, and nothing suggests that one document changed its supplier.
 func (p *pair) otherSupplier() bool {
-	if p.mayCorrectShipper() {
+	switch {
+	case p.supplier.relation > likelyOther, p.mayHaveChangedIssuer():
 		return false
-	}
-	switch p.supplier.relation {
-	case otherParty:
+	case p.supplier.relation == otherParty:
 		sameAccount := p.days == 0 && overlap(p.e.accounts, p.l.accounts)
 		return p.totals() != agree || compareText(p.e.order, p.l.order) != agree && !sameAccount
-	case likelyOther:
-		return p.days > nearDays || p.l.Class == msgtype.Generic || !p.l.refersBack() && p.otherGoods()
 	}
-	return false
+	return p.days > nearDays || p.l.Class == msgtype.Generic || !p.l.refersBack() && p.otherGoods()
 }
 
 // reused reports whether the number was used again for a later document.
@@ -289,14 +298,10 @@ func (p *pair) repeats(changes []compare.Change) bool {
 		l.Corrects() || l.Revision == documents.RevisionPartial || e.Revision == documents.RevisionCancel {
 		return false
 	}
-	if p.redeclares() && len(changes) == 0 {
-		return true
-	}
-	if e.Format == l.Format { // every value can be compared, so only a copy may differ, and only in its date
-		redated := len(changes) == 0 || len(changes) == 1 && changes[0].Field == issueDateField.path
-		isCopy := l.Revision == documents.RevisionCopy || p.regenerated()
-		return isCopy && p.supplier.relation == sameParty && redated && p.near() &&
-			e.Undated == l.Undated && e.Undated != [32]byte{} && e.body.otherDates == l.body.otherDates
+	if e.Format == l.Format { // every value can be compared
+		// The mapped values lack some of the message, such as the IDs of an 856's levels, which the digests have.
+		redated := (l.Revision == documents.RevisionCopy || p.regenerated()) && p.near() && e.Undated == l.Undated
+		return p.sameValues() && (p.redeclares() || redated)
 	}
 	if len(changes) > 0 || p.completes() || msgtype.ClassOf(l.Class).Series {
 		return false

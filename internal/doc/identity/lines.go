@@ -16,6 +16,7 @@ import (
 // line is a line item. Its value is the net amount in an invoice, and the quantity in other documents.
 type line struct {
 	no, gtin, item, description, unit string
+	buyerItem                         string
 	value                             documents.Number
 	statedPrice                       documents.Number // of an invoice line; it only explains a different value
 	quantity                          string           // of an invoice line; unsigned, because a credit may have its sign on the price
@@ -33,7 +34,7 @@ func linesOf(d *documents.Document) (lines []line) {
 			continue
 		}
 		x := line{no: cmp.Or(l.No, strconv.Itoa(i+1)), gtin: strings.TrimLeft(l.GTIN, "0"), item: identifier(l.SupplierItem),
-			description: l.Description, unit: unit(l.Unit), value: l.Quantity, batch: l.Batch}
+			description: l.Description, unit: unit(l.Unit), value: l.Quantity, batch: l.Batch, buyerItem: identifier(l.BuyerItem)}
 		if payable {
 			x.value, x.quantity, x.batch = netAmount(l), strings.TrimPrefix(plain(l.Quantity), "-"), ""
 			x.statedPrice, x.counts = l.Price, model.Counts(l, subLines)

@@ -162,7 +162,8 @@ func relate(a, b *party, sameSender bool) evidence {
 // supplierRelation compares the issuers of the two documents.
 func (p *pair) supplierRelation() evidence {
 	e, l := p.e, p.l
-	sameSender := p.scope != OtherPartner && compareText(e.Sender, l.Sender) != differ
+	// With control_reference: unreliable, the key of an interchange does not give its sender.
+	sameSender := p.scope != OtherPartner && compareText(e.Sender, l.Sender) != differ && compareText(e.address, l.address) != differ
 	if e.supplier.empty() && l.supplier.empty() || e.Class != l.Class {
 		r := evidence{relation: likelyOther, anonymous: true, indirect: true}
 		if sameSender {

@@ -16,6 +16,10 @@ const maxRespelledNotes = 16
 func (f *Facts) setShipment(d *documents.Document) {
 	keys, notes := shipment.KeysAndNotes(d)
 	f.Shipment = slices.Clone(keys) // without the spare capacity
+	if len(keys) > 0 {
+		f.tracked = shipment.TrackedKeys(d, keys)
+		f.shipTo = shipment.ShipTo(d)
+	}
 	for _, note := range notes {
 		if len(f.notes) < maxRespelledNotes && len(note) <= maxNumber && docnumber.HasRespellings(note) {
 			f.notes = append(f.notes, note)
@@ -32,6 +36,12 @@ func (f *Facts) ShipmentLookups() []shipment.Key {
 	keys := append(shipment.RespelledKeys(f.notes...), f.Shipment...)
 	slices.Sort(keys)
 	return slices.Compact(keys)
+}
+
+// Tracks reports whether a key of the advice is a carrier's number that takes the place of a label.
+func (f *Facts) Tracks(key shipment.Key) bool {
+	_, found := slices.BinarySearch(f.tracked, key)
+	return found
 }
 
 // SplitNotes returns the further keys that f may have in common with an advice that respells one of its delivery notes.
@@ -93,8 +103,11 @@ func (f *Facts) restates() bool {
 // labels and quantities then do not show a split delivery.
 func (p *pair) mayReviseShipment() bool {
 	e, l := p.e, p.l
-	return e.Whole() && l.Whole() && l.restates() && p.days <= nearDays &&
-		!shipment.OtherLoad(e.body.shipment, l.body.shipment)
+	if !e.Whole() || !l.Whole() || !l.restates() || p.days > nearDays {
+		return false
+	}
+	a, b := e.body.shipment, l.body.shipment
+	return !shipment.OtherLoad(a, b) || shipment.SameGoods(a, b) // the place of delivery may have been corrected
 }
 
 // repeatedKeys returns the packages or delivery notes that both advices announce. For summaries, it returns those that
@@ -107,6 +120,10 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		return nil
 	}
 	sameOrder := compareText(e.order, l.order) != differ
+	onlyTracked := !slices.ContainsFunc(keys, func(k shipment.Key) bool { return !l.Tracks(k) })
+	if onlyTracked && l.Revision == documents.RevisionOriginal && (!sameOrder || shipment.OtherPlaceID(e.shipTo, l.shipTo)) {
+		return nil // as in shipment.Repeated, but without loading every advice of the consignment
+	}
 	if e.Whole() && l.Whole() {
 		a, b := e.body.shipment, l.body.shipment
 		if byGoods {
@@ -129,33 +146,14 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	}
 	// Each warehouse may count its own delivery notes, so those need the same goods as well.
 	onlyNotes := len(shipment.Notes(keys)) == len(keys)
-	if p.mayCorrectShipper() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
+	if p.mayHaveChangedIssuer() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
 		return keys
 	}
 	return nil
 }
 
-// mayCorrectShipper reports whether two despatch advices of one partner may be for one shipment, even if they name different
-// suppliers or warehouses. An order is placed with one supplier, and another warehouse is no evidence by itself.
-func (p *pair) mayCorrectShipper() bool {
-	e, l := p.e, p.l
-	if e.Class != msgtype.Despatch || l.Class != msgtype.Despatch || p.scope == OtherPartner || p.days > nearDays {
-		return false
-	}
-	if !e.Whole() || !l.Whole() { // the orders may be in the lines
-		return true
-	}
-	a, b := e.body.shipment, l.body.shipment
-	order := compareText(e.order, l.order)
-	if order == agree || shipment.SameOrder(a, b) {
-		return true
-	}
-	sameGoods := order != differ && !shipment.OtherGoods(a, b)
-	return p.supplier.warehouse && (sameGoods || p.mayReviseShipment())
-}
-
 // replacesShipment reports whether the later advice is a replacement that names no original, but restates the whole
-// shipment of the earlier one.
+// shipment of the earlier one. A carrier's number does not show that, because a consignment may have several advices.
 func (p *pair) replacesShipment() bool {
 	e, l := p.e, p.l
 	if l.Revision != documents.RevisionReplace || p.scope != OwnPartner || p.supplier.relation != sameParty ||
@@ -166,7 +164,7 @@ func (p *pair) replacesShipment() bool {
 		return c.number != l.Number && !slices.Contains(e.Shipment, shipment.KeyOf(shipment.Note, c.number))
 	})
 	a, b := e.body.shipment, l.body.shipment
-	return !citesOther && b.Covers(a) && !shipment.OtherGoods(a, b)
+	return !citesOther && b.Covers(a) && !shipment.OtherGoods(a, b) && shipment.SharesOwnNumber(a, b)
 }
 
 // continues reports whether the later advice is a further page under the same number. Other packages alone do not show
@@ -187,7 +185,7 @@ func (p *pair) continues() bool {
 	split := !a.StatesNote && !b.StatesNote && shipment.Has(shipment.Shared(a.Keys, b.Keys), shipment.Note) &&
 		shipment.Repeated(a, b) == nil
 	// A carrier issues a new number when the address or the weight of a parcel is corrected.
-	mayBeRelabelled := l.body.onlyTracked && !shipment.OtherGoods(a, b)
+	mayBeRelabelled := b.OnlyTracked() && !shipment.OtherGoods(a, b)
 	return l.body.addition || e.Format == l.Format && !restarts || !mayBeRelabelled && (split || shipment.OtherLoad(a, b))
 }
 

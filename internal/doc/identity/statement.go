@@ -3,6 +3,7 @@ package identity
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -10,12 +11,13 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/notation"
 )
 
 // statement separates the values of a document from its declarations, which say only how it was sent: the specification
 // (BT-24), the business process (BT-23), and a function such as "confirmation" that still makes it an original.
 type statement struct {
-	values       [32]byte // a digest of everything else, mapped or not; zero if unknown
+	values       [32]byte // a digest of everything else, mapped or not, except the time of issue and the UUID; zero if unknown
 	declarations string
 }
 
@@ -29,10 +31,17 @@ func statementOf(d *documents.Document) (s statement) {
 		f.Revision != msgtype.Original && f.Revision != msgtype.Copy {
 		return s
 	}
-	declared := []string{d.Function}
+	var declared []string
+	if !notation.IsOriginalOrCopy(d.Function) {
+		declared = append(declared, d.Function)
+	}
 	rest := *d
 	rest.ID, rest.Function, rest.MessageType, rest.Lines, rest.Detail.Findings = uuid.Nil, "", "", nil, nil
 	rest.Detail.Validation = nil
+	rest.IssueDate = ""
+	rest.Detail.Dates = slices.DeleteFunc(slices.Clone(d.Detail.Dates), func(date documents.Date) bool {
+		return date.Role == "issue" || date.Role == "invoice"
+	})
 	rest.Detail.Texts = slices.DeleteFunc(slices.Clone(d.Detail.Texts), func(t documents.Text) bool {
 		if t.Role == "specification" {
 			declared = append(declared, t.Text, t.Code)
@@ -44,7 +53,11 @@ func statementOf(d *documents.Document) (s statement) {
 		if confirms {
 			declared = append(declared, u.Value)
 		}
-		return confirms
+		return confirms || isRegenerated(u.Path)
+	})
+	rest.Detail.Other = slices.DeleteFunc(slices.Clone(d.Detail.Other), func(text json.RawMessage) bool {
+		var element [2]string // its path and value, if it is XML
+		return json.Unmarshal(text, &element) == nil && isRegenerated(element[0])
 	})
 	h := sha256.New()
 	encoder := json.NewEncoder(h)
@@ -59,9 +72,19 @@ func statementOf(d *documents.Document) (s statement) {
 	return s
 }
 
-// redeclares reports whether two whole documents of one format differ in their declarations and in nothing else.
-func (p *pair) redeclares() bool {
+// isRegenerated reports whether a sender writes an XML element anew whenever it generates a document.
+func isRegenerated(element string) bool {
+	name := path.Base(element)
+	return name == "UUID" || name == "IssueTime"
+}
+
+// sameValues reports whether two whole documents of one format differ at most in their declarations and issue dates.
+func (p *pair) sameValues() bool {
 	e, l := p.e.body.statement, p.l.body.statement
-	return p.e.Format == p.l.Format && p.supplier.relation == sameParty && e.values == l.values && e.values != [32]byte{} &&
-		e.declarations != l.declarations
+	return p.supplier.relation == sameParty && e.values == l.values && e.values != [32]byte{}
+}
+
+// redeclares reports whether their declarations differ, and their issue dates do not.
+func (p *pair) redeclares() bool {
+	return p.e.body.statement.declarations != p.l.body.statement.declarations && p.e.Date == p.l.Date
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"hash"
 	"slices"
+	"strings"
 	"sync"
 	"unicode/utf8"
 
@@ -16,12 +17,45 @@ import (
 // Digest returns a digest of the values of a message, which is the same in every notation. Event IDs are derived from it: if
 // its result changes, documents from before the upgrade return under new IDs after a restore.
 func Digest(messageType string, b *edi.Body) [32]byte {
+	return digest(b, rules{Header: eventHeaderOf(messageType, b)})
+}
+
+// ContentDigest is like Digest, but omits everything that the comparison of two messages ignores.
+func ContentDigest(h Header, b *edi.Body) [32]byte { return digest(b, rules{Header: h}) }
+
+// Unnumbered returns two digests of the content of a message without its document number. Two messages are equal apart from
+// their numbers if they have a digest in common. The second also omits every other value that equals the number, such as a
+// payment reference. The first is needed because a number such as 1 may equal a quantity by chance.
+func Unnumbered(h Header, b *edi.Body) [2][32]byte {
+	return [...][32]byte{
+		digest(b, rules{Header: h, unnumbered: true}),
+		digest(b, rules{Header: h, unnumbered: true, skipped: NumberOf(b)}),
+	}
+}
+
+// NumberOf returns the document number of a message, or "".
+func NumberOf(b *edi.Body) string {
+	if b.XML != nil {
+		return b.XML.Number()
+	}
+	return strings.TrimRight(msgtype.DocumentNumber(b.Segments), " ")
+}
+
+// rules selects the values of a digest.
+type rules struct {
+	Header
+	unnumbered bool   // omit the document number
+	skipped    string // omit this value wherever it occurs
+}
+
+func digest(b *edi.Body, r rules) [32]byte {
 	d := digesters.Get().(*digester)
 	d.hash.Reset()
+	d.rules = r
 	if b.XML != nil {
-		d.addElement(b.XML.Root, omittedElements(messageType, b.XML.Root))
+		d.addElement(b.XML.Root, d.omittedElements(b.XML.Root), 0)
 	} else {
-		d.addSegments(messageType, b.Segments)
+		d.addSegments(b.Segments)
 	}
 	d.flush(0)
 	sum := [32]byte(d.hash.Sum(d.text))
@@ -36,6 +70,7 @@ const blockSize = 4 << 10
 
 // digester writes every string with its length, so that no value can imitate structure.
 type digester struct {
+	rules
 	hash         hash.Hash
 	text, number []byte
 }
@@ -58,14 +93,21 @@ func (d *digester) shortest(number string) []byte {
 	return d.number
 }
 
-func (d *digester) addSegments(messageType string, segments []edi.Segment) {
-	h := headerOf(messageType, segments)
+func (d *digester) addSegments(segments []edi.Segment) {
 	x12 := len(segments) > 0 && segments[0].Is("ST")
 	for i := range segments {
 		s := &segments[i]
 		tag := string(s.RawTag())
-		if tag == "UNT" || tag == "SE" {
+		if tag == "UNT" || tag == "SE" || !d.forEventID && IsSecuritySegment(tag) {
 			continue
+		}
+		at, numberElement := Place{Tag: tag}, 0
+		if i < d.length && tag == "DTM" {
+			at.Qualifier, at.Format = string(s.RawValue(1, 1, 1)), string(s.RawValue(1, 1, 3))
+		}
+		if i < d.length && d.unnumbered {
+			opening, _ := msgtype.OpeningOf(tag)
+			numberElement = opening.Number
 		}
 		numbers := NumbersOf(tag, x12)
 		encoded := s.Released() || !isASCII(s.Raw())
@@ -79,10 +121,11 @@ func (d *digester) addSegments(messageType string, segments []edi.Segment) {
 			if len(value) > 0 && value[len(value)-1] == ' ' {
 				value = bytes.TrimRight(value, " ")
 			}
-			if i < h.length {
-				value = h.content(s, tag, p.Element, p.Component, value)
+			if i < d.length {
+				at.Element, at.Component = p.Element, p.Component
+				value = Content(&d.Header, &at, value)
 			}
-			if len(value) == 0 {
+			if len(value) == 0 || p.Element == numberElement && p.Component == 1 || string(value) == d.skipped {
 				continue
 			}
 			if numbers.at(p.Element, p.Component) && numbers.Has(p.Element, p.Component, string(value)) { // at avoids the copy
@@ -103,24 +146,27 @@ func isASCII(text []byte) bool {
 	return bits < utf8.RuneSelf
 }
 
-// omittedElements returns the elements that describe only the transmission.
-func omittedElements(messageType string, root edi.Element) (omitted []edi.Element) {
-	if t := msgtype.OfRoot(root.Name()); t != nil {
-		for _, path := range t.XML.Vocabulary.Ignored {
-			omitted = append(omitted, msgtype.Find(root, path))
-		}
+func (r *rules) omittedElements(root edi.Element) (omitted []edi.Element) {
+	for _, path := range r.omitted {
+		omitted = append(omitted, msgtype.Find(root, path))
 	}
-	if DatedByDay(messageType) {
-		omitted = append(omitted, root.Child("IssueTime"))
+	if t := msgtype.OfRoot(root.Name()); t != nil && r.unnumbered {
+		omitted = append(omitted, msgtype.Find(root, t.XML.Number))
 	}
 	return omitted
 }
 
-func (d *digester) addElement(e edi.Element, omitted []edi.Element) {
-	if slices.Contains(omitted, e) {
+func (d *digester) addElement(e edi.Element, omitted []edi.Element, depth int) {
+	name, value, attributes := e.Name(), e.Token(), e.Attributes()
+	if slices.Contains(omitted, e) || !d.forEventID && name == msgtype.Signature {
 		return
 	}
-	name, value, attributes := e.Name(), e.Token(), e.Attributes()
+	if depth == 1 {
+		value = Content(&d.Header, &Place{Tag: name, Element: 1, Component: 1}, value)
+	}
+	if value == d.skipped {
+		value = ""
+	}
 	d.text = appendString(d.text, name)
 	if value != "" && IsXMLNumber(name, value) {
 		d.text = appendString(d.text, d.shortest(value))
@@ -133,7 +179,7 @@ func (d *digester) addElement(e edi.Element, omitted []edi.Element) {
 	}
 	d.flush(blockSize)
 	for child := range e.Children() {
-		d.addElement(child, omitted)
+		d.addElement(child, omitted, depth+1)
 	}
 	d.text = append(d.text, 0)
 }

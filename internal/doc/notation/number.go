@@ -1,5 +1,5 @@
-// Package notation separates the values of a message from the way in which they are written. The comparison of two messages
-// and the IDs of events share it, so that they agree on which messages are unchanged.
+// Package notation separates the content of a message from the way in which it is written and transmitted. It is the only
+// definition of content: the comparison of two messages and the IDs of events both use it.
 package notation
 
 import (

@@ -95,7 +95,9 @@ func (p parcel) showsSame(q parcel) bool {
 		return false // two suppliers may use the same numbers
 	}
 	sameLoad := shared(p.lading, q.lading) && p.order == q.order && p.shipTo == q.shipTo && p.note == q.note && p.tracking == q.tracking
-	return p.number == q.number || shared(p.note, q.note) || shared(p.tracking, q.tracking) || sameLoad
+	// A consignment may have an advice for each order and store. One that is marked as a revision claims an original.
+	sameParcel := shared(p.tracking, q.tracking) && (p.order == q.order && p.shipTo == q.shipTo || q.function != "9" || p.trackedBy == 0 && !p.x12)
+	return p.number == q.number || shared(p.note, q.note) || sameParcel || sameLoad
 }
 
 func TestShipmentWithOneChangeIsLiveOnce(t *testing.T) {

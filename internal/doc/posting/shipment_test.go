@@ -180,7 +180,7 @@ func TestSecondAdviceInEveryFormat(t *testing.T) {
 		{"waybill unlabelled no-note", "renumbered", posting.Hold},
 		{"waybill", "renumbered unlabelled no-note next-day", posting.Hold},
 		{"waybill unlabelled no-note", "minutes-later", posting.Absorb},
-		{"waybill unlabelled no-note", "renumbered replacement", posting.Supersede},
+		{"waybill unlabelled no-note", "renumbered replacement", posting.Hold},
 		{"waybill", "renumbered replacement fewer", posting.Supersede},
 		{"waybill unlabelled no-note", "renumbered new-waybill", posting.Post},
 		{"waybill unlabelled no-note", "renumbered new-items", posting.Post},

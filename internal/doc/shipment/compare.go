@@ -32,14 +32,14 @@ func Repeated(a, b *Shipment) []Key {
 		n++
 	}
 	packages, loads := shared[len(notes):n], shared[n:]
-	if len(packages) > 0 && !refilled(a, b, packages, len(notes) > 0) {
+	if len(packages) > 0 && !onOneConsignment(a, b, packages) && !refilled(a, b, packages, len(notes) > 0) {
 		return packages
 	}
 	if len(notes) > 0 && !split(a, b, notes) {
 		return notes
 	}
 	// Equal loads can share a bill of lading, so it decides only if packages and delivery notes cannot.
-	if len(loads) > 0 && n == 0 && !OtherPackages(a, b) && !(a.StatesNote && b.StatesNote) {
+	if len(loads) > 0 && n == 0 && !OtherPackages(a, b) && !otherStores(a, b) && !(a.StatesNote && b.StatesNote) {
 		return loads
 	}
 	return nil
@@ -95,11 +95,6 @@ func split(a, b *Shipment, notes []Key) bool {
 	return (orders || packages) && (otherQuantities(x, y) || daysBetween(a.Issued, b.Issued) > noteDays)
 }
 
-func otherPlace(a, b *Shipment) bool { return otherPlaceID(a.ShipTo, b.ShipTo) }
-
-// otherPlaceID reports whether two places of delivery differ. IDs of different lengths may be from different schemes.
-func otherPlaceID(a, b string) bool { return a != b && len(a) == len(b) }
-
 // OtherLoad reports whether the shipments have other items, another place of delivery, or other quantities for other
 // orders.
 func OtherLoad(a, b *Shipment) bool {
@@ -107,10 +102,15 @@ func OtherLoad(a, b *Shipment) bool {
 	return otherItems(x, y) || otherPlace(a, b) || disjoint(x, y, orderOf) && otherQuantities(x, y)
 }
 
-// OtherPackages reports whether both shipments label their packages in the same way, and share none.
+// OtherPackages reports whether both shipments label their packages in the same way, and share none. A shared carrier's
+// number does not count beside other labels.
 func OtherPackages(a, b *Shipment) bool {
-	shared := Shared(a.Keys, b.Keys)
-	both := func(kind Kind) bool { return Has(a.Keys, kind) && Has(b.Keys, kind) }
+	return otherLabels(a.Keys, b.Keys) || otherLabels(a.untracked(a.Keys), b.untracked(b.Keys))
+}
+
+func otherLabels(a, b []Key) bool {
+	shared := Shared(a, b)
+	both := func(kind Kind) bool { return Has(a, kind) && Has(b, kind) }
 	return (both(SSCC) || both(Label)) && !Has(shared, SSCC) && !Has(shared, Label)
 }
 

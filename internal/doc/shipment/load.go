@@ -28,7 +28,7 @@ func (r *reader) loadKeys() (keys []Key) {
 	for i := range d.Lines {
 		lines[i] = lineOf(d, &d.Lines[i])
 	}
-	digest := loadDigest(shipTo(d), lines)
+	digest := loadDigest(ShipTo(d), lines)
 	if digest == "" {
 		return nil
 	}
@@ -56,7 +56,7 @@ func WithTracking(d *model.Document, keys []Key) []Key {
 	}
 	keys = slices.Clone(keys)
 	for order := range orders {
-		digest := sha256.Sum256([]byte(docnumber.Joined(shipTo(d)) + " " + order))
+		digest := sha256.Sum256([]byte(docnumber.Joined(ShipTo(d)) + " " + order))
 		for _, number := range numbers {
 			keys = append(keys, KeyOf(Load, fmt.Sprintf("%xT%s", digest, number)))
 		}
@@ -116,9 +116,15 @@ func loadDigest(place string, lines []Line) string {
 // SameLoad reports whether the shipments have exactly the same goods, orders and place of delivery, and no labels tell
 // them apart.
 func SameLoad(a, b *Shipment) bool {
-	if OtherPackages(a, b) {
+	if OtherPackages(a, b) || otherStores(a, b) {
 		return false
 	}
 	digest := loadDigest(a.ShipTo, a.Lines)
 	return digest != "" && digest == loadDigest(b.ShipTo, b.Lines)
+}
+
+// SameGoods reports whether the shipments have exactly the same goods and orders, wherever they go.
+func SameGoods(a, b *Shipment) bool {
+	digest := loadDigest("", a.Lines)
+	return digest != "" && digest == loadDigest("", b.Lines)
 }

@@ -75,7 +75,7 @@ const maxLadings = 200
 
 // ConsignmentOf reads the header of an invoice or a despatch advice.
 func ConsignmentOf(d *model.Document) Consignment {
-	c := Consignment{Place: shipTo(d), Date: shipDate(d)}
+	c := Consignment{Place: ShipTo(d), Date: shipDate(d)}
 	for _, r := range d.Detail.References {
 		if r.Role != "bill_of_lading" || !isNumber(r.Number) || slices.Contains(c.Ladings, r.Number) {
 			continue
@@ -118,4 +118,4 @@ func (c Consignment) Bills(advice Consignment) Basis {
 }
 
 // GoesElsewhere reports whether two documents name different places of delivery.
-func (c Consignment) GoesElsewhere(other Consignment) bool { return otherPlaceID(c.Place, other.Place) }
+func (c Consignment) GoesElsewhere(other Consignment) bool { return OtherPlaceID(c.Place, other.Place) }

@@ -17,14 +17,16 @@ import (
 
 // Shipment is the content of a despatch advice. Order matching stores its JSON form.
 type Shipment struct {
-	Issued     string    `json:"issued,omitempty"`     // CCYY-MM-DD
-	Despatched string    `json:"despatched,omitempty"` // CCYY-MM-DD
-	ShipTo     string    `json:"ship_to,omitempty"`    // the ID of the place of delivery
-	Keys       []Key     `json:"keys,omitempty"`
-	Notes      []string  `json:"notes,omitempty"`       // the delivery notes as written; earlier releases stored none
-	StatesNote bool      `json:"states_note,omitempty"` // otherwise the advice's number stands for its delivery note
-	Packages   []Package `json:"packages,omitempty"`
-	Lines      []Line    `json:"lines,omitempty"` // parallel to the document's
+	Issued     string              `json:"issued,omitempty"`     // CCYY-MM-DD
+	Despatched string              `json:"despatched,omitempty"` // CCYY-MM-DD
+	ShipTo     string              `json:"ship_to,omitempty"`    // the ID of the place of delivery
+	Stores     map[string][]string `json:"stores,omitempty"`     // see storesOf
+	Keys       []Key               `json:"keys,omitempty"`
+	Tracked    []Key               `json:"tracked,omitempty"`     // the labels among Keys that are carriers' numbers; earlier releases stored none
+	Notes      []string            `json:"notes,omitempty"`       // the delivery notes as written; earlier releases stored none
+	StatesNote bool                `json:"states_note,omitempty"` // otherwise the advice's number stands for its delivery note
+	Packages   []Package           `json:"packages,omitempty"`
+	Lines      []Line              `json:"lines,omitempty"` // parallel to the document's
 }
 
 // Package is a logistic unit. Positions count from 1.
@@ -56,7 +58,9 @@ func Of(d *model.Document) *Shipment {
 	if d.Detail.Despatch != nil {
 		s.Despatched = d.Detail.Despatch.DespatchDate
 	}
-	s.ShipTo = shipTo(d)
+	s.ShipTo = ShipTo(d)
+	s.Stores = storesOf(d)
+	s.Tracked = TrackedKeys(d, s.Keys)
 	r := newReader(d)
 	for i := range d.Packages {
 		p := &d.Packages[i]
@@ -73,15 +77,6 @@ func Of(d *model.Document) *Shipment {
 		s.Lines[i].Keys = r.ofLine(nil, l)
 	}
 	return s
-}
-
-func shipTo(d *model.Document) (id string) {
-	for _, party := range d.Detail.Parties {
-		if party.Role == "delivery" || party.Role == "ship_to" {
-			id = cmp.Or(id, party.ID.Value)
-		}
-	}
-	return id
 }
 
 // lineOf returns a line without its keys.

@@ -94,10 +94,10 @@ func (r *reader) consignmentNumbers() (numbers []string) {
 	return slices.DeleteFunc(slices.Compact(numbers), func(number string) bool { return isPlaceholder(r.d, number) })
 }
 
-// OnlyTracked reports whether the packages of d, whose keys are given, have no labels other than carriers' numbers.
-func OnlyTracked(d *model.Document, keys []Key) bool {
-	if !Has(keys, Label) || Has(keys, SSCC) {
-		return false
+// TrackedKeys returns those of the sorted keys of d that are carriers' numbers in the place of labels.
+func TrackedKeys(d *model.Document, keys []Key) []Key {
+	if !Has(keys, Label) {
+		return nil
 	}
 	r := reader{d: d}
 	var numbers []string
@@ -112,11 +112,36 @@ func OnlyTracked(d *model.Document, keys []Key) bool {
 			numbers = appendTrackingMarks(numbers, detail.Identifiers)
 		}
 	}
-	tracked := map[Key]bool{}
+	var tracked []Key
 	for _, number := range numbers {
-		tracked[KeyOf(Label, bareLabel(number))] = true
+		tracked = append(tracked, KeyOf(Label, bareLabel(number)))
 	}
-	return !slices.ContainsFunc(keys, func(k Key) bool { return k.IsPackage() && !tracked[k] })
+	slices.Sort(tracked)
+	return Shared(slices.Compact(tracked), keys)
+}
+
+// untracked returns those of the keys that s does not have as a carrier's number.
+func (s *Shipment) untracked(keys []Key) []Key {
+	return slices.DeleteFunc(slices.Clone(keys), func(k Key) bool {
+		_, tracked := slices.BinarySearch(s.Tracked, k)
+		return tracked || k.Kind() == Load
+	})
+}
+
+// OnlyTracked reports whether the packages have no labels other than carriers' numbers.
+func (s *Shipment) OnlyTracked() bool {
+	return len(s.Tracked) > 0 && !slices.ContainsFunc(s.untracked(s.Keys), Key.IsPackage)
+}
+
+// SharesOwnNumber reports whether two shipments share a label or delivery note, rather than only a carrier's number.
+func SharesOwnNumber(a, b *Shipment) bool {
+	return len(a.untracked(b.untracked(Shared(a.Keys, b.SpelledLike(a).Keys)))) > 0
+}
+
+// onOneConsignment reports whether the shared packages are only carriers' numbers, and stronger evidence shows other goods.
+func onOneConsignment(a, b *Shipment, packages []Key) bool {
+	return len(a.untracked(b.untracked(packages))) == 0 &&
+		(OtherPackages(a, b) || disjoint(a.Lines, b.Lines, orderOf) || otherPlace(a, b) || otherStores(a, b))
 }
 
 func appendTrackingMarks(numbers []string, marks []model.Identifier) []string {

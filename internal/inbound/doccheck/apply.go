@@ -207,7 +207,7 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 	row.Revision = 1
 	if placed, ok := ck.placements[row.Document.ID]; ok {
 		placed.complete(row)
-	} else if r.keyedAsGeneric(p.i, p.class()) || row.Document.KeyedByContent() {
+	} else if r.keyedAsGeneric(p.i, p.class()) || row.Document.KeyedByContent() || id.unmapped != 0 {
 		row.Lineage = id.key
 	}
 	if id.moreNumbers {

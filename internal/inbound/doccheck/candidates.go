@@ -83,6 +83,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	var numbers []string
 	var groupOf []int                 // parallel to numbers
 	var shipments shipmentLookup[int] // by group
+	var unmapped unmappedLookup[int]  // by group
 	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
@@ -91,6 +92,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			claimed = append(claimed, x.ownRef())
 		}
 		shipments.add(x.group, x)
+		unmapped.add(x.group, x)
 		for partner := range x.partners {
 			own[groupPartner{partner, x.group}] = true
 		}
@@ -137,6 +139,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	}
 	var unindexed []*documents.Candidate
 	shipments.queue(s.Batch, m.Host, add, func(d *documents.Candidate) { unindexed = append(unindexed, d) })
+	unmapped.queue(s.Batch, func(group int, d *documents.Candidate) { add(group, d, newCandidate(m.Host, d)) })
 	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
 		add(groupOf[i], d, newCandidate(m.Host, d))
 	})
@@ -322,6 +325,7 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 	}
 	f := factsOfDocument(d)
 	p.setOrigin(f)
+	f.Content = summary.Content // see adoptContent
 	return f, nil
 }
 

@@ -195,6 +195,8 @@ type keyClaims struct {
 	postOf   []claimedPost  // parallel to numbers
 
 	shipments shipmentLookup[claimedPost]
+	unmapped  unmappedLookup[*numberGroup]
+	lockedBy  map[dedup.NumberLock]*Interchange // see unmappedLocks
 }
 
 type claimedPost struct {
@@ -206,6 +208,7 @@ type claimedPost struct {
 func (c *keyClaims) add(ck *Check, from, to int) error {
 	if c.seen == nil {
 		c.seen, c.byKey = map[dedup.NumberLock]*numberGroup{}, map[dedup.GuardRef]*numberGroup{}
+		c.lockedBy = map[dedup.NumberLock]*Interchange{}
 	}
 	for i := from; i < to; i++ {
 		group, messages := &ck.groups[i], ck.messages(i)
@@ -239,6 +242,13 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 			c.seen[lock], c.locks = group, append(c.locks, lock)
 		}
 	}
+	for _, lock := range x.unmappedLocks(scope) {
+		if other := c.lockedBy[lock]; other != x.Interchange {
+			shared = shared || other != nil
+			c.lockedBy[lock] = x.Interchange
+			c.locks = append(c.locks, lock)
+		}
+	}
 	if x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold { // or concurrent twins would miss each other
 		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.fingerprint)})
 	}
@@ -253,6 +263,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
 	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases() || x.sampled
 	c.shipments.add(claimedPost{x, group}, x)
+	c.unmapped.add(group, x)
 	if !x.facts.Numbered() {
 		return
 	}
@@ -300,6 +311,7 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 			x.group.related = true
 		}
 	})
+	c.unmapped.queue(b, func(group *numberGroup, _ *documents.Candidate) { group.related = true })
 	c.payables.queue(b)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/notation"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -28,12 +29,14 @@ type digests struct {
 	documentKey uuid.UUID // identity.Facts.DocumentKey, unless another document has taken it
 	number      uint64    // the first of numberHashes
 	fingerprint int64     // identity.Facts.Fingerprint
+	unmapped    int64     // part of notation.ContentDigest, for a message in a series that is identified by its content; otherwise 0
+	omitsDate   bool      // the content digest omits an issue date that is content; see contentByDate
 	moreNumbers bool      // numberHashes has more than one element
 	sampled     bool      // the summary lacks some shipment keys
 }
 
 // digestsSize is the length of encoded digests. In a file, the encoded summary and profile follow them.
-const digestsSize = 4*32 + 16 + 8 + 8 + 1
+const digestsSize = 4*32 + 16 + 8 + 8 + 1 + 8
 
 func (d *digests) append(b []byte) []byte {
 	b = append(append(append(append(b, d.key[:]...), d.content[:]...), d.copy[:]...), d.documentKey[:]...)
@@ -45,12 +48,16 @@ func (d *digests) append(b []byte) []byte {
 	if d.sampled {
 		flags |= 2
 	}
-	return append(append(b, flags), d.values[:]...)
+	if d.omitsDate {
+		flags |= 4
+	}
+	return binary.BigEndian.AppendUint64(append(append(b, flags), d.values[:]...), uint64(d.unmapped))
 }
 
 func parseDigests(b []byte) digests {
 	return digests{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), [32]byte(b[129:]), uuid.UUID(b[96:]),
-		binary.BigEndian.Uint64(b[112:]), int64(binary.BigEndian.Uint64(b[120:])), b[128]&1 != 0, b[128]&2 != 0}
+		binary.BigEndian.Uint64(b[112:]), int64(binary.BigEndian.Uint64(b[120:])), int64(binary.BigEndian.Uint64(b[161:])),
+		b[128]&4 != 0, b[128]&1 != 0, b[128]&2 != 0}
 }
 
 // identify returns the digests and the summary of d, the document of message i.
@@ -61,8 +68,18 @@ func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *
 	id := digests{key: d.GuardKey(), content: d.GuardContent(), copy: d.ContentWithoutNumberAndDate(), number: hashes[0],
 		documentKey: f.DocumentKey(owner, 0), fingerprint: f.Fingerprint(owner, d), moreNumbers: len(hashes) > 1}
 	id.values = id.content
-	if f.Numbered() {
-		id.values = notation.Digest(o.Envelope.Messages[i].Type.Type, b)
+	messageType := o.Envelope.Messages[i].Type
+	switch {
+	case f.Numbered():
+		id.values = notation.Digest(messageType.Type, b)
+	case posting.InSeries(f):
+		values := notation.ContentDigest(notation.HeaderOf(messageType, b), b)
+		id.unmapped = int64(binary.BigEndian.Uint64(values[:]))
+	}
+	mayBeRedated := f.Revision == documents.RevisionCopy || f.Revision == documents.RevisionCancel
+	if f.Class == msgtype.Despatch && f.Format == documents.FormatX12 && !mayBeRedated {
+		header := notation.HeaderOf(messageType, b)
+		id.omitsDate = !header.IdentifiesShipment()
 	}
 	if o.keyedAsGeneric(i, msgtype.ClassOf(d.Class)) && b.XML == nil {
 		if generic, _ := documents.Generic(o.Envelope, i, b); generic != nil {

@@ -150,7 +150,6 @@ func (m *matcher) compareAll(x *message) (list []compared, err error) {
 			if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
 				return nil, err
 			}
-			m.adoptContent(x)
 			if c.Uncommitted {
 				if c.Facts, err = m.wholeFacts(c.posted, c.Facts); err != nil {
 					return nil, err

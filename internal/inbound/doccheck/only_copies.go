@@ -78,7 +78,7 @@ func (c *OnlyCopies) Flush(ctx context.Context) error {
 	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
 		held := byNumber[i]
 		scope, ok := scopeOf(c.Host, held.owner, d.Partner)
-		if ok && identity.Compare(newCandidate(c.Host, d).Facts, held.facts, scope).Verdict != identity.Different {
+		if ok && identity.CompareHeaders(newCandidate(c.Host, d).Facts, held.facts, scope).Verdict != identity.Different {
 			held.known = true
 		}
 	})

@@ -96,7 +96,7 @@ func (r reread) refresh(ctx context.Context, originals Originals, k *dedup.Key) 
 		c.Facts = factsOfDocument(d)
 		c.Facts.Sender, c.Facts.Sent = stored.Sender, stored.Sent
 		// A respelled return to earlier content keeps that digest, because event IDs count such returns; see adoptContent.
-		if slices.Contains(c.Lineage.Contents[:revision], stored.Content) {
+		if slices.Contains(c.Lineage.Contents[:revision], stored.Content) || stored.Content == datedContent(c.Facts) {
 			c.Facts.Content = stored.Content
 		}
 	case c.messageSHA256 == r.Variant.Messages[r.i].SHA256: // the very same bytes

@@ -133,7 +133,9 @@ func (l *shipmentLookup[T]) crowded() map[shipment.Key]bool {
 // partlyCompared reports whether the original of an advice may be missing from its candidates: some of its keys were not
 // looked up, or one is on too many advices. Call it after candidatesOf.
 func (m *matcher) partlyCompared(x *message) bool {
-	return x.sampled || slices.ContainsFunc(x.facts.Shipment, func(key shipment.Key) bool { return m.crowded[key] })
+	// A carrier's number that recurs so often is that of a truck or route. The keys of the load still find a repeated advice.
+	crowded := func(key shipment.Key) bool { return m.crowded[key] && !x.facts.Tracks(key) }
+	return x.sampled || slices.ContainsFunc(x.facts.Shipment, crowded)
 }
 
 // One delivery note can join all advices of an interchange into one group. To avoid comparing every pair in a group of

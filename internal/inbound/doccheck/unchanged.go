@@ -2,6 +2,7 @@ package doccheck
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -90,11 +91,41 @@ func (p post) isUnchangedFrom(ctx context.Context, originals Originals, k *dedup
 	return compare.Diff(before, after, compare.Names{}).Counts.MessagesEqual == 1, nil
 }
 
-// adoptContent gives an unchanged message the content digest of its original.
+// adoptContent gives a message the content digest under which it is decided.
 func (m *matcher) adoptContent(x *message) {
 	if original := m.unchanged[x.ref]; original != nil {
+		x.content = original.Facts.Content
+	} else if x.omitsDate {
+		x.content = m.contentByDate(x)
+	}
+	if x.content != x.facts.Content {
 		facts := *x.facts // they are shared with later attempts of the transaction
-		facts.Content = original.Facts.Content
-		x.facts, x.content = &facts, facts.Content
+		facts.Content = x.content
+		x.facts = &facts
 	}
 }
+
+// contentByDate returns the digest of an 856 that only its issue date tells from another shipment. The stored digest omits
+// that date, so an advice that repeats one of another date is decided and stored under datedContent.
+func (m *matcher) contentByDate(x *message) [32]byte {
+	dated, redated := datedContent(x.facts), false
+	for _, c := range m.candidates[x.group] {
+		scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
+		switch {
+		case !ok || scope == identity.OtherPartner:
+		case c.Facts.Content == dated:
+			return dated
+		case c.Facts.Content != x.content:
+		case c.Facts.Date == x.facts.Date:
+			return x.content
+		default:
+			redated = redated || identity.Compare(c.Facts, x.facts, scope).Verdict == identity.Same
+		}
+	}
+	if redated {
+		return dated
+	}
+	return x.content
+}
+
+func datedContent(f *identity.Facts) [32]byte { return sha256.Sum256(append(f.Content[:], f.Date...)) }

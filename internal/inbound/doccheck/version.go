@@ -1,6 +1,7 @@
 package doccheck
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"strconv"
@@ -31,8 +32,10 @@ func (d *digests) versionID(partner string, documentKey uuid.UUID, repeats int) 
 	return stableid.New("version", partner, string(documentKey[:]), string(d.key[:]), string(d.values[:]), strconv.Itoa(repeats))
 }
 
-// valuesHash returns the part of d.values that is stored with the document. A collision only makes repeats larger.
-func (d *digests) valuesHash() int64 { return int64(binary.BigEndian.Uint64(d.values[:])) }
+// valuesHash returns the part of the digest of the values that is stored with the document. A collision only makes repeats larger.
+func (d *digests) valuesHash() int64 {
+	return cmp.Or(d.unmapped, int64(binary.BigEndian.Uint64(d.values[:])))
+}
 
 // revisionID returns the version ID of a message that the slow path posts, which differs from that of every document under
 // the keys that could list it. If one of those is no candidate, as after a purge, only its content digest is known. The

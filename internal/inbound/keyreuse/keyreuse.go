@@ -14,6 +14,8 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/notation"
 )
 
 // Elements of dedup.Review.Changes.
@@ -25,22 +27,36 @@ const (
 	SharedDocument = dedup.Found + "shared_document"
 )
 
-// maxDocuments bounds the documents in an alert's fingerprints, because each further payload rewrites its row.
-const maxDocuments = 10_000
+// maxDigests bounds the digests in an alert's fingerprints, because each further payload rewrites its row. A document has two
+// or three.
+const maxDigests = 30_000
 
-// Fingerprint returns short digests of an interchange's content and of each message's type and number, separated by
-// spaces. It returns "" if the interchange has no messages or too many.
-func Fingerprint(content [32]byte, messages []compare.Message) string {
-	if len(messages) == 0 || len(messages) > maxDocuments {
+// Documents collects the digests by which the messages of an interchange are recognised in another: those of their types and
+// numbers, and those of their content without the numbers.
+type Documents struct{ digests []string }
+
+// Add takes a message of type t, which may be nil.
+func (d *Documents) Add(t *edi.MessageType, b *edi.Body) {
+	if t == nil || len(d.digests) > maxDigests {
+		return
+	}
+	unnumbered := notation.Unnumbered(notation.HeaderOf(t, b), b)
+	d.digests = append(d.digests, short(sha256.Sum256([]byte(t.Type+" "+notation.NumberOf(b)))), short(unnumbered[0]))
+	if unnumbered[1] != unnumbered[0] {
+		d.digests = append(d.digests, short(unnumbered[1]))
+	}
+}
+
+// Fingerprint returns a digest of the interchange's content and those of its messages, separated by spaces. It returns "" if
+// there are no messages or too many.
+func (d *Documents) Fingerprint(content [32]byte) string {
+	if len(d.digests) == 0 || len(d.digests) > maxDigests {
 		return ""
 	}
-	short := func(digest [32]byte) string { return base64.RawStdEncoding.EncodeToString(digest[:6]) }
-	digests := []string{short(content)}
-	for i := range messages {
-		digests = append(digests, short(sha256.Sum256([]byte(messages[i].Type.Type+" "+messages[i].Number))))
-	}
-	return strings.Join(digests, " ")
+	return short(content) + " " + strings.Join(d.digests, " ")
 }
+
+func short(digest [32]byte) string { return base64.RawStdEncoding.EncodeToString(digest[:6]) }
 
 // Fingerprints returns those that are stored with an alert.
 func Fingerprints(a *dedup.Alert) []string {
@@ -66,18 +82,19 @@ func Judge(a *dedup.Alert, class compare.Class, fingerprint string) (isNew, shar
 	if fingerprint == "" {
 		return false, false
 	}
-	documents := strings.Fields(fingerprint)[1:]
+	content, rest, _ := strings.Cut(fingerprint, " ")
+	documents := strings.Fields(rest)
 	slices.Sort(documents)
 	held, total := Fingerprints(a), len(documents)
 	for _, other := range held {
 		for _, document := range strings.Fields(other)[1:] {
-			if _, found := slices.BinarySearch(documents, document); found && other != fingerprint {
+			if _, found := slices.BinarySearch(documents, document); found && !strings.HasPrefix(other, content) {
 				return false, true
 			}
 			total++
 		}
 	}
-	return string(class) == a.Class && len(held) >= payloads(a) && total <= maxDocuments, false
+	return string(class) == a.Class && len(held) >= payloads(a) && total <= maxDigests, false
 }
 
 // payloads includes those that the current delivery has added, which so far have only a class.

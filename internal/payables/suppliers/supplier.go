@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/currency"
 
 	"github.com/edigw/edigw/internal/doc/codelist"
+	"github.com/edigw/edigw/internal/doc/iban"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/platform/textfile"
 )
@@ -125,7 +126,7 @@ func (s *Supplier) HasAccountAt(a identity.DomesticAccount) bool {
 	return number != "" && slices.ContainsFunc(s.Accounts, func(own string) bool {
 		return slices.ContainsFunc(a.Banks, func(bank string) bool {
 			prefix, rest, found := strings.Cut(own, bank)
-			if identity.IsIBAN(own) { // in some countries, four letters of the BIC precede the bank code
+			if iban.Is(own) { // in some countries, four letters of the BIC precede the bank code
 				return found && (len(prefix) == 4 || len(prefix) == 8) && accountKey(rest) == number
 			}
 			return found && prefix == "" && accountKey(rest) == number || accountKey(own) == number+bank
@@ -219,7 +220,7 @@ func (e *Entry) normalise(partners []string, faults *Faults) {
 		switch {
 		case !strings.ContainsAny(account, "123456789"):
 			faults.add(e.Line, "accounts", "%q is not a bank account; leave the cell empty if there is none", written)
-		case ibanShape.MatchString(account) && !identity.IsIBAN(account):
+		case ibanShape.MatchString(account) && !iban.Is(account):
 			faults.add(e.Line, "accounts", "the IBAN %q has wrong check digits; separate several accounts with semicolons", written)
 		}
 		return account

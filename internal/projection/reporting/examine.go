@@ -187,7 +187,7 @@ func (x *examination) compare(c *documents.Candidate, s *stopped) identity.Resul
 			return identity.Result{Verdict: identity.Different}
 		}
 	}
-	return identity.Compare(identity.Summarise(&c.Document), s.facts, scope)
+	return identity.CompareHeaders(identity.Summarise(&c.Document), s.facts, scope)
 }
 
 // rank orders the matches of an invoice. Among equals, the latest is the version that was in force.

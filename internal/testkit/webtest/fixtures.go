@@ -37,10 +37,11 @@ const (
 func Filled(t *testing.T) *Rig {
 	r := New(t)
 	first := Invoice{Reference: "1", Number: "RE-1", Total: "119.00"}
+	other := strings.Replace(Invoice{Reference: "7", Number: "RE-7", Total: "119.00"}.Text(), "20261127", "20261126", 1)
 	r.Receive("acme", "m/1", first.Text())                                                               // 201
 	r.Receive("acme", "m/1", first.Text())                                                               // 200
 	r.Receive("acme", "", Invoice{Reference: "1", Number: "RE-1", Total: "129.00"}.Text())               // drift of kind interchange
-	r.Receive("acme", "m/1", Invoice{Reference: "7", Number: "RE-7", Total: "119.00"}.Text())            // drift of kind transport
+	r.Receive("acme", "m/1", other)                                                                      // drift of kind transport
 	r.Receive("acme", "", Invoice{Reference: "2", Number: "RE-1", Total: "139.00"}.Text())               // held: drift of kind document
 	r.Receive("acme", "m2", "no interchange at all")                                                     // unreadable
 	r.Receive("bolt", "", Invoice{"1", "B-1", "119.00", "9520001000027"}.Text())                         // another partner's

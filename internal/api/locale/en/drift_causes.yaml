@@ -13,7 +13,7 @@ cause.explained.counter_reset: The partner has used control references again for
 cause.explained.reused_reference: The partner has used control references again, perhaps because its counter has restarted. The earlier interchanges were imported or purged, so they could not be compared. If the partner may have regenerated old files, ask it first.
 cause.means.absorb: From now on, such a resend is acknowledged as a duplicate. One with a changed value is still held.
 cause.means.key_includes_application: From now on, each application reference of the partner has its own control references. A known document is still recognised by its number.
-cause.means.unique_per_day: From now on, the partner may use a control reference again on another day. A known document is still recognised by its number.
+cause.means.unique_per_day: From now on, the partner may use a control reference again on another day. A known document is still recognised by its number, and an unmapped message that changes under its reference is still held.
 cause.means.unreliable: Dates do not tell these interchanges apart, so control references are ignored from now on. A retry is still recognised by its bytes, and a known document by its number.
 cause.interchanges.one: 1 interchange
 cause.interchanges.other: "{0} interchanges"
