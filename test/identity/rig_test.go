@@ -56,7 +56,7 @@ func newRig(t *testing.T) *rig {
 	}
 	const days = 24 * time.Hour
 	r.partner = &partners.Partner{ID: "hub", Name: "Hub", Active: true, Organisation: "home", Revision: 1,
-		Connected: r.Now().AddDate(-3, 0, 0),
+		Connected: r.Now().AddDate(-3, 0, 0), Types: []string{"214"},
 		Policy: partners.Policy{Acceptance: "interchange", OnDrift: "reject", OnDead: "hold", DriftAcknowledgement: "none",
 			FourEyes: "off", ReceiptAction: 7, Attempts: 5, ControlReference: "unique", MessageReference: "unique",
 			TransportID: "unique", Acknowledge: "none", OptIn: msgtype.OptIns(), OnKnownDocument: map[string]string{}},

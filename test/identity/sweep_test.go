@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
-var share = flag.Float64("sweep", 0.006, "the `share` of the sweep's resends that are sent; 1 sends all")
+var share = flag.Float64("sweep", 0.01, "the `share` of the sweep's resends that are sent; 1 sends all")
 
 // pairsPerDocument is the number of random pairs of changes that the sweep makes to each document.
 const pairsPerDocument = 40
@@ -181,6 +181,13 @@ func (c *resend) sharesOrder() bool {
 	return false
 }
 
+// keepsShape reports whether the second message has the same values as the first, some of them altered, and the same function
+// or that of a copy.
+func (c *resend) keepsShape() bool {
+	sameFunction := c.as == original || c.as == copied && c.first.typ.Name != "860"
+	return sameFunction && !strings.Contains(c.name, "add ") && !strings.Contains(c.name, "remove ")
+}
+
 // The oracle consists of the two lists below. It knows only what the samples say that their values mean.
 
 type reason struct {
@@ -200,7 +207,7 @@ var bothLive = []reason{
 	{"The next in a series", func(c *resend) bool {
 		byContent := c.unmapped() && c.first.typ.Format != msgtype.EDIFACT
 		unnumbered := c.unmapped() && !c.first.has(number) && !c.second.has(number)
-		changed := !c.only(sender, sent) || c.as != original
+		changed := !c.only(sender, sent) || c.as == replacement || c.as == copied && c.first.typ.Name == "860" // its original is 04
 		return changed && (c.class().Series || (byContent || unnumbered) && !c.sameReference)
 	}},
 }
@@ -261,7 +268,7 @@ func (c *resend) run(r *rig) (outcome, fault string) {
 		}
 		return outcome, "both are live"
 	case reset:
-		if c.only(number, spelling, sent) && !strings.Contains(c.name, "add ") && !strings.Contains(c.name, "remove ") && c.as != replacement {
+		if c.only(number, spelling, sent) && c.keepsShape() {
 			return outcome, "the recommended action would post a renumbered resend"
 		}
 	case absorbed, envelope, "formatting":
@@ -270,7 +277,7 @@ func (c *resend) run(r *rig) (outcome, fault string) {
 		}
 		return outcome, "a business change is absorbed"
 	case held, business:
-		if c.name == "no change" && c.as == original {
+		if c.only(sent) && c.keepsShape() {
 			return outcome, "an unchanged message needs a person"
 		}
 	}
