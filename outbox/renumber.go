@@ -56,32 +56,19 @@ const xidsWereAheadSQL = `
 		where age(xid::xid) < age(writer)
 			and xid > (select greatest(pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1000000000, 0)::text::xid8))`
 
-// restoredRows is a query for the transactions that have loaded events from a dump, each with the time of its latest
-// event. An event that was written here has the ID of its own transaction, which is its xmin or, in a savepoint, precedes
-// it. That transaction also began after the oldest row was loaded.
-const restoredRows = `restored as materialized (
-	select xmin::text as loader, max(created_at) as latest from outbox
-	where xid >= pg_snapshot_xmax(pg_current_snapshot())
-		or age(xid::xid) not between age(xmin) and (select max(age(xmin)) from outbox)
-	group by 1)`
-
-// writtenSinceRestore is the SQL condition that the event o was written in this cluster, by a gateway that had not yet
-// detected the restore. Such events follow all restored positions, whatever their transaction IDs.
-const writtenSinceRestore = `(o.created_at > (select coalesce(max(latest), '-infinity') from restored)
-	and o.xmin::text not in (select loader from restored))`
-
 // withNumbers returns a WITH clause in which numbers maps each position to its new one. Zero, the start of the feed, is
 // kept. The others begin at 3, the first ordinary transaction ID.
+//
+// Only the stored IDs decide the order. A row's xmin cannot show in which cluster its event was written, because logical
+// replication applies each event under an ID that may precede, equal or follow its own.
 func withNumbers() string {
-	positions := []string{`select ` + writtenSinceRestore + ` as since_restore, o.xid from outbox o`, `select false, '0'::xid8`}
+	positions := []string{`select xid from outbox`, `select '0'::xid8`}
 	for _, p := range positionColumns {
-		positions = append(positions, fmt.Sprintf(`select false, %[2]s from %[1]s where %[2]s is not null`, p.table, p.column))
+		positions = append(positions, fmt.Sprintf(`select %[2]s from %[1]s where %[2]s is not null`, p.table, p.column))
 	}
-	return `with ` + restoredRows + `,
-		numbers as materialized (
-			select since_restore, xid as former,
-				(case when xid = '0' then 0 else 1 + row_number() over (order by since_restore, xid) end)::text::xid8 as number
-			from (` + strings.Join(positions, " union ") + `) as positions)`
+	return `with numbers as materialized (
+		select xid as former, (case when xid = '0' then 0 else 1 + row_number() over (order by xid) end)::text::xid8 as number
+		from (` + strings.Join(positions, " union ") + `) as positions)`
 }
 
 // renumberSQL returns the statement that replaces every position.
@@ -89,11 +76,9 @@ func renumberSQL() string {
 	sql := withNumbers()
 	for _, p := range positionColumns {
 		sql += fmt.Sprintf(`, new_%[1]s as (
-			update %[1]s t set %[2]s = n.number from numbers n where n.former = t.%[2]s and not n.since_restore)`, p.table, p.column)
+			update %[1]s t set %[2]s = n.number from numbers n where n.former = t.%[2]s)`, p.table, p.column)
 	}
-	return sql + `
-		update outbox o set xid = n.number from numbers n
-		where n.former = o.xid and n.since_restore = ` + writtenSinceRestore
+	return sql + ` update outbox o set xid = n.number from numbers n where n.former = o.xid`
 }
 
 // lowestWriter is the lowest ID of a transaction that can still write to this database. Unlike the snapshot's xmin, it

@@ -119,6 +119,59 @@ func TestRestoreKeepsTheEventsOfAPartnerWithoutAStream(t *testing.T) {
 	}
 }
 
+// Logical replication applies each event in a transaction of the subscriber, whose counter may lead or lag.
+func TestMoveRepeatsNothingWhicheverCounterLeads(t *testing.T) {
+	const ahead, equal, behind = +1, 0, -1 // an event's ID, compared with that of the transaction that applies it
+	for _, leads := range [][]int{{ahead, behind}, {ahead, equal}, {behind, ahead}, {ahead, behind, equal, ahead, behind}} {
+		t.Run(fmt.Sprint(leads), func(t *testing.T) {
+			p := newStreamRig(t, webhookSpec())
+			p.detectsRestore() // records the origin
+			var want []string
+			for i := range leads {
+				p.write("acme", fmt.Sprint(i))
+				want = append(want, fmt.Sprint("acme ", i))
+			}
+			p.awaitReadable()
+			p.run()
+			for i, lead := range leads {
+				apply, err := p.pool.Begin(t.Context())
+				if err != nil {
+					t.Fatal(err)
+				}
+				var xid uint64
+				if lead == behind {
+					xid = p.nextXID()
+				}
+				var own uint64
+				if err := apply.QueryRow(t.Context(), `select pg_current_xact_id()`).Scan(&own); err != nil {
+					t.Fatal(err)
+				}
+				switch lead {
+				case ahead:
+					xid = p.nextXID()
+				case equal:
+					xid = own
+				}
+				_, err = apply.Exec(t.Context(), `update outbox set xid = $1 where subject = $2`, xid, fmt.Sprint(i))
+				if err := errors.Join(err, apply.Commit(t.Context())); err != nil {
+					t.Fatal(err)
+				}
+			}
+			p.exec(`update subscription_stream t set xid = o.xid from outbox o where o.event_id = t.event_id;
+				update outgoing set reason = reason`)
+
+			p.resumeAfterRestore()
+			if p.number(`select min(xid::text::bigint)::text::xid8 from outbox`) > 10 {
+				t.Fatal("the events were not renumbered")
+			}
+			p.write("acme", "new")
+			p.awaitReadable()
+			p.run()
+			p.wantArrived(append(want, "acme new")...)
+		})
+	}
+}
+
 func TestFeedCursorFollowsItsEventThroughARestore(t *testing.T) {
 	p := newStreamRig(t, webhookSpec())
 	p.write("acme", "1")
@@ -131,17 +184,11 @@ func TestFeedCursorFollowsItsEventThroughARestore(t *testing.T) {
 	lost := outbox.Place{XID: counter, ID: newID()}
 
 	p.restoreWithCounterAt(counter)
-	p.write("bolt", "4")
-	p.must(func(tx pgx.Tx) error {
-		return pgx.BeginFunc(t.Context(), tx, func(savepoint pgx.Tx) error {
-			write(t, savepoint, "bolt", outbox.DocumentCreated, "5")
-			return nil
-		})
-	})
 	if next := p.wantFeed(second); next != second {
 		t.Errorf("before the renumbering, the cursor moved from %v to %v", second, next)
 	}
 	p.resumeAfterRestore()
+	p.write("bolt", "4", "5")
 	p.wantFeed(first, "2", "3", "4", "5")
 	p.wantFeed(second, "3", "4", "5")
 
@@ -238,11 +285,11 @@ func TestRestoreOfMoreTransactionsThanTheClusterHasRun(t *testing.T) {
 	wait.Until(t, "the counter has advanced", func() bool {
 		return len(done) > 0 || p.number(`select pg_snapshot_xmax(pg_current_snapshot())`) > count
 	})
-	write(t, early, "acme", outbox.DocumentCreated, fmt.Sprint(count+1))
+	write(t, early, "acme", outbox.DocumentCreated, "0") // it has the lowest ID
 	if err := errors.Join(early.Commit(t.Context()), wait.Receive(t, "the renumbering", done)); err != nil {
 		t.Fatal(err)
 	}
-	p.write("acme", fmt.Sprint(count+2))
+	p.write("acme", fmt.Sprint(count+1))
 
 	p.awaitReadable()
 	page, err := p.readFeed(outbox.Place{}, int(count)+10)
@@ -250,8 +297,8 @@ func TestRestoreOfMoreTransactionsThanTheClusterHasRun(t *testing.T) {
 		t.Fatalf("%d events, want %d: %v", len(page.Events), count+2, err)
 	}
 	for i, r := range page.Events {
-		if r.Subject != strconv.Itoa(i+1) {
-			t.Fatalf("event %s is at position %d", r.Subject, i+1)
+		if r.Subject != strconv.Itoa(i) {
+			t.Fatalf("event %s is at position %d", r.Subject, i)
 		}
 	}
 }
