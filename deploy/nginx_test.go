@@ -3,6 +3,7 @@
 package deploy_test
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/sha256"
 	"crypto/tls"
@@ -120,6 +121,27 @@ func TestNginxExample(t *testing.T) {
 		status, again := postThrough(t, endpoint, partner, http.Header{}, io.MultiReader(bytes.NewReader(body)))
 		if status != http.StatusOK || again != receipt {
 			t.Errorf("chunked: got %d %s, want 200 and the first receipt", status, again)
+		}
+	})
+	t.Run("a folded header is refused by nginx and accepted by the gateway", func(t *testing.T) {
+		status := func(conn net.Conn, err error) int {
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			fmt.Fprint(conn, "POST /in/muster-kaffee HTTP/1.1\r\nHost: edi.example\r\nContent-Length: 0\r\n"+
+				"Content-Type: multipart/signed;\r\n\tboundary=x\r\n\r\n")
+			response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return response.StatusCode
+		}
+		proxy, _, _ := strings.Cut(strings.TrimPrefix(endpoint, "https://"), "/")
+		proxied := status(tls.Dial("tcp", proxy, &tls.Config{InsecureSkipVerify: true})) // the test's own certificate
+		direct := status(net.Dial("tcp", strings.TrimPrefix(gateway.Ingress, "http://")))
+		if proxied != http.StatusBadRequest || direct != http.StatusUnauthorized {
+			t.Errorf("got %d through nginx and %d directly, want 400 and 401", proxied, direct)
 		}
 	})
 	t.Run("another certificate is refused", func(t *testing.T) {

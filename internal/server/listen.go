@@ -24,7 +24,9 @@ import (
 const (
 	readHeaderTimeout = 10 * time.Second
 	maxHeaderBytes    = 64 << 10 // a proxy may forward a certificate chain: four RSA 4096 certificates take 40 KB
-	idleTimeout       = 2 * time.Minute
+	// A load balancer must be the one to close an idle connection, or it can send a request into a closing one and return
+	// 502. Google Cloud's keeps them for ten minutes.
+	idleTimeout = 11 * time.Minute
 )
 
 // ListenConfig holds the listen addresses and TLS settings.

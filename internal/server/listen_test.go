@@ -484,3 +484,10 @@ func TestClientCertChainSetting(t *testing.T) {
 		t.Errorf("got %+v, %v; want a rule that accepts chains", rule, err)
 	}
 }
+
+func TestIdleConnectionsOutlastThoseOfALoadBalancer(t *testing.T) {
+	const googleCloud = 600 * time.Second // it cannot be configured
+	if got := serveFor(t, http.NotFoundHandler()).server.IdleTimeout; got <= googleCloud {
+		t.Errorf("the idle timeout is %s, want more than %s", got, googleCloud)
+	}
+}
