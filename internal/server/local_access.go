@@ -33,9 +33,23 @@ const (
 	localTokenRenewInterval = 12 * time.Hour
 )
 
-// writeLocalAccess writes the addresses and an administrator token to api.json for the local command line. It reuses
-// the token from an earlier start, or revokes and replaces it if the file is gone.
+// localToken is the token in api.json. After the start, only keepLocalToken uses it.
+type localToken struct {
+	plain string // empty if there is none
+	id    uuid.UUID
+}
+
+// writeLocalAccess writes the addresses and an administrator token to api.json for the local command line.
 func (s *Server) writeLocalAccess(ctx context.Context) error {
+	s.Access.URL, s.Access.Ingress = reachable(s.Access.URL), reachable(s.Access.Ingress)
+	err := s.storeLocalToken(ctx)
+	s.Access.Token = s.token.plain
+	return err
+}
+
+// storeLocalToken writes api.json. It reuses the file's token if the database accepts it, and otherwise revokes and
+// replaces it.
+func (s *Server) storeLocalToken(ctx context.Context) error {
 	dir := s.config.DataDir
 	known := ""
 	if old, err := client.ReadLocalAccess(dir); err == nil {
@@ -51,13 +65,13 @@ func (s *Server) writeLocalAccess(ctx context.Context) error {
 		s.log.Info("no local command-line token was issued", "because", err)
 	case err != nil:
 		return err
-	default:
-		s.Access.Token, s.tokenID = plain, id
 	}
-	s.Access.URL, s.Access.Ingress = reachable(s.Access.URL), reachable(s.Access.Ingress)
-	if err := WritePrivateJSON(client.LocalAccessFile(dir), s.Access); err != nil {
+	access := s.Access
+	access.Token = plain
+	if err := WritePrivateJSON(client.LocalAccessFile(dir), access); err != nil {
 		return fmt.Errorf("write the local access file: %w", err)
 	}
+	s.token = localToken{plain, id}
 	return nil
 }
 
@@ -112,28 +126,43 @@ func readDataDirID(file string) (string, error) {
 	return text, nil
 }
 
-// keepLocalToken renews the local token while the server runs. If api.json is deleted or holds another token, the
-// token is left to expire.
-func (s *Server) keepLocalToken(ctx context.Context) {
-	periodic.RunDelayed(ctx, localTokenRenewInterval, func() {
-		if err := s.renewLocalToken(ctx); err != nil && ctx.Err() == nil {
+// keepLocalToken renews the local token while the server runs, and after a restore, whose backup may lack it. If api.json
+// is deleted or holds another token, the token is left to expire.
+func (s *Server) keepLocalToken(ctx context.Context, restores int64) {
+	renewed := time.Now()
+	periodic.RunDelayed(ctx, time.Second, func() {
+		detected := s.database.mark.Load().Restores()
+		restored := detected != restores
+		if !restored && time.Since(renewed) < localTokenRenewInterval {
+			return
+		}
+		renewed = time.Now()
+		err := s.renewLocalToken(ctx, restored)
+		if err != nil && ctx.Err() == nil {
 			s.log.Warn("failed to renew the local command-line token", "error", err)
+		}
+		if err == nil || errors.Is(err, errTokenRemoved) {
+			restores = detected
 		}
 	})
 }
 
-func (s *Server) renewLocalToken(ctx context.Context) error {
-	if s.Access.Token == "" {
+var errTokenRemoved = errors.New("the token was removed from its file")
+
+// renewLocalToken extends the token. Only after a restore does it replace one that is no longer valid.
+func (s *Server) renewLocalToken(ctx context.Context, restored bool) error {
+	if s.token.plain == "" {
 		return nil
 	}
-	at, err := client.ReadLocalAccess(s.config.DataDir)
-	if err != nil {
-		return err
+	switch at, err := client.ReadLocalAccess(s.config.DataDir); {
+	case err != nil:
+		return fmt.Errorf("%w: %w", errTokenRemoved, err)
+	case at.Token != s.token.plain:
+		return fmt.Errorf("%w: %s contains a different one", errTokenRemoved, client.LocalAccessFile(s.config.DataDir))
+	case restored:
+		return s.storeLocalToken(ctx)
 	}
-	if at.Token != s.Access.Token {
-		return fmt.Errorf("%s contains a different token", client.LocalAccessFile(s.config.DataDir))
-	}
-	return s.Admin.accounts.ProlongToken(ctx, s.tokenID, s.Admin.clock.Now().Add(localTokenLifetime))
+	return s.Admin.accounts.ProlongToken(ctx, s.token.id, s.Admin.clock.Now().Add(localTokenLifetime))
 }
 
 // reachable replaces a wildcard address with 127.0.0.1. The IPv6 wildcard also accepts IPv4.

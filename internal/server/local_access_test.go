@@ -82,14 +82,16 @@ func TestADataFolderHasOneToken(t *testing.T) {
 		}
 	})
 	t.Run("a gateway that runs prolongs it while its file is there", func(t *testing.T) {
-		if err := last.renewLocalToken(t.Context()); err != nil {
+		if err := last.renewLocalToken(t.Context(), false); err != nil {
 			t.Error(err)
 		}
 		if err := os.Remove(client.LocalAccessFile(dir)); err != nil {
 			t.Fatal(err)
 		}
-		if err := last.renewLocalToken(t.Context()); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("without its file: %v", err)
+		for _, restored := range []bool{false, true} {
+			if err := last.renewLocalToken(t.Context(), restored); !errors.Is(err, os.ErrNotExist) {
+				t.Errorf("without its file: %v", err)
+			}
 		}
 	})
 	t.Run("folders are told apart by a number that they keep", func(t *testing.T) {

@@ -16,7 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
@@ -56,14 +55,14 @@ const (
 
 // Server is a gateway running in this process.
 type Server struct {
-	Access client.LocalAccess // addresses of the listeners and the local API token
+	Access client.LocalAccess // addresses of the listeners and the local API token at the start
 	Admin  *Admin
 
 	config  Config
 	log     *slog.Logger
 	console string        // Config.ConsoleURL, normalised
 	sso     *sso.Provider // nil without single sign-on
-	tokenID uuid.UUID     // of Access.Token; zero if there is none
+	token   localToken
 	failed  chan error
 
 	database    *Database
@@ -201,10 +200,11 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(api.Handler())); err != nil {
 		return err
 	}
+	restores := s.database.mark.Load().Restores()
 	if err := s.writeLocalAccess(ctx); err != nil {
 		return err
 	}
-	s.jobs.Go(s.keepLocalToken)
+	s.jobs.Go(func(ctx context.Context) { s.keepLocalToken(ctx, restores) })
 	s.startWork()
 	s.sourceJob.Go(sources.Run)
 	s.jobs.Go(s.purger.run)
