@@ -63,6 +63,8 @@ type Report struct {
 	// RestoredAt is when the latest restore of the last 30 days was detected, even if no data directory has a record of it.
 	RestoredAt *time.Time `json:"restored_at,omitempty"`
 	Warning    string     `json:"warning,omitempty"` // about receipt logs that are missing while outbound delivery is paused
+	// Uncovered describes the periods of the last 30 days that no receipt log covers. Missing does not count their messages.
+	Uncovered string `json:"uncovered,omitempty"`
 
 	ArchiveError string `json:"archive_error,omitempty"` // why the archive cannot be replayed
 	ArchiveEmpty bool   `json:"archive_empty,omitempty"` // messages are missing, and it has no original from their time

@@ -66,8 +66,7 @@ func (c *recoveryShow) Run(a *app) error {
 }
 
 func needsAttention(r *node.Report) bool {
-	lostAllLogs := len(r.Returns) == 0 && r.Warning != ""
-	return r.Missing > 0 || r.Forgotten > 0 || len(r.Holes) > 0 || r.Unreplayed > 0 || r.ArchiveError != "" || lostAllLogs
+	return r.Missing > 0 || r.Forgotten > 0 || len(r.Holes) > 0 || r.Unreplayed > 0 || r.ArchiveError != "" || r.Uncovered != ""
 }
 
 func printRecovery(a *app, r *node.Report) error {
@@ -79,8 +78,8 @@ func printRecovery(a *app, r *node.Report) error {
 	b.WriteString(archiveFindings(r))
 	switch {
 	case len(r.Returns) == 0 && r.Since == nil && r.RestoredAt != nil:
-		fmt.Fprintf(&b, "%s: detected a restore, copy or move of the database. No data directory shows a loss; if yours is new, "+
-			"missing messages can be found only in the archive.\n", display.Time(*r.RestoredAt))
+		fmt.Fprintf(&b, "%s: detected a restore, copy or move of the database. No data directory shows a loss.\n",
+			display.Time(*r.RestoredAt))
 	case len(r.Returns) == 0 && r.Since == nil:
 		b.WriteString("No restore was detected. Use --since to check anyway.\n")
 	case r.LogOff:
@@ -93,11 +92,15 @@ func printRecovery(a *app, r *node.Report) error {
 				display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {
-			fmt.Fprintf(&b, "The receipt log has no entries before %s.\n", timeOr(r.LogBegins, "now"))
+			fmt.Fprintf(&b, "The receipt log has no entries before %s, so edigw cannot tell whether earlier messages are missing.\n",
+				timeOr(r.LogBegins, "now"))
 		}
 	}
 	if r.Warning != "" {
 		fmt.Fprintf(&b, "Before you resume outbound delivery: %s.\n", r.Warning)
+	}
+	if r.Uncovered != "" {
+		fmt.Fprintf(&b, "%s.\n", r.Uncovered)
 	}
 	for _, h := range r.Holes {
 		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s not logged). More messages may be missing: "+

@@ -97,3 +97,21 @@ func TestRecoverReportKnowsEveryInterchangeOfADelivery(t *testing.T) {
 		t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 	}
 }
+
+func TestDoctorAndTheReportCannotTellWithoutAReceiptLog(t *testing.T) {
+	t.Parallel()
+	expect := func(g *gatewayUnderTest, cannotTell bool, code int) {
+		t.Helper()
+		checks := g.do("doctor", "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0").out
+		if strings.Contains(checks, "cannot tell") != cannotTell || strings.Contains(checks, "no messages were missing") == cannotTell {
+			t.Errorf("doctor prints:\n%s", checks)
+		}
+		if r := g.do("database", "recovery", "show"); strings.Contains(r.out, "cannot tell") != cannotTell || r.code != code {
+			t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
+		}
+	}
+	first := serveGateway(t)
+	expect(first, false, exitOK)
+	first.stop()
+	expect(serveGatewayOn(t, first.url), true, exitFindings)
+}

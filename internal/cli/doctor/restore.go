@@ -1,32 +1,45 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/server/recovery"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
 )
 
-// restore names the partners that must resend after a restore, and the originals that are withheld.
+// restore names the partners that must resend after a restore, the originals that are withheld, and the periods for which
+// there is no evidence.
 func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 	const check = "restore"
-	items, err := status.Reader{Services: &backend.Services{
-		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
-		Restores: &recovery.Keeper{Recovery: node.Recovery{Pool: pool}},
+	var clock gateway.Clock
+	measured := clock.Measure(ctx, pool)
+	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: clock.Now, Node: func() uuid.UUID { return uuid.Nil }}}
+	items, listed := status.Reader{Services: &backend.Services{
+		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
 	}}.RestoreProblems(ctx)
-	if err != nil {
+	coverage, covered := keeper.Coverage(ctx)
+	switch err := cmp.Or(measured, listed, covered); {
+	case err != nil:
 		d.Fail(check, "try again", "%v", err)
 		return
-	}
-	if len(items) == 0 {
-		d.Pass(check, "no messages are missing")
+	case coverage.Uncovered != "":
+		d.Pass(check, "warning: %s", coverage.Uncovered)
+	case len(items) > 0:
+	case coverage.Checked.IsZero():
+		d.Pass(check, "no gateway has checked this database yet")
+	default:
+		d.Pass(check, "no messages were missing at %s, when a gateway last checked", display.Time(coverage.Checked))
 	}
 	for _, w := range items {
 		remedy := "send the request that `edigw database recovery show` prints for the partner or its hub, " +

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,8 @@ func registeredAt(gateway uuid.UUID) time.Time {
 	return time.Unix(gateway.Time().UnixTime()).Add(time.Millisecond)
 }
 
-// currentRestore returns the restore for which outbound delivery is paused, or nil. Since is the time of its detection.
+// currentRestore returns the restore for which outbound delivery is paused, or nil. Since is the time of its detection,
+// and Others lists all gateways.
 func (k *Keeper) currentRestore(ctx context.Context) (*node.Report, error) {
 	pause, err := outbox.Outgoing{Pool: k.Pool}.Standing(ctx)
 	if err != nil || pause.Since == nil || pause.By != "" {
@@ -76,9 +78,7 @@ func (k *Keeper) currentRestore(ctx context.Context) (*node.Report, error) {
 	if err != nil || detected.IsZero() {
 		return nil, err
 	}
-	withoutLog := k.Recovery
-	withoutLog.Dir = ""
-	history, err := withoutLog.Report(ctx, &detected)
+	history, err := observer(k.Recovery, uuid.Nil).Report(ctx, &detected)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func (k *Keeper) ownGap(ctx context.Context) (*gap, error) {
 		return nil, err
 	}
 	for _, r := range history.Returns {
-		if r.Node == history.Node {
+		if r.Node == k.Node() {
 			return k.gapInLog(r)
 		}
 	}
@@ -107,7 +107,7 @@ func (k *Keeper) gapOfOthers(ctx context.Context, awaited int) (*gap, error) {
 	case history == nil:
 		return nil, err
 	case len(history.Returns) == 0:
-		return gapOfNewGateways(history, *history.Since), nil
+		return k.gapWithoutWitness(ctx, history.Others, *history.Since)
 	case awaited == 0:
 		return nil, nil
 	}
@@ -117,24 +117,50 @@ func (k *Keeper) gapOfOthers(ctx context.Context, awaited int) (*gap, error) {
 	return g, nil
 }
 
-// gapOfNewGateways returns a gap if no running gateway has used the database before, so that none can detect a loss.
-func gapOfNewGateways(history *node.Report, detected time.Time) *gap {
-	var lastUsed time.Time
-	running := []uuid.UUID{history.Node}
-	for _, o := range history.Others {
-		if o.MarkedAt.After(detected) {
-			running = append(running, o.Node)
-		} else if o.MarkedAt.After(lastUsed) {
-			lastUsed = o.MarkedAt
-		}
+// gapWithoutWitness returns the gap of a restore for which no data directory shows a loss, or nil.
+func (k *Keeper) gapWithoutWitness(ctx context.Context, gateways []node.Other, detected time.Time) (*gap, error) {
+	pause, err := outbox.Outgoing{Pool: k.Pool}.Standing(ctx)
+	if err != nil {
+		return nil, err
 	}
+	// An operator may declare a restore long after it, whereas a copy is detected by the first gateway that starts.
 	const startup = time.Hour // includes renumbering the events of a large database
-	for _, id := range running {
-		if at := registeredAt(id); lastUsed.IsZero() || at.Before(lastUsed) || detected.Sub(at) > startup {
-			return nil
+	earliest := detected.Add(-resendPeriod)
+	if pause.Reason == outbox.RestoredReason {
+		earliest = detected.Add(-startup)
+	}
+	if wasResumed(pause, earliest) {
+		earliest = *pause.ConfirmedAt
+	}
+	for i, o := range gateways {
+		if o.Node == k.Node() || o.MarkedAt.After(detected) { // it is running, and may be between two checkpoints
+			gateways[i].MarkedAt = k.Now()
 		}
 	}
-	return &gap{from: lastUsed, until: detected}
+	g := gapOfNewGateways(gateways, earliest)
+	if g != nil {
+		g.until = detected
+	}
+	return g, nil
+}
+
+// gapOfNewGateways spans the periods that no data directory has witnessed and that end after earliest, or returns nil. Such
+// a period ends when a new data directory is first used, if no earlier one has written a checkpoint since. A restore within
+// it leaves no trace.
+func gapOfNewGateways(gateways []node.Other, earliest time.Time) (g *gap) {
+	var witnessed time.Time
+	for _, o := range slices.SortedFunc(slices.Values(gateways), func(a, b node.Other) int {
+		return registeredAt(a.Node).Compare(registeredAt(b.Node))
+	}) {
+		if at := registeredAt(o.Node); !witnessed.IsZero() && at.After(witnessed) && at.After(earliest) {
+			g = cmp.Or(g, &gap{from: witnessed})
+			g.until = at
+		}
+		if o.MarkedAt.After(witnessed) {
+			witnessed = o.MarkedAt
+		}
+	}
+	return g
 }
 
 // gapInLog compares this gateway's log with a restore that it has detected.
@@ -208,11 +234,11 @@ func (k *Keeper) Warning(ctx context.Context) (string, error) {
 	if g == nil {
 		return "", err
 	}
-	advice, joint := "the receipt log does not cover the time since the backup, so first repeat any rejections, legal holds and "+
-		"register or configuration changes since then", "; "
+	advice, joint := "the receipt log does not cover the time since the backup, so edigw cannot tell which messages are missing; "+
+		"first repeat any rejections, legal holds and register or configuration changes since then, and "+askAllPartners, "; "
 	if g.awaited {
-		advice, joint = "not every gateway has replayed its receipt log, so first start the others with their data directories; "+
-			"otherwise ask all partners to resend everything since the backup", ", and "
+		advice, joint = "not every gateway has replayed its receipt log, so edigw cannot tell which messages are missing; "+
+			"first start the others with their data directories; otherwise "+askAllPartners, ", and "
 	}
 	if !k.Invoices.InUse() {
 		return advice, nil

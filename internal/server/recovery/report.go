@@ -65,8 +65,14 @@ func (k *Keeper) Report(ctx context.Context, since *time.Time) (*node.Report, er
 	return report, err
 }
 
-// addRestore adds the latest restore, which the database knows even if no data directory does.
+// addRestore adds the periods that no receipt log covers, and the latest restore. The database knows both even if no data
+// directory does.
 func (k *Keeper) addRestore(ctx context.Context, report *node.Report) error {
+	coverage, err := k.Coverage(ctx)
+	if err != nil {
+		return err
+	}
+	report.Uncovered = coverage.Uncovered
 	restored, err := outbound.LastRestore(ctx, k.Pool)
 	if err != nil || k.Now().Sub(restored) > resendPeriod {
 		return err
@@ -110,9 +116,7 @@ func (k *Keeper) unreplayed(ctx context.Context, a *attempt) (list []node.Unrepl
 
 // history returns the recent restores and the period that they have removed, without reading the receipt log.
 func (k *Keeper) history(ctx context.Context) (*node.Report, error) {
-	withoutLog := k.Recovery
-	withoutLog.Dir = ""
-	return withoutLog.Report(ctx, nil)
+	return observer(k.Recovery, k.Node()).Report(ctx, nil)
 }
 
 // awaited returns the partner, ID and digest of each missing message.

@@ -1,0 +1,95 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/outbox"
+)
+
+const askAllPartners = "ask all partners to resend the messages of that period; an archive cannot return those that were not yet archived"
+
+// Coverage says for which time the data directories can show that no message is missing.
+type Coverage struct {
+	Checked   time.Time // the latest checkpoint of any gateway; zero if none has run
+	Uncovered string    // describes the periods of the last 30 days that no receipt log covers; empty if there is none
+}
+
+// observer returns a view of the database as the given gateway, without a receipt log.
+func observer(r node.Recovery, gateway uuid.UUID) node.Recovery {
+	return node.Recovery{Pool: r.Pool, Now: r.Now, Node: func() uuid.UUID { return gateway }}
+}
+
+// Coverage reads only the database and changes nothing, so it needs only Pool, Now and Node, which may return uuid.Nil.
+func (k *Keeper) Coverage(ctx context.Context) (c Coverage, err error) {
+	all, err := observer(k.Recovery, uuid.Nil).Report(ctx, nil)
+	if err != nil || len(all.Others) == 0 {
+		return c, err
+	}
+	c.Checked = all.Others[0].MarkedAt
+	earliest := k.Now().Add(-resendPeriod)
+	g, err := k.gapOfRestores(ctx, all, earliest)
+	if err != nil {
+		return c, err
+	}
+	var sentences []string
+	if g != nil {
+		remedy := "Unless you have done so, " + askAllPartners
+		if g.awaited {
+			remedy = "Start every gateway with its data directory, or " + askAllPartners
+		}
+		sentences = append(sentences, g.cannotTell(), remedy)
+		earliest = g.until.Add(restoreMargin) // a new data directory logs its first heartbeat before it registers
+	}
+	if g := gapOfNewGateways(all.Others, earliest); g != nil {
+		sentences = append(sentences, g.cannotTell(), "A new data directory replaced all earlier ones. If the database was restored "+
+			"in that period, restart a gateway with --hold-outgoing, and run `edigw database recovery show`")
+	}
+	c.Uncovered = strings.Join(sentences, ". ")
+	return c, nil
+}
+
+func (g *gap) cannotTell() string {
+	return fmt.Sprintf("No receipt log covers the period from %s to %s, so edigw cannot tell whether messages are missing",
+		display.Time(g.from), display.Time(g.until))
+}
+
+// gapOfRestores returns the gap of the restore in progress, or else spans the recorded gaps of the restores since earliest.
+func (k *Keeper) gapOfRestores(ctx context.Context, all *node.Report, earliest time.Time) (*gap, error) {
+	pause, err := outbox.Outgoing{Pool: k.Pool}.Standing(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if pause.Held && pause.Since == nil { // a copy on which no gateway has started
+		return &gap{from: all.Others[0].MarkedAt, until: k.Now(), awaited: true}, nil
+	}
+	awaited := 0
+	if len(all.Returns) > 0 {
+		awaited, _, err = observer(k.Recovery, all.Returns[0].Node).Replay(ctx, func(_, _ time.Time) error { return io.EOF })
+		if errors.Is(err, io.EOF) { // not even the gateway that detected the restore has replayed its log
+			awaited = 1
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	if g, err := k.gapOfOthers(ctx, awaited); g != nil || err != nil {
+		return g, err
+	}
+	var from, until *time.Time
+	if err := k.Pool.QueryRow(ctx, `select min(since), max(until) from recovery_gap where restored_at > $1`,
+		earliest).Scan(&from, &until); err != nil {
+		return nil, fmt.Errorf("read the periods that no receipt log covers: %w", err)
+	}
+	if from == nil {
+		return nil, nil
+	}
+	return &gap{from: *from, until: *until}, nil
+}
