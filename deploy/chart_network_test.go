@@ -45,14 +45,14 @@ func TestChartAdmitsPrometheusFromItsNamespace(t *testing.T) {
 func TestChartDrainsBeforeShutdown(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		values, workload, delay string
-		grace                   uint64
+		values, delay string
+		grace         uint64
 	}{
-		{`{}`, "Deployment edigw", "10s", 100},
-		{`{"drainSeconds": 45}`, "Deployment edigw", "45s", 135},
-		{`{"database": {"mode": "embedded"}}`, "StatefulSet edigw", "0s", 90},
+		{`{}`, "10s", 100},
+		{`{"drainSeconds": 45}`, "45s", 135},
+		{`{"database": {"mode": "embedded"}}`, "0s", 90},
 	} {
-		pod := at(render(t, c.values)[c.workload], "spec", "template", "spec")
+		pod := at(render(t, c.values)["StatefulSet edigw"], "spec", "template", "spec")
 		var delay any
 		for _, variable := range at(pod, "containers", 0, "env").([]any) {
 			if at(variable, "name") == "EDIGW_DRAIN_DELAY" {
@@ -62,5 +62,22 @@ func TestChartDrainsBeforeShutdown(t *testing.T) {
 		if grace := at(pod, "terminationGracePeriodSeconds"); delay != c.delay || grace != c.grace {
 			t.Errorf("%s: delay %v and grace period %v, want %s and %d", c.values, delay, grace, c.delay, c.grace)
 		}
+	}
+}
+
+func TestChartRoutesOnlyToReadyPods(t *testing.T) {
+	t.Parallel()
+	services := 0
+	for name, object := range render(t, `{}`) {
+		if object["kind"] != "Service" {
+			continue
+		}
+		services++
+		if at(object, "spec", "publishNotReadyAddresses") == true {
+			t.Errorf("%s includes pods that are not ready", name)
+		}
+	}
+	if services != 2 {
+		t.Errorf("%d services, want 2", services)
 	}
 }

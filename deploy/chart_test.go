@@ -92,7 +92,7 @@ func TestChart(t *testing.T) {
 	external, embedded := render(t, `{}`), render(t, everything)
 
 	t.Run("each kind of database has its workload", func(t *testing.T) {
-		want := []string{"ConfigMap edigw", "Deployment edigw", "NetworkPolicy edigw", "PodDisruptionBudget edigw", "Service edigw", "Service edigw-operations"}
+		want := []string{"ConfigMap edigw", "NetworkPolicy edigw", "PodDisruptionBudget edigw", "Service edigw", "Service edigw-operations", "StatefulSet edigw"}
 		if got := slices.Sorted(maps.Keys(external)); !slices.Equal(got, want) {
 			t.Errorf("external: %v", got)
 		}
@@ -110,7 +110,7 @@ func TestChart(t *testing.T) {
 			t.Errorf("the environment is %v", env)
 		}
 	})
-	for name, workload := range map[string]any{"external": external["Deployment edigw"], "embedded": embedded["StatefulSet edigw"]} {
+	for name, workload := range map[string]any{"external": external["StatefulSet edigw"], "embedded": embedded["StatefulSet edigw"]} {
 		t.Run("the pod is shut in: "+name, func(t *testing.T) {
 			pod := at(workload, "spec", "template", "spec")
 			for what, is := range map[string][2]any{
@@ -135,9 +135,7 @@ func TestChart(t *testing.T) {
 			for _, v := range at(pod, "volumes").([]any) {
 				volumes[at(v, "name")] = true
 			}
-			if name == "embedded" {
-				volumes[at(workload, "spec", "volumeClaimTemplates", 0, "metadata", "name")] = true
-			}
+			volumes[at(workload, "spec", "volumeClaimTemplates", 0, "metadata", "name")] = true
 			if !maps.Equal(mounts, volumes) {
 				t.Errorf("mounts %v of volumes %v", mounts, volumes)
 			}

@@ -109,7 +109,7 @@ func TestSpoolIsNotInMemory(t *testing.T) {
 	if !strings.Contains(readFile(t, unitFile), "\nEnvironment=TMPDIR=/var/tmp\n") {
 		t.Error("the systemd unit spools to /tmp")
 	}
-	volumes := at(render(t, `{}`)["Deployment edigw"], "spec", "template", "spec", "volumes").([]any)
+	volumes := at(render(t, `{}`)["StatefulSet edigw"], "spec", "template", "spec", "volumes").([]any)
 	i := slices.IndexFunc(volumes, func(v any) bool { return at(v, "name") == "spool" })
 	if i < 0 || at(volumes[i], "emptyDir", "medium") != nil {
 		t.Errorf("the chart's volumes are %v", volumes)

@@ -1,5 +1,5 @@
-# external: your PostgreSQL server, with `replicas` gateway pods (a Deployment).
-# embedded: PostgreSQL inside a single gateway pod with a volume (a StatefulSet).
+# external: your PostgreSQL server, with `replicas` gateway pods.
+# embedded: PostgreSQL inside a single gateway pod.
 database:
   mode: external
   # Secret that holds the database URL (external mode).
@@ -26,6 +26,12 @@ secrets: {}
 #   - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "http://collector:4318"}
 extraEnv: []
 
+# Further volumes and their mounts, such as a folder that all pods share with a translator, or the database's CA:
+#   extraVolumes: [{name: export, persistentVolumeClaim: {claimName: edigw-export}}]
+#   extraVolumeMounts: [{name: export, mountPath: /srv/export}]
+extraVolumes: []
+extraVolumeMounts: []
+
 # A kubernetes.io/tls Secret for the ingress. Leave empty if a proxy terminates TLS.
 tls:
   secret: ""
@@ -39,10 +45,12 @@ ingress:
 operations:
   port: 8081
 
-# Database volume (embedded mode).
+# Each pod's data directory: the receipt log, the restore markers and, in embedded mode, the database.
 volume:
-  size: 20Gi
+  size: 20Gi         # 4Gi is enough in external mode
   storageClass: ""
+  # External mode only, for a cluster without persistent storage. A new pod then cannot detect a restore.
+  ephemeral: false
 # Temporary space for large payloads.
 spool:
   size: 8Gi

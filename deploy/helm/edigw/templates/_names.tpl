@@ -18,7 +18,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default (printf "%s-%s" .Chart.AppVersion .Values.database.mode) }}
 {{- end }}
 
-{{- /* Pod template shared by the Deployment and the StatefulSet. */ -}}
+{{- /* The pod template. */ -}}
 {{- define "edigw.pod" -}}
 {{- /* A single embedded pod has no peer to take over, so a drain would only prolong the outage. */ -}}
 {{- $drain := ternary (int .Values.drainSeconds) 0 (eq .Values.database.mode "external") -}}
@@ -103,8 +103,11 @@ spec:
         {{- if .Values.tls.secret }}
         - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
         {{- end }}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumes:
-    {{- if eq .Values.database.mode "external" }}
+    {{- if .Values.volume.ephemeral }}
     - name: data
       emptyDir: {sizeLimit: 1280Mi} # --receipt-log-cap is 1 GiB
     {{- end }}
@@ -131,6 +134,9 @@ spec:
     {{- if .Values.tls.secret }}
     - name: tls
       secret: {secretName: {{ .Values.tls.secret }}, defaultMode: 0440}
+    {{- end }}
+    {{- with .Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
   {{- with .Values.nodeSelector }}
   nodeSelector:

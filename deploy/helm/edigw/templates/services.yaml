@@ -24,8 +24,6 @@ metadata:
     edigw/listener: operations
 spec:
   type: ClusterIP
-  {{- /* Prometheus must also scrape pods that are not ready. */}}
-  publishNotReadyAddresses: true
   selector:
     {{- include "edigw.selector" . | nindent 4 }}
   ports:

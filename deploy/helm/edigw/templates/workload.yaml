@@ -1,22 +1,8 @@
-{{- if eq .Values.database.mode "external" }}
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: {{ include "edigw.name" . }}
-  labels:
-    {{- include "edigw.labels" . | nindent 4 }}
-spec:
-  replicas: {{ .Values.replicas }}
-  {{- /* Replace one pod at a time, starting the new one first; see docs/operations/upgrade.md. */}}
-  strategy:
-    type: RollingUpdate
-    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
-  selector:
-    matchLabels:
-      {{- include "edigw.selector" . | nindent 6 }}
-  template:
-    {{- include "edigw.pod" . | nindent 4 }}
-{{- else }}
+{{- include "edigw.checkFolders" . }}
+{{- $external := eq .Values.database.mode "external" }}
+{{- if and .Values.volume.ephemeral (not $external) }}
+{{- fail "volume.ephemeral would delete the embedded database with its pod. Remove it, or set database.mode to external." }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -24,13 +10,18 @@ metadata:
   labels:
     {{- include "edigw.labels" . | nindent 4 }}
 spec:
-  replicas: 1
+  replicas: {{ ternary .Values.replicas 1 $external }}
   serviceName: {{ include "edigw.name" . }}
+  {{- if $external }}
+  {{- /* No pod may wait for another to start. A rollout still replaces one at a time. */}}
+  podManagementPolicy: Parallel
+  {{- end }}
   selector:
     matchLabels:
       {{- include "edigw.selector" . | nindent 6 }}
   template:
     {{- include "edigw.pod" . | nindent 4 }}
+  {{- if not .Values.volume.ephemeral }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -41,4 +32,4 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ .Values.volume.size }}}
-{{- end }}
+  {{- end }}
