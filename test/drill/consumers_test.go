@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"regexp"
@@ -21,13 +22,15 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// consumerRun plays restores, resends and a purge against one gateway without payment checks. Its oracle counts the messages
-// that the partners have issued: each program must take each of them once.
+// consumerRun plays moves, restores, resends and a purge against one gateway without payment checks. Its oracle counts the
+// messages that the partners have issued: each program must take each of them once.
 type consumerRun struct {
 	*run
 	gateway  *gateway
 	programs *programs
 	perFile  int // new invoices
+	archive  string
+	claimed  []string // the paths that outlast a pod
 
 	serial     int            // of the last interchange
 	issued     map[string]int // by number and message function
@@ -41,8 +44,8 @@ type loss struct{ dump, archive, dataDirectory bool }
 
 var allLosses = []loss{{archive: true}, {dump: true}, {archive: true, dataDirectory: true}, {dataDirectory: true}}
 
-// playConsumers plays the losses and then a purge, until the first violation.
-func playConsumers(t *testing.T, program string, invoices int, losses ...loss) *consumerRun {
+// playConsumers plays the moves if asked to, the losses and then a purge, until the first violation.
+func playConsumers(t *testing.T, program string, invoices int, moves bool, losses ...loss) *consumerRun {
 	c := &consumerRun{
 		run: &run{oracle: newOracle(newHistory(1, short)), t: t, program: program, web: &http.Client{},
 			clients: map[string][]*client.Client{}, counts: map[string]int{}},
@@ -52,6 +55,11 @@ func playConsumers(t *testing.T, program string, invoices int, losses ...loss) *
 	defer c.kill(c.gateway)
 	c.trade()
 	c.check("at first")
+	for _, newLeadsAtLast := range []bool{true, false} {
+		if moves && len(c.violations) == 0 {
+			c.move(newLeadsAtLast)
+		}
+	}
 	for _, l := range losses {
 		if len(c.violations) == 0 {
 			c.loseAndRecover(l)
@@ -85,20 +93,24 @@ func (c *consumerRun) install() {
 		}
 	}
 	c.behind = time.Since(time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -100).Add(6 * time.Hour))
+	settings := map[string]string{"search_path": "public,clock,pg_catalog", "shared_buffers": "", "max_wal_size": "128MB"}
+	maps.Copy(settings, site.ReplicationSettings)
 	var err error
-	c.site, err = site.OpenWith(c.t.Context(), site.Options{Program: c.program, Prepare: clockSQL(c.behind), Partners: yaml,
-		Settings: map[string]string{"search_path": "public,clock,pg_catalog", "shared_buffers": "", "max_wal_size": "128MB"}})
+	c.site, err = site.OpenWith(c.t.Context(), site.Options{Program: c.program, Prepare: clockSQL(c.behind), Partners: yaml, Settings: settings})
 	must(c.t, err)
 	c.t.Cleanup(func() { must(c.t, c.site.Close(context.Background())) })
+	c.exec(`delete from node`) // the gateway that applied the partners is not part of the installation
 	c.programs = newPrograms(c.run)
+	c.archive = c.directory("archive")
+	c.claimed = c.claimedPaths()
 	c.env = []string{
 		"EDIGW_DATABASE_URL=" + c.site.URL(), "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_WORK_LEASE=2s", "EDIGW_PURGE_EVERY=0",
-		"EDIGW_ARCHIVE=" + c.directory("archive"), "EDIGW_EXPORT_DIR=" + c.programs.exportDir, "EDIGW_MASTER_KEY=" + masterKey,
+		"EDIGW_ARCHIVE=" + c.archive, "EDIGW_EXPORT_DIR=" + c.programs.exportDir, "EDIGW_MASTER_KEY=" + masterKey,
 		"EDIGW_SECRET_WEBHOOK=" + targets.NewWebhookSecret(),
 	}
 	c.gateway = &gateway{program: c.withServiceUmask(), dir: c.directory("gateway"), ingress: c.address(), operations: c.address()}
 	c.gateways = []*gateway{c.gateway, c.gateway} // requests alternate between two
-	c.start(c.gateway)
+	c.startPod()
 	c.addPeople()
 	c.programs.connect()
 }
@@ -113,14 +125,14 @@ func (c *consumerRun) withServiceUmask() string {
 	return script
 }
 
-// passDays restarts the gateway some days later, with further settings.
+// passDays replaces the pod some days later, with further settings.
 func (c *consumerRun) passDays(days int, env ...string) {
 	c.stop(c.gateway)
 	c.behind -= time.Duration(days) * 24 * time.Hour
 	c.today += days
 	c.exec(clockSQL(c.behind))
 	c.env = append(c.env, env...)
-	c.start(c.gateway)
+	c.startPod()
 	if days > 1 {
 		c.confirm("/retention/confirm-clock")
 	}
@@ -149,12 +161,14 @@ func (c *consumerRun) loseAndRecover(l loss) {
 
 	c.kill(c.gateway)
 	must(c.t, restore())
+	must(c.t, c.site.Relocate(c.t.Context())) // a managed database is restored to a new address
+	c.env = append(c.env, "EDIGW_DATABASE_URL="+c.site.URL())
 	env := c.env
 	if l.dataDirectory {
 		c.gateway.dir = c.directory(fmt.Sprint("gateway", c.today))
 		c.env = append(slices.Clone(env), "EDIGW_HOLD_OUTGOING=true")
 	}
-	c.start(c.gateway)
+	c.startPod()
 	c.env = env
 	c.readRequests()
 	c.programs.poll() // the restored database lacks their newest records

@@ -58,7 +58,7 @@ func TestDrill(t *testing.T) {
 		if *fullSize {
 			invoices = full.invoices / 10
 		}
-		playConsumers(t, program, invoices, allLosses...).judge()
+		playConsumers(t, program, invoices, true, allLosses...).judge()
 	})
 	if *withPlanted {
 		findPlanted(t)
@@ -95,7 +95,7 @@ func findPlanted(t *testing.T) {
 			must(t, site.Build(t.Context(), program, "-overlay", overlay))
 			var r *run
 			if losses, ok := consumerBugs[bug.Name]; ok {
-				r = playConsumers(t, program, short.invoices, losses...).run
+				r = playConsumers(t, program, short.invoices, false, losses...).run
 			} else {
 				r = play(t, newHistory(*firstSeed, short), program, true)
 			}
