@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/edigw/edigw/embeddedpg"
 )
 
@@ -60,6 +62,27 @@ func (s *Site) DumpForNewCluster(ctx context.Context, counter uint64) (restore f
 		err := runClient(ctx, "pg_restore", "--no-owner", "--single-transaction", "--dbname", s.URL(), dump)
 		return errors.Join(err, os.Remove(dump))
 	}, s.dumpTo(ctx, dump)
+}
+
+// Relocate restarts PostgreSQL in dir, which gives it a new URL. If dir has a stopped cluster, that replaces the site's. Stop
+// the gateways first.
+func (s *Site) Relocate(ctx context.Context, dir string) (err error) {
+	s.Pool.Close()
+	if err := s.pg.Load().Stop(ctx); err != nil {
+		return err
+	}
+	if err = os.Rename(s.run.DataDir, dir); errors.Is(err, os.ErrExist) {
+		err = os.RemoveAll(s.run.DataDir)
+	}
+	if err != nil {
+		return err
+	}
+	s.run.DataDir = dir
+	if err := s.StartServer(ctx); err != nil {
+		return err
+	}
+	s.Pool, err = pgxpool.New(ctx, s.URL())
+	return err
 }
 
 func (s *Site) dumpTo(ctx context.Context, file string) error {

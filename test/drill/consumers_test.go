@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"net/http"
 	"os"
 	"regexp"
@@ -93,10 +92,9 @@ func (c *consumerRun) install() {
 		}
 	}
 	c.behind = time.Since(time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -100).Add(6 * time.Hour))
-	settings := map[string]string{"search_path": "public,clock,pg_catalog", "shared_buffers": "", "max_wal_size": "128MB"}
-	maps.Copy(settings, site.ReplicationSettings)
 	var err error
-	c.site, err = site.OpenWith(c.t.Context(), site.Options{Program: c.program, Prepare: clockSQL(c.behind), Partners: yaml, Settings: settings})
+	c.site, err = site.OpenWith(c.t.Context(), site.Options{Program: c.program, Prepare: clockSQL(c.behind), Partners: yaml,
+		Settings: consumerSettings})
 	must(c.t, err)
 	c.t.Cleanup(func() { must(c.t, c.site.Close(context.Background())) })
 	c.exec(`delete from node`) // the gateway that applied the partners is not part of the installation
@@ -161,8 +159,7 @@ func (c *consumerRun) loseAndRecover(l loss) {
 
 	c.kill(c.gateway)
 	must(c.t, restore())
-	must(c.t, c.site.Relocate(c.t.Context())) // a managed database is restored to a new address
-	c.env = append(c.env, "EDIGW_DATABASE_URL="+c.site.URL())
+	c.relocate(c.newDatabaseDir()) // a managed database is restored to a new address
 	env := c.env
 	if l.dataDirectory {
 		c.gateway.dir = c.directory(fmt.Sprint("gateway", c.today))
