@@ -197,7 +197,10 @@ type reason struct {
 
 // bothLive lists the reasons for which both documents may be live without a review.
 var bothLive = []reason{
-	{"Another number", func(c *resend) bool { return c.touches(number) }},
+	{"Another number", func(c *resend) bool {
+		unmappedX12 := c.unmapped() && c.first.typ.Format == msgtype.X12
+		return c.touches(number) || unmappedX12 && c.touches(spelling)
+	}},
 	{"Another year", func(c *resend) bool { return c.touches(year) }},
 	{"Another kind", func(c *resend) bool { return c.touches(kind, release) }},
 	{"Another issuer and other business", func(c *resend) bool {
@@ -215,7 +218,7 @@ var bothLive = []reason{
 // noChange lists the reasons for which a message that differs may be absorbed.
 var noChange = []reason{
 	{"Another transmission", func(c *resend) bool { return c.only(c.transmission()...) }},
-	{"A redated copy", func(c *resend) bool { return c.as == copied && c.only(append(c.transmission(), date)...) }},
+	{"A redated copy", func(c *resend) bool { return c.as == copied && c.only(append(c.transmission(), date, year)...) }},
 	{"An advice generated again", func(c *resend) bool {
 		datesShipment := c.second.has(shipped) || c.second.has(label)
 		return datesShipment && c.only(append(c.transmission(), date, year)...)
@@ -294,6 +297,9 @@ func resendsOf(s sample, random *rand.Rand) (list []resend) {
 	}
 	for _, c := range withPairs(changesOf(s), random) {
 		first, second := apply(s, c.first), apply(s, c.second)
+		if slices.Equal(first.body(0, original), first.body(1, original)) { // it would repeat the documents of other cases
+			continue
+		}
 		if len(c.meanings) > 0 && !c.touches(sender) && slices.Equal(first.body(0, original), second.body(0, original)) {
 			continue
 		}

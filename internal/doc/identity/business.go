@@ -25,7 +25,7 @@ func (p *pair) otherBusiness() bool {
 	case p.onlyHeaders && l.Class != msgtype.Despatch:
 		return p.totals() != agree && (headerOrders != agree || msgtype.ClassOf(l.Class).FromBuyer())
 	case e.Class == msgtype.Generic || l.Class == msgtype.Generic: // neither orders nor goods are mapped
-		return e.Content != l.Content && e.Content != [32]byte{} && l.Content != [32]byte{}
+		return !claimsOriginal && e.Content != l.Content && e.Content != [32]byte{} && l.Content != [32]byte{}
 	case headerOrders == differ && p.totals() == differ && !claimsOriginal: // this spares a hub from loading most candidates
 		return true
 	case !e.Whole() || !l.Whole():
