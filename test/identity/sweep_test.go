@@ -312,7 +312,7 @@ func resendsOf(s sample, random *rand.Rand) (list []resend) {
 	return list
 }
 
-// TestSweep sends a sample of the resends. To send all, which takes about half an hour, run it with -sweep 1.
+// TestSweep sends a sample of the resends. To send all, run it with -sweep 1 -timeout 0.
 func TestSweep(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
@@ -326,28 +326,38 @@ func TestSweep(t *testing.T) {
 	for i, typ := range allTypes() {
 		t.Run(nameOf(typ), func(t *testing.T) {
 			t.Parallel()
-			r, random := newRig(t), rand.New(rand.NewPCG(100, uint64(i)))
-			for _, rich := range []bool{false, true} {
-				s := loadSample(t, typ, rich)
-				serial := r.next()
-				r.expect(posted, s.text(header{reference: serial}, serial, original))
-				for _, c := range resendsOf(s, random) {
-					if random.Float64() >= *share {
-						continue
+			random := rand.New(rand.NewPCG(100, uint64(i)))
+			all := slices.Concat(resendsOf(loadSample(t, typ, false), random), resendsOf(loadSample(t, typ, true), random))
+			all = slices.DeleteFunc(all, func(resend) bool { return random.Float64() >= *share })
+			// The database is emptied now and then, because its plans were made for empty tables.
+			for part := range slices.Chunk(all, 200) {
+				t.Run("", func(t *testing.T) {
+					r := newRig(t)
+					for _, c := range part {
+						outcome, fault := c.run(r)
+						if fault != "" {
+							t.Errorf("%s: %s (same reference %v, function %d, %s)", fault, c.name, c.sameReference, c.as, c.setting)
+							outcome = "FAULT: " + fault
+						}
+						mu.Lock()
+						outcomes[outcome]++
+						total++
+						mu.Unlock()
 					}
-					outcome, fault := c.run(r)
-					if fault != "" {
-						t.Errorf("%s: %s (rich %v, same reference %v, function %d, %s)", fault, c.name, rich, c.sameReference, c.as, c.setting)
-						outcome = "FAULT: " + fault
-					}
-					mu.Lock()
-					outcomes[outcome]++
-					total++
-					mu.Unlock()
-				}
+				})
 			}
 		})
 	}
+}
+
+// Otherwise the sweep would count the resends of a sample as rejected, and check nothing.
+func TestEverySampleIsPosted(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.eachDocument(func(s sample) {
+		serial := r.next()
+		r.expect(posted, s.text(header{reference: serial}, serial, original))
+	})
 }
 
 func TestManualListsTheReasonsOfTheSweep(t *testing.T) {
