@@ -111,7 +111,11 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 	if err != nil {
 		return file, err
 	}
-	if err := writeDurably(root, f.staging(file.Staged), o.Open(), o.Size); err != nil {
+	dir := filepath.Join(f.Name, r.Partner)
+	if err := groupfile.MkdirAll(root, dir); err != nil {
+		return file, err
+	}
+	if err := writeDurably(root, f.staging(file.Staged), dir, o.Open(), o.Size); err != nil {
 		return file, errors.Join(err, root.RemoveAll(f.staging(file.Staged)))
 	}
 	// Consumers order the files by this time, and the kernel's own may be too coarse. A share may refuse to set it.
@@ -144,7 +148,7 @@ func (f *OriginalsFolder) identify(root *os.Root) (string, error) {
 	if err := groupfile.MkdirAll(root, part); err != nil {
 		return "", err
 	}
-	err = writeDurably(root, filepath.Join(part, identity), strings.NewReader(fresh), int64(len(fresh)))
+	err = writeDurably(root, filepath.Join(part, identity), part, strings.NewReader(fresh), int64(len(fresh)))
 	if err == nil && root.Rename(part, f.staging("")) != nil {
 		if _, err = root.Lstat(f.staging(identity)); errors.Is(err, fs.ErrNotExist) { // the directory exists without an ID
 			err = root.Rename(filepath.Join(part, identity), f.staging(identity))
@@ -165,13 +169,13 @@ func (f *OriginalsFolder) Check() error {
 			return err
 		}
 		probe := f.staging(uuid.NewString() + ".test")
-		return errors.Join(writeDurably(root, probe, strings.NewReader("\n"), 1), root.RemoveAll(probe))
+		return errors.Join(writeDurably(root, probe, f.staging(""), strings.NewReader("\n"), 1), root.RemoveAll(probe))
 	})
 }
 
-// writeDurably creates a file, and waits until it and its name are on the disk.
-func writeDurably(root *os.Root, name string, content io.Reader, size int64) error {
-	file, err := groupfile.Create(root, name)
+// writeDurably creates a file with the group of the directory destination, and waits until it and its name are on the disk.
+func writeDurably(root *os.Root, name, destination string, content io.Reader, size int64) error {
+	file, err := groupfile.CreateFor(root, name, destination)
 	if err != nil {
 		return err
 	}

@@ -73,3 +73,59 @@ func TestOriginalsUseAStagingDirectoryThatHasNoID(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// otherGroup returns a group that this process may assign, if possible not its primary one.
+func otherGroup() int {
+	if os.Getuid() == 0 {
+		return 4242
+	}
+	groups, _ := os.Getgroups() // without any, the primary group remains
+	for _, group := range groups {
+		if group != os.Getgid() {
+			return group
+		}
+	}
+	return os.Getgid()
+}
+
+func TestANewFileHasTheGroupOfItsFolder(t *testing.T) {
+	writers := map[string]func(root string) error{
+		"translator/acme": func(root string) error { return deliverOriginal(t, root) },
+		"json/acme": func(root string) error {
+			export := targets.Export{Root: root, Name: "json", Content: func(context.Context, *outbox.Record) ([]byte, error) { return []byte("{}"), nil }}
+			sink, _ := export.Open() // it cannot fail
+			_, _, err := sink.Send(t.Context(), []*outbox.Record{{Partner: "acme", ID: uuid.New()}})
+			return err
+		},
+		"tasks/acme": func(root string) error {
+			folder := targets.Folder{Dir: filepath.Join(root, "tasks"), Content: func(context.Context, *outbox.Step) ([]byte, error) { return []byte("{}"), nil }}
+			step := outbox.NewStep(outbox.Effect{Partner: "acme", Event: uuid.New()}, outbox.Caused{}, nil)
+			return errors.Join(folder.Open(), folder.Target().Send(t.Context(), step))
+		},
+	}
+	for name, write := range writers {
+		for _, mode := range []fs.FileMode{0o770, fs.ModeSetgid | 0o770} {
+			root := t.TempDir()
+			dir := filepath.Join(root, name)
+			if err := errors.Join(os.MkdirAll(dir, 0o770), os.Chown(dir, -1, otherGroup()), os.Chmod(dir, mode), write(root)); err != nil {
+				t.Fatal(err)
+			}
+			entries, err := os.ReadDir(dir)
+			if err != nil || len(entries) == 0 {
+				t.Fatalf("%s is empty: %v", name, err)
+			}
+			for _, e := range entries {
+				info, err := e.Info()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if group := int(info.Sys().(*syscall.Stat_t).Gid); group != otherGroup() || strings.HasPrefix(e.Name(), ".") {
+					t.Errorf("%s with mode %s has %s of group %d, want a visible entry of group %d", name, mode, e.Name(), group, otherGroup())
+				}
+			}
+			if left, _ := filepath.Glob(filepath.Join(root, "*/.staging/*.part*")); len(left) > 0 {
+				t.Errorf("%s leaves %v", name, left)
+			}
+		}
+	}
+}

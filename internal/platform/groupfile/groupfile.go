@@ -35,6 +35,47 @@ func (Host) OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) 
 // Create creates a file that does not exist yet, and opens it for writing.
 func Create(in FS, name string) (*os.File, error) { return create(in, name, 0o660) }
 
+// CreateFor is like Create for a file that will later be moved to the directory destination, whose group it gets.
+func CreateFor(root *os.Root, name, destination string) (*os.File, error) {
+	here, err := root.Stat(filepath.Dir(name))
+	if err != nil {
+		return nil, err
+	}
+	there, err := root.Stat(destination)
+	if err != nil {
+		return nil, err
+	}
+	if groupOf(here) == groupOf(there) {
+		return Create(root, name)
+	}
+	// A process outside the group can only inherit it. A collector could take an empty file from the destination, so an
+	// empty directory carries the group out.
+	hidden, carrier := filepath.Join(destination, "."+filepath.Base(name)), name+".dir"
+	if err := MkdirAll(root, hidden); err != nil {
+		return nil, err
+	}
+	if err := root.Rename(hidden, carrier); err != nil {
+		return nil, errors.Join(err, root.RemoveAll(hidden))
+	}
+	defer func() { _ = root.RemoveAll(carrier) }() // a leftover is empty
+	file, err := Create(root, filepath.Join(carrier, "file"))
+	if err != nil {
+		return nil, err
+	}
+	if err := root.Rename(filepath.Join(carrier, "file"), name); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
+
+// groupOf returns -1, which Chown ignores, if the file system has no groups.
+func groupOf(info fs.FileInfo) int {
+	if owner, ok := info.Sys().(*syscall.Stat_t); ok {
+		return int(owner.Gid)
+	}
+	return -1
+}
+
 // MkdirAll creates a directory and its missing parents. Existing directories keep their permissions.
 func MkdirAll(in FS, name string) error {
 	name = filepath.Clean(name)
@@ -76,8 +117,8 @@ func create(in FS, name string, mode fs.FileMode) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if owner, ok := parent.Sys().(*syscall.Stat_t); ok && parent.Mode()&fs.ModeSetgid == 0 {
-		_ = file.Chown(-1, int(owner.Gid)) // only a member may do so; otherwise the parent needs the set-group-ID bit
+	if parent.Mode()&fs.ModeSetgid == 0 {
+		_ = file.Chown(-1, groupOf(parent)) // only a member may do so; otherwise the parent needs the set-group-ID bit
 	}
 	if !mode.IsDir() {
 		_ = file.Chmod(mode) // an SMB share may refuse, and then has the mode of its mount
