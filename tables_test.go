@@ -32,10 +32,12 @@ var owners = func() map[string]string {
 // readers lists the tables of other packages that a package may select from. An invoice's status spans every stage, and
 // one statement has to read them, so that they are consistent.
 var readers = map[string][]string{
-	"internal/payables/erp":     {"document", "payment", "organisation", "books", "service_health"}, // for released invoices without a hand-over, payment_checks and the wake-up
-	"internal/payables":         {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
-	"outbox":                    {"partner"},                                                        // for the partners of an organisation that subscribes to originals
-	"internal/payables/payment": {"document", "recovery_decision"},                                  // for the partner of an invoice that has no status, and lost revocations
+	"internal/payables/erp": {"document", "payment", "organisation", "books", "service_health"}, // for released invoices without a hand-over, payment_checks and the wake-up
+	"internal/payables":     {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
+	"internal/platform/undelivered": {"outbox", "effect", "subscription", "subscription_event", "subscription_stream",
+		"partner"}, // for the one definition of the data that a delivery still needs
+	"outbox":                    {"partner"},                       // for the partners of an organisation that subscribes to originals
+	"internal/payables/payment": {"document", "recovery_decision"}, // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"}, // for the files and versions that a restore leaves uncertain

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 	"github.com/edigw/edigw/months"
 )
 
@@ -26,38 +27,12 @@ type Needed struct {
 // NeededIn returns the events in a partition that cannot be purged yet: events with an unfinished outbound task, parked
 // events, events that a subscription has not yet read, and the other events of their postings. The results are ordered by
 // partner and ID, and start after the given position. Subscriptions read only the events of the configured partners.
-//
-// NeededIn runs while the lock for dropping the partition is held, so it must be quick. It therefore reads the outbox
-// in lateral subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
 func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured []string, afterPartner string, after uuid.UUID, limit int) ([]Needed, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Needed], `
-		with passed as materialized (
-			select p.id, slowest.xid, slowest.event_id
-			from unnest($2::text[]) as p (id) cross join lateral (
-				select coalesce(t.xid, s.from_xid) as xid, coalesce(t.event_id, '00000000-0000-0000-0000-000000000000') as event_id
-				from subscription s left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
-				where `+covers("p.id")+`
-				order by 1, 2 limit 1) as slowest),
-		needed as (
-			select partner_id, event_id, 'undelivered_effect' as reason from effect where event_month = $1 and state <> 3
-			union all
-			select partner_id, event_id, 'undelivered_event' from subscription_event where event_month = $1
-			union all
-			select o.partner_id, o.event_id, 'undelivered_original'
-			from (`+unfinishedPostings("$2")+`) as u cross join lateral (
-				select partner_id, event_id from outbox
-				where partner_id = u.partner_id and purge_month = $1 and xid = u.xid and created_at = any(u.times) and type = '`+DocumentCreated+`'
-				order by xid, event_id) as o
-			union all
-			select o.partner_id, o.event_id, 'unread_event'
-			from passed p cross join lateral (
-				select partner_id, event_id from outbox
-				where partner_id = p.id and purge_month = $1 and (xid, event_id) > (p.xid, p.event_id)
-				order by xid, event_id) as o)
 		select n.partner_id, n.event_id, n.reason, o.bytes
 		from (
-			select partner_id, event_id, min(reason) as reason from needed
-			where (partner_id, event_id) > ($3 collate "C", $4) group by partner_id, event_id order by partner_id, event_id) as n
+			select partner_id, event_id, min(reason) as reason from (`+undelivered.Events("$2::text[]")+`) as needed
+			where month = $1 and (partner_id, event_id) > ($3 collate "C", $4) group by partner_id, event_id order by partner_id, event_id) as n
 		cross join lateral (
 			select pg_column_size(body) + 120 as bytes from outbox
 			where partner_id = n.partner_id and event_id = n.event_id and purge_month = $1 limit 1) as o
@@ -88,19 +63,8 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
 	err := pgrows.Each(ctx, q, []any{&id}, func() { needed[id] = true }, `
-		select event_id from effect where partner_id = $1 and event_id = any($2) and state <> 3
-		union
-		select event_id from subscription_event where partner_id = $1 and event_id = any($2)
-		union
-		select o.event_id
-		from (`+unfinishedPostings("array[$1::text]")+`) as u join outbox o on o.xid = u.xid and o.created_at = any(u.times)
-		where o.partner_id = $1 and o.event_id = any($2) and o.type = '`+DocumentCreated+`'
-		union
-		select o.event_id
-		from outbox o cross join subscription s left join subscription_stream t on t.partner_id = $1 and t.subscription = s.name
-		where $3 and o.partner_id = $1 and o.event_id = any($2)
-			and `+covers("o.partner_id")+`
-			and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))`, partner, ids, configured)
+		select event_id from (`+undelivered.Events("array[$1::text]")+`) as needed
+		where partner_id = $1 and event_id = any($2) and ($3 or reason <> 'unread_event')`, partner, ids, configured)
 	if err != nil {
 		return nil, fmt.Errorf("find the events that must be retained for partner %s: %w", partner, err)
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/platform/undelivered"
 )
 
 func (s *Spec) completeOriginals(fault faultFunc) error {
@@ -58,17 +60,12 @@ func decodeSpec(text []byte) (s Spec, err error) {
 
 // SQL expressions about subscription s.
 const (
-	wantsOriginals = `(s.spec ? 'originals')`
-	storedSettings = `coalesce(s.spec->'originals', s.spec)`
+	wantsOriginals = undelivered.WantsOriginals
+	storedSettings = undelivered.Settings
 )
 
-// covers returns the SQL condition that subscription s applies to a partner. An organisation has events of its own but
-// no originals, so in a subscription to originals it stands for its partners.
-func covers(partner string) string {
-	const listed = storedSettings + `->'partners'`
-	return `(coalesce(nullif(` + listed + `, 'null'), '[]') = '[]' or ` + listed + ` ? ` + partner + ` or ` + wantsOriginals + ` and exists (
-		select from partner member where member.partner_id = ` + partner + ` and ` + listed + ` ? member.organisation_id))`
-}
+// covers returns the SQL condition that subscription s applies to a partner.
+func covers(partner string) string { return undelivered.Covers(partner) }
 
 // checkSameContent returns a *SpecFault if a stored subscription would change between events and originals. Gateways
 // use the former settings for some seconds, and would move the cursor past items that the destination never gets.

@@ -59,7 +59,8 @@ func (r RetentionSpec) LimitWarning() string {
 	if r.AtMost == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("with retention.at_most, a document that is sent again after %d days is not recognised as a duplicate", r.AtMost)
+	text := fmt.Sprintf("with retention.at_most, a document that is sent again after %d days is not recognised as a duplicate "+
+		"and may get its former event ID, so consumers must forget IDs by then", r.AtMost)
 	if r.AtMost < defaultOriginals {
 		text += ", and original invoices are deleted then, even if the law requires you to keep them"
 	}

@@ -1,6 +1,7 @@
 package partners_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func TestTheLimitIsInheritedAndHasAGracePeriod(t *testing.T) {
 func TestANewLimitWarnsOnce(t *testing.T) {
 	set := partners.Change{Fields: []partners.FieldChange{{Key: "retention.at_most", After: `"90d"`}}}
 	removed := partners.Change{Fields: []partners.FieldChange{{Key: "retention.at_most", Before: `"60d"`}}}
-	if got := (partners.Changes{set, set, removed}).Warnings(); len(got) != 1 {
+	if got := (partners.Changes{set, set, removed}).Warnings(); len(got) != 1 || !strings.Contains(got[0], "event ID") {
 		t.Errorf("warnings: %q", got)
 	}
 }

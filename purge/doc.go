@@ -42,7 +42,7 @@
 // with it. When the key's hold ends, the gateway moves it, and its retention period starts again (Gateway.Release).
 // Step 6 moves the rows that no key points to there, and counts their period from their creation.
 //
-// A key or payload that a subscription has yet to deliver as an original is kept without a hold (originals.go).
+// An undelivered event keeps its document, key and payloads without a hold (needed.go).
 //
 // # Safety
 //

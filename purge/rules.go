@@ -42,8 +42,11 @@ func day(t time.Time) time.Time {
 
 // recheck returns the purge date of a kept row. Under a limit, the row is examined again as soon as possible.
 func (r rules) recheck(partner string, days int) time.Time {
-	if r.isLimited(partner) {
-		return r.today()
+	switch p := r.Partners[partner]; {
+	case r.isLimited(partner):
+		days = 0
+	case p != nil && p.InForce.AtMost > 0: // under legal hold; the row is due again before a release takes effect
+		days = min(days, int(p.Grace/(24*time.Hour))/2)
 	}
 	return r.today().AddDate(0, 0, days)
 }

@@ -2,7 +2,6 @@ package purge
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -59,7 +58,7 @@ func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kin
 			return nil, nil, err
 		}
 	}
-	var owed map[string][]uuid.UUID
+	var owed map[string]map[uuid.UUID]string
 	if len(candidates) > 0 && isPayloadKind(kind) {
 		if owed, err = r.owedPayloads(ctx, q); err != nil {
 			return nil, nil, err
@@ -79,8 +78,7 @@ func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kin
 		case row.Month.Equal(months.Held):
 		case to[i].Before(current):
 			// If the present month has ended too, step 5 drops the row.
-			_, isOwed := slices.BinarySearchFunc(owed[partner], row.ID, compareIDs)
-			if !row.Month.Before(current) && !keep[row.ID] && !isOwed && !r.rules.legalHold(partner) {
+			if !row.Month.Before(current) && !keep[row.ID] && owed[partner][row.ID] == "" && !r.rules.legalHold(partner) {
 				into(&expired, row, to[i])
 			}
 		case r.rules.legalHold(partner) && row.Month.Before(current), isPayloadKind(kind) && keep[row.ID]: // step 5 moves it to the held partition

@@ -82,6 +82,10 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 	if err != nil {
 		return nil, nil, err
 	}
+	awaited, err := undeliveredDocuments(ctx, q, list)
+	if err != nil {
+		return nil, nil, err
+	}
 	reviewed := map[string]dedup.Reviewed{}
 	keep = map[string]*postponed{}
 	for i, d := range list {
@@ -96,6 +100,9 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], compared)
 		if reason == "" && open[d.ID] != "" {
 			reason, recheck = open[d.ID], r.rules.recheck(d.Partner, recheckOpen)
+		}
+		if why := awaited[documentItem(d)]; reason == "" && why != "" {
+			reason, recheck = why, r.rules.recheck(d.Partner, recheckSoon)
 		}
 		if reason == "" {
 			expired = append(expired, d)

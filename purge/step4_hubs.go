@@ -21,19 +21,22 @@ import (
 // so the purge notes the links in hub_copy. Receiving pays nothing for that.
 
 // hubsOf selects the current and former hubs of the partners in $1.
+// It reads each revision once, because a join on the ? operator would decompress it for every partner.
 const hubsOf = `
 	select distinct p.id collate "C" as partner_id, h.partner_id as hub_id
-	from partner_revision h join unnest($1::text[]) as p (id) on h.spec -> 'speaks_for' ? p.id`
+	from partner_revision h, jsonb_array_elements_text(nullif(h.spec -> 'speaks_for', 'null')) as p (id)
+	where p.id = any($1::text[])`
 
 // isClosingRow is the condition that journal row o describes no content. A hub gets such a row, after all others, only if
 // every part of its delivery belongs to another partner. Its seq is therefore the number of parts.
 const isClosingRow = `coalesce(o.message_id, '') = '' and o.rule = '' and o.detail = ''`
 
-// journalledCopies selects rows of hub_copy for the partners in $1. It counts the partner's parts instead of looking for
+// journalledCopies selects rows of hub_copy for a query like hubsOf. It counts the partner's parts instead of looking for
 // those of other partners, whose journal rows may have expired. A stored file can have more than its parts, such as an
 // unread attachment, so it is selected only if the gateway has tagged the hub's row with the sole sender.
-const journalledCopies = `
-	with hub as materialized (` + hubsOf + `),
+func journalledCopies(hubs string) string {
+	return `
+	with hub as materialized (` + hubs + `),
 	link as (
 		select d.partner_id, d.delivery_id, hub.hub_id, count(distinct d.seq) as parts, max(d.seq) as last_part
 		from hub join delivery d using (partner_id)
@@ -47,6 +50,7 @@ const journalledCopies = `
 		from hub join delivery o on o.partner_id = hub.hub_id and o.detail = 'sole_sender=' || hub.partner_id)
 	select partner_id, delivery_id, hub_id, nullif(transport_id, '') collate "C" as message_id, payload_id, false as purged
 	from whole w where not exists (select from hub_copy c where c.partner_id = w.partner_id and c.delivery_id = w.delivery_id)`
+}
 
 // copyIsDue is the condition that copy t is older than $2, and that nothing keeps it.
 var copyIsDue = `not t.purged and ` + expiry.TimeOf("t.delivery_id") + ` < $2 and not (` + inventory.HubCopyIsKept + `)`
@@ -57,7 +61,7 @@ func (r *run) noteHubCopies(ctx context.Context) error {
 	err := r.scanPartition(ctx, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `delete from hub_copy where partner_id <> all($1)`, limited)
 		if err == nil && len(limited) > 0 {
-			_, err = tx.Exec(ctx, `insert into hub_copy `+journalledCopies+` on conflict do nothing`, limited)
+			_, err = tx.Exec(ctx, `insert into hub_copy `+journalledCopies(hubsOf)+` on conflict do nothing`, limited)
 		}
 		return err
 	})
@@ -201,11 +205,12 @@ func (r *run) deleteUnusedReceipts(ctx context.Context, l hubLink) error {
 
 func (r *run) previewHubCopies(ctx context.Context, tx pgx.Tx) error {
 	links, err := r.hubLinks(ctx, tx)
+	unnoted := journalledCopies(`select $1::text collate "C" as partner_id, $3::text collate "C" as hub_id`)
 	for _, l := range links {
 		var has months.Has
 		if err := tx.QueryRow(ctx, `
-			select count(*) from ((`+journalledCopies+`) union all select * from hub_copy where partner_id = any($1)) t
-			where hub_id = $3 and `+copyIsDue, []string{l.Partner}, r.hubCutoff(l), l.Hub).Scan(&has.Rows); err != nil {
+			select count(*) from ((`+unnoted+`) union all select * from hub_copy where partner_id = $1) t
+			where hub_id = $3 and `+copyIsDue, l.Partner, r.hubCutoff(l), l.Hub).Scan(&has.Rows); err != nil {
 			return fmt.Errorf("count the data of %s under hub %s: %w", l.Partner, l.Hub, err)
 		}
 		r.tally.add(l.Partner, inventory.HubCopies, "", has)

@@ -210,14 +210,14 @@ func (r *run) hasRetainedRows(ctx context.Context, tx pgx.Tx, kind string, p mon
 
 // checkNoneRetained returns errRetained if any of the rows must be kept.
 func (r *run) checkNoneRetained(ctx context.Context, q months.Querier, partner, kind string, ids []uuid.UUID) error {
-	keep, err := r.retainedIDs(ctx, q, partner, kind, ids)
+	keep, err := r.neededRows(ctx, q, partner, kind, ids)
 	if err == nil && len(keep) > 0 {
 		return errRetained
 	}
 	return err
 }
 
-// retainedIDs returns those of a partner's rows that must be kept even if they have expired.
+// retainedIDs returns those of a partner's rows that a hold keeps, or that are undelivered events; see also neededRows.
 func (r *run) retainedIDs(ctx context.Context, q months.Querier, partner, kind string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	switch kind {
 	case kindEvents:

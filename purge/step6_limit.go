@@ -70,14 +70,9 @@ func (r *run) pageBeyondLimit(ctx context.Context, tx pgx.Tx, partner, kind stri
 		return nil, uuid.Nil, err
 	}
 	last := rows[len(rows)-1].ID
-	keep, err := r.retainedIDs(ctx, tx, partner, kind, idsOf(rows))
-	if err != nil {
-		return nil, uuid.Nil, err
-	}
-	owed, err := r.owedPayloads(ctx, tx)
+	needed, err := r.neededRows(ctx, tx, partner, kind, idsOf(rows))
 	return slices.DeleteFunc(rows, func(row months.Row) bool {
-		_, isOwed := slices.BinarySearchFunc(owed[partner], row.ID, compareIDs)
-		return keep[row.ID] || isOwed && isPayloadKind(kind) || row.Month.Equal(months.Held) || r.hasPassed(row.Month)
+		return needed[row.ID] || row.Month.Equal(months.Held) || r.hasPassed(row.Month)
 	}), last, err
 }
 

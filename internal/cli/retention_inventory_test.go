@@ -43,7 +43,7 @@ func TestUndecidedInvoicesDoNotOutlastTheirPeriodSilently(t *testing.T) {
 	out := g.must(nil, "retention", "inventory", "acme").out
 	requireLineWith(t, out, "documents 21 2026-12-05 forever 30d from 2026-12-12 documents.invoice 2027-01-05")
 	requireLineWith(t, out, "receipt_log", "2026-12-05 14d")
-	requireLineWith(t, out, "Not covered", "backups")
+	requireLineWith(t, out, "Not covered", "backups", "planner statistics")
 	g.stop()
 
 	clock.Advance(4400 * 24 * time.Hour)

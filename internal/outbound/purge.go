@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/partners"
 )
@@ -73,8 +74,8 @@ type Forget func(ctx context.Context, tx months.Querier, partner string, message
 func PurgeMessages(forget Forget) Purge { return forget.purgeMessages }
 
 // purgeMessages deletes up to limit of a partner's messages whose documents' retention period and deduplication window
-// have both ended. It deletes only messages whose content has been purged. Unless remove is set, it only counts the
-// messages that a run would delete.
+// have both ended. It deletes only messages whose content has been purged and whose events have been delivered. Unless
+// remove is set, it only counts the messages that a run would delete.
 func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
 	var classes []string
 	var cutoffs []time.Time
@@ -91,12 +92,13 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 	if len(classes) == len(msgtype.Classes) {
 		add("", longest) // a message with documents of several classes
 	}
-	const expired = `
+	expired := `
 		select m.outbound_id, pg_column_size(m.description) + pg_column_size(m.progress) as size, array(
 			select g->>'reference' from jsonb_array_elements(coalesce(m.description->'groups', '[]')) as g
 			union all select m.description->>'control_reference') as numbers
 		from unnest($2::text[], $3::timestamptz[]) as c (class, cutoff)
-			join outbound_message m on m.partner_id = $1 and m.class = c.class and m.finished_at < c.cutoff`
+			join outbound_message m on m.partner_id = $1 and m.class = c.class and m.finished_at < c.cutoff
+				and not ` + undelivered.Among("m.outbound_id::text", undelivered.SentMessages("array[$1::text]"), "true")
 	if !remove {
 		return count(ctx, q, `with expired as (`+expired+` limit $4)`, partner, classes, cutoffs, limit)
 	}

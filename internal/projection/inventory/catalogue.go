@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 	"github.com/edigw/edigw/internal/projection/lost"
 )
 
@@ -27,7 +28,7 @@ var received = slices.Concat(
 	ownedBy("journal", []Rule{
 		{Table: "payload", Kind: Payloads, Period: setting("payloads"), Key: "payload_id", Monthly: true,
 			Count: "count(distinct t.payload_id)", Delays: payloadDelays,
-			Suspects: withKeyHold + " union all " + withLegalHold + " union all " + withOriginalsKept},
+			Suspects: withKeyHold + " union all " + withLegalHold + " union all " + withUndelivered},
 		{Table: "delivery", Kind: Deliveries, Period: setting("deliveries"), Key: "delivery_id", Monthly: true,
 			Count: "count(distinct t.delivery_id)", Delays: []Delay{legalHoldOn("t.message_id")}, Suspects: withLegalHold},
 		{Table: "acknowledgement", Kind: Acknowledgements, Period: setting("acknowledgements"), Key: "ack_id", Monthly: true,
@@ -98,7 +99,7 @@ var sent = slices.Concat(
 			Key: "event_id", Created: "t.created_at", Dated: "coalesce((select i.last_at " + keyOf("t.message_id") + "), t.created_at)",
 			Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
 		{Table: "outbox", Kind: Events, Period: setting("payloads"), Key: "event_id", Monthly: true, Delays: eventDelays,
-			Suspects: keptByPurge("events")},
+			Suspects: keptByPurge("events") + " union all " + withUndelivered},
 		{Table: "subscription_attempt", Kind: Events, Period: Period{Days: 30}, Key: "attempt_id", Dated: "t.at", IgnoresHold: true},
 		{Table: "expiry_told", Kind: Events, Period: Period{Days: 30}, Created: "t.told_at", Dated: "t.not_after", IgnoresHold: true},
 	},
@@ -152,7 +153,8 @@ var operations = slices.Concat(
 	),
 	ownedBy("purge", []Rule{
 		{Table: "hub_copy", Kind: HubCopies, Period: setting("at_most"), Key: "delivery_id",
-			Delays:   []Delay{{LegalHold, hubCopyOnHold}, {OpenDrift, hubCopyInReview}, {ObjectLock, "t.purged"}},
+			Delays: []Delay{{LegalHold, hubCopyOnHold}, {OpenDrift, hubCopyInReview},
+				{UndeliveredAcknowledgement, hubCopyUnacknowledged}, {ObjectLock, "t.purged"}},
 			Suspects: "select partner_id, " + expiry.TimeOf("delivery_id") + " from hub_copy"},
 		{Table: "purge_step", Kind: PurgeReports, Period: Period{Days: 400, OrRecords: true}, Count: "count(distinct t.run_id)",
 			Dated: "(select r.started_at from purge_run r where r.run_id = t.run_id)", IgnoresHold: true},
@@ -278,9 +280,13 @@ func documentsOf(period, where string) Rule {
 
 // outboundOf returns a rule for sent messages. The period of a message starts when it is finished.
 func outboundOf(kind, where string, periods ...string) Rule {
+	delays := []Delay{{UnfinishedMessage, "t.finished_at is null"}}
+	if kind == OutboundMessages {
+		delays = append(delays, eventsKeep("t.outbound_id::text", undelivered.SentMessages)...)
+	}
 	return Rule{Table: "outbound_message", Where: where, Kind: kind, Period: setting(periods...), Key: "outbound_id",
 		Created: "t.created_at", Dated: "coalesce(t.finished_at, t.created_at)",
-		Delays: []Delay{{UnfinishedMessage, "t.finished_at is null"}}, Suspects: withUnfinishedMessage}
+		Delays: delays, Suspects: withUnfinishedMessage + " union all " + withUndelivered}
 }
 
 func deletedWith(parent string, tables ...string) (rules []Rule) {

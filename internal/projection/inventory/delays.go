@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 )
 
 // keyHolds are the holds that a deduplication key can have.
@@ -48,31 +49,29 @@ func holdsOn(message string) []Delay {
 
 // keyDelays returns the delays of a message's deduplication key, and of the rows that are not deleted before it.
 func keyDelays(message string) []Delay {
-	return append(holdsOn(message),
-		Delay{OpenDrift, "exists (select from drift_alert a where a.partner_id = $1 and a.message_id = " + message +
-			" and " + openDrift + ")"},
-		Delay{UndeliveredAcknowledgement, `exists (
-			select from functional_acknowledgement f join effect e using (partner_id, event_id)
-			where f.partner_id = $1 and f.message_id = ` + message + ` and e.state <> 3)`},
-		Delay{UndeliveredOriginal, message + " in (" + owedOriginals + ")"})
+	return slices.Concat(holdsOn(message), []Delay{
+		{OpenDrift, "exists (select from drift_alert a where a.partner_id = $1 and a.message_id = " + message + " and " + openDrift + ")"},
+		{UndeliveredAcknowledgement, unacknowledged("$1", message)},
+	}, eventsKeep(message, undelivered.Keys))
 }
 
-// subscribed is the condition that subscription s applies to the partner; see covers in package outbox.
-const subscribed = `(coalesce(nullif(coalesce(s.spec->'originals', s.spec)->'partners', 'null'), '[]') = '[]'
-	or coalesce(s.spec->'originals', s.spec)->'partners' ? $1
-	or s.spec->'originals'->'partners' ? (select organisation_id from partner where partner_id = $1))`
+// unacknowledged returns the condition that an acknowledgement of a message has not been sent.
+func unacknowledged(partner, message string) string {
+	return `exists (
+		select from functional_acknowledgement f join effect e using (partner_id, event_id)
+		where f.partner_id = ` + partner + ` and f.message_id = ` + message + ` and e.state <> 3)`
+}
 
-// owedOriginals selects the keys of the interchanges that a subscription to originals has yet to deliver.
-const owedOriginals = `
-	select o.body->>'message_id'
-	from subscription s left join subscription_stream r on r.partner_id = $1 and r.subscription = s.name
-		join outbox o on o.partner_id = $1 and o.type = 'document.created'
-			and (o.xid, o.event_id) > (coalesce(r.xid, s.from_xid), coalesce(r.event_id, '00000000-0000-0000-0000-000000000000'))
-	where s.spec ? 'originals' and ` + subscribed + `
-	union all
-	select o.body->>'message_id'
-	from subscription s join subscription_event e on e.subscription = s.name join outbox o using (partner_id, event_id)
-	where s.spec ? 'originals' and e.partner_id = $1`
+// thePartner is the argument for the queries of package undelivered.
+const thePartner = "array[$1::text]"
+
+// eventsKeep returns the delays of an item that a query of package undelivered selects.
+func eventsKeep(id string, query func(partners string) string) (delays []Delay) {
+	for _, reason := range []string{UndeliveredEffect, UndeliveredEvent, UndeliveredOriginal, UnreadEvent} {
+		delays = append(delays, Delay{reason, undelivered.Among(id, query(thePartner), "u.reason = '"+reason+"'")})
+	}
+	return delays
+}
 
 // documentDelays includes the documents with which a held one is compared.
 var documentDelays = slices.Concat(holdsOn("t.message_id"), []Delay{
@@ -84,7 +83,7 @@ var documentDelays = slices.Concat(holdsOn("t.message_id"), []Delay{
 	{OpenDrift, `t.document_id in (
 		select d.original_id from drift_alert a join document_decision d using (partner_id, message_id)
 		where a.kind = 'document' and d.action = 'hold' and ` + openDrift + `)`},
-})
+}, eventsKeep("t.document_id::text", undelivered.Documents))
 
 var payloadDelays = func() []Delay {
 	// A legal hold also covers a message whose key has been purged.
@@ -95,8 +94,10 @@ var payloadDelays = func() []Delay {
 		held := ofKeys("payload_id", fmt.Sprintf("i.hold <> 0 and i.hold & %d <> 0", h.bit))
 		delays = append(delays, Delay{h.reason, "t.payload_id in (" + held + ")"})
 	}
-	owed := ofKeys("payload_id", "i.message_id in ("+owedOriginals+")")
-	return append(delays, Delay{UndeliveredOriginal, "t.payload_id in (" + owed + ")"})
+	for _, d := range eventsKeep("i.message_id", undelivered.Keys) {
+		delays = append(delays, Delay{d.Reason, "t.payload_id in (" + ofKeys("payload_id", d.When) + ")"})
+	}
+	return delays
 }()
 
 // auditDelays covers the entries about a message under legal hold, its deliveries, drifts and documents.
@@ -124,36 +125,38 @@ var packDelays = []Delay{
 	{LegalHold, `not t.expired and exists (select from legal_hold h where h.partner_id = $1)`},
 }
 
-var eventDelays = []Delay{
-	{UndeliveredEffect, "exists (select from effect e where e.partner_id = $1 and e.event_id = t.event_id and e.state <> 3)"},
-	{UndeliveredEvent, "t.event_id in (select e.event_id from subscription_event e where e.partner_id = $1)"},
-	{UnreadEvent, `exists (
-		select from subscription s left join subscription_stream r on r.partner_id = $1 and r.subscription = s.name
-		where ` + subscribed + `
-			and (t.xid, t.event_id) > (coalesce(r.xid, s.from_xid), coalesce(r.event_id, '00000000-0000-0000-0000-000000000000')))`},
-	{UndeliveredOriginal, "t.type = 'document.created' and t.body->>'message_id' in (" + owedOriginals + ")"},
-}
+var eventDelays = func() (delays []Delay) {
+	for _, reason := range []string{UndeliveredEffect, UndeliveredEvent, UnreadEvent, UndeliveredOriginal} {
+		events := "select partner_id, event_id::text as id, reason from (" + undelivered.Events(thePartner) + ") as e"
+		delays = append(delays, Delay{reason, undelivered.Among("t.event_id::text", events, "u.partner_id = $1 and u.reason = '"+reason+"'")})
+	}
+	return delays
+}()
 
 // Conditions on a row of hub_copy. A file can have data of several partners, so a legal hold of any of them keeps it.
 const (
 	hubCopyOnHold = `exists (select from legal_hold h where h.partner_id = t.hub_id and h.message_id = t.message_id)
 		or t.delivery_id in (select d.delivery_id from legal_hold h join delivery d using (partner_id, message_id))
-		or t.hub_id in (select hub.partner_id from partner hub join partner p
-			on p.partner_id = hub.partner_id or hub.spec -> 'speaks_for' ? p.partner_id
-			where p.spec #> '{retention,legal_hold}' = 'true')`
+		or t.hub_id in (
+			select hub.partner_id from partner hub,
+				jsonb_array_elements_text(coalesce(nullif(hub.spec -> 'speaks_for', 'null'), '[]') || to_jsonb(hub.partner_id)) as p (id)
+			where p.id in (select partner_id from partner where spec #> '{retention,legal_hold}' = 'true'))`
 	hubCopyInReview = `exists (select from inbox i where i.partner_id = t.hub_id and i.message_id = t.message_id and i.hold <> 0)`
-
-	// HubCopyIsKept is the condition under which the purge keeps an expired row t.
-	HubCopyIsKept = hubCopyOnHold + " or " + hubCopyInReview
 )
+
+var hubCopyUnacknowledged = unacknowledged("t.hub_id", "t.message_id")
+
+// HubCopyIsKept is the condition under which the purge keeps an expired row t of hub_copy.
+var HubCopyIsKept = hubCopyOnHold + " or " + hubCopyInReview + " or " + hubCopyUnacknowledged
 
 // Queries for Rule.Suspects.
 const (
-	withLegalHold     = "select partner_id, timestamptz 'epoch' from legal_hold"
-	withKeyHold       = "select partner_id, first_at from inbox where hold <> 0"
-	withOriginalsKept = `
+	withLegalHold   = "select partner_id, timestamptz 'epoch' from legal_hold"
+	withKeyHold     = "select partner_id, first_at from inbox where hold <> 0"
+	withUndelivered = `
 		select s.partner_id, timestamptz 'epoch' from purge_run r join purge_step s using (run_id)
-		where r.started_at > now() - interval '35 days' and s.reason = 'undelivered_original'`
+		where r.started_at > now() - interval '35 days'
+			and s.reason in ('undelivered_effect', 'undelivered_event', 'undelivered_original', 'unread_event')`
 	withUnfinishedMessage = `
 		select partner_id, created_at from outbound_message where needs_attention
 		union all

@@ -31,7 +31,8 @@ func notCovered(r partners.Retention) string {
 		hubs = "a hub's files with unread content or with an unknown or second sender"
 	}
 	return "Not covered: backups, databases that a restore has set aside, process logs, other gateways' receipt logs, " +
-		"source and export folders, " + hubs + ", and disk pages and WAL that PostgreSQL has not yet overwritten."
+		"source and export folders, " + hubs + ", the sample values in PostgreSQL's planner statistics, " +
+		"and disk pages and WAL that PostgreSQL has not yet overwritten."
 }
 
 // StoredData describes the data of one kind that has the same retention period.

@@ -26,7 +26,7 @@ retention.in_grace: A change is in its grace period and can still be undone. It 
 retention.more: Other periods, retention class and legal hold
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
-retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate."
+retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate and may get its former event ID, so consumers must forget IDs by then."
 retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
 retention.means.at_most: Everything about this partner is deleted at this age, even if another period is longer.
 retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.

@@ -102,6 +102,25 @@ func TestOpenWorkAndTheGracePeriodOutlastTheLimit(t *testing.T) {
 	r.expectOverdue(inventory.HubCopies, inventory.OpenDrift)
 }
 
+func TestAnUnsentReceiptKeepsTheKeyOfAHub(t *testing.T) {
+	t.Parallel()
+	r := newLimitRig(t, "at_most: 40d")
+	r.deliver("van", despatchBody, "")
+	r.exec(`
+		with sent as (
+			insert into functional_acknowledgement (partner_id, event_id, event_month, reference, type, by, message_id, payload_sha256)
+			select partner_id, delivery_id, '9999-01-01', '', 'MDN', 'as2', message_id, '' from inbox where partner_id = 'van' returning *)
+		insert into effect (partner_id, event_id, target, event_month) select partner_id, event_id, by, event_month from sent`)
+	r.days(43)
+	r.purgeAsPreviewed()
+	r.expectOverdue(inventory.HubCopies, inventory.UndeliveredAcknowledgement)
+	r.exec(`update effect set state = 3`)
+	r.purgeAsPreviewed()
+	if n := r.count(`inbox`) + r.count(`hub_copy`); n > 0 {
+		t.Errorf("%d rows remain after the receipt was sent", n)
+	}
+}
+
 func (r *rig) expectOverdue(kind, reason string) {
 	r.t.Helper()
 	list, err := inventory.RecordedOverdue(r.t.Context(), r.Pool, "acme")

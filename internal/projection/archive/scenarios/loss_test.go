@@ -5,7 +5,6 @@ package scenarios_test
 import (
 	"archive/zip"
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -43,12 +42,6 @@ func (r *rig) send(transportID, text string, evidence ...gateway.Exhibit) {
 		TransportID: dedup.TransportKey("http", "north", transportID),
 		Render:      func(*gateway.Receipt) (gateway.Rendered, error) { return gateway.Rendered{Status: 201}, nil }})
 	r.must(err)
-}
-
-// operator lets a person act, without an audit log.
-func (r *rig) operator() gateway.Person {
-	r.gateway.Audit = func(context.Context, gateway.Execer, gateway.Act) error { return nil }
-	return gateway.Person{Name: "anna", Role: "admin"}
 }
 
 func TestOnlyWhatIsKnownToBeNoInvoiceIsDeletedWithItsPayload(t *testing.T) {

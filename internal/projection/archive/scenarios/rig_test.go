@@ -238,6 +238,12 @@ func (r *rig) hold(o original) {
 	r.change(purge.Hold(dedup.LegalHold{Partner: o.Partner, MessageID: o.ID, Reason: "audit", By: "test"}))
 }
 
+// operator lets a person act, without an audit log.
+func (r *rig) operator() gateway.Person {
+	r.gateway.Audit = func(context.Context, gateway.Execer, gateway.Act) error { return nil }
+	return gateway.Person{Name: "anna", Role: "admin"}
+}
+
 func (r *rig) verify() archive.Checked {
 	r.t.Helper()
 	checked, err := r.archive.Verify(r.t.Context(), "", "")

@@ -1,0 +1,110 @@
+// Package undelivered defines, in SQL, the events whose delivery has not ended and the data that they keep. Every step of
+// the purge and the inventory use these queries, so they agree on what is still needed.
+//
+// An event is undelivered while it has an unfinished outbound task, while a subscription has parked or queued it, and
+// until every subscription has read it. It keeps the document or sent message that it names, and a received document's
+// deduplication key and payloads.
+//
+// The parameter partners is an SQL expression of type text[].
+package undelivered
+
+// SQL expressions about subscription s.
+const (
+	WantsOriginals = `(s.spec ? 'originals')`
+	Settings       = `coalesce(s.spec->'originals', s.spec)`
+)
+
+// Covers returns the condition that subscription s applies to a partner. An organisation has events of its own but no
+// originals, so in a subscription to originals it stands for its partners.
+func Covers(partner string) string {
+	const listed = Settings + `->'partners'`
+	return `(coalesce(nullif(` + listed + `, 'null'), '[]') = '[]' or ` + listed + ` ? ` + partner + ` or ` + WantsOriginals + ` and exists (
+		select from partner member where member.partner_id = ` + partner + ` and ` + listed + ` ? member.organisation_id))`
+}
+
+// wanted is the condition that subscription s delivers event o; see outbox.Spec.Wants.
+const wanted = `case when ` + WantsOriginals + ` then o.type = 'document.created' else
+	s.spec->'types' ?| array[o.type, split_part(o.type, '.', 1) || '.*']
+		or (s.spec->'types' ? '*' and split_part(o.type, '.', 1) not in ('alert', 'notice', 'outbound', 'payment', 'erp')) end`
+
+// waiting selects the undelivered events, once for each task or subscription. The body is null if the subscription will
+// skip the event. Only the given partners can have unread events.
+//
+// Some callers hold the lock for dropping a partition, so the outbox must never be scanned. It is therefore read in
+// subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
+func waiting(partners string) string {
+	const body = `(
+		select o.body from outbox o where o.partner_id = e.partner_id and o.event_id = e.event_id and o.purge_month = e.event_month limit 1)`
+	return `
+		select e.partner_id, e.event_id, e.event_month as month, 'undelivered_effect' as reason, false as originals, ` + body + ` as body
+		from effect e where e.state <> 3
+		union all
+		select e.partner_id, e.event_id, e.event_month, 'undelivered_event', coalesce(` + WantsOriginals + `, false), ` + body + `
+		from subscription_event e left join subscription s on s.name = e.subscription
+		union all
+		select p.id collate "C", o.event_id, o.purge_month, 'unread_event', ` + WantsOriginals + `, case when ` + wanted + ` then o.body end
+		from subscription s cross join unnest(` + partners + `) as p (id)
+			left join subscription_stream r on r.partner_id = p.id and r.subscription = s.name
+			cross join lateral (
+				select event_id, purge_month, type, body from outbox
+				where partner_id = p.id
+					and (xid, event_id) > (coalesce(r.xid, s.from_xid), coalesce(r.event_id, '00000000-0000-0000-0000-000000000000'))
+				order by xid, event_id) as o
+		where ` + Covers("p.id")
+}
+
+// unfinishedPostings selects the transactions whose document.created events must stay together: a subscription to
+// originals has parked or queued one of them, or its cursor lies among them. With some of them purged, the rest would look
+// like another posting. The times tell transactions apart to which an earlier release gave one ID after a restore.
+func unfinishedPostings(partners string) string {
+	return `
+		select partner_id, xid, array_agg(distinct created_at) as times from (
+			select o.* from subscription s join subscription_event e on e.subscription = s.name cross join lateral (
+				select partner_id, xid, created_at from outbox
+				where partner_id = e.partner_id and event_id = e.event_id and purge_month = e.event_month limit 1) as o
+			where ` + WantsOriginals + `
+			union all
+			select o.* from subscription s join subscription_stream r on r.subscription = s.name cross join lateral (
+				select partner_id, xid, created_at from outbox
+				where partner_id = r.partner_id and xid = r.xid and event_id > r.event_id order by xid, event_id limit 1) as o
+			where ` + WantsOriginals + ` and ` + Covers("r.partner_id") + `) as unfinished
+		where partner_id = any(` + partners + `)
+		group by partner_id, xid`
+}
+
+// Events selects partner_id, event_id, month and reason of the events that cannot be purged, possibly several times. The
+// reason is undelivered_effect, undelivered_event, undelivered_original or unread_event.
+func Events(partners string) string {
+	return `
+		select partner_id, event_id, month, reason from (` + waiting(partners) + `) as w
+		union all
+		select u.partner_id, o.event_id, o.purge_month, 'undelivered_original'
+		from (` + unfinishedPostings(partners) + `) as u cross join lateral (
+			select event_id, purge_month from outbox
+			where partner_id = u.partner_id and xid = u.xid and created_at = any(u.times) and type = 'document.created'
+			order by xid, event_id) as o`
+}
+
+// Documents selects partner_id, id (as text) and reason of the documents that undelivered events name. The reasons are
+// those of Events; a subscription to originals always gives undelivered_original.
+func Documents(partners string) string { return named(partners, "document_id", "document_id") }
+
+// Keys is like Documents for the deduplication keys of those documents. The keys keep their payloads.
+func Keys(partners string) string { return named(partners, "message_id", "document_id") }
+
+// SentMessages is like Documents for outbound messages.
+func SentMessages(partners string) string { return named(partners, "outbound_id", "outbound_id") }
+
+// named selects a field of the undelivered events that also have the field with.
+func named(partners, field, with string) string {
+	return `
+		select partner_id, (body ->> '` + field + `') collate "C" as id, case when originals then 'undelivered_original' else reason end as reason
+		from (` + waiting(partners) + `) as w
+		where partner_id = any(` + partners + `) and body ->> '` + field + `' is not null and body ? '` + with + `'`
+}
+
+// Among returns the condition that the text value is an id of a query such as Documents, whose rows are u and meet the
+// given condition. The array makes the planner hash the IDs, however many it expects.
+func Among(value, query, condition string) string {
+	return value + ` in (select unnest(array(select u.id from (` + query + `) as u where ` + condition + `)))`
+}

@@ -1,0 +1,149 @@
+package purge
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/undelivered"
+	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/outbox"
+)
+
+// This file finds the data that a delivery still needs; package undelivered has the definition. Holds and open drifts are
+// in rules.go and step5_retained.go.
+
+// neededAmong returns the reason for each of the items that a query of package undelivered selects.
+func neededAmong(ctx context.Context, q months.Querier, query func(partners string) string, items []outbox.Key) (map[outbox.Key]string, error) {
+	var partners, ids []string
+	for _, k := range items {
+		partners = append(partners, k.Partner)
+		ids = append(ids, k.ID)
+	}
+	slices.Sort(partners)
+	reasons := map[outbox.Key]string{}
+	var k outbox.Key
+	var reason string
+	if err := pgrows.Each(ctx, q, []any{&k.Partner, &k.ID, &reason}, func() { reasons[k] = reason }, `
+		select partner_id, id, min(reason) from (`+query("$1::text[]")+`) as u
+		where id in (select unnest($2::text[])) group by 1, 2`, slices.Compact(partners), ids); err != nil {
+		return nil, fmt.Errorf("find the data of undelivered events: %w", err)
+	}
+	return reasons, nil
+}
+
+// undeliveredKeys returns the reason for each of the keys that an event or an acknowledgement still needs.
+func undeliveredKeys(ctx context.Context, q months.Querier, keys []outbox.Key) (map[outbox.Key]string, error) {
+	reasons, err := neededAmong(ctx, q, undelivered.Keys, keys)
+	if err != nil {
+		return nil, err
+	}
+	unacknowledged, err := outbox.Undelivered(ctx, q, keys)
+	for k := range unacknowledged {
+		reasons[k] = Undelivered
+	}
+	return reasons, err
+}
+
+func documentItem(d documents.Due) outbox.Key {
+	return outbox.Key{Partner: d.Partner, ID: d.ID.String()}
+}
+
+// undeliveredDocuments returns the reason for each of the documents that an event still needs, by documentItem.
+func undeliveredDocuments(ctx context.Context, q months.Querier, list []documents.Due) (map[outbox.Key]string, error) {
+	items := make([]outbox.Key, len(list))
+	for i, d := range list {
+		items[i] = documentItem(d)
+	}
+	return neededAmong(ctx, q, undelivered.Documents, items)
+}
+
+// neededRows returns those of a partner's rows in a monthly table that no step may delete.
+func (r *run) neededRows(ctx context.Context, q months.Querier, partner, kind string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
+	needed, err := r.retainedIDs(ctx, q, partner, kind, ids)
+	if err != nil || !isPayloadKind(kind) {
+		return needed, err
+	}
+	owed, err := r.owedPayloads(ctx, q)
+	for _, id := range ids {
+		if owed[partner][id] != "" {
+			needed[id] = true
+		}
+	}
+	return needed, err
+}
+
+// owedPageSize is large, because every page reads the whole backlog of the subscriptions.
+const owedPageSize = 50_000
+
+// owedPayloads returns, by partner, the payloads that undelivered events keep, with the reasons. It reads them once in a
+// run. If an expired payload is requested later, for example by a resend, its event is parked.
+func (r *run) owedPayloads(ctx context.Context, q months.Querier) (map[string]map[uuid.UUID]string, error) {
+	if r.owed != nil {
+		return r.owed, nil
+	}
+	owed := map[string]map[uuid.UUID]string{}
+	var last dedup.Ref
+	var reason string
+	for {
+		keys := map[string][]dedup.Ref{} // by reason
+		if err := pgrows.Each(ctx, q, []any{&last.Partner, &last.ID, &reason}, func() { keys[reason] = append(keys[reason], last) }, `
+			select partner_id, id, min(reason) from (`+undelivered.Keys("$1::text[]")+`) as u
+			where (partner_id, id) > ($2, $3) group by 1, 2 order by 1, 2 limit $4`,
+			r.partnerIDs(), last.Partner, last.ID, owedPageSize); err != nil {
+			return nil, fmt.Errorf("list the keys of undelivered events: %w", err)
+		}
+		if len(keys) == 0 {
+			r.owed = owed
+			return owed, nil
+		}
+		for _, reason := range slices.Sorted(maps.Keys(keys)) {
+			page, err := dedup.PayloadsOf(ctx, q, keys[reason])
+			if err != nil {
+				return nil, err
+			}
+			for partner, ids := range page {
+				if owed[partner] == nil {
+					owed[partner] = map[uuid.UUID]string{}
+				}
+				for _, id := range ids {
+					owed[partner][id] = cmp.Or(owed[partner][id], reason)
+				}
+			}
+		}
+	}
+}
+
+// eachOwedPayload finds the payloads and evidence that undelivered events keep. Like those events, they move to the
+// current month, and are examined again when it ends.
+func (r *run) eachOwedPayload(ctx context.Context, q months.Querier, p months.Partition, each func([]retained) error) error {
+	owed, err := r.owedPayloads(ctx, q)
+	if err != nil {
+		return err
+	}
+	for partner, reasons := range owed {
+		for ids := range slices.Chunk(slices.Collect(maps.Keys(reasons)), pageSize) {
+			rows, err := p.Table.In(ctx, q, partner, ids, p.Month)
+			if err != nil {
+				return err
+			}
+			byReason := map[string][]months.Row{}
+			for _, row := range rows {
+				byReason[reasons[row.ID]] = append(byReason[reasons[row.ID]], row)
+			}
+			for reason, rows := range byReason {
+				if err := each([]retained{{partner: partner, reason: reason, rows: rows, to: months.Of(r.rules.Now, 0)}}); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
