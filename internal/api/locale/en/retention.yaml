@@ -39,7 +39,7 @@ retention.means.grace: How long the old value still applies after a retention pe
 retention.means.legal_hold: Prevents any of this partner's data from being purged.
 retention.means.originals: The originals in the archive, with their evidence. Without an archive, this period applies to invoices, which stay in the database.
 retention.means.payloads: The messages exactly as they were received. They are needed to compare payloads when a drift occurs.
-retention.means.quarantine: Rejected payloads, and requests that failed verification.
+retention.means.quarantine: Payloads of refused drifts, and requests that failed verification. A rejected file has the period for payloads.
 retention.means.records: Audit entries, earlier settings, known bank accounts and the other records that outlast messages and documents.
 retention.means.retry_window: How long the partner may keep resending a message.
 retention.means.reuse_after: How long a control reference must be unused before it may be reused for a new interchange.
