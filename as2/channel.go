@@ -28,7 +28,7 @@ type Channel struct {
 }
 
 // messageIDSuffix is the suffix of outbound Message-IDs.
-const messageIDSuffix = "@edigw"
+const messageIDSuffix = channel.MessageIDSuffix
 
 // mdnWait is the timeout for an asynchronous MDN, after which a document is overdue and an acknowledgement becomes
 // unknown. Other products wait 16 to 30 minutes.
@@ -39,8 +39,19 @@ func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Mess
 	receipt := channel.Receipt{Address: channel.Address(p.AS2.Send.URL)}
 	request, cancel := m.WithTimeout(ctx)
 	defer cancel()
-	sent, err := c.Sender.Send(request, p, c.outgoing(ctx, m, m.HeaderFor(p)))
+	o := c.outgoing(ctx, m, m.HeaderFor(p))
+	if m.Keep != nil {
+		o.keep = func(list []channel.Exhibit) error {
+			if p.AS2.Send.MDNTo != "" {
+				return m.Keep(ctx, list)
+			}
+			receipt.Exhibits = list
+			return nil
+		}
+	}
+	sent, err := c.Sender.Send(request, p, o)
 	if sent != nil {
+		receipt.Exhibits = append(receipt.Exhibits, sent.exhibits...)
 		receipt.Evidence, receipt.Signed = sent.Evidence, sent.Signed
 		receipt.Confirmed = err == nil && sent.Notification != nil
 		receipt.Warning = warningOf(sent.Notification)
@@ -102,7 +113,7 @@ func (c *Channel) Notify(ctx context.Context, p *partners.Partner, n *Notificati
 		}
 		why = acknowledges(p, n, m.Signed, id.String()+messageIDSuffix, checks)
 		receipt := channel.Receipt{Address: channel.Address(p.AS2.Send.URL), Confirmed: why == nil, Evidence: m.received, Signed: m.Signed,
-			Warning: warningOf(n)}
+			Warning: warningOf(n), Exhibits: signerExhibits(m)}
 		if !isRejection(why) {
 			return receipt, why
 		}

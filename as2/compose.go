@@ -119,7 +119,7 @@ func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, erro
 // wrap is like Wrap but returns every acceptable MIC, the standard one first. An unsigned compressed message has
 // several (AS2CompressedMICs).
 func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, error) {
-	s, mics, err := w.stream(content.streamed(), asked)
+	s, _, mics, err := w.stream(content.streamed(), asked)
 	if err != nil {
 		return Composed{}, nil, err
 	}
@@ -128,8 +128,8 @@ func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, er
 }
 
 // stream is like wrap, but does not hold the content in memory. It reads the content to compute the signature and the
-// MICs, and again whenever the result is written.
-func (w Wrapping) stream(content streamed, asked crypto.Hash) (s streamed, mics []MIC, err error) {
+// MICs, and again whenever the result is written. It also returns the compressed content, if that is what gets signed.
+func (w Wrapping) stream(content streamed, asked crypto.Hash) (s, compressed streamed, mics []MIC, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("compose message: %w", err)
@@ -139,15 +139,16 @@ func (w Wrapping) stream(content streamed, asked crypto.Hash) (s streamed, mics 
 	compressLast := w.CompressAfter && w.Signature != nil
 	if w.Compress && !compressLast {
 		if s, err = compress(s); err != nil {
-			return s, nil, err
+			return s, compressed, nil, err
 		}
+		compressed = s
 	}
 	var checked []streamed // what the MICs of an unsigned message may cover
 	switch {
 	case w.Signature != nil:
 		var mic MIC
 		if s, mic, err = signStream(*w.Signature, s.nested()); err != nil {
-			return s, nil, err
+			return s, compressed, nil, err
 		}
 		mics = []MIC{mic}
 	case w.Compress:
@@ -160,21 +161,21 @@ func (w Wrapping) stream(content streamed, asked crypto.Hash) (s streamed, mics 
 	for _, text := range checked {
 		mic, err := micOver(asked, digestName(asked), text.body)
 		if err != nil {
-			return s, nil, err
+			return s, compressed, nil, err
 		}
 		mics = append(mics, mic)
 	}
 	if w.Compress && compressLast {
 		if s, err = compress(s); err != nil {
-			return s, nil, err
+			return s, compressed, nil, err
 		}
 	}
 	if w.Envelope == nil {
-		return s, mics, nil
+		return s, compressed, mics, nil
 	}
 	whole := s.nested()
 	encrypted, err := w.Envelope.EncryptStream(whole.size, whole.body)
-	return pkcs7(encrypted, "smime.p7m"), mics, err
+	return pkcs7(encrypted, "smime.p7m"), compressed, mics, err
 }
 
 func compress(s streamed) (streamed, error) {

@@ -48,6 +48,8 @@ type Outgoing struct {
 	// Expect is called before sending a message that requests an asynchronous MDN (mdn_to). It receives the MICs that
 	// the MDN may report. If Expect is nil, a synchronous MDN is requested.
 	Expect func(checks []MIC) error
+
+	keep func([]channel.Exhibit) error // if not nil, it gets the result of micExhibits before the message is sent
 }
 
 // Sent is the partner's response to a message.
@@ -61,6 +63,7 @@ type Sent struct {
 	Evidence     []byte        // the response as a MIME entity, if it is an error or should contain the MDN
 
 	response *channel.Response
+	exhibits []channel.Exhibit // of the MDN's signer
 }
 
 // Errors returned by Sender.Send, for use with errors.Is.
@@ -154,6 +157,7 @@ func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, h http.Heade
 		return fmt.Errorf("%w: %w", ErrUnproven, err)
 	}
 	sent.Notification, sent.Signed = n, m.Signed
+	sent.exhibits = signerExhibits(m)
 	if m.Signer != nil {
 		sent.Certificate = m.Signer.Label
 	}
@@ -210,9 +214,18 @@ func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (
 		content.fields.Disposition = `attachment; filename="` + strings.NewReplacer(`\`, `_`, `"`, `_`).Replace(ascii(o.Filename, header.MaxFileName)) + `"`
 	}
 	asked := crypto.SHA256
-	body, checks, err := w.stream(content, asked)
+	body, compressed, checks, err := w.stream(content, asked)
 	if err != nil {
 		return nil, nil, err
+	}
+	if o.keep != nil && how.MDN != "none" {
+		exhibits, err := micExhibits(content, compressed)
+		if err == nil {
+			err = o.keep(exhibits)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, how.URL, nil)
 	if err != nil {

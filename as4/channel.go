@@ -24,14 +24,14 @@ type Channel struct {
 }
 
 // messageIDSuffix is the suffix of outbound MessageIds.
-const messageIDSuffix = "@edigw"
+const messageIDSuffix = channel.MessageIDSuffix
 
 // Send implements channel.Channel.
 func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Message) (receipt channel.Receipt, err error) {
 	if p.AS4 != nil {
 		receipt.Address = channel.Address(p.AS4.URL)
 	}
-	answer, err := c.push(ctx, p, m)
+	answer, err := c.push(ctx, p, m, &receipt)
 	switch {
 	case answer == nil:
 	case answer.Signal == nil:
@@ -39,6 +39,7 @@ func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Mess
 	default:
 		receipt.Evidence = channel.Entity(http.Header{"Content-Type": {soapType}}, answer.SOAP)
 		receipt.Confirmed, receipt.Signed = answer.Receipt, answer.Signer != nil
+		receipt.Exhibits = append(receipt.Exhibits, answer.signerExhibits()...)
 		if answer.Receipt {
 			receipt.Warning = describeErrors(answer.Signal.Errors)
 		}
@@ -49,7 +50,8 @@ func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Mess
 	return receipt, m.Fail(failureOf(answer, err))
 }
 
-func (c *Channel) push(ctx context.Context, p *partners.Partner, m *channel.Message) (*Answered, error) {
+// push sends the message, and adds its exhibits to receipt.
+func (c *Channel) push(ctx context.Context, p *partners.Partner, m *channel.Message, receipt *channel.Receipt) (*Answered, error) {
 	payload := Payload{
 		MimeType: channel.MediaType(m.Syntax), Compress: p.AS4 != nil && p.AS4.Compression == "gzip",
 		Open: func() (io.ReadCloser, error) { return io.NopCloser(m.Open()), nil },
@@ -70,6 +72,11 @@ func (c *Channel) push(ctx context.Context, p *partners.Partner, m *channel.Mess
 	client, err := channel.Endpoint{Partner: p.ID, URL: p.AS4.URL, Connection: p.AS4.Connection}.Client(c.HTTP, p.AS4.URL)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotConfigured, err)
+	}
+	if m.Keep != nil && len(composed.References) > 0 { // the receipt for an unsigned message has no digests
+		if receipt.Exhibits, err = composed.exhibits(); err != nil {
+			return nil, fmt.Errorf("compose message: %w", err)
+		}
 	}
 	ctx, cancel := m.WithTimeout(ctx)
 	defer cancel()

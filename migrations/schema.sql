@@ -1396,6 +1396,14 @@ CREATE TABLE public.outbound_entry (
     pending boolean DEFAULT false NOT NULL
 );
 
+CREATE TABLE public.outbound_exhibit (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    outbound_id uuid NOT NULL,
+    name text NOT NULL COLLATE pg_catalog."C",
+    sha256 bytea NOT NULL,
+    body bytea NOT NULL
+);
+
 CREATE TABLE public.outbound_forgotten (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     outbound_id uuid NOT NULL,
@@ -2433,6 +2441,9 @@ ALTER TABLE ONLY public.outbound_document
 
 ALTER TABLE ONLY public.outbound_entry
     ADD CONSTRAINT outbound_entry_pkey PRIMARY KEY (partner_id, outbound_id, entry_id);
+
+ALTER TABLE ONLY public.outbound_exhibit
+    ADD CONSTRAINT outbound_exhibit_pkey PRIMARY KEY (partner_id, outbound_id, name, sha256);
 
 ALTER TABLE ONLY public.outbound_forgotten_number
     ADD CONSTRAINT outbound_forgotten_number_pkey PRIMARY KEY (partner_id, form, outbound_id);

@@ -23,6 +23,8 @@ type Submission struct {
 type OutboundMessageDetail struct {
 	*outbound.Message
 	ContentPurged bool `json:"content_purged"` // Whether the content and the evidence have been purged
+	// The AS2 Message-ID, without angle brackets, or the AS4 MessageId
+	TransportID string `json:"transport_message_id,omitempty"`
 	// Up to 500 documents, starting at the index in the documents_from parameter
 	Documents []OutboundDocument `json:"documents"`
 	History   []outbound.Entry   `json:"history"` // The latest 1,000 entries, oldest first

@@ -19,6 +19,7 @@ type outboundMessagesCommand struct {
 	Show     outboundDetail   `cmd:"" help:"Show an outbound message with its documents and history."`
 	Content  outboundContent  `cmd:"" help:"Write the bytes that are sent to standard output."`
 	Evidence outboundEvidence `cmd:"" help:"Write the partner's MDN, receipt or response to standard output."`
+	Export   outboundExport   `cmd:"" help:"Write a tar file that proves the delivery to standard output."`
 
 	// The name of each of these commands is that of its outbound.Action.
 	Release outboundAction `cmd:"" help:"Send a held message."`
@@ -30,7 +31,7 @@ type outboundMessagesCommand struct {
 
 // outboundFilter holds the flags that select outbound messages.
 type outboundFilter struct {
-	Search         string `placeholder:"TEXT" help:"Search by part of the recipient's name, by document number, or by both. The list also matches part of a number or an amount."`
+	Search         string `placeholder:"TEXT" help:"Search by part of the recipient's name, by document number, or by both; or by the message ID that the partner quotes. The list also matches part of a number or an amount."`
 	Partner        string `placeholder:"ID" help:"Filter by partner."`
 	Status         string `placeholder:"WORD" help:"Filter by status: held, queued, sent, delivered, accepted, rejected, overdue, unknown, failed or cancelled."`
 	NeedsAttention bool   `help:"Select only messages on which an operator has to act."`
@@ -141,6 +142,9 @@ func (c *outboundDetail) Run(a *app) error {
 		fmt.Sprintf("submitted: %s by %s (%s)", display.Time(m.Created), cmp.Or(m.By, "the gateway"), m.Origin),
 		"idempotency key: " + m.Key,
 	}
+	if m.TransportID != "" {
+		lines = append(lines, "message ID: "+m.TransportID)
+	}
 	if m.ControlReference != "" {
 		lines = append(lines, "control number: "+m.ControlReference)
 	}
@@ -207,6 +211,13 @@ type outboundContent struct {
 }
 
 func (c *outboundContent) Run(a *app) error { return a.download(c.connection, c.path("content"), nil) }
+
+type outboundExport struct {
+	outboundRef
+	connection
+}
+
+func (c *outboundExport) Run(a *app) error { return a.download(c.connection, c.path("export"), nil) }
 
 type outboundEvidence struct {
 	outboundRef

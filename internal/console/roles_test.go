@@ -159,6 +159,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /sent/{outbound_id}":                     accounts.Viewer,
 	"POST /sent/{outbound_id}":                    accounts.Operator,
 	"GET /sent/{outbound_id}/content":             accounts.Operator,
+	"GET /sent/{outbound_id}/export":              accounts.Operator,
 	"GET /sent/{outbound_id}/evidence/{entry_id}": accounts.Operator,
 
 	"POST /partners/{partner}/connection-test": accounts.Operator,

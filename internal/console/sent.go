@@ -23,6 +23,7 @@ var sentPages = []Page{
 	{Method: http.MethodPost, Path: "/sent/{outbound_id}", Role: accounts.Operator, do: (*visit).actOnSent, again: (*visit).sentMessage},
 	{Method: http.MethodGet, Path: "/sent/{outbound_id}/content", Role: accounts.Viewer, do: (*visit).sentContent},
 	{Method: http.MethodGet, Path: "/sent/{outbound_id}/evidence/{entry_id}", Role: accounts.Viewer, do: (*visit).sentEvidence},
+	{Method: http.MethodGet, Path: "/sent/{outbound_id}/export", Role: accounts.Viewer, do: (*visit).sentExport},
 }
 
 var sentKind = listKind{
@@ -200,6 +201,8 @@ func (v *visit) actOnSent() error {
 func (v *visit) sentContent() error { return v.downloadSent("content") }
 
 func (v *visit) sentEvidence() error { return v.downloadSent("evidence", v.param("entry_id")) }
+
+func (v *visit) sentExport() error { return v.downloadSent("export") }
 
 func (v *visit) downloadSent(below ...any) error {
 	if !v.who.SeesPayloads() {

@@ -206,6 +206,9 @@ func (s *Store) record(ctx context.Context, tx pgx.Tx, step *outbox.Step, state 
 		case state != outbox.Done:
 			m.Failure = e.Text
 		}
+		if e.Result != Failed {
+			queueExhibits(b, m, a.receipt.Exhibits)
+		}
 		return s.addEvidence(ctx, tx, m, b, e, a.receipt.Evidence)
 	})
 	return err
@@ -239,6 +242,7 @@ func (s *Store) Settle(ctx context.Context, carrier string, id uuid.UUID, verify
 			}
 			m.stopSending(b)
 			m.Failure = failureText(result)
+			queueExhibits(b, m, receipt.Exhibits)
 			return s.addEvidence(ctx, tx, m, b, e, receipt.Evidence)
 		})
 		return err

@@ -57,6 +57,7 @@ func purgeContent(ctx context.Context, q months.Querier, remove bool, selection 
 		sql = `
 			with expired as (` + expired + ` for update skip locked),
 			chunks as (delete from outbound_chunk where partner_id = $1 and content_id = any(array(select content_id from expired))),
+			exhibits as (delete from outbound_exhibit where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))),
 			evidence as (
 				update outbound_entry set evidence = null
 				where partner_id = $1 and outbound_id = any(array(select outbound_id from expired)) and evidence is not null),
@@ -115,6 +116,7 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 		with expired as (`+expired+` where (m.content_id is null) = true limit $4 for update of m skip locked),
 		documents as (delete from outbound_document`+ofExpired+`),
 		entries as (delete from outbound_entry`+ofExpired+`),
+		exhibits as (delete from outbound_exhibit`+ofExpired+`), -- release 0.7 leaves them when it purges the content
 		submissions as (delete from outbound_submission`+ofExpired+`),
 		numbers as (delete from outbound_reference`+ofExpired+` and reference = any(array(
 			select regexp_replace(btrim(n), '^0+(?=[0-9]+$)', '') from expired, unnest(numbers) as n))),

@@ -119,6 +119,7 @@ func (d *dispatcher) channelMessage(ctx context.Context, m *Message, step *outbo
 	}
 	return &channel.Message{ID: m.ID, Created: m.Created, Syntax: m.Syntax, Type: m.Type, Reference: m.ControlReference,
 		Header: &m.task.Route.Header, Size: m.Size, Open: open, Doubtful: step.Doubtful, Notes: m.task.Notes, Still: step.Still,
+		Keep: func(ctx context.Context, list []channel.Exhibit) error { return d.keepExhibits(ctx, m, list) },
 		Remember: func(ctx context.Context, notes []string) error {
 			return d.setProgress(ctx, m, []string{"task", "notes"}, notes)
 		}}, nil

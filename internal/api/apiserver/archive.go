@@ -202,9 +202,13 @@ func (c *call) exportOriginals() (err error) {
 	if err := c.recordPayloadRead("archive", c.text["partner"], map[string]any{"export": true, "from": c.text["from"], "to": c.text["to"]}); err != nil {
 		return err
 	}
+	return c.sendExport("originals.tar", s)
+}
+
+func (c *call) sendExport(filename string, s archive.Selection) (err error) {
 	out := &outflow{w: c.w, pace: cmp.Or(c.api.pace, DefaultPace), begin: func() {
 		c.w.Header().Set("Content-Type", "application/x-tar")
-		c.w.Header().Set("Content-Disposition", `attachment; filename="originals.tar"`)
+		c.w.Header().Set("Content-Disposition", `attachment; filename="`+filename+`"`)
 	}}
 	if c.r.Method == http.MethodHead {
 		return out.end()

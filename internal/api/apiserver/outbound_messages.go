@@ -14,12 +14,15 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/doc/search"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/projection/archive"
 )
 
 var outboundMessageRoutes = []Route{{
@@ -63,6 +66,12 @@ var outboundMessageRoutes = []Route{{
 	id: "downloadOutboundEvidence", do: (*call).downloadOutboundEvidence,
 	summary:  "Download the MDN, receipt or response of a history entry",
 	response: file("The partner's response as a MIME entity. The download is audited", octetStream),
+}, {
+	Method: http.MethodGet, Path: "/outbound/messages/{outbound_id}/export", Role: accounts.Operator,
+	amounts: revealsAmounts, exposes: wholePayloads,
+	id: "exportOutboundMessage", do: (*call).exportOutbound,
+	summary:  "Download an outbound message with the evidence of its delivery",
+	response: file("The content, the receipts and instructions for verifying them. The download is audited", "application/x-tar"),
 },
 	outboundActionRoute(outbound.Release, "Send a held message"),
 	outboundActionRoute(outbound.Cancel, "Withdraw a message that has not reached the partner"),
@@ -76,6 +85,7 @@ var outboundFilters = []Parameter{
 	partnerFilter,
 	{"status", Text, statusNames(), "Filter by status"},
 	{"q", Text, nil, `Search by part of the recipient's name, by document number, or by both, as in "cedar PO-1001". ` +
+		"A message ID that the partner quotes finds that message. " +
 		"The list also matches part of a number and a total, as GET /documents does. An action matches only whole numbers"},
 	{"needs_attention", Text, []string{"true"}, "Only messages on which an operator has to act"},
 	{"number", Text, nil, "The number of any document in the message, ignoring case, punctuation and leading zeros"},
@@ -124,6 +134,9 @@ func (c *call) outboundFilter() (outbound.Filter, error) {
 		for _, r := range readings {
 			f.AnyOf = append(f.AnyOf, outbound.Selection{Partners: r.partners, Number: r.reference})
 		}
+		if id, found := channel.QuotedID(c.text["q"]); found {
+			f.AnyOf = append(f.AnyOf, outbound.Selection{Also: []uuid.UUID{id}})
+		}
 	}
 	return f, nil
 }
@@ -138,10 +151,11 @@ func (c *call) listOutbound() error {
 	}
 	// Only the list matches loosely. An action on several messages must not extend to similar numbers.
 	for i, s := range f.AnyOf {
-		var gap search.Gap
-		if f.AnyOf[i].Also, gap, err = c.api.Submissions.Store.Find(c.ctx(), s.Partners, c.term(s.Number), f.Before); err != nil {
+		similar, gap, err := c.api.Submissions.Store.Find(c.ctx(), s.Partners, c.term(s.Number), f.Before)
+		if err != nil {
 			return err
 		}
+		f.AnyOf[i].Also = append(s.Also, similar...)
 		c.noteGap(gap)
 	}
 	list, err := c.api.Submissions.Store.List(c.ctx(), f)
@@ -184,7 +198,7 @@ func (c *call) showOutbound() error {
 		}
 	}
 	detail := api.OutboundMessageDetail{Message: m, ContentPurged: m.Purged() && !archived, Documents: []api.OutboundDocument{},
-		History: append([]outbound.Entry{}, history...), Actions: m.Allowed(),
+		History: append([]outbound.Entry{}, history...), Actions: m.Allowed(), TransportID: m.TransportMessageID(),
 		NoteRequired: slices.DeleteFunc(m.Allowed(), func(a outbound.Action) bool { return !needsNote(m, a) })}
 	for _, d := range docs {
 		h := &d.Header
@@ -281,6 +295,28 @@ func (c *call) downloadOutboundEvidence() error {
 		return err
 	}
 	return c.download(m.Partner+"-"+entry.String()+".mime", int64(len(evidence)), bytes.NewReader(evidence))
+}
+
+func (c *call) exportOutbound() error {
+	m, err := c.outboundMessage()
+	if err != nil {
+		return err
+	}
+	if m.Status == outbound.Held || m.Status == outbound.Queued || m.Status == outbound.Cancelled {
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found",
+			Detail: fmt.Sprintf("the message is %s, so there is no evidence of a delivery; download its content instead", m.Status)}
+	}
+	if m.Purged() {
+		if _, err := c.archive().SentEntries(c.ctx(), m); isPurged(err) {
+			return errContentPurged()
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := c.recordOutboundRead(m, map[string]any{"payload_sha256": m.SHA256, "export": true}); err != nil {
+		return err
+	}
+	return c.sendExport(m.Partner+"-"+m.ID.String()+".tar", archive.OfSent(m))
 }
 
 func (c *call) recordOutboundRead(m *outbound.Message, what map[string]any) error {

@@ -50,6 +50,7 @@ func outboundCalls(r *rig) map[string][]struct{ path, body string } {
 		"GET " + one:           {{first, ""}, {pathOf(held), ""}, {outboundPath + "/" + uuid.NewString(), ""}},
 
 		"GET " + one + "/content":             {{first + "/content", ""}},
+		"GET " + one + "/export":              {{first + "/export", ""}, {pathOf(held) + "/export", ""}},
 		"GET " + one + "/evidence/{entry_id}": {{first + "/evidence/" + r.outboundDetail(rejected[0]).History[0].ID.String(), ""}},
 
 		"POST " + one + "/release": {{pathOf(held) + "/release", note}, {pathOf(held) + "/release", note}},

@@ -43,6 +43,9 @@ type Message struct {
 	// Remember durably stores what the channel needs to recognise the result later, such as the digests that an
 	// asynchronous MDN must return. Call it before sending.
 	Remember func(ctx context.Context, notes []string) error
+	// Keep durably stores exhibits. Call it before sending if a receipt can arrive after the attempt, whose Receipt a
+	// crash would lose. It is nil if the message needs no exhibits.
+	Keep func(ctx context.Context, list []Exhibit) error
 	// Still returns an error if another process may have taken over the message. Call it immediately before an
 	// irreversible step, and return its error unchanged.
 	Still func(ctx context.Context) error
@@ -67,6 +70,7 @@ type Receipt struct {
 	// entity with its header. It is empty if the channel has none.
 	Evidence []byte
 	Signed   bool // Evidence has a valid signature of the partner
+	Exhibits []Exhibit
 }
 
 // Channel sends messages by one protocol, with the settings of the given partner.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -25,7 +27,18 @@ import (
 type Selection struct {
 	Partners []string
 	From, To time.Time
+
+	only uuid.UUID // if not zero, the one sent message to export
 }
+
+// OfSent returns the selection of one sent message. Its export includes instructions for verifying the receipt.
+func OfSent(m *outbound.Message) Selection {
+	at := idTime(m.ID)
+	return Selection{Partners: []string{m.Partner}, From: at, To: at.Add(time.Millisecond), only: m.ID}
+}
+
+//go:embed sent_readme.txt
+var sentReadme string
 
 // exporter writes a tar file, whose size, unlike that of a ZIP file, does not affect the memory needed to write it.
 type exporter struct {
@@ -67,6 +80,11 @@ func (a *Archive) Export(ctx context.Context, w io.Writer, s Selection) (err err
 			return err
 		}
 	}
+	if s.only != uuid.Nil {
+		if err := e.addFile("README.txt", time.Now(), int64(len(sentReadme)), strings.NewReader(sentReadme)); err != nil {
+			return err
+		}
+	}
 	if err := e.addTemporary(manifestName, e.manifest); err != nil {
 		return err
 	}
@@ -76,7 +94,12 @@ func (a *Archive) Export(ctx context.Context, w io.Writer, s Selection) (err err
 	return e.tar.Close()
 }
 
-func (e *exporter) selects(at time.Time) bool { return !at.Before(e.From) && at.Before(e.To) }
+func (e *exporter) selects(id uuid.UUID, at time.Time) bool {
+	if e.only != uuid.Nil {
+		return id == e.only
+	}
+	return !at.Before(e.From) && at.Before(e.To)
+}
 
 func (e *exporter) received(ctx context.Context, partner string) error {
 	for after := firstID(e.From); ; {
@@ -143,7 +166,7 @@ func (e *exporter) packs(ctx context.Context, partner string) error {
 
 // salvage adds the originals of a damaged pack that are still in the database, and notes the others.
 func (e *exporter) salvage(ctx context.Context, pack entry, damage *Damage) error {
-	ids := slices.DeleteFunc(slices.Clone(pack.Items), func(id uuid.UUID) bool { return e.written[id] || !e.selects(idTime(id)) })
+	ids := slices.DeleteFunc(slices.Clone(pack.Items), func(id uuid.UUID) bool { return e.written[id] || !e.selects(id, idTime(id)) })
 	if len(ids) == 0 {
 		return nil
 	}
@@ -178,7 +201,7 @@ func (e *exporter) add(ctx context.Context, p *pack, records []*record) (err err
 	lines := json.NewEncoder(&manifest)
 	lines.SetEscapeHTML(false)
 	for _, r := range records {
-		if e.written[r.ID] || !e.selects(r.At) {
+		if e.written[r.ID] || !e.selects(r.ID, r.At) {
 			continue
 		}
 		e.written[r.ID] = true

@@ -26,6 +26,8 @@ type record struct {
 	Signer    string    `json:"signer,omitempty"`
 	Status    string    `json:"status,omitempty"`
 
+	TransportMessageID string `json:"transport_message_id,omitempty"`
+
 	DeliveredBy string              `json:"delivered_by,omitempty"`
 	Charset     string              `json:"charset,omitempty"`
 	AS4         *header.Correlation `json:"as4,omitempty"`

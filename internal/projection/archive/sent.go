@@ -54,7 +54,7 @@ func (a *Archive) eachSent(ctx context.Context, ids []uuid.UUID, all bool, each 
 func (a *Archive) recordOfSent(ctx context.Context, m *outbound.Message) (*record, error) {
 	store := a.outbound()
 	r := &record{Version: manifestVersion, ID: m.ID, Partner: m.Partner, Direction: sent, At: m.Created.UTC(),
-		Transport: m.Channel, Status: string(m.Status)}
+		Transport: m.Channel, Status: string(m.Status), TransportMessageID: m.TransportMessageID()}
 	r.add("original", file{Role: roleOriginal, Bytes: m.Size, content: func() (io.Reader, error) { return store.Content(ctx, m), nil }})
 	for from := 0; ; {
 		page, err := store.Documents(ctx, m, from, PackSize)
@@ -76,6 +76,16 @@ func (a *Archive) recordOfSent(ctx context.Context, m *outbound.Message) (*recor
 		r.add(fmt.Sprintf("evidence/%d.mime", i+1), file{Role: roleEvidence, Of: id, content: func() (io.Reader, error) {
 			evidence, err := store.Evidence(ctx, m, id)
 			return bytes.NewReader(evidence), err
+		}})
+	}
+	exhibits, err := store.Exhibits(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range exhibits {
+		r.add("evidence/"+x.FileName, file{Role: roleEvidence, Name: x.Name, content: func() (io.Reader, error) {
+			body, err := store.ReadExhibit(ctx, m, x)
+			return bytes.NewReader(body), err
 		}})
 	}
 	history, err := store.History(ctx, m)

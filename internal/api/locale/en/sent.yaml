@@ -77,6 +77,7 @@ sent.attempt.failed: Attempt failed
 sent.receipt.delivered: Positive MDN received
 sent.receipt.rejected: Negative MDN received
 sent.receipt.unknown: Inconclusive MDN received
+sent.transport_id: AS2 or AS4 message ID
 sent.evidence: Download the partner's response
 sent.evidence_signed: Download the signed receipt
 sent.answer: "{0} received"
