@@ -99,7 +99,7 @@ var sent = slices.Concat(
 			Key: "event_id", Created: "t.created_at", Dated: "coalesce((select i.last_at " + keyOf("t.message_id") + "), t.created_at)",
 			Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
 		{Table: "outbox", Kind: Events, Period: setting("payloads"), Key: "event_id", Monthly: true, Delays: eventDelays,
-			Suspects: keptByPurge("events") + " union all " + withUndelivered},
+			Suspects: keptByPurge("events") + " union all " + withUndeliveredEvent},
 		{Table: "subscription_attempt", Kind: Events, Period: Period{Days: 30}, Key: "attempt_id", Dated: "t.at", IgnoresHold: true},
 		{Table: "expiry_told", Kind: Events, Period: Period{Days: 30}, Created: "t.told_at", Dated: "t.not_after", IgnoresHold: true},
 	},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/undelivered"
 )
 
@@ -164,6 +165,10 @@ const (
 		union all
 		select partner_id, created_at from effect where state <> 3`
 )
+
+// withUndeliveredEvent finds the events that outlast a limit in a month that has not ended, which no purge reports.
+var withUndeliveredEvent = "select partner_id, " + expiry.TimeOf("event_id") +
+	" from (" + undelivered.Events("array(select partner_id from partner)") + ") as e"
 
 // keptByPurge selects the partners of which a recent purge has kept expired rows of a kind. The purge reports a kept row
 // again at least once a month.

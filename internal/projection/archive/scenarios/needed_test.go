@@ -120,7 +120,11 @@ func TestEveryPeriodKeepsTheDataThatIsStillNeeded(t *testing.T) {
 					expiringTables[table].rows, s.Partner, expiringTables[table].created, started)) > 0
 			}
 
-			r.days(64)
+			limited := period.retention == "at_most: 30d"
+			r.days(33)
+			if !limited { // a limit must be tested before the month ends, because it then deletes single rows
+				r.days(31)
+			}
 			r.purgeWithoutArchive()
 			if s := subjects[len(subjects)-1]; !s.endsOriginals() && !stored(s, "payload") {
 				t.Error("an unarchived original was deleted while the archive was unreachable")
@@ -144,7 +148,7 @@ func TestEveryPeriodKeepsTheDataThatIsStillNeeded(t *testing.T) {
 			_, err := r.gateway.Release(t.Context())
 			r.must(err)
 			r.purge()
-			if period.retention != "at_most: 30d" { // without a limit, a released row waits for its next check or the end of a month
+			if !limited { // without a limit, a released row waits for its next check or the end of a month
 				r.days(64)
 				r.purge()
 			}
