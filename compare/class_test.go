@@ -62,7 +62,7 @@ func TestClasses(t *testing.T) {
 		{"a text changed", []string{"Danke f?'r", "Dank f?'r"},
 			told{compare.Business, compare.High, "1 other segment"}},
 		{"a section separator taken out is no envelope", []string{"UNS+S'\n", ""},
-			told{compare.Business, compare.High, "1 other segment"}},
+			told{compare.Business, compare.High, "UNS+S removed"}},
 		{"an amount written differently is formatting", []string{"MOA+77:1670.76", "MOA+77:1670.760"},
 			told{compare.Formatting, compare.Info, "same values: 1 number written differently"}},
 		{"a leading zero changes an identifier", []string{"NAD+PE+9520001000034", "NAD+PE+09520001000034"},

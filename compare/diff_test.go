@@ -55,7 +55,7 @@ func TestChanges(t *testing.T) {
 			"bank account removed DE89…3000",
 			[]string{"removed account NAD NAD+SU+9520001000010::9++Talquist Werke GmbH+Hafenstr. 1+Kiel++24103+DE", "changed control UNT 42 → 39"}},
 		{"a reference between its like", "invoic.edi", []string{"RFF+ON:BE-55012'", "RFF+ON:BE-1'\nRFF+ON:BE-55012'", "UNT+42", "UNT+43"},
-			"1 reference",
+			"RFF+ON added",
 			[]string{"added reference RFF RFF+ON:BE-1", "changed control UNT 42 → 43"}},
 		{"a message with another syntax version of its type", "invoic.edi", []string{"D:96A:UN", "D:01B:UN"},
 			"1 other segment",

@@ -2,6 +2,8 @@ package compare
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/edi"
@@ -68,10 +70,19 @@ func (r *Result) envelopeWords() string {
 	return some(parts)
 }
 
+// onlySegments matches the headline of a message that differs in nothing but the segments that tally.segmentWords names.
+var onlySegments = regexp.MustCompile(`^([A-Z]\S* (added|removed)(, )?)+$`)
+
 // messageWords: the words of the one message, or 2 of 40 messages: RG-3 ….
 func (r *Result) messageWords(of int) string {
 	if of <= 1 && len(r.Messages) == 1 {
 		return r.Messages[0].Headline
+	}
+	differs := func(m MessageResult) bool {
+		return m.Kind != Changed || m.BeforeNumber != "" || m.Headline != r.Messages[0].Headline
+	}
+	if len(r.Messages) > 0 && onlySegments.MatchString(r.Messages[0].Headline) && !slices.ContainsFunc(r.Messages, differs) {
+		return fmt.Sprintf("%s in %d of %d messages", r.Messages[0].Headline, len(r.Messages), of)
 	}
 	var parts []string
 	for i := range r.Messages {

@@ -2,6 +2,8 @@ package compare
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -23,6 +25,8 @@ type tally struct {
 	lines, packages [3]int // added, removed, moved
 	quantity        string // describes the last changed quantity of a line
 	dialect         *dialect
+
+	segments map[Facet][]string // each segment that one side lacks, as in "FTX+REG added"
 }
 
 // moneyChange is an amount before and after, "" for none.
@@ -89,11 +93,43 @@ func (t *tally) addSegment(s *Segment, at place, f Facet, kind Kind) {
 	}
 	t.content = true
 	t.counts[f]++
+	if t.segments == nil {
+		t.segments = map[Facet][]string{}
+	}
+	t.segments[f] = append(t.segments[f], t.segmentName(s)+" "+string(kind))
 	if kind == Added {
 		t.detail(f, nil, s, at)
 	} else {
 		t.detail(f, s, nil, at)
 	}
+}
+
+// qualifierPattern matches a code, as opposed to the text or number with which some segments begin.
+var qualifierPattern = regexp.MustCompile(`^[A-Z0-9]{1,3}$`)
+
+// segmentName is the tag of a segment with its qualifier, if it has one.
+func (t *tally) segmentName(s *Segment) string {
+	switch qualifier := s.value(1, 1); {
+	case t.dialect.xml || !qualifierPattern.MatchString(qualifier):
+		return short(s.Tag)
+	case t.dialect.x12:
+		return short(s.Tag) + "*" + qualifier
+	default:
+		return short(s.Tag) + "+" + qualifier
+	}
+}
+
+// descriptive lists the facets that have no effect on an amount or a payment. Their segments are named, because a new
+// mapping adds the same ones to every message.
+var descriptive = []Facet{Date, Item, Party, Reference, Other}
+
+// segmentWords names the segments of a facet, if all its changes add or remove a few kinds of segment.
+func (t *tally) segmentWords(f Facet) string {
+	names := slices.Compact(slices.Sorted(slices.Values(t.segments[f])))
+	if !slices.Contains(descriptive, f) || len(t.segments[f]) != t.counts[f] || len(names) > maxTold {
+		return ""
+	}
+	return strings.Join(names, ", ")
 }
 
 // add takes a line or package.
@@ -284,6 +320,8 @@ var nouns = map[Facet][2]string{
 func (t *tally) say(parts *[]string, facets ...Facet) {
 	for _, f := range facets {
 		switch n := t.counts[f]; {
+		case t.segmentWords(f) != "":
+			*parts = append(*parts, t.segmentWords(f))
 		case f == Quantity && n == 1 && t.quantity != "":
 			*parts = append(*parts, t.quantity)
 		case f == Date && n == 1 && t.date != (textChange{}):
