@@ -132,7 +132,8 @@ func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]bac
 				left(encode(sha256(uuid_send(d.document_id)), 'hex'), 20) as item, d.partner_id, d.document_id, d.number, d.received_at
 			from recovery_delivery r cross join lateral (
 				select * from document where partner_id = r.partner_id and document_id = r.message_id::uuid limit 1) as d
-			where r.partner_id = any(array(select partner_id from partner)) and r.recipient = $1
+			where exists (select from recovery_delivery) -- otherwise the partners are not read
+				and r.partner_id = any(array(select partner_id from partner)) and r.recipient = $1
 			order by d.partner_id, d.class, d.number, r.restored_at desc,
 				case when d.number = '' then d.document_id end, d.document_id desc) as listed
 		where not exists (select from audit_entry where left(subject, 200) = item and action = $2)`, uncertainVersion, dismissal)
