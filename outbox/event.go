@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/platform/problemevent"
 )
 
 // The kinds of outbox rows.
@@ -98,7 +99,8 @@ var Types = []string{
 	ERPWithdrawn, MatchMismatch, MatchResolved, MessageProcessed, MessageReceived,
 	NoticeDiscarded, NoticeRefused, OutboundAccepted, OutboundCancelled, OutboundDelivered, OutboundFailed, OutboundHeld,
 	OutboundOverdue, OutboundQueued, OutboundRejected, OutboundSent, OutboundUnknown, PartnerHeard, PartnerSilent,
-	PaymentBlocked, PaymentRejected, PaymentReleased, SequenceGap, SequenceGapClosed,
+	PaymentBlocked, PaymentRejected, PaymentReleased, problemevent.Closed, problemevent.Escalated, problemevent.Opened,
+	SequenceGap, SequenceGapClosed,
 }
 
 // Event is an outbox row to be written.

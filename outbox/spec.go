@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/edigw/edigw/internal/platform/problemevent"
 )
 
 // Spec is the configuration of a subscription: which events are sent where.
@@ -62,6 +65,7 @@ const (
 	defaultRefusals = 3
 	defaultTimeout  = "15s"
 	defaultEvery    = "5m"
+	problemsEvery   = "30s" // their events are rare and urgent
 )
 
 // Complete sets defaults and validates the spec. The error is a *SpecFault.
@@ -128,6 +132,9 @@ func (s *Spec) Complete() error {
 	case s.Folder != nil:
 		return s.Folder.complete(s, fault)
 	}
+	if !slices.ContainsFunc(s.Types, func(t string) bool { return !strings.HasPrefix(t, problemevent.Prefix) }) {
+		s.Mail.Every = cmp.Or(s.Mail.Every, problemsEvery)
+	}
 	return s.Mail.complete(fault)
 }
 
@@ -186,7 +193,7 @@ func matchingTypes(pattern string) (list []string) {
 	prefix, all := strings.CutSuffix(pattern, "*")
 	for _, typ := range Types {
 		explicit := strings.HasPrefix(typ, "alert.") || strings.HasPrefix(typ, "notice.") || strings.HasPrefix(typ, OutboundPrefix) ||
-			strings.HasPrefix(typ, PaymentPrefix) || strings.HasPrefix(typ, ERPPrefix)
+			strings.HasPrefix(typ, PaymentPrefix) || strings.HasPrefix(typ, ERPPrefix) || strings.HasPrefix(typ, problemevent.Prefix)
 		if typ == pattern || all && (pattern == "*" && !explicit || strings.HasSuffix(prefix, ".") && strings.HasPrefix(typ, prefix)) {
 			list = append(list, typ)
 		}

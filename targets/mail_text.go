@@ -16,9 +16,10 @@ import (
 
 // compose builds one message for a batch of events.
 func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
+	problems, others := splitProblems(batch)
 	var order []string
 	groups := map[string][]*outbox.Record{}
-	for _, r := range batch {
+	for _, r := range others {
 		class := groupOf(r)
 		if groups[class] == nil {
 			order = append(order, class)
@@ -26,12 +27,16 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 		groups[class] = append(groups[class], r)
 	}
 	first, last := batch[0], batch[len(batch)-1]
-	subject := fmt.Sprintf("edigw: %s: %s", first.Partner, order[0])
-	if call, ok := calls[first.Type]; ok {
-		subject = fmt.Sprintf("edigw: %s: %s%s, %s", first.Partner, call.subject, documentsOf(first, " on "), order[0])
-	}
-	if len(batch) > 1 {
+	var subject string
+	switch call, waits := calls[first.Type]; {
+	case len(problems) > 0:
+		subject = subjectOfProblems(problems[0], len(batch))
+	case len(batch) > 1:
 		subject = fmt.Sprintf("edigw: %s: %d events, %s", first.Partner, len(batch), strings.Join(order, ", "))
+	case waits:
+		subject = fmt.Sprintf("edigw: %s: %s%s, %s", first.Partner, call.subject, documentsOf(first, " on "), order[0])
+	default:
+		subject = fmt.Sprintf("edigw: %s: %s", first.Partner, order[0])
 	}
 	msg := gomail.NewMsg(gomail.WithEncoding(gomail.NoEncoding), gomail.WithNoDefaultUserAgent())
 	var to []*mail.Address
@@ -45,6 +50,9 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 	msg.SetMessageIDWithValue(fmt.Sprintf("%s.%s@edigw", first.ID, last.ID))
 	msg.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834
 	var b strings.Builder
+	for _, p := range problems {
+		m.writeProblem(&b, p)
+	}
 	for _, class := range order {
 		fmt.Fprintf(&b, "%s\r\n", class)
 		if call, ok := calls[groups[class][0].Type]; ok {

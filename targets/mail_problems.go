@@ -1,0 +1,77 @@
+package targets
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/outbox"
+)
+
+// problemNews is an event about a row of the work queue.
+type problemNews struct {
+	*outbox.Record
+	data problemevent.Data
+	over bool // this event, or a later one in the same email, reports its end
+}
+
+// splitProblems separates the events about problems from the others. The worst open problem comes first.
+func splitProblems(batch []*outbox.Record) (problems []problemNews, others []*outbox.Record) {
+	for _, r := range batch {
+		p := problemNews{Record: r, over: r.Type == problemevent.Closed}
+		if !strings.HasPrefix(r.Type, problemevent.Prefix) || json.Unmarshal(r.Body, &p.data) != nil {
+			others = append(others, r)
+			continue
+		}
+		for i := range problems {
+			problems[i].over = problems[i].over || p.over && problems[i].data.ID == p.data.ID
+		}
+		problems = append(problems, p)
+	}
+	rank := func(first bool) int {
+		if first {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(problems, func(a, b problemNews) int {
+		return cmp.Or(rank(!a.over)-rank(!b.over), problemevent.CompareRisks(a.data.Risk, b.data.Risk), rank(a.data.Stops)-rank(b.data.Stops))
+	})
+	return problems, others
+}
+
+// headline names the state of the problem, and then the problem.
+func (p problemNews) headline() string {
+	state := p.data.Risk + " risk"
+	switch {
+	case p.data.Dismissed:
+		state = "dismissed"
+	case p.Type == problemevent.Closed:
+		state = "ended"
+	case p.over:
+		state += ", since ended"
+	case p.data.Stops:
+		state = "traffic blocked"
+	}
+	return state + ": " + cmp.Or(p.data.Words, "problem "+p.data.ID)
+}
+
+// subjectOfProblems names the worst problem of an email with the given number of events.
+func subjectOfProblems(worst problemNews, events int) string {
+	subject := fmt.Sprintf("edigw: %s: %s", worst.Partner, worst.headline())
+	if events == 1 {
+		return subject
+	}
+	return fmt.Sprintf("%s (and %d more)", shortText(subject, 100), events-1)
+}
+
+func (m *Mail) writeProblem(b *strings.Builder, p problemNews) {
+	fmt.Fprintf(b, "%s\r\n", shortText(p.headline(), 400))
+	if m.Console != "" && p.data.Page != "" {
+		fmt.Fprintf(b, "  %s\r\n", shortText(m.Console+p.data.Page, 900))
+	}
+	fmt.Fprintf(b, "  %s  %s  event %s\r\n\r\n", p.At.UTC().Format("2006-01-02 15:04:05Z"), p.Type, p.PublishedID())
+}

@@ -1,0 +1,45 @@
+package targets
+
+import (
+	"encoding/json"
+	"net/mail"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/outbox"
+)
+
+func TestTheSubjectNamesTheWorstOpenProblem(t *testing.T) {
+	event := func(eventType, id, risk string) *outbox.Record {
+		r := record()
+		r.ID = uuid.Must(uuid.NewV7())
+		r.Type = eventType
+		r.Body, _ = json.Marshal(problemevent.Data{ID: id, Risk: risk, Words: id + "\r\nBcc: x@example.net", Page: "/queue?problem=" + id})
+		return r
+	}
+	address, got := mailServer(t, nil)
+	sink := mailTo(t, address, func(m *Mail) { m.Console = "https://edi.example" })
+	if _, _, err := sink.Send(t.Context(), []*outbox.Record{
+		notice("alert.opened", "formatting", "same values"), event(problemevent.Opened, "respelled", "low"),
+		event(problemevent.Opened, "bank", "critical"), event(problemevent.Opened, "recipient", "high"), event(problemevent.Closed, "bank", "critical"),
+	}); err != nil {
+		t.Fatal(err)
+	}
+	m, err := mail.ReadMessage(strings.NewReader(got.String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if subject := m.Header.Get("Subject"); !strings.Contains(subject, "high risk: recipient") || m.Header.Get("Bcc") != "" {
+		t.Errorf("headers: %v", m.Header)
+	}
+	rest := got.String()
+	for _, next := range []string{"https://edi.example/queue?problem=recipient", "problem=respelled", "ended: bank", "same values"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, next); !found {
+			t.Fatalf("%q is missing or out of order:\n%s", next, got)
+		}
+	}
+}
