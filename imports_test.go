@@ -80,15 +80,16 @@ var groupRules = []importRule{
 
 // exceptions are the internal packages whose needs differ from their group's.
 var exceptions = []importRule{
-	{"internal/doc/model", sqlOnly, []string{"edi"}},                                // the released method Number.ScanNumeric takes a pgx type
-	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                       // less than its group: its rules must not reach a store
-	{"internal/platform/pgconnect", both, nil},                                      // it dials the sockets for pgx
-	{"internal/platform/rabbitmq", httpOnly, []string{"outbox"}},                    // it connects with a subscription's settings
-	{"internal/outbound/channel", httpOnly, []string{"outbox", "partners", "wire"}}, // it makes the AS2 and AS4 requests
-	{"internal/payables/erp", either, adapters},                                     // its subpackages talk to ERP systems
-	{"internal/payables/complete", sqlOnly, services},                               // it writes UBL, and cuts the original out of its interchange
-	{"internal/payables/respond", sqlOnly, services},                                // it writes messages in each syntax
-	{"internal/format/formats", pure, services},                                     // it hands the formats to the gateway
+	{"internal/api/queue", sqlOnly, slices.Concat(services, []string{"internal/api/..."})}, // it records what it has reported
+	{"internal/doc/model", sqlOnly, []string{"edi"}},                                       // the released method Number.ScanNumeric takes a pgx type
+	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                              // less than its group: its rules must not reach a store
+	{"internal/platform/pgconnect", both, nil},                                             // it dials the sockets for pgx
+	{"internal/platform/rabbitmq", httpOnly, []string{"outbox"}},                           // it connects with a subscription's settings
+	{"internal/outbound/channel", httpOnly, []string{"outbox", "partners", "wire"}},        // it makes the AS2 and AS4 requests
+	{"internal/payables/erp", either, adapters},                                            // its subpackages talk to ERP systems
+	{"internal/payables/complete", sqlOnly, services},                                      // it writes UBL, and cuts the original out of its interchange
+	{"internal/payables/respond", sqlOnly, services},                                       // it writes messages in each syntax
+	{"internal/format/formats", pure, services},                                            // it hands the formats to the gateway
 }
 
 // packageRules covers the packages outside internal/.
@@ -168,16 +169,17 @@ func TestImportsFollowLayers(t *testing.T) {
 
 // knowPayables are the packages outside internal/payables that may import it, each with the reason. All others are the core.
 var knowPayables = map[string]string{
-	"purge":                  "a released purge.Purger must spare undecided invoices without any registration",
-	"web":                    "the released type API has the stores as fields",
-	"internal/server":        "it assembles the program; the packages below it are part of the core",
-	"internal/api/backend":   "it declares the stores of the API",
-	"internal/api/status":    "it presents invoices",
-	"internal/api/apiserver": "it presents invoices",
-	"internal/console":       "it presents invoices",
-	"internal/cli/demo":      "it presents invoices",
-	"internal/cli/doctor":    "it reports on the ERP destinations",
-	"internal/scan":          "it applies the checks to files",
+	"purge":                     "a released purge.Purger must spare undecided invoices without any registration",
+	"web":                       "the released type API has the stores as fields",
+	"internal/server":           "it assembles the program; the packages below it are part of the core",
+	"internal/api/backend":      "it declares the stores of the API",
+	"internal/api/status":       "it presents invoices",
+	"internal/api/invoicequeue": "it registers their queue kinds",
+	"internal/api/apiserver":    "it presents invoices",
+	"internal/console":          "it presents invoices",
+	"internal/cli/demo":         "it presents invoices",
+	"internal/cli/doctor":       "it reports on the ERP destinations",
+	"internal/scan":             "it applies the checks to files",
 }
 
 func TestTheCoreDoesNotImportPayables(t *testing.T) {

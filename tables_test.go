@@ -40,11 +40,12 @@ var readers = map[string][]string{
 	"internal/payables/payment": {"document", "recovery_decision"}, // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
-	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"}, // for the files and versions that a restore leaves uncertain
-	"internal/inbound/doccheck":      {"document"},                                                           // for the earlier messages of an unmapped series
-	"internal/inbound/held":          {"payload", "inbox"},                                                   // a description is deleted with them
-	"internal/projection":            {"document", "outbound_message", "payload"},                            // a record of a failed job is deleted with them
-	"internal/projection/conversion": {"node"},                                                               // for the last checkpoint of an earlier release
+	"internal/api/queue":             {"document", "habit", "partner", "subscription_stream", "subscription_event"}, // for only those rows that have a problem
+	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},        // for the files and versions that a restore leaves uncertain
+	"internal/inbound/doccheck":      {"document"},                                                                  // for the earlier messages of an unmapped series
+	"internal/inbound/held":          {"payload", "inbox"},                                                          // a description is deleted with them
+	"internal/projection":            {"document", "outbound_message", "payload"},                                   // a record of a failed job is deleted with them
+	"internal/projection/conversion": {"node"},                                                                      // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"service_health", "report_recount", "node", "node_return", "source", "source_status"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",

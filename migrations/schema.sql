@@ -1837,6 +1837,18 @@ CREATE TABLE public.queue_assignment (
     assigned_at timestamp with time zone DEFAULT now() NOT NULL
 );
 
+CREATE TABLE public.queue_notice (
+    problem_id text NOT NULL COLLATE pg_catalog."C",
+    kind text NOT NULL,
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    risk text NOT NULL,
+    event_id uuid NOT NULL,
+    version integer NOT NULL,
+    openings integer NOT NULL,
+    local_since timestamp with time zone,
+    closed_at timestamp with time zone
+);
+
 CREATE TABLE public.recovery_content (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     message_id text NOT NULL COLLATE pg_catalog."C",
@@ -2568,6 +2580,9 @@ ALTER TABLE ONLY public.purge_step
 ALTER TABLE ONLY public.queue_assignment
     ADD CONSTRAINT queue_assignment_pkey PRIMARY KEY (item_id);
 
+ALTER TABLE ONLY public.queue_notice
+    ADD CONSTRAINT queue_notice_pkey PRIMARY KEY (problem_id);
+
 ALTER TABLE ONLY public.recovery_content
     ADD CONSTRAINT recovery_content_pkey PRIMARY KEY (partner_id, message_id, payload_sha256);
 
@@ -2971,6 +2986,8 @@ CREATE INDEX habit_due ON public.habit USING btree (expected_by) WHERE (silent_s
 
 CREATE INDEX habit_series_due ON public.habit_series USING btree (due_at) WHERE (due_at IS NOT NULL);
 
+CREATE INDEX habit_silent ON public.habit USING btree (partner_id) WHERE (silent_since IS NOT NULL);
+
 CREATE INDEX inbox_dead ON public.inbox USING btree (partner_id, message_id) WHERE (((hold)::integer & 8) <> 0);
 
 CREATE INDEX inbox_held ON public.inbox USING btree (partner_id, message_id) WHERE (hold <> 0);
@@ -3059,6 +3076,8 @@ CREATE INDEX outbox_held_feed ON public.outbox_held USING btree (xid, event_id) 
 
 CREATE INDEX outbox_held_order ON public.outbox_held USING btree (partner_id, xid, event_id);
 
+CREATE INDEX partner_go_live ON public.partner USING btree (partner_id) WHERE (go_live_request IS NOT NULL);
+
 CREATE UNIQUE INDEX partner_token_label ON public.partner_token USING btree (partner_id, label) WHERE (revoked_at IS NULL);
 
 CREATE INDEX payment_attention ON public.payment USING btree (document_id) WHERE attention;
@@ -3120,6 +3139,8 @@ CREATE INDEX subscription_attempt_at ON public.subscription_attempt USING btree 
 CREATE INDEX subscription_attempt_event ON public.subscription_attempt USING btree (partner_id, event_id);
 
 CREATE INDEX subscription_event_month ON public.subscription_event USING btree (event_month, partner_id, event_id);
+
+CREATE INDEX subscription_stream_failing ON public.subscription_stream USING btree (subscription) WHERE (attempts > 0);
 
 CREATE INDEX supplier_account_digest ON public.supplier_account USING btree (digest);
 

@@ -31,8 +31,13 @@ type Failure struct {
 	Diagnosis *Diagnosis `json:"diagnosis"`
 	Page      string     `json:"console_path,omitempty"`
 
+	ProblemID string `json:"problem_id,omitempty"` // Its row in the work queue
+
 	Sendable bool `json:"-"` // the partner has a channel for its unsent acknowledgements
 }
+
+// MaxFailures limits the failures of each kind in a FailureList.
+const MaxFailures = 100
 
 // FailureList holds up to 100 failures of each kind.
 type FailureList struct {

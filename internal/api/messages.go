@@ -231,6 +231,8 @@ type JournalEntry struct {
 	Summary *DeliverySummary `json:"summary,omitempty"` // Present if requested with with=summary
 
 	NoAcknowledgement string `json:"-"` // why no valid functional acknowledgement exists
+
+	Receipt gateway.InterchangeReceipt `json:"-" amounts:"omit"` // the stored response, unless the delivery was accepted
 }
 
 // TookMS returns the response time in milliseconds.

@@ -39,6 +39,9 @@ type Organisation struct {
 
 // PartnerHealth is the state of the connection with a partner.
 type PartnerHealth struct {
+	// The state in one word. It follows the partner's worst problem, and may be up to ten seconds old
+	Status  string          `json:"status" enum:"paused,blocked,failing,attention,silent,waiting,receiving"`
+	Problem *PartnerProblem `json:"worst_problem,omitempty"`
 	// The time of the partner's latest journal entry
 	Last *time.Time `json:"last_delivery_at,omitempty"`
 	// Whether the latest request from this partner failed verification or was rejected. Unauthenticated requests that

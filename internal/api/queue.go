@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/platform/problemevent"
 )
 
 // The kinds of queue item.
@@ -27,7 +28,7 @@ const (
 var QueueKinds = []string{QueueDrift, QueueDuplicate, QueueApproval, QueuePayment, QueueERP, QueueFailure, QueueSend, QueueMail, QueueWarning}
 
 // QueueRisks lists the risks of queue items, highest first.
-var QueueRisks = []string{"critical", "high", "medium", "low"}
+var QueueRisks = problemevent.Risks
 
 // PaymentChange is the value of the change filter that selects possible changes of a bank account or payee.
 const PaymentChange = "payment"
@@ -37,6 +38,18 @@ type QueueSummary struct {
 	Total    int            `json:"total"`
 	Critical int            `json:"critical"` // The number of items with critical risk
 	Counts   map[string]int `json:"counts"`   // The number of items of each kind
+	// The number of rows of each kind, as with causes=grouped and approvals=all. It may be up to ten seconds old
+	Rows map[string]int `json:"rows"`
+}
+
+// OfRows returns the summary with rows in place of items, as the console counts them.
+func (s QueueSummary) OfRows() QueueSummary {
+	s.Counts = s.Rows
+	s.Total = 0
+	for _, n := range s.Rows {
+		s.Total += n
+	}
+	return s
 }
 
 // Queue is one page of the work queue. Its counts and groups follow the partner filter, and ignore the others.
@@ -52,6 +65,9 @@ type Queue struct {
 	Approvable int `json:"approvable,omitempty"`
 	// The users to whom items can be assigned. Shown to operators and higher roles
 	Assignees []string `json:"assignees,omitempty"`
+
+	// With the parameter problem, the row that represents the items. Absent if the problem has ended
+	Row *QueueItem `json:"row,omitempty"`
 
 	Offset int         `json:"offset"` // The number of matching items before this page
 	Items  []QueueItem `json:"items"`
@@ -119,7 +135,12 @@ type QueueItem struct {
 	// How the proposer confirmed the payment details with the supplier
 	Confirmation string `json:"confirmation,omitempty"`
 
-	// Present if the item represents all drifts with one cause, which needs causes=grouped. Its item_id is no alert ID
+	ProblemID string      `json:"problem_id,omitempty"`    // The same for all items with one cause
+	Stops     bool        `json:"stops_traffic,omitempty"` // Whether it keeps documents or events from flowing
+	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`     // For a failure, up to five causes with their remedies
+	// Present if the item represents all items with one cause, which needs causes=grouped. Its item_id is their problem_id
+	Problem *QueueProblem `json:"problem,omitempty"`
+	// Present in addition if they are drifts that a partner setting removes
 	Group *DriftCause `json:"group,omitempty"`
 }
 
@@ -147,7 +168,7 @@ func SwitchID(organisation string) uuid.UUID {
 
 // QueueAssignment gives items of the work queue to a user.
 type QueueAssignment struct {
-	Items  []string `json:"item_ids"` // The items to assign (1 to 500)
+	Items  []string `json:"item_ids"` // The items or problems to assign (1 to 500)
 	Person string   `json:"person"`   // An active user, or an empty string for nobody
 }
 
@@ -161,7 +182,7 @@ const CauseJobFailed = "job_failed"
 
 // QueueRetry makes background jobs try the documents again that they have set aside.
 type QueueRetry struct {
-	Items []string `json:"item_ids"` // The items to retry (1 to 500)
+	Items []string `json:"item_ids"` // The items or problems to retry (1 to 500)
 }
 
 // QueueRetried is the result of a request to retry.
@@ -172,7 +193,7 @@ type QueueRetried struct {
 
 // QueueDismissal removes items from the work queue.
 type QueueDismissal struct {
-	Items []string `json:"item_ids"`                        // The items to dismiss (1 to 500)
+	Items []string `json:"item_ids"`                        // The items or problems to dismiss (1 to 500)
 	Note  string   `json:"note,omitempty" maxLength:"1000"` // Stored in the audit log
 }
 

@@ -115,16 +115,23 @@ type partnersList struct {
 }
 
 func (c *partnersList) Run(a *app) error {
-	titles := []string{"PARTNER", "NAME", "STATE", "ORGANISATION", "REVISION", "CONNECTED", "IDENTIFIERS", "TYPES"}
+	titles := []string{"PARTNER", "NAME", "STATE", "ORGANISATION", "REVISION", "CONNECTED", "IDENTIFIERS", "TYPES", "HEALTH"}
 	l := c.listing()
-	return list(a, l, "/partners", l.filters("organisation", c.Organisation, "state", c.State, "identifier", c.Identifier,
-		"type", c.Type), titles, func(p api.PartnerItem) []string {
+	query := l.filters("organisation", c.Organisation, "state", c.State, "identifier", c.Identifier, "type", c.Type)
+	if l.Output != "json" {
+		query.Set("with", "health")
+	}
+	return list(a, l, "/partners", query, titles, func(p api.PartnerItem) []string {
 		var ids []string
 		for _, id := range p.Identifiers {
 			ids = append(ids, id.String())
 		}
+		health := ""
+		if p.Health != nil {
+			health = p.Health.Status
+		}
 		return []string{p.ID, p.Name, p.State, p.Organisation, strconv.Itoa(int(p.Revision)), p.Connected, strings.Join(ids, " "),
-			strings.Join(p.Types, " ")}
+			strings.Join(p.Types, " "), health}
 	})
 }
 

@@ -18,6 +18,7 @@ type queueCommand struct {
 	Assign      queueAssign      `cmd:"" help:"Assign items to a user."`
 	AssignEmail queueAssignEmail `cmd:"" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
 	Approvals   queueApprovals   `cmd:"" help:"Preview, approve or decline up to 100 proposals of any kind. New payment details, emails and requests to go live are included only by name."`
+	Resolve     queueResolve     `cmd:"" help:"Re-evaluate or decide all items of one row."`
 	Dismiss     queueDismiss     `cmd:"" help:"Dismiss failures or warnings from the queue."`
 	Retry       queueRetry       `cmd:"" help:"Retry documents that a background job has set aside."`
 }
@@ -26,6 +27,7 @@ type queueList struct {
 	Partner    string `placeholder:"ID" help:"Filter by partner."`
 	Kind       string `placeholder:"WORD" help:"Filter by kind: drift, duplicate, approval, payment, erp, failure, send, mail or warning."`
 	Change     string `placeholder:"GROUP" help:"Filter by what changed, as shown in the GROUP column. Use \"payment\" for changes of a bank account or payee."`
+	Problem    string `placeholder:"ID" help:"List the items of one row."`
 	Mine       bool   `xor:"assignee" help:"Show only your own items."`
 	Unassigned bool   `xor:"assignee" help:"Show only unassigned items."`
 	Assignee   string `xor:"assignee" placeholder:"USER" help:"Show only this user's items."`
@@ -48,11 +50,18 @@ func (c *queueList) Run(a *app) error {
 			item.Summary = "test data: " + item.Summary
 		}
 		amount := strings.TrimSpace(item.Amount.String() + " " + item.Currency)
-		if g := item.Group; g != nil {
-			item.Number = locale.Count("cause.interchanges", g.Payloads)
-			item.Summary += " (" + g.Period() + ")"
-			item.ID = "" // no command takes it
-			amount = heldAmountText(g)
+		if p := item.Problem; p != nil {
+			item.Number = locale.Count("queue.members", p.Count)
+			if item.Group != nil {
+				item.Number = locale.Count("cause.interchanges", p.Count)
+			} else if p.Partners == p.Count {
+				item.Number = locale.Count("queue.partners", p.Count)
+			}
+			totals := api.DriftCause{First: p.First, Last: p.Last, Amounts: p.Amounts, Partial: p.Partial}
+			if !p.First.IsZero() {
+				item.Summary += " (" + totals.Period() + ")"
+			}
+			amount = heldAmountText(&totals)
 		}
 		return []string{item.Risk, item.Kind, item.Supplier, item.Number, amount, item.DueDate, item.Assignee, item.Change, item.Summary, item.ID}
 	}
@@ -63,7 +72,7 @@ func (c *queueList) Run(a *app) error {
 		assigned = "nobody"
 	}
 	q := c.filters("partner", c.Partner, "kind", c.Kind, "change", c.Change, "assigned", assigned,
-		"assignee", c.Assignee, "sort", c.Sort)
+		"assignee", c.Assignee, "sort", c.Sort, "problem", c.Problem)
 	if c.Output == "json" {
 		return list(a, c.listing, "/queue", q, titles, row)
 	}
@@ -121,7 +130,7 @@ func (c *queueDismiss) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}
-	_, err = fmt.Fprintf(a.stdout, "%d of %d dismissed\n", result.Dismissed, len(c.Items))
+	_, err = fmt.Fprintf(a.stdout, "%d of %d dismissed\n", result.Dismissed, max(len(c.Items), result.Dismissed))
 	return err
 }
 
@@ -143,7 +152,7 @@ func (c *queueRetry) Run(a *app) error {
 	if c.Output == "json" {
 		err = a.rawJSON(body)
 	} else {
-		err = a.printLine("%d of %d will be tried again", result.Retried, len(c.Items))
+		err = a.printLine("%d of %d will be tried again", result.Retried, max(len(c.Items), result.Retried))
 	}
 	if err == nil && len(result.NotFound) > 0 {
 		return fmt.Errorf("not retried, because no queue item has this ID: %s; list the item IDs with `edigw queue --kind failure`",
@@ -172,7 +181,7 @@ func (c *queueAssign) Run(a *app) error {
 	if c.Output == "json" {
 		err = a.rawJSON(body)
 	} else {
-		err = a.printLine("%d of %d assigned to %s", result.Assigned, len(c.Items), cmp.Or(c.To, "nobody"))
+		err = a.printLine("%d of %d assigned to %s", result.Assigned, max(len(c.Items), result.Assigned), cmp.Or(c.To, "nobody"))
 	}
 	if err == nil && result.Assigned < len(c.Items) {
 		return errors.New("some of the items are not in the queue; list their IDs with `edigw queue`")

@@ -43,6 +43,26 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		l.add("drift resolve %s %s", item.Partner, item.Cause)
 		return l
 	}
+	if p := item.Problem; p != nil {
+		l.add("queue --problem %s", item.ID)
+		switch p.Action {
+		case api.ActionReevaluate:
+			l.add("queue resolve %s --dry-run", item.ID)
+		case api.ActionDecide:
+			l.add("queue resolve %s --decision WORD --reason CODE --dry-run", item.ID)
+		case api.ActionApprove:
+			l.add("queue approvals")
+		case api.ActionRetry:
+			l.add("queue retry %s", item.ID)
+		}
+		if len(item.Diagnoses) > 0 {
+			l.add("messages failures")
+		}
+		if item.Dismissible {
+			l.add("queue dismiss %s", item.ID)
+		}
+		return l
+	}
 	// The console's page identifies the record that the item is about, such as a source or a document.
 	page, err := url.Parse(item.Page)
 	if err != nil {

@@ -135,3 +135,29 @@ func TestEmptyCellsDoNotShiftTheColumnsOfATable(t *testing.T) {
 		t.Errorf("got\n%swant\n%s%v", &out, want, err)
 	}
 }
+
+func TestOneCommandReevaluatesARowOfRejections(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	for _, n := range []string{"1", "2"} {
+		text := strings.NewReplacer("REF000709", "R"+n, "RG-44", "RG-"+n, "+9520002000019:14+", "+9520002000026:14+").Replace(read(t, "testdata/invoice.edi"))
+		edigw(t, text, []string{"EDIGW_DATA_DIR=" + o.dir}, "ingest", "-", "--partner", "acme")
+	}
+	listed := o.as("anna", "queue").out
+	row := regexp.MustCompile(`edigw queue resolve (\w+) --dry-run`).FindAllStringSubmatch(listed, -1)
+	if len(row) != 1 {
+		t.Fatalf("want one row:\n%s", listed)
+	}
+	id := row[0][1]
+	o.expect("vera", exitOK, "blocked", "partners", "list")
+	if out := o.as("anna", "messages", "failures", "--kind", "rejection").out; strings.Count(out, "remedy") != 1 {
+		t.Errorf("want one cause:\n%s", out)
+	}
+	o.expect("anna", exitFailed, "2 of 2", "queue", "resolve", id)
+
+	partners := strings.Replace(read(t, "testdata/partners.yaml"), `"9520002000019"`, `"9520002000026"`, 1)
+	o.must(nil, "partners", "apply", "-f", o.write("partners.yaml", partners))
+	o.expect("anna", exitOK, "2 documents are posted", "queue", "resolve", id, "--dry-run")
+	o.expect("anna", exitOK, "2 documents are posted", "queue", "resolve", id)
+	o.expect("anna", exitFailed, id, "queue", "resolve", id)
+}

@@ -55,7 +55,14 @@ func (c *messagesFailures) Run(a *app) error {
 	if len(found.Items) == 0 {
 		a.progress("no failures")
 	}
+	printed := map[[2]string]bool{}
 	for _, f := range found.Items {
+		// One example of each cause is enough.
+		if cause := [2]string{f.ProblemID, f.Diagnosis.Cause + " " + f.Diagnosis.From}; printed[cause] {
+			continue
+		} else if f.ProblemID != "" {
+			printed[cause] = true
+		}
 		when := ""
 		if !f.At.IsZero() {
 			when = display.Time(f.At)
@@ -63,6 +70,9 @@ func (c *messagesFailures) Run(a *app) error {
 		if err := printDiagnosis(a, words(f.Kind+":", f.Name, f.Partner, f.MessageID, when), f.Diagnosis); err != nil {
 			return err
 		}
+	}
+	if len(printed) > 0 && len(printed) < len(found.Items) {
+		a.progress("each cause is shown once; `edigw queue --kind failure` counts its messages")
 	}
 	return nil
 }

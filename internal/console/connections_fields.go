@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/platform/problemevent"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -228,7 +229,7 @@ func (s *connectionSide) newSettings(v *visit, kind string) settingsTree {
 	if s == destinations {
 		types := v.offeredEvents([]string{"document.*", "payment.*"})
 		if kind == "mail" {
-			types = []string{"alert.opened", "alert.proposed", "acknowledgement.failed", "certificate.expiring"}
+			types = []string{problemevent.Recommended}
 		}
 		t.set("types", types)
 		t.set("skip_acknowledgements", true)

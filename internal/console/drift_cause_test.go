@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,7 +102,12 @@ func TestEachCauseGetsTheNarrowestSetting(t *testing.T) {
 			}
 			r.drift("", later(1), later(2))
 			r.changedTotal("LESS", "1.00")
-			group := r.wantQueue(accounts.Viewer, "?causes=grouped", "drift LESS 1.00 EUR", "drift 238.00 EUR")[1]
+			rows, place := []string{"drift LESS 1.00 EUR", "drift 238.00 EUR"}, 1
+			if c.posted > 0 { // new documents are blocked
+				slices.Reverse(rows)
+				place = 0
+			}
+			group := r.wantQueue(accounts.Viewer, "?causes=grouped", rows...)[place]
 			if group.Cause != c.cause || group.Group.Payloads != 2 || group.PaymentChange {
 				t.Fatalf("%+v", group)
 			}
@@ -196,12 +202,12 @@ func TestRefusalPreviewsTheDocumentsThatWouldBeLost(t *testing.T) {
 	r := newReviewer(t)
 	r.importFile(edited(9))
 	for path, want := range map[string]string{
-		r.drift("", edited(1), edited(1, newInvoice()...)):   "1 [{EUR 119.00}]",
-		r.drift("", edited(2), edited(2, newInvoice()...)):   "1 [{EUR 119.00}]",
+		r.drift("", edited(1), edited(1, newInvoice()...)):                 "1 [{EUR 119.00}]",
+		r.drift("", edited(2), edited(2, newInvoice()...)):                 "1 [{EUR 119.00}]",
 		r.drift("", edited(3), edited(3, newInvoice("OLD-3", "OLD-1")...)): "0 []",
-		r.drift("", billed("4", "OLD-1", "5.00")):           "0 []",
-		r.drift("", edited(9, "119.00", "5.00")):            "0 []",
-		r.changedTotal("CHANGED", "5.00"):                   "0 []",
+		r.drift("", billed("4", "OLD-1", "5.00")):                          "0 []",
+		r.drift("", edited(9, "119.00", "5.00")):                           "0 []",
+		r.changedTotal("CHANGED", "5.00"):                                  "0 []",
 	} {
 		var got gateway.Ruling
 		status := r.postJSON(accounts.Operator, path+"/decide", api.NewDecision{Decision: "keep_original", Reason: "sent_by_mistake", DryRun: true}, &got)

@@ -61,6 +61,9 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 		t.Errorf("a request older than a day is listed: %+v", list)
 	}
 	r.submit("/partners/dune/state", http.StatusSeeOther, "state", "paused")
+	if err := r.Directory.Reload(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	if list := refuse("as2", "DUNE-AS2", "NORTH", time.Now()); len(list.Items) != 1 || list.Items[0].Diagnosis.Cause != "paused" {
 		t.Errorf("paused partner: %+v", list)
 	}

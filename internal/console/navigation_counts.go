@@ -79,6 +79,6 @@ func (v *visit) navigationCounts() api.QueueSummary {
 		var answer apiserver.Recorder
 		err = server.Invoke(&answer, r, who) // the queue's own page reports an error
 		summary, _ = answer.Value.(api.QueueSummary)
-		return summary, err
+		return summary.OfRows(), err
 	})
 }

@@ -61,6 +61,7 @@ func (v *visit) overview() (err error) {
 	if view.Queue, err = get[api.QueueSummary](v, "/queue/summary?approvals=all"); err != nil {
 		return err
 	}
+	view.Queue = view.Queue.OfRows()
 	report, err := get[api.PreventedReport](v, link("/reports/prevented", "period", view.Period))
 	if err != nil {
 		return err

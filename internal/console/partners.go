@@ -44,34 +44,35 @@ var partnersPages = append([]Page{
 const partnersSoon = 30 * 24 * time.Hour
 
 // partnersSign is a badge.
-type partnersSign struct{ Tone, Text string }
+type partnersSign struct {
+	Tone, Text string
+	Problem    *api.PartnerProblem // to which it leads, if any
+}
+
+var partnerTones = map[string]string{
+	"paused": "warn", "blocked": "bad", "failing": "bad", "attention": "warn", "silent": "warn", "waiting": "info", "receiving": "good",
+}
 
 // partnerSigns returns the status indicators of a partner. The partner must have been loaded with its health data.
 func partnerSigns(p api.PartnerItem) []partnersSign {
-	h, first := p.Health, partnersSign{"good", say("partners.health.receiving")}
-	switch {
-	case p.State == "paused":
-		first = partnersSign{"warn", say("partners.state.paused")}
-	case h.Failing:
-		first = partnersSign{"bad", say("partners.health.failing")}
-	case h.Silent:
-		first = partnersSign{"warn", say("partners.health.silent")}
-	case h.Last == nil:
-		first = partnersSign{"info", say("partners.health.waiting")}
+	h := p.Health
+	first := partnersSign{Tone: partnerTones[h.Status], Text: wordOf("partners.health", h.Status)}
+	if h.Status == "blocked" || h.Status == "attention" {
+		first.Problem = h.Problem
 	}
 	signs := []partnersSign{first}
 	if p.Stage == partners.StageTesting {
-		signs = []partnersSign{{"warn", say("partners.stage.testing")}, first}
+		signs = []partnersSign{{Tone: "warn", Text: say("partners.stage.testing")}, first}
 	}
 	switch left := time.Until(orZero(h.Ends)); {
 	case h.Ends == nil:
 	case h.Uncovered():
-		signs = append(signs, partnersSign{"bad", say("partners.health.no_certificate")})
+		signs = append(signs, partnersSign{Tone: "bad", Text: say("partners.health.no_certificate")})
 	case left < partnersSoon:
-		signs = append(signs, partnersSign{"warn", sayCount("partners.health.ending", apiserver.DaysOf(left)+1)})
+		signs = append(signs, partnersSign{Tone: "warn", Text: sayCount("partners.health.ending", apiserver.DaysOf(left)+1)})
 	}
 	if h.Gaps > 0 {
-		signs = append(signs, partnersSign{"warn", sayCount("partners.health.gaps", h.Gaps)})
+		signs = append(signs, partnersSign{Tone: "warn", Text: sayCount("partners.health.gaps", h.Gaps)})
 	}
 	return signs
 }

@@ -17,6 +17,7 @@ var workPages = []Page{
 	{Method: http.MethodGet, Path: "/queue/next", Role: accounts.Viewer, do: (*visit).skipWork},
 	{Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, do: (*visit).dismissWork},
 	{Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, do: (*visit).retryWork},
+	{Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, do: (*visit).resolveProblem, again: (*visit).problemPage},
 	{Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, do: (*visit).assignWork},
 	{Method: http.MethodGet, Path: "/queue/decided", Role: accounts.Viewer, do: (*visit).decidedDrifts},
 	{Method: http.MethodGet, Path: "/queue/approvals", Role: accounts.Approver, do: (*visit).approvals},
@@ -26,7 +27,9 @@ var workPages = []Page{
 }
 
 // queueSource is the API's queue as the console shows it, with all proposals in one list, and each cause once.
-const queueSource = "/queue?approvals=all&causes=grouped"
+const queueSource = ungroupedQueue + "&causes=grouped"
+
+const ungroupedQueue = "/queue?approvals=all"
 
 const (
 	maxChangeChips  = 8
@@ -90,15 +93,19 @@ func workBatches(q api.Queue, change, partner string) (buttons []workBatch) {
 }
 
 func (v *visit) workQueue() error {
+	if v.field("problem") != "" {
+		return v.problemPage()
+	}
 	kind, change := v.field("kind"), v.field("change")
 	q, err := get[api.Queue](v, v.filtered(queueSource, queueFilters...))
 	if err != nil {
 		return err
 	}
+	q.QueueSummary = q.OfRows()
 	trail := workTrail{Filters: v.r.URL.Query()}
 	view := workView{Queue: q, Rows: workRows(q, trail), Approvals: trail.filter("/queue/approvals")}
 	for _, item := range q.Items {
-		view.HasDrifts = view.HasDrifts || item.Kind == api.QueueDrift || item.Kind == api.QueueDuplicate
+		view.HasDrifts = view.HasDrifts || item.Problem == nil && (item.Kind == api.QueueDrift || item.Kind == api.QueueDuplicate)
 		if item.Dismissible {
 			view.Dismissible = append(view.Dismissible, item.ID)
 		}

@@ -138,7 +138,7 @@ func (v *visit) showBatch(b batchView) error {
 	trail := workTrail{Filters: v.r.URL.Query()}
 	b.Action = trail.filter("/queue/approvals")
 	trail.Filters.Set("kind", api.QueueApproval)
-	list, err := v.workItems(trail)
+	list, err := v.allItems(trail.filter(ungroupedQueue))
 	if err != nil {
 		return err
 	}
@@ -217,7 +217,7 @@ func (v *visit) submitBatch() error {
 		return v.done("/queue", notice)
 	}
 	b := batchView{Done: notice}
-	items, _ := v.workItems(workTrail{}) // without them, the refusals are listed by ID
+	items, _ := v.allItems(ungroupedQueue) // without them, the refusals are listed by ID
 	for _, r := range result.Items {
 		if r.Code == "" {
 			continue

@@ -15,7 +15,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/outbox"
 )
@@ -87,7 +86,7 @@ func TestEachProblemIsQueuedAndLeadsToTheNext(t *testing.T) {
 	for _, item := range items {
 		causes = append(causes, item.Cause+" "+item.Risk)
 	}
-	if want := []string{"dead_letter high", "parked_events high", "source high", "stuck_task high", "overdue medium"}; !slices.Equal(causes, want) {
+	if want := []string{"dead_letter high", "source high", "stuck_task high", "parked_events high", "overdue medium"}; !slices.Equal(causes, want) {
 		t.Fatalf("causes: %q, want %q", causes, want)
 	}
 
@@ -107,9 +106,9 @@ func TestEachProblemIsQueuedAndLeadsToTheNext(t *testing.T) {
 		form url.Values
 	}{
 		{"/deadletters", url.Values{"act": {"replay"}, "confirmed": {"true"}, "letter": {letter}}},
-		{items[1].Page, url.Values{"act": {"dismiss"}, "of": {"acme"}, "event": {event}, "why": {"obsolete"}}},
-		{"/queue/dismiss", url.Values{"item": {items[2].ID}}},
+		{"/queue/dismiss", url.Values{"item": {items[1].ID}}},
 		{"/outbox/resolve", url.Values{"as": {"done"}, "of": {"acme"}, "event": {event}, "target": {"folder"}, "why": {"it arrived"}}},
+		{items[3].Page, url.Values{"act": {"dismiss"}, "of": {"acme"}, "event": {event}, "why": {"obsolete"}}},
 		{items[4].Page, url.Values{"act": {"close"}, "note": {"confirmed by telephone"}}},
 	}
 	for i, action := range actions {
@@ -131,5 +130,5 @@ func TestFailureIsTitledWithThePartnersName(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.Receive("acme", "", strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1))
-	r.shows(r.open(link("/failures", "kind", "rejection")), ">"+r.Directory.Partner("acme").Name+"</a></h3>", `!data-kind="`+api.QueueFailure)
+	r.shows(r.open(link("/failures", "kind", "rejection")), ">"+r.Directory.Partner("acme").Name+"</a></th>", say("failures.remedy"))
 }

@@ -23,7 +23,7 @@ type workTrail struct {
 }
 
 // queueFilters are the parameters that select and order the queue's items, both in the console and in the API.
-var queueFilters = []string{"kind", "change", "partner", "risk", "assignee", "assigned", "sort"}
+var queueFilters = []string{"kind", "change", "partner", "risk", "assignee", "assigned", "sort", "problem"}
 
 func parseTrail(text string) (workTrail, bool) {
 	parts := append(strings.SplitN(text, ".", 3), "", "")
@@ -79,7 +79,11 @@ func (v *visit) formTrail() (workTrail, bool) {
 // workItems returns all items of the queue as the trail filters it. An item whose assignee can no longer deal with it
 // counts as unassigned, so that it is not skipped.
 func (v *visit) workItems(t workTrail) ([]api.QueueItem, error) {
-	q, err := ask[api.Queue](v, http.MethodGet, t.filter(queueSource), nil, apiserver.WholeQueueHeader, "true")
+	return v.allItems(t.filter(queueSource))
+}
+
+func (v *visit) allItems(source string) ([]api.QueueItem, error) {
+	q, err := ask[api.Queue](v, http.MethodGet, source, nil, apiserver.WholeQueueHeader, "true")
 	for i, item := range q.Items {
 		if len(q.Assignees) > 0 && !slices.Contains(q.Assignees, item.Assignee) { // a viewer gets no list of assignees
 			q.Items[i].Assignee = ""
@@ -180,7 +184,7 @@ func (s screen) TrailBar() *trailBar {
 // states reports whether the page begins with the summary of a queue item.
 func (s screen) states(item api.QueueItem) bool {
 	switch d := s.Data.(type) {
-	case *driftView, causeView:
+	case *driftView, causeView, problemView:
 		return true
 	case documentView:
 		isReason := func(r api.PaymentReason) bool { return r.Code == item.Cause }

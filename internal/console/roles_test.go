@@ -27,6 +27,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /drift":                                        accounts.Viewer,
 	"GET /queue":                                        accounts.Viewer,
 	"GET /queue/next":                                   accounts.Viewer,
+	"POST /queue/resolve":                               accounts.Operator,
 	"POST /queue/retry":                                 accounts.Operator,
 	"POST /queue/dismiss":                               accounts.Operator,
 	"GET /drift/approvals":                              accounts.Approver,

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -22,65 +21,17 @@ var statusPages = []Page{
 		do: (*visit).sendAllAcknowledgements, again: (*visit).failures},
 }
 
-// failureGroup holds the failures of one kind.
-type failureGroup struct {
-	Kind  string
-	Items []api.Failure
-	More  bool // there may be further ones
-}
-
-// maxQueuedFailures limits the queue items that precede the causes on the Failures page.
-const maxQueuedFailures = 10
-
-// failuresView is the Failures page.
-type failuresView struct {
-	Queue  api.Queue // the failures that the navigation counts; empty if the page is filtered
-	Rows   []workRow
-	Kinds  []string
-	Groups []failureGroup
-	names  map[string]string // by partner ID
-}
-
-// Title names the sender, connection or partner that a failure concerns.
-func (p failuresView) Title(f api.Failure) string {
-	partner := cmp.Or(p.names[f.Partner], f.Partner)
-	switch {
-	case f.Kind == "unknown_sender":
-		return f.Diagnosis.From
-	case f.Name != "" && partner != "":
-		return f.Name + " · " + partner
-	}
-	return f.Name + partner
-}
-
+// failures shows the queue's rows of the kind failure, each with its causes and remedies.
 func (v *visit) failures() error {
-	list, err := get[api.FailureList](v, link("/failures", "kind", v.field("kind")))
+	if v.field("kind") == api.QueueMail { // a released address
+		return v.done(link("/queue", "kind", api.QueueMail), "")
+	}
+	q, err := get[api.Queue](v, v.filtered(link(queueSource, "kind", api.QueueFailure)))
 	if err != nil {
 		return err
 	}
-	var groups []failureGroup
-	for _, f := range list.Items { // ordered by kind
-		if len(groups) == 0 || groups[len(groups)-1].Kind != f.Kind {
-			groups = append(groups, failureGroup{Kind: f.Kind, More: list.Counts[f.Kind] >= status.MaxFailures})
-		}
-		g := &groups[len(groups)-1]
-		g.Items = append(g.Items, f)
-	}
-	view := failuresView{Kinds: api.FailureKinds, Groups: groups, names: map[string]string{}}
-	known, err := v.api.Partners.List(v.ctx())
-	if err != nil {
-		return err
-	}
-	for _, p := range known {
-		view.names[p.ID] = p.Name
-	}
-	if v.field("kind") == "" {
-		if view.Queue, err = get[api.Queue](v, link("/queue", "kind", api.QueueFailure, "limit", maxQueuedFailures)); err != nil {
-			return err
-		}
-		view.Rows = workRows(view.Queue, kindTrail(api.QueueFailure, ""))
-	}
-	return v.show("failures", view)
+	q.Total = q.Rows[api.QueueFailure]
+	return v.show("failures", workView{Queue: q, Rows: workRows(q, kindTrail(api.QueueFailure, ""))})
 }
 
 // sendAcknowledgement sends the stored functional acknowledgement that a message's page shows as not sent.

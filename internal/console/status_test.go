@@ -56,7 +56,7 @@ func TestConsoleReportsTrueStatus(t *testing.T) {
 		if list := failures("unsent_acknowledgement"); len(list) != 1 || list[0].MessageID != key("3") {
 			t.Fatalf("%+v", list)
 		}
-		r.shows(r.open("/failures"), `action="/partners/cove/acknowledge"`)
+		r.shows(r.open(link("/queue", "problem", failures("unsent_acknowledgement")[0].ProblemID)), `action="/partners/cove/acknowledge"`)
 		for range 2 {
 			if a := r.send(webtest.Response{}, "/partners/cove/acknowledge"); a.Status != http.StatusSeeOther {
 				t.Fatalf("%d %s", a.Status, a.Body)

@@ -21,7 +21,8 @@ func TestAllWordsStandInTheTexts(t *testing.T) {
 		actions = regexp.MustCompile(`(?s)\{\{-? ?/\*.*?\*/ ?-?\}\}|\{\{.*?\}\}|&\w+;`)
 		words   = regexp.MustCompile(`(?:>[^<]*|\b(?:title|alt|placeholder|label)="[^"]*)\pL{2}`)
 	)
-	for _, pattern := range []string{"templates/*.html", "*.go", "../api/apiserver/*.go", "../api/status/*.go", "../api/ruling/describe.go"} {
+	for _, pattern := range []string{"templates/*.html", "*.go", "../api/apiserver/*.go", "../api/status/*.go", "../api/ruling/describe.go",
+		"../api/*queue/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)

@@ -1,8 +1,9 @@
 // Package payables is the optional accounts payable layer above the gateway: matching, payment release, responses to
 // suppliers and the hand-over to an ERP. It applies to the organisations that have payment_checks on.
 //
-// This file lists everything that the layer adds to a gateway: jobs, queue kinds, purge steps and recovery. The core
-// imports neither this package nor those below it; imports_test.go has the exceptions.
+// This file lists everything that the layer adds to a gateway: jobs, purge steps and recovery. Its queue kinds are in
+// internal/api/invoicequeue. The core imports neither this package nor those below it; imports_test.go has
+// the exceptions.
 package payables
 
 import (
@@ -91,19 +92,6 @@ func Timers() []string {
 		`select greatest(due_at, leased_until) from supplier_response where due_at is not null`,
 	)
 }
-
-// QueueKind is a kind of record that can need a person. Package status turns these records into items of the work queue.
-type QueueKind string
-
-// The queue kinds.
-const (
-	OpenPayments    QueueKind = "payment"
-	UnsentResponses QueueKind = "response"
-	FailedHandovers QueueKind = "erp"
-)
-
-// QueueKinds returns the queue kinds, in the order in which they are read.
-func QueueKinds() []QueueKind { return []QueueKind{OpenPayments, UnsentResponses, FailedHandovers} }
 
 // PurgeSteps is the layer's part in a purge. It needs no Layer, so that a program without one still spares open work.
 type PurgeSteps struct {

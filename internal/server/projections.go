@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/projection/reporting"
@@ -24,6 +25,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: indexes.SellersJob, Interval: 5 * time.Second, Pass: s.indexer().Sellers},
 		{Name: indexes.SearchJob, Interval: time.Minute, Pass: s.indexer().Search},
 		s.archiveProjection(),
+		{Name: queue.Job, Interval: 10 * time.Second, Timeout: passTimeout, Pass: s.notifyProblems},
 	}
 	list = append(list, s.payables.Jobs(s.keeper)...)
 	list = append(list, s.conversions()...)
@@ -48,6 +50,10 @@ func (s *Server) startProjections() {
 	s.projections.Changes = s.changes
 	s.registry.MustRegister(s.projections)
 	s.jobs.Go(s.projections.Run)
+}
+
+func (s *Server) notifyProblems(ctx context.Context) (bool, error) {
+	return false, s.problems.Notify(ctx)
 }
 
 func (s *Server) newAggregator() *reporting.Aggregator {

@@ -62,6 +62,7 @@ var faultCases = map[string]faultCase{
 	"erp_health":    {perUnit: true},
 
 	"recovery":      {undivided: true},
+	"problems":      {undivided: true},
 	"arrival_times": {undivided: true},
 
 	"matching":    {testedBy: "payables/payment/scenarios/setaside_test.go TestMatchingSetsAFailingInvoiceAside"},

@@ -23,7 +23,10 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/api/invoicequeue"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/sso"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
@@ -90,6 +93,7 @@ type Server struct {
 	purger                      *purgeScheduler
 	archive                     *archive.Archive
 	projections                 *projection.Runner
+	problems                    *queue.Queue
 
 	stopping  chan struct{}   // closed by Stop to end the console's live pages, which would delay the shutdown
 	sourceJob *periodic.Group // stopped first, like the listeners
@@ -178,6 +182,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api := s.newAPI(overAS2)
 	api.Checks = append(api.Checks, s.shutdownCheck())
 	s.registerCollectors(api.Checks)
+	s.problems = queue.New((*backend.Services)(api), invoicequeue.Kinds...)
 	if err := s.openMarker(ctx); err != nil {
 		return err
 	}

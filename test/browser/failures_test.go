@@ -58,7 +58,6 @@ func failuresTour(t *testing.T) {
 	if got := generic(renewedMDN); !strings.Contains(got, "decryption-failed") || got != generic(misaddressedMDN) {
 		t.Errorf("the MDNs differ:\n%s\n%s", renewedMDN, misaddressedMDN)
 	}
-	s.postAS2("CEDARMIL-AS2", "registered", "ours.pem", "000000903")
 	s.postAS4("urn:fjord", renewed, ours)
 	s.postAS4("urn:fjrod", registered, ours)
 	if keys, rows := s.count(`select count(*) from inbox`), s.count(`select count(*) from delivery`); keys != 0 || rows != 3 {
@@ -66,6 +65,7 @@ func failuresTour(t *testing.T) {
 	}
 	s.postAS2("CEDARMILL-AS2", "registered", "ours.pem", "000000904") // accepted, but its 997 has no channel
 	s.postAS2("CEDARMILL-AS2", "registered", "ours.pem", "000000905")
+	s.postAS2("CEDARMIL-AS2", "registered", "ours.pem", "000000903") // a later delivery would show that the ID has been corrected
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4712", "1002", "QTY+47:24", "QTY+47:dozen"), http.StatusUnprocessableEntity)
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4713", "1003", "INVOIC", "ORDERS"), http.StatusUnprocessableEntity)
 	_, err := s.pool.Exec(t.Context(), `
@@ -95,7 +95,7 @@ func failuresTour(t *testing.T) {
 		{"997 without a channel", "unsent_acknowledgement", "acknowledgement-not-sent", []string{"not sent", "set the acknowledgement channel"}},
 	} {
 		b.showsFailure(c.kind, c.cause)
-		shown := b.text("[data-cause=" + c.cause + "]")
+		shown := eval[string](b, `(s) => [...document.querySelectorAll(s)].map((e) => e.innerText).join(" ")`, "[data-cause="+c.cause+"]")
 		for _, text := range c.shows {
 			if !strings.Contains(shown, text) {
 				t.Errorf("%s: %s does not show %q for %s:\n%s", c.name, b.at(), text, c.cause, b.text("main"))
@@ -103,7 +103,9 @@ func failuresTour(t *testing.T) {
 		}
 	}
 
-	b.follow(".failure h3 a")
+	b.follow("tr:has([data-cause=acknowledgement-not-sent]) th a")
+	b.look("problem-acknowledgement")
+	b.follow("#details")
 	message := b.at()
 	b.showsStatus("returned", "not_sent", "retrying")
 	b.sees("Open the partner's settings")

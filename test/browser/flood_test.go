@@ -59,7 +59,11 @@ func floodTour(t *testing.T) {
 		// The three clicks from the overview.
 		b.open("/")
 		b.follow(`.side a[href="/queue"]`)
-		if got := rows(); got != "critical medium medium "+flood.cause {
+		want := "critical medium medium " + flood.cause
+		if flood.posted > 0 { // it blocks new invoices
+			want = "critical " + flood.cause + " medium medium"
+		}
+		if got := rows(); got != want {
 			t.Fatalf("the queue lists %s", got)
 		}
 		b.sees("Line 1: quantity 120 → 100")

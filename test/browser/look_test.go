@@ -45,6 +45,7 @@ func TestEveryPage(t *testing.T) {
 		"mappings":    mappingsTour,
 		"queue":       queueTour,
 		"flood":       floodTour,
+		"problems":    problemsTour,
 	}
 	runTours(t, tours, func(page string) bool { return !isPayablesPage(page) })
 }

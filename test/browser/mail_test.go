@@ -25,7 +25,7 @@ func resolvesMail(b *browser) {
 	wait.Until(b.t, "both emails are listed", func() bool { return b.site.count(`select count(*) from source_record`) == 2 })
 
 	b.open("/failures?kind=mail")
-	b.follow("[data-row] h3 a")
+	b.follow("#queue tbody a")
 	b.sees("<b>Offers</b>", "unauthenticated", "unknown-partner")
 	b.look("source-mail")
 	b.errand("[data-row]:last-of-type details", "Advertising")

@@ -63,10 +63,11 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4710", "RE-20930", "9520001000010", "9520001000999"), http.StatusForbidden)
 	b.awaits("9520001000999")
 	b.awaits("The token is wrong")
-	b.sees("Waiting for the first message", "an unknown partner ID", "Last attempt failed")
+	b.sees("Waiting for the first message", "an unknown partner ID")
+	b.awaits("Traffic blocked")
 	b.look("partner-waiting")
 	s.send("muster-kaffee", invoice, http.StatusCreated)
-	b.awaits("Receiving")
+	b.until("the partner is no longer blocked", func() bool { return !strings.Contains(b.text("main"), "Traffic blocked") })
 	b.sees("Accepted")
 	b.lacks("Waiting for the first message")
 

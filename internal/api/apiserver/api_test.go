@@ -136,6 +136,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /queue/summary":                          {{"GET", "/queue/summary", "", ""}},
 		"POST /queue/assign":                          {{"POST", "/queue/assign", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"],"person":""}`}},
 		"POST /queue/retry":                           {{"POST", "/queue/retry", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"]}`}},
+		"POST /queue/resolve":                         {{"POST", "/queue/resolve", "application/json", `{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`}},
 		"POST /queue/dismiss":                         {{"POST", "/queue/dismiss", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"]}`}},
 		"GET /failures":                               {{"GET", "/failures", "", ""}, {"GET", "/failures?kind=rejection", "", ""}},
 		"GET /messages/{partner}/{message_id}/status": {{"GET", api.Path("messages", "acme", webtest.KeyOf1, "status"), "", ""}, {"GET", api.Path("messages", "acme", webtest.KeyOf4, "status"), "", ""}},

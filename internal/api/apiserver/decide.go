@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/approval"
@@ -77,7 +77,7 @@ func (c *call) decideDrift() error {
 
 // paymentDetails returns the payment details that the caller can confirm for a payload of an alert, or "".
 func (c *call) paymentDetails(a *dedup.Alert, digest []byte) (string, error) {
-	if !status.MayChangePayment(a) || !c.who.SeesPayloads() {
+	if !queue.MayChangePayment(a) || !c.who.SeesPayloads() {
 		return "", nil
 	}
 	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))

@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/journal"
@@ -98,10 +99,10 @@ var DriftFilters = append([]Parameter{
 func alertOf(a *dedup.Alert) api.AlertItem {
 	out := api.AlertItem{Alert: a, Digests: []string{}, Seen: a.DigestsSeen(),
 		Self: api.Prefix + "/drift/" + a.ID.String(), Message: api.MessagePath(a.Partner, a.MessageID)}
-	out.Changes = status.FacetsOf(a)
-	out.Change, out.PaymentChange = status.ChangeOf(a), status.MayChangePayment(a)
-	out.PaymentWarning = status.PaymentWarningOf(a)
-	out.Cause = status.CauseOf(a)
+	out.Changes = queue.FacetsOf(a)
+	out.Change, out.PaymentChange = queue.ChangeOf(a), queue.MayChangePayment(a)
+	out.PaymentWarning = queue.PaymentWarningOf(a)
+	out.Cause = queue.CauseOf(a)
 	if len(a.Original) == 32 {
 		out.Original = hexOf([32]byte(a.Original))
 	}
@@ -130,7 +131,7 @@ func (c *call) listDrift() error {
 	risk := c.text["risk"]
 	var list []*dedup.Alert
 	if risk != "" { // it is not stored, because it depends on the amounts and on who may see them
-		list, err = c.status().AlertsWithRisk(c.ctx(), f, risk)
+		list, err = queue.AlertsWithRisk(c.ctx(), c.api.Alerts, f, risk)
 	} else {
 		list, err = c.api.Alerts.List(c.ctx(), f)
 	}
@@ -147,7 +148,7 @@ func (c *call) listDrift() error {
 		}
 	}
 	if risk != "" {
-		items = slices.DeleteFunc(truncate(c, items, status.MaxQueuedAlerts), func(a api.AlertItem) bool { return a.Risk != risk })
+		items = slices.DeleteFunc(truncate(c, items, queue.MaxAlerts), func(a api.AlertItem) bool { return a.Risk != risk })
 		items = items[:min(len(items), c.limit+1)]
 	}
 	if err := c.addNumbers(items); err != nil {
@@ -158,9 +159,9 @@ func (c *call) listDrift() error {
 
 // describeAlerts adds the subject and the risk that the work queue shows for each alert.
 func (c *call) describeAlerts(items []api.AlertItem) error {
-	work := make([]status.Work, len(items))
+	work := make([]queue.Item, len(items))
 	for i, a := range items {
-		work[i] = status.WorkOf(a.Alert)
+		work[i] = queue.ItemOf(a.Alert)
 	}
 	if err := c.addSubjects(work); err != nil {
 		return err
@@ -219,7 +220,7 @@ func (c *call) showDrift() error {
 			return err
 		}
 		out.Risk = described[0].Risk
-		out.Confirmation = status.WorkOf(a).Confirmation
+		out.Confirmation = queue.ItemOf(a).Confirmation
 		details, err := c.paymentDetails(a, digest)
 		if err != nil {
 			return err

@@ -3,12 +3,13 @@ package apiserver
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 )
 
 var driftCauseRoutes = []Route{{
@@ -29,14 +30,16 @@ var driftCauseRoutes = []Route{{
 }}
 
 func (c *call) listDriftCauses() error {
-	items, _, err := c.status().QueuedAlerts(c.ctx(), status.QueueFilter{Partner: c.text["partner"], GroupFrom: 1}, nil)
+	items, err := c.api.queue.Rows(c.ctx(), queue.Scope{Partner: c.text["partner"], Kinds: []string{queue.Drifts}})
 	if err != nil {
 		return err
 	}
 	cause := c.text["cause"]
-	items = slices.DeleteFunc(items, func(w status.Work) bool { return w.Group == nil || cause != "" && w.Cause != cause })
-	page := pageByName(&c.query, items, func(w status.Work) string { return w.Partner + " " + w.Cause })
-	if err := c.addHeldAmounts(page.Items); err != nil {
+	items = slices.DeleteFunc(items, func(w queue.Item) bool { return w.Group == nil || cause != "" && w.Cause != cause })
+	name := func(w queue.Item) string { return w.Partner + " " + w.Cause }
+	slices.SortFunc(items, func(a, b queue.Item) int { return strings.Compare(name(a), name(b)) })
+	page := pageByName(&c.query, items, name)
+	if err := c.addRowAmounts(page.Items); err != nil {
 		return err
 	}
 	out := api.Page[api.DriftCause]{Items: []api.DriftCause{}, Next: page.Next}
@@ -46,31 +49,11 @@ func (c *call) listDriftCauses() error {
 	return c.reply(http.StatusOK, out)
 }
 
-// addHeldAmounts sums the held invoices of each group among the items.
-func (c *call) addHeldAmounts(items []status.Work) error {
-	r := subjectReader{describer: describer{call: c}}
-	for i := range items {
-		w := &items[i]
-		if w.Group == nil {
-			continue
-		}
-		w.Group.Partial = len(w.Members) < w.Group.Drifts
-		for alerts := range slices.Chunk(w.Members, itemsPerLoad) {
-			if err := r.addToGroup(w.Group, alerts); err != nil {
-				return err
-			}
-		}
-		if sums := w.Group.Amounts; len(sums) == 1 && !w.Group.Partial {
-			w.Amount, w.Currency = sums[0].Amount, sums[0].Currency
-		}
-	}
-	return nil
-}
-
 // addToGroup adds the amounts of some of a group's drifts, and subtracts their decided payloads from its count.
-func (r *subjectReader) addToGroup(g *api.DriftCause, alerts []*dedup.Alert) (err error) {
+func (r *subjectReader) addToGroup(g *api.DriftCause, members []queue.Item) (err error) {
 	var payloads []dedup.Asked
-	for _, a := range alerts {
+	for _, member := range members {
+		a := member.Alert
 		held, err := r.heldPayloads(a)
 		if err != nil {
 			return err

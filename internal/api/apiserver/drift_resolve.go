@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -124,7 +124,7 @@ func (c *call) lettersWithCause(asked api.NewResolution, after uuid.UUID, enough
 			return letters, "", err
 		}
 		for _, a := range alerts {
-			if status.CauseOf(a) != asked.Cause {
+			if queue.CauseOf(a) != asked.Cause {
 				after = a.ID
 				continue
 			}

@@ -10,7 +10,6 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/outbox"
 )
@@ -119,7 +118,7 @@ func TestOverviewFindsUnsentAcknowledgementsOfEveryPartner(t *testing.T) {
 	r := newRig(t)
 	r.Unacknowledged()
 	var others []string
-	for i := range status.MaxFailures {
+	for i := range api.MaxFailures {
 		others = append(others, fmt.Sprintf("kind: Partner\nid: p%d\norganisation: north\nidentifiers: [{qualifier: ZZZ, id: P%[1]d}]\n", i))
 	}
 	r.MustApply(strings.Join(others, "---\n"))

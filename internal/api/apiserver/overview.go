@@ -11,7 +11,8 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/invoicequeue"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -93,7 +94,7 @@ func (a *Server) readSystem(ctx context.Context, o *api.Overview) (now time.Time
 	case s.Last == "":
 		o.Purge = "none"
 	}
-	failed, err := status.Reader{Services: a.Services}.ServiceChecks(ctx)
+	failed, err := a.serviceChecks(ctx)
 	if err != nil {
 		return now, err
 	}
@@ -107,6 +108,24 @@ func (a *Server) readSystem(ctx context.Context, o *api.Overview) (now time.Time
 	}
 	o.Checks = append(o.Checks, failed...)
 	return s.Now, nil
+}
+
+// serviceChecks returns a failed check for each problem of a service that cannot be dismissed.
+func (a *Server) serviceChecks(ctx context.Context) (checks []api.OverviewCheck, err error) {
+	items, err := a.queue.Items(ctx, queue.Scope{Kinds: []string{queue.FeedStall, queue.Archive, invoicequeue.Destinations}})
+	for _, item := range items {
+		check := api.OverviewCheck{Name: "archive", Failure: item.Summary}
+		switch {
+		case item.Kind == api.QueueERP:
+			check.Name = "erp"
+		case item.Cause == queue.CauseLongTransaction:
+			check.Name = "event feed"
+		}
+		if !item.Dismissible {
+			checks = append(checks, check)
+		}
+	}
+	return checks, err
 }
 
 // readQueues asks what the metrics ask: indexes that hold only what is unfinished.
@@ -167,13 +186,9 @@ func (a *Server) readPartners(ctx context.Context, o *api.Overview, now time.Tim
 }
 
 func (a *Server) readJournal(ctx context.Context, o *api.Overview, now time.Time) error {
-	list, err := a.Partners.List(ctx)
+	ids, err := a.Partners.IDs(ctx)
 	if err != nil {
 		return err
-	}
-	var ids []string
-	for _, p := range list {
-		ids = append(ids, p.ID)
 	}
 	if o.Partners, o.Received = len(ids), a.overviews.last.Received; !o.Received {
 		latest, err := a.Journal.List(ctx, journal.Filter{Partners: ids, Limit: 1})
@@ -209,17 +224,8 @@ func (a *Server) readHours(ctx context.Context, o *api.Overview, now time.Time) 
 	return err
 }
 
-// countFailures must follow readJournal, whose totals are not limited to the length of a list.
 func (a *Server) countFailures(ctx context.Context, o *api.Overview) error {
-	found, err := status.Reader{Services: a.Services}.Failures(ctx, "")
-	if err != nil {
-		return err
-	}
+	found, err := a.queue.Failures(ctx, accounts.Identity{}, "")
 	o.Failures = found.Counts
-	rejected := 0
-	for _, h := range o.Hours {
-		rejected += h.Outcomes["refused"] + h.Outcomes["rejected"] + h.Outcomes["partly"]
-	}
-	o.Failures["rejection"] = max(o.Failures["rejection"], rejected)
-	return nil
+	return err
 }

@@ -47,11 +47,38 @@ func (c *call) addHealth(items []api.PartnerItem, all ...*partners.Partner) erro
 	if err != nil {
 		return err
 	}
+	found, err := c.searchQueue(nil)
+	if err != nil {
+		return err
+	}
 	for i, item := range items {
 		p := all[slices.IndexFunc(all, func(p *partners.Partner) bool { return p.ID == item.ID })]
 		if items[i].Health, err = c.healthOf(p, standings); err != nil {
 			return err
 		}
+		if worst, open := found.Worst[p.ID]; open {
+			items[i].Health.Problem = &worst
+		}
+		items[i].Health.Status = partnerStatus(p, items[i].Health)
 	}
 	return nil
+}
+
+// partnerStatus names the state of a partner for every page and command.
+func partnerStatus(p *partners.Partner, h *api.PartnerHealth) string {
+	switch worst := orZero(h.Problem); {
+	case !p.Active:
+		return "paused"
+	case worst.Stops:
+		return "blocked"
+	case h.Failing:
+		return "failing"
+	case h.Problem != nil && worst.Risk != "low":
+		return "attention"
+	case h.Silent:
+		return "silent"
+	case h.Last == nil:
+		return "waiting"
+	}
+	return "receiving"
 }

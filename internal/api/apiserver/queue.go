@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 )
 
 var approvalsParameter = Parameter{"approvals", Text, []string{"all"}, "Give every item with a proposal the kind approval"}
@@ -33,15 +33,16 @@ var queueRoutes = []Route{{
 		{"assigned", Text, []string{"me", "nobody"}, "Return only the caller's items, or only the unassigned ones"},
 		{"item_id", Text, nil, "Return only this item"},
 		approvalsParameter,
-		{"causes", Text, []string{"grouped"}, "List a partner's drifts with one cause as one item, unless change, item_id or q is given"},
+		{"causes", Text, []string{"grouped"}, "List the items with one cause as one item, unless change, item_id, problem or q is given"},
+		{"problem", Text, nil, "Return only the items with this problem_id, and their row"},
 		{"sort", Text, []string{"risk", "due"}, `With "due", the earliest due date comes first, and items without one last`},
 		{"q", Text, nil, "Search by part of the supplier's name or of the number, by amount, or by a name and one of these. " +
 			"An item about several documents has the number of the first and the sum of all"},
 	}, paging...),
 	summary: "List everything that needs a person, by risk and amount",
 	description: "A possible change of a bank account or payee is critical. A suspected duplicate or an increased total " +
-		"is high, and another business change is medium. Within one risk, the items with an amount come first, by " +
-		"currency and largest first, and then the oldest. If the user's amounts are withheld, amounts affect neither the " +
+		"is high, and another business change is medium. Stopped traffic is at least high. Within one risk, it comes first, and " +
+		"then the items with an amount, by currency and largest first, and then the oldest. If the user's amounts are withheld, amounts affect neither the " +
 		"risk nor the order: every changed total is high. The cursor is a " +
 		"position, so start again from the first page after you deal with items.",
 	response: ok[api.Queue]("A page of the work queue"),
@@ -55,8 +56,8 @@ var queueRoutes = []Route{{
 	Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, amounts: noAmounts,
 	id: "dismissQueueItems", do: (*call).dismissQueueItems,
 	summary: "Dismiss failures and warnings from the work queue",
-	description: "A dismissal applies to all users and is audited. A rejection does not return. A condition that lasts, " +
-		"such as an expiring certificate, returns after seven days. If an item cannot be dismissed, none is.",
+	description: "A dismissal applies to all users and is audited. A problem returns with its next occurrence. A condition " +
+		"that lasts, such as an expiring certificate, returns after seven days. If an item cannot be dismissed, none is.",
 	request:  jsonBody[api.QueueDismissal](`{"item_ids": ["9f2c51e07ab34d6c81e5"], "note": "The partner will resend it"}`),
 	response: ok[api.QueueDismissed]("The items have left the queue"),
 }, {
@@ -67,6 +68,14 @@ var queueRoutes = []Route{{
 		"the new error. The request is audited. If an item cannot be retried, none is.",
 	request:  jsonBody[api.QueueRetry](`{"item_ids": ["9f2c51e07ab34d6c81e5"]}`),
 	response: ok[api.QueueRetried]("The retries have been requested"),
+}, {
+	Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, amounts: redactsAmounts,
+	id: "resolveQueueProblem", do: (*call).resolveProblem,
+	summary: "Re-evaluate or decide all items with one cause",
+	description: "A request covers the next 100 items, oldest first. Repeat it with the cursor, until and segments that it returns. " +
+		"Each item takes its own transaction, and needs the same approval as on its own.",
+	request:  jsonBody[api.NewQueueResolution](`{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`),
+	response: ok[api.QueueResolution]("The result for the items that this request examined"),
 }, {
 	Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, amounts: noAmounts,
 	id: "assignQueueItems", do: (*call).assignQueueItems,
@@ -79,45 +88,41 @@ var queueRoutes = []Route{{
 // WholeQueueHeader lets a console page read all listed items with one search, instead of one search for each page.
 const WholeQueueHeader = "Edigw-Whole-Queue"
 
-// problemCache shares the last search for problems, because every page view asks for the queue's counts.
-type problemCache struct {
+// totalsCache shares the totals of the last search, because every page view asks for the queue's counts.
+type totalsCache struct {
 	sync.Mutex
-	last  status.Problems // read-only
+	last  queue.Totals // read-only
 	until time.Time
 	stale atomic.Bool // set by a request that may have dealt with a problem
 }
 
-// queuedProblems searches for the problems that the filter selects. With a nil filter it returns only the counts, which
-// are reused for ten times as long as the search took, between one second and ten.
-func (c *call) queuedProblems(filter *status.QueueFilter) (status.Problems, error) {
+// searchQueue lists the items that the filter selects. With a nil filter it returns only the totals, which are reused for
+// ten times as long as the search took, between one second and ten.
+func (c *call) searchQueue(filter *queue.Filter) (queue.Listing, error) {
 	cache := &c.api.problems
 	cache.Lock()
 	defer cache.Unlock()
 	began := time.Now()
 	if stale := cache.stale.Swap(false); !stale && filter == nil && began.Before(cache.until) {
-		return cache.last, nil
+		return queue.Listing{Totals: cache.last}, nil
 	}
 	ctx, cancel := context.WithTimeout(c.ctx(), 30*time.Second) // other requests wait for the lock
 	defer cancel()
 	if filter == nil {
-		filter = &status.QueueFilter{Selects: func(api.QueueItem) bool { return false }}
+		filter = &queue.Filter{Selects: func(api.QueueItem) bool { return false }}
 	}
-	found, err := c.status().QueuedProblems(ctx, *filter)
-	if filter.Partner != "" { // the counts are that partner's
-		cache.until = began
-		return found, err
-	}
-	cache.last = status.Problems{Counts: found.Counts, Proposed: found.Proposed, Critical: found.Critical}
+	found, err := c.api.queue.List(ctx, *filter)
 	cache.until = began
-	if err == nil {
+	if err == nil && filter.Partner == "" {
+		cache.last = found.Totals
 		cache.until = time.Now().Add(min(max(10*time.Since(began), time.Second), 10*time.Second))
 	}
 	return found, err
 }
 
-func (c *call) queueSummary(problems status.Problems, alerts dedup.AlertBacklog) api.QueueSummary {
+func (c *call) queueSummary(problems queue.Totals, alerts dedup.AlertBacklog) api.QueueSummary {
 	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals,
-		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}}
+		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}, Rows: problems.Rows}
 	for _, kind := range api.QueueKinds {
 		s.Counts[kind] = 0
 	}
@@ -134,7 +139,7 @@ func (c *call) queueSummary(problems status.Problems, alerts dedup.AlertBacklog)
 }
 
 func (c *call) showQueueSummary() error {
-	problems, err := c.queuedProblems(nil)
+	problems, err := c.searchQueue(nil)
 	if err != nil {
 		return err
 	}
@@ -142,7 +147,7 @@ func (c *call) showQueueSummary() error {
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, c.queueSummary(problems, alerts))
+	return c.reply(http.StatusOK, c.queueSummary(problems.Totals, alerts))
 }
 
 func (c *call) listQueue() error {
@@ -154,35 +159,41 @@ func (c *call) listQueue() error {
 	if err != nil {
 		return err
 	}
-	problems, err := c.queuedProblems(&filter)
-	if err != nil {
-		return err
-	}
 	counts := alertCounts{call: c, groups: map[string]*api.QueueGroup{}}
-	alerts, more, err := c.status().QueuedAlerts(c.ctx(), filter, counts.add)
+	filter.Visit = counts.add
+	found, err := c.searchQueue(&filter)
 	if err != nil {
 		return err
 	}
-	out := api.Queue{QueueSummary: c.queueSummary(problems, counts.backlog), Offset: from, Items: []api.QueueItem{},
-		Groups: counts.sortedGroups(problems.PaymentChanges), Truncated: problems.Truncated || more}
-	items := slices.Concat(alerts, problems.Items)
-	if err := c.addHeldAmounts(items); err != nil {
+	out := api.Queue{QueueSummary: c.queueSummary(found.Totals, counts.backlog), Offset: from, Items: []api.QueueItem{},
+		Groups: counts.sortedGroups(found.PaymentChanges), Truncated: found.Truncated}
+	items := found.Items
+	if found.Row != nil {
+		items = append(items, *found.Row)
+	}
+	if err := c.addRowAmounts(items); err != nil {
 		return err
 	}
 	if err := c.addSubjects(items); err != nil {
 		return err
 	}
+	if found.Row != nil {
+		out.Row = new(c.withDetail(items[len(items)-1]))
+		items = items[:len(items)-1]
+	}
 	if text := strings.TrimSpace(c.text["q"]); text != "" {
 		matches := c.subjectMatcher(text)
-		items = slices.DeleteFunc(items, func(w status.Work) bool { return !matches(w.Subject) })
+		items = slices.DeleteFunc(items, func(w queue.Item) bool { return !matches(w.Subject) })
 	}
 	if risk := c.text["risk"]; risk != "" {
-		items = slices.DeleteFunc(items, func(w status.Work) bool { return w.Risk != risk })
+		items = slices.DeleteFunc(items, func(w queue.Item) bool { return w.Risk != risk })
 	}
 	out.Batches = queueBatches(items)
 	for _, w := range items {
-		if c.mayApprove(w.Proposed) {
-			out.Approvable++
+		for _, member := range append(slices.Clip(w.Members), w) {
+			if c.mayApprove(member.Proposed) {
+				out.Approvable++
+			}
 		}
 	}
 	if out.Assignees, err = c.assignees(); err != nil {
@@ -194,28 +205,30 @@ func (c *call) listQueue() error {
 		if len(items) > c.limit {
 			items, out.Next = items[:c.limit], c.after(strconv.Itoa(from+c.limit))
 		}
-		if err := c.status().AddDueDates(c.ctx(), items); err != nil {
+		if err := c.api.queue.AddDueDates(c.ctx(), items); err != nil {
 			return err
 		}
-		if err := c.status().AddResendRequests(c.ctx(), items); err != nil {
+		if err := c.api.queue.AddResendRequests(c.ctx(), items); err != nil {
 			return err
 		}
 	}
 	for _, w := range items {
-		if w.Detail != "" && c.who.SeesAmounts() {
-			w.Summary = locale.Say("queue.with_detail", w.Summary, w.Detail)
-		}
-		out.Items = append(out.Items, w.QueueItem)
+		out.Items = append(out.Items, c.withDetail(w))
 	}
 	return c.reply(http.StatusOK, out)
 }
 
-func (c *call) queueFilter() (status.QueueFilter, error) {
-	filter := status.QueueFilter{Partner: c.text["partner"], Selects: c.selects, WithoutAmounts: !c.who.SeesAmounts(),
-		ByDueDate: c.text["sort"] == "due", AllApprovals: c.text["approvals"] != ""}
-	if c.text["causes"] != "" && c.text["change"]+c.text["item_id"]+c.text["q"] == "" {
-		filter.GroupFrom = 2
+func (c *call) withDetail(item queue.Item) api.QueueItem {
+	if item.Detail != "" && c.who.SeesAmounts() {
+		item.Summary = locale.Say("queue.with_detail", item.Summary, item.Detail)
 	}
+	return item.QueueItem
+}
+
+func (c *call) queueFilter() (queue.Filter, error) {
+	filter := queue.Filter{Scope: queue.Scope{Who: c.who, Partner: c.text["partner"], AllApprovals: c.text["approvals"] != ""},
+		Problem: c.text["problem"], Selects: c.selects, WithoutAmounts: !c.who.SeesAmounts(), ByDueDate: c.text["sort"] == "due"}
+	filter.Grouped = c.text["causes"] != "" && c.text["change"]+c.text["item_id"]+c.text["problem"]+c.text["q"] == ""
 	if c.text["assigned"] == "nobody" { // the items of a user who has left would otherwise be on nobody's list
 		users, err := c.api.Accounts.Users(c.ctx())
 		if err != nil {
@@ -236,7 +249,7 @@ func (c *call) queueFilter() (status.QueueFilter, error) {
 	if text == "" {
 		return filter, nil
 	}
-	partners, err := c.api.Partners.List(c.ctx())
+	partners, err := c.status().KnownPartners(c.ctx())
 	names := map[string]string{}
 	for _, p := range partners {
 		names[p.ID] = p.Name
@@ -258,7 +271,7 @@ func (c *call) selects(item api.QueueItem) bool {
 		assignee != "" && !strings.EqualFold(item.Assignee, assignee):
 		return false
 	}
-	return is("partner", item.Partner) && is("kind", item.Kind) && is("item_id", item.ID) &&
+	return is("kind", item.Kind) && is("item_id", item.ID) &&
 		(is("change", item.Change) || item.PaymentChange && is("change", api.PaymentChange)) &&
 		(is("risk", item.Risk) || item.Change != "" && item.Risk == "high" && is("risk", "medium"))
 }

@@ -1,32 +1,23 @@
 package apiserver
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 )
 
-// queueItems finds those of the items that are still in the queue, including alerts.
-func (c *call) queueItems(ids []string) (status.Problems, error) {
+// queueItems finds the open items that have one of the IDs, or whose problem has. See queue.Queue.Named.
+func (c *call) queueItems(ids []string) (items []queue.Item, closed []string, err error) {
 	if n := len(ids); n == 0 || n > api.MaxLimit {
-		return status.Problems{}, notAsAsked(fmt.Sprintf("item_ids must list between 1 and %d items", api.MaxLimit))
+		return nil, nil, notAsAsked(fmt.Sprintf("item_ids must list between 1 and %d items", api.MaxLimit))
 	}
-	filter := status.QueueFilter{Selects: func(item api.QueueItem) bool { return slices.Contains(ids, item.ID) }}
-	found, err := c.queuedProblems(&filter)
-	if err != nil || len(found.Items) == len(ids) {
-		return found, err
-	}
-	alerts, _, err := c.status().QueuedAlerts(c.ctx(), filter, nil)
-	found.Items = append(alerts, found.Items...)
-	return found, err
+	return c.api.queue.Named(c.ctx(), ids...)
 }
 
 // assignees returns the users who can deal with an item, if the caller may assign one.
@@ -71,13 +62,12 @@ func (c *call) assignQueueItems() error {
 	if to != "" && to != c.who.Person && !slices.Contains(able, to) { // "Next" would skip the item for all who can decide it
 		return notAsAsked(fmt.Sprintf("nothing was assigned: choose a person with the operator role or higher instead of %q", to))
 	}
-	found, err := c.queueItems(asked.Items)
+	chosen, closed, err := c.queueItems(asked.Items)
 	if err != nil {
 		return err
 	}
 	var out api.QueueAssigned
-	closed := slices.Collect(maps.Keys(found.Closed))
-	for _, w := range found.Items {
+	for _, w := range chosen {
 		if w.Alert != nil {
 			_, err = c.api.Gateway.Assign(c.ctx(), w.Alert.ID, to, c.person())
 		} else {
@@ -102,25 +92,16 @@ func (c *call) dismissQueueItems() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	found, err := c.queueItems(asked.Items)
+	chosen, _, err := c.queueItems(asked.Items)
 	if err != nil {
 		return err
 	}
-	chosen := found.Items
-	if i := slices.IndexFunc(chosen, func(w status.Work) bool { return !w.Dismissible }); i >= 0 {
+	if i := slices.IndexFunc(chosen, func(w queue.Item) bool { return !w.Dismissible }); i >= 0 {
 		return notAsAsked(fmt.Sprintf("item %s cannot be dismissed, so nothing was changed; it leaves the queue when it is decided or fixed at %s",
 			chosen[i].ID, chosen[i].Page))
 	}
-	for _, w := range chosen {
-		detail, err := json.Marshal(map[string]string{"cause": w.Cause, "console_path": w.Page, "note": asked.Note})
-		if err != nil {
-			return err
-		}
-		entry := accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: status.DismissalAction, Subject: w.ID,
-			Partner: w.Partner, Detail: detail}
-		if err := c.api.Record(c.ctx(), entry); err != nil {
-			return err
-		}
+	if err := c.api.queue.Dismiss(c.ctx(), c.who, chosen, asked.Note); err != nil {
+		return err
 	}
 	return c.reply(http.StatusOK, api.QueueDismissed{Dismissed: len(chosen)})
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 )
 
 // alertCounts counts alerts by kind and by what changed. A payment change is counted both in its own group and in
@@ -25,7 +25,10 @@ func (n *alertCounts) group(change string) *api.QueueGroup {
 	return n.groups[change]
 }
 
-func (n *alertCounts) add(w status.Work) {
+func (n *alertCounts) add(w queue.Item) {
+	if w.Alert == nil {
+		return
+	}
 	switch w.Kind {
 	case api.QueueApproval:
 		n.backlog.Proposals++
@@ -68,7 +71,7 @@ func (n *alertCounts) sortedGroups(blocked int) []api.QueueGroup {
 const maxBatches = 100
 
 // queueBatches counts the drifts that QueueGroup.Decidable counts, but for each supplier. The items need their subjects.
-func queueBatches(items []status.Work) (batches []api.QueueBatch) {
+func queueBatches(items []queue.Item) (batches []api.QueueBatch) {
 	counts := map[api.QueueBatch]int{}
 	for _, w := range items {
 		if w.Alert != nil && !w.PaymentChange && w.Proposed == nil && w.Alert.DigestsSeen() == 1 {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection"
 )
 
@@ -16,12 +16,11 @@ func (c *call) retryQueueItems() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	found, err := c.queueItems(asked.Items)
+	chosen, _, err := c.queueItems(asked.Items)
 	if err != nil {
 		return err
 	}
-	chosen := found.Items
-	if i := slices.IndexFunc(chosen, func(w status.Work) bool { return !w.Retryable }); i >= 0 {
+	if i := slices.IndexFunc(chosen, func(w queue.Item) bool { return !w.Retryable }); i >= 0 {
 		return notAsAsked(fmt.Sprintf("item %s cannot be retried, so nothing was changed; decide or fix it at %s",
 			chosen[i].ID, chosen[i].Page))
 	}
@@ -33,7 +32,7 @@ func (c *call) retryQueueItems() error {
 		}
 	}
 	notFound := slices.DeleteFunc(asked.Items, func(id string) bool {
-		return slices.ContainsFunc(chosen, func(w status.Work) bool { return w.ID == id })
+		return slices.ContainsFunc(chosen, func(w queue.Item) bool { return w.ID == id || w.ProblemID == id })
 	})
 	return c.reply(http.StatusOK, api.QueueRetried{Retried: len(chosen), NotFound: notFound})
 }

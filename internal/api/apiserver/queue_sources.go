@@ -5,7 +5,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/inbound/held"
 )
 
@@ -36,7 +36,7 @@ func (r *subjectReader) truncated() bool {
 func keyOfAlert(a *dedup.Alert) dedup.Ref { return dedup.Ref{Partner: a.Partner, ID: a.MessageID} }
 
 // load reads the keys, descriptions and originals of some items, with a few statements for all of them.
-func (r *subjectReader) load(items []status.Work) (err error) {
+func (r *subjectReader) load(items []queue.Item) (err error) {
 	var refs []dedup.Ref
 	listed := map[dedup.Ref]bool{}
 	var variants, payloads []dedup.Asked
@@ -79,7 +79,7 @@ func (r *subjectReader) load(items []status.Work) (err error) {
 }
 
 // loadOriginals reads the documents that the held ones would change, as far as the loaded descriptions name them.
-func (r *subjectReader) loadOriginals(items []status.Work) error {
+func (r *subjectReader) loadOriginals(items []queue.Item) error {
 	wanted := map[string][]uuid.UUID{}
 	for i := range items {
 		a := items[i].Alert

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
@@ -48,8 +48,8 @@ func (s *sentSubjects) put(item string, found subject) {
 
 // addSubjects sets the supplier, number and amount of items. For a user whose amounts are withheld it sets no amount
 // and changes no risk, so that amounts cannot affect the order either.
-func (c *call) addSubjects(items []status.Work) error {
-	partners, err := c.api.Partners.List(c.ctx())
+func (c *call) addSubjects(items []queue.Item) error {
+	partners, err := c.status().KnownPartners(c.ctx())
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (c *call) addSubjects(items []status.Work) error {
 }
 
 // read returns the subject of an item that has been loaded.
-func (r *subjectReader) read(w *status.Work) (subject, error) {
+func (r *subjectReader) read(w *queue.Item) (subject, error) {
 	switch {
 	case w.Outbound != nil:
 		return r.ofSent(w)
@@ -109,7 +109,7 @@ func (r *subjectReader) read(w *status.Work) (subject, error) {
 	return subject{}, nil
 }
 
-func (r *subjectReader) ofSent(w *status.Work) (subject, error) {
+func (r *subjectReader) ofSent(w *queue.Item) (subject, error) {
 	s, known := r.api.sentSubjects.get(w.ID)
 	if known || w.Outbound.DocumentCount > api.MaxLimit || r.sentRead >= subjectsPerRequest {
 		return s, nil

@@ -10,6 +10,8 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/api/invoicequeue"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
 )
 
@@ -17,8 +19,9 @@ import (
 type Server struct {
 	*backend.Services
 
+	queue        *queue.Queue
 	overviews    overviews
-	problems     problemCache
+	problems     totalsCache
 	sentSubjects sentSubjects
 	foreseeing   sync.Mutex    // allows one purge preview at a time
 	counting     sync.Mutex    // allows one inventory at a time
@@ -28,7 +31,9 @@ type Server struct {
 }
 
 // New returns a server that works on the given services.
-func New(services *backend.Services) *Server { return &Server{Services: services} }
+func New(services *backend.Services) *Server {
+	return &Server{Services: services, queue: queue.New(services, invoicequeue.Kinds...)}
+}
 
 // call is the state of one API request.
 type call struct {

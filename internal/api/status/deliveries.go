@@ -92,7 +92,8 @@ func (r Reader) addDeliveryStates(ctx context.Context, lines []api.JournalEntry,
 	}
 	for i := range lines {
 		d := &lines[i]
-		d.Diagnosed = r.diagnoseDelivery(d.Delivery, orZero(stored[orZero(d.Ack)]))
+		d.Receipt = orZero(stored[orZero(d.Ack)])
+		d.Diagnosed = r.diagnoseDelivery(d.Delivery, d.Receipt)
 		d.States.Receipt = receiptState(d.Delivery, cmp.Or(progress[2*i+1].Receipt, progress[2*i].Receipt, carried[i]))
 		switch v, queued := variants[i], progress[2*i]; {
 		case d.Verdict == "refused" || d.MessageID == "" || keys[d.Content().Ref] != nil && v == nil:
@@ -275,15 +276,15 @@ func (r Reader) describeQueued(ctx context.Context, item *api.StatusItem, partne
 	return err
 }
 
-// acknowledgementCause returns why the acknowledgement is not delivered, or "" if no attempt has failed.
-func acknowledgementCause(a api.SentAcknowledgement) string {
+// AcknowledgementCause returns why the acknowledgement is not delivered, or "" if no attempt has failed.
+func AcknowledgementCause(a api.SentAcknowledgement) string {
 	switch state := a.Acknowledgement.State; {
 	case state == outbox.Done, state == outbox.Withdrawn, (state == outbox.Pending || state == outbox.Started) && (a.Attempts == 0 || a.Failure == ""):
 		return ""
 	case a.Type == "MDN":
 		return "undelivered-mdn"
 	case state == outbox.Unknown && (a.By == "as2" || a.By == "as4"):
-		return causeUnconfirmed
+		return CauseUnconfirmed
 	}
 	return "undelivered-by-" + a.By
 }
@@ -291,14 +292,14 @@ func acknowledgementCause(a api.SentAcknowledgement) string {
 // AcknowledgementRemedy says what to do about an acknowledgement that could not be delivered, or returns "".
 func AcknowledgementRemedy(a api.SentAcknowledgement) string {
 	switch {
-	case acknowledgementCause(a) == "":
+	case AcknowledgementCause(a) == "":
 		return ""
-	case acknowledgementCause(a) == causeUnconfirmed:
-		return remedyFor(causeUnconfirmed)
+	case AcknowledgementCause(a) == CauseUnconfirmed:
+		return remedyFor(CauseUnconfirmed)
 	case a.Acknowledgement.State == outbox.Pending || a.Acknowledgement.State == outbox.Started:
-		return remedyFor(acknowledgementCause(a)) + " " + locale.Say("remedy.retried")
+		return remedyFor(AcknowledgementCause(a)) + " " + locale.Say("remedy.retried")
 	}
-	return remedyFor(acknowledgementCause(a)) + " " + locale.Say("remedy.resend")
+	return remedyFor(AcknowledgementCause(a)) + " " + locale.Say("remedy.resend")
 }
 
 // erpStatus describes the delivery of the message's documents. The worst document determines a destination's state.

@@ -72,8 +72,13 @@ func (r Reader) diagnoseDelivery(d *journal.Delivery, receipt gateway.Interchang
 	return DiagnosisOf(found)
 }
 
-// diagnoseTurnedAway returns why requests that left no journal row were refused.
-func (r Reader) diagnoseTurnedAway(a gateway.TurnedAway) *api.Diagnosis {
+// DiagnoseRefusal returns why a delivery failed verification.
+func (r Reader) DiagnoseRefusal(d *journal.Delivery) *api.Diagnosis {
+	return r.diagnoseDelivery(d, gateway.InterchangeReceipt{})
+}
+
+// DiagnoseTurnedAway returns why requests that left no journal row were refused.
+func (r Reader) DiagnoseTurnedAway(a gateway.TurnedAway) *api.Diagnosis {
 	return cmp.Or(r.Recorded(a.Diagnosis), DiagnosisOf(&journal.Diagnosis{Cause: a.Reason}))
 }
 
@@ -83,4 +88,20 @@ func findingText(f gateway.Finding) string {
 		return fmt.Sprintf("%s: %s", locale.Say("messages.place", l.Segment, l.Tag), f.Message)
 	}
 	return f.Message
+}
+
+// TurnedAway returns the refused requests in a partner's name, with the recorded causes if the user may see them.
+func (r Reader) TurnedAway(partner string) []gateway.TurnedAway {
+	list := r.Receiving.TurnedAway(partner)
+	if !r.Who.SeesPayloads() {
+		for i := range list {
+			list[i].Diagnosis = nil
+		}
+	}
+	return list
+}
+
+// NotAccepted reports whether a delivery failed verification or was rejected as a whole.
+func NotAccepted(d *journal.Delivery) bool {
+	return d.Verdict == "refused" || d.Outcome == "rejected" && !IsProbe(d)
 }

@@ -3,13 +3,13 @@ package status
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/platform/health"
 )
 
 // HandoverOf converts a hand-over to an ERP destination.
@@ -31,80 +31,19 @@ func HandoverOf(h *erp.Handover) api.ERPHandover {
 	return out
 }
 
-// handovers adds the documents whose hand-over to an ERP destination needs a person.
-func (s *problemSearch) handovers(ctx context.Context) error {
-	if s.ERP == nil {
-		return nil
+// HealthOf converts the state of an ERP destination, which is nil if it is healthy.
+func (r Reader) HealthOf(s *health.State) api.ERPHealth {
+	if s == nil {
+		return api.ERPHealth{State: "ok"}
 	}
-	if err := s.destinationItems(ctx); err != nil {
-		return err
+	h := api.ERPHealth{State: "retrying", Cause: string(s.Cause), Since: &s.Since, NextAttempt: &s.Due}
+	if s.Paused {
+		h.State = "paused"
 	}
-	return cmp.Or(s.handoversIn(ctx, s.ERP), s.handoversIn(ctx, s.ERP.Advices()))
-}
-
-func (s *problemSearch) handoversIn(ctx context.Context, store *erp.Store) (err error) {
-	list := records(&err, func(last *erp.Handover) ([]*erp.Handover, error) {
-		return store.List(ctx, erp.Filter{Attention: true, Before: last.Document, Limit: queuePage})
-	})
-	for h := range list {
-		if h.Problem == erp.Failing && s.paused[h.Destination] { // the destination has one item
-			continue
-		}
-		item := api.QueueItem{ID: itemID("erp", h.Document), Kind: api.QueueERP, Cause: string(h.Problem), Risk: "high", Partner: h.Partner,
-			Since: h.Since, Summary: h.Detail, Page: api.Path("documents", h.Document), Subject: HandoverOf(h).Subject}
-		switch p := h.Problem; {
-		case h.Ref.Advice:
-			item.Risk = "medium"
-		case p.Critical():
-			item.Risk = "critical"
-		case p == erp.MissingValue, p == erp.Refused, p == erp.Failing, p == erp.ResumePayment:
-			item.Risk = "medium"
-		}
-		s.queue(Work{QueueItem: item, Invoice: h.Document})
+	if r.Who.SeesAmounts() { // it may quote the ERP's response
+		h.Failure = s.Failure
 	}
-	return err
-}
-
-// destinationItems adds items for each destination that lacks earlier invoices, or has not confirmed documents in time.
-// A paused destination is not being asked, and already has an item.
-func (s *problemSearch) destinationItems(ctx context.Context) error {
-	destinations, err := s.ERP.Destinations(ctx)
-	if err != nil {
-		return err
-	}
-	for _, d := range destinations {
-		if s.paused[d.Name] {
-			continue
-		}
-		if err := s.earlierInvoices(ctx, d.Name); err != nil {
-			return err
-		}
-		u, err := s.ERP.Advices().Unconfirmed(ctx, d)
-		if err != nil {
-			return err
-		}
-		if u.Overdue > 0 {
-			s.queue(Work{QueueItem: api.QueueItem{
-				ID: itemID("advices-unconfirmed", d.Name), Kind: api.QueueERP, Cause: "advices-unconfirmed", Risk: "medium", Since: u.Since,
-				Summary: fmt.Sprintf("The ERP has not confirmed %d of its despatch advices in time. Check its import.", u.Overdue),
-				Subject: api.Subject{Supplier: d.Name},
-				Page:    "/erp?advices=true&unconfirmed=true&destination=" + d.Name,
-			}})
-		}
-		if u, err = s.ERP.Unconfirmed(ctx, d); err != nil {
-			return err
-		}
-		if u.Overdue == 0 {
-			continue
-		}
-		s.queue(Work{QueueItem: api.QueueItem{
-			ID: itemID("erp-unconfirmed", d.Name), Kind: api.QueueERP, Cause: api.CauseUnconfirmed, Risk: "high", Since: u.Since,
-			Summary: fmt.Sprintf("The ERP has not confirmed %d of its invoices in time. Check its import.", u.Overdue),
-			Subject: api.Subject{Supplier: d.Name},
-			Page:    "/erp?unconfirmed=true&destination=" + d.Name,
-		}})
-	}
-	return nil
+	return h
 }
 
 // handoverStates maps the state of a hand-over to that of an api.ERPStatus.

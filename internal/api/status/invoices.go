@@ -10,11 +10,18 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 )
 
 // Invoices returns the store of invoice statuses.
 func (r Reader) Invoices() invoices.Store {
 	return invoices.Store{Pool: r.Documents.Pool, Checked: r.ChecksPayments}
+}
+
+// OpenSetAside returns the documents that background jobs have set aside, except for invoices that need no check any more.
+func (r Reader) OpenSetAside(ctx context.Context) ([]projection.SetAside, error) {
+	return payment.OpenSetAside(ctx, r.Alerts.Pool)
 }
 
 // CauseTitle names the cause of an invoice's status, or of manual work.

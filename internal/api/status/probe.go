@@ -12,8 +12,8 @@ const ProbeText = "This is a connection test. It contains no business document, 
 
 var probeDigest = sha256.Sum256([]byte(ProbeText))
 
-// isProbe reports whether a delivery is the connection test of another edigw and has passed verification. Its content is
+// IsProbe reports whether a delivery is the connection test of another edigw and has passed verification. Its content is
 // rejected like any other that is not EDI, but nothing has failed.
-func isProbe(d *journal.Delivery) bool {
+func IsProbe(d *journal.Delivery) bool {
 	return d.Verdict != "refused" && bytes.Equal(d.SHA256, probeDigest[:])
 }

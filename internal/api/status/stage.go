@@ -138,7 +138,7 @@ func (r Reader) connectionIn(p *partners.Partner, rows []*journal.Delivery) api.
 		c.set(api.CheckFailed, rows[i].Received, deliveriesPage(p), explained(r.diagnoseDelivery(rows[i], gateway.InterchangeReceipt{})))
 	}
 	if away := r.TurnedAway(p.ID); len(away) > 0 && away[0].Last.After(orZero(c.At)) {
-		c.set(api.CheckFailed, away[0].Last, "", explained(r.diagnoseTurnedAway(away[0])))
+		c.set(api.CheckFailed, away[0].Last, "", explained(r.DiagnoseTurnedAway(away[0])))
 	}
 	return c.ChecklistItem
 }
@@ -151,8 +151,8 @@ func explained(d *api.Diagnosis) string {
 	return text + ". " + d.Remedy
 }
 
-// answerTypes are the message types that answer a document.
-var answerTypes = []string{"824", "997", "999", "APERAK", "CONTRL", msgtype.UBLApplicationResponse}
+// AnswerTypes are the message types that answer a document.
+var AnswerTypes = []string{"824", "997", "999", "APERAK", "CONTRL", msgtype.UBLApplicationResponse}
 
 // documentIn passes once a document of the type has been stored. Otherwise it reports the latest delivery if that was
 // rejected, whose type is not recorded.
@@ -167,7 +167,7 @@ func (r Reader) documentIn(ctx context.Context, p *partners.Partner, name string
 	}
 	for _, d := range page.Documents {
 		typ, _, _ := strings.Cut(d.MessageType, " ")
-		if d.State == documents.StateLive && (typ == name || name == "" && !slices.Contains(answerTypes, typ)) {
+		if d.State == documents.StateLive && (typ == name || name == "" && !slices.Contains(AnswerTypes, typ)) {
 			c.set(api.CheckPassed, d.PostedAt(), api.Path("documents", d.ID), locale.Say("stage.passed.document_in", typ, d.Number))
 			if p.Policy.Guides.Has(typ) {
 				err = r.checkGuide(ctx, c, p, typ, &d)

@@ -88,6 +88,6 @@ func (c *check) checkMDN(p *partners.Partner, d *journal.Delivery) {
 	case header.HasHost(p.AS2.MDNHosts, d.UnsentReceipt):
 		c.set(api.CheckWaiting, d.Received, deliveriesPage(p), locale.Say("stage.waiting.mdn"))
 	default:
-		c.set(api.CheckFailed, d.Received, deliveriesPage(p), explained(diagnoseUnsentMDN(d)))
+		c.set(api.CheckFailed, d.Received, deliveriesPage(p), explained(DiagnoseUnsentMDN(d)))
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/display"
 )
@@ -25,7 +25,7 @@ func (d *doctor) setAsideDocuments(ctx context.Context, pool *pgxpool.Pool) {
 		d.Pass(check, "no document is set aside")
 	}
 	for _, s := range list[:min(len(list), maxSetAsideShown)] {
-		remedy := "fix the cause, and then run `edigw queue retry " + status.SetAsideItemID(s) + "`"
+		remedy := "fix the cause, and then run `edigw queue retry " + queue.SetAsideItemID(s) + "`"
 		d.Fail(check, remedy, "%s set aside %s at %s: %s", s.Job, s.Document, display.Time(s.Since), display.Printable(s.Error))
 	}
 	if more := len(list) - maxSetAsideShown; more > 0 {

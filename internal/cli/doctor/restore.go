@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/server/recovery"
 	"github.com/edigw/edigw/node"
@@ -25,9 +25,9 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 	var clock gateway.Clock
 	measured := clock.Measure(ctx, pool)
 	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: clock.Now, Node: func() uuid.UUID { return uuid.Nil }}}
-	items, listed := status.Reader{Services: &backend.Services{
+	items, listed := queue.New(&backend.Services{
 		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
-	}}.RestoreProblems(ctx)
+	}).Items(ctx, queue.Scope{Kinds: queue.RestoreKinds})
 	coverage, covered := keeper.Coverage(ctx)
 	switch err := cmp.Or(measured, listed, covered); {
 	case err != nil:

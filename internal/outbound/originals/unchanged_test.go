@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -31,7 +31,7 @@ func (r *rig) receiveAndReplace(text string) *api.QueueItem {
 	_, err = r.Gateway.Decide(r.T.Context(), gateway.Decision{Alert: open[0].ID, Choice: gateway.Replace, Reason: "corrected",
 		By: gateway.Person{Name: "operator", Role: "operator"}})
 	r.must(err)
-	return new(status.WorkOf(open[0]).QueueItem)
+	return new(queue.ItemOf(open[0]).QueueItem)
 }
 
 var invoiceNumber = regexp.MustCompile(`RE-\d+`)

@@ -23,6 +23,9 @@ partners.state.active: Active
 partners.state.paused: Paused
 partners.health: Health
 partners.health.receiving: Receiving
+partners.health.paused: Paused
+partners.health.blocked: Traffic blocked
+partners.health.attention: Needs attention
 partners.health.failing: Last attempt failed
 partners.health.silent: Unusually silent
 partners.health.waiting: No messages yet

@@ -45,6 +45,74 @@ queue.silent: An expected delivery is overdue.
 queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."
 
+# The rows that represent several items. {0} is their number.
+queue.row.segments.one: "{1}"
+queue.row.segments.other: "{1} in {0} resent interchanges"
+queue.row.details.one: received again with other details
+queue.row.details.other: "{0} interchanges repeat known documents with the same business facts, but other details"
+queue.row.decision: "“{0}”: {1}"
+queue.row.proposals.other: "{0} proposals of {1}"
+queue.row.recipient.one: An interchange to the unknown recipient {1}
+queue.row.recipient.other: "{0} interchanges to the unknown recipient {1}"
+queue.row.sender.one: An interchange from the unknown or unauthorised sender {1}
+queue.row.sender.other: "{0} interchanges from the unknown or unauthorised sender {1}"
+queue.row.rejection.one: "An interchange was rejected: {1}"
+queue.row.rejection.other: "{0} interchanges were rejected: {1}"
+queue.row.fault_in: "{0} in {1}"
+queue.row.unreadable: unreadable content
+queue.row.refusal.other: "{0} requests were refused. {1}"
+queue.row.not_resent.one: "The connection works again, but a refused message is not known to have been resent. {1}"
+queue.row.not_resent.other: "The connection works again, but {0} refused messages are not known to have been resent. {1}"
+queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
+queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
+queue.row.mail.other: "{0} emails are waiting in {1}."
+queue.row.acknowledgement.other: "{0} acknowledgements have failed. {1}"
+queue.row.subscription.other: Events cannot be delivered to {1}.
+queue.row.parked_events.other: "{1} has rejected events of {0} partners."
+queue.row.stuck_task.other: "{0} outbound tasks are stuck. {1}"
+queue.row.send.other: "{0} outbound messages. {1}"
+queue.row.job_failed.other: The background job {1} has failed for {0} documents, and has set them aside.
+queue.row.uncertain_version.other: After a restore, your programs may have other versions of {0} documents.
+queue.row.certificate.other: "{0} certificates are expiring."
+queue.row.gap.other: "{0} gaps in control references are open."
+queue.members.one: 1 item
+queue.members.other: "{0} items"
+queue.partners.one: 1 partner
+queue.partners.other: "{0} partners"
+queue.ends: Leaves the queue
+queue.ends.decided: When it is decided.
+queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers, or after seven days.
+queue.ends.verified: When the partner has resent the messages, or after seven days.
+queue.ends.known: When the partner delivers, or after a day without such requests.
+queue.ends.replayed: When the messages are replayed or discarded.
+queue.ends.working: When it works again.
+queue.ends.assigned: When each email is assigned or dismissed.
+queue.ends.sent: When everything has been delivered.
+queue.ends.settled: When each is resent or closed.
+queue.ends.retried: When a retry succeeds.
+queue.ends.dismissed: When you dismiss it.
+queue.ends.renewed: When there is a replacement.
+queue.ends.heard: When the partner delivers again.
+queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
+queue.ends.aged: After seven days without such documents.
+queue.for_all.one: Actions
+queue.for_all.other: Actions for all {0}
+queue.choose_decision: Choose a decision to see its effect. Nothing changes until you confirm it.
+queue.fix_first: Under the current settings, these messages would fail again. Apply the remedy, and then return here to re-evaluate them.
+queue.one_by_one: Open each item below.
+queue.open_list: Open the details
+queue.running: Applying the action
+queue.effect.segments: "The only difference is: {0}."
+queue.effect.other_change: Drifts with another difference need a review of their own.
+queue.effect.resolved.one: 1 item leaves the queue.
+queue.effect.resolved.other: "{0} items leave the queue."
+queue.effect.proposed.one: 1 decision takes effect only when a second person approves it.
+queue.effect.proposed.other: "{0} decisions take effect only when a second person approves them."
+queue.effect.untold.one: The partner gets no message about 1 refusal. Contact it yourself.
+queue.effect.untold.other: The partner gets no message about {0} refusals. Contact it yourself.
+queue.effect.stay.one: 1 item stays in the queue.
+queue.effect.stay.other: "{0} items stay in the queue."
+
 queue.title: Queue
 queue.all: All
 queue.by_kind: Kind of item

@@ -1,29 +1,9 @@
 # Failures with their causes and remedies, and the delivery status of a message.
 # A cause has a summary, partners.cause.CODE, and a remedy, remedy.CODE. Further summaries are in partners.yaml.
 failures.title: Failures
-failures.lead: Connections and messages that are not working, each with its cause and remedy.
-failures.queued: In the queue
-failures.queued_all: Show all
+failures.lead: The failures in the queue, each with its cause and remedy.
 failures.empty: No failures were found.
-failures.more: Only the first {0} are listed.
 failures.withheld: The recorded causes of rejections are shown only to users who may see payloads.
-failures.kind: Kind
-failures.kind.partner: Failing partners
-failures.kind.unknown_sender: Unknown senders
-failures.kind.rejection: Rejections
-failures.kind.unsent_acknowledgement: Acknowledgements not sent
-failures.kind.acknowledgement: Failing acknowledgements
-failures.kind.subscription: Failing subscriptions
-failures.kind.source: Stalled sources
-failures.kind.mail: Unresolved email
-failures.about.partner: The latest attempt in the name of each of these partners failed. A successful delivery clears the entry.
-failures.about.unknown_sender: AS2 and AS4 IDs that matched no active partner in the last 24 hours. Anyone can send any ID. Each gateway process keeps its own list until it restarts.
-failures.about.rejection: Deliveries that were rejected, wholly or in part, in the last 24 hours.
-failures.about.unsent_acknowledgement: Each of these partners has one or more recent interchanges whose functional acknowledgement or asynchronous MDN was not sent. The latest one is shown.
-failures.about.acknowledgement: Acknowledgements and receipts that could not be delivered to the partner.
-failures.about.subscription: Subscriptions whose destination is not accepting events.
-failures.about.source: Sources that are not consuming records or files.
-failures.about.mail: Mailboxes with emails that wait for an operator. Any of them may hold an invoice that has not been posted.
 failures.from: Sender ID
 failures.to: Recipient ID
 failures.signer: Signed by
@@ -73,7 +53,7 @@ status.functional.none: No 997, 999 or CONTRL was due for this payload.
 status.functional.unknown: The record of this acknowledgement is not available.
 status.functional.deferred: It is created when processing has finished.
 status.functional.superseded: This payload has been replaced, so its acknowledgement is out of date.
-status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send all, use the button under Failures or “edigw outbound acknowledgements send”.
+status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send all, use the button in the queue or “edigw outbound acknowledgements send”.
 status.send: Send the {0} by {1}
 status.send.done: The acknowledgement is queued for delivery.
 status.settings: Open the partner's settings

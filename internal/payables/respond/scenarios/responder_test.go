@@ -24,7 +24,8 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/api/invoicequeue"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
@@ -139,10 +140,10 @@ func (r *rig) expect(id uuid.UUID, want string) (response api.SupplierResponse) 
 	r.T.Helper()
 	r.check(r.drain())
 	r.Get(accounts.Viewer, "/documents/"+id.String()+"/response", &response)
-	problems, err := status.Reader{Services: r.Services}.QueuedProblems(r.T.Context(), status.QueueFilter{})
+	problems, err := queue.New(r.Services, invoicequeue.Kinds...).List(r.T.Context(), queue.Filter{})
 	r.check(err)
 	got := strings.TrimSpace(response.State + " " + response.Code)
-	if slices.ContainsFunc(problems.Items, func(w status.Work) bool {
+	if slices.ContainsFunc(problems.Items, func(w queue.Item) bool {
 		return w.Cause == "response" && w.Page == api.Path("documents", id) && w.Number != ""
 	}) {
 		got += "!"

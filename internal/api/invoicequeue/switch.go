@@ -1,4 +1,4 @@
-package status
+package invoicequeue
 
 import (
 	"context"
@@ -7,12 +7,13 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/partners"
 )
 
 // switchRequests adds the requests to switch an organisation's payment checks, with the effects that they would have now.
-func (s *problemSearch) switchRequests(ctx context.Context) error {
+func switchRequests(ctx context.Context, s *queue.Search) error {
 	requests, err := s.Partners.SwitchRequests(ctx)
 	for organisation, r := range requests {
 		var effects string
@@ -24,11 +25,11 @@ func (s *problemSearch) switchRequests(ctx context.Context) error {
 		default:
 			effects = strings.Join(preview.Effects, " ")
 		}
-		w := Work{QueueItem: api.QueueItem{ID: api.SwitchID(organisation).String(), Kind: api.QueueWarning, Cause: approval.PaymentChecks,
+		w := queue.Item{QueueItem: api.QueueItem{ID: api.SwitchID(organisation).String(), Kind: api.QueueWarning, Cause: approval.PaymentChecks,
 			Risk: "high", Since: r.At, Summary: locale.Say("queue.payment_checks", organisation, r.To),
 			Subject: api.Subject{Supplier: organisation}, Page: "/queue/approvals"}}
-		w.propose(approval.PaymentChecks, dedup.Proposed{Decision: approval.PaymentChecks, By: r.By.Name, At: r.At, Reason: "other", Note: effects})
-		s.queue(w)
+		w.Propose(approval.PaymentChecks, dedup.Proposed{Decision: approval.PaymentChecks, By: r.By.Name, At: r.At, Reason: "other", Note: effects})
+		s.Add(w)
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package status
+package invoicequeue
 
 import (
 	"context"
@@ -10,16 +10,17 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/payables/respond"
 )
 
 // responses adds the rejections of which a supplier has not been notified, and those that no longer hold. Once a
 // response has been submitted, its outbound message reports any failure.
-func (s *problemSearch) responses(ctx context.Context) error {
+func responses(ctx context.Context, s *queue.Search) error {
 	if s.Responses == nil {
 		return nil
 	}
-	list, err := s.Responses.NeedingAttention(ctx, s.now.Add(-queueWindow), math.MaxInt32)
+	list, err := s.Responses.NeedingAttention(ctx, s.Now.Add(-queue.Window), math.MaxInt32)
 	if err != nil {
 		return err
 	}
@@ -28,7 +29,7 @@ func (s *problemSearch) responses(ctx context.Context) error {
 		ids[r.Partner] = append(ids[r.Partner], r.Document)
 	}
 	for partner := range ids {
-		for page := range slices.Chunk(ids[partner], queuePage) {
+		for page := range slices.Chunk(ids[partner], queue.PageSize) {
 			invoices, err := documents.Headers(ctx, s.Responses.Pool, partner, page)
 			if err != nil {
 				return err
@@ -39,16 +40,16 @@ func (s *problemSearch) responses(ctx context.Context) error {
 		}
 	}
 	for _, r := range list {
-		item := api.QueueItem{ID: itemID("response", r.Document, r.Code, r.Since.UnixMicro()), Kind: api.QueueWarning, Cause: "response",
+		item := api.QueueItem{ID: api.ItemID("response", r.Document, r.Code, r.Since.UnixMicro()), Kind: api.QueueWarning, Cause: "response",
 			Risk: "medium", Partner: r.Partner, Subject: subjects[r.Document], Summary: locale.Say("queue.response.unsent", r.Detail),
-			Since: r.Since, Page: api.Path("documents", r.Document), Dismissible: true}
+			Since: r.Since, Page: api.Path("documents", r.Document)}
 		switch {
 		case r.Code == respond.Contradiction:
 			item.Risk, item.Summary = "high", r.Detail
 		case r.State == respond.Withheld:
 			item.Risk = "low"
 		}
-		s.queue(Work{QueueItem: item, Invoice: r.Document})
+		s.Add(queue.Item{QueueItem: item, Invoice: r.Document})
 	}
 	return nil
 }

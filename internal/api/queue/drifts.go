@@ -1,4 +1,4 @@
-package status
+package queue
 
 import (
 	"cmp"
@@ -10,44 +10,22 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
-// MaxQueuedAlerts limits the alerts that the work queue lists. The riskiest ones are listed.
-const MaxQueuedAlerts = 2000
-
-// QueuedAlerts returns the queue items for the undecided alerts that the filter selects, and whether there are more.
-// It passes every undecided alert of the filter's partner to count, unless that is nil.
-func (r Reader) QueuedAlerts(ctx context.Context, filter QueueFilter, count func(Work)) (items []Work, truncated bool, err error) {
-	list, groups := newShortlist(filter, MaxQueuedAlerts), causeGroups{}
-	for a := range records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
-		return r.Alerts.List(ctx, dedup.AlertFilter{State: dedup.Undecided, Partner: filter.Partner, Before: last.ID, Limit: queuePage})
-	}) {
-		w := WorkOf(a)
-		if count != nil {
-			count(w)
-		}
-		grouped := filter.GroupFrom > 0 && filter.selects(w.QueueItem) && groups.add(w)
-		if !grouped {
-			list.offer("", w)
-		}
-	}
-	items, truncated = list.result()
-	return append(items, groups.items(filter.GroupFrom)...), truncated, err
-}
-
 // AlertsWithRisk returns the latest undecided alerts of a filter that can have a risk. Only the amounts in the payloads
-// tell "high" from "medium", so for these it returns up to MaxQueuedAlerts+1 candidates instead of the filter's limit.
-func (r Reader) AlertsWithRisk(ctx context.Context, f dedup.AlertFilter, risk string) (list []*dedup.Alert, err error) {
+// tell "high" from "medium", so for these it returns up to MaxAlerts+1 candidates instead of the filter's limit.
+func AlertsWithRisk(ctx context.Context, alerts dedup.Alerts, f dedup.AlertFilter, risk string) (list []*dedup.Alert, err error) {
 	limit := f.Limit
 	if risk == "high" || risk == "medium" {
-		limit = MaxQueuedAlerts + 1
+		limit = MaxAlerts + 1
 	}
 	f.State = cmp.Or(f.State, dedup.Undecided)
-	f.Limit = queuePage
-	for a := range records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
+	f.Limit = PageSize
+	for a := range Records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
 		f.Before = cmp.Or(last.ID, f.Before)
-		return r.Alerts.List(ctx, f)
+		return alerts.List(ctx, f)
 	}) {
 		if len(list) == limit || !a.Undecided() { // a filter for a decided state matches no risk
 			break
@@ -59,38 +37,39 @@ func (r Reader) AlertsWithRisk(ctx context.Context, f dedup.AlertFilter, risk st
 	return list, err
 }
 
-// WorkOf returns the queue item for an alert.
-func WorkOf(a *dedup.Alert) Work {
-	w := Work{Alert: a, QueueItem: api.QueueItem{ID: a.ID.String(), Kind: api.QueueDrift, Cause: a.Class,
+// ItemOf returns the queue item for an alert.
+func ItemOf(a *dedup.Alert) Item {
+	item := Item{Alert: a, QueueItem: api.QueueItem{ID: a.ID.String(), Kind: api.QueueDrift, Cause: a.Class,
 		Risk: riskOf(a), Partner: a.Partner, Since: a.Opened.UTC(), Test: a.Test,
 		Summary: cmp.Or(a.Headline, locale.Word("drift.class", a.Class)), Page: api.Path("drift", a.ID),
 		Change: ChangeOf(a), PaymentWarning: PaymentWarningOf(a), Assignee: a.Assignee}}
-	w.PaymentChange = w.PaymentWarning != ""
+	item.Stops = holdsNewDocuments(a)
+	item.PaymentChange = item.PaymentWarning != ""
 	if len(a.Documents) > 0 {
-		w.Number, w.More = a.Documents[0], len(a.Documents)-1
-		w.Summary = strings.TrimPrefix(w.Summary, a.HeldClass()+" "+w.Number+" changed: ") // the row shows the number
+		item.Number, item.More = a.Documents[0], len(a.Documents)-1
+		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
 	}
 	if a.Kind == dedup.KindInterchange && a.DigestsSeen() > 1 { // the row's number and amount are those of the payload at issue
-		w.Summary = locale.Say("queue.several_payloads", w.Summary, a.DigestsSeen())
+		item.Summary = locale.Say("queue.several_payloads", item.Summary, a.DigestsSeen())
 	}
 	if a.State == "awaiting_approval" && a.Proposed != nil {
-		w.Kind = api.QueueApproval
-		w.propose(approval.Drift, *a.Proposed)
-		w.Confirmation = approval.ConfirmationIn(a.Proposed.Facts).Text
+		item.Kind = api.QueueApproval
+		item.Propose(approval.Drift, *a.Proposed)
+		item.Confirmation = approval.ConfirmationIn(a.Proposed.Facts).Text
 	} else if a.SuspectsDuplicate() {
-		w.Kind = api.QueueDuplicate
+		item.Kind = api.QueueDuplicate
 	}
-	return w
+	return item
 }
 
 // riskOf rates an alert without reading its amounts, so a drift that may increase the sum owed is high until
-// [Work.RuleOutIncrease] is called. The severity cannot serve, because it is critical for nearly every changed invoice.
+// [Item.RuleOutIncrease] is called. The severity cannot serve, because it is critical for nearly every changed invoice.
 func riskOf(a *dedup.Alert) string {
 	severity := compare.Severity(a.Severity)
 	switch {
 	case MayChangePayment(a):
 		return "critical"
-	case a.SuspectsDuplicate(), severity == compare.Critical && slices.ContainsFunc(a.Review().Changes, mayChangeSum):
+	case a.SuspectsDuplicate(), holdsNewDocuments(a), severity == compare.Critical && slices.ContainsFunc(a.Review().Changes, mayChangeSum):
 		return "high"
 	case severity == compare.Low, severity == compare.Info:
 		return "low"
@@ -105,9 +84,9 @@ func mayChangeSum(facet string) bool {
 
 // RuleOutIncrease lowers the risk of a drift in which no invoice asks for more than its original. The result reveals
 // how two amounts compare, so it must not be shown to a user whose amounts are withheld.
-func (w *Work) RuleOutIncrease() {
-	if w.Risk == "high" && !w.Alert.SuspectsDuplicate() && w.Alert.DigestsSeen() == 1 { // only one payload was compared
-		w.Risk = "medium"
+func (item *Item) RuleOutIncrease() {
+	if item.Risk == "high" && !item.Stops && !item.Alert.SuspectsDuplicate() && item.Alert.DigestsSeen() == 1 { // only one payload was compared
+		item.Risk = "medium"
 	}
 }
 
@@ -176,4 +155,34 @@ func ChangeOf(a *dedup.Alert) string {
 		return api.PaymentChange
 	}
 	return string(compare.Other)
+}
+
+// CauseOf returns the cause of an undecided drift if a partner setting removes it, and otherwise "". All payloads of
+// the alert must fit the cause, so a change of business content never has one.
+func CauseOf(a *dedup.Alert) string {
+	if a.Kind != dedup.KindInterchange || !a.Undecided() || a.Proposed != nil || MayChangePayment(a) {
+		return ""
+	}
+	classes := append(a.Classes(), a.Class)
+	only := func(allowed ...compare.Class) bool {
+		return !slices.ContainsFunc(classes, func(class string) bool { return !slices.Contains(allowed, compare.Class(class)) })
+	}
+	repeatsImportedFile := only(compare.OriginalPurged) && a.Severity == string(compare.Low)
+	switch {
+	case only(compare.Formatting):
+		return api.CauseReformatted
+	case only(compare.Formatting, compare.Envelope), repeatsImportedFile:
+		return api.CauseNewEnvelope
+	case only(compare.DifferentDocument) && keyreuse.Explains(a):
+		return api.CauseCounterReset
+	case only(compare.OriginalPurged) && keyreuse.Explains(a):
+		return api.CauseReusedReference
+	}
+	return ""
+}
+
+// holdsNewDocuments reports whether a drift has a cause that also holds the partner's next documents.
+func holdsNewDocuments(a *dedup.Alert) bool {
+	cause := CauseOf(a)
+	return cause == api.CauseCounterReset || cause == api.CauseReusedReference
 }

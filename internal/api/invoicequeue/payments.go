@@ -1,4 +1,4 @@
-package status
+package invoicequeue
 
 import (
 	"context"
@@ -6,32 +6,19 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/payables"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
-// payablesFinders returns a finder for each queue kind of accounts payable.
-func (s *problemSearch) payablesFinders() (list []finder) {
-	finders := map[payables.QueueKind]finder{
-		payables.OpenPayments:    s.payments,
-		payables.UnsentResponses: s.responses,
-		payables.FailedHandovers: s.handovers,
-	}
-	for _, kind := range payables.QueueKinds() {
-		list = append(list, finders[kind])
-	}
-	return list
-}
-
 // payments adds the invoices that are blocked or overpaid, or that were cancelled after their release.
-func (s *problemSearch) payments(ctx context.Context) error {
+func payments(ctx context.Context, s *queue.Search) error {
 	if s.Payments == nil {
 		return nil
 	}
 	var err error
-	list := records(&err, func(last *payment.Payment) ([]*payment.Payment, error) {
-		return s.Payments.List(ctx, payment.Filter{Attention: true, Before: last.Document, Limit: queuePage})
+	list := queue.Records(&err, func(last *payment.Payment) ([]*payment.Payment, error) {
+		return s.Payments.List(ctx, payment.Filter{Attention: true, Before: last.Document, Limit: queue.PageSize})
 	})
 	for p := range list {
 		item := api.QueueItem{ID: p.Document.String(), Kind: api.QueuePayment, Cause: p.Reasons[0].Code, Risk: "medium",
@@ -47,16 +34,16 @@ func (s *problemSearch) payments(ctx context.Context) error {
 		if p.WasReleased && !p.Has(payment.Overpaid) {
 			item.Summary = locale.Say("queue.payment.was_released", item.Summary)
 		}
-		w := Work{QueueItem: item, Invoice: p.Document}
+		w := queue.Item{QueueItem: item, Invoice: p.Document}
 		if d := p.Proposal; d != nil {
 			note := d.Note
 			if d.Standing { // the approver may see nothing but this item
 				note = locale.Say("standing.proposed", note)
 			}
-			w.propose(approval.Release, dedup.Proposed{Decision: approval.Release, By: d.By.Name, At: d.At, Reason: "other", Note: note})
+			w.Propose(approval.Release, dedup.Proposed{Decision: approval.Release, By: d.By.Name, At: d.At, Reason: "other", Note: note})
 			w.Confirmation = d.Confirmation
 		}
-		s.queue(w)
+		s.Add(w)
 	}
 	return err
 }

@@ -1,0 +1,63 @@
+package apiserver
+
+import (
+	"slices"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/queue"
+)
+
+// addRowAmounts sums the invoices of each row among the items.
+func (c *call) addRowAmounts(items []queue.Item) error {
+	r := subjectReader{describer: describer{call: c}}
+	for i := range items {
+		row, p := &items[i], items[i].Problem
+		if p == nil {
+			continue
+		}
+		for members := range slices.Chunk(row.Members, itemsPerLoad) {
+			var err error
+			if row.Group != nil { // its drifts can hold several payloads each
+				err = r.addToGroup(row.Group, members)
+			} else {
+				err = r.addToProblem(p, members)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		p.Partial = p.Partial || len(row.Members) == queue.MaxMembers
+		if g := row.Group; g != nil {
+			g.Partial = g.Partial || p.Partial
+			p.Count = g.Payloads
+			p.Amounts, p.Partial = g.Amounts, g.Partial
+		}
+		p.Partial = p.Partial && len(p.Amounts) > 0
+		if len(p.Amounts) == 1 && !p.Partial {
+			row.Amount, row.Currency = p.Amounts[0].Amount, p.Amounts[0].Currency
+		}
+	}
+	return nil
+}
+
+func (r *subjectReader) addToProblem(p *api.QueueProblem, members []queue.Item) error {
+	if err := r.load(members); err != nil {
+		return err
+	}
+	for i := range members {
+		s, err := r.read(&members[i])
+		if err != nil {
+			return err
+		}
+		if !s.Amount.Valid() {
+			s.Subject = members[i].Subject
+		}
+		if s.Amount.Valid() {
+			p.Amounts = documents.AddMoney(p.Amounts, documents.Money{Currency: s.Currency, Amount: s.Amount})
+		} else {
+			p.Partial = true
+		}
+	}
+	return nil
+}

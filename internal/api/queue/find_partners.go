@@ -1,0 +1,117 @@
+package queue
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+)
+
+// certificateNotice is how long before its expiry a certificate enters the queue.
+const certificateNotice = 30 * 24 * time.Hour
+
+func findGoLiveRequests(ctx context.Context, s *Search) error {
+	requests, err := s.Partners.GoLiveRequests(ctx)
+	for partner, r := range requests {
+		item := Item{QueueItem: api.QueueItem{ID: api.GoLiveID(partner).String(), Kind: api.QueueWarning, Cause: approval.GoLive,
+			Risk: "medium", Partner: partner, Since: r.At, Summary: locale.Say("queue.go_live"), Page: api.Path("partners", partner, "go-live")}}
+		item.Propose(approval.GoLive, dedup.Proposed{Decision: approval.GoLive, By: r.By.Name, At: r.At, Reason: "other", Note: r.Reason})
+		s.Add(item)
+	}
+	return err
+}
+
+func findCertificates(ctx context.Context, s *Search) error {
+	if s.Expiries == nil {
+		return nil
+	}
+	expiries, err := s.Expiries(ctx, s.Now)
+	for _, e := range expiries {
+		if e.At.Sub(s.Now) >= certificateNotice {
+			continue
+		}
+		day, expired := e.At.UTC().Format(time.DateOnly), !e.At.After(s.Now)
+		item := Item{QueueItem: api.QueueItem{ID: api.ItemID("certificate", e.Whose, e.Ours, e.Label, day, expired), Kind: api.QueueWarning,
+			Cause: "certificate", Risk: "low", Summary: locale.Say("queue.certificate.expires", e.Label, day)}}
+		item.Reason = fmt.Sprint(e.Whose, e.Ours, e.Label, day) // its expiry is the same problem, but ends a dismissal
+		if expired {
+			item.Risk = "high"
+			item.Since = e.At
+			item.Summary = locale.Say("queue.certificate.expired", e.Label, day)
+		}
+		if e.Ours {
+			item.Supplier = e.Whose
+			item.Page = "/organisation"
+		} else {
+			item.Partner = e.Whose
+			item.Page = api.Path("partners", e.Whose, "certificates")
+		}
+		s.Add(item)
+	}
+	return err
+}
+
+func findSilentPartners(ctx context.Context, s *Search) error {
+	var partner string
+	var expected *time.Time
+	if err := pgrows.Each(ctx, s.Habits.Pool, []any{&partner, &expected}, func() {
+		since := orZero(expected)
+		s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID("silent", partner, since.Unix()), Kind: api.QueueWarning, Cause: "silent_partner",
+			Risk: "low", Partner: partner, Since: since, Summary: locale.Say("queue.silent"), Page: api.Path("partners", partner)}})
+	}, `select partner_id, expected_by from habit where silent_since is not null`); err != nil {
+		return fmt.Errorf("list the silent partners: %w", err)
+	}
+	return nil
+}
+
+func findGaps(ctx context.Context, s *Search) (err error) {
+	for g := range Records(&err, func(last *habits.Gap) ([]*habits.Gap, error) {
+		filter := habits.GapFilter{State: "open", Limit: PageSize}
+		if last.ID != uuid.Nil {
+			filter.Before = &habits.GapRef{Partner: last.Partner, ID: last.ID}
+		}
+		return s.Habits.Gaps(ctx, filter)
+	}) {
+		if page := api.WithQuery("/gaps", "partner", g.Partner); !g.Test {
+			s.Add(Item{list: page, QueueItem: api.QueueItem{ID: g.ID.String(), Kind: api.QueueWarning, Cause: "gap", Risk: "low",
+				Partner: g.Partner, Since: g.Opened, Summary: locale.Count("queue.gap", len(g.Missing), g.Before, g.After), Page: page}})
+		}
+	}
+	return err
+}
+
+// findTestFlagged warns of the live partners whose recent documents have the test indicator. Those are acknowledged, but reach
+// no ERP or translator. Answers are left out, because they repeat the indicator of a test that the gateway sent.
+func findTestFlagged(ctx context.Context, s *Search) error {
+	items := map[string]Item{}
+	note := func(partner string, count int, first time.Time) {
+		items[partner] = Item{Last: first, QueueItem: api.QueueItem{ID: api.ItemID("test_flagged", partner), Kind: api.QueueWarning,
+			Cause: "test_flagged", Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
+			Page: api.WithQuery("/messages", "partner", partner)}}
+	}
+	if err := s.Documents.CountTestFlagged(ctx, s.Now.Add(-Window), status.AnswerTypes, note); err != nil {
+		return err
+	}
+	for partner, item := range items {
+		if at, dismissed := s.dismissals[item.ID]; dismissed { // count only the documents that have followed
+			if err := s.Documents.CountTestFlagged(ctx, at, status.AnswerTypes, func(sender string, count int, first time.Time) {
+				if sender == partner {
+					note(partner, count, first)
+				}
+			}); err != nil {
+				return err
+			}
+		}
+		s.Add(items[partner])
+	}
+	return nil
+}

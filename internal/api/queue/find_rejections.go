@@ -1,0 +1,244 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/journal"
+)
+
+// The journal is read in rounds of rowsPerRound. Each further round leaves out the partner that filled the last one.
+const (
+	rowsPerRound = 2000
+	maxRounds    = 5
+)
+
+// stoppingRun is the number of payloads with one fault from which it is taken for a habit of the partner's system.
+const stoppingRun = 3
+
+// The texts of the rejections for an unknown address.
+const (
+	titleOfSender    = "queue.row.sender"
+	titleOfRecipient = "queue.row.recipient"
+)
+
+// recentRows returns the rows of the last week that a filter selects, newest first. One partner cannot hide the others.
+func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*journal.Delivery, err error) {
+	known, err := s.allPartners(ctx)
+	if err != nil {
+		return nil, err
+	}
+	f.Partners = slices.Collect(maps.Keys(known))
+	if s.scope.Partner != "" {
+		f.Partners = []string{s.scope.Partner}
+	}
+	f.After = s.Now.Add(-Window)
+	f.Limit = rowsPerRound
+	for range maxRounds {
+		page, err := s.Journal.List(ctx, f)
+		rows = append(rows, page...)
+		if err != nil || len(page) < f.Limit {
+			return rows, err
+		}
+		s.incomplete[s.kind.Name] = true
+		counts, busiest := map[string]int{}, ""
+		for _, d := range page {
+			if counts[d.Partner]++; counts[d.Partner] > counts[busiest] {
+				busiest = d.Partner
+			}
+		}
+		last := page[len(page)-1]
+		f.From = &journal.Position{ID: last.ID, Seq: last.Seq}
+		f.Partners = slices.DeleteFunc(f.Partners, func(id string) bool { return id == busiest })
+	}
+	return rows, nil
+}
+
+// rejection is a rejected payload, however often it was retried.
+type rejection struct {
+	api.JournalEntry           // the latest attempt
+	first            time.Time // the first one
+}
+
+func rejectionID(d *journal.Delivery) string {
+	return api.ItemID("rejection", d.Partner, d.MessageID, d.SHA256)
+}
+
+// findRejections finds the recent rejections whose content has not arrived since.
+func findRejections(ctx context.Context, s *Search) error {
+	var rows []*journal.Delivery
+	for _, outcome := range []string{"rejected", "partly"} {
+		some, err := s.recentRows(ctx, journal.Filter{Outcome: outcome})
+		if err != nil {
+			return err
+		}
+		rows = append(rows, some...)
+	}
+	slices.SortStableFunc(rows, func(a, b *journal.Delivery) int { return b.Received.Compare(a.Received) })
+	var lines []api.JournalEntry
+	first := map[string]time.Time{}
+	for _, d := range rows {
+		if d.Verdict == refused || status.IsProbe(d) {
+			continue
+		}
+		id := rejectionID(d)
+		if _, retried := first[id]; !retried {
+			lines = append(lines, status.EntryOf(d))
+		}
+		first[id] = d.Received
+	}
+	var items []Item
+	for page := range slices.Chunk(lines, PageSize) {
+		if err := s.AddStates(ctx, page); err != nil {
+			return err
+		}
+		var invalid []rejection
+		for _, d := range page {
+			if d.States.Validation != "valid" && d.Diagnosed != nil && d.States.Processing != "superseded" {
+				invalid = append(invalid, rejection{d, first[rejectionID(d.Delivery)]})
+			}
+		}
+		open, err := s.withoutCorrected(ctx, invalid)
+		if err != nil {
+			return err
+		}
+		for _, r := range open {
+			items = append(items, itemOfRejection(r))
+		}
+	}
+	if err := s.markFailingPartners(ctx, items); err != nil {
+		return err
+	}
+	for _, item := range items {
+		s.Add(item)
+	}
+	return nil
+}
+
+func itemOfRejection(r rejection) Item {
+	f := failureOfDelivery("rejection", r.JournalEntry)
+	content := r.Content()
+	item := Item{Failures: []api.Failure{f}, QueueItem: api.QueueItem{ID: rejectionID(r.Delivery), Kind: api.QueueFailure,
+		Cause: "rejection", Risk: "medium", Partner: r.Partner, Since: r.first, Page: f.Page, Test: stagekey.Is(content.ID)}}
+	item.Letter = gateway.Letter{Partner: r.Partner, MessageID: content.ID, Digest: r.Delivery.SHA256}
+	if len(r.DocumentNumbers) > 0 {
+		item.Number, item.More = r.DocumentNumbers[0], len(r.DocumentNumbers)-1
+	}
+	if r.Key != "" {
+		item.Rejected = &content
+	}
+	var finding gateway.Finding
+	if i := slices.IndexFunc(r.Receipt.Findings, gateway.Finding.Refuses); i >= 0 {
+		finding = r.Receipt.Findings[i]
+	}
+	// The words quote nothing but addresses, codes and tags, because users without the right to see payloads read them.
+	switch {
+	case r.Diagnosed.Cause == gateway.CauseSenderNotAllowed:
+		item.title = titleOfSender
+		item.words = addressIn(r.Detail)
+		item.Rejected = nil // the key is that of the whole delivery
+	case finding.Code == checks.RecipientUnknown:
+		item.title = titleOfRecipient
+		item.words = addressIn(finding.Message)
+	default:
+		item.title = "queue.row.rejection"
+		item.words = faultWords(r.Receipt, finding)
+	}
+	item.Reason = item.title + " " + item.words
+	item.Summary = locale.Count(item.title, 1, item.words)
+	return item
+}
+
+// quotedAddress finds the address in the gateway's errors about a sender or recipient. Nothing else records it for every format.
+var quotedAddress = regexp.MustCompile(`(?:from sender|Unknown recipient|is addressed to) (.{1,300}?)(?:\. If|: it is|, which is) `)
+
+func addressIn(text string) string {
+	if m := quotedAddress.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return "?"
+}
+
+// The tags and types that are safe to quote. In a damaged file, they can be any part of the content.
+var (
+	serviceTag  = regexp.MustCompile(`^[A-Z][A-Z0-9]{1,2}$`)
+	messageType = regexp.MustCompile(`^([A-Z][A-Z0-9-]{2,30}|\d{3})$`)
+)
+
+// faultWords names the first error, as in "invalid date in DTM".
+func faultWords(receipt gateway.InterchangeReceipt, f gateway.Finding) string {
+	words := strings.ReplaceAll(cmp.Or(f.Code, receipt.Problem), "-", " ")
+	i := max(f.MessageIndex-1, 0)
+	if f.Code == "unsupported-message-type" && i < len(receipt.Documents) && messageType.MatchString(receipt.Documents[i].Type) {
+		return words + " " + receipt.Documents[i].Type
+	}
+	if tag := orZero(f.Location).Tag; serviceTag.MatchString(tag) {
+		return locale.Say("queue.row.fault_in", words, tag)
+	}
+	return cmp.Or(words, locale.Say("queue.row.unreadable"))
+}
+
+// markFailingPartners marks the rejections that stop traffic. Invalid content does so if it is a habit and nothing else has
+// arrived since. For an unknown address one of the two suffices, because a partner or hub can have other addresses that work.
+func (s *Search) markFailingPartners(ctx context.Context, items []Item) error {
+	byID, ofPartner := map[string]*Item{}, map[string][]*Item{}
+	for i := range items {
+		byID[items[i].ID] = &items[i]
+		ofPartner[items[i].Partner] = append(ofPartner[items[i].Partner], &items[i])
+	}
+	for partner, own := range ofPartner {
+		if !orZero(s.partners[partner]).Active {
+			continue
+		}
+		rows, err := s.latestOf(ctx, partner)
+		if err != nil {
+			return err
+		}
+		markUnknownAddresses(own, rows)
+		var run []*Item
+		for _, d := range rows {
+			item := byID[rejectionID(d)]
+			if item == nil || !status.NotAccepted(d) || len(run) > 0 && item.Reason != run[0].Reason {
+				break
+			}
+			if !slices.Contains(run, item) {
+				run = append(run, item)
+			}
+		}
+		if len(run) == 0 {
+			continue
+		}
+		run[0].Failures = append(run[0].Failures, asFailingPartner(run[0].Failures[0]))
+		for _, item := range run {
+			item.Stops = item.Stops || len(run) >= stoppingRun
+		}
+	}
+	return nil
+}
+
+func markUnknownAddresses(items []*Item, latest []*journal.Delivery) {
+	var accepted time.Time
+	if i := slices.IndexFunc(latest, func(d *journal.Delivery) bool { return !status.NotAccepted(d) }); i >= 0 {
+		accepted = latest[i].Received
+	}
+	counts := map[string]int{}
+	for _, item := range items {
+		counts[item.Reason]++
+	}
+	for _, item := range items {
+		if item.title == titleOfSender || item.title == titleOfRecipient {
+			item.Stops = counts[item.Reason] >= stoppingRun || !item.Failures[0].At.Before(accepted)
+		}
+	}
+}

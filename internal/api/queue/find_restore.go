@@ -1,0 +1,104 @@
+package queue
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+)
+
+// findLostMessages finds the partners that must resend after a restore. Each gets a request of its own, and so has a row.
+func findLostMessages(ctx context.Context, s *Search) error {
+	if s.Restores == nil {
+		return nil
+	}
+	losses, err := s.Restores.Losses(ctx)
+	for _, l := range losses {
+		item := api.QueueItem{ID: api.ItemID(api.CauseLostMessages, l.Partner, l.RestoredAt.UnixMicro()), Kind: api.QueueFailure,
+			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
+			Summary: locale.Say("restore.lost", l.Partner), Page: api.Path("partners", l.Partner)}
+		if l.Partner == "" {
+			item.Supplier = locale.Say("restore.all_partners")
+			item.Summary = locale.Say("restore.unlogged")
+			item.Request = locale.Say("restore.unlogged_request", l.Since.Add(-time.Minute).UTC().Format(time.DateTime),
+				l.RestoredAt.UTC().Format(time.DateTime))
+			item.Page = "/partners"
+		}
+		s.Add(Item{QueueItem: item, Unfinished: l.Partner != ""})
+	}
+	return err
+}
+
+// AddResendRequests completes the items about a partner's lost messages. It looks up each message, so call it only for the
+// items that are shown.
+func (q *Queue) AddResendRequests(ctx context.Context, items []Item) (err error) {
+	for i, item := range items {
+		if item.Cause != api.CauseLostMessages || item.Partner == "" {
+			continue
+		}
+		if items[i].Request, err = q.services.Restores.RequestFor(ctx, item.Partner); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findChangedIDs finds the restores after which consumers may not recognise the documents that return.
+func findChangedIDs(ctx context.Context, s *Search) error {
+	if s.Restores == nil {
+		return nil
+	}
+	changes, err := s.Restores.ChangedIDs(ctx)
+	for _, c := range changes {
+		summary := locale.Say("restore.new_event_ids")
+		if c.Cause == api.CauseNewDocumentIDs {
+			summary = locale.Say("restore.new_document_ids")
+		}
+		s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID(c.Cause, c.RestoredAt.UnixMicro()), Kind: api.QueueFailure, Cause: c.Cause,
+			Risk: "high", Since: c.RestoredAt, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")}, Summary: summary,
+			Page: "/partners"}})
+	}
+	return err
+}
+
+// findUncertainOriginals adds at most one item, for all partners and subscriptions.
+func findUncertainOriginals(ctx context.Context, s *Search) error {
+	streams, err := s.Subscriptions.Uncertain(ctx)
+	if err != nil || len(streams) == 0 {
+		return err
+	}
+	files := 0
+	var names []string
+	for _, t := range streams {
+		files += t.Count
+		if !slices.Contains(names, t.Subscription) {
+			names = append(names, t.Subscription)
+		}
+	}
+	translators := strings.Join(names, ", ")
+	s.Add(Item{QueueItem: api.QueueItem{
+		ID: api.ItemID(api.CauseUncertainOriginals), Kind: api.QueueFailure, Cause: api.CauseUncertainOriginals, Risk: "high",
+		Since: streams[0].Since, Subject: api.Subject{Supplier: translators},
+		Summary: locale.Count("restore.uncertain", files, translators), Page: api.Path("outbox", "subscriptions", names[0]),
+	}})
+	return nil
+}
+
+func findUncertainVersions(ctx context.Context, s *Search) error {
+	if s.Restores == nil {
+		return nil
+	}
+	versions, err := s.Restores.UncertainVersions(ctx, api.DismissalAction)
+	for _, v := range versions {
+		summary := locale.Say("restore.version", v.Number)
+		if v.Number == "" {
+			summary = locale.Say("restore.unnumbered")
+		}
+		s.Add(Item{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: api.CauseUncertainVersion, Risk: "high",
+			Partner: v.Partner, Since: v.ReceivedAt, Summary: summary, Page: api.Path("documents", v.Document)}})
+	}
+	return err
+}

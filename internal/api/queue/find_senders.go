@@ -1,0 +1,155 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
+)
+
+// senderWindow is how long an unknown sender is listed after its last request.
+const senderWindow = 24 * time.Hour
+
+// findUnknownSenders finds the AS2 and AS4 IDs that matched no active partner. Anyone can invent them, so all that resemble
+// no partner are one problem.
+func findUnknownSenders(ctx context.Context, s *Search) error {
+	senders := slices.DeleteFunc(s.Receiving.UnknownSenders(), func(u gateway.UnknownSender) bool { return s.Now.Sub(u.Last) > senderWindow })
+	if len(senders) == 0 {
+		return nil
+	}
+	known, err := s.KnownPartners(ctx)
+	if err != nil {
+		return err
+	}
+	ourAS2Names, err := s.ourAS2Names(ctx, known)
+	if err != nil {
+		return err
+	}
+	for _, u := range senders {
+		f := failureOfSender(u, known, ourAS2Names)
+		if corrected, err := s.deliveredSince(ctx, f.Partner, u.Last); err != nil {
+			return err
+		} else if corrected {
+			continue
+		}
+		item := itemOfFailure(f)
+		item.Risk = "low"
+		item.Supplier = u.From
+		item.Page = ""
+		item.Last = u.Last
+		item.local = true
+		s.Add(item)
+	}
+	return nil
+}
+
+// ourAS2Names returns the names by organisation. It prefers the directory, so that strangers cause no reading of all settings.
+func (s *Search) ourAS2Names(ctx context.Context, known []*partners.Partner) (map[string][]string, error) {
+	names := map[string][]string{}
+	if s.Directory != nil {
+		for _, p := range known {
+			names[p.Organisation] = s.Directory.Organisation(p.Organisation).AS2.Names
+		}
+		return names, nil
+	}
+	organisations, err := s.Partners.Organisations(ctx)
+	for _, o := range organisations {
+		names[o.ID] = o.AS2.Names
+	}
+	return names, err
+}
+
+func failureOfSender(u gateway.UnknownSender, known []*partners.Partner, ourAS2Names map[string][]string) api.Failure {
+	d := &journal.Diagnosis{Cause: "unknown-trading-partner", From: u.From, To: u.To}
+	if u.Transport == "as4" {
+		d.Cause = "unknown-sender"
+	}
+	f := api.Failure{Kind: "unknown_sender", Transport: u.Transport, Remote: u.Remote, At: u.Last, Count: u.Count}
+	remedy := ""
+	if p, id, exact := resembling(u, known); p != nil {
+		f.Partner = p.ID
+		f.Page = api.Path("partners", p.ID)
+		switch {
+		case !exact:
+			d.Detail = locale.Say("failures.similar", p.ID, id)
+		case !p.Active:
+			d.Cause = "paused"
+		default:
+			d.Detail, remedy = ExplainKnownSender(u, p, ourAS2Names[p.Organisation])
+		}
+	}
+	f.Diagnosis = status.DiagnosisOf(d)
+	f.Diagnosis.Remedy = cmp.Or(remedy, f.Diagnosis.Remedy)
+	return f
+}
+
+// ExplainKnownSender says why a request with the sender ID of the active partner p matched no partner.
+func ExplainKnownSender(u gateway.UnknownSender, p *partners.Partner, ourAS2Names []string) (detail, remedy string) {
+	party := func(id, kind string) string { // as in the diagnosis of an AS4 request
+		if kind == "" {
+			return id
+		}
+		return id + " (" + kind + ")"
+	}
+	if u.Transport == "as4" {
+		switch from, to := party(p.AS4.From.ID, p.AS4.From.Type), party(p.AS4.To.ID, p.AS4.To.Type); {
+		case u.From != from:
+			return locale.Say("failures.sender_type", p.ID, from), locale.Say("remedy.as4-sender-type")
+		case u.To != to:
+			return locale.Say("failures.wrong_recipient", p.ID, to), locale.Say("remedy.as4-recipient")
+		}
+	} else if len(ourAS2Names) == 0 {
+		return locale.Say("failures.no_as2_name", p.ID), locale.Say("remedy.as2-recipient")
+	} else if !slices.Contains(ourAS2Names, u.To) {
+		return locale.Say("failures.wrong_recipient", p.ID, strings.Join(ourAS2Names, "”, “")), locale.Say("remedy.as2-recipient")
+	}
+	return locale.Say("failures.known_sender", p.ID), locale.Say("remedy.now-known")
+}
+
+// resembling returns the partner whose ID equals or resembles the one that u names, with that ID. It may return nil.
+func resembling(u gateway.UnknownSender, known []*partners.Partner) (p *partners.Partner, id string, exact bool) {
+	from := u.From
+	if u.Transport == "as4" {
+		from, _, _ = strings.Cut(from, " (") // the type follows
+	}
+	for _, candidate := range known {
+		ids := candidate.AS2.Names
+		if u.Transport == "as4" {
+			if ids = nil; candidate.AS4 != nil {
+				ids = []string{candidate.AS4.From.ID}
+			}
+		}
+		for _, configured := range ids {
+			if configured == from {
+				return candidate, configured, true
+			}
+			if p == nil && isTypoOf(from, configured) {
+				p, id = candidate, configured
+			}
+		}
+	}
+	return p, id, false
+}
+
+// isTypoOf reports whether a and b differ only in letter case or in at most two adjacent characters.
+func isTypoOf(a, b string) bool {
+	if strings.EqualFold(a, b) {
+		return true
+	}
+	same := 0
+	for ; a != "" && b != "" && a[0] == b[0]; same++ {
+		a, b = a[1:], b[1:]
+	}
+	for ; a != "" && b != "" && a[len(a)-1] == b[len(b)-1]; same++ {
+		a, b = a[:len(a)-1], b[:len(b)-1]
+	}
+	return same >= 3 && len(a) <= 2 && len(b) <= 2
+}

@@ -1,0 +1,51 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/outbound"
+)
+
+func findSends(ctx context.Context, s *Search) (err error) {
+	if s.Submissions == nil {
+		return nil
+	}
+	for m := range Records(&err, func(last *outbound.Message) ([]*outbound.Message, error) {
+		return s.Submissions.Store.List(ctx, outbound.Filter{NeedsAttention: true, Before: last.ID, Limit: PageSize})
+	}) {
+		item := Item{Outbound: m, QueueItem: api.QueueItem{ID: m.ID.String(), Kind: api.QueueSend, Cause: string(m.Status), Risk: "high",
+			Partner: m.Partner, Subject: api.Subject{Number: m.Number, More: max(m.DocumentCount-1, 0)},
+			Since: m.Created, Test: m.Test, Page: api.Path("sent", m.ID)}}
+		if m.Status == outbound.Overdue {
+			item.Risk = "medium"
+		}
+		if m.SetAside && m.Sending {
+			item.Cause = "set_aside"
+		}
+		item.Summary = cmp.Or(locale.Optional("queue.send."+item.Cause), locale.Say("queue.send.other"))
+		item.Reason = item.Cause
+		item.words = item.Summary
+		item.list = api.WithQuery("/sent", "partner", m.Partner, "status", string(m.Status))
+		s.Add(item)
+	}
+	return err
+}
+
+// findPausedQueues adds one item for each partner whose queue is paused, however many messages wait in it.
+func findPausedQueues(ctx context.Context, s *Search) error {
+	if s.Submissions == nil {
+		return nil
+	}
+	queues, err := s.Submissions.Store.Queues(ctx, true)
+	for _, q := range queues {
+		if q.Paused {
+			s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID("paused", q.Partner), Kind: api.QueueSend, Cause: "paused", Risk: "high",
+				Partner: q.Partner, Since: orZero(q.FailingSince), Summary: locale.Count("queue.send.paused", q.Waiting),
+				Page: api.WithQuery("/sent", "partner", q.Partner)}})
+		}
+	}
+	return err
+}

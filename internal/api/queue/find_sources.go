@@ -1,0 +1,112 @@
+package queue
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/journal"
+)
+
+// sourceStartup is how long a new or changed source may take to connect.
+const sourceStartup = time.Minute
+
+func (s *Search) allSources(ctx context.Context) (list []*source.Source, err error) {
+	if s.sources == nil {
+		list, err = s.Sources.List(ctx)
+		s.sources = &list
+	}
+	return *s.sources, err
+}
+
+func failureOfSource(kind string, src *source.Source, at time.Time, cause, detail string) api.Failure {
+	return api.Failure{Kind: kind, Name: src.Name, Transport: src.Type(), Remote: src.Traits().Address, At: at,
+		Diagnosis: status.DiagnosisOf(&journal.Diagnosis{Cause: cause, Detail: detail}), Page: api.Path("connections", "sources", src.Name)}
+}
+
+// findStalledSources finds the sources that are not consuming, or that have recently missed messages.
+func findStalledSources(ctx context.Context, s *Search) error {
+	list, err := s.allSources(ctx)
+	for _, src := range list {
+		// A stall is one item whatever its cause. A pause or gap need not clear by itself, and each is another item.
+		stalled := func(at time.Time, cause, detail string) Item {
+			item := itemOfFailure(failureOfSource("source", src, at, cause, detail))
+			item.Stops = true
+			item.Unfinished = true
+			return item
+		}
+		past := func(at time.Time, cause, detail string) Item {
+			return itemOfFailure(failureOfSource("source", src, at, cause, detail), at.UnixMicro())
+		}
+		var item Item
+		switch {
+		case src.State == source.StateFailing:
+			item = stalled(orZero(src.LastErrorAt), "source-failing", src.LastError)
+		case src.State == source.StatePaused:
+			item = past(*src.Paused, "source-paused", strings.TrimSuffix(src.PausedBy+": "+src.Reason, ": "))
+		case src.State == source.StateWaiting && s.Now.Sub(src.Changed) > sourceStartup:
+			item = stalled(time.Time{}, "source-not-running", src.LastError)
+		case src.Stalled:
+			item = stalled(time.Time{}, "source-stalled", locale.Say("failures.backlog", locale.Number(orZero(src.Lag))))
+		case len(src.RecentGaps(s.Now)) > 0:
+			item = past(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
+		default:
+			continue
+		}
+		if item.Stops {
+			item.Reason = src.Name
+		}
+		item.Risk = "high"
+		item.Supplier = src.Name
+		s.Add(item)
+	}
+	return err
+}
+
+// findMail finds the emails that wait for an operator. It omits their subjects, which often state an amount.
+func findMail(ctx context.Context, s *Search) error {
+	list, err := s.allSources(ctx)
+	for _, src := range list {
+		if src.UnresolvedMail == 0 {
+			continue
+		}
+		failure := failureOfSource("mail", src, orZero(src.UnresolvedSince), "mail-unresolved",
+			locale.Say("failures.mail", locale.Number(int64(src.UnresolvedMail))))
+		for r := range Records(&err, func(last *source.Rejected) ([]*source.Rejected, error) {
+			return s.Sources.Rejected(ctx, src.Name, false, last.ID, PageSize)
+		}) {
+			if r.Mail != nil {
+				s.Add(s.itemOfMail(r, failure))
+			}
+		}
+	}
+	return err
+}
+
+func (s *Search) itemOfMail(r *source.Rejected, f api.Failure) Item {
+	reason := strings.ReplaceAll(r.Reason, "-", " ")
+	item := Item{Failures: []api.Failure{f}, words: f.Name + ": " + reason, list: f.Page, QueueItem: api.QueueItem{ID: r.ID.String(),
+		Kind: api.QueueMail, Cause: r.Reason, Risk: "medium", Partner: r.Partner, Summary: locale.Say("queue.mail", f.Name, reason),
+		Since: r.Received, Page: f.Page}}
+	if r.Partner == "" {
+		item.Supplier = r.Mail.From
+	}
+	p := r.Proposal
+	if p == nil {
+		item.Reason = item.words
+		return item
+	}
+	item.Propose(approval.Mail, dedup.Proposed{Decision: "assign", By: p.By, At: p.At, Reason: "other"})
+	item.Summary = locale.Say("queue.mail_proposed", p.Partner, item.Summary)
+	if s.scope.AllApprovals {
+		item.Partner = p.Partner
+		item.Page += api.Path("rejected", r.ID)
+	}
+	return item
+}

@@ -1,0 +1,103 @@
+package queue
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/projection"
+)
+
+// Item is one occurrence of a problem, or the row that represents several.
+type Item struct {
+	api.QueueItem
+
+	Reason     string    // tells the causes of one kind apart; an item without one is a problem of its own
+	Count      int       // the messages or requests that it covers, if there are several
+	Last       time.Time // the latest of them. If it follows a dismissal, the item returns
+	Unfinished bool      // it cannot be dismissed, although others of its kind can
+
+	Detail   string        // the error of an external service, which may quote an amount
+	Failures []api.Failure // its entries in GET /failures
+	Members  []Item        // of a row: the first MaxMembers
+
+	// The record from which its supplier, number and amount can be read, and to which an action applies.
+	Alert    *dedup.Alert
+	Rejected *dedup.Asked // a payload with rejected or dead messages
+	Letter   gateway.Letter
+	Outbound *outbound.Message
+	SetAside *projection.SetAside
+	Invoice  uuid.UUID // the stored document, which supplies the due date
+
+	kind   *Kind
+	action string // replaces that of the kind
+	title  string // the key of the row's text, if it is not queue.row.KIND
+	words  string // {1} in that text
+	list   string // the page on which all members can be dealt with, if there is one
+	local  bool   // only this process knows it
+}
+
+// AssignmentID returns the key of the item's assignment. The items about one invoice share it, so it has one owner.
+func (item Item) AssignmentID() string {
+	if item.Invoice != uuid.Nil {
+		return item.Invoice.String()
+	}
+	return item.ID
+}
+
+// Propose adds an open proposal to the item.
+func (item *Item) Propose(kind string, p dedup.Proposed) {
+	p.At = p.At.UTC()
+	item.ProposalKind = kind
+	item.Proposed = &p
+}
+
+// Action returns the action that applies to all items of its problem, or "".
+func (item Item) Action() string { return cmp.Or(item.action, item.kind.Action) }
+
+// problemID returns the hash of the item's fingerprint.
+func (item Item) problemID() string {
+	by := item.kind.By
+	if by == 0 || by&byReason != 0 && item.Reason == "" {
+		return item.ID
+	}
+	fingerprint := []any{item.kind.Name}
+	if by&byPartner != 0 {
+		fingerprint = append(fingerprint, item.Partner)
+	}
+	if by&byReason != 0 {
+		fingerprint = append(fingerprint, item.Reason)
+	}
+	return api.ItemID(fingerprint...)
+}
+
+// groupable reports whether other items can have the same problem.
+func (item Item) groupable() bool { return item.ProblemID != item.ID }
+
+// affectsPartner reports whether the item says something about the traffic with its partner. A destination that fails for
+// all partners does not, and neither does an invoice that waits for payment.
+func (item Item) affectsPartner() bool {
+	shared := item.groupable() && item.kind.By&byPartner == 0
+	return item.Partner != "" && !shared && !item.kind.registered
+}
+
+func problemPage(id string) string { return api.WithQuery("/queue", "problem", id) }
+
+func orZero[T any](p *T) (value T) {
+	if p != nil {
+		value = *p
+	}
+	return value
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,109 @@
+// Package queue owns the work queue: everything that needs a person.
+//
+// A [Kind] finds its open occurrences, the items, in the stores. Items with the same fingerprint are one problem, which is
+// one row of the queue. Dismissal, recurrence and assignment (search.go), grouping (rows.go), ranking (select.go) and
+// notification (notify.go) are the same for every kind. No item is stored, so a problem ends when it is no longer found.
+package queue
+
+import (
+	"context"
+
+	"github.com/edigw/edigw/internal/api"
+)
+
+// Kind is one kind of problem.
+type Kind struct {
+	Name string
+	// Find passes each open occurrence to Search.Add. Its cost must follow their number, not that of the partners.
+	Find func(context.Context, *Search) error
+
+	By        Fingerprint
+	Stops     Stopping
+	Ends      string // the key, below queue.ends, of the text that says when Find no longer finds an occurrence
+	Action    string // of a whole row, besides assignment and dismissal; see api.QueueProblem
+	Dismissal Dismissal
+
+	registered bool // by a layer above the gateway
+}
+
+// Fingerprint is the set of values that the items of one problem share. If it is empty, each item is a problem.
+type Fingerprint int
+
+// The parts of a fingerprint.
+const (
+	byPartner Fingerprint = 1 << iota
+	byReason              // Item.Reason
+)
+
+// Stopping says whether a kind keeps documents or events from flowing. Such a problem has at least high risk, and comes
+// first within its risk.
+type Stopping int
+
+const (
+	never Stopping = iota
+	always
+	sometimes // Find sets Stops in the item
+)
+
+// Dismissal says how long an operator can remove an item. A later occurrence returns it in any case; see Item.Last.
+type Dismissal int
+
+// The periods of a dismissal.
+const (
+	NotDismissible Dismissal = iota
+	ForAWeek                 // as long as a past event is listed, so only a lasting condition returns
+	ForGood                  // nothing else shows that the work is done
+)
+
+// The kinds that other code refers to.
+const (
+	Drifts                 = "drift"
+	FeedStall              = "feed_stall"
+	Archive                = "archive"
+	unsentAcknowledgements = "unsent_acknowledgement"
+	lostMessages           = "lost_messages"
+	changedIDs             = "changed_ids"
+	uncertainOriginals     = "uncertain_originals"
+)
+
+// RestoreKinds are the kinds that show that the recovery from a restore is incomplete.
+var RestoreKinds = []string{lostMessages, changedIDs, uncertainOriginals}
+
+// Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go.
+var Kinds = []Kind{
+	// Receiving.
+	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
+	{Name: "rejection", Find: findRejections, By: byPartner | byReason, Stops: sometimes, Ends: "arrived",
+		Action: api.ActionReevaluate, Dismissal: ForAWeek},
+	{Name: "refusal", Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek},
+	{Name: "unknown_sender", Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek},
+	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
+	{Name: "unchecked_duplicates", Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
+	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek},
+	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
+
+	// Acknowledgements, events and outbound messages.
+	{Name: unsentAcknowledgements, Find: findUnsentAcknowledgements, Ends: "sent", Dismissal: ForAWeek},
+	{Name: "acknowledgement", Find: findFailingAcknowledgements, By: byPartner | byReason, Ends: "sent", Dismissal: ForAWeek},
+	{Name: "subscription", Find: findFailingSubscriptions, By: byReason, Stops: always, Ends: "working"},
+	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled"},
+	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
+	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
+	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
+
+	// The gateway itself.
+	{Name: FeedStall, Find: findFeedStall, Stops: always, Ends: "working"},
+	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
+	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},
+	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood},
+	{Name: changedIDs, Find: findChangedIDs, Ends: "dismissed", Dismissal: ForGood},
+	{Name: uncertainOriginals, Find: findUncertainOriginals, Ends: "settled"},
+	{Name: "uncertain_version", Find: findUncertainVersions, By: byPartner, Ends: "dismissed", Dismissal: ForGood},
+
+	// Partners.
+	{Name: "go_live", Find: findGoLiveRequests, Ends: "decided"},
+	{Name: "certificate", Find: findCertificates, By: byPartner | byReason, Ends: "renewed", Dismissal: ForAWeek},
+	{Name: "silent_partner", Find: findSilentPartners, Ends: "heard", Dismissal: ForAWeek},
+	{Name: "gap", Find: findGaps, By: byPartner, Ends: "filled"},
+	{Name: "test_flagged", Find: findTestFlagged, Ends: "aged", Dismissal: ForAWeek},
+}

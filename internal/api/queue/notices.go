@@ -1,0 +1,117 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/outbox"
+)
+
+// noticeMemory is how long a notice outlasts its problem, to count the returns.
+const noticeMemory = 24 * time.Hour
+
+// notice records what was last reported about a problem. It has no text: that is in the event, and expires with it. If the
+// table is lost, the open problems are reported again.
+type notice struct {
+	ID, Kind   string
+	Owner      string // of the events
+	Risk       string // the highest since it opened
+	Event      uuid.UUID
+	Version    int
+	Openings   int
+	LocalSince *time.Time // the latest occurrence, if only one process knew the problem
+	Closed     *time.Time
+}
+
+// noticeChange is an event, and the notice that records it. The notice still has the version that was read.
+type noticeChange struct {
+	notice
+	eventType string
+	data      problemevent.Data
+}
+
+func (q *Queue) readNotices(ctx context.Context) (map[string]notice, error) {
+	list, err := pgrows.All(ctx, q.services.Feed.Pool, pgx.RowToStructByPos[notice], `
+		select problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at from queue_notice`)
+	if err != nil {
+		return nil, fmt.Errorf("read the reported problems: %w", err)
+	}
+	notices := map[string]notice{}
+	for _, n := range list {
+		notices[n.ID] = n
+	}
+	return notices, nil
+}
+
+func (q *Queue) forgetNotices(ctx context.Context) error {
+	if _, err := q.services.Feed.Pool.Exec(ctx, `delete from queue_notice`); err != nil {
+		return fmt.Errorf("forget the reported problems: %w", err)
+	}
+	return nil
+}
+
+// writeNotices stores changes and their events in one transaction, and deletes old notices. It drops a change if its notice has
+// changed since it was read, because another process has then reported the same, or something more recent.
+func (q *Queue) writeNotices(ctx context.Context, s *Search, read map[string]notice, changes []noticeChange) error {
+	expiry := s.Now.Add(-noticeMemory)
+	for _, n := range read {
+		if n.Closed != nil && n.Closed.Before(expiry) {
+			if _, err := q.services.Feed.Pool.Exec(ctx, `delete from queue_notice where closed_at < $1`, expiry); err != nil {
+				return fmt.Errorf("forget the problems that have ended: %w", err)
+			}
+			break
+		}
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	// Events are delivered in the order of their IDs, and an email has room for a limited number.
+	slices.SortFunc(changes, func(a, b noticeChange) int {
+		return cmp.Or(trueFirst(a.Closed == nil, b.Closed == nil), problemevent.CompareRisks(a.Risk, b.Risk), trueFirst(a.data.Stops, b.data.Stops))
+	})
+	for i := range changes {
+		changes[i].Event = q.services.Gateway.NewID()
+	}
+	slices.SortFunc(changes, func(a, b noticeChange) int { return strings.Compare(a.ID, b.ID) }) // the lock order
+	err := pgx.BeginFunc(ctx, q.services.Feed.Pool, func(tx pgx.Tx) error {
+		var notices, writes pgx.Batch
+		var events []outbox.Event
+		for _, c := range changes {
+			notices.Queue(`
+				insert into queue_notice as n (problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at)
+				values ($1, $2, $3, $4, $5, $6 + 1, $7, $8, $9)
+				on conflict (problem_id) do update
+				set partner_id = $3, risk = $4, event_id = $5, version = $6 + 1, openings = $7, local_since = $8, closed_at = $9
+				where n.version = $6`,
+				c.ID, c.Kind, c.Owner, c.Risk, c.Event, c.Version, c.Openings, c.LocalSince, c.Closed,
+			).Exec(func(tag pgconn.CommandTag) error {
+				if tag.RowsAffected() > 0 {
+					events = append(events, outbox.Event{Partner: c.Owner, ID: c.Event, Month: eventMonth(s.Now, s.partners[c.Owner]),
+						Kind: outbox.KindEvent, Type: c.eventType, Subject: c.Owner + "/" + c.ID, Data: c.data})
+				}
+				return nil
+			})
+		}
+		if err := tx.SendBatch(ctx, &notices).Close(); err != nil {
+			return err
+		}
+		if err := outbox.QueueEvents(&writes, events); err != nil {
+			return err
+		}
+		return tx.SendBatch(ctx, &writes).Close()
+	})
+	if err != nil {
+		return fmt.Errorf("report %d problems: %w", len(changes), err)
+	}
+	return nil
+}

@@ -1,0 +1,187 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// Job is the name of the background job that calls Notify.
+const Job = "problems"
+
+// A problem that keeps returning is reported at once promptReturns times, and then only after returnDelay. That bounds the
+// email that a flapping destination or forged requests can cause.
+const (
+	promptReturns = 3
+	returnDelay   = time.Hour
+)
+
+// gatewayEventRetention is the retention of the events about problems that belong to no single partner.
+const gatewayEventRetention = 90 * 24 * time.Hour
+
+// Notify writes an event for each problem that has opened, become worse or ended since it was last reported. It does so only
+// while a subscription selects such events, so the first one hears of all open problems. Any number of processes may call it.
+func (q *Queue) Notify(ctx context.Context) error {
+	subscriptions, err := q.services.Subscriptions.List(ctx)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(subscriptions, wantsProblems) {
+		return q.forgetNotices(ctx)
+	}
+	notices, err := q.readNotices(ctx) // before the search; see writeNotices
+	if err != nil {
+		return err
+	}
+	for _, n := range notices {
+		if n.Kind == unsentAcknowledgements && n.Closed == nil { // another process may have seen a delivery that this one missed
+			q.unsent.suspect(n.Owner)
+		}
+	}
+	rows := rowSet{}
+	s, err := q.search(ctx, Scope{}, func(item Item) {
+		if !item.Test {
+			rows.add(item)
+			rows[item.ProblemID].Members = nil
+		}
+	})
+	if err != nil {
+		return err
+	}
+	if known, err := s.allPartners(ctx); err != nil || len(known) == 0 { // events need an owner
+		return err
+	}
+	var changes []noticeChange
+	for id, r := range rows {
+		if change, due := s.report(r, notices[id]); due {
+			changes = append(changes, change)
+		}
+	}
+	for id, n := range notices {
+		if rows[id] != nil || n.Closed != nil {
+			continue
+		}
+		change, due, err := s.reportEnd(ctx, n)
+		if err != nil {
+			return err
+		}
+		if due {
+			changes = append(changes, change)
+		}
+	}
+	return q.writeNotices(ctx, s, notices, changes)
+}
+
+func wantsProblems(s *outbox.Subscription) bool {
+	return slices.ContainsFunc(s.Wants(), func(t string) bool { return strings.HasPrefix(t, problemevent.Prefix) })
+}
+
+// report returns the event for an open problem, if one is due. n is zero if the problem has not been reported.
+func (s *Search) report(r *row, n notice) (change noticeChange, due bool) {
+	item := r.item()
+	switch isOpen := n.Version > 0 && n.Closed == nil; {
+	case isOpen && problemevent.CompareRisks(item.Risk, n.Risk) >= 0,
+		n.Closed != nil && n.Openings > promptReturns && s.Now.Sub(*n.Closed) < returnDelay:
+		return change, false
+	case isOpen:
+		change.eventType = problemevent.Escalated
+	default:
+		change.eventType = problemevent.Opened
+		n = notice{ID: item.ID, Kind: item.kind.Name, Owner: s.ownerOf(r), Version: n.Version, Openings: n.Openings + 1}
+		if item.local {
+			n.LocalSince = &item.Last
+		}
+	}
+	n.Risk = item.Risk
+	change.notice = n
+	change.data = problemevent.Data{ID: item.ID, Kind: item.Kind, Cause: item.Cause, Risk: item.Risk, Stops: item.Stops,
+		Count: item.Count, Since: item.Since, Page: item.Page, Words: wordsOf(item, r.lead)}
+	if !r.lead.groupable() {
+		change.data.Page = r.lead.Page
+	}
+	return change, true
+}
+
+// wordsOf describes a problem without its row's other columns.
+func wordsOf(item, lead Item) string {
+	if item.Count > 1 {
+		return item.Summary
+	}
+	summary := lead.Summary
+	if lead.Invoice != uuid.Nil { // its summary may quote a bank account
+		summary = status.CauseTitle(lead.Cause)
+	}
+	if lead.local { // anyone can choose the sender's name
+		return summary
+	}
+	return strings.TrimPrefix(strings.TrimSpace(lead.Supplier+" "+lead.Number)+": "+summary, ": ")
+}
+
+// ownerOf returns the partner whose stream carries a problem's events. A problem that can affect several partners belongs to
+// an organisation.
+func (s *Search) ownerOf(r *row) string {
+	shared := r.lead.groupable() && r.lead.kind.By&byPartner == 0
+	if p := s.partners[r.lead.Partner]; p != nil && shared {
+		return p.Organisation
+	} else if p != nil {
+		return p.ID
+	}
+	first := ""
+	for _, p := range s.partners {
+		if p.Organisation == r.lead.Supplier { // as for its own certificate
+			return p.Organisation
+		}
+		first = min(cmp.Or(first, p.Organisation), p.Organisation)
+	}
+	return first
+}
+
+// reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
+func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
+	searched := slices.ContainsFunc(s.queue.kinds, func(k Kind) bool { return k.Name == n.Kind }) && !s.incomplete[n.Kind]
+	if !searched {
+		return change, false, nil
+	}
+	// Only the process that refused the requests knows them, and only until it restarts.
+	if n.LocalSince != nil && !s.dismissed[n.ID] && s.Now.Sub(*n.LocalSince) < Window {
+		if delivered, err := s.deliveredSince(ctx, n.Owner, *n.LocalSince); err != nil || !delivered {
+			return change, false, err
+		}
+	}
+	data := problemevent.Data{ID: n.ID, Risk: n.Risk}
+	switch previous, err := s.Feed.Event(ctx, n.Owner, n.Event); {
+	case err == nil:
+		if err := json.Unmarshal(previous.Body, &data); err != nil {
+			return change, false, err
+		}
+	case !errors.Is(err, outbox.ErrNoSuchEvent):
+		return change, false, err
+	}
+	data.Page = ""
+	data.Dismissed = s.dismissed[n.ID]
+	n.Closed = &s.Now
+	return noticeChange{notice: n, eventType: problemevent.Closed, data: data}, true, nil
+}
+
+// eventMonth returns the partition of an event. p is nil for an organisation.
+func eventMonth(now time.Time, p *partners.Partner) time.Time {
+	switch {
+	case p == nil:
+		return journal.Month(now, gatewayEventRetention)
+	case p.Retention.LegalHold:
+		return journal.Held
+	}
+	return journal.Month(now, p.Retention.Payloads)
+}

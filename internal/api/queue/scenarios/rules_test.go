@@ -1,0 +1,222 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/outbox"
+)
+
+// renumbered returns invoice RE-n under another reference.
+func renumbered(n, reference int, edits ...string) string {
+	return invoice("acme", reference, append([]string{fmt.Sprint("RE-", reference), fmt.Sprint("RE-", n)}, edits...)...)
+}
+
+func TestRejectionsAreGroupedByTheirFirstError(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n, edits := range [][]string{
+		wrongCount, {"20261127", "20261345"}, {"+9520002000019:14+", "+9520002000026:14+"}, {"UNOC:3+9520001000010", "UNOC:3+9520001000041"},
+		{"UNOC:3+9520001000010", "UNOC:3+9520001000058"}, {"INVOIC", "ORDERS"}, {"INVOIC", "PRICAT"},
+	} {
+		r.Receive("acme", "", invoice("acme", 10+n, edits...))
+		r.Receive("acme", "", invoice("acme", 20+n, edits...))
+		r.Receive("acme", "retry"+fmt.Sprint(n), invoice("acme", 20+n, edits...))
+	}
+	rows := r.wantRows("rejection", "medium 2", "medium 2", "high 2", "high 2", "high 2", "medium 2", "medium 2")
+	for i, named := range []string{"UNT", "DTM", "9520002000026", "9520001000041", "9520001000058", "ORDERS", "PRICAT"} {
+		if !strings.Contains(rows[i].Summary, named) {
+			t.Errorf("%q does not name %s", rows[i].Summary, named)
+		}
+	}
+	r.Receive("acme", "", invoice("acme", 30, "UNOC:3+9520001000010", "UNOC:3+9520001000058"))
+	r.Receive("acme", "", invoice("acme", 31))
+	r.wantRows("rejection", "medium 2", "medium 2", "medium 2", "medium 2", "high 3", "medium 2", "medium 2")
+}
+
+func TestARejectionEndsOnlyWhenItsContentArrivesLater(t *testing.T) {
+	t.Parallel()
+	correction := append([]string{"+9'DTM", "+5'DTM", "119.00", "120.00"}, wrongCount...)
+	asAdvice := strings.NewReplacer("INVOIC:D:96A:UN:EAN008", "DESADV:D:96A:UN:EAN005", "BGM+380", "BGM+351", "CUX+2:EUR:4'", "CPS+1'",
+		"QTY+47", "QTY+12", "MOA+203:100.00'PRI+AAA:10.00'UNS+S'MOA+79:100.00'MOA+77:119.00'UNT+14", "UNT+9")
+	two := func(first, second string) string {
+		message := second[strings.Index(second, "UNH"):strings.Index(second, "UNZ")]
+		return strings.Replace(first, "UNZ+1", strings.NewReplacer("UNH+1", "UNH+2", "+1'UNZ", "+2'UNZ").Replace(message+"UNZ")+"+2", 1)
+	}
+	rejected := invoice("acme", 1, wrongCount...)
+	for name, c := range map[string]struct {
+		files []string
+		ends  bool
+	}{
+		"corrected under the same reference": {[]string{rejected, invoice("acme", 1)}, true},
+		"corrected under a new reference":    {[]string{rejected, renumbered(1, 2)}, true},
+		"corrected for its sender":           {[]string{invoice("acme", 1, "UNOC:3+9520001000010", "UNOC:3+9520001000041"), invoice("acme", 1)}, true},
+		"retried after its correction":       {[]string{rejected, renumbered(1, 2), rejected}, true},
+		"another invoice":                    {[]string{rejected, invoice("acme", 2)}, false},
+		"a despatch advice with its number":  {[]string{rejected, asAdvice.Replace(renumbered(1, 2))}, false},
+		"test data with its number":          {[]string{rejected, strings.Replace(renumbered(1, 2), "'UNH", "++++++1'UNH", 1)}, false},
+		"a correction of a live invoice":     {[]string{invoice("acme", 1), renumbered(1, 2, correction...)}, false},
+		"the live invoice once more":         {[]string{invoice("acme", 1), renumbered(1, 2, correction...), renumbered(1, 3)}, false},
+		"the correction, corrected":          {[]string{invoice("acme", 1), renumbered(1, 2, correction...), renumbered(1, 3, append([]string{":0914", ":1000"}, correction[:4]...)...)}, true},
+		"one of its two invoices":            {[]string{two(rejected, invoice("acme", 2, wrongCount...)), renumbered(1, 3)}, false},
+		"both of its invoices":               {[]string{two(rejected, invoice("acme", 2, wrongCount...)), renumbered(1, 3), renumbered(2, 4)}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			for i, text := range c.files {
+				r.Receive("acme", fmt.Sprint(i), text)
+			}
+			r.Receive("bolt", "", invoice("bolt", 1))
+			if rows := r.rows("rejection"); (len(rows) == 0) != c.ends {
+				t.Errorf("%d rows: %+v", len(rows), rows)
+			}
+		})
+	}
+}
+
+func (r *rig) status(partner string) string {
+	r.T.Helper()
+	var p api.PartnerDetail
+	r.Get(accounts.Viewer, "/queue", &api.Queue{}) // it renews the totals
+	r.Get(accounts.Viewer, "/partners/"+partner+"?with=health", &p)
+	return p.Health.Status
+}
+
+func TestARunOfRejectionsIsReportedAgainAsStoppedTraffic(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n, want := range []string{"opened", "opened", "opened escalated", "opened escalated"} {
+		r.Receive("acme", "", invoice("acme", n, wrongCount...))
+		if r.notify(); r.events("%") != want {
+			t.Fatalf("after %d rejections: %q, want %q", n+1, r.events("%"), want)
+		}
+	}
+	r.wantRows("rejection", "high 4")
+	if got := r.status("acme") + " " + r.status("bolt"); got != "blocked waiting" {
+		t.Errorf("statuses: %s", got)
+	}
+	r.Receive("acme", "", invoice("acme", 9))
+	r.wantRows("rejection", "medium 4")
+	if r.notify(); r.status("acme") != "attention" || r.events("%") != "opened escalated" {
+		t.Errorf("after a delivery: status %s, events %q", r.status("acme"), r.events("%"))
+	}
+}
+
+func TestALockedOutPartnerRanksFirstUntilItHasResent(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(withSettings("acknowledge_by: none", ""))
+	r.Receive("bolt", "", invoice("bolt", 1))
+	r.Receive("bolt", "", invoice("bolt", 1, "119.00", "9000.00"))
+	for n := range 5 {
+		r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed")
+		r.deliver("acme", fmt.Sprint(n), "sealed again", "authentication-failed")
+	}
+	var q api.Queue
+	if r.Get(accounts.Viewer, "/queue?causes=grouped", &q); len(q.Items) != 2 || !q.Items[0].Stops || q.Items[0].Problem.Count != 5 {
+		t.Fatalf("%+v", q.Items)
+	}
+	r.deliver("acme", "3", invoice("acme", 3), "")
+	r.deliver("acme", "unrelated", invoice("acme", 9), "")
+	r.wantRows("refusal", "medium 4")
+	r.MustApply(withSettings("acknowledge_by: none\nfour_eyes: \"off\"", "")) // as for a new certificate
+	for n := range 4 {
+		r.deliver("acme", fmt.Sprint("new ID ", n), invoice("acme", 10+n), "")
+	}
+	r.wantRows("refusal")
+	if got := r.status("acme"); got != "receiving" {
+		t.Errorf("status: %s", got)
+	}
+}
+
+func TestOnlyADeliveryEndsWhatOneGatewayAloneKnows(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.turnAway("acme", "")
+	r.notify()
+	r.notify()
+	if got := r.events("%"); got != "opened" {
+		t.Fatalf("while it lasts: %q", got)
+	}
+	r.Receive("acme", "", invoice("acme", 1))
+	if r.must(r.second.Notify(t.Context())); r.events("%") != "opened closed" {
+		t.Errorf("after a delivery: %q", r.events("%"))
+	}
+}
+
+func TestStrangersCannotCauseAFloodOfEvents(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n := range 300 {
+		if r.turnAway("", fmt.Sprint("INVENTED-", n)); n%100 == 0 {
+			r.notify()
+		}
+	}
+	if got := r.One(`select count(*) || ' ' || bool_or(body::text like '%INVENTED%') from outbox`); got != "1 false" {
+		t.Errorf("events, and whether they quote a sender: %s", got)
+	}
+	for n := range 8 { // forged requests between real deliveries
+		r.turnAway("acme", "")
+		r.notify()
+		r.Receive("acme", "", invoice("acme", n))
+		r.notify()
+	}
+	r.turnAway("acme", "")
+	id := r.rows("refusal")[0].ID
+	if r.notify(); strings.Count(r.events(id), "opened") != 4 {
+		t.Errorf("within an hour: %s", r.events(id))
+	}
+	r.MustExec(`update queue_notice set closed_at = closed_at - interval '1 hour'`)
+	if r.notify(); strings.Count(r.events(id), "opened") != 5 {
+		t.Errorf("after an hour: %s", r.events(id))
+	}
+}
+
+func TestOnlyASubscriptionThatNamesProblemsGetsThem(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.expiries = []outbox.Expiry{{Whose: "north", Ours: true, Label: "2025", At: time.Now().Add(time.Hour)}}
+	r.notify()
+	r.MustExec(`delete from subscription; delete from outbox`)
+	r.subscribe("all", "*")
+	if r.notify(); r.events("%") != "" || r.One(`select count(*)::text from queue_notice`) != "0" {
+		t.Errorf("without a subscription: %q", r.events("%"))
+	}
+	r.subscribe("operators", "problem.opened")
+	if r.notify(); r.One(`select string_agg(partner_id || ' ' || type, ',') from outbox`) != "north problem.opened" {
+		t.Errorf("the first subscription gets %q", r.events("%"))
+	}
+}
+
+func TestOneNoisyPartnerHidesNoOtherFailure(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("bolt", "", invoice("bolt", 1, wrongCount...))
+	r.Receive("acme", "", invoice("acme", 1, wrongCount...))
+	r.MustExec(`insert into delivery select (jsonb_populate_record(d, jsonb_build_object(
+			'delivery_id', left(d.delivery_id::text, 32) || lpad(n::text, 4, '0')))).*
+		from delivery d, generate_series(1, 2100) as n where partner_id = 'acme' on conflict do nothing`)
+	l, err := r.first.List(t.Context(), queue.Filter{})
+	if r.must(err); len(l.Items) != 2 || !l.Truncated {
+		t.Errorf("%d items, truncated: %t", len(l.Items), l.Truncated)
+	}
+}
+
+func TestTheIDsOfEarlierReleasesStillApply(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustExec(`insert into subscription (name, spec, from_xid) values ('erp', '{"name": "erp"}', pg_current_xact_id());
+		insert into subscription_stream (partner_id, subscription, xid, event_id, attempts)
+		values ('acme', 'erp', '1', gen_random_uuid(), 1), ('bolt', 'erp', '1', gen_random_uuid(), 1);
+		insert into queue_assignment (item_id, person)
+		values (left(encode(sha256(e'subscription acme erp  destination-failing \n'), 'hex'), 20), 'olga')`)
+	if row := r.wantRows("subscription", "high 2")[0]; row.Assignee != "olga" || row.Problem.Partners != 2 {
+		t.Errorf("%+v", row)
+	}
+}

@@ -1,0 +1,213 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
+)
+
+// Window is how long a past event, such as a rejection, stays in the queue.
+const Window = status.FailureWindow
+
+// Queue searches the stores for problems. It is safe for concurrent use.
+type Queue struct {
+	services *backend.Services
+	kinds    []Kind
+	unsent   unsentWatch
+}
+
+// New returns a queue of the gateway's kinds and the registered ones.
+func New(services *backend.Services, registered ...Kind) *Queue {
+	q := &Queue{services: services, kinds: slices.Clone(Kinds)}
+	for _, k := range registered {
+		k.registered = true
+		q.kinds = append(q.kinds, k)
+	}
+	return q
+}
+
+// Scope limits a search. The zero value covers everything.
+type Scope struct {
+	Who     accounts.Identity // decides only which causes the diagnoses show
+	Partner string
+	Kinds   []string // by name
+	// AllApprovals gives every item with a proposal the kind approval. Otherwise only alerts have it, because clients use
+	// the ID of such an item as an alert ID, and look for every blocked invoice under the kind payment.
+	AllApprovals bool
+}
+
+// Search is one reading of the stores.
+type Search struct {
+	status.Reader
+	Now time.Time
+
+	queue *Queue
+	scope Scope
+	kind  *Kind // whose Find is running
+	visit func(Item)
+	// dismissedForGood looks up one item. Its first error fails the search.
+	dismissedForGood func(id string) bool
+
+	dismissals map[string]time.Time // of the last week, by item
+	assignees  map[string]string
+	added      map[string]bool
+
+	dismissed  map[string]bool   // the problems with a dismissed item
+	incomplete map[string]bool   // the kinds that have reached a limit
+	closed     map[string]string // the assignments whose items were not found
+
+	// Read when they are first needed.
+	partners map[string]*partners.Partner
+	sources  *[]*source.Source
+	latest   map[string][]*journal.Delivery
+}
+
+// search passes each open item to visit.
+func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
+	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, Now: time.Now(), queue: q, scope: scope, visit: visit,
+		added: map[string]bool{}, dismissed: map[string]bool{}, incomplete: map[string]bool{}, latest: map[string][]*journal.Delivery{}}
+	if s.dismissals, err = s.readDismissals(ctx); err != nil {
+		return nil, err
+	}
+	if s.assignees, err = s.Accounts.Assignments(ctx); err != nil {
+		return nil, err
+	}
+	s.closed = maps.Clone(s.assignees)
+	var lookupErr error
+	s.dismissedForGood = func(id string) bool {
+		entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+		lookupErr = cmp.Or(lookupErr, err)
+		return len(entries) > 0
+	}
+	for i := range q.kinds {
+		s.kind = &q.kinds[i]
+		if scope.Kinds != nil && !slices.Contains(scope.Kinds, s.kind.Name) {
+			continue
+		}
+		if err := cmp.Or(s.kind.Find(ctx, s), lookupErr); err != nil {
+			return nil, fmt.Errorf("search the queue for %s: %w", s.kind.Name, err)
+		}
+	}
+	return s, nil
+}
+
+// Items returns all open items in a scope, ungrouped and in the order of their kinds.
+func (q *Queue) Items(ctx context.Context, scope Scope) (items []Item, err error) {
+	_, err = q.search(ctx, scope, func(item Item) { items = append(items, item) })
+	return items, err
+}
+
+// Named returns the open items that have one of the IDs, or whose problem has. It also returns the keys of the assignments
+// whose items have left the queue.
+func (q *Queue) Named(ctx context.Context, ids ...string) (items []Item, closed []string, err error) {
+	s, err := q.search(ctx, Scope{}, func(item Item) {
+		if slices.Contains(ids, item.ID) || slices.Contains(ids, item.ProblemID) {
+			items = append(items, item)
+		}
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	return items, slices.Collect(maps.Keys(s.closed)), nil
+}
+
+// Add applies the rules of its kind to an item, and reports it unless it has been dismissed or added before.
+func (s *Search) Add(item Item) {
+	item.kind = s.kind
+	item.ProblemID = item.problemID()
+	item.Page = cmp.Or(item.Page, problemPage(item.ProblemID))
+	item.Since = item.Since.UTC()
+	item.Count = max(item.Count, 1)
+	item.Stops = s.kind.Stops == always || s.kind.Stops == sometimes && item.Stops
+	if item.Stops && problemevent.CompareRisks("high", item.Risk) < 0 {
+		item.Risk = "high"
+	}
+	item.Dismissible = s.kind.Dismissal != NotDismissible && !item.Unfinished
+	if item.Dismissible && s.isDismissed(item) {
+		s.dismissed[item.ProblemID] = true
+		return
+	}
+	if s.added[item.ID] {
+		return
+	}
+	s.added[item.ID] = true
+	if item.Alert == nil { // an alert stores its own assignee
+		item.Assignee = s.assignees[item.AssignmentID()]
+		delete(s.closed, item.AssignmentID())
+	}
+	for _, f := range item.Failures {
+		item.Diagnoses = addDiagnosis(item.Diagnoses, *f.Diagnosis)
+	}
+	if s.scope.Partner == "" || s.scope.Partner == item.Partner {
+		s.visit(item)
+	}
+}
+
+func (s *Search) isDismissed(item Item) bool {
+	if at, recently := s.dismissals[item.ID]; recently {
+		return !item.Last.After(at)
+	}
+	return s.kind.Dismissal == ForGood && s.dismissedForGood(item.ID)
+}
+
+func (s *Search) readDismissals(ctx context.Context) (map[string]time.Time, error) {
+	dismissals := map[string]time.Time{}
+	filter := accounts.AuditFilter{Action: api.DismissalAction, Since: s.Now.Add(-Window), Limit: 1000}
+	for {
+		entries, err := s.Accounts.ListAudit(ctx, filter)
+		for _, e := range entries {
+			dismissals[e.Subject] = later(dismissals[e.Subject], e.At)
+		}
+		if err != nil || len(entries) < filter.Limit {
+			return dismissals, err
+		}
+		filter.Before = &entries[len(entries)-1]
+	}
+}
+
+// allPartners returns the partners by ID.
+func (s *Search) allPartners(ctx context.Context) (map[string]*partners.Partner, error) {
+	if s.partners != nil {
+		return s.partners, nil
+	}
+	list, err := s.KnownPartners(ctx)
+	s.partners = make(map[string]*partners.Partner, len(list))
+	for _, p := range list {
+		s.partners[p.ID] = p
+	}
+	return s.partners, err
+}
+
+// latestRows is the number of journal rows that show how a partner is doing now.
+const latestRows = 20
+
+// latestOf returns the latest journal rows of a partner, newest first.
+func (s *Search) latestOf(ctx context.Context, partner string) (rows []*journal.Delivery, err error) {
+	rows, known := s.latest[partner]
+	if !known {
+		rows, err = s.Journal.List(ctx, journal.Filter{Partners: []string{partner}, Limit: latestRows})
+		s.latest[partner] = rows
+	}
+	return rows, err
+}
+
+// deliveredSince reports whether a request of the partner has passed verification after a time.
+func (s *Search) deliveredSince(ctx context.Context, partner string, t time.Time) (bool, error) {
+	if partner == "" {
+		return false, nil
+	}
+	rows, err := s.latestOf(ctx, partner)
+	return slices.ContainsFunc(rows, func(d *journal.Delivery) bool { return d.Verdict != refused && d.Received.After(t) }), err
+}

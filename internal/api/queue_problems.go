@@ -1,0 +1,137 @@
+package api
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api/locale"
+)
+
+// DismissalAction is the audit action that removes an item from the queue. Its subject is the item's ID.
+const DismissalAction = "queue.dismissed"
+
+// ItemID returns an ID that is the same in every process, for the values that identify a queue item or a problem.
+func ItemID(identity ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, identity...))
+	return hex.EncodeToString(sum[:10])
+}
+
+// The actions that cover all items of a problem.
+const (
+	ActionReevaluate  = "reevaluate"
+	ActionDecide      = "decide"
+	ActionResolve     = "resolve"
+	ActionApprove     = "approve"
+	ActionRetry       = "retry"
+	ActionAcknowledge = "acknowledge"
+)
+
+// QueueProblem describes a row that represents all items with one cause.
+type QueueProblem struct {
+	Count    int       `json:"count"` // The number of messages, requests or other occurrences
+	Partners int       `json:"partners"`
+	First    time.Time `json:"first_at,omitzero"`
+	Last     time.Time `json:"last_at,omitzero"`
+	// The sum of the invoices, for each currency. Credit notes are negative
+	Amounts []documents.Money `json:"amounts,omitempty"`
+	Partial bool              `json:"partial,omitempty"` // Whether the amounts omit some items
+	// The action for all items. POST /queue/resolve does reevaluate and decide, and POST /drift/causes/resolve does resolve
+	Action string `json:"action,omitempty" enum:"reevaluate,decide,resolve,approve,retry,acknowledge"`
+	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with
+	Ends   string `json:"ends" amounts:"keep"`    // When the problem leaves the queue
+}
+
+// PartnerProblem is the worst of a partner's rows in the work queue.
+type PartnerProblem struct {
+	ID      string `json:"item_id"`
+	Risk    string `json:"risk" enum:"critical,high,medium,low"`
+	Stops   bool   `json:"stops_traffic,omitempty"`
+	Summary string `json:"summary"`
+	Page    string `json:"console_path"`
+}
+
+// NewQueueResolution previews or applies the action of a problem.
+type NewQueueResolution struct {
+	Problem string `json:"problem_id"`
+	// For the action decide, the decision on every drift
+	Decision string `json:"decision,omitempty" enum:"keep_original,replace,reject_and_notify"`
+	Reason   string `json:"reason,omitempty"` // As for the decision on one drift
+	Note     string `json:"note,omitempty" maxLength:"1000"`
+	DryRun   bool   `json:"dry_run,omitempty"` // Preview the result without changing anything
+	// The until of the dry run. Items that have arrived since are left out
+	Until time.Time `json:"until,omitzero"`
+	// The segments of the dry run. Drifts with another difference are left out
+	Segments string `json:"segments,omitempty"`
+	Cursor   string `json:"cursor,omitempty"` // The next value of the previous response
+}
+
+// QueueResolution is the result of an action on some items of a problem.
+type QueueResolution struct {
+	Examined  int      `json:"examined"`            // The number of items
+	Resolved  int      `json:"resolved"`            // The number of those that leave the queue
+	Proposed  int      `json:"proposed"`            // The number of those whose decision awaits approval
+	Obstacles []string `json:"obstacles,omitempty"` // Up to three reasons why the others stay
+
+	Posted    int `json:"posted"` // The number of documents. A dry run assumes that every proposal is approved
+	Replaced  int `json:"superseded"`
+	Cancelled int `json:"cancelled"`
+	Held      int `json:"held"`      // The number of documents that need a review of their own
+	Reversals int `json:"reversals"` // The number of superseded invoices that the ERP has booked
+	Untold    int `json:"untold"`    // The number of refusals for which the partner gets no APERAK or 824
+	Advices   int `json:"advices"`   // The number of APERAK and 824 messages
+
+	DryRun   bool      `json:"dry_run,omitempty"`
+	Until    time.Time `json:"until,omitzero"`     // When the latest item of the problem arrived
+	Segments string    `json:"segments,omitempty"` // How the decided drifts differ from their originals
+	// The cursor with which to repeat the request. Absent when all items have been examined
+	Next string `json:"next,omitempty"`
+}
+
+const maxObstacles = 3
+
+// Add adds the counts and obstacles of further items.
+func (r *QueueResolution) Add(more QueueResolution) {
+	r.Examined += more.Examined
+	r.Resolved += more.Resolved
+	r.Proposed += more.Proposed
+	r.Posted += more.Posted
+	r.Replaced += more.Replaced
+	r.Cancelled += more.Cancelled
+	r.Held += more.Held
+	r.Reversals += more.Reversals
+	r.Untold += more.Untold
+	r.Advices += more.Advices
+	for _, why := range more.Obstacles {
+		if len(r.Obstacles) < maxObstacles && !slices.Contains(r.Obstacles, why) {
+			r.Obstacles = append(r.Obstacles, why)
+		}
+	}
+}
+
+// Effects describes the result, with one sentence for each count.
+func (r QueueResolution) Effects() (effects []string) {
+	if r.Segments != "" {
+		effects = append(effects, locale.Say("queue.effect.segments", r.Segments))
+	}
+	if r.Posted+r.Replaced+r.Cancelled == 0 && r.Proposed == 0 {
+		effects = append(effects, locale.Say("drift.effect.nothing"))
+	}
+	for _, count := range []struct {
+		n   int
+		key string
+	}{
+		{r.Resolved, "queue.effect.resolved"}, {r.Proposed, "queue.effect.proposed"}, {r.Posted, "drift.effect.posted"},
+		{r.Replaced, "drift.effect.superseded"}, {r.Cancelled, "drift.effect.cancelled"}, {r.Held, "drift.effect.held"},
+		{r.Reversals, "drift.effect.reversals"}, {r.Advices, "drift.effect.advices"}, {r.Untold, "queue.effect.untold"},
+		{r.Examined - r.Resolved - r.Proposed, "queue.effect.stay"},
+	} {
+		if count.n > 0 {
+			effects = append(effects, locale.Count(count.key, count.n))
+		}
+	}
+	return append(effects, r.Obstacles...)
+}

@@ -1,0 +1,101 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+)
+
+// problemView is one problem of the queue: its members and the preview of its action, or the progress of that action.
+type problemView struct {
+	Row  *api.QueueItem // nil if the problem has ended, and while its action runs
+	Rows []workRow
+	Next string // the cursor of the next members
+
+	Asked   api.NewQueueResolution
+	Result  *api.QueueResolution // of the preview, or of the steps so far
+	Running bool
+	Total   int    // the number of members at the start
+	Trail   string // the workTrail by which the page was opened, if any
+}
+
+// bulkDecisions are the decisions that a problem's page offers, each with the reason that it suggests.
+var bulkDecisions = map[string]string{string(gateway.KeepOriginal): "sent_by_mistake", string(gateway.Replace): "corrected"}
+
+// Reasons returns the reasons that fit the chosen decision.
+func (p problemView) Reasons() []string { return reasonsFor(gateway.Choice(p.Asked.Decision)) }
+
+// Until returns the value of the form's field for api.NewQueueResolution.Until.
+func (p problemView) Until() string { return p.Result.Until.Format(time.RFC3339Nano) }
+
+// Sum returns the result so far, which the form carries from step to step.
+func (p problemView) Sum() (string, error) {
+	text, err := json.Marshal(p.Result)
+	return string(text), err
+}
+
+func (v *visit) problemPage() error {
+	id := v.field("problem")
+	q, err := get[api.Queue](v, v.filtered(ungroupedQueue, "problem"))
+	if err != nil {
+		return err
+	}
+	p := problemView{Row: q.Row, Rows: workRows(q, workTrail{Filters: url.Values{"problem": {id}}}), Next: q.Next,
+		Trail: v.field(trailParameter), Asked: api.NewQueueResolution{Problem: id, DryRun: true}}
+	if q.Row == nil {
+		return v.show("queue_problem", p)
+	}
+	p.Total = q.Row.Problem.Count
+	action := q.Row.Problem.Action
+	if reason, offered := bulkDecisions[v.field("decision")]; offered && action == api.ActionDecide && q.Items[0].ID != id {
+		p.Asked.Decision = v.field("decision")
+		p.Asked.Reason = reason
+	}
+	if v.who.Role.AtLeast(accounts.Operator) && (action == api.ActionReevaluate || p.Asked.Decision != "") {
+		if p.Result, err = resolveStep(v, p.Asked); err != nil {
+			return err
+		}
+	}
+	return v.show("queue_problem", p)
+}
+
+func resolveStep(v *visit, asked api.NewQueueResolution) (*api.QueueResolution, error) {
+	result, err := post[api.QueueResolution](v, "/queue/resolve", asked)
+	return &result, err
+}
+
+// resolveProblem takes one step of the action. If members remain, it shows the progress in a form that submits itself.
+func (v *visit) resolveProblem() (err error) {
+	p := problemView{Running: true, Trail: v.field(trailParameter), Asked: api.NewQueueResolution{Problem: v.field("problem"),
+		Decision: v.field("decision"), Reason: v.field("reason"), Note: v.field("note"), Segments: v.field("segments"), Cursor: v.field("after")}}
+	if p.Asked.Until, err = time.Parse(time.RFC3339Nano, v.field("until")); err != nil {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if p.Asked.Decision != "" {
+		if err := v.checkDriftForm(); err != nil {
+			return err
+		}
+	}
+	var earlier api.QueueResolution
+	if sum := v.field("sum"); sum != "" && json.Unmarshal([]byte(sum), &earlier) != nil {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if p.Result, err = resolveStep(v, p.Asked); err != nil {
+		return err
+	}
+	p.Result.Add(earlier)
+	if p.Result.Next == "" {
+		trail, _ := parseTrail(p.Trail) // without one, the whole queue
+		return v.done(trail.List(), strings.Join(p.Result.Effects(), " "))
+	}
+	p.Total, _ = strconv.Atoi(v.field("total")) // it only scales the progress bar
+	p.Total = max(p.Total, p.Result.Examined)
+	return v.show("queue_problem", p)
+}
