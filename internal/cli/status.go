@@ -57,10 +57,11 @@ func (c *messagesFailures) Run(a *app) error {
 	}
 	printed := map[[2]string]bool{}
 	for _, f := range found.Items {
-		// One example of each cause is enough.
-		if cause := [2]string{f.ProblemID, f.Diagnosis.Cause + " " + f.Diagnosis.From}; printed[cause] {
-			continue
-		} else if f.ProblemID != "" {
+		if d := f.Diagnosis; d != nil && f.ProblemID != "" { // one example of each cause is enough
+			cause := [2]string{f.ProblemID, d.Cause + " " + d.From}
+			if printed[cause] {
+				continue
+			}
 			printed[cause] = true
 		}
 		when := ""
