@@ -25,7 +25,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: indexes.SellersJob, Interval: 5 * time.Second, Pass: s.indexer().Sellers},
 		{Name: indexes.SearchJob, Interval: time.Minute, Pass: s.indexer().Search},
 		s.archiveProjection(),
-		{Name: queue.Job, Interval: 10 * time.Second, Timeout: passTimeout, Pass: s.notifyProblems},
+		{Name: queue.Job, Interval: 10 * time.Second, Timeout: passTimeout, Pass: s.problemsPass()},
 	}
 	list = append(list, s.payables.Jobs(s.keeper)...)
 	list = append(list, s.conversions()...)
@@ -52,8 +52,24 @@ func (s *Server) startProjections() {
 	s.jobs.Go(s.projections.Run)
 }
 
-func (s *Server) notifyProblems(ctx context.Context) (bool, error) {
-	return false, s.problems.Notify(ctx)
+// idleSearchInterval bounds the delay of a problem that only the passing of time causes, such as an expiry.
+const idleSearchInterval = 15 * time.Minute
+
+// problemsPass reports the rows of the work queue. While nothing is written, it leaves out most kinds.
+func (s *Server) problemsPass() func(context.Context) (bool, error) {
+	var changed, searched time.Time // of the last full search
+	return func(ctx context.Context) (bool, error) {
+		latest := s.changes.Epoch().Changed
+		if !latest.IsZero() && latest.Equal(changed) && time.Since(searched) < idleSearchInterval {
+			return false, s.problems.NotifyIdle(ctx)
+		}
+		if err := s.problems.Notify(ctx); err != nil {
+			return false, err
+		}
+		changed = latest
+		searched = time.Now()
+		return false, nil
+	}
 }
 
 func (s *Server) newAggregator() *reporting.Aggregator {

@@ -22,6 +22,8 @@ type Kind struct {
 	Ends      string // the key, below queue.ends, of the text that says when Find no longer finds an occurrence
 	Action    string // of a whole row, besides assignment and dismissal; see api.QueueProblem
 	Dismissal Dismissal
+	// Unannounced is set if an occurrence can begin without a write that wakes the background jobs.
+	Unannounced bool
 
 	registered bool // by a layer above the gateway
 }
@@ -75,11 +77,12 @@ var Kinds = []Kind{
 	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
 	{Name: "rejection", Find: findRejections, By: byPartner | byReason, Stops: sometimes, Ends: "arrived",
 		Action: api.ActionReevaluate, Dismissal: ForAWeek},
-	{Name: "refusal", Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek},
-	{Name: "unknown_sender", Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek},
+	{Name: "refusal", Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek,
+		Unannounced: true},
+	{Name: "unknown_sender", Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
 	{Name: "unchecked_duplicates", Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
-	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek},
+	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
 
 	// Acknowledgements, events and outbound messages.
@@ -92,7 +95,7 @@ var Kinds = []Kind{
 	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
 
 	// The gateway itself.
-	{Name: FeedStall, Find: findFeedStall, Stops: always, Ends: "working"},
+	{Name: FeedStall, Find: findFeedStall, Stops: always, Ends: "working", Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},
 	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood},

@@ -33,7 +33,20 @@ const gatewayEventRetention = 90 * 24 * time.Hour
 
 // Notify writes an event for each problem that has opened, become worse or ended since it was last reported. It does so only
 // while a subscription selects such events, so the first one hears of all open problems. Any number of processes may call it.
-func (q *Queue) Notify(ctx context.Context) error {
+func (q *Queue) Notify(ctx context.Context) error { return q.notify(ctx, Scope{}) }
+
+// NotifyIdle is like Notify for a database that has not changed since: it covers only the unannounced kinds.
+func (q *Queue) NotifyIdle(ctx context.Context) error {
+	var scope Scope
+	for _, k := range q.kinds {
+		if k.Unannounced {
+			scope.Kinds = append(scope.Kinds, k.Name)
+		}
+	}
+	return q.notify(ctx, scope)
+}
+
+func (q *Queue) notify(ctx context.Context, scope Scope) error {
 	subscriptions, err := q.services.Subscriptions.List(ctx)
 	if err != nil {
 		return err
@@ -51,7 +64,7 @@ func (q *Queue) Notify(ctx context.Context) error {
 		}
 	}
 	rows := rowSet{}
-	s, err := q.search(ctx, Scope{}, func(item Item) {
+	s, err := q.search(ctx, scope, func(item Item) {
 		if !item.Test {
 			rows.add(item)
 			rows[item.ProblemID].Members = nil
@@ -150,8 +163,8 @@ func (s *Search) ownerOf(r *row) string {
 
 // reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
 func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
-	searched := slices.ContainsFunc(s.queue.kinds, func(k Kind) bool { return k.Name == n.Kind }) && !s.incomplete[n.Kind]
-	if !searched {
+	searched := slices.ContainsFunc(s.queue.kinds, func(k Kind) bool { return k.Name == n.Kind && s.scope.covers(k) })
+	if !searched || s.incomplete[n.Kind] {
 		return change, false, nil
 	}
 	// Only the process that refused the requests knows them, and only until it restarts.

@@ -48,6 +48,8 @@ type Scope struct {
 	AllApprovals bool
 }
 
+func (s Scope) covers(k Kind) bool { return s.Kinds == nil || slices.Contains(s.Kinds, k.Name) }
+
 // Search is one reading of the stores.
 type Search struct {
 	status.Reader
@@ -93,7 +95,7 @@ func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *S
 	}
 	for i := range q.kinds {
 		s.kind = &q.kinds[i]
-		if scope.Kinds != nil && !slices.Contains(scope.Kinds, s.kind.Name) {
+		if !scope.covers(*s.kind) {
 			continue
 		}
 		if err := cmp.Or(s.kind.Find(ctx, s), lookupErr); err != nil {

@@ -150,6 +150,17 @@ func TestOnlyADeliveryEndsWhatOneGatewayAloneKnows(t *testing.T) {
 	}
 }
 
+func TestAnIdleGatewayReportsRefusalsAndEndsNothingElse(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("bolt", "", invoice("bolt", 1, wrongCount...))
+	r.notify()
+	r.turnAway("acme", "")
+	if r.must(r.first.NotifyIdle(t.Context())); r.events("%") != "opened opened" {
+		t.Errorf("events: %q", r.events("%"))
+	}
+}
+
 func TestStrangersCannotCauseAFloodOfEvents(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
