@@ -68,6 +68,11 @@ func TestAnotherIssuerShowsAnotherDocumentOnlyWithOtherBusiness(t *testing.T) {
 		for _, as := range []int{original, copied, replacement} {
 			r.expect(held, s.withOtherIssuer().text(header{reference: r.next(), day: 1}, serial, as))
 		}
+		if s.typ.Name != msgtype.CIIInvoice && (!s.has(issuer) || !slices.Equal(s.body(0, copied), s.body(0, original))) {
+			as := map[bool]int{true: copied, false: original}[s.has(issuer)]
+			corrected := s.withOtherIssuer().replace(goods, "36", "48", "12", "16").without(order)
+			r.expect(held, corrected.text(header{reference: r.next(), day: 1}, serial, as))
+		}
 		other := s.withOtherIssuer().replace(goods, "#", "#9", "36", "48", "12", "16", "9520000001018", "9520000001186", "061414100231", "061414100248").replace(order, "#", "#9").without(label)
 		r.expect(posted, other.replace("other", "#", "#9").text(header{reference: r.next(), day: 1}, serial, original))
 		if n := r.live(first); n != 2 {

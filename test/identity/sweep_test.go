@@ -204,7 +204,13 @@ var bothLive = []reason{
 	{"Another year", func(c *resend) bool { return c.touches(year) }},
 	{"Another kind", func(c *resend) bool { return c.touches(kind, release) }},
 	{"Another issuer and other business", func(c *resend) bool {
-		otherBusiness := c.touches(order, goods) && !c.sharesOrder() || c.unmapped() && !c.only(sender, sent)
+		// An amount is enough only between two originals that name a supplier, or that have no items.
+		hasItems := slices.ContainsFunc(c.first.lines, func(l line) bool {
+			return slices.ContainsFunc(l.values, func(v value) bool { return v.meaning == goods && strings.Contains(v.text, "#") })
+		})
+		amountSuffices := c.as == original && (c.first.has(issuer) || c.second.has(issuer)) || !hasItems
+		otherGoods := c.touches(goods) && (amountSuffices || strings.Contains(c.name, "#"))
+		otherBusiness := (c.touches(order) || otherGoods) && !c.sharesOrder() || c.unmapped() && !c.only(sender, sent)
 		return c.touches(issuer, sender) && otherBusiness
 	}},
 	{"The next in a series", func(c *resend) bool {

@@ -13,6 +13,7 @@ func TestOnlyValidIBANsAreFound(t *testing.T) {
 		"Pay to GB29 NWBK 6016 1331 9268 19 within 30 days": "GB29NWBK60161331926819",
 		"iban de89370400440532013000 or NO9386011117947":    "DE89370400440532013000 NO9386011117947",
 		"DE89370400440532013001":                            "",
+		"MA64011519000001205000534921":                      "MA64011519000001205000534921",
 		"DE89":                                              "",
 		"PO2027010200123":                                   "",
 		"PROMOTION CW02 VALID UNTIL FRIDAY":                 "",

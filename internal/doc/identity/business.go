@@ -37,8 +37,8 @@ func (p *pair) otherBusiness() bool {
 		return true
 	case orders == agree: // an order is placed with one supplier
 		return items == differ && amounts == differ
-	case p.supplier.warehouse: // one supplier has several, and a quantity may have been corrected too
-		return items == differ
+	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
+		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
 	}
 	return items == differ || amounts == differ
 }

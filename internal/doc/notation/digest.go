@@ -98,7 +98,7 @@ func (d *digester) addSegments(segments []edi.Segment) {
 	for i := range segments {
 		s := &segments[i]
 		tag := string(s.RawTag())
-		if tag == "UNT" || tag == "SE" || !d.forEventID && IsSecuritySegment(tag) {
+		if tag == "UNT" || tag == "SE" || d.isSignature(tag) {
 			continue
 		}
 		at, numberElement := Place{Tag: tag}, 0

@@ -15,6 +15,7 @@ type Header struct {
 
 	datedByDay     bool // the time of issue is no content; in a stock report, it may be all that tells two documents apart
 	hasInvoiceDate bool // beside a DTM+3, DTM+137 dates only the message
+	signed         bool // its security segments sign it; in a KEYMAN or AUTACK, they are the content
 	shipment       shipmentEvidence
 	omitted        []msgtype.Path // XML elements
 
@@ -31,6 +32,7 @@ func HeaderOf(t *edi.MessageType, b *edi.Body) Header {
 	}
 	h := eventHeaderOf(messageType, b)
 	h.forEventID = false
+	h.signed = messageType != "KEYMAN" && messageType != "AUTACK"
 	if class := msgtype.ClassOfType(messageType); class != nil && class.Name == msgtype.Despatch {
 		h.shipment = shipmentEvidenceOf(b)
 	}
@@ -67,7 +69,7 @@ func (h *Header) IdentifiesShipment() bool { return h.shipment != noEvidence }
 
 // Omits reports whether a whole segment is no content. In XML, tag is the path of an element from the root.
 func (h *Header) Omits(tag string) bool {
-	if IsSecuritySegment(tag) || strings.Contains(tag, msgtype.Signature) {
+	if h.isSignature(tag) || strings.Contains(tag, msgtype.Signature) {
 		return true
 	}
 	return slices.ContainsFunc(h.omitted, func(p msgtype.Path) bool {
@@ -75,11 +77,11 @@ func (h *Header) Omits(tag string) bool {
 	})
 }
 
-// IsSecuritySegment reports whether a segment signs the message (ISO 9735-5, X12.58), and so holds no business data.
-func IsSecuritySegment(tag string) bool {
+// isSignature reports whether a segment signs the message (ISO 9735-5, X12.58), and so holds no business data.
+func (h *Header) isSignature(tag string) bool {
 	switch tag {
-	case "USH", "USA", "USC", "USR", "UST", "S2A", "S4A", "SVA":
-		return true
+	case "USH", "USA", "USC", "USR", "UST", "S2S", "S2A", "S2E", "S4S", "S4A", "S4E", "SVA":
+		return h.signed
 	}
 	return false
 }

@@ -26,11 +26,14 @@ func isLabel(value string) bool {
 		!strings.HasPrefix(value, "000000000000")
 }
 
+// isDate rules out placeholders such as 00000000, 19000101 and 99991231.
+func isDate(value string) bool { return len(value) >= len("YYMMDD") && value[0] == '2' }
+
 func shipmentEvidenceOf(b *edi.Body) (best shipmentEvidence) {
 	if b.XML != nil {
 		for e := range b.XML.Root.Descendants() {
 			switch name := e.Name(); {
-			case name == "ActualDespatchDate" && e.Token() != "":
+			case name == "ActualDespatchDate" && isDate(e.Token()):
 				return despatchDate
 			case name == "TransportHandlingUnit" && isLabel(e.Child("ID").Token()):
 				best = packageLabel
@@ -41,7 +44,7 @@ func shipmentEvidenceOf(b *edi.Body) (best shipmentEvidence) {
 	for i := range b.Segments {
 		s := &b.Segments[i]
 		switch tag, qualifier := string(s.RawTag()), string(s.RawValue(1, 1, 1)); {
-		case tag == "DTM" && (qualifier == "11" && s.Get(1, 2) != "" || qualifier == "011" && s.Get(2, 1) != ""):
+		case tag == "DTM" && (qualifier == "11" && isDate(s.Get(1, 2)) || qualifier == "011" && isDate(s.Get(2, 1))):
 			return despatchDate
 		case slices.Contains(labelQualifiers[tag], qualifier) && isLabel(strings.TrimRight(s.Get(2, 1), " ")):
 			best = packageLabel

@@ -23,7 +23,9 @@ func otherPlace(a, b *Shipment) bool { return OtherPlaceID(a.ShipTo, b.ShipTo) }
 
 // OtherPlaceID reports whether two places of delivery differ. A GLN and a store number may name the same place.
 func OtherPlaceID(a, b string) bool {
-	return a != "" && b != "" && schemeOf(a) == schemeOf(b) && docnumber.Joined(a) != docnumber.Joined(b)
+	prefix := func(id string) string { return strings.TrimRight(id, "0123456789") }
+	sameList := len(a) == len(b) || schemeOf(a) == schemeOf(b) && prefix(a) == prefix(b)
+	return a != "" && b != "" && sameList && docnumber.Joined(a) != docnumber.Joined(b)
 }
 
 // schemeOf tells the IDs that can be compared by their form: a GLN, a DUNS number, or a number from a list of stores.
@@ -40,16 +42,17 @@ func schemeOf(id string) string {
 // storeRoles are the roles of the parties for which goods are meant. An 856 for cross-docking names each store as a buyer.
 var storeRoles = []string{"store", "ultimate_consignee", "consignee", "delivery", "ship_to", "buyer"}
 
-// storesOf returns those parties at any level of d, by role and scheme. A party without an ID counts by its name and street.
+// storesOf returns those parties at any level of d, by role and scheme. A place without an ID counts by its postcode, because
+// names and streets are often respelled.
 func storesOf(d *model.Document) (stores map[string][]string) {
 	add := func(parties []model.Party) {
 		for i := range parties {
 			p := &parties[i]
 			scheme, id := schemeOf(p.ID.Value), p.ID.Value
-			if id == "" {
-				scheme, id = "name", p.Name+" "+strings.Join(p.Street, " ")
+			if id == "" && p.Role != "buyer" {
+				scheme, id = "postcode", p.Postcode[:min(len(p.Postcode), len("12345"))] // without the extension of a ZIP code
 			}
-			if strings.TrimSpace(id) == "" || !slices.Contains(storeRoles, p.Role) {
+			if id == "" || !slices.Contains(storeRoles, p.Role) {
 				continue
 			}
 			if stores == nil {
