@@ -2874,6 +2874,8 @@ CREATE INDEX document_split_number ON public.document USING btree (regexp_replac
 
 CREATE INDEX document_test_flagged ON public.document USING btree (received_at) WHERE (test AND (message_id !~~ 'testing:%'::text));
 
+CREATE INDEX document_unnumbered ON public.document USING btree (partner_id, type_code, document_id) WHERE ((number = ''::text) AND (class = 'generic'::text) AND (lineage_key IS NOT NULL));
+
 CREATE INDEX document_unscreened ON public.document USING btree (partner_id, "left"(issuer_id, 100), issue_date) WHERE ((erp_key IS NULL) AND (class = 'invoice'::text));
 
 CREATE INDEX document_wrapped_number ON public.document USING btree (partner_id, translate(number, '

@@ -33,7 +33,7 @@ const (
 	order    = "order"
 	goods    = "goods"
 	sent     = "sent"     // it describes only the transmission
-	declared = "declared" // the specification that an invoice follows
+	declared = "declared" // the specification that an invoice follows, or the format of its date
 	shipped  = "shipped"  // the despatch date
 	label    = "label"
 	issuer   = "@issuer" // a party that numbers the document, or stands in for that party

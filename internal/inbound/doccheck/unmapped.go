@@ -111,7 +111,7 @@ func (l *unmappedLookup[T]) queue(b *pgx.Batch, found func(T, *documents.Candida
 			queueReferenceUses(b, s.Partner, s.reference, func(n int) { isConstant[s.Interchange] = n >= constantUses })
 		}
 	}
-	// The first branch is a range of the index document_any_number, and the second one of the primary key.
+	// The branches are ranges of the indexes document_any_number and document_unnumbered.
 	b.Queue(`
 		select k.place::int, d.document_id, coalesce(to_char(d.issue_date::timestamp, 'YYYY-MM-DD'), ''), d.function_code,
 			d.message_type, coalesce(d.issuer_id, ''), coalesce(d.issuer_scheme, ''), d.message_id, d.message_index,
@@ -123,7 +123,8 @@ func (l *unmappedLookup[T]) queue(b *pgx.Batch, found func(T, *documents.Candida
 			(select * from document where k.number <> '' and number || '' = k.number collate "C" and partner_id || '' = k.partner
 				order by document_id desc nulls last limit 200)
 			union all
-			(select * from document where k.number = '' and partner_id = k.partner order by document_id desc limit 200)) d
+			(select * from document where k.number = '' and number = '' and class = 'generic' and lineage_key is not null
+				and partner_id = k.partner and type_code = k.type order by document_id desc limit 200)) d
 		where d.number = k.number and d.class = 'generic' and d.type_code = k.type and d.test = k.test
 			and d.lineage_key is not null
 			and (d.values_hash = any ($6::int8[]) or k.reference <> '' and strpos(d.stamp, k.reference) > 0)
