@@ -88,6 +88,7 @@ func (g *Gateway) documentCheck(pl *plan) *doccheck.Check {
 		checked.MessageID = r.key.ID
 		checked.Variant = r.variant
 		checked.Posts = r.posts
+		checked.Released = r.row.is(ruleDriftReleased)
 		checked.Originals = r.checked.Originals // see link
 		r.checked = checked
 		pl.check.Interchanges = append(pl.check.Interchanges, &r.checked)

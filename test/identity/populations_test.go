@@ -101,7 +101,7 @@ type consignment struct {
 	shared                                int
 	number, order, store, label, quantity int
 	crossDocked                           bool // the place of delivery is a distribution centre
-	day                                   int
+	day, shipped                          int  // days from 2 November, and until then
 }
 
 var carriers = map[string][]string{"DESADV": {"CN", "AAS", "AWB"}, "856": {"REF*CN", "REF*2I", "MAN*CP"}}
@@ -114,8 +114,9 @@ func (c consignment) text(typ string, reference int) string {
 		}
 	}
 	issued := time.Date(2026, 11, 2+c.day, 0, 0, 0, 0, time.UTC).Format("20060102")
+	shipped := time.Date(2026, 11, 2-c.shipped, 0, 0, 0, 0, time.UTC).Format("20060102")
 	if typ == "DESADV" {
-		add("BGM+351+N%d+"+c.function+" DTM+137:"+issued+":102", c.number)
+		add("BGM+351+N%d+"+c.function+" DTM+137:"+issued+":102 DTM+11:"+shipped+":102", c.number)
 		add("RFF+ON:PO%d", c.order)
 		add("NAD+SU+M%d::92", 1)
 		if c.crossDocked {
@@ -128,7 +129,7 @@ func (c consignment) text(typ string, reference int) string {
 		add("LIN+1++A1:SA QTY+12:%d", c.quantity)
 		return header{reference: reference, day: c.day}.edifact(typ, rows)
 	}
-	add("BSN*0"+strings.Replace(c.function, "9", "0", 1)+"*N%d*"+issued+"*0900 HL*1**S N1*VN*Mill*92*M1", c.number)
+	add("BSN*0"+strings.Replace(c.function, "9", "0", 1)+"*N%d*"+issued+"*0900 HL*1**S DTM*011*"+shipped+" N1*VN*Mill*92*M1", c.number)
 	if c.crossDocked {
 		add("N1*ST*Centre*92*DC%d", 1)
 	} else {
@@ -165,6 +166,7 @@ func TestManyStoresOnOneConsignmentArePosted(t *testing.T) {
 		func(c *consignment) { c.order = p.next() },
 		func(c *consignment) { c.order = p.next(); c.day++ },
 		func(c *consignment) { c.label = p.next() },
+		func(c *consignment) { c.shipped += 7 },
 	} {
 		p.eachConsignment(func(typ string, c consignment) {
 			for range *populationSize {

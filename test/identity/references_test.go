@@ -58,7 +58,7 @@ func TestCounterResetPostsNoRenumberedResend(t *testing.T) {
 		}
 		r.expect(business, again(start(), s.renumbered()))
 
-		other := s.nextWeek().replace("other", "LS#", "LT#", "94#", "95#")
+		other := s.nextWeek().replace("other", "LS#", "LT#", "94#", "95#").replace(goods, "36", "#")
 		r.expect(reset, again(start(), other))
 		resets++
 
@@ -71,6 +71,46 @@ func TestCounterResetPostsNoRenumberedResend(t *testing.T) {
 	r.set("unreliable")
 	if n := r.reevaluate(); n != resets {
 		t.Errorf("the action posts %d documents, want %d", n, resets)
+	}
+}
+
+// eachUniqueDocument calls f with the documents of the classes whose number is their own.
+func (r *rig) eachUniqueDocument(f func(s sample)) {
+	r.eachDocument(func(s sample) {
+		if s.typ.Class != "" && !msgtype.ClassOf(s.typ.Class).Series {
+			f(s.without(label).replace("other", "LS#", "", "94#", ""))
+		}
+	})
+}
+
+func TestRenumberedResendIsHeldAfterTheAction(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for _, setting := range settings[1:] {
+		r.set(setting)
+		r.eachUniqueDocument(func(s sample) {
+			serial := r.next()
+			r.expect(posted, s.text(header{reference: serial}, serial, original))
+			r.expect(held, s.renumbered().text(header{reference: serial, day: 1}, serial, original))
+			r.expect(posted, s.nextWeek().text(header{reference: serial, day: 2}, serial, original))
+		})
+	}
+	r.decide(gateway.ProcessAsNew)
+}
+
+// The sender's counter restarts, and it sends its last document again under its first reference.
+func TestCounterResetPostsNoResendUnderAnotherReference(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.eachUniqueDocument(func(s sample) {
+		first, last := r.next(), r.next()
+		r.expect(posted, s.nextWeek().text(header{reference: first}, first, original))
+		r.expect(posted, s.text(header{reference: last}, last, original))
+		r.expect(reset, s.renumbered().text(header{reference: first, day: 1}, last, original))
+	})
+	r.set("unique_per_day")
+	if n := r.reevaluate(); n != 0 {
+		t.Errorf("the action posts %d resends", n)
 	}
 }
 

@@ -199,6 +199,10 @@ type reason struct {
 var bothLive = []reason{
 	{"Another number", func(c *resend) bool {
 		unmappedX12 := c.unmapped() && c.first.typ.Format == msgtype.X12
+		onlyRenumbered := c.only(number, sent) && c.keepsShape() && !c.unmapped() && !c.class().Series
+		if onlyRenumbered && c.sameReference {
+			return false
+		}
 		return c.touches(number) || unmappedX12 && c.touches(spelling)
 	}},
 	{"Another year", func(c *resend) bool { return c.touches(year) }},
@@ -210,7 +214,7 @@ var bothLive = []reason{
 		})
 		amountSuffices := c.as == original && (c.first.has(issuer) || c.second.has(issuer)) || !hasItems
 		otherGoods := c.touches(goods) && (amountSuffices || strings.Contains(c.name, "#"))
-		otherBusiness := (c.touches(order) || otherGoods) && !c.sharesOrder() || c.unmapped() && !c.only(sender, sent)
+		otherBusiness := otherGoods && !c.sharesOrder() || c.unmapped() && !c.only(sender, sent)
 		return c.touches(issuer, sender) && otherBusiness
 	}},
 	{"The next in a series", func(c *resend) bool {

@@ -21,22 +21,23 @@ func (p *pair) otherBusiness() bool {
 	e, l := p.e, p.l
 	claimsOriginal := l.refersBack() || l.Revision == documents.RevisionCopy
 	headerOrders := compareText(e.order, l.order)
+	sameDelivery := compareText(e.deliveries, l.deliveries) == agree && !isPlaceholder(e.deliveries)
 	switch {
 	case p.onlyHeaders && l.Class != msgtype.Despatch:
 		return p.totals() != agree && (headerOrders != agree || msgtype.ClassOf(l.Class).FromBuyer())
 	case e.Class == msgtype.Generic || l.Class == msgtype.Generic: // neither orders nor goods are mapped
 		return !claimsOriginal && e.Content != l.Content && e.Content != [32]byte{} && l.Content != [32]byte{}
-	case headerOrders == differ && p.totals() == differ && !claimsOriginal: // this spares a hub from loading most candidates
-		return true
+	case headerOrders == differ && p.totals() == differ && !claimsOriginal && !sameDelivery:
+		return true // this spares a hub from loading most candidates
 	case !e.Whole() || !l.Whole():
 		return false
 	}
 	orders, items, amounts := compareSets(e.body.orders, l.body.orders), p.items(), p.amounts()
 	switch {
-	case orders == differ && !(claimsOriginal && items == agree):
-		return true
-	case orders == agree: // an order is placed with one supplier
+	case orders == agree || sameDelivery: // an order is placed with one supplier
 		return items == differ && amounts == differ
+	case orders == differ: // the order may have been corrected too
+		return items != agree || amounts != agree && !claimsOriginal
 	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
 	}
@@ -58,12 +59,15 @@ func ordersOf(d *documents.Document) []string {
 	for i := range d.Lines {
 		orders = append(orders, d.Lines[i].OrderReference)
 	}
-	isPlaceholder := func(number string) bool { return !strings.ContainsAny(strings.TrimLeft(number, "0"), "0123456789") }
 	orders = slices.DeleteFunc(set(orders), isPlaceholder)
 	for i, number := range orders {
 		orders[i] = reference(number)
 	}
 	return slices.Clone(set(orders)) // without the spare capacity
+}
+
+func isPlaceholder(number string) bool {
+	return !strings.ContainsAny(strings.TrimLeft(number, "0"), "0123456789")
 }
 
 func compareSets(a, b []string) outcome {
@@ -76,67 +80,71 @@ func compareSets(a, b []string) outcome {
 	return differ
 }
 
-// items compares the items of two whole documents. They agree if any kind of identifier does. A description counts only if
-// there is no item number to compare, because two suppliers may both bill "Services".
+// items compares the items of two whole documents, by any number that both state for some line. A description counts only
+// if there is no such number, because two suppliers may both bill "Services".
 func (p *pair) items() outcome {
-	lines := min(len(p.e.body.lines), len(p.l.body.lines))
-	numbers, mostShared := 0, 0
-	for _, number := range [...]func(*line) string{
-		func(l *line) string { return l.gtin },
-		func(l *line) string { return l.item },
-		func(l *line) string { return l.buyerItem },
-	} {
-		shared, stated := p.sharedValues(number)
-		numbers += stated
-		mostShared = max(mostShared, shared)
+	byNumber := p.compareLines(func(l *line) string { return l.gtin }, func(l *line) string { return l.item },
+		func(l *line) string { return l.buyerItem })
+	if byNumber.stated == 0 {
+		return p.compareLines(func(l *line) string { return compact(l.description) }).outcome()
 	}
-	if numbers == 0 {
-		mostShared, numbers = p.sharedValues(func(l *line) string { return compact(l.description) })
-	}
-	if numbers == 0 {
-		return unknown
-	}
-	return majority(mostShared, lines)
+	return byNumber.outcome()
 }
 
 // amounts compares the totals and the values of the lines. They agree if either does, because freight may have been added.
 func (p *pair) amounts() outcome {
 	totals := p.totals()
-	lines := majority(p.sharedValues(func(l *line) string { return strings.TrimLeft(l.amount(), "-0") }))
+	lines := p.compareLines(func(l *line) string { return strings.TrimLeft(l.amount(), "-0") }).outcome()
 	if totals == agree || lines == agree {
 		return agree
 	}
 	return max(totals, lines)
 }
 
-// majority grades the lines that two documents share. A few, such as freight or a deposit, show nothing either way.
-func majority(shared, lines int) outcome {
+// commonLines counts the lines that state a value, and those that share one, each in the document that has fewer.
+type commonLines struct{ stated, shared int }
+
+// outcome is unknown if only a few lines are shared, such as freight or a deposit.
+func (c commonLines) outcome() outcome {
 	switch {
-	case 2*shared > lines:
+	case 2*c.shared > c.stated:
 		return agree
-	case shared == 0 && lines > 0:
+	case c.shared == 0 && c.stated > 0:
 		return differ
 	}
 	return unknown
 }
 
-// sharedValues counts the lines with a value that the other document has too, and the lines that state a value in the
-// document that has fewer of them.
-func (p *pair) sharedValues(value func(*line) string) (shared, stated int) {
-	count := func(lines []line) (byValue map[string]int, total int) {
-		byValue = map[string]int{}
+// compareLines compares the lines by those of the values that both documents state.
+func (p *pair) compareLines(values ...func(*line) string) commonLines {
+	a, b := p.e.body.lines, p.l.body.lines
+	valuesOf := func(lines []line, value func(*line) string) map[string]bool {
+		found := map[string]bool{}
 		for i := range lines {
-			if v := value(&lines[i]); v != "" {
-				byValue[v]++
-				total++
-			}
+			found[value(&lines[i])] = true
 		}
-		return byValue, total
+		delete(found, "")
+		return found
 	}
-	a, statedA := count(p.e.body.lines)
-	b, statedB := count(p.l.body.lines)
-	for v, n := range a {
-		shared += min(n, b[v])
+	count := func(lines, others []line) (c commonLines) {
+		known := make([]map[string]bool, len(values))
+		for k, value := range values {
+			known[k] = valuesOf(others, value)
+		}
+		for i := range lines {
+			stated, shared := 0, 0
+			for k, value := range values {
+				if v := value(&lines[i]); known[k][v] {
+					stated, shared = 1, 1
+				} else if v != "" && len(known[k]) > 0 {
+					stated = 1
+				}
+			}
+			c.stated += stated
+			c.shared += shared
+		}
+		return c
 	}
-	return shared, min(statedA, statedB)
+	x, y := count(a, b), count(b, a)
+	return commonLines{min(x.stated, y.stated), min(x.shared, y.shared)}
 }

@@ -63,7 +63,8 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	add(p.supplier.relation <= likelyOther, "supplier-differs", "The %ss differ, but that alone does not show that the documents do.", l.issuerWord())
 	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its %s.", l.issuerWord())
 	add(l.Corrects() && p.contradictsOriginal(), "other-goods", "This correction seems to be about other goods than the earlier document.")
-	add(!l.Numbered(), "unmapped", "Its type is not mapped, and an earlier message has the same control reference or the same values.")
+	add(!l.Numbered(), "unmapped", "Its type is not mapped, so only its control reference or its values link it to the earlier "+
+		"message. If the partner sends that reference always or daily, choose process_as_new; the next then needs no review.")
 	add(p.completes(), "summary", "The earlier document has no lines, and this one has.")
 	add(!p.near(), "dates-apart", "The issue dates are %d days apart.", p.days)
 	add(l.refersBack() && !l.Corrects(), "not-a-replacement", "This document corrects another, but is not marked as a replacement.")

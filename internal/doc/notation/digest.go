@@ -27,10 +27,12 @@ func ContentDigest(h Header, b *edi.Body) [32]byte { return digest(b, rules{Head
 // their numbers if they have a digest in common. The second also omits every other value that equals the number, such as a
 // payment reference. The first is needed because a number such as 1 may equal a quantity by chance.
 func Unnumbered(h Header, b *edi.Body) [2][32]byte {
-	return [...][32]byte{
-		digest(b, rules{Header: h, unnumbered: true}),
-		digest(b, rules{Header: h, unnumbered: true, skipped: NumberOf(b)}),
-	}
+	return [...][32]byte{digest(b, rules{Header: h, unnumbered: true}), UnnumberedDigest(h, b)}
+}
+
+// UnnumberedDigest returns the second digest of Unnumbered. It is stored.
+func UnnumberedDigest(h Header, b *edi.Body) [32]byte {
+	return digest(b, rules{Header: h, unnumbered: true, skipped: NumberOf(b)})
 }
 
 // NumberOf returns the document number of a message, or "".

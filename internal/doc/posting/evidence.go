@@ -29,9 +29,9 @@ type Evidence struct {
 
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates
 
-	Twin           *Ref // a live invoice that differs only in its number
+	Twin           *Ref // a live document that differs only in its number
 	NewAccount     bool // the supplier is known, and one of its bank accounts is not
-	HoldTwin       bool // the partner's checks hold an invoice that has a twin
+	HoldTwin       bool // the partner's checks hold an invoice that has a twin, or a reused control reference suggests a resend
 	HoldNewAccount bool // the partner's checks hold an invoice that has a new account
 }
 

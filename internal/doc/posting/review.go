@@ -37,7 +37,7 @@ var suspicions = map[identity.Suspicion]struct {
 	suspicionCancelled:    {NoteCancelled, "sent again after it was cancelled"},
 	suspicionImported:     {NoteProbableHeld, "may duplicate a document of the previous gateway"},
 	suspicionUncompared:   {NoteInReview, "could not be compared with all earlier shipments"},
-	suspicionTwin:         {NoteInReview, "may duplicate an invoice with another number"},
+	suspicionTwin:         {NoteInReview, "may duplicate a document with another number"},
 	suspicionNewAccount:   {NoteInReview, "sent with a new bank account"},
 
 	identity.RepeatedShipment: {NoteShipmentHeld, "repeats goods of another despatch advice"},
@@ -151,10 +151,15 @@ func TwinText(number string) string {
 func (s *situation) holdPayable(d *Decision, why identity.Suspicion) {
 	d.Note = suspicions[why].note
 	d.Original = Ref{}
-	d.Review = Review{Suspicion: why, Changes: []compare.Facet{compare.Reference}, Confidential: true, Critical: true}
+	d.Review = Review{Suspicion: why, Changes: []compare.Facet{compare.Reference}, Confidential: true,
+		Critical: s.class().Payable}
 	if s.Twin != nil {
 		d.Original = *s.Twin
-		d.Review.addReason(checks.PossibleDuplicate, TwinText(s.Twin.Number))
+		text := fmt.Sprintf("Document %s is equal apart from its number.", compare.Clean(s.Twin.Number))
+		if s.class().Payable {
+			text = TwinText(s.Twin.Number)
+		}
+		d.Review.addReason(checks.PossibleDuplicate, text)
 	}
 	if s.NewAccount {
 		d.Review.Changes = []compare.Facet{compare.Account}

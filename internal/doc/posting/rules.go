@@ -210,8 +210,8 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "twin-under-other-number", Action: Hold,
-		When: "A live invoice with another number has the same supplier, date, total and lines, and the partner's " +
-			"`possible-duplicate` check is set to `hold`.",
+		When: "A live document differs only in its number. Either both have one control reference, a setting has released " +
+			"this one from a drift, or the partner's `possible-duplicate` check is set to `hold`.",
 		applies: func(s *situation) bool { return s.Twin != nil && s.HoldTwin },
 		detail: func(s *situation, d *Decision) {
 			s.holdPayable(d, suspicionTwin)

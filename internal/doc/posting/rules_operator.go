@@ -54,7 +54,7 @@ var releaseRules = []Rule{
 	},
 	{
 		Name: "release-replacing-twin", Action: Refuse,
-		When:    "The choice is `replace`, and it only resembles an invoice with another number.",
+		When:    "The choice is `replace`, and it only resembles a document with another number.",
 		applies: func(s *situation) bool { return s.unmatched() && s.Operator.Replace && s.Twin != nil },
 		detail: func(s *situation, d *Decision) {
 			d.Refusal = fmt.Sprintf("document %s has a number of its own, so it replaces nothing: "+

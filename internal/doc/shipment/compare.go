@@ -39,7 +39,8 @@ func Repeated(a, b *Shipment) []Key {
 		return notes
 	}
 	// Equal loads can share a bill of lading, so it decides only if packages and delivery notes cannot.
-	if len(loads) > 0 && n == 0 && !OtherPackages(a, b) && !otherStores(a, b) && !(a.StatesNote && b.StatesNote) {
+	toldApart := OtherPackages(a, b) || otherStores(a, b) || otherWeek(a, b) || a.StatesNote && b.StatesNote
+	if len(loads) > 0 && n == 0 && !toldApart {
 		return loads
 	}
 	return nil

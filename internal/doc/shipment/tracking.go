@@ -141,8 +141,11 @@ func SharesOwnNumber(a, b *Shipment) bool {
 // onOneConsignment reports whether the shared packages are only carriers' numbers, and stronger evidence shows other goods.
 func onOneConsignment(a, b *Shipment, packages []Key) bool {
 	return len(a.untracked(b.untracked(packages))) == 0 &&
-		(OtherPackages(a, b) || disjoint(a.Lines, b.Lines, orderOf) || otherPlace(a, b) || otherStores(a, b))
+		(OtherPackages(a, b) || disjoint(a.Lines, b.Lines, orderOf) || otherPlace(a, b) || otherStores(a, b) || otherWeek(a, b))
 }
+
+// otherWeek reports whether the goods left a week or more apart, so that a shared number is that of a truck or route.
+func otherWeek(a, b *Shipment) bool { return daysBetween(a.Despatched, b.Despatched) >= roundTripDays }
 
 func appendTrackingMarks(numbers []string, marks []model.Identifier) []string {
 	for _, id := range marks {

@@ -202,7 +202,7 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 		return nil, err
 	}
 	row.Key = id.documentKey
-	row.Fingerprint = id.fingerprint
+	row.Fingerprint = id.storedFingerprint()
 	row.ValuesHash = id.valuesHash()
 	row.Revision = 1
 	if placed, ok := ck.placements[row.Document.ID]; ok {

@@ -194,9 +194,10 @@ type keyClaims struct {
 	numbers  []string       // normalised
 	postOf   []claimedPost  // parallel to numbers
 
-	shipments shipmentLookup[claimedPost]
-	unmapped  unmappedLookup[*numberGroup]
-	lockedBy  map[dedup.NumberLock]*Interchange // see unmappedLocks
+	shipments  shipmentLookup[claimedPost]
+	unmapped   unmappedLookup[*numberGroup]
+	renumbered renumberedLookup
+	lockedBy   map[dedup.NumberLock]*Interchange // see unmappedLocks
 }
 
 type claimedPost struct {
@@ -249,8 +250,9 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 			c.locks = append(c.locks, lock)
 		}
 	}
-	if x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold { // or concurrent twins would miss each other
-		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.fingerprint)})
+	holdsTwins := x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold
+	if holdsTwins || x.mayBeRenumbered() { // or concurrent twins would miss each other
+		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.storedFingerprint())})
 	}
 	return shared
 }
@@ -264,6 +266,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases() || x.sampled
 	c.shipments.add(claimedPost{x, group}, x)
 	c.unmapped.add(group, x)
+	c.renumbered.add(ck, x, func(posting.Ref) { group.related = true })
 	if !x.facts.Numbered() {
 		return
 	}
@@ -312,6 +315,7 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 		}
 	})
 	c.unmapped.queue(b, func(group *numberGroup, _ *documents.Candidate) { group.related = true })
+	c.renumbered.queue(b)
 	c.payables.queue(b)
 }
 

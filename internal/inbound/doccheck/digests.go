@@ -30,13 +30,14 @@ type digests struct {
 	number      uint64    // the first of numberHashes
 	fingerprint int64     // identity.Facts.Fingerprint
 	unmapped    int64     // part of notation.ContentDigest, for a message in a series that is identified by its content; otherwise 0
+	unnumbered  int64     // see unnumberedHash
 	omitsDate   bool      // the content digest omits an issue date that is content; see contentByDate
 	moreNumbers bool      // numberHashes has more than one element
 	sampled     bool      // the summary lacks some shipment keys
 }
 
 // digestsSize is the length of encoded digests. In a file, the encoded summary and profile follow them.
-const digestsSize = 4*32 + 16 + 8 + 8 + 1 + 8
+const digestsSize = 4*32 + 16 + 8 + 8 + 1 + 8 + 8
 
 func (d *digests) append(b []byte) []byte {
 	b = append(append(append(append(b, d.key[:]...), d.content[:]...), d.copy[:]...), d.documentKey[:]...)
@@ -51,13 +52,14 @@ func (d *digests) append(b []byte) []byte {
 	if d.omitsDate {
 		flags |= 4
 	}
-	return binary.BigEndian.AppendUint64(append(append(b, flags), d.values[:]...), uint64(d.unmapped))
+	b = binary.BigEndian.AppendUint64(append(append(b, flags), d.values[:]...), uint64(d.unmapped))
+	return binary.BigEndian.AppendUint64(b, uint64(d.unnumbered))
 }
 
 func parseDigests(b []byte) digests {
 	return digests{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), [32]byte(b[129:]), uuid.UUID(b[96:]),
 		binary.BigEndian.Uint64(b[112:]), int64(binary.BigEndian.Uint64(b[120:])), int64(binary.BigEndian.Uint64(b[161:])),
-		b[128]&4 != 0, b[128]&1 != 0, b[128]&2 != 0}
+		int64(binary.BigEndian.Uint64(b[169:])), b[128]&4 != 0, b[128]&1 != 0, b[128]&2 != 0}
 }
 
 // identify returns the digests and the summary of d, the document of message i.
@@ -72,6 +74,7 @@ func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *
 	switch {
 	case f.Numbered():
 		id.values = notation.Digest(messageType.Type, b)
+		id.unnumbered = unnumberedHash(f, messageType, b)
 	case posting.InSeries(f):
 		values := notation.ContentDigest(notation.HeaderOf(messageType, b), b)
 		id.unmapped = int64(binary.BigEndian.Uint64(values[:]))

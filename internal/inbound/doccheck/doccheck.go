@@ -65,6 +65,7 @@ type Interchange struct {
 	Identities *Identities
 	Variant    *dedup.Variant
 	Test       bool    // it has the test indicator, or is from the testing stage
+	Released   bool    // a changed setting has released it from a drift
 	Posts      []int32 // the messages to post, in order; Check.Decide removes those that are not posted
 
 	Absorbed  []int32            // the messages that are duplicates

@@ -30,8 +30,9 @@ type matcher struct {
 	added      []*dedup.Guard           // keys that have no row yet
 	records    []dedup.DocumentDecision // not yet queued
 
-	repeatsLast map[postRef]bool       // see loadSeries
-	unchanged   map[postRef]*candidate // see findUnchanged
+	repeatsLast map[postRef]bool         // see loadSeries
+	renumbered  map[postRef]*posting.Ref // see renumberedLookup
+	unchanged   map[postRef]*candidate   // see findUnchanged
 }
 
 // match decides the messages in a range of groups that the fast path did not find to be new.
@@ -47,7 +48,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	}
 	ck.correctionsFirst(batch)
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
-		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}}
+		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{}}
 	if err := m.load(ctx, tx); err != nil {
 		return err
 	}
@@ -127,6 +128,9 @@ func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 	}
 	e.NewAccount = x.flags()&flagNewAccount != 0
 	e.HoldTwin = x.action(checks.PossibleDuplicate) == checks.Hold
+	if original := m.renumbered[x.ref]; original != nil {
+		e.Twin, e.HoldTwin = original, true
+	}
 	e.HoldNewAccount = x.action(checks.NewBankAccount) == checks.Hold
 	return e, nil
 }

@@ -46,16 +46,6 @@ type unmappedMessage[T any] struct {
 	values int64
 }
 
-// checkedReference returns the part of the message's stamp that is its control reference, with the slashes around it. It
-// returns "" if there is none, or if it is part of a key that detects drift.
-func (x *message) checkedReference() string {
-	if x.Envelope.ControlReference == "" || x.Owner.Policy.ControlReference == "unique" {
-		return ""
-	}
-	stamp := x.stamp()
-	return stamp[strings.IndexByte(stamp, '/') : strings.LastIndexByte(stamp, '/')+1]
-}
-
 // unmappedLocks returns the locks that keep concurrent messages from missing each other in the lookup.
 func (x *message) unmappedLocks(scope string) []dedup.NumberLock {
 	if x.unmapped == 0 {
