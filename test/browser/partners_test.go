@@ -262,7 +262,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.submit("#state")
 	b.sees("is paused.", "Managed in a file")
 	b.open("/partners")
-	b.sees("Receiving", "No messages yet", "Certificate expires in 12 days")
+	b.sees("Needs attention", "No messages yet", "Certificate expires in 12 days")
 	b.look("partners")
 
 	before = s.count(revisions)
