@@ -25,7 +25,7 @@ func resolvesMail(b *browser) {
 	wait.Until(b.t, "both emails are listed", func() bool { return b.site.count(`select count(*) from source_record`) == 2 })
 
 	b.open("/failures?kind=mail")
-	b.follow("#queue tbody a")
+	b.open(eval[string](b, `() => document.querySelector("#queue tbody a").pathname`)) // so that no decision opens the next item
 	b.sees("<b>Offers</b>", "unauthenticated", "unknown-partner")
 	b.look("source-mail")
 	b.errand("[data-row]:last-of-type details", "Advertising")
