@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 )
 
 // Spec is the configuration of a subscription: which events are sent where.
@@ -192,8 +193,8 @@ func (s *Spec) Wants() []string {
 func matchingTypes(pattern string) (list []string) {
 	prefix, all := strings.CutSuffix(pattern, "*")
 	for _, typ := range Types {
-		explicit := strings.HasPrefix(typ, "alert.") || strings.HasPrefix(typ, "notice.") || strings.HasPrefix(typ, OutboundPrefix) ||
-			strings.HasPrefix(typ, PaymentPrefix) || strings.HasPrefix(typ, ERPPrefix) || strings.HasPrefix(typ, problemevent.Prefix)
+		group, _, _ := strings.Cut(typ, ".")
+		explicit := slices.Contains(undelivered.ExplicitGroups, group)
 		if typ == pattern || all && (pattern == "*" && !explicit || strings.HasSuffix(prefix, ".") && strings.HasPrefix(typ, prefix)) {
 			list = append(list, typ)
 		}

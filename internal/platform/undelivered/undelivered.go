@@ -8,6 +8,8 @@
 // The parameter partners is an SQL expression of type text[].
 package undelivered
 
+import "strings"
+
 // SQL expressions about subscription s.
 const (
 	WantsOriginals = `(s.spec ? 'originals')`
@@ -22,10 +24,13 @@ func Covers(partner string) string {
 		select from partner member where member.partner_id = ` + partner + ` and ` + listed + ` ? member.organisation_id))`
 }
 
+// ExplicitGroups lists the groups of event types that a bare asterisk does not select. A type's group precedes its dot.
+var ExplicitGroups = []string{"alert", "erp", "notice", "outbound", "payment", "problem"}
+
 // wanted is the condition that subscription s delivers event o; see outbox.Spec.Wants.
-const wanted = `case when ` + WantsOriginals + ` then o.type = 'document.created' else
+var wanted = `case when ` + WantsOriginals + ` then o.type = 'document.created' else
 	s.spec->'types' ?| array[o.type, split_part(o.type, '.', 1) || '.*']
-		or (s.spec->'types' ? '*' and split_part(o.type, '.', 1) not in ('alert', 'notice', 'outbound', 'payment', 'erp')) end`
+		or (s.spec->'types' ? '*' and split_part(o.type, '.', 1) not in ('` + strings.Join(ExplicitGroups, "', '") + `')) end`
 
 // waiting selects the undelivered events, once for each task or subscription. The body is null if the subscription will
 // skip the event. Only the given partners can have unread events.
