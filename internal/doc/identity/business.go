@@ -27,17 +27,18 @@ func (p *pair) otherBusiness() bool {
 		return p.totals() != agree && (headerOrders != agree || msgtype.ClassOf(l.Class).FromBuyer())
 	case e.Class == msgtype.Generic || l.Class == msgtype.Generic: // neither orders nor goods are mapped
 		return !claimsOriginal && e.Content != l.Content && e.Content != [32]byte{} && l.Content != [32]byte{}
-	case headerOrders == differ && p.totals() == differ && !claimsOriginal && !sameDelivery:
+	case headerOrders == differ && p.totals() == differ && !claimsOriginal:
 		return true // this spares a hub from loading most candidates
 	case !e.Whole() || !l.Whole():
 		return false
 	}
 	orders, items, amounts := compareSets(e.body.orders, l.body.orders), p.items(), p.amounts()
 	switch {
+	case orders == differ: // the order may have been corrected too
+		sameGoods := p.link != unlinked && items != differ && p.lines() == agree
+		return !sameGoods && !(claimsOriginal && items == agree)
 	case orders == agree || sameDelivery: // an order is placed with one supplier
 		return items == differ && amounts == differ
-	case orders == differ: // the order may have been corrected too
-		return items != agree || amounts != agree && !claimsOriginal
 	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	iban      = "DE89370400440532013000"
+	testIBAN  = "DE89370400440532013000"
 	otherIBAN = "GB82WEST12345698765432"
 )
 
@@ -27,9 +27,9 @@ func read(file string) ([]Supplier, []string, error) {
 
 func TestSpreadsheetVariantsGiveTheSameRegister(t *testing.T) {
 	const clean = "vendor_number,name,identifiers,partners,accounts,currency,payment_days\n" +
-		"70012,Müller & Söhne,9520001000010;DE123456789,acme;hub," + iban + ";" + otherIBAN + ",EUR,30\n70013,Fernlow,,,,,\n"
+		"70012,Müller & Söhne,9520001000010;DE123456789,acme;hub," + testIBAN + ";" + otherIBAN + ",EUR,30\n70013,Fernlow,,,,,\n"
 	want := []Supplier{
-		{"70012", "Müller & Söhne", []string{"9520001000010", "DE123456789"}, []string{"acme", "hub"}, []string{iban, otherIBAN}, "EUR", new(30), "", false, nil, nil, Lineage{}, "", false},
+		{"70012", "Müller & Söhne", []string{"9520001000010", "DE123456789"}, []string{"acme", "hub"}, []string{testIBAN, otherIBAN}, "EUR", new(30), "", false, nil, nil, Lineage{}, "", false},
 		{VendorNumber: "70013", Name: "Fernlow"},
 	}
 	windows, _ := charmap.Windows1252.NewEncoder().String(clean)
@@ -77,7 +77,7 @@ func TestBadRowsAreNamed(t *testing.T) {
 		{"short identifier", header + "2;B;42", "4 identifiers"},
 		{"unknown partner", header + "2;B;;nobody", "4 partners"},
 		{"wrong check digits", header + "2;B;;;DE88370400440532013000", "4 accounts"},
-		{"two IBANs without a separator", header + "2;B;;;" + iban + " " + otherIBAN, "4 accounts"},
+		{"two IBANs without a separator", header + "2;B;;;" + testIBAN + " " + otherIBAN, "4 accounts"},
 		{"placeholder account", header + "2;B;;;n/a", "4 accounts"},
 		{"currency", header + "2;B;;;;EURO", "4 currency"},
 		{"discount terms", header + "2;B;;;;;2/10 net 30", "4 payment_days"},
@@ -87,7 +87,7 @@ func TestBadRowsAreNamed(t *testing.T) {
 		{"surplus cell", header + "2;B;;;;;;x", "4 "},
 		{"open quotation", header + "2;\"B\n3;C\n", "4 "},
 		{"NUL", header + "2;B\x00", "4 name"},
-		{"missing column", "vendor_number,iban\n1," + iban, "1 name"},
+		{"missing column", "vendor_number,iban\n1," + testIBAN, "1 name"},
 		{"only a header", "vendor_number,name\n", "1 "},
 		{"empty file", "", "1 "},
 		{"workbook", "PK\x03\x04", "1 "},
@@ -103,7 +103,7 @@ func TestBadRowsAreNamed(t *testing.T) {
 }
 
 func FuzzReadCSV(f *testing.F) {
-	f.Add("Title\nvendor_number;name;iban 2\n1;A;" + iban + "\n01;;12345\n")
+	f.Add("Title\nvendor_number;name;iban 2\n1;A;" + testIBAN + "\n01;;12345\n")
 	f.Fuzz(func(t *testing.T, file string) {
 		list, _, err := read(file)
 		if err != nil {

@@ -21,9 +21,9 @@ func apply(t *testing.T, s Store, l Load) (Result, error) {
 func TestLoadsAreAuditedAndAtomic(t *testing.T) {
 	t.Parallel()
 	s := Store{pgtest.New(t)}
-	a, b := Supplier{VendorNumber: "0042", Name: "A", Accounts: []string{iban}}, Supplier{VendorNumber: "7", Name: "B"}
+	a, b := Supplier{VendorNumber: "0042", Name: "A", Accounts: []string{testIBAN}}, Supplier{VendorNumber: "7", Name: "B"}
 	moved := Supplier{VendorNumber: "42", Name: "A", Accounts: []string{otherIBAN}}
-	change := Result{Changed: 1, Removed: 1, Accounts: []AccountChange{{"42", "A", []string{otherIBAN}, []string{iban}, nil}}}
+	change := Result{Changed: 1, Removed: 1, Accounts: []AccountChange{{"42", "A", []string{otherIBAN}, []string{testIBAN}, nil}}}
 	for _, step := range []struct {
 		name              string
 		load              Load
@@ -32,7 +32,7 @@ func TestLoadsAreAuditedAndAtomic(t *testing.T) {
 		stored            []Supplier
 		revision, audited int64
 	}{
-		{"first load", Load{Suppliers: []Supplier{a, b}}, Result{Added: 2, Accounts: []AccountChange{{"0042", "A", []string{iban}, nil, nil}}}, nil, []Supplier{a, b}, 1, 1},
+		{"first load", Load{Suppliers: []Supplier{a, b}}, Result{Added: 2, Accounts: []AccountChange{{"0042", "A", []string{testIBAN}, nil, nil}}}, nil, []Supplier{a, b}, 1, 1},
 		{"same again", Load{Suppliers: []Supplier{a}}, Result{Unchanged: 1}, nil, []Supplier{a, b}, 1, 1},
 		{"dry run", Load{Suppliers: []Supplier{moved}, Replace: true, DryRun: true}, change, nil, []Supplier{a, b}, 1, 1},
 		{"unknown removal", Load{Suppliers: []Supplier{moved}, Remove: []string{"8"}}, Result{}, ErrNotRegistered, []Supplier{a, b}, 1, 1},

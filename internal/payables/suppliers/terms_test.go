@@ -8,9 +8,9 @@ import (
 func TestAmbiguousValuesAreRefused(t *testing.T) {
 	for row, field := range map[string]string{
 		"70.012;A": "vendor_number", "70,012;A": "vendor_number", "70 012;A": "vendor_number",
-		"1;A;" + iban + ";01/02/2026":            "valid_from",
-		"1;A;" + iban + ";2026-02-01;2026-01-31": "valid_until",
-		"1;A;;;;Brightwater":                     "accounts",
+		"1;A;" + testIBAN + ";01/02/2026":            "valid_from",
+		"1;A;" + testIBAN + ";2026-02-01;2026-01-31": "valid_until",
+		"1;A;;;;Brightwater":                         "accounts",
 	} {
 		_, _, err := read("vendor_number;name;iban;valid_from;valid_until;factor\n" + row + "\n")
 		if faults, _ := errors.AsType[Faults](err); len(faults) != 1 || faults[0].Field != field {
