@@ -100,6 +100,44 @@ begin
 end
 $$;
 
+CREATE FUNCTION public.event_position() RETURNS xid8
+    LANGUAGE plpgsql
+    AS $$
+declare
+    own constant xid8 := pg_current_xact_id();
+    unused xid8; -- no transaction that has committed in this cluster has this ID or a higher one
+    last xid8;
+begin
+    -- Usually this is the only query. The row shows a copy until a pause or its end rewrites it, and either may come
+    -- before the check, which runs every minute.
+    if not exists (
+        select from outgoing
+        where held_since is not null or confirmed_at > now() - interval '5 minutes'
+            or (row_xid <> xmin or table_oid <> tableoid) and not outgoing_rewritten(row_xid, tableoid)
+            or database_oid <> (select d.oid from pg_database d where d.datname = current_database()))
+    then
+        return own;
+    end if;
+
+    if (select indisvalid from pg_index where indexrelid = 'outbox_feed'::regclass) then
+        select pg_snapshot_xmax(pg_current_snapshot()), (
+            select xid from outbox where octet_length(kind) >= 0 and xid <> own order by xid desc limit 1)
+        into unused, last;
+    else
+        select pg_snapshot_xmax(pg_current_snapshot()), max(e.xid) into unused, last
+        from partner p cross join lateral (
+            select xid from outbox where partner_id = p.partner_id and xid <> own order by xid desc limit 1) as e;
+    end if;
+    if last >= unused
+        or exists (select from subscription where from_xid > pg_snapshot_xmax(pg_current_snapshot()))
+        or exists (select from subscription_stream where xid > pg_snapshot_xmax(pg_current_snapshot()))
+        or exists (select from outbox_purged where xid > pg_snapshot_xmax(pg_current_snapshot()))
+    then
+        return (own::text::bigint + (1::bigint << 62))::text::xid8;
+    end if;
+    return own;
+end $$;
+
 CREATE FUNCTION public.features_in_use() RETURNS TABLE(level integer, feature text, remedy text)
     LANGUAGE plpgsql STABLE
     AS $_$

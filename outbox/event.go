@@ -120,9 +120,9 @@ type Event struct {
 	Acknowledges *Acknowledgement // set if the event carries a functional acknowledgement
 }
 
-// eventArrays expands the parameters that every event has.
+// eventArrays expands the parameters that every event has, and adds its position. The subquery runs once for all rows.
 const eventArrays = `unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]),
-	unnest($6::text[]), unnest($7::jsonb[]), unnest($8::uuid[]), unnest($9::bool[])`
+	unnest($6::text[]), unnest($7::jsonb[]), unnest($8::uuid[]), unnest($9::bool[]), (select event_position())`
 
 // QueueEvents queues one statement that writes the events and one that writes their outbound tasks. The events form a
 // log that is read by cursor; delivery state is in the effect table.
@@ -157,12 +157,12 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 			traceparent.TextOrNull(e.Traceparent)
 		}
 		columns.Queue(b, `
-			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice, traceparent)
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice, xid, traceparent)
 			select `+eventArrays+`, unnest($10::text[])`,
 			&partner, &id, &month, &kind, &typ, &subject, &body, &stable, &checked, &traceparent)
 	} else {
 		columns.Queue(b, `
-			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice)
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, stable_id, checked_invoice, xid)
 			select `+eventArrays,
 			&partner, &id, &month, &kind, &typ, &subject, &body, &stable, &checked)
 	}

@@ -16,7 +16,8 @@ import (
 // OID. Every statement that takes a lease includes the condition, so it applies to all processes at once.
 const deliveryEnabled = `not exists (select from outgoing where held_since is not null or ` + rowCopied + `)`
 
-// rowCopied is the SQL condition that the row in outgoing was written in another database.
+// rowCopied is the SQL condition that the row in outgoing was written in another database. The SQL function
+// event_position repeats it.
 const rowCopied = `((row_xid <> xmin or table_oid <> tableoid) and not ` + tableRewritten + `
 	or database_oid <> (select d.oid from pg_database d where d.datname = current_database()))`
 

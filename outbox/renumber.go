@@ -60,7 +60,8 @@ const xidsWereAheadSQL = `
 // kept. The others begin at 3, the first ordinary transaction ID.
 //
 // Only the stored IDs decide the order. A row's xmin cannot show in which cluster its event was written, because logical
-// replication applies each event under an ID that may precede, equal or follow its own.
+// replication applies each event under an ID that may precede, equal or follow its own. An event that was written
+// here before the restore was detected already has an ID beyond the restored ones; see the SQL function event_position.
 func withNumbers() string {
 	positions := []string{`select xid from outbox`, `select '0'::xid8`}
 	for _, p := range positionColumns {

@@ -184,6 +184,9 @@ func (h *restoreHistory) restoreInto(counter, last uint64, overtake bool) {
 	h.advanceTo(counter)
 	h.client(dump, "psql", "--quiet", "--no-psqlrc", "--set=ON_ERROR_STOP=1", "--file=-")
 
+	if overtake || h.random.IntN(2) == 0 { // a gateway was running
+		h.writeEvents()
+	}
 	if overtake {
 		h.advanceTo(last + 10)
 	}

@@ -19,6 +19,9 @@ import (
 // farAhead is added to a transaction ID to place it beyond the counter of the test's cluster.
 const farAhead = 1_000_000
 
+// copyOutgoing rewrites the row in outgoing, as a restore does.
+const copyOutgoing = `update outgoing set reason = reason`
+
 // restoreWithCounterAt rewrites the events and subscriptions as a restore does, into a cluster whose counter lies just
 // before the transaction xid.
 func (p *streamRig) restoreWithCounterAt(xid uint64) {
@@ -172,8 +175,62 @@ func TestMoveRepeatsNothingWhicheverCounterLeads(t *testing.T) {
 	}
 }
 
+// Behind a pooler, a gateway keeps its connections, and writes events until its next check.
+func TestEventsWrittenBeforeARestoreIsDetectedArriveOnce(t *testing.T) {
+	for name, meanwhile := range map[string]func(*streamRig){
+		"nothing else happens": func(*streamRig) {},
+		"a checkpoint pauses delivery": func(p *streamRig) {
+			p.must(func(tx pgx.Tx) error { return outbox.HoldTx(p.t.Context(), tx, "", "commits were lost") })
+		},
+		"an operator resumes delivery": func(p *streamRig) {
+			p.must(func(tx pgx.Tx) error { return outbox.ConfirmTx(p.t.Context(), tx, "p. admin") })
+		},
+		"the events have been purged": func(p *streamRig) { p.exec(`delete from outbox`) },
+		"the feed has no index yet": func(p *streamRig) {
+			p.exec(`drop index outbox_feed; create index outbox_feed on only outbox (xid, event_id)`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newStreamRig(t, webhookSpec())
+			p.detectsRestore() // records the origin
+			counter := p.nextXID()
+			p.write("acme", "1")
+			p.awaitReadable()
+			p.run()
+
+			p.restoreWithCounterAt(counter)
+			p.exec(copyOutgoing)
+			meanwhile(p)
+			p.write("acme", "2")
+			p.write("acme", "3")
+			p.resumeAfterRestore()
+			p.write("acme", "4")
+			p.awaitReadable()
+			p.run()
+			p.wantArrived("acme 1", "acme 2", "acme 3", "acme 4")
+		})
+	}
+}
+
+func TestEventsKeepTheirTransactionIDUnlessAPositionIsAhead(t *testing.T) {
+	p := newStreamRig(t, webhookSpec())
+	p.detectsRestore() // records the origin
+	p.exec(copyOutgoing)
+	p.must(func(tx pgx.Tx) error {
+		write(t, tx, "acme", outbox.DocumentCreated, "1")
+		write(t, tx, "acme", outbox.DocumentCreated, "2")
+		p.write("acme", "a later transaction commits first")
+		write(t, tx, "acme", outbox.DocumentCreated, "3")
+		return nil
+	})
+	if n := p.number(`select count(*) from outbox where xid::xid = xmin and xid < pg_current_xact_id()`); n != 4 {
+		t.Errorf("%d events have the ID of their transaction, want 4", n)
+	}
+}
+
 func TestFeedCursorFollowsItsEventThroughARestore(t *testing.T) {
 	p := newStreamRig(t, webhookSpec())
+	p.detectsRestore() // records the origin
 	p.write("acme", "1")
 	first := p.wantFeed(outbox.Place{}, "1")
 	p.write("bolt", "2")
@@ -184,11 +241,18 @@ func TestFeedCursorFollowsItsEventThroughARestore(t *testing.T) {
 	lost := outbox.Place{XID: counter, ID: newID()}
 
 	p.restoreWithCounterAt(counter)
+	p.exec(copyOutgoing)
+	p.write("bolt", "4")
+	p.must(func(tx pgx.Tx) error {
+		return pgx.BeginFunc(t.Context(), tx, func(savepoint pgx.Tx) error {
+			write(t, savepoint, "bolt", outbox.DocumentCreated, "5")
+			return nil
+		})
+	})
 	if next := p.wantFeed(second); next != second {
 		t.Errorf("before the renumbering, the cursor moved from %v to %v", second, next)
 	}
 	p.resumeAfterRestore()
-	p.write("bolt", "4", "5")
 	p.wantFeed(first, "2", "3", "4", "5")
 	p.wantFeed(second, "3", "4", "5")
 
@@ -262,6 +326,8 @@ func TestRestoreRenumbersEveryPosition(t *testing.T) {
 func TestRestoreOfMoreTransactionsThanTheClusterHasRun(t *testing.T) {
 	server, _ := pgtest.Server(t) // the shared server's counter depends on the other tests
 	p := &streamRig{t: t, pool: pgtest.Pool(t, server.URL())}
+	p.detectsRestore() // records the origin
+	p.exec(copyOutgoing)
 	count := p.nextXID() + 500
 	p.exec(`
 		insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, xid)
@@ -285,11 +351,11 @@ func TestRestoreOfMoreTransactionsThanTheClusterHasRun(t *testing.T) {
 	wait.Until(t, "the counter has advanced", func() bool {
 		return len(done) > 0 || p.number(`select pg_snapshot_xmax(pg_current_snapshot())`) > count
 	})
-	write(t, early, "acme", outbox.DocumentCreated, "0") // it has the lowest ID
+	write(t, early, "acme", outbox.DocumentCreated, fmt.Sprint(count+1))
 	if err := errors.Join(early.Commit(t.Context()), wait.Receive(t, "the renumbering", done)); err != nil {
 		t.Fatal(err)
 	}
-	p.write("acme", fmt.Sprint(count+1))
+	p.write("acme", fmt.Sprint(count+2))
 
 	p.awaitReadable()
 	page, err := p.readFeed(outbox.Place{}, int(count)+10)
@@ -297,8 +363,8 @@ func TestRestoreOfMoreTransactionsThanTheClusterHasRun(t *testing.T) {
 		t.Fatalf("%d events, want %d: %v", len(page.Events), count+2, err)
 	}
 	for i, r := range page.Events {
-		if r.Subject != strconv.Itoa(i) {
-			t.Fatalf("event %s is at position %d", r.Subject, i)
+		if r.Subject != strconv.Itoa(i+1) {
+			t.Fatalf("event %s is at position %d", r.Subject, i+1)
 		}
 	}
 }

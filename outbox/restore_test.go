@@ -58,13 +58,14 @@ func TestARestoredDatabaseLosesNoEvent(t *testing.T) {
 	for _, sql := range []string{
 		`update outbox set xid = (xid::text::bigint + 1000000)::text::xid8`,
 		`update subscription_stream set xid = (xid::text::bigint + 1000000)::text::xid8`,
+		copyOutgoing,
 	} {
 		p.exec(sql)
 	}
+	p.write("acme", "4")
 	if was, err := (outbox.Outgoing{Pool: p.pool}).Look(ctx); !was || err != nil {
 		t.Fatalf("the restore was not detected: %v", err)
 	}
-	p.write("acme", "4")
 	p.run()
 	p.wantArrived("acme 1", "acme 2") // paused until an operator resumes delivery
 	h, err := outbox.Outgoing{Pool: p.pool}.Standing(ctx)
