@@ -71,6 +71,9 @@ func needsAttention(r *node.Report) bool {
 
 func printRecovery(a *app, r *node.Report) error {
 	var b strings.Builder
+	if r.Uncovered != "" {
+		fmt.Fprintf(&b, "%s.\n", r.Uncovered)
+	}
 	for _, t := range r.Returns {
 		fmt.Fprintf(&b, "%s: detected a restore to %s; before the restore, the database was last seen at %s.\n",
 			display.Time(t.FoundAt), timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
@@ -80,6 +83,7 @@ func printRecovery(a *app, r *node.Report) error {
 	case len(r.Returns) == 0 && r.Since == nil && r.RestoredAt != nil:
 		fmt.Fprintf(&b, "%s: detected a restore, copy or move of the database. No data directory shows a loss.\n",
 			display.Time(*r.RestoredAt))
+	case len(r.Returns) == 0 && r.Since == nil && r.Uncovered != "": // a restore could not have been detected
 	case len(r.Returns) == 0 && r.Since == nil:
 		b.WriteString("No restore was detected. Use --since to check anyway.\n")
 	case r.LogOff:
@@ -98,9 +102,6 @@ func printRecovery(a *app, r *node.Report) error {
 	}
 	if r.Warning != "" {
 		fmt.Fprintf(&b, "Before you resume outbound delivery: %s.\n", r.Warning)
-	}
-	if r.Uncovered != "" {
-		fmt.Fprintf(&b, "%s.\n", r.Uncovered)
 	}
 	for _, h := range r.Holes {
 		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s not logged). More messages may be missing: "+

@@ -106,7 +106,8 @@ func TestDoctorAndTheReportCannotTellWithoutAReceiptLog(t *testing.T) {
 		if strings.Contains(checks, "cannot tell") != cannotTell || strings.Contains(checks, "no messages were missing") == cannotTell {
 			t.Errorf("doctor prints:\n%s", checks)
 		}
-		if r := g.do("database", "recovery", "show"); strings.Contains(r.out, "cannot tell") != cannotTell || r.code != code {
+		r := g.do("database", "recovery", "show")
+		if strings.Contains(r.out, "cannot tell") != cannotTell || strings.Contains(r.out, "No restore") == cannotTell || r.code != code {
 			t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
 		}
 	}

@@ -9,10 +9,15 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/server/recovery"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -77,6 +82,43 @@ func TestRestoreUnderANewDataDirectoryIsNoProofThatNothingIsMissing(t *testing.T
 	s.expectFailures("lost_messages", "uncertain_originals")
 }
 
+// restoreItems returns the queue's items about restores, as they will be after a delay.
+func (s *site) restoreItems(delay time.Duration) []queue.Item {
+	s.t.Helper()
+	pool := pgtest.Pool(s.t, s.url)
+	defer pool.Close()
+	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: func() time.Time { return time.Now().Add(delay) }}}
+	items, err := queue.New(&backend.Services{
+		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
+	}).Items(s.t.Context(), queue.Scope{Kinds: queue.RestoreKinds})
+	s.check(err)
+	return items
+}
+
+func TestNewDataDirectoryIsQueuedUntilItIsDismissed(t *testing.T) {
+	s := newSite(t, 1)
+	if items := s.restoreItems(time.Hour); len(items) > 0 {
+		t.Fatalf("the first data directory is queued: %+v", items)
+	}
+	for range 2 { // a dismissal does not cover the next replacement
+		s.loseDataDir(0)
+		s.start(s.url)
+		items := s.restoreItems(time.Hour)
+		if len(items) != 1 || items[0].Cause != api.CauseLostMessages || !items[0].Dismissible || items[0].Request != "" {
+			t.Fatalf("the queue has %+v", items)
+		}
+		s.expectUncovered("edigw queue dismiss " + items[0].ID)
+
+		pool := pgtest.Pool(t, s.url)
+		audit := accounts.Store{Pool: pool}
+		s.check(audit.Audit(t.Context(), pool, accounts.Entry{Who: "anna", Role: accounts.Admin, Action: api.DismissalAction, Subject: items[0].ID}))
+		s.expectUncovered("")
+		if items := s.restoreItems(time.Hour); len(items) > 0 {
+			t.Errorf("after the dismissal, the queue has %+v", items)
+		}
+	}
+}
+
 func TestRestoreWithoutItsDataDirectoryAsksForTheUnarchivedMessages(t *testing.T) {
 	const advice = "not yet archived"
 	s := newSite(t, 1)
@@ -123,6 +165,9 @@ func TestMoveWithItsDataDirectoryIsCoveredBesideANewGateway(t *testing.T) {
 	s.expectFailures()
 	s.start(s.url) // the first gateway writes a checkpoint
 	s.expectUncovered("")
+	if items := s.restoreItems(time.Hour); len(items) > 0 {
+		t.Errorf("the queue has %+v", items)
+	}
 }
 
 func TestRestoreUnderARunningGatewayIssuesTheLocalTokenAgain(t *testing.T) {

@@ -5,11 +5,14 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 // Restores reports the acknowledged messages that restores of the database have removed.
 type Restores interface {
-	// Losses returns one loss for each partner that must resend, and one for the period that no receipt log covers.
+	// Losses returns one loss for each partner that must resend, one for the period of a restore that no receipt log covers,
+	// and one for the period that no data directory has witnessed.
 	Losses(context.Context) ([]Loss, error)
 	// RequestFor returns the text that asks a partner to resend, or "".
 	RequestFor(ctx context.Context, partner string) (string, error)
@@ -39,4 +42,11 @@ type Loss struct {
 	Partner    string // empty if any partner may be affected
 	RestoredAt time.Time
 	Since      time.Time
+	// Unwitnessed is set if no restore is known, but one would have left no trace. RestoredAt is the end of that period.
+	Unwitnessed bool
+}
+
+// ItemID returns the ID of the loss's queue item.
+func (l Loss) ItemID() string {
+	return api.ItemID(api.CauseLostMessages, l.Partner, l.RestoredAt.UnixMicro())
 }

@@ -17,7 +17,7 @@ func findLostMessages(ctx context.Context, s *Search) error {
 	}
 	losses, err := s.Restores.Losses(ctx)
 	for _, l := range losses {
-		item := api.QueueItem{ID: api.ItemID(api.CauseLostMessages, l.Partner, l.RestoredAt.UnixMicro()), Kind: api.QueueFailure,
+		item := api.QueueItem{ID: l.ItemID(), Kind: api.QueueFailure,
 			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
 			Summary: locale.Say("restore.lost", l.Partner), Page: api.Path("partners", l.Partner)}
 		if l.Partner == "" {
@@ -26,6 +26,10 @@ func findLostMessages(ctx context.Context, s *Search) error {
 			item.Request = locale.Say("restore.unlogged_request", l.Since.Add(-time.Minute).UTC().Format(time.DateTime),
 				l.RestoredAt.UTC().Format(time.DateTime))
 			item.Page = "/partners"
+		}
+		if l.Unwitnessed {
+			item.Summary = locale.Say("restore.unwitnessed", l.Since.UTC().Format(time.DateTime), l.RestoredAt.UTC().Format(time.DateTime))
+			item.Request = "" // nobody should resend unless there was a restore
 		}
 		s.Add(Item{QueueItem: item, Unfinished: l.Partner != ""})
 	}

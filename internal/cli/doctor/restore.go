@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -29,6 +30,8 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
 	}).Items(ctx, queue.Scope{Kinds: queue.RestoreKinds})
 	coverage, covered := keeper.Coverage(ctx)
+	// No restore is known in that item's period, so the warning is enough.
+	items = slices.DeleteFunc(items, func(item queue.Item) bool { return item.ID == coverage.Item })
 	switch err := cmp.Or(measured, listed, covered); {
 	case err != nil:
 		d.Fail(check, "try again", "%v", err)
@@ -36,6 +39,8 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 	case coverage.Uncovered != "":
 		d.Pass(check, "warning: %s", coverage.Uncovered)
 	case len(items) > 0:
+	case coverage.Item != "":
+		d.Pass(check, "no messages are known to be missing; an operator has dismissed the period that no receipt log covers")
 	case coverage.Checked.IsZero():
 		d.Pass(check, "no gateway has checked this database yet")
 	default:

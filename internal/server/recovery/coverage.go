@@ -10,6 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
@@ -21,6 +24,8 @@ const askAllPartners = "ask all partners to resend the messages of that period; 
 type Coverage struct {
 	Checked   time.Time // the latest checkpoint of any gateway; zero if none has run
 	Uncovered string    // describes the periods of the last 30 days that no receipt log covers; empty if there is none
+	// Item is the ID of the queue item about new data directories, or "". Once it is dismissed, Uncovered omits its period.
+	Item string
 }
 
 // observer returns a view of the database as the given gateway, without a receipt log.
@@ -30,31 +35,57 @@ func observer(r node.Recovery, gateway uuid.UUID) node.Recovery {
 
 // Coverage reads only the database and changes nothing, so it needs only Pool, Now and Node, which may return uuid.Nil.
 func (k *Keeper) Coverage(ctx context.Context) (c Coverage, err error) {
-	all, err := observer(k.Recovery, uuid.Nil).Report(ctx, nil)
-	if err != nil || len(all.Others) == 0 {
+	gateways, restore, err := k.gatewaysAndRestoreGap(ctx)
+	if err != nil || len(gateways) == 0 {
 		return c, err
 	}
-	c.Checked = all.Others[0].MarkedAt
-	earliest := k.Now().Add(-resendPeriod)
-	g, err := k.gapOfRestores(ctx, all, earliest)
-	if err != nil {
-		return c, err
-	}
+	c.Checked = gateways[0].MarkedAt
 	var sentences []string
-	if g != nil {
+	if restore != nil {
 		remedy := "Unless you have done so, " + askAllPartners
-		if g.awaited {
+		if restore.awaited {
 			remedy = "Start every gateway with its data directory, or " + askAllPartners
 		}
-		sentences = append(sentences, g.cannotTell(), remedy)
-		earliest = g.until.Add(restoreMargin) // a new data directory logs its first heartbeat before it registers
+		sentences = append(sentences, restore.cannotTell(), remedy)
 	}
-	if g := gapOfNewGateways(all.Others, earliest); g != nil {
-		sentences = append(sentences, g.cannotTell(), "A new data directory replaced all earlier ones. If the database was restored "+
-			"in that period, restart a gateway with --hold-outgoing, and run `edigw database recovery show`")
+	if g := k.gapAfter(restore, gateways); g != nil {
+		item := g.unwitnessed().ItemID()
+		audit := accounts.Store{Pool: k.Pool}
+		dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: item, Limit: 1})
+		if err != nil {
+			return c, err
+		}
+		c.Item = item
+		if len(dismissals) == 0 {
+			sentences = append(sentences, g.cannotTell(), "A new data directory replaced all earlier ones. If the database was restored "+
+				"in that period, restart a gateway with --hold-outgoing, and run `edigw database recovery show`",
+				"Otherwise run `edigw queue dismiss "+item+"`, a minute or more after that period")
+		}
 	}
 	c.Uncovered = strings.Join(sentences, ". ")
 	return c, nil
+}
+
+// gatewaysAndRestoreGap returns all gateways, with the latest checkpoint first, and the gap of the recent restores or nil.
+func (k *Keeper) gatewaysAndRestoreGap(ctx context.Context) ([]node.Other, *gap, error) {
+	all, err := observer(k.Recovery, uuid.Nil).Report(ctx, nil)
+	if err != nil || len(all.Others) == 0 {
+		return nil, nil, err
+	}
+	g, err := k.gapOfRestores(ctx, all, k.Now().Add(-resendPeriod))
+	return all.Others, g, err
+}
+
+// gapAfter returns the gap that new data directories have left after that of the restores. Both may be nil.
+func (k *Keeper) gapAfter(restore *gap, gateways []node.Other) *gap {
+	if restore == nil {
+		return gapOfNewGateways(gateways, k.Now().Add(-resendPeriod))
+	}
+	return gapOfNewGateways(gateways, restore.until.Add(restoreMargin)) // a new directory logs a heartbeat before it registers
+}
+
+func (g *gap) unwitnessed() backend.Loss {
+	return backend.Loss{Since: g.from, RestoredAt: g.until, Unwitnessed: true}
 }
 
 func (g *gap) cannotTell() string {

@@ -3,8 +3,10 @@ package recovery
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api/backend"
@@ -15,18 +17,41 @@ import (
 
 // The work queue must be the same in every process, so these methods read no receipt log.
 
-// Losses implements backend.Restores. It needs only Pool.
+// Losses implements backend.Restores. It needs only Pool and Now.
 func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
 	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Loss], `
-		select partner_id, max(restored_at), coalesce(min(acknowledged_at), 'epoch') from recovery_message group by 1
+		select partner_id, max(restored_at), coalesce(min(acknowledged_at), 'epoch'), false from recovery_message group by 1
 		union all
-		select '', max(restored_at), min(since) from recovery_gap
+		select '', max(restored_at), min(since), false from recovery_gap
 		where restored_at > (select max(restored_at) from recovery_gap) - $1::interval having count(*) > 0
 		order by 1`, resendPeriod)
 	if err != nil {
 		return nil, fmt.Errorf("list the partners with missing messages: %w", err)
 	}
-	return list, nil
+	g, err := k.settledReplacement(ctx)
+	if g != nil {
+		list = append(list, g.unwitnessed())
+	}
+	return list, err
+}
+
+// settledReplacement returns the gap that new data directories have left, or nil. It ignores those of the last minute,
+// because a gateway that joins a cluster looks like a replacement until another one writes its next checkpoint.
+func (k *Keeper) settledReplacement(ctx context.Context) (*gap, error) {
+	now := k.Now()
+	all, err := observer(k.Recovery, uuid.Nil).Report(ctx, &now) // an empty period, so it lists no losses
+	if err != nil {
+		return nil, err
+	}
+	isRecent := func(o node.Other) bool { return now.Sub(registeredAt(o.Node)) < time.Minute }
+	if gapOfNewGateways(slices.DeleteFunc(all.Others, isRecent), now.Add(-resendPeriod)) == nil {
+		return nil, nil // the usual case needs no further query
+	}
+	gateways, restore, err := k.gatewaysAndRestoreGap(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return k.gapAfter(restore, slices.DeleteFunc(gateways, isRecent)), nil
 }
 
 // RequestFor implements backend.Restores.
