@@ -232,6 +232,17 @@ func TestTheGatewaysOtherRecordsExpire(t *testing.T) {
 	r.expect(`select distinct partner_id from purge_step where partner_id <> ''`, "bolt")
 }
 
+// After a rollback, release 0.7 purges messages without their exhibits.
+func TestExhibitsOfPurgedMessagesAreDeletedUnlessHeld(t *testing.T) {
+	r := newRig(t)
+	r.configure("acme", short)
+	r.configure("bolt", "retention: {legal_hold: true}")
+	r.exec(`insert into outbound_exhibit
+		select partner, gen_random_uuid(), 'content.header', sha256(''), '' from unnest('{acme,acme,bolt}'::text[]) as partner`)
+	r.purgeAfter(day)
+	r.expect(`select partner_id from outbound_exhibit`, "bolt")
+}
+
 func TestAnExpiryWithoutPaymentChecksIsNotedForLater(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

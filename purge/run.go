@@ -60,6 +60,7 @@ func (r *run) runSteps(ctx context.Context) error {
 		r.purgeDecisions,              // step 4
 		r.purgeDriftCopies,            // step 4
 		r.purgeOutbound,               // step 4
+		r.purgeOrphanExhibits,         // step 4
 		r.purgeGaps,                   // step 4
 		r.purgeHubCopies,              // step 4
 		r.purgeFigures,                // step 4

@@ -50,6 +50,25 @@ func (r *run) purgeOutbound(ctx context.Context) error {
 	return nil
 }
 
+// purgeOrphanExhibits deletes the exhibits that have outlasted their message's content.
+func (r *run) purgeOrphanExhibits(ctx context.Context) error {
+	partners, err := outbound.PartnersWithOrphanExhibits(ctx, r.Pool)
+	if err != nil {
+		return err
+	}
+	for _, partner := range partners {
+		if err := r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
+			if r.rules.legalHold(partner) {
+				return false, nil
+			}
+			return outbound.PurgeOrphanExhibits(ctx, tx, partner, outboundBatch)
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // purgeOutboundContent deletes a partner's expired content, after checking its copies in the archive.
 func (r *run) purgeOutboundContent(ctx context.Context, partner string) error {
 	for after := (outbound.Finished{}); ; {

@@ -68,6 +68,31 @@ func purgeContent(ctx context.Context, q months.Querier, remove bool, selection 
 	return count(ctx, q, sql, args...)
 }
 
+// orphanExhibits follows from. It selects the exhibits that release 0.7 leaves when it purges a message or its content.
+const orphanExhibits = `outbound_exhibit x where not exists (
+	select from outbound_message m where m.partner_id = x.partner_id and m.outbound_id = x.outbound_id and m.content_id is not null)`
+
+// PartnersWithOrphanExhibits returns the partners for which PurgeOrphanExhibits has work.
+func PartnersWithOrphanExhibits(ctx context.Context, q months.Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `select distinct partner_id from `+orphanExhibits)
+	if err != nil {
+		return nil, fmt.Errorf("find the exhibits of purged messages: %w", err)
+	}
+	return list, nil
+}
+
+// PurgeOrphanExhibits deletes the exhibits of up to limit of a partner's messages that are gone or have no content. It
+// reports whether there were any.
+func PurgeOrphanExhibits(ctx context.Context, tx pgx.Tx, partner string, limit int) (bool, error) {
+	tag, err := tx.Exec(ctx, `
+		delete from outbound_exhibit where partner_id = $1 and outbound_id = any(array(
+			select outbound_id from `+orphanExhibits+` and partner_id = $1 limit $2))`, partner, limit)
+	if err != nil {
+		return false, fmt.Errorf("purge the exhibits of purged messages: %w", err)
+	}
+	return tag.RowsAffected() > 0, nil
+}
+
 // Forget deletes other packages' data about messages, in the transaction that purges them.
 type Forget func(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error
 
@@ -116,7 +141,6 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 		with expired as (`+expired+` where (m.content_id is null) = true limit $4 for update of m skip locked),
 		documents as (delete from outbound_document`+ofExpired+`),
 		entries as (delete from outbound_entry`+ofExpired+`),
-		exhibits as (delete from outbound_exhibit`+ofExpired+`), -- release 0.7 leaves them when it purges the content
 		submissions as (delete from outbound_submission`+ofExpired+`),
 		numbers as (delete from outbound_reference`+ofExpired+` and reference = any(array(
 			select regexp_replace(btrim(n), '^0+(?=[0-9]+$)', '') from expired, unnest(numbers) as n))),
