@@ -20,28 +20,79 @@ import (
 // This file finds the data that a delivery still needs; package undelivered has the definition. Holds and open drifts are
 // in rules.go and step5_retained.go.
 
-// neededAmong returns the reason for each of the items that a query of package undelivered selects.
-func neededAmong(ctx context.Context, q months.Querier, query func(partners string) string, items []outbox.Key) (map[outbox.Key]string, error) {
+// backlog has the items that undelivered events kept when a run first looked at their partner. Reading them for every batch
+// would take quadratic time. An item that has been delivered since is left for the next run.
+type backlog struct {
+	subscriptions string                       // see undelivered.Version
+	settings      int64                        // the organisations decide which subscriptions cover a partner
+	since         uint64                       // the transactions before this one had ended when the first partner was read
+	reasons       map[string]map[string]string // by partner and ID
+}
+
+// sinceQuery is undelivered.DocumentsSince or undelivered.KeysSince.
+type sinceQuery func(partners, xid string) string
+
+// neededAmong returns the reason for each of the items that an undelivered event keeps. It reads again everything that can
+// have become undelivered since b was filled.
+func (r *run) neededAmong(ctx context.Context, q months.Querier, b *backlog, query sinceQuery, items []outbox.Key) (map[outbox.Key]string, error) {
 	var partners, ids []string
 	for _, k := range items {
 		partners = append(partners, k.Partner)
 		ids = append(ids, k.ID)
 	}
 	slices.Sort(partners)
+	partners = slices.Compact(partners)
+	if err := r.fillBacklog(ctx, q, b, query, partners); err != nil {
+		return nil, fmt.Errorf("read the backlog of the subscriptions: %w", err)
+	}
 	reasons := map[outbox.Key]string{}
+	for _, k := range items {
+		if reason := b.reasons[k.Partner][k.ID]; reason != "" {
+			reasons[k] = reason
+		}
+	}
 	var k outbox.Key
 	var reason string
-	if err := pgrows.Each(ctx, q, []any{&k.Partner, &k.ID, &reason}, func() { reasons[k] = reason }, `
-		select partner_id, id, min(reason) from (`+query("$1::text[]")+`) as u
-		where id in (select unnest($2::text[])) group by 1, 2`, slices.Compact(partners), ids); err != nil {
+	note := func() { reasons[k] = min(reason, cmp.Or(reasons[k], reason)) }
+	if err := pgrows.Each(ctx, q, []any{&k.Partner, &k.ID, &reason}, note, `
+		select partner_id, id, min(reason) from (`+query("$1::text[]", "$3::xid8")+`) as u
+		where id in (select unnest($2::text[])) group by 1, 2`, partners, ids, b.since); err != nil {
 		return nil, fmt.Errorf("find the data of undelivered events: %w", err)
 	}
 	return reasons, nil
 }
 
+// fillBacklog reads the partners that b lacks. It starts again if a subscription or setting has changed.
+func (r *run) fillBacklog(ctx context.Context, q months.Querier, b *backlog, query sinceQuery, partners []string) error {
+	current := backlog{settings: r.rules.Counter, reasons: map[string]map[string]string{}}
+	if err := q.QueryRow(ctx, undelivered.Version).Scan(&current.subscriptions, &current.since); err != nil {
+		return err
+	}
+	if b.reasons == nil || b.subscriptions != current.subscriptions || b.settings != current.settings {
+		*b = current
+	}
+	read := map[string]map[string]string{}
+	for _, partner := range partners {
+		if b.reasons[partner] == nil {
+			read[partner] = map[string]string{}
+		}
+	}
+	if len(read) == 0 {
+		return nil
+	}
+	var partner, id, reason string
+	if err := pgrows.Each(ctx, q, []any{&partner, &id, &reason}, func() { read[partner][id] = reason }, `
+		select partner_id, id, min(reason) from (`+query("$1::text[]", "'0'::xid8")+`) as u group by 1, 2`,
+		slices.Collect(maps.Keys(read))); err != nil {
+		return err
+	}
+	maps.Copy(b.reasons, read)
+	return nil
+}
+
 // undeliveredKeys returns the reason for each of the keys that an event or an acknowledgement still needs.
-func undeliveredKeys(ctx context.Context, q months.Querier, keys []outbox.Key) (map[outbox.Key]string, error) {
-	reasons, err := neededAmong(ctx, q, undelivered.Keys, keys)
+func (r *run) undeliveredKeys(ctx context.Context, q months.Querier, keys []outbox.Key) (map[outbox.Key]string, error) {
+	reasons, err := r.neededAmong(ctx, q, &r.keyBacklog, undelivered.KeysSince, keys)
 	if err != nil {
 		return nil, err
 	}
@@ -57,12 +108,12 @@ func documentItem(d documents.Due) outbox.Key {
 }
 
 // undeliveredDocuments returns the reason for each of the documents that an event still needs, by documentItem.
-func undeliveredDocuments(ctx context.Context, q months.Querier, list []documents.Due) (map[outbox.Key]string, error) {
+func (r *run) undeliveredDocuments(ctx context.Context, q months.Querier, list []documents.Due) (map[outbox.Key]string, error) {
 	items := make([]outbox.Key, len(list))
 	for i, d := range list {
 		items[i] = documentItem(d)
 	}
-	return neededAmong(ctx, q, undelivered.Documents, items)
+	return r.neededAmong(ctx, q, &r.documentBacklog, undelivered.DocumentsSince, items)
 }
 
 // neededRows returns those of a partner's rows in a monthly table that no step may delete.

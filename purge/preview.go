@@ -154,7 +154,7 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 				keys = append(keys, outbox.Key(g.Key.Ref))
 			}
 		}
-		undelivered, err := undeliveredKeys(ctx, tx, keys)
+		undelivered, err := r.undeliveredKeys(ctx, tx, keys)
 		if err != nil {
 			return err
 		}

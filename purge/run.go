@@ -29,7 +29,8 @@ type run struct {
 	rescheduled       map[string]bool // partners whose periods have ever changed; see relocatedPartners
 	reschedulePending bool            // step 1 is incomplete, so no partition may be dropped
 
-	owed map[string]map[uuid.UUID]string // see owedPayloads
+	owed                        map[string]map[uuid.UUID]string // see owedPayloads
+	keyBacklog, documentBacklog backlog                         // see neededAmong
 
 	guard   *archive.Guard     // set by step 0
 	secured map[uuid.UUID]bool // the payloads that inBatches has last secured

@@ -64,7 +64,7 @@ func (r *run) classifyKeys(ctx context.Context, q months.Querier, list []dedup.D
 	if len(candidates) == 0 {
 		return nil, keep, days, nil
 	}
-	undelivered, err := undeliveredKeys(ctx, q, candidates)
+	undelivered, err := r.undeliveredKeys(ctx, q, candidates)
 	if err != nil {
 		return nil, nil, nil, err
 	}

@@ -82,7 +82,7 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 	if err != nil {
 		return nil, nil, err
 	}
-	awaited, err := undeliveredDocuments(ctx, q, list)
+	awaited, err := r.undeliveredDocuments(ctx, q, list)
 	if err != nil {
 		return nil, nil, err
 	}

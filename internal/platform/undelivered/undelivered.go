@@ -37,7 +37,20 @@ var wanted = `case when ` + WantsOriginals + ` then o.type = 'document.created' 
 //
 // Some callers hold the lock for dropping a partition, so the outbox must never be scanned. It is therefore read in
 // subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
-func waiting(partners string) string {
+func waiting(partners string) string { return waitingAfter(partners, cursor) }
+
+// cursor is the position of subscription s in stream r, which may not exist yet.
+const cursor = `(coalesce(r.xid, s.from_xid), coalesce(r.event_id, ` + firstID + `))`
+
+const firstID = `'00000000-0000-0000-0000-000000000000'`
+
+// cursorOr returns the later of cursor and the start of the transaction xid.
+func cursorOr(xid string) string {
+	return `(greatest(coalesce(r.xid, s.from_xid), ` + xid + `), coalesce(case when r.xid >= ` + xid + ` then r.event_id end, ` + firstID + `))`
+}
+
+// waitingAfter is like waiting, but selects only the unread events that follow a position.
+func waitingAfter(partners, position string) string {
 	const body = `(
 		select o.body from outbox o where o.partner_id = e.partner_id and o.event_id = e.event_id and o.purge_month = e.event_month limit 1)`
 	return `
@@ -53,7 +66,7 @@ func waiting(partners string) string {
 			cross join lateral (
 				select event_id, purge_month, type, body from outbox
 				where partner_id = p.id
-					and (xid, event_id) > (coalesce(r.xid, s.from_xid), coalesce(r.event_id, '00000000-0000-0000-0000-000000000000'))
+					and (xid, event_id) > ` + position + `
 				order by xid, event_id) as o
 		where ` + Covers("p.id")
 }
@@ -92,19 +105,37 @@ func Events(partners string) string {
 
 // Documents selects partner_id, id (as text) and reason of the documents that undelivered events name. The reasons are
 // those of Events; a subscription to originals always gives undelivered_original.
-func Documents(partners string) string { return named(partners, "document_id", "document_id") }
+func Documents(partners string) string { return named(partners, cursor, "document_id", "document_id") }
+
+// DocumentsSince is like Documents, but omits the unread events of the transactions before xid, an SQL expression of type
+// xid8. It completes an earlier result of Documents; see Version.
+func DocumentsSince(partners, xid string) string {
+	return named(partners, cursorOr(xid), "document_id", "document_id")
+}
+
+// Version selects a text that changes with any subscription, and the ID of the oldest open transaction. While the text stays
+// the same, cursors only advance, so no event of an older transaction becomes unread.
+const Version = `
+	select coalesce(string_agg(name || ' ' || xmin::text, ' ' order by name), ''), pg_snapshot_xmin(pg_current_snapshot()) from subscription`
 
 // Keys is like Documents for the deduplication keys of those documents. The keys keep their payloads.
-func Keys(partners string) string { return named(partners, "message_id", "document_id") }
+func Keys(partners string) string { return named(partners, cursor, "message_id", "document_id") }
+
+// KeysSince is like DocumentsSince for Keys.
+func KeysSince(partners, xid string) string {
+	return named(partners, cursorOr(xid), "message_id", "document_id")
+}
 
 // SentMessages is like Documents for outbound messages.
-func SentMessages(partners string) string { return named(partners, "outbound_id", "outbound_id") }
+func SentMessages(partners string) string {
+	return named(partners, cursor, "outbound_id", "outbound_id")
+}
 
 // named selects a field of the undelivered events that also have the field with.
-func named(partners, field, with string) string {
+func named(partners, position, field, with string) string {
 	return `
 		select partner_id, (body ->> '` + field + `') collate "C" as id, case when originals then 'undelivered_original' else reason end as reason
-		from (` + waiting(partners) + `) as w
+		from (` + waitingAfter(partners, position) + `) as w
 		where partner_id = any(` + partners + `) and body ->> '` + field + `' is not null and body ? '` + with + `'`
 }
 
