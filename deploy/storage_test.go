@@ -77,12 +77,16 @@ extraVolumes:
   - {name: shared, persistentVolumeClaim: {claimName: translator}}
   - {name: nfs, nfs: {server: files.example, path: /edi}}
   - {name: scratch, emptyDir: {}}
+  - {name: frozen, persistentVolumeClaim: {claimName: view, readOnly: true}}
+  - {name: node, hostPath: {path: /srv/edi}}
   - {name: ca, configMap: {name: database-ca}}
 extraVolumeMounts:
   - {name: scratch, mountPath: /srv/edi/scratch}
   - {name: shared, mountPath: /srv/edi/}
   - {name: shared, mountPath: /srv/view, readOnly: true}
   - {name: nfs, mountPath: /mnt}
+  - {name: frozen, mountPath: /frozen}
+  - {name: node, mountPath: /node}
   - {name: ca, mountPath: /etc/database, readOnly: true}
 `
 
@@ -115,6 +119,9 @@ func TestChartRefusesAFolderThatVanishesWithThePod(t *testing.T) {
 		"settings: {export_dir: /srv/edi/../../tmp}":                                            false,
 		"settings: {export_dir: /srv/edi/scratch/out}":                                          false,
 		"settings: {export_dir: /srv/view}":                                                     false,
+		"settings: {export_dir: /node/out}":                                                     false, // each node has its own
+		"settings: {export_dir: /node/out}\nreplicas: 1":                                        true,
+		"settings: {export_dir: /frozen/out}":                                                   false,
 		"settings: {export_dir: out}":                                                           false,
 		"settings: {export_dir: /var/lib/edigw/out}":                                            false, // each pod has its own
 		"settings: {export_dir: /var/lib/edigw/out}\nreplicas: 1":                               true,

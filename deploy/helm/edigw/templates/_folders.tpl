@@ -12,9 +12,14 @@
 {{- end }}
 
 {{- $lasting := dict "data" (not .Values.volume.ephemeral) }}
+{{- $onNode := dict }}
 {{- range $volume := .Values.extraVolumes }}
   {{- $kinds := omit $volume "name" "emptyDir" "ephemeral" "configMap" "secret" "projected" "downwardAPI" "image" }}
+  {{- range $kind, $source := $kinds }}
+    {{- if and (kindIs "map" $source) (get $source "readOnly") }}{{ $_ := unset $kinds $kind }}{{ end }}
+  {{- end }}
   {{- $_ := set $lasting $volume.name (not (empty $kinds)) }}
+  {{- $_ = set $onNode $volume.name (hasKey $volume "hostPath") }}
 {{- end }}
 {{- $mounts := append (.Values.extraVolumeMounts | default list) (dict "name" "data" "mountPath" "/var/lib/edigw") }}
 {{- $severalPods := and (eq .Values.database.mode "external") (gt (int .Values.replicas) 1) }}
@@ -29,6 +34,8 @@
     {{- fail (printf "%s is %s, which is not on a writable volume that outlasts the pod, so its files would be lost. Mount a persistent volume there with extraVolumes and extraVolumeMounts." $setting $folder) }}
   {{- else if and $severalPods (eq $innermost.name "data") (ne $setting "data_dir") }}
     {{- fail (printf "%s is %s, but each pod has its own /var/lib/edigw. Mount a volume that all pods share with extraVolumes and extraVolumeMounts." $setting $folder) }}
+  {{- else if and $severalPods (get $onNode $innermost.name) (ne $setting "data_dir") }}
+    {{- fail (printf "%s is %s, which is on a hostPath volume, so each node has its own. Mount a volume that all pods share, or set replicas to 1." $setting $folder) }}
   {{- end }}
 {{- end }}
 {{- end }}
