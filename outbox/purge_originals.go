@@ -17,6 +17,8 @@ var owedOriginals = `
 
 // OwedOriginals returns the keys of the given partners whose interchanges a subscription to originals has yet to
 // deliver, even if it is paused or has parked them. They are ordered, and start after the given key.
+//
+// Deprecated: The gateway does not use this function. It is kept for compatibility.
 func OwedOriginals(ctx context.Context, q months.Querier, partners []string, after Key, limit int) ([]Key, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Key], `
 		select distinct partner_id, message_id from (`+owedOriginals+`) as owed
@@ -28,6 +30,8 @@ func OwedOriginals(ctx context.Context, q months.Querier, partners []string, aft
 }
 
 // OwedOf returns those of the keys that OwedOriginals would list.
+//
+// Deprecated: The gateway does not use this function. It is kept for compatibility.
 func OwedOf(ctx context.Context, q months.Querier, keys []Key) ([]Key, error) {
 	var distinct, partners, ids []string
 	seen := map[string]bool{}
