@@ -156,7 +156,7 @@ func meetsEveryRow(t *testing.T, over *transport) {
 			s.postedOnce("R-1")
 		}},
 		{"I7b", "", func(_ *testing.T, s *sending) {
-			other := invoic("1", "R-2", "100.00")
+			other := invoic("1", "R-2", "200.00")
 			s.brings("a", good, "T1 I1b", s.positive)
 			s.brings("b", other, "T1 I13", s.negative)
 			s.settings(over.yaml() + "control_reference: unreliable\n")
