@@ -24,12 +24,13 @@ var timers = []string{
 	`select greatest(due_at, not_before) from report_recount`,
 }
 
-// heartbeats lists the transactions that an idle gateway commits every few seconds. The one that records a restore
-// also writes a checkpoint, but is no heartbeat.
+// heartbeats lists the transactions that an idle gateway commits every few seconds, or every minute. The one that records
+// a restore also writes a checkpoint, but is no heartbeat.
 var heartbeats = []string{
 	`select xmin from node n where not exists (select from node_return r where r.xmin = n.xmin)`,
 	`select xmin from source_status`,
 	`select lease_xid from source where lease_xid is not null`,
+	`select xmin from habit_pass`,
 	payables.Heartbeats,
 }
 

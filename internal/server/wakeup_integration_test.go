@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/payables/erp"
@@ -209,4 +210,19 @@ func TestSourceLeaseIsAHeartbeatButItsSettingsAreNot(t *testing.T) {
 	expect(true, "a lease")
 	mustExec(t, pool, `update source set revision = revision + 1`)
 	expect(false, "a new revision")
+}
+
+func TestTheLeaseOfTheBaselinesIsAHeartbeat(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	w := &habits.Watcher{Pool: pool, Partners: func() []*partners.Partner { return nil }, Now: time.Now, NewID: uuid.New}
+	if err := w.Pass(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var listed bool
+	err := pool.QueryRow(t.Context(), `
+		select exists (select from habit_pass p, (`+strings.Join(heartbeats, " union all ")+`) as h (x) where h.x = p.xmin)`).Scan(&listed)
+	if err != nil || !listed {
+		t.Errorf("heartbeat = %v; error %v", listed, err)
+	}
 }
