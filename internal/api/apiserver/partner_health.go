@@ -57,6 +57,9 @@ func (c *call) addHealth(items []api.PartnerItem, all ...*partners.Partner) erro
 			return err
 		}
 		if worst, open := found.Worst[p.ID]; open {
+			if !c.who.SeesAmounts() { // the routes redact nothing, and a drift's summary can quote totals
+				worst.Summary = maskNumbers(worst.Summary)
+			}
 			items[i].Health.Problem = &worst
 		}
 		items[i].Health.Status = partnerStatus(p, items[i].Health)

@@ -231,3 +231,20 @@ func TestTheIDsOfEarlierReleasesStillApply(t *testing.T) {
 		t.Errorf("%+v", row)
 	}
 }
+
+func TestAPartnersStatusQuotesNoWithheldAmount(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(withSettings("acknowledge_by: none", ""))
+	r.Receive("acme", "", invoice("acme", 1))
+	r.Receive("acme", "", invoice("acme", 1, "119.00", "876.54"))
+	for _, withheld := range []bool{false, true} {
+		r.exec(`update account set amounts_withheld = %t where person = 'p. viewer'`, withheld)
+		for _, path := range []string{"/partners?with=health", "/partners/acme?with=health"} {
+			body := r.Ask(r.Tokens[accounts.Viewer], "GET", path, "").Body
+			if !strings.Contains(body, `"attention"`) || strings.Contains(body, "876.54") == withheld {
+				t.Errorf("%s, withheld %t: %s", path, withheld, body)
+			}
+		}
+	}
+}
