@@ -124,6 +124,7 @@ func problemsTour(t *testing.T) {
 	for _, flood := range [][]string{
 		{"unknown recipient", "#resolve button"}, {"sender gale", "#resolve button"}, {"Counter reset", "#resolve button"},
 		{"Reformatted", "#resolve button"}, {"Regenerated", "#resolve button"}, {"FTX+REG", "[data-decision=keep_original]", "#resolve button"},
+		{"The connection works again", "#dismiss button"}, // the partner has resent under new message IDs
 	} {
 		b.follow(`.side a[href="/queue"]`)
 		summaries := eval[[]string](b, `() => [...document.querySelectorAll("#queue tbody tr")].map((r) => r.innerText)`)

@@ -1,12 +1,13 @@
 package queue
 
 import (
+	"bytes"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
@@ -30,19 +31,19 @@ func findRefusals(ctx context.Context, s *Search) error {
 	}
 	byItem, stopping := map[string][]*journal.Delivery{}, map[*journal.Delivery]bool{}
 	for connection, refusals := range byConnection {
-		// If enough deliveries have followed to make up for all refusals, they are among this many rows.
 		latest, err := s.Journal.List(ctx, journal.Filter{Partners: connection[:1], Transport: connection[1],
 			After: refusals[len(refusals)-1].Received, Limit: 2*len(refusals) + latestRows})
 		if err != nil {
 			return err
 		}
 		verified := slices.DeleteFunc(latest, func(d *journal.Delivery) bool { return d.Verdict == refused })
-		var changed time.Time
-		if err := s.Journal.Pool.QueryRow(ctx, `select coalesce(max(applied_at), 'epoch') from partner where partner_id = $1`,
-			connection[0]).Scan(&changed); err != nil {
-			return fmt.Errorf("read when partner %s was changed: %w", connection[0], err)
+		open := notResent(refusals, verified)
+		if len(verified) > 0 {
+			if open, err = s.withoutStored(ctx, open); err != nil {
+				return err
+			}
 		}
-		for _, d := range notResent(refusals, verified, changed) {
+		for _, d := range open {
 			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
 			byItem[id] = append(byItem[id], d)
 			stopping[d] = len(verified) == 0 || verified[0].Received.Before(d.Received)
@@ -54,29 +55,41 @@ func findRefusals(ctx context.Context, s *Search) error {
 	return s.findTurnedAway(ctx)
 }
 
-// notResent returns the latest attempt of each refused message that the verified deliveries do not make up for. All three
+// notResent returns the latest attempt of each refused message that is not among the later verified deliveries. All three
 // lists are ordered newest first.
 //
-// A resend is recognised by its transport ID. Many senders use a new ID, however, and refused content cannot be compared.
-// If the partner's settings have been changed since a refusal, as for a new certificate, any later delivery therefore counts as
-// the resend of one message.
-func notResent(refusals, verified []*journal.Delivery, changed time.Time) (open []*journal.Delivery) {
-	events := slices.Concat(refusals, slices.CompactFunc(slices.Clone(verified), func(a, b *journal.Delivery) bool { return a.ID == b.ID }))
-	slices.SortStableFunc(events, func(a, b *journal.Delivery) int { return a.Received.Compare(b.Received) })
-	for _, d := range events {
-		same := slices.IndexFunc(open, func(o *journal.Delivery) bool { return d.TransportID != "" && o.TransportID == d.TransportID })
-		switch {
-		case same >= 0:
-			open = slices.Delete(open, same, same+1)
-		case d.Verdict != refused && len(open) > 0 && open[0].Received.Before(changed):
-			open = open[1:]
-		}
-		if d.Verdict == refused {
+// Refused content cannot be compared, so only its transport ID shows that a message has been resent.
+func notResent(refusals, verified []*journal.Delivery) (open []*journal.Delivery) {
+	resent, seen := map[string]time.Time{}, map[string]bool{}
+	for _, d := range verified {
+		resent[d.TransportID] = later(resent[d.TransportID], d.Received)
+	}
+	for _, d := range refusals {
+		if id := d.TransportID; id == "" || !seen[id] && resent[id].Before(d.Received) {
 			open = append(open, d)
 		}
+		seen[d.TransportID] = true
 	}
-	slices.Reverse(open)
 	return open
+}
+
+// withoutStored omits the refusals under whose transport ID a later delivery is stored. It finds the resends that further
+// traffic has pushed out of the latest journal rows.
+func (s *Search) withoutStored(ctx context.Context, refusals []*journal.Delivery) ([]*journal.Delivery, error) {
+	var refs []dedup.Ref
+	for _, d := range refusals {
+		if d.TransportID != "" {
+			refs = append(refs, dedup.Ref{Partner: d.Partner, ID: d.TransportID})
+		}
+	}
+	if refs == nil {
+		return refusals, nil
+	}
+	keys, err := s.Inbox.Several(ctx, dedup.SortRefs(refs), nil)
+	return slices.DeleteFunc(refusals, func(d *journal.Delivery) bool {
+		k := keys[dedup.Ref{Partner: d.Partner, ID: d.TransportID}]
+		return k != nil && k.Current() != nil && bytes.Compare(k.Current().DeliveryID[:], d.ID[:]) > 0
+	}), err
 }
 
 // addRefusals adds the item for one partner, reason and day.

@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-func TestNoRefusalEndsWithoutALaterDeliveryOfItsOwn(t *testing.T) {
+func TestOnlyALaterRequestWithItsTransportIDEndsARefusal(t *testing.T) {
 	random := rand.New(rand.NewPCG(101, 1))
 	for range 2000 {
 		var refusals, verified []*journal.Delivery
@@ -25,25 +25,13 @@ func TestNoRefusalEndsWithoutALaterDeliveryOfItsOwn(t *testing.T) {
 				verified = slices.Insert(verified, 0, d)
 			}
 		}
-		changed := time.Unix(random.Int64N(12), 0)
-		open := notResent(refusals, verified, changed)
-		ended, seen := 0, map[string]bool{}
-		for _, d := range refusals { // newest first
-			resent, deliveries := seen[d.TransportID], 0
-			seen[d.TransportID] = true
-			retried := resent
-			for _, v := range verified {
-				if v.Received.After(d.Received) {
-					deliveries++
-					resent = resent || v.TransportID == d.TransportID
-				}
-			}
-			isOpen := slices.Contains(open, d)
-			if !isOpen && !retried {
-				ended++
-			}
-			if unproven := !isOpen && !resent && !d.Received.Before(changed); unproven || resent && isOpen || ended > deliveries {
-				t.Fatalf("refusal %v: open %t, resent %t; %d have ended with %d deliveries", d.Received.Unix(), isOpen, resent, ended, deliveries)
+		open := notResent(refusals, verified)
+		for _, d := range refusals {
+			repeated := slices.ContainsFunc(slices.Concat(refusals, verified), func(other *journal.Delivery) bool {
+				return other.TransportID == d.TransportID && other.Received.After(d.Received)
+			})
+			if isOpen := slices.Contains(open, d); isOpen == repeated {
+				t.Fatalf("refusal %v: open %t, repeated %t", d.Received.Unix(), isOpen, repeated)
 			}
 		}
 	}

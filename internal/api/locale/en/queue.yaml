@@ -82,7 +82,7 @@ queue.partners.other: "{0} partners"
 queue.ends: Leaves the queue
 queue.ends.decided: When it is decided.
 queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers, or after seven days.
-queue.ends.verified: When the partner has resent the messages, or after seven days.
+queue.ends.verified: When the partner has resent the messages under the same message IDs, or after seven days. If they have arrived under new IDs, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.working: When it works again.

@@ -129,6 +129,14 @@ func TestALockedOutPartnerRanksFirstUntilItHasResent(t *testing.T) {
 	for n := range 4 {
 		r.deliver("acme", fmt.Sprint("new ID ", n), invoice("acme", 10+n), "")
 	}
+	r.wantRows("refusal", "medium 4")
+	for n := range 5 {
+		r.deliver("acme", fmt.Sprint(n), invoice("acme", n), "")
+	}
+	r.wantRows("refusal")
+	for n := range 45 { // more than the journal rows that the search reads
+		r.deliver("acme", fmt.Sprint("later ", n), invoice("acme", 100+n), "")
+	}
 	r.wantRows("refusal")
 	if got := r.status("acme"); got != "receiving" {
 		t.Errorf("status: %s", got)
