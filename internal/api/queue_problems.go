@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/documents"
@@ -85,11 +86,14 @@ type QueueResolution struct {
 	Advices   int `json:"advices"`   // The number of APERAK and 824 messages
 
 	DryRun   bool      `json:"dry_run,omitempty"`
-	Until    time.Time `json:"until,omitzero"`     // When the latest item of the problem arrived
-	Segments string    `json:"segments,omitempty"` // How the decided drifts differ from their originals
+	Until    time.Time `json:"until,omitzero"`                    // When the latest item of the problem arrived
+	Segments string    `json:"segments,omitempty" amounts:"keep"` // How the decided drifts differ from their originals
 	// The cursor with which to repeat the request. Absent when all items have been examined
 	Next string `json:"next,omitempty"`
 }
+
+// SegmentsDigestMark separates the names in QueueResolution.Segments from the digest of the segments' values.
+const SegmentsDigestMark = " #"
 
 const maxObstacles = 3
 
@@ -114,8 +118,8 @@ func (r *QueueResolution) Add(more QueueResolution) {
 
 // Effects describes the result, with one sentence for each count.
 func (r QueueResolution) Effects() (effects []string) {
-	if r.Segments != "" {
-		effects = append(effects, locale.Say("queue.effect.segments", r.Segments))
+	if names, _, _ := strings.Cut(r.Segments, SegmentsDigestMark); names != "" {
+		effects = append(effects, locale.Say("queue.effect.segments", names))
 	}
 	if r.Posted+r.Replaced+r.Cancelled == 0 && r.Proposed == 0 {
 		effects = append(effects, locale.Say("drift.effect.nothing"))

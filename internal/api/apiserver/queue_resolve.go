@@ -137,11 +137,8 @@ func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution, segme
 	return effect, nil
 }
 
-// segmentChange returns the segments that were added to or removed from a drift's messages, or "" if anything else differs.
+// segmentChange identifies the segments that were added to or removed from a drift's messages; see queue.SegmentChange.
 func (c *call) segmentChange(a *dedup.Alert) (string, error) {
-	if a.Kind != dedup.KindDocument { // the headline of a held document does not cover its segments
-		return queue.SegmentChange(a.Headline), nil
-	}
 	defer c.comparing.free()
 	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
 	if err != nil || k == nil {
@@ -151,7 +148,7 @@ func (c *call) segmentChange(a *dedup.Alert) (string, error) {
 	if err := c.compareDrift(a, k, [32]byte(a.Digests[0]), &compared); err != nil || compared.Comparison == nil || compared.Incomplete {
 		return "", err
 	}
-	return queue.SegmentChange(compared.Comparison.Headline), nil
+	return queue.SegmentChange(compared.Comparison), nil
 }
 
 // obstacleOf words the reason why an action has left one item unchanged. It returns an error that applies to all items.

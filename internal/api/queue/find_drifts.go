@@ -1,9 +1,12 @@
 package queue
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
@@ -37,7 +40,7 @@ func groupByChange(item *Item, a *dedup.Alert) {
 	if a.Class != string(compare.Business) || a.DigestsSeen() != 1 || a.SuspectsDuplicate() || MayChangePayment(a) {
 		return
 	}
-	switch segments := SegmentChange(a.Headline); {
+	switch segments := segmentsIn(a.Headline); {
 	case a.Kind == dedup.KindInterchange && segments != "":
 		item.Reason = segments
 		item.title = "queue.row.segments"
@@ -60,10 +63,61 @@ func groupByChange(item *Item, a *dedup.Alert) {
 // segmentsHeadline is how package compare words a difference that consists only of added and removed segments.
 var segmentsHeadline = regexp.MustCompile(`^((?:[A-Z][\w.:+*-]* (?:added|removed)(?:, )?)+)(?: in \d+ of \d+ messages)?$`)
 
-// SegmentChange returns the segments that a comparison's headline names, as in "FTX+REG added", if nothing else differs.
-func SegmentChange(headline string) string {
-	if m := segmentsHeadline.FindStringSubmatch(headline); m != nil {
-		return m[1]
+// descriptiveSegment matches the notes, addresses, item descriptions and registration numbers of EDIFACT, X12 and UBL. It omits
+// dates, terms and references to other documents, because they decide when and for what an invoice is paid.
+var descriptiveSegment = regexp.MustCompile(`^((FTX|NAD|CTA|COM|LOC|IMD|PIA)(\+\w+)?|RFF\+(VA|FC|XA|GN)|` +
+	`(NTE|MSG|PID|PER|N[1-4])(\*\w+)?|REF\*(TJ|TX|VX)|Note)$`)
+
+// paymentNotes are the notes about terms and means of payment (UNTDID 4451, X12 363).
+var paymentNotes = []string{"FTX+AAB", "FTX+PAI", "FTX+PMD", "FTX+PMT", "NTE*PMT"}
+
+// segmentsIn returns the descriptive segments that a comparison's headline names, as in "FTX+REG added", if nothing else differs.
+func segmentsIn(headline string) string {
+	m := segmentsHeadline.FindStringSubmatch(headline)
+	if m == nil {
+		return ""
 	}
-	return ""
+	for change := range strings.SplitSeq(m[1], ", ") {
+		if name, _, _ := strings.Cut(change, " "); !descriptiveSegment.MatchString(name) || slices.Contains(paymentNotes, name) {
+			return ""
+		}
+	}
+	return m[1]
+}
+
+// SegmentChange identifies a difference that consists only of added and removed descriptive segments, by their names and a
+// digest of their values. For any other difference, or one that is not listed in full, it returns "".
+func SegmentChange(r *compare.Result) string {
+	names := segmentsIn(r.Headline)
+	if names == "" || r.Counts.ChangesLeftOut > 0 {
+		return ""
+	}
+	var values []string
+	for _, m := range r.Messages {
+		for _, c := range m.Changes {
+			if c.Facet == compare.Control || c.Facet == compare.Count {
+				continue
+			}
+			segments := c.Content // only a group has it
+			if c.Segments == 1 {
+				segments = []compare.SegmentText{orZero(cmp.Or(c.AfterSegment, c.BeforeSegment))}
+			}
+			if c.Segments == 0 || len(segments) != c.Segments {
+				return ""
+			}
+			value := string(c.Kind)
+			for _, s := range segments {
+				if s.Text == "" || strings.HasSuffix(s.Text, "…") { // it has been cut
+					return ""
+				}
+				value += "\n" + s.Text
+			}
+			values = append(values, value)
+		}
+	}
+	if values == nil {
+		return ""
+	}
+	slices.Sort(values)
+	return names + api.SegmentsDigestMark + api.ItemID(fmt.Sprintf("%q", slices.Compact(values)))
 }

@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -254,5 +255,35 @@ func TestAPartnersStatusQuotesNoWithheldAmount(t *testing.T) {
 				t.Errorf("%s, withheld %t: %s", path, withheld, body)
 			}
 		}
+	}
+}
+
+func TestARowsDecisionLeavesOutOtherValues(t *testing.T) {
+	t.Parallel()
+	for name, offset := range map[string]int{"same references": 0, "new references": 100} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.MustExec(`update account set amounts_withheld = true where person = 'p. operator'`) // the preview is redacted
+			for n, text := range []string{"Registered in Kiel", "Registered in Kiel", "Now owned by Cove", "Registered in Kiel"} {
+				r.Receive("acme", "", invoice("acme", n))
+				r.Receive("acme", "", renumbered(n, n+offset, "NAD+SU", "FTX+REG+++"+text+"'NAD+SU", "UNT+14", "UNT+15"))
+			}
+			asked := api.NewQueueResolution{Problem: r.rows("drift")[0].ID, Decision: "keep_original", Reason: "sent_by_mistake"}
+			for _, asked.DryRun = range []bool{true, false} {
+				body, err := json.Marshal(asked)
+				r.must(err)
+				a := r.Ask(r.Tokens[accounts.Operator], "POST", "/queue/resolve", string(body), "Content-Type", "application/json")
+				var got api.QueueResolution
+				if r.must(json.Unmarshal([]byte(a.Body), &got)); got.Examined != 4 || got.Resolved != 3 {
+					t.Fatalf("dry run %t: %s", asked.DryRun, a.Body)
+				}
+				asked.Segments = got.Segments
+			}
+			const decided = `select string_agg((state = 'resolved')::text, ' ' order by alert_id) from drift_alert`
+			if got := r.One(decided); got != "true true false true" {
+				t.Errorf("decided: %s", got)
+			}
+		})
 	}
 }
