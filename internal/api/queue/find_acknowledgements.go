@@ -207,7 +207,7 @@ func (s *Search) unsentMDNs(ctx context.Context, ids []string, depth int) (failu
 func findFailingAcknowledgements(ctx context.Context, s *Search) error {
 	list, err := s.SentAcknowledgements(ctx, outbox.AcknowledgementFilter{Undelivered: true, Partner: s.scope.Partner, Limit: api.MaxLimit})
 	if len(list) == api.MaxLimit {
-		s.incomplete[s.kind.Name] = true
+		s.incomplete[part{kind: s.kind.Name}] = true
 	}
 	for _, a := range list {
 		cause := status.AcknowledgementCause(a)

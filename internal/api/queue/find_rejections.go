@@ -51,17 +51,18 @@ func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*jour
 		if err != nil || len(page) < f.Limit {
 			return rows, err
 		}
-		s.incomplete[s.kind.Name] = true
 		counts, busiest := map[string]int{}, ""
 		for _, d := range page {
 			if counts[d.Partner]++; counts[d.Partner] > counts[busiest] {
 				busiest = d.Partner
 			}
 		}
+		s.incomplete[part{s.kind.Name, busiest}] = true
 		last := page[len(page)-1]
 		f.From = &journal.Position{ID: last.ID, Seq: last.Seq}
 		f.Partners = slices.DeleteFunc(f.Partners, func(id string) bool { return id == busiest })
 	}
+	s.incomplete[part{kind: s.kind.Name}] = true
 	return rows, nil
 }
 

@@ -164,7 +164,7 @@ func (s *Search) ownerOf(r *row) string {
 // reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
 func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
 	searched := slices.ContainsFunc(s.queue.kinds, func(k Kind) bool { return k.Name == n.Kind && s.scope.covers(k) })
-	if !searched || s.incomplete[n.Kind] {
+	if !searched || s.incomplete[part{kind: n.Kind}] || s.incomplete[part{n.Kind, n.Owner}] {
 		return change, false, nil
 	}
 	// Only the process that refused the requests knows them, and only until it restarts.

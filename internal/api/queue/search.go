@@ -67,7 +67,7 @@ type Search struct {
 	added      map[string]bool
 
 	dismissed  map[string]bool   // the problems with a dismissed item
-	incomplete map[string]bool   // the kinds that have reached a limit
+	incomplete map[part]bool     // where the search has reached a limit
 	closed     map[string]string // the assignments whose items were not found
 
 	// Read when they are first needed.
@@ -76,10 +76,13 @@ type Search struct {
 	latest   map[string][]*journal.Delivery
 }
 
+// part is the items of one kind and partner. Without a partner, it is all of that kind.
+type part struct{ kind, partner string }
+
 // search passes each open item to visit.
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
 	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, Now: time.Now(), queue: q, scope: scope, visit: visit,
-		added: map[string]bool{}, dismissed: map[string]bool{}, incomplete: map[string]bool{}, latest: map[string][]*journal.Delivery{}}
+		added: map[string]bool{}, dismissed: map[string]bool{}, incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
 	if s.dismissals, err = s.readDismissals(ctx); err != nil {
 		return nil, err
 	}

@@ -226,6 +226,11 @@ func TestOneNoisyPartnerHidesNoOtherFailure(t *testing.T) {
 	if r.must(err); len(l.Items) != 2 || !l.Truncated {
 		t.Errorf("%d items, truncated: %t", len(l.Items), l.Truncated)
 	}
+	r.notify()
+	r.Receive("bolt", "", invoice("bolt", 1))
+	if r.notify(); r.events("%") != "opened opened closed" {
+		t.Errorf("after the other partner's correction: %q", r.events("%"))
+	}
 }
 
 func TestTheIDsOfEarlierReleasesStillApply(t *testing.T) {
