@@ -63,6 +63,7 @@ const (
 	FeedStall              = "feed_stall"
 	Archive                = "archive"
 	unsentAcknowledgements = "unsent_acknowledgement"
+	unknownSenders         = "unknown_sender"
 	lostMessages           = "lost_messages"
 	changedIDs             = "changed_ids"
 	uncertainOriginals     = "uncertain_originals"
@@ -79,7 +80,7 @@ var Kinds = []Kind{
 		Action: api.ActionReevaluate, Dismissal: ForAWeek},
 	{Name: "refusal", Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek,
 		Unannounced: true},
-	{Name: "unknown_sender", Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
+	{Name: unknownSenders, Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
 	{Name: "unchecked_duplicates", Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
 	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},

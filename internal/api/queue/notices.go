@@ -25,18 +25,18 @@ const noticeMemory = 24 * time.Hour
 type notice struct {
 	ID, Kind   string
 	Owner      string // of the events
-	Risk       string // the highest since it opened
+	Risk       string // the latest
 	Event      uuid.UUID
 	Version    int
-	Openings   int
-	LocalSince *time.Time // the latest occurrence, if only one process knew the problem
+	Openings   int        // also counts each fall of the risk
+	LocalSince *time.Time // the latest occurrence, if only one process knew the worst item
 	Closed     *time.Time
 }
 
 // noticeChange is an event, and the notice that records it. The notice still has the version that was read.
 type noticeChange struct {
 	notice
-	eventType string
+	eventType string // empty if only the notice changes
 	data      problemevent.Data
 }
 
@@ -80,7 +80,9 @@ func (q *Queue) writeNotices(ctx context.Context, s *Search, read map[string]not
 		return cmp.Or(trueFirst(a.Closed == nil, b.Closed == nil), problemevent.CompareRisks(a.Risk, b.Risk), trueFirst(a.data.Stops, b.data.Stops))
 	})
 	for i := range changes {
-		changes[i].Event = q.services.Gateway.NewID()
+		if changes[i].eventType != "" {
+			changes[i].Event = q.services.Gateway.NewID()
+		}
 	}
 	slices.SortFunc(changes, func(a, b noticeChange) int { return strings.Compare(a.ID, b.ID) }) // the lock order
 	err := pgx.BeginFunc(ctx, q.services.Feed.Pool, func(tx pgx.Tx) error {
@@ -95,7 +97,7 @@ func (q *Queue) writeNotices(ctx context.Context, s *Search, read map[string]not
 				where n.version = $6`,
 				c.ID, c.Kind, c.Owner, c.Risk, c.Event, c.Version, c.Openings, c.LocalSince, c.Closed,
 			).Exec(func(tag pgconn.CommandTag) error {
-				if tag.RowsAffected() > 0 {
+				if tag.RowsAffected() > 0 && c.eventType != "" {
 					events = append(events, outbox.Event{Partner: c.Owner, ID: c.Event, Month: eventMonth(s.Now, s.partners[c.Owner]),
 						Kind: outbox.KindEvent, Type: c.eventType, Subject: c.Owner + "/" + c.ID, Data: c.data})
 				}

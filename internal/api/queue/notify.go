@@ -21,12 +21,15 @@ import (
 // Job is the name of the background job that calls Notify.
 const Job = "problems"
 
-// A problem that keeps returning is reported at once promptReturns times, and then only after returnDelay. That bounds the
-// email that a flapping destination or forged requests can cause.
+// A problem that keeps returning or rising is reported at once promptReturns times, and then only after returnDelay. That
+// bounds the email that a flapping destination or forged requests can cause.
 const (
 	promptReturns = 3
 	returnDelay   = time.Hour
 )
+
+// localRefresh is how far notice.LocalSince may lag, so that refused requests cause few writes.
+const localRefresh = time.Hour
 
 // gatewayEventRetention is the retention of the events about problems that belong to no single partner.
 const gatewayEventRetention = 90 * 24 * time.Hour
@@ -78,7 +81,11 @@ func (q *Queue) notify(ctx context.Context, scope Scope) error {
 	}
 	var changes []noticeChange
 	for id, r := range rows {
-		if change, due := s.report(r, notices[id]); due {
+		change, due, err := s.report(ctx, r, notices[id])
+		if err != nil {
+			return err
+		}
+		if due {
 			changes = append(changes, change)
 		}
 	}
@@ -101,21 +108,34 @@ func wantsProblems(s *outbox.Subscription) bool {
 	return slices.ContainsFunc(s.Wants(), func(t string) bool { return strings.HasPrefix(t, problemevent.Prefix) })
 }
 
-// report returns the event for an open problem, if one is due. n is zero if the problem has not been reported.
-func (s *Search) report(r *row, n notice) (change noticeChange, due bool) {
+// report returns the change for an open problem, if one is due. n is zero if the problem has not been reported.
+func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeChange, due bool, err error) {
 	item := r.item()
-	switch isOpen := n.Version > 0 && n.Closed == nil; {
-	case isOpen && problemevent.CompareRisks(item.Risk, n.Risk) >= 0,
-		n.Closed != nil && n.Openings > promptReturns && s.Now.Sub(*n.Closed) < returnDelay:
-		return change, false
+	isOpen := n.Version > 0 && n.Closed == nil
+	flapping := n.Openings > promptReturns
+	switch order := problemevent.CompareRisks(item.Risk, n.Risk); {
+	case isOpen && order > 0: // it is stored without an event, so that the next rise is reported
+		if due, err = s.seesAllOf(ctx, n); !due {
+			return change, false, err
+		}
+		n.Risk = item.Risk
+		n.Openings++
+		return noticeChange{notice: n}, true, nil
+	case isOpen && order == 0:
+		due = r.lead.local && item.Last.Sub(orZero(n.LocalSince)) > localRefresh
+		n.LocalSince = &item.Last
+		return noticeChange{notice: n}, due, nil
+	case isOpen && flapping && s.Now.Sub(time.Unix(n.Event.Time().UnixTime())) < returnDelay,
+		n.Closed != nil && flapping && s.Now.Sub(*n.Closed) < returnDelay:
+		return change, false, nil
 	case isOpen:
 		change.eventType = problemevent.Escalated
 	default:
 		change.eventType = problemevent.Opened
 		n = notice{ID: item.ID, Kind: item.kind.Name, Owner: s.ownerOf(r), Version: n.Version, Openings: n.Openings + 1}
-		if item.local {
-			n.LocalSince = &item.Last
-		}
+	}
+	if r.lead.local {
+		n.LocalSince = &item.Last
 	}
 	n.Risk = item.Risk
 	change.notice = n
@@ -124,7 +144,7 @@ func (s *Search) report(r *row, n notice) (change noticeChange, due bool) {
 	if !r.lead.groupable() {
 		change.data.Page = r.lead.Page
 	}
-	return change, true
+	return change, true, nil
 }
 
 // wordsOf describes a problem without its row's other columns.
@@ -161,17 +181,27 @@ func (s *Search) ownerOf(r *row) string {
 	return first
 }
 
-// reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
-func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
+// seesAllOf reports whether the search would have found the worst item of a reported problem, if that were still open.
+func (s *Search) seesAllOf(ctx context.Context, n notice) (bool, error) {
 	searched := slices.ContainsFunc(s.queue.kinds, func(k Kind) bool { return k.Name == n.Kind && s.scope.covers(k) })
 	if !searched || s.incomplete[part{kind: n.Kind}] || s.incomplete[part{n.Kind, n.Owner}] {
-		return change, false, nil
+		return false, nil
+	}
+	window := Window
+	if n.Kind == unknownSenders {
+		window = senderWindow
 	}
 	// Only the process that refused the requests knows them, and only until it restarts.
-	if n.LocalSince != nil && !s.dismissed[n.ID] && s.Now.Sub(*n.LocalSince) < Window {
-		if delivered, err := s.deliveredSince(ctx, n.Owner, *n.LocalSince); err != nil || !delivered {
-			return change, false, err
-		}
+	if n.LocalSince != nil && !s.dismissed[n.ID] && s.Now.Sub(*n.LocalSince) < window+localRefresh {
+		return s.deliveredSince(ctx, n.Owner, *n.LocalSince)
+	}
+	return true, nil
+}
+
+// reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
+func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
+	if ended, err := s.seesAllOf(ctx, n); !ended {
+		return change, false, err
 	}
 	data := problemevent.Data{ID: n.ID, Risk: n.Risk}
 	switch previous, err := s.Feed.Event(ctx, n.Owner, n.Event); {

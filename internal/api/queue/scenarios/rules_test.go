@@ -292,3 +292,54 @@ func TestARowsDecisionLeavesOutOtherValues(t *testing.T) {
 		})
 	}
 }
+
+func TestEachLockoutIsReportedUntilThePartnerKeepsFlapping(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(withSettings("acknowledge_by: none", ""))
+	for n, want := range []int{0, 1, 2, 2, 2} {
+		r.deliver("acme", fmt.Sprint("refused ", n), "sealed", "authentication-failed")
+		r.notify()
+		r.deliver("acme", fmt.Sprint(n), invoice("acme", n), "")
+		if r.notify(); r.events("%") != "opened"+strings.Repeat(" escalated", want) {
+			t.Fatalf("after lockout %d: %q", n+1, r.events("%"))
+		}
+	}
+	r.deliver("acme", "last", "sealed", "authentication-failed")
+	r.MustExec(`update queue_notice set event_id = '01900000-0000-7000-8000-000000000000'`) // of 2024
+	if r.notify(); strings.Count(r.events("%"), "escalated") != 3 {
+		t.Errorf("after an hour: %q", r.events("%"))
+	}
+}
+
+func TestAnotherGatewayDoesNotLowerARiskThatItCannotSee(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(withSettings("acknowledge_by: none", ""))
+	r.deliver("acme", "refused", "sealed", "unauthenticated")
+	r.MustExec(`update delivery set received_at = received_at - interval '2 minutes'`)
+	r.deliver("acme", "1", invoice("acme", 1), "")
+	r.notify()
+	r.turnAway("acme", "")
+	r.notify()
+	if r.notify(); r.events("%") != "opened escalated" {
+		t.Errorf("events: %q", r.events("%"))
+	}
+}
+
+func TestAnUnknownSenderIsReportedAsOverAfterADayWithoutRequests(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.turnAway("", "STRANGER")
+	r.notify()
+	age := func() { r.MustExec(`update queue_notice set local_since = local_since - interval '26 hours'`) }
+	age()
+	r.must(r.first.Notify(t.Context())) // it knows of a recent request
+	if r.must(r.second.Notify(t.Context())); r.events("%") != "opened" {
+		t.Fatalf("while the requests last: %q", r.events("%"))
+	}
+	age()
+	if r.must(r.second.Notify(t.Context())); r.events("%") != "opened closed" {
+		t.Errorf("after a day: %q", r.events("%"))
+	}
+}
