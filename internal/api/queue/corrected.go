@@ -38,7 +38,9 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 	}
 	var open []rejection
 	for i, r := range list {
-		if posted[i] == 0 || posted[i] < len(r.DocumentNumbers) {
+		r.numbersPosted = posted[i] > 0 && posted[i] >= len(r.DocumentNumbers)
+		// Without a class, a despatch advice would count as the invoice with the same number.
+		if class, _ := identifiedByNumbers(r); !r.numbersPosted || class == "" {
 			open = append(open, r)
 		}
 	}

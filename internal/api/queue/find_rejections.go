@@ -70,6 +70,7 @@ func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*jour
 type rejection struct {
 	api.JournalEntry           // the latest attempt
 	first            time.Time // the first one
+	numbersPosted    bool      // documents with its numbers have arrived since
 }
 
 func rejectionID(d *journal.Delivery) string {
@@ -99,7 +100,7 @@ func findRejections(ctx context.Context, s *Search) error {
 		}
 		first[id] = d.Received
 	}
-	var items []Item
+	var items, probablyResent []Item
 	for page := range slices.Chunk(lines, PageSize) {
 		if err := s.AddStates(ctx, page); err != nil {
 			return err
@@ -107,7 +108,7 @@ func findRejections(ctx context.Context, s *Search) error {
 		var invalid []rejection
 		for _, d := range page {
 			if d.States.Validation != "valid" && d.Diagnosed != nil && d.States.Processing != "superseded" {
-				invalid = append(invalid, rejection{d, first[rejectionID(d.Delivery)]})
+				invalid = append(invalid, rejection{JournalEntry: d, first: first[rejectionID(d.Delivery)]})
 			}
 		}
 		open, err := s.withoutCorrected(ctx, invalid)
@@ -115,13 +116,17 @@ func findRejections(ctx context.Context, s *Search) error {
 			return err
 		}
 		for _, r := range open {
-			items = append(items, itemOfRejection(r))
+			if r.numbersPosted { // so it does not stop traffic
+				probablyResent = append(probablyResent, itemOfRejection(r))
+			} else {
+				items = append(items, itemOfRejection(r))
+			}
 		}
 	}
 	if err := s.markFailingPartners(ctx, items); err != nil {
 		return err
 	}
-	for _, item := range items {
+	for _, item := range slices.Concat(items, probablyResent) {
 		s.Add(item)
 	}
 	return nil

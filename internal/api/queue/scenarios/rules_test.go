@@ -18,6 +18,21 @@ func renumbered(n, reference int, edits ...string) string {
 	return invoice("acme", reference, append([]string{fmt.Sprint("RE-", reference), fmt.Sprint("RE-", n)}, edits...)...)
 }
 
+var unknownSender = []string{"UNOC:3+9520001000010", "UNOC:3+9520001000041"}
+
+func TestAnUnknownSenderStopsNoTrafficOnceItsNumbersHaveArrived(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n := range 3 {
+		r.Receive("acme", "", invoice("acme", n, unknownSender...))
+	}
+	r.wantRows("rejection", "high 3")
+	for n := range 3 {
+		r.Receive("acme", "", invoice("acme", n))
+	}
+	r.wantRows("rejection", "medium 3")
+}
+
 func TestRejectionsAreGroupedByTheirFirstError(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -56,7 +71,7 @@ func TestARejectionEndsOnlyWhenItsContentArrivesLater(t *testing.T) {
 	}{
 		"corrected under the same reference": {[]string{rejected, invoice("acme", 1)}, true},
 		"corrected under a new reference":    {[]string{rejected, renumbered(1, 2)}, true},
-		"corrected for its sender":           {[]string{invoice("acme", 1, "UNOC:3+9520001000010", "UNOC:3+9520001000041"), invoice("acme", 1)}, true},
+		"an advice after an unknown sender":  {[]string{invoice("acme", 1, unknownSender...), asAdvice.Replace(renumbered(1, 2))}, false},
 		"retried after its correction":       {[]string{rejected, renumbered(1, 2), rejected}, true},
 		"another invoice":                    {[]string{rejected, invoice("acme", 2)}, false},
 		"a despatch advice with its number":  {[]string{rejected, asAdvice.Replace(renumbered(1, 2))}, false},
