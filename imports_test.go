@@ -73,7 +73,7 @@ var groupRules = []importRule{
 	{"internal/scan", pure, services},
 	{"internal/api", httpOnly, services},
 	{"internal/console", httpOnly, slices.Concat(services, []string{"internal/api/..."})},
-	{"internal/server", both, program},
+	{"internal/server", both, slices.Concat(program, []string{"internal/console"})},
 	{"internal/cli", both, slices.Concat(program, []string{"internal/server/..."})},
 	{"internal/testkit", both, slices.Concat(program, []string{"pgtest"})}, // no product package may import it
 }

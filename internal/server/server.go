@@ -23,11 +23,12 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/api/invoicequeue"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/sso"
+	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/outbound/submit"
@@ -182,7 +183,8 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api := s.newAPI(overAS2)
 	api.Checks = append(api.Checks, s.shutdownCheck())
 	s.registerCollectors(api.Checks)
-	s.problems = queue.New((*backend.Services)(api), invoicequeue.Kinds...)
+	routes := apiserver.New((*backend.Services)(api))
+	s.problems = routes.Queue()
 	if err := s.openMarker(ctx); err != nil {
 		return err
 	}
@@ -202,7 +204,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api.ReceiveMail = sources.Host.ReceiveMail
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
-	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(api.Handler())); err != nil {
+	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(console.Handler(routes))); err != nil {
 		return err
 	}
 	restores := s.database.mark.Load().Restores()

@@ -35,6 +35,9 @@ func New(services *backend.Services) *Server {
 	return &Server{Services: services, queue: queue.New(services, invoicequeue.Kinds...)}
 }
 
+// Queue returns the server's work queue. Sharing it avoids a second examination of all partners.
+func (s *Server) Queue() *queue.Queue { return s.queue }
+
 // call is the state of one API request.
 type call struct {
 	api   *Server
