@@ -22,7 +22,10 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*api.
 	}
 	h := &api.PartnerHealth{TurnedAway: c.status().TurnedAway(p.ID)}
 	if len(last) > 0 {
-		h.Last, h.Failing = &last[0].Received, status.NotAccepted(last[0])
+		h.Last = &last[0].Received
+		if h.Failing, err = c.isStillNotAccepted(last[0]); err != nil {
+			return nil, err
+		}
 	}
 	if len(h.TurnedAway) > 0 && h.TurnedAway[0].Last.After(orZero(h.Last)) {
 		h.Failing = true
@@ -36,6 +39,16 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*api.
 		}
 	}
 	return h, nil
+}
+
+// isStillNotAccepted reports whether a delivery failed, and no re-evaluation has accepted it since.
+func (c *call) isStillNotAccepted(d *journal.Delivery) (bool, error) {
+	if !status.NotAccepted(d) {
+		return false, nil
+	}
+	lines := []api.JournalEntry{status.EntryOf(d)}
+	err := c.status().AddStates(c.ctx(), lines)
+	return lines[0].States.Validation != "valid" && lines[0].States.Processing != "superseded", err
 }
 
 // addHealth gives it to the items where it was asked for; all holds their partners.

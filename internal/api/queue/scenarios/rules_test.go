@@ -358,3 +358,21 @@ func TestAnUnknownSenderIsReportedAsOverAfterADayWithoutRequests(t *testing.T) {
 		t.Errorf("after a day: %q", r.events("%"))
 	}
 }
+
+func TestAPartnerIsReceivingOnceItsRejectionsHaveBeenReevaluated(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(withSettings("acknowledge_by: none", ""))
+	r.Receive("acme", "", invoice("acme", 1, wrongCount...))
+	if got := r.status("acme"); got != "failing" {
+		t.Errorf("after a rejection: %s", got)
+	}
+	r.Receive("acme", "", invoice("acme", 1))
+	r.Receive("acme", "", invoice("acme", 2, "+9520002000019:14+", "+9520002000026:14+"))
+	r.MustApply(strings.Replace(withSettings("acknowledge_by: none", ""), `id: "9520002000019"}`,
+		`id: "9520002000019"}, {qualifier: "14", id: "9520002000026"}`, 1))
+	r.replay("rejection")
+	if got := r.status("acme"); got != "receiving" {
+		t.Errorf("after the re-evaluation: %s", got)
+	}
+}
