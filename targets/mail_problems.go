@@ -15,19 +15,26 @@ import (
 type problemNews struct {
 	*outbox.Record
 	data problemevent.Data
-	over bool // this event, or a later one in the same email, reports its end
+	end  string // "ended" or "dismissed", if this event or a later one in the same email reports that
 }
 
 // splitProblems separates the events about problems from the others. The worst open problem comes first.
 func splitProblems(batch []*outbox.Record) (problems []problemNews, others []*outbox.Record) {
 	for _, r := range batch {
-		p := problemNews{Record: r, over: r.Type == problemevent.Closed}
+		p := problemNews{Record: r}
 		if !strings.HasPrefix(r.Type, problemevent.Prefix) || json.Unmarshal(r.Body, &p.data) != nil {
 			others = append(others, r)
 			continue
 		}
+		if p.data.Dismissed {
+			p.end = "dismissed"
+		} else if r.Type == problemevent.Closed {
+			p.end = "ended"
+		}
 		for i := range problems {
-			problems[i].over = problems[i].over || p.over && problems[i].data.ID == p.data.ID
+			if problems[i].data.ID == p.data.ID {
+				problems[i].end = cmp.Or(problems[i].end, p.end)
+			}
 		}
 		problems = append(problems, p)
 	}
@@ -38,7 +45,7 @@ func splitProblems(batch []*outbox.Record) (problems []problemNews, others []*ou
 		return 1
 	}
 	slices.SortStableFunc(problems, func(a, b problemNews) int {
-		return cmp.Or(rank(!a.over)-rank(!b.over), problemevent.CompareRisks(a.data.Risk, b.data.Risk), rank(a.data.Stops)-rank(b.data.Stops))
+		return cmp.Or(rank(a.end == "")-rank(b.end == ""), problemevent.CompareRisks(a.data.Risk, b.data.Risk), rank(a.data.Stops)-rank(b.data.Stops))
 	})
 	return problems, others
 }
@@ -47,12 +54,10 @@ func splitProblems(batch []*outbox.Record) (problems []problemNews, others []*ou
 func (p problemNews) headline() string {
 	state := p.data.Risk + " risk"
 	switch {
-	case p.data.Dismissed:
-		state = "dismissed"
 	case p.Type == problemevent.Closed:
-		state = "ended"
-	case p.over:
-		state += ", since ended"
+		state = p.end
+	case p.end != "":
+		state += ", since " + p.end
 	case p.data.Stops:
 		state = "traffic blocked"
 	}

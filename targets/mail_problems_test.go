@@ -14,11 +14,7 @@ import (
 
 func TestTheSubjectNamesTheWorstOpenProblem(t *testing.T) {
 	event := func(eventType, id, risk string) *outbox.Record {
-		r := record()
-		r.ID = uuid.Must(uuid.NewV7())
-		r.Type = eventType
-		r.Body, _ = json.Marshal(problemevent.Data{ID: id, Risk: risk, Words: id + "\r\nBcc: x@example.net", Page: "/queue?problem=" + id})
-		return r
+		return problemRecord(eventType, problemevent.Data{ID: id, Risk: risk, Words: id + "\r\nBcc: x@example.net", Page: "/queue?problem=" + id})
 	}
 	address, got := mailServer(t, nil)
 	sink := mailTo(t, address, func(m *Mail) { m.Console = "https://edi.example" })
@@ -42,4 +38,22 @@ func TestTheSubjectNamesTheWorstOpenProblem(t *testing.T) {
 			t.Fatalf("%q is missing or out of order:\n%s", next, got)
 		}
 	}
+}
+
+func TestADismissedProblemIsNotSaidToHaveEnded(t *testing.T) {
+	problems, _ := splitProblems([]*outbox.Record{
+		problemRecord(problemevent.Opened, problemevent.Data{ID: "1", Risk: "high", Words: "refused"}),
+		problemRecord(problemevent.Closed, problemevent.Data{ID: "1", Risk: "high", Words: "refused", Dismissed: true}),
+	})
+	if got := problems[0].headline() + "; " + problems[1].headline(); got != "high risk, since dismissed: refused; dismissed: refused" {
+		t.Error(got)
+	}
+}
+
+func problemRecord(eventType string, data problemevent.Data) *outbox.Record {
+	r := record()
+	r.ID = uuid.Must(uuid.NewV7())
+	r.Type = eventType
+	r.Body, _ = json.Marshal(data) // it cannot fail
+	return r
 }

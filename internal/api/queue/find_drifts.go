@@ -12,7 +12,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/journal"
 )
 
 func findDrifts(ctx context.Context, s *Search) (err error) {
@@ -53,11 +55,29 @@ func groupByChange(item *Item, a *dedup.Alert) {
 		return
 	}
 	if item.Proposed != nil {
+		item.formerReason = item.Reason
 		item.Reason += " " + item.Proposed.Decision
 		item.action = api.ActionApprove
 		item.words = locale.Say("queue.row.decision", locale.Word("drift.decision", item.Proposed.Decision), locale.Count(item.title, 1, item.words))
 		item.title = "queue.row.proposals"
 	}
+}
+
+// soleNumber returns the document number of a changed interchange, if it has exactly one. The headline names those of several.
+func (s *Search) soleNumber(ctx context.Context, a *dedup.Alert) (string, error) {
+	if a.Kind != dedup.KindInterchange || a.Class != string(compare.Business) {
+		return "", nil
+	}
+	rows, err := s.Journal.List(ctx, journal.Filter{Partners: []string{a.Partner}, MessageIDs: []string{a.MessageID},
+		Outcome: "accepted", Limit: 1})
+	if err != nil || len(rows) == 0 {
+		return "", err
+	}
+	original := []api.JournalEntry{status.EntryOf(rows[0])}
+	if err := s.AddStates(ctx, original); err != nil || len(original[0].Numbers) != 1 {
+		return "", err
+	}
+	return original[0].Numbers[0], nil
 }
 
 // segmentsHeadline is how package compare words a difference that consists only of added and removed segments.

@@ -40,6 +40,8 @@ type Item struct {
 	words  string // {1} in that text
 	list   string // the page on which all members can be dealt with, if there is one
 	local  bool   // only this process knows it
+
+	formerReason string // its Reason before a decision was proposed
 }
 
 // AssignmentID returns the key of the item's assignment. The items about one invoice share it, so it has one owner.

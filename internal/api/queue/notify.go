@@ -90,7 +90,7 @@ func (q *Queue) notify(ctx context.Context, scope Scope) error {
 		}
 	}
 	for id, n := range notices {
-		if rows[id] != nil || n.Closed != nil {
+		if rows[id] != nil || s.proposed[id] || n.Closed != nil {
 			continue
 		}
 		change, due, err := s.reportEnd(ctx, n)
@@ -136,6 +136,11 @@ func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeCha
 	}
 	if r.lead.local {
 		n.LocalSince = &item.Last
+	}
+	if item.Count == 1 && r.lead.Number == "" && r.lead.Alert != nil {
+		if r.lead.Number, err = s.soleNumber(ctx, r.lead.Alert); err != nil {
+			return change, false, err
+		}
 	}
 	n.Risk = item.Risk
 	change.notice = n

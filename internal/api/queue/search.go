@@ -67,6 +67,7 @@ type Search struct {
 	added      map[string]bool
 
 	dismissed  map[string]bool   // the problems with a dismissed item
+	proposed   map[string]bool   // the problems that an item has left only to await approval
 	incomplete map[part]bool     // where the search has reached a limit
 	closed     map[string]string // the assignments whose items were not found
 
@@ -82,7 +83,8 @@ type part struct{ kind, partner string }
 // search passes each open item to visit.
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
 	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, Now: time.Now(), queue: q, scope: scope, visit: visit,
-		added: map[string]bool{}, dismissed: map[string]bool{}, incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
+		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{},
+		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
 	if s.dismissals, err = s.readDismissals(ctx); err != nil {
 		return nil, err
 	}
@@ -132,6 +134,10 @@ func (q *Queue) Named(ctx context.Context, ids ...string) (items []Item, closed 
 func (s *Search) Add(item Item) {
 	item.kind = s.kind
 	item.ProblemID = item.problemID()
+	if former := item; item.formerReason != "" {
+		former.Reason = item.formerReason
+		s.proposed[former.problemID()] = true
+	}
 	item.Page = cmp.Or(item.Page, problemPage(item.ProblemID))
 	item.Since = item.Since.UTC()
 	item.Count = max(item.Count, 1)

@@ -376,3 +376,25 @@ func TestAPartnerIsReceivingOnceItsRejectionsHaveBeenReevaluated(t *testing.T) {
 		t.Errorf("after the re-evaluation: %s", got)
 	}
 }
+
+func TestADriftsEventNamesItsInvoiceAndAProposalDoesNotEndIt(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("acme", "", invoice("acme", 7))
+	r.Receive("acme", "", invoice("acme", 7, "NAD+SU", "FTX+REG+++Registered in Kiel'NAD+SU", "UNT+14", "UNT+15"))
+	r.notify()
+	if words := r.One(`select body->>'words' from outbox where type = 'problem.opened'`); !strings.Contains(words, "RE-7") {
+		t.Errorf("the event says %q", words)
+	}
+	id := r.rows("drift")[0].ID
+	asked := fmt.Sprintf(`{"problem_id": %q, "decision": "replace", "reason": "corrected"}`, id)
+	r.Ask(r.Tokens[accounts.Operator], "POST", "/queue/resolve", asked, "Content-Type", "application/json")
+	if r.notify(); r.events(id) != "opened" || r.events("%") != "opened opened" {
+		t.Errorf("while it awaits approval: %q", r.events("%"))
+	}
+	alert := r.One(`select alert_id::text from drift_alert`)
+	a := r.Ask(r.Tokens[accounts.Approver], "POST", "/drift/"+alert+"/approve", "{}", "Content-Type", "application/json")
+	if r.notify(); r.events(id) != "opened closed" {
+		t.Errorf("after the approval: %q; %s", r.events(id), a.Body)
+	}
+}
