@@ -102,6 +102,7 @@ queue.fix_first: Under the current settings, these messages would fail again. Ap
 queue.one_by_one: Open each item below.
 queue.open_list: Open the details
 queue.running: Applying the action
+queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
 queue.effect.segments: "The only difference is: {0}."
 queue.effect.other_change: Drifts with another difference need a review of their own.
 queue.effect.resolved.one: 1 item leaves the queue.
