@@ -19,14 +19,15 @@ import (
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
-// edited returns invoice OLD-n under reference n, with replacements in its text.
+// edited returns invoice OLD-n under reference n, with replacements in its text. In those, @N@ stands for n.
 func edited(n int, edits ...string) string {
-	return strings.NewReplacer(edits...).Replace(billed(fmt.Sprint(n), fmt.Sprint("OLD-", n), "119.00"))
+	text := strings.NewReplacer(edits...).Replace(billed(fmt.Sprint(n), fmt.Sprint("OLD-", n), "119.00"))
+	return strings.ReplaceAll(text, "@N@", fmt.Sprint(n))
 }
 
-// newInvoice returns the replacements that turn an invoice into another one, of today.
+// newInvoice returns the replacements that turn an invoice into another one, of today and for an item of its own.
 func newInvoice(edits ...string) []string {
-	return append(edits, "OLD-", "NEW-", "20261127", time.Now().UTC().Format("20060102"))
+	return append(edits, "OLD-", "NEW-", "9520000001018:EN", "ITEM-@N@:SA", "20261127", time.Now().UTC().Format("20060102"))
 }
 
 // yesterday dates an interchange a day earlier.

@@ -26,13 +26,13 @@ func floodTour(t *testing.T) {
 	}{
 		{"new_envelope", "absorb: [envelope]", driftLater, 0},
 		{"reformatted", "absorb: [envelope, formatting]", []string{"47:24:", "47:24.00:"}, 0},
-		{"counter_reset", "control_reference: unique_per_day", []string{"+261128:", "+261130:", "+RE-", "+NEW-", "+ON:", "+ON:N"}, n + 1},
+		{"counter_reset", "control_reference: unique_per_day", []string{"+261128:", "+261130:", "+RE-", "+NEW-", "+ON:", "+ON:N@NUMBER@"}, n + 1},
 	} {
 		send := func(i, status int, edits ...string) {
 			t.Helper()
 			number := fmt.Sprint((round+1)*100_000 + i)
 			text := sample(t, "invoice.edi", number, number, "RFF+VA:", "FII+RB+DE89370400440532013000'\nRFF+VA:", "UNT+42", "UNT+43")
-			s.send("muster-kaffee", strings.NewReplacer(edits...).Replace(text), status)
+			s.send("muster-kaffee", strings.ReplaceAll(strings.NewReplacer(edits...).Replace(text), "@NUMBER@", number), status)
 		}
 		for i := range n + 4 {
 			send(i, http.StatusCreated)

@@ -57,13 +57,13 @@ func problemsTour(t *testing.T) {
 	invoice := func(sender string, i int, edits ...string) string {
 		text := sample(t, "invoice.edi", fmt.Sprint(i+1), fmt.Sprint(sender, "-", i+1), "9520001000010:14", sender+":ZZZ", "9520001000010", sender,
 			"Muster Kaffee GmbH", names[sender], "DE123456789", "DE"+sender, "RFF+VA:", "FII+RB+DE89370400440532013000'\nRFF+VA:", "UNT+42", "UNT+43")
-		return strings.NewReplacer(edits...).Replace(text)
+		return strings.ReplaceAll(strings.NewReplacer(edits...).Replace(text), "@NUMBER@", fmt.Sprint(i))
 	}
 	n := *floodSize
 	realChanges := [][]string{{"47:120:", "47:100:"}, {"DE89370400440532013000", "GB29NWBK60161331926819"}}
 	for sender, edits := range map[string][]string{
 		"alder": {"47:24:", "47:24.00:"},
-		"birch": {"+261128:", "+261130:", "+RE-", "+NEW-", "DTM+137:20261127", "DTM+137:20261129"},
+		"birch": {"+261128:", "+261130:", "+RE-", "+NEW-", "DTM+137:20261127", "DTM+137:20261129", "+ON:", "+ON:N@NUMBER@"},
 		"cedar": driftLater,
 		"dune":  {"RFF+ON", "FTX+REG+++Registered in Kiel'\nRFF+ON", "UNT+43", "UNT+44"},
 	} {
