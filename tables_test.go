@@ -47,7 +47,7 @@ var readers = map[string][]string{
 	"internal/projection":            {"document", "outbound_message", "payload"},                                   // a record of a failed job is deleted with them
 	"internal/projection/conversion": {"node"},                                                                      // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
-		"service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass"}, // for the timers and heartbeats of the wake-up
+		"service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
 		"variant"}, // for the links between a partner and its copies under a hub
 	"internal/projection/arrivals": {"document", "drift_alert", "audit_entry", "inbox", "variant",

@@ -31,6 +31,8 @@ var heartbeats = []string{
 	`select xmin from source_status`,
 	`select lease_xid from source where lease_xid is not null`,
 	`select xmin from habit_pass`,
+	// The check of the clock. Ending or resuming a purge and confirming the clock also match, but leave no urgent work.
+	`select xmin from purge where lease_until is null and paused_at is null`,
 	payables.Heartbeats,
 }
 

@@ -226,3 +226,22 @@ func TestTheLeaseOfTheBaselinesIsAHeartbeat(t *testing.T) {
 		t.Errorf("heartbeat = %v; error %v", listed, err)
 	}
 }
+
+func TestTheClockCheckIsAHeartbeatButAPurgeIsNot(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	for _, c := range []struct {
+		change string
+		want   bool
+	}{
+		{`seen_at = now()`, true}, {`lease_until = now()`, false}, {`lease_until = null, paused_at = now()`, false},
+	} {
+		mustExec(t, pool, `update purge set `+c.change)
+		var got bool
+		err := pool.QueryRow(t.Context(), `
+			select exists (select from purge p, (`+strings.Join(heartbeats, " union all ")+`) as h (x) where h.x = p.xmin)`).Scan(&got)
+		if err != nil || got != c.want {
+			t.Errorf("%s: heartbeat = %v; error %v", c.change, got, err)
+		}
+	}
+}
