@@ -114,6 +114,25 @@ func TestCounterResetPostsNoResendUnderAnotherReference(t *testing.T) {
 	}
 }
 
+func TestCounterResetPostsNewDocumentsThatEqualEachOther(t *testing.T) {
+	t.Parallel()
+	r, resets := newRig(t), 0
+	r.eachUniqueDocument(func(s sample) {
+		goodsSerial := r.next()
+		for range 2 {
+			serial := r.next()
+			r.expect(posted, s.text(header{reference: serial}, serial, original))
+			next := s.nextWeek().replace(number, "#", fmt.Sprint(serial)).replace(goods, "36", "#")
+			r.expect(reset, next.text(header{reference: serial, day: 1}, goodsSerial, original))
+			resets++
+		}
+	})
+	r.set("unique_per_day")
+	if n := r.reevaluate(); n != resets {
+		t.Errorf("the action posts %d documents, want %d", n, resets)
+	}
+}
+
 func TestRenumberedResendIsFoundInAnyPosition(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

@@ -146,7 +146,9 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	}
 	// Each warehouse may count its own delivery notes, so those need the same goods as well.
 	onlyNotes := len(shipment.Notes(keys)) == len(keys)
-	if p.mayHaveChangedIssuer() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
+	// Under another number, only an order or a warehouse suggests that the suppliers are one.
+	mayBeOneSupplier := !e.Whole() || !l.Whole() || p.link != unlinked || sameOrder || s.warehouse
+	if mayBeOneSupplier && p.mayHaveChangedIssuer() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
 		return keys
 	}
 	return nil

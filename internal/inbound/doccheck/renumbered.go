@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"strings"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
@@ -16,7 +17,7 @@ import (
 
 // A sender with a new system or mapping may send its files again with other numbers. Under its old control reference, such a
 // resend is a drift, unless the partner's key has been widened. So a document that equals a live one apart from its number is
-// held if both have the same reference, or if a setting has just released it from a drift.
+// held if both have the same reference, or if a setting releases it from a drift that began after the other was posted.
 
 // unnumberedHash returns the fingerprint of a document other than an invoice, or 0 if it needs none. The number of a response
 // or an unmapped message may be that of an order or shipment, which makes it the only difference between two of them.
@@ -44,7 +45,8 @@ type renumberedLookup struct {
 
 type renumberedMessage struct {
 	partner, number, interchange string
-	reference                    string // "" stands for any
+	reference                    string    // "" stands for any
+	before                       uuid.UUID // the original has a lower ID
 	fingerprint                  int64
 	found                        func(posting.Ref)
 }
@@ -55,7 +57,10 @@ func (l *renumberedLookup) add(ck *Check, x *message, found func(posting.Ref)) {
 		return
 	}
 	m := renumberedMessage{partner: x.Owner.ID, number: x.facts.Number, fingerprint: x.storedFingerprint(), found: found}
-	if !x.Released && !ck.Ruling.releases() {
+	m.before = uuid.Max
+	if x.Released {
+		m.before = x.Variant.DeliveryID
+	} else if !ck.Ruling.releases() {
 		m.interchange, m.reference = x.MessageID, x.checkedReference()
 	}
 	l.messages = append(l.messages, m)
@@ -67,24 +72,26 @@ func (l *renumberedLookup) queue(b *pgx.Batch) {
 	}
 	var partners, numbers, interchanges, references []string
 	var fingerprints []int64
+	var bounds []uuid.UUID
 	for _, m := range l.messages {
 		partners = append(partners, m.partner)
 		numbers = append(numbers, m.number)
 		interchanges = append(interchanges, m.interchange)
 		references = append(references, m.reference)
 		fingerprints = append(fingerprints, m.fingerprint)
+		bounds = append(bounds, m.before)
 	}
 	b.Queue(`
 		select k.place::int, d.document_id, d.number
-		from unnest((select $1::int8[]), $2::text[], $3::text[], $4::text[], $5::text[])
-			with ordinality as k (fingerprint, partner, number, interchange, reference, place)
+		from unnest((select $1::int8[]), $2::text[], $3::text[], $4::text[], $5::text[], $6::uuid[])
+			with ordinality as k (fingerprint, partner, number, interchange, reference, bound, place)
 		cross join lateral (
 			select document_id, number from document
 			where fingerprint = k.fingerprint and partner_id || '' = k.partner and number <> k.number
-				and message_id <> k.interchange and strpos(stamp, k.reference) > 0
+				and message_id <> k.interchange and strpos(stamp, k.reference) > 0 and document_id < k.bound
 				and superseded_by is null and cancelled_by is null
 			limit 1) d`,
-		fingerprints, partners, numbers, interchanges, references,
+		fingerprints, partners, numbers, interchanges, references, bounds,
 	).Query(func(rows pgx.Rows) error {
 		var place int
 		var original posting.Ref
