@@ -196,8 +196,8 @@ func TestShipNoticeResentInTheNewYearIsAbsorbed(t *testing.T) {
 func testShipNoticeResentInTheNewYearIsAbsorbed(t *testing.T, r receiver) {
 	for i, day := range []string{"20251231", "20260101"} {
 		text := fmt.Sprintf("ISA*00*          *00*          *14*9520001000010  *14*9520002000019  *261129*1015*U*00401*%09[1]d*0*P*>~"+
-			"GS*SH*A*B*20261129*1015*1*X*004010~ST*856*0001~BSN*00*LS-1*%[2]s*0005~HL*1**S~N1*SU*Acme*92*V1~HL*2*1*I~LIN**VN*Q~SN1**8*EA~"+
-			"SE*8*0001~GE*1*1~IEA*1*%09[1]d~", i+1, day)
+			"GS*SH*A*B*20261129*1015*1*X*004010~ST*856*0001~BSN*00*LS-1*%[2]s*0005~HL*1**S~DTM*011*20251231~N1*SU*Acme*92*V1~HL*2*1*I~LIN**VN*Q~SN1**8*EA~"+
+			"SE*9*0001~GE*1*1~IEA*1*%09[1]d~", i+1, day)
 		if got, want := r.keyOutcome("acme", text), []string{"posted", "absorbed"}[i]; got != want {
 			t.Errorf("%s: %q, want %q", day, got, want)
 		}

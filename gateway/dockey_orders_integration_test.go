@@ -42,7 +42,7 @@ func TestOrderIdentity(t *testing.T) {
 		"a changed UBL order":       {[]step{{mapped, ubl, "", "posted"}, {mapped, ubl, "", "absorbed"}, {mapped, ubl, more, held}}, 1},
 		"another supplier is drift": {[]step{{mapped, x850, "", "posted"}, {mapped, x850, "Nordhandel AG*UL*9520002000019|Oakes*UL*9520003000018", held}}, 1},
 		"another buyer's number": {[]step{{mapped, x850, "", "posted"},
-			{mapped, x850, "Muster Kaffee GmbH*UL*9520001000010|Oakes*UL*9520003000018|311.00|9", "posted"}}, 2},
+			{mapped, x850, "Muster Kaffee GmbH*UL*9520001000010|Oakes*UL*9520003000018|311.00|9|" + more, "posted"}}, 2},
 		"releases of one order": {[]step{{mapped, x850, "PO-2001*|PO-2001*1", "posted"}, {mapped, x850, "PO-2001*|PO-2001*2", "posted"},
 			{mapped, x850, "PO-2001*|PO-2001*2|" + more, held}, {mapped, x850, "PO-2001*|PO-2001*1|BEG*00|BEG*01", "posted"}}, 1},
 		"one order in three formats": {[]step{{mapped, orders, "", "posted"}, {mapped, x850, "", "absorbed"}, {mapped, ubl, "", "absorbed"},

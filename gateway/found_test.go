@@ -181,7 +181,7 @@ func TestFound(t *testing.T) {
 		r := newRig(t)
 		text := interchange("REF1", message{number: "R-1"})
 		for _, n := range []string{"R-2", "R-3", "R-4"} {
-			text += interchange("REF1", message{number: n})
+			text += interchange("REF1", distinct(n))
 		}
 		r.must("", text, gateway.Mixed, gateway.ToldDrift, "I1b,I13,I13,I13")
 		if n := r.count(`select count(*) from drift_alert where receptions = 3 and cardinality(digests) = 3 and proposal = 'control_reference: unreliable'`); n != 1 || r.count(`select count(*) from drift_alert`) != 1 {

@@ -2,7 +2,9 @@ package gateway_test
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
+	"time"
 )
 
 // draft is one message that the model sends.
@@ -31,14 +33,23 @@ const (
 	strangerAddress = "9520009999999"
 )
 
+// issued gives each number a date of its own, so that no message is a renumbered resend of another.
+func (d draft) issued() string {
+	serial, _ := strconv.Atoi(d.number[len("R-"):]) // every number has this form
+	if d.number[0] == 'F' {
+		serial += 10
+	}
+	return "DTM+137:" + time.Date(2026, 11, 28-serial, 0, 0, 0, 0, time.UTC).Format("20060102") + ":102"
+}
+
 func (d draft) segments() []string {
 	var s []string
 	const supplier = "NAD+SU+9520001000010::9"
 	if d.kind == "DESADV" {
-		s = []string{"UNH+" + d.ref + "+DESADV:D:96A:UN:EAN005", "BGM+351+" + d.number + "+" + d.function, "DTM+137:20261126:102",
+		s = []string{"UNH+" + d.ref + "+DESADV:D:96A:UN:EAN005", "BGM+351+" + d.number + "+" + d.function, d.issued(),
 			supplier, "NAD+BY+9520002000019::9", "CPS+1", "LIN+1++9520000001018:EN", "QTY+12:" + d.amount + ":PCE"}
 	} else {
-		s = []string{"UNH+" + d.ref + "+INVOIC:D:96A:UN:EAN008", "BGM+380+" + d.number + "+" + d.function, "DTM+137:20261127:102",
+		s = []string{"UNH+" + d.ref + "+INVOIC:D:96A:UN:EAN008", "BGM+380+" + d.number + "+" + d.function, d.issued(),
 			supplier, "NAD+BY+9520002000019::9", "CUX+2:EUR:4", "LIN+1++9520000001018:EN", "QTY+47:10",
 			"MOA+203:" + d.amount, "PRI+AAA:10.00", "UNS+S", "MOA+77:" + d.amount, "MOA+79:" + d.amount, "CNT+2:1"}
 	}

@@ -88,7 +88,7 @@ func TestDecidedStories(t *testing.T) {
 	})
 	t.Run("e: a constant reference: after the change of setting each of the drifts is decided, nothing posted twice", func(t *testing.T) {
 		r := newRig(t)
-		day := func(n int) string { return interchange("1", message{number: "R-" + string(rune('0'+n))}) }
+		day := func(n int) string { return interchange("1", distinct("R-"+string(rune('0'+n)))) }
 		r.must("", day(1), gateway.First, gateway.ToldAccepted, "I1b")
 		for n := 2; n <= 4; n++ {
 			r.must("", day(n), gateway.Drift, gateway.ToldDrift, "I13")

@@ -61,7 +61,8 @@ func TestPagesAreFollowed(t *testing.T) {
 		if lines := strings.Count(r.out, "\n"); r.code != exitOK || lines != 1202 || !strings.Contains(r.out, "p1200") || r.stderr != "" {
 			t.Errorf("exit %d, %d lines: %s", r.code, lines, r.stderr)
 		}
-		want := []string{"limit=500&state=active", "cursor=500&limit=500&state=active", "cursor=1000&limit=500&state=active"}
+		want := []string{"limit=500&state=active&with=health", "cursor=500&limit=500&state=active&with=health",
+			"cursor=1000&limit=500&state=active&with=health"}
 		if !slices.Equal(*asked, want) {
 			t.Errorf("asked %q", *asked)
 		}
