@@ -36,7 +36,7 @@ const (
 	declared = "declared" // the specification that an invoice follows, or the format of its date
 	shipped  = "shipped"  // the despatch date
 	label    = "label"
-	issuer   = "@issuer" // a party that numbers the document, or stands in for that party
+	issuer   = "@issuer" // a party that numbers the document, or its substitute
 )
 
 // allTypes returns the product's message types, and some that it stores without mapping them.

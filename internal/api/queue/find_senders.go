@@ -51,7 +51,8 @@ func findUnknownSenders(ctx context.Context, s *Search) error {
 	return nil
 }
 
-// ourAS2Names returns the names by organisation. It prefers the directory, so that strangers cause no reading of all settings.
+// ourAS2Names returns the local AS2 names by organisation. It prefers the directory, so that a request from an
+// unknown sender does not load all settings.
 func (s *Search) ourAS2Names(ctx context.Context, known []*partners.Partner) (map[string][]string, error) {
 	names := map[string][]string{}
 	if s.Directory != nil {

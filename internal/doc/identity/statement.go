@@ -72,7 +72,7 @@ func statementOf(d *documents.Document) (s statement) {
 	return s
 }
 
-// isRegenerated reports whether a sender writes an XML element anew whenever it generates a document.
+// isRegenerated reports whether a sender gives an XML element a new value each time it generates a document.
 func isRegenerated(element string) bool {
 	name := path.Base(element)
 	return name == "UUID" || name == "IssueTime"

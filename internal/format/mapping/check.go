@@ -8,7 +8,7 @@ import (
 
 // Check compares what a document says with itself. The checks look at the document,
 // so that every syntax has the same ones, and at its message for the place alone.
-// They change no value: what is wrong is told, and kept as it was sent. A message that
+// They change no value: an invalid value is reported and stored as sent. A message that
 // is refused is not compared, since what could not be read would be missed.
 func (m *State) Check() {
 	if m.Refused > 0 {
