@@ -52,7 +52,7 @@ var (
 	transport = slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})
 	services  = slices.Concat(transport, syntaxes, []string{
 		"documents/ubl", "habits", "node", "internal/format/...", "internal/inbound/...", "internal/projection/...",
-		"internal/payables/...",
+		"internal/payables/...", "internal/transport/...",
 	})
 	adapters = slices.Concat(services, []string{"targets"})
 	program  = slices.Concat(services, []string{
@@ -69,7 +69,8 @@ var groupRules = []importRule{
 	{"internal/outbound", either, slices.Concat(core, syntaxes, []string{"internal/format/..."})},
 	{"internal/projection", sqlOnly, slices.Concat(core, []string{"habits"})},
 	{"internal/payables", sqlOnly, slices.Concat(core, []string{"internal/projection/..."})},
-	{"internal/inbound", either, slices.Concat(transport, []string{"httpin", "targets", "internal/format/...", "internal/api/client"})},
+	{"internal/inbound", sqlOnly, slices.Concat(stores, content)}, // the gateway calls these packages
+	{"internal/transport", either, slices.Concat(transport, []string{"httpin", "targets", "internal/format/...", "internal/api/client"})},
 	{"internal/scan", pure, services},
 	{"internal/api", httpOnly, services},
 	{"internal/console", httpOnly, slices.Concat(services, []string{"internal/api/..."})},
@@ -351,7 +352,8 @@ func TestForbiddenImportsAreReported(t *testing.T) {
 		{"import of the platform", fake("dedup", local+"internal/platform/pgtx"), ""},
 		{"SQL through the platform", fake("x12", local+"internal/platform/pgtx"), "x12 may not import internal/platform/pgtx"},
 		{"store in the platform", fake("internal/platform/clock", local+"dedup"), "internal/platform/clock may not import dedup"},
-		{"HTTP and SQL together", fake("internal/inbound/ftp", "net", pgx), "internal/inbound/ftp may use HTTP, and may not import " + pgx},
+		{"HTTP and SQL together", fake("internal/transport/ftp", "net", pgx), "internal/transport/ftp may use HTTP, and may not import " + pgx},
+		{"gateway in one of its stages", fake("internal/inbound/held", local+"gateway"), "internal/inbound/held may not import gateway"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if diff := cmp.Diff(c.want, strings.Join(importViolations([]goPackage{c.p, fake("internal/platform/pgtx", pgx)}), "\n")); diff != "" {

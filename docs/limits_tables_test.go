@@ -134,9 +134,9 @@ var limitTables = map[string][]limit{
 		{"Header of an email", "internal/format/unwrap/email.MaxHeaderBytes", inBytes, ""},
 		{"Parts of an email, including those of forwarded emails", "internal/format/unwrap/email.MaxParts", asCount, ""},
 		{"Levels of nested parts", "internal/format/unwrap/email.MaxDepth", asCount, ""},
-		{"DKIM signatures that are checked", "internal/inbound/source/mailauth.maxSignatures", asCount, ""},
-		{"Size of a DKIM signature (`unauthenticated`)", "internal/inbound/source/mailauth.maxSignatureBytes", inBytes, ""},
-		{"Header fields of a signed email (`unauthenticated`)", "internal/inbound/source/mailauth.maxFields", asCount, ""},
+		{"DKIM signatures that are checked", "internal/transport/source/mailauth.maxSignatures", asCount, ""},
+		{"Size of a DKIM signature (`unauthenticated`)", "internal/transport/source/mailauth.maxSignatureBytes", inBytes, ""},
+		{"Header fields of a signed email (`unauthenticated`)", "internal/transport/source/mailauth.maxFields", asCount, ""},
 	},
 	"containers": {
 		{"Files and email parts at all levels", "internal/format/unwrap.maxFiles", asCount, ""},

@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/server/recovery"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/broker"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

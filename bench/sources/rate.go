@@ -16,8 +16,8 @@ import (
 	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/testkit/broker"
+	"github.com/edigw/edigw/internal/transport/source/store"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/mailpreview"
 )
 
 // SourceSpec is the body that creates, updates or tests a source. It requires either partner or partners, and exactly

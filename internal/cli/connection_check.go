@@ -12,8 +12,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

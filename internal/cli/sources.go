@@ -11,8 +11,8 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/partners"
 )
 

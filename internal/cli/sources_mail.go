@@ -10,9 +10,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/mailpreview"
 )
 
 // mailNamed holds the arguments of the commands that act on one email.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/outfile"
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server/faults"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 // watchCommand submits the files that appear in a directory.

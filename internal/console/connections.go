@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/mailpreview"
 )
 
 // mailView is the page of a rejected record, on which an email is previewed and assigned.

@@ -17,9 +17,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/platform/groupfile"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"

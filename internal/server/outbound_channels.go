@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
-	"github.com/edigw/edigw/internal/inbound/source/sftp"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/transport/source/sftp"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"

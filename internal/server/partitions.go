@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/server/partitions"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/outbox"

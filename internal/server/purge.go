@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server/recovery"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/purge"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/web"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/transport/source/store"
 )
 
 // Each function in this file reads one kind of proposal, and returns nil if the item has none.

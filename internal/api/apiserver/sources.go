@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )

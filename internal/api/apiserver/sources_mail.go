@@ -12,11 +12,11 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/mailpreview"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/partners"
 )
 

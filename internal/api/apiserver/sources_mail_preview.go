@@ -9,7 +9,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source/mailpreview"
+	"github.com/edigw/edigw/internal/transport/source/mailpreview"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/webtest"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 func TestMailIsAssignedOnceAndAudited(t *testing.T) {

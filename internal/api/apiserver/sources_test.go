@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 const kafkaSource = `{"partner":"acme","kafka":{"brokers":["kafka.example:9092"],"topic":"edi"}}`

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/journal"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )

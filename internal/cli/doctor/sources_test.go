@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/partners"
 )
 

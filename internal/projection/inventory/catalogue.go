@@ -81,7 +81,7 @@ var received = slices.Concat(
 	// Descriptions of messages without a document.
 	ownedBy("internal/inbound/held", deletedWith("payload", "held_message")),
 	// Sources, their status in each process, rejected records and missing messages.
-	ownedBy("internal/inbound/source/store", []Rule{
+	ownedBy("internal/transport/source/store", []Rule{
 		{Table: "source_record", Partner: "t.partner = $1", Kind: SourceRecords, Period: Period{Days: 90, OrRecords: true},
 			Created: "t.received_at", Dated: "coalesce(t.resolved_at, t.received_at)", IgnoresHold: true,
 			Delays:   []Delay{{UnresolvedRecord, "t.resolved_at is null"}},

@@ -13,10 +13,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/lost"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"

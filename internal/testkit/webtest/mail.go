@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 )
 
 // MailSubject is the subject of the emails that KeepMail stores.

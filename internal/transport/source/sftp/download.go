@@ -10,7 +10,7 @@ import (
 
 	pkgsftp "github.com/pkg/sftp"
 
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 var (

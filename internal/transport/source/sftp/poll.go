@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 	"github.com/edigw/edigw/lease"
 )
 

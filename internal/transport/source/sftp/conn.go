@@ -16,7 +16,7 @@ import (
 	pkgsftp "github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
 
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 // maxResponse limits the bytes that a server may send for one operation. It allows a listing of about 200,000 files.

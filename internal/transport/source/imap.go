@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/format/unwrap/email"
-	"github.com/edigw/edigw/internal/inbound/source/imap"
-	"github.com/edigw/edigw/internal/inbound/source/mailauth"
 	"github.com/edigw/edigw/internal/platform/oauth"
+	"github.com/edigw/edigw/internal/transport/source/imap"
+	"github.com/edigw/edigw/internal/transport/source/mailauth"
 	"github.com/edigw/edigw/outbox"
 )
 

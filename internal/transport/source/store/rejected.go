@@ -10,9 +10,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // Reject stores a record, unless an operator has dismissed its unread attachments before. Storing the same content from

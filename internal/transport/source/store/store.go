@@ -14,8 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // Store reads sources and records their status. Configuration changes take a transaction, so that the caller can

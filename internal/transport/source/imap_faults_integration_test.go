@@ -19,11 +19,11 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 )
 
 // What a relay can do instead of passing on a line.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // hubOfCalm makes van the hub of the paused partner too.

@@ -18,13 +18,13 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/imap"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/imap"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/targets"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
-	"github.com/edigw/edigw/internal/inbound/source/sftp"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
+	"github.com/edigw/edigw/internal/transport/source/sftp"
 	"github.com/edigw/edigw/outbox"
 )
 

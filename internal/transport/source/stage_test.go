@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/stagekey"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // endedStage gives acme a testing stage that lasted from two days ago until an hour ago, and returns a time in it.

@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // lockUnresolved locks a rejected record, and fails unless it is unresolved.

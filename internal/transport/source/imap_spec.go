@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/source/mailauth"
+	"github.com/edigw/edigw/internal/transport/source/mailauth"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )

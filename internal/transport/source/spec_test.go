@@ -7,7 +7,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/edigw/edigw/internal/inbound/source"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/targets"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 func TestSubmissionIsCompleteOnlyAtItsEnd(t *testing.T) {

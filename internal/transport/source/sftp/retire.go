@@ -8,7 +8,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 // retire archives or deletes a file on which the gateway has decided. It returns errChanged if other content has taken

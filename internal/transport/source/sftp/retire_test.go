@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/dropfolder"
+	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 
 // open uploads the first part of a file, and returns a function that writes the rest at an offset.

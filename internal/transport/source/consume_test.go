@@ -20,8 +20,8 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/format/unwrap"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 func cii(number string) []byte { return []byte(mailtest.CII(number, mailtest.IBAN)) }

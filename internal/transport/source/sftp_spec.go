@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/inbound/source/sftp"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/transport/source/sftp"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )

@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/inbound/source"
-	"github.com/edigw/edigw/internal/inbound/source/store"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/source"
+	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
 )

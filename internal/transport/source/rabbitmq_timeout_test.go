@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )

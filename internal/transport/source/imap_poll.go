@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/inbound/source/imap"
-	"github.com/edigw/edigw/internal/inbound/source/mailauth"
+	"github.com/edigw/edigw/internal/transport/source/imap"
+	"github.com/edigw/edigw/internal/transport/source/mailauth"
 	"github.com/edigw/edigw/lease"
 )
 
