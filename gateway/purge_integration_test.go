@@ -135,7 +135,8 @@ func TestPurgeAppliesRetentionChanges(t *testing.T) {
 		_, key := a.invoice("t1")
 		a.days(60)
 		for _, set := range []string{`"embargo": "10d"`, `"dedup_window": "10 fortnights"`} {
-			if _, err := a.Pool.Exec(t.Context(), `update partner_revision set spec = jsonb_set(spec, '{retention}', (spec->'retention') || $1::jsonb)`, "{"+set+"}"); err != nil {
+			if _, err := a.Pool.Exec(t.Context(), `with changed as (update configuration set changed_at = now())
+				update partner_revision set spec = jsonb_set(spec, '{retention}', (spec->'retention') || $1::jsonb)`, "{"+set+"}"); err != nil {
 				t.Fatal(err)
 			}
 			r, err := a.purger.Run(t.Context(), "")

@@ -71,13 +71,13 @@ func (s *Store) Apply(ctx context.Context, tx pgx.Tx, specs []Spec) (Changes, er
 
 // Diff returns the changes that Apply would make, without making them.
 func (s *Store) Diff(ctx context.Context, specs []Spec) (Changes, error) {
-	before, err := s.snapshot(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("diff partners: %w", err)
-	}
-	var after *configuration
+	var before, after *configuration
 	var switches map[string]*PaymentSwitch
 	if err := s.atOnce(ctx, func(tx pgx.Tx) (err error) {
+		// Like Apply, it bypasses the cache, which may still have revoked tokens that the purge has deleted.
+		if before, err = read(ctx, tx); err != nil {
+			return fmt.Errorf("diff partners: %w", err)
+		}
 		if after, err = s.validated(ctx, tx, before, specs); err != nil {
 			return err
 		}

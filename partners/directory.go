@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -46,6 +45,7 @@ type view struct {
 	counter       int64
 	until         time.Time // when a grace period ends and a reload is due; zero if none is running
 	partners      map[string]*Partner
+	ordered       []*Partner              // by ID
 	bySender      map[Identifier]*Partner // by identifier, and by its caseless form
 	byAS2         map[as2Pair]*Partner
 	byAS4         map[as4Pair]*Partner
@@ -55,8 +55,14 @@ type view struct {
 	specs         map[string]*OrganisationSpec
 }
 
-// Load reads the configuration and replaces the snapshot.
+// Load reads the configuration from the database, even if its counter is unchanged, and replaces the snapshot.
 func (d *Directory) Load(ctx context.Context) error {
+	d.Store.cache().configuration.forget()
+	d.Store.cache().retentions.forget()
+	return d.load(ctx)
+}
+
+func (d *Directory) load(ctx context.Context) error {
 	d.loading.Lock()
 	defer d.loading.Unlock()
 	c, err := d.Store.snapshot(ctx)
@@ -75,8 +81,9 @@ func (d *Directory) Load(ctx context.Context) error {
 		specs:         c.organisations,
 	}
 	now := d.Store.now()
-	for id, p := range c.partners {
+	for id, p := range sorted(c.partners) {
 		v.partners[id] = p.value(now)
+		v.ordered = append(v.ordered, v.partners[id])
 		if old := d.Partner(id); old != nil && old.Policy.Guides.Equal(v.partners[id].Policy.Guides) {
 			v.partners[id].Policy.Guides = old.Policy.Guides // they may have been compiled
 		}
@@ -121,7 +128,7 @@ func (d *Directory) Load(ctx context.Context) error {
 		}
 	}
 	if d.Prepare != nil {
-		d.Prepare(ctx, slices.Collect(maps.Values(v.partners)))
+		d.Prepare(ctx, slices.Clone(v.ordered))
 	}
 	d.current.Store(v)
 	return nil
@@ -191,7 +198,7 @@ func (d *Directory) look(ctx context.Context) error {
 	if v := d.current.Load(); v != nil && v.counter == counter && (v.until.IsZero() || now.Before(v.until)) {
 		return nil
 	}
-	return d.Load(ctx)
+	return d.load(ctx)
 }
 
 // Partner returns the partner with the given ID, or nil.
@@ -208,7 +215,7 @@ func (d *Directory) Partners() []*Partner {
 	if v == nil {
 		return nil
 	}
-	return slices.SortedFunc(maps.Values(v.partners), func(a, b *Partner) int { return cmp.Compare(a.ID, b.ID) })
+	return slices.Clone(v.ordered)
 }
 
 // ByToken returns the owner of a token. ok is false if the token is unknown, expired or revoked.

@@ -21,10 +21,17 @@ type Managed struct {
 }
 
 // Managed returns how each partner and organisation is managed.
-func (s *Store) Managed(ctx context.Context) (m Managed, err error) {
+func (s *Store) Managed(ctx context.Context) (m Managed, err error) { return s.managed(ctx, ``) }
+
+// ManagedAmong is like Managed for the given partners and all organisations.
+func (s *Store) ManagedAmong(ctx context.Context, partners ...string) (Managed, error) {
+	return s.managed(ctx, `where partner_id = any($1)`, partners)
+}
+
+func (s *Store) managed(ctx context.Context, where string, args ...any) (m Managed, err error) {
 	err = s.Pool.QueryRow(ctx, `
-		select (select jsonb_object_agg(partner_id, managed_by) from partner),
-			(select jsonb_object_agg(organisation_id, managed_by) from organisation)`).Scan(&m.Partners, &m.Organisations)
+		select (select jsonb_object_agg(partner_id, managed_by) from partner `+where+`),
+			(select jsonb_object_agg(organisation_id, managed_by) from organisation)`, args...).Scan(&m.Partners, &m.Organisations)
 	if err != nil {
 		return m, fmt.Errorf("read managed_by: %w", err)
 	}

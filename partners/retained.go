@@ -128,35 +128,55 @@ var ErrUnknownRetention = errors.New("this version of edigw does not recognise a
 // Retentions reads the retention periods. The error wraps ErrUnknownRetention if the stored configuration contains an
 // unknown setting.
 func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {
-	r := &Retentions{Partners: map[string]*Retained{}}
-	err := s.atOnce(ctx, func(tx pgx.Tx) error {
-		if err := tx.QueryRow(ctx, `select now(), counter from configuration`).Scan(&r.Now, &r.Counter); err != nil {
-			return fmt.Errorf("read configuration counter: %w", err)
-		}
-		organisations, err := organisationRetentions(ctx, tx)
-		if err != nil {
-			return err
-		}
-		rows, err := tx.Query(ctx, `
-			select partner_id, applied_at, coalesce(spec->>'organisation', ''), spec->'retention'
-			from partner_revision order by partner_id, revision`)
-		if err := r.take(organisations, rows, err); err != nil {
-			return err
-		}
-		// Partners that predate revisions have no row in partner_revision.
-		rows, err = tx.Query(ctx, `
-			select p.partner_id, p.applied_at, coalesce(p.spec->>'organisation', ''), p.spec->'retention'
-			from partner p
-			where not exists (select from partner_revision r where r.partner_id = p.partner_id)`)
-		return r.take(organisations, rows, err)
-	})
+	all, err := s.cache().retentions.get(ctx, s, readRetentions)
 	if err != nil {
 		return nil, fmt.Errorf("read retentions: %w", err)
 	}
-	for _, p := range r.Partners {
-		p.settle(r.Now)
+	r := &Retentions{Now: all.now, Counter: all.version.counter, Partners: make(map[string]*Retained, len(all.value))}
+	for id, p := range all.value {
+		r.Partners[id] = p.at(r.Now)
 	}
 	return r, nil
+}
+
+// RetentionOf is like Retentions for one partner. The result is nil if the partner has never existed.
+func (s *Store) RetentionOf(ctx context.Context, partner string) (*Retained, error) {
+	all, err := s.cache().retentions.get(ctx, s, readRetentions)
+	if err != nil {
+		return nil, fmt.Errorf("read retentions: %w", err)
+	}
+	if p := all.value[partner]; p != nil {
+		return p.at(all.now), nil
+	}
+	return nil, nil
+}
+
+// at returns a copy of p that is settled at the given time. It shares only unexported data, which never changes.
+func (p *Retained) at(now time.Time) *Retained {
+	settled := *p
+	settled.settle(now)
+	return &settled
+}
+
+// readRetentions decodes every partner's history of retention periods from its revisions.
+func readRetentions(ctx context.Context, tx pgx.Tx) (map[string]*Retained, error) {
+	r := &Retentions{Partners: map[string]*Retained{}}
+	organisations, err := organisationRetentions(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := tx.Query(ctx, `
+		select partner_id, applied_at, coalesce(spec->>'organisation', ''), spec->'retention'
+		from partner_revision order by partner_id, revision`)
+	if err := r.take(organisations, rows, err); err != nil {
+		return nil, err
+	}
+	// Partners that predate revisions have no row in partner_revision.
+	rows, err = tx.Query(ctx, `
+		select p.partner_id, p.applied_at, coalesce(p.spec->>'organisation', ''), p.spec->'retention'
+		from partner p
+		where not exists (select from partner_revision r where r.partner_id = p.partner_id)`)
+	return r.Partners, r.take(organisations, rows, err)
 }
 
 // organisationRetentions reads the retention defaults and retention classes of every organisation.

@@ -23,7 +23,7 @@ import (
 // ErrUnknown indicates that a partner or token does not exist.
 var ErrUnknown = errors.New("not found")
 
-// Store keeps the configuration in PostgreSQL.
+// Store keeps the configuration in PostgreSQL. It decodes the whole configuration once for each change, so reuse a Store.
 type Store struct {
 	Pool *pgxpool.Pool
 	By   string           // the user recorded in revisions; may be empty
@@ -41,10 +41,12 @@ type Store struct {
 	CheckKey KeyChecker
 
 	requester *approval.Person // see AsRequester
+	shared    *cache           // see Store.cache
 }
 
 // As returns a store that records person as the author of its changes.
 func (s *Store) As(person string) *Store {
+	s.cache() // so that the copy shares it
 	as := *s
 	as.By = person
 	return &as
@@ -88,11 +90,15 @@ func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
 
 // Speakers maps each partner to the other partners that may deliver its interchanges.
 func (s *Store) Speakers(ctx context.Context) (of map[string][]string, err error) {
-	if err := s.Pool.QueryRow(ctx, `
-		select coalesce(jsonb_object_agg(owner, speakers), '{}') from (
-			select owner, array_agg(partner_id) as speakers
-			from partner, jsonb_array_elements_text(nullif(spec->'speaks_for', 'null')) as owner group by owner) as s`).Scan(&of); err != nil {
+	d, err := s.decoded(ctx)
+	if err != nil {
 		return nil, fmt.Errorf("read speaks_for: %w", err)
+	}
+	of = map[string][]string{}
+	for _, p := range d.summaries {
+		for _, owner := range p.SpeaksFor {
+			of[owner] = append(of[owner], p.ID)
+		}
 	}
 	return of, nil
 }
@@ -135,15 +141,15 @@ func (s *Store) WithOrganisations(ctx context.Context, ids []string) (map[string
 
 // Organisations returns all organisations, ordered by ID.
 func (s *Store) Organisations(ctx context.Context) ([]OrganisationSpec, error) {
-	c, err := s.snapshot(ctx)
+	d, err := s.decoded(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list organisations: %w", err)
 	}
 	var list []OrganisationSpec
-	for _, id := range slices.Sorted(maps.Keys(c.organisations)) {
-		list = append(list, *c.organisations[id])
+	for _, o := range sorted(d.organisations) {
+		list = append(list, *o)
 	}
-	return list, nil
+	return deepCopy(&list)
 }
 
 // Export returns YAML that can be applied again without change: the whole configuration, or the partners in ids with
@@ -231,16 +237,6 @@ var selectPartners = `
 			select r.applied_at from partner_revision r where r.partner_id = p.partner_id and r.revision = 1) end,
 		live_since, migrated_originals, ` + paymentchecks.Since("p.partner_id") + `
 	from partner p`
-
-// snapshot reads a consistent snapshot of the whole configuration.
-func (s *Store) snapshot(ctx context.Context) (*configuration, error) {
-	var c *configuration
-	err := s.atOnce(ctx, func(tx pgx.Tx) (err error) {
-		c, err = read(ctx, tx)
-		return err
-	})
-	return c, err
-}
 
 // snapshotOf reads a consistent snapshot of the given partners and their organisations and hubs, without the counter or
 // tokens. The error wraps ErrUnknown if a partner does not exist.

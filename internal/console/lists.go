@@ -101,10 +101,15 @@ type partnerNames []api.PartnerItem
 
 // Of returns a partner's name, or its ID if it has none.
 func (p partnerNames) Of(id string) string {
-	if i := slices.IndexFunc(p, func(x api.PartnerItem) bool { return x.ID == id }); i >= 0 {
-		return cmp.Or(p[i].Name, id)
+	return cmp.Or(p.find(id).Name, id)
+}
+
+// find returns the partner with an ID, or the zero value.
+func (p partnerNames) find(id string) (partner api.PartnerItem) {
+	if i, found := slices.BinarySearchFunc(p, id, func(x api.PartnerItem, id string) int { return strings.Compare(x.ID, id) }); found {
+		return p[i]
 	}
-	return id
+	return partner
 }
 
 // In returns the partners of an organisation, or all of them if it is empty.
@@ -150,7 +155,7 @@ type supplierLabel struct {
 // sender's own claim, so the partner is always shown too.
 func (p partnerNames) Supplier(partner, seller string) supplierLabel {
 	name := p.Of(partner)
-	testing := slices.ContainsFunc(p, func(x api.PartnerItem) bool { return x.ID == partner && x.Stage == "testing" })
+	testing := p.find(partner).Stage == "testing"
 	if a, b := strings.ToLower(name), strings.ToLower(seller); strings.Contains(a, b) || strings.HasPrefix(b, a) {
 		return supplierLabel{Name: name, Testing: testing}
 	}

@@ -51,6 +51,7 @@ func TestDeliveryNotesOfAnEarlierReleaseAreFoundInAnySpelling(t *testing.T) {
 	}
 
 	if _, err := s.pool.Exec(t.Context(), `
+		update configuration set changed_at = now();
 		update partner_revision set spec = jsonb_set(spec, '{retention}', coalesce(spec -> 'retention', '{}') || '{"documents": {"invoice": "365d"}}');
 		update document set purge_on = now()::date - 2, received_at = now() - interval '1100 days' where class = 'invoice';
 		delete from inbox; delete from document_key`); err != nil {

@@ -136,7 +136,7 @@ func (c *call) partnersOfOrganisation(id string) (map[string]bool, error) {
 	if !slices.Contains(known, id) {
 		return nil, AsProblem(unfitParameter("unknown organisation %q: expected one of %q", id, known)).About("organisation")
 	}
-	all, err := c.api.Partners.List(c.ctx())
+	all, err := c.api.Partners.Summaries(c.ctx())
 	members := map[string]bool{}
 	for _, p := range all {
 		members[p.ID] = p.Organisation == id

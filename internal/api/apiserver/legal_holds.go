@@ -126,11 +126,10 @@ func (c *call) showRetention() error {
 	if err != nil {
 		return err
 	}
-	all, err := c.api.Partners.Retentions(c.ctx())
+	p, err := c.api.Partners.RetentionOf(c.ctx(), id)
 	if err != nil {
 		return err
 	}
-	p := all.Partners[id]
 	if p == nil {
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no partner " + id}
 	}

@@ -14,7 +14,7 @@ func (c *call) listOrganisations() error {
 	if err != nil {
 		return err
 	}
-	managed, err := c.api.Partners.Managed(c.ctx())
+	managed, err := c.api.Partners.ManagedAmong(c.ctx())
 	if err != nil {
 		return err
 	}
@@ -35,7 +35,7 @@ func (c *call) leavesFiles(partner string, patch []byte) error {
 	if json.Unmarshal(patch, &keys) == nil && len(keys) == 1 && keys["state"] != nil {
 		return nil
 	}
-	managed, err := c.api.Partners.Managed(c.ctx())
+	managed, err := c.api.Partners.ManagedAmong(c.ctx(), partner)
 	if err == nil && managed.Partners[partner] == partners.ByFile {
 		return KeptInFile(partner)
 	}

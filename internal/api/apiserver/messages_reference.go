@@ -77,7 +77,7 @@ func (c *call) searchByReference(f *journal.Filter, text string) error {
 
 // searchCandidates gives the keys that a text would have become, by what is configured.
 func (c *call) searchCandidates(f *journal.Filter, text string) (transports, interchanges []dedup.Ref, err error) {
-	all, err := c.api.Partners.List(c.ctx())
+	all, err := c.api.Partners.Summaries(c.ctx())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -89,7 +89,7 @@ func (c *call) searchCandidates(f *journal.Filter, text string) (transports, int
 	for _, o := range organisations {
 		ours[o.ID] = o
 	}
-	asked := func(id string) bool { return slices.Contains(f.Partners, id) }
+	asked := memberOf(f.Partners)
 	for _, p := range all {
 		if asked(p.ID) || slices.ContainsFunc(p.SpeaksFor, asked) {
 			transports = append(transports, searchTransportKeys(p, ours[p.Organisation].AS2.Names, text)...)
@@ -122,7 +122,7 @@ func (c *call) searchSourceKeys(f *journal.Filter, id string) (keys []dedup.Ref,
 	return keys, err
 }
 
-func searchTransportKeys(p *partners.Partner, as2Names []string, id string) (keys []dedup.Ref) {
+func searchTransportKeys(p partners.Summary, as2Names []string, id string) (keys []dedup.Ref) {
 	add := func(transport, to, id string) {
 		keys = append(keys, dedup.Ref{Partner: p.ID, ID: dedup.TransportKey(transport, to, id)})
 	}
@@ -131,15 +131,15 @@ func searchTransportKeys(p *partners.Partner, as2Names []string, id string) (key
 		for _, name := range as2Names {
 			add("as2", name, id)
 		}
-		if p.AS4 != nil {
-			add("as4", p.AS4.To.ID, id)
+		if p.AS4To != "" {
+			add("as4", p.AS4To, id)
 		}
 	}
 	return keys
 }
 
 // searchInterchangeKeys leaves out the date and the application, which some partners' keys end with.
-func searchInterchangeKeys(p *partners.Partner, ours []partners.Identifier, reference string) (keys []dedup.Ref) {
+func searchInterchangeKeys(p partners.Summary, ours []partners.Identifier, reference string) (keys []dedup.Ref) {
 	forms := []edi.Interchange{{Syntax: "edifact", ControlReference: reference}, {Syntax: "x12", ControlReference: reference}}
 	if missing := 9 - len(reference); missing > 0 { // ISA13 is quoted without its zeros
 		forms = append(forms, edi.Interchange{Syntax: "x12", ControlReference: strings.Repeat("0", missing) + reference})

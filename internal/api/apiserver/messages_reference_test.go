@@ -13,7 +13,7 @@ import (
 func TestMessagesOfAS4AndX12HaveCandidateKeys(t *testing.T) {
 	p := &partners.Partner{ID: "acme", Identifiers: []partners.Identifier{{Qualifier: "ZZ", ID: "ACME"}}, AS4: &partners.AS4{}}
 	p.AS4.To.ID = "urn:north"
-	got := append(searchTransportKeys(p, nil, "<a@b>"), searchInterchangeKeys(p, []partners.Identifier{{Qualifier: "01", ID: "N"}}, "905")...)
+	got := append(searchTransportKeys(p.Summary(), nil, "<a@b>"), searchInterchangeKeys(p.Summary(), []partners.Identifier{{Qualifier: "01", ID: "N"}}, "905")...)
 	for _, want := range []string{`as4:urn\:north:a@b`, "isa:ZZ:ACME:01:N:000000905", "isa:test:ZZ:ACME:01:N:000000905"} {
 		if !slices.Contains(got, dedup.Ref{Partner: "acme", ID: want}) {
 			t.Errorf("no %s in %v", want, got)

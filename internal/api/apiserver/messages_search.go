@@ -138,7 +138,8 @@ func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
 // searchWithin leaves of f's keys those that are among keys, which is not nil.
 func searchWithin(f *journal.Filter, keys []journal.Key) {
 	if f.Keys != nil {
-		keys = slices.DeleteFunc(keys, func(k journal.Key) bool { return !slices.Contains(f.Keys, k) })
+		allowed := memberOf(f.Keys)
+		keys = slices.DeleteFunc(keys, func(k journal.Key) bool { return !allowed(k) })
 	}
 	f.Keys = keys
 }

@@ -46,7 +46,7 @@ func (c *call) outgoingNow() (o api.OutboundDelivery, err error) {
 			o.Reason += "; " + warning
 		}
 	}
-	list, err := c.api.Partners.List(c.ctx())
+	list, err := c.api.Partners.Summaries(c.ctx())
 	if err != nil {
 		return o, err
 	}

@@ -52,7 +52,7 @@ func (c *call) isStillNotAccepted(d *journal.Delivery) (bool, error) {
 }
 
 // addHealth gives it to the items where it was asked for; all holds their partners.
-func (c *call) addHealth(items []api.PartnerItem, all ...*partners.Partner) error {
+func (c *call) addHealth(items []api.PartnerItem) error {
 	if c.text[withHealth.Name] == "" {
 		return nil
 	}
@@ -64,8 +64,12 @@ func (c *call) addHealth(items []api.PartnerItem, all ...*partners.Partner) erro
 	if err != nil {
 		return err
 	}
+	shown, _, err := c.api.Partners.WithOrganisations(c.ctx(), partnerIDs(items))
+	if err != nil {
+		return err
+	}
 	for i, item := range items {
-		p := all[slices.IndexFunc(all, func(p *partners.Partner) bool { return p.ID == item.ID })]
+		p := shown[item.ID]
 		if items[i].Health, err = c.healthOf(p, standings); err != nil {
 			return err
 		}

@@ -78,7 +78,7 @@ var partnerRoutes = []Route{{
 	response:    noContent("Revoked"),
 }}
 
-func itemOf(p *partners.Partner) api.PartnerItem {
+func itemOf(p partners.Summary) api.PartnerItem {
 	state := "paused"
 	if p.Active {
 		state = "active"
@@ -99,33 +99,42 @@ var partnerFilters = append([]Parameter{
 	withHealth,
 }, paging...)
 
-// listPartners gives those that fit, by id. The configuration is held whole.
+// listPartners returns a page of the partners that match the filters, ordered by ID.
 func (c *call) listPartners() error {
-	list, err := c.api.Partners.List(c.ctx())
+	all, err := c.api.Partners.Summaries(c.ctx())
 	if err != nil {
 		return err
 	}
-	managed, err := c.api.Partners.Managed(c.ctx())
+	all = slices.DeleteFunc(all, func(p partners.Summary) bool { return !c.wantsPartner(p) })
+	page := pageByName(&c.query, all, func(p partners.Summary) string { return p.ID })
+	shown := api.Page[api.PartnerItem]{Items: make([]api.PartnerItem, len(page.Items)), Next: page.Next}
+	for i, p := range page.Items {
+		shown.Items[i] = itemOf(p)
+	}
+	managed, err := c.api.Partners.ManagedAmong(c.ctx(), partnerIDs(shown.Items)...)
 	if err != nil {
 		return err
 	}
-	var items []api.PartnerItem
-	for _, p := range list {
-		if item := itemOf(p); c.wantsPartner(item) {
-			item.ManagedBy = managed.Partners[p.ID]
-			items = append(items, item)
-		}
+	for i, p := range shown.Items {
+		shown.Items[i].ManagedBy = managed.Partners[p.ID]
 	}
-	shown := pageByName(&c.query, items, func(p api.PartnerItem) string { return p.ID })
-	if err := c.addHealth(shown.Items, list...); err != nil {
+	if err := c.addHealth(shown.Items); err != nil {
 		return err
 	}
 	return c.reply(http.StatusOK, shown)
 }
 
+func partnerIDs(items []api.PartnerItem) []string {
+	ids := make([]string, len(items))
+	for i, p := range items {
+		ids[i] = p.ID
+	}
+	return ids
+}
+
 // wantsPartner reports whether a partner is what the list was asked for. An
 // identifier is named with its qualifier, 14:9520001000010, or without.
-func (c *call) wantsPartner(p api.PartnerItem) bool {
+func (c *call) wantsPartner(p partners.Summary) bool {
 	fits := func(name string, fits func(string) bool) bool {
 		v, asked := c.text[name]
 		return !asked || fits(v)
@@ -134,7 +143,7 @@ func (c *call) wantsPartner(p api.PartnerItem) bool {
 		return slices.ContainsFunc(p.Identifiers, func(id partners.Identifier) bool { return id.ID == v || id.String() == v })
 	}
 	return fits("organisation", func(v string) bool { return p.Organisation == v }) &&
-		fits("state", func(v string) bool { return p.State == v }) &&
+		fits("state", func(v string) bool { return p.Active == (v == "active") }) &&
 		fits("type", func(v string) bool { return slices.Contains(p.Types, v) }) &&
 		fits("identifier", identifies) &&
 		fits("q", func(v string) bool {
@@ -152,15 +161,15 @@ func (c *call) showPartner() error {
 	if err != nil {
 		return err
 	}
-	one := []api.PartnerItem{itemOf(p)}
-	if err := c.addHealth(one, p); err != nil {
+	one := []api.PartnerItem{itemOf(p.Summary())}
+	if err := c.addHealth(one); err != nil {
 		return err
 	}
 	detail := api.PartnerDetail{PartnerItem: one[0], Tokens: []api.PartnerToken{}}
 	if detail.Health != nil {
 		detail.Health.Strangers = c.status().TurnedAway(gateway.UnknownPartner)
 	}
-	managed, err := c.api.Partners.Managed(c.ctx())
+	managed, err := c.api.Partners.ManagedAmong(c.ctx(), id)
 	if err != nil {
 		return err
 	}

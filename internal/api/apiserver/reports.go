@@ -101,7 +101,7 @@ func (c *call) reportFilter() (f reporting.Filter, err error) {
 }
 
 func (c *call) partnerNames() (map[string]string, error) {
-	list, err := c.api.Partners.List(c.ctx())
+	list, err := c.api.Partners.Summaries(c.ctx())
 	names := make(map[string]string, len(list))
 	for _, p := range list {
 		names[p.ID] = p.Name

@@ -250,7 +250,8 @@ func TestAChangeOfRetentionIsForeseen(t *testing.T) {
 		if n := stepOf(t, now.Steps, "acme", "keys", ""); n != 0 {
 			t.Errorf("%d keys would go within the grace", n)
 		}
-		if _, err := r.Pool.Exec(t.Context(), `update partner_revision set applied_at = applied_at - interval '8 days'`); err != nil {
+		if _, err := r.Pool.Exec(t.Context(), `update partner_revision set applied_at = applied_at - interval '8 days';
+			update configuration set changed_at = now()`); err != nil {
 			t.Fatal(err)
 		}
 		r.Get(accounts.Operator, "/retention/preview", &now)

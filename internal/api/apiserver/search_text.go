@@ -34,7 +34,7 @@ type reading struct {
 // Only the given partners are considered.
 func (c *call) readings(ids []string, withSellers bool) ([]reading, error) {
 	text := strings.TrimSpace(c.text["q"])
-	all, err := c.api.Partners.List(c.ctx())
+	all, err := c.api.Partners.Summaries(c.ctx())
 	if err != nil {
 		return nil, err
 	}
@@ -46,15 +46,17 @@ func (c *call) readings(ids []string, withSellers bool) ([]reading, error) {
 		sellers = truncate(c, sellers, maxSellers)
 	}
 	list := []reading{{partners: ids, reference: text}}
+	asked := memberOf(ids)
 	add := func(words []string, reference string) {
 		r, matches := reading{reference: reference}, nameMatcher(words)
 		for _, p := range all {
-			if (matches(p.Name) || matches(p.ID)) && slices.Contains(ids, p.ID) {
+			if asked(p.ID) && (matches(p.Name) || matches(p.ID)) {
 				r.partners = append(r.partners, p.ID)
 			}
 		}
+		named := memberOf(r.partners)
 		for _, s := range sellers {
-			if matches(s.Name) && !slices.Contains(r.partners, s.Partner) {
+			if !named(s.Partner) && matches(s.Name) {
 				r.sellers = append(r.sellers, s)
 			}
 		}
@@ -78,6 +80,15 @@ func (c *call) readings(ids []string, withSellers bool) ([]reading, error) {
 		}
 	}
 	return list, nil
+}
+
+// memberOf returns a function that reports in constant time whether list contains a value.
+func memberOf[T comparable](list []T) func(T) bool {
+	set := make(map[T]bool, len(list))
+	for _, v := range list {
+		set[v] = true
+	}
+	return func(v T) bool { return set[v] }
 }
 
 // term interprets a reference of the parameter q as part of a number and as an amount. A user whose amounts are withheld

@@ -31,7 +31,7 @@ func (c *call) partnerSheet() error {
 	}
 	front := c.api.Front
 	s := api.Sheet{
-		Partner: p.ID, Name: p.Name, State: itemOf(p).State, URL: front.URL() + "/in/" + p.ID, Credentials: p.Credentials,
+		Partner: p.ID, Name: p.Name, State: itemOf(p.Summary()).State, URL: front.URL() + "/in/" + p.ID, Credentials: p.Credentials,
 		Identifiers: append([]partners.Identifier{}, p.Identifiers...), SpeaksFor: append([]string{}, p.SpeaksFor...), Types: append([]string{}, p.Types...),
 		Tokens: []api.SheetToken{}, Certificates: []api.SheetCertificate{}, Ours: []api.SheetKey{},
 		Told: api.SheetAcknowledgements{By: p.Route(partners.ForAcknowledgements, nil).Channel, Functional: cmp.Or(p.Policy.Form, "by_version"),

@@ -168,12 +168,12 @@ func (c *call) checkSource(spec *source.Spec) error {
 	if err := spec.Complete(); err != nil {
 		return err
 	}
-	known, err := c.api.Partners.List(c.ctx())
+	known, err := c.api.Partners.Summaries(c.ctx())
 	if err != nil {
 		return err
 	}
 	for _, id := range spec.PartnerIDs() {
-		if !slices.ContainsFunc(known, func(p *partners.Partner) bool { return p.ID == id }) {
+		if !slices.ContainsFunc(known, func(p partners.Summary) bool { return p.ID == id }) {
 			return &source.SpecError{Name: spec.Name, Key: spec.PartnersKey(),
 				Text: fmt.Sprintf("unknown partner %q: add it in the console or with `edigw partners apply` first", id)}
 		}

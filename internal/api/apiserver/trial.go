@@ -33,7 +33,7 @@ func (c *call) tryPartner() error {
 	if err != nil {
 		return err
 	}
-	answer := api.TrialResult{Partner: p.ID, State: itemOf(p).State}
+	answer := api.TrialResult{Partner: p.ID, State: itemOf(p.Summary()).State}
 	if asked.Certificate != "" {
 		cert, err := partners.ParseCertificate([]byte(asked.Certificate))
 		if err != nil {

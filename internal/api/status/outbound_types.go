@@ -16,7 +16,17 @@ func (r Reader) OutboundTypes(ctx context.Context, p *partners.Partner) ([]api.O
 	if err != nil {
 		return nil, err
 	}
-	all, err := r.Partners.List(ctx)
+	all, err := r.Partners.Summaries(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var ids []string // of its hubs and its suppliers
+	for _, other := range all {
+		if slices.Contains(other.SpeaksFor, p.ID) || slices.Contains(p.SpeaksFor, other.ID) {
+			ids = append(ids, other.ID)
+		}
+	}
+	related, _, err := r.Partners.WithOrganisations(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -24,7 +34,8 @@ func (r Reader) OutboundTypes(ctx context.Context, p *partners.Partner) ([]api.O
 	list.addIf(len(p.AS2.Names) > 0, "mdn", "MDN")
 	list.addIf(p.AS4 != nil, "signal", "AS4 receipt or error")
 	list.addAnswers(p, p, nil)
-	for _, other := range all {
+	for _, id := range ids {
+		other := related[id]
 		if slices.Contains(other.SpeaksFor, p.ID) {
 			list.addAnswers(p, p, other)
 		}

@@ -35,7 +35,7 @@ func (r Reader) Checklist(ctx context.Context, p *partners.Partner) (*api.Checkl
 		return nil, err
 	}
 	agreed := spec.AgreedTypes
-	list := &api.Checklist{Partner: p.ID, Stage: StageOf(p), NeedsApproval: p.Policy.FourEyes != "off",
+	list := &api.Checklist{Partner: p.ID, Stage: StageOf(p.Summary()), NeedsApproval: p.Policy.FourEyes != "off",
 		Samples: append([]string{}, submit.SampleTypes(p, agreed.Send)...)}
 	if list.Gets, err = r.OutboundTypes(ctx, p); err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (r Reader) Checklist(ctx context.Context, p *partners.Partner) (*api.Checkl
 }
 
 // StageOf returns partners.StageTesting or partners.StageLive.
-func StageOf(p *partners.Partner) string {
+func StageOf(p partners.Summary) string {
 	if p.Testing {
 		return partners.StageTesting
 	}

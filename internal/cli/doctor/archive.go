@@ -16,7 +16,7 @@ func (d *doctor) archive(ctx context.Context, pool *pgxpool.Pool) {
 	s, err := (&archive.Archive{Pool: pool}).Status(ctx)
 	var all *partners.Retentions
 	if err == nil {
-		all, err = (&partners.Store{Pool: pool}).Retentions(ctx)
+		all, err = d.partners(pool).Retentions(ctx)
 	}
 	switch {
 	case err != nil:

@@ -13,7 +13,7 @@ import (
 
 // as2 checks for configuration that would make AS2 messages fail.
 func (d *doctor) as2(ctx context.Context, pool *pgxpool.Pool) {
-	store := &partners.Store{Pool: pool}
+	store := d.partners(pool)
 	list, err := store.List(ctx)
 	if err != nil {
 		d.Fail("AS2", "try again", "%v", err)

@@ -14,7 +14,7 @@ import (
 
 // as4 checks for configuration that would make AS4 messages fail.
 func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
-	list, err := (&partners.Store{Pool: pool}).List(ctx)
+	list, err := d.partners(pool).List(ctx)
 	if err != nil {
 		d.Fail("as4", "try again", "%v", err)
 		return

@@ -15,7 +15,7 @@ const expiryWarning = 30 * 24 * time.Hour
 
 // partnersCertificates checks for partner certificates that have expired or will expire soon without a successor.
 func (d *doctor) partnersCertificates(ctx context.Context, pool *pgxpool.Pool) {
-	list, err := (&partners.Store{Pool: pool}).List(ctx)
+	list, err := d.partners(pool).List(ctx)
 	if err != nil {
 		d.Fail("certificates", "try again", "%v", err)
 		return

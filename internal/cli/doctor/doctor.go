@@ -11,8 +11,11 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/partners"
 )
 
 // Options describe the gateway to check.
@@ -34,6 +37,16 @@ type Options struct {
 type doctor struct {
 	Options
 	Report
+
+	store *partners.Store // see partners
+}
+
+// partners returns the store that all checks share, so that the configuration is decoded once.
+func (d *doctor) partners(pool *pgxpool.Pool) *partners.Store {
+	if d.store == nil {
+		d.store = &partners.Store{Pool: pool}
+	}
+	return d.store
 }
 
 // Run performs all checks.

@@ -4,13 +4,11 @@ import (
 	"context"
 
 	"github.com/jackc/pgx/v5/pgxpool"
-
-	"github.com/edigw/edigw/partners"
 )
 
 // payables runs the checks of accounts payable, unless every organisation has payment checks off.
 func (d *doctor) payables(ctx context.Context, pool *pgxpool.Pool) {
-	organisations, err := (&partners.Store{Pool: pool}).Organisations(ctx)
+	organisations, err := d.partners(pool).Organisations(ctx)
 	if err != nil {
 		d.Fail("organisations", "try again", "%v", err)
 		return

@@ -6,13 +6,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
 
 // routes checks that the hubs and the signing keys that partners name can be used.
 func (d *doctor) routes(ctx context.Context, pool *pgxpool.Pool) {
-	list, err := (&partners.Store{Pool: pool}).List(ctx)
+	list, err := d.partners(pool).List(ctx)
 	if err != nil {
 		d.Fail("routes", "try again", "%v", err)
 		return

@@ -20,7 +20,7 @@ func (d *doctor) sources(ctx context.Context, pool *pgxpool.Pool) {
 	sources, err := store.Store{Pool: pool}.List(ctx)
 	var all []*partners.Partner
 	if err == nil && len(sources) > 0 {
-		all, err = (&partners.Store{Pool: pool}).List(ctx)
+		all, err = d.partners(pool).List(ctx)
 	}
 	if err != nil {
 		d.Fail("sources", "try again", "%v", err)

@@ -18,7 +18,7 @@ const paymentCheck = "payment events"
 // receiver may be an archive or a report. checking has the organisations whose payment checks are on.
 func (d *doctor) unguardedRoutes(ctx context.Context, pool *pgxpool.Pool, checking map[string]bool) {
 	subscriptions, errSubscriptions := outbox.Subscriptions{Pool: pool}.List(ctx)
-	all, errPartners := (&partners.Store{Pool: pool}).List(ctx)
+	all, errPartners := d.partners(pool).List(ctx)
 	if err := errors.Join(errSubscriptions, errPartners); err != nil {
 		d.Fail(paymentCheck, "try again", "%v", err)
 		return

@@ -23,6 +23,7 @@ func (r *rig) purgeRecords() {
 	const periods = ` set spec = jsonb_set(spec, '{retention}',
 		spec -> 'retention' || '{"records": "30d", "documents": {"invoice": "30d", "despatch": "30d", "other": "30d"}}');`
 	r.MustExec(`update partner` + periods + `update partner_revision` + periods + `
+		update configuration set changed_at = now();
 		create schema if not exists later;
 		create or replace function later.now() returns timestamptz language sql stable return pg_catalog.now() + interval '40 days';
 		update purge set seen_at = later.now();

@@ -18,6 +18,7 @@ import (
 func (r *rig) purge(numbers ...string) *purge.Report {
 	r.T.Helper()
 	r.MustExec(`
+		update configuration set changed_at = now();
 		update partner_revision set spec = jsonb_set(spec, '{retention,documents}', '{"invoice": "365d", "despatch": "365d", "other": "365d"}');
 		update document set purge_on = current_date - 2, received_at = now() - interval '1100 days'
 		where number in ('` + strings.Join(numbers, "', '") + `');

@@ -177,6 +177,7 @@ func TestAStandingReleaseOutlastsItsInvoiceUntilItsPeriodEnds(t *testing.T) {
 	r.receive(invoice{number: "B", total: 11, means: card})
 	r.expect("B released supplier-collects")
 	r.MustExec(`update payment_standing_release set created_at = now() - interval '30 years', used_at = now() - interval '20 years';
+		update configuration set changed_at = now();
 		update partner_revision set spec = jsonb_set(spec, '{retention,records}', '"4000d"')`)
 	if _, err := r.Services.Purger.Run(t.Context(), ""); err != nil {
 		t.Fatal(err)

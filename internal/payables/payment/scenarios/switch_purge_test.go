@@ -31,6 +31,7 @@ func TestSwitchingOffLetsThePurgeDeleteBlockedInvoices(t *testing.T) {
 	r.purge("A", "B")
 	r.expect("B blocked! unconfirmed-account")
 	r.MustExec(`
+		update configuration set changed_at = now();
 		update partner set spec = jsonb_set(spec, '{retention,documents,invoice}', '"365d"');
 		update payment set received_at = now() - interval '1100 days'`)
 	if s := r.switchIn("POST", "/configuration/diff", "off"); s.Purgeable != 1 {
