@@ -1,9 +1,11 @@
 package console
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
@@ -156,6 +158,17 @@ func (v *visit) showAudit(entries api.Page[api.AuditEntry]) error {
 		return err
 	}
 	return v.show("audit", listView[api.AuditEntry]{Page: entries, Partners: partners})
+}
+
+// maxAuditDetail is how much of an entry's details the audit page shows, in bytes. Applying many partners records megabytes.
+const maxAuditDetail = 8 << 10
+
+// auditDetail formats the details of an entry, or their beginning if they are long.
+func auditDetail(detail json.RawMessage) (string, error) {
+	if len(detail) <= maxAuditDetail {
+		return indented(detail)
+	}
+	return say("audit.shortened", sizeInWords(int64(len(detail)))) + "\n\n" + strings.ToValidUTF8(string(detail[:maxAuditDetail]), "") + "…", nil
 }
 
 func (v *visit) audit() error {

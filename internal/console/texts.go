@@ -26,7 +26,7 @@ var (
 
 var templateFuncs = template.FuncMap{
 	"t": textOf, "tn": sayCount, "word": wordOf, "unbroken": unbroken, "splitAfter": strings.SplitAfter,
-	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented,
+	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented, "auditDetail": auditDetail,
 	"at": at, "link": link, "icon": iconElement, "identifierScheme": identifierScheme, "options": optionElements,
 	"documentKind": documentKind, "interchangeTabs": interchangeTabs, "partnerSigns": partnerSigns, "loopbackHost": LoopbackHost,
 	"messagePage": api.MessagePage, "receptionPage": api.DeliveryPage, "stateBadges": stateBadges, "deliveryBadges": deliveryBadges,

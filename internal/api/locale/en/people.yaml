@@ -107,4 +107,5 @@ audit.subject: Subject
 audit.from: From (UTC)
 audit.to: To (UTC)
 audit.none: No entry matches.
+audit.shortened: This is the beginning of {0}. GET /api/v1/audit returns the whole entry.
 audit.bad_day: “{0}” is not a valid date. Use the format 2026-11-28.
