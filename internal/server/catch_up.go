@@ -30,3 +30,16 @@ func (s *Server) CatchUp(ctx context.Context) error {
 // UpdateFigures brings the figures of the overview and the report up to date. It requires Config.NoStatistics, because it
 // fails while the background job is counting.
 func (s *Server) UpdateFigures(ctx context.Context) error { return s.newAggregator().CatchUp(ctx) }
+
+// TakeOverJobs stops all background work, so that a benchmark can count the work of a single request. It returns, by name,
+// a function for each projection that does its outstanding work.
+func (s *Server) TakeOverJobs(ctx context.Context) map[string]func(context.Context) error {
+	s.sourceJob.Stop()
+	s.stopWork(ctx)
+	s.jobs.Stop()
+	jobs := map[string]func(context.Context) error{}
+	for _, p := range s.listProjections() {
+		jobs[p.Name] = func(ctx context.Context) error { return s.projections.CatchUp(ctx, p.Name) }
+	}
+	return jobs
+}
