@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
@@ -60,10 +59,10 @@ func (refs Refs) EachLine(ctx context.Context, q Querier, visit func(document uu
 	return nil
 }
 
-// selection holds the parameters $1 and $2 of a query for documents.
+// selection holds the parameters $1 and $2 of a query that forEachSelected returns. They are parallel.
 type selection struct {
-	partner any // a string, or a []string that is parallel to ids
-	ids     []uuid.UUID
+	partners []string
+	ids      []uuid.UUID
 }
 
 func (refs Refs) selection() selection {
@@ -71,17 +70,19 @@ func (refs Refs) selection() selection {
 	return selection{partners, ids}
 }
 
-// isSelected is the condition for the documents of one partner.
-const isSelected = `partner_id = $1 and document_id = any($2)`
+func selectOne(partner string, id uuid.UUID) selection {
+	return selection{[]string{partner}, []uuid.UUID{id}}
+}
 
-// adapt rewrites a query that uses isSelected so that it runs once for each document, if they have their own partners.
-// The WITH query hides the table of the same name, so that its primary key is used whatever the statistics say.
-func (s selection) adapt(sql string) string {
-	if _, single := s.partner.(string); single {
-		return sql
-	}
-	return `select found.* from unnest($1::text[], $2::uuid[]) as wanted (partner, id) cross join lateral (
+// isSelected is the condition for the rows of the current document in forEachSelected.
+const isSelected = `partner_id = wanted.partner and document_id = wanted.id`
+
+// forEachSelected returns a query that runs sql once for each document of a selection, in order. The WITH query hides the
+// table of the same name, so that its primary key is used whatever the statistics say. The subqueries hide the length of
+// the arrays, so that the plan is cached.
+func forEachSelected(sql string) string {
+	return `select found.* from unnest((select $1::text[]), (select $2::uuid[])) as wanted (partner, id) cross join lateral (
 		with document as not materialized (
 			select * from document where partner_id = wanted.partner and ` + pgrows.Seek("document_id", "wanted.id") + `) ` +
-		strings.ReplaceAll(sql, isSelected, `partner_id = wanted.partner and document_id = wanted.id`) + ` offset 0) as found`
+		sql + ` offset 0) as found`
 }

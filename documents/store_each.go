@@ -18,6 +18,9 @@ const (
 	eachLook      = 20_000
 )
 
+// weightSQL is the share of eachWeight that a row of the table document takes.
+const weightSQL = `line_count + package_count + (coalesce(pg_column_size(detail), 0) + coalesce(pg_column_size(segments), 0)) / 256`
+
 // Each calls visit with the documents that f selects, in small batches, oldest first. If whole is true, the documents
 // include their detail, lines and packages; otherwise the detail has only allowances, charges and foreign totals.
 // No connection is held while visit runs, and visit may receive an empty batch during a long scan. f.After is the ID to
@@ -119,8 +122,7 @@ func (e *each) next(ctx context.Context) (ids []uuid.UUID, err error) {
 	} else {
 		c.add("d.document_id > ? and d.document_id <= ?", e.after, until)
 	}
-	rows, err := e.s.Pool.Query(ctx, `select d.document_id,
-  d.line_count + d.package_count + (coalesce(pg_column_size(d.detail), 0) + coalesce(pg_column_size(d.segments), 0)) / 256
+	rows, err := e.s.Pool.Query(ctx, `select d.document_id, `+weightSQL+`
 from document d
 where `+c.String()+`
 order by d.document_id

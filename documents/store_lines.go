@@ -147,7 +147,7 @@ func (c *lineColumns) queue(b *pgx.Batch) (err error) {
 // scanLines visits the lines after line number after, up to and including last. It reads the tables instead of the
 // view, so that a page of a long document decompresses only its own packs.
 func scanLines(ctx context.Context, q Querier, s selection, after, last int, visit func(uuid.UUID, *Line)) error {
-	rows, err := q.Query(ctx, s.adapt(`
+	rows, err := q.Query(ctx, forEachSelected(`
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
   to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
@@ -158,7 +158,7 @@ from (
   where `+isSelected+` and p.first_line > $3::int - `+strconv.Itoa(linesPerPack)+` and p.first_line <= $4::int
 ) lines
 where line > $3 and line <= $4
-order by document_id, line`), s.partner, s.ids, after, last)
+order by line`), s.partners, s.ids, after, last)
 	if err != nil {
 		return err
 	}

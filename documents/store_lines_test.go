@@ -92,7 +92,7 @@ func TestPackedLines(t *testing.T) {
 			for n := after + 1; n <= min(after+3, total); n++ {
 				want = append(want, strconv.Itoa(n))
 			}
-			err := scanLines(ctx, pool, selection{"acme", []uuid.UUID{id}}, after, after+3, func(_ uuid.UUID, l *Line) { got = append(got, l.No) })
+			err := scanLines(ctx, pool, selectOne("acme", id), after, after+3, func(_ uuid.UUID, l *Line) { got = append(got, l.No) })
 			if err != nil || !slices.Equal(got, want) {
 				t.Fatalf("after %d: %v, %v", after, got, err)
 			}

@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -25,6 +26,21 @@ const (
 
 // RowsAtOnce is a good number of lines or packages to read in one call.
 const RowsAtOnce = 2000
+
+// PartnerOf returns the partner that has a document, or ErrNotFound.
+func (s Store) PartnerOf(ctx context.Context, id uuid.UUID) (partner string, err error) {
+	// Only the index document_latest has this condition and order; see pgrows.Seek.
+	err = s.Pool.QueryRow(ctx, `
+		select partner_id from document where octet_length(partner_id) > 0 and document_id between $1 and $1
+		order by document_id nulls first limit 1`, id).Scan(&partner)
+	if errors.Is(err, pgx.ErrNoRows) {
+		err = ErrNotFound
+	}
+	if err != nil {
+		return "", fmt.Errorf("document %s: %w", id, err)
+	}
+	return partner, nil
+}
 
 // Get returns one document with its lines and packages. A large document takes hundreds of megabytes; see Measure.
 func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, error) {
@@ -58,7 +74,7 @@ func (s Store) Lines(ctx context.Context, d *Stored, offset, n int) ([]Line, err
 		return nil, nil
 	}
 	into := &Stored{Document: Document{Lines: make([]Line, 0, n)}}
-	err := loadLines(ctx, s.Pool, selection{d.Partner, []uuid.UUID{d.ID}}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	err := loadLines(ctx, s.Pool, selectOne(d.Partner, d.ID), map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Lines, rangeError(d, err, len(into.Lines) == n)
 }
 
@@ -68,7 +84,7 @@ func (s Store) Packages(ctx context.Context, d *Stored, offset, n int) ([]Packag
 		return nil, nil
 	}
 	into := &Stored{Document: Document{Packages: make([]Package, 0, n)}}
-	err := loadPackages(ctx, s.Pool, selection{d.Partner, []uuid.UUID{d.ID}}, map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
+	err := loadPackages(ctx, s.Pool, selectOne(d.Partner, d.ID), map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Packages, rangeError(d, err, len(into.Packages) == n)
 }
 
@@ -93,7 +109,7 @@ func Load(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]St
 }
 
 func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part Part) ([]Stored, error) {
-	return selection{partner, ids}.load(ctx, q, part)
+	return refsOf(partner, ids).selection().load(ctx, q, part)
 }
 
 func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, error) {
@@ -109,10 +125,9 @@ func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, er
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}
-	rows, err := q.Query(ctx, s.adapt(`select `+storedColumns+`, `+rest+`
+	rows, err := q.Query(ctx, forEachSelected(`select `+storedColumns+`, `+rest+`
 from document d
-where `+isSelected+`
-order by d.document_id`), s.partner, s.ids)
+where `+isSelected), s.partners, s.ids)
 	if err != nil {
 		return nil, err
 	}
@@ -160,19 +175,19 @@ func Headers(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([
 
 // EachLine passes the lines of the given documents to visit, in order, without holding them all in memory.
 func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, visit func(document uuid.UUID, l *Line)) error {
-	if err := scanLines(ctx, q, selection{partner, ids}, 0, math.MaxInt32, visit); err != nil {
+	if err := scanLines(ctx, q, refsOf(partner, ids).selection(), 0, math.MaxInt32, visit); err != nil {
 		return fmt.Errorf("lines of documents of %s: %w", partner, err)
 	}
 	return nil
 }
 
 func loadPackages(ctx context.Context, q Querier, s selection, of map[uuid.UUID]*Stored, after, last int) error {
-	rows, err := q.Query(ctx, s.adapt(`
+	rows, err := q.Query(ctx, forEachSelected(`
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,
   gross_weight, weight_unit, rest
 from document_package
 where `+isSelected+` and package > $3 and package <= $4
-order by document_id, package`), s.partner, s.ids, after, last)
+order by package`), s.partners, s.ids, after, last)
 	if err != nil {
 		return err
 	}

@@ -35,18 +35,42 @@ func jsonSize(column string) string {
 
 // Measure returns the size of the given documents together, without reading them. Their lines and packages are
 // measured only if rows is true.
-func (s Store) Measure(ctx context.Context, partner string, ids []uuid.UUID, rows bool) (size Size, err error) {
-	err = s.Pool.QueryRow(ctx, measureSQL(), partner, ids, rows, lineSize, packageSize).
-		Scan(&size.Detail, &size.Segments, &size.Rows, &size.LargestRow)
-	if err != nil {
-		return size, fmt.Errorf("measure documents of %s: %w", partner, err)
+func (s Store) Measure(ctx context.Context, partner string, ids []uuid.UUID, rows bool) (total Size, err error) {
+	sizes, err := refsOf(partner, ids).measure(ctx, s.Pool, rows)
+	for _, size := range sizes {
+		total.Detail += size.Detail
+		total.Segments += size.Segments
+		total.Rows += size.Rows
+		total.LargestRow = max(total.LargestRow, size.LargestRow)
 	}
-	size.Detail, size.Segments = size.Detail*detailFactor, size.Segments*segmentsFactor
-	return size, nil
+	return total, err
 }
 
 // Measure is like [Store.Measure] with rows, for each document by itself.
 func (refs Refs) Measure(ctx context.Context, q Querier) (map[uuid.UUID]Size, error) {
+	return refs.measure(ctx, q, true)
+}
+
+// MeasureFirst returns the sizes of a batch of documents from the first, in order. The batch is limited like those of
+// [Store.Each], because measuring costs in proportion to the size, and is empty only if refs is. rows is as in
+// [Store.Measure]. A document that does not exist has the zero Size.
+func (refs Refs) MeasureFirst(ctx context.Context, q Querier, rows bool) ([]Size, error) {
+	n, err := refs[:min(len(refs), eachDocuments)].countWithin(ctx, q, weightSQL, eachWeight)
+	if err != nil {
+		return nil, err
+	}
+	byID, err := refs[:n].measure(ctx, q, rows)
+	if err != nil {
+		return nil, err
+	}
+	sizes := make([]Size, n)
+	for i := range sizes {
+		sizes[i] = byID[refs[i].ID]
+	}
+	return sizes, nil
+}
+
+func (refs Refs) measure(ctx context.Context, q Querier, rows bool) (map[uuid.UUID]Size, error) {
 	sizes := make(map[uuid.UUID]Size, len(refs))
 	if len(refs) == 0 {
 		return sizes, nil
@@ -58,7 +82,7 @@ func (refs Refs) Measure(ctx context.Context, q Querier) (map[uuid.UUID]Size, er
 		size.Detail *= detailFactor
 		size.Segments *= segmentsFactor
 		sizes[id] = size
-	}, selected.adapt(`select wanted.id, s.* from (`+measureSQL()+`) as s`), selected.partner, selected.ids, true, lineSize, packageSize)
+	}, forEachSelected(measureSQL()), selected.partners, selected.ids, rows, lineSize, packageSize)
 	if err != nil {
 		return nil, fmt.Errorf("measure documents: %w", err)
 	}
@@ -70,13 +94,13 @@ var (
 	packageSize = int64(reflect.TypeFor[Package]().Size())
 )
 
-// measureSQL returns the query for the size of a selection. $3 says whether to measure its rows, $4 is lineSize and $5 is
+// measureSQL returns the query for the size of a selected document. $3 says whether to measure its rows, $4 is lineSize and $5 is
 // packageSize.
 func measureSQL() string {
 	const these = ` where ` + isSelected
 	// A row takes its struct and its values, and its detail takes another struct and several times its JSON.
 	rest := `coalesce(600 + 6 * ` + jsonSize("rest") + `, 0)`
-	return `select d.detail, d.segments, r.total, r.largest
+	return `select wanted.id, d.detail, d.segments, r.total, r.largest
 from (
   select coalesce(sum(` + jsonSize("detail") + `), 0)::bigint as detail,
     coalesce(sum(` + jsonSize("segments") + `), 0)::bigint as segments
@@ -101,14 +125,20 @@ func HeadersThatFit(ctx context.Context, q Querier, partner string, ids []uuid.U
 
 // HeadersThatFit is like the function [HeadersThatFit].
 func (refs Refs) HeadersThatFit(ctx context.Context, q Querier, limit int64) (int, error) {
+	return refs.countWithin(ctx, q, jsonSize("detail"), limit/detailFactor)
+}
+
+// countWithin returns how many documents, from the first, have a total size of at most limit. The first always counts. size
+// is SQL for a row of the table document.
+func (refs Refs) countWithin(ctx context.Context, q Querier, size string, limit int64) (int, error) {
 	partners, ids := refs.Arrays()
 	n, err := pgrows.One(ctx, q, pgx.RowTo[int], `
 		select count(*) from (
 			select k.place, sum(coalesce(d.size, 0)) over (order by k.place) as total
-			from unnest($1::text[], $2::uuid[]) with ordinality as k (partner, id, place) left join lateral (
-				select `+jsonSize("detail")+` as size from document
+			from unnest((select $1::text[]), (select $2::uuid[])) with ordinality as k (partner, id, place) left join lateral (
+				select `+size+` as size from document
 				where partner_id = k.partner and `+pgrows.Seek("document_id", "k.id")+`) as d on true
-		) as sizes where place = 1 or total <= $3`, partners, ids, limit/detailFactor)
+		) as sizes where place = 1 or total <= $3`, partners, ids, limit)
 	if err != nil {
 		return 0, fmt.Errorf("measure documents: %w", err)
 	}

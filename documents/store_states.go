@@ -32,11 +32,11 @@ func (refs Refs) States(ctx context.Context, q Querier) ([]Stored, error) {
 		return d, err
 	}
 	selected := refs.selection()
-	list, err := pgrows.All(ctx, q, scan, selected.adapt(`
+	list, err := pgrows.All(ctx, q, scan, forEachSelected(`
   select partner_id, document_id, coalesce(erp_key, document_id), class, function_code, test,
     to_char(issue_date::timestamp, 'YYYY-MM-DD'), encode(message_sha256, 'hex'), `+timeColumns+`, state, supersedes,
     superseded_by, cancelled_by, report, reported_at
-  from document d where `+isSelected), selected.partner, selected.ids)
+  from document d where `+isSelected), selected.partners, selected.ids)
 	if err != nil {
 		return nil, fmt.Errorf("read the states of documents: %w", err)
 	}

@@ -342,7 +342,7 @@ func (l *locator) faults(t *testing.T, sql string, args []any) (faults []string)
 		if !slices.Contains(l.tables, table) || inserts[table] || alias == allPartners {
 			continue
 		}
-		bare := `(^|[^.\w])partner_id\s*=\s*\$\d`
+		bare := `(^|[^.\w])partner_id\s*=\s*(\$\d|wanted\.partner\b)` // a parameter, or an element of one
 		with := fmt.Sprintf(`\b(%s|%s)\.partner_id\s*=|=\s*(%[1]s|%[2]s)\.partner_id\b`, table, alias)
 		if alias == "" {
 			with = fmt.Sprintf(`\b%s\.partner_id\s*=`, table)

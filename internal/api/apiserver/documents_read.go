@@ -48,14 +48,14 @@ func (c *call) showDocument() error {
 // replyDocument streams a document to a client, or passes a docread.Page to the console. patient is as in
 // docread.Reader.
 func (c *call) replyDocument(id uuid.UUID, rows docread.Range, patient bool) error {
-	d, err := c.documentByID(id)
+	partner, err := c.partnerOfDocument(id)
 	if err != nil {
 		return err
 	}
 	reader := c.api.DocumentReader()
 	reader.Patient = patient
 	if to := c.recorder(); to != nil {
-		page, release, err := reader.Page(c.ctx(), d.Partner, id, rows)
+		page, release, err := reader.Page(c.ctx(), partner, id, rows)
 		if err != nil {
 			return err
 		}
@@ -63,7 +63,7 @@ func (c *call) replyDocument(id uuid.UUID, rows docread.Range, patient bool) err
 		return c.reply(http.StatusOK, page)
 	}
 	return c.api.SendDocument(c.w, c.r, func(out *docread.Output) error {
-		return reader.JSON(c.ctx(), out, d.Partner, id, rows, apiStyle)
+		return reader.JSON(c.ctx(), out, partner, id, rows, apiStyle)
 	}, "Content-Type", "application/json", "Link", "<"+api.Prefix+schemaPath+`>; rel="describedby"`) // JSON Schema core §9.5.1.1
 }
 

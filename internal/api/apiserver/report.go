@@ -40,26 +40,30 @@ func (c *call) report(id uuid.UUID, asked api.NewReport) error {
 	return c.replyDocument(id, docread.All, true) // the report is stored, so the response must not be a 503
 }
 
-// documentByID returns the columns of a document, without its detail, lines or packages. The partner leads the key, so
-// one statement first tries them all.
+// documentByID returns the columns of a document, without its detail, lines or packages.
 func (c *call) documentByID(id uuid.UUID) (*documents.Stored, error) {
-	partners, err := c.partners()
+	partner, err := c.partnerOfDocument(id)
 	if err != nil {
 		return nil, err
 	}
-	candidates := make(documents.Refs, len(partners))
-	for i, partner := range partners {
-		candidates[i] = documents.Ref{Partner: partner, ID: id}
+	d, err := c.api.Documents.GetPart(c.ctx(), partner, id, documents.Columns)
+	if errors.Is(err, documents.ErrNotFound) {
+		return nil, noDocument(id)
 	}
-	found, err := candidates.States(c.ctx(), c.api.Documents.Pool)
-	if err != nil {
-		return nil, err
+	return d, err
+}
+
+// partnerOfDocument returns the partner of a document. If the request names a partner, only its documents are found.
+func (c *call) partnerOfDocument(id uuid.UUID) (string, error) {
+	partner, err := c.api.Documents.PartnerOf(c.ctx(), id)
+	asked := c.text["partner"]
+	ofAnotherPartner := err == nil && asked != "" && asked != partner
+	if errors.Is(err, documents.ErrNotFound) || ofAnotherPartner {
+		return "", noDocument(id)
 	}
-	if len(found) > 0 {
-		d, err := c.api.Documents.GetPart(c.ctx(), found[0].Partner, id, documents.Columns)
-		if !errors.Is(err, documents.ErrNotFound) {
-			return d, err
-		}
-	}
-	return nil, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no document with ID " + id.String()}
+	return partner, err
+}
+
+func noDocument(id uuid.UUID) error {
+	return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no document with ID " + id.String()}
 }
