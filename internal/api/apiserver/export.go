@@ -47,14 +47,12 @@ type exportFormat struct {
 }
 
 // exportWriter writes documents one by one. What it holds back is told by last; the file
-// has no end before close. errFull from write says that it takes no more.
+// has no end before close. docread.ErrFull from write says that it takes no more.
 type exportWriter interface {
 	write(*documents.Stored) error
 	last() error
 	close() error
 }
-
-var errFull = errors.New("the document limit for this format has been reached")
 
 // exportFormat gives the one asked for. A parameter that would do nothing is refused.
 func (c *call) exportFormat() (f exportFormat, err error) {
@@ -206,7 +204,7 @@ func (e *export) run(format exportFormat, f documents.Filter, partners []string,
 			}
 			return flow.open()
 		})
-		if errors.Is(err, errFull) {
+		if errors.Is(err, docread.ErrFull) {
 			break
 		}
 		if err != nil {
@@ -237,36 +235,29 @@ func (e *export) run(format exportFormat, f documents.Filter, partners []string,
 	return flow.end()
 }
 
-// writeBatch writes documents within the memory budget. If they are large together, it reads them one at a time.
+// writeBatch writes documents within the memory budget.
 func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, partner string, ids []uuid.UUID) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	reader := e.api.DocumentReader()
-	reader.Patient = flow.begun || e.count > 0 // until then, the client can be told to retry
-	size, err := reader.Store.Measure(e.ctx(), partner, ids, format.whole)
-	if err != nil {
-		return err
-	}
-	part, bytes := documents.WithAdjustments, size.Detail
+	v := docread.Visitor{Part: documents.WithAdjustments, Visit: func(_ int, d *documents.Stored) error {
+		if d == nil { // purged since it was listed
+			return nil
+		}
+		return w.write(d)
+	}}
 	if format.whole {
-		part, bytes = documents.WithRows, size.Whole()
+		v.Part = documents.WithRows
 	}
-	_, streams := w.(*jsonLines)
-	switch large := bytes > docread.MaxDirect; {
-	case large && len(ids) > 1:
-		for i := 0; i < len(ids) && err == nil; i++ {
-			err = e.writeBatch(w, format, flow, partner, ids[i:i+1])
+	if _, streams := w.(*jsonLines); streams {
+		v.Stream = func(i int, r docread.Reader) error {
+			if err := e.out.Flush(); err != nil {
+				return err
+			}
+			e.count++
+			return r.JSON(e.ctx(), e.output, partner, ids[i], docread.All, docread.Style{})
 		}
-		return err
-	case large && streams:
-		if err := e.out.Flush(); err != nil {
-			return err
-		}
-		e.count++
-		return reader.JSON(e.ctx(), e.output, partner, ids[0], docread.All, docread.Style{})
-	}
-	if !streams {
+	} else {
 		found, err := e.status().Invoices().Of(e.ctx(), ids...)
 		if err != nil {
 			return err
@@ -276,21 +267,13 @@ func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, 
 			e.statuses[id] = i.Status
 		}
 	}
-	full := false
-	err = reader.Render(e.ctx(), e.output, bytes, func() error {
-		list, err := reader.Store.GetParts(e.ctx(), partner, ids, part)
-		for i := 0; i < len(list) && err == nil; i++ {
-			err = w.write(&list[i])
-		}
-		if full = errors.Is(err, errFull); full { // the output so far is still sent
-			return nil
-		}
-		return err
-	})
-	if full && err == nil {
-		return errFull
+	refs := make(documents.Refs, len(ids))
+	for i, id := range ids {
+		refs[i] = documents.Ref{Partner: partner, ID: id}
 	}
-	return err
+	reader := e.api.DocumentReader()
+	reader.Patient = flow.begun || e.count > 0 // until then, the client can be told to retry
+	return reader.Each(e.ctx(), e.output, refs, v)
 }
 
 // record has the audit log tell what is asked for, and in the end how much left.

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/convention"
+	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/payables/invoices"
 )
 
@@ -77,7 +78,7 @@ func (w *ublExport) write(d *documents.Stored) error {
 		if err := w.lines.Encode(line); err != nil {
 			return err
 		}
-		return errFull
+		return docread.ErrFull
 	}
 	w.before = line.Document
 	line.Status = w.e.statuses[d.ID]

@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/google/uuid"
@@ -115,5 +117,61 @@ func TestLargeDocumentHoldsNoMemoryWhileTheClientReads(t *testing.T) {
 	})
 	if err != nil || received != strconv.Itoa(rows) || b.peak <= docread.MaxDirect {
 		t.Errorf("received %q, %v, with %d bytes reserved", received, err, b.peak)
+	}
+}
+
+func TestEachReadsGroupsWithinMaxDirect(t *testing.T) {
+	t.Parallel()
+	r, b, large := store(t, 6000, "")
+	var refs documents.Refs
+	var want []string
+	var batch pgx.Batch
+	for i := range 120 { // more than one batch and one group, and not in the order of their IDs
+		partner := []string{"acme", "bolt"}[i%2]
+		d := &documents.Document{ID: uuid.New(), Class: documents.ClassInvoice, Number: strconv.Itoa(i), LineCount: 1,
+			Lines: []documents.Line{{Detail: &documents.LineDetail{Serials: []string{strings.Repeat("s", 20_000)}}}}}
+		if err := documents.Queue(&batch, partner, []documents.Row{{Document: d, State: documents.StateLive}}); err != nil {
+			t.Fatal(err)
+		}
+		refs = append(refs, documents.Ref{Partner: partner, ID: d.ID})
+		want = append(want, d.Number)
+	}
+	if err := r.Store.Pool.SendBatch(t.Context(), &batch).Close(); err != nil {
+		t.Fatal(err)
+	}
+	refs = append(refs, documents.Ref{Partner: "acme", ID: uuid.New()}, refs[119], documents.Ref{Partner: "acme", ID: large}, refs[0])
+	want = append(want, "missing", "119", "streamed", "0")
+
+	got := make([]string, len(refs))
+	v := docread.Visitor{Part: documents.WithRows}
+	v.Visit = func(i int, d *documents.Stored) error {
+		if got[i] = "missing"; d != nil {
+			got[i] = d.Number
+		}
+		return nil
+	}
+	v.Stream = func(i int, r docread.Reader) error {
+		if got[i] = "streamed"; !r.Patient {
+			t.Error("the reader does not wait for memory after the output has begun")
+		}
+		return nil
+	}
+	if err := r.Each(t.Context(), &docread.Output{}, refs, v); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	if b.peak > docread.MaxDirect || b.peak < docread.MaxDirect*9/10 {
+		t.Errorf("the largest group took %d bytes, want nearly %d", b.peak, docread.MaxDirect)
+	}
+
+	t.Log("without Stream, a large document is read whole, and a full output is still sent")
+	var sent bytes.Buffer
+	out := &docread.Output{To: &sent, Dir: t.TempDir()}
+	v.Stream = nil
+	v.Visit = func(_ int, d *documents.Stored) error {
+		_, err := out.Write([]byte(strconv.Itoa(len(d.Lines))))
+		return errors.Join(err, docread.ErrFull)
+	}
+	if err := r.Each(t.Context(), out, refs[122:], v); !errors.Is(err, docread.ErrFull) || sent.String() != "6000" || b.peak <= docread.MaxDirect {
+		t.Errorf("sent %q, %v, with %d bytes reserved", &sent, err, b.peak)
 	}
 }

@@ -1,0 +1,96 @@
+package docread
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/documents"
+)
+
+// ErrFull is returned by a Visitor that takes no more documents. Unlike other errors, it discards no output.
+var ErrFull = errors.New("the output is full")
+
+// Visitor receives the documents of [Reader.Each]. i is the position of a document in the list.
+type Visitor struct {
+	Part documents.Part // to read of each document
+
+	// Visit writes a document, which it must not keep. d is nil if the document does not exist.
+	Visit func(i int, d *documents.Stored) error
+	// Stream, unless it is nil, is called instead of Visit for a document that needs more than MaxDirect. It reads the
+	// document itself, with the given reader.
+	Stream func(i int, r Reader) error
+}
+
+// Each passes documents to v in the order of refs, and returns the first error. It reads as many together as fit into
+// MaxDirect. After the first of them it waits for memory, because the client can no longer be told to retry. If a document is
+// purged while it is read, the error wraps documents.ErrNotFound.
+func (r Reader) Each(ctx context.Context, out *Output, refs documents.Refs, v Visitor) (err error) {
+	var sizes []documents.Size // of refs[done:], as far as they are measured
+	for done := 0; done < len(refs); {
+		if len(sizes) == 0 {
+			if sizes, err = refs[done:].MeasureFirst(ctx, r.Store.Pool, v.Part == documents.WithRows); err != nil {
+				return err
+			}
+		}
+		n, bytes := firstGroup(sizes, v.Part)
+		if bytes > MaxDirect && v.Stream != nil {
+			err = v.Stream(done, r)
+		} else {
+			err = r.visitGroup(ctx, out, refs[done:done+n], done, bytes, v)
+		}
+		if err != nil {
+			return err
+		}
+		r.Patient = true
+		sizes = sizes[n:]
+		done += n
+	}
+	return nil
+}
+
+// firstGroup returns how many documents, from the first, are read together, and their memory. That exceeds MaxDirect only
+// for a single document.
+func firstGroup(sizes []documents.Size, part documents.Part) (n int, total int64) {
+	for _, size := range sizes {
+		bytes := size.Detail
+		if part >= documents.WithSegments {
+			bytes = size.Whole()
+		}
+		if n > 0 && total+bytes > MaxDirect {
+			break
+		}
+		total += bytes
+		n++
+	}
+	return n, total
+}
+
+// visitGroup reads documents together. first is the position of the first one.
+func (r Reader) visitGroup(ctx context.Context, out *Output, group documents.Refs, first int, bytes int64, v Visitor) error {
+	full := false
+	err := r.Render(ctx, out, bytes, func() error {
+		list, err := group.Load(ctx, r.Store.Pool, v.Part)
+		found := make(map[uuid.UUID]*documents.Stored, len(list))
+		for i := range list {
+			d := &list[i]
+			if v.Part == documents.WithRows && (len(d.Lines) < d.LineCount || len(d.Packages) < d.PackageCount) {
+				return fmt.Errorf("document %s of %s: %w", d.ID, d.Partner, documents.ErrNotFound)
+			}
+			found[d.ID] = d
+		}
+		for i := 0; i < len(group) && err == nil; i++ {
+			err = v.Visit(first+i, found[group[i].ID])
+		}
+		if full = errors.Is(err, ErrFull); full {
+			return nil
+		}
+		return err
+	})
+	if full && err == nil {
+		return ErrFull
+	}
+	return err
+}
