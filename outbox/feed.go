@@ -35,6 +35,8 @@ type FeedPage struct {
 	Events []*Record
 	Next   Place // cursor for the next request
 	More   bool  // more events may be available now
+
+	knownPurge int64 // set by Follow: the last purge of events after the start of the page
 }
 
 // Read returns the events after a cursor. An event is withheld while a running transaction could still commit an

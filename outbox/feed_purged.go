@@ -54,10 +54,19 @@ func (f Feed) Follow(ctx context.Context, a FeedFilter, cursor string) (page Fee
 		return FeedPage{}, "", ErrPurged
 	case positionLost:
 		return FeedPage{}, "", failure
-	case afterPage > 0:
-		return page, fmt.Sprintf("%s.%d", page.Next, afterPage), nil
 	}
-	return page, page.Next.String(), nil
+	page.knownPurge = afterCursor
+	return page, formatCursor(page.Next, afterPage), nil
+}
+
+// CursorAfter returns the cursor for a reader that has taken a page of [Feed.Follow] only up to and including the event e.
+func (p FeedPage) CursorAfter(e *Record) string { return formatCursor(e.Place, p.knownPurge) }
+
+func formatCursor(p Place, knownPurge int64) string {
+	if knownPurge > 0 {
+		return fmt.Sprintf("%s.%d", p, knownPurge)
+	}
+	return p.String()
 }
 
 func parseCursor(cursor string) (p Place, knownPurge int64, err error) {

@@ -74,6 +74,10 @@ func TestACursorIsRefusedExactlyIfItsReaderHasMissedAnEvent(t *testing.T) {
 			if !errors.Is(err, want) {
 				t.Fatalf("step %d: %+v after %q: got %v, want %v", step, r.FeedFilter, r.cursor, err, want)
 			}
+			if len(page.Events) > 1 && random.IntN(2) == 0 { // the reader takes only a part of the page
+				page.Events = page.Events[:1]
+				next = page.CursorAfter(page.Events[0])
+			}
 			r.cursor, r.missed = next, false
 			for _, e := range page.Events {
 				r.got[e.ID] = true

@@ -20,9 +20,9 @@ keep_lost() {
   echo "edigw has lost an earlier document with this number; compare $1.$2.lost" >&2
 }
 
-# store saves the live invoices and despatch advices in .response. A replacement overwrites the file of its key.
+# store saves the live invoices and despatch advices on its input. A replacement overwrites the file of its key.
 store() {
-  jq -r 'select(.class | IN("invoice", "despatch")) | "\(.document_key) \(.document_id) \(.live) \(tojson)"' .response |
+  jq -r 'select(.class | IN("invoice", "despatch")) | "\(.document_key) \(.document_id) \(.live) \(tojson)"' |
     while read -r key id live document; do
       keep_lost "$key" "$id" "$document"
       [[ $live != true ]] || save "$key.json" <<< "$document"
@@ -34,19 +34,19 @@ store() {
 
 # apply handles the page of events in .response, and skips known IDs.
 apply() {
-  local events event type id key live key_live known
+  local events event type id key live key_live document known
   # A cancellation without an original also ends its key, because a restore may have removed the original.
   events=$(jq -r '.items[]
     | if .data | .function == "cancel" and any(.findings[]?; . == "original-not-found")
       then .type = "io.edigw.document.superseded" else . end
-    | "\(.id) \(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.live) \(.key_live)")"' .response)
+    | "\(.id) \(.type) \(.data | "\(.document_id) \(.document_key // .document_id) \(.live) \(.key_live) \(.document)")"' .response)
   [[ -n $events ]] || return 0
-  while read -r event type id key live key_live; do
+  while read -r event type id key live key_live document; do
     known=$(grep -cxF -m1 "$event" .seen || true)
     case $known-$type in
       0-io.edigw.document.created)
-        get "documents/$id"
-        case $status in 200) store ;; 404 | 410) echo "edigw no longer has $id" >&2; continue ;; *) fail ;; esac ;;
+        [[ $document != null ]] || { echo "edigw no longer has $id" >&2; continue; }
+        store <<< "$document" ;;
       0-io.edigw.document.superseded)
         [[ $key_live == true ]] || rm -f "$key.json" ;;
     esac
@@ -65,7 +65,7 @@ reload() {
     | group_by(.document_key)[] | select(any(.[] | states; $known[.] | not)) | .[]' .response > .changed
   mv .changed .response
   jq -rs 'group_by(.document_key)[] | select(any(.live) | not) | "\(.[0].document_key).json"' .response | xargs rm -f
-  store
+  store < .response
   jq -r "$states states" .response >> .seen
 }
 
@@ -74,7 +74,7 @@ cursor=
 [[ ! -f .cursor ]] || cursor=$(< .cursor)
 more=true
 while [[ $more == true ]]; do
-  get "events?type=document.*&limit=500${cursor:+&after=$cursor}"
+  get "events?type=document.*&include_document=true&limit=500${cursor:+&after=$cursor}"
   if [[ -n $cursor && $status =~ 400|422 ]]; then # events were purged, or edigw was restored
     rm -f .cursor
     cursor=

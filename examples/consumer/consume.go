@@ -41,7 +41,7 @@ var errNotKept = errors.New("the document has been purged")
 // If two copies arrive at once, the second blocks on its insert until the first transaction ends, and applies the
 // event only if that transaction rolled back.
 func (c *consumer) consume(ctx context.Context, e event, also func(pgx.Tx) error) error {
-	effect, err := c.effectOf(ctx, e) // outside the transaction, because it calls the API
+	effect, err := c.effectOf(ctx, e) // outside the transaction, because it may call the API
 	// Retrying would block all later events. The ID is not stored, because a restore may have removed the document, which
 	// then returns under that ID.
 	missing := errors.Is(err, errNotKept)
@@ -100,9 +100,13 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 			return err
 		}, nil
 	}
-	d, err := c.document(ctx, data.Document)
-	if err != nil {
-		return nil, err
+	d := data.Included
+	if d == nil {
+		fetched, err := c.document(ctx, data.Document)
+		if err != nil {
+			return nil, err
+		}
+		d = &fetched
 	}
 	// The document shows its current state. If it is no longer live, a document.superseded event deals with its entry.
 	if d.Class != "invoice" || !d.Live || d.Effect == "not_payable" {

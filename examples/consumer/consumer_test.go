@@ -70,7 +70,7 @@ func (a *edigwAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from := 0
 	if v := r.URL.Query().Get("after"); v != "" {
 		var err error
-		if from, err = strconv.Atoi(v); err != nil || r.URL.Query().Get("type") != "document.*,payment.*" {
+		if from, err = strconv.Atoi(v); err != nil || r.URL.Query().Get("type") != "document.*,payment.*" || !r.URL.Query().Has("include_document") {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
@@ -178,6 +178,19 @@ func TestAnInvoiceThatReturnsKeepsOneEntryAndTakesItsNewStatus(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]string{"resent acme N-resent 119.00 EUR blocked"}, r.payables()); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAnIncludedDocumentIsNotFetched(t *testing.T) {
+	r := newRig(t)
+	r.api.fails = 1
+	r.api.events = []string{told(1, "document.created", `{"document_id":"a","document":`+
+		`{"document_id":"a","class":"invoice","number":"7","live":true,"currency":"EUR","totals":{"payable":"5.00"}}}`)}
+	if err := r.all(); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]string{"a acme 7 5.00 EUR pending"}, r.payables()); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -40,6 +40,8 @@ type documentEvent struct {
 	KeyLive   bool     `json:"key_live"`     // the replacement has the same key
 	Function  string   `json:"function"`
 	Findings  []string `json:"findings"`
+
+	Included *document `json:"document"` // with include_document, unless the document has been purged
 }
 
 // document holds the fields of an API document that this service uses. Amounts are strings to avoid rounding.

@@ -79,9 +79,9 @@ type page struct {
 	More  bool              `json:"more"` // more events are available now
 }
 
-// events fetches the events after a cursor, or from the beginning if it is empty.
+// events fetches the events after a cursor with their documents. An empty cursor is the beginning of the feed.
 func (g *gateway) events(ctx context.Context, after string) (p page, err error) {
-	q := url.Values{"type": {"document.*,payment.*"}}
+	q := url.Values{"type": {"document.*,payment.*"}, "include_document": {"true"}}
 	if after != "" {
 		q.Set("after", after)
 	}

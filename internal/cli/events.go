@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/usage"
 )
 
 type eventsCommand struct {
@@ -34,14 +35,21 @@ type eventsList struct {
 	Type    string `placeholder:"TYPE,…" help:"Filter by type, such as document.created or drift.*. Notifications such as alert.* appear only if you name their type here."`
 	Limit   int    `default:"50" help:"Maximum number of events to scan, from 1 to 500."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+
+	IncludeDocument bool `help:"Add the document to each document event. Requires -o json."`
 	connection
 }
 
 func (c *eventsList) Run(a *app) error {
+	query := filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit))
+	if c.IncludeDocument {
+		if c.Output != "json" {
+			return usage.Errorf("the table cannot show documents: use --include-document with -o json")
+		}
+		query.Set("include_document", "true")
+	}
 	var page api.EventPage
-	text, err := a.call(c.connection, http.MethodGet,
-		"/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil,
-		&page)
+	text, err := a.call(c.connection, http.MethodGet, "/events", query, nil, &page)
 	if err != nil {
 		return err
 	}

@@ -49,6 +49,17 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 			t.Errorf("got %+v, want event %s", shown, event)
 		}
 	})
+	t.Run("the feed includes the document as JSON", func(t *testing.T) {
+		var page struct {
+			Items []struct {
+				Data struct{ Document struct{ Number string } }
+			}
+		}
+		g.must(&page, "events", "list", "--type", "document.created", "--include-document", "-o", "json")
+		if len(page.Items) != 1 || page.Items[0].Data.Document.Number != "RG-44" {
+			t.Errorf("got %+v, want the invoice RG-44", page.Items)
+		}
+	})
 
 	g.apply(t, "subscriptions", fmt.Sprintf(
 		"name: erp\n%[1]swebhook: {url: %[2]q, secrets: [key], include_document: true}\n---\n"+

@@ -49,7 +49,8 @@ func TestValuesAreAuditedOrWithheld(t *testing.T) {
 				t.Errorf("%s, %s: %s looks, then %s", right, path, before, looks())
 			}
 		}
-		for _, path := range []string{document, "/documents/export?partner=acme", "/events", at("events", "acme", events.Items[0].ID)} {
+		for _, path := range []string{document, "/documents/export?partner=acme", "/events", "/events?include_document=true",
+			at("events", "acme", events.Items[0].ID)} {
 			before := looks()
 			if a := r.Ask(token, "GET", path, ""); a.Status != status || looks() != before {
 				t.Errorf("%s, %s: audited, or %d %.200s", right, path, a.Status, a.Body)

@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/internal/transport/source"
@@ -217,7 +218,7 @@ func parkIfPurged(r *outbox.Record, err error) error {
 	if !errors.Is(err, documents.ErrNotFound) {
 		return err
 	}
-	id, _ := documentOfEvent(r.Body) // it was parsed for the lookup
+	id, _ := docread.OfEvent(r.Body) // it was parsed for the lookup
 	return outbox.Unsendable("document %s has been purged and cannot be sent; dismiss the event", id)
 }
 

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -34,24 +33,13 @@ type exportedEvent struct {
 	Data  json.RawMessage `json:"data"` // as in the event; the document shows its state when the file is written
 }
 
-func documentOfEvent(data []byte) (uuid.UUID, error) {
-	var of struct {
-		Document uuid.UUID `json:"document_id"`
-	}
-	if err := json.Unmarshal(data, &of); err != nil {
-		return uuid.Nil, fmt.Errorf("read the document ID of an event: %w", err)
-	}
-	return of.Document, nil
-}
-
 // data returns the data of an event with the field "document" added.
 func (e eventDocuments) data(ctx context.Context, partner string, data []byte) ([]byte, error) {
-	var start bytes.Buffer
-	if err := json.Compact(&start, data); err != nil {
+	start, err := docread.OpenEventData(data)
+	if err != nil {
 		return nil, err
 	}
-	start.Truncate(start.Len() - len("}"))
-	return e.embed(ctx, partner, data, start.String()+`,"document":`, docread.Style{EscapeHTML: true}, "}")
+	return e.embed(ctx, partner, data, string(start), docread.EventStyle, "}")
 }
 
 // file returns the content of the file for an event.
@@ -71,7 +59,7 @@ func (e eventDocuments) stepFile(ctx context.Context, s *outbox.Step) ([]byte, e
 // embed returns the document that data refers to, between start and end.
 func (e eventDocuments) embed(ctx context.Context, partner string, data []byte, start string, style docread.Style,
 	end string) ([]byte, error) {
-	id, err := documentOfEvent(data)
+	id, err := docread.OfEvent(data)
 	if err != nil {
 		return nil, err
 	}

@@ -227,6 +227,37 @@ func TestLargeDocumentsUnderAMemoryCap(t *testing.T) {
 			t.Errorf("%d reads; the first has %d lines, %v", len(answers), len(d.Lines), err)
 		}
 	})
+	slowWorkload("four readers of the feed with documents", func(t *testing.T) {
+		const feed = "/api/v1/events?type=document.created&include_document=true&limit=500"
+		largest := map[string]int{} // lines and packages, by class
+		for after, more := "", true; more; {
+			read := get(feed + after)
+			var page struct {
+				Items []struct {
+					Data struct {
+						Document struct {
+							Class           string
+							Lines, Packages []struct{}
+						}
+					}
+				}
+				Next string
+				More bool
+			}
+			if err := json.Unmarshal([]byte(atOnce(t, http.StatusOK, read, read, read, read)[0].body), &page); err != nil {
+				t.Fatal(err)
+			}
+			for _, e := range page.Items {
+				d := e.Data.Document
+				largest[d.Class] = max(largest[d.Class], len(d.Lines)+len(d.Packages))
+			}
+			after = "&after=" + page.Next
+			more = page.More
+		}
+		if largest["invoice"] != mostLines || largest["despatch"] != mostPackages {
+			t.Errorf("the largest documents have %v lines and packages", largest)
+		}
+	})
 	export := "/api/v1/documents/export?number=LONG&partner=" + invoicer.id()
 	slowWorkload("two UBL exports", func(t *testing.T) {
 		body := atOnce(t, http.StatusOK, get(export+"&format=ubl"), get(export+"&format=ubl"))[0].body

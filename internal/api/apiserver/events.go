@@ -32,6 +32,9 @@ var feedFilters = []Parameter{
 	partnerFilter,
 	{"type", Text, nil, "A comma-separated list of event types, such as document.created or document.*. The default, *, " +
 		"omits payment.*, erp.*, outbound.*, notice.* and alert.*, which you must list explicitly"},
+	{"include_document", Text, []string{"true", "false"}, `With "true", document.created and document.superseded have the ` +
+		"current document in data.document, unless it has been purged. The page is then streamed, and ends early after " +
+		"the event with which it reaches 8 MiB. If the transfer fails, the connection is closed before the response ends"},
 	{"limit", Limit, nil, "Page size"},
 }
 
@@ -59,6 +62,9 @@ func (c *call) listEvents() error {
 		return &api.Problem{Status: http.StatusBadRequest, Type: "cursor-expired", Detail: err.Error()}
 	case err != nil:
 		return err
+	}
+	if c.text["include_document"] == "true" {
+		return c.replyEventsWithDocuments(read, next)
 	}
 	out := api.EventPage{Items: make([]json.RawMessage, len(read.Events)),
 		Next: base64.RawURLEncoding.EncodeToString([]byte(next)), More: read.More}
