@@ -14,9 +14,10 @@ import (
 // variant and no such message, without transferring it.
 func (s Inbox) MayHaveAbsorbed(ctx context.Context, refs []Ref) ([]Ref, error) {
 	partners, ids := split(refs)
+	// The concatenation fetches a TOASTed value once. Otherwise each get_byte would fetch all of it.
 	list, err := columns.Page(ctx, s.Pool, `
 		select k.partner, k.id from unnest($1::text[], $2::text[]) as k (partner, id),
-			lateral (select messages from inbox where partner_id = k.partner and message_id = k.id offset 0) as i
+			lateral (select messages || '' as messages from inbox where partner_id = k.partner and message_id = k.id offset 0) as i
 		where length(i.messages) = $3
 			or exists (select from generate_series(32, length(i.messages) - 1, $4) as status where get_byte(i.messages, status) = $5)
 			or exists (select from variant where partner_id = k.partner and message_id = k.id offset 0)`,
