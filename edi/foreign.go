@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/patterns"
 )
 
 // Names of the formats that a caller can decode. They appear in the Value field of a CodeFormat finding.
@@ -39,6 +40,12 @@ const (
 	minConcealed = 24 // binary bytes below which no interchange fits, however it is encoded
 )
 
+// Parts of patterns.
+const (
+	tagStart  = `(?i)(^|[^A-Z])` // a tag in any case follows, which is not the end of a word
+	base64Run = `[A-Za-z0-9+/]{40}`
+)
+
 var sendEDI = "only " + strings.Join(msgtype.Formats(), ", ") + " and Factur-X are supported"
 
 var (
@@ -67,16 +74,20 @@ var (
 	}
 
 	// fragments match what is left of an interchange whose header is damaged or in lower case.
-	fragments = regexp.MustCompile(`(?i)(^|[^A-Z])(UN[ABGHTZ][+\x1D]|UNA:|BGM\+|(ISA|IEA|BIG|BSN)[*|^~\x1D]\d|GS[*|^~\x1D][A-Z]{2}[*|^~\x1D]|ST[*|^~\x1D]\d{3}[*|^~\x1D])`)
-	// envelopes match envelope segments with any element separator.
-	envelopes = regexp.MustCompile(`UNH[^\w\s]\w{1,14}[^\w\s][A-Z]{6}[^\w\s]|ST[^\w\s]8\d\d[^\w\s]\d{4}`)
+	fragments = patterns.MustCompile(
+		tagStart+`UN[ABGHTZ][+\x1D]`, tagStart+`UNA:`, tagStart+`BGM\+`,
+		tagStart+`ISA[*|^~\x1D]\d`, tagStart+`IEA[*|^~\x1D]\d`, tagStart+`BIG[*|^~\x1D]\d`, tagStart+`BSN[*|^~\x1D]\d`,
+		tagStart+`GS[*|^~\x1D][A-Z]{2}[*|^~\x1D]`, tagStart+`ST[*|^~\x1D]\d{3}[*|^~\x1D]`,
+		// Envelope segments with any element separator.
+		`UNH[^\w\s]\w{1,14}[^\w\s][A-Z]{6}[^\w\s]`, `ST[^\w\s]8\d\d[^\w\s]\d{4}`)
 	// base64Start matches the base64 encodings of UNA, UNB, ISA, gzip, zip and the byte order marks.
-	base64Start = regexp.MustCompile(`(VU5B|VU5C|SVNB|H4sI|UEsDB|77u/[VS]|//5[VJ]A)[A-Za-z0-9+/]{40}`)
-	xmlStart    = regexp.MustCompile(`^<(\?xml|[\w:]+\s+xmlns)`)
-	// documentMarks match the namespace of a UBL, CII or ZUGFeRD 1.0 root element, and a file that a PDF embeds.
-	documentMarks = regexp.MustCompile(`urn:oasis:names:specification:ubl:schema:xsd:|:CrossIndustry(Invoice|Document):|/EmbeddedFile`)
-	// base64XML matches the base64 encoding of an XML declaration.
-	base64XML = regexp.MustCompile(`PD94bWwg[A-Za-z0-9+/]{40}`)
+	base64Start = patterns.MustCompile(`VU5[BC]`+base64Run, `SVNB`+base64Run, `H4sI`+base64Run, `UEsDB`+base64Run,
+		`77u/[VS]`+base64Run, `//5[VJ]A`+base64Run)
+	xmlStart = regexp.MustCompile(`^<(\?xml|[\w:]+\s+xmlns)`)
+	// documentMarks match the namespace of a UBL, CII or ZUGFeRD 1.0 root element, a file that a PDF embeds, and the base64
+	// encoding of an XML declaration.
+	documentMarks = patterns.MustCompile(`urn:oasis:names:specification:ubl:schema:xsd:`, `:CrossIndustry(Invoice|Document):`,
+		`/EmbeddedFile`, `PD94bWwg`+base64Run)
 	// officeStart matches zip archives whose first entry marks them as Office Open XML or OpenDocument.
 	officeStart = regexp.MustCompile(`(?s)^PK\x03\x04.{1,26}(\[Content_Types\]\.xml|_rels/|docProps/|xl/|word/|mimetype)`)
 )
@@ -114,25 +125,27 @@ func formatWithin(b []byte) *foreignFormat {
 	return nil
 }
 
-// withoutPadding returns a copy of b without NUL bytes.
-func withoutPadding(b []byte) []byte { return bytes.ReplaceAll(b, []byte{0}, nil) }
+// withoutPadding returns b without NUL bytes. The result aliases b if it has none.
+func withoutPadding(b []byte) []byte {
+	if bytes.IndexByte(b, 0) < 0 {
+		return b
+	}
+	return bytes.ReplaceAll(b, []byte{0}, nil)
+}
 
 // hasSegments reports whether b contains EDI segments, in single-byte or wide characters.
 func hasSegments(b []byte) bool {
 	text := withoutPadding(b)
-	if fragments.Match(text) || envelopes.Match(text) {
+	if fragments.Match(text) {
 		return true
 	}
 	flat := Flatten(text, len(text))
-	return len(flat) < len(text) && (fragments.Match(flat) || envelopes.Match(flat))
+	return len(flat) < len(text) && fragments.Match(flat)
 }
 
 // hasDocument reports whether b contains an XML document or a hybrid PDF, as a tar archive does. Such text must not be
 // ignored beside an interchange, because the document would be lost.
-func hasDocument(b []byte) bool {
-	text := withoutPadding(b)
-	return documentMarks.Match(text) || base64XML.Match(text)
-}
+func hasDocument(b []byte) bool { return documentMarks.Match(withoutPadding(b)) }
 
 // isBinary reports whether b has enough bytes that are not text to hold an interchange in some
 // encoding. Mail headers and VAN banners have only a few, even in a legacy character set.
@@ -140,6 +153,10 @@ func isBinary(b []byte) bool {
 	text := withoutPadding(b)
 	controls, invalid := 0, 0
 	for i := 0; i < len(text); {
+		if text[i] >= ' ' && text[i] < utf8.RuneSelf {
+			i++
+			continue
+		}
 		r, n := utf8.DecodeRune(text[i:])
 		switch {
 		case r == utf8.RuneError && n == 1:

@@ -2,7 +2,6 @@ package edi
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
 	"io"
 	"slices"
@@ -75,10 +74,13 @@ const (
 // separator reports whether b can be an element separator.
 func separator(b byte) bool { return b == '\t' || b < 0x80 && !Alphanumeric(b) && !Blank(b) }
 
+// startsTag reports whether c is the first letter of UNA, UNB or ISA.
+func startsTag(c byte) bool { return c == 'U' || c == 'I' }
+
 // startsInterchange reports whether b starts with a header of either syntax, possibly wrapped.
 // The test is strict enough to be applied at any position in a text.
 func startsInterchange(b []byte) bool {
-	if len(b) < 2 || b[0] != 'U' && b[0] != 'I' || b[1] != 'N' && b[1] != 'S' && !lineEnd(b[1]) {
+	if len(b) < 2 || !startsTag(b[0]) || b[1] != 'N' && b[1] != 'S' && !lineEnd(b[1]) {
 		return false
 	}
 	if b = Flatten(b[:min(len(b), longestHead)], 24); len(b) < 18 || !separator(b[3]) {
@@ -101,7 +103,7 @@ type skipped struct {
 	format   *foreignFormat // recognised at its start
 	start    int64          // its offset in the payload
 	sample   []byte         // its content, with runs of padding shortened, up to maxIgnored+1 bytes
-	recent   [8]byte        // the last bytes, for finding the format's trailer
+	recent   []byte         // the last bytes, for finding the format's trailer
 	blanks   int            // length of the current run of padding
 	wide     bool           // it contains a UTF-16 header
 	marks    bool           // it consists of end-of-file marks and padding
@@ -110,41 +112,67 @@ type skipped struct {
 
 // scan examines the first n bytes of b, and returns how many precede the next header.
 func (s *skipped) scan(b []byte, n int, h Headers) int {
+	if s.format == nil || s.format.attachment { // an archive may store an interchange uncompressed
+		n = s.findHeader(b, n, h)
+	}
+	s.add(b[:n])
+	return n
+}
+
+// findHeader returns the position of the first header that follows one of the first n bytes of b, or n.
+func (s *skipped) findHeader(b []byte, n int, h Headers) int {
+	var behind [256]bool
+	for c := range behind {
+		behind[c] = h.Behind(byte(c)) || c == endMark
+	}
 	for i, c := range b[:n] {
-		s.add(c)
-		if s.format != nil && !s.format.attachment { // an archive may store an interchange uncompressed
-			continue
+		if startsTag(c) && startsWide(b[i:]) {
+			s.wide = true
 		}
-		s.wide = s.wide || (c == 'U' || c == 'I') && startsWide(b[i:])
 		next := b[i+1:]
-		if len(next) > 0 && (h.Behind(c) || c == endMark) && h.Starts(next) || startsInterchange(next) {
-			if s.format != xmlFormat || c != '>' {
-				s.followed = true
-				return i + 1
+		if len(next) > 0 && (behind[c] && h.Starts(next) || startsTag(next[0]) && startsInterchange(next)) {
+			if s.format == xmlFormat && c == '>' {
+				s.format = xmlWrapper // its characters may be escaped
+				return n
 			}
-			s.format = xmlWrapper // its characters may be escaped
+			s.followed = true
+			return i + 1
 		}
 	}
 	return n
 }
 
-// add appends c to the sample. The sample of an attachment starts again behind its trailer.
-func (s *skipped) add(c byte) {
-	if blank[c] || c == endMark {
-		s.blanks++
-	} else {
-		s.blanks, s.marks = 0, false
+// add appends b to the sample. The sample of an attachment starts again behind its trailer.
+func (s *skipped) add(b []byte) {
+	var trailer string
+	if s.format != nil {
+		trailer = s.format.trailer
 	}
-	if s.blanks <= 3 && len(s.sample) <= maxIgnored {
-		s.sample = append(s.sample, c)
-	}
-	if s.format != nil && s.format.trailer != "" {
-		copy(s.recent[:], s.recent[1:])
-		s.recent[len(s.recent)-1] = c
-		if string(s.recent[len(s.recent)-len(s.format.trailer):]) == s.format.trailer {
-			s.sample = s.sample[:0]
+	sample, blanks := slices.Grow(s.sample, min(len(b), maxIgnored+1-len(s.sample))), s.blanks
+	for i, c := range b {
+		if blank[c] || c == endMark {
+			blanks++
+		} else {
+			blanks, s.marks = 0, false
+		}
+		if blanks <= 3 && len(sample) <= maxIgnored {
+			sample = append(sample, c)
+		}
+		if trailer != "" && c == trailer[len(trailer)-1] && bytes.HasSuffix(s.recentWith(b[:i+1]), []byte(trailer)) {
+			sample = sample[:0]
 		}
 	}
+	s.sample, s.blanks = sample, blanks
+	s.recent = bytes.Clone(s.recentWith(b))
+}
+
+// recentWith returns the last bytes of the run, if it continues with b. They suffice to recognise a trailer.
+func (s *skipped) recentWith(b []byte) []byte {
+	const enough = 8
+	if len(b) < enough {
+		b = slices.Concat(s.recent, b)
+	}
+	return b[max(0, len(b)-enough):]
 }
 
 // concealed returns the format of an interchange that the sample may conceal, or the reason to
@@ -203,7 +231,6 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 // fault. If fault.Code is CodeText, SkipText first makes the fault's code and text more specific, according to what the
 // skipped bytes contain. An error other than fault means that p cannot be read.
 func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
-	sum := sha256.New()
 	s := skipped{marks: true, start: ic.Offset}
 	at := ic.Offset
 	for size := int64(firstChunk); at < p.Size() && !s.followed; size = min(2*size, readWindow) {
@@ -218,12 +245,13 @@ func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 		if at+int64(n) < p.Size() {
 			n -= longestHead // a header may start in the remainder
 		}
-		n = s.scan(b, n, h)
-		sum.Write(b[:n])
-		at += int64(n)
+		at += int64(s.scan(b, n, h))
 	}
 	ic.Length = at - ic.Offset
-	sum.Sum(ic.PayloadSHA256[:0])
+	var err error
+	if ic.PayloadSHA256, err = p.Digest(ic.Offset, ic.Length); err != nil {
+		return err
+	}
 	if fault.Code == CodeText {
 		s.describe(fault, ic.Length, h.Names)
 	}

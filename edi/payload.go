@@ -110,6 +110,9 @@ func (p *Payload) Digest(off, n int64) (sum [32]byte, err error) {
 // Until returns a view of the payload up to the given end offset. The view need not be closed.
 func (p *Payload) Until(end int64) *Payload {
 	view := &Payload{file: p.file, size: end}
+	if end == p.size {
+		view.sum = p.sum
+	}
 	if p.file == nil {
 		view.mem = p.mem[:end:end]
 	}

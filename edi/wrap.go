@@ -29,12 +29,13 @@ func Flatten(b []byte, n int) []byte {
 		return head
 	}
 	flat := make([]byte, 0, min(len(b), n))
-	for _, c := range b {
-		if len(flat) == n {
-			break
-		}
-		if !lineEnd(c) {
-			flat = append(flat, c)
+	for len(b) > 0 && len(flat) < n {
+		next := b[:min(len(b), n-len(flat))]
+		b = b[len(next):]
+		for line := range bytes.SplitSeq(next, []byte{'\n'}) {
+			for piece := range bytes.SplitSeq(line, []byte{'\r'}) {
+				flat = append(flat, piece...)
+			}
 		}
 	}
 	return flat

@@ -6,31 +6,35 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/patterns"
 )
 
+// sep matches any element separator.
+const sep = `[^\w ]`
+
 // segmentTraces match the remains of an EDIFACT or X12 interchange. A tag alone is no evidence, because ST and UNT are
-// also units of measure. In each pattern, ¦ stands for any element separator.
-var segmentTraces = regexp.MustCompile(strings.ReplaceAll(strings.Join([]string{
+// also units of measure.
+var segmentTraces = patterns.MustCompile(
 	// A header at the start, even if it is cut off.
-	`^(?i:UNA:|UN[BGH]\+|(ISA|GS|ST)\*)`,
-	// A service segment anywhere.
-	`(?i:UNB¦UNO[A-Z]¦)`,
-	`(?i:UNH¦\w{1,14}¦[A-Z]{6}¦[DS]¦\d\d[A-C])`,
-	`(?i:UN[ETZ][+\x1D]\d+[+\x1D])`,
-	`(?i:ISA¦\d\d¦.{0,10}¦\d\d¦.{0,10}¦\w\w¦)`,
-	`(?i:GS¦[A-Z]{2}¦.{2,15}¦.{2,15}¦\d{6,8}¦\d{4,8}¦\d+¦[XT]¦)`,
-	`(?i:IEA¦\d+¦\d{9})`,
-	`(?i:\b(ST|SE|GE)\*\d+\*\d)`,
+	`(?i)^(UNA:|UN[BGH]\+|(ISA|GS|ST)\*)`,
 	// Consecutive data segments with the usual delimiters.
 	`[A-Z]{3}\+[^'\n]*'\s*[A-Z]{3}\+`,
-	`[A-Z][A-Z0-9]{1,2}\*[^~\n]*[~\n]\s*[A-Z][A-Z0-9]{1,2}\*`,
+	`[A-Z][A-Z0-9]\*[^~\n]*[~\n]\s*[A-Z][A-Z0-9]{1,2}\*`,
+	`[A-Z][A-Z0-9]{2}\*[^~\n]*[~\n]\s*[A-Z][A-Z0-9]{1,2}\*`,
+	// A service segment anywhere.
+	`(?i)\b(ST|SE|GE)\*\d+\*\d`,
+	`(?i)UN[ETZ][+\x1D]\d+[+\x1D]`,
+	`(?i)UNB`+sep+`UNO[A-Z]`+sep,
+	`(?i)UNH`+sep+`\w{1,14}`+sep+`[A-Z]{6}`+sep+`[DS]`+sep+`\d\d[A-C]`,
+	`(?i)ISA`+sep+`\d\d`+sep+`.{0,10}`+sep+`\d\d`+sep+`.{0,10}`+sep+`\w\w`+sep,
+	`(?i)GS`+sep+`[A-Z]{2}`+sep+`.{2,15}`+sep+`.{2,15}`+sep+`\d{6,8}`+sep+`\d{4,8}`+sep+`\d+`+sep+`[XT]`+sep,
+	`(?i)IEA`+sep+`\d+`+sep+`\d{9}`,
 	// A PDF behind other text, or XML in base64.
-	`%PDF-\d|^(PD94bW|77u/P)`,
-}, "|"), "¦", `[^\w ]`))
+	`%PDF-\d`, `^(PD94bW|77u/P)`,
+)
 
 // isDamagedDocument reports whether text, in which no document was found, has traces of a supported one. It ignores
 // UTF-16 encoding, and line breaks inside segments.

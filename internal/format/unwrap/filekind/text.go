@@ -6,12 +6,14 @@ import (
 	"regexp"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/platform/patterns"
 )
 
 var (
 	inlineImage = regexp.MustCompile(`data:image/[\w.+-]+;base64,[A-Za-z0-9+/=\r\n]*`)
 	// fileStart matches a PDF, a PGP message, uuencoded data, and the base64 encodings of the start of XML and PDF files.
-	fileStart = regexp.MustCompile(`(?m)%PDF-\d|-----BEGIN (PGP MESSAGE|PKCS|CMS)|^begin [0-7]{3} \S|(PD94bW|JVBERi0|77u/P)[A-Za-z0-9+/]{20}`)
+	fileStart = patterns.MustCompile(`%PDF-\d`, `-----BEGIN (PGP MESSAGE|PKCS|CMS)`, `(?m)^begin [0-7]{3} \S`,
+		`PD94bW[A-Za-z0-9+/]{20}`, `JVBERi0[A-Za-z0-9+/]{20}`, `77u/P[A-Za-z0-9+/]{20}`)
 	// namespaced matches an XML start tag that declares a namespace, also if it is escaped for display in HTML.
 	namespaced = regexp.MustCompile(`(<|&lt;)([\w.:-]+)(\s|&nbsp;)[^<>]*?xmlns`)
 	// markupName matches the elements of HTML, and those that Word adds to it.
