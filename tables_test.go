@@ -49,7 +49,8 @@ var readers = map[string][]string{
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
-		"variant"}, // for the links between a partner and its copies under a hub
+		"variant", "functional_acknowledgement", "document_key"}, // for a partner's copies under a hub, and the partners with work
+	"internal/projection/archive": {"payload", "outbound_message"}, // for the partners with work
 	"internal/projection/arrivals": {"document", "drift_alert", "audit_entry", "inbox", "variant",
 		"message_state"}, // for the payloads from which earlier releases posted documents
 	"internal/projection/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table

@@ -318,11 +318,14 @@ func PagesOfShortenedGuards(ctx context.Context, tx pgx.Tx, partner string, peri
 func ShortenGuards(ctx context.Context, tx pgx.Tx, partner string, period time.Duration, after []byte, limit int) (last []byte, err error) {
 	if err := tx.QueryRow(ctx, `
 		with page as (
-			select document_key, ((first_at at time zone 'UTC') + $2::interval)::date as day from document_key
-			where partner_id = $1 and document_key > coalesce($3, ''::bytea) order by document_key limit $4 for update),
+			select document_key from document_key
+			where partner_id = $1 and document_key > coalesce($3, ''::bytea) order by document_key limit $4),
+		late as (
+			select document_key, day from document_key, lateral (select ((first_at at time zone 'UTC') + $2::interval)::date) as d (day)
+			where partner_id = $1 and document_key = any(array(select document_key from page)) and purge_on > day and not imported
+			order by document_key for update of document_key),
 		shortened as (
-			update document_key g set purge_on = page.day from page
-			where g.partner_id = $1 and g.document_key = page.document_key and g.purge_on > page.day and not g.imported)
+			update document_key g set purge_on = late.day from late where g.partner_id = $1 and g.document_key = late.document_key)
 		select (select document_key from page order by 1 desc limit 1)`, partner, period, after, limit).Scan(&last); err != nil {
 		return nil, fmt.Errorf("update the purge dates of document keys: %w", err)
 	}

@@ -183,10 +183,11 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		}
 		return nil
 	}
-	for _, partner := range r.partnerIDs() {
-		if !slices.Contains(changed, partner) && !r.rules.isLimited(partner) {
-			continue
-		}
+	late, err := r.withLateStoredKeys(ctx, tx)
+	if err != nil {
+		return err
+	}
+	for _, partner := range slices.Compact(slices.Sorted(slices.Values(append(late, changed...)))) {
 		period := storedKeyPeriod(r.rules.Partners[partner])
 		if err := dedup.PagesOfShortenedGuards(ctx, tx, partner, period, r.rules.today(), previewPageSize, count); err != nil {
 			return err
@@ -315,7 +316,11 @@ func (r *run) previewRetained(ctx context.Context, tx pgx.Tx, kind string, p mon
 }
 
 func (r *run) previewOrphanAcknowledgements(ctx context.Context, tx pgx.Tx) error {
-	for _, partner := range r.partnerIDs() {
+	due, err := r.withOldAcknowledgements(ctx, tx)
+	if err != nil {
+		return err
+	}
+	for _, partner := range due {
 		for after, more := uuid.Nil, true; more; {
 			var err error
 			if after, more, err = r.purgeOrphanPage(ctx, tx, r.tally, partner, after, previewPageSize); err != nil {

@@ -18,13 +18,6 @@ const (
 	UndeliveredOriginal = "undelivered_original" // a subscription has yet to deliver the interchange
 )
 
-// The number of days until a kept row is examined again.
-const (
-	recheckLegalHold = 30
-	recheckOpen      = 7
-	recheckSoon      = 1
-)
-
 // rules decide whether a row that is due may be deleted, by the retention periods in force. Each keep method returns an
 // empty reason if it may. Otherwise it returns the reason for the report, and the day on which to examine the row
 // again.
@@ -40,15 +33,13 @@ func day(t time.Time) time.Time {
 	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 }
 
-// recheck returns the purge date of a kept row. Under a limit, the row is examined again as soon as possible.
-func (r rules) recheck(partner string, days int) time.Time {
-	switch p := r.Partners[partner]; {
-	case r.isLimited(partner):
-		days = 0
-	case p != nil && p.InForce.AtMost > 0: // under legal hold; the row is due again before a release takes effect
-		days = min(days, int(p.Grace/(24*time.Hour))/2)
+// recheck returns the purge date of a kept row, which is examined again as soon as possible. A partner's legal hold can keep
+// millions of rows, so those wait, but are due again before the grace period of a release ends.
+func (r rules) recheck(partner string) time.Time {
+	if r.legalHold(partner) {
+		return day(r.today().Add(r.Partners[partner].Grace / 2))
 	}
-	return r.today().AddDate(0, 0, days)
+	return r.today()
 }
 
 // legalHold reports whether all of a partner's data is under legal hold.
@@ -87,10 +78,10 @@ func (r rules) keepKey(d *dedup.Due) (reason string, recheck time.Time) {
 		return dedup.HeldFor(d.Hold), d.PurgeOn
 	}
 	if r.legalHold(d.Partner) || d.Legal {
-		return LegalHold, r.recheck(d.Partner, recheckLegalHold)
+		return LegalHold, r.recheck(d.Partner)
 	}
 	if d.Alert {
-		return OpenDrift, r.recheck(d.Partner, recheckOpen)
+		return OpenDrift, r.recheck(d.Partner)
 	}
 	if on := r.keyExpiry(d); !r.keyExpired(on) {
 		return InForce, on
@@ -117,10 +108,10 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 	keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
 	today := r.today()
 	if r.legalHold(g.Partner) || g.Legal {
-		return LegalHold, r.recheck(g.Partner, recheckLegalHold)
+		return LegalHold, r.recheck(g.Partner)
 	}
 	if reviewed {
-		return OpenDrift, r.recheck(g.Partner, recheckOpen)
+		return OpenDrift, r.recheck(g.Partner)
 	}
 	if p := r.Partners[g.Partner]; p != nil {
 		if on := day(g.First.Add(storedKeyPeriod(p))); !on.Before(today) {
@@ -131,7 +122,7 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 		return InForce, on
 	}
 	if g.Key != nil && !keyDeleted(g.Key) {
-		recheck = r.recheck(g.Partner, recheckSoon)
+		recheck = r.recheck(g.Partner)
 		if on := r.keyExpiry(g.Key); on.After(recheck) {
 			recheck = on
 		}
@@ -147,11 +138,11 @@ func (r rules) keepDocument(partner, class string, received time.Time, kept dedu
 	p := r.Partners[partner]
 	switch {
 	case r.legalHold(partner) || kept.Legal:
-		return LegalHold, r.recheck(partner, recheckLegalHold)
+		return LegalHold, r.recheck(partner)
 	case kept.Hold != 0:
-		return dedup.HeldFor(kept.Hold), r.recheck(partner, recheckOpen)
+		return dedup.HeldFor(kept.Hold), r.recheck(partner)
 	case reviewed:
-		return OpenDrift, r.recheck(partner, recheckOpen)
+		return OpenDrift, r.recheck(partner)
 	case p == nil:
 		return "", time.Time{}
 	}

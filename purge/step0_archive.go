@@ -25,12 +25,7 @@ func (r *run) archiveOriginals(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, partner := range r.partnerIDs() {
-		if err := r.guard.Sweep(ctx, r.archivePolicy(partner)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return r.guard.Sweep(ctx, r.rules.Retentions)
 }
 
 func (r *run) archivePolicy(partner string) archive.Policy {

@@ -71,7 +71,7 @@ func (r *run) classifyKeys(ctx context.Context, q months.Querier, list []dedup.D
 	for _, k := range candidates {
 		if reason := undelivered[k]; reason != "" {
 			t.add(k.Partner, "keys", reason, months.Has{Rows: 1})
-			keep, days = append(keep, dedup.Ref(k)), append(days, r.rules.recheck(k.Partner, recheckSoon))
+			keep, days = append(keep, dedup.Ref(k)), append(days, r.rules.recheck(k.Partner))
 			continue
 		}
 		expired = append(expired, dedup.Ref(k))
@@ -113,7 +113,11 @@ func (r *run) deleteAcknowledgements(ctx context.Context, q months.Querier, refs
 // purgeOrphanAcknowledgements deletes acknowledgement records that have no deduplication key, for example because the
 // interchange was rejected. They are kept as long as a key would be.
 func (r *run) purgeOrphanAcknowledgements(ctx context.Context) error {
-	for _, partner := range r.partnerIDs() {
+	due, err := r.findDue(ctx, r.withOldAcknowledgements)
+	if err != nil {
+		return err
+	}
+	for _, partner := range due {
 		after := uuid.Nil
 		if err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (more bool, err error) {
 			var next uuid.UUID
@@ -127,14 +131,19 @@ func (r *run) purgeOrphanAcknowledgements(ctx context.Context) error {
 	return nil
 }
 
+// orphanCutoff returns the time before which a partner's acknowledgement records without a key have expired. It is the zero
+// time under a legal hold.
+func (r rules) orphanCutoff(partner string) time.Time {
+	periods := r.Partners[partner].InForce
+	if periods.LegalHold {
+		return time.Time{}
+	}
+	return r.Now.Add(-max(periods.DedupWindow, periods.Acknowledgements) - 24*time.Hour)
+}
+
 // purgeOrphanPage handles one page of a partner's acknowledgement records, and returns the cursor for the next.
 func (r *run) purgeOrphanPage(ctx context.Context, q months.Querier, t tally, partner string, after uuid.UUID, limit int) (last uuid.UUID, more bool, err error) {
-	if r.rules.legalHold(partner) {
-		return after, false, nil
-	}
-	periods := r.rules.Partners[partner].InForce
-	before := r.rules.Now.Add(-max(periods.DedupWindow, periods.Acknowledgements) - 24*time.Hour)
-	list, err := outbox.OldAcknowledgements(ctx, q, partner, before, after, limit)
+	list, err := outbox.OldAcknowledgements(ctx, q, partner, r.rules.orphanCutoff(partner), after, limit)
 	if err != nil || len(list) == 0 {
 		return after, false, err
 	}

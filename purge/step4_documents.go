@@ -2,6 +2,7 @@ package purge
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/payables"
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/months"
@@ -99,10 +101,10 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 		compared := in.Has(d.Number) || slices.Contains(originals, d.ID)
 		reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, kept[refs[i]], compared)
 		if reason == "" && open[d.ID] != "" {
-			reason, recheck = open[d.ID], r.rules.recheck(d.Partner, recheckOpen)
+			reason, recheck = open[d.ID], r.rules.recheck(d.Partner)
 		}
 		if why := awaited[documentItem(d)]; reason == "" && why != "" {
-			reason, recheck = why, r.rules.recheck(d.Partner, recheckSoon)
+			reason, recheck = why, r.rules.recheck(d.Partner)
 		}
 		if reason == "" {
 			expired = append(expired, d)
@@ -170,35 +172,37 @@ func (r *run) purgeGaps(ctx context.Context) error {
 func (r *run) purgeSetAside(ctx context.Context) error { return projection.Forget(ctx, r.Pool) }
 
 // purgeDescriptions deletes the descriptions of held messages whose payloads or keys have gone.
-func (r *run) purgeDescriptions(ctx context.Context) error {
-	for _, id := range r.partnerIDs() {
-		if err := held.Forget(ctx, r.Pool, id); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+func (r *run) purgeDescriptions(ctx context.Context) error { return held.Forget(ctx, r.Pool) }
 
 // purgeFigures deletes the figures of the overview and the report that are older than their partner's invoices may be.
 func (r *run) purgeFigures(ctx context.Context) error {
-	for _, id := range r.partnerIDs() {
-		if err := r.refreshRules(ctx); err != nil {
-			return err
+	if err := r.refreshRules(ctx); err != nil {
+		return err
+	}
+	if err := payables.Purge().ExpireIndex(ctx, r.Pool, r.rules.figureCutoffs()); err != nil {
+		return err
+	}
+	return r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
+		s := expiry.Sweep{Before: r.rules.figureCutoffs(), Limit: 10 * r.batchSize()}
+		maps.DeleteFunc(s.Before, func(_ string, before time.Time) bool { return before.IsZero() })
+		if len(s.Before) == 0 {
+			return false, nil
 		}
-		p := r.rules.Partners[id]
-		if p == nil || p.InForce.LegalHold {
-			continue
-		}
-		var before time.Time // precedes everything
-		if p.InForce.Invoices > 0 {
-			before = day(r.rules.Now.Add(-p.InForce.Invoices))
-		}
-		if err := payables.Purge().ExpireIndex(ctx, r.Pool, id, before); err != nil {
-			return err
-		}
-		if err := reporting.Forget(ctx, r.Pool, id, before); err != nil {
-			return err
+		return reporting.Forget(ctx, tx, s)
+	})
+}
+
+// figureCutoffs omits the partners under legal hold, and has the zero time for those that keep their invoices forever.
+func (r rules) figureCutoffs() expiry.Cutoffs {
+	before := expiry.Cutoffs{}
+	for id, p := range r.Partners {
+		switch {
+		case p.InForce.LegalHold:
+		case p.InForce.Invoices > 0:
+			before[id] = day(r.Now.Add(-p.InForce.Invoices))
+		default:
+			before[id] = time.Time{}
 		}
 	}
-	return nil
+	return before
 }

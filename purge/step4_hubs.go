@@ -96,17 +96,24 @@ func (r *run) purgeHubCopies(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("list the hubs: %w", err)
 	}
+	due, err := r.withOldHubCopies(ctx)
+	if err != nil {
+		return err
+	}
 	strictest := map[string]hubLink{}
 	for _, l := range links {
+		if r.hubCutoff(l).After(r.hubCutoff(strictest[l.Hub])) {
+			strictest[l.Hub] = l
+		}
+		if !slices.Contains(due, l.Partner) {
+			continue
+		}
 		err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) { return r.deleteHubCopies(ctx, tx, t, l) })
 		if err == nil {
 			err = r.deleteArchivedCopies(ctx, l)
 		}
 		if err != nil {
 			return fmt.Errorf("purge the data of %s under hub %s: %w", l.Partner, l.Hub, err)
-		}
-		if r.hubCutoff(l).After(r.hubCutoff(strictest[l.Hub])) {
-			strictest[l.Hub] = l
 		}
 	}
 	for hub, l := range strictest {

@@ -27,7 +27,7 @@ const outboundBatch = 100
 // purgeOutbound deletes the expired content and records of submitted documents. They have no stored purge date, so the
 // periods in force apply directly.
 func (r *run) purgeOutbound(ctx context.Context) error {
-	partners, err := outbound.Partners(ctx, r.Pool)
+	partners, err := outbound.PartnersWithExpired(ctx, r.Pool, r.rules.Retentions)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (r *run) purgeOutboundContent(ctx context.Context, partner string) error {
 }
 
 func (r *run) previewOutbound(ctx context.Context, tx pgx.Tx) error {
-	partners, err := outbound.Partners(ctx, tx)
+	partners, err := outbound.PartnersWithExpired(ctx, tx, r.rules.Retentions)
 	if err != nil {
 		return err
 	}

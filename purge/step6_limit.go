@@ -33,8 +33,12 @@ func (r *run) limitedPartners() []string {
 // purgeBeyondLimit deletes the rows of the monthly tables that are older than their partner's limit, although their month
 // has not ended. Their originals have expired too, so the archive needs no copy.
 func (r *run) purgeBeyondLimit(ctx context.Context) error {
-	for _, partner := range r.limitedPartners() {
-		for _, table := range monthlyTables {
+	for _, table := range monthlyTables {
+		due, err := r.withRowsBeyondLimit(ctx, r.Pool, table.table)
+		if err != nil {
+			return err
+		}
+		for _, partner := range due {
 			after := uuid.Nil
 			if err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 				rows, last, err := r.pageBeyondLimit(ctx, tx, partner, table.kind, after)
@@ -90,8 +94,12 @@ func deleteAnyMonth(ctx context.Context, tx pgx.Tx, kind, partner string, rows [
 }
 
 func (r *run) previewBeyondLimit(ctx context.Context, tx pgx.Tx, changed []string) error {
-	for _, partner := range r.limitedPartners() {
-		for _, table := range monthlyTables {
+	for _, table := range monthlyTables {
+		due, err := r.withRowsBeyondLimit(ctx, tx, table.table)
+		if err != nil {
+			return err
+		}
+		for _, partner := range due {
 			for after, more := uuid.Nil, true; more; more = after != uuid.Nil {
 				rows, last, err := r.pageBeyondLimit(ctx, tx, partner, table.kind, after)
 				if err != nil {
@@ -112,7 +120,11 @@ func (r *run) previewBeyondLimit(ctx context.Context, tx pgx.Tx, changed []strin
 
 // limitStoredKeys makes stored keys due at their partner's limit. They are written with twice the deduplication window.
 func (r *run) limitStoredKeys(ctx context.Context) error {
-	for _, partner := range r.limitedPartners() {
+	due, err := r.findDue(ctx, r.withLateStoredKeys)
+	if err != nil {
+		return err
+	}
+	for _, partner := range due {
 		after := ""
 		if err := r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 			next, more, err := r.rescheduleStoredKeys(ctx, tx, t, partner, after)
@@ -127,10 +139,7 @@ func (r *run) limitStoredKeys(ctx context.Context) error {
 
 // limitDriftCopies deletes a batch of the drift copies whose partner's limit is shorter than their fixed period.
 func (r *run) limitDriftCopies(ctx context.Context, tx pgx.Tx, t tally) (more bool, err error) {
-	s := expiry.Sweep{Before: map[string]time.Time{}, Limit: r.batchSize(), Preview: r.preview}
-	for _, partner := range r.limitedPartners() {
-		s.Before[partner] = r.rules.limitCutoff(partner)
-	}
+	s := expiry.Sweep{Before: r.rules.cutoffs(r.rules.limitCutoff), Limit: r.batchSize(), Preview: r.preview}
 	if len(s.Before) == 0 {
 		return false, nil
 	}

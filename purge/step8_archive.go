@@ -15,7 +15,7 @@ const kindOriginals = "originals"
 // purgeArchive is step 8. It marks the expired packs in a transaction, which excludes new legal holds, and then deletes
 // their objects.
 func (r *run) purgeArchive(ctx context.Context) error {
-	partners, err := archive.Partners(ctx, r.Pool)
+	partners, err := r.findDue(ctx, r.withOldPacks)
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func (r *run) purgeArchive(ctx context.Context) error {
 }
 
 func (r *run) previewArchive(ctx context.Context, tx pgx.Tx) error {
-	partners, err := archive.Partners(ctx, tx)
+	partners, err := r.withOldPacks(ctx, tx)
 	if err != nil {
 		return err
 	}

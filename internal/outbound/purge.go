@@ -3,12 +3,14 @@ package outbound
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/platform/undelivered"
 	"github.com/edigw/edigw/months"
@@ -18,18 +20,55 @@ import (
 // Purge deletes one kind of a partner's expired data; see PurgeContent.
 type Purge func(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error)
 
-// Partners returns the partners that have outbound messages. It reads one index entry for each.
-func Partners(ctx context.Context, q months.Querier) ([]string, error) {
-	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
-		with recursive p (id) as (
-			select min(partner_id) from outbound_message
-			union all
-			select (select min(partner_id) from outbound_message where partner_id > p.id) from p where p.id is not null)
-		select id from p where id is not null`)
-	if err != nil {
-		return nil, fmt.Errorf("list the partners with outbound messages: %w", err)
+// PartnersWithExpired returns, in order, the partners that have content, messages or forgotten submissions beyond their periods.
+func PartnersWithExpired(ctx context.Context, q months.Querier, all *partners.Retentions) ([]string, error) {
+	content, forgotten := expiry.Cutoffs{}, expiry.Cutoffs{}
+	messages := map[string]expiry.Cutoffs{} // by class
+	for id, p := range all.Partners {
+		content[id] = all.Now.Add(-p.InForce.Payloads)
+		var classes []string
+		var cutoffs []time.Time
+		classes, cutoffs, forgotten[id] = messageCutoffs(p.InForce, all.Now)
+		for i, class := range classes {
+			if messages[class] == nil {
+				messages[class] = expiry.Cutoffs{}
+			}
+			messages[class][id] = cutoffs[i]
+		}
 	}
-	return list, nil
+	const finished = `select from outbound_message where partner_id = due.partner and finished_at < due.before`
+	list, err := content.Due(ctx, q, finished+` and (content_id is null) = false and class = any($4)`, append(msgtype.ClassNames(), ""))
+	if err != nil {
+		return nil, err
+	}
+	for class, before := range messages {
+		due, err := before.Due(ctx, q, finished+` and (content_id is null) = true and class = $4`, class)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, due...)
+	}
+	due, err := forgotten.Due(ctx, q, `select from outbound_forgotten where partner_id = due.partner and submitted_at < due.before`)
+	return slices.Compact(slices.Sorted(slices.Values(append(list, due...)))), err
+}
+
+// messageCutoffs returns the classes whose messages expire, with the time before which they have, and that time for
+// forgotten submissions.
+func messageCutoffs(r partners.Retention, now time.Time) (classes []string, cutoffs []time.Time, forgotten time.Time) {
+	cutoff := func(keep time.Duration) time.Time { return now.Add(-max(keep, r.DedupWindow, r.Payloads)) }
+	var longest time.Duration
+	for _, class := range msgtype.ClassNames() {
+		if keep := r.Document(class); keep > 0 { // 0 means forever
+			classes = append(classes, class)
+			cutoffs = append(cutoffs, cutoff(keep))
+			longest = max(longest, keep)
+		}
+	}
+	if len(classes) == len(msgtype.Classes) { // a message with documents of several classes
+		classes = append(classes, "")
+		cutoffs = append(cutoffs, cutoff(longest))
+	}
+	return classes, cutoffs, cutoff(longest)
 }
 
 // PurgeContent deletes the content and evidence of up to limit of a partner's messages that finished more than the
@@ -103,21 +142,7 @@ func PurgeMessages(forget Forget) Purge { return forget.purgeMessages }
 // have both ended. It deletes only messages whose content has been purged and whose events have been delivered. Unless
 // remove is set, it only counts the messages that a run would delete.
 func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
-	var classes []string
-	var cutoffs []time.Time
-	add := func(class string, keep time.Duration) {
-		classes, cutoffs = append(classes, class), append(cutoffs, now.Add(-max(keep, r.DedupWindow, r.Payloads)))
-	}
-	var longest time.Duration
-	for _, class := range msgtype.ClassNames() {
-		if keep := r.Document(class); keep > 0 { // 0 means forever
-			add(class, keep)
-			longest = max(longest, keep)
-		}
-	}
-	if len(classes) == len(msgtype.Classes) {
-		add("", longest) // a message with documents of several classes
-	}
+	classes, cutoffs, forgotten := messageCutoffs(r, now)
 	expired := `
 		select m.outbound_id, pg_column_size(m.description) + pg_column_size(m.progress) as size, array(
 			select g->>'reference' from jsonb_array_elements(coalesce(m.description->'groups', '[]')) as g
@@ -131,7 +156,7 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 	if _, err := q.Exec(ctx, `
 		with expired as (delete from outbound_forgotten where partner_id = $1 and submitted_at < $2 returning outbound_id)
 		delete from outbound_forgotten_number where partner_id = $1 and outbound_id in (select outbound_id from expired)`,
-		partner, now.Add(-max(longest, r.DedupWindow, r.Payloads))); err != nil {
+		partner, forgotten); err != nil {
 		return months.Has{}, fmt.Errorf("purge forgotten submissions: %w", err)
 	}
 	const ofExpired = ` where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))`

@@ -102,8 +102,8 @@ type PurgeSteps struct {
 	Forget func(ctx context.Context, tx pgx.Tx, expired []documents.Due) error
 	// ForgetSent does the same for a partner's outbound messages.
 	ForgetSent func(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error
-	// ExpireIndex deletes a partner's entries in the invoice index that precede a time. The zero time precedes everything.
-	ExpireIndex func(ctx context.Context, pool *pgxpool.Pool, partner string, before time.Time) error
+	// ExpireIndex deletes the entries in the invoice index that precede their partner's time. The zero time precedes everything.
+	ExpireIndex func(ctx context.Context, pool *pgxpool.Pool, before map[string]time.Time) error
 	// Records delete the layer's lasting records, in this order.
 	Records []expiry.Func
 	// ImportedNumbers and Accounts wrap the deletion of the core's records on which payment checks also rely.

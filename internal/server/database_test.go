@@ -38,9 +38,17 @@ func TestLongRetentionGetsPartitions(t *testing.T) {
 	const day = 24 * time.Hour
 	far := newPartitionPlanner(pgtest.New(t), time.Now, slog.New(slog.DiscardHandler))
 	now := time.Now()
-	p := &partners.Partner{Connected: now.Add(-100 * day), Retention: partners.Retention{Payloads: 3650 * day, Acknowledgements: 90 * day}}
+	for partner, ages := range map[string][]time.Duration{"acme": {100 * day, 400 * day}, "other": {300 * day}} {
+		for _, age := range ages {
+			if _, err := far.pool.Exec(t.Context(), `insert into payload values ($1, $2, 0, $3, '')`,
+				partner, journal.IDAt(now.Add(-age)), journal.Month(now, 0)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	p := &partners.Partner{ID: "acme", Connected: now.Add(-1000 * day), Retention: partners.Retention{Payloads: 3650 * day, Acknowledgements: 90 * day}}
 	far.prepare(t.Context(), []*partners.Partner{p})
-	far.create(t.Context(), *far.latest.Load(), func(p *partners.Partner) time.Time { return p.Connected })
+	far.create(t.Context(), *far.latest.Load(), true)
 	for _, c := range []struct {
 		what, table string
 		came        time.Time
@@ -49,8 +57,12 @@ func TestLongRetentionGetsPartitions(t *testing.T) {
 		{"what comes now", "payload", now, true},
 		{"its event", "outbox", now, true},
 		{"what comes in four weeks", "payload", now.Add(28 * day), true},
-		{"what came first, and is moved", "payload", p.Connected, true},
-		{"a month in which nothing can stand", "payload", now.Add(-200 * day), false},
+		{"what came first, and is moved", "payload", now.Add(-400 * day), true},
+		{"a later stored row", "payload", now.Add(-100 * day), true},
+		{"a month between its rows", "payload", now.Add(-200 * day), false},
+		{"a month with only another partner's rows", "payload", now.Add(-300 * day), false},
+		{"a month whose rows were purged", "payload", now.Add(-900 * day), false},
+		{"a table without its rows", "outbox", now.Add(-100 * day), false},
 		{"a table with a short window", "acknowledgement", now, false},
 	} {
 		name, made := c.table+journal.Month(c.came, 3650*day).Format("_200601"), false

@@ -8,13 +8,17 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/periodic"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
+	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -40,7 +44,7 @@ const partitionTimeout = 2 * time.Second
 func (f *partitionPlanner) prepare(ctx context.Context, list []*partners.Partner) {
 	ctx, cancel := context.WithTimeout(ctx, partitionTimeout)
 	defer cancel()
-	f.create(ctx, list, func(*partners.Partner) time.Time { return f.now() })
+	f.create(ctx, list, false)
 	f.latest.Store(&list)
 	select {
 	case f.changed <- struct{}{}:
@@ -53,38 +57,90 @@ func (f *partitionPlanner) prepare(ctx context.Context, list []*partners.Partner
 func (f *partitionPlanner) run(ctx context.Context) {
 	periodic.Poll(ctx, maintenanceInterval, f.changed, func(bool) {
 		if list := f.latest.Load(); list != nil {
-			f.create(ctx, *list, func(p *partners.Partner) time.Time { return p.Connected })
+			f.create(ctx, *list, true)
 		}
 	})
 }
 
-// create creates the partitions for rows received between since and one month from now.
-func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner, since func(*partners.Partner) time.Time) {
+// partitionedPeriods lists the monthly tables with the periods that can apply to their rows.
+var partitionedPeriods = map[months.Table]func(partners.Retention) []time.Duration{
+	journal.PayloadTable:         func(r partners.Retention) []time.Duration { return []time.Duration{r.Payloads, r.Quarantine} },
+	journal.EvidenceTable:        func(r partners.Retention) []time.Duration { return []time.Duration{r.Payloads, r.Quarantine} },
+	journal.AcknowledgementTable: func(r partners.Retention) []time.Duration { return []time.Duration{r.Acknowledgements} },
+	journal.DeliveryTable:        func(r partners.Retention) []time.Duration { return []time.Duration{r.Deliveries, r.Quarantine} },
+	outbox.Table:                 func(r partners.Retention) []time.Duration { return []time.Duration{r.Payloads, r.Acknowledgements} },
+}
+
+// create creates the partitions for the rows that arrive within a month. If stored is set, it also creates those for the
+// months in which a partner has rows.
+func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner, stored bool) {
+	for table := range partitionedPeriods {
+		needed, err := f.neededMonths(ctx, table, list, stored)
+		if err == nil && len(needed) > 0 {
+			err = journal.EnsureMonths(ctx, f.pool, table.Name, needed)
+		}
+		if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+			f.log.Warn("failed to create partitions for long retention periods; affected rows will be purged individually",
+				"table", table.Name, "err", err)
+		}
+	}
+}
+
+// neededMonths omits the months that every installation has.
+func (f *partitionPlanner) neededMonths(ctx context.Context, table months.Table, list []*partners.Partner, stored bool) ([]time.Time, error) {
 	now := f.now()
 	beyond := journal.Month(now, 0).AddDate(0, journal.Ahead, 0)
-	needed := map[string][]time.Time{}
+	long := map[time.Duration][]*partners.Partner{} // the partners with each period that reaches beyond those months
 	for _, p := range list {
-		r := p.Retention
-		for table, windows := range map[string][]time.Duration{
-			"payload": {r.Payloads, r.Quarantine}, "evidence": {r.Payloads, r.Quarantine}, "acknowledgement": {r.Acknowledgements},
-			"delivery": {r.Deliveries, r.Quarantine}, "outbox": {r.Payloads, r.Acknowledgements},
-		} {
-			for _, keep := range windows {
-				first := journal.Month(since(p), keep)
-				for m := journal.Month(now, keep).AddDate(0, 1, 0); !m.Before(first) && !m.Before(beyond); m = m.AddDate(0, -1, 0) {
-					if !slices.Contains(needed[table], m) {
-						needed[table] = append(needed[table], m)
-					}
-				}
+		for _, keep := range partitionedPeriods[table](p.Retention) {
+			if !journal.Month(now, keep).AddDate(0, 1, 0).Before(beyond) {
+				long[keep] = append(long[keep], p)
 			}
 		}
 	}
-	for table, months := range needed {
-		if err := journal.EnsureMonths(ctx, f.pool, table, months); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-			f.log.Warn("failed to create partitions for long retention periods; affected rows will be purged individually",
-				"table", table, "err", err)
+	var needed []time.Time
+	for keep, owners := range long {
+		month := journal.Month(now, keep)
+		needed = append(needed, month, month.AddDate(0, 1, 0))
+		if stored {
+			earlier, err := f.missingMonths(ctx, table, owners, keep, beyond)
+			if err != nil {
+				return nil, err
+			}
+			needed = append(needed, earlier...)
 		}
 	}
+	slices.SortFunc(needed, time.Time.Compare)
+	return slices.DeleteFunc(slices.Compact(needed), beyond.After), nil
+}
+
+// missingMonths returns the months, starting at from, that have no partition although rows of the partners expire in them under
+// the period keep. It reads one row for each such month, and one for each run of months without rows.
+func (f *partitionPlanner) missingMonths(ctx context.Context, table months.Table, list []*partners.Partner, keep time.Duration, from time.Time,
+) (missing []time.Time, err error) {
+	var ids []string
+	for _, p := range list {
+		ids = append(ids, p.ID)
+	}
+	absent, err := pgrows.All(ctx, f.pool, pgx.RowTo[time.Time], `
+		select month::date from generate_series($2::date, $3::date, '1 month') as month
+		where to_regclass($1::text || to_char(month, '_YYYYMM')) is null order by 1`, table.Name, from, journal.Month(f.now(), keep))
+	for err == nil && len(absent) > 0 {
+		var created *time.Time
+		err = f.pool.QueryRow(ctx, `
+			select min(`+expiry.TimeOf("t.id")+`) from unnest($1::text[]) as p (id), lateral (
+				select `+table.ID+` as id from `+table.Name+` where partner_id = p.id collate "C" and `+table.ID+` >= $2 order by 1 limit 1) as t`,
+			ids, journal.IDAt(absent[0].Add(-keep))).Scan(&created)
+		if created == nil {
+			break
+		}
+		month := journal.Month(*created, keep)
+		if slices.ContainsFunc(absent, month.Equal) {
+			missing = append(missing, month)
+		}
+		absent = slices.DeleteFunc(absent[1:], func(m time.Time) bool { return !m.After(month) })
+	}
+	return missing, err
 }
 
 // runDailyMaintenance creates upcoming partitions and prunes the outbox. A missing partition does not stop

@@ -100,20 +100,20 @@ func detailOf(d *documents.Document) ([]byte, error) {
 	return nil, nil
 }
 
-// Forget deletes a partner's descriptions whose payload or key has been purged, and those that this program has
-// replaced. It leaves those that another build may still be writing.
-func Forget(ctx context.Context, pool *pgxpool.Pool, partner string) error {
-	const finished = `select from held_message l where l.partner_id = $1 and l.message_id = h.message_id
-		and l.payload_sha256 = h.payload_sha256 and l.position = $2`
+// Forget deletes the descriptions whose payload or key has been purged, and those that this program has replaced. It
+// leaves those that another build may still be writing.
+func Forget(ctx context.Context, pool *pgxpool.Pool) error {
+	const finished = `select from held_message l where l.partner_id = h.partner_id and l.message_id = h.message_id
+		and l.payload_sha256 = h.payload_sha256 and l.position = $1`
 	if _, err := pool.Exec(ctx, `
-		delete from held_message h where partner_id = $1 and (
-			not exists (select from payload p where p.partner_id = $1 and p.payload_id = h.payload_id offset 0)
-			or not exists (select from inbox i where i.partner_id = $1 and i.message_id = h.message_id offset 0)
-			or exists (`+finished+` and l.reader = $3 and l.revision > h.revision offset 0)
-			or h.reader <> $3 and exists (`+finished+` and l.reader = $3 and l.revision = h.revision offset 0)
-				and exists (`+finished+` and l.reader = h.reader and l.revision = h.revision offset 0))`,
-		partner, payloadPosition, ThisReader()); err != nil {
-		return fmt.Errorf("purge the descriptions of the messages of partner %s: %w", partner, err)
+		delete from held_message h
+		where not exists (select from payload p where p.partner_id = h.partner_id and p.payload_id = h.payload_id offset 0)
+			or not exists (select from inbox i where i.partner_id = h.partner_id and i.message_id = h.message_id offset 0)
+			or exists (`+finished+` and l.reader = $2 and l.revision > h.revision offset 0)
+			or h.reader <> $2 and exists (`+finished+` and l.reader = $2 and l.revision = h.revision offset 0)
+				and exists (`+finished+` and l.reader = h.reader and l.revision = h.revision offset 0)`,
+		payloadPosition, ThisReader()); err != nil {
+		return fmt.Errorf("purge the descriptions of held messages: %w", err)
 	}
 	return nil
 }

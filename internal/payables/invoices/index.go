@@ -239,18 +239,21 @@ func unpostedID(delivery uuid.UUID, p payload, position int) uuid.UUID {
 	return id
 }
 
-// Forget deletes the descriptions of a partner's invoices whose key has been purged. Unless before is zero, it also deletes
-// those that were received before that time and await no decision.
-func Forget(ctx context.Context, pool *pgxpool.Pool, partner string, before time.Time) error {
-	var end uuid.UUID
-	if before.Unix() > 0 {
-		end = journal.IDAt(before)
+// Forget deletes the descriptions of the given partners' invoices whose key has been purged. Unless a partner's time is zero,
+// it also deletes those that were received before that time and await no decision.
+func Forget(ctx context.Context, pool *pgxpool.Pool, before map[string]time.Time) error {
+	ends := map[string]uuid.UUID{}
+	for partner, t := range before {
+		ends[partner] = uuid.Nil
+		if t.Unix() > 0 {
+			ends[partner] = journal.IDAt(t)
+		}
 	}
 	if _, err := pool.Exec(ctx, `
-		delete from invoice_unposted u where partner_id = $1 and not exists (
+		delete from invoice_unposted u where $1::jsonb ? partner_id and not exists (
 			select from inbox i where i.partner_id = u.partner_id and i.message_id = u.message_id
-				and (i.hold <> 0 or u.invoice_id is null or u.invoice_id >= $2) offset 0)`, partner, end); err != nil {
-		return fmt.Errorf("purge the held and rejected invoices of partner %s: %w", partner, err)
+				and (i.hold <> 0 or u.invoice_id is null or u.invoice_id >= ($1::jsonb ->> u.partner_id)::uuid) offset 0)`, ends); err != nil {
+		return fmt.Errorf("purge the held and rejected invoices: %w", err)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/partners"
 )
@@ -44,20 +45,37 @@ const settled = 12 * time.Hour
 
 // Sweep archives the payloads that the purge is about to reach, and any that the Worker has missed. It stops
 // before one that is set aside, and fails once the purge could delete the keys or journal rows that its copy needs.
-func (g *Guard) Sweep(ctx context.Context, p Policy) error {
-	if !p.Archives {
-		return nil
+func (g *Guard) Sweep(ctx context.Context, all *partners.Retentions) error {
+	before := expiry.Cutoffs{}
+	for partner := range all.Partners {
+		p := g.Policy(all, partner)
+		age := settled
+		if !g.a.external() { // as late as possible, because the database then holds two copies
+			age = max(age, p.horizon-24*time.Hour)
+		}
+		if p.Archives {
+			before[partner] = p.Now.Add(-age)
+		}
 	}
-	age := settled
-	if !g.a.external() { // as late as possible, because the database then holds two copies
-		age = max(age, p.horizon-24*time.Hour)
+	due, err := g.a.withPayloadsAfter(ctx, cursorSwept, before)
+	if err != nil {
+		return err
 	}
+	for _, partner := range due {
+		if err := g.sweep(ctx, g.Policy(all, partner), before[partner]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (g *Guard) sweep(ctx context.Context, p Policy, before time.Time) error {
 	after, err := g.a.cursor(ctx, p.Partner, cursorSwept)
 	if err != nil {
 		return err
 	}
 	for {
-		ids, err := g.a.journal().PayloadsBetween(ctx, p.Partner, after.ID, firstID(p.Now.Add(-age)), PackSize)
+		ids, err := g.a.journal().PayloadsBetween(ctx, p.Partner, after.ID, firstID(before), PackSize)
 		if i := g.firstSetAside(p, ids); i >= 0 {
 			if isAboutToBeReached := p.Now.Sub(idTime(ids[i])) >= p.horizon-24*time.Hour; isAboutToBeReached {
 				return g.refuseSetAside(p, ids)

@@ -79,7 +79,7 @@ func (w *Worker) protect(ctx context.Context) (more bool, err error) {
 	if version == w.protected && time.Since(w.protectedAt) < protectEvery {
 		return false, nil
 	}
-	partners, err := Partners(ctx, a.Pool)
+	partners, err := w.withPacksToProtect(ctx)
 	if err != nil {
 		return false, err
 	}

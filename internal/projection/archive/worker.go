@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -78,11 +76,8 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 	}
 	defer permit.Release(ctx)
 	if w.rules == nil {
-		if w.rules, err = w.Partners.Retentions(ctx); err != nil {
+		if err := w.beginRound(ctx); err != nil {
 			return false, err
-		}
-		if w.pending, w.failure, w.moveFrom = nil, nil, (entry{}); a.external() {
-			w.pending = slices.Sorted(maps.Keys(w.rules.Partners))
 		}
 	}
 	more, err = w.guardedStep(ctx)
@@ -96,11 +91,28 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 	return false, errors.Join(w.failure, w.endRound(ctx, permit))
 }
 
+func (w *Worker) beginRound(ctx context.Context) error {
+	rules, err := w.Partners.Retentions(ctx)
+	if err != nil {
+		return err
+	}
+	w.pending = nil
+	if w.Archive.external() {
+		if w.pending, err = w.Archive.withNewOriginals(ctx, rules); err != nil {
+			return err
+		}
+	}
+	w.rules = rules
+	w.failure = nil
+	w.moveFrom = entry{}
+	return nil
+}
+
 func (w *Worker) policy(partner string) Policy {
 	return PolicyOf(w.rules, partner, w.Archive.external())
 }
 
-// partnersPerPass limits the idle partners that are examined without renewing the lease.
+// partnersPerPass limits the partners that are examined without renewing the lease.
 const partnersPerPass = 100
 
 func (w *Worker) step(ctx context.Context, write projection.Work) (more bool, err error) {

@@ -62,9 +62,9 @@ func TestInvoicesWithoutADocumentAreListedOnce(t *testing.T) {
 
 	r.review("C-3", "process")
 	r.expect("number=C-3", "C-3 checking")
-	r.check(invoices.Forget(t.Context(), r.Pool, "acme", time.Time{}))
+	r.check(invoices.Forget(t.Context(), r.Pool, map[string]time.Time{"acme": {}}))
 	r.expect("status=rejected", "E-5 invalid")
-	r.check(invoices.Forget(t.Context(), r.Pool, "acme", now().Add(time.Hour)))
+	r.check(invoices.Forget(t.Context(), r.Pool, map[string]time.Time{"acme": now().Add(time.Hour)}))
 	r.expect("status=rejected", "")
 	r.expect("status=held", "B-2 drift")
 }

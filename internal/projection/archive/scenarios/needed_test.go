@@ -54,6 +54,8 @@ const (
 	eventNeeds = "payload outbox document inbox"
 )
 
+var dailyTables = []string{"document", "inbox", "archive_pack"}
+
 // reasonsToKeep lists every reason, and two cases that must keep nothing. start receives the invoice, and finish completes
 // the waiting work and checks its result.
 var reasonsToKeep = []struct {
@@ -148,17 +150,21 @@ func TestEveryPeriodKeepsTheDataThatIsStillNeeded(t *testing.T) {
 			_, err := r.gateway.Release(t.Context())
 			r.must(err)
 			r.purge()
-			if !limited { // without a limit, a released row waits for its next check or the end of a month
-				r.days(64)
-				r.purge()
-			}
-			for _, s := range subjects {
-				for _, table := range expires {
-					if stored(s, table) {
-						t.Errorf("%s: rows remain in %s after the work has ended", s.Partner, table)
+			expectGone := func(tables []string) {
+				for _, s := range subjects {
+					for _, table := range tables {
+						if stored(s, table) {
+							t.Errorf("%s: rows remain in %s after the work has ended", s.Partner, table)
+						}
 					}
 				}
 			}
+			if !limited { // the monthly tables are purged by the month, and the period of a held payload starts again
+				expectGone(slices.DeleteFunc(slices.Clone(expires), func(table string) bool { return !slices.Contains(dailyTables, table) }))
+				r.days(64)
+				r.purge()
+			}
+			expectGone(expires)
 		})
 	}
 }

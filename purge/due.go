@@ -1,0 +1,81 @@
+package purge
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/projection/archive"
+	"github.com/edigw/edigw/months"
+)
+
+// A step visits only the partners that have work for it, which one statement finds. That statement may name too many, because
+// the step applies the rules itself. A partner that gains work during the run is left for the next.
+
+// cutoffs returns the cutoff of each partner for which it is not the zero time.
+func (r rules) cutoffs(of func(partner string) time.Time) expiry.Cutoffs {
+	all := expiry.Cutoffs{}
+	for partner := range r.Partners {
+		if before := of(partner); !before.IsZero() {
+			all[partner] = before
+		}
+	}
+	return all
+}
+
+// findDue runs find without the usual timeout, because it may read every row of a table that has none due.
+func (r *run) findDue(ctx context.Context, find func(context.Context, months.Querier) ([]string, error)) (list []string, err error) {
+	err = pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, fmt.Sprintf(`set local statement_timeout = %d`, countTimeout.Milliseconds())); err != nil {
+			return err
+		}
+		list, err = find(ctx, tx)
+		return err
+	})
+	return list, err
+}
+
+// withOldAcknowledgements returns the partners for purgeOrphanPage.
+func (r *run) withOldAcknowledgements(ctx context.Context, q months.Querier) ([]string, error) {
+	return r.rules.cutoffs(r.rules.orphanCutoff).Due(ctx, q, `
+		select from functional_acknowledgement where partner_id = due.partner and created_at < due.before`)
+}
+
+// withLateStoredKeys returns the partners with a limit that have a stored key whose purge date is beyond its period.
+func (r *run) withLateStoredKeys(ctx context.Context, q months.Querier) ([]string, error) {
+	now := r.rules.Now
+	return r.rules.cutoffs(func(partner string) time.Time {
+		if !r.rules.isLimited(partner) {
+			return time.Time{}
+		}
+		return now.Add(-storedKeyPeriod(r.rules.Partners[partner]))
+	}).Due(ctx, q, `
+		select from document_key where partner_id = due.partner and not imported
+			and purge_on > ((first_at at time zone 'UTC') + ($4 - due.before))::date`, now)
+}
+
+// withRowsBeyondLimit returns the partners that have a row in a monthly table that is older than their limit.
+func (r *run) withRowsBeyondLimit(ctx context.Context, q months.Querier, t months.Table) ([]string, error) {
+	return r.rules.cutoffs(r.rules.limitCutoff).Due(ctx, q, `
+		select from `+t.Name+` where partner_id = due.partner and `+t.ID+` < due.before_id`)
+}
+
+// withOldHubCopies returns the partners that have a hub copy that is older than their limit, or is partly deleted.
+func (r *run) withOldHubCopies(ctx context.Context) ([]string, error) {
+	return r.rules.cutoffs(r.rules.limitCutoff).Due(ctx, r.Pool, `
+		select from hub_copy where partner_id = due.partner and (purged or delivery_id < due.before_id)`)
+}
+
+// withOldPacks returns the partners that have an archived original that is older than its period or their limit.
+func (r *run) withOldPacks(ctx context.Context, q months.Querier) ([]string, error) {
+	return archive.WithPacksBefore(ctx, q, r.rules.cutoffs(func(partner string) time.Time {
+		before := r.rules.Now.Add(-archive.PolicyOf(r.rules.Retentions, partner, false).Period)
+		if limit := r.rules.limitCutoff(partner); limit.After(before) {
+			return limit
+		}
+		return before
+	}))
+}
