@@ -225,7 +225,7 @@ false-holds: setup ## Send a simulated year of over 100,000 distinct invoices, a
 interop: setup ## Run a subset of the interop-as2, interop-as4 and cutover tests, and all interop-cms tests
 	$(DEV) $(QUICK_JVM) go run ./bench/as2 -short
 	$(DEV) $(QUICK_JVM) go run ./bench/as4 -short
-	$(DEV) $(QUICK_JVM) go run ./bench/cms -interop -peers bin/peers
+	$(DEV) $(QUICK_JVM) go run ./bench/cms -peers bin/peers
 
 interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only excludes edigw)
 	go run ./bench/as2 $(ARGS)
@@ -238,7 +238,7 @@ cutover: setup ## Replace OpenAS2 and phase4 with edigw after 1,000 interchanges
 	go run ./bench/as4 -cutover $(ARGS)
 
 interop-cms: ## Test every CMS algorithm against Bouncy Castle
-	go run ./bench/cms -interop -peers bin/peers
+	go run ./bench/cms -peers bin/peers
 
 interop-edi: ## Compare the EDIFACT and X12 readers with other parsers
 	go run ./bench/interop $(ARGS)
@@ -279,12 +279,6 @@ bench-send-queue: setup ## Compare 16 messages in flight with one at a 300 ms AS
 
 bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
-
-bench-cms: ## Measure the CPU and memory used to decrypt and verify a message, compared with OpenSSL. The default size is 100 MB (for a shorter run: ARGS='-mb 8 -rounds 1')
-	go run ./bench/cms $(ARGS)
-
-bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
-	go run ./bench/outgoing -what rate,receive $(ARGS)
 
 bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)

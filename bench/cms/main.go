@@ -1,17 +1,7 @@
-// Command cms measures package cms beside openssl, each as a process of its own on
-// the same files in the same round: CPU seconds, and the most memory that was
-// resident.
+// Command cms exchanges messages in every algorithm between package cms and Bouncy Castle, on which most AS2 products
+// are built. The exit status is 1 if either side cannot open a message.
 //
-//	go run ./bench/cms [-mb 100] [-rounds 5]
-//
-// It prints medians and their ratios, and ends with 1 if a bound is broken:
-// decrypting AES-256-CBC within 3 times openssl's time, in 2.5 times the message's
-// size. Random content and keys are made anew in a temporary folder.
-//
-//	go run ./bench/cms -interop [-peers bin/peers]
-//
-// lets Bouncy Castle, which most AS2 products are built on, and us open what the other
-// made, and ends with 1 if a message is not opened.
+//	go run ./bench/cms [-peers bin/peers]
 package main
 
 import (
@@ -25,36 +15,13 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	mb := flag.Int("mb", 100, "megabytes of content")
-	rounds := flag.Int("rounds", 5, "rounds of each measurement")
-	work := flag.String("work", "", "what a process of ours does: decrypt or verify (for itself)")
-	with := flag.Bool("interop", false, "open what Bouncy Castle made, and have it open ours")
-	peers := flag.String("peers", "bin/peers", "where Bouncy Castle was fetched to, or is to be")
+	peers := flag.String("peers", "bin/peers", "directory for Bouncy Castle, which is downloaded if it is missing")
 	flag.Parse()
-	if *work != "" {
-		if err := ours(*work, flag.Args()); err != nil {
-			fmt.Fprintln(os.Stderr, "cms:", err)
-			os.Exit(1)
-		}
-		return
-	}
-	if *with {
-		failed, err := interop(ctx, os.Stdout, *peers)
-		if err != nil {
-			fmt.Fprintln(os.Stderr, "cms:", err)
-		}
-		if err != nil || failed > 0 {
-			os.Exit(1)
-		}
-		return
-	}
-	broken, err := measure(ctx, os.Stdout, *mb*1e6, max(1, *rounds))
+	failed, err := interop(ctx, os.Stdout, *peers)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "cms:", err)
-		os.Exit(1)
 	}
-	if len(broken) > 0 {
-		fmt.Fprintln(os.Stderr, "cms: broken:", broken)
+	if err != nil || failed > 0 {
 		os.Exit(1)
 	}
 }

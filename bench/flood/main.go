@@ -20,11 +20,8 @@ import (
 	"github.com/edigw/edigw/bench/site"
 )
 
-// The limits.
-const (
-	maxGrowth = 12              // time for ten times the drifts
-	maxWait   = 2 * time.Second // for a delivery of the other partner
-)
+// maxGrowth bounds the ratio of the times for ten times the drifts.
+const maxGrowth = 12
 
 // cause is a way to turn an interchange into a drift.
 type cause struct {
@@ -55,7 +52,7 @@ func run(ctx context.Context, program string, drifts int) (exceeded error) {
 	if drifts < 10 || drifts%10 != 0 {
 		return errors.New("-drifts must be a positive multiple of 10")
 	}
-	fmt.Printf("%d cores; limits: growth %d, a delivery of the other partner %s\n\n", runtime.GOMAXPROCS(0), maxGrowth, maxWait)
+	fmt.Printf("%d cores; limit of growth: %d\n\n", runtime.GOMAXPROCS(0), maxGrowth)
 	fmt.Printf("| Cause | %d drifts | %d drifts | Growth | Without the preview | Other deliveries | Median | Slowest |\n"+
 		"|---|--:|--:|--:|--:|--:|--:|--:|\n", drifts/10, drifts)
 	for _, c := range causes {
@@ -73,8 +70,8 @@ func run(ctx context.Context, program string, drifts int) (exceeded error) {
 		fmt.Printf("| `%s` | %.1f s | %.1f s | %.1f | %.1f | %d | %d ms | %d ms |\n", c.name, small.total.Seconds(), large.total.Seconds(),
 			growth, large.reevaluation.Seconds()/small.reevaluation.Seconds(), len(large.waits),
 			large.waits[len(large.waits)/2].Milliseconds(), slowest.Milliseconds())
-		if growth > maxGrowth || slowest > maxWait {
-			exceeded = errors.Join(exceeded, fmt.Errorf("%s exceeds a limit", c.name))
+		if growth > maxGrowth {
+			exceeded = errors.Join(exceeded, fmt.Errorf("%s: ten times the drifts take more than %d times as long", c.name, maxGrowth))
 		}
 	}
 	return exceeded

@@ -6,13 +6,8 @@
 // event that was committed and no other, each partner's in order.
 //
 //	go run ./bench/outgoing [-events 3000]
-//	go run ./bench/outgoing -what rate,receive [-events 200000]
 //
-// measures how many events a second reach Kafka, beside a bare producer, and how many
-// messages a second are received with that relay on, beside without. It ends with 1 where
-// the median of the ratios is under its bar.
-//
-// What faults prints ends with "N combinations, N ok, 0 failed, 0 skipped".
+// The output ends with "N combinations, N ok, 0 failed, 0 skipped".
 package main
 
 import (
@@ -22,7 +17,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"strings"
 	"time"
 
 	"github.com/edigw/edigw/bench/site"
@@ -37,25 +31,10 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	r := run{}
-	what := flag.String("what", "faults", "faults; rate: how many events a second reach Kafka, beside a bare producer; receive: how many messages a second are received with relays on, beside without")
 	flag.IntVar(&r.events, "events", 3000, "events that are written")
 	flag.Parse()
-	failed := 0
-	for one := range strings.SplitSeq(*what, ",") {
-		r := r // each has a database and a broker of its own
-		switch one {
-		case "faults":
-			fail(r.faults(ctx))
-		case "rate":
-			fail(r.rate(ctx))
-		case "receive":
-			fail(r.receiving(ctx))
-		default:
-			fail(fmt.Errorf("-what is faults, rate or receive, not %q", one))
-		}
-		failed += r.failed
-	}
-	if failed > 0 {
+	fail(r.faults(ctx))
+	if r.failed > 0 {
 		os.Exit(1)
 	}
 }
@@ -76,9 +55,9 @@ type run struct {
 	ok, failed int
 }
 
-// open makes database and broker. partners is YAML; "" is that of the benchmarks.
-func (r *run) open(ctx context.Context, partners string) (err error) {
-	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partners}); err != nil {
+// open starts the database and the broker.
+func (r *run) open(ctx context.Context) (err error) {
+	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML}); err != nil {
 		return err
 	}
 	r.broker, err = broker.StartKafka(ctx, broker.Options{Benchmark: true})

@@ -11,7 +11,7 @@
 // measures how fast one gateway drains a backlog from each broker, relative to HTTP with 32 clients, and its peak
 // memory.
 //
-// The exit status is 1 if a check fails or a target is missed. `test/install kafka rabbitmq` installs the brokers.
+// The exit status is 1 if a check fails. `test/install kafka rabbitmq` installs the brokers.
 package main
 
 import (
