@@ -7,7 +7,9 @@ SHELL := /bin/bash
 
 VERSION     ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 STATICCHECK := v0.8.2
-PACKAGES    ?= ./...
+GOVULNCHECK := v1.10.0
+PACKAGES    ?=
+TESTFLAGS   ?=
 FUZZTIME    ?= 20s
 RUNS        ?= 20
 MODEL_RUNS  ?= 10000
@@ -18,10 +20,51 @@ ARGS        ?=
 
 # Starts a command with the build settings that the demo, the tests and the linters share.
 DEV := . test/build-env &&
-# Runs selected tests of either tier, uncached and without a timeout.
-LONG_TEST := go test -tags integration -count=1 -timeout 0 -v
+COMMA := ,
+# The build tags of the integration and long tiers. Each tier includes the tests of those before it.
+TAGS      := integration$(and $(EDIGW_SAMPLES),$(COMMA)samples)
+LONG_TAGS := $(TAGS),long
+LINT_TAGS := integration,long,samples
+# Runs selected tests of any tier, uncached and without a timeout.
+LONG_TEST := go test -tags $(LONG_TAGS) -count=1 -timeout 0 -v
 # Short-lived Java programs start faster without the optimising compiler. Benchmarks must not use this.
 QUICK_JVM := JAVA_TOOL_OPTIONS="$${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+
+# Runs one package more than there are cores, because tests also wait for timeouts and for PostgreSQL. make lint runs go vet.
+GO_TEST = $(DEV) use_tmpfs && RAPID_SEED=$${RAPID_SEED:-20261129} \
+	test/progress go test -vet=off -timeout 60m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+# The detector needs cgo, but a test that builds edigw must do so without, to reuse the build cache. Cryptography,
+# compression and these parsers only compute, and instrumenting them would dominate the run.
+GO_RACE = export GORACE=atexit_sleep_ms=0; $(DEV) CGO_ENABLED=1 && $(GO_TEST) -race -count=1 -exec 'env CGO_ENABLED=0' \
+	-gcflags={crypto/internal/fips140,compress,math/big,regexp,golang.org/x/crypto}/...='-race=false -dwarf=false -c=1' \
+	-gcflags=github.com/{alecthomas/kong,goccy/go-yaml,klauspost/compress,santhosh-tekuri/jsonschema}/...='-race=false -dwarf=false -c=1'
+
+# make test omits these packages, and keeps the rules and the receiving path.
+SLOW_PACKAGES := internal/api% internal/cli% internal/console web examples/% \
+	internal/transport/% internal/outbound/% targets internal/scan% internal/format/ledgerfile \
+	internal/payables/%/scenarios $(addprefix internal/payables/,erp% books complete invoices matching respond) \
+	internal/server% internal/projection $(addprefix internal/projection/,archive% conversion reporting) \
+	internal/platform/health embeddedpg habits migrations node pgtest
+FAST_PACKAGES = $(filter-out $(addprefix github.com/edigw/edigw/,$(SLOW_PACKAGES)), \
+	$(shell go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
+LONG_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=bin '^//go:build .*long' .)))
+
+# These tests measure peak memory or need idle cores for another reason, so they run after the others.
+IDLE_TESTS := LimitsOfTheProgram LimitsOfWhatIsSecured DelimitersFillNoMemory EmptySegmentsStayWithinTheMemoryLimit \
+	LargeDocumentsUnderAMemoryCap MailedPDFStaysWithinTheMemoryLimit LargePDFIsReceivedWithin256MiB SmallForms \
+	InvoicesOfEveryFormatAreBooked
+IDLE := '^Test($(subst $() ,|,$(IDLE_TESTS)))$$'
+IDLE_PACKAGES := ./test/crash ./test/sources ./test/erp ./bench/big ./bench/receive
+
+# The race detector is about ten times slower. CI uses it for RACE_PACKAGES, and for the RACE_TESTS in gateway.
+RACE_PACKAGES := ./httpin ./outbox ./receiptlog ./internal/inbound/admission
+RACE_TESTS    := Concurrent|AtOnce|Parallel|Batch|Group|Crowd|Lease|Slots|Wait
+# The packages that start goroutines or hold locks, except the large front ends.
+CONCURRENT_PACKAGES := $(RACE_PACKAGES) ./gateway ./accounts ./as2 ./as4 ./as4/wssec ./edifact ./embeddedpg ./examples/... \
+	./journal ./lease ./migrations ./node ./partners/... ./pgtest ./purge ./targets ./wire ./internal/api/{client,queue/...} \
+	./internal/cli/{demo,outfile} ./internal/format/unwrap ./internal/{outbound,platform,projection,server,transport}/... \
+	./internal/payables/{books,complete,erp/...,matching,payment/scenarios,respond/scenarios} ./internal/scan \
+	./internal/testkit/wait
 
 ##@ daily: Daily work
 
@@ -39,20 +82,22 @@ build-dev:
 	@$(DEV) test/progress go build -ldflags '-s -w -X main.version=$(VERSION).unoptimised' -o bin/edigw ./cmd/edigw
 
 test: setup ## Run the fast tests (PACKAGES=./dedup selects packages; RACE=1 adds the race detector)
-	@test/run fast $(PACKAGES)
+	@$(if $(RACE),$(GO_RACE),$(GO_TEST)) $(or $(PACKAGES),$(FAST_PACKAGES))
 
 lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet and staticcheck on all code
 	@files=$$(gofmt -l .ci *.go $$(ls -d */ | grep -vxE 'bin/|data/')); [ -z "$$files" ] || { echo "Run gofmt -w on:"; echo "$$files"; exit 1; }
 	go mod tidy -diff
-	$(DEV) go vet -tags integration ./...
+	$(DEV) go vet -tags $(LINT_TAGS) ./...
 	@# These files are named, because other tags would make go vet analyse every dependency again.
-	$(DEV) go vet -tags integration $$(go list -tags faults -f '{{range .GoFiles}}internal/server/faults/{{.}} {{end}}' ./internal/server/faults)
-	$(DEV) go vet -tags integration .ci/count.go
-	$(DEV) $< -tags integration ./...
+	$(DEV) go vet -tags $(LINT_TAGS) $$(go list -tags faults -f '{{range .GoFiles}}internal/server/faults/{{.}} {{end}}' ./internal/server/faults)
+	$(DEV) go vet -tags $(LINT_TAGS) .ci/count.go
+	$(DEV) $< -tags $(LINT_TAGS) ./...
 	$(DEV) $< -tags faults ./internal/server/faults
+	@# The tests must also compile without tags. This does not link them.
+	$(DEV) go list -test -export ./... >/dev/null
 
 generate: setup phive ## Rewrite the generated files: schemas, reference pages and expected test output (PACKAGES selects packages)
-	$(DEV) GOFLAGS+=' -tags=integration -vet=off' go generate $(PACKAGES)
+	$(DEV) GOFLAGS+=' -tags=$(TAGS) -vet=off' go generate $(or $(PACKAGES),./...)
 
 schema: setup ## Rewrite only migrations/schema.sql
 	$(DEV) go generate ./migrations
@@ -75,25 +120,38 @@ list_targets = awk -F ':.*\#\# ' \
 
 ##@ checks: Check a change
 
-test-integration: setup tools ## Run the other tests of CI: front ends, payables, optional transports, crashes, browser and upgrades
-	@test/run integration $(PACKAGES)
+# The suites of the whole product take longest, so they start first. Otherwise a core would be idle at the end.
+test-integration: setup tools ## Run the tests of CI: all untagged tests, and crashes, brokers, the browser and upgrades
+	@$(GO_TEST) -tags $(TAGS) -count=1 -skip $(IDLE) $(or $(PACKAGES),./test/... ./...)
+	@$(GO_TEST) -tags $(TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),./test/crash)
 
-test-long: setup tools ## Run the tests that are too long for CI: drills, real ERPs, the manual's commands and the full race detection
-	@test/install spin schemathesis tryton odoo
-	@test/run long $(PACKAGES)
+test-race: setup ## Run the concurrent tests of the receiving path with the race detector
+	@$(GO_RACE) -tags $(TAGS) -run '$(RACE_TESTS)' ./gateway
+	@$(GO_RACE) $(RACE_PACKAGES)
 
-test-all: test test-integration test-long interop ## Run the fast, integration, long and interoperability tests
+test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE) $(or $(PACKAGES),$(LONG_PACKAGES))
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES))
+
+test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
+	@$(GO_RACE) -tags $(TAGS) -timeout 3h $(CONCURRENT_PACKAGES)
+	@$(GO_RACE) -tags $(LONG_TAGS) -run '$(RACE_TESTS)|^Test(Demo|History|Relay)' \
+		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./test/{cases,identity,torture}
+
+test-plain: setup ## Run the untagged tests without any build settings
+	go test -count=1 ./...
+
+test-all: test-integration test-race test-long interop ## Run the integration, race, long and interoperability tests
 
 test-postgresql: ## Run the database tests on the oldest and newest supported PostgreSQL versions (POSTGRESQL=18 selects one)
 	@test/install pgbouncer $(POSTGRESQL:%=postgresql-%)
-	@packages=$$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(PACKAGES) | awk '/\/pgtest[] ]/ { print $$1 }'); \
+	@packages=$$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(or $(PACKAGES),./...) | awk '/\/pgtest[] ]/ { print $$1 }'); \
 	status=0; for version in $(POSTGRESQL); do \
 		export EDIGW_PG_BIN=$$(cd bin/postgresql-$$version/bin && pwd -P); \
 		"$$EDIGW_PG_BIN/postgres" --version; \
-		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages || status=1; \
-		test/run integration ./test/postgres ./gateway ./outbox ./internal/payables/{erp,payment}/scenarios \
+		$(GO_TEST) -count=1 $$packages || status=1; \
+		$(GO_TEST) -tags $(LONG_TAGS) -count=1 ./test/postgres ./gateway ./outbox ./internal/payables/{erp,payment}/scenarios \
 			./internal/payables/matching ./internal/projection/reporting ./internal/outbound/submit/scenarios || status=1; \
-		test/run long ./gateway ./internal/payables/erp/scenarios || status=1; \
 	done; exit $$status
 
 verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql
@@ -117,8 +175,8 @@ compat: ## Check that the Go API is compatible with every release, and that new 
 fixtures: export EDIGW_PG_BIN = $(realpath bin/postgresql-15/bin)
 fixtures: postgresql-15 ## Build the earlier releases, and record the responses and databases that the tests replay
 	rm -rf {test/{compat,crash,erp,postgres,retention},internal/cli}/testdata/releases
-	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m ./test/compat
-	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags integration -count=1 -timeout 30m \
+	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags $(LONG_TAGS) -count=1 -timeout 30m ./test/compat
+	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags $(LONG_TAGS) -count=1 -timeout 30m \
 		-run 'UpgradeBehindAReader|ReleasesTakeTurns|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease|UpgradeChangesNoStatus|ExpiresNoSooner' \
 		./test/{crash,erp,postgres,retention} ./internal/cli
 
@@ -139,6 +197,24 @@ setup: ## Install PostgreSQL if it is missing
 
 tools: ## Install the external tools that the integration tests need
 	@test/install
+
+PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi
+
+release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
+	@status=0; summary=; for part in $(PARTS); do \
+		start=$$SECONDS result=passed; \
+		$(MAKE) --no-print-directory $$part || { result=FAILED status=1; }; \
+		summary+=$$(printf '\n%-6s %6d s  make %s' $$result $$((SECONDS - start)) $$part); \
+	done; echo; echo "Release check of $(VERSION)$$summary"; exit $$status
+
+platforms: ## Compile edigw for Linux and macOS, on amd64 and arm64
+	@$(DEV) for platform in {linux,darwin}/{amd64,arm64}; do \
+		echo $$platform; \
+		GOOS=$${platform%/*} GOARCH=$${platform#*/} go build -ldflags=-w -o /dev/null ./cmd/edigw; \
+	done
+
+vulncheck: ## Search edigw and its dependencies for known vulnerabilities, with the database at vuln.go.dev
+	go run golang.org/x/vuln/cmd/govulncheck@$(GOVULNCHECK) ./...
 
 dist: ## Write the release archive and its checksum to bin/dist
 	@deploy/dist $(VERSION)
@@ -201,7 +277,7 @@ torture-planted: setup ## Check that the torture test detects each deliberate bu
 fuzz: xmlsec ## Run each fuzz target for the duration given by FUZZTIME
 	@grep -rHoE --include='*_test.go' '^func Fuzz[A-Za-z0-9_]+' . | sort | while IFS=: read -r file target; do \
 		echo "$${target#func } in $$(dirname $$file)"; \
-		go test -tags integration -run '^$$' -fuzz "^$${target#func }$$" -fuzztime $(FUZZTIME) "$$(dirname $$file)"; \
+		go test -tags $(LONG_TAGS) -run '^$$' -fuzz "^$${target#func }$$" -fuzztime $(FUZZTIME) "$$(dirname $$file)"; \
 	done
 
 api-fuzz: setup ## Test the API against its OpenAPI document, generating API_FUZZ requests per operation
@@ -359,8 +435,10 @@ chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec:
 	@test/install $@
 checker:
 	@test/install spin
+long-tools:
+	@test/install spin schemathesis tryton odoo
 rules:
 	@test/install prometheus helm
 
 # Every target outside bin/ is a command.
-.PHONY: build-dev chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec checker rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))
+.PHONY: build-dev chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec checker long-tools rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))

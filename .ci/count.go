@@ -3,8 +3,6 @@
 // Count reads the output of .ci/run, which mixes plain text with the events of `go test -json`. It prints the text,
 // the package results, the output of failed tests and the slowest tests, and ends with "N passed, N failed, N skipped".
 // It exits with 1 if anything failed or was skipped, or if the input ends before the event "end".
-//
-// If EDIGW_SAMPLES is not set, the tests that need third-party samples are counted separately.
 package main
 
 import (
@@ -27,7 +25,7 @@ type event struct {
 const slowestTests = 30
 
 type counter struct {
-	passed, failed, skipped, needSamples int
+	passed, failed, skipped int
 
 	ended       bool
 	finished    []event                     // of top-level tests
@@ -58,9 +56,6 @@ func main() {
 	}
 	c.printSlowest()
 	fmt.Print(c.failures.String())
-	if c.needSamples > 0 {
-		fmt.Printf("%d more tests need third-party samples: set EDIGW_SAMPLES\n", c.needSamples)
-	}
 	fmt.Printf("%d passed, %d failed, %d skipped\n", c.passed, c.failed, c.skipped)
 	if c.failed > 0 || c.skipped > 0 || c.passed == 0 {
 		os.Exit(1)
@@ -78,7 +73,7 @@ func (c *counter) add(e event) {
 		}
 	case e.Test != "":
 		c.addTestEvent(e)
-	case e.Action == "output" && e.Output != "PASS\n", e.Action == "build-output":
+	case e.Action == "output" && e.Output != "PASS\n" && !strings.HasSuffix(e.Output, "[no test files]\n"), e.Action == "build-output":
 		fmt.Print(e.Output)
 	case e.Action == "fail" && !c.hasFailures[e.Package]: // a compile error, or TestMain failed
 		c.failed++
@@ -105,10 +100,6 @@ func (c *counter) addTestEvent(e event) {
 		fmt.Printf("%s\n%s", name, output)
 		c.noteFailure(name, output.String())
 	case "skip":
-		if os.Getenv("EDIGW_SAMPLES") == "" && strings.Contains(output.String(), "EDIGW_SAMPLES is not set") {
-			c.needSamples++
-			break
-		}
 		c.skipped++
 		fmt.Printf("%s\n%s", name, output)
 	default:

@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 package deploy_test
 
@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/pgtest"
 )
 
 var compile = flag.Bool("dist", false, "compile the release binary twice, the second time with an empty build cache")
@@ -62,7 +63,7 @@ func TestDist(t *testing.T) {
 			t.Errorf("%v\n%s", err, out)
 		}
 	})
-	t.Run("the archive is complete", func(t *testing.T) {
+	t.Run("the archive is complete and runs the demo", func(t *testing.T) {
 		dir := t.TempDir()
 		if out, err := exec.CommandContext(t.Context(), "tar", "--extract", "--strip-components=1", "--directory", dir, "--file", archive).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
@@ -77,6 +78,12 @@ func TestDist(t *testing.T) {
 			if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
 				t.Error(err)
 			}
+		}
+		demo := exec.CommandContext(t.Context(), filepath.Join(dir, "edigw"), "demo", "--once", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0")
+		demo.Dir = dir
+		demo.Env = append(os.Environ(), "TMPDIR="+pgtest.Dir(t))
+		if out, err := demo.CombinedOutput(); err != nil || !strings.Contains(string(out), "no second invoice") || strings.Contains(string(out), "✗") {
+			t.Errorf("the demo ended with %v:\n%s", err, out)
 		}
 		checkManual(t, dir)
 		checkBuildContext(t, dir)

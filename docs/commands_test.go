@@ -22,11 +22,15 @@ import (
 // partitionedServer has the monthly partitions that a gateway would create on its first start.
 var partitionedServer = pgtest.PreparedServer(partitions.Ensure)
 
-// TestCommands runs each page in its own directory and database.
-func TestCommands(t *testing.T) {
+func TestReadmeCommands(t *testing.T) {
 	t.Parallel()
+	runCommands(t, []*page{readPage(t, "README.md")})
+}
+
+// runCommands runs each page in its own directory and database.
+func runCommands(t *testing.T, selected []*page) {
 	server, _ := partitionedServer(t) // with fsync on, which readiness requires
-	for _, p := range pages(t) {
+	for _, p := range selected {
 		if !slices.ContainsFunc(p.blocks, func(b *block) bool { return b.lang == "sh" && !b.has("no-run") }) {
 			continue
 		}

@@ -1,8 +1,8 @@
-// Package docs_test checks the manual. The fast tests check links, names and figures. With the build tag
-// "integration", TestCommands runs every shell block and compares its output with the page:
+// Package docs_test checks the manual. The untagged tests check links, names and figures. TestReadmeCommands in the
+// integration tier and TestCommands in the long tier run every shell block and compare its output with the page:
 //
-//	go test -count=1 -tags integration ./docs -run TestCommands/docs/drift
-//	go test -count=1 -tags integration ./docs -run TestCommands -update
+//	go test -count=1 -tags integration,long ./docs -run TestCommands/docs/drift
+//	go test -count=1 -tags integration,long ./docs -run TestCommands -update
 //
 // A fenced block of language sh is a script. Its fence may carry these attributes:
 //

@@ -116,3 +116,19 @@ func swap(t *testing.T, from, to string) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }
+
+// startWhatIsThere starts the cluster with the programs of its version.
+func startWhatIsThere(t *testing.T, dir, newer string, isNew bool) *embeddedpg.Server {
+	t.Helper()
+	version, err := os.ReadFile(filepath.Join(dir, "data", "PG_VERSION"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	opts := embeddedpg.Options{DataDir: dir, Unsafe: true}
+	if is := strings.TrimSpace(string(version)) == "17"; is != isNew {
+		t.Errorf("PostgreSQL %s is there", version)
+	} else if is {
+		opts.Bin = newer
+	}
+	return start(t, opts)
+}

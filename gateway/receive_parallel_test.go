@@ -1,5 +1,3 @@
-//edigw:race
-
 package gateway_test
 
 import (

@@ -1,6 +1,4 @@
-//go:build integration
-
-//edigw:alone
+//go:build integration && long
 
 package main
 

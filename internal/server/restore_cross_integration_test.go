@@ -1,9 +1,8 @@
-//go:build integration
+//go:build integration && long
 
 package server
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"os"
@@ -18,24 +17,6 @@ import (
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
 )
-
-func (s *site) patch(changes string) {
-	s.t.Helper()
-	admin := s.servers[0].Admin
-	s.check(admin.directory.Reload(s.t.Context()))
-	_, err := admin.patchPartner(s.t.Context(), accounts.Identity{Person: "test", Role: accounts.Admin}, "acme",
-		admin.directory.Partner("acme").Revision, []byte(changes))
-	s.check(err)
-	for _, server := range s.servers {
-		_, err = server.keeper.Pass(s.t.Context())
-		s.check(err)
-	}
-}
-
-func (s *site) putDestination(threeWay bool) {
-	s.call("PUT", "/erp/destinations/books", "application/json",
-		fmt.Sprintf(`{"organisation": "north", "kind": "folder", "settings": {"folder": "books"}, "three_way_match": %t}`, threeWay))
-}
 
 func TestRestoreBlocksInvoicesUntilARestrictionIsRepeated(t *testing.T) {
 	for name, restrict := range map[string]func(*site){
@@ -142,12 +123,6 @@ func TestRestoreBlocksUnlessEveryGatewayHasItsLog(t *testing.T) {
 			s.expect("A " + want)
 		})
 	}
-}
-
-func (s *site) exec(sql string) {
-	s.t.Helper()
-	_, err := s.servers[0].Pool().Exec(s.t.Context(), sql)
-	s.check(err)
 }
 
 func TestMovedPartnerKeepsTheBooksUnderItsFormerVendorNumber(t *testing.T) {

@@ -260,3 +260,27 @@ func (s *site) expectDecisions(want ...string) {
 		s.t.Errorf("decisions: %q, want %q", got, want)
 	}
 }
+
+func (s *site) patch(changes string) {
+	s.t.Helper()
+	admin := s.servers[0].Admin
+	s.check(admin.directory.Reload(s.t.Context()))
+	_, err := admin.patchPartner(s.t.Context(), accounts.Identity{Person: "test", Role: accounts.Admin}, "acme",
+		admin.directory.Partner("acme").Revision, []byte(changes))
+	s.check(err)
+	for _, server := range s.servers {
+		_, err = server.keeper.Pass(s.t.Context())
+		s.check(err)
+	}
+}
+
+func (s *site) putDestination(threeWay bool) {
+	s.call("PUT", "/erp/destinations/books", "application/json",
+		fmt.Sprintf(`{"organisation": "north", "kind": "folder", "settings": {"folder": "books"}, "three_way_match": %t}`, threeWay))
+}
+
+func (s *site) exec(sql string) {
+	s.t.Helper()
+	_, err := s.servers[0].Pool().Exec(s.t.Context(), sql)
+	s.check(err)
+}

@@ -1,7 +1,5 @@
 //go:build integration && linux
 
-//edigw:alone
-
 package crash_test
 
 import (

@@ -1,6 +1,4 @@
-//go:build integration && linux
-
-//edigw:alone
+//go:build integration && long && linux
 
 package crash_test
 

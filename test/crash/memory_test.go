@@ -1,24 +1,14 @@
-//go:build integration && linux
-
-//edigw:alone
+//go:build integration && long && linux
 
 package crash_test
 
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
+	"sync"
 	"testing"
 )
-
-// invoiceWith returns an invoice with more segments before its summary.
-func invoiceWith(sender partner, segments string) *text {
-	s := strings.Replace(sender.interchange("REF1", "RG-1"), "UNS+", segments+"UNS+", 1)
-	count := strings.Count(s[strings.Index(s, "UNH+"):strings.Index(s, "UNT+")], "'") + 1
-	s = regexp.MustCompile(`UNT\+\d+`).ReplaceAllString(s, fmt.Sprint("UNT+", count))
-	return &text{strings.NewReader(s), int64(len(s))}
-}
 
 // A fresh gateway receives each invoice, because its peak memory cannot be reset.
 func TestEmptySegmentsStayWithinTheMemoryLimit(t *testing.T) {
@@ -47,5 +37,39 @@ func TestEmptySegmentsStayWithinTheMemoryLimit(t *testing.T) {
 				t.Errorf("the peak exceeds %d MiB", c.limit>>20)
 			}
 		})
+	}
+}
+
+// TestDelimitersFillNoMemory sends what is nothing but delimiters, several at once: what
+// splitting holds of it is bounded, and another partner is received meanwhile.
+func TestDelimitersFillNoMemory(t *testing.T) {
+	site := newSite(t, 3)
+	gateway := start(t, site.url)
+	sender, other := site.partner(t), site.partner(t)
+	unharmed := other.deliverAllTheTime(t, gateway)
+	run(t, "four deliveries of 25 MB at once, of one delimiter each", func(t *testing.T) {
+		const size = 25_000_000
+		var wg sync.WaitGroup
+		for i, mark := range []string{"+", ":", "'", "A'"} {
+			wg.Go(func() {
+				head, tail, _ := strings.Cut(sender.interchange(fmt.Sprintf("REF%d", i), "RG-1"), "BGM+")
+				a, err := sender.sendLarge(t, gateway, func() *text { return endless(head+"BGM+", mark, size, "'BGM+"+tail) })
+				if err != nil {
+					t.Errorf("%q: %v", mark, err)
+					return
+				}
+				if a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "8388608 delimiters") && mark != "A'" {
+					t.Errorf("%q: %d, want 422 and the bound: %.300s", mark, a.status, a.body)
+				}
+			})
+		}
+		wg.Wait()
+	})
+	unharmed(t)
+	gateway.noPanic(t)
+	peak := gateway.peak(t)
+	t.Logf("peak memory: %d MiB", peak>>20)
+	if peak > memoryBound {
+		t.Errorf("the program had %d MiB in memory, want %d at most", peak>>20, memoryBound>>20)
 	}
 }

@@ -1,4 +1,4 @@
-//go:build integration && linux
+//go:build integration && long && linux
 
 // Package drill_test runs the whole product through three simulated years. docs/architecture/testing.md describes it.
 //

@@ -1,7 +1,4 @@
-//go:build integration && linux
-
-// The number of calls to Odoo depends on how many invoices are ready at once.
-//edigw:alone
+//go:build integration && long && linux
 
 package erp_test
 
@@ -21,7 +18,8 @@ import (
 var generated = flag.Int("generated", len(vendors), "number of generated invoices in TestInvoicesOfEveryFormatAreBooked")
 
 // TestInvoicesOfEveryFormatAreBooked sends invoices to a gateway that has only a destination, and posts the resulting
-// drafts in the ERP unchanged.
+// drafts in the ERP unchanged. It needs idle cores, because the number of calls to Odoo depends on how many invoices are
+// ready at once.
 func TestInvoicesOfEveryFormatAreBooked(t *testing.T) {
 	forEachERP(t, testBooking)
 }

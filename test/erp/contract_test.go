@@ -1,4 +1,4 @@
-//go:build integration && linux
+//go:build integration && long && linux
 
 package erp_test
 
@@ -21,23 +21,6 @@ import (
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
-
-type fullAdapter interface {
-	adapter.Adapter
-	adapter.AdviceReceiver
-	adapter.Blocker
-	adapter.BooksReader
-	adapter.StatusReader
-	adapter.SupplierLister
-	adapter.Tester
-	adapter.Withdrawer
-}
-
-// contract is an adapter and its ERP, without a gateway.
-type contract struct {
-	*system
-	fullAdapter
-}
 
 // TestAdapterContract checks the promises of package adapter against each ERP's own tables. Its parts share one ERP, which
 // takes long to start.

@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 // Package model_test has spin search every state of the model of receiving
 // (edigw.pml): two nodes, three deliveries, two jobs of the back office. The

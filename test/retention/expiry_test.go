@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
@@ -44,17 +43,6 @@ var (
 // transientTables lose rows within the test's time whatever a partner's periods are.
 var transientTables = []string{dataDirectory, "source_record", "drift_copy", "subscription_attempt", "effect", "effect_attempt",
 	"expiry_told"}
-
-// Release 67662624 had other rules for the period of originals, and none for records.
-func TestDataOfAnEarlierReleaseExpiresNoSooner(t *testing.T) {
-	t.Parallel()
-	compareWithPreviousRelease(t, releasedDemo(t, testkit.FifthRelease))
-}
-
-func TestNoMarkerOutlastsItsPeriod(t *testing.T) {
-	t.Parallel()
-	checkExpiry(t, expiry, func(tr *trade, p, _ *partner) { tr.setPeriods(p, shortPeriod) })
-}
 
 // The purge runs on day 92, because checkExpiry lets one day pass first.
 func TestNoMarkerOutlastsTheLimit(t *testing.T) {

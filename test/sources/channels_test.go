@@ -1,12 +1,10 @@
-//go:build integration
+//go:build integration && long
 
 package sources_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -22,20 +20,6 @@ import (
 	"github.com/edigw/edigw/internal/testkit/sshd"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
-
-const as2Partners = `
-kind: Organisation
-id: nordhandel
-payment_checks: off
-identifiers: [{qualifier: "14", id: "9520002000019"}]
-as2: {names: [NORDHANDEL]}
----
-kind: Partner
-id: muster-kaffee
-organisation: nordhandel
-identifiers: [{qualifier: "14", id: "9520001000010"}]
-as2: {names: [MUSTER], signature: optional}
-`
 
 func TestOneInterchangeOverFiveChannelsIsOneDocument(t *testing.T) {
 	t.Parallel()
@@ -125,16 +109,6 @@ func (g *gateway) deliveries(filters ...string) []delivery {
 	return list.Items
 }
 
-// post sends a request to the ingress, which must accept it.
-func (g *gateway) post(path string, body []byte, header http.Header) {
-	g.t.Helper()
-	request, err := http.NewRequestWithContext(g.t.Context(), http.MethodPost, "http://"+g.ingress+path, bytes.NewReader(body))
-	check(g.t, err)
-	request.Header = header
-	response, err := http.DefaultClient.Do(request)
-	successfulBody(g.t, response, err)
-}
-
 // signIn creates a console user and returns a function that fetches a page.
 func (g *gateway) signIn() func(path string) string {
 	g.t.Helper()
@@ -153,16 +127,4 @@ func (g *gateway) signIn() func(path string) string {
 		response, err := browser.Get(base + path)
 		return successfulBody(g.t, response, err)
 	}
-}
-
-func successfulBody(t *testing.T, response *http.Response, err error) string {
-	t.Helper()
-	check(t, err)
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	check(t, err)
-	if response.StatusCode >= 300 {
-		t.Fatalf("%s: %s\n%s", response.Request.URL, response.Status, body)
-	}
-	return string(body)
 }

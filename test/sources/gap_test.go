@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 package sources_test
 
@@ -46,15 +46,6 @@ func (k topic) expire(below int64) {
 	response, err := request.RequestWith(k.t.Context(), k.client())
 	check(k.t, err)
 	check(k.t, kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode))
-}
-
-// whilePaused runs do while the named source is stopped.
-func (g *gateway) whilePaused(name string, do func()) {
-	g.t.Helper()
-	g.run("", "sources", "pause", name)
-	wait.Until(g.t, "the source has stopped", func() bool { return g.count("source_status where running_until > now()") == 0 })
-	do()
-	g.run("", "sources", "resume", name)
 }
 
 func TestKafkaExpiredRecordsAreReportedWithTheirRange(t *testing.T) {

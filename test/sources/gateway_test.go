@@ -7,6 +7,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -34,13 +36,14 @@ func examplePartners(t *testing.T) string {
 
 // gateway is an edigw process with its own database. It may connect to 127.0.0.1.
 type gateway struct {
-	t       *testing.T
-	db      *pgxpool.Pool
-	ingress string // host:port
-	dir     string
-	edigw   testsite.Program
-	process *testsite.Gateway
-	starts  int
+	t          *testing.T
+	db         *pgxpool.Pool
+	ingress    string // host:port
+	operations string // likewise
+	dir        string
+	edigw      testsite.Program
+	process    *testsite.Gateway
+	starts     int
 }
 
 // partitioned returns a database with the monthly partitions that a gateway would create on its first start.
@@ -50,10 +53,10 @@ var partitioned = pgtest.Prepared(partitions.Ensure)
 func newGateway(t *testing.T, env ...string) *gateway {
 	t.Helper()
 	url := partitioned(t)
-	g := &gateway{t: t, db: pgtest.Pool(t, url), ingress: reserve(t), dir: t.TempDir()}
+	g := &gateway{t: t, db: pgtest.Pool(t, url), ingress: reserve(t), operations: reserve(t), dir: t.TempDir()}
 	g.edigw = testsite.Program{Binary: testkit.FaultBinary(t), DataDir: filepath.Join(g.dir, "data"), Env: []string{
 		"EDIGW_DATABASE_URL=" + url, "EDIGW_DATABASE_CONNECTIONS=8", "EDIGW_SECRETS_DIR=" + g.dir,
-		"EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_LISTEN=" + g.ingress, "EDIGW_OPS_LISTEN=" + reserve(t),
+		"EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_LISTEN=" + g.ingress, "EDIGW_OPS_LISTEN=" + g.operations,
 	}}
 	g.start(env...)
 	g.apply("partners", examplePartners(t))
@@ -191,4 +194,58 @@ func (g *gateway) awaitCount(want int, rows string, args ...any) {
 	if n != want {
 		g.t.Fatalf("%d rows in %s, want %d", n, rows, want)
 	}
+}
+
+const as2Partners = `
+kind: Organisation
+id: nordhandel
+payment_checks: off
+identifiers: [{qualifier: "14", id: "9520002000019"}]
+as2: {names: [NORDHANDEL]}
+---
+kind: Partner
+id: muster-kaffee
+organisation: nordhandel
+identifiers: [{qualifier: "14", id: "9520001000010"}]
+as2: {names: [MUSTER], signature: optional}
+`
+
+// post sends a request to the ingress, which must accept it.
+func (g *gateway) post(path string, body []byte, header http.Header) {
+	g.t.Helper()
+	request, err := http.NewRequestWithContext(g.t.Context(), http.MethodPost, "http://"+g.ingress+path, bytes.NewReader(body))
+	check(g.t, err)
+	request.Header = header
+	response, err := http.DefaultClient.Do(request)
+	successfulBody(g.t, response, err)
+}
+
+func successfulBody(t *testing.T, response *http.Response, err error) string {
+	t.Helper()
+	check(t, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	check(t, err)
+	if response.StatusCode >= 300 {
+		t.Fatalf("%s: %s\n%s", response.Request.URL, response.Status, body)
+	}
+	return string(body)
+}
+
+// whilePaused runs do while the named source is stopped.
+func (g *gateway) whilePaused(name string, do func()) {
+	g.t.Helper()
+	g.run("", "sources", "pause", name)
+	wait.Until(g.t, "the source has stopped", func() bool { return g.count("source_status where running_until > now()") == 0 })
+	do()
+	g.run("", "sources", "resume", name)
+}
+
+// whileKilled kills the gateway, calls f and starts the gateway again.
+func (g *gateway) whileKilled(f func()) {
+	g.t.Helper()
+	g.kill()
+	f()
+	g.expireSourceLeases()
+	g.start()
 }

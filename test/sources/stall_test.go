@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 package sources_test
 
@@ -157,15 +157,6 @@ func (g *gateway) expectLaterInterchangesPosted(dir, processed string, create fu
 	g.awaitCount(before+6, "document")
 	g.awaitCount(0, "drift_alert")
 	g.awaitCount(0, "delivery where filename like '%edigw%'")
-}
-
-// whileKilled kills the gateway, calls f and starts the gateway again.
-func (g *gateway) whileKilled(f func()) {
-	g.t.Helper()
-	g.kill()
-	f()
-	g.expireSourceLeases()
-	g.start()
 }
 
 // retained is the pattern of the start of the path of a file that awaits deletion.

@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 // Package tracing_test runs the program with tracing on, and checks the OTLP requests that it makes.
 package tracing_test

@@ -1,7 +1,5 @@
 //go:build integration
 
-//edigw:race
-
 package scenarios_test
 
 import (

@@ -1,6 +1,4 @@
-//go:build integration
-
-//edigw:race
+//go:build integration && long
 
 package scenarios_test
 
