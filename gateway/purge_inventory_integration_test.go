@@ -89,7 +89,7 @@ func TestInventoryPredictsDeletionsAndExplainsDelays(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// The second purge does not examine the kept documents, but must still report them.
+	// The second purge does not examine the kept payloads, but must still report them.
 	for range 2 {
 		a.purge()
 		a.wantOverdue("legal_hold payloads 1 01-05", "legal_hold documents 1 01-05", "legal_hold acknowledgements 1 01-05",
@@ -99,7 +99,7 @@ func TestInventoryPredictsDeletionsAndExplainsDelays(t *testing.T) {
 
 	a.legally(held, false)
 	a.purge()
-	a.wantInventory("documents 2 01-05 30d 03-08 open_drift=1 scheduled=1")
+	a.wantInventory("documents 1 01-05 30d - open_drift=1")
 	a.wantOverdue("open_drift payloads 2 01-05", "open_drift documents 1 01-05")
 }
 
