@@ -146,8 +146,8 @@ func (r *rig) deliver(partner, id, text, reason string) {
 	r.Gateway.Later.Flush(r.T.Context())
 }
 
-// turnAway refuses a request that leaves no journal row.
-func (r *rig) turnAway(claimed, from string) {
+// refuseRequest refuses a request that leaves no journal row.
+func (r *rig) refuseRequest(claimed, from string) {
 	line := &gateway.Line{Transport: "http", Partner: gateway.UnknownPartner, Claimed: claimed, Reason: "unauthenticated"}
 	if from != "" {
 		line = &gateway.Line{Transport: "as2", Partner: gateway.UnknownPartner, Reason: "unknown-sender",

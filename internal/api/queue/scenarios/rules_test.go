@@ -162,7 +162,7 @@ func TestALockedOutPartnerRanksFirstUntilItHasResent(t *testing.T) {
 func TestOnlyADeliveryEndsWhatOneGatewayAloneKnows(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.turnAway("acme", "")
+	r.refuseRequest("acme", "")
 	r.notify()
 	r.notify()
 	if got := r.events("%"); got != "opened" {
@@ -179,7 +179,7 @@ func TestAnIdleGatewayReportsRefusalsAndEndsNothingElse(t *testing.T) {
 	r := newRig(t)
 	r.Receive("bolt", "", invoice("bolt", 1, wrongCount...))
 	r.notify()
-	r.turnAway("acme", "")
+	r.refuseRequest("acme", "")
 	if r.must(r.first.NotifyIdle(t.Context())); r.events("%") != "opened opened" {
 		t.Errorf("events: %q", r.events("%"))
 	}
@@ -189,7 +189,7 @@ func TestStrangersCannotCauseAFloodOfEvents(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	for n := range 300 {
-		if r.turnAway("", fmt.Sprint("INVENTED-", n)); n%100 == 0 {
+		if r.refuseRequest("", fmt.Sprint("INVENTED-", n)); n%100 == 0 {
 			r.notify()
 		}
 	}
@@ -197,12 +197,12 @@ func TestStrangersCannotCauseAFloodOfEvents(t *testing.T) {
 		t.Errorf("events, and whether they quote a sender: %s", got)
 	}
 	for n := range 8 { // forged requests between real deliveries
-		r.turnAway("acme", "")
+		r.refuseRequest("acme", "")
 		r.notify()
 		r.Receive("acme", "", invoice("acme", n))
 		r.notify()
 	}
-	r.turnAway("acme", "")
+	r.refuseRequest("acme", "")
 	id := r.rows("refusal")[0].ID
 	if r.notify(); strings.Count(r.events(id), "opened") != 4 {
 		t.Errorf("within an hour: %s", r.events(id))
@@ -335,7 +335,7 @@ func TestAnotherGatewayDoesNotLowerARiskThatItCannotSee(t *testing.T) {
 	r.MustExec(`update delivery set received_at = received_at - interval '2 minutes'`)
 	r.deliver("acme", "1", invoice("acme", 1), "")
 	r.notify()
-	r.turnAway("acme", "")
+	r.refuseRequest("acme", "")
 	r.notify()
 	if r.notify(); r.events("%") != "opened escalated" {
 		t.Errorf("events: %q", r.events("%"))
@@ -345,7 +345,7 @@ func TestAnotherGatewayDoesNotLowerARiskThatItCannotSee(t *testing.T) {
 func TestAnUnknownSenderIsReportedAsOverAfterADayWithoutRequests(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.turnAway("", "STRANGER")
+	r.refuseRequest("", "STRANGER")
 	r.notify()
 	age := func() { r.MustExec(`update queue_notice set local_since = local_since - interval '26 hours'`) }
 	age()
