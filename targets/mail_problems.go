@@ -55,7 +55,7 @@ func (p problemNews) headline() string {
 	state := p.data.Risk + " risk"
 	switch {
 	case p.Type == problemevent.Closed:
-		state = p.end
+		state = p.end + ", reported earlier as" // the event repeats earlier words, whose count may have grown since
 	case p.end != "":
 		state += ", since " + p.end
 	case p.data.Stops:

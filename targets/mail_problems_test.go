@@ -32,7 +32,7 @@ func TestTheSubjectNamesTheWorstOpenProblem(t *testing.T) {
 		t.Errorf("headers: %v", m.Header)
 	}
 	rest := got.String()
-	for _, next := range []string{"https://edi.example/queue?problem=recipient", "problem=respelled", "ended: bank", "same values"} {
+	for _, next := range []string{"https://edi.example/queue?problem=recipient", "problem=respelled", "ended, reported earlier as: bank", "same values"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, next); !found {
 			t.Fatalf("%q is missing or out of order:\n%s", next, got)
@@ -45,7 +45,7 @@ func TestADismissedProblemIsNotSaidToHaveEnded(t *testing.T) {
 		problemRecord(problemevent.Opened, problemevent.Data{ID: "1", Risk: "high", Words: "refused"}),
 		problemRecord(problemevent.Closed, problemevent.Data{ID: "1", Risk: "high", Words: "refused", Dismissed: true}),
 	})
-	if got := problems[0].headline() + "; " + problems[1].headline(); got != "high risk, since dismissed: refused; dismissed: refused" {
+	if got := problems[0].headline() + "; " + problems[1].headline(); got != "high risk, since dismissed: refused; dismissed, reported earlier as: refused" {
 		t.Error(got)
 	}
 }
