@@ -26,6 +26,7 @@ type partnersAttempt struct {
 	Detail            string
 	Diagnosis         *api.Diagnosis
 	Count             int64
+	Over              bool // it failed, and the queue no longer has its cause
 }
 
 type partnersConnection struct {
@@ -61,6 +62,9 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 	for _, d := range recent.Items {
 		c.Attempts, c.Arrived = append(c.Attempts, partnersJournalled(d)), c.Arrived || !status.NotAccepted(d.Delivery)
 	}
+	if err := v.markPastFailures(p.ID, c.Attempts); err != nil {
+		return c, err
+	}
 	if !c.Arrived && recent.Next != "" {
 		earlier, err := get[api.Page[api.JournalEntry]](v, link("/messages", "partner", p.ID, "outcome", "accepted", "limit", 1))
 		if err != nil {
@@ -83,6 +87,25 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 		}
 	}
 	return c, nil
+}
+
+// markPastFailures sets Over in attempts from the journal.
+func (v *visit) markPastFailures(partner string, attempts []partnersAttempt) error {
+	failed := func(a partnersAttempt) bool { return a.Diagnosis != nil && status.NotAccepted(a.Entry.Delivery) }
+	if !slices.ContainsFunc(attempts, failed) {
+		return nil
+	}
+	rows, err := v.allItems(link(queueSource, "partner", partner, "kind", api.QueueFailure))
+	open := map[string]bool{}
+	for _, row := range rows {
+		for _, d := range row.Diagnoses {
+			open[d.Cause] = true
+		}
+	}
+	for i, a := range attempts {
+		attempts[i].Over = failed(a) && !open[a.Diagnosis.Cause]
+	}
+	return err
 }
 
 func partnersJournalled(d api.JournalEntry) partnersAttempt {

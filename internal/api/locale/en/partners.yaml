@@ -249,6 +249,7 @@ partners.field.payload: Interchange
 partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; an uploaded file is sent unchanged.
 
 partners.waiting: Waiting for the first message
+partners.over: No longer in the queue
 partners.waiting_means: Nothing has arrived from this partner yet. Delivery attempts appear here as they happen, and failed attempts show the cause.
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
