@@ -35,6 +35,7 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		slices.SortFunc(review.Suspicions, func(a, b dedup.Suspicion) int { return cmp.Compare(a.Message, b.Message) })
 		a.SetHeld(class, review.Originals)
 		a.SetReview(review.Review)
+		a.Detail = review.Difference.AddTo(a.Detail)
 		pl.alerts = append(pl.alerts, a)
 	}
 	return nil

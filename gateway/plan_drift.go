@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/journal"
 )
@@ -23,6 +24,7 @@ type comparison struct {
 	words    string
 	numbers  []string // of the first documents that differ, sanitised for display
 	changes  []string // the facets that differ, sorted
+	shared   difference.Difference
 
 	fingerprint         string // set if it has no document of the original; see package keyreuse
 	repeatsImportedFile bool   // at most the envelope differs from an original of which only the digests were imported
@@ -123,7 +125,8 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 		return nil, err
 	}
 	d := compare.Diff(a, b, compare.Names{})
-	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d)}
+	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d),
+		shared: difference.OfSegments(d)}
 	if d.Class == compare.DifferentDocument {
 		c.fingerprint = held.Fingerprint(p.ic.ContentSHA256)
 	}
@@ -262,6 +265,7 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 	}
 	a.ID = g.newAlertID(pl.in, r)
 	a.SetReview(dedup.Review{Changes: c.changes})
+	a.Detail = c.shared.AddTo(a.Detail)
 	if c.fingerprint != "" {
 		keyreuse.Set(a, []string{c.fingerprint})
 	}

@@ -1,11 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/edigw/edigw/documents"
@@ -40,7 +40,7 @@ type QueueProblem struct {
 	// The sum of the invoices, for each currency. Credit notes are negative
 	Amounts []documents.Money `json:"amounts,omitempty"`
 	Partial bool              `json:"partial,omitempty"` // Whether the amounts omit some items
-	// The action for all items. POST /queue/resolve does reevaluate and decide, and POST /drift/causes/resolve does resolve
+	// The action for all items. POST /queue/resolve does reevaluate, decide and approve, and POST /drift/causes/resolve does resolve
 	Action string `json:"action,omitempty" enum:"reevaluate,decide,resolve,approve,retry,acknowledge"`
 	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with
 	Ends   string `json:"ends" amounts:"keep"`    // When the problem leaves the queue
@@ -58,16 +58,14 @@ type PartnerProblem struct {
 // NewQueueResolution previews or applies the action of a problem.
 type NewQueueResolution struct {
 	Problem string `json:"problem_id"`
-	// For the action decide, the decision on every drift
-	Decision string `json:"decision,omitempty" enum:"keep_original,replace,reject_and_notify"`
+	// For the action decide, the decision on every drift. For the action approve, the word approve
+	Decision string `json:"decision,omitempty" enum:"keep_original,replace,process_as_new,reject_and_notify,approve"`
 	Reason   string `json:"reason,omitempty"` // As for the decision on one drift
 	Note     string `json:"note,omitempty" maxLength:"1000"`
 	DryRun   bool   `json:"dry_run,omitempty"` // Preview the result without changing anything
 	// The until of the dry run. Items that have arrived since are left out
-	Until time.Time `json:"until,omitzero"`
-	// The segments of the dry run. Drifts with another difference are left out
-	Segments string `json:"segments,omitempty"`
-	Cursor   string `json:"cursor,omitempty"` // The next value of the previous response
+	Until  time.Time `json:"until,omitzero"`
+	Cursor string    `json:"cursor,omitempty"` // The next value of the previous response
 }
 
 // QueueResolution is the result of an action on some items of a problem.
@@ -85,20 +83,18 @@ type QueueResolution struct {
 	Untold    int `json:"untold"`    // The number of refusals for which the partner gets no APERAK or 824
 	Advices   int `json:"advices"`   // The number of APERAK and 824 messages
 
-	DryRun   bool      `json:"dry_run,omitempty"`
-	Until    time.Time `json:"until,omitzero"`                    // When the latest item of the problem arrived
-	Segments string    `json:"segments,omitempty" amounts:"keep"` // How the decided drifts differ from their originals
+	DryRun     bool      `json:"dry_run,omitempty"`
+	Until      time.Time `json:"until,omitzero"`                      // When the latest item of the problem arrived
+	Difference string    `json:"difference,omitempty" amounts:"keep"` // How the decided documents differ from their originals
 	// The cursor with which to repeat the request. Absent when all items have been examined
 	Next string `json:"next,omitempty"`
 }
-
-// SegmentsDigestMark separates the names in QueueResolution.Segments from the digest of the segments' values.
-const SegmentsDigestMark = " #"
 
 const maxObstacles = 3
 
 // Add adds the counts and obstacles of further items.
 func (r *QueueResolution) Add(more QueueResolution) {
+	r.Difference = cmp.Or(r.Difference, more.Difference)
 	r.Examined += more.Examined
 	r.Resolved += more.Resolved
 	r.Proposed += more.Proposed
@@ -118,8 +114,8 @@ func (r *QueueResolution) Add(more QueueResolution) {
 
 // Effects describes the result, with one sentence for each count.
 func (r QueueResolution) Effects() (effects []string) {
-	if names, _, _ := strings.Cut(r.Segments, SegmentsDigestMark); names != "" {
-		effects = append(effects, locale.Say("queue.effect.segments", names))
+	if r.Difference != "" {
+		effects = append(effects, locale.Say("queue.effect.difference", r.Difference))
 	}
 	if r.Posted+r.Replaced+r.Cancelled == 0 && r.Proposed == 0 {
 		effects = append(effects, locale.Say("drift.effect.nothing"))

@@ -51,7 +51,7 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		case api.ActionDecide:
 			l.add("queue resolve %s --decision WORD --reason CODE --dry-run", item.ID)
 		case api.ActionApprove:
-			l.add("queue approvals")
+			l.add("queue resolve %s --decision approve --dry-run", item.ID)
 		case api.ActionRetry:
 			l.add("queue retry %s", item.ID)
 		}

@@ -12,7 +12,7 @@ import (
 
 type queueResolve struct {
 	Problem  string `arg:"" help:"The ID of a row, as shown by \"edigw queue\"."`
-	Decision string `placeholder:"WORD" help:"For drifts: keep_original, replace or reject_and_notify."`
+	Decision string `placeholder:"WORD" help:"For drifts: keep_original, replace, process_as_new or reject_and_notify. For proposals: approve."`
 	Reason   string `placeholder:"CODE" help:"The reason for the decision, as for \"edigw drift decide\"."`
 	Note     string `placeholder:"TEXT" help:"Note for the audit log."`
 	DryRun   bool   `help:"Show the effect without changing anything."`
@@ -28,14 +28,12 @@ func (c *queueResolve) Run(a *app) error {
 			return err
 		}
 		sum.Add(step)
-		sum.Segments = step.Segments
 		if step.Next == "" {
 			break
 		}
 		a.progress("%d items examined", sum.Examined)
 		asked.Cursor = step.Next
 		asked.Until = step.Until
-		asked.Segments = step.Segments
 	}
 	if sum.Examined == 0 {
 		return fmt.Errorf("no row of the queue has the ID %q; list them with `edigw queue`", c.Problem)

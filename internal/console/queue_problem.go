@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,8 +27,25 @@ type problemView struct {
 	Trail   string // the workTrail by which the page was opened, if any
 }
 
-// bulkDecisions are the decisions that a problem's page offers, each with the reason that it suggests.
-var bulkDecisions = map[string]string{string(gateway.KeepOriginal): "sent_by_mistake", string(gateway.Replace): "corrected"}
+// suggestedReasons has the reason that a problem's page suggests for each decision that it can offer.
+var suggestedReasons = map[string]string{string(gateway.KeepOriginal): "sent_by_mistake", string(gateway.Replace): "corrected",
+	string(gateway.ProcessAsNew): "number_reused"}
+
+// Decisions returns those that can be taken for all members.
+func (p problemView) Decisions() []string {
+	switch {
+	case p.Row.Problem.Action != api.ActionDecide || p.Rows[0].ID == p.Row.ID:
+		return nil
+	case p.Row.PaymentChange:
+		return []string{string(gateway.KeepOriginal)}
+	case p.Row.Kind == api.QueueDuplicate:
+		return []string{string(gateway.KeepOriginal), string(gateway.ProcessAsNew)}
+	}
+	return []string{string(gateway.Replace), string(gateway.KeepOriginal)}
+}
+
+// Approves reports whether the action is the approval of proposals.
+func (p problemView) Approves() bool { return p.Asked.Decision == api.ActionApprove }
 
 // Reasons returns the reasons that fit the chosen decision.
 func (p problemView) Reasons() []string { return reasonsFor(gateway.Choice(p.Asked.Decision)) }
@@ -49,14 +67,17 @@ func (v *visit) problemPage() error {
 	}
 	p := problemView{Row: q.Row, Rows: workRows(q, workTrail{Filters: url.Values{"problem": {id}}}), Next: q.Next,
 		Trail: v.field(trailParameter), Asked: api.NewQueueResolution{Problem: id, DryRun: true}}
-	if q.Row == nil {
+	if q.Row == nil || len(q.Items) == 0 {
+		p.Row = nil
 		return v.show("queue_problem", p)
 	}
 	p.Total = q.Row.Problem.Count
 	action := q.Row.Problem.Action
-	if reason, offered := bulkDecisions[v.field("decision")]; offered && action == api.ActionDecide && q.Items[0].ID != id {
-		p.Asked.Decision = v.field("decision")
-		p.Asked.Reason = reason
+	if decision := v.field("decision"); slices.Contains(p.Decisions(), decision) {
+		p.Asked.Decision = decision
+		p.Asked.Reason = suggestedReasons[decision]
+	} else if action == api.ActionApprove && v.mayApprove(q.Items[0].Proposed.By) && q.Items[0].ID != id {
+		p.Asked.Decision = api.ActionApprove
 	}
 	if v.who.Role.AtLeast(accounts.Operator) && (action == api.ActionReevaluate || p.Asked.Decision != "") {
 		if p.Result, err = resolveStep(v, p.Asked); err != nil {
@@ -74,11 +95,11 @@ func resolveStep(v *visit, asked api.NewQueueResolution) (*api.QueueResolution, 
 // resolveProblem takes one step of the action. If members remain, it shows the progress in a form that submits itself.
 func (v *visit) resolveProblem() (err error) {
 	p := problemView{Running: true, Trail: v.field(trailParameter), Asked: api.NewQueueResolution{Problem: v.field("problem"),
-		Decision: v.field("decision"), Reason: v.field("reason"), Note: v.field("note"), Segments: v.field("segments"), Cursor: v.field("after")}}
+		Decision: v.field("decision"), Reason: v.field("reason"), Note: v.field("note"), Cursor: v.field("after")}}
 	if p.Asked.Until, err = time.Parse(time.RFC3339Nano, v.field("until")); err != nil {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	if p.Asked.Decision != "" {
+	if p.Asked.Decision != "" && !p.Approves() {
 		if err := v.checkDriftForm(); err != nil {
 			return err
 		}

@@ -33,6 +33,9 @@ func TestOneActionReevaluatesAllRejectionsWithOneCause(t *testing.T) {
 	r.Receive("acme", "", batch)
 	row := r.wantQueue(accounts.Viewer, "?causes=grouped", "failure 12138.00 EUR")[0]
 	r.shows(r.open(row.Page), `id="unfixed"`, `id="dismiss"`)
+	if strings.Contains(r.open("/partners/acme").Body, "data-over") {
+		t.Error("the partner's page shows an open rejection as over")
+	}
 	if status := r.postJSON(accounts.Viewer, "/queue/resolve", api.NewQueueResolution{Problem: row.ID}, nil); status != http.StatusForbidden {
 		t.Errorf("a viewer gets %d", status)
 	}
@@ -52,6 +55,14 @@ func TestOneActionReevaluatesAllRejectionsWithOneCause(t *testing.T) {
 	}
 	r.wantCount("document", n+1)
 	r.wantQueue(accounts.Viewer, "")
+}
+
+func TestAPartnersPageFoldsACorrectedRejection(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.Receive("acme", "", edited(1, "UNT+14", "UNT+99"))
+	r.Receive("acme", "", edited(1))
+	r.shows(r.open("/partners/acme"), "data-over")
 }
 
 func TestOneActionReleasesAHubsSupplier(t *testing.T) {
@@ -95,7 +106,7 @@ func TestAMappingUpgradeIsOneRowAndNeedsTheSameApproval(t *testing.T) {
 			resend(5, withSegment("FTX+AAI+++Pay our new factor"))
 			_, items := r.queued(accounts.Viewer, "?causes=grouped")
 			row := items[len(items)-1]
-			if items[0].Number != "OLD-4" || row.Problem == nil || offset == 0 && (len(items) != 3 || !strings.Contains(row.Summary, "FTX+REG")) {
+			if items[0].Number != "OLD-4" || row.Problem == nil || len(items) != 3 || row.Summary != "FTX+REG added to 3 invoices" {
 				t.Fatalf("%+v", items)
 			}
 			preview := r.open(link(row.Page, "decision", "replace"))
@@ -109,9 +120,19 @@ func TestAMappingUpgradeIsOneRowAndNeedsTheSameApproval(t *testing.T) {
 			if len(items) != 1 || items[0].Problem.Action != api.ActionApprove {
 				t.Fatalf("%+v", items)
 			}
-			r.shows(r.open(items[0].Page), `id="approve-batch"`)
+			proposals := items[0]
+			asked := api.NewQueueResolution{Problem: proposals.ID, Decision: api.ActionApprove}
+			if status := r.postJSON(accounts.Operator, "/queue/resolve", asked, nil); status != http.StatusForbidden {
+				t.Errorf("an operator's approval gets %d", status)
+			}
 			approver := reviewer{r.rig, r.sessionOf(accounts.Approver, 0, 0)}
-			r.shows(approver.open(link("/queue/approvals", "problem", items[0].ID)), sayCount("approvals.approve", 3))
+			r.shows(approver.open(link("/queue/approvals", "problem", proposals.ID)), sayCount("approvals.approve", 3))
+			approval := approver.open(proposals.Page)
+			r.shows(approval, sayCount("approvals.approve", 3), sayCount("drift.effect.superseded", 3))
+			r.send(r.open(link(row.Page, "decision", "replace")), link("/queue/resolve", "problem", row.ID), "reason", "corrected")
+			approver.send(approval, link("/queue/resolve", "problem", proposals.ID))
+			r.wantCount("document where revision = 2", 3)
+			r.wantCount("drift_alert where state = 'awaiting_approval'", 1) // it was proposed after the preview
 		})
 	}
 }

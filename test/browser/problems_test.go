@@ -54,6 +54,8 @@ func problemsTour(t *testing.T) {
 	s.api("POST", "/partners/fjord/our-keys", "", nil)
 	ours := s.ourCertificate("fjord")
 
+	approver := s.signedIn("emil", "approver")
+
 	invoice := func(sender string, i int, edits ...string) string {
 		text := sample(t, "invoice.edi", fmt.Sprint(i+1), fmt.Sprint(sender, "-", i+1), "9520001000010:14", sender+":ZZZ", "9520001000010", sender,
 			"Muster Kaffee GmbH", names[sender], "DE123456789", "DE"+sender, "RFF+VA:", "FII+RB+DE89370400440532013000'\nRFF+VA:", "UNT+42", "UNT+43")
@@ -103,7 +105,7 @@ func problemsTour(t *testing.T) {
 	if got, want := rows(), critical+strings.Repeat("high!* ", 5)+medium+"medium* "+expiring+" low* low*"; got != want {
 		t.Fatalf("the queue lists %s, want %s:\n%s", got, want, b.text("main"))
 	}
-	b.sees("unknown recipient 9520002000026", "sender gale", "FTX+REG added")
+	b.sees("unknown recipient 9520002000026", "sender gale", fmt.Sprintf("FTX+REG added to %d invoices", n))
 	b.look("problems-queue")
 	b.open("/partners")
 	b.lacks("Receiving")
@@ -123,28 +125,37 @@ func problemsTour(t *testing.T) {
 	// Each flood takes a click on Queue, one on its row, and these.
 	for _, flood := range [][]string{
 		{"unknown recipient", "#resolve button"}, {"sender gale", "#resolve button"}, {"Counter reset", "#resolve button"},
-		{"Reformatted", "#resolve button"}, {"Regenerated", "#resolve button"}, {"FTX+REG", "[data-decision=keep_original]", "#resolve button"},
+		{"Reformatted", "#resolve button"}, {"Regenerated", "#resolve button"}, {"FTX+REG", "[data-decision=replace]", "#resolve button"},
+		{"Proposal", "#resolve button"},
 		{"The connection works again", "#dismiss button"}, // the partner has resent under new message IDs
 	} {
+		b := b
+		if flood[0] == "Proposal" {
+			b = approver
+		}
 		b.follow(`.side a[href="/queue"]`)
 		summaries := eval[[]string](b, `() => [...document.querySelectorAll("#queue tbody tr")].map((r) => r.innerText)`)
 		row := slices.IndexFunc(summaries, func(text string) bool { return strings.Contains(text, flood[0]) })
 		b.follow(fmt.Sprintf("#queue tbody tr:nth-child(%d) a", row+1))
 		for _, click := range flood[1:] {
-			if click == "#resolve button" && (flood[0] == "unknown recipient" || flood[0] == "FTX+REG") {
+			if click == "#resolve button" && (flood[0] == "unknown recipient" || flood[0] == "FTX+REG" || b == approver) {
 				b.look("problems-" + strings.ToLower(flood[0][:3]))
 			}
 			b.follow(click)
 		}
-		b.until("the action has finished", func() bool { return b.at() == "/queue" })
+		b.awaitPath("/queue")
+		t.Logf("%s: %d clicks", flood[0], 1+len(flood))
 	}
+	b.open("/partners/elm")
+	b.sees("No longer in the queue")
+	b.look("problems-status")
 	s.api("POST", "/subscriptions/erp/resume", "{}", nil) // it ends the wait for the next attempt
 	b.until("only the real changes are left", func() bool {
 		b.open("/queue")
 		return rows() == critical+medium+expiring
 	})
 	want := 4*(n+len(realChanges)) + 3*n + 2
-	if all, numbers := s.count(`select count(*) from document`), s.count(`select count(distinct number) from document`); all != want || numbers != want {
-		t.Errorf("%d documents with %d numbers, want %d", all, numbers, want)
+	if all, numbers := s.count(`select count(*) from document`), s.count(`select count(distinct number) from document`); all != want+n || numbers != want {
+		t.Errorf("%d documents with %d numbers, want %d and %d revisions", all, numbers, want, n)
 	}
 }

@@ -71,9 +71,9 @@ var queueRoutes = []Route{{
 }, {
 	Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "resolveQueueProblem", do: (*call).resolveProblem,
-	summary: "Re-evaluate or decide all items with one cause",
-	description: "A request covers the next 100 items, oldest first. Repeat it with the cursor, until and segments that it returns. " +
-		"Each item takes its own transaction, and needs the same approval as on its own.",
+	summary: "Re-evaluate, decide or approve all items with one cause",
+	description: "A request covers the next 100 items, oldest first. Repeat it with the cursor and until that it returns. " +
+		"Each item takes its own transaction, and needs the same role and approval as on its own.",
 	request:  jsonBody[api.NewQueueResolution](`{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`),
 	response: ok[api.QueueResolution]("The result for the items that this request examined"),
 }, {

@@ -7,17 +7,30 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/platform/approval"
 )
 
 // positionOf orders the items of a problem, oldest first. It is the cursor of an action.
 func positionOf(item queue.Item) string {
-	return fmt.Sprintf("%020d.%s", item.Since.UnixMicro(), item.ID)
+	return fmt.Sprintf("%020d.%s", memberSince(item).UnixMicro(), item.ID)
+}
+
+// memberSince returns when an item became a member of its problem.
+func memberSince(item queue.Item) time.Time {
+	if item.Proposed != nil {
+		return item.Proposed.At
+	}
+	return item.Since
 }
 
 // resolveProblem applies the action of a problem to its next items. Each goes through the operation for a single item, in a
@@ -31,22 +44,24 @@ func (c *call) resolveProblem() error {
 	if err != nil {
 		return err
 	}
-	out := api.QueueResolution{DryRun: asked.DryRun, Until: asked.Until, Segments: asked.Segments}
+	out := api.QueueResolution{DryRun: asked.DryRun, Until: asked.Until}
 	if len(items) == 0 {
 		return c.reply(http.StatusOK, out)
 	}
-	if err := checkResolution(asked, items[0]); err != nil {
+	if err := c.checkResolution(asked, items[0]); err != nil {
 		return err
 	}
 	slices.SortFunc(items, func(a, b queue.Item) int { return strings.Compare(positionOf(a), positionOf(b)) })
-	out.Until = cmp.Or(asked.Until, items[len(items)-1].Since)
-	items = slices.DeleteFunc(items, func(item queue.Item) bool { return item.Since.After(out.Until) || positionOf(item) <= asked.Cursor })
+	out.Until = cmp.Or(asked.Until, memberSince(items[len(items)-1]))
+	items = slices.DeleteFunc(items, func(item queue.Item) bool { return memberSince(item).After(out.Until) || positionOf(item) <= asked.Cursor })
 	for done := map[string]bool{}; len(items) > 0 && c.ctx().Err() == nil; items = items[1:] {
 		item := items[0]
 		var effect api.QueueResolution
 		switch letter := letterOfItem(item); {
+		case item.Proposed != nil:
+			effect, err = c.approveMember(item, asked.DryRun)
 		case item.Alert != nil:
-			effect, err = c.decideMember(item, asked, &out.Segments)
+			effect, err = c.decideMember(item, asked)
 		case done[letter]:
 			continue
 		default:
@@ -69,15 +84,19 @@ func (c *call) resolveProblem() error {
 	return c.reply(http.StatusOK, out)
 }
 
-func checkResolution(asked api.NewQueueResolution, item queue.Item) error {
+func (c *call) checkResolution(asked api.NewQueueResolution, item queue.Item) error {
 	switch action := item.Action(); {
-	case action == api.ActionDecide && item.ID == asked.Problem:
+	case item.Alert != nil && item.ID == asked.Problem:
 		return notAsAsked("nothing was changed: this drift needs a review of its own; see `edigw drift show " + item.ID + "`")
-	case action == api.ActionDecide && (asked.Decision == "" || asked.Reason == ""):
+	case action == api.ActionApprove && !c.who.Role.AtLeast(accounts.Approver):
+		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "nothing was changed: these proposals need an approver"}
+	case action == api.ActionApprove && asked.Decision != api.ActionApprove:
+		return notAsAsked("nothing was changed: these drifts await approval; give the decision approve")
+	case action == api.ActionDecide && (asked.Decision == "" || asked.Decision == api.ActionApprove || asked.Reason == ""):
 		return notAsAsked("nothing was changed: these drifts need a decision and a reason")
 	case action == api.ActionReevaluate && asked.Decision != "":
 		return notAsAsked("nothing was changed: these messages can be re-evaluated, but not decided; omit the decision")
-	case action != api.ActionDecide && action != api.ActionReevaluate:
+	case action != api.ActionDecide && action != api.ActionReevaluate && action != api.ActionApprove:
 		return notAsAsked("nothing was changed: this problem can be neither re-evaluated nor decided; `edigw queue` shows its commands")
 	}
 	return nil
@@ -107,24 +126,33 @@ func (c *call) reevaluateMember(item queue.Item, remaining []queue.Item, dryRun 
 	return effect, nil
 }
 
-// decideMember decides one drift, unless its segments differ in another way than those of the first one.
-func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution, segments *string) (effect api.QueueResolution, err error) {
-	effect.Examined = 1
-	own, err := c.segmentChange(item.Alert)
-	if err != nil {
-		return effect, err
+// decideMember decides one drift, unless it needs a review of its own.
+func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution) (api.QueueResolution, error) {
+	choice := gateway.Choice(asked.Decision)
+	if posts := choice != gateway.KeepOriginal && choice != gateway.RejectAndNotify; posts && item.PaymentChange {
+		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.payment_change")}}, nil
 	}
-	if *segments = cmp.Or(*segments, own); own == "" || own != *segments {
-		effect.Obstacles = []string{locale.Say("queue.effect.other_change")}
-		return effect, nil
+	if same, err := c.hasStoredDifference(item.Alert); !same {
+		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.other_change")}}, err
 	}
-	r, err := c.api.Gateway.Decide(c.ctx(), gateway.Decision{Alert: item.Alert.ID, Choice: gateway.Choice(asked.Decision),
+	r, err := c.api.Gateway.Decide(c.ctx(), gateway.Decision{Alert: item.Alert.ID, Choice: choice,
 		Digest: item.Alert.Digests[0], Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun})
-	if err != nil {
-		return effect, err
+	return resolutionOf(item, r), err
+}
+
+// approveMember approves one proposal. checkResolution has checked the caller's role.
+func (c *call) approveMember(item queue.Item, dryRun bool) (api.QueueResolution, error) {
+	outcome, err := c.approve(approval.Drift, item.Alert.ID, &item.Proposed.At, dryRun)
+	return resolutionOf(item, outcome.ruling), err
+}
+
+// resolutionOf counts the effects of a decision. r is nil if that has failed.
+func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
+	if r == nil {
+		return api.QueueResolution{Examined: 1}
 	}
-	effect = api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
-		Reversals: r.Reversals, Advices: r.Advices}
+	effect := api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
+		Reversals: r.Reversals, Advices: r.Advices, Difference: difference.In(item.Alert.Detail).Words}
 	if r.Notices > 0 && r.Advices == 0 {
 		effect.Untold = 1
 	}
@@ -134,21 +162,34 @@ func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution, segme
 	case "resolved":
 		effect.Resolved = 1
 	}
-	return effect, nil
+	return effect
 }
 
-// segmentChange identifies the segments that were added to or removed from a drift's messages; see queue.SegmentChange.
-func (c *call) segmentChange(a *dedup.Alert) (string, error) {
+// hasStoredDifference reports whether an alert still has the difference of its row. Its originals may have been corrected since.
+func (c *call) hasStoredDifference(a *dedup.Alert) (bool, error) {
+	stored, suspicions := difference.In(a.Detail), a.Review().Suspicions
+	if stored.Partner != "" {
+		for _, s := range suspicions {
+			d, err := c.api.Documents.GetPart(c.ctx(), stored.Partner, orZero(s.Earlier).ID, documents.Columns)
+			if errors.Is(err, documents.ErrNotFound) {
+				return false, nil
+			}
+			if err != nil || d.SupersededBy != nil || d.CancelledBy != nil {
+				return false, err
+			}
+		}
+		return len(suspicions) == stored.Documents, nil
+	}
 	defer c.comparing.free()
 	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
 	if err != nil || k == nil {
-		return "", err
+		return false, err
 	}
-	compared := api.DriftDetail{AlertItem: alertOf(a), Suspicions: a.Review().Suspicions}
+	compared := api.DriftDetail{AlertItem: alertOf(a), Suspicions: suspicions}
 	if err := c.compareDrift(a, k, [32]byte(a.Digests[0]), &compared); err != nil || compared.Comparison == nil || compared.Incomplete {
-		return "", err
+		return false, err
 	}
-	return queue.SegmentChange(compared.Comparison), nil
+	return difference.OfSegments(compared.Comparison).Key() == stored.Key(), nil
 }
 
 // obstacleOf words the reason why an action has left one item unchanged. It returns an error that applies to all items.

@@ -41,7 +41,9 @@ type Item struct {
 	list   string // the page on which all members can be dealt with, if there is one
 	local  bool   // only this process knows it
 
-	formerReason string // its Reason before a decision was proposed
+	formerReason string                     // its Reason before a decision was proposed
+	documents    int                        // the number that summarise counts
+	summarise    func(documents int) string // replaces title
 }
 
 // AssignmentID returns the key of the item's assignment. The items about one invoice share it, so it has one owner.

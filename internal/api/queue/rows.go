@@ -45,6 +45,7 @@ func (rows rowSet) add(item Item) {
 	}
 	r.items++
 	r.Count += item.Count
+	r.documents += item.documents
 	if r.Since.IsZero() || !item.Since.IsZero() && item.Since.Before(r.Since) {
 		r.Since = item.Since
 	}
@@ -88,12 +89,16 @@ func (r *row) item() Item {
 	item.Cause = lead.Cause
 	item.Risk = lead.Risk
 	item.Change = lead.Change
+	item.PaymentChange = lead.PaymentChange
+	item.PaymentWarning = lead.PaymentWarning
 	item.Detail = lead.Detail
 	item.Partner = sole(r.partners)
 	item.Assignee = sole(r.owners)
 	item.Page = problemPage(item.ID)
 	item.Summary = lead.Summary
-	if item.Count > 1 {
+	if lead.summarise != nil {
+		item.Summary = lead.summarise(r.documents)
+	} else if item.Count > 1 {
 		item.Summary = locale.Count(cmp.Or(lead.title, "queue.row."+lead.kind.Name), item.Count, lead.words)
 	}
 	if item.Supplier == "" && len(r.partners) > 1 {

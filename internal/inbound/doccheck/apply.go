@@ -60,7 +60,7 @@ func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 	case d.Action == posting.Refuse:
 		m.Ruling.refuse(x.i, d)
 	default:
-		x.hold(d)
+		x.hold(d, m.differenceOf(x, e, d))
 	}
 	x.drop(int(x.ref.post))
 }

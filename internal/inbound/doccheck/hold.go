@@ -8,6 +8,8 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
 )
 
@@ -21,10 +23,26 @@ type Review struct {
 	Phrase    string            // completes the headline; common to all messages
 	Detail    string            // replaces Phrase if only one message is held
 	Critical  bool
+
+	Difference difference.Difference // if all messages have the same
+}
+
+// differenceOf returns the difference of a held message from its live original, if other messages may share it.
+func (m *matcher) differenceOf(x *message, e *posting.Evidence, d *posting.Decision) difference.Difference {
+	for _, c := range e.Candidates {
+		switch {
+		case c.ID != d.Original.ID || !c.Live() || d.Review.NotCompared:
+		case d.Review.Suspicion == identity.Changed:
+			return m.segments[comparedPair{x.ref, c.ID}]
+		case d.Review.Suspicion == identity.Duplicate && c.Scope == identity.OtherPartner:
+			return difference.OfDuplicate(c.Partner, x.class().Name, c.Result.Changes)
+		}
+	}
+	return difference.Difference{}
 }
 
 // hold adds the message to the review of its class.
-func (x *message) hold(d *posting.Decision) {
+func (x *message) hold(d *posting.Decision, own difference.Difference) {
 	x.Held = append(x.Held, x.i)
 	if x.Reviews == nil {
 		x.Reviews = map[string]*Review{}
@@ -33,8 +51,12 @@ func (x *message) hold(d *posting.Decision) {
 	phrase := d.Review.Phrase()
 	review := x.Reviews[class]
 	if review == nil {
-		review = &Review{Originals: map[int]uuid.UUID{}, Phrase: phrase}
+		review = &Review{Originals: map[int]uuid.UUID{}, Phrase: phrase, Difference: own}
 		x.Reviews[class] = review
+	} else if review.Difference.Key() == own.Key() {
+		review.Difference.Documents += own.Documents
+	} else {
+		review.Difference = difference.Difference{}
 	}
 	review.merge(&d.Review)
 	if len(review.Suspicions) == maxSuspicions {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
@@ -33,6 +34,8 @@ type matcher struct {
 	repeatsLast map[postRef]bool         // see loadSeries
 	renumbered  map[postRef]*posting.Ref // see renumberedLookup
 	unchanged   map[postRef]*candidate   // see findUnchanged
+
+	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
 }
 
 // match decides the messages in a range of groups that the fast path did not find to be new.

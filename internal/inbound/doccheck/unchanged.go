@@ -7,8 +7,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -17,8 +20,14 @@ import (
 // for 14 and 14.00, and stored digests cannot change. A message that is unchanged from a stored document is therefore
 // decided under the digest of that document, so that every rule treats it as an exact repeat.
 
+// comparedPair is a message and a stored document.
+type comparedPair struct {
+	message  postRef
+	original uuid.UUID
+}
+
 // findUnchanged compares the messages with the stored payloads of the documents that they may repeat, and sets
-// m.unchanged.
+// m.unchanged and m.segments.
 func (m *matcher) findUnchanged(ctx context.Context, tx *pgtx.Tx, originals Originals) error {
 	type pair struct {
 		message  postRef
@@ -42,17 +51,22 @@ func (m *matcher) findUnchanged(ctx context.Context, tx *pgtx.Tx, originals Orig
 		return err
 	}
 	m.unchanged = map[postRef]*candidate{}
+	m.segments = map[comparedPair]difference.Difference{}
 	for _, ref := range refs {
 		for _, p := range wanted[ref] {
 			if found := m.unchanged[p.message]; found != nil && found.Live() {
 				continue
 			}
-			same, err := m.post(p.message).isUnchangedFrom(ctx, originals, keys[ref], p.original)
+			diff, err := m.post(p.message).compareWith(ctx, originals, keys[ref], p.original)
 			if err != nil {
 				return fmt.Errorf("compare with the original payload of document %s: %w", p.original.ID, err)
 			}
-			if same {
+			switch {
+			case diff == nil:
+			case diff.Counts.MessagesEqual == 1:
 				m.unchanged[p.message] = p.original
+			default:
+				m.segments[comparedPair{p.message, p.original.ID}] = difference.OfSegments(diff)
 			}
 		}
 	}
@@ -78,17 +92,17 @@ func (m *matcher) possibleOriginals(x *message) (found []*candidate, err error) 
 	return found, err
 }
 
-// isUnchangedFrom reports false if the message of c, which arrived under k, cannot be compared.
-func (p post) isUnchangedFrom(ctx context.Context, originals Originals, k *dedup.Key, c *candidate) (bool, error) {
+// compareWith returns nil if the message of c, which arrived under k, cannot be compared.
+func (p post) compareWith(ctx context.Context, originals Originals, k *dedup.Key, c *candidate) (*compare.Result, error) {
 	before, err := originals.Comparable(ctx, k, c.messageIndex, c.messageSHA256, p.Owner)
 	if err != nil || before == nil {
-		return false, err
+		return nil, err
 	}
 	after, err := p.Messages.Comparable(p.i)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	return compare.Diff(before, after, compare.Names{}).Counts.MessagesEqual == 1, nil
+	return compare.Diff(before, after, compare.Names{}), nil
 }
 
 // adoptContent gives a message the content digest under which it is decided.

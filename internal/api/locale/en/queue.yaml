@@ -46,12 +46,15 @@ queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."
 
 # The rows that represent several items. {0} is their number.
-queue.row.segments.one: "{1}"
-queue.row.segments.other: "{1} in {0} resent interchanges"
-queue.row.details.one: received again with other details
-queue.row.details.other: "{0} interchanges repeat known documents with the same business facts, but other details"
-queue.row.decision: "“{0}”: {1}"
-queue.row.proposals.other: "{0} proposals of {1}"
+queue.row.invoices.one: 1 invoice
+queue.row.invoices.other: "{0} invoices"
+queue.row.documents.one: 1 document
+queue.row.documents.other: "{0} documents"
+queue.row.added: "{0} to {1}"
+queue.row.removed: "{0} from {1}"
+queue.row.segments: "{0} in {1}"
+queue.row.duplicates: "{0} may duplicate those of {1}"
+queue.row.proposal: "Proposal “{0}”: {1}"
 queue.row.recipient.one: An interchange to the unknown recipient {1}
 queue.row.recipient.other: "{0} interchanges to the unknown recipient {1}"
 queue.row.sender.one: An interchange from the unknown or unauthorised sender {1}
@@ -103,8 +106,9 @@ queue.one_by_one: Open each item below.
 queue.open_list: Open the details
 queue.running: Applying the action
 queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
-queue.effect.segments: "The only difference is: {0}."
-queue.effect.other_change: Drifts with another difference need a review of their own.
+queue.effect.difference: "The only difference is: {0}."
+queue.effect.other_change: Documents whose originals have changed or cannot be compared need a review of their own.
+queue.effect.payment_change: A document that may change a payment can be accepted only on its own page.
 queue.effect.resolved.one: 1 item leaves the queue.
 queue.effect.resolved.other: "{0} items leave the queue."
 queue.effect.proposed.one: 1 decision takes effect only when a second person approves it.

@@ -278,34 +278,102 @@ func TestAPartnersStatusQuotesNoWithheldAmount(t *testing.T) {
 	}
 }
 
-func TestARowsDecisionLeavesOutOtherValues(t *testing.T) {
+func (r *rig) resolve(role accounts.Role, problem, decision, reason string) (got api.QueueResolution) {
+	r.T.Helper()
+	body := fmt.Sprintf(`{"problem_id": %q, "decision": %q, "reason": %q}`, problem, decision, reason)
+	a := r.Ask(r.Tokens[role], "POST", "/queue/resolve", body, "Content-Type", "application/json")
+	if r.must(json.Unmarshal([]byte(a.Body), &got)); got.Examined == 0 {
+		r.T.Fatal(a.Body)
+	}
+	return got
+}
+
+func withSegment(segment string) []string {
+	return []string{"NAD+SU", segment + "'NAD+SU", "UNT+14", "UNT+15"}
+}
+
+func TestEachDifferenceHasItsOwnRow(t *testing.T) {
 	t.Parallel()
 	for name, offset := range map[string]int{"same references": 0, "new references": 100} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
-			r.MustExec(`update account set amounts_withheld = true where person = 'p. operator'`) // the preview is redacted
-			for n, text := range []string{"Registered in Kiel", "Registered in Kiel", "Now owned by Cove", "Registered in Kiel"} {
+			const registered = "FTX+REG+++Registered in Kiel"
+			for n, segment := range []string{registered, registered, "FTX+REG+++Now owned by Cove", "FTX+AAI+++Registered in Kiel",
+				"FTX+AAB+++Pay at once", "FTX+AAB+++Pay at once", registered} {
 				r.Receive("acme", "", invoice("acme", n))
-				r.Receive("acme", "", renumbered(n, n+offset, "NAD+SU", "FTX+REG+++"+text+"'NAD+SU", "UNT+14", "UNT+15"))
+				r.Receive("acme", "", renumbered(n, n+offset, withSegment(segment)...))
 			}
-			asked := api.NewQueueResolution{Problem: r.rows("drift")[0].ID, Decision: "keep_original", Reason: "sent_by_mistake"}
-			for _, asked.DryRun = range []bool{true, false} {
-				body, err := json.Marshal(asked)
-				r.must(err)
-				a := r.Ask(r.Tokens[accounts.Operator], "POST", "/queue/resolve", string(body), "Content-Type", "application/json")
-				var got api.QueueResolution
-				if r.must(json.Unmarshal([]byte(a.Body), &got)); got.Examined != 4 || got.Resolved != 3 {
-					t.Fatalf("dry run %t: %s", asked.DryRun, a.Body)
-				}
-				asked.Segments = got.Segments
+			row := r.wantRows("drift", "medium 3", "medium 1", "medium 1", "medium 1", "medium 1")[0]
+			if row.Summary != "FTX+REG added to 3 invoices" {
+				t.Errorf("the row says %q", row.Summary)
 			}
-			const decided = `select string_agg((state = 'resolved')::text, ' ' order by alert_id) from drift_alert`
-			if got := r.One(decided); got != "true true false true" {
-				t.Errorf("decided: %s", got)
+			if got := r.resolve(accounts.Approver, row.ID, "replace", "corrected"); got.Proposed != 3 {
+				t.Fatalf("%+v", got)
+			}
+			proposals := r.rows("drift")[0].ID
+			if got := r.resolve(accounts.Approver, proposals, "approve", ""); got.Resolved != 0 {
+				t.Errorf("the proposer approves: %+v", got)
+			}
+			if got := r.resolve(accounts.Admin, proposals, "approve", ""); got.Resolved != 3 || got.Replaced != 3 {
+				t.Errorf("a second person approves: %+v", got)
+			}
+			r.wantRows("drift", "medium 1", "medium 1", "medium 1", "medium 1")
+		})
+	}
+}
+
+func TestARowsDecisionLeavesOutAnOriginalThatHasBeenCorrected(t *testing.T) {
+	t.Parallel()
+	for name, copyOf := range map[string]func(r *rig, n int){
+		"added segment": func(r *rig, n int) { r.Receive("acme", "", renumbered(n, n+100, withSegment("FTX+REG+++Kiel")...)) },
+		"other partner": func(r *rig, n int) { r.Receive("bolt", "", viaBolt(n)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			for n := range 2 {
+				r.Receive("acme", "", invoice("acme", n))
+				copyOf(r, n)
+			}
+			r.Receive("acme", "", renumbered(1, 200, ":0914", ":1000", "+9'DTM", "+5'DTM", "119.00", "120.00"))
+			if got := r.resolve(accounts.Operator, r.rows("drift")[0].ID, "keep_original", "sent_by_mistake"); got.Examined != 2 || got.Resolved != 1 {
+				t.Errorf("%+v", got)
 			}
 		})
 	}
+}
+
+// viaBolt returns acme's invoice RE-n as bolt sends it.
+func viaBolt(n int, edits ...string) string {
+	return invoice("acme", n, append([]string{"UNOC:3+9520001000010", "UNOC:3+9520001000027"}, edits...)...)
+}
+
+func TestDuplicatesOfAnotherPartnersInvoicesAreOneRowForEachDifference(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	payTo := func(account string) []string {
+		return []string{"NAD+BY", "FII+RB+" + account + "'NAD+BY", "UNT+14", "UNT+15"}
+	}
+	german, british := payTo("DE89370400440532013000"), payTo("GB29NWBK60161331926819")
+	for n, edits := range [][]string{nil, nil, nil, {"119.00", "120.00"}, german, german, british} {
+		r.Receive("acme", "", invoice("acme", n))
+		r.Receive("bolt", "", viaBolt(n, edits...))
+	}
+	rows := r.wantRows("drift", "high 3", "high 1", "critical 2", "critical 1")
+	if rows[0].Summary != "3 invoices may duplicate those of ACME" || rows[0].PaymentChange || !rows[2].PaymentChange {
+		t.Errorf("%+v\n%+v", rows[0].QueueItem, rows[2].QueueItem)
+	}
+	if got := r.resolve(accounts.Operator, rows[2].ID, "process_as_new", "number_reused"); got.Resolved+got.Proposed != 0 {
+		t.Errorf("another account is accepted unseen: %+v", got)
+	}
+	if got := r.resolve(accounts.Operator, rows[0].ID, "process_as_new", "number_reused"); got.Proposed != 3 || got.Resolved != 0 {
+		t.Errorf("%+v", got)
+	}
+	if got := r.resolve(accounts.Operator, rows[2].ID, "keep_original", "sent_by_mistake"); got.Resolved != 2 {
+		t.Errorf("%+v", got)
+	}
+	r.wantRows("drift", "high 3", "high 1", "critical 1")
 }
 
 func TestEachLockoutIsReportedUntilThePartnerKeepsFlapping(t *testing.T) {
