@@ -106,15 +106,23 @@ func (d *dialect) opens(tag, parent string) int {
 }
 
 // Tags whose first value says how much or which, not what kind.
-var unkeyed = tags("BGM", "PAC", "CPS", "LIN", "GID", "UNH", "UNT", "UNS",
-	"ST", "SE", "BIG", "BSN", "BEG", "IT1", "PO1", "HL", "TDS", "CTT", "N2", "N3", "N4",
-	"CAD", "TD5", "ITD", "FOB", "SN1", "IT3", "ISS", "CTP", "BPR", "MSG", "SDQ", "SLN",
-	"PO4", "POC", "G01", "G17", "G20", "G31", "G33", "G69")
+var unkeyed = tags("PAC", "CPS", "LIN", "GID", "UNH", "UNT", "UNS",
+	"ST", "SE", "IT1", "PO1", "HL", "TDS", "CTT", "N2", "N3", "N4",
+	"CAD", "TD5", "ITD", "FOB", "SN1", "IT3", "ISS", "CTP", "MSG", "SDQ", "SLN",
+	"PO4", "POC", "G17", "G20", "G31", "G33", "G69")
+
+// hasQualifier reports whether the first value of a segment tells it from others with its tag. A message has only one opening
+// segment.
+func hasQualifier(tag string) bool {
+	opening, found := msgtype.OpeningOf(tag)
+	opensMessage := found && opening.After == ""
+	return !opensMessage && !unkeyed[tag]
+}
 
 // key is what a segment is among its like: the tag and its qualifier. A
 // qualifier is at most three characters in both directories.
 func (d *dialect) key(s *Segment) string {
-	if d.xml || unkeyed[s.Tag] {
+	if d.xml || !hasQualifier(s.Tag) {
 		return s.Tag
 	}
 	key := s.Tag
@@ -139,7 +147,7 @@ func (d *dialect) key(s *Segment) string {
 func (d *dialect) group(s *Segment) string {
 	q := s.value(1, 1)
 	switch {
-	case q == "" || unkeyed[s.Tag]:
+	case q == "" || !hasQualifier(s.Tag):
 		return s.Tag
 	case d.x12:
 		return s.Tag + "*" + q

@@ -186,5 +186,6 @@ var headerNames = map[headerPlace]string{
 	{sbdhTag, 3, 1}: "instance identifier", {sbdhTag, 4, 1}: "creation time", {sbdhTag, 6, 1}: "other header values",
 	{"DTM", 1, 2}: "message time", {"DTM", 1, 3}: "format of the message time", {"BSN", 3, 1}: "message date",
 	{"BSN", 4, 1}: "message time", {"BGM", 3, 1}: "copy indicator", {"BIG", 8, 1}: "copy indicator", {"BSN", 1, 1}: "copy indicator",
+	{"BEG", 1, 1}: "copy indicator", {"BAK", 1, 1}: "copy indicator", {"BCH", 1, 1}: "copy indicator",
 	{"ST", 2, 1}: "control number", {"SE", 1, 1}: "segment count", {"SE", 2, 1}: "control number",
 }

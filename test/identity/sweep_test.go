@@ -338,7 +338,10 @@ func TestSweep(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(100, uint64(i)))
 			all := slices.Concat(resendsOf(loadSample(t, typ, false), random), resendsOf(loadSample(t, typ, true), random))
-			all = slices.DeleteFunc(all, func(resend) bool { return random.Float64() >= *share })
+			all = slices.DeleteFunc(all, func(c resend) bool {
+				unchangedCopy := c.name == "no change" && c.as == copied && c.sameReference && c.setting == "unique"
+				return random.Float64() >= *share && !unchangedCopy
+			})
 			// The database is emptied now and then, because its plans were made for empty tables.
 			for part := range slices.Chunk(all, 200) {
 				t.Run("", func(t *testing.T) {
