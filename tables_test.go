@@ -49,7 +49,7 @@ var readers = map[string][]string{
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
-		"variant", "functional_acknowledgement", "document_key"}, // for a partner's copies under a hub, and the partners with work
+		"variant", "functional_acknowledgement", "document_key", "report_count", "report_invoice", "job_set_aside"}, // for a partner's copies under a hub, and the partners with work
 	"internal/projection/archive": {"payload", "outbound_message"}, // for the partners with work
 	"internal/projection/arrivals": {"document", "drift_alert", "audit_entry", "inbox", "variant",
 		"message_state"}, // for the payloads from which earlier releases posted documents

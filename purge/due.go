@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/months"
 )
@@ -27,7 +28,7 @@ func (r rules) cutoffs(of func(partner string) time.Time) expiry.Cutoffs {
 }
 
 // findDue runs find without the usual timeout, because it may read every row of a table that has none due.
-func (r *run) findDue(ctx context.Context, find func(context.Context, months.Querier) ([]string, error)) (list []string, err error) {
+func (r *run) findDue(ctx context.Context, find func(context.Context, pgrows.Querier) ([]string, error)) (list []string, err error) {
 	err = pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, fmt.Sprintf(`set local statement_timeout = %d`, countTimeout.Milliseconds())); err != nil {
 			return err
@@ -39,13 +40,13 @@ func (r *run) findDue(ctx context.Context, find func(context.Context, months.Que
 }
 
 // withOldAcknowledgements returns the partners for purgeOrphanPage.
-func (r *run) withOldAcknowledgements(ctx context.Context, q months.Querier) ([]string, error) {
+func (r *run) withOldAcknowledgements(ctx context.Context, q pgrows.Querier) ([]string, error) {
 	return r.rules.cutoffs(r.rules.orphanCutoff).Due(ctx, q, `
 		select from functional_acknowledgement where partner_id = due.partner and created_at < due.before`)
 }
 
 // withLateStoredKeys returns the partners with a limit that have a stored key whose purge date is beyond its period.
-func (r *run) withLateStoredKeys(ctx context.Context, q months.Querier) ([]string, error) {
+func (r *run) withLateStoredKeys(ctx context.Context, q pgrows.Querier) ([]string, error) {
 	now := r.rules.Now
 	return r.rules.cutoffs(func(partner string) time.Time {
 		if !r.rules.isLimited(partner) {
@@ -58,9 +59,17 @@ func (r *run) withLateStoredKeys(ctx context.Context, q months.Querier) ([]strin
 }
 
 // withRowsBeyondLimit returns the partners that have a row in a monthly table that is older than their limit.
-func (r *run) withRowsBeyondLimit(ctx context.Context, q months.Querier, t months.Table) ([]string, error) {
+func (r *run) withRowsBeyondLimit(ctx context.Context, q pgrows.Querier, t months.Table) ([]string, error) {
 	return r.rules.cutoffs(r.rules.limitCutoff).Due(ctx, q, `
 		select from `+t.Name+` where partner_id = due.partner and `+t.ID+` < due.before_id`)
+}
+
+// withOldFigures returns the partners for which reporting.Forget has work.
+func (r *run) withOldFigures(ctx context.Context, q pgrows.Querier) ([]string, error) {
+	return r.rules.cutoffs(r.rules.figureCutoff).Due(ctx, q, `
+		select from report_count where partner_id = due.partner and daily in (false, true) and starts_at < due.before
+		union all select from report_invoice where partner_id = due.partner and prevented_at < due.before
+		union all select from job_set_aside where partner_id = due.partner and since < due.before`)
 }
 
 // withOldHubCopies returns the partners that have a hub copy that is older than their limit, or is partly deleted.
@@ -70,7 +79,7 @@ func (r *run) withOldHubCopies(ctx context.Context) ([]string, error) {
 }
 
 // withOldPacks returns the partners that have an archived original that is older than its period or their limit.
-func (r *run) withOldPacks(ctx context.Context, q months.Querier) ([]string, error) {
+func (r *run) withOldPacks(ctx context.Context, q pgrows.Querier) ([]string, error) {
 	return archive.WithPacksBefore(ctx, q, r.rules.cutoffs(func(partner string) time.Time {
 		before := r.rules.Now.Add(-archive.PolicyOf(r.rules.Retentions, partner, false).Period)
 		if limit := r.rules.limitCutoff(partner); limit.After(before) {

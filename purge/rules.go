@@ -34,10 +34,10 @@ func day(t time.Time) time.Time {
 }
 
 // recheck returns the purge date of a kept row, which is examined again as soon as possible. A partner's legal hold can keep
-// millions of rows, so those wait, but are due again before the grace period of a release ends.
+// millions of rows, so those wait until a release could take effect. A key is due two days after its date.
 func (r rules) recheck(partner string) time.Time {
-	if r.legalHold(partner) {
-		return day(r.today().Add(r.Partners[partner].Grace / 2))
+	if p := r.Partners[partner]; p != nil && p.Set.LegalHold {
+		return day(r.today().Add(max(0, p.Grace-2*24*time.Hour)))
 	}
 	return r.today()
 }

@@ -2,7 +2,6 @@ package purge
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/payables"
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/months"
@@ -172,37 +170,50 @@ func (r *run) purgeGaps(ctx context.Context) error {
 func (r *run) purgeSetAside(ctx context.Context) error { return projection.Forget(ctx, r.Pool) }
 
 // purgeDescriptions deletes the descriptions of held messages whose payloads or keys have gone.
-func (r *run) purgeDescriptions(ctx context.Context) error { return held.Forget(ctx, r.Pool) }
+func (r *run) purgeDescriptions(ctx context.Context) error {
+	due, err := r.findDue(ctx, held.WithObsolete)
+	if err != nil {
+		return err
+	}
+	for _, id := range due {
+		if err := held.Forget(ctx, r.Pool, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // purgeFigures deletes the figures of the overview and the report that are older than their partner's invoices may be.
 func (r *run) purgeFigures(ctx context.Context) error {
+	due, err := r.findDue(ctx, r.withOldFigures)
+	if err != nil {
+		return err
+	}
+	for _, id := range due {
+		if err := r.refreshRules(ctx); err != nil {
+			return err
+		}
+		if err := reporting.Forget(ctx, r.Pool, id, r.rules.figureCutoff(id)); err != nil {
+			return err
+		}
+	}
 	if err := r.refreshRules(ctx); err != nil {
 		return err
 	}
-	if err := payables.Purge().ExpireIndex(ctx, r.Pool, r.rules.figureCutoffs()); err != nil {
-		return err
-	}
-	return r.inBatches(ctx, func(tx pgx.Tx, _ tally) (bool, error) {
-		s := expiry.Sweep{Before: r.rules.figureCutoffs(), Limit: 10 * r.batchSize()}
-		maps.DeleteFunc(s.Before, func(_ string, before time.Time) bool { return before.IsZero() })
-		if len(s.Before) == 0 {
-			return false, nil
+	before := map[string]time.Time{}
+	for id := range r.rules.Partners {
+		if !r.rules.legalHold(id) {
+			before[id] = r.rules.figureCutoff(id)
 		}
-		return reporting.Forget(ctx, tx, s)
-	})
+	}
+	return payables.Purge().ExpireIndex(ctx, r.Pool, before)
 }
 
-// figureCutoffs omits the partners under legal hold, and has the zero time for those that keep their invoices forever.
-func (r rules) figureCutoffs() expiry.Cutoffs {
-	before := expiry.Cutoffs{}
-	for id, p := range r.Partners {
-		switch {
-		case p.InForce.LegalHold:
-		case p.InForce.Invoices > 0:
-			before[id] = day(r.Now.Add(-p.InForce.Invoices))
-		default:
-			before[id] = time.Time{}
-		}
+// figureCutoff returns the zero time for a partner that is under legal hold or keeps its invoices forever.
+func (r rules) figureCutoff(partner string) time.Time {
+	periods := r.Partners[partner].InForce
+	if periods.LegalHold || periods.Invoices == 0 {
+		return time.Time{}
 	}
-	return before
+	return day(r.Now.Add(-periods.Invoices))
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/paymentchecks"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
@@ -140,8 +139,8 @@ func Forget(ctx context.Context, q Execer) error {
 	return nil
 }
 
-// SetAsideDeliveries describes the expiry of the records of deliveries and backlogs that were set aside.
-func SetAsideDeliveries() expiry.Rows {
-	return expiry.Rows{Table: "job_set_aside", Time: "t.since", Where: "t.subject in (@delivery, @backlog)",
-		Args: pgx.NamedArgs{"delivery": Delivery, "backlog": Backlog}}
+// QueueForgetDeliveries deletes the records of a partner's deliveries and backlogs that were set aside before the given time.
+func QueueForgetDeliveries(b *pgx.Batch, partner string, before time.Time) {
+	b.Queue(`delete from job_set_aside where subject in ($1, $2) and partner_id = $3 and since < $4`,
+		Delivery, Backlog, partner, before)
 }

@@ -127,10 +127,11 @@ func (f *partitionPlanner) missingMonths(ctx context.Context, table months.Table
 		where to_regclass($1::text || to_char(month, '_YYYYMM')) is null order by 1`, table.Name, from, journal.Month(f.now(), keep))
 	for err == nil && len(absent) > 0 {
 		var created *time.Time
+		since := time.UnixMilli(max(0, absent[0].Add(-keep).UnixMilli())) // a UUID cannot hold an earlier time
 		err = f.pool.QueryRow(ctx, `
 			select min(`+expiry.TimeOf("t.id")+`) from unnest($1::text[]) as p (id), lateral (
 				select `+table.ID+` as id from `+table.Name+` where partner_id = p.id collate "C" and `+table.ID+` >= $2 order by 1 limit 1) as t`,
-			ids, journal.IDAt(absent[0].Add(-keep))).Scan(&created)
+			ids, journal.IDAt(since)).Scan(&created)
 		if created == nil {
 			break
 		}

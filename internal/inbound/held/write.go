@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 const (
@@ -100,20 +101,33 @@ func detailOf(d *documents.Document) ([]byte, error) {
 	return nil, nil
 }
 
-// Forget deletes the descriptions whose payload or key has been purged, and those that this program has replaced. It
-// leaves those that another build may still be writing.
-func Forget(ctx context.Context, pool *pgxpool.Pool) error {
-	const finished = `select from held_message l where l.partner_id = h.partner_id and l.message_id = h.message_id
-		and l.payload_sha256 = h.payload_sha256 and l.position = $1`
-	if _, err := pool.Exec(ctx, `
-		delete from held_message h
-		where not exists (select from payload p where p.partner_id = h.partner_id and p.payload_id = h.payload_id offset 0)
-			or not exists (select from inbox i where i.partner_id = h.partner_id and i.message_id = h.message_id offset 0)
-			or exists (`+finished+` and l.reader = $2 and l.revision > h.revision offset 0)
-			or h.reader <> $2 and exists (`+finished+` and l.reader = $2 and l.revision = h.revision offset 0)
-				and exists (`+finished+` and l.reader = h.reader and l.revision = h.revision offset 0)`,
-		payloadPosition, ThisReader()); err != nil {
-		return fmt.Errorf("purge the descriptions of held messages: %w", err)
+// isObsolete is the condition that the payload or key of description h has been purged, or that this program has replaced it.
+// It spares a description that another build may still be writing. $1 is payloadPosition, and $2 is ThisReader.
+const isObsolete = `
+	not exists (select from payload p where p.partner_id = h.partner_id and p.payload_id = h.payload_id offset 0)
+	or not exists (select from inbox i where i.partner_id = h.partner_id and i.message_id = h.message_id offset 0)
+	or exists (` + finished + ` and l.reader = $2 and l.revision > h.revision offset 0)
+	or h.reader <> $2 and exists (` + finished + ` and l.reader = $2 and l.revision = h.revision offset 0)
+		and exists (` + finished + ` and l.reader = h.reader and l.revision = h.revision offset 0)`
+
+const finished = `select from held_message l where l.partner_id = h.partner_id and l.message_id = h.message_id
+	and l.payload_sha256 = h.payload_sha256 and l.position = $1`
+
+// WithObsolete returns the partners for which Forget has work.
+func WithObsolete(ctx context.Context, q pgrows.Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `select distinct partner_id from held_message h where `+isObsolete,
+		payloadPosition, ThisReader())
+	if err != nil {
+		return nil, fmt.Errorf("find the obsolete descriptions of held messages: %w", err)
+	}
+	return list, nil
+}
+
+// Forget deletes a partner's obsolete descriptions.
+func Forget(ctx context.Context, pool *pgxpool.Pool, partner string) error {
+	if _, err := pool.Exec(ctx, `delete from held_message h where partner_id = $3 and (`+isObsolete+`)`,
+		payloadPosition, ThisReader(), partner); err != nil {
+		return fmt.Errorf("purge the descriptions of the messages of partner %s: %w", partner, err)
 	}
 	return nil
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/expiry"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/partners"
 )
 
 // This file finds the partners that have work, so that the Worker and the purge visit no others.
 
 // WithPacksBefore returns the partners that have an unexpired pack with an original from before their cutoff.
-func WithPacksBefore(ctx context.Context, q months.Querier, before expiry.Cutoffs) ([]string, error) {
+func WithPacksBefore(ctx context.Context, q pgrows.Querier, before expiry.Cutoffs) ([]string, error) {
 	return before.Due(ctx, q, `
 		select from archive_pack
 		where partner_id = due.partner and not expired and (first_id < due.before_id or newest_at < due.before)`)

@@ -82,7 +82,7 @@ func TestDescriptionFollowsSettingsAndGoesWithItsPayload(t *testing.T) {
 	s.hold("cove", s.edifact(reference, invoices...))
 	expect := func(when, rows string) {
 		t.Helper()
-		if err := held.Forget(t.Context(), s.Pool); err != nil {
+		if err := held.Forget(t.Context(), s.Pool, "cove"); err != nil {
 			t.Fatal(err)
 		}
 		if got := s.One(`select count(*)::text from held_message`); got != rows {
@@ -120,7 +120,7 @@ func TestDescriptionOfAnotherBuildIsReplaced(t *testing.T) {
 		set reader = reader + 1, description = convert_to(replace(convert_from(description, 'UTF8'), '166.11', '999.99'), 'UTF8')`)
 	readers := func() string {
 		t.Helper()
-		if err := held.Forget(t.Context(), s.Pool); err != nil {
+		if err := held.Forget(t.Context(), s.Pool, "acme"); err != nil {
 			t.Fatal(err)
 		}
 		return s.One(`select string_agg(distinct reader::text, ' ') from held_message`)

@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
 )
 
@@ -82,18 +81,14 @@ func storable(text string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(text[:min(len(text), maxBytes)], "\x00", ""), "")
 }
 
-// Forget deletes a batch of the figures from before their partner's cutoff, and reports whether it found any.
-func Forget(ctx context.Context, tx pgx.Tx, s expiry.Sweep) (found bool, err error) {
-	for _, rows := range []expiry.Rows{
-		{Table: "report_count", Time: "t.starts_at"},
-		{Table: "report_invoice", Time: "t.prevented_at"},
-		projection.SetAsideDeliveries(),
-	} {
-		counts, err := rows.Expire(ctx, tx, s)
-		if err != nil {
-			return false, err
-		}
-		found = found || len(counts) > 0
+// Forget deletes a partner's figures from before the given day.
+func Forget(ctx context.Context, pool *pgxpool.Pool, partner string, before time.Time) error {
+	var b pgx.Batch
+	b.Queue(`delete from report_count where partner_id = $1 and daily in (false, true) and starts_at < $2`, partner, before)
+	b.Queue(`delete from report_invoice where partner_id = $1 and prevented_at < $2`, partner, before)
+	projection.QueueForgetDeliveries(&b, partner, before)
+	if err := pool.SendBatch(ctx, &b).Close(); err != nil {
+		return fmt.Errorf("purge the report figures of partner %s: %w", partner, err)
 	}
-	return found, nil
+	return nil
 }
