@@ -20,6 +20,20 @@ import (
 // Purge deletes one kind of a partner's expired data; see PurgeContent.
 type Purge func(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error)
 
+// Partners returns the partners that have outbound messages. It reads one index entry for each.
+func Partners(ctx context.Context, q months.Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+		with recursive p (id) as (
+			select min(partner_id) from outbound_message
+			union all
+			select (select min(partner_id) from outbound_message where partner_id > p.id) from p where p.id is not null)
+		select id from p where id is not null`)
+	if err != nil {
+		return nil, fmt.Errorf("list the partners with outbound messages: %w", err)
+	}
+	return list, nil
+}
+
 // PartnersWithExpired returns, in order, the partners that have content, messages or forgotten submissions beyond their periods.
 func PartnersWithExpired(ctx context.Context, q months.Querier, all *partners.Retentions) ([]string, error) {
 	content, forgotten := expiry.Cutoffs{}, expiry.Cutoffs{}

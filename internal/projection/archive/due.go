@@ -3,11 +3,13 @@ package archive
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/partners"
@@ -41,18 +43,44 @@ func (a *Archive) withSentAfter(ctx context.Context, cursor string, before expir
 		cursor, uuid.Nil, append(msgtype.ClassNames(), ""))
 }
 
-// withNewOriginals returns, in order, the partners that have an original which the Worker's main cursors have not passed.
-func (a *Archive) withNewOriginals(ctx context.Context, all *partners.Retentions) ([]string, error) {
+// withNewOriginals returns, in order, the partners that have an original which the main cursors have not passed.
+func (w *Worker) withNewOriginals(ctx context.Context, all *partners.Retentions) ([]string, error) {
+	received, err := w.withNewPayloads(ctx, all)
+	if err != nil {
+		return nil, err
+	}
+	senders, err := outbound.Partners(ctx, w.Archive.Pool)
+	if err != nil {
+		return nil, err
+	}
+	now := expiry.Cutoffs{}
+	for _, partner := range senders {
+		now[partner] = all.Now
+	}
+	sent, err := w.Archive.withSentAfter(ctx, cursorSent, now)
+	return slices.Compact(slices.Sorted(slices.Values(append(received, sent...)))), err
+}
+
+// searchEvery is how often the Worker looks for payloads although nothing has arrived, because a restore adds old ones.
+const searchEvery = time.Hour
+
+// withNewPayloads probes every partner's partitions, unless nothing has arrived since all were up to date.
+func (w *Worker) withNewPayloads(ctx context.Context, all *partners.Retentions) ([]string, error) {
+	if all.Now.Sub(w.upToDateAt).Abs() < searchEvery {
+		arrival, err := w.Archive.journal().FirstSince(ctx, w.upToDateAt.Add(-commitMargin))
+		if err != nil || arrival.IsZero() {
+			return nil, err
+		}
+	}
 	now := expiry.Cutoffs{}
 	for partner := range all.Partners {
 		now[partner] = all.Now
 	}
-	received, err := a.withPayloadsAfter(ctx, cursorReceived, now)
-	if err != nil {
-		return nil, err
+	list, err := w.Archive.withPayloadsAfter(ctx, cursorReceived, now)
+	if err == nil && len(list) == 0 {
+		w.upToDateAt = all.Now
 	}
-	sent, err := a.withSentAfter(ctx, cursorSent, now)
-	return slices.Compact(slices.Sorted(slices.Values(append(received, sent...)))), err
+	return list, err
 }
 
 // withPacksToProtect returns, in order, the partners that are concerned by a legal hold, or have a pack whose lock is too short.

@@ -34,6 +34,8 @@ type Worker struct {
 	failure  error
 	moveFrom entry
 
+	upToDateAt time.Time // when the last search found no partner with new payloads
+
 	protected   settingsVersion // what the object locks reflect
 	protectedAt time.Time
 }
@@ -98,7 +100,7 @@ func (w *Worker) beginRound(ctx context.Context) error {
 	}
 	w.pending = nil
 	if w.Archive.external() {
-		if w.pending, err = w.Archive.withNewOriginals(ctx, rules); err != nil {
+		if w.pending, err = w.withNewOriginals(ctx, rules); err != nil {
 			return err
 		}
 	}

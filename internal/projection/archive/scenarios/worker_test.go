@@ -26,6 +26,21 @@ func TestAShortDelayDoesNotSkipASlowDelivery(t *testing.T) {
 	}
 }
 
+func TestAnIdleWorkerArchivesTheNextDelivery(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, t.TempDir(), "")
+	w := r.worker("one")
+	for want := 1; want <= 2; want++ {
+		r.must(drain(t.Context(), w))
+		r.invoice()
+		r.days(0)
+		r.must(drain(t.Context(), w))
+		if n := r.count(`archive_pack, unnest(items)`); n != want {
+			t.Errorf("%d originals are archived, want %d", n, want)
+		}
+	}
+}
+
 func TestThePurgeArchivesADeliveryThatCommitsBehindTheCursor(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, t.TempDir(), "")
