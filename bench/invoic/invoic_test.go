@@ -106,6 +106,21 @@ func TestTheLoadIsSound(t *testing.T) {
 			t.Errorf("a message has %d bytes", size)
 		}
 	})
+	t.Run("batches with the same goods bill different orders", func(t *testing.T) {
+		orders := map[string]bool{}
+		for n := range int64(120) {
+			var b bytes.Buffer
+			if err := Many(&b, n, 1, 1); err != nil {
+				t.Fatal(err)
+			}
+			_, rest, _ := bytes.Cut(b.Bytes(), []byte("RFF+ON:"))
+			order, _, _ := bytes.Cut(rest, []byte("'"))
+			orders[string(order)] = true
+		}
+		if len(orders) != 120 {
+			t.Errorf("120 batches bill %d orders", len(orders))
+		}
+	})
 	t.Run("so many invoices in one interchange, of so many lines each", func(t *testing.T) {
 		for _, lines := range []int64{0, 7} {
 			var b bytes.Buffer

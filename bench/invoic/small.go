@@ -12,17 +12,19 @@ func Small(b []byte, i int, document int64) []byte { return invoice(b, i, docume
 
 // invoice appends message i with so many lines, of about 190 bytes each.
 func invoice(b []byte, i int, document, lines int64) []byte {
-	b = fmt.Appendf(b, "UNH+%d+INVOIC:D:96A:UN:EAN008'BGM+380+RE%012d+9'DTM+137:20261128:102'DTM+35:20261126:102'RFF+ON:BE-2026-%05d'DTM+171:20261103:102'"+
+	// The goods repeat every 57 million documents. Without its own order, an invoice would look like a copy of an earlier one.
+	order := fmt.Sprintf("BE-%d-%05d", 2026+document/1e6, document%1e5)
+	b = fmt.Appendf(b, "UNH+%d+INVOIC:D:96A:UN:EAN008'BGM+380+RE%012d+9'DTM+137:20261128:102'DTM+35:20261126:102'RFF+ON:%s'DTM+171:20261103:102'"+
 		"NAD+SU+9520001000010::9++Brennholm Feinkost GmbH+Kaistrasse 14+Luebeck++23552+DE'RFF+VA:DE999999999'"+
 		"NAD+BY+9520002000019::9++Nordhafen Handel KG+Am Markt 1+Kiel++24103+DE'NAD+DP+9520002000026::9'CUX+2:EUR:4'PAT+1++5:3:D:30'DTM+13:20261228:102'",
-		i, document, document%1e5)
+		i, document, order)
 	total := int64(0)
 	for line := int64(1); line <= lines; line++ {
 		quantity, price := 1+(document*7+line*13)%120, 89+(document*31+line*101)%1900
 		amount := quantity * price
 		total += amount
-		b = fmt.Appendf(b, "LIN+%d++%s:EN'PIA+1+BF-%06d:SA'IMD+F++:::Raeucherlachs in Scheiben, Sorte %d'QTY+47:%d:PCE'MOA+203:%d.%02d'PRI+AAA:%d.%02d:::1:PCE'RFF+ON:BE-2026-%05d:%d'TAX+7+VAT+++:::7+S'",
-			line, gtin((document*17+line)%1e4), (document+line)%1e6, (document+line)%97, quantity, amount/100, amount%100, price/100, price%100, document%1e5, line)
+		b = fmt.Appendf(b, "LIN+%d++%s:EN'PIA+1+BF-%06d:SA'IMD+F++:::Raeucherlachs in Scheiben, Sorte %d'QTY+47:%d:PCE'MOA+203:%d.%02d'PRI+AAA:%d.%02d:::1:PCE'RFF+ON:%s:%d'TAX+7+VAT+++:::7+S'",
+			line, gtin((document*17+line)%1e4), (document+line)%1e6, (document+line)%97, quantity, amount/100, amount%100, price/100, price%100, order, line)
 	}
 	tax := (total*7 + 50) / 100
 	b = fmt.Appendf(b, "UNS+S'CNT+2:%d'MOA+79:%d.%02d'MOA+125:%d.%02d'MOA+124:%d.%02d'MOA+77:%d.%02d'TAX+7+VAT+++:::7+S'MOA+125:%d.%02d'MOA+124:%d.%02d'",
