@@ -22,7 +22,8 @@ func TestMeasureWritesWholeMessages(t *testing.T) {
 	}
 	var invoices, lines, keys int
 	err = pgtest.Pool(t, server.URL()).QueryRow(t.Context(), `
-		select (select count(*) from bound.invoice), (select count(*) from bound.line),
+		select (select count(*) from bound.invoice),
+			(select count(*) from bound.line where net_amount > 0 and detail ?& array['dates', 'references']),
 			(select count(*) from bound.inbox where partner_id = 'partner-dup')`).Scan(&invoices, &lines, &keys)
 	if err != nil {
 		t.Fatal(err)
