@@ -132,6 +132,7 @@ func (b *bench) invoiceSizes(ctx context.Context, sides []*side) error {
 		s.record("Gateway CPU for a 10 MB invoice / 1 MB", large.gatewayEach()/small.gatewayEach())
 		s.record("  1 MB, ms", small.gatewayEach())
 		s.record("  10 MB, ms", large.gatewayEach())
+		s.record("CPU of the gateway and the database for a 1 MB invoice, ms", small.cpuEach())
 		return err
 	})
 }
