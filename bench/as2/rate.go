@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/as2"
@@ -33,6 +34,7 @@ func (r *run) loads() []load {
 		{rate.Load{Name: "AS2, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, realistic.Ordinary},
 		{rate.Load{Name: "AS2, 1 MB: one invoice of 4,000 lines", Messages: max(rate.Clients, r.messages/16), Lines: realistic.LinesPerMB, Bar: 0.5},
 			func(n int64) []byte { return realistic.Large(n, 1) }},
+		{rate.Load{Name: "AS2, 1 MB: unparsed CSV file", Messages: max(rate.Clients, r.messages/16)}, realistic.PriceList},
 	}
 }
 
@@ -51,6 +53,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	yaml = strings.Replace(yaml, "types: [INVOIC]", "types: [INVOIC, FILE]", 1)
 	startPlain := func(program string) (*gateway, error) {
 		return r.startProgram(ctx, site.Options{Program: program, Partners: yaml, Plain: true})
 	}
@@ -142,7 +145,8 @@ func (r *run) wrapping() (w as2.Wrapping, err error) {
 
 // make makes message n.
 func (l load) make(w as2.Wrapping, n int) (m rate.Message, err error) {
-	c, _, err := w.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Disposition: fmt.Sprintf(`attachment; filename="invoic-%d.edi"`, n), Body: l.content(int64(n))}, crypto.SHA256)
+	content := l.content(int64(n))
+	c, _, err := w.Wrap(as2.Composed{ContentType: realistic.MediaType(content), Encoding: "binary", Disposition: fmt.Sprintf(`attachment; filename="invoic-%d.edi"`, n), Body: content}, crypto.SHA256)
 	return rate.Message{Body: c.Body, Header: http.Header{
 		"AS2-Version": {"1.2"}, "AS2-From": {senderName}, "AS2-To": {plainName}, "Message-ID": {fmt.Sprintf("<rate-%d@%s>", n, sender)}, "MIME-Version": {"1.0"},
 		"Subject": {"rate"}, "Content-Type": {c.ContentType}, "Content-Disposition": {c.Disposition}, "Content-Transfer-Encoding": {c.Encoding},

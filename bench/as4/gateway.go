@@ -61,8 +61,12 @@ func (r *run) yaml() (string, error) {
 		}
 		fmt.Fprintf(&b, "kind: Organisation\nid: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\n---\n", receiver, keys, recipient)
 	}
+	types := "INVOIC, UBL-INVOICE, " + keptType
+	if r.acceptFiles {
+		types += ", FILE"
+	}
 	for _, a := range agreements() {
-		fmt.Fprintf(&b, "kind: Partner\nid: %s-%s\norganisation: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\ntypes: [INVOIC, UBL-INVOICE, %s]\nprocessing: %s\n", sender, a.name, receiver, a.keys, a.sender, keptType, a.processing)
+		fmt.Fprintf(&b, "kind: Partner\nid: %s-%s\norganisation: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\ntypes: [%s]\nprocessing: %s\n", sender, a.name, receiver, a.keys, a.sender, types, a.processing)
 		fmt.Fprintf(&b, "as4:\n  profile: %s\n  from: {id: %s-%s, type: %q}\n  to: {id: %s-%s, type: %q}\n", a.profile, sender, a.name, a.partyType, receiver, a.keys, a.partyType)
 		fmt.Fprintf(&b, "  services: [{service: %q, type: %q, action: %s}]\n  unencrypted: accept\ncertificates:\n", service, serviceType, action)
 		for _, purpose := range []string{"sign", "encrypt"} {

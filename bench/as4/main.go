@@ -21,7 +21,7 @@
 // With -peers-only phase4's own servlet receives, which shows that the peers and
 // their keys are as they should be before anyone is measured with them. With -short a
 // few combinations stand for the others (few.go), as every change has to pass. With -rate
-// edigw and phase4's servlet receive the same messages by turns (package rate).
+// edigw and phase4's servlet, alone and with StAEDI, receive messages by turns (package rate).
 // With -cutover, edigw replaces phase4's servlet (package cutover). -short includes a small cut-over.
 package main
 
@@ -95,6 +95,8 @@ type run struct {
 	compared   rate.Builds
 	messages   int    // in one of them
 	limit      string // path of pg-limit
+
+	acceptFiles bool // the partners may send unparsed files
 }
 
 // do fetches the peers, makes keys and plays a part.

@@ -53,6 +53,7 @@ func (r *run) loads() []load {
 			}
 			return b
 		}, false},
+		{rate.Load{Name: "AS4, 1 MB: unparsed CSV file", Messages: large}, realistic.PriceList, false},
 	}
 }
 
@@ -62,6 +63,7 @@ func isReceipt(body []byte) bool { return bytes.Contains(body, []byte("NonRepudi
 // measureRates has edigw and phase4's servlet receive the same messages, signed,
 // encrypted and compressed, made before and all different, by turns.
 func (r *run) measureRates(ctx context.Context) (err error) {
+	r.acceptFiles = true
 	startPlain := func(program string) (*gateway, error) {
 		// Workers handle only the deferred load, which is measured up to its receipt.
 		return r.startProgram(ctx, site.Options{Program: program, Plain: true}, "EDIGW_WORKERS=0")
@@ -79,7 +81,7 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 	if err := os.Mkdir(folder, 0o700); err != nil {
 		return err
 	}
-	s, err := startServer(ctx, r.dir, r.keys, receiver, sender, folder)
+	s, err := r.startStaediServer(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -101,7 +103,9 @@ func (r *run) measureRates(ctx context.Context) (err error) {
 		defer func() { err = errors.Join(err, other.Close(context.WithoutCancel(ctx))) }()
 		b.Receivers = append(b.Receivers, rate.Gateway(build.Name, "/as4", other.Keyed))
 	}
-	b.Receivers = append(b.Receivers, rate.Peer("phase4", s.address+"/rsa", s.process.Pid()))
+	withStaedi := rate.Peer("phase4 with StAEDI", s.address+"/validated/rsa", s.process.Pid())
+	withStaedi.Validates = true
+	b.Receivers = append(b.Receivers, rate.Peer("phase4", s.address+"/rsa", s.process.Pid()), withStaedi)
 	var list []rate.Load
 	for _, l := range r.loads() {
 		l.Make = func(n int) (rate.Message, error) { return parties.make(l, n) }
@@ -159,7 +163,8 @@ func (p *parties) make(l load, n int) (out rate.Message, err error) {
 		From:        as4.Party{ID: m.From, Type: m.PartyType, Role: initiator}, To: as4.Party{ID: m.To, Type: m.PartyType, Role: responder},
 		Collaboration: as4.CollaborationInfo{Agreement: as4.Agreement{Value: m.Agreement}, Service: m.Service, ServiceType: m.ServiceType, Action: m.Action, ConversationID: m.Conversation},
 	}
-	part := as4.Bytes([]byte(addresses.Replace(string(l.content(int64(n))))), "application/EDIFACT")
+	content := l.content(int64(n))
+	part := as4.Bytes([]byte(addresses.Replace(string(content))), realistic.MediaType(content))
 	part.Compress = true
 	composed, err := as4.Compose(u, []as4.Payload{part}, p.signing, p.encrypting)
 	if err != nil {

@@ -33,6 +33,9 @@ type Receiver struct {
 	Checkpoint func(context.Context) error
 	// NoJIT excludes the program from the warm-up rounds. Like all receivers, it gets one unrecorded round of each load.
 	NoJIT bool
+	// Validates marks a peer that also parses and validates invoices. It gets only loads of mapped invoices. It shares its
+	// process with another peer, which would recognise a repeated message, so its messages have numbers of their own.
+	Validates bool
 }
 
 func (r Receiver) isPeer() bool { return r.Checkpoint == nil }
@@ -47,14 +50,15 @@ func Peer(name, url string, pid int) Receiver {
 
 // Gateway returns the receiver at the given path of a running edigw.
 func Gateway(name, path string, k *site.Keyed) Receiver {
-	return Receiver{Name: name, URL: "http://" + k.Running.Address + path, CPU: k.Site.CPU(k.Running), Checkpoint: k.Site.Checkpoint}
+	return Receiver{Name: name, URL: "http://" + k.Running.Address + path, CPU: k.Site.CPU(k.Running), Checkpoint: k.Site.Checkpoint,
+		NoJIT: true}
 }
 
 // Load is one kind of message.
 type Load struct {
 	Name     string
 	Messages int // per round
-	Lines    int // lines per invoice, used to measure the database limit
+	Lines    int // lines per invoice, used to measure the database limit; 0 unless the load is of mapped invoices
 	Invoices int // invoices per message
 	// Make returns message n, which differs from all other messages. It is called concurrently.
 	Make func(n int) (Message, error)
@@ -100,27 +104,33 @@ func (b *Bench) Run(ctx context.Context, loads []Load) error {
 	// A JVM needs many messages to compile its code, so the warm-up does not depend on the selection.
 	for range b.Warm {
 		fmt.Fprintln(os.Stderr, "warming up")
-		if err := b.round(ctx, first, &number, true, nil); err != nil {
+		if err := b.round(ctx, first, b.receiversOf(first), &number, true, nil); err != nil {
 			return fmt.Errorf("warm up: %w", err)
 		}
 	}
 	for _, l := range loads {
-		r := &result{load: l, receivers: make([]measurements, len(b.Receivers))}
+		receivers := b.receiversOf(l)
+		r := &result{load: l, receivers: make([]measurements, len(receivers))}
 		for round := range 1 + b.Rounds { // round 0 is not recorded
 			fmt.Fprintf(os.Stderr, "%s: round %d of %d\n", l.Name, round, b.Rounds)
-			if err := b.round(ctx, l, &number, round == 0, r); err != nil {
+			if err := b.round(ctx, l, receivers, &number, round == 0, r); err != nil {
 				return fmt.Errorf("%s: %w", l.Name, err)
 			}
 		}
-		if err := r.print(b.Out, b.Receivers); err != nil {
+		if err := r.print(b.Out, receivers); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// receiversOf returns the receivers that get a load.
+func (b *Bench) receiversOf(l Load) []Receiver {
+	return slices.DeleteFunc(slices.Clone(b.Receivers), func(to Receiver) bool { return to.Validates && l.Lines == 0 })
+}
+
 // round measures every receiver once, and adds the measurements to r unless warms is set. r is nil during the warm-up.
-func (b *Bench) round(ctx context.Context, l Load, number *int, warms bool, r *result) error {
+func (b *Bench) round(ctx context.Context, l Load, receivers []Receiver, number *int, warms bool, r *result) error {
 	list, err := l.made(*number)
 	if err != nil {
 		return err
@@ -138,13 +148,23 @@ func (b *Bench) round(ctx context.Context, l Load, number *int, warms bool, r *r
 		}
 		r.crypto, r.single, r.least = append(r.crypto, crypto), append(r.single, m.Rates[limit.Single]), append(r.least, m.CPU)
 	}
-	for i, to := range b.Receivers {
+	for i, to := range receivers {
 		if r == nil && to.NoJIT {
 			continue
 		}
-		m, err := b.measure(ctx, to, list)
+		messages := list
+		if to.Validates {
+			if messages, err = l.made(*number); err != nil {
+				return err
+			}
+			*number += l.Messages
+		}
+		m, err := b.measure(ctx, to, messages)
 		if err != nil {
 			return fmt.Errorf("%s: %w", to.Name, err)
+		}
+		if to.isPeer() { // these figures level off when the peer is warm
+			fmt.Fprintf(os.Stderr, "  %s: %.1f ms of CPU time a message\n", to.Name, milli(m.cpu()))
 		}
 		if !warms {
 			r.receivers[i] = append(r.receivers[i], m)

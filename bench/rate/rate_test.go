@@ -137,6 +137,11 @@ func TestTheTable(t *testing.T) {
 			t.Error(text)
 		}
 	})
+	t.Run("CPU times are compared for one message", func(t *testing.T) {
+		if text := told(0, 0); !strings.Contains(text, "take 0.500 times the CPU time of peer") {
+			t.Error(text)
+		}
+	})
 	t.Run("a bar that is missed is told", func(t *testing.T) {
 		if text := told(2.1, 0.6); !strings.Contains(text, "the bar is 2.10: MISSED") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50); the bar is 0.6: MISSED") {
 			t.Error(text)

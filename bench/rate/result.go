@@ -28,6 +28,11 @@ func (ms measurements) rate() float64 {
 
 func (m measurement) rate() float64 { return float64(m.Messages) / m.Took.Seconds() }
 
+// cpu is the CPU time of the program and its database for a message.
+func (m measurement) cpu() time.Duration {
+	return (m.program + m.database) / time.Duration(max(m.Messages, 1))
+}
+
 // each is the median of f for a message.
 func (ms measurements) each(f func(measurement) time.Duration) time.Duration {
 	return median(ms, func(m measurement) time.Duration { return f(m) / time.Duration(max(m.Messages, 1)) })
@@ -78,7 +83,20 @@ func (r *result) print(w io.Writer, receivers []Receiver) error {
 		fmt.Fprintf(w, "%s reaches %.2f of the most; the bar is %.2f: %s\n", receivers[0].Name, reached, r.load.Bar, word(reached >= r.load.Bar))
 	}
 	r.printRatios(w, receivers)
+	r.printCPURatios(w, receivers)
 	return nil
+}
+
+// printCPURatios compares the CPU time of the first receiver with that of each other one, round by round.
+func (r *result) printCPURatios(w io.Writer, receivers []Receiver) {
+	for i := 1; i < len(receivers); i++ {
+		var ratios []float64
+		for round, m := range r.receivers[0] {
+			ratios = append(ratios, m.cpu().Seconds()/r.receivers[i][round].cpu().Seconds())
+		}
+		fmt.Fprintf(w, "%s and its database take %.3f times the CPU time of %s (%.3f to %.3f)\n",
+			receivers[0].Name, median(ratios, itself), receivers[i].Name, slices.Min(ratios), slices.Max(ratios))
+	}
 }
 
 // printRatios compares the first receiver with all others, and every other build of edigw with the peers.

@@ -22,6 +22,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.EnumMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.eclipse.jetty.ee10.servlet.*;
 import org.eclipse.jetty.server.ServerConnector;
 import org.w3c.dom.Node;
@@ -36,6 +37,11 @@ public final class Server {
   private static final AtomicInteger arrivals = new AtomicInteger();
 
   public static void main(String[] args) throws Exception {
+    serve(args, payload -> {});
+  }
+
+  /** Passes the payloads that arrive under the path /validated/ to validator. */
+  public static void serve(String[] args, Consumer<Path> validator) throws Exception {
     Path keys = Path.of(args[0]), folder = Path.of(args[3]);
     String party = args[1], other = args[2];
     RequestTrackerSettings.setLongRunningRequestsCheckEnabled(false);
@@ -45,7 +51,7 @@ public final class Server {
       public void contextInitialized(ServletContextEvent event) {
         WebScopeManager.onGlobalBegin(event.getServletContext());
         AS4ServerInitializer.initAS4Server();
-        event.getServletContext().addServlet("as4", new Door(keys, party, other, folder)).addMapping("/*");
+        event.getServletContext().addServlet("as4", new Door(keys, party, other, folder, validator)).addMapping("/*");
       }
     });
     var server = new org.eclipse.jetty.server.Server();
@@ -63,19 +69,22 @@ public final class Server {
   static final class Door extends AbstractXServlet {
     private static final long serialVersionUID = 1;
 
-    Door(Path keys, String party, String other, Path folder) {
+    Door(Path keys, String party, String other, Path folder, Consumer<Path> validator) {
       var sign = new EnumMap<Suite, IAS4CryptoFactory>(Suite.class);
       var crypt = new EnumMap<Suite, IAS4CryptoFactory>(Suite.class);
       for (var suite : Suite.values()) {
         sign.put(suite, suite.factory(keys, party, "sign", other));
         crypt.put(suite, suite.factory(keys, party, "encrypt", other));
       }
-      var store = new CommonsArrayList<IAS4IncomingMessageProcessorSPI>(new Store(folder));
+      var store = new CommonsArrayList<IAS4IncomingMessageProcessorSPI>(new Store(folder, payload -> {}));
+      var validatingStore = new CommonsArrayList<IAS4IncomingMessageProcessorSPI>(new Store(folder, validator));
       settings().setMultipartEnabled(false);
       handlerRegistry().registerHandler(EHttpMethod.POST, new AS4XServletHandler().setRequestHandlerCustomizer(new IAS4ServletRequestHandlerCustomizer() {
         public void customizeBeforeHandling(IRequestWebScopeWithoutResponse scope, AS4UnifiedResponse response, AS4RequestHandler handler) {
-          var suite = Suite.of(scope.getRequest().getRequestURI().substring(1));
-          handler.setCryptoFactorySign(sign.get(suite)).setCryptoFactoryCrypt(crypt.get(suite)).setProcessorSupplier(() -> store);
+          String path = scope.getRequest().getRequestURI();
+          var suite = Suite.of(path.substring(path.lastIndexOf('/') + 1));
+          var processors = path.startsWith("/validated/") ? validatingStore : store;
+          handler.setCryptoFactorySign(sign.get(suite)).setCryptoFactoryCrypt(crypt.get(suite)).setProcessorSupplier(() -> processors);
           handler.setIncomingProfileSelector(new AS4IncomingProfileSelectorConstant(null, false));
           handler.setPModeResolver((id, service, action, initiator, responder, agreement, address) -> suite.pmode(initiator, responder, agreement, service, action));
           handler.setIncomingSecurityConfiguration(new AS4IncomingSecurityConfiguration().setSigningParams(suite.signing("bst")));
@@ -87,7 +96,7 @@ public final class Server {
   }
 
   /** Keeps what arrived. */
-  record Store(Path folder) implements IAS4IncomingMessageProcessorSPI {
+  record Store(Path folder, Consumer<Path> validator) implements IAS4IncomingMessageProcessorSPI {
     public AS4MessageProcessorResult processAS4UserMessage(IAS4IncomingMessageMetadata metadata, HttpHeaderMap headers, Ebms3UserMessage m, IPMode pmode,
         Node body, ICommonsList<WSS4JAttachment> parts, IAS4IncomingMessageState state, AS4ErrorList errors) {
       int number = arrivals.getAndIncrement(), i = 0;
@@ -99,6 +108,7 @@ public final class Server {
           try (var in = part.getSourceStream(); var out = Files.newOutputStream(to)) {
             in.transferTo(out);
           }
+          validator.accept(to);
         }
         var told = new JsonObject().add("messageId", m.getMessageInfo().getMessageId()).add("from", m.getPartyInfo().getFrom().getPartyIdAtIndex(0).getValue())
             .add("service", m.getCollaborationInfo().getServiceValue()).add("action", m.getCollaborationInfo().getAction())
