@@ -94,7 +94,7 @@ func (j judge) acceptsGzip(file io.Reader) (bool, error) {
 	return j.acceptsPlain(content)
 }
 
-// acceptsZIP accepts an archive of plain files. Unwrapping has already checked their size.
+// acceptsZIP accepts an archive of plain files, with the metadata that macOS adds. Unwrapping has already checked their size.
 func (j judge) acceptsZIP(file *io.SectionReader) (bool, error) {
 	archive, err := zip.NewReader(file, file.Size())
 	if archive == nil { // otherwise the error is at most about a path, which is not used
@@ -109,11 +109,16 @@ func (j judge) acceptsZIP(file *io.SectionReader) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		accepted, err := j.acceptsPlain(content)
+		r := bufio.NewReaderSize(content, filekind.HeadSize)
+		head, _ := r.Peek(filekind.HeadSize) // acceptsPlain meets any error again
+		accepted := filekind.Of(head) == filekind.Metadata && f.UncompressedSize64 <= sampleBytes
+		if !accepted {
+			accepted, err = j.acceptsPlain(r)
+			files++
+		}
 		if err = errors.Join(err, content.Close()); !accepted || err != nil {
 			return false, err
 		}
-		files++
 	}
 	return files > 0, nil
 }

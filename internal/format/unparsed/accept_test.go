@@ -1,11 +1,17 @@
 package unparsed_test
 
 import (
+	"encoding/base64"
+	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"os"
 	"strings"
 	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
@@ -64,6 +70,27 @@ func utf16(ascii string) string {
 
 const stock = "item;unit;quantity;price\n4711;KG;12;3.50\n"
 
+var appleDouble = mailtest.Member{Name: "__MACOSX/._a.csv", Content: []byte("\x00\x05\x16\x07\x00\x02\x00\x00Mac OS X")}
+
+func TestEncodedInterchangesDoNotPass(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"invoice.edi", "invoice.x12"} {
+		text := example(t, name)
+		ebcdic, err := encoding.ReplaceUnsupported(charmap.CodePage037.NewEncoder()).String(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for how, encoded := range map[string]string{"base64": base64.StdEncoding.EncodeToString([]byte(text)),
+			"hexadecimal": hex.EncodeToString([]byte(text)), "URL encoding": url.QueryEscape(text), "EBCDIC": ebcdic} {
+			for container, file := range map[string]string{"bare": encoded, "ZIP": zipped(encoded), "gzip": gzipped(encoded)} {
+				if passes(t, file) {
+					t.Errorf("%s in %s, %s, passes", name, how, container)
+				}
+			}
+		}
+	}
+}
+
 func TestOrdinaryFilesPass(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
@@ -81,6 +108,8 @@ func TestOrdinaryFilesPass(t *testing.T) {
 		"CSV in UTF-16":                utf16(stock),
 		"CSV in gzip":                  gzipped(stock),
 		"CSV in ZIP":                   zipped(stock),
+		"CSV in a ZIP from macOS":      string(mailtest.ZIP(mailtest.Member{Name: "a.csv", Content: []byte(stock)}, appleDouble)),
+		"codes like encoded headers":   "VU5B;SVNB;12\n554E41;KG;12\n",
 		"flat file":                    "HDR|1|20261230\nDTL|4711|12\nTRL|1\n",
 		"JSON":                         `{"items": [{"id": 4711}]}`,
 		"TRADACOMS":                    "STX=ANA:1+5000000000000:A+5010000000000:B+261230+1'MHD=1+INVFIL:9'MTR=2'END=1'",
@@ -132,6 +161,7 @@ func TestFilesThatCouldHideADocumentDoNotPass(t *testing.T) {
 		"PDF with an interchange":        string(pdftest.PDF{Files: []pdftest.File{{Name: "a.edi", Content: []byte(edifact)}}}.Bytes()),
 		"email":                          string(mailtest.Mail("a@acme.example", "Stock", mailtest.File("stock.csv", []byte(stock)))),
 		"email with a damaged hybrid":    string(mailtest.Mail("a@acme.example", "Invoice", mailtest.File("a.pdf", pdftest.Hybrid(otherNamespace)))),
+		"ZIP with only metadata":         string(mailtest.ZIP(appleDouble)),
 		"end-of-file mark":               "\x1A",
 	} {
 		if passes(t, text) {

@@ -40,6 +40,9 @@ var segmentTraces = patterns.MustCompile(
 // UTF-16 encoding, and line breaks inside segments.
 func isDamagedDocument(text []byte, isXML bool) bool {
 	text = edi.SkipLead(bytes.TrimLeft(bytes.ReplaceAll(text, []byte{0}, nil), "\xFE\xFF"))
+	if isEncodedInterchange(text) {
+		return true
+	}
 	if isXML {
 		switch root, found := rootOf(text); {
 		case !found:
@@ -50,6 +53,15 @@ func isDamagedDocument(text []byte, isXML bool) bool {
 	}
 	flat := edi.Flatten(text, len(text))
 	return hasXMLTraces(flat) || segmentTraces.Match(text) || len(flat) < len(text) && segmentTraces.Match(flat)
+}
+
+// encodedHeader matches the start of UNA, UNB or ISA in base64, hexadecimal or URL encoding.
+var encodedHeader = regexp.MustCompile(`^((VU5B|VU5C|SVNB)[A-Za-z0-9+/]{20}|(?i)(554E4[12]|495341)[0-9A-F]{20}|(UN[AB]|ISA)%[0-9A-F]{2})`)
+
+// isEncodedInterchange reports whether text starts with an interchange header in a transfer encoding or in EBCDIC.
+func isEncodedInterchange(text []byte) bool {
+	isEBCDIC := slices.Contains([]string{"\xE4\xD5\xC1", "\xE4\xD5\xC2", "\xC9\xE2\xC1"}, string(text[:min(len(text), 3)]))
+	return isEBCDIC || encodedHeader.Match(text)
 }
 
 // rootOf returns the name of the first element of an XML text.
