@@ -33,7 +33,7 @@ const (
 	maxNesting     = 100 // of arrays and dictionaries
 
 	maxCPU = 5 * time.Second
-	// A worker may use baseMemory plus twice the size of the PDF: it holds the file and a copy of each stream.
+	// A worker may use baseMemory plus twice the size of the PDF: it holds a copy of each stream, and at worst the file.
 	baseMemory = 96 << 20
 
 	// timeout bounds the waits that do not depend on the content, such as for a worker on an overloaded machine.

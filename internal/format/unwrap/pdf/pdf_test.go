@@ -241,6 +241,46 @@ func TestWorkerFailuresAreContained(t *testing.T) {
 	works("a timeout")
 }
 
+func TestWorkerReadsALargePDFOnDemand(t *testing.T) {
+	t.Parallel()
+	p := newPool(1)
+	t.Cleanup(func() {
+		for len(p.idle) > 0 {
+			(<-p.idle).end()
+		}
+	})
+	const before = "bytes of the payload that precede the PDF"
+	ask := func(content []byte) (Content, error) {
+		return p.read(t.Context(), edi.Bytes(slices.Concat([]byte(before), content)), int64(len(before)), int64(len(content)))
+	}
+	// The stream of the longer invoice bypasses the cache. The last, small PDF checks that no bytes are left in the pipe.
+	long := strings.Replace(cii, ">1<", ">"+strings.Repeat("0123456789", blockSize)+"<", 1)
+	for _, c := range []struct {
+		xml   string
+		image int
+	}{{cii, largeSize}, {long, largeSize}, {cii, 0}} {
+		invoice := pdftest.File{Name: "factur-x.xml", Content: []byte(c.xml), Plain: true}
+		got, err := ask(pdftest.PDF{Files: []pdftest.File{invoice}, Image: c.image}.Bytes())
+		if err != nil || len(got.Invoices) != 1 || string(got.Invoices[0].XML) != c.xml {
+			t.Errorf("%d bytes of XML and an image of %d: got %d invoices, %v", len(c.xml), c.image, len(got.Invoices), err)
+		}
+	}
+	if _, err := ask(append([]byte("deep"), make([]byte, largeSize)...)); code(err) != CodeUnreadable {
+		t.Errorf("a crash: got %v, want %s", err, CodeUnreadable)
+	}
+
+	// A payload that cannot be read says nothing about the PDF.
+	spool, err := os.Open(os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	truncated := edi.File(spool, largeSize+1)
+	defer truncated.Close()
+	if _, err := p.read(t.Context(), truncated, 0, largeSize+1); err == nil || edi.AsError(err) != nil {
+		t.Errorf("a truncated spool file: got %v, want a local failure", err)
+	}
+}
+
 // FuzzAttachments walks arbitrary object graphs. Each line is an object, and the first is the catalog.
 func FuzzAttachments(f *testing.F) {
 	f.Add("<</Names<</EmbeddedFiles 2 0 R>>/AF[3 0 R]>>\n<</Kids[2 0 R]/Names[(a) 3 0 R]>>\n<</F(a/b.xml)/EF<</F 4 0 R>>>>\n" + cii)

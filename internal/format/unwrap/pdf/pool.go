@@ -33,7 +33,7 @@ func Isolate() {
 
 const (
 	maxWorkers = 4
-	largeSize  = 8 << 20 // larger PDFs are read one at a time
+	largeSize  = 8 << 20 // larger PDFs are read one at a time, and on demand
 )
 
 // pool limits the number of workers and keeps them between requests.
@@ -92,7 +92,7 @@ func (p *pool) ask(ctx context.Context, w *worker, payload *edi.Payload, offset,
 	err := w.send(payload, offset, length)
 	sent := err == nil
 	if sent {
-		err = w.responses.Decode(&r)
+		r, err = w.receive(payload, offset, length)
 	}
 	if stop() && err == nil && !r.Retire {
 		p.idle <- w
@@ -152,10 +152,31 @@ func executable() (string, error) {
 	return os.Executable()
 }
 
+// send writes a request.
 func (w *worker) send(payload *edi.Payload, offset, length int64) error {
-	if err := binary.Write(w.requests, binary.BigEndian, length); err != nil {
+	if err := binary.Write(w.requests, binary.BigEndian, length); err != nil || length > largeSize {
 		return err
 	}
+	return w.write(payload, offset, length)
+}
+
+// receive supplies the parts of the PDF that the worker asks for, and returns its final response.
+func (w *worker) receive(payload *edi.Payload, offset, length int64) (response, error) {
+	for {
+		var r response
+		if err := w.responses.Decode(&r); err != nil || r.Want == (span{}) {
+			return r, err
+		}
+		if r.Want.Offset < 0 || r.Want.Length < 0 || r.Want.Length > length-r.Want.Offset {
+			return response{}, fmt.Errorf("it asked for %d bytes at offset %d of %d", r.Want.Length, r.Want.Offset, length)
+		}
+		if err := w.write(payload, offset+r.Want.Offset, r.Want.Length); err != nil {
+			return response{}, err
+		}
+	}
+}
+
+func (w *worker) write(payload *edi.Payload, offset, length int64) error {
 	if b, ok := payload.InMemory(); ok {
 		_, err := w.requests.Write(b[offset:][:length])
 		return err

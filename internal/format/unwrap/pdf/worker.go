@@ -19,14 +19,19 @@ import (
 )
 
 // A worker reads requests from standard input until that is closed. A request is a length of eight bytes followed by a
-// PDF, and is answered on standard output with a gob-encoded response.
+// PDF, and is answered on standard output with a gob-encoded response. A PDF above largeSize does not follow its
+// length. The worker asks for its parts instead, with responses that have only Want.
 
 // response is the result of one request: invoices, or the code and text of a refusal.
 type response struct {
 	Content    Content
 	Code, Text string
 	Retire     bool // the worker holds much memory, and should be replaced
+	Want       span
 }
+
+// span is a range of a PDF.
+type span struct{ Offset, Length int64 }
 
 // Exit statuses of a worker.
 const (
@@ -50,7 +55,7 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 	debug.SetMaxStack(maxStack)
 	debug.SetGCPercent(400)
 	responses := gob.NewEncoder(out)
-	var file []byte
+	var buffer []byte
 	for {
 		var size int64
 		if err := binary.Read(in, binary.BigEndian, &size); err == io.EOF {
@@ -58,15 +63,23 @@ func serve(in io.Reader, out io.Writer, parse func(context.Context, io.ReadSeeke
 		} else if err != nil || size < 0 || size > maxSize {
 			return exitBroken
 		}
-		if int64(cap(file)) < size {
-			file = make([]byte, size)
-		}
-		if _, err := io.ReadFull(in, file[:size]); err != nil {
-			return exitBroken
+		remote := &remoteFile{in: in, requests: responses, size: size, blocks: map[int64][]byte{}}
+		var file io.ReadSeeker = io.NewSectionReader(remote, 0, size)
+		if size <= largeSize {
+			if int64(cap(buffer)) < size {
+				buffer = make([]byte, size)
+			}
+			if _, err := io.ReadFull(in, buffer[:size]); err != nil {
+				return exitBroken
+			}
+			file = bytes.NewReader(buffer[:size])
 		}
 		stop := watch(baseMemory+2*size, cpu)
-		content, err := parse(context.Background(), bytes.NewReader(file[:size]))
+		content, err := parse(context.Background(), file)
 		stop()
+		if remote.err != nil {
+			return exitBroken
+		}
 		r := response{Content: content, Retire: memoryInUse() > retireAbove}
 		if fault := edi.AsError(err); fault != nil {
 			r.Code, r.Text = fault.Code, fault.Text
