@@ -28,9 +28,13 @@ var workloads = []workload{
 	{"size", 0, (*bench).invoiceSizes},
 	{"overload", 0, (*bench).concurrentLarge},
 	{"analyze", 0, (*bench).analyze},
+	{"read", manyPartners, (*bench).readSingly},
+	{"feed", costPartners, (*bench).readFeed},
+	{"export", 1, (*bench).readExport},
+	{"export-sparse", costPartners, (*bench).readSparseExport},
 }
 
-const allWorkloads = "small,batch,flood,size,overload,analyze"
+const allWorkloads = "small,batch,flood,size,overload,analyze,read,feed,export,export-sparse"
 
 // side is one program's part in a workload.
 type side struct {

@@ -5,7 +5,7 @@
 // effect is committed with full durability before it is answered.
 //
 //	go run ./bench/receive [-seconds 3] [-rounds 5] [-against PATH]
-//	go run ./bench/receive -what defaults [-rows small,batch,flood,size,overload,analyze] [-against PATH]
+//	go run ./bench/receive -what defaults [-rows small,batch,…] [-against PATH]
 //	go run ./bench/receive -what flood|storm [-against PATH]
 //	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-against PATH]
