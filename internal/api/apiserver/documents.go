@@ -195,6 +195,10 @@ func (c *call) listDocuments() error {
 		}
 	} else if f.Plain() {
 		return c.listLatestDocuments(partners, f, after)
+	} else if found, err = c.pageAmongLatest(partners, f, after); err != nil {
+		return err
+	} else if found != nil {
+		partners = nil
 	}
 	f.Limit, f.Look = c.limit, max(lookAll/max(len(partners), 1), lookOne)
 	if after != uuid.Nil {
@@ -216,6 +220,28 @@ func (c *call) listDocuments() error {
 		out.Next = c.after(until)
 	}
 	return c.replyDocuments(out)
+}
+
+// pageAmongLatest returns the documents that match f among the latest few of all the partners, if they are more than a
+// page, and otherwise nil. A filter that many documents match then needs no statement for each partner.
+func (c *call) pageAmongLatest(partners []string, f documents.Filter, before uuid.UUID) ([]documents.Stored, error) {
+	few := 4 * (c.limit + 1)
+	if len(partners) <= few {
+		return nil, nil
+	}
+	latest, err := c.api.Documents.Latest(c.ctx(), partners, documents.Filter{}, before, few)
+	if err != nil {
+		return nil, err
+	}
+	refs := make([]documents.Ref, len(latest))
+	for i, d := range latest {
+		refs[i] = documents.Ref{Partner: d.Partner, ID: d.ID}
+	}
+	found, err := c.api.Documents.Among(c.ctx(), refs, f)
+	if len(found) <= c.limit {
+		return nil, err
+	}
+	return found, err
 }
 
 func documentItems(list []documents.Stored) []api.DocumentItem {
