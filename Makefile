@@ -393,6 +393,9 @@ bench-keys: setup ## Measure how stored keys affect the receive rate. The defaul
 bench-scan: ## Compare a scan of 100,000 files with only reading and mapping them (for a shorter run: ARGS='-files 10000')
 	go run ./bench/scan $(ARGS)
 
+bench-growth: setup ## Find routes, pages and jobs whose work grows faster than their result (ARGS='-grow partners -only search' selects some)
+	go run ./bench/growth $(ARGS)
+
 bench-matching: ## Compare the CPU time for ten times the lines of a credit, or the orders of a collective invoice, with that for the smaller case
 	go test -run '^$$' -bench Growth ./internal/payables/matching/chain
 

@@ -28,42 +28,6 @@ func cpuOf(b *testing.B, do func()) time.Duration {
 	return now() - before
 }
 
-// BenchmarkInterchangesPerPayload reports the CPU of one delivery of 10,000 interchanges as a multiple
-// of the CPU of one with 1,000. The target is at most 13.
-func BenchmarkInterchangesPerPayload(b *testing.B) {
-	r := newRig(b)
-	r.Patience = 10 * time.Minute
-	r.Spool = &gateway.Spool{Dir: b.TempDir()}
-	next := 0
-	deliver := func(n int) time.Duration {
-		var text strings.Builder
-		for range n {
-			next++
-			text.WriteString(interchange(fmt.Sprint(next), message{number: fmt.Sprint(next)}))
-		}
-		return cpuOf(b, func() {
-			in, err := r.Spool.Take(nil, strings.NewReader(text.String()), -1, 1<<30)
-			if err != nil {
-				b.Fatal(err)
-			}
-			defer func() { _ = in.Close() }()
-			receipt, err := r.Receive(b.Context(), &gateway.Delivery{Transport: "http", Partner: r.Partner("acme"),
-				TransportID: fmt.Sprint("http:nordhafen:", next), Payload: in.Payload, SHA256: in.SHA256, Render: render})
-			if err != nil || receipt.Posted != n {
-				b.Fatalf("%d interchanges: %v", n, err)
-			}
-		})
-	}
-	deliver(1000) // warms up connections and prepared statements
-	var small, large time.Duration
-	for b.Loop() {
-		small += (deliver(1000) + deliver(1000) + deliver(1000)) / 3
-		large += deliver(10_000)
-	}
-	b.ReportMetric(float64(small.Milliseconds())/float64(b.N), "cpu-ms/1000")
-	b.ReportMetric(float64(large)/float64(small), "cpu-ratio")
-}
-
 // BenchmarkTooManyMessages reports the CPU of refusing an interchange of 1,000,000 messages as a
 // multiple of the CPU of scanning one of 999,999.
 func BenchmarkTooManyMessages(b *testing.B) {

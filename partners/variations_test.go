@@ -1,17 +1,13 @@
 package partners_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/jackc/pgx/v5"
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 const cleanPartner = `kind: Partner
@@ -60,36 +56,4 @@ func TestUnreadableCharactersAreNamed(t *testing.T) {
 			t.Errorf("%q: got %v, want %s at line 4", with, err, want)
 		}
 	}
-}
-
-// BenchmarkApplyScaling reports how much longer it takes to read and apply 2,000 new partners than 200.
-func BenchmarkApplyScaling(b *testing.B) {
-	timeApply := func(n int) time.Duration {
-		var text strings.Builder
-		text.WriteString(north)
-		for i := range n {
-			text.WriteString(partner(fmt.Sprint("p", i),
-				fmt.Sprintf("identifiers: [{qualifier: ZZ, id: P%d}]\nas2: {names: [P%[1]d]}", i),
-				fmt.Sprintf("http: {tokens: [{label: main, sha256: \"%064x\"}]}", i)))
-		}
-		s := &partners.Store{Pool: pgtest.New(b)}
-		begin := time.Now()
-		err := pgx.BeginFunc(b.Context(), s.Pool, func(tx pgx.Tx) error {
-			read, err := partners.Reader{}.Read("many.yaml", []byte(text.String()))
-			if err == nil {
-				_, err = s.Apply(b.Context(), tx, read)
-			}
-			return err
-		})
-		if err != nil {
-			b.Fatal(err)
-		}
-		return time.Since(begin)
-	}
-	var small, large time.Duration
-	for b.Loop() {
-		small += timeApply(200)
-		large += timeApply(2000)
-	}
-	b.ReportMetric(float64(large)/float64(small), "ratio")
 }
