@@ -43,9 +43,16 @@ const reloadTimeout = 10 * time.Second
 // successful even if the reload fails, because the directory polls for changes every second.
 func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.Entry,
 	do func(tx pgx.Tx) (detail any, err error)) error {
-	err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
+	var before, after int64 // the configuration's counter
+	err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) (err error) {
+		if before, err = partners.Counter(ctx, tx); err != nil {
+			return err
+		}
 		detail, err := do(tx)
 		if err != nil {
+			return err
+		}
+		if after, err = partners.Counter(ctx, tx); err != nil {
 			return err
 		}
 		if e.Detail, err = json.Marshal(detail); err != nil {
@@ -54,7 +61,7 @@ func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.En
 		e.Who, e.Role = by.Person, by.Role
 		return s.accounts.Audit(ctx, tx, e)
 	})
-	if err != nil {
+	if unchanged := after == before && after == s.directory.Counter(); err != nil || unchanged {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)

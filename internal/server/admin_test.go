@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"log/slog"
 	"strings"
 	"testing"
@@ -45,4 +46,24 @@ func TestAdminReportsCommittedChanges(t *testing.T) {
 			t.Error("it was told as done")
 		}
 	})
+}
+
+func TestAdminReloadsThePartnersOnlyIfTheyHaveChanged(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	store, loads := &partners.Store{Pool: pool}, 0
+	s := &Admin{pool: pool, partners: store, accounts: &accounts.Store{Pool: pool}, log: slog.New(slog.DiscardHandler),
+		directory: &partners.Directory{Store: store, Prepare: func(context.Context, []*partners.Partner) { loads++ }}}
+	for _, step := range []struct {
+		name  string
+		loads int
+	}{{"North", 1}, {"North", 1}, {"South", 2}} {
+		text := "kind: Organisation\nid: north\nname: " + step.name
+		if _, err := s.Apply(t.Context(), accounts.Identity{Person: "anna", Role: accounts.Admin}, []byte(text), nil, partners.ByFile); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.directory.Organisation("north").Name; got != step.name || loads != step.loads {
+			t.Errorf("got %s after %d loads, want %+v", got, loads, step)
+		}
+	}
 }
