@@ -31,8 +31,8 @@ type load struct {
 // loads are messages of 6 KB and of 1 MB.
 func (r *run) loads() []load {
 	return []load{
-		{rate.Load{Name: "AS2, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, realistic.Ordinary},
-		{rate.Load{Name: "AS2, 1 MB: one invoice of 4,000 lines", Messages: max(rate.Clients, r.messages/16), Lines: realistic.LinesPerMB, Bar: 0.5},
+		{rate.Load{Name: "AS2, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bounded: true}, realistic.Ordinary},
+		{rate.Load{Name: "AS2, 1 MB: one invoice of 4,000 lines", Messages: max(rate.Clients, r.messages/16), Lines: realistic.LinesPerMB, Bounded: true},
 			func(n int64) []byte { return realistic.Large(n, 1) }},
 		{rate.Load{Name: "AS2, 1 MB: unparsed CSV file", Messages: max(rate.Clients, r.messages/16)}, realistic.PriceList},
 	}

@@ -40,14 +40,14 @@ type load struct {
 func (r *run) loads() []load {
 	large := max(rate.Clients, r.messages/16)
 	return []load{
-		{rate.Load{Name: "AS4, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bar: 0.5, Times: 2.5}, realistic.Ordinary, false},
-		{rate.Load{Name: "AS4, 1 MB: one invoice of 4,000 lines", Messages: large, Lines: realistic.LinesPerMB, Bar: 0.5, Times: 2}, func(n int64) []byte { return realistic.Large(n, 1) }, false},
-		{rate.Load{Name: "AS4, 1 MB: unmapped type", Messages: large, Times: 0.5}, func(n int64) []byte {
+		{rate.Load{Name: "AS4, 6 KB: one invoice of 20 lines", Messages: r.messages, Lines: 20, Bounded: true}, realistic.Ordinary, false},
+		{rate.Load{Name: "AS4, 1 MB: one invoice of 4,000 lines", Messages: large, Lines: realistic.LinesPerMB, Bounded: true}, func(n int64) []byte { return realistic.Large(n, 1) }, false},
+		{rate.Load{Name: "AS4, 1 MB: unmapped type", Messages: large}, func(n int64) []byte {
 			return bytes.Replace(realistic.Large(n, 1), []byte("INVOIC:"), []byte(keptType+":"), 1)
 		}, false},
-		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 4,000 lines", Messages: large, Times: 1}, func(n int64) []byte { return realistic.Large(n, 1) }, true},
-		{rate.Load{Name: "AS4, 1.5 MB: batch of 256 invoices in one interchange", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, realistic.Batch, false},
-		{rate.Load{Name: "AS4, 1.5 MB: 256 interchanges of one invoice", Messages: large, Lines: 20, Invoices: 256, Bar: 0.5}, func(n int64) (b []byte) {
+		{rate.Load{Name: "AS4, 1 MB: deferred invoice of 4,000 lines", Messages: large}, func(n int64) []byte { return realistic.Large(n, 1) }, true},
+		{rate.Load{Name: "AS4, 1.5 MB: batch of 256 invoices in one interchange", Messages: large, Lines: 20, Invoices: 256, Bounded: true}, realistic.Batch, false},
+		{rate.Load{Name: "AS4, 1.5 MB: 256 interchanges of one invoice", Messages: large, Lines: 20, Invoices: 256, Bounded: true}, func(n int64) (b []byte) {
 			for i := range int64(256) {
 				b = append(b, realistic.Ordinary(1e11+n*1000+i)...)
 			}

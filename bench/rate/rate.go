@@ -64,9 +64,8 @@ type Load struct {
 	Make func(n int) (Message, error)
 	// Crypto performs only the cryptographic operations needed for one message. It is called concurrently.
 	Crypto func() error
-	// Bar is the fraction of the upper bound that the first receiver must reach. Times is the minimum ratio of the
-	// first receiver's rate to the fastest peer's rate. A zero value disables the corresponding check.
-	Bar, Times float64
+	// Bounded also measures the upper bound: the rate that the bare cryptography and the least database work allow.
+	Bounded bool
 }
 
 // Clients is the number of concurrent clients.
@@ -136,7 +135,7 @@ func (b *Bench) round(ctx context.Context, l Load, receivers []Receiver, number 
 		return err
 	}
 	*number += l.Messages
-	if !warms && l.Bar > 0 {
+	if !warms && l.Bounded {
 		crypto, err := l.cryptography()
 		if err != nil {
 			return err

@@ -92,19 +92,19 @@ func TestTheGenerator(t *testing.T) {
 
 func noCheckpoint(context.Context) error { return nil }
 
-func TestRatiosPairRoundsAndTheBarUsesTheFastestPeer(t *testing.T) {
+func TestRatiosPairRounds(t *testing.T) {
 	rounds := func(rates ...int) (ms measurements) {
 		for _, n := range rates {
 			ms = append(ms, measurement{figures: figures{Messages: n, Took: time.Second}})
 		}
 		return ms
 	}
-	r := result{load: Load{Times: 2.5}, receivers: []measurements{rounds(60, 120, 90), rounds(30, 60, 45), rounds(10, 10, 10), rounds(30, 60, 10)}}
+	r := result{receivers: []measurements{rounds(60, 120, 90), rounds(30, 60, 45), rounds(10, 10, 10), rounds(30, 60, 10)}}
 	var b strings.Builder
 	r.printRatios(&b, []Receiver{{Name: "new", Checkpoint: noCheckpoint}, {Name: "old", Checkpoint: noCheckpoint}, {Name: "slow"}, {Name: "fast"}})
 	want := `new is 2.00 times as fast as old (2.00 to 2.00)
 new is 9.00 times as fast as slow (6.00 to 12.00)
-new is 2.00 times as fast as fast (2.00 to 9.00); the bar is 2.5: MISSED
+new is 2.00 times as fast as fast (2.00 to 9.00)
 old is 4.50 times as fast as slow (3.00 to 6.00)
 old is 1.00 times as fast as fast (1.00 to 4.50)
 `
@@ -118,9 +118,9 @@ func TestTheTable(t *testing.T) {
 	of := func(rate int, program time.Duration) measurements {
 		return measurements{{figures: figures{Messages: rate, Took: time.Second, CPU: time.Millisecond}, program: time.Duration(rate) * program}}
 	}
-	told := func(bar, times float64) string {
+	told := func(bounded bool) string {
 		var b bytes.Buffer
-		r := result{load: Load{Name: "4 KB", Bar: bar, Times: times, Invoices: 2}, crypto: []time.Duration{time.Second}, single: []float64{7}, least: []time.Duration{time.Second / 2},
+		r := result{load: Load{Name: "4 KB", Bounded: bounded, Invoices: 2}, crypto: []time.Duration{time.Second}, single: []float64{7}, least: []time.Duration{time.Second / 2},
 			receivers: []measurements{of(int(cores()), time.Second/2), of(int(cores())*2, time.Second)}}
 		if err := r.print(&b, []Receiver{{Name: "edigw", Checkpoint: noCheckpoint}, {Name: "peer"}}); err != nil {
 			t.Fatal(err)
@@ -128,22 +128,17 @@ func TestTheTable(t *testing.T) {
 		return b.String()
 	}
 	t.Run("the most is a message a core in the time of its cryptography and of its invoices", func(t *testing.T) {
-		if text := told(1.9, 0); !strings.Contains(text, "1000000 µs for the least there is to write of its 2 invoices") || !strings.Contains(text, "edigw reaches 2.00 of the most; the bar is 1.90: reached") {
+		if text := told(true); !strings.Contains(text, "1000000 µs for the least there is to write of its 2 invoices") || !strings.Contains(text, "edigw reaches 2.00 of the most") {
 			t.Error(text)
 		}
 	})
 	t.Run("of what nobody has to write no share is told", func(t *testing.T) {
-		if text := told(0, 0.5); strings.Contains(text, "cryptography") || strings.Contains(text, "reaches") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50); the bar is 0.5: reached") {
+		if text := told(false); strings.Contains(text, "cryptography") || strings.Contains(text, "reaches") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50)") {
 			t.Error(text)
 		}
 	})
 	t.Run("CPU times are compared for one message", func(t *testing.T) {
-		if text := told(0, 0); !strings.Contains(text, "take 0.500 times the CPU time of peer") {
-			t.Error(text)
-		}
-	})
-	t.Run("a bar that is missed is told", func(t *testing.T) {
-		if text := told(2.1, 0.6); !strings.Contains(text, "the bar is 2.10: MISSED") || !strings.Contains(text, "edigw is 0.50 times as fast as peer (0.50 to 0.50); the bar is 0.6: MISSED") {
+		if text := told(false); !strings.Contains(text, "take 0.500 times the CPU time of peer") {
 			t.Error(text)
 		}
 	})

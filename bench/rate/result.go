@@ -50,12 +50,12 @@ func median[T any, V cmp.Ordered](list []T, f func(T) V) V {
 
 func itself[T any](v T) T { return v }
 
-// print writes the table, and says which bars are reached.
+// print writes the table and the ratios.
 func (r *result) print(w io.Writer, receivers []Receiver) error {
 	fmt.Fprintf(w, "\n%s, %d clients, medians of %d rounds\n", r.load.Name, Clients, len(r.receivers[0]))
 	share := func(time.Duration) string { return "-" } // of the time a message takes
 	var bound time.Duration
-	if r.load.Bar > 0 {
+	if r.load.Bounded {
 		crypto, least := median(r.crypto, itself), median(r.least, itself)*time.Duration(max(r.load.Invoices, 1))
 		bound = crypto + least
 		fmt.Fprintf(w, "A message takes %.0f µs of bare cryptography, and the database %.0f µs for the least there is to write", micro(crypto), micro(least))
@@ -78,9 +78,9 @@ func (r *result) print(w io.Writer, receivers []Receiver) error {
 		return err
 	}
 	ours := r.receivers[0]
-	if r.load.Bar > 0 {
+	if r.load.Bounded {
 		reached := bound.Seconds() / ours.time().Seconds()
-		fmt.Fprintf(w, "%s reaches %.2f of the most; the bar is %.2f: %s\n", receivers[0].Name, reached, r.load.Bar, word(reached >= r.load.Bar))
+		fmt.Fprintf(w, "%s reaches %.2f of the most\n", receivers[0].Name, reached)
 	}
 	r.printRatios(w, receivers)
 	r.printCPURatios(w, receivers)
@@ -101,12 +101,6 @@ func (r *result) printCPURatios(w io.Writer, receivers []Receiver) {
 
 // printRatios compares the first receiver with all others, and every other build of edigw with the peers.
 func (r *result) printRatios(w io.Writer, receivers []Receiver) {
-	fastest := -1
-	for i, to := range receivers {
-		if to.isPeer() && (fastest < 0 || r.receivers[i].rate() > r.receivers[fastest].rate()) {
-			fastest = i
-		}
-	}
 	for i, build := range receivers {
 		for j, other := range receivers {
 			if build.isPeer() || i == j || i > 0 && !other.isPeer() {
@@ -114,11 +108,7 @@ func (r *result) printRatios(w io.Writer, receivers []Receiver) {
 			}
 			ratios := r.receivers[i].ratios(r.receivers[j])
 			times := median(ratios, itself)
-			fmt.Fprintf(w, "%s is %.2f times as fast as %s (%.2f to %.2f)", build.Name, times, other.Name, slices.Min(ratios), slices.Max(ratios))
-			if i == 0 && j == fastest && r.load.Times > 0 {
-				fmt.Fprintf(w, "; the bar is %.1f: %s", r.load.Times, word(times >= r.load.Times))
-			}
-			fmt.Fprintln(w)
+			fmt.Fprintf(w, "%s is %.2f times as fast as %s (%.2f to %.2f)\n", build.Name, times, other.Name, slices.Min(ratios), slices.Max(ratios))
 		}
 	}
 }
@@ -135,13 +125,6 @@ func (ms measurements) ratios(other measurements) []float64 {
 // time is what a message takes of each core at the rate.
 func (ms measurements) time() time.Duration {
 	return time.Duration(cores() / ms.rate() * float64(time.Second))
-}
-
-func word(reached bool) string {
-	if reached {
-		return "reached"
-	}
-	return "MISSED"
 }
 
 func micro(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }

@@ -28,7 +28,6 @@ import (
 const (
 	keyPartners  = 100  // whose keys stand in the inbox, and who send
 	bytesPerKey  = 1500 // of disk that is to be free, log included
-	keysBar      = 0.8
 	keysClients  = 32
 	keysWarmedUp = 3000 // messages
 )
@@ -250,8 +249,8 @@ func (x *many) compare(ctx context.Context, few, lots *site.Gateway) error {
 		}
 		ratios, few1, lots1 = append(ratios, ratio), append(few1, rates[0]), append(lots1, rates[1])
 	}
-	fmt.Printf("warm, %d clients of %d partners with random transport ids, medians of %d pairs:\n  %.0f msg/s with many keys, %.0f msg/s without; ratio %.2f (%.2f to %.2f), bar %.1f\n",
-		keysClients, keyPartners, len(ratios), median(lots1), median(few1), median(ratios), slices.Min(ratios), slices.Max(ratios), keysBar)
+	fmt.Printf("warm, %d clients of %d partners with random transport ids, medians of %d pairs:\n  %.0f msg/s with many keys, %.0f msg/s without; ratio %.2f (%.2f to %.2f)\n",
+		keysClients, keyPartners, len(ratios), median(lots1), median(few1), median(ratios), slices.Min(ratios), slices.Max(ratios))
 	return nil
 }
 

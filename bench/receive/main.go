@@ -7,7 +7,6 @@
 //	go run ./bench/receive [-seconds 3] [-rounds 5] [-against PATH]
 //	go run ./bench/receive -what defaults [-rows small,batch,…] [-against PATH]
 //	go run ./bench/receive -what flood|storm [-against PATH]
-//	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-against PATH]
 //	go run ./bench/receive -what idle [-rounds 5] [-idle 1m] [-quiet 40s] [-against PATH]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
@@ -71,13 +70,13 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,flood,storm,stalled", "what is measured: rates, defaults, flood, storm, stalled, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
+	what := flags.String("what", "rates,flood,storm", "what is measured: rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
 	rows := flags.String("rows", allWorkloads, "workloads for -what defaults")
 	flags.Float64Var(&b.scale, "scale", 1, "factor for the numbers of payloads of -what defaults")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
 	idle := flags.Duration("idle", time.Minute, "how long -what cost counts the statements of an idle gateway")
 	quiet := flags.Duration("quiet", 40*time.Second, "how long -what cost leaves a gateway idle before each first document")
-	flags.BoolVar(&b.checks, "checks", false, "keep the payment checks on for rates, defaults, flood, storm, stalled, cost and compare")
+	flags.BoolVar(&b.checks, "checks", false, "keep the payment checks on for rates, defaults, flood, storm, cost and compare")
 	cases := flags.String("cases", "1,20,500,slow", "workloads for -what pipeline: 1, 20 or 500 partners, a slow ERP, and 10k or 100k earlier invoices")
 	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, defaults, flood, storm, cost, count, pipeline and compare; storm needs -tags faults")
 	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
@@ -114,8 +113,6 @@ func run(ctx context.Context, args []string) error {
 			err = b.defaults(ctx, "flood")
 		case "storm":
 			err = b.storms(ctx)
-		case "stalled":
-			err = b.stalled(ctx)
 		case "cost":
 			err = b.cost(ctx, costPlan{invoices: *invoices, idle: *idle, quiet: *quiet})
 		case "idle":
@@ -143,7 +140,7 @@ func run(ctx context.Context, args []string) error {
 		case "compare":
 			err = b.compare(ctx)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, stalled, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
 		}
 		if err != nil {
 			return err

@@ -18,6 +18,8 @@ import (
 const (
 	typicalPDF = 150_000
 	largePDF   = 50_000_000
+	// pdfMemoryBound applies to the gateway and its worker together, for the large PDF.
+	pdfMemoryBound = 256 << 20
 	// pdfObjects is the number of small objects in the typical PDF, such as fonts and structure elements.
 	pdfObjects = 60
 )
@@ -37,7 +39,11 @@ func hybridPDF(xml []byte, size int) []byte {
 func (b *bench) pdf(ctx context.Context) error {
 	return b.withSite(ctx, b.pdfRates, func(ctx context.Context) error {
 		peak, err := b.pdfMemory(ctx)
-		fmt.Printf("peak memory of the gateway and its PDF worker for a PDF of %d MB: %d MiB (target: at most 256)\n", largePDF/1_000_000, peak>>20)
+		fmt.Printf("peak memory of the gateway and its PDF worker for a PDF of %d MB: %d MiB (bound: %d)\n",
+			largePDF/1_000_000, peak>>20, pdfMemoryBound>>20)
+		if err == nil && peak > pdfMemoryBound {
+			err = errors.New("the peak memory exceeds its bound")
+		}
 		return err
 	})
 }
@@ -79,7 +85,7 @@ func (b *bench) pdfRates(ctx context.Context) error {
 		fmt.Printf("%-16s %12.0f %14s %16.0f %16.0f %16.0f\n", k.name, median(k.rate), formatRange(k.rate, 0),
 			median(k.gateway), median(k.workers), median(k.database))
 	}
-	fmt.Printf("PDF rate / XML rate: %.2f (target: at least 0.3)\n", median(kinds[1].rate)/median(kinds[0].rate))
+	fmt.Printf("PDF rate / XML rate: %.2f\n", median(kinds[1].rate)/median(kinds[0].rate))
 	return nil
 }
 

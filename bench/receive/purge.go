@@ -25,7 +25,6 @@ import (
 const (
 	purgePartners = 20
 	purgeClients  = 32
-	purgeBar      = 0.8
 	lastPurge     = "purge-rest" // goes to the end when nobody receives any more, and needs no rests
 )
 
@@ -221,8 +220,8 @@ func (x *purging) compare(ctx context.Context, g *site.Gateway) error {
 	if len(ratios) == 0 {
 		fmt.Println("the purge was over before it could be measured: more -keys are needed")
 	} else {
-		fmt.Printf("%d clients, medians of %d pairs: %.0f msg/s beside a purge, %.0f msg/s without; ratio %.2f (%.2f to %.2f), bar %.1f\n",
-			purgeClients, len(ratios), median(busy), median(idle), median(ratios), slices.Min(ratios), slices.Max(ratios), purgeBar)
+		fmt.Printf("%d clients, medians of %d pairs: %.0f msg/s beside a purge, %.0f msg/s without; ratio %.2f (%.2f to %.2f)\n",
+			purgeClients, len(ratios), median(busy), median(idle), median(ratios), slices.Min(ratios), slices.Max(ratios))
 	}
 	fmt.Printf("killed once; second processes that were turned away: %d; longest wait for a lock that was seen: %d ms\n", elsewhere, longest.Milliseconds())
 	return nil

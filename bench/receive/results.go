@@ -56,41 +56,31 @@ func (r *results) limit(name string, rate float64) {
 	r.limits[name] = append(r.limits[name], rate)
 }
 
-// The first bars, as shares: of pg-limit's single at eight clients, and of the
-// bare handler at the same number of clients.
-var firstBars = map[int]float64{8: 0.4, 32: 0.5, 128: 0.5}
-
-const duplicateBar = 0.4
-
 // print writes the table.
 func (r *results) print(w io.Writer) {
 	single := r.limits["single"]
 	fmt.Fprintf(w, "pg-limit, %d clients: single %.0f msg/s (%.0f to %.0f), group8 %.0f, duplicate %.0f; medians of %d\n\n",
 		limitClients, median(single), slices.Min(single), slices.Max(single), median(r.limits["group8"]), median(r.limits["duplicate"]), len(single))
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
-	head := "clients\tmsg/s\trange\tratio\tbar\tp50 ms\tp99 ms\tCPU µs a message: gateway\tdatabase\tgenerator\t"
+	head := "clients\tmsg/s\trange\tratio\tp50 ms\tp99 ms\tCPU µs a message: gateway\tdatabase\tgenerator\t"
 	fmt.Fprintln(t, "new\t"+head)
 	for _, n := range r.clients {
-		bar := "-"
-		if v, ok := firstBars[n]; ok {
-			bar = fmt.Sprintf("%.1f", v)
-		}
-		r.row(t, "of single", n, r.fresh[n], median(single), bar)
+		r.row(t, "of single", n, r.fresh[n], median(single))
 	}
 	fmt.Fprintln(t, "known\t"+head)
 	for _, n := range r.clients {
-		r.row(t, "of bare", n, r.again[n], r.bare[n].rate(), fmt.Sprint(duplicateBar))
+		r.row(t, "of bare", n, r.again[n], r.bare[n].rate())
 	}
 	fmt.Fprintln(t, "bare\t"+head)
 	for _, n := range r.clients {
-		r.row(t, "", n, r.bare[n], r.bare[n].rate(), "-")
+		r.row(t, "", n, r.bare[n], r.bare[n].rate())
 	}
 	_ = t.Flush() // the table is shown as far as it goes
 }
 
-func (r *results) row(w io.Writer, what string, clients int, ms measurements, denominator float64, bar string) {
-	fmt.Fprintf(w, "%s\t%d\t%.0f\t%s\t%.2f\t%s\t%.1f\t%.1f\t%.0f\t%.0f\t%.0f\t\n", what, clients,
-		ms.rate(), formatRange(ms.rates(), 0), ms.rate()/denominator, bar,
+func (r *results) row(w io.Writer, what string, clients int, ms measurements, denominator float64) {
+	fmt.Fprintf(w, "%s\t%d\t%.0f\t%s\t%.2f\t%.1f\t%.1f\t%.0f\t%.0f\t%.0f\t\n", what, clients,
+		ms.rate(), formatRange(ms.rates(), 0), ms.rate()/denominator,
 		ms.each(func(m measurement) float64 { return milliseconds(m.P50) }), ms.each(func(m measurement) float64 { return milliseconds(m.P99) }),
 		ms.each(func(m measurement) float64 { return perMessage(m.gateway, m.Messages) }),
 		ms.each(func(m measurement) float64 { return perMessage(m.database, m.Messages) }),

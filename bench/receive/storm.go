@@ -27,9 +27,6 @@ import (
 // heeds Retry-After.
 const stormClients = 256
 
-// What another partner must keep of its rate meanwhile.
-const stormBar = 0.7
-
 // Senders of the storm's site.
 const (
 	quiet  = 0 // who is measured
@@ -250,8 +247,8 @@ func (x *storm) print(w io.Writer) {
 		told = append(told, fmt.Sprintf("%s ×%d", status, c.told[status]))
 	}
 	fmt.Fprintln(w, "  copies of one message whose first copy is stopped inside its transaction (a build with fault points):")
-	fmt.Fprintf(w, "    the other partner keeps %.2f of %.0f msg/s (target %.1f; %.2f to %.2f), and is refused %d times\n",
-		median(ratios), median(c.calm), stormBar, slices.Min(ratios), slices.Max(ratios), c.tryAgain)
+	fmt.Fprintf(w, "    the other partner keeps %.2f of %.0f msg/s (%.2f to %.2f), and is refused %d times\n",
+		median(ratios), median(c.calm), slices.Min(ratios), slices.Max(ratios), c.tryAgain)
 	fmt.Fprintf(w, "    the copies get %s, and hold at most %d connections\n", strings.Join(told, ", "), c.connections)
 }
 

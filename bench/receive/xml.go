@@ -84,9 +84,9 @@ func (b *bench) xmlRates(ctx context.Context) error {
 		fmt.Printf("%-18s %12.0f %14s %16.0f %16.0f\n", k.name, median(k.rate), formatRange(k.rate, 0),
 			median(k.gateway), median(k.database))
 	}
-	fmt.Printf("UBL rate / INVOIC rate: %.2f (target: at least 0.6)\n", median(kinds[1].rate)/median(kinds[0].rate))
+	fmt.Printf("UBL rate / INVOIC rate: %.2f\n", median(kinds[1].rate)/median(kinds[0].rate))
 	for i := 2; i < len(kinds); i++ {
-		fmt.Printf("gateway CPU for %d lines / %d lines: %.1f (target: at most 13)\n", kinds[i].lines, kinds[i-1].lines,
+		fmt.Printf("gateway CPU for %d lines / %d lines: %.1f\n", kinds[i].lines, kinds[i-1].lines,
 			median(kinds[i].gateway)/median(kinds[i-1].gateway))
 	}
 	return nil
@@ -118,8 +118,8 @@ func (b *bench) xmlMemory(ctx context.Context) error {
 		return errors.New("the downloaded attachment differs from the one that was sent")
 	}
 	downloaded, err := site.PeakMemory(b.gateway.Pid)
-	fmt.Printf("peak memory for an invoice of %d MB: %d MiB after receiving, %d MiB after downloading its attachment "+
-		"(target: at most 256)\n", len(invoice)/1e6, received>>20, downloaded>>20)
+	fmt.Printf("peak memory for an invoice of %d MB: %d MiB after receiving, %d MiB after downloading its attachment\n",
+		len(invoice)/1e6, received>>20, downloaded>>20)
 	return err
 }
 
