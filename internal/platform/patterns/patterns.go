@@ -23,8 +23,9 @@ type member struct {
 	last uint64 // the last character of its run, or 0 if it has none
 }
 
-// MustCompile returns a set, or panics if an expression is invalid. An expression is fast if it is anchored, or has a rare
-// run of characters or classes outside alternatives and variable repetitions. The runs share 64 bits, so list short ones first.
+// MustCompile returns a set, or panics if an expression is invalid. An expression is fast if it is anchored, or if its
+// first run of characters or classes outside alternatives and variable repetitions is rare. The runs share 64 bits, so list
+// short ones first.
 func MustCompile(expressions ...string) *Set {
 	s := &Set{}
 	used := 0
@@ -48,26 +49,26 @@ func MustCompile(expressions ...string) *Set {
 	return s
 }
 
-// requiredRun returns the longest run of single characters that every match of a valid expression contains.
-func requiredRun(expression string) (longest []syntax.Inst) {
+// requiredRun returns the first run of several single characters that every match of a valid expression contains. A later
+// run may be longer, but is more often a common value, such as nine digits.
+func requiredRun(expression string) (run []syntax.Inst) {
 	tree, _ := syntax.Parse(expression, syntax.Perl) // it has been compiled
 	terms := []*syntax.Regexp{tree}
 	if tree.Op == syntax.OpConcat {
 		terms = tree.Sub
 	}
-	var run []syntax.Inst
 	for _, term := range terms {
 		program, _ := syntax.Compile(term.Simplify()) // likewise
 		if slices.ContainsFunc(program.Inst, func(i syntax.Inst) bool { return i.Op == syntax.InstAlt }) {
+			if len(run) > 1 {
+				break
+			}
 			run = nil
 			continue
 		}
 		run = append(run, slices.DeleteFunc(program.Inst, func(i syntax.Inst) bool { return len(i.Rune) == 0 })...)
-		if len(run) > len(longest) {
-			longest = run
-		}
 	}
-	return longest
+	return run
 }
 
 // Match reports whether text contains a match of any of the expressions.

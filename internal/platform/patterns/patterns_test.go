@@ -25,9 +25,11 @@ func TestASetMatchesLikeItsExpressions(t *testing.T) {
 }
 
 func TestAnExpressionIsEvaluatedOnlyIfItsRunOccurs(t *testing.T) {
-	s := MustCompile(`(?i)(^|[^A-Z])ST\*\d{3}\*`)
-	s.members[0].Regexp = nil // evaluating it would panic
-	if s.Match([]byte("12;ST;345;st*12*;Stück*123*")) {
+	s := MustCompile(`(?i)(^|[^A-Z])ST\*\d{3}\*`, `IEA;\d+;\d{9}`)
+	for i := range s.members {
+		s.members[i].Regexp = nil // evaluating it would panic
+	}
+	if s.Match([]byte("12;ST;345;st*12*;Stück*123*;9520001000010")) {
 		t.Error("the text matches")
 	}
 }
