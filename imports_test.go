@@ -146,7 +146,7 @@ var packageRules = []importRule{
 	// No product package may import the following.
 	{"pgtest", both, []string{"embeddedpg", "migrations"}}, // it hands open sockets to pgx
 	{"examples", both, nil},                                // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"internal/server/...", "internal/testkit/..."})},
+	{"bench", both, slices.Concat(program, []string{"internal/console", "internal/server/...", "internal/testkit/..."})},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "outbox", "internal/testkit/..."}},
 	{"test/erp", both, []string{"embeddedpg", "internal/payables/erp/tryton/rpc", "internal/testkit/..."}},
 }
