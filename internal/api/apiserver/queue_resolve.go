@@ -53,7 +53,9 @@ func (c *call) resolveProblem() error {
 	}
 	slices.SortFunc(items, func(a, b queue.Item) int { return strings.Compare(positionOf(a), positionOf(b)) })
 	out.Until = cmp.Or(asked.Until, memberSince(items[len(items)-1]))
-	items = slices.DeleteFunc(items, func(item queue.Item) bool { return memberSince(item).After(out.Until) || positionOf(item) <= asked.Cursor })
+	items = slices.DeleteFunc(items, func(item queue.Item) bool {
+		return memberSince(item).After(out.Until) || positionOf(item) <= asked.Cursor
+	})
 	for done := map[string]bool{}; len(items) > 0 && c.ctx().Err() == nil; items = items[1:] {
 		item := items[0]
 		var effect api.QueueResolution
