@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/server/partitions"
@@ -126,16 +126,17 @@ func (f *partitionPlanner) missingMonths(ctx context.Context, table months.Table
 		select month::date from generate_series($2::date, $3::date, '1 month') as month
 		where to_regclass($1::text || to_char(month, '_YYYYMM')) is null order by 1`, table.Name, from, journal.Month(f.now(), keep))
 	for err == nil && len(absent) > 0 {
-		var created *time.Time
+		var first *uuid.UUID
 		since := time.UnixMilli(max(0, absent[0].Add(-keep).UnixMilli())) // a UUID cannot hold an earlier time
 		err = f.pool.QueryRow(ctx, `
-			select min(`+expiry.TimeOf("t.id")+`) from unnest($1::text[]) as p (id), lateral (
-				select `+table.ID+` as id from `+table.Name+` where partner_id = p.id collate "C" and `+table.ID+` >= $2 order by 1 limit 1) as t`,
-			ids, journal.IDAt(since)).Scan(&created)
-		if created == nil {
+			select (select t.id from unnest($1::text[]) as p (id), lateral (
+				select `+table.ID+` as id from `+table.Name+` where partner_id = p.id collate "C" and `+table.ID+` >= $2 order by 1 limit 1) as t
+				order by 1 limit 1)`,
+			ids, journal.IDAt(since)).Scan(&first)
+		if first == nil {
 			break
 		}
-		month := journal.Month(*created, keep)
+		month := journal.Month(journal.TimeOf(*first), keep)
 		if slices.ContainsFunc(absent, month.Equal) {
 			missing = append(missing, month)
 		}
