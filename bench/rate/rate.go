@@ -66,6 +66,8 @@ type Load struct {
 	Crypto func() error
 	// Bounded also measures the upper bound: the rate that the bare cryptography and the least database work allow.
 	Bounded bool
+	// Bar and Times were targets, and are no longer checked. A positive Bar implies Bounded.
+	Bar, Times float64
 }
 
 // Clients is the number of concurrent clients.
@@ -108,6 +110,7 @@ func (b *Bench) Run(ctx context.Context, loads []Load) error {
 		}
 	}
 	for _, l := range loads {
+		l.Bounded = l.Bounded || l.Bar > 0
 		receivers := b.receiversOf(l)
 		r := &result{load: l, receivers: make([]measurements, len(receivers))}
 		for round := range 1 + b.Rounds { // round 0 is not recorded
