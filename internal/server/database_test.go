@@ -57,7 +57,7 @@ func TestLongRetentionGetsPartitions(t *testing.T) {
 		{"what comes now", "payload", now, true},
 		{"its event", "outbox", now, true},
 		{"what comes in four weeks", "payload", now.Add(28 * day), true},
-		{"what came first, and is moved", "payload", now.Add(-400 * day), true},
+		{"the oldest stored row", "payload", now.Add(-400 * day), true},
 		{"a later stored row", "payload", now.Add(-100 * day), true},
 		{"a month between its rows", "payload", now.Add(-200 * day), false},
 		{"a month with only another partner's rows", "payload", now.Add(-300 * day), false},

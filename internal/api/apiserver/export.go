@@ -272,7 +272,7 @@ func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, 
 		refs[i] = documents.Ref{Partner: partner, ID: id}
 	}
 	reader := e.api.DocumentReader()
-	reader.Patient = flow.begun || e.count > 0 // until then, the client can be told to retry
+	reader.Patient = flow.begun || e.count > 0 // until then, a 503 response is possible
 	return reader.Each(e.ctx(), e.output, refs, v)
 }
 

@@ -25,7 +25,7 @@ type Visitor struct {
 }
 
 // Each passes documents to v in the order of refs, and returns the first error. It reads as many together as fit into
-// MaxDirect. After the first of them it waits for memory, because the client can no longer be told to retry. If a document is
+// MaxDirect. After the first of them it waits for memory, because a 503 response is no longer possible. If a document is
 // purged while it is read, the error wraps documents.ErrNotFound.
 func (r Reader) Each(ctx context.Context, out *Output, refs documents.Refs, v Visitor) (err error) {
 	var sizes []documents.Size // of refs[done:], as far as they are measured
