@@ -31,8 +31,8 @@ func (g *Gateway) KeepReleasing(ctx context.Context) {
 }
 
 // Release moves payloads that no longer need to be held from the held partition to a monthly partition, and returns
-// how many it moved. Their retention period starts at the time of the move. Payloads of a partner under legal hold are
-// not moved.
+// how many it moved. One that has expired meanwhile moves to the current month, from which the next purge deletes it.
+// Payloads of a partner under legal hold are not moved.
 func (g *Gateway) Release(ctx context.Context) (moved int, err error) {
 	var after dedup.HeldPayload
 	for {
@@ -98,7 +98,8 @@ func (g *Gateway) releasePayload(ctx context.Context, p dedup.HeldPayload) (bool
 	if err := tx.Flush(ctx); err != nil || needed || len(deliveries) == 0 {
 		return false, err
 	}
-	to := month(g.Now(), owner, keep)
+	remaining := journal.TimeOf(p.ID).Add(keep).Sub(g.Now())
+	to := journal.Month(g.Now(), max(0, remaining))
 	journal.QueueRelease(tx.Batch, p.Partner, p.ID, to, deliveries)
 	dedup.QueuePayloadMonth(tx.Batch, p, to)
 	return true, tx.Commit(ctx)

@@ -4,9 +4,11 @@ package gateway_test
 
 import (
 	"context"
+	"encoding/binary"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
@@ -54,11 +56,17 @@ func TestPayloadsAreReleased(t *testing.T) {
 	for _, c := range []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.RejectAndNotify} {
 		t.Run("when the drift is decided: "+string(c), func(t *testing.T) {
 			r := newRig(t)
+			r.NewID = func() uuid.UUID { // a period counts from the time in the ID
+				id := uuid.Must(uuid.NewV7())
+				copy(id[:6], binary.BigEndian.AppendUint64(nil, uint64(r.now.UnixMilli()))[2:])
+				return id
+			}
 			r.policy(alone)
 			r.must("", one, gateway.First, gateway.ToldAccepted, "I1b")
 			r.must("", changed, gateway.Drift, gateway.ToldDrift, "I13")
 			check(t, r, "drifted", payloads{Held: 1, Released: 1})
 			sweep(t, r, 0)
+			r.now = r.now.AddDate(0, 0, 40) // the decision does not restart it
 			r.decide(c)
 			check(t, r, "decided", payloads{Released: 2})
 			want := [2]int{1, 1} // a rejected payload has the quarantine retention

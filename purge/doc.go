@@ -9,7 +9,8 @@
 //  3. Delete expired stored keys ("guards" in reports).
 //  4. Delete expired documents, drift copies, outbound messages, and hubs' copies beyond retention.at_most.
 //  5. Drop the expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events.
-//  6. Release rows from the held partition whose hold has ended, and delete the rows beyond retention.at_most.
+//  6. Release rows from the held partition whose hold has ended, and delete the rows that are overdue or beyond
+//     retention.at_most.
 //  7. Delete expired lasting records, such as audit entries, and old purge reports.
 //  8. Delete the expired packs of the archive.
 //
@@ -38,11 +39,10 @@
 //     the partition and records the counts in the same transaction. If a hold has appeared, it starts again; after
 //     five restarts it leaves May for the next run. A month in the default partition is deleted in batches instead.
 //
-// The payload stays in the held partition until its hold ends, and then moves to a monthly partition and is dropped
-// with it. When the key's hold ends, the gateway moves it, and its retention period starts again (Gateway.Release).
-// Step 6 moves the rows that no key points to there, and counts their period from their creation.
-//
-// An undelivered event keeps its document, key and payloads without a hold (needed.go).
+// The payload stays in the held partition until its hold ends. Gateway.Release then moves it to its own month, or to the
+// current one if that has ended; step 6 does the same for rows that no key points to. An undelivered event keeps its
+// document, key and payloads without a hold (needed.go), and moves to the current month with those payloads. Step 6
+// deletes such overdue rows as soon as nothing needs them (step6_rows.go).
 //
 // # Safety
 //

@@ -10,7 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/months"
 )
 
 // A step visits only the partners that have work for it, which one statement finds. That statement may name too many, because
@@ -58,10 +57,14 @@ func (r *run) withLateStoredKeys(ctx context.Context, q pgrows.Querier) ([]strin
 			and purge_on > ((first_at at time zone 'UTC') + ($4 - due.before))::date`, now)
 }
 
-// withRowsBeyondLimit returns the partners that have a row in a monthly table that is older than their limit.
-func (r *run) withRowsBeyondLimit(ctx context.Context, q pgrows.Querier, t months.Table) ([]string, error) {
-	return r.rules.cutoffs(r.rules.limitCutoff).Due(ctx, q, `
-		select from `+t.Name+` where partner_id = due.partner and `+t.ID+` < due.before_id`)
+// withSelectedRows returns the partners that have a row before the selection's cutoff.
+func (r *run) withSelectedRows(ctx context.Context, q pgrows.Querier, s selection) ([]string, error) {
+	t := tableOf(s.kind)
+	query := `select from ` + t.Name + ` where partner_id = due.partner and ` + t.ID + ` < due.before_id`
+	if s.month.IsZero() {
+		return r.rules.cutoffs(s.cutoff).Due(ctx, q, query)
+	}
+	return r.rules.cutoffs(s.cutoff).Due(ctx, q, query+` and purge_month = $4`, s.month)
 }
 
 // withOldFigures returns the partners for which reporting.Forget has work.

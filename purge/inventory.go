@@ -21,7 +21,7 @@ func (p *Purger) Inventory(ctx context.Context, partner string, log inventory.Re
 		return nil, err
 	}
 	r := &run{Purger: p, rules: rules{all}}
-	changed, _, err := r.changedPartners(ctx)
+	changed, err := r.changedPartners(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -61,6 +61,19 @@ func deleteRows(ctx context.Context, tx pgx.Tx, kind, partner string, ids []uuid
 	return tableOf(kind).Delete(ctx, tx, partner, ids, month)
 }
 
+func deleteAnyMonth(ctx context.Context, tx pgx.Tx, kind, partner string, rows []months.Row) error {
+	byMonth := map[time.Time][]uuid.UUID{}
+	for _, row := range rows {
+		byMonth[row.Month] = append(byMonth[row.Month], row.ID)
+	}
+	for month, ids := range byMonth {
+		if _, err := deleteRows(ctx, tx, kind, partner, ids, month); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func idsOf(rows []months.Row) (ids []uuid.UUID) {
 	for _, row := range rows {
 		ids = append(ids, row.ID)

@@ -173,7 +173,7 @@ func (r *run) owedPayloads(ctx context.Context, q months.Querier) (map[string]ma
 }
 
 // eachOwedPayload finds the payloads and evidence that undelivered events keep. Like those events, they move to the
-// current month, and are examined again when it ends.
+// current month, in which step 6 examines them.
 func (r *run) eachOwedPayload(ctx context.Context, q months.Querier, p months.Partition, each func([]retained) error) error {
 	owed, err := r.owedPayloads(ctx, q)
 	if err != nil {

@@ -42,7 +42,7 @@ func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention)
 		}
 		r.rules.Partners[id] = current.With(periods)
 	}
-	changed, _, err := r.changedPartners(ctx)
+	changed, err := r.changedPartners(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (r *run) previewSteps(ctx context.Context, tx pgx.Tx, changed []string) err
 	if err := r.previewHubCopies(ctx, tx); err != nil {
 		return err
 	}
-	if err := r.previewBeyondLimit(ctx, tx, changed); err != nil {
+	if err := r.previewRows(ctx, tx, changed); err != nil {
 		return err
 	}
 	return r.previewPartitions(ctx, tx, changed)
@@ -237,8 +237,8 @@ func (r *run) previewPartitions(ctx context.Context, tx pgx.Tx, changed []string
 				if err != nil {
 					return err
 				}
-				for _, g := range expired {
-					r.tally.add(partner, t.kind, "", g.size)
+				for _, row := range expired {
+					r.tally.add(partner, t.kind, "", row.Has)
 				}
 				for _, m := range moves {
 					if r.hasPassed(m.from) {

@@ -26,8 +26,9 @@ type run struct {
 	onCommit func()    // set by a transaction to advance its caller's cursor once it has committed
 	skipped  []string  // data that was in use and is left for the next run
 
-	rescheduled       map[string]bool // partners whose periods have ever changed; see relocatedPartners
-	reschedulePending bool            // step 1 is incomplete, so no partition may be dropped
+	rescheduled       map[string]bool            // partners whose periods have ever changed; see relocatedPartners
+	applied           map[string]rescheduleState // how far step 1 has applied each partner's periods
+	reschedulePending bool                       // step 1 is incomplete, so no partition may be dropped
 
 	owed                        map[string]map[uuid.UUID]string // see owedPayloads
 	keyBacklog, documentBacklog backlog                         // see neededAmong
@@ -67,7 +68,7 @@ func (r *run) runSteps(ctx context.Context) error {
 		r.purgeFigures,                // step 4
 		r.purgePartitions,             // step 5
 		r.releaseHeld,                 // step 6
-		r.purgeBeyondLimit,            // step 6
+		r.purgeRows,                   // step 6
 		r.purgeDescriptions,           // step 6
 		r.purgeSetAside,               // step 6
 		r.purgeRecords,                // step 7

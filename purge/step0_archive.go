@@ -55,11 +55,7 @@ type unsecured struct {
 func (*unsecured) Error() string { return "the archived copies of the payloads have not been verified" }
 
 // requireSecured returns an *unsecured unless the copies of the payloads have just been checked.
-func (r *run) requireSecured(partner string, expired []*relocation) error {
-	var ids []uuid.UUID
-	for _, g := range expired {
-		ids = append(ids, g.ids...)
-	}
+func (r *run) requireSecured(partner string, ids []uuid.UUID) error {
 	if slices.ContainsFunc(ids, func(id uuid.UUID) bool { return !r.secured[id] }) {
 		return &unsecured{partner, ids}
 	}

@@ -43,7 +43,7 @@ type relocation struct {
 // planRelocation returns the rows that must move to another month, and those that have expired under the new periods
 // although their present month has not ended. It omits rows that are already in the right month, and rows that must be
 // kept; step 5 deals with those when their month ends.
-func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kind string, rows []months.Row) (moves, expired []*relocation, err error) {
+func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kind string, rows []months.Row) (moves []*relocation, expired []months.Row, err error) {
 	current := months.Of(r.rules.Now, 0)
 	var candidates []uuid.UUID
 	to := make([]time.Time, len(rows))
@@ -64,14 +64,14 @@ func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kin
 			return nil, nil, err
 		}
 	}
-	into := func(list *[]*relocation, row months.Row, to time.Time) {
-		for _, p := range *list {
+	move := func(row months.Row, to time.Time) {
+		for _, p := range moves {
 			if p.from.Equal(row.Month) && p.to.Equal(to) {
 				p.ids, p.size = append(p.ids, row.ID), p.size.Plus(row.Has)
 				return
 			}
 		}
-		*list = append(*list, &relocation{row.Month, to, []uuid.UUID{row.ID}, row.Has})
+		moves = append(moves, &relocation{row.Month, to, []uuid.UUID{row.ID}, row.Has})
 	}
 	for i, row := range rows {
 		switch {
@@ -79,11 +79,11 @@ func (r *run) planRelocation(ctx context.Context, q months.Querier, partner, kin
 		case to[i].Before(current):
 			// If the present month has ended too, step 5 drops the row.
 			if !row.Month.Before(current) && !keep[row.ID] && owed[partner][row.ID] == "" && !r.rules.legalHold(partner) {
-				into(&expired, row, to[i])
+				expired = append(expired, row)
 			}
 		case r.rules.legalHold(partner) && row.Month.Before(current), isPayloadKind(kind) && keep[row.ID]: // step 5 moves it to the held partition
 		case !to[i].Equal(row.Month):
-			into(&moves, row, to[i])
+			move(row, to[i])
 		}
 	}
 	return moves, expired, nil

@@ -35,29 +35,34 @@ type rescheduleState struct {
 	after string              // the last row that this phase has handled
 }
 
-// changedPartners returns, in order, the partners whose periods differ from those last applied, and the state of every
-// partner. Without a stored state, a partner's first configuration counts as applied. It also sets r.rescheduled.
-func (r *run) changedPartners(ctx context.Context) (changed []string, states map[string]rescheduleState, err error) {
-	states, r.rescheduled = map[string]rescheduleState{}, map[string]bool{}
+func (s rescheduleState) hasApplied(p *partners.Retained) bool {
+	return s.to == nil && s.from == periodsOf(p)
+}
+
+// changedPartners returns, in order, the partners whose periods differ from those last applied. Without a stored state, a
+// partner's first configuration counts as applied. It also sets r.applied and r.rescheduled.
+func (r *run) changedPartners(ctx context.Context) (changed []string, err error) {
+	r.applied = map[string]rescheduleState{}
+	r.rescheduled = map[string]bool{}
 	var partner string
 	var s rescheduleState
-	add := func() { states[partner], r.rescheduled[partner], s = s, true, rescheduleState{} }
+	add := func() { r.applied[partner], r.rescheduled[partner], s = s, true, rescheduleState{} }
 	if err := pgrows.Each(ctx, r.Pool, []any{&partner, &s.from, &s.to, &s.phase, &s.after}, add,
 		`select partner_id, windows, toward, step, after from purge_settled`); err != nil {
-		return nil, nil, fmt.Errorf("read retention changes: %w", err)
+		return nil, fmt.Errorf("read retention changes: %w", err)
 	}
 	for _, id := range r.partnerIDs() {
 		p := r.rules.Partners[id]
-		s, found := states[id]
+		s, found := r.applied[id]
 		if !found {
 			s.from = scheduled(p.First())
-			states[id] = s
+			r.applied[id] = s
 		}
-		if s.to != nil || s.from != periodsOf(p) {
+		if !s.hasApplied(p) {
 			changed, r.rescheduled[id] = append(changed, id), true
 		}
 	}
-	return changed, states, nil
+	return changed, nil
 }
 
 // reschedule is step 1. For each partner whose periods have changed, it gives keys and documents new purge dates, and
@@ -80,7 +85,7 @@ const rescheduleTries = 5
 var errPeriodsChanged = errors.New("the retention settings changed again")
 
 func (r *run) rescheduleAll(ctx context.Context) error {
-	list, known, err := r.changedPartners(ctx)
+	list, err := r.changedPartners(ctx)
 	if err != nil || len(list) == 0 {
 		return err
 	}
@@ -94,7 +99,7 @@ func (r *run) rescheduleAll(ctx context.Context) error {
 	}
 	for _, partner := range list {
 		r.hook("settle")
-		err := r.reschedulePartner(ctx, partner, known[partner])
+		err := r.reschedulePartner(ctx, partner, r.applied[partner])
 		if months.Busy(err) && ctx.Err() == nil {
 			r.skipped, r.reschedulePending = append(r.skipped, "the rows of partner "+partner), true
 			continue
@@ -148,6 +153,7 @@ func (r *run) reschedulePartner(ctx context.Context, partner string, s reschedul
 		_, err := tx.Exec(ctx, `
 			update purge_settled set windows = toward, toward = null, step = '', after = '', settled_at = now()
 			where partner_id = $1`, partner)
+		r.onCommit = func() { r.applied[partner] = rescheduleState{from: to} }
 		return false, err
 	})
 }
@@ -242,7 +248,7 @@ func (r *run) rescheduleRows(ctx context.Context, tx pgx.Tx, t tally, partner, k
 		return after, false, err
 	}
 	if kind == kindPayloads {
-		if err := r.requireSecured(partner, expired); err != nil {
+		if err := r.requireSecured(partner, idsOf(expired)); err != nil {
 			return after, false, err
 		}
 	}
@@ -251,17 +257,8 @@ func (r *run) rescheduleRows(ctx context.Context, tx pgx.Tx, t tally, partner, k
 			return after, false, err
 		}
 	}
-	for _, g := range expired {
-		if _, err := deleteRows(ctx, tx, kind, partner, g.ids, g.from); err != nil {
-			return after, false, err
-		}
-		// Roll back if a hold has appeared since the page was read.
-		if err := r.checkNoneRetained(ctx, tx, partner, kind, g.ids); errors.Is(err, errRetained) {
-			return after, false, errRulesChanged
-		} else if err != nil {
-			return after, false, err
-		}
-		t.add(partner, kind, "", g.size)
+	if err := r.deleteUnneeded(ctx, tx, t, kind, partner, expired); err != nil {
+		return after, false, err
 	}
 	return rows[len(rows)-1].ID.String(), true, nil
 }

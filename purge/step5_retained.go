@@ -82,8 +82,8 @@ func (r *run) eachRetained(ctx context.Context, q months.Querier, kind string, p
 	return r.eachOwedPayload(ctx, q, p, each)
 }
 
-// eachUndeliveredEvent finds the events that have not been delivered yet. They move to the current month, and are
-// examined again when it ends.
+// eachUndeliveredEvent finds the events that have not been delivered yet. They move to the current month, in which
+// step 6 examines them.
 func (r *run) eachUndeliveredEvent(ctx context.Context, q months.Querier, p months.Partition, each func([]retained) error) error {
 	var partner string
 	var after uuid.UUID

@@ -54,8 +54,6 @@ const (
 	eventNeeds = "payload outbox document inbox"
 )
 
-var dailyTables = []string{"document", "inbox", "archive_pack"}
-
 // reasonsToKeep lists every reason, and two cases that must keep nothing. start receives the invoice, and finish completes
 // the waiting work and checks its result.
 var reasonsToKeep = []struct {
@@ -71,7 +69,7 @@ var reasonsToKeep = []struct {
 		func(s *subject) { s.receive(); s.apply(", legal_hold: true") },
 		func(s *subject) { s.expect(true, s.original); s.apply("") }},
 	{"open-drift", "four_eyes: off", inventory.OpenDrift, "payload document inbox",
-		func(s *subject) { s.receive(); s.send(strings.Replace(s.text, "QTY+47:1'", "QTY+47:1:PCE'", 1)) }, (*subject).replace},
+		func(s *subject) { s.receive(); s.drift() }, (*subject).replace},
 	{"dead-letter", "", inventory.DeadMessage, "payload inbox", (*subject).receiveDead, (*subject).replay},
 	{"acknowledgement", "acknowledge_by: folder\ncontrl: always", inventory.UndeliveredAcknowledgement, "contrl inbox", (*subject).receive, (*subject).acknowledge},
 	{"hand-over", "hand_over: folder", inventory.UndeliveredEffect, eventNeeds, (*subject).receive, (*subject).handOver},
@@ -93,13 +91,13 @@ var reasonsToKeep = []struct {
 // The test is not parallel, because an open transaction in any database delays events.
 func TestEveryPeriodKeepsTheDataThatIsStillNeeded(t *testing.T) {
 	for _, period := range []struct{ retention, expires string }{
-		// A row that leaves the held partition gets the longer of its period and quarantine.
-		{"payloads: 30d, quarantine: 30d", "payload outbox"},
+		// A row under legal hold does not record its period, and gets the longest that its table can have.
+		{"payloads: 30d, quarantine: 30d, acknowledgements: 30d", "payload outbox"},
 		{"acknowledgements: 30d", "acknowledgement contrl"},
 		{"deliveries: 30d, quarantine: 30d", "delivery"},
 		{"dedup_window: 30d", "inbox"},
 		{"documents: {invoice: 30d}", "document"},
-		{"originals: 30d, payloads: 30d, quarantine: 30d", "payload outbox archive_pack"},
+		{"originals: 30d, payloads: 30d, quarantine: 30d, acknowledgements: 30d", "payload outbox archive_pack"},
 		{"at_most: 30d", everyTable + " contrl"},
 	} {
 		t.Run(period.retention, func(t *testing.T) {
@@ -150,23 +148,51 @@ func TestEveryPeriodKeepsTheDataThatIsStillNeeded(t *testing.T) {
 			_, err := r.gateway.Release(t.Context())
 			r.must(err)
 			r.purge()
-			expectGone := func(tables []string) {
-				for _, s := range subjects {
-					for _, table := range tables {
-						if stored(s, table) {
-							t.Errorf("%s: rows remain in %s after the work has ended", s.Partner, table)
-						}
+			for _, s := range subjects {
+				for _, table := range expires {
+					if stored(s, table) {
+						t.Errorf("%s: rows remain in %s after the work has ended", s.Partner, table)
 					}
 				}
 			}
-			if !limited { // the monthly tables are purged by the month, and the period of a held payload starts again
-				expectGone(slices.DeleteFunc(slices.Clone(expires), func(table string) bool { return !slices.Contains(dailyTables, table) }))
-				r.days(64)
-				r.purge()
-			}
-			expectGone(expires)
 		})
 	}
+}
+
+func TestOnlyOverduePayloadsGoBeforeTheirMonthEnds(t *testing.T) {
+	r := newLimitRig(t, "")
+	add := func(partner string) *subject {
+		s := &subject{rig: r, retention: "payloads: 30d, quarantine: 100d", settings: "four_eyes: off"}
+		s.Partner = partner
+		s.apply("")
+		return s
+	}
+	expect := func(when string, want map[string]int) {
+		t.Helper()
+		r.purgeAsPreviewed()
+		for partner, n := range want {
+			if got := r.count(`payload where partner_id = '` + partner + `'`); got != n {
+				t.Errorf("%s: %s has %d payloads, want %d", when, partner, got, n)
+			}
+		}
+	}
+	refused, owed, recent := add("refused"), add("owed"), add("recent")
+	refused.receive()
+	refused.drift()
+	owed.subscribe(outbox.Spec{})
+	owed.receive()
+
+	r.days(40)
+	recent.receive()
+	r.days(25)
+	expect("in the third month", map[string]int{"refused": 2, "owed": 1, "recent": 1})
+	refused.decide(gateway.KeepOriginal)
+	owed.resume()
+	expect("after the work has ended", map[string]int{"refused": 1, "owed": 0, "recent": 1})
+	r.days(40)
+	expect("in the last month of the quarantine", map[string]int{"refused": 1, "recent": 0})
+	r.days(20)
+	expect("after that month", map[string]int{"refused": 0})
 }
 
 func (r *rig) purgeWithoutArchive() {
@@ -234,13 +260,20 @@ func (s *subject) replay() {
 	}
 }
 
+func (s *subject) drift() { s.send(strings.Replace(s.text, "QTY+47:1'", "QTY+47:1:PCE'", 1)) }
+
 func (s *subject) replace() {
+	if posted := s.decide(gateway.Replace); posted != 1 {
+		s.t.Errorf("the replacement posted %d documents, want 1", posted)
+	}
+}
+
+func (s *subject) decide(choice gateway.Choice) (posted int) {
 	var alert uuid.UUID
 	s.must(s.Pool.QueryRow(s.t.Context(), `select alert_id from drift_alert where partner_id = $1`, s.Partner).Scan(&alert))
-	got, err := s.gateway.Decide(s.t.Context(), gateway.Decision{Alert: alert, Choice: gateway.Replace, Reason: "corrected", By: s.operator()})
-	if err != nil || got.Posted != 1 {
-		s.t.Errorf("replacement: %+v, %v", got, err)
-	}
+	got, err := s.gateway.Decide(s.t.Context(), gateway.Decision{Alert: alert, Choice: choice, Reason: "corrected", By: s.operator()})
+	s.must(err)
+	return got.Posted
 }
 
 func (s *subject) acknowledge() {
