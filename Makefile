@@ -198,7 +198,7 @@ setup: ## Install PostgreSQL if it is missing
 tools: ## Install the external tools that the integration tests need
 	@test/install
 
-PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi
+PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
 	@status=0; summary=; for part in $(PARTS); do \

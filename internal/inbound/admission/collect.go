@@ -15,7 +15,7 @@ var frequentGC struct {
 }
 
 // CollectOften keeps the heap within twice the live data until the returned function is called. It is for bulk work that
-// produces much garbage and is not urgent. A stricter GOGC, or GOGC=off, stays in force.
+// produces much garbage. A stricter GOGC, or GOGC=off, stays in force.
 func CollectOften() (restore func()) {
 	g := &frequentGC
 	g.Lock()
