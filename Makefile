@@ -387,9 +387,6 @@ bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU
 bench-pdf: setup ## Compare receiving a hybrid PDF with receiving its XML, and measure the memory for a large PDF
 	go run ./bench/receive -what pdf $(ARGS)
 
-bench-keys: setup ## Measure how stored keys affect the receive rate. The default, 10 million keys, needs 15 GB of disk space (for fewer: ARGS='-keys 1000000')
-	go run ./bench/receive -what keys $(ARGS)
-
 bench-scan: ## Compare a scan of 100,000 files with only reading and mapping them (for a shorter run: ARGS='-files 10000')
 	go run ./bench/scan $(ARGS)
 
@@ -404,9 +401,6 @@ bench-import: setup ## Compare the time to import 100,000 old files with that fo
 
 bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB of disk space (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
-
-bench-purge: setup ## Measure the receive rate while keys are being purged, a million by default (for a shorter run: ARGS='-keys 20000 -seconds 1')
-	go run ./bench/receive -what purge -keys 1000000 $(ARGS)
 
 bench-archive: setup ## Measure the bytes per invoice after 100,000 are archived in a bucket and purged, despite kills
 	@test/install seaweedfs

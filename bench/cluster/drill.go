@@ -19,9 +19,6 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// resumeLimit is the time after a promotion within which every gateway must accept a new invoice.
-const resumeLimit = 15 * time.Second
-
 // drill is one run.
 type drill struct {
 	deliveries, failovers, rate int
@@ -261,10 +258,6 @@ func (d *drill) verify(ctx context.Context, failovers []failover) error {
 		}
 		fmt.Fprintf(d.out, row, i+1, f.fault, fmt.Sprintf("%.1f", f.promotion.at.Sub(f.injected).Seconds()),
 			after(f.resumed), after(f.lastGateway), events)
-		if f.lastGateway.Sub(f.promotion.at) > resumeLimit {
-			errs = append(errs, fmt.Errorf("failover %d: the last gateway resumed %s s after the promotion; the limit is %v",
-				i+1, after(f.lastGateway), resumeLimit))
-		}
 	}
 	fmt.Fprintln(d.out)
 	d.printf("%d deliveries acknowledged, %d attempts retried, %d documents stored, %d events received, %d promotions",

@@ -23,9 +23,8 @@ type bench struct {
 	rounds  int
 	clients []int
 	limit   string
-	program string // empty: built from this tree
-	against string // a second binary to measure in the same rounds, or empty
-	keys    int64
+	program string  // empty: built from this tree
+	against string  // a second binary to measure in the same rounds, or empty
 	scale   float64 // of -what defaults
 	checks  bool    // keep the payment checks on where a plain gateway is measured by default
 

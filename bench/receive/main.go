@@ -15,13 +15,10 @@
 //	go run ./bench/receive -what payments
 //	go run ./bench/receive -what xml
 //	go run ./bench/receive -what pdf
-//	go run ./bench/receive -what keys [-keys 10000000]
-//	go run ./bench/receive -what purge [-keys 1000000]
 //	go run ./bench/receive -what compare -against PATH
 //
 // Beside the rates it measures what a partner's storm leaves of another one's rate
-// (storm.go), and what an inbox of many keys leaves of that of an empty one
-// (keys.go), and receiving beside a purge with receiving without one (purge.go).
+// (storm.go).
 //
 // Rounds are interleaved, so that other load on the machine hits all alike; the
 // table shows medians. Every answer is checked: one wrong status ends the run.
@@ -60,8 +57,6 @@ func run(ctx context.Context, args []string) error {
 			return bare()
 		case "load":
 			return generate(args[1:])
-		case "purge":
-			return purgeProcess(args[1:])
 		}
 	}
 	b := &bench{}
@@ -70,7 +65,7 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,flood,storm", "what is measured: rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge, compare")
+	what := flags.String("what", "rates,flood,storm", "what is measured: rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, compare")
 	rows := flags.String("rows", allWorkloads, "workloads for -what defaults")
 	flags.Float64Var(&b.scale, "scale", 1, "factor for the numbers of payloads of -what defaults")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
@@ -81,7 +76,6 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, defaults, flood, storm, cost, count, pipeline and compare; storm needs -tags faults")
 	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
 	flags.StringVar(&b.profiles, "profiles", "", "a directory in which -what count and pipeline save their profiles")
-	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
 		return nil
@@ -133,14 +127,10 @@ func run(ctx context.Context, args []string) error {
 			err = b.xml(ctx)
 		case "pdf":
 			err = b.pdf(ctx)
-		case "keys":
-			err = b.manyKeys(ctx)
-		case "purge":
-			err = b.purges(ctx)
 		case "compare":
 			err = b.compare(ctx)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf, keys, purge or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, payments, xml, pdf or compare", one)
 		}
 		if err != nil {
 			return err

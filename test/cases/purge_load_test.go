@@ -17,7 +17,7 @@ import (
 )
 
 // TestKilledPurgeUnderLoad is the second half of case 94. It purges thousands of keys during up to 50 deliveries a second,
-// some of them for keys being purged, and kills the purge midway. `make bench-purge` does the same with millions.
+// some of them for keys being purged, and kills the purge midway.
 func TestKilledPurgeUnderLoad(t *testing.T) {
 	r := newRigFrom(t, "2026-11-29 10:15", fortyDays)
 	const expired, alive, batch, resent, known = 4_000, 2_000, 200, 40, 20
