@@ -49,7 +49,7 @@ FAST_PACKAGES = $(filter-out $(addprefix github.com/edigw/edigw/,$(SLOW_PACKAGES
 	$(shell go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 LONG_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=bin '^//go:build .*long' .)))
 
-# These tests measure peak memory or need idle cores for another reason, so they run after the others.
+# These long tests measure peak memory or need idle cores for another reason, so they run after the others.
 IDLE_TESTS := LimitsOfTheProgram LimitsOfWhatIsSecured DelimitersFillNoMemory EmptySegmentsStayWithinTheMemoryLimit \
 	LargeDocumentsUnderAMemoryCap MailedPDFStaysWithinTheMemoryLimit LargePDFIsReceivedWithin256MiB SmallForms \
 	InvoicesOfEveryFormatAreBooked
@@ -122,21 +122,21 @@ list_targets = awk -F ':.*\#\# ' \
 
 # The suites of the whole product take longest, so they start first. Otherwise a core would be idle at the end.
 test-integration: setup tools ## Run the tests of CI: all untagged tests, and crashes, brokers, the browser and upgrades
-	@$(GO_TEST) -tags $(TAGS) -count=1 -skip $(IDLE) $(or $(PACKAGES),./test/... ./...)
-	@$(GO_TEST) -tags $(TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),./test/crash)
+	@$(GO_TEST) -tags $(TAGS) -count=1 $(or $(PACKAGES),./test/... ./...)
 
 test-race: setup ## Run the concurrent tests of the receiving path with the race detector
-	@$(GO_RACE) -tags $(TAGS) -run '$(RACE_TESTS)' ./gateway
-	@$(GO_RACE) $(RACE_PACKAGES)
+	@$(GO_RACE) -tags $(TAGS) -run '$(RACE_TESTS)' ./gateway || failed=1; \
+	$(GO_RACE) $(RACE_PACKAGES) && exit $${failed:-0}
 
 test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
-	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE) $(or $(PACKAGES),$(LONG_PACKAGES))
-	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES))
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE) $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
+	$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES)) && exit $${failed:-0}
 
 test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
-	@$(GO_RACE) -tags $(TAGS) -timeout 3h $(CONCURRENT_PACKAGES)
-	@$(GO_RACE) -tags $(LONG_TAGS) -run '$(RACE_TESTS)|^Test(Demo|History|Relay)' \
-		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./test/{cases,identity,torture}
+	@$(GO_RACE) -tags $(TAGS) -timeout 3h $(CONCURRENT_PACKAGES) || failed=1; \
+	$(GO_RACE) -tags $(LONG_TAGS) -run '$(RACE_TESTS)|OverTLS|AtWork|UnderLoad|^Test(Demo|Export|History|RealAdapters|Relay)' \
+		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./internal/payables/erp/scenarios ./test/{cases,identity,torture} && \
+		exit $${failed:-0}
 
 test-plain: setup ## Run the untagged tests without any build settings
 	go test -count=1 ./...
@@ -205,7 +205,7 @@ release-check: ## Run the checks that CI omits, and print a summary (PARTS='plat
 		start=$$SECONDS result=passed; \
 		$(MAKE) --no-print-directory $$part || { result=FAILED status=1; }; \
 		summary+=$$(printf '\n%-6s %6d s  make %s' $$result $$((SECONDS - start)) $$part); \
-	done; echo; echo "Release check of $(VERSION)$$summary"; exit $$status
+	done; echo; echo "Release check of $(VERSION)$(if $(EDIGW_SAMPLES),, without EDIGW_SAMPLES)$$summary"; exit $$status
 
 platforms: ## Compile edigw for Linux and macOS, on amd64 and arm64
 	@$(DEV) for platform in {linux,darwin}/{amd64,arm64}; do \

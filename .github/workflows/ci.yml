@@ -22,7 +22,9 @@ jobs:
           fetch-depth: 0 # the tests read the earlier releases
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
       - run: .ci/run
 
   release-check:
@@ -42,8 +44,10 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
       - run: make release-check
 
   govulncheck:
@@ -54,5 +58,6 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
       - run: make vulncheck

@@ -1,4 +1,4 @@
-//go:build integration && linux
+//go:build integration && long && linux
 
 package browser_test
 
@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -53,22 +52,6 @@ func (s *site) messagesDay() (invoice string) {
 	}
 	wait.Until(t, "the repeat is in the journal", func() bool { return s.count(`select count(*) from delivery`) == 7 })
 	return invoice
-}
-
-// messagesDownload gets what a link leads to, with the browser's session.
-func (b *browser) messagesDownload(selector string) string {
-	b.t.Helper()
-	status, body := b.messagesFetch(eval[string](b, `(s) => document.querySelector(s).getAttribute("href")`, selector))
-	if status != http.StatusOK {
-		b.t.Fatalf("%s: %d", selector, status)
-	}
-	return body
-}
-
-func (b *browser) messagesFetch(address string) (int, string) {
-	b.t.Helper()
-	got := eval[[]any](b, `async (to) => { const r = await fetch(to); return [r.status, await r.text()]; }`, address)
-	return int(got[0].(float64)), got[1].(string)
 }
 
 func messagesTour(t *testing.T) {
@@ -262,14 +245,4 @@ func TestMessages(t *testing.T) {
 		b.sees("Up to 64.")
 		b.lacks("BGM+380")
 	})
-}
-
-// openssl runs it in the site's folder, and gives its output.
-func (s *site) openssl(in, args string) string {
-	s.t.Helper()
-	cmd := exec.Command("openssl", strings.Fields(args)...)
-	cmd.Dir, cmd.Stdin = s.dir, strings.NewReader(in)
-	out, err := cmd.Output()
-	check(s.t, err)
-	return string(out)
 }

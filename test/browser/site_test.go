@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -218,4 +219,30 @@ func check(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// messagesDownload gets what a link leads to, with the browser's session.
+func (b *browser) messagesDownload(selector string) string {
+	b.t.Helper()
+	status, body := b.messagesFetch(eval[string](b, `(s) => document.querySelector(s).getAttribute("href")`, selector))
+	if status != http.StatusOK {
+		b.t.Fatalf("%s: %d", selector, status)
+	}
+	return body
+}
+
+// openssl runs it in the site's folder, and gives its output.
+func (s *site) openssl(in, args string) string {
+	s.t.Helper()
+	cmd := exec.Command("openssl", strings.Fields(args)...)
+	cmd.Dir, cmd.Stdin = s.dir, strings.NewReader(in)
+	out, err := cmd.Output()
+	check(s.t, err)
+	return string(out)
+}
+
+func (b *browser) messagesFetch(address string) (int, string) {
+	b.t.Helper()
+	got := eval[[]any](b, `async (to) => { const r = await fetch(to); return [r.status, await r.text()]; }`, address)
+	return int(got[0].(float64)), got[1].(string)
 }

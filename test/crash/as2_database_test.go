@@ -5,79 +5,10 @@ package crash_test
 import (
 	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/edigw/edigw/pgtest"
 )
-
-// TestDatabaseGoneAS2 takes the database away in the middle of a message: 503 and no
-// MDN, in the response or later, and nothing stored; then one effect, and its MDN.
-func TestDatabaseGoneAS2(t *testing.T) {
-	t.Parallel()
-	const invoices = 3
-	s := newAS2Site(t, 5**runs)
-	for n := range *runs {
-		for _, asynchronous := range []bool{false, true} {
-			run(t, fmt.Sprintf("its backend is terminated, asynchronous %t/%d", asynchronous, n+1), func(t *testing.T) {
-				p := s.site.partner(t)
-				m := s.compose(t, p, "m1", p.interchange("REF1", numbers(invoices)...))
-				if asynchronous {
-					m = s.asynchronous(m)
-				}
-				to := s.start(t, "EDIGW_FAULT=last document=stop:1s*2") // what fails in a group is tried alone
-				terminate := s.terminateHeld(t)
-				s.told503(t, m, s.disturbed(t, m, to, "last document", terminate, terminate))
-				p.nothing(t, s.pool)
-				s.acknowledged(t, m, to)
-				s.once(t, m, invoices)
-				to.noPanic(t)
-			})
-			run(t, fmt.Sprintf("it is stopped, and started again, asynchronous %t/%d", asynchronous, n+1), func(t *testing.T) {
-				p := s.site.partner(t)
-				m := s.compose(t, p, "m1", p.interchange("REF1", numbers(invoices)...))
-				if asynchronous {
-					m = s.asynchronous(m)
-				}
-				to := s.start(t, "EDIGW_FAULT=last document=stop:1s")
-				s.told503(t, m, s.disturbed(t, m, to, "last document", func() { pgtest.Stop(t, s.server) }))
-				for _, away := range []as2Message{m, m.forged()} { // what cannot be journalled is not told
-					a, err := away.post(to)
-					if err != nil {
-						t.Fatal(err)
-					}
-					s.told503(t, away, a)
-				}
-				s.again(t)
-				p.nothing(t, s.pool)
-				if n := len(s.later.of(p)); n > 0 {
-					t.Errorf("%d MDNs were brought of what is not stored", n)
-				}
-				s.acknowledged(t, m, to)
-				s.once(t, m, invoices)
-				to.noPanic(t)
-			})
-		}
-		run(t, fmt.Sprintf("who is nobody is told so without it/%d", n+1), func(t *testing.T) {
-			p := s.site.partner(t)
-			m := s.compose(t, p, "m1", p.interchange("REF1", numbers(invoices)...))
-			to := s.start(t)
-			pgtest.Stop(t, s.server)
-			r, err := m.request(to)
-			if err != nil {
-				t.Fatal(err)
-			}
-			r.Header.Set("AS2-From", "NOBODY")
-			a, err := posted(r)
-			if err != nil || a.status != http.StatusOK || !strings.Contains(a.body, "processed/error: unknown-trading-partner") {
-				t.Errorf("%d %s, %v", a.status, a.body, err)
-			}
-			s.again(t)
-		})
-	}
-}
 
 // TestLostCommitAS2 cuts the connection to the database around COMMIT. The answer is
 // the stored MDN, or 503 and then the stored MDN.

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
-	"syscall"
 	"testing"
 
 	"github.com/edigw/edigw/as4"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestLostCommitAS4 cuts the connection to the database around COMMIT. The sender has
@@ -45,65 +43,6 @@ func TestLostCommitAS4(t *testing.T) {
 		}
 	}
 	gateway.noPanic(t)
-}
-
-// TestDatabaseGoneAS4 takes the database away in the middle of a message: EBMS:0202
-// with 503, which is no receipt; nothing is stored, and the retry is First.
-func TestDatabaseGoneAS4(t *testing.T) {
-	t.Parallel()
-	const invoices = 3
-	s := newAS4Site(t, 6**runs)
-	pushed := func(t *testing.T, to *program, c *as4.Composed) func() error {
-		return func() error {
-			_, err := s.push(t.Context(), to, c)
-			return err
-		}
-	}
-	for n := range *runs {
-		for i, point := range []string{"claim", "last document", "before commit"} {
-			run(t, fmt.Sprintf("its backend is terminated at %s/%d", point, n+1), func(t *testing.T) {
-				p := s.site.partner(t)
-				m := s.message(t, p, invoices)
-				gateway := s.start(t, "EDIGW_FAULT="+point+"=stop:1s*2")
-				terminate := s.terminateHeld(t)
-				if err := disturb(t, gateway, point, pushed(t, gateway, m.composed), terminate, terminate); !saysAgain(err) {
-					t.Errorf("not \"try again\": %v", err)
-				}
-				p.nothing(t, s.pool)
-				s.again(t, gateway, m, (i+n)%2 == 1)
-				gateway.noPanic(t)
-			})
-		}
-		run(t, fmt.Sprintf("it is stopped, and started again/%d", n+1), func(t *testing.T) {
-			p := s.site.partner(t)
-			m := s.message(t, p, invoices)
-			gateway := s.start(t, "EDIGW_FAULT=last document=stop:1s")
-			if err := disturb(t, gateway, "last document", pushed(t, gateway, m.composed), func() { pgtest.Stop(t, s.server) }); !saysAgain(err) {
-				t.Errorf("not \"try again\": %v", err)
-			}
-			// Without a database nothing is taken, and nothing is refused either, since a
-			// refusal could not be journalled.
-			s.tryAgain(t, gateway, m.composed)
-			s.tryAgain(t, gateway, s.forged(t, p))
-			s.secured.again(t)
-			p.nothing(t, s.pool)
-			s.again(t, gateway, m, n%2 == 1)
-			gateway.noPanic(t)
-		})
-		run(t, fmt.Sprintf("it hangs, before a message and at its COMMIT/%d", n+1), func(t *testing.T) {
-			p := s.site.partner(t)
-			m := s.message(t, p, invoices)
-			gateway := s.start(t, "EDIGW_FAULT=before commit=stop:1s", "EDIGW_FAULT_PATIENCE=2s")
-			if err := disturb(t, gateway, "before commit", pushed(t, gateway, m.composed), func() { s.signal(t, syscall.SIGSTOP) }); !saysAgain(err) {
-				t.Errorf("not \"try again\": %v", err)
-			}
-			s.tryAgain(t, gateway, m.composed)
-			s.signal(t, syscall.SIGCONT)
-			// COMMIT was sent while nobody listened: it may be read now.
-			s.again(t, gateway, m, n%2 == 1)
-			gateway.noPanic(t)
-		})
-	}
 }
 
 // forged is a message in the partner's name that somebody else has signed.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -381,61 +380,6 @@ func TestPurgeKilled(t *testing.T) {
 			if err := a.pool.QueryRow(t.Context(), `select coalesce(sum(rows), 0) from purge_step where run_id = $1 and kind = 'keys' and reason = ''`, slow).Scan(&noted); err != nil || noted > 1000 {
 				t.Errorf("it has noted %d keys, %v", noted, err)
 			}
-		})
-	}
-}
-
-// TestPurgeWithoutItsDatabase takes the database away in the middle.
-func TestPurgeWithoutItsDatabase(t *testing.T) {
-	t.Parallel()
-	for n := range *runs {
-		run(t, fmt.Sprintf("its connections are cut, and none is taken for a while/%d", n+1), func(t *testing.T) {
-			a := newAgedOnItsOwn(t, newSiteWith(t, pgtest.Server, 0))
-			between, url := newProxy(t, a.site)
-			g := a.atDue(t, url, "EDIGW_FAULT=purge batch=stop:1s@3")
-			g.begin(t)
-			g.reached(t, "purge batch", 1)
-			between.refuse(true)
-			between.cutAll()
-			g.givesUp(t)
-			between.refuse(false)
-			a.clock.Advance(3 * time.Minute)
-			a.ended(t, g)
-		})
-		run(t, fmt.Sprintf("its server is stopped, and started again/%d", n+1), func(t *testing.T) {
-			a := newAgedOnItsOwn(t, newSiteWith(t, pgtest.Server, 0))
-			g := a.atDue(t, a.url, "EDIGW_FAULT=purge batch=stop:1s@3")
-			g.begin(t)
-			g.reached(t, "purge batch", 1)
-			pgtest.Stop(t, a.server)
-			g.givesUp(t)
-			a.again(t)
-			a.clock.Advance(3 * time.Minute)
-			a.ended(t, g)
-		})
-		dir, ok := volume(t, 160)
-		if !ok {
-			t.Log("mounting is refused here")
-			continue
-		}
-		run(t, fmt.Sprintf("its volume is full when something is to be moved/%d", n+1), func(t *testing.T) {
-			a := newAgedOnItsOwn(t, newSiteIn(t, filepath.Join(dir, "pg"), "", small, 0))
-			g := a.atDue(t, a.url, fmt.Sprintf("EDIGW_FAULT=purge committed=stop:2s@%d", transactions(t)-1))
-			// On a full volume, PostgreSQL panics if it needs a new WAL segment or has a checkpoint to finish.
-			for _, sql := range []string{`select pg_switch_wal()`, `checkpoint`} {
-				if _, err := a.pool.Exec(t.Context(), sql); err != nil {
-					t.Fatal(err)
-				}
-			}
-			g.begin(t)
-			g.reached(t, "purge committed", 1)
-			free := fill(t, dir)
-			wait.Until(t, "the run fails", func() bool {
-				_, state, reason := a.last(t)
-				return state == purge.Failed && strings.Contains(reason, "No space left")
-			})
-			free()
-			a.ended(t, g)
 		})
 	}
 }

@@ -1,4 +1,4 @@
-//go:build integration
+//go:build integration && long
 
 package retention_test
 
@@ -20,11 +20,6 @@ import (
 	"github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/pgtest"
 )
-
-func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
-	t.Parallel()
-	compareWithPreviousRelease(t, releasedDemo(t, testkit.PreviousRelease))
-}
 
 // compareWithPreviousRelease runs the previous release on one copy of a demo, and the current build on another.
 func compareWithPreviousRelease(t *testing.T, demo string) {
@@ -173,4 +168,9 @@ func (in *installation) cells(queries map[string]string) map[cell]bool {
 		check(in.t, err)
 	}
 	return cells
+}
+
+func TestUpgradeChangesNoStatusAndPurgesNoMore(t *testing.T) {
+	t.Parallel()
+	compareWithPreviousRelease(t, releasedDemo(t, testkit.PreviousRelease))
 }

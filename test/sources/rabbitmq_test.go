@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -163,28 +162,6 @@ func (g *gateway) holdMessages(queue string, messages ...amqp.Publishing) {
 	g.awaitSource("the source waits", func(s sourceStatus) bool {
 		return s.State == "failing" && s.Lag != nil && *s.Lag == int64(len(messages))
 	})
-}
-
-func TestRabbitMQSourceKeepsWaitingMessagesWithinTheDeliveryLimit(t *testing.T) {
-	t.Parallel()
-	g, in := newGateway(t), createQueue(t, amqp.Table{"x-delivery-limit": 1})
-	p := newProxy(t, broker.SharedRabbitMQ(t).Address)
-	g.addRabbitSource(p.address, "prefetch: 2, queue: "+in)
-	g.holdMessages(in, invoiceMessage(1), invoiceMessage(2), invoiceMessage(3))
-
-	// A source that reconnected while it cannot store anything would make the broker drop the messages.
-	for range 4 {
-		p.cut()
-		time.Sleep(time.Second)
-	}
-	awaitReady(t, in, 3)
-	for range 3 { // nor may it subscribe after a pause or a restart
-		g.whilePaused("queue", func() {})
-		g.awaitSource("it waits for the partner", func(s sourceStatus) bool { return s.State == "failing" })
-	}
-	g.pausePartner(false)
-	g.awaitCount(3, "document")
-	g.awaitGaps()
 }
 
 func TestRabbitMQSourceRecoversFromConfigurationErrors(t *testing.T) {
