@@ -3,11 +3,13 @@ package gateway
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
 )
 
 // Exhibit is a piece of evidence, such as a signed MIME entity, that shows who sent a delivery. Its Stretches refer to
@@ -106,7 +108,13 @@ func (pl *plan) wholePayload() *dedup.Stored {
 func (pl *plan) storesPayload(r *result) bool {
 	v := r.variant
 	return v != nil && (v.DeliveryID == pl.in.id || r.row.Effect == Redo && v.Payload.Month != journal.Held &&
-		(blocksPurge(v) || !pl.in.now.Before(v.Payload.Month.AddDate(0, 1, 0))))
+		(blocksPurge(v) || mayBePurged(v.Payload, r.p.owner, pl.in.now)))
+}
+
+// mayBePurged reports whether a payload's month or period has ended. The purge does not always wait for the month.
+func mayBePurged(p dedup.Stored, owner *partners.Partner, now time.Time) bool {
+	period := min(owner.Retention.Payloads, owner.Retention.Quarantine)
+	return !now.Before(p.Month.AddDate(0, 1, 0)) || !now.Before(journal.TimeOf(p.ID).Add(period))
 }
 
 // setPayload records where the bytes of v are stored. The location can change after the key was claimed, when a

@@ -240,7 +240,7 @@ func (in *deliveryState) receivedSize() int64 {
 	return in.Payload.Size()
 }
 
-// close releases the delivery's spool files.
+// close releases the delivery's memory and spool files.
 func (in *deliveryState) close() {
 	if in == nil {
 		return

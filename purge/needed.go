@@ -135,30 +135,50 @@ func (r *run) neededRows(ctx context.Context, q months.Querier, partner, kind st
 const owedPageSize = 50_000
 
 // owedPayloads returns, by partner, the payloads that undelivered events keep, with the reasons. It reads them once in a
-// run. If an expired payload is requested later, for example by a resend, its event is parked.
+// run; see addNewlyOwed. If a payload is requested after its deletion, for example by a resend, its event is parked.
 func (r *run) owedPayloads(ctx context.Context, q months.Querier) (map[string]map[uuid.UUID]string, error) {
 	if r.owed != nil {
 		return r.owed, nil
 	}
+	if err := q.QueryRow(ctx, undelivered.Version).Scan(new(string), &r.owedSince); err != nil {
+		return nil, fmt.Errorf("read the oldest open transaction: %w", err)
+	}
 	owed := map[string]map[uuid.UUID]string{}
+	if err := readOwed(ctx, q, owed, r.partnerIDs(), 0); err != nil {
+		return nil, err
+	}
+	r.owed = owed
+	return owed, nil
+}
+
+// addNewlyOwed adds a partner's payloads that have become owed during the run. A decision, for example, writes an event and
+// releases a payload that may have expired.
+func (r *run) addNewlyOwed(ctx context.Context, q months.Querier, partner string) error {
+	if r.owed == nil {
+		return nil
+	}
+	return readOwed(ctx, q, r.owed, []string{partner}, r.owedSince)
+}
+
+// readOwed adds to owed the payloads that undelivered.KeysSince leads to.
+func readOwed(ctx context.Context, q months.Querier, owed map[string]map[uuid.UUID]string, partners []string, since uint64) error {
 	var last dedup.Ref
 	var reason string
 	for {
 		keys := map[string][]dedup.Ref{} // by reason
 		if err := pgrows.Each(ctx, q, []any{&last.Partner, &last.ID, &reason}, func() { keys[reason] = append(keys[reason], last) }, `
-			select partner_id, id, min(reason) from (`+undelivered.Keys("$1::text[]")+`) as u
+			select partner_id, id, min(reason) from (`+undelivered.KeysSince("$1::text[]", "$5::xid8")+`) as u
 			where (partner_id, id) > ($2, $3) group by 1, 2 order by 1, 2 limit $4`,
-			r.partnerIDs(), last.Partner, last.ID, owedPageSize); err != nil {
-			return nil, fmt.Errorf("list the keys of undelivered events: %w", err)
+			partners, last.Partner, last.ID, owedPageSize, since); err != nil {
+			return fmt.Errorf("list the keys of undelivered events: %w", err)
 		}
 		if len(keys) == 0 {
-			r.owed = owed
-			return owed, nil
+			return nil
 		}
 		for _, reason := range slices.Sorted(maps.Keys(keys)) {
 			page, err := dedup.PayloadsOf(ctx, q, keys[reason])
 			if err != nil {
-				return nil, err
+				return err
 			}
 			for partner, ids := range page {
 				if owed[partner] == nil {

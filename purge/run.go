@@ -31,6 +31,7 @@ type run struct {
 	reschedulePending bool                       // step 1 is incomplete, so no partition may be dropped
 
 	owed                        map[string]map[uuid.UUID]string // see owedPayloads
+	owedSince                   uint64                          // the oldest open transaction when owed was read
 	keyBacklog, documentBacklog backlog                         // see neededAmong
 
 	guard   *archive.Guard     // set by step 0

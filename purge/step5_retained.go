@@ -210,6 +210,11 @@ func (r *run) hasRetainedRows(ctx context.Context, tx pgx.Tx, kind string, p mon
 
 // checkNoneRetained returns errRetained if any of the rows must be kept.
 func (r *run) checkNoneRetained(ctx context.Context, q months.Querier, partner, kind string, ids []uuid.UUID) error {
+	if isPayloadKind(kind) {
+		if err := r.addNewlyOwed(ctx, q, partner); err != nil {
+			return err
+		}
+	}
 	keep, err := r.neededRows(ctx, q, partner, kind, ids)
 	if err == nil && len(keep) > 0 {
 		return errRetained

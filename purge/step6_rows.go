@@ -109,7 +109,6 @@ func (r *run) eachSelection(ctx context.Context, q months.Querier, each func(sel
 
 // purgeRows deletes the selections, except for the rows that are still needed.
 func (r *run) purgeRows(ctx context.Context) error {
-	r.owed = nil // a decision during this run may have released a payload, and written an event that needs it
 	return r.eachSelection(ctx, r.Pool, func(s selection, partner string) error {
 		after := uuid.Nil
 		return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -193,6 +194,61 @@ func TestOnlyOverduePayloadsGoBeforeTheirMonthEnds(t *testing.T) {
 	expect("in the last month of the quarantine", map[string]int{"refused": 1, "recent": 0})
 	r.days(20)
 	expect("after that month", map[string]int{"refused": 0})
+}
+
+func TestDecisionDuringAPurgeKeepsThePayloadOfItsEvent(t *testing.T) {
+	r := newLimitRig(t, "")
+	s := &subject{rig: r, retention: "payloads: 30d, quarantine: 30d", settings: "four_eyes: off"}
+	s.Partner = "late"
+	s.apply("")
+	s.subscribe(outbox.Spec{})
+	s.receive()
+	s.resume()
+	r.days(1)
+	beforeDrift := r.NewID()
+	s.drift()
+	r.days(65)
+
+	var decided sync.Once
+	purger := &purge.Purger{Pool: r.Pool, Partners: r.store, Archive: r.archive, NewID: r.NewID, Log: r.gateway.Log}
+	purger.Hook = func(at string) {
+		if at == "dropped" { // the purge has read the undelivered events
+			decided.Do(s.replace)
+		}
+	}
+	_, err := purger.Run(t.Context(), "")
+	r.must(err)
+	if got := r.count(`payload where purge_month <> '9999-01-01' and payload_id > '` + beforeDrift.String() + `'`); got != 1 {
+		t.Errorf("%d released payloads are left for the replacement's undelivered event, want 1", got)
+	}
+}
+
+func TestAcceptedResendIsStoredAfterItsOverduePayloadWasPurged(t *testing.T) {
+	r := newLimitRig(t, "")
+	s := &subject{rig: r, retention: "payloads: 30d", settings: "types: [DESADV]"}
+	s.Partner = "resent"
+	s.apply("")
+	s.receive()
+	s.hold(s.original)
+	r.days(65)
+	r.purge()
+	s.change(dedup.Release(s.Ref))
+	_, err := r.gateway.Release(t.Context())
+	r.must(err)
+	r.purge()
+	counts := func() [2]int {
+		return [2]int{r.count(`document where partner_id = 'resent'`), r.count(`inbox join payload using (partner_id, payload_id)`)}
+	}
+	if got := counts(); got != [2]int{0, 0} {
+		t.Fatalf("documents and payloads after the purge: %v, want none", got)
+	}
+
+	s.settings = ""
+	s.apply("")
+	s.send(s.text)
+	if got := counts(); got != [2]int{1, 1} {
+		t.Errorf("documents and payloads after the resend: %v, want one of each", got)
+	}
 }
 
 func (r *rig) purgeWithoutArchive() {
