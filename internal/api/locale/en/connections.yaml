@@ -182,7 +182,7 @@ connection.field.mail.from: Sender address
 connection.field.mail.to: Recipients
 connection.hint.mail.to: One address per line.
 connection.field.mail.every: Minimum interval between emails
-connection.hint.mail.every: "Per partner. Default: 5m."
+connection.hint.mail.every: "Per partner. Default: 5m, or 30s for problem.* alone."
 connection.field.mail.hello_name: EHLO name
 connection.field.mail.token: OAuth access token
 connection.field.sftp.host: Server
