@@ -142,14 +142,8 @@ func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []
 		return g.limiters.memory.Grow(in.memory, r)
 	}
 	in.memory, err = g.limiters.memory.Reserve(ctx, r)
-	if err == nil && in.Payload.Size() >= bulkPayload {
-		in.restoreGC = admission.CollectOften()
-	}
 	return err
 }
-
-// bulkPayload is the size from which the garbage of one delivery would fill the heap up to its limit.
-const bulkPayload = 8 << 20
 
 const (
 	// readAccount is charged for all reads. It is not a valid partner ID.

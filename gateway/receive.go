@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
@@ -30,6 +31,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	// Find the interchanges in the payload, with their keys and digests.
+	defer admission.CollectFor(d.Payload.Size())()
 	in, err := g.splitPayload(ctx, d, modeOf(d))
 	if errors.As(err, &d.Fault) {
 		return nil, g.recordRejection(ctx, d)

@@ -51,7 +51,6 @@ type deliveryState struct {
 
 	waitBudget *time.Duration         // remaining time to wait for local resources; nil unless mode.isLimited
 	memory     *admission.Reservation // nil until the delivery is prepared
-	restoreGC  func()                 // set while a large payload is processed
 	extent     Extent                 // of the measured parts together
 
 	keys             map[dedup.Ref]*dedup.Key // read without locks during lookup, and again under lock
@@ -246,10 +245,6 @@ func (in *deliveryState) close() {
 		return
 	}
 	in.memory.Release()
-	if in.restoreGC != nil {
-		in.restoreGC()
-		in.restoreGC = nil
-	}
 	if in.identityFile != nil {
 		_ = in.identityFile.Close() // an unlinked file: there is nothing to recover
 		in.identityFile = nil

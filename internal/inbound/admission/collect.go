@@ -33,3 +33,14 @@ func CollectOften() (restore func()) {
 		}
 	}
 }
+
+// largePayload is the size from which the garbage of one payload would fill the heap up to its limit.
+const largePayload = 8 << 20
+
+// CollectFor is like CollectOften for a large payload, and does nothing for a smaller one.
+func CollectFor(payload int64) (restore func()) {
+	if payload < largePayload {
+		return func() {}
+	}
+	return CollectOften()
+}

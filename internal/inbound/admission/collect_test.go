@@ -23,3 +23,15 @@ func TestCollectOftenLastsUntilItsLastUserEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestCollectForChangesNothingForAnOrdinaryPayload(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(600))
+	for size, want := range map[int64]int{2 << 20: 600, 12 << 20: 100} {
+		restore := CollectFor(size)
+		during := debug.SetGCPercent(want)
+		restore()
+		if during != want {
+			t.Errorf("GOGC is %d for %d bytes, want %d", during, size, want)
+		}
+	}
+}
