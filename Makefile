@@ -47,6 +47,7 @@ SLOW_PACKAGES := internal/api% internal/cli% internal/console web examples/% \
 	internal/platform/health embeddedpg habits migrations node pgtest
 FAST_PACKAGES = $(filter-out $(addprefix github.com/edigw/edigw/,$(SLOW_PACKAGES)), \
 	$(shell go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
+OTHER_PACKAGES = $(filter-out $(FAST_PACKAGES),$(shell go list -find -tags $(TAGS) ./test/... ./...))
 LONG_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=bin '^//go:build .*long' .)))
 
 # These long tests measure peak memory or need idle cores for another reason, so they run after the others.
