@@ -31,7 +31,7 @@ func (g *Gateway) KeepReleasing(ctx context.Context) {
 }
 
 // Release moves payloads that no longer need to be held from the held partition to a monthly partition, and returns
-// how many it moved. One that has expired meanwhile moves to the current month, from which the next purge deletes it.
+// how many it moved. One whose month has ended moves to the current month, from which the next purge deletes it.
 // Payloads of a partner under legal hold are not moved.
 func (g *Gateway) Release(ctx context.Context) (moved int, err error) {
 	var after dedup.HeldPayload

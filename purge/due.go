@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/platform/expiry"
@@ -57,14 +58,19 @@ func (r *run) withLateStoredKeys(ctx context.Context, q pgrows.Querier) ([]strin
 			and purge_on > ((first_at at time zone 'UTC') + ($4 - due.before))::date`, now)
 }
 
-// withSelectedRows returns the partners that have a row before the selection's cutoff.
+// withSelectedRows returns the partners that have a row between the selection's start and cutoff.
 func (r *run) withSelectedRows(ctx context.Context, q pgrows.Querier, s selection) ([]string, error) {
 	t := tableOf(s.kind)
 	query := `select from ` + t.Name + ` where partner_id = due.partner and ` + t.ID + ` < due.before_id`
+	cutoffs := r.rules.cutoffs(s.cutoff)
 	if s.month.IsZero() {
-		return r.rules.cutoffs(s.cutoff).Due(ctx, q, query)
+		return cutoffs.Due(ctx, q, query)
 	}
-	return r.rules.cutoffs(s.cutoff).Due(ctx, q, query+` and purge_month = $4`, s.month)
+	starts := map[string]uuid.UUID{}
+	for partner := range cutoffs {
+		starts[partner] = s.start(partner)
+	}
+	return cutoffs.Due(ctx, q, query+` and purge_month = $4 and `+t.ID+` > ($5::jsonb ->> due.partner)::uuid`, s.month, starts)
 }
 
 // withOldFigures returns the partners for which reporting.Forget has work.

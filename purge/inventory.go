@@ -30,6 +30,10 @@ func (p *Purger) Inventory(ctx context.Context, partner string, log inventory.Re
 		return nil, err
 	}
 	state := inventory.PurgeState{Due: s.dueReason(), Rescheduling: slices.Contains(changed, partner)}
+	state.Overdue = map[string][2]inventory.Span{}
+	for _, t := range monthlyTables {
+		state.Overdue[t.table.Name] = r.overdueSpans(t.kind, partner)
+	}
 	return r.inventoryReader().Inventory(ctx, partner, state, log)
 }
 

@@ -147,13 +147,7 @@ func periodsFor(kind string, old, now partners.Retention) []periodChange {
 }
 
 // idTime returns the timestamp of a UUIDv7, which is when its row was created.
-func idTime(id uuid.UUID) time.Time {
-	ms := int64(0)
-	for _, b := range id[:6] {
-		ms = ms<<8 | int64(b)
-	}
-	return time.UnixMilli(ms).UTC()
-}
+func idTime(id uuid.UUID) time.Time { return journal.TimeOf(id) }
 
 // latestMonth returns the latest month in which a row would expire under any of the periods that can apply to its
 // kind, but no month before earliest.

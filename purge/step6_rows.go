@@ -1,7 +1,6 @@
 package purge
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,22 +10,35 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/partners"
 )
 
 // selection names expired rows of a monthly table that do not wait for the end of their month.
 type selection struct {
 	kind     string
 	month    time.Time                      // zero for all months that have not ended
+	from     func(partner string) time.Time // if set, no row is older than this
 	cutoff   func(partner string) time.Time // the rows are older than this; zero if the partner has none
 	except   func(partner string, row months.Row) bool
 	archived bool // the originals outlast the rows, so their copies must be verified
 }
 
+// start returns the cursor that precedes a partner's rows.
+func (s selection) start(partner string) uuid.UUID {
+	if s.from == nil || s.from(partner).Unix() <= 0 {
+		return uuid.Nil
+	}
+	return journal.IDAt(s.from(partner))
+}
+
 // selections returns the rows that are beyond their partner's limit, and those that work or a hold has kept beyond their month.
 func (r *run) selections() (list []selection) {
 	for _, t := range monthlyTables {
-		list = append(list, r.beyondLimit(t.kind), r.overdue(t.kind))
+		list = append(list, r.beyondLimit(t.kind))
+		list = append(list, r.overdue(t.kind)...)
 		if r.preview {
 			list = append(list, r.overdueOnRelease(t.kind))
 		}
@@ -42,35 +54,44 @@ func (r *run) beyondLimit(kind string) selection {
 	}
 }
 
-// overdue selects the rows that were moved to the current month because they were needed when their own month ended. No row is
-// in an earlier month than its period gives, once step 1 has applied that period.
-func (r *run) overdue(kind string) selection {
-	month := months.Of(r.rules.Now, 0)
-	return selection{
-		kind:     kind,
-		month:    month,
-		archived: kind == kindPayloads,
-		cutoff: func(partner string) time.Time {
-			p := r.rules.Partners[partner]
-			if p == nil || p.InForce.LegalHold || !r.applied[partner].hasApplied(p) {
-				return time.Time{}
-			}
-			periods := periodsFor(kind, p.InForce, p.InForce)
-			if kind == kindDeliveries { // only a legal hold keeps these, and releaseRows gives them the longer period
-				return month.Add(-periods[0].now)
-			}
-			return month.Add(-slices.MinFunc(periods, func(a, b periodChange) int { return cmp.Compare(a.now, b.now) }).now)
-		},
-		except: func(partner string, row months.Row) bool {
-			created, periods := idTime(row.ID), r.rules.Partners[partner].InForce
-			endsInMonth := func(c periodChange) bool { // an ID can be a little later than the time that chose the month
-				end := created.Add(c.now)
-				return !end.Before(month) && end.Before(month.AddDate(0, 1, 1))
-			}
-			isBeyondLimit := created.Before(r.rules.limitCutoff(partner))
-			return isBeyondLimit || slices.ContainsFunc(periodsFor(kind, periods, periods), endsInMonth)
-		},
+// overdue selects the rows that were moved to the current month because they were needed when their own month ended.
+func (r *run) overdue(kind string) (list []selection) {
+	for i := range periodsFor(kind, partners.Retention{}, partners.Retention{}) {
+		list = append(list, selection{
+			kind:     kind,
+			month:    months.Of(r.rules.Now, 0),
+			archived: isPayloadKind(kind),
+			from:     func(partner string) time.Time { return r.overdueSpans(kind, partner)[i].From },
+			cutoff:   func(partner string) time.Time { return r.overdueSpans(kind, partner)[i].Before },
+			except: func(partner string, row months.Row) bool { // beyondLimit selects these
+				return idTime(row.ID).Before(r.rules.limitCutoff(partner))
+			},
+		})
 	}
+	return list
+}
+
+// overdueSpans returns the creation times at which a row in the current month is overdue: a period ended before this month, and
+// none ends in it. Each period has one span, which may be zero. No row is in an earlier month than its period gives, once step 1
+// has applied that period.
+func (r *run) overdueSpans(kind, partner string) (spans [2]inventory.Span) {
+	p := r.rules.Partners[partner]
+	if p == nil || p.InForce.LegalHold || !r.applied[partner].hasApplied(p) {
+		return spans
+	}
+	periods := periodsFor(kind, p.InForce, p.InForce)
+	usual, other := periods[0].now, periods[len(periods)-1].now
+	shorter, longer := min(usual, other), max(usual, other)
+	if kind == kindDeliveries { // only a legal hold keeps these, and releaseRows gives them the longer period
+		shorter = usual
+	}
+	start := months.Of(r.rules.Now, 0)
+	end := start.AddDate(0, 1, 1) // an ID can be a little later than the time that chose the month
+	spans[0].Before = start.Add(-longer)
+	if from, before := end.Add(-longer), start.Add(-shorter); from.Before(before) {
+		spans[1] = inventory.Span{From: from, Before: before}
+	}
+	return spans
 }
 
 // overdueOnRelease selects, for a preview, the rows that a run would release from the held partition and then delete.
@@ -110,7 +131,7 @@ func (r *run) eachSelection(ctx context.Context, q months.Querier, each func(sel
 // purgeRows deletes the selections, except for the rows that are still needed.
 func (r *run) purgeRows(ctx context.Context) error {
 	return r.eachSelection(ctx, r.Pool, func(s selection, partner string) error {
-		after := uuid.Nil
+		after := s.start(partner)
 		return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 			rows, last, err := r.selectedPage(ctx, tx, s, partner, after)
 			if err == nil && s.archived {
@@ -166,7 +187,7 @@ func (r *run) deleteUnneeded(ctx context.Context, tx pgx.Tx, t tally, kind, part
 
 func (r *run) previewRows(ctx context.Context, tx pgx.Tx, changed []string) error {
 	return r.eachSelection(ctx, tx, func(s selection, partner string) error {
-		for after, more := uuid.Nil, true; more; more = after != uuid.Nil {
+		for after, more := s.start(partner), true; more; more = after != uuid.Nil {
 			rows, last, err := r.selectedPage(ctx, tx, s, partner, after)
 			if err != nil {
 				return err

@@ -36,12 +36,15 @@ const defaultPage = 20_000
 
 // count groups a partner's rows by reason. It reads a large table in pages, each with its own statement and snapshot, so
 // that it delays neither vacuum nor the dropping of a partition. Stored purge dates are used only if current is set.
-func (r *Reader) count(ctx context.Context, rule *Rule, partner string, s schedule, current bool) ([]group, error) {
+func (r *Reader) count(ctx context.Context, rule *Rule, partner string, s schedule, current bool, overdue [2]Span) ([]group, error) {
 	groups := map[string]group{}
 	statement := rule.statement()
 	for after, more := any(nil), true; more; {
 		sql, args := statement, []any{partner, cutoff(s.today, s.set), cutoff(s.today, s.inForce),
 			cutoff(monthOf(s.today), s.inForce), s.today, s.held, current}
+		if rule.Monthly {
+			args = append(args, overdue[0].From, overdue[0].Before, overdue[1].From, overdue[1].Before)
+		}
 		last, err := r.endOfPage(ctx, rule, partner, after)
 		if err != nil {
 			return nil, fmt.Errorf("count the rows of %s in %s: %w", partner, rule.Table, err)
@@ -118,12 +121,14 @@ func (rule *Rule) rows() string {
 
 // statement returns the query for a rule's groups, without its group by clause. Its parameters are the partner; the
 // cutoffs of the configured period, of the period in force, and of that period at the start of the month; today; whether
-// the partner is under legal hold; and whether the stored purge dates are current.
+// the partner is under legal hold; and whether the stored purge dates are current. A monthly table adds the bounds of its
+// spans in PurgeState.Overdue.
 func (rule *Rule) statement() string {
 	dated := "(" + cmp.Or(rule.Dated, expiry.TimeOf("t."+rule.Key)) + ")"
 	scheduled := cmp.Or(rule.Scheduled, "null::date")
 	if rule.Monthly {
-		scheduled = "(nullif(t.purge_month, '9999-01-01') + interval '1 month')::date"
+		isOverdue := "t.purge_month <= $5::date and " + dated + " <@ tstzmultirange(tstzrange($8, $9), tstzrange($10, $11))"
+		scheduled = "case when " + isOverdue + " then $5::date else (nullif(t.purge_month, '9999-01-01') + interval '1 month')::date end"
 	}
 	scheduled = "case when $7::bool then " + scheduled + " end"
 	document := "null::uuid"

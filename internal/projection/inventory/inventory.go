@@ -72,7 +72,12 @@ type Reader struct {
 type PurgeState struct {
 	Due          string // the reason for rows that only wait for a purge: NextPurge, or a reason that starts with Purge
 	Rescheduling bool   // the partner's periods have changed, and its stored purge dates are outdated
+	// Overdue has, for each monthly table, the creation times of the current month's rows that do not wait for its end.
+	Overdue map[string][2]Span
 }
+
+// Span is a half-open range of times. The zero value is empty.
+type Span struct{ From, Before time.Time }
 
 // ReceiptLog locates the receipt log of this process. The zero value means that there is none.
 type ReceiptLog struct {
@@ -110,7 +115,7 @@ func (r *Reader) Inventory(ctx context.Context, partner string, purge PurgeState
 }
 
 func (r *Reader) addRows(ctx context.Context, v *Inventory, rule *Rule, s schedule, purge PurgeState) error {
-	groups, err := r.count(ctx, rule, v.Partner, s, !purge.Rescheduling)
+	groups, err := r.count(ctx, rule, v.Partner, s, !purge.Rescheduling, purge.Overdue[rule.Table])
 	for _, g := range groups {
 		waitsForMonth := rule.Monthly && (g.reason == MonthNotEnded || g.reason == Scheduled)
 		if g.reason == NextPurge || waitsForMonth && s.inForce == s.limit {

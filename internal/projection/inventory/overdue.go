@@ -42,7 +42,7 @@ func (r *Reader) Overdue(ctx context.Context) (list []OverdueData, err error) {
 			if s.inForce == 0 || !s.held && (!suspected || !since.Before(*cutoff(s.today, s.inForce))) {
 				continue
 			}
-			groups, err := r.count(ctx, rule, partner, s, false)
+			groups, err := r.count(ctx, rule, partner, s, false, [2]Span{})
 			if err != nil {
 				return nil, err
 			}

@@ -23,7 +23,8 @@ func (n *queryCount) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.Tra
 func (*queryCount) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 func TestTheArchiveAndThePurgeVisitOnlyPartnersWithWork(t *testing.T) {
-	for _, retention := range []string{"", "at_most: 365d"} {
+	// After 365 days, the rows are in their last month, and older than the other period that their tables can have.
+	for retention, days := range map[string]int{"": 1, "at_most: 365d": 1, "payloads: 365d, dedup_window: 800d": 365} {
 		t.Run(retention, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t, t.TempDir(), retention)
@@ -42,7 +43,7 @@ func TestTheArchiveAndThePurgeVisitOnlyPartnersWithWork(t *testing.T) {
 					s.apply("")
 					s.receive()
 				}
-				r.days(1)
+				r.days(days)
 				r.work()
 				r.purge()
 				queries.Store(0)

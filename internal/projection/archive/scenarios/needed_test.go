@@ -189,9 +189,19 @@ func TestOnlyOverduePayloadsGoBeforeTheirMonthEnds(t *testing.T) {
 	expect("in the third month", map[string]int{"refused": 2, "owed": 1, "recent": 1})
 	refused.decide(gateway.KeepOriginal)
 	owed.resume()
+	today := r.Now().UTC().Truncate(24 * time.Hour)
+	if got := owed.nextDeletion(inventory.Payloads); !got.Equal(today) {
+		t.Errorf("the inventory gives %v for the overdue payload, want today", got)
+	}
+	if got := recent.nextDeletion(inventory.Payloads); !got.Equal(today.AddDate(0, 1, 1-today.Day())) {
+		t.Errorf("the inventory gives %v for the recent payload, want the start of next month", got)
+	}
 	expect("after the work has ended", map[string]int{"refused": 1, "owed": 0, "recent": 1})
 	r.days(40)
 	expect("in the last month of the quarantine", map[string]int{"refused": 1, "recent": 0})
+	if got := refused.nextDeletion(inventory.Payloads); !got.After(r.Now()) {
+		t.Errorf("the inventory gives %v for the quarantined payload, want a later day", got)
+	}
 	r.days(20)
 	expect("after that month", map[string]int{"refused": 0})
 }
@@ -418,6 +428,12 @@ func (s *subject) resume() {
 	if sent != 1 {
 		s.t.Errorf("%s: %d events were delivered, want 1", s.Partner, sent)
 	}
+}
+
+func (s *subject) nextDeletion(kind string) time.Time {
+	v, err := (&purge.Purger{Pool: s.Pool, Partners: s.store}).Inventory(s.t.Context(), s.Partner, inventory.ReceiptLog{})
+	s.must(err)
+	return v.Items[slices.IndexFunc(v.Items, func(d inventory.StoredData) bool { return d.Kind == kind })].NextDeletion
 }
 
 // expectDelays requires the inventory, and the record of the last purge, to give each kind a reason with the given prefix.
