@@ -1,6 +1,10 @@
 package gateway
 
-import "context"
+import (
+	"context"
+
+	"github.com/edigw/edigw/internal/inbound/admission"
+)
 
 // Foresee is a dry run of Receive: it returns the receipt that d would get now, and stores nothing. It runs the
 // transaction up to the point where Receive would start writing, and then rolls it back. It therefore also detects
@@ -14,6 +18,7 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	if d.Fault != nil {
 		return nil, d.Fault
 	}
+	defer admission.CollectFor(d.Payload.Size())()
 	in, err := g.splitPayload(ctx, d, modeDryRun)
 	if err != nil {
 		return nil, err

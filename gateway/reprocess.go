@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -76,6 +77,7 @@ func (x *reprocessing) attempt(parent context.Context, task reprocessTask) error
 	if x.v, err = task.selectVariant(x.key); err != nil {
 		return err
 	}
+	defer admission.CollectFor(x.v.Length)()
 	ctx, cancel = context.WithTimeoutCause(parent, reprocessTimeout+timeForSize(x.v.Length), errReprocessTimeout)
 	defer cancel()
 	if err = task.prepare(ctx); err == nil {

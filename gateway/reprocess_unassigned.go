@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -59,6 +60,7 @@ func (g *Gateway) replayUnassigned(ctx context.Context, l Letter, by Person, dry
 func (x *unassignedReplay) replayPayload(ctx context.Context, row *journal.Delivery, wanted map[[32]byte]bool) error {
 	ctx, cancel := context.WithTimeout(ctx, reprocessTimeout+timeForSize(row.Bytes))
 	defer cancel()
+	defer admission.CollectFor(row.Bytes)()
 	stored := &dedup.Variant{SHA256: [32]byte(row.SHA256), Payload: dedup.Stored{ID: *row.Payload, Month: *row.PayloadIn}, Length: row.Bytes}
 	layout, _, err := x.g.storedLayout(ctx, row.Partner, stored)
 	if err != nil {
