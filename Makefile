@@ -57,9 +57,9 @@ IDLE_TESTS := LimitsOfTheProgram LimitsOfWhatIsSecured DelimitersFillNoMemory Em
 IDLE := '^Test($(subst $() ,|,$(IDLE_TESTS)))$$'
 IDLE_PACKAGES := ./test/crash ./test/sources ./test/erp ./bench/big ./bench/receive
 
-# The race detector is about ten times slower. CI uses it for RACE_PACKAGES, and for the RACE_TESTS in gateway.
+# The race detector is about ten times slower. CI uses it for RACE_PACKAGES, and for the RACE_TESTS in gateway and as4.
 RACE_PACKAGES := ./httpin ./outbox ./receiptlog ./internal/inbound/admission
-RACE_TESTS    := Concurrent|AtOnce|Parallel|Batch|Group|Crowd|Lease|Slots|Wait
+RACE_TESTS    := Concurrent|AtOnce|Parallel|Batch|Group|Crowd|Lease|Slots|ThirtyTwo|Wait
 # The packages that start goroutines or hold locks, except the large front ends.
 CONCURRENT_PACKAGES := $(RACE_PACKAGES) ./gateway ./accounts ./as2 ./as4 ./as4/wssec ./edifact ./embeddedpg ./examples/... \
 	./journal ./lease ./migrations ./node ./partners/... ./pgtest ./purge ./targets ./wire ./internal/api/{client,queue/...} \
@@ -126,7 +126,7 @@ test-integration: setup tools ## Run the tests of CI: all untagged tests, and cr
 	@$(GO_TEST) -tags $(TAGS) -count=1 $(or $(PACKAGES),./test/... ./...)
 
 test-race: setup ## Run the concurrent tests of the receiving path with the race detector
-	@$(GO_RACE) -tags $(TAGS) -run '$(RACE_TESTS)' ./gateway || failed=1; \
+	@$(GO_RACE) -tags $(TAGS) -run '$(RACE_TESTS)' ./gateway ./as4 || failed=1; \
 	$(GO_RACE) $(RACE_PACKAGES) && exit $${failed:-0}
 
 test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
@@ -135,8 +135,8 @@ test-long: setup tools long-tools ## Run the packages that have long tests: dril
 
 test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
 	@$(GO_RACE) -tags $(TAGS) -timeout 3h $(CONCURRENT_PACKAGES) || failed=1; \
-	$(GO_RACE) -tags $(LONG_TAGS) -run '$(RACE_TESTS)|OverTLS|AtWork|UnderLoad|^Test(Demo|Export|History|RealAdapters|Relay)' \
-		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./internal/payables/erp/scenarios ./test/{cases,identity,torture} && \
+	$(GO_RACE) -tags $(LONG_TAGS) -run '$(RACE_TESTS)|OverTLS|AtWork|UnderLoad|^Test(Demo|Export|History|RealAdapters|Relay|TwoGatewaysRelease)' \
+		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./internal/payables/{erp,payment}/scenarios ./test/{cases,identity,torture} && \
 		exit $${failed:-0}
 
 test-plain: setup ## Run the untagged tests without any build settings
@@ -199,7 +199,8 @@ setup: ## Install PostgreSQL if it is missing
 tools: ## Install the external tools that the integration tests need
 	@test/install
 
-PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices
+# The weekly job in .github/workflows/ci.yml lists the same parts.
+PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices big-mail
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
 	@status=0; summary=; for part in $(PARTS); do \

@@ -19,7 +19,7 @@ import (
 
 var everyPoint = flag.Bool("moves", false, "kill a move at every point there is, and move again after each")
 
-// points are where a move is killed; CI takes one with a server that outlives it, and the
+// points are where a move is killed; a default run takes one with a server that outlives it, and the
 // last, behind the exchange.
 var points = []struct {
 	name string

@@ -19,7 +19,7 @@ import (
 	"github.com/edigw/edigw/internal/format/formats"
 )
 
-// receiver is the subject of a rule test. The fast tier uses a ledger, which calls posting.Decide directly. The
+// receiver is the subject of a rule test. The plain tier uses a ledger, which calls posting.Decide directly. The
 // integration tier runs the same cases through a rig, which must also find the candidates and store the result.
 type receiver interface {
 	keyOutcome(partner, payload string) string
