@@ -93,9 +93,6 @@ func TestMentionedCommandsExist(t *testing.T) {
 	t.Parallel()
 	makefile, commands := readFile(t, "Makefile"), readCommandTree(t)
 	for _, p := range pages(t) {
-		if p.path == "docs/reference/digests.md" {
-			continue // its hash prefixes look like commands
-		}
 		code := strings.Join(inlineCode.FindAllString(p.text, -1), "\n")
 		for _, b := range p.blocks {
 			if b.lang == "sh" || b.lang == "" {
