@@ -55,7 +55,7 @@ IDLE_TESTS := LimitsOfTheProgram LimitsOfWhatIsSecured DelimitersFillNoMemory Em
 	LargeDocumentsUnderAMemoryCap MailedPDFStaysWithinTheMemoryLimit LargePDFIsReceivedWithin256MiB SmallForms \
 	InvoicesOfEveryFormatAreBooked
 IDLE := '^Test($(subst $() ,|,$(IDLE_TESTS)))$$'
-IDLE_PACKAGES := ./test/crash ./test/sources ./test/erp ./bench/big ./bench/receive
+IDLE_PACKAGES = $(sort $(dir $(shell grep -rlw --include='*_test.go' --exclude-dir=bin $(IDLE_TESTS:%=-e 'func Test%') .)))
 
 # The race detector is about ten times slower. CI uses it for RACE_PACKAGES, and for the RACE_TESTS in gateway and as4.
 RACE_PACKAGES := ./httpin ./outbox ./receiptlog ./internal/inbound/admission
@@ -87,6 +87,8 @@ test: setup ## Run the fast tests (PACKAGES=./dedup selects packages; RACE=1 add
 
 lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet and staticcheck on all code
 	@files=$$(gofmt -l .ci *.go $$(ls -d */ | grep -vxE 'bin/|data/')); [ -z "$$files" ] || { echo "Run gofmt -w on:"; echo "$$files"; exit 1; }
+	@! grep -r --include='*_test.go' --exclude-dir=bin '^//go:build' . | grep -vE 'build([ !&|()]+(integration|long|samples|linux|darwin|unix))+\)?$$' || \
+		{ echo "These tests have an unknown build tag, so no tier runs them."; exit 1; }
 	go mod tidy -diff
 	$(DEV) go vet -tags $(LINT_TAGS) ./...
 	@# These files are named, because other tags would make go vet analyse every dependency again.
@@ -200,14 +202,16 @@ tools: ## Install the external tools that the integration tests need
 	@test/install
 
 # The weekly job in .github/workflows/ci.yml lists the same parts.
-PARTS ?= platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices big-mail
+ALL_PARTS := platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices big-mail
+PARTS     ?= $(ALL_PARTS)
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
+	$(if $(filter-out $(ALL_PARTS),$(or $(PARTS),none)),$(error Choose PARTS from: $(ALL_PARTS)))
 	@status=0; summary=; for part in $(PARTS); do \
 		start=$$SECONDS result=passed; \
 		$(MAKE) --no-print-directory $$part || { result=FAILED status=1; }; \
 		summary+=$$(printf '\n%-6s %6d s  make %s' $$result $$((SECONDS - start)) $$part); \
-	done; echo; echo "Release check of $(VERSION)$(if $(EDIGW_SAMPLES),, without EDIGW_SAMPLES)$$summary"; exit $$status
+	done; echo; echo "Release check of $(VERSION)$(if $(PACKAGES), for $(PACKAGES))$(if $(EDIGW_SAMPLES),, without EDIGW_SAMPLES)$$summary"; exit $$status
 
 platforms: ## Compile edigw for Linux and macOS, on amd64 and arm64
 	@$(DEV) for platform in {linux,darwin}/{amd64,arm64}; do \
