@@ -77,6 +77,12 @@ func rejectionID(d *journal.Delivery) string {
 	return api.ItemID("rejection", d.Partner, d.MessageID, d.SHA256)
 }
 
+// isClosingRow reports whether d only records that a hub has made a delivery. Each part of it has a row under another partner.
+func isClosingRow(d *journal.Delivery) bool {
+	namesNoFault := d.Detail == "" || strings.HasPrefix(d.Detail, "sole_sender=")
+	return d.Seq > 0 && d.MessageID == "" && d.Rule == "" && namesNoFault
+}
+
 // findRejections finds the recent rejections whose content has not arrived since.
 func findRejections(ctx context.Context, s *Search) error {
 	var rows []*journal.Delivery
@@ -91,7 +97,7 @@ func findRejections(ctx context.Context, s *Search) error {
 	var lines []api.JournalEntry
 	first := map[string]time.Time{}
 	for _, d := range rows {
-		if d.Verdict == refused || status.IsProbe(d) {
+		if d.Verdict == refused || status.IsProbe(d) || isClosingRow(d) {
 			continue
 		}
 		id := rejectionID(d)

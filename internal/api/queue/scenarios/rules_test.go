@@ -1,15 +1,19 @@
 package scenarios_test
 
 import (
+	"archive/zip"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -464,5 +468,46 @@ func TestADriftsEventNamesItsInvoiceAndAProposalDoesNotEndIt(t *testing.T) {
 	a := r.Ask(r.Tokens[accounts.Approver], "POST", "/drift/"+alert+"/approve", "{}", "Content-Type", "application/json")
 	if r.notify(); r.events(id) != "opened closed" {
 		t.Errorf("after the approval: %q; %s", r.events(id), a.Body)
+	}
+}
+
+func TestARejectionThroughAHubIsOneProblem(t *testing.T) {
+	t.Parallel()
+	faulty := invoice("acme", 1, wrongCount...)
+	for name, c := range map[string]struct{ text, want string }{
+		"rejected":                 {faulty, "acme"},
+		"partly rejected":          {invoice("acme", 2) + faulty, "acme"},
+		"beside an unknown sender": {faulty + invoice("acme", 2, unknownSender...), "acme bolt"},
+		"beside the hub's own":     {faulty + invoice("bolt", 2, wrongCount...), "acme bolt"},
+		"beside a damaged header":  {faulty + "UNB+UNOC:3'UNZ+0+2'", "acme bolt"},
+	} {
+		for via, send := range map[string]func(*rig){
+			"without an ID": func(r *rig) { r.Receive("bolt", "", c.text) },
+			"with an ID":    func(r *rig) { r.Receive("bolt", "batch-1", c.text) },
+			"over AS2":      func(r *rig) { r.deliver("bolt", "batch-1", c.text, "") },
+			"in a ZIP file": func(r *rig) {
+				var file strings.Builder
+				archive := zip.NewWriter(&file)
+				r.must(archive.AddFS(fstest.MapFS{"batch.edi": {Data: []byte(c.text)}}))
+				r.must(archive.Close())
+				r.Receive("bolt", "", file.String())
+			},
+		} {
+			t.Run(name+"/"+via, func(t *testing.T) {
+				r := newRig(t)
+				r.MustApply(webtest.Configuration + "speaks_for: [acme]\n")
+				for range 2 {
+					send(r)
+					var got []string
+					for _, row := range r.rows("rejection") {
+						got = append(got, row.Partner)
+					}
+					slices.Sort(got)
+					if strings.Join(got, " ") != c.want {
+						t.Errorf("rows for %q, want %s", got, c.want)
+					}
+				}
+			})
+		}
 	}
 }
