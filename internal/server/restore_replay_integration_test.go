@@ -135,6 +135,40 @@ func TestRestoreWithoutTheDataDirectoryListsTheArchiveUntilAnOperatorReplaysIt(t
 	s.expectDuplicates(lost)
 }
 
+// Each gateway records a restore for itself, and the others then replay their logs again. A trigger prolongs that moment.
+func TestRestoreLetsNoCancellationOvertakeAnInvoiceInAnotherGatewaysLog(t *testing.T) {
+	s := newSite(t, 2)
+	backup := s.backup()
+	s.send(invoiceA)
+	slices.Reverse(s.configs)
+	cancellation := invoiceA
+	cancellation.reference = 20
+	cancellation.function = "1"
+	s.send(cancellation)
+	s.archivePromptly()
+	s.awaitArchived()
+	documents := s.one(documentList)
+
+	_, err := pgtest.Pool(t, backup).Exec(t.Context(), `
+		create function skip() returns trigger language plpgsql as 'begin return null; end';
+		create trigger log_stays_due before update of replayed_by on node_return for each row execute function skip()`)
+	s.check(err)
+	both := s.configs
+	s.configs = both[:1]
+	s.start(backup)
+	if left := s.report().Originals; len(left) != 2 || left[0].Cause != node.CauseOtherLogs || left[1].Cause != node.CauseOtherLogs {
+		t.Errorf("the invoice and its cancellation do not both wait for the other log: %+v", left)
+	}
+
+	s.exec(`drop trigger log_stays_due on node_return`)
+	s.configs = both
+	s.restore(backup)
+	s.expectUnreplayed()
+	if got := s.one(documentList); got != documents {
+		t.Errorf("the documents are %q, want %q", got, documents)
+	}
+}
+
 func TestRestoreReplaysAMovedOrErasedPartnerOnlyAfterTheChange(t *testing.T) {
 	s := newSite(t, 1)
 	fromBolt := s.addBolt("")

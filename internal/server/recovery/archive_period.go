@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -23,7 +22,7 @@ type period struct {
 	Finished   bool
 
 	automatic   bool // see isAutomatic
-	logsAwaited bool // outbound delivery is paused, and another gateway has yet to replay its receipt log
+	logsAwaited bool // outbound delivery is paused, and a gateway has yet to replay its receipt log
 }
 
 // restoreMargin allows for transactions that began before the restore point and committed after it.
@@ -71,8 +70,8 @@ func (k *Keeper) lostPeriod(ctx context.Context) (*period, error) {
 	if p.Finished || wasResumed(pause, restored) {
 		return p, nil
 	}
-	awaited, _, err := k.Replay(ctx, func(_, _ time.Time) error { return io.EOF }) // it only counts
-	if err != nil && !errors.Is(err, io.EOF) {
+	awaited, err := countAwaitedLogs(ctx, k.Recovery)
+	if err != nil {
 		return nil, err
 	}
 	p.logsAwaited = awaited > 0

@@ -2,9 +2,7 @@ package recovery
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -104,10 +102,7 @@ func (k *Keeper) gapOfRestores(ctx context.Context, all *node.Report, earliest t
 	}
 	awaited := 0
 	if len(all.Returns) > 0 {
-		awaited, _, err = observer(k.Recovery, all.Returns[0].Node).Replay(ctx, func(_, _ time.Time) error { return io.EOF })
-		if errors.Is(err, io.EOF) { // not even the gateway that detected the restore has replayed its log
-			awaited = 1
-		} else if err != nil {
+		if awaited, err = countAwaitedLogs(ctx, observer(k.Recovery, all.Returns[0].Node)); err != nil {
 			return nil, err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/lost"
+	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/receiptlog"
 )
@@ -148,6 +150,16 @@ func (k *Keeper) replayOnce(ctx context.Context) (awaited, running int, err erro
 		g, err := k.ownGap(ctx)
 		return errors.Join(err, k.blockGap(ctx, g), k.applyWaiting(ctx, false))
 	})
+}
+
+// countAwaitedLogs returns how many gateways have yet to replay their receipt logs, without replaying any. It returns 1 while
+// r's own log is due, because the others cannot be counted then. That is so again whenever another gateway detects the restore.
+func countAwaitedLogs(ctx context.Context, r node.Recovery) (int, error) {
+	awaited, _, err := r.Replay(ctx, func(_, _ time.Time) error { return io.EOF })
+	if errors.Is(err, io.EOF) {
+		return 1, nil
+	}
+	return awaited, err
 }
 
 // clockError allows for the gateway's estimate of the database's time.
