@@ -3,6 +3,7 @@ package gateway
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -370,9 +371,16 @@ func (g *Gateway) newVariant(pl *plan, r *result) *dedup.Variant {
 	return v
 }
 
+// collectMessages is the number of messages above which their records are allocated only after a garbage collection. The
+// heap may be at its limit, and a single allocation is not held to that.
+const collectMessages = 100_000
+
 // describeIn gives v the content digest of p, and a record without a status for each of its messages.
 func (p *part) describeIn(v *dedup.Variant) {
 	v.Content, v.ContentVersion = p.ic.ContentSHA256, contentVersion(p)
+	if len(p.ic.Messages) > collectMessages {
+		runtime.GC()
+	}
 	v.Messages = make([]dedup.MessageState, len(p.ic.Messages))
 	for i := range v.Messages {
 		v.Messages[i].SHA256 = p.ic.Messages[i].SHA256

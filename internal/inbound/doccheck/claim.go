@@ -24,6 +24,12 @@ import (
 // numbersPerBatch bounds the document numbers that are held in memory and sent in one statement.
 const numbersPerBatch = 5_000
 
+// The claims of one number take about 5 kB. The messages of the largest interchanges leave room only for smaller batches.
+const (
+	manyNumbers     = 100_000
+	smallClaimBatch = 1_000
+)
+
 // postRef locates a message that is to be posted. It is small because an interchange may hold 999,999 messages.
 type postRef struct {
 	number      uint64 // digests.number, or the hash that stands for all numbers that are linked with it
@@ -50,10 +56,10 @@ func (ck *Check) messages(i int) []postRef {
 	return ck.posts[ck.groups[i].first:end]
 }
 
-// eachBatch calls f with consecutive ranges of at most numbersPerBatch groups.
-func (ck *Check) eachBatch(f func(from, to int) error) error {
-	for from := 0; from < len(ck.groups); from += numbersPerBatch {
-		if err := f(from, min(from+numbersPerBatch, len(ck.groups))); err != nil {
+// eachBatch calls f with consecutive ranges of at most size groups.
+func (ck *Check) eachBatch(size int, f func(from, to int) error) error {
+	for from := 0; from < len(ck.groups); from += size {
+		if err := f(from, min(from+size, len(ck.groups))); err != nil {
 			return err
 		}
 	}
@@ -102,6 +108,7 @@ func (ck *Check) groupByNumber() error {
 	slices.SortFunc(ck.posts, func(a, b postRef) int {
 		return cmp.Or(byNumber(a, b), cmp.Compare(a.interchange, b.interchange), cmp.Compare(a.post, b.post))
 	})
+	ck.groups = make([]numberGroup, 0, n)
 	for i := range ck.posts {
 		if i == 0 || byNumber(ck.posts[i-1], ck.posts[i]) != 0 {
 			ck.groups = append(ck.groups, numberGroup{first: int32(i)})
@@ -167,7 +174,11 @@ func (ck *Check) claim(ctx context.Context, s *pgtx.Tx) error {
 		return err
 	}
 	ck.queued, ck.screening = true, newScreening()
-	return ck.eachBatch(func(from, to int) error {
+	size := numbersPerBatch
+	if len(ck.groups) > manyNumbers {
+		size = smallClaimBatch
+	}
+	return ck.eachBatch(size, func(from, to int) error {
 		claims := keyClaims{host: ck.Host, payables: payableLookup{screening: ck.screening}}
 		if err := claims.add(ck, from, to); err != nil {
 			return err

@@ -117,13 +117,14 @@ func (ck *Check) Decide(ctx context.Context, tx *pgtx.Tx, originals Originals) e
 	if err := Screen(ctx, tx, ck); err != nil {
 		return err
 	}
-	err := ck.eachBatch(func(from, to int) error { return ck.match(ctx, tx, originals, from, to) })
+	err := ck.eachBatch(numbersPerBatch, func(from, to int) error { return ck.match(ctx, tx, originals, from, to) })
 	if err != nil {
 		return err
 	}
 	for _, r := range ck.Interchanges {
 		r.removeDropped()
 	}
+	ck.posts = nil // they are out of date, and writing the documents needs the memory
 	return ck.recordAccountUses()
 }
 
