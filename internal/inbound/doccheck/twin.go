@@ -23,8 +23,10 @@ type twin struct {
 	bill        *billing.Bill // nil until a comparison needs it
 }
 
+// addTwin ignores an invoice that it has already, because each batch of claims looks up its fingerprints again.
 func (s *screening) addTwin(fingerprint int64, t twin) {
-	if fingerprint == 0 || len(s.twins[fingerprint]) == documents.MaxTwins {
+	known := slices.ContainsFunc(s.twins[fingerprint], func(other *twin) bool { return other.ID == t.ID })
+	if fingerprint == 0 || known || len(s.twins[fingerprint]) == documents.MaxTwins {
 		return
 	}
 	t.Header = nil
