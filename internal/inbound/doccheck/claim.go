@@ -32,9 +32,14 @@ const (
 
 // postRef locates a message that is to be posted. It is small because an interchange may hold 999,999 messages.
 type postRef struct {
-	number      uint64 // digests.number, or the hash that stands for all numbers that are linked with it
-	interchange int32  // index into Check.Interchanges
-	post        int32  // index into Interchange.Posts
+	interchange int32 // index into Check.Interchanges
+	post        int32 // index into Interchange.Posts
+}
+
+// numberedPost is a message while the messages are being grouped.
+type numberedPost struct {
+	postRef
+	number uint64 // digests.number, or the hash that stands for all numbers that are linked with it
 }
 
 // numberGroup is the state of the messages of a check that share an organisation and a normalised number.
@@ -80,7 +85,7 @@ func (ck *Check) groupByNumber() error {
 	for _, r := range ck.Interchanges {
 		n += len(r.Posts)
 	}
-	ck.posts = make([]postRef, 0, n)
+	list := make([]numberedPost, 0, n)
 	linked := linkedNumbers{}
 	for i, r := range ck.Interchanges {
 		for j, message := range r.Posts {
@@ -95,22 +100,24 @@ func (ck *Check) groupByNumber() error {
 				}
 				linked.link(numberHashes(f))
 			}
-			ck.posts = append(ck.posts, postRef{id.number, int32(i), int32(j)})
+			list = append(list, numberedPost{postRef{int32(i), int32(j)}, id.number})
 		}
 	}
-	for i := range ck.posts {
-		ck.posts[i].number = linked.root(ck.posts[i].number)
+	for i := range list {
+		list[i].number = linked.root(list[i].number)
 	}
-	byNumber := func(a, b postRef) int {
+	byNumber := func(a, b numberedPost) int {
 		organisations := strings.Compare(ck.Interchanges[a.interchange].Owner.Organisation, ck.Interchanges[b.interchange].Owner.Organisation)
 		return cmp.Or(organisations, cmp.Compare(a.number, b.number))
 	}
-	slices.SortFunc(ck.posts, func(a, b postRef) int {
+	slices.SortFunc(list, func(a, b numberedPost) int {
 		return cmp.Or(byNumber(a, b), cmp.Compare(a.interchange, b.interchange), cmp.Compare(a.post, b.post))
 	})
+	ck.posts = make([]postRef, n)
 	ck.groups = make([]numberGroup, 0, n)
-	for i := range ck.posts {
-		if i == 0 || byNumber(ck.posts[i-1], ck.posts[i]) != 0 {
+	for i := range list {
+		ck.posts[i] = list[i].postRef
+		if i == 0 || byNumber(list[i-1], list[i]) != 0 {
 			ck.groups = append(ck.groups, numberGroup{first: int32(i)})
 		}
 	}
@@ -165,7 +172,7 @@ func Queue(b *pgx.Batch, all ...*Check) error {
 // AllNew reports, once the statements of Queue have run, whether every message is a new
 // document. The check then sends no further statement.
 func (ck *Check) AllNew() bool {
-	return !slices.ContainsFunc(ck.groups, func(n numberGroup) bool { return !n.free() })
+	return !ck.tookSlowPath && !slices.ContainsFunc(ck.groups, func(n numberGroup) bool { return !n.free() })
 }
 
 // claim runs the fast path, unless Queue has.

@@ -102,6 +102,8 @@ type Check struct {
 	screened  bool       // the accounts-payable checks have run
 	screening *screening // shared by the checks of a transaction
 
+	tookSlowPath bool // set by Decide
+
 	predecessors [][]predecessor // parallel to Interchanges and their Posts; see findPredecessors
 
 	placements map[uuid.UUID]placement // of the documents that the slow path posts
@@ -124,8 +126,15 @@ func (ck *Check) Decide(ctx context.Context, tx *pgtx.Tx, originals Originals) e
 	for _, r := range ck.Interchanges {
 		r.removeDropped()
 	}
-	ck.posts = nil // they are out of date, and writing the documents needs the memory
+	ck.releaseLookups()
 	return ck.recordAccountUses()
+}
+
+// releaseLookups frees memory for writing the documents. The checks that share the twins have all been screened.
+func (ck *Check) releaseLookups() {
+	ck.tookSlowPath = !ck.AllNew()
+	ck.posts, ck.groups = nil, nil
+	ck.screening.twins = nil
 }
 
 // KeyPurgeDate returns the earliest purge date of a document key. The key must outlive the interchange keys that
