@@ -187,8 +187,8 @@ func (b *big) receive(ctx context.Context, path string) (err error) {
 	begun := time.Now()
 	answered := make(chan sent, 1)
 	go func() { answered <- send(g.Address, path, "big-1") }()
-	if err := b.written(ctx, g); err != nil {
-		return err
+	if err := b.written(ctx, answered); err != nil {
+		return fmt.Errorf("%w\n%s", err, g.Log())
 	}
 	b.tell("receive: body in, transaction open after", "%.1f s", time.Since(begun).Seconds())
 	copied := sendPart(g.Address, path, "big-1", b.size/8) // the response must not wait for the rest
@@ -228,20 +228,21 @@ func (b *big) receive(ctx context.Context, path string) (err error) {
 	return nil
 }
 
-// written waits until the gateway's transaction has written documents.
-func (b *big) written(ctx context.Context, g *site.Gateway) error {
-	for end := time.Now().Add(10 * time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+// written waits until the gateway's transaction has written documents. It fails if the request ends first.
+func (b *big) written(ctx context.Context, answered <-chan sent) error {
+	for {
 		n, err := b.site.Count(ctx, `
 			select count(*) from pg_stat_activity
 			where application_name = 'edigw' and xact_start is not null and query like '%insert into document_line%'`)
 		if err != nil || n > 0 {
 			return err
 		}
-		if _, err := site.CPU(g.Pid); err != nil {
-			return fmt.Errorf("the gateway has ended: %s", g.Log())
+		select {
+		case a := <-answered:
+			return errors.Join(fmt.Errorf("the request ended with status %d before any document was seen being written", a.status), a.err)
+		case <-time.After(20 * time.Millisecond):
 		}
 	}
-	return errors.New("no document was written in ten minutes")
 }
 
 // killed kills the gateway while it writes documents and looks for what it left.
@@ -260,7 +261,7 @@ func (b *big) killed(ctx context.Context, path string) error {
 	}
 	answered := make(chan sent, 1)
 	go func() { answered <- send(g.Address, path, "big-2") }()
-	if err := b.written(ctx, g); err != nil {
+	if err := b.written(ctx, answered); err != nil {
 		return errors.Join(err, g.Kill())
 	}
 	if err := g.Kill(); err != nil {

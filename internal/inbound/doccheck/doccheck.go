@@ -134,7 +134,7 @@ func (ck *Check) Decide(ctx context.Context, tx *pgtx.Tx, originals Originals) e
 func (ck *Check) releaseLookups() {
 	ck.tookSlowPath = !ck.AllNew()
 	ck.posts, ck.groups = nil, nil
-	ck.screening.twins = nil
+	ck.screening.twins, ck.screening.alone = nil, nil
 }
 
 // KeyPurgeDate returns the earliest purge date of a document key. The key must outlive the interchange keys that

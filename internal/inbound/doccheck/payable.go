@@ -39,8 +39,9 @@ const (
 
 // screening holds what the checks know within one transaction.
 type screening struct {
-	twins      map[int64][]*twin // by fingerprint
-	twinCount  int
+	twins      map[int64][]*twin            // by fingerprint
+	alone      map[int64]post               // the messages whose fingerprint has not recurred; a twin takes five times the memory
+	twinCount  int                          // in both maps
 	twinOf     map[uuid.UUID]documents.Twin // by the ID of a message that has flagTwin
 	recorded   map[int64]bool               // by digest: whether it has a row; absent if it was not looked up
 	known      map[int64]bool               // digests of earlier releases' invoices, and of unflagged ones in this transaction
@@ -57,7 +58,8 @@ type accountUses struct {
 }
 
 func newScreening() *screening {
-	return &screening{twins: map[int64][]*twin{}, twinOf: map[uuid.UUID]documents.Twin{}, recorded: map[int64]bool{}}
+	return &screening{twins: map[int64][]*twin{}, alone: map[int64]post{},
+		twinOf: map[uuid.UUID]documents.Twin{}, recorded: map[int64]bool{}}
 }
 
 func (s *screening) knows(digest int64) bool { return s.recorded[digest] || s.known[digest] }

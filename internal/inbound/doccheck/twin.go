@@ -39,7 +39,22 @@ func (s *screening) screenTwin(ctx context.Context, q documents.Querier, p post,
 	if fingerprint == 0 {
 		return nil
 	}
-	own := twin{Twin: documents.Twin{Partner: p.Owner.ID, ID: p.documentID(), Number: f.Number}, uncommitted: &p}
+	if first, recurs := s.alone[fingerprint]; recurs {
+		facts, err := first.summary()
+		if err != nil {
+			return err
+		}
+		delete(s.alone, fingerprint)
+		s.twins[fingerprint] = []*twin{new(first.asTwin(facts))}
+	}
+	if len(s.twins[fingerprint]) == 0 {
+		if s.twinCount < maxTwins {
+			s.alone[fingerprint] = p
+			s.twinCount++
+		}
+		return nil
+	}
+	own := p.asTwin(f)
 	if p.seeksTwin(fingerprint) {
 		found, err := findTwin(ctx, q, &own, s.twins[fingerprint], f.LineCount)
 		if err != nil {
@@ -55,6 +70,10 @@ func (s *screening) screenTwin(ctx context.Context, q documents.Querier, p post,
 		s.addTwin(fingerprint, own)
 	}
 	return nil
+}
+
+func (p post) asTwin(f *identity.Facts) twin {
+	return twin{Twin: documents.Twin{Partner: p.Owner.ID, ID: p.documentID(), Number: f.Number}, uncommitted: &p}
 }
 
 // findTwin returns a candidate with another number that may be the same debt as own, or nil. If there are too many
