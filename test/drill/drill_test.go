@@ -31,7 +31,7 @@ var (
 	twice       = flag.Bool("twice", false, "also run each short history without disturbances, and compare")
 	withPlanted = flag.Bool("planted", false, "require TestDrill to find each bug in the directory planted")
 	binary      = flag.String("program", "", "the edigw binary to test, instead of a build of the working tree")
-	keep        = flag.String("keep", "", "an existing directory for each run's database dump and gateway logs")
+	keep        = flag.String("keep", "", "an existing directory for each run's database dump and gateway logs; by default, only a failed run saves them, in the temporary directory")
 )
 
 var (

@@ -3,6 +3,7 @@
 package drill_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -99,7 +100,7 @@ func (r *run) connectERP(program string) {
 func (r *run) uninstall() {
 	_ = r.senders.Wait() // only a failed run has senders left, and they have been cancelled
 	r.kill(r.gateways...)
-	if *keep != "" {
+	if *keep != "" || r.t.Failed() {
 		r.keepEvidence()
 	}
 	must(r.t, r.site.Close(context.Background()))
@@ -111,9 +112,10 @@ func (r *run) keepEvidence() {
 	must(r.t, err)
 	dump, err := os.ReadFile(filepath.Join(r.site.Dir, "dump"))
 	must(r.t, err)
-	name := filepath.Join(*keep, strings.ReplaceAll(r.t.Name(), "/", "-"))
+	name := filepath.Join(cmp.Or(*keep, os.TempDir()), strings.ReplaceAll(r.t.Name(), "/", "-"))
 	testkit.WriteFile(r.t, name+".dump", dump)
 	testkit.WriteFile(r.t, name+".log", r.logs)
+	r.t.Logf("the database dump and the gateways' logs are in %s.dump and .log", name)
 }
 
 func (r *run) directory(name string) string {
@@ -225,9 +227,7 @@ func (r *run) end(how func(*testsite.Gateway, testing.TB), gateways []*gateway) 
 		if strings.Contains(log, "panic") {
 			r.t.Errorf("a gateway panicked:\n%s", log)
 		}
-		if *keep != "" {
-			r.logs = append(r.logs, log...)
-		}
+		r.logs = append(r.logs, log...)
 		if !r.t.Failed() { // a long run has hundreds of logs
 			must(r.t, g.process.DiscardLog())
 		}

@@ -154,6 +154,9 @@ func (r *run) steps(w *workday, plain [3][]func()) []func() {
 // beginDay restarts the gateways, because a running one reads the database's clock only once a minute.
 func (r *run) beginDay(day int) {
 	r.stop(r.gateways...)
+	if *keep == "" { // a failed run keeps only its last day's logs
+		r.logs = nil
+	}
 	r.locked(func() { r.today = day })
 	clear(r.unhindered)
 	r.erp.tidy()
