@@ -69,6 +69,7 @@ func (s *Server) prepareSubscriptions() error {
 		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
 		Restored: outboundControl(pool).Restored,
 		Hook:     s.hook,
+		Term:     c.WorkLease,
 		Changes:  s.changes,
 	}
 	return nil

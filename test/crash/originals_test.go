@@ -144,7 +144,11 @@ func TestKillOriginals(t *testing.T) {
 				env, dir := []string{"EDIGW_EXPORT_DIR=" + root}, filepath.Join(root, "in", p.id())
 				site.subscribeToOriginals(t, p, outbox.Spec{Folder: &outbox.FolderSpec{Name: "in"}})
 				want := p.sendOriginals(t, receiver)
-				start(t, site.url, append(env, "EDIGW_FAULT="+point+"=kill")...).killed(t)
+				start(t, site.url, append(env, "EDIGW_FAULT="+point+"=kill", "EDIGW_WORK_LEASE=10s")...).killed(t)
+				if site.countOf(t, `select count(*) from subscription_stream
+					where partner_id = $1 and lease_id is not null and due_at <= now() + interval '10 s'`, p.id()) != 1 {
+					t.Error("the killed process has left no lease that ends within --work-lease")
+				}
 				got := collectFiles(t, dir)
 				site.finishOriginals(t, p, len(want), env)
 				if got = append(got, collectFiles(t, dir)...); !slices.Equal(got, want) {
