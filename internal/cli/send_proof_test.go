@@ -61,6 +61,38 @@ func (p thirdParty) verifies(channel, form string) bool {
 	return cmp.Or(err1, err2) == nil && len(digest) > 40 && strings.Contains(receipt, strings.TrimSpace(digest))
 }
 
+// as4Forgeries are shell commands that make the AS4 receipt in receipt.xml name the digest $FORGED.
+var as4Forgeries = map[string]string{
+	"an unsigned digest": `sed -E "s#</[^<>]*Header>#<Receipt><DigestValue>$FORGED</DigestValue></Receipt>&#" receipt.xml`,
+	"an altered digest":  `sed -E "s#</[^<>]*Receipt>#<DigestValue>$FORGED</DigestValue>&#" receipt.xml`,
+	"a receipt with its own key": `openssl genrsa -out forger.pem 2048
+		sed -E -e "s#</[^<>]*Receipt>#<DigestValue>$FORGED</DigestValue>&#" \
+			-e 's#<ds:KeyInfo.*</ds:KeyInfo>#<ds:KeyInfo><ds:KeyValue/></ds:KeyInfo>#' receipt.xml > template.xml
+		xmlsec1 --sign --privkey-pem forger.pem --id-attr:Id Messaging --id-attr:Id Body --id-attr:Id Timestamp template.xml`,
+	"a digest in the signature's ID": `sed -E "s#<ds:Signature #&Id=\"\&\#10;== SignedInfo References List\&\#10;\&lt;DigestValue>$FORGED\&lt;\" #" receipt.xml`,
+}
+
+// checkAS4Forgeries checks that the README's commands confirm no digest that the partner did not sign.
+func checkAS4Forgeries(t *testing.T, export string) {
+	t.Helper()
+	const forged = "Rm9yZ2VkRGlnZXN0"
+	for name, commands := range as4Forgeries {
+		p := newThirdParty(t, export)
+		if out, err := p.follow("AS4"); err != nil { // this writes receipt.xml
+			t.Fatalf("%v: %s", err, out)
+		}
+		forge := exec.Command("bash", "-ec", "FORGED="+forged+"\n"+
+			`{ printf 'Content-Type: application/soap+xml\n\n'; `+commands+`; } > *.mime; grep -q $FORGED *.mime`)
+		forge.Dir = p.dir
+		if out, err := forge.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", name, err, out)
+		}
+		if out, err := p.follow("AS4"); slices.Contains(strings.Fields(out), forged) {
+			t.Errorf("%s is confirmed (%v):\n%s", name, err, out)
+		}
+	}
+}
+
 func TestAThirdPartyCanTieTheReceiptToTheSentFile(t *testing.T) {
 	t.Parallel()
 	master := strings.Repeat("ab", 32)
@@ -123,7 +155,11 @@ send: {by: as2}
 			}
 		}
 
-		p := newThirdParty(t, g.must(nil, "outbound", "messages", "export", id).out)
+		export := g.must(nil, "outbound", "messages", "export", id).out
+		if c.channel == "AS4" {
+			checkAS4Forgeries(t, export)
+		}
+		p := newThirdParty(t, export)
 		if !p.verifies(c.channel, c.form) {
 			t.Errorf("%s: the export proves nothing", c.settings)
 		}
