@@ -108,7 +108,7 @@ func (s *Signed) attempts(candidates []*Certificate, p Policy) (list []attempt, 
 		a.find(candidates, s.Certificates)
 		refused := func() (err error) {
 			if len(a.candidates) == 0 {
-				return fmt.Errorf("%w: signed by %s, but no certificate is configured", ErrUnknownSigner, identifierText(one.issuer, one.serial, one.keyID))
+				return fmt.Errorf("%w: signed by %s, which matches no configured certificate", ErrUnknownSigner, identifierText(one.issuer, one.serial, one.keyID))
 			}
 			if a.hash == 0 {
 				return fmt.Errorf("%w: the digest algorithm %s", ErrUnsupported, dotted(one.digest.id))
