@@ -37,14 +37,15 @@ func newThirdParty(t *testing.T, export string) thirdParty {
 	return thirdParty{t: t, dir: dirs[0], readme: read(t, filepath.Join(root, "README.txt"))}
 }
 
-// follow runs the commands of the README's section with the given heading, and returns their output.
+// follow runs the commands of the README's section with the given heading, and returns their output. Like a reader's
+// shell, it does not set pipefail.
 func (p thirdParty) follow(heading string) (string, error) {
 	_, section, _ := strings.Cut(p.readme, "\n"+heading+":")
 	paragraphs := strings.Split(section, "\n\n")
 	if len(paragraphs) < 2 {
 		p.t.Fatalf("the README has no commands for %s", heading)
 	}
-	cmd := exec.Command("bash", "-eo", "pipefail", "-c", `ORIGINAL=$(ls ../*.* | grep -v history.json) RECEIPT=$(ls *.mime)`+"\n"+paragraphs[1])
+	cmd := exec.Command("bash", "-ec", `ORIGINAL=$(ls ../*.* | grep -v history.json) RECEIPT=$(ls *.mime)`+"\n"+paragraphs[1])
 	cmd.Dir = p.dir
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -55,9 +56,6 @@ func (p thirdParty) verifies(channel, form string) bool {
 	receipt, err1 := p.follow(channel)
 	digest, err2 := p.follow(channel + ", " + form)
 	p.t.Logf("%s%v\n%s%v", receipt, err1, digest, err2)
-	if lines := strings.Fields(receipt); channel == "AS4" && len(lines) > 0 && slices.Index(lines, lines[len(lines)-1]) == len(lines)-1 {
-		return false // the digest of messaging.xml is not among the confirmed ones
-	}
 	return cmp.Or(err1, err2) == nil && len(digest) > 40 && strings.Contains(receipt, strings.TrimSpace(digest))
 }
 
@@ -69,7 +67,27 @@ var as4Forgeries = map[string]string{
 		sed -E -e "s#</[^<>]*Receipt>#<DigestValue>$FORGED</DigestValue>&#" \
 			-e 's#<ds:KeyInfo.*</ds:KeyInfo>#<ds:KeyInfo><ds:KeyValue/></ds:KeyInfo>#' receipt.xml > template.xml
 		xmlsec1 --sign --privkey-pem forger.pem --id-attr:Id Messaging --id-attr:Id Body --id-attr:Id Timestamp template.xml`,
+	"a second header with the signed ID": `ID=$(xmllint --xpath 'string(//*[local-name()="Messaging"]/@*[local-name()="Id"])' receipt.xml)
+		sed -E "s#</[^<>]*Header>#<Messaging Id='$ID'><Receipt><DigestValue>$FORGED</DigestValue></Receipt></Messaging>&#" receipt.xml`,
+	"a second header with its own reference": `sed -E -e "s|</ds:Signature>|<ds:Object><ds:Reference URI='#x'/></ds:Object>&|" \
+		-e "s#</[^<>]*Header>#<Messaging Id='x'><Receipt><DigestValue>$FORGED</DigestValue></Receipt></Messaging>&#" receipt.xml`,
 	"a digest in the signature's ID": `sed -E "s#<ds:Signature #&Id=\"\&\#10;== SignedInfo References List\&\#10;\&lt;DigestValue>$FORGED\&lt;\" #" receipt.xml`,
+}
+
+// signTemplate replaces the partner's certificate, and its response with template.xml signed by that certificate.
+const signTemplate = `
+	openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=partner -keyout key.pem -out certificate.pem
+	sed -i 's#<ds:KeyInfo.*</ds:KeyInfo>##' template.xml
+	{ printf 'Content-Type: application/soap+xml\n\n'
+	xmlsec1 --sign --privkey-pem key.pem --id-attr:Id Messaging --id-attr:Id Body --id-attr:Id Timestamp template.xml; } > *.mime`
+
+// as4ReceiptsOfNothing are shell commands after which the response is authentic, but does not confirm messaging.xml.
+var as4ReceiptsOfNothing = map[string]string{
+	"another message":           `echo >> messaging.xml`,
+	"a receipt without digests": `sed -E 's#(<[^<>]*:Receipt>).*(</[^<>]*:Receipt>)#\1\2#' receipt.xml > template.xml` + signTemplate,
+	"a header that is not signed": `ID=$(xmllint --xpath 'string(//*[local-name()="Messaging"]/@*[local-name()="Id"])' receipt.xml)
+		BODY=$(xmllint --xpath 'string(//*[local-name()="Body"]/@*[local-name()="Id"])' receipt.xml)
+		sed "s|URI=\"#$ID\"|URI=\"#$BODY\"|" receipt.xml > template.xml` + signTemplate,
 }
 
 // checkAS4Forgeries checks that the README's commands confirm no digest that the partner did not sign.
@@ -89,6 +107,21 @@ func checkAS4Forgeries(t *testing.T, export string) {
 		}
 		if out, err := p.follow("AS4"); slices.Contains(strings.Fields(out), forged) {
 			t.Errorf("%s is confirmed (%v):\n%s", name, err, out)
+		}
+	}
+
+	for name, commands := range as4ReceiptsOfNothing {
+		p := newThirdParty(t, export)
+		if out, err := p.follow("AS4"); err != nil { // this writes receipt.xml
+			t.Fatalf("%v: %s", err, out)
+		}
+		change := exec.Command("bash", "-ec", commands)
+		change.Dir = p.dir
+		if out, err := change.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", name, err, out)
+		}
+		if out, err := p.follow("AS4"); err == nil || !strings.Contains(out, "OK\n") {
+			t.Errorf("%s: want a valid signature that confirms nothing, got %v:\n%s", name, err, out)
 		}
 	}
 }
