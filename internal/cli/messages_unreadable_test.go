@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
@@ -16,13 +18,16 @@ func TestAnUnreadableFileShowsItsOwnDeliveryAndReason(t *testing.T) {
 	for _, content := range files {
 		g.do("ingest", g.write("file", content), "--partner", "acme")
 	}
-	g.do("ingest", g.write("file", files[0]), "--partner", "acme", "--message-id", "named")
+	ids := []string{"named", strings.Repeat("x", dedup.MaxKey)} // the key of a long ID is its digest
+	for _, id := range ids {
+		g.do("ingest", g.write("file", files[0]), "--partner", "acme", "--message-id", id)
+	}
 
 	var rejected api.Page[api.JournalEntry]
 	wait.Until(t, "the deliveries are listed", func() bool {
 		rejected.Items = nil
 		g.must(&rejected, "messages", "list", "--outcome", "rejected", "-o", "json")
-		return len(rejected.Items) == len(files)+1
+		return len(rejected.Items) == len(files)+len(ids)
 	})
 	for _, d := range rejected.Items {
 		key := deliveryKey(d)
@@ -35,6 +40,9 @@ func TestAnUnreadableFileShowsItsOwnDeliveryAndReason(t *testing.T) {
 			out := g.must(nil, "messages", command, "acme", key).out
 			if reason := d.Diagnosed.Detail; reason == "" || !strings.Contains(out, reason) {
 				t.Errorf("messages %s %s omits the reason %q:\n%s", command, key, reason, out)
+			}
+			if slices.Contains(strings.Fields(out), "accepted") {
+				t.Errorf("messages %s %s calls a rejected file accepted:\n%s", command, key, out)
 			}
 		}
 	}

@@ -224,12 +224,6 @@ func underKey(f *journal.Filter, k *dedup.Key) {
 	if strings.HasPrefix(k.ID, "payload:") { // the journal has a dedup.PayloadKey as the message ID, and no transport ID
 		return
 	}
-	if strings.HasPrefix(k.ID, "sha256:") { // no id was sent
-		for _, v := range k.Variants {
-			f.Unkeyed = append(f.Unkeyed, v.SHA256[:])
-		}
-		return
-	}
 	f.Under = k.ID
 }
 
