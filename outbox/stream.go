@@ -137,7 +137,7 @@ func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]s
 // the stream is not available or has nothing to send. A worker takes a partner again after each job, so it would keep
 // leasing and releasing an idle stream.
 func (s *Streams) take(ctx context.Context, partner string, term time.Duration) (lease.Piece, error) {
-	p := &leasedStream{streams: s, partner: partner, term: term, lease: s.NewID()}
+	p := &leasedStream{streams: s, partner: partner, lease: s.NewID()}
 	for range 2 {
 		err := s.Pool.QueryRow(ctx, `
 			with due as materialized (

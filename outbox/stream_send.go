@@ -22,7 +22,6 @@ type leasedStream struct {
 	streams              *Streams
 	partner              string
 	lease                uuid.UUID
-	term                 time.Duration
 	cursor               Place // every event up to here has been sent or parked
 	attempts, rejections int   // of the next event
 
