@@ -85,6 +85,12 @@ const signTemplate = `
 var as4ReceiptsOfNothing = map[string]string{
 	"another message":           `echo >> messaging.xml`,
 	"a receipt without digests": `sed -E 's#(<[^<>]*:Receipt>).*(</[^<>]*:Receipt>)#\1\2#' receipt.xml > template.xml` + signTemplate,
+	"a digest added to an enveloped signature": `ENVELOPED='<ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/>'
+		SIGNATURE=$(grep -o '<ds:Signature .*</ds:Signature>' receipt.xml | sed "s|<ds:Transforms>|&$ENVELOPED|g")
+		sed -E -e 's#<ds:Signature .*</ds:Signature>##' -e "s|(<[^<>]*:Receipt>).*(</[^<>]*:Receipt>)|\1$SIGNATURE\2|" \
+			receipt.xml > template.xml` + signTemplate + `
+		DIGEST=$(openssl dgst -sha256 -binary messaging.xml | base64)
+		sed -i "s|</ds:Signature>|<ds:Object><DigestValue>$DIGEST</DigestValue></ds:Object>&|" *.mime`,
 	"a header that is not signed": `ID=$(xmllint --xpath 'string(//*[local-name()="Messaging"]/@*[local-name()="Id"])' receipt.xml)
 		BODY=$(xmllint --xpath 'string(//*[local-name()="Body"]/@*[local-name()="Id"])' receipt.xml)
 		sed "s|URI=\"#$ID\"|URI=\"#$BODY\"|" receipt.xml > template.xml` + signTemplate,
