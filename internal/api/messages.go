@@ -48,6 +48,15 @@ func (m *MessageDetail) AuditSubjects() []string {
 	return subjects
 }
 
+// DisplayState returns the state of v to show to a user. Under a transport key, the state "accepted" only means that
+// the payload was recorded under the key: its content may have been rejected.
+func (m *MessageDetail) DisplayState(v Variant) string {
+	if m.Kind == "transport" && v.State == "accepted" {
+		return "recorded"
+	}
+	return v.State
+}
+
 // MessageRef identifies another message.
 type MessageRef struct {
 	Partner   string `json:"partner"`

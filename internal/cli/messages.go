@@ -148,7 +148,7 @@ func printMessage(a *app, m *api.MessageDetail) error {
 		if v.Current {
 			current = "current"
 		}
-		rows = append(rows, []string{display.Shorten(v.SHA256, 20), variantState(m, v), v.Answer, strconv.FormatInt(v.Bytes, 10),
+		rows = append(rows, []string{display.Shorten(v.SHA256, 20), stateWord(m.DisplayState(v)), v.Answer, strconv.FormatInt(v.Bytes, 10),
 			strconv.Itoa(len(v.Messages) + v.MessagesOmitted), current, alert})
 	}
 	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "RESPONSE", "BYTES", "MESSAGES", "", "ALERT"},
@@ -203,15 +203,6 @@ func printMessage(a *app, m *api.MessageDetail) error {
 		return err
 	}
 	return printFindings(a, m)
-}
-
-// variantState returns the word for v's state. Under a transport key, the state "accepted" only means that the payload
-// was recorded under the key: its content may have been rejected.
-func variantState(m *api.MessageDetail, v api.Variant) string {
-	if m.Kind == "transport" && v.State == "accepted" {
-		return "recorded"
-	}
-	return stateWord(v.State)
 }
 
 // printFindings prints the message's findings, the acknowledgements sent for it, and the acknowledgements that it responds to.

@@ -70,6 +70,7 @@ messages.outcome.dead: Dead letter
 messages.outcome.refused: Refused
 messages.outcome.superseded: Replaced
 messages.outcome.imported: Imported
+messages.outcome.recorded: Recorded
 messages.outcome.digest-mismatch: Body does not match its digest
 messages.outcome.authentication-failed: Sender could not be verified
 messages.outcome.decryption-failed: Could not be decrypted or verified
