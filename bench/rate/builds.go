@@ -15,7 +15,7 @@ type Builds []Build
 func (b *Builds) Set(value string) error {
 	name, path, _ := strings.Cut(value, "=")
 	if name == "" || path == "" {
-		return errors.New("expected NAME=PATH, such as 0.7=bin/edigw-143bc49f")
+		return errors.New("expected NAME=PATH, such as 0.8=bin/edigw-25adbce3")
 	}
 	*b = append(*b, Build{name, path})
 	return nil

@@ -11,9 +11,12 @@ import (
 	"testing"
 )
 
-// PreviousRelease is the commit of the last release, with schema 307. It is the only release that tests run. Package
+// PreviousRelease is the commit of the last release, with schema 313. It is the only release that tests run. Package
 // release replays the earlier ones from fixtures.
-const PreviousRelease = "143bc49f7a2d633147bf397bd95fc9c2ea8bf2c3"
+const PreviousRelease = "25adbce30d2617d78ee3ebfe6b858d8bdb7f678c"
+
+// SeventhRelease is the commit of the release with schema 307.
+const SeventhRelease = "143bc49f7a2d633147bf397bd95fc9c2ea8bf2c3"
 
 // SixthRelease is the commit of the release with schema 276.
 const SixthRelease = "58ac7e7e712a812272ecfa205b07fc4e4e259920"
@@ -35,7 +38,7 @@ const FirstRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
 
 // Releases lists the commits of all releases, oldest first.
 var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, FourthRelease, FifthRelease, SixthRelease,
-	PreviousRelease}
+	SeventhRelease, PreviousRelease}
 
 // RecordingFixtures reports whether `make fixtures` is running the tests.
 func RecordingFixtures() bool { return os.Getenv("EDIGW_RECORD_FIXTURES") != "" }
