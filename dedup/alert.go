@@ -168,6 +168,7 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 		&d.Decision, &d.By, &d.ApprovedBy, &decidedAt, &d.Reason, &d.Note)
 	if p.Decision != "" && proposedAt != nil {
 		p.At = proposedAt.UTC()
+		p.readSelection()
 		a.Proposed = &p
 	}
 	if d.Decision != "" && decidedAt != nil {

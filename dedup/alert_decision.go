@@ -11,12 +11,23 @@ import (
 // Proposed is a decision that awaits approval by a second user.
 type Proposed struct {
 	Decision string          `json:"decision"`
-	Digest   []byte          `json:"-"` // the payload that the decision applies to; nil means all of the alert's payloads
+	Digest   []byte          `json:"-"`                         // the payload that the decision applies to; nil means all of the alert's payloads
+	Messages []int           `json:"message_indexes,omitempty"` // the held messages that it selects, if not all
+	Original uuid.UUID       `json:"original,omitzero"`         // the document that it replaces, if the proposer has named one
 	By       string          `json:"by"`
 	At       time.Time       `json:"at"`
 	Reason   string          `json:"reason"`
 	Note     string          `json:"note,omitempty"`
 	Facts    json.RawMessage `json:"-"` // the state that the proposal was based on; must be unchanged at approval
+}
+
+// readSelection sets Messages and Original, which are stored in Facts.
+func (p *Proposed) readSelection() {
+	var stored Proposed
+	if json.Unmarshal(p.Facts, &stored) == nil {
+		p.Messages = stored.Messages
+		p.Original = stored.Original
+	}
 }
 
 // Decided is the last decision applied to an alert.
@@ -59,4 +70,9 @@ func QueueDecided(b *pgx.Batch, partner string, alert uuid.UUID, state, why stri
 			decided_at = now(), decided_reason = $8, decided_note = $9, proposed = '', proposed_digest = null, proposed_by = '',
 			proposed_at = null, proposed_reason = '', proposed_note = '', proposed_facts = null
 		where partner_id = $1 and alert_id = $2`, partner, alert, state, why, d.Decision, d.By, d.ApprovedBy, d.Reason, d.Note)
+}
+
+// QueueHeadline replaces the headline of a document alert, some of whose messages are no longer held.
+func QueueHeadline(b *pgx.Batch, partner string, alert uuid.UUID, headline string) {
+	b.Queue(`update drift_alert set headline = $3, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, headline)
 }

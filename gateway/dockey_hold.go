@@ -27,10 +27,9 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		if review.Critical {
 			severity = compare.Critical
 		}
-		// The first release takes the class from the headline's first word.
 		a := &dedup.Alert{Partner: r.p.owner.ID, ID: g.NewID(), Kind: dedup.KindDocument, MessageID: r.key.ID,
 			Epoch: r.key.Epoch, State: "open", Class: string(compare.Business), Severity: string(severity),
-			Documents: numbers, Test: r.p.isTest(), Headline: class + " " + joinUpTo(numbers, len(held), 5) + " " + phrase,
+			Documents: numbers, Test: r.p.isTest(), Headline: heldHeadline(class, numbers, len(held), phrase),
 			Digests: [][]byte{slices.Clone(r.p.ic.PayloadSHA256[:])}}
 		slices.SortFunc(review.Suspicions, func(a, b dedup.Suspicion) int { return cmp.Compare(a.Message, b.Message) })
 		a.SetHeld(class, review.Originals)
@@ -39,6 +38,14 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		pl.alerts = append(pl.alerts, a)
 	}
 	return nil
+}
+
+// maxHeadlineNumbers bounds the document numbers in a headline.
+const maxHeadlineNumbers = 5
+
+// heldHeadline describes total held documents. The first release takes the class from the first word.
+func heldHeadline(class string, numbers []string, total int, phrase string) string {
+	return class + " " + joinUpTo(numbers, total, maxHeadlineNumbers) + " " + phrase
 }
 
 // joinUpTo lists at most n of names, and says how many of total it omits.

@@ -33,6 +33,14 @@ func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
 	if err := checkDecidable(a); err != nil {
 		return nil, err
 	}
+	if len(d.Messages) > 0 && a.Kind != dedup.KindDocument {
+		return nil, refusal(NotApplicable, "only held documents can be decided separately, but this is %s drift; "+
+			"decide it without selecting messages", a.Kind)
+	}
+	if d.Original != uuid.Nil && (a.Kind != dedup.KindDocument || d.Choice != Replace) {
+		return nil, refusal(NotApplicable, "an original can be named only to %s it with a held document; omit the original", Replace)
+	}
+	d.Messages = slices.Compact(slices.Sorted(slices.Values(d.Messages)))
 	return g.applyDecision(ctx, a, d, Person{})
 }
 
@@ -57,8 +65,8 @@ func (g *Gateway) ApproveSeen(ctx context.Context, yes Approval) (*Ruling, error
 		return nil, proposalReplaced(p)
 	}
 	return g.applyDecision(ctx, a, Decision{Alert: a.ID, Choice: Choice(p.Decision), Digest: p.Digest,
-		Reason: p.Reason, Note: p.Note, By: Person{Name: p.By}, DryRun: yes.DryRun, Postings: yes.Postings,
-		Confirmation: approval.ConfirmationIn(p.Facts)}, yes.By)
+		Messages: p.Messages, Original: p.Original, Reason: p.Reason, Note: p.Note, By: Person{Name: p.By},
+		DryRun: yes.DryRun, Postings: yes.Postings, Confirmation: approval.ConfirmationIn(p.Facts)}, yes.By)
 }
 
 // decisionTask applies a decision on interchange or document drift. transportDecisionTask extends it.
@@ -82,7 +90,9 @@ type decisionAttempt struct {
 	result        Ruling
 	rejected      []*dedup.Variant
 	closedAlerts  []*dedup.Alert // document alerts whose held messages a replacement closes
-	held          []int          // the messages of a document alert
+	held          []int          // the messages of a document alert that the decision covers
+	stillHeld     []int          // its other messages
+	partial       bool           // the alert's messages are decided separately
 	othersOpen    bool           // another payload of the alert remains undecided
 	needsApproval bool
 }
@@ -225,8 +235,9 @@ func (x *decisionTask) lockAlert(ctx context.Context, tx *pgtx.Tx, refs ...dedup
 
 func (x *decisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 	x.facts = factsOf(x.key, x.alert, x.documents)
+	x.facts.noteSelection(&x.d)
 	if x.row.Kind == dedup.KindDocument {
-		err = x.resolveHeld()
+		err = x.resolveHeld(ctx, tx)
 	} else {
 		err = x.resolveInterchange()
 	}
@@ -262,6 +273,9 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	}
 	x.g.setResponse(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
 	tx.Check(x.g.buildItem(x.pl, 0, r))
+	if len(x.stillHeld) > 0 { // the partner has its CONTRL or 997, and needs no copy for each message
+		r.functional = nil
+	}
 	return x.checkERPStatus(ctx, tx)
 }
 

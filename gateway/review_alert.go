@@ -55,7 +55,7 @@ func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *t
 // the approval runs it again and compares the facts.
 func (x *decisionTask) propose(ctx context.Context) (*Ruling, error) {
 	return x.g.updateAlert(ctx, x.alert.ID, x.d.By, "drift.proposed", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
-		facts, err := json.Marshal(proposalFacts{*x.facts, x.d.Confirmation, x.d.By.Makers})
+		facts, err := json.Marshal(proposalFacts{*x.facts, x.d.Confirmation, x.d.By.Makers, x.d.Messages, x.d.Original})
 		if err := cmp.Or(checkDecidable(a), err); err != nil {
 			return nil, err
 		}

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgtx"
@@ -19,6 +21,10 @@ type proposalFacts struct {
 	decisionFacts
 	approval.Confirmation
 	Makers []Maker `json:"makers,omitempty"` // of the proposer
+
+	// As in dedup.Proposed, which reads them.
+	Messages []int     `json:"message_indexes,omitempty"`
+	Original uuid.UUID `json:"original,omitzero"`
 }
 
 // checkIndependentApprover enforces dual approval. It refuses if the approver is the proposer, or if one person could

@@ -155,6 +155,12 @@ type Decision struct {
 	// Payloads is the number of undecided payloads that the operator saw. A rejection without a Digest applies to all
 	// of them, provided that the alert still has that number of undecided payloads.
 	Payloads int
+	// Messages selects held messages of a document alert by their index in the interchange, counted from 0. The others
+	// stay held. If Messages is empty, the decision covers all messages that the alert still holds.
+	Messages []int
+	// Original names the document that Replace ends, instead of the one with which the held message was compared. The
+	// decision must cover exactly one held message.
+	Original uuid.UUID
 	Reason   string // a code from DecisionReasons
 	Note     string
 	By       Person
@@ -168,6 +174,9 @@ type Decision struct {
 	// Postings is set only to repeat a decision that a restore has removed, so that its documents keep their IDs.
 	Postings Postings
 }
+
+// selects reports whether the decision names messages or an original.
+func (d *Decision) selects() bool { return len(d.Messages) > 0 || d.Original != uuid.Nil }
 
 // Postings has, for the hexadecimal digest of each interchange from which a decision posted documents, the ID of one of
 // them. It determines the IDs of the others. The decision's audit entry has it as "postings".

@@ -48,6 +48,14 @@ func factsOf(k *dedup.Key, a *dedup.Alert, brought []*documents.Brought) *decisi
 	return f
 }
 
+// noteSelection adds the messages and the original that d selects. Release 0.8 would ignore them, so they are recorded
+// among the digests, where they make it refuse the approval.
+func (f *decisionFacts) noteSelection(d *Decision) {
+	if d.selects() {
+		f.Digests = append(f.Digests, hexOf(sha256.Sum256(fmt.Append(nil, d.Messages, d.Original))))
+	}
+}
+
 func (f *decisionFacts) touch(guards []string) {
 	f.Touched = append(f.Touched, guards...)
 	slices.Sort(f.Touched)

@@ -1,19 +1,26 @@
 package gateway
 
 import (
+	"context"
 	"slices"
+
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
+	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
 // decisionRule is the rule under which an operator's decision posts. It is not in the outcome table.
 var decisionRule = Row{Name: "decision", Effect: None}
 
 // resolveHeld applies a decision on a document alert: it posts the held messages or closes them permanently.
-func (x *decisionTask) resolveHeld() error {
-	if x.held = x.heldMessages(); len(x.held) == 0 {
-		return alreadyDecided(x.alert)
+func (x *decisionTask) resolveHeld(ctx context.Context, tx *pgtx.Tx) error {
+	if err := x.selectMessages(); err != nil {
+		return err
+	}
+	if x.d.Original != uuid.Nil && len(x.held) > 1 {
+		return refusal(WhichPayload, "an original can be named for only one message, but the decision covers %d; select one by its index", len(x.held))
 	}
 	x.key.Touch(x.v)
 	if !x.row.Posts {
@@ -26,7 +33,10 @@ func (x *decisionTask) resolveHeld() error {
 		return err
 	}
 	r, posted, refused := x.addResult(&decisionRule, First), x.documentsByMessage(), doesNotPost()
-	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, Alert: x.alert}
+	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, Alert: x.alert, Original: x.d.Original}
+	if err := x.pl.ruling.ReadShown(ctx, tx.Conn, x.held); err != nil {
+		return err
+	}
 	for i := range x.v.Messages {
 		switch _, held := slices.BinarySearch(x.held, i); {
 		case !held:
@@ -40,6 +50,53 @@ func (x *decisionTask) resolveHeld() error {
 		}
 	}
 	return refused.orNil()
+}
+
+// selectMessages divides the alert's messages into those that the decision covers and those that stay held.
+func (x *decisionTask) selectMessages() error {
+	all := x.heldMessages()
+	if len(all) == 0 {
+		return alreadyDecided(x.alert)
+	}
+	x.held = all
+	x.partial = x.d.selects() || x.alert.Decided != nil
+	if len(x.d.Messages) == 0 {
+		return nil
+	}
+	if err := x.checkMessageCount(WhichPayload); err != nil {
+		return err
+	}
+	if others := without(x.d.Messages, all); len(others) > 0 {
+		return refusal(WhichPayload, "the alert holds no message with index %d, which may have been decided already; "+
+			"`edigw drift show %s` lists the held messages", others[0], x.alert.ID)
+	}
+	x.held = x.d.Messages
+	x.stillHeld = without(all, x.held)
+	return nil
+}
+
+// without returns the indexes that are not in the sorted list others.
+func without(indexes, others []int) []int {
+	return slices.DeleteFunc(slices.Clone(indexes), func(i int) bool {
+		_, found := slices.BinarySearch(others, i)
+		return found
+	})
+}
+
+// renameAlert makes the headline name only the messages that stay held.
+func (x *decisionTask) renameAlert(tx *pgtx.Tx) {
+	if len(x.stillHeld) == 0 {
+		return
+	}
+	numbers, err := x.g.documentNumbers(x.in.parts[0], x.stillHeld[:min(len(x.stillHeld), maxHeadlineNumbers+1)])
+	tx.Check(err)
+	headline := heldHeadline(x.alert.HeldClass(), numbers, len(x.stillHeld), "still held for review")
+	for _, s := range x.alert.Review().Suspicions {
+		if len(x.stillHeld) == 1 && s.Message == x.stillHeld[0] {
+			headline = s.Text
+		}
+	}
+	dedup.QueueHeadline(tx.Batch, x.ref.Partner, x.alert.ID, headline)
 }
 
 // heldMessages returns the sorted indexes of the messages that the alert covers. An interchange has one alert per

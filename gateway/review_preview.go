@@ -32,7 +32,7 @@ func (x *decisionTask) checkBasis() error {
 	}
 	slices.Sort(ended)
 	b := fmt.Appendln(nil, x.alert.ID, x.d.Choice, *x.facts, x.in.SHA256, x.d.Payloads, x.needsApproval)
-	b = fmt.Appendln(b, ended)
+	b = fmt.Appendln(b, ended, x.held)
 	if len(x.pl.toReverse) > 0 {
 		b = fmt.Appendln(b, x.pl.toReverse)
 	}

@@ -37,7 +37,8 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 // writes the audit log entry.
 func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []outbox.Event) {
 	advices := x.advices(tx)
-	notices := x.partnerNotices(advices)
+	notices := x.partnerNotices(tx, advices)
+	x.renameAlert(tx)
 	x.summarize(len(notices), len(advices))
 	dedup.QueueDecided(tx.Batch, x.ref.Partner, x.alert.ID, x.result.State, string(x.d.Choice)+": "+x.d.Reason,
 		&dedup.Decided{Decision: string(x.d.Choice), By: x.d.By.Name, ApprovedBy: x.approver.Name, Reason: x.d.Reason, Note: x.d.Note})
@@ -53,8 +54,14 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 	}
 	tx.Check(outbox.QueueEvents(tx.Batch, events))
 	act := Act{By: x.d.By, Action: "drift.decided", Subject: x.alert.ID.String(), Partner: x.ref.Partner, Detail: x.eventData()}
-	if x.approver.Name != "" {
+	// Separate decisions have their own actions, because release 0.8 would repeat them for all messages after a restore.
+	switch approved := x.approver.Name != ""; {
+	case approved && x.partial:
+		act.By, act.Action = x.approver, "drift.messages_approved"
+	case approved:
 		act.By, act.Action = x.approver, "drift.approved"
+	case x.partial:
+		act.Action = "drift.messages_decided"
 	}
 	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
 	if x.result.Reversals > 0 {
@@ -106,6 +113,9 @@ func (x *decisionTask) summarize(notices, advices int) {
 	if x.othersOpen {
 		out.State, out.Needs = undecidedState(x.alert), "another payload in this alert still needs a decision"
 	}
+	if len(x.stillHeld) > 0 {
+		out.State, out.Needs = undecidedState(x.alert), "other messages in this alert still need a decision"
+	}
 	for _, r := range x.pl.results {
 		out.Posted += len(r.posts)
 		out.Held += len(r.checked.Held)
@@ -126,6 +136,12 @@ func (x *decisionTask) eventData() map[string]any {
 	if x.d.Note != "" {
 		data["note"] = x.d.Note
 	}
+	if x.partial {
+		data["message_indexes"] = x.held
+	}
+	if x.d.Original != uuid.Nil {
+		data["original"] = x.d.Original
+	}
 	if x.approver.Name != "" {
 		data["approved_by"] = x.approver.Name
 	}
@@ -140,15 +156,21 @@ func (x *decisionTask) notifies(v *dedup.Variant) bool {
 
 // partnerNotices returns a notice for each rejection that the partner must hear of. It refers to the application advice
 // that reports the same, if there is one.
-func (x *decisionTask) partnerNotices(advices []outbox.Event) (notices []outbox.Event) {
+func (x *decisionTask) partnerNotices(tx *pgtx.Tx, advices []outbox.Event) (notices []outbox.Event) {
+	numbers := x.alert.Documents
+	if x.partial && x.row.Notifies && x.checkMessageCount(DoesNotPost) == nil {
+		var err error
+		numbers, err = x.g.documentNumbers(x.in.parts[0], x.held[:min(len(x.held), dedup.NamedAtMost)])
+		tx.Check(err)
+	}
 	add := func(digest [32]byte, positively bool) {
 		data := map[string]any{"alert_id": x.alert.ID, "message_id": x.ref.ID, "payload_sha256": hexOf(digest),
 			"decision": x.d.Choice, "reason": x.d.Reason, "told_positively": positively}
 		if x.d.Note != "" {
 			data["note"] = x.d.Note
 		}
-		if len(x.alert.Documents) > 0 {
-			data["documents"] = x.alert.Documents
+		if len(numbers) > 0 {
+			data["documents"] = numbers
 		}
 		if x.alert.Test {
 			data["test"] = true

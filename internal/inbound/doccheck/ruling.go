@@ -2,6 +2,8 @@ package doccheck
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,12 +13,14 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/months"
 )
 
 // Ruling is an operator's decision to post the messages of one interchange.
 type Ruling struct {
-	Replace bool         // the choice is replace rather than process_as_new
-	Alert   *dedup.Alert // set if it releases held messages
+	Replace  bool         // the choice is replace rather than process_as_new
+	Alert    *dedup.Alert // set if it releases held messages
+	Original uuid.UUID    // the document to replace, if the operator names one
 
 	WithoutOriginal bool // see posting.Operator
 
@@ -25,6 +29,7 @@ type Ruling struct {
 	superseded []*documents.Brought
 	live       map[uuid.UUID]bool // by ID of the superseded documents
 	current    map[uuid.UUID]bool // see posting.Operator
+	shown      map[int]uuid.UUID  // by message index; see posting.Held
 	why        map[int]string     // by message index: why it cannot be posted
 }
 
@@ -57,6 +62,31 @@ func (u *Ruling) supersedes(document uuid.UUID) bool {
 
 func (u *Ruling) releases() bool { return u != nil && u.Alert != nil }
 
+// ReadShown reads the partner's documents with which the review compares the held messages, whose indexes are sorted.
+// The alert itself lists only the first of them, but is the only record of what an earlier release has held.
+func (u *Ruling) ReadShown(ctx context.Context, q months.Querier, messages []int) error {
+	a := u.Alert
+	key, variant := dedup.Ref{Partner: a.Partner, ID: a.MessageID}, [32]byte(a.Digests[0])
+	u.shown = map[int]uuid.UUID{}
+	for chunk := range slices.Chunk(messages, numbersPerBatch) {
+		page, err := dedup.DocumentDecisions(ctx, q, key, variant, chunk[0], chunk[len(chunk)-1]-chunk[0]+1)
+		if err != nil {
+			return err
+		}
+		for _, d := range page {
+			if u.shown[d.Message] = uuid.Nil; d.Original != nil && d.Original.Partner == a.Partner {
+				u.shown[d.Message] = d.Original.ID
+			}
+		}
+	}
+	for _, i := range messages {
+		if _, recorded := u.shown[i]; !recorded {
+			u.shown[i], _ = a.HeldOriginal(i)
+		}
+	}
+	return nil
+}
+
 // operator returns the decision as evidence about message i.
 func (u *Ruling) operator(i int) *posting.Operator {
 	if u == nil {
@@ -64,8 +94,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	}
 	o := &posting.Operator{Replace: u.Replace, WithoutOriginal: u.WithoutOriginal, Superseded: u.live, Current: u.current}
 	if u.releases() {
-		shown, _ := u.Alert.HeldOriginal(i)
-		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: shown}
+		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: cmp.Or(u.Original, u.shown[i])}
 	}
 	return o
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -137,8 +136,10 @@ func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) er
 		case v.State == dedup.Refused:
 			err = x.run(ctx, func(int) bool { return true }, x.refused)
 		case alert.Kind == dedup.KindTransport: // a payload that is processed gets journal rows
-		case alert.Kind == dedup.KindDocument && refuses(alert.Decided.Decision):
-			err = x.countRefused(ctx)
+		case alert.Kind == dedup.KindDocument: // its messages may have had different decisions
+			if err = x.countRefused(ctx); err == nil {
+				err = x.countAbsorbed(ctx)
+			}
 		default:
 			err = x.countAbsorbed(ctx)
 		}
@@ -148,8 +149,4 @@ func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) er
 	}
 	a.examined.add(src)
 	return nil
-}
-
-func refuses(decision string) bool {
-	return decision == string(gateway.KeepOriginal) || decision == string(gateway.RejectAndNotify)
 }

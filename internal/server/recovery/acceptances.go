@@ -40,7 +40,7 @@ func withoutRepeats(list []*decision) []*decision {
 		}
 		isRepeat := len(payloads) > 0
 		for _, payload := range payloads {
-			question := fmt.Sprintf("%q %q", []string{d.Partner, d.Subject, d.Kind, string(d.Choice), payload}, d.Documents)
+			question := fmt.Sprintf("%q %q %d", []string{d.Partner, d.Subject, d.Kind, string(d.Choice), payload}, d.Documents, d.Messages)
 			switch earlier := first[question]; {
 			case earlier == nil:
 				first[question] = d
@@ -86,14 +86,14 @@ func (k *Keeper) accept(ctx context.Context, d *decision) error {
 		again := d.repeated(a.ID, d.Accepted.Payload, d.Accepted.By)
 		again.Postings = d.Accepted.Postings
 		ruling, err := k.Gateway.Decide(ctx, again)
-		if err == nil && ruling.Needs != "" && d.Action == driftApproved {
+		if err == nil && awaitsApproval(ruling) && (d.Action == "drift.approved" || d.Action == "drift.messages_approved") {
 			ruling, err = k.Gateway.ApproveSeen(ctx, gateway.Approval{Alert: a.ID, By: gateway.Person{Name: d.Who, Role: d.Role},
 				Postings: again.Postings})
 		}
 		if _, refused := errors.AsType[*gateway.Refusal](err); refused {
 			continue
 		}
-		if err != nil || ruling.Needs != "" {
+		if err != nil || awaitsApproval(ruling) {
 			return err
 		}
 		return finish(ctx, k.Pool, applied, d.ID)
@@ -101,9 +101,15 @@ func (k *Keeper) accept(ctx context.Context, d *decision) error {
 	return nil
 }
 
+func awaitsApproval(r *gateway.Ruling) bool { return r.State == "awaiting_approval" }
+
 // alertsWith returns the alerts that ask the question which d has answered for a payload.
 func (k *Keeper) alertsWith(ctx context.Context, d *decision, digest []byte) ([]*dedup.Alert, error) {
-	alerts, err := dedup.Alerts{Pool: k.Pool}.List(ctx, dedup.AlertFilter{Partner: d.Partner, MessageID: d.Subject, Kind: d.Kind, Limit: batchSize})
+	kind := d.Kind
+	if kind == kindMessages {
+		kind = dedup.KindDocument
+	}
+	alerts, err := dedup.Alerts{Pool: k.Pool}.List(ctx, dedup.AlertFilter{Partner: d.Partner, MessageID: d.Subject, Kind: kind, Limit: batchSize})
 	return slices.DeleteFunc(alerts, func(a *dedup.Alert) bool {
 		return !slices.Equal(a.Documents, d.Documents) || !slices.ContainsFunc(a.Digests, func(x []byte) bool { return bytes.Equal(x, digest) })
 	}), err
@@ -114,8 +120,8 @@ func (d *decision) repeated(alert uuid.UUID, digest []byte, by string) gateway.D
 	if d.Note != "" {
 		note = d.Note + " " + note
 	}
-	return gateway.Decision{Alert: alert, Choice: d.Choice, Digest: digest, Reason: d.Reason, Note: note,
-		By: gateway.Person{Name: by, Role: d.Role}}
+	return gateway.Decision{Alert: alert, Choice: d.Choice, Digest: digest, Messages: d.Messages, Original: d.Original,
+		Reason: d.Reason, Note: note, By: gateway.Person{Name: by, Role: d.Role}}
 }
 
 // noteReleases marks the lost releases as applied whose invoices have them again.

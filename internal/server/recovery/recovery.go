@@ -71,7 +71,9 @@ const (
 // overlap is how far each reading of the audit log goes back, for the transactions of other roles, which are invisible.
 const overlap = 10 * time.Minute
 
-const driftApproved = "drift.approved"
+// kindMessages is the Kind of a decision on some messages of a document alert. Release 0.8 finds no alert of this kind,
+// and so does not repeat the decision for all messages.
+const kindMessages = "messages"
 
 const endless = 100 * 365 * 24 * time.Hour
 
@@ -99,6 +101,8 @@ type decision struct {
 	Choice    gateway.Choice `json:"choice,omitempty"`
 	Kind      string         `json:"kind,omitempty"` // of the drift
 	Documents []string       `json:"documents,omitempty"`
+	Messages  []int          `json:"message_indexes,omitempty"`
+	Original  uuid.UUID      `json:"original,omitzero"` // see gateway.Decision
 }
 
 // LogInvoice records a payment status.
@@ -117,6 +121,8 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		Decision                gateway.Choice
 		Digests                 json.RawMessage `json:"payload_sha256"`
 		Postings                gateway.Postings
+		Messages                []int `json:"message_indexes"`
+		Original                uuid.UUID
 		Key                     uuid.UUID `json:"key_id"`
 		Added, Changed, Removed int
 	}
@@ -186,6 +192,10 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		}
 		d.Subject = alerts[0].MessageID
 		d.Kind = alerts[0].Kind
+		if d.Messages = detail.Messages; d.Messages != nil {
+			d.Kind = kindMessages
+			d.Original = detail.Original
+		}
 		d.Documents = alerts[0].Documents
 		d.Choice = detail.Decision
 		if d.Choice == gateway.KeepOriginal || d.Choice == gateway.RejectAndNotify || d.Choice == gateway.RejectPayload {

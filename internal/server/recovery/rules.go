@@ -79,6 +79,8 @@ var rules = map[string]rule{
 	"message.discarded":            {again: discarding},
 	"drift.decided":                {again: driftDecision},
 	"drift.approved":               {again: driftDecision},
+	"drift.messages_decided":       {again: driftDecision},
+	"drift.messages_approved":      {again: driftDecision},
 
 	"document.reported":            {frequent: true},
 	"acknowledgement.sent":         onlyListed,
