@@ -44,7 +44,7 @@ SLOW_PACKAGES := internal/api% internal/cli% internal/console web examples/% \
 	internal/transport/% internal/outbound/% targets internal/scan% internal/format/ledgerfile \
 	internal/payables/%/scenarios $(addprefix internal/payables/,erp% books complete invoices matching respond) \
 	internal/server% internal/projection $(addprefix internal/projection/,archive% conversion reporting) \
-	internal/platform/health embeddedpg habits migrations node pgtest test/identity
+	internal/platform/health embeddedpg habits migrations node pgtest test/identity test/trade
 FAST_PACKAGES = $(filter-out $(addprefix github.com/edigw/edigw/,$(SLOW_PACKAGES)), \
 	$(shell go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 OTHER_PACKAGES = $(filter-out $(FAST_PACKAGES),$(shell go list -find -tags $(TAGS) ./test/... ./...))

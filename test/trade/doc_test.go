@@ -1,0 +1,12 @@
+// Package trade_test simulates months of disorderly trade through a gateway on PostgreSQL, and compares the documents of a
+// consumer with those that the suppliers meant. The truth and the oracle know none of the gateway's rules.
+//
+//	truth     the suppliers, their documents and each document's versions
+//	formats   a version as EDIFACT, X12 or UBL
+//	wire      envelopes, batches, retries, delays, wrong clocks and reset counters
+//	rig       the gateway, its workers, its queue and the purge
+//	consumer  the reader of the event feed
+//	operator  the decisions of a person who knows the truth
+//	oracle    the verdict on each document
+//	report    the counts, and the history of each failure
+package trade_test

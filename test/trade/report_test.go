@@ -1,0 +1,160 @@
+//go:build integration
+
+package trade_test
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+const shortTime = "01-02 15:04"
+
+// histories has what happened to each document.
+type histories struct {
+	entries map[*document][]entry
+	rules   map[*message]string
+}
+
+type entry struct {
+	at   time.Time
+	text string
+}
+
+// note adds an entry. An operator's repeated attempt is listed once.
+func (h *histories) note(d *document, at time.Time, format string, args ...any) {
+	e := entry{at, fmt.Sprintf(format, args...)}
+	if !strings.HasPrefix(e.text, "operator") || !slices.ContainsFunc(h.entries[d], func(old entry) bool { return old.text == e.text }) {
+		h.entries[d] = append(h.entries[d], e)
+	}
+}
+
+// noteArrival adds a message, with the gateway's account of it at the end of the day.
+func (h *histories) noteArrival(m *message, at time.Time, r record, matched *message) {
+	t := m.sent
+	envelope := "no envelope"
+	if t.format != bareUBL {
+		envelope = fmt.Sprintf("envelope %s ref %d", t.stamped.Format("06-01-02 15:04"), t.reference)
+	}
+	if len(t.messages) > 1 {
+		envelope += fmt.Sprintf(" (%d of %d)", m.index+1, len(t.messages))
+	}
+	outcome := text{r.state}
+	outcome.addIf("by %s", r.rule)
+	if r.original != nil {
+		outcome.add("against %s", describe(matched, m.document))
+	}
+	h.rules[m] = r.rule
+	h.note(m.document, at.Add(-time.Millisecond), "v%d %s, %s %s, %s, dated %s %q => %s", m.n, m.marked(), t.format,
+		t.channel.partner, envelope, m.statedDate().Format(shortTime), t.treatment, strings.Join(outcome, " "))
+}
+
+// describe names a message for the history of document d.
+func describe(m *message, d *document) string {
+	switch {
+	case m == nil:
+		return "no known document"
+	case m.document == d:
+		return fmt.Sprintf("its v%d", m.n)
+	}
+	other := m.document
+	return fmt.Sprintf("ANOTHER %s v%d {%s %s, %s, order %q, %s, dated %s}", other, m.n, m.sent.format, m.sent.channel.partner,
+		other.supplier.identity, other.order, m.line, m.statedDate().Format(shortTime))
+}
+
+func (l line) String() string {
+	return fmt.Sprintf("%d x %s at %d", l.quantity, cmp.Or(l.item, l.gtin, l.text), l.price)
+}
+
+func (h *histories) of(d *document) string {
+	var out text
+	out.add("  %s, order %q; %s", d, d.order, d.supplier)
+	for _, v := range d.versions {
+		change := v.change
+		if v.withoutParties {
+			change += " without parties"
+		}
+		out.add("    truth: v%d %s %s: %s", v.n, v.made.Format(shortTime), change, v.line)
+	}
+	slices.SortStableFunc(h.entries[d], func(a, b entry) int { return a.at.Compare(b.at) })
+	for _, e := range h.entries[d] {
+		out.add("    %s %s", e.at.Add(time.Millisecond).Format(shortTime), e.text)
+	}
+	return strings.Join(out, "\n")
+}
+
+// report prints the counts, and fails the test with examples of each kind of failure.
+func (s *simulation) report() {
+	t, o := s.rig.t, s.oracle
+	failures := map[string][]*document{}
+	during, after := map[string]int{}, map[string]int{}
+	for _, d := range o.documents {
+		worst, final := cmp.Or(o.worst[d], right), o.verdict(d)
+		during[worst]++
+		after[final]++
+		kind := ""
+		switch {
+		case worst != right && worst != queued && worst != unknowable:
+			kind = worst + s.failedAfter[d] + "; last rule " + s.lastRule[d]
+		case o.inQueue[d]:
+			kind = "left in the queue: " + s.operator.obstacles[d]
+		default:
+			continue
+		}
+		failures[kind] = append(failures[kind], d)
+	}
+	var table text
+	table.add("%d documents, %d deliveries, %d decisions, %d drifts left", len(o.documents), len(s.arrivals), s.operator.decisions, len(s.open))
+	table.add("%-52s %8s %8s", "", "at worst", "at last")
+	for _, verdict := range []string{right, queued, lost, stale, doubled, wronglyLive, unknowable} {
+		table.add("%-52s %8d %8d", verdict, during[verdict], after[verdict])
+	}
+	table.add("%-52s %8s %8s", "", "held", "of")
+	groups := o.holds()
+	for _, name := range []string{cleanDocuments, orderlyCorrection, equalDocuments, convertedCopies, reusedReferences, otherCorrections} {
+		table.add("%-52s %8d %8d", name, len(groups[name].held), groups[name].total)
+	}
+	t.Log(strings.Join(table, "\n"))
+	if len(s.open) > 0 {
+		t.Errorf("%d drifts are left in the queue", len(s.open))
+	}
+	s.addNeedlessHolds(failures, groups)
+	s.fail(failures)
+	for _, d := range o.documents {
+		if d.id == *traced || *showExcused && o.worst[d] == unknowable {
+			t.Log("\n" + s.log.of(d))
+		}
+	}
+}
+
+// addNeedlessHolds adds the held documents of each group in which more than 1% needed a person.
+func (s *simulation) addNeedlessHolds(failures map[string][]*document, groups map[string]tally) {
+	for _, name := range []string{cleanDocuments, orderlyCorrection} {
+		if group := groups[name]; 100*len(group.held) > group.total {
+			for _, d := range group.held {
+				i := slices.IndexFunc(s.oracle.arrived[d], func(m *message) bool { return s.oracle.held[m] })
+				kind := "needlessly held " + name + "; rule " + s.log.rules[s.oracle.arrived[d][i]]
+				failures[kind] = append(failures[kind], d)
+			}
+		}
+	}
+}
+
+// fail prints the shortest histories of each kind of failure.
+func (s *simulation) fail(failures map[string][]*document) {
+	for _, kind := range slices.Sorted(maps.Keys(failures)) {
+		all := failures[kind]
+		slices.SortStableFunc(all, func(a, b *document) int { return len(s.log.entries[a]) - len(s.log.entries[b]) })
+		var ids, shown text
+		for _, d := range all[:min(len(all), 12)] {
+			ids.add("#%d", d.id)
+		}
+		for _, d := range all[:min(len(all), *examples)] {
+			shown.add("\n%s", s.log.of(d))
+		}
+		s.rig.t.Errorf("%d × %s %v%s", len(all), kind, ids, strings.Join(shown, ""))
+	}
+}

@@ -1,0 +1,345 @@
+//go:build integration
+
+package trade_test
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/server/partitions"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/purge"
+)
+
+var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
+
+// rig is a gateway on a clock that the test controls. It remembers which transmission each stored payload is.
+type rig struct {
+	*gateway.Gateway
+	t      *testing.T
+	clock  *pgtest.Clock
+	purger *purge.Purger
+	queue  *queue.Queue
+
+	payloads     map[dedup.Ref]map[[32]byte]*transmission
+	backlogSince time.Time // zero if no job waits
+	rounds       int       // of the workers
+}
+
+func must[T any](value T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		check(t, err)
+		return value
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func newRig(t *testing.T, arrivals []arrival) *rig {
+	ctx, clock, log := t.Context(), partitionedClock(t, firstDay), slog.New(slog.DiscardHandler)
+	pool := clock.Pool
+	must(pool.Exec(ctx, `update purge set seen_at = now()`))(t) // the migration recorded the real time
+	store := &partners.Store{Pool: pool, Now: clock.Now, NewID: clock.NewID}
+	specs := must(partners.Reader{}.Read("trade.yaml", []byte(configuration(arrivals))))(t)
+	check(t, pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+		_, err := store.Apply(ctx, tx, specs)
+		return err
+	}))
+	directory := &partners.Directory{Store: store}
+	check(t, directory.Load(ctx))
+	g := &gateway.Gateway{
+		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
+		Patience: 5 * time.Minute, Wait: 5 * time.Minute,
+		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
+		ConfigRevision: func() int32 { return int32(directory.Counter()) },
+		Numbers:        &journal.Numbers{Pool: pool},
+		Later:          &journal.Batch{Pool: pool, Log: log, Also: gateway.LastDeliveries},
+		Audit:          func(context.Context, gateway.Execer, gateway.Act) error { return nil },
+		Now:            clock.Now, NewID: clock.NewID,
+	}
+	return &rig{Gateway: g, t: t, clock: clock, payloads: map[dedup.Ref]map[[32]byte]*transmission{},
+		purger: &purge.Purger{Pool: pool, Partners: store, NewID: clock.NewID, Node: "one", Log: log},
+		queue: queue.New(&backend.Services{Accounts: &accounts.Store{Pool: pool}, Partners: store, Directory: directory,
+			Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Documents: documents.Store{Pool: pool}, Gateway: g})}
+}
+
+func configuration(arrivals []arrival) string {
+	yaml, seen := "kind: Organisation\nid: home\npayment_checks: off\nfour_eyes: off\n", map[*channel]bool{}
+	for _, a := range arrivals {
+		c := a.channel
+		if seen[c] {
+			continue
+		}
+		seen[c] = true
+		yaml += fmt.Sprintf(`---
+kind: Partner
+id: %s
+organisation: home
+identifiers: [{qualifier: ZZ, id: %s}]
+types: [INVOIC, DESADV, ORDERS, "810", "856", "850", UBL-INVOICE, UBL-DESPATCHADVICE]
+documents: {opt_in: [order]}
+`, c.partner, c.address())
+		if c.deferred {
+			yaml += "processing: deferred\n"
+		}
+		if c.forgetful {
+			yaml += "retention: {at_most: 30d}\n"
+		}
+	}
+	return yaml
+}
+
+// advance moves the clock to at, and by at least a second.
+func (r *rig) advance(at time.Time) {
+	r.clock.Advance(max(time.Second, at.Sub(r.clock.Now())))
+}
+
+// deliver returns the key of the transmission.
+func (r *rig) deliver(a arrival) dedup.Ref {
+	if !r.backlogSince.IsZero() && a.at.Sub(r.backlogSince) > 4*time.Hour {
+		r.work()
+	}
+	r.advance(a.at)
+	payload := []byte(a.render())
+	render := func(got *gateway.Receipt) (gateway.Rendered, error) {
+		return gateway.Rendered{Status: got.Answer.Told().HTTP, ContentType: "application/json", Body: got.Items[0].JSON}, nil
+	}
+	got, err := r.Receive(r.t.Context(), &gateway.Delivery{Transport: "http", Partner: r.Partner(a.channel.partner),
+		Payload: edi.Bytes(payload), SHA256: sha256.Sum256(payload), Received: r.Now(), Render: render})
+	if err != nil {
+		r.t.Fatalf("%v\n%s", err, payload)
+	}
+	var item gateway.InterchangeReceipt
+	check(r.t, json.Unmarshal(got.Items[0].JSON, &item))
+	invalid := slices.ContainsFunc(item.Documents, func(d gateway.DocumentReceipt) bool { return d.State == "refused" || d.State == "dead" })
+	digest, _ := hex.DecodeString(item.PayloadSHA256)
+	if invalid || item.MessageID == "" || len(digest) != sha256.Size {
+		r.t.Fatalf("the gateway rejected a payload:\n%s\n%s", payload, got.Items[0].JSON)
+	}
+	key := dedup.Ref{Partner: a.channel.partner, ID: item.MessageID}
+	if r.payloads[key] == nil {
+		r.payloads[key] = map[[32]byte]*transmission{}
+	}
+	r.payloads[key][[32]byte(digest)] = a.transmission
+	if a.channel.deferred && r.backlogSince.IsZero() {
+		r.backlogSince = a.at
+	}
+	return key
+}
+
+// work empties the backlog with four workers. In every other round they run at once. In the rest, the worker that
+// took its job last is the fastest.
+func (r *rig) work() {
+	ctx, source := r.t.Context(), r.Deferred()
+	for idle := 0; !r.backlogSince.IsZero(); {
+		var jobs []lease.Piece
+		for _, partner := range must(source.Due(ctx))(r.t) {
+			for len(jobs) < 4 {
+				job := must(source.Take(ctx, partner, time.Hour))(r.t)
+				if job == nil {
+					break
+				}
+				jobs = append(jobs, job)
+			}
+		}
+		r.rounds++
+		var workers sync.WaitGroup
+		for _, job := range slices.Backward(jobs) {
+			workers.Go(func() { _ = job.Do(ctx) }) // a job that fails is taken again, or its document is missed
+			if r.rounds%2 == 0 {
+				workers.Wait()
+			}
+		}
+		workers.Wait()
+		var waiting bool
+		check(r.t, r.Pool.QueryRow(ctx, `select exists (select from job)`).Scan(&waiting))
+		switch {
+		case !waiting:
+			r.backlogSince = time.Time{}
+		case idle > 200:
+			r.t.Fatalf("%s: the deferred jobs do not finish", r.clock)
+		case len(jobs) == 0: // a job was put off
+			idle++
+			r.clock.Advance(30 * time.Second)
+		}
+	}
+}
+
+// maintain does the nightly work, with a purge if asked.
+func (r *rig) maintain(withPurge bool) {
+	ctx := r.t.Context()
+	r.Later.Flush(ctx)
+	check(r.t, r.purger.Look(ctx))
+	if !withPurge {
+		return
+	}
+	check(r.t, partitions.Ensure(ctx, r.Pool))
+	if report := must(r.purger.Run(ctx, ""))(r.t); report.State != purge.Done {
+		r.t.Fatalf("purge: %+v", report)
+	}
+}
+
+// messageOf returns the message from which a document was stored.
+func (r *rig) messageOf(d *documents.Stored) *message {
+	key := dedup.Ref{Partner: d.Partner, ID: d.MessageID}
+	if len(r.payloads[key]) == 1 {
+		for _, t := range r.payloads[key] {
+			return t.messages[d.MessageIndex]
+		}
+	}
+	var found *message
+	for _, v := range must(dedup.Inbox{Pool: r.Pool}.Get(r.t.Context(), key))(r.t).Variants {
+		i := d.MessageIndex
+		if i < len(v.Messages) && hex.EncodeToString(v.Messages[i].SHA256[:]) == d.MessageSHA256 &&
+			(found == nil || v.Messages[i].Fate == dedup.Posted) {
+			found = r.payloads[key][v.SHA256].messages[i]
+		}
+	}
+	if found == nil {
+		r.t.Fatalf("document %s is from no payload of %s", d.ID, key.ID)
+	}
+	return found
+}
+
+// drift is an open drift with the messages that it holds.
+type drift struct {
+	queue.Item
+	payloads []heldPayload
+	accepted *transmission // the current payload of its key
+}
+
+func (d drift) holds(m *message) bool {
+	return slices.ContainsFunc(d.payloads, func(p heldPayload) bool { return slices.Contains(p.messages, m) })
+}
+
+type heldPayload struct {
+	digest   [32]byte
+	messages []*message
+}
+
+// drifts returns the queue from the top. Its order disregards amounts.
+func (r *rig) drifts() (open []drift) {
+	items := must(r.queue.Items(r.t.Context(), queue.Scope{Kinds: []string{queue.Drifts}}))(r.t)
+	queue.Filter{}.Sort(items)
+	var refs []dedup.Ref
+	for _, item := range items {
+		refs = append(refs, keyOf(item.Alert))
+	}
+	keys := must(dedup.Inbox{Pool: r.Pool}.GetAll(r.t.Context(), refs))(r.t)
+	for _, item := range items {
+		open = append(open, r.driftOf(item, keys[keyOf(item.Alert)]))
+	}
+	return open
+}
+
+func keyOf(a *dedup.Alert) dedup.Ref { return dedup.Ref{Partner: a.Partner, ID: a.MessageID} }
+
+// reread returns a drift as it is now.
+func (r *rig) reread(d drift) drift {
+	return r.driftOf(d.Item, must(dedup.Inbox{Pool: r.Pool}.Get(r.t.Context(), keyOf(d.Alert)))(r.t))
+}
+
+func (r *rig) driftOf(item queue.Item, k *dedup.Key) drift {
+	a, d := item.Alert, drift{Item: item}
+	if k == nil {
+		r.t.Fatalf("the key of the open drift %q was purged", a.Headline)
+	}
+	d.accepted = r.payloads[k.Ref][k.Current().SHA256]
+	for _, v := range k.Variants {
+		t, held := r.payloads[k.Ref][v.SHA256], heldPayload{digest: v.SHA256}
+		switch {
+		case a.Kind != dedup.KindDocument && v.State == dedup.Quarantined && v.AlertID == a.ID:
+			held.messages = t.messages
+		case a.Kind == dedup.KindDocument && slices.Equal(a.Digests[0], v.SHA256[:]):
+			for i, m := range v.Messages {
+				if m.Fate == dedup.Held {
+					held.messages = append(held.messages, t.messages[i])
+				}
+			}
+		}
+		if held.messages != nil {
+			d.payloads = append(d.payloads, held)
+		}
+	}
+	return d
+}
+
+// matched returns the document with which a drift's page compares a held message.
+func (r *rig) matched(a *dedup.Alert, digest [32]byte, m *message) uuid.UUID {
+	var id *uuid.UUID
+	check(r.t, r.Pool.QueryRow(r.t.Context(), `select (select original_id from document_decision
+		where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and message_index = $4)`,
+		a.Partner, a.MessageID, digest[:], m.index).Scan(&id))
+	if id != nil {
+		return *id
+	}
+	recorded, _ := a.HeldOriginal(m.index)
+	return recorded
+}
+
+// record is the gateway's account of a message. It serves only to diagnose a failure.
+type record struct {
+	state, rule string
+	original    *uuid.UUID
+}
+
+func (r *rig) records(refs []dedup.Ref) map[*message]record {
+	ctx, all := r.t.Context(), map[*message]record{}
+	var partnerIDs, ids []string
+	for ref, k := range must(dedup.Inbox{Pool: r.Pool}.GetAll(ctx, refs))(r.t) {
+		partnerIDs, ids = append(partnerIDs, ref.Partner), append(ids, ref.ID)
+		for _, v := range k.Variants {
+			for i, m := range r.payloads[ref][v.SHA256].messages {
+				state := "interchange " + v.State.String()
+				if i < len(v.Messages) && v.State != dedup.Quarantined {
+					state = v.Messages[i].Fate.String()
+				}
+				all[m] = record{state: state}
+			}
+		}
+	}
+	rows := must(r.Pool.Query(ctx, `select partner_id, message_id, payload_sha256, message_index, rule, original_id
+		from document_decision where partner_id = any($1) and message_id = any($2)`, partnerIDs, ids))(r.t)
+	defer rows.Close()
+	for rows.Next() {
+		var ref dedup.Ref
+		var digest []byte
+		var index int
+		var row record
+		check(r.t, rows.Scan(&ref.Partner, &ref.ID, &digest, &index, &row.rule, &row.original))
+		if t := r.payloads[ref][[32]byte(digest)]; t != nil {
+			row.state = all[t.messages[index]].state
+			all[t.messages[index]] = row
+		}
+	}
+	check(r.t, rows.Err())
+	return all
+}

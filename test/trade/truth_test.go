@@ -1,0 +1,359 @@
+//go:build integration
+
+package trade_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+)
+
+const day = 24 * time.Hour
+
+// firstDay makes the trade cross the end of a year.
+var firstDay = time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
+
+// The classes of document. The issuer of an order is a customer, but it is called a supplier like the others.
+const (
+	invoice  = "invoice"
+	despatch = "despatch"
+	order    = "order"
+)
+
+// The traits of a supplier.
+const (
+	fromOne      = "from 1"
+	fromThousand = "from 1001"
+	byYear       = "2026-001"
+	ownPrefix    = "own prefix"
+
+	glnOnly      = "GLN only"
+	nameAndVAT   = "name+VAT+IBAN"
+	dunsOnly     = "DUNS"
+	vendorNumber = "vendor number"
+	everything   = "GLN+name+VAT+IBAN"
+	providerIBAN = "name+provider's IBAN"
+
+	ownItems    = "own items"
+	commonGTINs = "common GTINs"
+	fixedFee    = "fixed fee"
+	services    = "services"
+	noLines     = "no lines"
+
+	ownOrders   = "own orders"
+	noOrders    = "no orders"
+	dummyOrder  = "dummy order"
+	costCentres = "cost centres"
+
+	edifact = "EDIFACT"
+	x12     = "X12"
+	ubl     = "UBL+SBDH"
+	bareUBL = "UBL"
+
+	statesTime = "date and time"
+	statesDate = "date only"
+	keepsDate  = "keeps the original's date"
+)
+
+type supplier struct {
+	index                                              int
+	numbering, identity, goods, orders, format, dating string
+	roundFees                                          float64 // the share of its services that have a round price
+	batches                                            bool    // it collects messages for two hours
+	channel                                            *channel
+	alsoVia                                            *channel // a hub that delivers its invoices again, as UBL
+	issued                                             map[string]int
+}
+
+func (s *supplier) String() string {
+	text := fmt.Sprintf("supplier %d via %s: %s, %s, %s, %s, %s, %s", s.index, s.channel, s.format, s.numbering, s.identity,
+		s.goods, s.orders, s.dating)
+	if s.alsoVia != nil {
+		text += "; also as UBL via " + s.alsoVia.partner
+	}
+	return text
+}
+
+// party has the values by which a message identifies its issuer. Empty values are not sent.
+type party struct{ name, gln, duns, vendor, vat, iban string }
+
+// party returns the supplier's identification. Another branch has another identifier or name, and the same account.
+func (s *supplier) party(branch int) party {
+	n := 100*branch + s.index
+	name := fmt.Sprintf("%s %s", []string{"Alder", "Birch", "Cedar", "Dunlin", "Egret", "Fulmar", "Garnet", "Heron", "Ibis",
+		"Jasper"}[s.index%10], []string{"Mills", "Foods", "Tools", "Paper", "Works", "Textiles"}[s.index/10%6])
+	name += []string{"", " Nord"}[branch]
+	gln := withCheckDigit(fmt.Sprintf("952%04d00001", 1000+n))
+	vat, account := vatID(s.index), iban(s.index)
+	switch s.identity {
+	case glnOnly:
+		return party{gln: gln}
+	case nameAndVAT:
+		return party{name: name, vat: vat, iban: account}
+	case dunsOnly:
+		return party{duns: fmt.Sprint(150_000_000 + 7919*n)}
+	case vendorNumber:
+		return party{vendor: fmt.Sprint("V", 7000+n)}
+	case providerIBAN:
+		return party{name: name, iban: iban(999)}
+	}
+	return party{name: name, gln: gln, vat: vat, iban: account}
+}
+
+// canMark reports whether the supplier's format can mark a document as a replacement or cancellation.
+func (s *supplier) canMark(class string) bool {
+	return s.format == edifact || s.format == x12 || class == despatch
+}
+
+func (s *supplier) nextNumber(class string) string {
+	s.issued[class]++
+	switch n := s.issued[class]; s.numbering {
+	case fromOne:
+		return fmt.Sprint(n)
+	case fromThousand:
+		return fmt.Sprint(1000 + n)
+	case byYear:
+		return fmt.Sprintf("2026-%03d", n)
+	default:
+		return fmt.Sprintf("%c%c-%d", 'A'+s.index/26, 'A'+s.index%26, 40000+n)
+	}
+}
+
+// line is an item, a GTIN or a service. Prices are whole euros.
+type line struct {
+	item, gtin, text string
+	quantity, price  int
+}
+
+// content is the meaning of a version. Versions with equal content are interchangeable for a consumer.
+type content struct {
+	cancelled bool
+	party     party
+	line      line // an invoice without lines states only its total
+}
+
+// The functions of a message.
+const (
+	original     = "original"
+	replacement  = "replacement"
+	cancellation = "cancellation"
+)
+
+type version struct {
+	content
+	document *document
+	n        int    // from 1
+	function string // as marked in the message
+	change   string // what the supplier did
+	made     time.Time
+	dated    time.Time // the date in the document
+
+	withoutParties bool // a cancellation that states only a number and a date
+	resendsBatch   bool // it is sent by repeating the interchange of the previous version
+}
+
+type document struct {
+	id            int
+	supplier      *supplier
+	class, number string
+	order         string // the order that it cites
+	versions      []*version
+}
+
+func (d *document) String() string {
+	return fmt.Sprintf("#%d (%s %s of supplier %d)", d.id, d.class, d.number, d.supplier.index)
+}
+
+func (d *document) hasOwnOrder() bool { return d.order != "" && d.supplier.orders == ownOrders }
+
+// truth is what the suppliers meant.
+type truth struct {
+	random    *rand.Rand
+	documents []*document
+}
+
+func newTruth(seed uint64) *truth { return &truth{random: rand.New(rand.NewPCG(seed, 1))} }
+
+func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
+
+func between(random *rand.Rand, least, most time.Duration) time.Duration {
+	return least + time.Duration(random.Int64N(int64(most-least))).Truncate(time.Minute)
+}
+
+// newSuppliers returns sixty suppliers. The first eighteen are partners themselves, and the others share two hubs.
+func (w *truth) newSuppliers() (all []*supplier) {
+	r := w.random
+	hubs := []*channel{{partner: "hub-a", hub: true}, {partner: "hub-b", hub: true, deferred: true, fault: rareFaults}}
+	for i := range 60 {
+		s := &supplier{index: i, issued: map[string]int{}, batches: r.IntN(3) == 0, roundFees: 0.3,
+			numbering: pick(r, fromOne, fromOne, fromThousand, fromThousand, byYear, ownPrefix),
+			goods:     pick(r, ownItems, ownItems, ownItems, commonGTINs, commonGTINs, fixedFee, services, noLines),
+			orders:    pick(r, ownOrders, ownOrders, ownOrders, noOrders, noOrders, dummyOrder, costCentres),
+			format:    pick(r, edifact, edifact, edifact, x12, x12, ubl, ubl, bareUBL),
+			dating:    pick(r, statesTime, statesTime, statesDate, keepsDate),
+			channel:   hubs[i%3/2]}
+		if i < 18 {
+			s.channel = &channel{partner: fmt.Sprintf("direct-%02d", i)}
+		}
+		switch {
+		case i < 3:
+			s.format, s.alsoVia = edifact, hubs[i%2]
+		case i < 11:
+			s.format = []string{edifact, x12}[i%2]
+			s.channel.fault = []string{twelveHours, setBack, wrongYear, resetCounter}[(i-3)/2]
+		case i < 14:
+			s.format, s.channel.forgetful = []string{edifact, x12, ubl}[i%3], true
+		case i < 16:
+			s.channel.deferred = true
+		}
+		switch s.format {
+		case edifact:
+			s.identity = pick(r, glnOnly, glnOnly, nameAndVAT, vendorNumber, everything, everything, providerIBAN)
+		case x12:
+			s.identity = pick(r, dunsOnly, dunsOnly, vendorNumber, glnOnly)
+		default:
+			s.identity = pick(r, glnOnly, nameAndVAT, nameAndVAT, everything, providerIBAN)
+		}
+		switch i { // the evidence that the hub's copy is the same invoice: only its values, the supplier, or the order
+		case 0:
+			s.identity, s.orders = glnOnly, noOrders
+		case 1:
+			s.identity = everything
+		case 2:
+			s.identity, s.orders = vendorNumber, ownOrders
+		}
+		if s.format == bareUBL { // otherwise a return to earlier values has the bytes of a retry
+			s.dating = statesTime
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// trade issues documents for ten weeks, in runs of up to three, and changes some of them.
+func (w *truth) trade(size int) {
+	r, suppliers := w.random, w.newSuppliers()
+	for len(w.documents) < size {
+		n := 70 * len(w.documents) / size
+		s, class := pick(r, suppliers...), invoice
+		if r.IntN(6) == 0 { // the partners with a peculiarity are few, so they trade more
+			s = pick(r, suppliers[:16]...)
+		}
+		at := firstDay.Add(time.Duration(n)*day + between(r, 7*time.Hour, 17*time.Hour))
+		switch {
+		case s.goods == ownItems || s.goods == commonGTINs:
+			class = pick(r, invoice, invoice, despatch, despatch, order)
+		case s.goods == fixedFee: // franchisees bill on the same days
+			at = at.Add(-time.Duration(n%14) * day)
+		}
+		if s.channel.fault == twelveHours {
+			at = at.Truncate(day).Add(between(r, 11*time.Hour, 13*time.Hour))
+		}
+		for range 1 + r.IntN(3) {
+			d := w.issue(s, class, at)
+			if r.IntN(100) < 35 || (s.channel.forgetful || s.channel.fault != "" && !s.channel.hub) && r.IntN(2) == 0 {
+				w.change(d)
+			}
+		}
+	}
+}
+
+// issue adds a document with its first version.
+func (w *truth) issue(s *supplier, class string, at time.Time) *document {
+	r := w.random
+	d := &document{id: len(w.documents) + 1, supplier: s, class: class, number: s.nextNumber(class)}
+	if class != order {
+		d.order = map[string]string{ownOrders: fmt.Sprint(4_500_000 + d.id), dummyOrder: "9999999999",
+			costCentres: fmt.Sprint("CC-", 4100+10*r.IntN(6))}[s.orders]
+	}
+	l := line{text: "Services", quantity: 1, price: 40 + r.IntN(9000)}
+	switch {
+	case s.goods == ownItems:
+		l = line{item: fmt.Sprintf("A%d-%d", s.index, r.IntN(20)), quantity: 1 + r.IntN(400), price: 2 + r.IntN(40)}
+	case s.goods == commonGTINs:
+		n := r.IntN(3)
+		l = line{gtin: withCheckDigit(fmt.Sprint(952000000101 + n)), quantity: 12 * (1 + r.IntN(20)), price: 3 + n}
+	case s.goods == fixedFee:
+		l.text, l.price = "Franchise fee", 450
+	case r.Float64() < s.roundFees:
+		l.price = pick(r, 100, 150, 200, 250, 300, 500, 750, 1000)
+	}
+	d.versions = []*version{{content: content{party: s.party(0), line: l}, document: d, n: 1, function: original,
+		change: "issued", made: at, dated: at}}
+	w.documents = append(w.documents, d)
+	return d
+}
+
+// The steps of a history.
+const (
+	replaced      = "marked replacement"
+	resent        = "unmarked change"
+	returned      = "return to earlier values"
+	cancelled     = "cancelled"
+	reissued      = "reissued with a change"
+	reissuedEqual = "reissued unchanged"
+	partyChanged  = "corrected party"
+)
+
+var (
+	markedHistories = [][]string{{replaced}, {replaced}, {replaced}, {replaced, replaced}, {replaced, replaced},
+		{replaced, replaced, replaced}, {replaced, returned}, {replaced, replaced, returned}, {cancelled}, {cancelled},
+		{replaced, cancelled}, {replaced, cancelled}, {cancelled, reissued}, {cancelled, reissued}, {cancelled, reissuedEqual},
+		{cancelled, reissued, replaced}, {cancelled, reissued, cancelled}, {resent}, {resent}, {resent, resent},
+		{replaced, resent}, {resent, replaced}, {partyChanged}}
+	unmarkedHistories = [][]string{{resent}, {resent}, {resent}, {resent, resent}, {resent, returned}, {partyChanged}}
+)
+
+// change adds the later versions of a document.
+func (w *truth) change(d *document) {
+	r, s, first := w.random, d.supplier, d.versions[0]
+	steps := pick(r, unmarkedHistories...)
+	if s.canMark(d.class) {
+		steps = pick(r, markedHistories...)
+	}
+	if steps[0] == partyChanged && s.goods == fixedFee && !d.hasOwnOrder() { // it would be any franchisee's invoice
+		steps = []string{resent}
+	}
+	values := []content{first.content} // without cancellations
+	for i, step := range steps {
+		last := d.versions[i]
+		gap := pick(r, between(r, 2*time.Minute, 40*time.Minute), between(r, time.Hour, 4*time.Hour), between(r, 4*time.Hour, 4*day))
+		if i == 0 && (s.channel.forgetful && r.IntN(4) > 0 || r.IntN(15) == 0) {
+			gap = between(r, 14*day, 22*day)
+		}
+		v := &version{content: values[len(values)-1], document: d, n: i + 2, function: original, change: step,
+			made: last.made.Add(gap), dated: last.made.Add(gap)}
+		if s.dating == keepsDate {
+			v.dated = first.dated
+		}
+		switch step {
+		case replaced, resent, reissued:
+			if v.line.text == "" {
+				v.line.quantity += 1 + r.IntN(9)
+			} else {
+				v.line.price += 1 + r.IntN(90)
+			}
+			v.resendsBatch = step == resent && gap < 3*day && r.IntN(3) > 0
+		case returned:
+			v.content = values[len(values)-2]
+		case partyChanged:
+			v.party = s.party(1)
+		case cancelled:
+			v.cancelled, v.function = true, cancellation
+			// Where a hub is involved, a common number alone would not say whose document it is.
+			v.withoutParties = r.IntN(4) == 0 && s.alsoVia == nil && (!s.channel.hub || s.numbering == ownPrefix)
+		}
+		if s.canMark(d.class) && (step == replaced || step == returned || step == partyChanged && r.IntN(2) == 0) {
+			v.function = replacement
+		}
+		if !v.cancelled {
+			values = append(values, v.content)
+		}
+		d.versions = append(d.versions, v)
+	}
+}
+
+// means reports whether a consumer that has applied v has the same record as one that has applied other.
+func (v *version) means(other *version) bool {
+	return v.cancelled && other.cancelled || v.content == other.content
+}

@@ -1,0 +1,280 @@
+//go:build integration
+
+package trade_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The faults of a channel.
+const (
+	twelveHours  = "12-hour clock"
+	setBack      = "clock set back"
+	wrongYear    = "wrong year"
+	resetCounter = "reset counter"
+	rareFaults   = "rare clock faults"
+)
+
+// channel is a partner: the system that writes envelopes, with its clock and its counter.
+type channel struct {
+	partner   string
+	hub       bool
+	deferred  bool // its messages are processed by workers
+	forgetful bool // nothing of it is kept for more than 30 days
+	fault     string
+
+	counter  int
+	wasReset bool
+}
+
+func (c *channel) address() string { return strings.ToUpper(c.partner) }
+
+func (c *channel) String() string {
+	traits := text{c.partner}
+	traits.addIf("%s", c.fault)
+	if c.deferred {
+		traits.add("deferred")
+	}
+	if c.forgetful {
+		traits.add("at_most 30d")
+	}
+	return strings.Join(traits, "/")
+}
+
+// message is a version in one transmission.
+type message struct {
+	*version
+	sent      *transmission
+	index     int
+	converted bool // it is a hub's copy in a second format
+}
+
+// marked returns the function that the message states.
+func (m *message) marked() string {
+	if m.converted {
+		return original
+	}
+	return m.function
+}
+
+// transmission is an interchange or an XML file.
+type transmission struct {
+	channel   *channel
+	format    string
+	messages  []*message
+	wrapped   time.Time // the true time
+	stamped   time.Time // the time in the envelope
+	reference int
+	treatment text
+
+	sameReferenceAs *transmission // the batch that it repeats under that batch's control reference
+	resent          bool          // a changed copy of it exists
+	sharesReference bool          // another transmission has its control reference
+}
+
+func (t *transmission) carry(v *version, converted bool) {
+	t.messages = append(t.messages, &message{version: v, sent: t, index: len(t.messages), converted: converted})
+}
+
+// arrival is one delivery of a transmission. An exact retry is a further arrival.
+type arrival struct {
+	*transmission
+	at time.Time
+}
+
+// wire turns versions into deliveries.
+type wire struct {
+	random *rand.Rand
+	sent   []*transmission
+}
+
+func (w *wire) wrap(c *channel, format string, at time.Time, treatment string) *transmission {
+	t := &transmission{channel: c, format: format, wrapped: at}
+	t.treatment.addIf("%s", treatment)
+	w.sent = append(w.sent, t)
+	return t
+}
+
+// orderly delivers each version once, alone and at once.
+func orderly(documents []*document) (arrivals []arrival) {
+	var w wire
+	for _, v := range versionsByTime(documents) {
+		s := v.document.supplier
+		t := w.wrap(s.channel, s.format, v.made, "")
+		t.carry(v, false)
+		s.channel.counter++
+		t.stamped, t.reference = t.wrapped, s.channel.counter
+		arrivals = append(arrivals, arrival{t, t.wrapped})
+	}
+	return arrivals
+}
+
+func versionsByTime(documents []*document) (all []*version) {
+	for _, d := range documents {
+		all = append(all, d.versions...)
+	}
+	slices.SortStableFunc(all, func(a, b *version) int { return a.made.Compare(b.made) })
+	return all
+}
+
+// disorderly delivers each version at least once. Every repetition is within 25 days, and so within each dedup_window.
+func disorderly(seed uint64, documents []*document) (arrivals []arrival) {
+	w := &wire{random: rand.New(rand.NewPCG(seed, 2))}
+	w.send(versionsByTime(documents))
+	w.rewrap()
+	w.stamp()
+	r := w.random
+	for _, t := range w.sent {
+		at := t.wrapped
+		if r.IntN(100) < 8 {
+			at = at.Add(pick(r, between(r, 10*time.Minute, 5*time.Hour), between(r, 5*time.Hour, 2*day)))
+			t.treatment.add("delayed in transit")
+		}
+		arrivals = append(arrivals, arrival{t, at})
+		if r.IntN(100) < 8 {
+			arrivals = append(arrivals, arrival{t, at.Add(between(r, time.Minute, day))})
+			t.treatment.add("retried")
+		}
+	}
+	slices.SortStableFunc(arrivals, func(a, b arrival) int { return a.at.Compare(b.at) })
+	return arrivals
+}
+
+// send puts each version into its first transmission.
+func (w *wire) send(versions []*version) {
+	type batch struct {
+		channel       *channel
+		format, class string
+		leaves        time.Time
+	}
+	r, batches, first := w.random, map[batch]*transmission{}, map[*version]*transmission{}
+	for _, v := range versions {
+		d, s := v.document, v.document.supplier
+		isEDI := s.format == edifact || s.format == x12
+		// Without a time in the document, a message that is wrapped late may be impossible to put in order.
+		late := v.n < len(d.versions) && (s.dating == statesTime && r.IntN(8) == 0 || r.IntN(40) == 0)
+		var previous *transmission
+		if v.resendsBatch && isEDI {
+			previous = first[d.versions[v.n-2]]
+		}
+		switch {
+		case previous != nil && !previous.resent && previous.wrapped.Before(v.made):
+			first[v] = w.resendBatch(previous, v)
+		case late:
+			next := d.versions[v.n].made.Add(between(r, 2*time.Hour, 6*time.Hour))
+			if limit := v.made.Add(3 * day); next.After(limit) {
+				next = limit
+			}
+			first[v] = w.wrap(s.channel, s.format, next, "wrapped late")
+			first[v].carry(v, false)
+		case s.batches && isEDI:
+			key := batch{s.channel, s.format, d.class, v.made.Truncate(2 * time.Hour).Add(2 * time.Hour)}
+			if batches[key] == nil {
+				batches[key] = w.wrap(s.channel, s.format, key.leaves, "")
+			}
+			first[v] = batches[key]
+			first[v].carry(v, false)
+		default:
+			first[v] = w.wrap(s.channel, s.format, v.made, "")
+			first[v].carry(v, false)
+		}
+		if v.isConverted() {
+			w.wrap(s.alsoVia, ubl, v.made.Add(between(r, time.Minute, 6*time.Hour)), "converted").carry(v, true)
+		}
+	}
+}
+
+// isConverted reports whether a hub also delivers v as UBL, which cannot cancel an invoice. The hub's copy would not show a
+// corrected party. If it shared neither an identifier nor an order with another version, nothing would connect the two.
+func (v *version) isConverted() bool {
+	d := v.document
+	recognisable := len(d.versions) == 1 || d.supplier.identity == everything || d.hasOwnOrder()
+	return d.supplier.alsoVia != nil && d.class == invoice && !v.cancelled && recognisable &&
+		d.versions[len(d.versions)-1].change != partyChanged
+}
+
+// resendBatch repeats a transmission with v instead of the version before it.
+func (w *wire) resendBatch(batch *transmission, v *version) *transmission {
+	t := w.wrap(batch.channel, batch.format, v.made, "batch resent with one change")
+	batch.resent, t.resent = true, true
+	if batch.channel.fault != resetCounter && w.random.IntN(2) == 0 {
+		t.sameReferenceAs = batch
+	}
+	for _, m := range batch.messages {
+		if m.document == v.document && m.n == v.n-1 {
+			t.carry(v, false)
+		} else {
+			t.carry(m.version, false)
+		}
+	}
+	return t
+}
+
+// rewrap sends some transmissions again in a new envelope, more often those of documents that change.
+func (w *wire) rewrap() {
+	r := w.random
+	for _, t := range slices.Clone(w.sent) {
+		percent, after := 6, pick(r, between(r, 10*time.Minute, 6*time.Hour), between(r, 6*time.Hour, 5*day))
+		if m := t.messages[0]; len(m.document.versions) > 1 {
+			percent = 22
+			if t.channel.forgetful && m.n > 1 {
+				percent, after = 70, between(r, 16*day, 21*day)
+			}
+		}
+		if t.format == bareUBL || r.IntN(100) >= percent {
+			continue
+		}
+		again := w.wrap(t.channel, t.format, t.wrapped.Add(after), "rewrapped")
+		for _, m := range t.messages {
+			again.carry(m.version, m.converted)
+		}
+	}
+}
+
+// stamp gives each envelope its time and control reference.
+func (w *wire) stamp() {
+	type key struct {
+		channel   *channel
+		reference int
+	}
+	r, used := w.random, map[key]*transmission{}
+	slices.SortStableFunc(w.sent, func(a, b *transmission) int { return a.wrapped.Compare(b.wrapped) })
+	for _, t := range w.sent {
+		c := t.channel
+		if c.fault == resetCounter && !c.wasReset && t.wrapped.After(firstDay.Add(25*day)) {
+			c.counter, c.wasReset = 0, true
+		}
+		if t.sameReferenceAs != nil {
+			t.reference = t.sameReferenceAs.reference
+		} else {
+			c.counter++
+			t.reference = c.counter
+		}
+		if earlier := used[key{c, t.reference}]; earlier != nil {
+			earlier.sharesReference, t.sharesReference = true, true
+			t.treatment.add("reused reference")
+		}
+		used[key{c, t.reference}] = t
+
+		fault := c.fault
+		if fault == rareFaults && r.IntN(15) == 0 {
+			fault = pick(r, setBack, wrongYear)
+		}
+		t.stamped = t.wrapped
+		switch {
+		case t.format == bareUBL:
+		case fault == twelveHours && t.wrapped.Hour() > 12:
+			t.stamped = t.wrapped.Add(-12 * time.Hour)
+		case fault == setBack && r.IntN(3) == 0:
+			t.stamped = t.wrapped.Add(-pick(r, time.Hour, 6*time.Hour, 3*day))
+		case fault == wrongYear && r.IntN(4) == 0:
+			t.stamped = t.wrapped.AddDate(pick(r, -1, 1), 0, 0)
+		}
+		if !t.stamped.Equal(t.wrapped) {
+			t.treatment.add("%s", fault)
+		}
+	}
+}
