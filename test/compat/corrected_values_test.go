@@ -16,8 +16,8 @@ func transactionSet(reference int, group, set string) string {
 		"GS*%s*W00*BUYER*20261222*0900*1*X*004010~%sSE*%d*0001~GE*1*1~IEA*1*%09[1]d~", reference, group, set, strings.Count(set, "~")+1)
 }
 
-// The previous release posted or absorbed some of these resends, which are now held.
-func TestResendsThatThePreviousReleaseDecidedKeepTheirResponses(t *testing.T) {
+// Release 0.7 posted or absorbed some of these resends, which are now held.
+func TestResendsThatAnEarlierReleaseDecidedKeepTheirResponses(t *testing.T) {
 	t.Parallel()
 	const (
 		invoice = "ST*810*0001~BIG*20261201*5501~N1*RE*Mill*92*R1~IT1*1*10*EA*2.5**VN*FLOUR~TDS*2500~"
@@ -31,7 +31,7 @@ func TestResendsThatThePreviousReleaseDecidedKeepTheirResponses(t *testing.T) {
 		transactionSet(4, "SH", edit(advice, "20261201", "20261208")),
 		transactionSet(1, "IN", edit(invoice, "5501", "RE-5501")),
 	}
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.SeventhRelease)
 	var retried []response
 	for _, payload := range payloads {
 		s.previous.send(partner, "", payload)

@@ -3,6 +3,7 @@
 package compat_test
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/release"
 )
 
 // Release 0.7 stored a pack size as the quantity of a batch, listed a charge that the total omits, and had no finding for a
@@ -30,7 +32,7 @@ func TestDocumentsThatAreNowReadDifferentlyAreStillDuplicates(t *testing.T) {
 	for _, purged := range []bool{false, true} {
 		t.Run(fmt.Sprint("payloads purged ", purged), func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, testkit.PreviousRelease)
+			s := newSite(t, testkit.SeventhRelease)
 			var stored []response
 			for i, payload := range payloads {
 				stored = append(stored, s.previous.send(partner, "", inNewEnvelope(payload, 10+i)))
@@ -61,7 +63,7 @@ func TestDocumentsThatAreNowReadDifferentlyAreStillDuplicates(t *testing.T) {
 // Release 0.7 read every part of an AS4 message. It accepted a JPEG image beside a document, and rejected a BMP image.
 func TestAS4MessagesWithAttachmentsKeepTheirResponses(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.SeventhRelease)
 	s.previous.run(`
 kind: Partner
 id: mill
@@ -70,7 +72,12 @@ identifiers: [{qualifier: ZZ, id: MILL}]
 as4: {profile: edelivery-1.15, from: {id: "urn:mill"}, to: {id: "urn:home"}, unsigned: accept, unencrypted: accept}
 `, nil, "partners", "apply", "-f", "-")
 	binary := strings.Repeat("\x01\x02\x80\xfe", 50)
-	compose := func(n int, image string) *as4.Composed {
+	type message struct {
+		ContentType string
+		Body        []byte
+		Response    string
+	}
+	compose := func(n int, image string) message {
 		text := inNewEnvelope(invoic(fmt.Sprint("R-", n), "W00", "MILL", "20.00", fmt.Sprint(n)), n)
 		c, err := as4.Compose(&as4.UserMessage{
 			MessageInfo:   as4.MessageInfo{Timestamp: time.Now(), MessageID: fmt.Sprint(n, "@mill.example")},
@@ -81,10 +88,14 @@ as4: {profile: edelivery-1.15, from: {id: "urn:mill"}, to: {id: "urn:home"}, uns
 		if err != nil {
 			t.Fatal(err)
 		}
-		return c
+		body, err := io.ReadAll(c.Body())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return message{ContentType: c.ContentType, Body: body}
 	}
-	push := func(p *process, c *as4.Composed) string {
-		resp, err := http.Post(p.gateway.Ingress+"/as4", c.ContentType, c.Body())
+	push := func(p *process, m message) string {
+		resp, err := http.Post(p.gateway.Ingress+"/as4", m.ContentType, bytes.NewReader(m.Body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,16 +106,22 @@ as4: {profile: edelivery-1.15, from: {id: "urn:mill"}, to: {id: "urn:home"}, uns
 		}
 		return string(body)
 	}
-	stored := map[*as4.Composed]string{}
-	for want, c := range map[string]*as4.Composed{"Receipt>": compose(2, "\xff\xd8\xff"+binary+"\xff\xd9"), "EBMS:0004": compose(3, "BM"+binary)} {
-		if stored[c] = push(s.previous, c); !strings.Contains(stored[c], want) {
-			t.Fatalf("release 0.7 responded without %s: %s", want, stored[c])
+	var stored []message
+	for i, c := range []struct{ image, want string }{{"\xff\xd8\xff" + binary + "\xff\xd9", "Receipt>"}, {"BM" + binary, "EBMS:0004"}} {
+		m := release.Step(s.session, "push "+c.image, func() message {
+			m := compose(2+i, c.image)
+			m.Response = push(s.previous, m)
+			return m
+		})
+		if !strings.Contains(m.Response, c.want) {
+			t.Fatalf("release 0.7 responded without %s: %s", c.want, m.Response)
 		}
+		stored = append(stored, m)
 	}
 	current := s.upgrade()
-	for c, want := range stored {
-		if got := push(current, c); got != want {
-			t.Errorf("the retry got\n%s\nwant\n%s", got, want)
+	for _, m := range stored {
+		if got := push(current, m); got != m.Response {
+			t.Errorf("the retry got\n%s\nwant\n%s", got, m.Response)
 		}
 	}
 	if got := push(current, compose(4, "BM"+binary)); !strings.Contains(got, "Receipt>") {

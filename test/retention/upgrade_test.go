@@ -117,9 +117,6 @@ func (in *installation) statuses() map[string]string {
 	all := map[string]string{}
 	for _, path := range []string{"/invoices", "/payments", "/erp/handovers", "/documents", "/drift", "/outbound/messages", "/queue"} {
 		for _, x := range in.list(path) {
-			if x.Cause == "lost_messages" && x.Partner == "" { // openCopy uses a new data directory, which 0.7 does not report
-				continue
-			}
 			id := strings.Join([]string{path, x.Partner, x.Number, x.ID, x.Invoice, x.Document, x.Alert, x.Outbound}, " ")
 			all[id] = strings.Join([]string{x.Status, x.State, x.Situation, x.Kind, x.Cause, fmt.Sprint(x.Attention)}, " ")
 		}
