@@ -67,11 +67,10 @@ func (o *operator) shown(d drift, p heldPayload, m *message) *message {
 	return o.consumer.sources[id]
 }
 
-// choose returns the decision that leads to the truth, and a description of the page. If there is no such decision,
-// its choice is empty.
+// choose returns the decision that leads to the truth, and a description of the page.
 func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.Decision, page string) {
 	shown, live := o.shown(d, p, m), o.consumer.live[m.document]
-	decision.Alert = d.Alert.ID
+	decision = gateway.Decision{Alert: d.Alert.ID, Messages: []int{m.index}}
 	page = fmt.Sprintf("#%d v%d beside %s", m.document.id, m.n, describe(shown, m.document))
 	showsOwn := shown != nil && shown.document == m.document
 	switch {
@@ -81,51 +80,21 @@ func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.
 		decision.Choice = gateway.Replace
 	case len(live) == 0:
 		decision.Choice = gateway.ProcessAsNew
-	case hasField("Original"): // the form offers the other live documents with the number
-		decision.Choice = gateway.Replace
-		setField(&decision, "Original", o.consumer.ids[live[0]])
+	default: // the form offers the other live documents with the number
+		decision.Choice, decision.Original = gateway.Replace, o.consumer.ids[live[0]]
 		page += fmt.Sprintf(", naming its v%d", live[0].n)
-	case showsOwn:
-		decision.Choice = gateway.Replace
-	default: // one decision would end another document, and the other would leave the earlier version live
-		o.fail([]*message{m}, "the page does not show the live version", "%s", page)
 	}
 	return decision, page
 }
 
 // decideMessages decides each held message separately, in the order of the interchange.
 func (o *operator) decideMessages(d drift, p heldPayload) {
-	if !hasField("Messages") {
-		o.decideTogether(d, p)
-		return
-	}
 	for i, m := range p.messages {
 		if i > 0 && !o.rig.reread(d).holds(m) || o.awaitsEarlierVersion(m) {
 			continue
 		}
-		if decision, page := o.choose(d, p, m); decision.Choice != "" {
-			setField(&decision, "Messages", []int{m.index})
-			o.decide(decision, []*message{m}, page)
-		}
-	}
-}
-
-func (o *operator) decideTogether(d drift, p heldPayload) {
-	if slices.ContainsFunc(p.messages, o.awaitsEarlierVersion) {
-		return
-	}
-	var decision gateway.Decision
-	var choices []gateway.Choice
-	var pages text
-	for _, m := range p.messages {
-		var page string
-		decision, page = o.choose(d, p, m)
-		choices, pages = append(choices, decision.Choice), append(pages, page)
-	}
-	if len(slices.Compact(slices.Clone(choices))) > 1 {
-		o.fail(p.messages, "the messages of a drift need different decisions", "%v need %q", pages, choices)
-	} else if decision.Choice != "" {
-		o.decide(decision, p.messages, fmt.Sprint(pages))
+		decision, page := o.choose(d, p, m)
+		o.decide(decision, []*message{m}, page)
 	}
 }
 
@@ -151,7 +120,10 @@ func (o *operator) decide(d gateway.Decision, messages []*message, page string) 
 	o.rig.advance(o.rig.Now())
 	ruling, err := o.rig.Decide(o.rig.t.Context(), d)
 	if refusal, ok := errors.AsType[*gateway.Refusal](err); ok {
-		o.fail(messages, fmt.Sprintf("%s is refused", d.Choice), "%s: %s: %v", page, refusal.Code, refusal)
+		for _, m := range messages {
+			o.obstacles[m.document] = fmt.Sprintf("%s is refused as %s", d.Choice, refusal.Code)
+			o.log.note(m.document, o.rig.Now(), "operator: %s on %s is REFUSED: %v", d.Choice, page, refusal)
+		}
 		return false
 	}
 	check(o.rig.t, err)
@@ -164,11 +136,4 @@ func (o *operator) decide(d gateway.Decision, messages []*message, page string) 
 	o.rig.settle()
 	o.consumer.read()
 	return true
-}
-
-func (o *operator) fail(messages []*message, obstacle, format string, args ...any) {
-	for _, m := range messages {
-		o.obstacles[m.document] = obstacle
-		o.log.note(m.document, o.rig.Now(), "operator: %s: %s", obstacle, fmt.Sprintf(format, args...))
-	}
 }

@@ -193,6 +193,16 @@ func (r *rig) work() {
 	}
 }
 
+// settle closes the drifts that later messages have settled, as a server does in the background. Release 0.8 cannot.
+func (r *rig) settle() {
+	g, ok := any(r.Gateway).(interface {
+		SettleDrifts(context.Context) (bool, error)
+	})
+	for more := ok; more; {
+		more = must(g.SettleDrifts(r.t.Context()))(r.t)
+	}
+}
+
 // maintain does the nightly work, with a purge if asked.
 func (r *rig) maintain(withPurge bool) {
 	ctx := r.t.Context()
