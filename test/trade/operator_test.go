@@ -67,7 +67,8 @@ func (o *operator) shown(d drift, p heldPayload, m *message) *message {
 	return o.consumer.sources[id]
 }
 
-// choose returns the decision that leads to the truth, and a description of the page.
+// choose returns the decision that leads to the truth, and a description of the page. If there is no such decision,
+// its choice is empty.
 func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.Decision, page string) {
 	shown, live := o.shown(d, p, m), o.consumer.live[m.document]
 	decision = gateway.Decision{Alert: d.Alert.ID, Messages: []int{m.index}}
@@ -80,9 +81,11 @@ func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.
 		decision.Choice = gateway.Replace
 	case len(live) == 0:
 		decision.Choice = gateway.ProcessAsNew
-	default: // the form offers the other live documents with the number
+	case live[0].sent.channel == m.sent.channel: // the form offers the partner's live documents with the number
 		decision.Choice, decision.Original = gateway.Replace, o.consumer.ids[live[0]]
 		page += fmt.Sprintf(", naming its v%d", live[0].n)
+	case showsOwn:
+		decision.Choice = gateway.Replace
 	}
 	return decision, page
 }
@@ -94,6 +97,11 @@ func (o *operator) decideMessages(d drift, p heldPayload) {
 			continue
 		}
 		decision, page := o.choose(d, p, m)
+		if decision.Choice == "" {
+			o.obstacles[m.document] = "the page neither shows nor offers the live version"
+			o.log.note(m.document, o.rig.Now(), "operator: no decision on %s leads to the truth", page)
+			continue
+		}
 		o.decide(decision, []*message{m}, page)
 	}
 }
