@@ -1,6 +1,7 @@
 package api
 
 import (
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -25,10 +26,16 @@ type NewDecision struct {
 	// The number of undecided payloads that you reviewed. If this matches the current number and payload_sha256 is
 	// omitted, the decision applies to all undecided payloads. Allowed only for decisions that do not post any
 	// documents
-	Payloads int    `json:"payloads,omitempty" minimum:"1" maximum:"2147483647"`
-	Reason   string `json:"reason" enum:"sent_by_mistake,corrected,number_reused,already_processed,wrong_content,confirmed_with_partner,our_fault,other"`
-	Note     string `json:"note,omitempty"`    // Required if reason is "other"
-	DryRun   bool   `json:"dry_run,omitempty"` // Preview the result without changing anything
+	Payloads int `json:"payloads,omitempty" minimum:"1" maximum:"2147483647"`
+	// For held documents, the message_index of each message to decide. The others stay held. Defaults to all that the alert
+	// still holds
+	Messages []int `json:"message_indexes,omitempty"`
+	// For the decision replace on one held message, the ID of the document to replace. Defaults to the one with which the
+	// message is compared
+	Original uuid.UUID `json:"original,omitzero"`
+	Reason   string    `json:"reason" enum:"sent_by_mistake,corrected,number_reused,already_processed,wrong_content,confirmed_with_partner,our_fault,other"`
+	Note     string    `json:"note,omitempty"`    // Required if reason is "other"
+	DryRun   bool      `json:"dry_run,omitempty"` // Preview the result without changing anything
 	// How the alert's payment_details were confirmed with the supplier. The invoices that the decision posts then need
 	// no separate release for these details
 	Confirmation string `json:"confirmation,omitempty" maxLength:"1000"`
@@ -89,7 +96,16 @@ type DriftDetail struct {
 	Omitted  bool           `json:"copies_omitted,omitempty"`
 
 	Suspicions []dedup.Suspicion `json:"suspicions,omitempty"` // Why documents are held, for up to 200 of them
-	// The rules that held them, and their originals
+
+	Held        []HeldMessage `json:"held_messages,omitempty"`         // The first 200 messages that a document alert still holds
+	HeldOmitted bool          `json:"held_messages_omitted,omitempty"` // Whether it holds more
+	// The held messages to which the comparison is limited, as selected by the request or the proposal
+	Selected []int `json:"message_indexes,omitempty"`
+	// If the comparison covers one held message, the partner's live documents with its number
+	Originals []PossibleOriginal `json:"possible_originals,omitempty"`
+	Named     uuid.UUID          `json:"original,omitzero"` // The original that the request or the proposal names
+
+	// The rules that held the documents, and their originals
 	Decisions []DocumentDecision `json:"document_decisions,omitempty"`
 	// A summary of the interchanges in the two payloads. Present only if the alert is for a transport ID and a payload
 	// contains several interchanges
@@ -104,10 +120,35 @@ type DriftDetail struct {
 
 	// The remaining fields are for the console.
 
+	Narrowed        bool                 `json:"-"` // some of the alert's messages are decided or not selected
 	Approvers       []string             `json:"-"`
 	Versions        []DocumentComparison `json:"-"` // the documents that differ or, if none does, the equal ones
 	VersionsPartial bool                 `json:"-"` // the payload has messages that Versions does not cover
 	Document        *uuid.UUID           `json:"-"` // the stored document, if the drift is about exactly one
+}
+
+// OffersOtherOriginal reports whether Originals has a document other than the one with which the message was held.
+func (d *DriftDetail) OffersOtherOriginal() bool {
+	if len(d.Originals) != 1 {
+		return len(d.Originals) > 1
+	}
+	only := d.Originals[0].ID
+	recorded := slices.ContainsFunc(d.Suspicions, func(s dedup.Suspicion) bool { return s.Earlier != nil && s.Earlier.ID == only })
+	return !recorded && (d.Document == nil || *d.Document != only)
+}
+
+// HeldMessage is a message that awaits a decision.
+type HeldMessage struct {
+	Index    int    `json:"message_index"` // Position in the interchange, counted from 0
+	Number   string `json:"number"`
+	Supplier string `json:"supplier_name,omitempty"` // For an order, the buyer
+}
+
+// PossibleOriginal is a live document that a held message may replace.
+type PossibleOriginal struct {
+	ID        uuid.UUID `json:"document_id"`
+	Supplier  string    `json:"supplier_name,omitempty"` // For an order, the buyer
+	IssueDate string    `json:"issue_date,omitempty"`
 }
 
 // DriftInterchanges identifies the compared interchanges of two payloads that contain several.

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
@@ -96,10 +98,12 @@ func (c *driftList) Run(a *app) error {
 
 type driftShow struct {
 	alertRef
-	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest held payload, or the latest payload)."`
-	Interchange string `placeholder:"N" help:"Interchange to compare, if several interchanges in the payload differ (default: the first)."`
-	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
-	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
+	Digest       string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest held payload, or the latest payload)."`
+	Interchange  string `placeholder:"N" help:"Interchange to compare, if several interchanges in the payload differ (default: the first)."`
+	MessageIndex string `placeholder:"N" help:"Held message to compare (default: those of the pending decision, or all)."`
+	Original     string `placeholder:"ID" help:"Document with which to compare one held message."`
+	Output       string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+	Color        string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	connection
 }
 
@@ -109,8 +113,8 @@ func (c *driftShow) Run(a *app) error {
 		return err
 	}
 	var d api.DriftDetail
-	body, err := a.call(c.connection, http.MethodGet,
-		"/drift/"+url.PathEscape(id), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
+	body, err := a.call(c.connection, http.MethodGet, "/drift/"+url.PathEscape(id),
+		filters("digest", c.Digest, "interchange", c.Interchange, "message_index", c.MessageIndex, "original", c.Original), nil, &d)
 	if err != nil {
 		return err
 	}
@@ -127,6 +131,12 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	}
 	if p := d.Proposed; p != nil {
 		proposed = decisionText(&dedup.Decided{Decision: p.Decision, By: p.By, Reason: p.Reason, Note: p.Note})
+		if len(p.Messages) > 0 {
+			proposed += fmt.Sprintf("; only for message indexes %d", p.Messages)
+		}
+		if p.Original != uuid.Nil {
+			proposed += "; replaces document " + p.Original.String()
+		}
 	}
 	risk := ""
 	if d.Risk != "" {
@@ -174,11 +184,37 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 			return err
 		}
 	}
+	if err := printSelectors(a, d); err != nil {
+		return err
+	}
 	var rows [][]string
 	for _, r := range d.Copies {
 		rows = append(rows, deliveryRow(r))
 	}
 	return a.section("Receptions", deliveryTitles, rows)
+}
+
+// printSelectors lists the values of --message-index and --original, if there is a choice.
+func printSelectors(a *app, d *api.DriftDetail) error {
+	var held, originals [][]string
+	for _, m := range d.Held {
+		held = append(held, []string{strconv.Itoa(m.Index), m.Number, orDash(m.Supplier)})
+	}
+	if d.HeldOmitted {
+		held = append(held, []string{"…", "and more", ""})
+	}
+	if len(held) > 1 {
+		if err := a.section("Held messages (select with --message-index)", []string{"INDEX", "NUMBER", "ISSUER"}, held); err != nil {
+			return err
+		}
+	}
+	for _, o := range d.Originals {
+		originals = append(originals, []string{o.ID.String(), orDash(o.IssueDate), orDash(o.Supplier)})
+	}
+	if !d.OffersOtherOriginal() {
+		return nil
+	}
+	return a.section("Live documents with this number (select with --original)", []string{"DOCUMENT", "DATE", "ISSUER"}, originals)
 }
 
 // suspicionsText returns the reasons why documents are held, one per line.

@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/ruling"
@@ -22,13 +24,15 @@ type driftAssign struct {
 
 type driftDecide struct {
 	alertRef
-	Decision     string `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
-	Reason       string `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
-	Note         string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
-	Confirmation string `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. The invoice then needs no separate release for them."`
-	Digest       string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
-	Payloads     int    `placeholder:"N" help:"Apply the decision to all N held payloads. Allowed only for decisions that do not post documents. Fails if the number of held payloads is no longer N."`
-	DryRun       bool   `help:"Show the effect without changing anything."`
+	Decision     string    `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
+	Reason       string    `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
+	Note         string    `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
+	Confirmation string    `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. The invoice then needs no separate release for them."`
+	Digest       string    `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
+	Payloads     int       `placeholder:"N" help:"Apply the decision to all N held payloads. Allowed only for decisions that do not post documents. Fails if the number of held payloads is no longer N."`
+	MessageIndex []int     `placeholder:"N" help:"Decide only these held messages, as listed by \"drift show\". The others stay held."`
+	Original     uuid.UUID `placeholder:"ID" help:"Document that one held message replaces, if it is not the one in the comparison."`
+	DryRun       bool      `help:"Show the effect without changing anything."`
 	actionFlags
 }
 
@@ -56,7 +60,7 @@ func (c *driftAssign) Run(a *app) error {
 func (c *driftDecide) Run(a *app) error {
 	return c.send(a, c.alertRef, "decide",
 		api.NewDecision{Decision: c.Decision, Reason: c.Reason, Note: c.Note, SHA256: c.Digest, Payloads: c.Payloads,
-			Confirmation: c.Confirmation, DryRun: c.DryRun})
+			Messages: c.MessageIndex, Original: c.Original, Confirmation: c.Confirmation, DryRun: c.DryRun})
 }
 
 func (c *driftApprove) Run(a *app) error { return c.send(a, c.alertRef, "approve", nil) }

@@ -28,7 +28,7 @@ func (d *driftView) tryChoices() {
 	var possible []decisionChoice
 	for _, c := range d.Form.Choices {
 		r, err := post[*gateway.Ruling](d.v, at("drift", d.ID, "decide"),
-			map[string]any{"decision": c.Value, "reason": "corrected", "payload_sha256": d.Drift.Compared, "dry_run": true})
+			d.v.withSelection(map[string]any{"decision": c.Value, "reason": "corrected", "payload_sha256": d.Drift.Compared, "dry_run": true}))
 		if no, ok := errors.AsType[*gateway.Refusal](err); ok && slices.Contains(lastingRefusals, no.Code) && decisionPosts(c.Value) {
 			d.Form.Unavailable = append(d.Form.Unavailable, driftObstacle{c.Value, no.Error()})
 			continue

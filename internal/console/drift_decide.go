@@ -67,7 +67,18 @@ func (v *visit) driftDecision(id, digest, basis string, confirmed bool) (*gatewa
 	if n, err := strconv.Atoi(v.field("payloads")); err == nil {
 		body["payloads"], body["payload_sha256"] = n, ""
 	}
-	return v.driftPost(at("drift", id, "decide"), body)
+	return v.driftPost(at("drift", id, "decide"), v.withSelection(body))
+}
+
+// withSelection limits a decision to the held message and the original that the page shows.
+func (v *visit) withSelection(decision map[string]any) map[string]any {
+	if i, err := strconv.Atoi(v.field("message_index")); err == nil {
+		decision["message_indexes"] = []int{i}
+	}
+	if id := v.field("original"); id != "" && decision["decision"] == string(gateway.Replace) {
+		decision["original"] = id
+	}
+	return decision
 }
 
 // driftPost takes a step in a drift's life. A refusal comes in the console's words, which
@@ -158,6 +169,8 @@ func (v *visit) checkConfirmation(a driftItem) error {
 func (v *visit) driftTaken(a driftItem) string {
 	name := say("drift.subject", cmp.Or(a.Subject.Number, a.Key()), a.Subject.Supplier)
 	switch {
+	case v.field("message_index") != "":
+		return say("drift.one_message", a.Key())
 	case a.Seen == 1:
 		return name
 	case v.field("payloads") != "":

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"encoding/hex"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -61,8 +62,16 @@ func (s driftSide) First() *api.JournalEntry {
 
 // To returns the URL of the review page for the displayed payload, or of one of its subpages.
 func (d *driftView) To(below ...any) string {
-	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
+	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange", "message_index", "original"), "digest", d.Drift.Compared)
 }
+
+// ToMessage returns the URL of the review of one held message, or of all if index is "".
+func (d *driftView) ToMessage(index any) string {
+	return link(d.v.driftHere(), "message_index", fmt.Sprint(index))
+}
+
+// Selects reports whether the page shows only the held message with this index.
+func (d *driftView) Selects(index int) bool { return slices.Contains(d.Drift.Selected, index) }
 
 // Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
 // most severe payload.
@@ -171,7 +180,8 @@ func (v *visit) showDrift(d *driftView) error {
 }
 
 func (v *visit) driftDetail(id string) (api.DriftDetail, error) {
-	return get[api.DriftDetail](v, link(at("drift", id), "digest", v.field("digest"), "interchange", v.field("interchange")))
+	return get[api.DriftDetail](v, link(at("drift", id), "digest", v.field("digest"), "interchange", v.field("interchange"),
+		"message_index", v.field("message_index"), "original", v.field("original")))
 }
 
 // driftSides names the two payloads; the first is empty where no original is known.
@@ -272,8 +282,11 @@ func (d *driftView) others() error {
 	return err
 }
 
-// Elsewhere reports whether the proposal concerns a payload other than the displayed one.
+// Elsewhere reports whether the proposal concerns another payload, message or original than the displayed one.
 func (d *driftView) Elsewhere() bool {
+	if !slices.Equal(d.Proposed.Messages, d.Drift.Selected) || d.Proposed.Original != d.Drift.Named {
+		return true
+	}
 	return !d.Open() || len(d.Proposed.Digest) > 0 && hex.EncodeToString(d.Proposed.Digest) != d.Drift.Compared
 }
 

@@ -161,3 +161,26 @@ func TestRestoreOfTheSameBackupTwiceListsAnApprovalOnce(t *testing.T) {
 	s.check(err)
 	s.expectAfterRestores(backups, "drift.approved applied")
 }
+
+func TestRestoreRepeatsEachDecisionForItsOwnMessages(t *testing.T) {
+	s := newSite(t, 1)
+	s.archivePromptly()
+	s.sendBatch(trade{reference: 1, number: "A", pieces: 1}, trade{number: "B", pieces: 2}, trade{number: "C", pieces: 3})
+	s.expect("A released", "B released", "C released")
+	backups := []string{s.backup(), s.backup()}
+	s.sendBatch(trade{reference: 2, number: "A", pieces: 4}, trade{number: "B", pieces: 5}, trade{number: "C", pieces: 6})
+	decide := "/drift/" + s.one(`select alert_id from drift_alert`) + "/decide"
+	s.post(decide, `{"decision": "replace", "reason": "corrected", "message_indexes": [2]}`)
+	s.post(decide, `{"decision": "keep_original", "reason": "sent_by_mistake", "message_indexes": [0]}`)
+	s.post(decide, `{"decision": "replace", "reason": "corrected"}`)
+	s.awaitArchived()
+	for _, backup := range backups {
+		s.await(`select count(*) from drift_alert where state <> 'resolved'`, "0")
+		_, err := s.servers[0].keeper.Pass(t.Context())
+		s.check(err)
+		s.restore(backup)
+		s.await(`select string_agg(outcome, ' ') from recovery_decision where decision ->> 'action' = 'drift.messages_decided'`,
+			"applied applied applied")
+		s.await(`select string_agg(number || revision, ' ' order by number) from document where superseded_by is null`, "A1 B2 C2")
+	}
+}

@@ -205,10 +205,31 @@ func (x trade) text() string {
 
 func (s *site) send(list ...trade) {
 	s.t.Helper()
+	var texts []string
+	for _, x := range list {
+		texts = append(texts, x.text())
+	}
+	s.sendTexts(texts...)
+}
+
+// sendBatch sends the messages in the envelope of the first.
+func (s *site) sendBatch(list ...trade) {
+	s.t.Helper()
+	text, _, _ := strings.Cut(list[0].text(), "UNH")
+	for i, x := range list {
+		m := x.text()
+		m = m[strings.Index(m, "UNH+1+")+len("UNH+1+") : strings.Index(m, "1'UNZ")]
+		text += fmt.Sprintf("UNH+%d+%s%[1]d'", i+1, m)
+	}
+	s.sendTexts(fmt.Sprintf("%sUNZ+%d+%d'", text, len(list), list[0].reference))
+}
+
+func (s *site) sendTexts(texts ...string) {
+	s.t.Helper()
 	in, err := client.OpenIngress(s.t.Context(), client.IngressOptions{Partner: "acme", Token: s.token, API: client.Endpoint{DataDir: s.configs[0].DataDir}})
 	s.check(err)
-	for _, x := range list {
-		_, err := in.Post(s.t.Context(), edi.Bytes([]byte(x.text())), "", &client.Result{})
+	for _, text := range texts {
+		_, err := in.Post(s.t.Context(), edi.Bytes([]byte(text)), "", &client.Result{})
 		s.check(err)
 	}
 	s.check(in.Close())

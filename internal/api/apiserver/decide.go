@@ -50,7 +50,11 @@ func (c *call) decideDrift() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun, Basis: asked.Basis}
+	if asked.Messages != nil && len(asked.Messages) == 0 {
+		return AsProblem(notAsAsked("message_indexes is empty: list the messages to decide, or omit it to decide all")).About("message_indexes")
+	}
+	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun, Basis: asked.Basis,
+		Messages: asked.Messages, Original: asked.Original}
 	if d.Digest, err = digestOf(asked.SHA256); err != nil {
 		return err
 	}
@@ -59,7 +63,7 @@ func (c *call) decideDrift() error {
 		if err != nil {
 			return err
 		}
-		details, err := c.paymentDetails(a, d.Digest)
+		details, err := c.paymentDetails(a, d.Digest, d.Messages)
 		if err != nil {
 			return err
 		}
@@ -76,7 +80,8 @@ func (c *call) decideDrift() error {
 }
 
 // paymentDetails returns the payment details that the caller can confirm for a payload of an alert, or "".
-func (c *call) paymentDetails(a *dedup.Alert, digest []byte) (string, error) {
+// messages selects held messages, as in a decision.
+func (c *call) paymentDetails(a *dedup.Alert, digest []byte, messages []int) (string, error) {
 	if !queue.MayChangePayment(a) || !c.who.SeesPayloads() {
 		return "", nil
 	}
@@ -84,6 +89,7 @@ func (c *call) paymentDetails(a *dedup.Alert, digest []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	holdOnly(a, k, messages)
 	r := subjectReader{describer: describer{call: c}}
 	s, err := r.ofAlert(a, k, digest, c.documentsWithPayees)
 	return s.payTo, err

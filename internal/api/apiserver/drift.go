@@ -38,6 +38,9 @@ var driftRoutes = []Route{{
 			"payload"},
 		{"interchange", Whole, nil, "If several interchanges differ, the number of the one to compare. The differing " +
 			"interchanges are numbered from 1. Defaults to 1"},
+		{"message_index", Whole, nil, "Compare only this held message. Defaults to the messages of the proposed " +
+			"decision, or else to all that the alert still holds"},
+		{"original", ID, nil, "If one held message is compared, the document to compare it with"},
 	},
 	summary: "Get a drift alert with a segment-level comparison",
 	description: "Operators and higher roles can see payload values, and their access is recorded in the audit " +
@@ -214,6 +217,9 @@ func (c *call) showDrift() error {
 		digest = c.digest
 	}
 	out := api.DriftDetail{AlertItem: alertOf(a), Compared: fmt.Sprintf("%x", digest), Suspicions: a.Review().Suspicions}
+	if err := c.selectHeld(a, k, &out); err != nil {
+		return err
+	}
 	if a.Undecided() {
 		described := []api.AlertItem{out.AlertItem}
 		if err := c.describeAlerts(described); err != nil {
@@ -221,7 +227,7 @@ func (c *call) showDrift() error {
 		}
 		out.Risk = described[0].Risk
 		out.Confirmation = queue.ItemOf(a).Confirmation
-		details, err := c.paymentDetails(a, digest)
+		details, err := c.paymentDetails(a, digest, out.Selected)
 		if err != nil {
 			return err
 		}
@@ -234,12 +240,13 @@ func (c *call) showDrift() error {
 		out.Note, out.Copies = locale.Say("compared.key_gone"), []api.JournalEntry{}
 		return c.reply(http.StatusOK, out)
 	}
-	if out.Decisions, err = c.heldDecisions(a, k, [32]byte(digest)); err != nil {
+	if out.Decisions, err = c.heldDecisions(a, k, [32]byte(digest), out.Selected); err != nil {
 		return err
 	}
 	if err := c.compareDrift(a, k, [32]byte(digest), &out); err != nil {
 		return err
 	}
+	narrowComparison(&out)
 	if err := c.checkInterchange(&out); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
@@ -37,7 +38,7 @@ func (c *call) addDecisions(k *dedup.Key, v *dedup.Variant, from int, listed []a
 }
 
 // heldDecisions returns the recorded decisions on the first messages that an alert holds or has held.
-func (c *call) heldDecisions(a *dedup.Alert, k *dedup.Key, variant [32]byte) (held []api.DocumentDecision, err error) {
+func (c *call) heldDecisions(a *dedup.Alert, k *dedup.Key, variant [32]byte, selected []int) (held []api.DocumentDecision, err error) {
 	const pageSize = 1000
 	v := k.Find(variant)
 	for from := 0; a.Kind == dedup.KindDocument && len(held) < maxMessages; {
@@ -47,7 +48,8 @@ func (c *call) heldDecisions(a *dedup.Alert, k *dedup.Key, variant [32]byte) (he
 		}
 		for _, d := range page {
 			wasHeld := d.HeldBy != "" || d.Action == posting.Hold.String()
-			if wasHeld && d.Class == cmp.Or(a.HeldClass(), d.Class) && len(held) < maxMessages && !outdated(&d, v) {
+			isSelected := len(selected) == 0 || slices.Contains(selected, d.Message)
+			if wasHeld && isSelected && d.Class == cmp.Or(a.HeldClass(), d.Class) && len(held) < maxMessages && !outdated(&d, v) {
 				held = append(held, *decisionOf(&d))
 			}
 			from = d.Message + 1

@@ -175,6 +175,9 @@ func (r *subjectReader) ofHeld(a *dedup.Alert, v *dedup.Variant, docs []document
 		return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.Held }) ||
 			!a.Undecided() && slices.Contains(a.Documents, d.number)
 	})
+	if p := a.Proposed; p != nil && len(p.Messages) > 0 {
+		docs = preferring(docs, func(d documentBrief) bool { return slices.Contains(p.Messages, d.index) })
+	}
 	s := subjectOf(docs)
 	if len(docs) > maxOriginalsRead || !a.Undecided() {
 		return s, nil

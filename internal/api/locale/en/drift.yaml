@@ -65,6 +65,13 @@ drift.no_next: Nothing else in this list needs you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
+drift.held_messages: Held documents
+drift.all_messages: All
+drift.one_message: one document of {0}
+drift.several_messages: Several documents of this interchange are held. Decide them together, or select one to decide it alone.
+drift.more_messages: More are listed once these are decided.
+drift.originals: Live documents with this number
+drift.several_originals: The partner has another live document with this number. To replace that document, select it first.
 drift.several_payloads: "{0} different payloads arrived after the original (still held: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
@@ -245,15 +252,15 @@ drift.effect.untold: No subscription forwards the rejection to this partner, so 
 drift.effect.subscribed: "The rejection notice is sent to these subscriptions: {0}. If none of them reaches the partner, contact the partner yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
 drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves the decision.
-drift.effect.state.open: The drift stays open because it has other held payloads.
-drift.effect.state.in_review: The drift stays open because it has other held payloads.
+drift.effect.state.open: The drift stays open because it holds other payloads or documents.
+drift.effect.state.in_review: The drift stays open because it holds other payloads or documents.
 
 drift.proposed: Proposed decision
 drift.if_approved: "If you approve:"
 drift.approve: Approve
 drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve the decision.
 drift.overtaken: Another payload arrived after this decision was proposed. Withdraw the proposal and make a new decision.
-drift.other_payload: The proposal concerns a different payload. Show that payload
+drift.other_payload: The proposal concerns a different payload or document. Show the proposal
 drift.pay_to: The new version names
 drift.confirmation_hint: Required to accept them. State whom you spoke to, and on which number.
 drift.effect.confirmed: The bank details count as confirmed.
@@ -286,7 +293,7 @@ drift.several.waits.one: 1 drift affects an invoice, so its decision must first 
 drift.several.waits.other: "{0} drifts affect an invoice, so their decisions must first be approved by a second person."
 drift.several.closes.one: 1 drift will be closed. This cannot be undone.
 drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
-drift.several.stays.one: 1 drift will stay open because it has other held payloads.
+drift.several.stays.one: 1 drift will stay open because it holds other payloads or documents.
 drift.several.stays.other: "{0} drifts will stay open because they have other held payloads."
 drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
@@ -300,7 +307,7 @@ drift.done.decided: "Decided: {0} ({1})."
 drift.done.proposed: "Waiting for approval: {0} ({1})."
 drift.done.approved: "Approved and applied ({0})."
 drift.done.next: The next item is shown below.
-drift.done.more: This drift has another payload that needs a decision.
+drift.done.more: This drift has another payload or document that needs a decision.
 drift.done.withdrawn: "The proposal was withdrawn ({0})."
 drift.done.assigned: Assigned to {0}.
 drift.done.unassigned: The drift is no longer assigned to anyone.
@@ -323,7 +330,7 @@ drift.refused.still-pending: An earlier message with this ID is still being proc
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
 drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked or paid. Specifically, {0}."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one held payload. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
+drift.refused.which-payload: Select a payload or document that is still held. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Go to the next or previous change

@@ -1,0 +1,119 @@
+package apiserver
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+)
+
+// selectHeld lists the messages that a document alert holds. If the request or else the proposal selects some, it narrows a,
+// k and out to those, so that the comparison shows what the decision covers.
+func (c *call) selectHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) error {
+	original, err := uuid.Parse(c.text["original"])
+	switch {
+	case c.text["message_index"] != "":
+		out.Selected = []int{int(c.whole("message_index"))}
+	case err != nil && a.Proposed != nil:
+		out.Selected, original = a.Proposed.Messages, a.Proposed.Original
+	}
+	numbers, err := c.listHeld(a, k, out)
+	if err != nil {
+		return err
+	}
+	if c.text["message_index"] != "" && len(numbers) == 0 {
+		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: locale.Say("compared.not_held", c.text["message_index"])}
+	}
+	if len(numbers) == 0 {
+		return nil
+	}
+	someDecided := !out.HeldOmitted && len(numbers) < len(a.Documents)
+	if out.Narrowed = len(out.Selected) > 0 || someDecided; out.Narrowed {
+		a.Documents = numbers
+	}
+	holdOnly(a, k, out.Selected)
+	held := k.Find([32]byte(a.Digests[0])).Messages
+	out.Suspicions = slices.DeleteFunc(out.Suspicions, func(s dedup.Suspicion) bool {
+		return s.Message < len(held) && held[s.Message].Fate != dedup.Held
+	})
+	if len(numbers) > 1 {
+		return nil
+	}
+	if len(out.Selected) == 1 && len(out.Suspicions) == 1 {
+		a.Headline = out.Suspicions[0].Text
+	}
+	out.Named = original
+	list, err := c.documentsOf(a.Partner, numbers[0])
+	for _, d := range list {
+		if d.Class == a.HeldClass() && d.SupersededBy == nil && d.CancelledBy == nil && len(out.Originals) < maxComparedDocuments {
+			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Supplier: briefOf(&d.Document).supplier, IssueDate: d.IssueDate})
+		}
+	}
+	return err
+}
+
+// listHeld sets out.Held, and returns the numbers of the selected messages or, without a selection, of the listed ones.
+func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (numbers []string, err error) {
+	v := heldVariant(a, k)
+	if v == nil {
+		return nil, nil
+	}
+	selected := func(i int) bool {
+		_, found := slices.BinarySearch(out.Selected, i)
+		return found
+	}
+	wanted := func(i int) bool {
+		return i < len(v.Messages) && v.Messages[i].Fate == dedup.Held && (!out.HeldOmitted || selected(i))
+	}
+	err = c.api.Gateway.CarriedBy(c.ctx(), a.Partner, v, wanted, func(m gateway.Carried) error {
+		if m.Document == nil || m.Document.Class != a.HeldClass() {
+			return nil
+		}
+		if len(out.Selected) == 0 || selected(m.Index) {
+			numbers = append(numbers, m.Document.Number)
+		}
+		if out.HeldOmitted = len(out.Held) == maxMessages; !out.HeldOmitted {
+			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: briefOf(m.Document).supplier})
+		}
+		return nil
+	})
+	return numbers, err
+}
+
+// heldVariant returns the payload of an undecided document alert, or nil. k is nil if it has been purged.
+func heldVariant(a *dedup.Alert, k *dedup.Key) *dedup.Variant {
+	if k == nil || a.Kind != dedup.KindDocument || !a.Undecided() {
+		return nil
+	}
+	return k.Find([32]byte(a.Digests[0]))
+}
+
+// holdOnly changes this request's copy of k as if the alert held only the given messages, if there are any.
+func holdOnly(a *dedup.Alert, k *dedup.Key, messages []int) {
+	v := heldVariant(a, k)
+	if v == nil || len(messages) == 0 {
+		return
+	}
+	messages = slices.Sorted(slices.Values(messages))
+	for i := range v.Messages {
+		if _, selected := slices.BinarySearch(messages, i); !selected && v.Messages[i].Fate == dedup.Held {
+			v.Messages[i].Fate = dedup.HeldClosed
+		}
+	}
+}
+
+// narrowComparison removes the documents that the decision does not cover from the comparison of the two payloads.
+func narrowComparison(out *api.DriftDetail) {
+	if c := out.Comparison; c != nil && out.Narrowed {
+		c.Messages = slices.DeleteFunc(c.Messages, func(m compare.MessageResult) bool { return !slices.Contains(out.Documents, m.Number) })
+		if c.Headline = out.Headline; len(c.Messages) == 1 {
+			c.Headline = c.Messages[0].Headline
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+)
+
+// billedTogether returns an interchange of the invoices RE-0, RE-1 and so on, with these totals.
+func billedTogether(reference string, totals ...string) string {
+	text, _, _ := strings.Cut(billed(reference, "", ""), "UNH")
+	for i, total := range totals {
+		_, m, _ := strings.Cut(billed(reference, fmt.Sprint("RE-", i), total), "UNH+1+")
+		m, _, _ = strings.Cut(m, "UNT+")
+		text += fmt.Sprintf("UNH+%d+%sUNT+%d+%[1]d'", i+1, m, strings.Count(m, "'")+1)
+	}
+	return fmt.Sprintf("%sUNZ+%d+%s'", text, len(totals), reference)
+}
+
+func (r reviewer) liveTotals() string {
+	return r.One(`select string_agg(number || '=' || coalesce(payable, tax_inclusive), ' ' order by number, document_id)
+		from document where superseded_by is null`)
+}
+
+func TestOneDocumentOfAHeldBatchIsReviewedAlone(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.twoEyes()
+	path := r.drift("", billedTogether("A", "119.00", "119.00", "119.00"), billedTogether("B", "121.11", "122.22", "123.33"))
+	r.shows(r.open(path), `id="held"`, path+"?message_index=0", path+"?message_index=2", "121.11", "122.22")
+	r.shows(r.open(path+"?message_index=1&view=side"), "122.22", "!121.11", "!123.33")
+	page := r.open(path + "?message_index=1")
+	r.shows(page, "122.22", "!121.11", "!123.33", "message_index=1", say("drift.effect.state.open"))
+	if a := r.send(page, path+"/decide?message_index=1", "decision", "replace"); a.Status != http.StatusSeeOther {
+		t.Fatalf("%d %s", a.Status, a.Body)
+	}
+	if got := r.liveTotals(); got != "RE-0=119.00 RE-1=122.22 RE-2=119.00" {
+		t.Errorf("live: %s", got)
+	}
+	r.shows(r.open(path), "121.11", "123.33", "!122.22", "!message_index=1")
+	if a := r.open(path + "?message_index=1"); a.Status != http.StatusNotFound {
+		t.Errorf("the decided message is shown with status %d", a.Status)
+	}
+}
+
+func TestApproverSeesOnlyTheProposedDocument(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	path := r.drift("", billedTogether("A", "119.00", "119.00"), billedTogether("B", "121.11", "122.22"))
+	r.decide(path, "replace", "message_index", "1")
+	r.shows(r.open(path), "122.22", "!121.11")
+	r.shows(r.open(path+"?message_index=0"), say("drift.other_payload"))
+	var queue api.Queue
+	r.Get(accounts.Admin, "/queue?kind=approval", &queue)
+	if len(queue.Items) != 1 || queue.Items[0].Number != "RE-1" || queue.Items[0].More != 0 {
+		t.Errorf("the queue shows %+v", queue.Items)
+	}
+}
