@@ -1,6 +1,8 @@
 package identity_test
 
 import (
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -68,6 +70,98 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 			}
 			if !slices.Equal(got, strings.Fields(c.want)) {
 				t.Errorf("%s: %v, want %s", c.name, got, c.want)
+			}
+		}
+	}
+}
+
+// Each case changes one of the fields that Diff compares. TestDiffNamesTheFieldsThatDiffer has the cases that are no change.
+func TestDiffReportsEveryComparedField(t *testing.T) {
+	t.Parallel()
+	type doc = documents.Document
+	gln := func(id string) documents.Identifier { return documents.Identifier{Value: id, Scheme: "0088"} }
+	document := func(class string) *doc {
+		one := number("1")
+		d := &doc{Class: class, MessageType: "INVOIC", TypeCode: "380", Number: "1", IssueDate: "2026-11-27", DueDate: "2026-12-27",
+			Currency: "EUR", OrderReference: "PO-7", Packages: []documents.Package{{SSCC: "1"}},
+			Totals: documents.Totals{Payable: one, TaxInclusive: one, TaxExclusive: one, Tax: one, Lines: one, Allowances: one,
+				Charges: one, Prepaid: one, Rounding: one},
+			Lines: []documents.Line{{GTIN: "11", Quantity: one, Price: one, NetAmount: one, Batch: "L1"}},
+			Detail: documents.Detail{Invoice: &documents.Invoice{PaymentMeans: []string{"58"}},
+				Parties: []documents.Party{
+					{Role: "supplier", TaxID: "DE111111111", Accounts: []documents.Account{{Account: "A1"}}},
+					{Role: "buyer", ID: gln("9520002000019"), Accounts: []documents.Account{{Account: "B1"}}},
+					{Role: "delivery", ID: gln("9520002000026")}},
+				References: []documents.Reference{{Role: "payment", Number: "P1"}, {Role: "delivery_note", Number: "DN-1"}},
+				Dates:      []documents.Date{{Role: "period", Value: "2026-10-01", End: "2026-10-31"}}}}
+		if class == documents.ClassOrderResponse {
+			d.Detail.Order = &documents.Order{Status: documents.StatusAccepted, ConfirmedDelivery: "2026-12-01"}
+		}
+		return d
+	}
+	two := number("2")
+	covered := map[string]bool{}
+	for class, changes := range map[string]map[string]func(*doc){
+		documents.ClassInvoice: {
+			"totals.payable":           func(d *doc) { d.Totals.Payable = two },
+			"totals.tax_inclusive":     func(d *doc) { d.Totals.TaxInclusive = two },
+			"totals.tax_exclusive":     func(d *doc) { d.Totals.TaxExclusive = two },
+			"totals.tax":               func(d *doc) { d.Totals.Tax = two },
+			"totals.lines":             func(d *doc) { d.Totals.Lines = two },
+			"totals.allowances":        func(d *doc) { d.Totals.Allowances = two },
+			"totals.charges":           func(d *doc) { d.Totals.Charges = two },
+			"totals.prepaid":           func(d *doc) { d.Totals.Prepaid = two },
+			"totals.rounding":          func(d *doc) { d.Totals.Rounding = two },
+			"parties.accounts":         func(d *doc) { d.Detail.Parties[0].Accounts[0].Account = "A2" },
+			"parties.debited_accounts": func(d *doc) { d.Detail.Parties[1].Accounts[0].Account = "B2" },
+			"parties.payee":            func(d *doc) { d.Detail.Parties[2] = documents.Party{Role: "payee", ID: gln("9520003000018")} },
+			"payment_means":            func(d *doc) { d.Detail.Invoice.PaymentMeans[0] = "59" },
+			"payment_details":          func(d *doc) { d.Detail.Parties[0].Accounts[0].Holder = "Factor" },
+			"currency":                 func(d *doc) { d.Currency = "CHF" },
+			"type_code":                func(d *doc) { d.TypeCode = "388" },
+			"function_code":            func(d *doc) { d.Function = "53" },
+			"number":                   func(d *doc) { d.Number = "2" },
+			"issue_date":               func(d *doc) { d.IssueDate = "2026-11-28" },
+			"supplier":                 func(d *doc) { d.Detail.Parties[0].TaxID = "DE222222222" },
+			"buyer":                    func(d *doc) { d.Detail.Parties[1].ID = gln("9520003000018") },
+			"due_date":                 func(d *doc) { d.DueDate = "2026-12-28" },
+			"order_reference":          func(d *doc) { d.OrderReference = "PO-8" },
+			"payment_reference":        func(d *doc) { d.Detail.References[0].Number = "P2" },
+			"despatch_advice":          func(d *doc) { d.Detail.References[1].Number = "DN-2" },
+			"period":                   func(d *doc) { d.Detail.Dates[0].End = "2026-11-30" },
+			"lines.net_amount":         func(d *doc) { d.Lines[0].NetAmount = two },
+			"lines.quantity":           func(d *doc) { d.Lines[0].Quantity = two },
+			"lines.gtin":               func(d *doc) { d.Lines[0].GTIN = "22" },
+		},
+		documents.ClassDespatch: {
+			"packages.sscc": func(d *doc) { d.Packages[0].SSCC = "2" },
+			"lines.batch":   func(d *doc) { d.Lines[0].Batch = "L2" },
+		},
+		documents.ClassOrderResponse: {
+			"currency":         func(d *doc) { d.Currency = "CHF" },
+			"order.status":     func(d *doc) { d.Detail.Order.Status = documents.StatusRejected },
+			"dates.delivery":   func(d *doc) { d.Detail.Order.ConfirmedDelivery = "2026-12-02" },
+			"parties.delivery": func(d *doc) { d.Detail.Parties[2].ID = gln("9520003000018") },
+			"lines.price":      func(d *doc) { d.Lines[0].Price = two },
+		},
+	} {
+		for field, change := range changes {
+			covered[field] = true
+			changed := document(class)
+			change(changed)
+			if got := identity.Diff(identity.Of(document(class)), identity.Of(changed)); len(got) != 1 || got[0].Field != field {
+				t.Errorf("%s of %s: got %+v", field, class, got)
+			}
+		}
+	}
+	for _, file := range []string{"diff.go", "lines.go"} {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`\{"([a-z_.]+)", "[^"]+", "[^"]+", compare\.`).FindAllStringSubmatch(string(source), -1) {
+			if !covered[m[1]] {
+				t.Errorf("%s compares %s, which has no case here", file, m[1])
 			}
 		}
 	}
