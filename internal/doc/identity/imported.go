@@ -9,27 +9,60 @@ import (
 // AnyIssuer is the issuer of the resemblance key that every imported number has.
 const AnyIssuer = "\x00any"
 
-// ResemblanceKeys returns, for each issuer, keys that are the same for every spelling of a number and for every type
-// with the same effect. The issuer "" stands for a number that was imported without one.
-func ResemblanceKeys(class, typeCode, number, date string, test bool, issuers ...string) (keys [][32]byte) {
-	if !msgtype.ClassOf(class).Payable {
-		return keysLike(class, typeCode, number, date, test, issuers)
-	}
-	meaning := msgtype.MeaningOf(typeCode)
-	if keys = keysLike(class, string(meaning.Effect), number, date, test, issuers); meaning.Is(msgtype.KeyedAsUnknown) {
-		keys = append(keys, keysLike(class, string(msgtype.Unknown), number, date, test, issuers)...)
-	}
-	return keys
+// usualTypes holds the UNTDID 1001 code that stands for every type of a class. Earlier releases imported a number only
+// under its own type, which was nearly always this one.
+var usualTypes = map[string]string{
+	msgtype.Despatch: "351", msgtype.Order: "220", msgtype.OrderChange: "230", msgtype.OrderResponse: "231",
 }
 
-func keysLike(class, kind, number, date string, test bool, issuers []string) (keys [][32]byte) {
+// ResemblanceKeys returns, for each issuer, the keys to store with an imported number. They are the same for every
+// spelling of the number. One is also the same for every type of its class or, in an invoice, with its effect. The issuer
+// "" stands for a number that was imported without one.
+func ResemblanceKeys(class, typeCode, number, date string, test bool, issuers ...string) [][32]byte {
+	return keysLike(class, storedKinds(class, typeCode), number, date, test, issuers)
+}
+
+// ResemblanceProbes returns the keys of which one was stored if a document resembles an imported number. An invoice type
+// with an unknown effect, such as an accounting system's INV, may stand for any other.
+func ResemblanceProbes(p *documents.Profile, issuers ...string) [][32]byte {
+	kinds := storedKinds(p.Class, p.TypeCode)
+	if msgtype.ClassOf(p.Class).Payable {
+		kinds = []string{string(msgtype.Unknown)}
+		own := msgtype.EffectOf(p.TypeCode)
+		for _, effect := range [...]msgtype.Effect{msgtype.Debit, msgtype.Credit, msgtype.NotPayable} {
+			if own == effect || own == msgtype.Unknown {
+				kinds = append(kinds, string(effect))
+			}
+		}
+	}
+	return keysLike(p.Class, kinds, p.Number, p.IssueDate, p.Test, issuers)
+}
+
+// storedKinds returns the values that take the place of a type in the keys of an imported number.
+func storedKinds(class, typeCode string) []string {
+	if msgtype.ClassOf(class).Payable {
+		meaning := msgtype.MeaningOf(typeCode)
+		if meaning.Is(msgtype.KeyedAsUnknown) {
+			return []string{string(meaning.Effect), string(msgtype.Unknown)}
+		}
+		return []string{string(meaning.Effect)}
+	}
+	if usual, ok := usualTypes[class]; ok && usual != typeCode {
+		return []string{typeCode, usual}
+	}
+	return []string{typeCode}
+}
+
+func keysLike(class string, kinds []string, number, date string, test bool, issuers []string) (keys [][32]byte) {
 	for _, form := range docnumber.IndexForms(number) {
-		f := documents.Former{Class: class, TypeCode: "like " + kind, Number: form, IssueDate: date, Test: test}
-		for _, issuer := range issuers {
-			if f.Issuer.Value = issuer; issuer == AnyIssuer {
-				keys = append(keys, f.MarkerKey())
-			} else {
-				keys = append(keys, f.SpellingKey())
+		for _, kind := range kinds {
+			f := documents.Former{Class: class, TypeCode: "like " + kind, Number: form, IssueDate: date, Test: test}
+			for _, issuer := range issuers {
+				if f.Issuer.Value = issuer; issuer == AnyIssuer {
+					keys = append(keys, f.MarkerKey())
+				} else {
+					keys = append(keys, f.SpellingKey())
+				}
 			}
 		}
 	}

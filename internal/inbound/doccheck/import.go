@@ -23,7 +23,7 @@ func ImportMarkers(f documents.Former, issuer string) [][32]byte {
 // importProbes returns a few keys of which one exists if the message resembles an imported number.
 func (x *message) importProbes() [][32]byte {
 	sender, p := x.Envelope.Sender, &x.profile
-	keys := append(p.ImportProbes(sender.Qualifier, sender.ID), identity.ResemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, identity.AnyIssuer)...)
+	keys := append(p.ImportProbes(sender.Qualifier, sender.ID), identity.ResemblanceProbes(p, identity.AnyIssuer)...)
 	if plain, differs := x.plainProfile(); differs {
 		keys = append(keys, plain.ImportProbes(sender.Qualifier, sender.ID)...)
 	}
@@ -68,7 +68,7 @@ func (x *message) importedAs() documents.ImportedKeys {
 	if p.Issuer.Value == sender.ID { // the sender is the supplier, not a hub
 		issuers = append(issuers, aliases...)
 	}
-	as.Probable = append(as.Probable, identity.ResemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, issuers...)...)
+	as.Probable = append(as.Probable, identity.ResemblanceProbes(p, issuers...)...)
 	if plain, differs := x.plainProfile(); differs {
 		as.Probable = append(as.Probable, plain.ImportedAs(sender.Qualifier, sender.ID, aliases...).Probable...)
 	}

@@ -22,7 +22,7 @@ func (x *message) issuerProbes() [][32]byte {
 	if len(issuers) == 0 {
 		return [][32]byte{x.contentKey()}
 	}
-	return identity.ResemblanceKeys(p.Class, p.TypeCode, p.Number, p.IssueDate, p.Test, issuers...)
+	return identity.ResemblanceProbes(p, issuers...)
 }
 
 // isPlaceholder reports whether an identifier has the same keys as a missing one.
