@@ -124,7 +124,7 @@ type Party struct {
 	City       string      `json:"city,omitempty"`
 	Region     string      `json:"region,omitempty"`
 	Postcode   string      `json:"postcode,omitempty"`
-	Country    string      `json:"country,omitempty"` // ISO 3166-1 as sent
+	Country    string      `json:"country,omitempty"` // ISO 3166-1 as sent, without padding
 	Address    []string    `json:"address,omitempty"` // C058, unstructured
 	TaxID      string      `json:"tax_id,omitempty"`  // VAT identifier: RFF+VA
 	References []Reference `json:"references,omitempty"`

@@ -67,7 +67,8 @@ type LineDetail struct {
 	InformationalCharges []AllowanceCharge `json:"informational_charges,omitempty"`
 
 	// The supplier's answer to the line in an order response: "accepted", "changed", "rejected", "received",
-	// "backordered" or "added".
+	// "backordered" or "added". In a despatch advice, only a line that was not despatched has a status: "rejected",
+	// "backordered" or, if it is on hold, "received".
 	Status string `json:"status,omitempty"`
 	// The parts of an ordered or confirmed quantity that have their own date, destination or status.
 	Schedules []Schedule `json:"schedules,omitempty"`
@@ -78,6 +79,9 @@ const (
 	LineGroup       = "group"       // a subtotal of other lines
 	LineInformation = "information" // describes another line or the invoice
 )
+
+// NotDespatched is the role of the quantity that a despatch advice states for a line whose status withholds it.
+const NotDespatched = "not_despatched"
 
 // Price is an additional price for a line (PRI or CTP).
 type Price struct {

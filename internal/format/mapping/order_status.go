@@ -35,14 +35,14 @@ func ResponseTypeStatus(code string) string {
 	return ""
 }
 
-// ActionStatus interprets the action code of a line (UNTDID 1229).
+// ActionStatus interprets the action code of a line (UNTDID 1229). A despatch advice has the same codes.
 func ActionStatus(code string) string {
 	switch code {
 	case "5", "11", "42":
 		return model.StatusAccepted
 	case "3", "6", "24":
 		return model.StatusChanged
-	case "2", "7", "10":
+	case "2", "7", "10", "21", "Cancelled": // the last is from UBL's own list
 		return model.StatusRejected
 	case "1":
 		return model.StatusAdded

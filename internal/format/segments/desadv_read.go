@@ -95,6 +95,7 @@ func (m *desadv) segment(s *segment, _ int) {
 		m.beginLine(s)
 		m.linkSubLine(s)
 		m.Line.Package = m.cps
+		mapping.SetDespatchStatus(m.Line, mapping.ActionStatus(s.peek(2, 1)))
 	case "UNS", "CNT":
 		m.closeLine()
 		m.place, m.PackageAt = placeOpen, 0
@@ -263,4 +264,5 @@ func (m *desadv) finish() {
 	d.Buyer = m.NameOf("buyer", "invoicee")
 	m.checkLineCount()
 	m.Check()
+	m.ExcludeWithheldLines(mapping.FunctionStatus(d.Function) == model.StatusRejected)
 }

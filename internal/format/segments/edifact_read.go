@@ -161,7 +161,7 @@ func (m *edifactMapping) item(s *segment) {
 		model.EnsureLineDetail(l).Variances = append(model.EnsureLineDetail(l).Variances,
 			model.Variance{Quantity: m.number(s, 1, 1), Qualifier: s.get(1, 2), Discrepancy: s.get(2, 1), Reason: s.get(3, 1)})
 	case s.peek(1, 1) != "" && model.EnsureLineDetail(l).Origin == "": // ALI
-		l.Detail.Origin = s.get(1, 1)
+		l.Detail.Origin = countryCode(s, 1)
 	default:
 		m.other(s)
 	}

@@ -1,6 +1,8 @@
 package segments
 
 import (
+	"strings"
+
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
@@ -24,7 +26,7 @@ func (m *reader) nad(s *segment) model.Party {
 		City:      s.get(6, 1),
 		Region:    s.get(7, 4), // C819; 3229 alone up to D.96A
 		Postcode:  s.get(8, 1),
-		Country:   s.get(9, 1),
+		Country:   countryCode(s, 9),
 	}
 	p.Role = m.Role(roles.Parties, p.Qualifier)
 	if p.Region == "" {
@@ -35,6 +37,9 @@ func (m *reader) nad(s *segment) model.Party {
 	p.Street = values(s, 5, 1, 4)
 	return p
 }
+
+// countryCode reads the country code in element e. QUIRK: fixed-width systems pad its two letters to the three of the element.
+func countryCode(s *segment, e int) string { return strings.Trim(s.get(e, 1), " ") }
 
 // values gives the components from…to of element e that are not empty.
 func values(s *segment, e, from, to int) []string {
@@ -56,7 +61,7 @@ func fii(s *segment) model.Account {
 		Currency:    s.get(2, 4),
 		Institution: model.Identifier{Value: s.get(3, 1)},
 		Name:        s.get(3, 7),
-		Country:     s.get(4, 1),
+		Country:     countryCode(s, 4),
 	}
 	if a.Institution.Value != "" {
 		a.Institution.Scheme = s.get(3, 2)

@@ -42,7 +42,8 @@ type invoic struct {
 	supporting *model.Supporting
 	summarized int // the number of allowances and charges before the summary
 
-	pricing string // the currency that the header names for prices (6343 code 10)
+	pricing    string                  // the currency that the header names for prices (6343 code 10)
+	currencies map[model.Currency]bool // those that are listed
 
 	lesser    bool // the due date is of a discount or a penalty
 	invoicing bool // a currency was named the invoicing one
@@ -257,7 +258,7 @@ func (m *invoic) misplaced(role string) bool {
 // cux reads CUX. The invoice's currency is the one with usage 2 or function 4,
 // else the first.
 func (m *invoic) cux(s *segment) {
-	d, list := m.Doc, &m.invoice.Currencies
+	d := m.Doc
 	for e := 1; e <= 2; e++ {
 		c := model.Currency{Usage: s.get(e, 1), Code: s.get(e, 2), Function: s.get(e, 3), Base: m.number(s, e, 4)}
 		if c.Code == "" {
@@ -281,8 +282,20 @@ func (m *invoic) cux(s *segment) {
 			m.pricing = c.Code
 		}
 		m.invoicing = m.invoicing || c.Function == "4"
-		*list = append(*list, c)
+		m.listCurrency(c)
 	}
+}
+
+// listCurrency adds c to the currencies of the header, unless it only repeats one of them for a line.
+func (m *invoic) listCurrency(c model.Currency) {
+	if m.Line != nil && m.currencies[c] {
+		return
+	}
+	if m.currencies == nil {
+		m.currencies = map[model.Currency]bool{}
+	}
+	m.currencies[c] = true
+	m.invoice.Currencies = append(m.invoice.Currencies, c)
 }
 
 // markPricingCurrency gives the prices the pricing currency of the header, if that is not the invoice currency.

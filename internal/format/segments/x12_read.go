@@ -83,7 +83,7 @@ func (m *reader) underN1(p *model.Party, s *segment) bool {
 			m.other(s)
 			break
 		}
-		p.City, p.Region, p.Postcode, p.Country = model.TrimBlanks(s.get(1, 1)), s.get(2, 1), s.get(3, 1), s.get(4, 1)
+		p.City, p.Region, p.Postcode, p.Country = model.TrimBlanks(s.get(1, 1)), s.get(2, 1), s.get(3, 1), countryCode(s, 4)
 		if number := model.TrimBlanks(s.get(6, 1)); number != "" { // 309 and 310: a location by its code
 			p.References = append(p.References, model.Reference{Qualifier: s.get(5, 1), Number: number})
 		}

@@ -160,7 +160,7 @@ func itemX12(l *model.Line, value, kind string) {
 		column = &l.OrderLine
 	case "CH":
 		if model.EnsureLineDetail(l).Origin == "" {
-			l.Detail.Origin = value
+			l.Detail.Origin = strings.TrimLeft(value, " ")
 			return
 		}
 	case "SN":

@@ -1,6 +1,8 @@
 package segments
 
 import (
+	"cmp"
+
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
@@ -20,6 +22,7 @@ type x810 struct {
 	sub   bool // line is an SLN of it
 	party *model.Party
 
+	lineCurrency  lineCurrency
 	lineTax       lineTax
 	taxCharge     bool         // the previous segment was a SAC for one tax
 	chargeTaxes   []model.Tax  // TXI segments under the SAC segments of the summary
@@ -167,6 +170,9 @@ func (m *x810) cur(s *segment) {
 	if m.Line != nil && code != "" && m.Doc.Currency != "" && code != m.Doc.Currency {
 		model.EnsureLineDetail(m.Line).PriceCurrency, m.Line.Detail.NetAmountCurrency = code, code
 	}
+	if m.Line != nil && code != "" {
+		m.lineCurrency.add(m.items, code)
+	}
 	if m.Line != nil || code == "" {
 		m.other(s)
 		return
@@ -177,6 +183,30 @@ func (m *x810) cur(s *segment) {
 	m.invoice.Currencies = append(m.invoice.Currencies, model.Currency{Usage: "2", Function: "4", Raw: s.get(1, 1), Code: code, Rate: m.real(s, 3), Market: s.get(6, 1)})
 	if second := s.get(5, 1); second != "" { // what the rate leads to
 		m.invoice.Currencies = append(m.invoice.Currencies, model.Currency{Usage: "3", Raw: s.get(4, 1), Code: second})
+	}
+}
+
+// lineCurrency follows the CUR segments of the lines.
+type lineCurrency struct {
+	code  string // of the first
+	items int    // the number of leading items that state it
+	mixed bool
+}
+
+// add records a currency of the item with the given position, from 1.
+func (c *lineCurrency) add(item int, code string) {
+	c.code = cmp.Or(c.code, code)
+	c.mixed = c.mixed || code != c.code
+	if item == c.items+1 {
+		c.items = item
+	}
+}
+
+// adoptLineCurrency gives a header without a currency the one that every line states.
+func (m *x810) adoptLineCurrency() {
+	if c := m.lineCurrency; m.Doc.Currency == "" && c.code != "" && !c.mixed && c.items == m.items {
+		m.Doc.Currency = c.code
+		m.invoice.Currencies = append(m.invoice.Currencies, model.Currency{Usage: "2", Function: "4", Code: c.code})
 	}
 }
 
@@ -309,6 +339,7 @@ func (m *x810) finish() {
 		m.Warn("issue-date-missing", m.bigAt, "%s01 has no document date", m.bigAt.Tag)
 	}
 	d.LineCount = len(d.Lines)
+	m.adoptLineCurrency()
 	d.Issuer = m.Issuer("issuer", "supplier")
 	d.Supplier = m.invoiceSupplier()
 	m.supplierFromRemitTo()

@@ -232,7 +232,7 @@ func (m *x850) ack(s *segment) {
 	}
 }
 
-// itemStatus interprets ACK01 (element 668).
+// itemStatus interprets ACK01 or SN108 (element 668).
 func itemStatus(code string) string {
 	switch code {
 	case "IA", "AA", "AC", "AR", "IE", "SP":
@@ -263,6 +263,7 @@ func (m *x850) finish() {
 			mapping.QuantityFromSchedules(l, func(s *model.Schedule) bool { return (s.Location.Value != "") == located })
 		}
 	}
+	m.adoptLineCurrency()
 	d.Issuer = m.Issuer(msgtype.ClassOf(d.Class).Issuers...)
 	m.FinishOrder(m.order)
 	m.setTaxTotal()

@@ -41,6 +41,7 @@ type x856 struct {
 	units  map[sharedUnit]*level // the latest level of each package; see earlierPackage
 
 	structured bool // BSN05 names a known structure
+	refused    bool // BSN07 rejects the whole shipment
 
 	begun bool
 	bsnAt edi.Location
@@ -137,7 +138,7 @@ func (m *x856) segment(s *segment, _ int) {
 	}
 }
 
-// bsn reads BSN: 01 purpose, 02 number, 03 and 04 date and time, 05 structure.
+// bsn reads BSN: 01 purpose, 02 number, 03 and 04 date and time, 05 structure, 07 status reason.
 func (m *x856) bsn(s *segment) {
 	if m.begun {
 		m.Report(edi.SeverityWarning, "bsn-repeated", "35", s.Location(0, 0), "BSN occurs more than once; the first is used")
@@ -151,6 +152,7 @@ func (m *x856) bsn(s *segment) {
 		m.Doc.Detail.Dates = append(m.Doc.Detail.Dates, model.Date{Role: "issue", Qualifier: "BSN03", Value: value, Raw: strings.TrimSpace(s.get(3, 1) + " " + s.get(4, 1))})
 	}
 	m.structure(s.code(5, 1, "0001", "0002", "0003", "0004", "0005"))
+	m.refused = s.peek(7, 1) == "REJ"
 }
 
 func (m *x856) ref(s *segment) {
@@ -381,6 +383,7 @@ func (m *x856) finish() {
 		m.Warn("line-count", m.count, "the count in CTT01 is %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))
 	}
 	m.Check()
+	m.ExcludeWithheldLines(m.refused)
 }
 
 func (m *x856) itemLevels() (n int) {

@@ -180,6 +180,7 @@ func (m *x856) sn1(s *segment) {
 		m.openGoods()
 	}
 	l, p := m.current(), m.CurrentPackage()
+	m.shipmentStatus(s, l != nil && m.part == nil && !l.Quantity.Valid())
 	switch {
 	case m.part != nil && shipped.Valid():
 		m.partQuantity(model.Quantity{Role: "despatched", Qualifier: "SN102", Quantity: shipped, Unit: unitX12(unit)})
@@ -211,6 +212,22 @@ func (m *x856) sn1(s *segment) {
 	}
 	if soFar := m.real(s, 4); soFar.Valid() {
 		model.EnsureLineDetail(l).Quantities = append(model.EnsureLineDetail(l).Quantities, model.Quantity{Role: "despatched_to_date", Qualifier: "SN104", Quantity: soFar, Unit: l.Unit})
+	}
+}
+
+// shipmentStatus interprets SN108, which has the codes of ACK01. The code itself remains unmapped. wholeLine says that the
+// segment describes the current line, rather than a part or a total of lines.
+func (m *x856) shipmentStatus(s *segment, wholeLine bool) {
+	code := model.TrimBlanks(s.peek(8, 1))
+	switch status := itemStatus(code); {
+	case code == "":
+	case status == "":
+		m.Warn("status-unknown", s.Location(8, 1), "line status %q is unknown; the quantity counts as despatched", mapping.Shorten(code))
+	case wholeLine:
+		mapping.SetDespatchStatus(m.current(), status)
+	case mapping.WithholdsGoods(status):
+		m.Warn("quantity-ambiguous", s.Location(8, 1), "status %s says that these goods were not despatched, but they are "+
+			"not one whole line, so no quantity is reduced", code)
 	}
 }
 

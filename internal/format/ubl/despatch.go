@@ -47,7 +47,10 @@ func mapUBLDespatch(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading
 		m.looseBatches(root, 0)
 	})
 	d.Issuer, d.Supplier, d.Buyer = m.FindIssuer("supplier"), m.NameOf("supplier"), m.NameOf("buyer")
-	return m.Finish(m.Check)
+	return m.Finish(func() {
+		m.Check()
+		m.ExcludeWithheldLines(false)
+	})
 }
 
 // deliveryNotes reads the delivery notes among the document references with the given name.
@@ -134,6 +137,9 @@ func (m *ublDespatch) line(e edi.Element) {
 			detail.Quantities = append(detail.Quantities,
 				model.Quantity{Role: "backorder", Quantity: m.Decimal(q), Unit: m.Attr(q, "unitCode")})
 		}
+	}
+	if status := mapping.ActionStatus(e.Child("LineStatusCode").Token()); mapping.WithholdsGoods(status) {
+		detail.Status = status // the code itself remains unmapped
 	}
 	m.ublOrderLine(&l, e)
 	m.deliveryNotes(&detail.References, e, "DocumentReference")

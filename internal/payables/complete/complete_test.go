@@ -217,7 +217,7 @@ func TestDueDate(t *testing.T) {
 func TestDefaultCurrencyNeverReplacesAStatedOne(t *testing.T) {
 	t.Parallel()
 	for code, want := range map[string]bool{"CAD": false, "USD": true} {
-		in := x810(t, item100+"CUR*SE*"+code+" TDS*10000").input()
+		in := x810(t, item100+"CUR*SE*"+code+" "+item100+"TDS*20000").input()
 		in.Organisation.Country = "US"
 		if r := completed(t, in); r.Complete() != want {
 			t.Errorf("a line in %s: missing %v; unmapped %v", code, r.Missing, in.Document.Lines[0].Detail)
