@@ -127,7 +127,7 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	if e.Whole() && l.Whole() {
 		a, b := e.body.shipment, l.body.shipment
 		if byGoods {
-			keys = shipment.Repeated(a, b)
+			keys = repeatedGoods(a, b, shipment.Loads(keys))
 		} else {
 			keys = mergeKeys(shipment.Shared(a.Keys, b.SpelledLike(a).Keys), shipment.Loads(keys))
 		}
@@ -152,6 +152,15 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		return keys
 	}
 	return nil
+}
+
+// repeatedGoods returns the keys under which b repeats goods of a, given the carriers' numbers by which they are linked.
+func repeatedGoods(a, b *shipment.Shipment, loads []shipment.Key) []shipment.Key {
+	keys := shipment.Repeated(a, b)
+	if len(keys) == 0 && len(loads) > 0 && shipment.Recounted(a, b) {
+		return loads[:1] // one number has several keys
+	}
+	return keys
 }
 
 // replacesShipment reports whether the later advice is a replacement that names no original, but restates the whole

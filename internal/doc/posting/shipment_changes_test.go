@@ -180,8 +180,9 @@ func TestRenumberedReplacementWithAnotherQuantityIsLiveOnce(t *testing.T) {
 		if p.trackedOn == onPackage {
 			continue
 		}
-		// A further advice on the same truck needs no person, and nor does its own replacement.
+		// A further advice with a clearly other quantity needs no person, and nor does its own replacement.
 		q.function = "9"
+		q.quantity = min(q.quantity, 50)
 		expect(&l, q, 2)
 		q.function, q.quantity = "5", 70
 		if outcome := expect(&l, q, 2); outcome.Action == posting.Hold {

@@ -39,8 +39,7 @@ func Repeated(a, b *Shipment) []Key {
 		return notes
 	}
 	// Equal loads can share a bill of lading, so it decides only if packages and delivery notes cannot.
-	toldApart := OtherPackages(a, b) || otherStores(a, b) || otherWeek(a, b) || a.StatesNote && b.StatesNote
-	if len(loads) > 0 && n == 0 && !toldApart {
+	if len(loads) > 0 && n == 0 && !otherConsignmentPart(a, b) && !otherWeek(a, b) {
 		return loads
 	}
 	return nil
@@ -52,7 +51,7 @@ func refilled(a, b *Shipment, packages []Key, sameNote bool) bool {
 	x, y := a.goods(packages), b.goods(packages)
 	orders := disjoint(x, y, orderOf)
 	items := otherItems(x, y)
-	if orders && items { // this includes a mixed pallet with one advice for each order
+	if orders && items || sharePallets(a, b, packages) { // a mixed pallet may have one advice for each order or store
 		return true
 	}
 	days := daysBetween(a.Issued, b.Issued)
@@ -62,7 +61,7 @@ func refilled(a, b *Shipment, packages []Key, sameNote bool) bool {
 	if sameNote || days == 0 {
 		return false
 	}
-	contents := items || disjoint(x, y, func(l *Line) string { return l.Batch })
+	contents := items || disjoint(x, y, batchOf)
 	// An advice that is generated again soon may get a new date, delivery note and order, and GS1 forbids reusing an SSCC.
 	if days < roundTripDays && (!contents || Has(packages, SSCC)) {
 		return false
@@ -148,6 +147,8 @@ func (s *Shipment) goods(keys []Key) (lines []Line) {
 }
 
 func orderOf(l *Line) string { return l.Order }
+
+func batchOf(l *Line) string { return l.Batch }
 
 // compareValues reports whether a line of x and one of y have the same value, and whether all lines have a value.
 func compareValues(x, y []Line, value func(*Line) string) (shared, stated bool) {

@@ -20,13 +20,18 @@ func IsReturn(typeCode string) bool { return typeCode == "35E" || typeCode == "7
 // such number, so the key also covers the place of delivery and the goods.
 func (r *reader) loadKeys() (keys []Key) {
 	d := r.d
-	numbers := append(transportNumbers(d, isTransportNumber), r.consignmentNumbers()...)
+	numbers := append(loadNumbers(d), r.consignmentNumbers()...)
 	if len(numbers) == 0 {
 		return nil
 	}
 	lines := make([]Line, len(d.Lines))
 	for i := range d.Lines {
 		lines[i] = lineOf(d, &d.Lines[i])
+		for _, q := range model.LineDetailOf(&d.Lines[i]).Quantities {
+			if q.Role == model.NotDespatched { // the keys that earlier releases stored include it
+				lines[i].Quantity = q.Quantity.Decimal()
+			}
+		}
 	}
 	digest := loadDigest(ShipTo(d), lines)
 	if digest == "" {
@@ -38,15 +43,30 @@ func (r *reader) loadKeys() (keys []Key) {
 	return keys
 }
 
-// maxTrackingKeys bounds the pairs of a tracking number and an order. Each number is paired with at least one order.
+// maxTrackingKeys bounds the pairs of a carrier's number and an order. Each number is paired with at least one order.
 const maxTrackingKeys = 1000
 
-// WithTracking returns the sorted keys of d, and one for each tracking number of the consignment with an order and the place
-// of delivery. Those find the original of a revision with other quantities. They do not show that goods are repeated, so a
-// Shipment does not have them.
+// WithTracking returns the sorted keys of d, and further ones that find an earlier version with other quantities. Each
+// covers a carrier's number, an order and the place of delivery. A tracking number has such a key for any day, and every
+// number has one for the day of the shipment. They do not show that goods are repeated, so a Shipment does not have them;
+// see [Recounted].
 func WithTracking(d *model.Document, keys []Key) []Key {
 	r := reader{d: d}
-	numbers := append(transportNumbers(d, isTracking), r.consignmentNumbers()...)
+	belowHeader := r.consignmentNumbers()
+	all := slices.Concat(loadNumbers(d), journeyNumbers(d), belowHeader)
+	if len(all) == 0 {
+		return keys
+	}
+	keys = appendOrderKeys(slices.Clone(keys), d, "T", append(transportNumbers(d, isTracking), belowHeader...))
+	if day := cmp.Or(shipDate(d), d.IssueDate); day != "" {
+		keys = appendOrderKeys(keys, d, "D"+day+"N", all)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// appendOrderKeys appends a key for each pair of a number and an order of d. The scope separates the uses of a number.
+func appendOrderKeys(keys []Key, d *model.Document, scope string, numbers []string) []Key {
 	if len(numbers) == 0 {
 		return keys
 	}
@@ -54,19 +74,41 @@ func WithTracking(d *model.Document, keys []Key) []Key {
 	for i := 0; i < len(d.Lines) && len(orders)*len(numbers) < maxTrackingKeys; i++ {
 		orders[lineOf(d, &d.Lines[i]).Order] = true
 	}
-	keys = slices.Clone(keys)
+	place := docnumber.Joined(ShipTo(d))
 	for order := range orders {
-		digest := sha256.Sum256([]byte(docnumber.Joined(ShipTo(d)) + " " + order))
+		digest := sha256.Sum256([]byte(place + " " + order))
 		for _, number := range numbers {
-			keys = append(keys, KeyOf(Load, fmt.Sprintf("%xT%s", digest, number)))
+			keys = append(keys, KeyOf(Load, fmt.Sprintf("%x%s%s", digest, scope, number)))
 		}
 	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
+	return keys
+}
+
+// Recounted reports whether b may be a with corrected quantities. The caller has found that they share a carrier's number,
+// an order and the place of delivery. Clearly other quantities suggest a further advice for the same lorry, unless both
+// state the same despatch date and list the same items.
+func Recounted(a, b *Shipment) bool {
+	shared := Shared(a.Keys, b.SpelledLike(a).Keys)
+	judgedByRepeated := len(Loads(shared)) < len(shared)
+	otherDay := cmp.Or(a.Despatched, a.Issued) != cmp.Or(b.Despatched, b.Issued)
+	if judgedByRepeated || otherDay || otherConsignmentPart(a, b) || disjoint(a.Lines, b.Lines, batchOf) {
+		return false
+	}
+	by, sharesItem := compareItems(a.Lines, b.Lines)
+	if by < 0 || !sharesItem {
+		return false
+	}
+	sameItems := maps.EqualFunc(totalsOf(a.Lines, by), totalsOf(b.Lines, by), func(_, _ map[string]decimal.Decimal) bool { return true })
+	return !otherQuantities(a.Lines, b.Lines) || sameItems && a.Despatched != "" && b.Despatched != ""
+}
+
+// otherConsignmentPart reports whether labels, stores or delivery notes tell two advices under one carrier's number apart.
+func otherConsignmentPart(a, b *Shipment) bool {
+	return OtherPackages(a, b) || otherStores(a, b) || a.StatesNote && b.StatesNote
 }
 
 // NamesLoad reports whether the header of d has a bill of lading or a tracking number.
-func NamesLoad(d *model.Document) bool { return len(transportNumbers(d, isTransportNumber)) > 0 }
+func NamesLoad(d *model.Document) bool { return len(loadNumbers(d)) > 0 }
 
 // Loads returns those of the sorted keys that identify a load.
 func Loads(keys []Key) []Key {
@@ -74,7 +116,26 @@ func Loads(keys []Key) []Key {
 	return keys[first:]
 }
 
-func isTransportNumber(r *model.Reference) bool { return r.Role == "bill_of_lading" || isTracking(r) }
+// The qualifiers of UNTDID 1153 and X12 element 128 that name a transport without having a role for it.
+var (
+	// waybills are master and house bills of lading, and waybills.
+	waybills = map[model.Format][]string{model.FormatEDIFACT: {"MB", "BH", "MWB", "HWB", "AAM"}, model.FormatX12: {"AW"}}
+	// journeys are the numbers of a journey, and the shipper's own numbers. A regular route may have the same one every day.
+	journeys = map[model.Format][]string{model.FormatEDIFACT: {"CRN", "SI"}, model.FormatX12: {"SI"}}
+)
+
+// loadNumbers returns the bills of lading, waybills and tracking numbers in the header of d.
+func loadNumbers(d *model.Document) []string {
+	format := model.FormatOf(d.MessageType)
+	return transportNumbers(d, func(r *model.Reference) bool {
+		return r.Role == "bill_of_lading" || isTracking(r) || r.Role == "" && slices.Contains(waybills[format], r.Qualifier)
+	})
+}
+
+func journeyNumbers(d *model.Document) []string {
+	qualifiers := journeys[model.FormatOf(d.MessageType)]
+	return transportNumbers(d, func(r *model.Reference) bool { return slices.Contains(qualifiers, r.Qualifier) })
+}
 
 func transportNumbers(d *model.Document, wanted func(*model.Reference) bool) (numbers []string) {
 	for i := range d.Detail.References {
