@@ -82,7 +82,8 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 const candidateColumns = `partner_id, document_id, test, class, type_code, number, to_char(issue_date::timestamp, 'YYYY-MM-DD'),
 	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency,
 	payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
-	detail->'dates', message_id, message_index, message_sha256, stamp, received_at, coalesce(erp_key, document_id),
+	detail->'dates', message_id, message_index, message_sha256, stamp, coalesce(arrived_at, received_at) as received_at,
+	coalesce(erp_key, document_id),
 	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end,
 	coalesce(values_hash, 0) as values_hash`
 

@@ -97,10 +97,10 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 		pl.queueReceivedAt(tx.Batch)
 		pl.check.QueueAccountUses(tx.Batch)
 		for _, x := range pl.check.Ended {
-			if x.Cancel {
-				documents.QueueCancel(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, x.Stamp, x.Sent)
+			if x.Cancel { // the document check has put the versions in order
+				documents.QueueCancel(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, documents.StampOfDecision, x.Sent)
 			} else {
-				documents.QueueSupersede(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, x.Stamp)
+				documents.QueueSupersede(tx.Batch, x.Partner, []uuid.UUID{x.Old}, x.New, documents.StampOfDecision)
 			}
 		}
 	}

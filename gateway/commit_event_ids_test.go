@@ -36,13 +36,15 @@ func (r *rig) publishedIDs(types ...string) (ids []string) {
 }
 
 // The second database stands for one that was restored without a receipt log. With three amounts, most replacements return
-// to earlier content.
+// to earlier content, which an operator accepts.
 func TestDocumentEventsKeepTheirIDsInAnyEnvelopeAndNeverShareOne(t *testing.T) {
 	t.Parallel()
 	before, after := newRig(t), newRig(t)
 	after.set("bolt", edi.Party{}, func(p *partners.Partner) { p.SpeaksFor = []string{"acme"} })
 	random := rand.New(rand.NewPCG(9, 1))
 	amounts, want := map[string]int{}, 0
+	before.policy(alone)
+	after.policy(alone)
 	for step := range 30 {
 		number := fmt.Sprint("RE-", 1+random.IntN(3))
 		amount, known := amounts[number]
@@ -57,8 +59,12 @@ func TestDocumentEventsKeepTheirIDsInAnyEnvelopeAndNeverShareOne(t *testing.T) {
 			m := message{ref: fmt.Sprint(reference), number: number, amount: fmt.Sprintf("10%d.00", amounts[number])}
 			text := interchangeFrom("9520001000010:14", fmt.Sprintf("%s:10%02d", day, step), m.ref, m)
 			text = strings.ReplaceAll(strings.Replace(text, "+9'", "+"+function+"'", 1), "'", "'"+lineBreak)
-			if _, err := r.deliver(via, "", text); err != nil {
+			rec, err := r.deliver(via, "", text)
+			if err != nil {
 				t.Fatal(err)
+			}
+			if strings.Contains(string(rec.Items[0].JSON), `"state":"held"`) {
+				r.decide(gateway.Replace)
 			}
 		}
 		send(before, "acme", "261128", 100+step, "")

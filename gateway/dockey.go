@@ -80,6 +80,9 @@ func (g *Gateway) documentCheck(pl *plan) *doccheck.Check {
 		return &pl.check
 	}
 	pl.check = doccheck.Check{Host: checkHost{g}, Now: pl.in.now, Ruling: pl.ruling}
+	if pl.ruling != nil {
+		pl.check.Arrived = pl.in.storedAt
+	}
 	for _, r := range pl.results {
 		if len(r.posts) == 0 {
 			continue

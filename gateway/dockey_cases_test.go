@@ -229,8 +229,8 @@ func TestEventsSayWhatToBook(t *testing.T) {
 
 	before := len(r.documentEvents())
 	r.keyOutcome("acme", billed("R1", "A", bill{}))
-	r.keyOutcome("acme", billed("R2", "A", bill{function: "5", total: "7", sent: "261129:1100"}))
-	r.keyOutcome("acme", billed("R3", "A", bill{function: "5", total: "8", sent: "261129:1030"}))
+	r.keyOutcome("acme", billed("R3", "A", bill{function: "5", total: "7", sent: "261129:1100"}))
+	r.keyOutcome("acme", billed("R2", "A", bill{function: "5", total: "8", sent: "261129:1030"}))
 	r.keyOutcome("acme", billed("R4", "A", bill{function: "1", total: "7", sent: "261129:1200"}))
 	events := r.documentEvents()[before:]
 	var got []string
@@ -391,7 +391,8 @@ func TestAnotherPartnersDocumentOnlyHolds(t *testing.T) {
 		{"same order and total", bill{order: "PO-1"}, bill{supplier: gln, order: "PO-1"}, true},
 		{"no supplier", bill{supplier: "-"}, bill{supplier: "-"}, false},
 		{"self-assigned identifiers", bill{supplier: "1::91"}, bill{supplier: "1::91"}, false},
-		{"identifiers that cannot be compared", bill{}, bill{supplier: gln}, false},
+		{"identifiers that cannot be compared", bill{}, bill{supplier: gln}, true},
+		{"identifiers that cannot be compared, other total", bill{}, bill{supplier: gln, total: "7"}, false},
 	} {
 		number := fmt.Sprint("N", i)
 		r.keyOutcome("acme", billed("R"+number, number, c.first))
@@ -415,7 +416,6 @@ func TestAnotherPartnersDocumentOnlyHolds(t *testing.T) {
 		if review := r.review(); !review.Confidential || review.Suspicions[0].Earlier.Partner != "acme" {
 			t.Errorf("%s: %+v", c.name, review)
 		}
-		r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost)
 		if i == 0 && r.decide(gateway.ProcessAsNew).Posted != 1 {
 			t.Error("process_as_new did not post it")
 		}

@@ -94,8 +94,6 @@ func testFactsDecideAcrossFormats(t *testing.T, r receiver) {
 		{"credit note", v{Type: "381"}, v{Type: "381"}, "absorbed"},
 		{"VAT identifier without its country", v{VAT: "999999999", Name: "Other"}, v{}, "absorbed"},
 		{"GLN as electronic address", v{Name: "Other", Account: "-"}, v{Endpoint: gln}, "absorbed"},
-		{"no identifier in common", v{Name: "-", Account: "-"}, v{}, "absorbed"},
-		{"trading name, same account", v{Name: "Other"}, v{}, "absorbed"},
 
 		{"bank account", v{}, v{Account: otherAccount}, heldCritical},
 		{"line amounts with the same total", v{}, v{Lines: "90.00 60.00"}, heldCritical},
@@ -104,15 +102,18 @@ func testFactsDecideAcrossFormats(t *testing.T, r receiver) {
 		{"type", v{Type: "393"}, v{}, heldCritical},
 		{"negative invoice and credit note", v{Lines: "-100 -50", Total: "-150"}, v{Type: "381"}, heldCritical},
 		{"total, no identifier in common", v{Name: "-"}, v{Total: "151.00"}, heldCritical},
-		{"only the names can be compared", v{Name: "Other", Account: "-"}, v{}, heldCritical},
 		{"another VAT identifier", v{VAT: "DE111111111"}, v{}, heldCritical},
+		{"no identifier in common", v{Name: "-", Account: "-"}, v{}, heldHigh},
+		{"another name, same account", v{Name: "Other"}, v{}, heldHigh},
+		{"only the names can be compared", v{Name: "Other", Account: "-"}, v{}, heldHigh},
+		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, heldHigh},
+		{"another supplier for one order", v{VAT: "DE111111111", Name: "Other", Order: "7"}, v{Order: "7"}, heldCritical},
 		{"order", v{Order: "PO-1"}, v{Order: "PO-2"}, heldHigh},
-		{"another name and day", v{Name: "Other"}, v{Date: "2026-11-20"}, heldHigh},
+		{"another name and day", v{Name: "Other"}, v{Date: "2026-11-20"}, heldCritical},
 		{"date", v{}, v{Date: "2026-11-20"}, heldHigh},
 		{"date, GLN as electronic address", v{Name: "Other"}, v{Date: "2026-11-20", Endpoint: gln}, heldHigh},
 
 		{"invoice and its credit note", v{}, v{Type: "381"}, "posted"},
-		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, "held document-held critical"},
 		{"another name and total", v{Name: "Other", Lines: "7", Total: "7"}, v{}, "posted"},
 		{"another year and total", v{Lines: "7", Total: "7"}, v{Date: "2025-11-27"}, "posted"},
 	} {
@@ -146,10 +147,10 @@ func TestLifeOfAnInvoiceInTwoFormats(t *testing.T) {
 	original := step{"EDIFACT", same, "posted", "", 1}
 	for name, steps := range map[string][]step{
 		"replaced": {original, {"UBL", changed, heldCritical, gateway.Replace, 1}, {"UBL", changed, "absorbed", "", 1},
-			{"CII", changed, "absorbed", "", 1}, {"CII", same, "absorbed document-void", "", 1}},
+			{"CII", changed, "absorbed", "", 1}, {"CII", same, heldCritical, "", 1}},
 		"kept":     {original, {"UBL", changed, heldCritical, gateway.KeepOriginal, 1}, {"UBL", same, "absorbed", "", 1}},
 		"separate": {original, {"UBL", changed, heldCritical, gateway.ProcessAsNew, 2}, {"X12", changed, "absorbed", "", 2}},
-		"corrected": {original, {"EDIFACT", replacement, "posted", "", 1}, {"UBL", same, "absorbed document-void", "", 1},
+		"corrected": {original, {"EDIFACT", replacement, "posted", "", 1}, {"UBL", same, heldCritical, "", 1},
 			{"UBL", changed, "absorbed", "", 1}},
 		"cancelled": {original, {"EDIFACT", twin.Invoice{Function: "1"}, "posted", "", 0}, {"UBL", same, heldCritical, gateway.Replace, 1}},
 		"voided":    {{"UBL", same, "posted", "", 1}, {"EDIFACT", twin.Invoice{Function: "1"}, heldCritical, gateway.Replace, 0}},

@@ -124,7 +124,7 @@ func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 		{"negative invoice and credit note", bill{total: "-100"}, bill{kind: "381"}, held, 1},
 		{"only the identifier differs", bill{}, bill{supplier: "S2::92"}, held, 1},
 		{"only the name differs", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", sender: hubB}, held, 1},
-		{"identifiers that cannot be compared, other total", bill{}, bill{supplier: "X::91", total: "7"}, held, 1},
+		{"identifiers that cannot be compared, other total", bill{}, bill{supplier: "X::91", total: "7"}, posted, 2},
 
 		{"a year later", bill{}, bill{date: "20261230:102", total: "7"}, posted, 2},
 		{"a year later, day first", bill{date: "301225:2"}, bill{date: "201226:2", total: "7"}, posted, 2},
@@ -160,8 +160,8 @@ func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 		{"cancellation of a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, "posted original-not-found", 1},
 		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92", total: "7"}, "posted original-not-found", 2},
 
-		{"cancellation in the same minute", bill{}, bill{function: "1"}, held, 1},
-		{"older replacement", bill{}, bill{function: "5", total: "150", sent: earlier}, "posted correction-without-effect", 1},
+		{"cancellation in the same minute", bill{}, bill{function: "1"}, posted, 0},
+		{"replacement with an older envelope", bill{}, bill{function: "5", total: "150", sent: earlier}, held, 1},
 		{"second cancellation", bill{function: "1"}, bill{function: "1", total: "0", sent: later}, "posted correction-without-effect", 0},
 
 		{"replacement by another sender's supplier 1", bill{supplier: "1::91++Alpha"},
@@ -211,7 +211,7 @@ func TestDecidingAProbableMatch(t *testing.T) {
 }
 
 func testDecidingAProbableMatch(t *testing.T, r receiver) {
-	respelled, cancellation := bill{supplier: "S1"}, bill{function: "1"}
+	respelled, cancellation := bill{supplier: "S1"}, bill{function: "1", sent: "261129:0900"}
 	for i, c := range []struct {
 		second bill
 		choice gateway.Choice

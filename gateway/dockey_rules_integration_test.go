@@ -46,8 +46,8 @@ func TestSecondDocumentWithTheSameNumberInTheDatabase(t *testing.T) {
 				r.Retained, r.SpoolDir = 1, t.TempDir()
 			}
 			testSecondDocumentWithTheSameNumber(t, r)
-			if n := r.count(`select count(*) from document where detail->'findings' @> '[{"code": "correction-without-effect"}]'`); n != 2 {
-				t.Errorf("%d stored documents say that they had no effect, want 2", n)
+			if n := r.count(`select count(*) from document where detail->'findings' @> '[{"code": "correction-without-effect"}]'`); n != 1 {
+				t.Errorf("%d stored documents say that they had no effect, want 1", n)
 			}
 			if n := r.count(`select count(*) from document_lock`); n != 0 {
 				t.Errorf("%d lock rows were committed", n)

@@ -47,7 +47,7 @@ func TestVoidDocuments(t *testing.T) {
 		first(r, as("1", at("261129:1100", "REF2", one)))
 		return r
 	}
-	t.Run("an invoice that a replacement lacked is posted when the partner sends it again", func(t *testing.T) {
+	t.Run("an invoice that a replacement lacked is held when the partner sends it again", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(alone)
 		first(r, at("261129:1000", "REF1", one, message{number: "R-2"}))
@@ -56,9 +56,10 @@ func TestVoidDocuments(t *testing.T) {
 			t.Fatalf("ruling %+v", got)
 		}
 		rec := first(r, at("261129:1200", "REF9", message{number: "R-2"}))
-		if !strings.Contains(rec, `"state":"posted"`) {
-			t.Errorf("it was not posted: %s", rec)
+		if !strings.Contains(rec, `"state":"held"`) {
+			t.Errorf("it was not held: %s", rec)
 		}
+		r.decide(gateway.Replace)
 		reissued(t, r, "R-2", 2)
 		if r.events("document.created") != 4 || r.events("document.superseded") != 2 {
 			t.Errorf("events: %d created, %d superseded", r.events("document.created"), r.events("document.superseded"))
@@ -70,7 +71,7 @@ func TestVoidDocuments(t *testing.T) {
 		first(r, at("261129:1000", "REF1", one, message{number: "R-2"}))
 		r.must("", at("261129:1030", "REF1", other), gateway.Drift, gateway.ToldDrift, "I13")
 		r.decide(gateway.Replace)
-		rec := first(r, at("261129:1015", "REF9", message{number: "R-2"}))
+		rec := first(r, at("261129:1015", "REF0", message{number: "R-2"}))
 		if r.live("R-2") != 0 || !strings.Contains(rec, `"state":"absorbed"`) || !strings.Contains(rec, "document-void") {
 			t.Errorf("%d stand: %s", r.live("R-2"), rec)
 		}
@@ -92,13 +93,14 @@ func TestVoidDocuments(t *testing.T) {
 			t.Errorf("%d stand after a copy: %s", r.live("R-1"), rec)
 		}
 		first(r, as("1", at("261129:1400", "REF5", one)))
+		r.decide(gateway.Replace) // it may have been the first cancellation in a new envelope
 		if r.live("R-1") != 0 || r.events("document.superseded") != 2 {
 			t.Errorf("%d stand after it was cancelled again, %d events", r.live("R-1"), r.events("document.superseded"))
 		}
 	})
 	t.Run("a late copy does not bring a cancelled invoice back", func(t *testing.T) {
 		r := cancelled(t)
-		for _, text := range []string{at("261129:1030", "REF3", one), as("7", at("261129:1200", "REF4", one))} {
+		for _, text := range []string{at("261129:1030", "REF0", one), as("7", at("261129:1200", "REF4", one))} {
 			rec := first(r, text)
 			if r.live("R-1") != 0 || !strings.Contains(rec, "document-void") || !strings.Contains(rec, `"state":"absorbed"`) {
 				t.Errorf("%d stand: %s", r.live("R-1"), rec)
@@ -122,16 +124,9 @@ func TestVoidDocuments(t *testing.T) {
 		first(r, as("5", at("261129:1100", "REF2", other)))
 		return r
 	}
-	t.Run("a newer replacement that says what an earlier revision said becomes the live one", func(t *testing.T) {
+	t.Run("an older replacement with the content of an earlier revision is absorbed, with a finding", func(t *testing.T) {
 		r := replaced(t)
-		first(r, as("5", at("261129:1200", "REF3", one)))
-		if r.live("R-1") != 1 || r.count(`select count(*) from document where tax_inclusive = 100.00 and revision = 3 and superseded_by is null`) != 1 {
-			t.Errorf("%d stand, and not the newest", r.live("R-1"))
-		}
-	})
-	t.Run("an older one stays absorbed, with a finding", func(t *testing.T) {
-		r := replaced(t)
-		rec := first(r, as("5", at("261129:1030", "REF3", one)))
+		rec := first(r, as("5", at("261129:1030", "REF0", one)))
 		if r.live("R-1") != 1 || r.count(`select count(*) from document`) != 2 || !strings.Contains(rec, "document-void") {
 			t.Errorf("%d stand: %s", r.live("R-1"), rec)
 		}
@@ -140,7 +135,7 @@ func TestVoidDocuments(t *testing.T) {
 		r := newRig(t)
 		first(r, at("261129:1000", "REF1", one))
 		first(r, as("5", at("261129:1100", "REF2", other)))
-		rec := first(r, at("261129:1030", "REF3", one))
+		rec := first(r, at("261129:1030", "REF0", one))
 		if !strings.Contains(rec, `"state":"absorbed"`) || !strings.Contains(rec, "document-void") {
 			t.Errorf("the older one: %s", rec)
 		}
@@ -155,11 +150,13 @@ func TestVoidDocuments(t *testing.T) {
 			t.Errorf("%d stand after the decision", r.live("R-1"))
 		}
 	})
-	t.Run("of one payload: issued, cancelled and issued again, it stands once", func(t *testing.T) {
+	t.Run("of one payload: issued, cancelled and issued again, the reissue is held", func(t *testing.T) {
 		r := newRig(t)
 		text := at("261129:1000", "REF1", one, one, one)
 		parts := strings.SplitAfterN(text, "UNH+", 4)
 		r.must("", parts[0]+parts[1]+as("1", parts[2])+parts[3], gateway.First, gateway.ToldAccepted, "I1b")
+		r.policy(alone)
+		r.decide(gateway.Replace)
 		reissued(t, r, "R-1", 3)
 	})
 	t.Run("a decision posts what another decision cancelled", func(t *testing.T) {
@@ -168,8 +165,7 @@ func TestVoidDocuments(t *testing.T) {
 		first(r, at("261129:1000", "REF1", one, message{number: "R-2"}))
 		r.must("", at("261129:1030", "REF1", other), gateway.Drift, gateway.ToldDrift, "I13")
 		r.decide(gateway.Replace)
-		first(r, at("261129:0900", "REF8", message{number: "R-8"}))
-		r.must("", at("261129:0900", "REF8", message{number: "R-8"}, message{number: "R-2"}), gateway.Drift, gateway.ToldDrift, "I13")
+		r.must("", at("261129:0900", "REF1", other, message{number: "R-2", amount: "7.00"}), gateway.Drift, gateway.ToldDrift, "I13")
 		if got := r.decide(gateway.CompleteWith); got.Posted != 1 || got.Replaced != 0 {
 			t.Errorf("ruling %+v", got)
 		}
@@ -178,15 +174,15 @@ func TestVoidDocuments(t *testing.T) {
 	t.Run("a decision does not post what the partner cancelled later", func(t *testing.T) {
 		r := cancelled(t)
 		r.policy(alone)
-		first(r, at("261129:0900", "REF8", message{number: "R-8"}))
-		r.must("", at("261129:0900", "REF8", message{number: "R-8"}, one), gateway.Drift, gateway.ToldDrift, "I13")
+		first(r, at("261129:0900", "REF0", message{number: "R-8"}))
+		r.must("", at("261129:0900", "REF0", message{number: "R-8"}, one), gateway.Drift, gateway.ToldDrift, "I13")
 		if got := r.decide(gateway.CompleteWith); got.Posted != 0 || got.Absorbed != 2 || r.live("R-1") != 0 {
 			t.Errorf("%d stand, ruling %+v", r.live("R-1"), got)
 		}
 		first(r, at("261129:0900", "REF7", message{number: "R-7"}))
 		r.must("", at("261129:0900", "REF7", message{number: "R-7"}, other), gateway.Drift, gateway.ToldDrift, "I13")
-		if no := r.refused(gateway.Decision{Choice: gateway.CompleteWith}, gateway.DoesNotPost); !strings.Contains(no.Error(), "cancelled document R-1 after sending") {
-			t.Errorf("why: %s", no)
+		if got := r.decide(gateway.CompleteWith); got.Held != 1 || r.live("R-1") != 0 {
+			t.Errorf("%d stand, ruling %+v", r.live("R-1"), got)
 		}
 	})
 	t.Run("a replacement of what a decision cancelled is the one that stands, and the end is told once", func(t *testing.T) {

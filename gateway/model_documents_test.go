@@ -1,8 +1,10 @@
 package gateway_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // modelDocument is a row of the document table.
@@ -15,7 +17,9 @@ type modelDocument struct {
 	epoch          int
 	superseded     bool
 	cancelled      bool
-	cancels        bool   // it is a cancellation, which never stands
+	cancels        bool // it is a cancellation, which never stands
+	corrects       bool // it is a replacement or a cancellation
+	stamp          string
 	voided         string // stamp of what an operator put in the place of its interchange
 }
 
@@ -26,7 +30,7 @@ func (d *modelDocument) stands() bool { return !d.superseded && !d.cancelled && 
 type modelGuard struct {
 	rows   []*modelDocument
 	latest *modelDocument // the revision or cancellation posted last
-	stamp  string         // of the newest
+	stamp  string         // of the last interchange that stated its current version
 }
 
 // closest returns the document that a message with the amount is compared with: a live one before a void one, then
@@ -60,13 +64,45 @@ func (g *modelGuard) saying(says string) (known, holds bool) {
 	return known, holds
 }
 
-// newest is the stamp of the newest revision or cancellation.
-func (g *modelGuard) newest() string {
-	newest := g.stamp
-	for _, d := range g.rows {
-		newest = max(newest, d.voided)
+// lastSent is the stamp of the last interchange that stated or omitted the current version.
+func (g *modelGuard) lastSent() string { return cmp.Or(g.latest.voided, g.stamp) }
+
+// modelOrder has what the time, the reference and the position say: positive is newer.
+type modelOrder struct{ clock, counter, position int }
+
+func (o modelOrder) saysNewer() bool { return max(o.clock, o.counter, o.position) > 0 }
+
+func (o modelOrder) saysOlder() bool { return min(o.clock, o.counter, o.position) < 0 }
+
+func (w *world) order(stamp, other string) modelOrder {
+	a, b := strings.Split(stamp, "/"), strings.Split(other, "/")
+	o := modelOrder{clock: cmp.Compare(a[0], b[0]), counter: cmp.Compare(a[1], b[1])}
+	if o.clock == 0 && o.counter == 0 {
+		o.position = cmp.Compare(a[2], b[2])
 	}
-	return newest
+	if w.controlReference == "unreliable" || w.controlReference == "unique_per_day" && a[0][:8] != b[0][:8] {
+		o.counter = max(o.counter, 0)
+	}
+	return o
+}
+
+// resendsBatch reports whether r repeats the documents of the interchange that brought the last void version with some content.
+func (w *world) resendsBatch(r *wanted, g *modelGuard, says string) bool {
+	var key string
+	for _, d := range g.rows {
+		if d.says == says {
+			key = d.key
+		}
+	}
+	documents := map[string]bool{}
+	for i, m := range r.sent.messages {
+		documents[m.document()] = true
+		fromKey := func(d *modelDocument) bool { return d.key == key && d.from != r }
+		if other := w.guards[m.document()]; other == nil || !slices.ContainsFunc(other.rows, fromKey) || !slices.Contains(r.checked, i) {
+			return false
+		}
+	}
+	return len(documents) > 1
 }
 
 // stamp orders revisions: the interchange's date, time and reference, then the
@@ -86,6 +122,7 @@ func (w *world) post(r *wanted, i int) {
 	stamp := r.sent.stamp(i)
 	holdsKnown := d.class() == "invoice" && w.onInvoice == "hold" || d.class() == "despatch" && w.onDespatch == "hold"
 	revision := d.function == "5" || d.function == "1"
+	row.stamp, row.corrects = stamp, revision
 	g := w.guards[d.document()]
 	if g == nil {
 		w.guards[d.document()] = &modelGuard{rows: []*modelDocument{row}, latest: row, stamp: stamp}
@@ -93,19 +130,31 @@ func (w *world) post(r *wanted, i int) {
 		return
 	}
 	known, holds := g.saying(d.says())
-	newer := stamp > g.newest()
 	old, tied := g.closest(d.amount)
+	last := g.latest
+	if old.stands() {
+		last = old
+	}
+	o, sinceLastSent := w.order(stamp, last.stamp), w.order(stamp, g.lastSent())
+	saysNewer := o.saysNewer() || revision && len(g.rows) == 1 && !last.corrects
+	newer := saysNewer && !o.saysOlder() && !sinceLastSent.saysOlder()
+	older := !saysNewer && (o.clock < 0 && o.counter < 0 || o.position < 0)
+	cancelled := !old.stands() && g.latest.cancels
 	switch {
-	case holds, known && !newer, known && d.function == "7":
+	case holds, known && (!sinceLastSent.saysNewer() || d.function == "7" || old.stands() && w.resendsBatch(r, g, d.says())):
 		m.fate = absorbed
+		if holds && w.order(stamp, g.stamp).saysNewer() {
+			g.stamp = stamp
+		}
 		if !holds && !row.cancels {
 			r.void++
 		}
 		return
-	case row.cancels && d.class() == "invoice" && old.amount != d.amount, // it may be about another invoice
-		!revision && known && !old.stands() && g.latest.cancels && g.latest.from != r, // sent again after its cancellation
-		revision && tied && old.stands(),                                              // either of two documents may be the original
-		revision && !newer && stamp[:14] == g.newest()[:14]:                           // the same minute: their order is unknown
+	case known,
+		row.cancels && d.class() == "invoice" && old.amount != d.amount, // it may be about another invoice
+		revision && tied && old.stands(),                                // either of two documents may be the original
+		revision && !newer && !older && (old.stands() || !row.cancels),
+		revision && newer && !row.cancels && cancelled && o.position <= 0:
 		m.fate = held
 		r.held = append(r.held, i)
 		return
@@ -120,9 +169,11 @@ func (w *world) post(r *wanted, i int) {
 			w.events["document.superseded"]++
 		}
 		row.cancelled = row.cancels
-	case known && !old.stands(): // sent again after it became void
-	case holdsKnown, known, old.amount == d.amount, !w.canReread(old):
-		if d.class() == "despatch" && newer && !old.stands() && g.latest.cancels && g.latest.from != r {
+		g.stamp = stamp
+	case holdsKnown, old.amount == d.amount, !w.canReread(old):
+		hadOriginal := slices.ContainsFunc(g.rows, func(d *modelDocument) bool { return !d.cancels })
+		if d.class() == "despatch" && newer && cancelled && hadOriginal {
+			g.stamp = stamp
 			break // the sender cancelled the advice in order to correct it
 		}
 		m.fate = held

@@ -8,6 +8,7 @@ import (
 
 // wanted is what the model expects of one interchange of a delivery.
 type wanted struct {
+	checked []int // the messages that pass the document guard
 	sent    *sending
 	row     string
 	verdict gateway.Verdict

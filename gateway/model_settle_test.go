@@ -124,10 +124,9 @@ func (w *world) settle(r *wanted, takes func(modelMessage) bool, defers func(dra
 		}
 	}
 	v.state = judgeState(v.messages)
-	for _, i := range sound {
-		if v.messages[i].fate == posted {
-			w.post(r, i)
-		}
+	r.checked = slices.DeleteFunc(slices.Clone(sound), func(i int) bool { return v.messages[i].fate != posted })
+	for _, i := range r.checked {
+		w.post(r, i)
 	}
 	return onlyTypes
 }

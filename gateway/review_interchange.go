@@ -31,7 +31,8 @@ func (x *decisionTask) resolveInterchange() error {
 		return nil
 	}
 	x.othersOpen = len(x.undecided(x.key)) > 1
-	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, WithoutOriginal: withoutOriginal}
+	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace,
+		AsNew: x.row.Choice == ProcessAsNew && !withoutOriginal && x.v.Epoch == x.key.Epoch}
 	current, done := x.key.Current(), processedMessages(x.key, x.v)
 	if x.row.Choice == Replace {
 		done = x.effectiveMessages()

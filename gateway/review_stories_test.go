@@ -40,16 +40,16 @@ func TestDecidedStories(t *testing.T) {
 		r.must("", regenerated, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		r.must("", interchange("REF1", forty("R", 7)...), gateway.Duplicate, gateway.ToldPartly, "I2")
 	})
-	t.Run("a: complete does not replace: other content is refused", func(t *testing.T) {
+	t.Run("a: complete does not replace: other content is held for a review of its own", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
 		r.must("", interchange("REF1", forty("R", 7)...), gateway.First, gateway.ToldPartly, "I1b")
 		other := forty("R", -1)
 		other[3].amount = "9.00"
 		r.must("", interchange("REF1", other...), gateway.Drift, gateway.ToldDrift, "I13")
-		no := r.refused(gateway.Decision{Choice: gateway.CompleteWith}, gateway.DoesNotPost)
-		if len(no.Why) != 1 || !strings.Contains(no.Error(), "R-03") || !strings.Contains(no.Error(), "replace") {
-			t.Errorf("why: %s", no)
+		r.policy(alone)
+		if got := r.decide(gateway.CompleteWith); got.Posted != 1 || got.Held != 1 || got.Replaced != 0 {
+			t.Errorf("ruling %+v", got)
 		}
 	})
 	t.Run("c: a rejected drift sent again under new numbers is First, with possible_copy", func(t *testing.T) {

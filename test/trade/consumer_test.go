@@ -24,13 +24,14 @@ type consumer struct {
 	live       map[*document][]*message
 	sources    map[uuid.UUID]*message // by document ID
 	ids        map[*message]uuid.UUID
+	last       map[*document]uuid.UUID // the version that was live last, or its cancellation
 	replacedBy map[uuid.UUID]uuid.UUID
 }
 
 func newConsumer(r *rig, log *histories) *consumer {
 	return &consumer{rig: r, log: log, seen: map[uuid.UUID]bool{}, records: map[uuid.UUID]*message{},
 		live: map[*document][]*message{}, sources: map[uuid.UUID]*message{}, ids: map[*message]uuid.UUID{},
-		replacedBy: map[uuid.UUID]uuid.UUID{}}
+		last: map[*document]uuid.UUID{}, replacedBy: map[uuid.UUID]uuid.UUID{}}
 }
 
 // read applies all events that have been committed.
@@ -81,6 +82,9 @@ func (c *consumer) apply(e *outbox.Record) {
 		return
 	}
 	c.seen[e.PublishedID()] = true
+	if e.Type == outbox.DocumentCreated && (data.Live || m.cancelled && !slices.Contains(data.Findings, "correction-without-effect")) {
+		c.last[m.document] = data.Document
+	}
 	switch {
 	case e.Type == outbox.DocumentSuperseded:
 		if !data.KeyLive {

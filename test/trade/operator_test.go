@@ -67,8 +67,7 @@ func (o *operator) shown(d drift, p heldPayload, m *message) *message {
 	return o.consumer.sources[id]
 }
 
-// choose returns the decision that leads to the truth, and a description of the page. If there is no such decision,
-// its choice is empty.
+// choose returns the decision that leads to the truth, and a description of the page.
 func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.Decision, page string) {
 	shown, live := o.shown(d, p, m), o.consumer.live[m.document]
 	decision = gateway.Decision{Alert: d.Alert.ID, Messages: []int{m.index}}
@@ -81,13 +80,19 @@ func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.
 		decision.Choice = gateway.Replace
 	case len(live) == 0:
 		decision.Choice = gateway.ProcessAsNew
-	case live[0].sent.channel == m.sent.channel: // the form offers the partner's live documents with the number
+	default: // the form offers the other live documents with the number
 		decision.Choice, decision.Original = gateway.Replace, o.consumer.ids[live[0]]
 		page += fmt.Sprintf(", naming its v%d", live[0].n)
-	case showsOwn:
-		decision.Choice = gateway.Replace
 	}
 	return decision, page
+}
+
+// trustsPage reports whether the operator accepts a change because it is newer than the version for which it was held,
+// and overlooks that an even newer one has been posted since. The envelopes of the two must show their true order.
+func (o *operator) trustsPage(d drift, p heldPayload, m *message) bool {
+	shown, live := o.consumer.sources[o.rig.matched(d.Alert, p.digest, m)], o.consumer.live[m.document]
+	return shown != nil && shown.document == m.document && shown.n < m.n && len(live) == 1 && live[0].n > m.n &&
+		live[0].follows(m) && m.sent.format != bareUBL
 }
 
 // decideMessages decides each held message separately, in the order of the interchange.
@@ -97,12 +102,18 @@ func (o *operator) decideMessages(d drift, p heldPayload) {
 			continue
 		}
 		decision, page := o.choose(d, p, m)
-		if decision.Choice == "" {
-			o.obstacles[m.document] = "the page neither shows nor offers the live version"
-			o.log.note(m.document, o.rig.Now(), "operator: no decision on %s leads to the truth", page)
-			continue
+		if decision.Choice == gateway.KeepOriginal && o.trustsPage(d, p, m) {
+			trial := decision
+			trial.Choice = gateway.Replace
+			if o.decide(trial, []*message{m}, page+", although it is out of date") {
+				continue
+			}
 		}
-		o.decide(decision, []*message{m}, page)
+		// A refusal names the version that was posted in the meantime, and asks to compare the message with that.
+		if !o.decide(decision, []*message{m}, page) && decision.Choice != gateway.KeepOriginal && o.consumer.last[m.document] != uuid.Nil {
+			decision.Choice, decision.Original = gateway.Replace, o.consumer.last[m.document]
+			o.decide(decision, []*message{m}, page+", naming its last version")
+		}
 	}
 }
 

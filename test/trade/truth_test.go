@@ -338,6 +338,9 @@ func (w *truth) change(d *document) {
 			v.content = values[len(values)-2]
 		case partyChanged:
 			v.party = s.party(1)
+			if v.line.item == "" && !d.hasOwnOrder() && (v.line.gtin != "" || v.line.price%10 == 0) {
+				v.dated = first.dated // or it would be what another supplier sends on any day
+			}
 		case cancelled:
 			v.cancelled, v.function = true, cancellation
 			// Where a hub is involved, a common number alone would not say whose document it is.

@@ -134,6 +134,9 @@ func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution) (api.
 	if posts := choice != gateway.KeepOriginal && choice != gateway.RejectAndNotify; posts && item.PaymentChange {
 		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.payment_change")}}, nil
 	}
+	if choice == gateway.Replace && difference.In(item.Alert.Detail).Number != "" {
+		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.shared_number")}}, nil
+	}
 	if same, err := c.hasStoredDifference(item.Alert); !same {
 		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.other_change")}}, err
 	}
@@ -170,6 +173,9 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 // hasStoredDifference reports whether an alert still has the difference of its row. Its originals may have been corrected since.
 func (c *call) hasStoredDifference(a *dedup.Alert) (bool, error) {
 	stored, suspicions := difference.In(a.Detail), a.Review().Suspicions
+	if stored.Number != "" {
+		return true, nil
+	}
 	if stored.Partner != "" {
 		for _, s := range suspicions {
 			d, err := c.api.Documents.GetPart(c.ctx(), stored.Partner, orZero(s.Earlier).ID, documents.Columns)

@@ -44,7 +44,7 @@ func (s *Search) groupByDifference(item *Item, a *dedup.Alert) {
 	if !d.Known() || a.DigestsSeen() != 1 || MayChangePayment(a) && (d.Partner == "" || item.Proposed != nil) {
 		return
 	}
-	if a.Kind == dedup.KindDocument && d.Partner == "" { // its headline says only that the content differs
+	if a.Kind == dedup.KindDocument && d.Partner == "" && d.Number == "" { // its headline says only that the content differs
 		item.Summary = d.Words
 	}
 	item.Reason = d.Key()
@@ -66,6 +66,8 @@ func (s *Search) describeDifference(d difference.Difference, n int) string {
 		documents = locale.Count("queue.row.invoices", n)
 	}
 	switch {
+	case d.Number != "":
+		return locale.Say("queue.row.shared_number", documents, d.Number)
 	case d.Partner != "":
 		return locale.Say("queue.row.duplicates", documents, cmp.Or(orZero(s.Gateway.Partner(d.Partner)).Name, d.Partner))
 	case !strings.Contains(d.Words, " removed"):

@@ -21,6 +21,7 @@ type Difference struct {
 	Words     string `json:"words,omitempty"`   // names what differs, as in "FTX+REG added", without its values
 	Digest    string `json:"digest"`            // of the values
 	Partner   string `json:"partner,omitempty"` // of the originals, if that is another partner
+	Number    string `json:"number,omitempty"`  // that the documents of several suppliers share
 	Class     string `json:"class,omitempty"`   // empty if the documents have several
 	Documents int    `json:"documents"`
 }
@@ -63,6 +64,11 @@ func OfDuplicate(partner, class string, changes []compare.Change) Difference {
 	}
 	slices.Sort(facets)
 	return Difference{Words: strings.Join(slices.Compact(facets), ", "), Digest: digest(values), Partner: partner, Class: class, Documents: 1}
+}
+
+// OfSharedNumber returns the difference of a document from an equal one that may be another supplier's.
+func OfSharedNumber(class, number string) Difference {
+	return Difference{Words: string(compare.Party), Digest: digest([]string{number}), Number: compare.Clean(number), Class: class, Documents: 1}
 }
 
 // OfSegments returns a difference that consists only of added and removed descriptive segments, and is listed in full.

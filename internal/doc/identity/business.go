@@ -20,8 +20,7 @@ func (p *pair) mayHaveChangedIssuer() bool {
 func (p *pair) otherBusiness() bool {
 	e, l := p.e, p.l
 	claimsOriginal := l.refersBack() || l.Revision == documents.RevisionCopy
-	headerOrders := compareText(e.order, l.order)
-	sameDelivery := compareText(e.deliveries, l.deliveries) == agree && !isPlaceholder(e.deliveries)
+	headerOrders := p.headerOrders()
 	switch {
 	case p.onlyHeaders && l.Class != msgtype.Despatch:
 		return p.totals() != agree && (headerOrders != agree || msgtype.ClassOf(l.Class).FromBuyer())
@@ -29,20 +28,132 @@ func (p *pair) otherBusiness() bool {
 		return !claimsOriginal && e.Content != l.Content && e.Content != [32]byte{} && l.Content != [32]byte{}
 	case headerOrders == differ && p.totals() == differ && !claimsOriginal:
 		return true // this spares a hub from loading most candidates
+	case e.cancelsWithoutGoods() && !claimsOriginal && headerOrders != agree:
+		namesOther := p.supplier.named && p.supplier.relation < unknownParty
+		return namesOther || headerOrders == differ || e.Date != "" && l.Date > e.Date
 	case !e.Whole() || !l.Whole():
 		return false
 	}
-	orders, items, amounts := compareSets(e.body.orders, l.body.orders), p.items(), p.amounts()
+	orders, items, amounts := p.orders(), p.items(), p.amounts()
+	mayCoincide := p.supplier.named && !claimsOriginal && !p.sharesArticle() && !truncated(e.supplier.name, l.supplier.name)
 	switch {
 	case orders == differ: // the order may have been corrected too
 		sameGoods := p.link != unlinked && items != differ && p.lines() == agree
-		return !sameGoods && !(claimsOriginal && items == agree)
-	case orders == agree || sameDelivery: // an order is placed with one supplier
-		return items == differ && amounts == differ
+		return !sameGoods && !(claimsOriginal && items == agree) || mayCoincide && p.ordinaryGoods()
+	case orders == agree || p.sameDelivery(): // an order is placed with one supplier
+		return amounts == differ && (items == differ || mayCoincide && p.ordinaryGoods() && p.otherAccount())
 	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
+	case p.supplier.relation == unknownParty && p.sharesArticle(), l.Corrects():
+		return items == differ
+	case items == differ || amounts == differ:
+		return true
+	case p.lines() == differ:
+		return mayCoincide && (p.days > 0 || items != agree)
 	}
-	return items == differ || amounts == differ
+	listedPrice := slices.ContainsFunc(l.body.lines, func(x line) bool { return x.gtin != "" })
+	common := len(l.body.lines) <= 1 && (!msgtype.ClassOf(l.Class).Payable || listedPrice || l.hasRoundTotal())
+	return mayCoincide && p.days > 0 && (common || p.ordinaryGoods() && p.otherAccount())
+}
+
+// mayShareNumber reports whether only their suppliers could tell two documents apart, as with the fees of franchisees.
+func (p *pair) mayShareNumber() bool {
+	a, b := &p.e.supplier, &p.l.supplier
+	if compareText(a.name, b.name) == agree || truncated(a.name, b.name) || compareVAT(a.vat, b.vat) == agree {
+		return false
+	}
+	return p.supplier.named && p.supplier.relation <= unknownParty && p.link <= respelled && p.link != unlinked &&
+		p.l.Revision == documents.RevisionOriginal && p.e.Whole() && p.l.Whole() && p.equalOnOneDay() &&
+		p.orders() != agree && !p.sameDelivery()
+}
+
+// equalOnOneDay reports whether the documents have the same date, and the same goods as far as they are known.
+func (p *pair) equalOnOneDay() bool {
+	statesGoods := p.totals() == agree || p.e.LineCount > 0 && p.l.LineCount > 0
+	return compareText(p.e.Date, p.l.Date) == agree && statesGoods && !p.otherGoods()
+}
+
+// ordersSameItems reports whether the documents cite one order and, as far as they are known, the same items.
+func (p *pair) ordersSameItems() bool {
+	if p.headerOrders() != agree || msgtype.ClassOf(p.l.Class).FromBuyer() {
+		return false
+	}
+	if p.e.Whole() && p.l.Whole() {
+		return p.items() == agree
+	}
+	return !p.onlyHeaders
+}
+
+// LinkedOnlyByOrder reports whether two documents with one order number are not known to have one supplier. The caller
+// should then find out whether to set SharedOrder.
+func LinkedOnlyByOrder(earlier, later *Facts) bool {
+	p := pair{e: earlier, l: later}
+	return p.headerOrders() == agree && earlier.Class == later.Class && !msgtype.ClassOf(later.Class).FromBuyer() &&
+		p.supplierRelation().relation <= unknownParty
+}
+
+// headerOrders compares the orders in the headers. An equal one says nothing if many suppliers cite it.
+func (p *pair) headerOrders() outcome {
+	result := compareText(p.e.order, p.l.order)
+	if result == agree && (p.l.SharedOrder || isPlaceholder(p.l.order)) {
+		return unknown
+	}
+	return result
+}
+
+// orders is like headerOrders for all orders of two whole documents.
+func (p *pair) orders() outcome {
+	a, b := p.e.body.orders, p.l.body.orders
+	if p.l.SharedOrder && slices.Contains(a, p.l.order) {
+		b = missing(b, []string{p.l.order})
+	}
+	return compareSets(a, b)
+}
+
+func (p *pair) sameDelivery() bool {
+	return compareText(p.e.deliveries, p.l.deliveries) == agree && !isPlaceholder(p.e.deliveries) &&
+		p.l.deliveries != reference(p.l.Number) // that is the number which the two share anyway
+}
+
+// otherAccount reports whether different suppliers ask to be paid to different accounts.
+func (p *pair) otherAccount() bool {
+	return p.supplier.relation == otherParty && compareSets(p.e.accounts, p.l.accounts) == differ
+}
+
+// sharesArticle reports whether two whole documents count pieces of an item with the same supplier's item number.
+func (p *pair) sharesArticle() bool {
+	return p.compareLines(func(l *line) string {
+		if l.single() {
+			return ""
+		}
+		return l.item
+	}).outcome() == agree
+}
+
+// ordinaryGoods reports whether the later document is so plain that another supplier's may equal it: it has one line at
+// most, or only fees.
+func (p *pair) ordinaryGoods() bool {
+	lines := p.l.body.lines
+	return len(lines) <= 1 || !slices.ContainsFunc(lines, func(l line) bool { return !l.single() })
+}
+
+// single reports whether the line is for one piece, or is an amount without a quantity.
+func (l *line) single() bool {
+	if l.invoiced {
+		return l.quantity == "" || l.quantity == "1"
+	}
+	return l.amount() == "1"
+}
+
+// hasRoundTotal reports whether a total, with or without tax, is a multiple of ten.
+func (f *Facts) hasRoundTotal() bool {
+	return slices.ContainsFunc([]string{f.net, f.gross, f.due}, func(total string) bool {
+		return total != "0" && strings.HasSuffix(total, "0") // there is none after a decimal point
+	})
+}
+
+func (f *Facts) cancelsWithoutGoods() bool {
+	return f.Revision == documents.RevisionCancel && f.LineCount == 0 && (f.total() == "" || f.total() == "0")
 }
 
 // ordersOf returns the orders that d names anywhere, without placeholders such as N/A. An order names only itself, which
@@ -67,8 +178,11 @@ func ordersOf(d *documents.Document) []string {
 	return slices.Clone(set(orders)) // without the spare capacity
 }
 
+// isPlaceholder recognises values such as N/A, 0 and 999999.
 func isPlaceholder(number string) bool {
-	return !strings.ContainsAny(strings.TrimLeft(number, "0"), "0123456789")
+	const minRepeats = 6
+	repeatsDigit := len(number) >= minRepeats && strings.Trim(number, number[:1]) == ""
+	return repeatsDigit || !strings.ContainsAny(strings.TrimLeft(number, "0"), "0123456789")
 }
 
 func compareSets(a, b []string) outcome {

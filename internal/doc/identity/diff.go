@@ -95,9 +95,7 @@ func Diff(a, b *Facts) []compare.Change {
 			issuer.name = "ship-from party"
 		}
 	}
-	supplier := relate(&a.supplier, &b.supplier, true).relation
-	report(supplier == otherParty || supplier == likelyOther && (a.supplier.vat != "" && b.supplier.vat != "" || !overlap(a.accounts, b.accounts)),
-		issuer, a.supplier.label, b.supplier.label)
+	report(relate(&a.supplier, &b.supplier, true).relation <= likelyOther, issuer, a.supplier.label, b.supplier.label)
 	report(relate(&x.buyer, &y.buyer, true).relation <= likelyOther || compareVAT(x.buyer.vat, y.buyer.vat) == differ,
 		recipient, x.buyer.label, y.buyer.label)
 	text(field{"due_date", "BT-9", "due date", compare.Date}, x.dueDate, y.dueDate)

@@ -17,6 +17,7 @@ import (
 // Facts holds the values by which a document is compared. It does not retain the document.
 type Facts struct {
 	Test                          bool
+	OrderReference                string // as sent
 	Class, TypeCode, Number, Date string
 	Format                        documents.Format
 	Revision                      documents.Revision
@@ -31,12 +32,14 @@ type Facts struct {
 	Shipment []shipment.Key
 
 	// The caller sets the following fields if it knows them.
-	Sender     string // the ID of the interchange sender
-	Sent       string // the day on which the document was sent, CCYY-MM-DD
-	Cut        string // the part of the number before a separator, where earlier releases cut it
-	Unverified bool   // the document may have been mapped by older rules, and its payload cannot be read again
+	Sender      string // the ID of the interchange sender
+	Sent        string // the day on which the document was sent, CCYY-MM-DD
+	Cut         string // the part of the number before a separator, where earlier releases cut it
+	SharedOrder bool   // many suppliers cite the order in its header, as they do a cost centre
+	Unverified  bool   // the document may have been mapped by older rules, and its payload cannot be read again
 
 	messageType, currency     string
+	issued                    string        // see issuedOf
 	supplier, issuer, payee   party         // supplier is the party that numbers the document: in an order, the buyer
 	due, gross, net           string        // totals, without trailing zeros
 	order, deliveries, period string        // normalised
@@ -96,7 +99,7 @@ func Summarise(d *documents.Document) *Facts {
 		Content: d.GuardContent(), Undated: d.ContentWithoutNumberAndDate(), currency: compact(d.Currency),
 		supplier: partyOf(d, class.Issuers...), issuer: partyOf(d, "issuer"), payee: partyOf(d, "payee"),
 		due: plain(d.Totals.Payable), gross: plain(d.Totals.TaxInclusive), net: plain(d.Totals.TaxExclusive),
-		order: reference(d.OrderReference), period: periodOf(d)}
+		order: reference(d.OrderReference), period: periodOf(d), issued: issuedOf(d), OrderReference: d.OrderReference}
 	f.messageType, _, _ = strings.Cut(d.MessageType, " ")
 	if f.byContent = d.KeyedByContent(); d.Class == msgtype.Generic {
 		f.order = "" // it serves only to find the document

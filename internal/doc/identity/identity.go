@@ -59,6 +59,10 @@ type Result struct {
 	Suspicion    Suspicion
 	Changes      []compare.Change // the facts that differ, most significant first
 	SameSupplier bool
+	SameOrder    bool // both cite an order that is not a placeholder or shared by many suppliers
+
+	// OneDocument is set if the two are the same, or have the same supplier and number and nothing suggests separate business.
+	OneDocument bool
 }
 
 // Suspicion says what a Suspect may be.
@@ -68,6 +72,7 @@ type Suspicion string
 const (
 	Changed      Suspicion = "changed"            // the same supplier and number, with other content
 	Duplicate    Suspicion = "possible-duplicate" // the same document under another spelling, supplier or partner
+	SharedNumber Suspicion = "shared-number"      // equal goods under an equal number, possibly from another supplier
 	Completion   Suspicion = "completion"         // the full form of a document that was posted without lines
 	Correction   Suspicion = "unclear-correction" // a correction that cannot safely be applied
 	PaymentMoved Suspicion = "payment-changed"    // a correction with another payee or bank account
@@ -102,9 +107,16 @@ func (p *pair) compare() Result {
 	}
 	p.link, p.supplier = p.numberLink(), p.supplierRelation()
 	if earlier.Class == msgtype.Despatch && later.Class == msgtype.Despatch {
-		return p.withShipment(p.byNumber())
+		return p.withVersion(p.withShipment(p.byNumber()))
 	}
-	return p.byNumber()
+	return p.withVersion(p.byNumber())
+}
+
+// withVersion sets OneDocument.
+func (p *pair) withVersion(r Result) Result {
+	r.OneDocument = r.Verdict == Same || r.Verdict == Suspect && r.SameSupplier && !r.ByShipment && !r.Continues &&
+		p.link != respelled && p.e.Whole() && p.l.Whole() && p.references() != differ && p.items() != differ
+	return r
 }
 
 // byNumber returns the verdict on two documents as far as their numbers link them.
@@ -127,7 +139,8 @@ func (p *pair) byNumber() Result {
 
 func (p *pair) suspect(changes []compare.Change) Result {
 	return Result{Verdict: Suspect, Suspicion: p.suspicion(), Changes: changes, OtherGoods: p.otherGoods(),
-		SameSupplier: p.supplier.relation == sameParty, Reasons: append(p.agreements(), p.doubts(changes)...)}
+		SameSupplier: p.supplier.relation == sameParty, SameOrder: p.headerOrders() == agree,
+		Reasons: append(p.agreements(), p.doubts(changes)...)}
 }
 
 func different(code, text string) Result {
@@ -198,15 +211,18 @@ func (p *pair) difference() (Result, bool) {
 
 // showsOneSupplier reports whether there is evidence of the same supplier that also holds across partners. Weaker
 // evidence than an identifier needs the same total as well. An order is placed with only one supplier.
+// Suppliers that cannot be compared may be one if everything else is equal.
 func (p *pair) showsOneSupplier() bool {
 	e, l := p.e, p.l
 	switch {
 	case p.supplier.proven:
 		return true
+	case p.supplier.relation == unknownParty && (p.equalOnOneDay() || p.ordersSameItems()):
+		return true
 	case p.supplier.relation == otherParty || p.totals() != agree:
 		return false
 	}
-	return compareText(e.order, l.order) == agree || overlap(e.accounts, l.accounts) || truncated(e.supplier.name, l.supplier.name)
+	return p.headerOrders() == agree || overlap(e.accounts, l.accounts) || truncated(e.supplier.name, l.supplier.name)
 }
 
 // oppositeEffects reports whether one document is, say, a credit and the other a debit. An invoice with a negative
@@ -223,13 +239,15 @@ func (p *pair) oppositeEffects() bool {
 // otherSupplier reports whether the suppliers differ, and nothing suggests that one document changed its supplier.
 func (p *pair) otherSupplier() bool {
 	switch {
-	case p.supplier.relation > likelyOther, p.mayHaveChangedIssuer():
+	case p.supplier.relation > unknownParty, p.mayHaveChangedIssuer():
 		return false
+	case p.supplier.relation == unknownParty:
+		return p.scope != OtherPartner && !p.l.refersBack() && p.otherBusiness()
 	case p.supplier.relation == otherParty:
-		sameAccount := p.days == 0 && overlap(p.e.accounts, p.l.accounts)
-		return p.totals() != agree || compareText(p.e.order, p.l.order) != agree && !sameAccount
+		return p.near() || p.totals() != agree || p.headerOrders() != agree
 	}
-	return p.days > nearDays || p.l.Class == msgtype.Generic || !p.l.refersBack() && p.otherGoods()
+	showsOtherBusiness := p.scope != OtherPartner || p.otherGoods() // mayHaveChangedIssuer has judged that of one partner
+	return p.days > nearDays || p.l.Class == msgtype.Generic || !p.l.refersBack() && showsOtherBusiness
 }
 
 // reused reports whether the number was used again for a later document.
@@ -306,8 +324,7 @@ func (p *pair) repeats(changes []compare.Change) bool {
 	if len(changes) > 0 || p.completes() || msgtype.ClassOf(l.Class).Series {
 		return false
 	}
-	return p.supplier.relation == sameParty || overlap(e.accounts, l.accounts) ||
-		p.supplier.relation == unknownParty && (p.lines() == agree || p.references() == agree)
+	return p.supplier.relation == sameParty // many suppliers may share an account, an order number and a fee
 }
 
 // completes reports whether the earlier document has no lines and the later one has.

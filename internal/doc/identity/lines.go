@@ -21,6 +21,7 @@ type line struct {
 	statedPrice                       documents.Number // of an invoice line; it only explains a different value
 	quantity                          string           // of an invoice line; unsigned, because a credit may have its sign on the price
 	batch                             string
+	invoiced                          bool
 	counts                            bool   // towards the totals of an invoice
 	price, delivery                   string // of a line of an order or response; the price is per unit
 }
@@ -37,6 +38,7 @@ func linesOf(d *documents.Document) (lines []line) {
 			description: l.Description, unit: unit(l.Unit), value: l.Quantity, batch: l.Batch, buyerItem: identifier(l.BuyerItem)}
 		if payable {
 			x.value, x.quantity, x.batch = netAmount(l), strings.TrimPrefix(plain(l.Quantity), "-"), ""
+			x.invoiced = true
 			x.statedPrice, x.counts = l.Price, model.Counts(l, subLines)
 		}
 		if d.Detail.Order != nil {

@@ -30,6 +30,11 @@ type party struct {
 
 func (s *party) empty() bool { return s.name == "" && s.vat == "" && s.id == "" && len(s.ids) == 0 }
 
+// identifiedIn reports whether the other party states the main identifier or the VAT identifier of s.
+func (s *party) identifiedIn(other *party) bool {
+	return slices.Contains(other.ids, s.id) || slices.Contains(other.ids, s.vat)
+}
+
 func (s *party) isWarehouse() bool { return s.role == "ship_from" || s.role == "consignor" }
 
 // partyOf merges the parties of d that have the first of the roles that d states.
@@ -106,6 +111,7 @@ type evidence struct {
 
 	anonymous bool // neither document names a party, so the senders were compared
 	indirect  bool // anonymous, or a warehouse or payee takes the place of the supplier
+	named     bool // both documents name the supplier itself
 	warehouse bool // a despatch advice names only the party that ships, of which one supplier may have several
 }
 
@@ -151,6 +157,8 @@ func relate(a, b *party, sameSender bool) evidence {
 		return grade(likelyOther, "")
 	case name == agree:
 		return grade(sameParty, "name")
+	case overlap(a.ids, b.ids) && name == differ && !a.identifiedIn(b) && !b.identifiedIn(a): // it may be a provider's address
+		return grade(likelySame, "registration number or address")
 	case overlap(a.ids, b.ids):
 		return grade(sameParty, "identifier")
 	case name == differ:
@@ -180,6 +188,7 @@ func (p *pair) supplierRelation() evidence {
 	}
 	direct := func(s *party) bool { return s.role == "supplier" || s.role == "issuer" || s.role == "buyer" }
 	r.indirect = !direct(&e.supplier) && !direct(&l.supplier)
+	r.named = direct(&e.supplier) && direct(&l.supplier)
 	r.warehouse = e.supplier.isWarehouse() || l.supplier.isWarehouse()
 	if r.relation >= likelySame {
 		return r

@@ -16,6 +16,8 @@ func (p *pair) suspicion() Suspicion {
 		return PaymentMoved
 	case p.l.refersBack():
 		return Correction
+	case p.mayShareNumber():
+		return SharedNumber
 	case p.scope == OtherPartner || p.link != identical || !sameSupplier:
 		return Duplicate
 	case p.completes():
@@ -43,7 +45,7 @@ func (p *pair) agreements() []Reason {
 	}
 	add(compareText(e.Date, l.Date) == agree, "same-date", "The issue dates are equal.")
 	add(p.totals() == agree, "same-total", "The totals are equal.")
-	add(compareText(e.order, l.order) == agree && !msgtype.ClassOf(l.Class).FromBuyer(), "same-order", "Both refer to the same order.")
+	add(p.headerOrders() == agree && !msgtype.ClassOf(l.Class).FromBuyer(), "same-order", "Both refer to the same order.")
 	add(p.lines() == agree, "same-lines", "The lines are equal.")
 	return list
 }

@@ -133,6 +133,9 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		}
 		sameOrder = sameOrder && shipment.SameOrder(a, b)
 	}
+	if compareText(e.order, l.order) == agree && p.headerOrders() != agree && p.supplier.relation < likelySame {
+		sameOrder = false // many suppliers cite it
+	}
 	sharesOnlyNumber := len(keys) == 1 && keys[0] == shipment.KeyOf(shipment.Note, e.Number) &&
 		docnumber.MayBeSame(e.Number, l.Number)
 	if sharesOnlyNumber && (p.scope != OtherPartner || !p.near()) {

@@ -128,3 +128,9 @@ func (l *Lineage) KeepUntil(day time.Time) {
 		l.PurgeOn, l.dirty = day, true
 	}
 }
+
+// Restamp sets the stamp of a lineage to that of the last interchange that stated its current version.
+func Restamp(l *Lineage, stamp string) {
+	l.Stamp = stamp
+	l.dirty = true
+}

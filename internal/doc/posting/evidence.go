@@ -1,6 +1,9 @@
 package posting
 
 import (
+	"slices"
+	"time"
+
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/identity"
@@ -27,6 +30,9 @@ type Evidence struct {
 	Imported   Import
 	PostKnown  bool // the partner has known_document: note for the message's class
 
+	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has several.
+	ResentBatches []string
+
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates
 
 	Twin           *Ref // a live document that differs only in its number
@@ -52,17 +58,20 @@ type Message struct {
 	Interchange string // the key of its interchange
 	Index       int    // in the interchange, counted from 0
 	Stamp       string // orders revisions; see model.Stamp
+	References  References
+	Arrived     time.Time // zero unless it was stored earlier
 	Facts       *identity.Facts
 }
 
 // AbsorbedBy reports whether l was imported or already has the message's content. A document that was replaced or
-// cancelled cannot back the acknowledgement of a newer message, so it absorbs only a copy or a message that is not newer.
+// cancelled cannot back the acknowledgement of a newer message, so it absorbs only a copy, or a message whose envelope is
+// newer neither by time nor by control reference.
 func (m *Message) AbsorbedBy(l *lineage.Lineage) bool {
 	i, known := l.Find(m.Facts.Content)
 	if l.Imported || known && l.InForce(i) {
 		return true
 	}
-	return known && (m.Stamp <= l.Newest() || m.isCopy())
+	return known && (!m.envelopeOrder(lastSent(l)).saysNewer() || m.isCopy())
 }
 
 func (m *Message) cancels() bool { return m.Facts.Revision == model.RevisionCancel }
@@ -80,7 +89,9 @@ type Document struct {
 	ID          uuid.UUID
 	Facts       *identity.Facts
 	Stamp       string
-	Lineage     *lineage.Lineage // lists it; may be nil for an unrelated partner's document, which is never changed
+	Interchange string           // the key of its interchange
+	Arrived     time.Time        // zero if unknown
+	Lineage     *lineage.Lineage // lists it; nil for an unrelated partner's document, unless an operator replaces one
 	WasLive     bool             // its state, if Lineage is nil
 	Booked      string           // the status with which the ERP has it in its books, if any
 	Uncommitted bool             // the current transaction posts it
@@ -95,6 +106,14 @@ func (d *Document) Live() bool {
 	return !ended
 }
 
+// inForce reports whether the document is live, or is a cancellation after which nothing was posted.
+func (d *Document) inForce() bool {
+	if d.Lineage == nil {
+		return d.WasLive
+	}
+	return d.Lineage.InForce(slices.Index(d.Lineage.Documents, d.ID))
+}
+
 func (d *Document) ref() Ref { return Ref{d.Partner, d.ID, d.Facts.Number} }
 
 // Candidate is a document of the message's organisation, with the result of identity.Compare for the pair.
@@ -102,6 +121,16 @@ type Candidate struct {
 	*Document
 	Scope  identity.Scope
 	Result identity.Result
+}
+
+// oneSupplier reports whether there is positive evidence that the candidate is from the message's supplier.
+func (c Candidate) oneSupplier() bool {
+	return c.Result.Verdict == identity.Same || c.Result.SameSupplier
+}
+
+// likelyOneSupplier is like oneSupplier, but accepts the evidence that links the documents of two partners.
+func (c Candidate) likelyOneSupplier() bool {
+	return c.oneSupplier() || c.Scope == identity.OtherPartner && c.Result.SameOrder
 }
 
 // Import says whether a message's number was imported from a previous gateway.
@@ -117,11 +146,9 @@ const (
 
 // Operator describes an operator's decision to post a held message or a drifted interchange.
 type Operator struct {
-	Replace bool  // the choice is replace rather than process_as_new
+	Replace bool  // the choice is replace
+	AsNew   bool  // the choice for a drifted interchange is process_as_new, and replace is possible too
 	Held    *Held // nil for a drifted interchange
-
-	// WithoutOriginal says that the original of the drifted interchange is unknown, so that replace is not a choice.
-	WithoutOriginal bool
 
 	// Superseded has the documents of the payloads that a drifted interchange replaces, and says whether each is live.
 	// Only an unchanged message is a duplicate of one.
@@ -133,8 +160,10 @@ type Operator struct {
 // Held describes the alert under which a message was held.
 type Held struct {
 	Alert uuid.UUID // a document with a greater ID arrived after the message was held
-	Shown uuid.UUID // the earlier document that the alert shows, if any
+	Shown uuid.UUID // the earlier document that the alert shows or that the operator has named, if any
 }
+
+func (o *Operator) acceptsDrift() bool { return o != nil && o.Held == nil }
 
 func (o *Operator) supersedes(id uuid.UUID) bool {
 	if o == nil {

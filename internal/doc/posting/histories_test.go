@@ -13,9 +13,10 @@ import (
 
 // event is a step from which histories are built. All events but the credit note are about one invoice.
 type event struct {
-	name      string
-	step      step
-	mayDouble bool // an operator or the partner's settings allow a second live version
+	name          string
+	step          step
+	replacesShown bool // an operator ends the document that the review shows
+	mayDouble     bool // an operator or the partner's settings allow a second live version
 }
 
 var events = []event{
@@ -33,7 +34,7 @@ var events = []event{
 	{name: "hub's cancellation", step: send(invoice{partner: "hub", function: cancellation})},
 	{name: "changed with known_document: note", step: changedWithNote, mayDouble: true},
 	{name: "release as new", step: asNew, mayDouble: true},
-	{name: "release as replacement", step: asReplacement},
+	{name: "release as replacement", step: asReplacement, replacesShown: true},
 	{name: "drift as new", step: driftAsNew(invoice{})},
 	{name: "drift without an original", step: driftWithoutOriginal},
 	{name: "drift as replacement", step: driftReplacing(invoice{total: "7"})},
@@ -63,9 +64,9 @@ func violation(before, after *history, e event, o postingtest.Outcome) string {
 		return "the fast path would have posted it under its own key"
 	case o.Action == posting.Absorb && before.stepOf(o.Original.ID) == 0:
 		return "it is absorbed without an original"
-	case (o.Action == posting.Absorb || len(o.Ends) > 0) && o.Original.Partner != o.Message.Partner:
+	case (o.Action == posting.Absorb || len(o.Ends) > 0 && !e.replacesShown) && o.Original.Partner != o.Message.Partner:
 		return "it repeats or ends another partner's document"
-	case (o.Action == posting.Hold || o.Action == posting.Refuse) && len(after.Live()) != len(before.Live()):
+	case (o.Action == posting.Hold || o.Action == posting.Refuse) && after.liveInvoices() != before.liveInvoices():
 		return "it has an effect although it is held or refused"
 	}
 	return ""

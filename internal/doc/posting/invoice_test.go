@@ -22,7 +22,7 @@ const (
 )
 
 // late is the stamp of a message that was sent before all others.
-const late = "20250101000000/1"
+const late = "20250101000000/1/0"
 
 // invoice describes a message. The zero value is partner acme's original EDIFACT invoice 815 for 100.
 type invoice struct {
@@ -107,6 +107,16 @@ func release(replace bool) step {
 		if o = h.Release(h.held[0], replace); o.Action != posting.Refuse {
 			h.held = h.held[1:]
 		}
+		return o
+	}
+}
+
+// releaseLast releases the newest held message.
+func releaseLast(replace bool) step {
+	return func(h *history) postingtest.Outcome {
+		last := len(h.held) - 1
+		o := h.Release(h.held[last], replace)
+		h.held = h.held[:last]
 		return o
 	}
 }

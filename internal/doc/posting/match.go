@@ -22,7 +22,7 @@ const (
 // match is the best match for a message among the posted documents.
 type match struct {
 	kind    matchKind
-	lineage *lineage.Lineage // of the earlier document; nil for an imported number or an unrelated partner's document
+	lineage *lineage.Lineage // of the earlier document; nil for an imported number; see also Document.Lineage
 	with    *Candidate       // the earlier document; nil if only its lineage is known
 }
 
@@ -32,6 +32,8 @@ type situation struct {
 	match
 	own     *lineage.Lineage // receives the message if it is a separate document
 	related []Candidate      // those that are not different: the best first and, among equals, the newest
+
+	replacesShown bool // an operator replaces the document that the review shows
 }
 
 func assess(e *Evidence) *situation {
@@ -48,6 +50,7 @@ func assess(e *Evidence) *situation {
 			s.related = append(s.related, c)
 		}
 	}
+	s.replacesShown = e.Operator != nil && e.Operator.Held != nil && e.Operator.Replace && !s.repeatsLiveDocument()
 	slices.SortStableFunc(s.related, func(a, b Candidate) int { return slices.Compare(s.rank(b), s.rank(a)) })
 	s.match = s.bestMatch()
 	return s
@@ -73,6 +76,11 @@ func first(list []Candidate, wanted func(Candidate) bool) *Candidate {
 	return nil
 }
 
+// replacesInLineageOf reports whether an operator replaces c or another revision of c.
+func (s *situation) replacesInLineageOf(c Candidate) bool {
+	return s.replacesShown && s.Operator.shows(c)
+}
+
 // rank orders the related candidates. A greater rank is a better match.
 func (s *situation) rank(c Candidate) []int {
 	prefer := func(better bool) int {
@@ -82,12 +90,18 @@ func (s *situation) rank(c Candidate) []int {
 		return 0
 	}
 	return []int{
+		prefer(s.replacesInLineageOf(c)),
+		prefer(s.replacesInLineageOf(c) && s.Operator.Held.Shown == c.ID && c.Live()),
+		prefer(s.replacesInLineageOf(c) && c.Live()),
 		int(c.Result.Verdict),
 		prefer(s.Operator.supersedes(c.ID)),
+		prefer(c.Live() && c.likelyOneSupplier()),
 		-int(c.Scope),
+		prefer(c.Result.SameSupplier && !c.Result.ByShipment || c.Result.SharesGoods && c.Live()),
 		prefer(c.Live()),
 		prefer(c.Result.SharesGoods && s.Operator.shows(c)),
 		prefer(c.Result.SameSupplier),
+		prefer(c.Result.SameOrder),
 		prefer(c.Facts.Number == s.Facts.Number),
 		prefer(!c.Result.OtherGoods),
 		-s.Facts.DaysFrom(c.Facts), // must be last; see severalOriginals
@@ -99,7 +113,9 @@ func (s *situation) rank(c Candidate) []int {
 func (s *situation) bestMatch() match {
 	related := len(s.related) > 0
 	switch {
-	case s.knownToPartner() && s.Operator != nil:
+	case related && s.replacesInLineageOf(s.related[0]):
+		return s.related[0].as(matchSuspect)
+	case s.knownToPartner() && s.Operator != nil && (s.Operator.Held != nil || s.AbsorbedBy(s.Known) || s.replacesIn(s.Known)):
 		return match{matchLineage, s.Known, first(s.related, func(c Candidate) bool { return c.Lineage == s.Known })}
 	case s.knownToPartner() && !related:
 		if _, live := s.Known.Standing(); live { // its live revision is no candidate
@@ -121,9 +137,6 @@ func (s *situation) bestMatch() match {
 }
 
 func (c Candidate) as(kind matchKind) match {
-	if c.Scope == identity.OtherPartner {
-		return match{kind: kind, with: &c}
-	}
 	return match{kind, c.Lineage, &c}
 }
 
@@ -139,9 +152,13 @@ func (s *situation) matchSame(best Candidate) match {
 			return best.as(matchDuplicate)
 		}
 	case !s.revises() && best.Facts.Content != s.Facts.Content:
-		// If it was cancelled, the message is either late or a reissue. The clocks of two channels cannot tell which.
-		if lineageIsLive {
+		// If it is void, the message is either late or a return to that version. The clocks of two channels cannot tell which.
+		live := first(s.related, func(c Candidate) bool { return c.Lineage == best.Lineage && c.Live() })
+		if best.Live() || lineageIsLive && s.isCopy() {
 			return best.as(matchDuplicate)
+		}
+		if live != nil {
+			return live.as(matchSuspect)
 		}
 	case best.Live() && s.revises():
 		if !s.severalOriginals() {
@@ -150,7 +167,10 @@ func (s *situation) matchSame(best Candidate) match {
 		best.Result.Reasons = append(slices.Clip(best.Result.Reasons),
 			identity.Reason{Code: "several-originals", Text: "Several live documents could be the original."})
 	default: // it would bring a void document back, which is safe only if nothing has taken its place
-		if live := first(s.related, Candidate.Live); live != nil {
+		tookPlace := func(c Candidate) bool {
+			return c.Live() && (c.Lineage == best.Lineage || c.likelyOneSupplier() || c.Result.SharesGoods)
+		}
+		if live := first(s.related, tookPlace); live != nil {
 			return live.as(matchSuspect)
 		}
 		if !lineageIsLive {
@@ -169,8 +189,18 @@ func (s *situation) severalOriginals() bool {
 		return true
 	}
 	return best.Result.OtherGoods && slices.ContainsFunc(s.related, func(c Candidate) bool {
-		return c.Live() && c.Scope == identity.OwnPartner && !c.Result.OtherGoods
+		return c.Live() && c.Scope == identity.OwnPartner && c.oneSupplier() && !c.Result.OtherGoods
 	})
+}
+
+// repeatsLiveDocument reports whether the message repeats a document that is in force, in any form.
+func (s *situation) repeatsLiveDocument() bool {
+	if s.knownToPartner() {
+		if i, posted := s.Known.Find(s.Facts.Content); posted && s.Known.InForce(i) {
+			return true
+		}
+	}
+	return !s.revises() && slices.ContainsFunc(s.related, func(c Candidate) bool { return c.Result.Verdict == identity.Same && c.Live() })
 }
 
 // target returns the live document that a correction would end: the best match, or else the last in its lineage.

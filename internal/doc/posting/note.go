@@ -38,8 +38,7 @@ var findings = [...]struct{ code, text string }{
 		"Document %s may be the same as an earlier document, or correct one. It is held for review."},
 	NoteInReview: {"document-held", "Document %s is held for review."},
 	NoteUnordered: {"document-held",
-		"This correction of document %s has the same interchange time as the current version, so it is unclear which is newer. " +
-			"It is held for review."},
+		"It is unclear whether this correction of document %s is newer than the current version. It is held for review."},
 	NoteOutdated: {"correction-without-effect",
 		"This correction of document %s is older than the current version and has no effect. " +
 			"To apply it, send it in an interchange with a later date and time."},

@@ -1,7 +1,7 @@
 // Package posting decides whether a document is posted, absorbed as a duplicate or held for review.
 //
 // [Decide] is a pure function of its [Evidence]. It picks the earlier document that matches best (match.go), and applies
-// the first rule whose condition holds (rules.go and rules_operator.go). Package doccheck gathers the evidence from the
+// the first rule whose condition holds (rules.go, rules_release.go and rules_drift.go). Package doccheck gathers the evidence from the
 // database; package postingtest does so in memory. docs/reference/outcomes.md is generated from the rules.
 package posting
 
@@ -50,27 +50,28 @@ type Decision struct {
 	// zero if there is none, as for an imported number.
 	Original Ref
 
-	Matched   *lineage.Lineage // of the best match; nil if there is none, or if it belongs to an unrelated partner
-	Compared  *Candidate       // the best match; nil if no candidate decided the outcome
-	Under     *lineage.Lineage // receives the document, if the action posts
-	Ends      []uuid.UUID      // the documents of Matched that Supersede replaces or cancels
-	Overrides bool             // an operator ends them, even if they are newer than the message
+	Matched  *lineage.Lineage // of the best match; nil if there is none; see also Document.Lineage
+	Compared *Candidate       // the best match; nil if no candidate decided the outcome
+	Under    *lineage.Lineage // receives the document, if the action posts
+	Ends     []uuid.UUID      // the documents of Matched that Supersede replaces or cancels
 
 	Review  Review // set for Hold
 	Refusal string // set for Refuse: the cause and the remedy
+
+	repeatsLast bool // it absorbs the content that is in force in Matched
 }
 
 // Decide returns the decision for a message. It does not change the evidence. Apply each decision before gathering the
 // evidence for the next message, because a posted message becomes a candidate.
 func Decide(e *Evidence) Decision {
 	s := assess(e)
-	rules := arrivalRules
-	if o := e.Operator; o != nil && o.Held != nil {
-		rules = releaseRules
-	} else if o != nil {
-		rules = driftRules
+	tables := [...][]Rule{repeatRules, nil, arrivalRules}
+	if e.Operator.acceptsDrift() {
+		tables[1] = driftRules
+	} else if e.Operator != nil {
+		tables[2] = releaseRules
 	}
-	for _, table := range [...][]Rule{repeatRules, rules} {
+	for _, table := range tables {
 		for i := range table {
 			if rule := &table[i]; rule.applies(s) {
 				return rule.decide(s)
@@ -85,6 +86,9 @@ func (d *Decision) Plain() bool { return d.Rule == plainRule }
 
 // Apply records the decision about m in the lineages of its evidence.
 func (d *Decision) Apply(m *Message) {
+	if d.repeatsLast && m.repeatsLater(d.Matched) {
+		lineage.Restamp(d.Matched, m.lineageStamp())
+	}
 	if !d.Action.Posts() {
 		return
 	}
@@ -98,6 +102,9 @@ func (d *Decision) Apply(m *Message) {
 		d.Matched.Over(id, lineage.End{Superseded: !cancels, Cancelled: cancels, Stamp: m.Stamp})
 	}
 	d.Under.Post(m.Facts.Content, m.ID, m.Stamp)
+	if d.Action != Post { // or one envelope with a wrong year would put every further correction in doubt
+		lineage.Restamp(d.Under, m.lineageStamp())
+	}
 	if cancels {
 		d.Under.Over(m.ID, lineage.End{Cancelled: true, Cancellation: true})
 	}
@@ -150,7 +157,7 @@ type Table struct {
 	Rules []Rule
 }
 
-// Tables returns all rules. The first table applies to every message, followed by one of the others.
+// Tables returns all rules. The first table applies to every message, followed by those for the occasion.
 func Tables() []Table {
 	return []Table{
 		{"Every message", repeatRules},

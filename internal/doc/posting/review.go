@@ -32,7 +32,7 @@ var suspicions = map[identity.Suspicion]struct {
 	identity.Completion:   {NoteHeld, "may complete a summary that was posted without lines"},
 	identity.Correction:   {NoteProbableHeld, "may correct an earlier document"},
 	identity.PaymentMoved: {NoteHeld, "replaced with another payee or bank account"},
-	suspicionUnordered:    {NoteUnordered, "corrected at the same interchange time as the current version"},
+	suspicionUnordered:    {NoteUnordered, "corrected, but it is unclear which version is newer"},
 	suspicionBooked:       {NoteBooked, "corrected after the ERP booked it"},
 	suspicionCancelled:    {NoteCancelled, "sent again after it was cancelled"},
 	suspicionImported:     {NoteProbableHeld, "may duplicate a document of the previous gateway"},
@@ -40,6 +40,7 @@ var suspicions = map[identity.Suspicion]struct {
 	suspicionTwin:         {NoteInReview, "may duplicate a document with another number"},
 	suspicionNewAccount:   {NoteInReview, "sent with a new bank account"},
 
+	identity.SharedNumber:     {NoteInReview, "has the number and goods of a document that may be another supplier's"},
 	identity.RepeatedShipment: {NoteShipmentHeld, "repeats goods of another despatch advice"},
 }
 
@@ -67,6 +68,27 @@ func (s *situation) suspicion() identity.Suspicion {
 }
 
 func (s *situation) holdSuspect(d *Decision) { s.hold(d, s.suspicion()) }
+
+func (s *situation) holdCancelled(d *Decision) {
+	s.hold(d, suspicionCancelled, identity.Reason{Code: "cancelled",
+		Text: "The partner cancelled this document. The message may be a reissue, or an old message that was sent again."})
+}
+
+// holdEarlierVersion holds a message that has the content of a void revision.
+func (s *situation) holdEarlierVersion(d *Decision) {
+	reason := identity.Reason{Code: "earlier-version", Text: "It equals an earlier version, which is no longer in force. " +
+		"Keep the original unless the partner confirms that it has returned to that version."}
+	switch {
+	case s.cancelledByPartner() && !s.cancels():
+		s.holdCancelled(d)
+	case s.with == nil:
+		s.hold(d, identity.Changed, reason)
+	case s.with.Result.Verdict == identity.Same && s.revises():
+		s.hold(d, suspicionUnordered, reason)
+	default:
+		s.hold(d, s.suspicion(), reason)
+	}
+}
 
 // holdUncompared holds a suspect whose earlier document was purged or imported.
 func (s *situation) holdUncompared(d *Decision) {
@@ -106,6 +128,15 @@ func (s *situation) hold(d *Decision, why identity.Suspicion, reasons ...identit
 		d.conceal()
 	}
 	s.describeSecondShipment(d)
+	if why == identity.SharedNumber { // another supplier has its own account, so that is no sign of fraud
+		r.Changes = []compare.Facet{compare.Party}
+		r.NotCompared = false
+		r.Critical = false
+		return
+	}
+	if s.with.inForce() && s.with.oneSupplier() && s.orderWith(s.with).older() {
+		r.addReason("sent-earlier", "It was sent before the version that is in force.")
+	}
 	s.describeChanges(r)
 }
 

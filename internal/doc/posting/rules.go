@@ -56,8 +56,8 @@ var repeatRules = []Rule{
 	},
 	{
 		Name: "repeat-in-other-form", Action: Absorb,
-		When: "It is the same document in another format, or a redated copy, and a revision of that document is " +
-			"live. It raises `document-void` if it repeats a replaced revision, or else `account-not-applied` if " +
+		When: "It is the same supplier's live document in another format, or a redated copy of a document that has a live " +
+			"revision. It raises `document-void` if it copies a replaced revision, or else `account-not-applied` if " +
 			"only the duplicate states a bank account.",
 		applies: func(s *situation) bool { return s.kind == matchDuplicate },
 		detail: func(s *situation, d *Decision) {
@@ -76,28 +76,40 @@ var arrivalRules = []Rule{
 		Name: "repeat-of-live", Action: Absorb,
 		When:    "A document with the same content is in force.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() && s.contentInForce() },
-		detail:  (*situation).absorbContent,
-	},
-	{
-		Name: "repeat-of-void", Action: Absorb,
-		When: "It has the content of a replaced or cancelled document, and is a copy or is not newer. It raises " +
-			"`document-void` unless it is a cancellation.",
-		applies: (*situation).absorbedOnArrival,
-		detail:  (*situation).absorbContent,
-	},
-	{
-		Name: "correction-at-same-time", Action: Hold,
-		When:    "It is a correction that is not newer, and has the interchange date and time of the last revision.",
-		applies: func(s *situation) bool { return s.lateCorrection() && model.SameTime(s.Stamp, s.lineage.Newest()) },
 		detail: func(s *situation, d *Decision) {
-			s.hold(d, suspicionUnordered, identity.Reason{Code: "same-time",
-				Text: "Both interchanges have the same date and time, so it is unclear which version is newer."})
+			s.absorbContent(d)
+			d.repeatsLast = true
 		},
 	},
 	{
+		Name: "repeat-of-void", Action: Absorb,
+		When: "It has the content of a replaced or cancelled document. It is a copy, its envelope is not newer, or its " +
+			"whole interchange is sent again. It raises `document-void` unless it is a cancellation.",
+		applies: func(s *situation) bool { return s.absorbedOnArrival() || s.inResentBatch() },
+		detail:  (*situation).absorbContent,
+	},
+	{
+		Name: "earlier-version-again", Action: Hold,
+		When: "It has the content of a replaced or cancelled document, in a newer envelope. It may be a return to that " +
+			"version, or an old message that was sent again.",
+		applies: func(s *situation) bool { return !s.foreign() && s.sameContent() >= 0 },
+		detail:  (*situation).holdEarlierVersion,
+	},
+	{
 		Name: "correction-out-of-order", Action: PostOutdated,
-		When:    "It is a correction that is older than the last revision.",
-		applies: (*situation).lateCorrection,
+		When: "It is a correction that is older than the last revision, or a further cancellation that is not newer.",
+		applies: func(s *situation) bool {
+			return s.correctionInDoubt() && (s.orderInLineage().older() || s.cancels() && !s.hasTarget())
+		},
+	},
+	{
+		Name: "correction-of-unclear-order", Action: Hold,
+		When:    "It is a correction that is neither newer nor older than the last revision.",
+		applies: (*situation).correctionInDoubt,
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionUnordered, identity.Reason{Code: "unclear-order", Text: "The document dates, interchange times " +
+				"and control references do not agree on which version is newer. Ask the partner."})
+		},
 	},
 	{
 		Name: "correction-of-booked", Action: Hold,
@@ -109,14 +121,16 @@ var arrivalRules = []Rule{
 		},
 	},
 	{
-		Name: "resent-after-cancellation", Action: Hold,
-		When: "It repeats a document that the partner cancelled in an earlier interchange. It is newer, but so is " +
-			"an old message that a provider sends again.",
-		applies: func(s *situation) bool { return s.kind == matchLineage && !s.revises() && s.cancelledEarlier() },
-		detail: func(s *situation, d *Decision) {
-			s.hold(d, suspicionCancelled, identity.Reason{Code: "cancelled",
-				Text: "The partner cancelled this document. The message may be a reissue, or an old message that was sent again."})
+		Name: "replacement-after-cancellation", Action: Hold,
+		When: "It replaces a document that the partner has cancelled, and only its envelope is newer than the cancellation.",
+		applies: func(s *situation) bool {
+			if s.kind != matchLineage || s.cancels() || !s.cancelledByPartner() {
+				return false
+			}
+			o := s.orderInLineage()
+			return o.issued <= 0 && o.position <= 0
 		},
+		detail: (*situation).holdCancelled,
 	},
 	{
 		Name: "resembles-imported", Action: Hold,
@@ -153,8 +167,8 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "advice-after-cancellation", Action: Reissue,
-		When: "It is a newer despatch advice with the number of one that the partner cancelled. It has other content, " +
-			"and resembles no live advice.",
+		When: "It is a newer despatch advice with the number of one that was posted and then cancelled. It has other " +
+			"content, and resembles no live advice.",
 		applies: (*situation).correctsCancelledAdvice,
 	},
 	{
@@ -185,6 +199,13 @@ var arrivalRules = []Rule{
 		Name: "correction-of-unclear-original", Action: Hold,
 		When:    "It may correct an earlier document, but the original or the order of the revisions is uncertain.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.Correction) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
+		Name: "number-of-other-supplier", Action: Hold,
+		When: "It has the number, date, lines and total of a document that may be from another supplier, and no order " +
+			"tells them apart.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.SharedNumber) },
 		detail:  (*situation).holdSuspect,
 	},
 	{
@@ -256,11 +277,22 @@ var arrivalRules = []Rule{
 func (s *situation) unmatched() bool { return s.kind == matchNone }
 
 func (s *situation) absorbedOnArrival() bool {
-	return s.Operator == nil && s.kind == matchLineage && s.AbsorbedBy(s.lineage)
+	return s.kind == matchLineage && s.AbsorbedBy(s.lineage)
 }
 
-func (s *situation) lateCorrection() bool {
-	return s.kind == matchLineage && s.revises() && s.Stamp <= s.lineage.Newest()
+// inResentBatch reports whether the message repeats a void document only because the sender has sent its whole interchange again.
+func (s *situation) inResentBatch() bool {
+	if s.foreign() || s.sameContent() < 0 {
+		return false
+	}
+	void := s.candidate(s.lineage.Documents[s.sameContent()])
+	return void != nil && slices.Contains(s.ResentBatches, void.Interchange) && s.Facts.CompareIssued(void.Facts.Issued()) == 0 &&
+		s.hasTarget()
+}
+
+// correctionInDoubt reports whether the message corrects a document, and the evidence does not agree that it is newer.
+func (s *situation) correctionInDoubt() bool {
+	return s.kind == matchLineage && s.revises() && !s.orderInLineage().newer()
 }
 
 // booked returns the ERP's status of the best match or of a void revision in its lineage, because the ERP may report a
@@ -278,12 +310,6 @@ func (s *situation) booked() string {
 	return status
 }
 
-// cancelledEarlier reports whether the last revision is a cancellation from another interchange.
-func (s *situation) cancelledEarlier() bool {
-	last := s.lineage.Latest()
-	return s.lineage.Ends[last].Cancellation && [12]byte(last[:]) != [12]byte(s.ID[:])
-}
-
 // correctsCancelledAdvice recognises a common way to correct an advice: the sender cancels it, and sends a new original.
 func (s *situation) correctsCancelledAdvice() bool {
 	if s.Facts.Class != model.ClassDespatch || !s.suspect() || s.revises() || s.foreign() || s.with == nil || s.hasTarget() {
@@ -293,7 +319,10 @@ func (s *situation) correctsCancelledAdvice() bool {
 		return c.Live() || c.Result.Verdict == identity.Same || !c.Result.SameSupplier ||
 			c.Facts.Number != s.Facts.Number || c.Facts.Format != s.Facts.Format
 	}
-	return s.cancelledEarlier() && s.Stamp > s.lineage.Newest() && !slices.ContainsFunc(s.related, inDoubt)
+	cancelledOriginal := s.cancelledByPartner() && slices.ContainsFunc(s.lineage.Documents, func(id uuid.UUID) bool {
+		return !s.lineage.Ends[id].Cancellation
+	})
+	return cancelledOriginal && s.orderInLineage().newer() && !slices.ContainsFunc(s.related, inDoubt)
 }
 
 func (s *situation) suspect() bool { return s.kind == matchSuspect && !s.allowedBeside() }
@@ -333,7 +362,7 @@ func (s *situation) absorbContent(d *Decision) {
 }
 
 func (s *situation) imported() bool {
-	return s.kind == matchDuplicate && s.with == nil || s.absorbedOnArrival() && s.sameContent() < 0
+	return s.kind == matchDuplicate && s.with == nil || s.Operator == nil && s.absorbedOnArrival() && s.sameContent() < 0
 }
 
 func (s *situation) absorbImported(d *Decision) {

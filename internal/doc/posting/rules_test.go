@@ -3,6 +3,7 @@ package posting_test
 import (
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
@@ -20,6 +21,18 @@ var (
 	asNew         = release(false)
 	asReplacement = release(true)
 
+	changedBesidePurgedKey = send(invoice{total: "7", amend: func(e *posting.Evidence) {
+		e.Candidates[0].Document = &posting.Document{Partner: "hub", ID: e.Candidates[0].ID, Facts: e.Candidates[0].Facts, WasLive: true}
+	}})
+	replaceAgain      = send(invoice{function: replacement, total: "42"})
+	cancelReplacement = send(invoice{function: cancellation, total: "90"})
+	fromOtherSupplier = send(invoice{otherSupplier: true})
+	inResentBatch     = send(invoice{amend: func(e *posting.Evidence) { e.ResentBatches = []string{""} }})
+	driftHeldEarlier  = driftReplacing(invoice{total: "7", stamp: late, amend: func(e *posting.Evidence) {
+		e.Arrived = time.Unix(1, 0)
+		e.Candidates[0].Arrived = time.Unix(2, 0)
+	}})
+
 	cancelBooked    = send(invoice{function: cancellation, amend: bookFirst})
 	replaceBooked   = send(invoice{function: replacement, total: "70", amend: bookFirst})
 	changedWithNote = send(invoice{total: "8", amend: func(e *posting.Evidence) { e.PostKnown = true }})
@@ -36,7 +49,7 @@ var (
 
 var (
 	driftLikeImported    = driftAsNew(invoice{amend: func(e *posting.Evidence) { e.Imported = posting.ProbablyImported }})
-	driftWithoutOriginal = driftAsNew(invoice{total: "7", amend: func(e *posting.Evidence) { e.Operator.WithoutOriginal = true }})
+	driftWithoutOriginal = driftAsNew(invoice{total: "7", amend: func(e *posting.Evidence) { e.Operator.AsNew = false }})
 	importedElsewhere    = send(invoice{amend: func(e *posting.Evidence) { e.Imported = posting.ImportedElsewhere }})
 )
 
@@ -78,15 +91,41 @@ var ruleCases = []struct {
 		result{posting.Absorb, 3, []int{1, 3}, ""}},
 	{"repeat-of-void", []step{original, replace, send(invoice{function: copied})},
 		result{posting.Absorb, 1, []int{2}, "document-void"}},
-	{"correction-at-same-time", []step{send(invoice{stamp: late + "0"}), send(lateReplacement)},
+	{"repeat-of-void", []step{original, replace, inResentBatch},
+		result{posting.Absorb, 1, []int{2}, "document-void"}},
+	{"earlier-version-again", []step{original, replace, replaceAgain, replace},
+		result{posting.Hold, 3, []int{3}, "document-held"}},
+	{"earlier-version-again", []step{original, replace, cancelReplacement, replace},
+		result{posting.Hold, 3, nil, "document-held"}},
+	{"correction-of-unclear-order", []step{send(invoice{stamp: "20250101000000/10/0"}), send(lateReplacement)},
 		result{posting.Hold, 1, []int{1}, "document-held"}},
-	{"correction-out-of-order", []step{original, send(lateReplacement)},
-		result{posting.PostOutdated, 1, []int{1}, "correction-without-effect"}},
+	{"correction-of-unclear-order", []step{original, send(lateReplacement)},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-of-unclear-order", []step{original, replace, send(invoice{function: replacement, total: "80", stamp: "20250101000000/99/0"})},
+		result{posting.Hold, 2, []int{2}, "document-held"}},
+	{"correction-of-unclear-order", []step{original, replace, send(invoice{function: replacement, total: "80", date: "2026-01-04"})},
+		result{posting.Hold, 2, []int{2}, "document-held"}},
+	{"correction-of-unclear-order", []step{original, replace, replace, send(invoice{function: replacement, total: "80", stamp: "20260000000002/2/1"})},
+		result{posting.Hold, 2, []int{2}, "document-held"}},
+	{"correction-out-of-order", []step{original, replace, send(lateReplacement)},
+		result{posting.PostOutdated, 2, []int{2}, "correction-without-effect"}},
+	{"replacement-after-cancellation", []step{original, cancel, replace},
+		result{posting.Hold, 2, nil, "document-held"}},
+	{"number-of-other-supplier", []step{original, send(invoice{otherSupplier: true})},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"release-corrects-released", []step{fromOtherSupplier, original, send(invoice{function: replacement, total: "100", stamp: "20270101000000/9/0"}), asNew, inSameDecision},
+		result{posting.Supersede, 4, []int{1, 5}, ""}},
+	{"release-overtaken", []step{original, changed, send(invoice{total: "9"}), releaseLast(true), asReplacement},
+		result{posting.Refuse, 4, []int{4}, ""}},
+	{"release-after-void", []step{original, cancel, original, fromOtherSupplier, releaseLast(false), asReplacement},
+		result{posting.Reissue, 2, []int{5, 6}, ""}},
+	{"drift-overtaken", []step{original, driftHeldEarlier},
+		result{posting.Refuse, 1, []int{1}, ""}},
 	{"correction-of-booked", []step{original, cancelBooked},
 		result{posting.Hold, 1, []int{1}, "document-held"}},
 	{"correction-of-booked", []step{original, replace, replaceBooked},
 		result{posting.Hold, 2, []int{2}, "document-held"}},
-	{"resent-after-cancellation", []step{original, cancel, original},
+	{"earlier-version-again", []step{original, cancel, original},
 		result{posting.Hold, 1, nil, "document-held"}},
 	{"resembles-imported", []step{likeImported},
 		result{posting.Hold, 0, nil, "document-held"}},
@@ -112,7 +151,7 @@ var ruleCases = []struct {
 		result{posting.Supersede, 1, []int{2}, ""}},
 	{"correction-of-live", []step{original, cancel},
 		result{posting.Supersede, 1, nil, ""}},
-	{"revision-after-void", []step{original, cancel, replace},
+	{"revision-after-void", []step{original, cancel, send(invoice{function: replacement, total: "90", date: "2026-01-06"})},
 		result{posting.Reissue, 2, []int{3}, ""}},
 	{"advice-after-cancellation", []step{announce("LS-1", "", 1), announce("LS-1", cancellation, 1), announce("LS-1", "", 1, 2)},
 		result{posting.Reissue, 2, []int{3}, ""}},
@@ -138,7 +177,7 @@ var ruleCases = []struct {
 		result{posting.Refuse, 3, []int{3}, ""}},
 	{"release-repeats-unseen-advice", []step{announce("LS-1", "", 1), announce("LS-2", "", 1, 2), announce("LS-3", "", 2), asReplacement},
 		result{posting.Refuse, 1, []int{1, 3}, ""}},
-	{"release-replacing-unseen-advice", []step{announce("LS-1", "", 1), announce("LS-2", "", 2), announce("LS-3", "", 1, 2),
+	{"release-replacing-unseen", []step{announce("LS-1", "", 1), announce("LS-2", "", 2), announce("LS-3", "", 1, 2),
 		announce("LS-2", cancellation, 2), asReplacement},
 		result{posting.Refuse, 1, []int{1}, ""}},
 	{"release-two-copies-of-advice", []step{announce("LS-1", "", 1), announce("LS-2", "", 1), announce("LS-3", "", 1), asNew, inSameDecision},
@@ -152,8 +191,10 @@ var ruleCases = []struct {
 		result{posting.Refuse, 0, []int{1}, ""}},
 	{"release-unmatched", []step{newAccount, asNew},
 		result{posting.Post, 0, []int{2}, ""}},
-	{"release-replacing-other-partner", []step{fromHub, original, asReplacement},
+	{"release-replacing-other-partner", []step{fromHub, changedBesidePurgedKey, asReplacement},
 		result{posting.Refuse, 1, []int{1}, ""}},
+	{"release-replacing-former-partner", []step{fromHub, replace, asReplacement},
+		result{posting.Supersede, 1, []int{3}, ""}},
 	{"release-as-separate", []step{original, send(invoice{number: "0815"}), asNew},
 		result{posting.Post, 1, []int{1, 3}, ""}},
 	{"release-replacing-former-partner", []step{fromFormer, changed, asReplacement},
@@ -170,17 +211,17 @@ var ruleCases = []struct {
 		result{posting.Reissue, 2, []int{4}, ""}},
 	{"drift-unmatched", []step{original, driftAsNew(invoice{number: "900"})},
 		result{posting.Post, 0, []int{1, 2}, ""}},
-	{"drift-original-gone", []step{driftLikeImported},
+	{"resembles-imported", []step{driftLikeImported},
 		result{posting.Hold, 0, nil, "document-held"}},
-	{"drift-original-gone", []step{original, purgeDocuments, driftAsNew(invoice{total: "7"})},
+	{"original-not-comparable", []step{original, purgeDocuments, driftAsNew(invoice{total: "7"})},
 		result{posting.Hold, 0, nil, "document-held"}},
-	{"drift-original-gone", []step{original, driftWithoutOriginal},
+	{"same-number-other-content", []step{original, driftWithoutOriginal},
 		result{posting.Hold, 1, []int{1}, "document-held"}},
 	{"release-replacing-live", []step{original, driftWithoutOriginal, asReplacement},
 		result{posting.Supersede, 1, []int{3}, ""}},
-	{"drift-known-elsewhere", []step{fromHub, driftAsNew(invoice{})},
-		result{posting.Refuse, 1, []int{1}, ""}},
-	{"drift-repeats-live", []step{original, driftAsNew(invoice{})},
+	{"resembles-earlier", []step{fromHub, driftAsNew(invoice{})},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"repeat-of-live", []step{original, driftAsNew(invoice{})},
 		result{posting.Absorb, 1, []int{1}, ""}},
 	{"drift-repeats-imported", []step{importNumber, driftAsNew(invoice{})},
 		result{posting.Absorb, 0, nil, ""}},
@@ -188,19 +229,19 @@ var ruleCases = []struct {
 		result{posting.Absorb, 1, []int{1}, ""}},
 	{"drift-replaces-payload", []step{original, driftReplacing(invoice{total: "7"})},
 		result{posting.Supersede, 1, []int{2}, ""}},
-	{"drift-live-elsewhere", []step{cancel, fromHub, asNew, driftAsNew(invoice{})},
-		result{posting.Refuse, 1, []int{3}, ""}},
-	{"drift-after-void", []step{original, cancel, driftAsNew(invoice{total: "7"})},
-		result{posting.Reissue, 2, []int{3}, ""}},
-	{"drift-repeats-void", []step{original, replace, driftAsNew(invoice{stamp: late})},
+	{"drift-after-void", []step{original, driftReplacing(invoice{number: "900"}), driftAsNew(invoice{total: "7"})},
+		result{posting.Reissue, 1, []int{2, 3}, ""}},
+	{"same-number-other-content", []step{original, cancel, driftAsNew(invoice{total: "7"})},
+		result{posting.Hold, 2, nil, "document-held"}},
+	{"repeat-of-void", []step{original, replace, driftAsNew(invoice{stamp: late})},
 		result{posting.Absorb, 1, []int{2}, "document-void"}},
-	{"drift-cancelled-since", []step{original, cancel, driftReplacing(invoice{total: "7", stamp: late})},
-		result{posting.Refuse, 1, nil, ""}},
+	{"same-number-other-content", []step{original, cancel, driftReplacing(invoice{total: "7", stamp: late})},
+		result{posting.Hold, 1, nil, "document-held"}},
 	{"drift-would-post-twice", []step{original, driftAsNew(invoice{total: "7"})},
 		result{posting.Refuse, 1, []int{1}, ""}},
-	{"drift-corrects-too-late", []step{original, driftAsNew(lateReplacement)},
-		result{posting.PostOutdated, 1, []int{1}, "correction-without-effect"}},
-	{"drift-corrects-live", []step{original, driftAsNew(invoice{function: replacement, total: "90"})},
+	{"correction-out-of-order", []step{original, replace, driftAsNew(lateReplacement)},
+		result{posting.PostOutdated, 2, []int{2}, "correction-without-effect"}},
+	{"correction-of-live", []step{original, driftAsNew(invoice{function: replacement, total: "90"})},
 		result{posting.Supersede, 1, []int{2}, ""}},
 }
 

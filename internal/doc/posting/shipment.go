@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
@@ -21,7 +20,10 @@ func (s *situation) relates(c Candidate) bool {
 	if c.Result.ByShipment {
 		return s.staysLive(c) && !s.allowsRepeatOf(c)
 	}
-	return c.Result.Verdict != identity.Different
+	// A cancellation states little, so the document that it has cancelled is compared with other suppliers' instead.
+	cancelsOther := c.Facts.Revision == model.RevisionCancel && c.Lineage != nil && len(c.Lineage.Documents) > 1 &&
+		!c.oneSupplier() && !s.Operator.shows(c)
+	return c.Result.Verdict != identity.Different && !cancelsOther
 }
 
 // allowsRepeatOf reports whether the partner's known_document setting lets the message repeat the goods of c under
@@ -129,13 +131,6 @@ func (s *situation) repeatsPackageOf(c Candidate) bool {
 		_, found := slices.BinarySearch(mixed, key)
 		return key.IsPackage() && !found
 	})
-}
-
-// replacesUnseenShipment reports whether the match of a held advice has moved to another advice, as it does when the
-// one that the review shows is cancelled.
-func (s *situation) replacesUnseenShipment() bool {
-	o := s.Operator
-	return o.Replace && o.Held.Shown != uuid.Nil && s.with != nil && s.with.Result.ByShipment && !o.shows(*s.with)
 }
 
 // furtherPage reports whether the message continues every related advice.

@@ -20,7 +20,6 @@ type Ending struct {
 	Partner  string    // of Old
 	Old, New uuid.UUID
 	OldKey   uuid.UUID // the document key of Old
-	Stamp    string    // Sent, or documents.StampOfDecision
 	Sent     string    // the stamp of New
 	Cancel   bool
 	Test     bool
@@ -55,6 +54,7 @@ func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 		m.place(x, e, d)
 		return
 	case d.Action == posting.Absorb:
+		d.Apply(&e.Message)
 		x.absorb(d.Original)
 		m.Ruling.keep(d.Original.ID)
 	case d.Action == posting.Refuse:
@@ -93,11 +93,8 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 
 	before := len(m.Ended)
 	for _, old := range d.Ends {
-		end := Ending{Partner: d.Matched.Partner, Old: old, New: e.ID, Stamp: e.Stamp, Sent: e.Stamp,
+		end := Ending{Partner: d.Matched.Partner, Old: old, New: e.ID, Sent: e.Stamp,
 			Cancel: placed.cancellation, Test: x.Test, Number: x.profile.Number, Class: x.class().Name}
-		if d.Overrides {
-			end.Stamp = documents.StampOfDecision
-		}
 		m.Ended = append(m.Ended, end)
 		m.void[old] = true
 	}
@@ -118,7 +115,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	}
 	m.placements[e.ID] = placed
 	posted := posting.Document{Partner: d.Under.Partner, ID: e.ID, Facts: x.facts, Stamp: e.Stamp, Lineage: d.Under,
-		Uncommitted: true}
+		Interchange: e.Interchange, Arrived: e.Arrived, Uncommitted: true}
 	m.candidates[x.group] = append(m.candidates[x.group],
 		&candidate{Document: posted, key: placed.documentKey, values: x.valuesHash(), posted: x.post})
 }

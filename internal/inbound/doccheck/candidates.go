@@ -44,6 +44,7 @@ type candidate struct {
 	messageID     string
 	messageIndex  int
 	messageSHA256 [32]byte
+	foreign       bool // it belongs to neither the message's partner nor a predecessor
 	reread        bool // its payload was read again, or that was tried
 }
 
@@ -53,7 +54,7 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 	}
 	c := &candidate{
 		Document: posting.Document{Partner: d.Partner, ID: d.ID, Facts: identity.Summarise(&d.Document), Stamp: d.Stamp,
-			WasLive: d.Live},
+			Interchange: d.MessageID, Arrived: d.Received, WasLive: d.Live},
 		key:       d.Key,
 		values:    d.ValuesHash,
 		rows:      d.LineCount + d.PackageCount,
@@ -132,7 +133,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	probed := slices.Collect(maps.Keys(probes))
 	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
 	add := func(group int, d *documents.Candidate, c *candidate) {
-		if m.candidates[group] = append(m.candidates[group], c); own[groupPartner{d.Partner, group}] {
+		m.candidates[group] = append(m.candidates[group], c)
+		c.foreign = !own[groupPartner{d.Partner, group}]
+		if !c.foreign || m.Ruling.replacesHeld() && m.inOrganisation(d.Partner) {
 			profile := d.Profile()
 			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
 			for _, key := range c.keys {
@@ -172,6 +175,12 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	return wrap("read document states", s.Flush(ctx))
 }
 
+// inOrganisation reports whether a partner is in the organisation of the interchange that an operator decides.
+func (m *matcher) inOrganisation(partner string) bool {
+	p := m.Host.Partner(partner)
+	return p != nil && p.Organisation == m.Interchanges[0].Owner.Organisation
+}
+
 // linkCandidates gives the partner's own candidates their keys, and sorts all candidates from oldest to newest. It
 // drops those whose key has been purged: they are outside the deduplication window.
 func (m *matcher) linkCandidates() {
@@ -191,7 +200,7 @@ func (m *matcher) linkCandidates() {
 				return false
 			}
 			c.Lineage, c.Facts.Content = listed[c.ID].guard, listed[c.ID].content
-			return c.Lineage == nil
+			return c.Lineage == nil && !c.foreign
 		})
 		// A document that both lookups found keeps its shipment keys.
 		slices.SortStableFunc(list, func(a, b *candidate) int {
@@ -330,6 +339,7 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 	f := factsOfDocument(d)
 	p.setOrigin(f)
 	f.Content = summary.Content // see adoptContent
+	f.SharedOrder = summary.SharedOrder
 	return f, nil
 }
 

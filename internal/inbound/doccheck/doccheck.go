@@ -91,6 +91,7 @@ func (r *Interchange) Note(i int) posting.Note {
 type Check struct {
 	Host         Host
 	Now          time.Time // database time
+	Arrived      time.Time // of a payload that an operator posts from storage
 	Interchanges []*Interchange
 	Ruling       *Ruling // nil unless an operator's decision posts the messages
 

@@ -29,6 +29,9 @@ type Review struct {
 
 // differenceOf returns the difference of a held message from its live original, if other messages may share it.
 func (m *matcher) differenceOf(x *message, e *posting.Evidence, d *posting.Decision) difference.Difference {
+	if d.Review.Suspicion == identity.SharedNumber {
+		return difference.OfSharedNumber(x.class().Name, x.facts.Number)
+	}
 	for _, c := range e.Candidates {
 		switch {
 		case c.ID != d.Original.ID || !c.Live() || d.Review.NotCompared:

@@ -35,6 +35,9 @@ type matcher struct {
 	renumbered  map[postRef]*posting.Ref // see renumberedLookup
 	unchanged   map[postRef]*candidate   // see findUnchanged
 
+	resentBatches map[*Interchange][]string // see findResentBatches
+	sharedOrders  map[partnerOrder]bool     // see findSharedOrders
+
 	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
 }
 
@@ -53,6 +56,12 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
 		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{}}
 	if err := m.load(ctx, tx); err != nil {
+		return err
+	}
+	if err := m.findResentBatches(); err != nil {
+		return err
+	}
+	if err := m.findSharedOrders(ctx, tx); err != nil {
 		return err
 	}
 	if err := m.loadWhole(ctx, tx); err != nil {
@@ -94,6 +103,7 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 			}
 			x.ref, x.group = ref, i
 			m.adoptContent(x)
+			m.markSharedOrder(x)
 			if err := f(x); err != nil {
 				return err
 			}
@@ -106,6 +116,7 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 	e := &posting.Evidence{Message: x.subject(), Own: m.guardAt(x, x.ownRef()), Known: m.withSameContent(x),
 		Operator: m.Ruling.operator(x.i)}
+	e.Arrived = m.Arrived
 	var err error
 	if e.Interrupted, err = m.interrupted(x, e.Known); err != nil {
 		return nil, err
@@ -121,6 +132,7 @@ func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 		e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document, Scope: c.scope, Result: c.result})
 	}
 	e.Facts = x.facts // the comparison may have loaded the whole document
+	e.ResentBatches = m.resentBatches[x.Interchange]
 	e.PartlyCompared = m.partlyCompared(x)
 	e.Separate = m.guardAt(x, x.separateKey())
 	e.Imported = m.wasImported(x)
@@ -192,7 +204,7 @@ func (m *matcher) withSameContent(x *message) *dedup.Guard {
 		}
 	}
 	for _, c := range slices.Backward(m.candidates[x.group]) {
-		if c.Facts.Content != x.content {
+		if c.Facts.Content != x.content || c.foreign {
 			continue
 		}
 		if scope, ok := scopeOf(m.Host, x.Owner, c.Partner); ok && identity.Compare(c.Facts, x.facts, scope).Verdict == identity.Same {

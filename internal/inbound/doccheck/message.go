@@ -91,5 +91,15 @@ func (x *message) ownRef() dedup.GuardRef {
 // subject returns the message as package posting sees it.
 func (x *message) subject() posting.Message {
 	return posting.Message{ID: x.documentID(), Partner: x.Owner.ID, Interchange: x.MessageID, Index: x.i,
-		Stamp: x.stamp(), Facts: x.facts}
+		Stamp: x.stamp(), References: referencesOf(x.Owner), Facts: x.facts}
+}
+
+func referencesOf(p *partners.Partner) posting.References {
+	switch p.Policy.ControlReference {
+	case "unique_per_day":
+		return posting.CountDaily
+	case "unreliable":
+		return posting.CountNever
+	}
+	return posting.CountAlways
 }

@@ -22,7 +22,7 @@ type Ruling struct {
 	Alert    *dedup.Alert // set if it releases held messages
 	Original uuid.UUID    // the document to replace, if the operator names one
 
-	WithoutOriginal bool // see posting.Operator
+	AsNew bool // see posting.Operator
 
 	Touched []string // set by Check.Decide: the state of the document keys involved, compared again at approval
 
@@ -62,7 +62,10 @@ func (u *Ruling) supersedes(document uuid.UUID) bool {
 
 func (u *Ruling) releases() bool { return u != nil && u.Alert != nil }
 
-// ReadShown reads the partner's documents with which the review compares the held messages, whose indexes are sorted.
+// replacesHeld reports whether the decision may end a document, which can be another partner's.
+func (u *Ruling) replacesHeld() bool { return u.releases() && u.Replace }
+
+// ReadShown reads the documents with which the review compares the held messages, whose indexes are sorted.
 // The alert itself lists only the first of them, but is the only record of what an earlier release has held.
 func (u *Ruling) ReadShown(ctx context.Context, q months.Querier, messages []int) error {
 	a := u.Alert
@@ -74,7 +77,7 @@ func (u *Ruling) ReadShown(ctx context.Context, q months.Querier, messages []int
 			return err
 		}
 		for _, d := range page {
-			if u.shown[d.Message] = uuid.Nil; d.Original != nil && d.Original.Partner == a.Partner {
+			if u.shown[d.Message] = uuid.Nil; d.Original != nil {
 				u.shown[d.Message] = d.Original.ID
 			}
 		}
@@ -92,7 +95,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	if u == nil {
 		return nil
 	}
-	o := &posting.Operator{Replace: u.Replace, WithoutOriginal: u.WithoutOriginal, Superseded: u.live, Current: u.current}
+	o := &posting.Operator{Replace: u.Replace, AsNew: u.AsNew, Superseded: u.live, Current: u.current}
 	if u.releases() {
 		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: cmp.Or(u.Original, u.shown[i])}
 	}

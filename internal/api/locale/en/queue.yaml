@@ -53,6 +53,7 @@ queue.row.documents.other: "{0} documents"
 queue.row.added: "{0} to {1}"
 queue.row.removed: "{0} from {1}"
 queue.row.segments: "{0} in {1}"
+queue.row.shared_number: "{0} with the number {1} and equal goods, possibly from different suppliers"
 queue.row.duplicates: "{0} may duplicate those of {1}"
 queue.row.proposal: "Proposal “{0}”: {1}"
 queue.row.recipient.one: An interchange to the unknown recipient {1}
@@ -108,6 +109,7 @@ queue.running: Applying the action
 queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
 queue.effect.difference: "The only difference is: {0}."
 queue.effect.other_change: Documents whose originals have changed or cannot be compared need a review of their own.
+queue.effect.shared_number: A document can replace one of another supplier only on its own page.
 queue.effect.payment_change: A document that may change a payment can be accepted only on its own page.
 queue.effect.resolved.one: 1 item leaves the queue.
 queue.effect.resolved.other: "{0} items leave the queue."

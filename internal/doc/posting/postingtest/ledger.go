@@ -68,17 +68,14 @@ func (l *Ledger) Receive(m Message) Outcome { return l.decide(m, nil) }
 
 // Release decides a held message for which an operator chooses replace or process_as_new.
 func (l *Ledger) Release(held Outcome, replace bool) Outcome {
-	alert := &posting.Held{Alert: held.ID}
-	if held.Original.Partner == held.Message.Partner {
-		alert.Shown = held.Original.ID
-	}
+	alert := &posting.Held{Alert: held.ID, Shown: held.Original.ID}
 	return l.decide(held.Message, &posting.Operator{Replace: replace, Held: alert})
 }
 
 // AcceptDrift decides a drifted message. The operator's choice is replace if it lists the documents of the original
 // payload, and otherwise process_as_new. Unless the decision is refused, only an unchanged one stays live.
 func (l *Ledger) AcceptDrift(m Message, replaced ...uuid.UUID) Outcome {
-	operator := &posting.Operator{Replace: len(replaced) > 0, Superseded: map[uuid.UUID]bool{}}
+	operator := &posting.Operator{Replace: len(replaced) > 0, AsNew: len(replaced) == 0, Superseded: map[uuid.UUID]bool{}}
 	for _, d := range l.documents {
 		if slices.Contains(replaced, d.ID) {
 			operator.Superseded[d.ID] = d.Live()
@@ -131,11 +128,15 @@ func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
 	var id uuid.UUID
 	binary.BigEndian.PutUint32(id[:], l.clock)
 	if m.Stamp == "" {
-		m.Stamp = fmt.Sprintf("2026%010d/1", l.clock)
+		m.Stamp = fmt.Sprintf("2026%010d/%[1]d/0", l.clock)
 	}
 	var candidates []posting.Candidate
 	for i := range l.documents {
-		candidates = append(candidates, l.compare(&l.documents[i], m))
+		c := l.compare(&l.documents[i], m)
+		if operator != nil && operator.Held != nil && operator.Replace { // only then can it change another partner's lineage
+			c.Document = &l.documents[i]
+		}
+		candidates = append(candidates, c)
 	}
 	e := l.lineages.Evidence(posting.Message{ID: id, Partner: m.Partner, Stamp: m.Stamp, Facts: m.Facts}, m.Key, candidates)
 	e.Operator = operator

@@ -1,0 +1,300 @@
+//go:build integration
+
+package trade_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/gateway"
+)
+
+func canMark(class, format string) bool { return (&supplier{format: format}).canMark(class) }
+
+func TestNewEnvelopeIsNoNewVersion(t *testing.T) {
+	tell(t, canMark, map[string]func(*story){
+		"the first of two replacements is sent again": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, third := s.revise(first, replacement, 560), s.revise(first, replacement, 42)
+			s.send(first, second, third)
+			s.expect(third, 0)
+			s.send(second)
+			s.expect(third, 1)
+		},
+		"a replacement is sent again after a cancellation": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, cancel := s.revise(first, replacement, 560), s.revise(first, cancellation, 0)
+			s.send(first, second, cancel, second)
+			s.expect(cancel, 1)
+		},
+		"a replacement is sent again after an operator has replaced it": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, third := s.revise(first, replacement, 560), s.revise(first, original, 42)
+			s.send(first, second, third)
+			s.operate()
+			s.send(second)
+			s.expect(third, 1)
+		},
+		"a cancellation is sent again after a reissue": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel, reissue := s.revise(first, cancellation, 0), s.revise(first, original, 380)
+			s.send(first, cancel, reissue)
+			s.operate()
+			s.send(cancel)
+			s.expect(reissue, 1)
+		},
+		"a replacement is wrapped after the next day's": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second := s.revise(first, replacement, 560)
+			s.now = s.now.Add(day)
+			third := s.revise(first, replacement, 42)
+			s.send(first, third, second)
+			s.expect(third, 1)
+		},
+		"a replacement is overtaken in transit": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first)
+			second := s.wrap(s.revise(first, replacement, 560))
+			third := s.revise(first, replacement, 42)
+			s.send(third)
+			s.deliver(second)
+			s.expect(third, 0)
+		},
+		"a return to the live version overtakes a replacement": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first, s.revise(first, replacement, 560))
+			third := s.wrap(s.revise(first, replacement, 42))
+			fourth := s.revise(first, replacement, 560)
+			s.send(fourth)
+			s.deliver(third)
+			s.expect(fourth, 1)
+		},
+		"an original is wrapped after its cancellation": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel := s.revise(first, cancellation, 0)
+			s.send(cancel, first)
+			s.expect(cancel, 1)
+		},
+		"a replacement is wrapped after the cancellation of the same day": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, cancel := s.revise(first, replacement, 400), s.revise(first, cancellation, 0)
+			s.send(first, cancel, second)
+			s.expect(cancel, 1)
+		},
+	})
+}
+
+func TestWrongClockDropsNoVersion(t *testing.T) {
+	sendAt := func(s *story, v *version, wrongBy time.Duration) {
+		t := s.wrap(v)
+		t.stamped = t.stamped.Add(wrongBy)
+		s.deliver(t)
+	}
+	tell(t, canMark, map[string]func(*story){
+		"a replacement": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second := s.revise(first, replacement, 390)
+			s.send(first, second)
+			sendAt(s, s.revise(first, replacement, 380), -12*time.Hour)
+			s.expect(second, 1)
+		},
+		"a cancellation": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first)
+			sendAt(s, s.revise(first, cancellation, 0), -12*time.Hour)
+			s.expect(first, 1)
+		},
+		"an unchanged reissue": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel := s.revise(first, cancellation, 0)
+			s.send(first, cancel)
+			sendAt(s, s.revise(first, original, 400), -12*time.Hour)
+			s.expect(cancel, 1)
+		},
+		"one wrong year costs one review": func(s *story) {
+			first := s.issue(1, glnOnly)
+			sendAt(s, first, 365*day)
+			s.send(s.revise(first, replacement, 390))
+			s.expect(first, 1)
+			s.operate()
+			third := s.revise(first, replacement, 380)
+			s.send(third)
+			s.expect(third, 0)
+		},
+	})
+}
+
+// equalTo gives a first version the goods of another supplier's, and takes the orders from both.
+func (v *version) equalTo(other *version) {
+	v.document.order, other.document.order = "", ""
+	v.line = other.line
+}
+
+func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
+	tell(t, canMark, map[string]func(*story){
+		"other business is posted although the suppliers cannot be compared": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			s.send(a, b)
+			s.expect(a, 0)
+			s.expect(b, 0)
+		},
+		"replace ends only the document that it shows": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			b.equalTo(a)
+			cancel, reissue := s.revise(a, cancellation, 0), s.revise(a, original, 400)
+			s.send(a, cancel, reissue, b)
+			s.choose(gateway.ProcessAsNew, b)
+			s.choose(gateway.Replace, reissue)
+			s.expect(reissue, 0)
+			s.expect(b, 0)
+		},
+		"another supplier's correction blocks no release": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			b.equalTo(a)
+			corrected := s.revise(a, replacement, 380)
+			s.send(a, b, corrected)
+			s.choose(gateway.ProcessAsNew, b)
+			s.expect(corrected, 0)
+			s.expect(b, 0)
+		},
+		"a cancellation holds no other supplier's document": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			cancel := s.revise(a, cancellation, 0)
+			cancel.withoutParties = true
+			s.send(a, cancel)
+			s.operate()
+			s.send(b)
+			s.expect(b, 0)
+		},
+	})
+}
+
+func TestCorrectedPartyIsHeld(t *testing.T) {
+	corrected := func(s *story, first *version, quantity int) {
+		second := s.revise(first, original, quantity)
+		second.party = first.document.supplier.party(1)
+		s.send(first, second)
+		s.expect(first, 1)
+	}
+	tell(t, func(string, string) bool { return true }, map[string]func(*story){
+		"on the same day": func(s *story) { corrected(s, s.issue(1, glnOnly), 400) },
+		"a day later, without an order": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			s.now = s.now.Add(day)
+			corrected(s, first, 400)
+		},
+	})
+}
+
+func TestQueueIsSafeToWorkFromTheTop(t *testing.T) {
+	tell(t, func(string, string) bool { return true }, map[string]func(*story){
+		"newest first": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, third := s.revise(first, original, 20), s.revise(first, original, 30)
+			s.send(first, second, third)
+			s.choose(gateway.Replace, third)
+			s.choose(gateway.Replace, second)
+			s.expect(third, 0)
+		},
+		"oldest first": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, third := s.revise(first, original, 20), s.revise(first, original, 30)
+			s.send(first, second, third)
+			s.choose(gateway.Replace, second)
+			s.choose(gateway.Replace, third)
+			s.expect(third, 0)
+		},
+	})
+}
+
+func TestBatchesLeadToTheTruth(t *testing.T) {
+	tell(t, func(_, format string) bool { return format != ubl }, map[string]func(*story){
+		"a batch is sent again to change one message, after another was replaced": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, glnOnly)
+			b.document.number += "-2"
+			s.deliver(s.wrap(a, b))
+			replaced, changed := s.revise(b, replacement, 42), s.revise(a, original, 380)
+			s.send(replaced)
+			s.deliver(s.wrap(changed, b))
+			s.expect(replaced, 0)
+			s.choose(gateway.Replace, changed)
+			s.expect(changed, 0)
+			s.expect(replaced, 0)
+		},
+		"a held original and its replacement are released together": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			b.equalTo(a)
+			replaced := s.revise(b, replacement, 380)
+			s.send(a)
+			s.deliver(s.wrap(b, replaced))
+			s.choose(gateway.ProcessAsNew, b)
+			s.expect(a, 0)
+			s.expect(replaced, 0)
+		},
+	})
+}
+
+func TestAdviceIsCorrectedByCancellingIt(t *testing.T) {
+	isAdvice := func(class, _ string) bool { return class == despatch }
+	tell(t, isAdvice, map[string]func(*story){
+		"in one interchange where the format allows": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel, corrected := s.revise(first, cancellation, 0), s.revise(first, original, 380)
+			if s.send(first); s.format == ubl {
+				s.send(cancel, corrected)
+			} else {
+				s.deliver(s.wrap(cancel, corrected))
+			}
+			s.expect(corrected, 0)
+		},
+		"a cancellation without parties is decided last": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel, corrected := s.revise(first, cancellation, 0), s.revise(first, original, 380)
+			cancel.withoutParties = true
+			s.send(first, cancel, corrected)
+			s.choose(gateway.Replace, corrected)
+			if s.choose(gateway.Replace, cancel) {
+				s.t.Error("the older cancellation was applied")
+			}
+			s.expect(corrected, 1)
+		},
+		"the corrected advice overtakes the cancellation, and is sent again": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first)
+			cancel := s.wrap(s.revise(first, cancellation, 0))
+			corrected := s.revise(first, original, 380)
+			s.send(corrected)
+			s.deliver(cancel)
+			s.send(corrected)
+			s.expect(corrected, 0)
+		},
+	})
+}
+
+func TestSecondFormatThroughASecondPartner(t *testing.T) {
+	convert := func(s *story, v *version) {
+		t := s.wrap()
+		t.channel, t.format = direct, ubl
+		t.carry(v, true)
+		s.deliver(t)
+	}
+	tell(t, func(class, format string) bool { return class != order && format != ubl }, map[string]func(*story){
+		"an equal document is held": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			s.send(first)
+			convert(s, first)
+			s.expect(first, 1)
+		},
+		"an operator applies a correction to the other partner's copy": func(s *story) {
+			first := s.issue(1, glnOnly)
+			convert(s, first)
+			corrected := s.revise(first, replacement, 380)
+			s.send(corrected)
+			s.expect(first, 1)
+			s.choose(gateway.Replace, corrected)
+			s.expect(corrected, 0)
+		},
+	})
+}
