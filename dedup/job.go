@@ -28,7 +28,8 @@ type Job struct {
 	Traceparent string // W3C trace context of the delivery that queued the job; "" if it was not traced
 }
 
-// QueueJobs creates jobs that are due immediately. The caller must have locked or claimed their keys.
+// QueueJobs creates jobs that are due immediately, and run in the given order. The caller must have locked or claimed
+// their keys.
 func QueueJobs(b *pgx.Batch, jobs []Job) {
 	n := len(jobs)
 	if n == 0 {
@@ -46,9 +47,10 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 		}
 	}
 	b.Queue(`
-		insert into job (partner_id, message_id, payload_sha256, traceparent)
-		select partner_id, message_id, payload_sha256, nullif(traceparent, '')
-		from unnest($1::text[], $2::text[], $3::bytea[], $4::text[]) as j (partner_id, message_id, payload_sha256, traceparent)`,
+		insert into job (partner_id, message_id, payload_sha256, traceparent, since)
+		select partner_id, message_id, payload_sha256, nullif(traceparent, ''), now() + (place - 1) * interval '1 microsecond'
+		from unnest($1::text[], $2::text[], $3::bytea[], $4::text[])
+			with ordinality as j (partner_id, message_id, payload_sha256, traceparent, place)`,
 		partner, message, sha, traceparent)
 }
 
@@ -124,14 +126,21 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// Take leases the partner's most overdue job. The term parameter is the duration of the lease. Take returns nil if no
-// job is due.
+// Take leases the partner's oldest job for the given term. It returns nil if that job is running or not due, so a
+// partner's jobs run one at a time, and a correction is processed after its original.
+//
+// A job that has failed keeps its place for two retries. After that, later jobs pass it while it waits or runs. They pass
+// further failed jobs at once for as long as it exists, so that the delays of many failures do not add up.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
-		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
+		with next as materialized (
+			select message_id, payload_sha256 from job, lateral (select failures::int + passing + lost) as n (setbacks)
+			where partner_id = $1 and (due_at <= now() or setbacks = 0
+				or setbacks <= 2 and since = (select min(since) from job where partner_id = $1))
+			order by since, message_id limit 1),
+		due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
 			select message_id, payload_sha256 from job
-			where partner_id = $1 and due_at <= now()
-			order by due_at limit 1
+			where partner_id = $1 and (message_id, payload_sha256) = (select * from next) and due_at <= now()
 			for update skip locked)
 		update job as j set lease_id = $2, due_at = now() + $3, lost = least(j.lost + (j.lease_id is not null)::int, 32767)
 		from due

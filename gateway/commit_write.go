@@ -19,6 +19,7 @@ func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 	var all rowSet
 	plans, results := make([]*plan, 0, len(sets)), make([]*result, 0, len(sets))
 	for _, s := range sets {
+		tx.Check(s.checkVersionOrder(ctx, tx))
 		dedup.QueueChanges(tx.Batch, s.changedKeys())
 		tx.Check(dedup.WriteMessages(ctx, tx.Conn, s.in.keys))
 		plans, results = append(plans, s.plan), append(results, s.results...)

@@ -123,6 +123,7 @@ func TestConcurrentInvoicesOfASupplierFromAnEarlierRelease(t *testing.T) {
 	if _, err := lock.Exec(ctx, `lock supplier_account in share mode`); err != nil {
 		t.Fatal(err)
 	}
+	r.exec(`update job set passing = 3`) // jobs that have failed this often do not wait for each other
 	results := make(chan error, 2)
 	for range 2 {
 		job := r.take("acme")

@@ -3048,6 +3048,8 @@ CREATE INDEX invoice_unposted_number ON public.invoice_unposted USING btree (num
 
 CREATE INDEX job_due ON public.job USING btree (partner_id, due_at);
 
+CREATE INDEX job_order ON public.job USING btree (partner_id, since);
+
 CREATE UNIQUE INDEX key_import_file ON public.key_import USING btree (file_sha256) WHERE (NOT dry_run);
 
 CREATE INDEX match_document_any_number ON public.match_document USING btree (number) WHERE (class <> 'order'::text);

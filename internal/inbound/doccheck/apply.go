@@ -37,6 +37,7 @@ type placement struct {
 	revision     int // zero for a separate document
 	cancellation bool
 	inherited    []documents.Finding // see inheritedFindings
+	earlier      []documents.Ref     // see EarlierVersions
 }
 
 // apply carries out a decision in memory.
@@ -112,6 +113,11 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	}
 	if d.Under.Key != x.profile.Key() {
 		placed.lineage = d.Under.Key
+	}
+	for _, c := range m.candidates[x.group] {
+		if !c.Uncommitted && (c.key == placed.documentKey || c.Lineage == d.Under) {
+			placed.earlier = append(placed.earlier, documents.Ref{Partner: c.Partner, ID: c.ID})
+		}
 	}
 	m.placements[e.ID] = placed
 	posted := posting.Document{Partner: d.Under.Partner, ID: e.ID, Facts: x.facts, Stamp: e.Stamp, Lineage: d.Under,
@@ -226,6 +232,14 @@ func (p *placement) complete(row *documents.Row) {
 			row.CancelledBy = new(row.Document.ID)
 		}
 	}
+}
+
+// EarlierVersions returns the stored versions of the documents that the check posts.
+func (ck *Check) EarlierVersions() (list []documents.Ref) {
+	for _, placed := range ck.placements {
+		list = append(list, placed.earlier...)
+	}
+	return list
 }
 
 // Voids reports whether the check replaces or cancels a document, or posts it as already superseded.
