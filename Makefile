@@ -141,6 +141,9 @@ test-race-all: setup tools ## Run the tests of all concurrent code with the race
 		./internal/cli ./internal/cli/demo ./internal/api/apiserver ./internal/payables/{erp,payment}/scenarios ./test/{cases,identity,torture} && \
 		exit $${failed:-0}
 
+test-sweep: setup ## Send every pair of a document and its changed resend through a gateway (CI sends 1%)
+	@$(GO_TEST) -tags $(TAGS) -count=1 -timeout 4h ./test/identity -run '^TestSweep$$' -sweep 1
+
 test-plain: setup ## Run the untagged tests without any build settings
 	go test -count=1 ./...
 
@@ -202,7 +205,7 @@ tools: ## Install the external tools that the integration tests need
 	@test/install
 
 # The weekly job in .github/workflows/ci.yml lists the same parts.
-ALL_PARTS := platforms test-plain test-long test-race-all interop-as2 interop-as4 interop-edi big-invoices big-mail
+ALL_PARTS := platforms test-plain test-long test-race-all test-sweep interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
 PARTS     ?= $(ALL_PARTS)
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
