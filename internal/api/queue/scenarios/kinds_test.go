@@ -26,7 +26,10 @@ type scenario struct {
 	setUp func(r *rig)
 	occur func(r *rig, cause string, n int) // n is new in each call
 	fix   func(r *rig)                      // removes the cause acme; nil if only a dismissal does
+	// otherReason causes a problem of the partner acme that differs from those of occur only in its reason.
+	otherReason func(r *rig)
 
+	stops    bool // three occurrences keep documents or events from flowing
 	oneCause bool // the kind has at most one problem
 	lasting  bool // a condition: nothing that occurs while it lasts is new
 	alone    bool // it delays the events of other tests
@@ -96,7 +99,7 @@ func scenarios() map[string]scenario {
 				asked := fmt.Sprintf(`{"problem_id": %q, "decision": "keep_original", "reason": "sent_by_mistake"}`, r.rows("drift")[0].ID)
 				r.Ask(r.Tokens[accounts.Operator], "POST", "/queue/resolve", asked, "Content-Type", "application/json")
 			}},
-		"rejection": {
+		"rejection": {stops: true,
 			occur: func(r *rig, cause string, n int) {
 				r.Receive("acme", "", invoice("acme", n, "+9520002000019:14+", "+"+cause+":ZZZ+"))
 			},
@@ -105,7 +108,8 @@ func scenarios() map[string]scenario {
 					r.Receive("acme", "", renumbered(n, 100+n))
 				}
 			}},
-		"refusal": {
+		"refusal": {stops: true,
+			otherReason: func(r *rig) { r.deliver("acme", "other", "sealed", "decryption-failed") },
 			occur: func(r *rig, partner string, n int) {
 				r.deliver(partner, fmt.Sprint(n), "sealed", "authentication-failed")
 			},
@@ -135,7 +139,7 @@ func scenarios() map[string]scenario {
 		"unchecked_duplicates": {oneCause: true, lasting: true,
 			occur: func(r *rig, _ string, n int) { r.adoptUnchecked(n) },
 			fix:   sql(`delete from inbox`)},
-		"source": {
+		"source": {stops: true,
 			occur: func(r *rig, name string, n int) {
 				r.exec(`insert into source (name, spec) values ('%s', '{"name": "%[1]s", "kafka": {"topic": "edi"}}') on conflict do nothing;
 					insert into source_status (source, process_id, revision, failing, last_error, last_error_at, running_until)
@@ -163,7 +167,7 @@ func scenarios() map[string]scenario {
 				r.exec(`update effect set attempts = 1, failure = 'disk full' where state = 1`)
 			},
 			fix: sql(`update effect set state = 3, ended_at = now() where partner_id = 'acme'`)},
-		"subscription": {
+		"subscription": {stops: true,
 			occur: func(r *rig, name string, n int) {
 				r.exec(`update subscription_stream set attempts = 1, failure = '503', failing_since = now() where partner_id = '%s'`, r.stream(name, n))
 			},
@@ -192,14 +196,14 @@ func scenarios() map[string]scenario {
 					r.must(err)
 				}
 			}},
-		"paused_queue": {
+		"paused_queue": {stops: true,
 			occur: func(r *rig, partner string, n int) {
 				r.exec(`update effect set position = %d where event_id = '%s';
 					insert into effect_pause (partner_id, target, failures, due_at) values ('%s', '%s', 99, now()) on conflict do nothing`,
 					n, r.event(partner, outbound.TargetName), partner, outbound.TargetName)
 			},
 			fix: sql(`delete from effect_pause where partner_id = 'acme'`)},
-		"feed_stall": {oneCause: true, alone: true,
+		"feed_stall": {stops: true, oneCause: true, alone: true,
 			occur: func(r *rig, partner string, _ int) {
 				if stalling == nil {
 					tx, err := r.Pool.Begin(r.T.Context())
@@ -356,6 +360,9 @@ func (s scenario) run(r *rig, kind queue.Kind) {
 		r.T.Fatal("further occurrences have changed the row's ID")
 	}
 	row = r.rows(kind.Name)[0]
+	if row.Stops != s.stops || s.stops && row.Risk != "high" && row.Risk != "critical" {
+		r.T.Errorf("the row stops traffic: %t, want %t; its risk is %s", row.Stops, s.stops, row.Risk)
+	}
 	others := 0
 	if !s.oneCause {
 		others = 1
@@ -377,5 +384,10 @@ func (s scenario) run(r *rig, kind queue.Kind) {
 			others++
 		}
 		expect("an occurrence after the dismissal", others)
+	}
+	if s.otherReason != nil {
+		before := len(open)
+		s.otherReason(r)
+		expect("another reason", before+1)
 	}
 }

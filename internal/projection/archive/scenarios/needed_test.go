@@ -206,6 +206,29 @@ func TestOnlyOverduePayloadsGoBeforeTheirMonthEnds(t *testing.T) {
 	expect("after that month", map[string]int{"refused": 0})
 }
 
+func TestOverduePayloadIsPurgedOnlyWithAnIntactCopy(t *testing.T) {
+	t.Parallel()
+	r := newLimitRig(t, "")
+	s := &subject{rig: r, retention: "payloads: 30d"}
+	s.Partner = "owed"
+	s.apply("")
+	s.subscribe(outbox.Spec{})
+	s.receive()
+	r.days(65)
+	r.purge() // the undelivered event keeps the payload beyond its month
+	packs := files(t, r.archive.Location, ".zip")
+	if len(packs) != 1 || r.count("payload") != 1 {
+		t.Fatalf("%d packs and %d payloads, want one of each", len(packs), r.count("payload"))
+	}
+	s.resume()
+	flip(t, packs[0])
+	r.purge()
+	if n := r.count("payload"); n != 0 {
+		t.Errorf("%d overdue payloads are left", n)
+	}
+	r.expect(true, s.original)
+}
+
 func TestDecisionDuringAPurgeKeepsThePayloadOfItsEvent(t *testing.T) {
 	r := newLimitRig(t, "")
 	s := &subject{rig: r, retention: "payloads: 30d, quarantine: 30d", settings: "four_eyes: off"}
