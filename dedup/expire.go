@@ -12,7 +12,7 @@ import (
 
 // ExpireImportedNumbers deletes the expired document keys that were imported from a former gateway.
 func ExpireImportedNumbers(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count, error) {
-	return expiry.Rows{Table: "document_key", Time: "t.first_at", Where: "t.imported"}.Expire(ctx, tx, s)
+	return expiry.Rows{Table: "document_key", Time: expiry.LastVersionOf("t"), Where: "t.imported"}.Expire(ctx, tx, s)
 }
 
 // ExpireImports deletes the descriptions of the imports that are older than every partner's period.

@@ -308,22 +308,24 @@ func PagesOfGuards(ctx context.Context, tx pgx.Tx, today time.Time, page int, ea
 // PagesOfShortenedGuards is PagesOfGuards for those of a partner's document keys that ShortenGuards would make due.
 func PagesOfShortenedGuards(ctx context.Context, tx pgx.Tx, partner string, period time.Duration, today time.Time, page int, each func([]DueGuard) error) error {
 	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+`
-		where g.partner_id = $1 and g.first_at < $2 and g.purge_on >= $3::date and not g.imported`,
+		where g.partner_id = $1 and `+expiry.LastVersionOf("g")+` < $2 and g.purge_on >= $3::date and not g.imported`,
 		[]any{partner, today.Add(-period), today}, page,
 		func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
 }
 
-// ShortenGuards brings the purge dates of up to limit of a partner's document keys forward to the end of a period. It
-// continues after the given key, and returns the last one that it has examined, or nil if none is left.
+// ShortenGuards brings the purge dates of up to limit of a partner's document keys forward to the end of a period, which
+// starts with a key's last version. It continues after the given key, and returns the last one that it has examined, or
+// nil if none is left.
 func ShortenGuards(ctx context.Context, tx pgx.Tx, partner string, period time.Duration, after []byte, limit int) (last []byte, err error) {
 	if err := tx.QueryRow(ctx, `
 		with page as (
 			select document_key from document_key
 			where partner_id = $1 and document_key > coalesce($3, ''::bytea) order by document_key limit $4),
 		late as (
-			select document_key, day from document_key, lateral (select ((first_at at time zone 'UTC') + $2::interval)::date) as d (day)
+			select document_key, day from document_key k,
+				lateral (select ((`+expiry.LastVersionOf("k")+` at time zone 'UTC') + $2::interval)::date) as d (day)
 			where partner_id = $1 and document_key = any(array(select document_key from page)) and purge_on > day and not imported
-			order by document_key for update of document_key),
+			order by document_key for update of k),
 		shortened as (
 			update document_key g set purge_on = late.day from late where g.partner_id = $1 and g.document_key = late.document_key)
 		select (select document_key from page order by 1 desc limit 1)`, partner, period, after, limit).Scan(&last); err != nil {

@@ -64,7 +64,7 @@ id: %s
 name: %s
 organisation: nordhafen
 identifiers: [{qualifier: "14", id: "%s"}]
-types: [INVOIC, DESADV]
+types: [INVOIC, DESADV, ORDERS]
 %s
 `, id, id, gln, settings)))
 	if err != nil {
@@ -121,7 +121,7 @@ func (a *aged) invoice(transportID string) (text, key string) {
 }
 
 // purge runs a preview and then the purge, and requires their row counts to match.
-func (a *aged) purge() *purge.Report {
+func (a *aged) purge(ignored ...cmp.Option) *purge.Report {
 	a.t.Helper()
 	ctx := context.Background()
 	preview, err := a.purger.Preview(ctx, nil)
@@ -132,7 +132,7 @@ func (a *aged) purge() *purge.Report {
 	if err != nil || r.State != purge.Done {
 		a.t.Fatalf("purge: %+v, %v", r, err)
 	}
-	if diff := cmp.Diff(preview.Steps, r.Steps, cmpopts.IgnoreFields(purge.Step{}, "Bytes")); diff != "" {
+	if diff := cmp.Diff(preview.Steps, r.Steps, cmpopts.IgnoreFields(purge.Step{}, "Bytes"), cmp.Options(ignored)); diff != "" {
 		a.t.Fatalf("%s: row counts differ (-preview +run):\n%s", a.clock, diff)
 	}
 	return r

@@ -54,8 +54,8 @@ func (r *run) withLateStoredKeys(ctx context.Context, q pgrows.Querier) ([]strin
 		}
 		return now.Add(-storedKeyPeriod(r.rules.Partners[partner]))
 	}).Due(ctx, q, `
-		select from document_key where partner_id = due.partner and not imported
-			and purge_on > ((first_at at time zone 'UTC') + ($4 - due.before))::date`, now)
+		select from document_key k where partner_id = due.partner and not imported
+			and purge_on > ((`+expiry.LastVersionOf("k")+` at time zone 'UTC') + ($4 - due.before))::date`, now)
 }
 
 // withSelectedRows returns the partners that have a row between the selection's start and cutoff.

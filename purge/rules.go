@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -100,10 +101,21 @@ func storedKeyPeriod(p *partners.Retained) time.Duration {
 	return 2 * p.InForce.DedupWindow
 }
 
-// keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window and at least as
-// long as its deduplication key. The reviewed parameter says that an open drift concerns one of its documents. If the
-// deduplication key still exists, keyDeleted reports whether this run deletes it. shipments is the result of
-// shipmentExpiries.
+// lastVersion returns the time at which the period of a stored key starts, as expiry.LastVersionOf does.
+func lastVersion(g *dedup.DueGuard) time.Time {
+	last := g.First
+	for _, id := range g.IDs {
+		if posted := journal.TimeOf(id); len(g.IDs) > 1 && id.Version() == 7 && posted.After(last) {
+			last = posted
+		}
+	}
+	return last
+}
+
+// keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window after its last version,
+// and at least as long as its deduplication key. The reviewed parameter says that an open drift concerns one of its
+// documents. If the deduplication key still exists, keyDeleted reports whether this run deletes it. shipments is the result
+// of shipmentExpiries.
 func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[dedup.GuardRef]time.Time,
 	keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
 	today := r.today()
@@ -114,7 +126,7 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 		return OpenDrift, r.recheck(g.Partner)
 	}
 	if p := r.Partners[g.Partner]; p != nil {
-		if on := day(g.First.Add(storedKeyPeriod(p))); !on.Before(today) {
+		if on := day(lastVersion(g).Add(storedKeyPeriod(p))); !on.Before(today) {
 			return InForce, on
 		}
 	}
