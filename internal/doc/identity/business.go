@@ -53,7 +53,8 @@ func (p *pair) otherBusiness() bool {
 	}
 	listedPrice := slices.ContainsFunc(l.body.lines, func(x line) bool { return x.gtin != "" })
 	common := len(l.body.lines) <= 1 && (!msgtype.ClassOf(l.Class).Payable || listedPrice || l.hasRoundTotal())
-	return mayCoincide && p.days > 0 && (common || p.ordinaryGoods() && p.otherAccount())
+	unrelated := p.supplier.relation == otherParty && !overlap(e.accounts, l.accounts)
+	return mayCoincide && p.days > 0 && (common || unrelated && p.ordinaryGoods())
 }
 
 // mayShareNumber reports whether only their suppliers could tell two documents apart, as with the fees of franchisees.
