@@ -34,6 +34,10 @@ type DocumentDecision struct {
 	Cancellation, Test                bool
 	StoredKey                         [32]byte // see GuardRef
 	DeliveryNotes                     []int64  // of a held despatch advice, as shipment keys
+
+	// The content digest and the stamp of a held message. They are not read back.
+	HeldContent []byte
+	HeldStamp   string
 }
 
 const documentDecisionColumns = `message_index, rule, action, held_by, original_partner, original_id, original_number,
@@ -48,7 +52,7 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 	}
 	var partner, key, variant, index, rule, action, heldBy, originalPartner, originalID, originalNumber columns.Column
 	var class, format, typeCode, function, number, supplier, currency, amount, cancellation, test, storedKey columns.Column
-	var deliveryNotes columns.Column
+	var deliveryNotes, heldContent, heldStamp columns.Column
 	for i := range list {
 		d := &list[i]
 		partner.Text(d.Key.Partner)
@@ -83,14 +87,21 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 		} else {
 			deliveryNotes.Marshal(d.DeliveryNotes)
 		}
+		if d.HeldContent == nil {
+			heldContent.Null()
+			heldStamp.Null()
+		} else {
+			heldContent.Bytes(d.HeldContent)
+			heldStamp.Text(d.HeldStamp)
+		}
 	}
 	columns.Queue(b, `
-		insert into document_decision (partner_id, message_id, payload_sha256, `+documentDecisionColumns+`)
+		insert into document_decision (partner_id, message_id, payload_sha256, `+documentDecisionColumns+`, held_content, held_stamp)
 		select unnest($1::text[]), unnest($2::text[]), unnest($3::bytea[]), unnest($4::integer[]), unnest($5::text[]),
 			unnest($6::text[]), unnest($7::text[]), unnest($8::text[]), unnest($9::uuid[]), unnest($10::text[]),
 			unnest($11::text[]), unnest($12::text[]), unnest($13::text[]), unnest($14::text[]), unnest($15::text[]),
 			unnest($16::text[]), unnest($17::text[]), unnest($18::text[]), unnest($19::boolean[]), unnest($20::boolean[]),
-			unnest($21::bytea[]), unnest($22::jsonb[])
+			unnest($21::bytea[]), unnest($22::jsonb[]), unnest($23::bytea[]), unnest($24::text[])
 		on conflict (partner_id, message_id, payload_sha256, message_index) do update
 		set rule = excluded.rule, action = excluded.action,
 			held_by = coalesce(nullif(excluded.held_by, ''), document_decision.held_by),
@@ -98,7 +109,7 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 			original_number = excluded.original_number`,
 		&partner, &key, &variant, &index, &rule, &action, &heldBy, &originalPartner, &originalID, &originalNumber,
 		&class, &format, &typeCode, &function, &number, &supplier, &currency, &amount, &cancellation, &test, &storedKey,
-		&deliveryNotes)
+		&deliveryNotes, &heldContent, &heldStamp)
 }
 
 // recordable shortens a partner's value and makes it valid text, so that recording a duplicate cannot fail its delivery.

@@ -723,7 +723,9 @@ CREATE TABLE public.document_decision (
     cancellation boolean NOT NULL,
     test boolean NOT NULL,
     stored_key bytea NOT NULL,
-    delivery_notes jsonb
+    delivery_notes jsonb,
+    held_content bytea,
+    held_stamp text
 );
 
 CREATE TABLE public.document_key (
@@ -2845,6 +2847,8 @@ CREATE INDEX document_batches ON public.document USING gin ((((jsonb_path_query_
 CREATE INDEX document_cited_number ON public.document USING btree (cited_number) WHERE (cited_number IS NOT NULL);
 
 CREATE INDEX document_decision_held_advice ON public.document_decision USING btree (partner_id) WHERE ((class = 'despatch'::text) AND (held_by <> ''::text));
+
+CREATE INDEX document_decision_held_content ON public.document_decision USING btree (partner_id, held_content) WHERE (held_content IS NOT NULL);
 
 CREATE INDEX document_decision_held_order ON public.document_decision USING btree (partner_id) WHERE ((class = 'order'::text) AND (action = 'hold'::text));
 

@@ -35,6 +35,19 @@ func TestNewEnvelopeIsNoNewVersion(t *testing.T) {
 			s.send(second)
 			s.expect(third, 1)
 		},
+		"a replacement that was held is sent again after the next": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first)
+			second := s.revise(first, replacement, 560)
+			wronglyDated := s.wrap(second)
+			wronglyDated.stamped = s.now.Add(-day)
+			s.deliver(wronglyDated)
+			third := s.revise(first, replacement, 42)
+			s.send(third)
+			s.operate()
+			s.send(second)
+			s.expect(third, 1)
+		},
 		"a cancellation is sent again after a reissue": func(s *story) {
 			first := s.issue(1, glnOnly)
 			cancel, reissue := s.revise(first, cancellation, 0), s.revise(first, original, 380)

@@ -30,6 +30,9 @@ type Evidence struct {
 	Imported   Import
 	PostKnown  bool // the partner has known_document: note for the message's class
 
+	// HeldIn has the stamps of the envelopes in which the same message was held before, whatever became of those copies.
+	HeldIn []string
+
 	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has several.
 	ResentBatches []string
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/lineage"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // matchKind says how a message relates to the documents that are already posted.
@@ -60,9 +61,16 @@ func assess(e *Evidence) *situation {
 // another number is no candidate, so the candidates in its lineage speak for it.
 func (s *situation) mayBeRelated(id uuid.UUID) bool {
 	if c := s.candidate(id); c != nil {
-		return c.Result.Verdict != identity.Different
+		return c.Result.Verdict != identity.Different && !s.cancelsForOther(*c)
 	}
 	return !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return c.Lineage == s.Own })
+}
+
+// cancelsForOther reports whether c has cancelled a document, and is not known to be from the message's supplier. A
+// cancellation states little, so the cancelled document is compared instead.
+func (s *situation) cancelsForOther(c Candidate) bool {
+	return c.Facts.Revision == model.RevisionCancel && c.Lineage != nil && len(c.Lineage.Documents) > 1 &&
+		!c.oneSupplier() && !s.Operator.shows(c)
 }
 
 func (s *situation) candidate(id uuid.UUID) *Candidate {

@@ -31,7 +31,9 @@ type order struct {
 	function int // a correction follows the first original
 	arrival  int // only of a held message; it decides only if the sender's evidence does not
 
-	beforeRepeat bool // the other version was sent again after the message
+	// crossed is set if the message also came in an earlier envelope, or the other version in a later one, and the order of
+	// those envelopes is another.
+	crossed bool
 }
 
 func (o order) saysNewer() bool { return max(o.clock, o.issued, o.counter, o.position, o.function) > 0 }
@@ -39,7 +41,7 @@ func (o order) saysNewer() bool { return max(o.clock, o.issued, o.counter, o.pos
 func (o order) saysOlder() bool { return min(o.clock, o.issued, o.counter, o.position) < 0 }
 
 // newer reports whether the evidence agrees that the message is newer.
-func (o order) newer() bool { return o.saysNewer() && !o.saysOlder() && !o.beforeRepeat }
+func (o order) newer() bool { return o.saysNewer() && !o.saysOlder() && !o.crossed }
 
 // seemsOlder reports whether the message is older if the sender's clock and counter are right.
 func (o order) seemsOlder() bool { return !o.saysNewer() && (o.saysOlder() || o.arrival < 0) }
@@ -107,16 +109,21 @@ func (s *situation) lastVersion() *Candidate {
 	return s.candidate(s.lineage.Latest())
 }
 
-// orderInLineage compares the message with the last version of the matched lineage. That version may have been sent
-// again, and a repeat cannot be told from a return to its content, so a newer message must also follow the repeat.
+// orderInLineage compares the message with the last version of the matched lineage. Either may have been sent several
+// times. A repeat cannot be told from a return to the same content, so the message is newer only if all its envelopes are.
 func (s *situation) orderInLineage() order {
 	sent := lastSent(s.lineage)
-	last := s.lastVersion()
-	if last == nil {
-		return s.envelopeOrder(sent)
+	o := s.envelopeOrder(sent)
+	if last := s.lastVersion(); last != nil {
+		precedesRepeat := !strings.HasPrefix(sent, last.Stamp) && o.saysOlder()
+		o = s.orderWith(last)
+		o.crossed = precedesRepeat
 	}
-	o := s.orderWith(last)
-	o.beforeRepeat = !strings.HasPrefix(sent, last.Stamp) && s.envelopeOrder(sent).saysOlder()
+	for _, stamp := range s.HeldIn {
+		earlier := s.Message
+		earlier.Stamp = stamp
+		o.crossed = o.crossed || earlier.envelopeOrder(sent).saysOlder()
+	}
 	return o
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
@@ -20,10 +19,7 @@ func (s *situation) relates(c Candidate) bool {
 	if c.Result.ByShipment {
 		return s.staysLive(c) && !s.allowsRepeatOf(c)
 	}
-	// A cancellation states little, so the document that it has cancelled is compared with other suppliers' instead.
-	cancelsOther := c.Facts.Revision == model.RevisionCancel && c.Lineage != nil && len(c.Lineage.Documents) > 1 &&
-		!c.oneSupplier() && !s.Operator.shows(c)
-	return c.Result.Verdict != identity.Different && !cancelsOther
+	return c.Result.Verdict != identity.Different && !s.cancelsForOther(c)
 }
 
 // allowsRepeatOf reports whether the partner's known_document setting lets the message repeat the goods of c under

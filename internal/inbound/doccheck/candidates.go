@@ -86,6 +86,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	var shipments shipmentLookup[int] // by group
 	var unmapped unmappedLookup[int]  // by group
 	var renumbered renumberedLookup
+	var held heldLookup
 	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
@@ -95,6 +96,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		}
 		shipments.add(x.group, x)
 		unmapped.add(x.group, x)
+		held.add(x)
 		ref := x.ref
 		renumbered.add(m.Check, x, func(original posting.Ref) { m.renumbered[ref] = &original })
 		for partner := range x.partners {
@@ -147,6 +149,8 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	shipments.queue(s.Batch, m.Host, add, func(d *documents.Candidate) { unindexed = append(unindexed, d) })
 	unmapped.queue(s.Batch, func(group int, d *documents.Candidate) { add(group, d, newCandidate(m.Host, d)) })
 	renumbered.queue(s.Batch)
+	m.heldIn = map[postRef][]string{}
+	held.queue(s.Batch, m.heldIn)
 	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
 		add(groupOf[i], d, newCandidate(m.Host, d))
 	})

@@ -35,6 +35,7 @@ type matcher struct {
 	renumbered  map[postRef]*posting.Ref // see renumberedLookup
 	unchanged   map[postRef]*candidate   // see findUnchanged
 
+	heldIn        map[postRef][]string      // see heldLookup
 	resentBatches map[*Interchange][]string // see findResentBatches
 	sharedOrders  map[partnerOrder]bool     // see findSharedOrders
 
@@ -132,6 +133,7 @@ func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 		e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document, Scope: c.scope, Result: c.result})
 	}
 	e.Facts = x.facts // the comparison may have loaded the whole document
+	e.HeldIn = m.heldIn[x.ref]
 	e.ResentBatches = m.resentBatches[x.Interchange]
 	e.PartlyCompared = m.partlyCompared(x)
 	e.Separate = m.guardAt(x, x.separateKey())

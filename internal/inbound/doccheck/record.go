@@ -31,7 +31,13 @@ func (m *matcher) record(ctx context.Context, tx *pgtx.Tx, x *message, d *postin
 		row.Amount = total.String()
 	}
 	if d.Action == posting.Hold {
+		received, err := x.post.digests() // before adoptContent, as heldLookup has them
+		if err != nil {
+			return err
+		}
 		row.HeldBy = d.Rule
+		row.HeldContent = received.content[:]
+		row.HeldStamp = x.stamp()
 		for _, key := range shipment.Notes(x.facts.Shipment) {
 			row.DeliveryNotes = append(row.DeliveryNotes, int64(key))
 		}
