@@ -129,7 +129,7 @@ var packageRules = []importRule{
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
 		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
-		"internal/inbound/keyreuse", "internal/inbound/recorded",
+		"internal/inbound/keyreuse", "internal/inbound/recheck", "internal/inbound/recorded",
 	})},
 	{"accounts", sqlOnly, slices.Concat(stores, content)},
 	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},

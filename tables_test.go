@@ -43,11 +43,12 @@ var readers = map[string][]string{
 	"internal/api/queue":             {"document", "habit", "partner", "subscription_stream", "subscription_event"}, // for only those rows that have a problem
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},        // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document"},                                                                  // for the earlier messages of an unmapped series
+	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                          // for the drifts that a posting concerns
 	"internal/inbound/held":          {"payload", "inbox"},                                                          // a description is deleted with them
 	"internal/projection":            {"document", "outbound_message", "payload"},                                   // a record of a failed job is deleted with them
 	"internal/projection/conversion": {"node"},                                                                      // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
-		"service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
+		"drift_recheck", "service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
 		"variant", "functional_acknowledgement", "document_key", "report_count", "report_invoice", "job_set_aside"}, // for a partner's copies under a hub, and the partners with work
 	"internal/projection/archive": {"payload", "outbound_message"}, // for the partners with work

@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"context"
 	"encoding/json"
 	"time"
 
@@ -120,4 +121,11 @@ func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
 		found(first, &c)
 	}
 	return rows.Err()
+}
+
+// EachCandidate runs the lookup of QueueCandidates outside a transaction.
+func (s Store) EachCandidate(ctx context.Context, forms []string, found func(i int, c *Candidate)) error {
+	var b pgx.Batch
+	QueueCandidates(&b, forms, found)
+	return s.Pool.SendBatch(ctx, &b).Close()
 }

@@ -23,7 +23,7 @@ func nameable(messages []int) []int { return messages[:min(len(messages), maxAdv
 var errFewerMessages = errors.New("the stored interchange now parses into fewer messages than when it was received")
 
 // The texts of application advices. Where two documents or interchanges share a reference, the text says that the
-// earlier one remains valid.
+// earlier one remains valid. The texts that end in Ended are for one that has been replaced or cancelled.
 const (
 	adviseHeld = "A document with this number was received earlier with different content. The earlier one " +
 		"remains valid, and this one is held for review."
@@ -34,6 +34,10 @@ const (
 		"remains valid, and this one was not processed"
 	adviseDrift = "An interchange with this reference was received earlier with different content. The earlier one " +
 		"remains valid. The interchange with the date and time given here was not processed"
+	adviseHeldEnded  = "A document with this number was received earlier. This one is held for review."
+	adviseKnownEnded = "A document with this number was received earlier. This one was not processed"
+	adviseDriftEnded = "An interchange with this reference was received earlier with different content. The " +
+		"interchange with the date and time given here was not processed"
 	adviseTransportDrift = "The interchange reused the transport ID of a different payload and was not processed"
 	adviseOld            = "The interchange is too old to be checked for duplicates and was not processed"
 	adviseGivenUp        = "The message could not be processed and was discarded"
@@ -115,6 +119,8 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 		advice := edi.Advice{Acceptance: edi.AcceptanceReceived, Reason: edi.AdviceHeld, Text: adviseHeld}
 		if r.checked.HoldsConfidentially() {
 			advice.Reason, advice.Text = edi.AdviceReview, adviseInReview
+		} else if r.checked.HoldsAgainstEnded() {
+			advice.Text = adviseHeldEnded
 		}
 		e, err := g.adviseOn(r.p, pl.in.now, r.checked.Held, advice)
 		if err != nil {

@@ -43,6 +43,7 @@ func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) e
 			return err
 		}
 	}
+	pl.queueRechecks(s.Batch)
 	return g.adviseHeld(pl)
 }
 

@@ -83,8 +83,8 @@ func TestHeldInvoiceCannotBeReleasedAfterItWasOvertaken(t *testing.T) {
 			r.sendBills(c.untilHeld...)
 			alert := r.alert()
 			r.sendBills(c.later)
-			if r.refused(gateway.Decision{Alert: alert, Choice: c.choice}, gateway.DoesNotPost); r.liveDocuments() != c.live {
-				t.Errorf("%q is live, want %q", r.liveDocuments(), c.live)
+			if got := r.decideMessages(alert, c.choice); got.Settled != 1 || got.Posted != 0 || r.liveDocuments() != c.live {
+				t.Errorf("%q is live after %+v, want %q", r.liveDocuments(), got, c.live)
 			}
 		})
 	}

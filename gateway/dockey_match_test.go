@@ -398,10 +398,11 @@ func TestImportedNumbers(t *testing.T) {
 	if got := r.decide(gateway.ProcessAsNew); got.Posted != 1 {
 		t.Errorf("process_as_new on a match with an imported number: %+v", got)
 	}
-	for i, choice := range []gateway.Choice{gateway.KeepOriginal, gateway.ProcessAsNew} {
+	for i, choice := range []gateway.Choice{gateway.Replace, gateway.ProcessAsNew} {
 		outcome := r.keyOutcome("acme", billed(fmt.Sprint("C", i), fmt.Sprint("N", i), bill{function: "5", total: "150"}))
-		if got := r.decide(choice); outcome != "held document-held" || got.Posted != 0 {
-			t.Errorf("%s on the replacement of an imported invoice (%s): %+v", choice, outcome, got)
+		r.refused(gateway.Decision{Choice: choice}, gateway.DoesNotPost)
+		if got := r.decide(gateway.KeepOriginal); outcome != "held document-held" || got.Posted != 0 {
+			t.Errorf("keeping the imported invoice (%s): %+v", outcome, got)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -76,6 +77,7 @@ type decisionTask struct {
 	row      *DecisionRow
 	approver Person // zero unless this is an approval
 	alert    *dedup.Alert
+	settling bool // this is no decision, but a settleTask
 
 	// Envelopes of the interchanges that get an application advice if they are rejected. nil means unreadable.
 	envelopes map[[32]byte][]*part
@@ -92,6 +94,8 @@ type decisionAttempt struct {
 	closedAlerts  []*dedup.Alert // document alerts whose held messages a replacement closes
 	held          []int          // the messages of a document alert that the decision covers
 	stillHeld     []int          // its other messages
+	settled       []int          // those of its messages that turned out to need no decision
+	originalEnded bool           // the original of a refused message is no longer live
 	partial       bool           // the alert's messages are decided separately
 	othersOpen    bool           // another payload of the alert remains undecided
 	needsApproval bool
@@ -221,7 +225,10 @@ func (x *decisionTask) lockAlert(ctx context.Context, tx *pgtx.Tx, refs ...dedup
 		return err
 	}
 	seen := x.alert.Proposed
-	if x.alert = a; x.approver.Name == "" {
+	switch x.alert = a; {
+	case x.settling:
+		return nil
+	case x.approver.Name == "":
 		return checkDecidable(a)
 	}
 	if err := checkApprovable(a, x.approver); err != nil {
@@ -251,6 +258,10 @@ func (x *decisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 		return err
 	}
 	x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: x.pl.interchangeAcks()})
+	if x.row.Kind == dedup.KindDocument && len(x.held) == 0 { // the decision has nothing left to cover
+		x.recordSettlement(ctx, tx)
+		return nil
+	}
 	x.closeAlert(ctx, tx, x.cancelOmitted(tx))
 	return nil
 }
@@ -263,20 +274,53 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	if why := x.pl.ruling.Obstacles(); len(why) > 0 {
 		return &Refusal{Code: DoesNotPost, Why: why}
 	}
+	if err := x.checkEffect(); err != nil {
+		return err
+	}
 	x.facts.touch(x.pl.ruling.Touched)
+	if x.row.Kind == dedup.KindInterchange {
+		x.result.Absorbed = len(messagesWith(x.v, dedup.Absorbed))
+	} else {
+		x.skipSettled()
+	}
+	x.updateResponse(tx)
+	return x.checkERPStatus(ctx, tx)
+}
+
+// checkEffect refuses a decision that would report success although the rules ignore it: for one of the held messages, or for
+// all that differs in an interchange. An interchange that completes its original, or has none, may consist of duplicates.
+func (x *decisionTask) checkEffect() error {
+	r, refused := x.pl.results[0], doesNotPost()
+	changes := len(r.posts) + len(r.checked.Held) + len(x.omitted())
+	expectsDuplicates := x.row.Choice == CompleteWith || x.alert.Original == nil
+	if x.row.Kind == dedup.KindInterchange && (changes > 0 || expectsDuplicates) {
+		return nil
+	}
+	endsOriginal := slices.ContainsFunc(x.pl.check.Ended, func(e doccheck.Ending) bool { return e.Old == x.d.Original })
+	if x.d.Original != uuid.Nil && changes > 0 && !endsOriginal {
+		return refusal(DoesNotPost, "document %s would not be replaced: name a live document with the held "+
+			"message's number, as `edigw drift show %s` lists them", x.d.Original, x.alert.ID)
+	}
+	for _, m := range x.pl.ruling.Ignored {
+		refused.Why = append(refused.Why, fmt.Sprintf("document %s (message index %d) would not be posted, because rule %s "+
+			"treats it as a duplicate: use %s, and if the document is still due, ask the partner to send it under a new number",
+			m.Number, m.Message, m.Rule, KeepOriginal))
+	}
+	return refused.orNil()
+}
+
+// updateResponse derives the payload's state and stored response from the new statuses of its messages.
+func (x *decisionTask) updateResponse(tx *pgtx.Tx) {
 	r := x.pl.results[0]
 	if x.v.State != dedup.Superseded {
 		x.v.State = dedup.StateOf(x.v.Messages, r.stateWithoutMessages())
 	}
-	if x.row.Kind == dedup.KindInterchange {
-		x.result.Absorbed = len(messagesWith(x.v, dedup.Absorbed))
-	}
 	x.g.setResponse(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
 	tx.Check(x.g.buildItem(x.pl, 0, r))
-	if len(x.stillHeld) > 0 { // the partner has its CONTRL or 997, and needs no copy for each message
+	// The partner already has a CONTRL or 997 for held documents. Only the last decision that posts sends another.
+	if x.row.Kind == dedup.KindDocument && (len(r.posts) == 0 || len(x.stillHeld) > 0) {
 		r.functional = nil
 	}
-	return x.checkERPStatus(ctx, tx)
 }
 
 // checkApproval returns errNeedsApproval if the decision must be proposed first. It refuses an approval, or the
@@ -285,11 +329,19 @@ func (x *decisionTask) checkApproval() error {
 	if x.approver.Name != "" {
 		return x.facts.checkUnchanged(x.alert.Proposed)
 	}
-	x.needsApproval = x.owner.Policy.FourEyes != "off" && x.affectsInvoice()
+	x.needsApproval = x.hasDualApproval() && x.affectsInvoice()
 	if err := x.checkBasis(); err != nil || !x.needsApproval || x.dryRun {
 		return err
 	}
 	return errNeedsApproval
+}
+
+// hasDualApproval reports whether the alert's partner, or another whose document the decision ends, requires a second person.
+func (x *decisionTask) hasDualApproval() bool {
+	return x.owner.Policy.FourEyes != "off" || slices.ContainsFunc(x.pl.check.Ended, func(e doccheck.Ending) bool {
+		other := x.g.Partner(e.Partner)
+		return other != nil && other.Policy.FourEyes != "off"
+	})
 }
 
 // affectsInvoice reports whether the decision posts, replaces or cancels an invoice.

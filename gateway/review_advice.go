@@ -3,8 +3,10 @@ package gateway
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
@@ -67,6 +69,8 @@ func (x *decisionTask) advices(tx *pgtx.Tx) (events []outbox.Event) {
 			advice = edi.Advice{Acceptance: edi.Accepted, Reason: edi.AdviceTaken, Text: adviseTaken}
 		} else if x.alert.Review().Confidential {
 			advice.Reason, advice.Text = edi.AdviceReview, adviseDeclined+reasonsAdvised[x.d.Reason]
+		} else if x.originalEnded {
+			advice.Text = adviseKnownEnded + reasonsAdvised[x.d.Reason]
 		}
 		add(x.g.adviseOn(x.in.parts[0], x.in.now, x.held, advice))
 	}
@@ -76,10 +80,17 @@ func (x *decisionTask) advices(tx *pgtx.Tx) (events []outbox.Event) {
 			text = adviseTransportDrift
 		} else if v.ViaPurge {
 			text = adviseOld
+		} else if x.hasEndedDocument(v) {
+			text = adviseDriftEnded
 		}
 		for _, p := range x.envelopes[v.SHA256] {
 			add(x.g.advise(p, x.in.now, edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceDrift, Text: text + reasonsAdvised[x.d.Reason]}))
 		}
 	}
 	return events
+}
+
+// hasEndedDocument reports whether a document of the interchange from which v has drifted is no longer live.
+func (x *decisionTask) hasEndedDocument(v *dedup.Variant) bool {
+	return slices.ContainsFunc(x.documents, func(d *documents.Brought) bool { return d.Epoch == v.Epoch && d.Over })
 }

@@ -202,6 +202,7 @@ type Ruling struct {
 	Cancelled int         `json:"cancelled"`           // documents cancelled
 	Absorbed  int         `json:"absorbed"`            // messages recognised as duplicates
 	Held      int         `json:"held,omitempty"`      // messages held for a review of their own
+	Settled   int         `json:"settled,omitempty"`   // held messages that needed no decision, because the partner has settled them
 	Notices   int         `json:"notices"`             // rejection notices recorded for subscriptions
 	Advices   int         `json:"advices,omitempty"`   // APERAK or 824 messages queued
 	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents

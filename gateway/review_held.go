@@ -24,32 +24,68 @@ func (x *decisionTask) resolveHeld(ctx context.Context, tx *pgtx.Tx) error {
 	}
 	x.key.Touch(x.v)
 	if !x.row.Posts {
+		err := x.absorbSettled(ctx, tx)
 		for _, i := range x.held {
 			x.v.Messages[i].Fate = dedup.HeldClosed
 		}
-		return nil
+		return err
 	}
 	if err := x.checkMessageCount(DoesNotPost); err != nil {
 		return err
 	}
-	r, posted, refused := x.addResult(&decisionRule, First), x.documentsByMessage(), doesNotPost()
-	x.pl.ruling = &doccheck.Ruling{Replace: x.row.Choice == Replace, Alert: x.alert, Original: x.d.Original}
-	if err := x.pl.ruling.ReadShown(ctx, tx.Conn, x.held); err != nil {
-		return err
-	}
-	for i := range x.v.Messages {
-		switch _, held := slices.BinarySearch(x.held, i); {
-		case !held:
-			if d, ok := posted[x.v.Messages[i].SHA256]; ok {
-				r.link(i, d)
-			}
-		case r.p.results[i].status != dedup.Posted:
-			refused.quoting(errorTexts(r.p.ic.MessageErrors[i], r.p.errs[i]), "message %d is no longer valid", i+1)
-		default:
-			x.v.Messages[i].Fate, r.posts = dedup.Posted, append(r.posts, int32(i))
+	p, refused := x.in.parts[0], doesNotPost()
+	for _, i := range x.held {
+		x.v.Messages[i].Fate = dedup.Posted
+		if p.results[i].status != dedup.Posted {
+			refused.quoting(errorTexts(p.ic.MessageErrors[i], p.errs[i]), "message %d is no longer valid", i+1)
 		}
 	}
-	return refused.orNil()
+	if err := refused.orNil(); err != nil {
+		return err
+	}
+	return x.planHeld(ctx, tx, &doccheck.Ruling{Replace: x.row.Choice == Replace, Original: x.d.Original})
+}
+
+// planHeld submits the valid messages that the decision covers to the document check.
+func (x *decisionTask) planHeld(ctx context.Context, tx *pgtx.Tx, ruling *doccheck.Ruling) error {
+	r, posted := x.addResult(&decisionRule, First), x.documentsByMessage()
+	for i := range x.v.Messages {
+		if _, held := slices.BinarySearch(x.held, i); held && r.p.results[i].status == dedup.Posted {
+			r.posts = append(r.posts, int32(i))
+		} else if d, ok := posted[x.v.Messages[i].SHA256]; ok {
+			r.link(i, d)
+		}
+	}
+	ruling.Alert = x.alert
+	x.pl.ruling = ruling
+	return ruling.ReadShown(ctx, tx.Conn, x.held)
+}
+
+// absorbSettled absorbs the settled messages among those that the decision covers, and posts nothing. The plan has a result only if
+// there are any.
+func (x *decisionTask) absorbSettled(ctx context.Context, tx *pgtx.Tx) error {
+	if x.checkMessageCount(DoesNotPost) != nil { // its messages can still be refused
+		return nil
+	}
+	if err := x.planHeld(ctx, tx, &doccheck.Ruling{OnlySettled: true}); err != nil {
+		return err
+	}
+	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
+		return err
+	}
+	x.originalEnded = x.pl.ruling.OriginalEnded
+	if x.skipSettled(); len(x.settled) == 0 {
+		x.pl.results = nil
+	} else {
+		x.updateResponse(tx)
+	}
+	return nil
+}
+
+// skipSettled removes the messages that the document check has found settled from those that the decision covers.
+func (x *decisionTask) skipSettled() {
+	x.settled = slices.Sorted(slices.Values(x.pl.ruling.Settled))
+	x.held = without(x.held, x.settled)
 }
 
 // selectMessages divides the alert's messages into those that the decision covers and those that stay held.

@@ -250,3 +250,62 @@ func TestOnlyHeldDocumentsCanBeSelected(t *testing.T) {
 	r.send(gateway.ToldDrift, 1, 2, edition{"A", 21, 0}, edition{"B", 22, 0})
 	r.refused(gateway.Decision{Choice: gateway.Replace, Messages: []int{0}}, gateway.NotApplicable)
 }
+
+func TestResentBatchDoesNotUndoACorrection(t *testing.T) {
+	t.Parallel()
+	for name, reference := range map[string]int{"new reference": 3, "same reference": 1} {
+		t.Run(name, func(t *testing.T) {
+			forEachKind(t, func(t *testing.T, r trade) {
+				r.accepted(1, edition{"A", 10, 0}, edition{"B", 10, 0})
+				r.accepted(2, edition{"B", 20, 5})
+				if reference == 1 {
+					r.send(gateway.ToldDrift, 1, 3, edition{"A", 30, 0}, edition{"B", 10, 0})
+					r.decide(gateway.Replace)
+				} else {
+					r.accepted(3, edition{"A", 30, 0}, edition{"B", 10, 0})
+					if alert := r.alert(); r.decideMessages(alert, gateway.Replace, 0).State == "open" {
+						r.decideMessages(alert, gateway.KeepOriginal, 1)
+					}
+				}
+				r.isLive("A=30 B=20")
+			})
+		})
+	}
+}
+
+func TestChangesOfAResentBatchAreDecidedSeparatelyAfterComplete(t *testing.T) {
+	forEachKind(t, func(t *testing.T, r trade) {
+		r.accepted(1, edition{"A", 10, 0}, edition{"B", 10, 0}, edition{"C", 10, 0})
+		r.send(gateway.ToldDrift, 1, 2, edition{"A", 21, 0}, edition{"B", 22, 0}, edition{"D", 24, 0})
+		if got := r.decide(gateway.CompleteWith); got.Posted != 1 || got.Held != 2 {
+			t.Errorf("ruling %+v", got)
+		}
+		r.decideMessages(r.alert(), gateway.Replace, 1)
+		r.decide(gateway.KeepOriginal)
+		r.isLive("A=10 B=22 C=10 D=24")
+	})
+}
+
+func TestHeldOriginalAndItsReplacementLeaveOneLive(t *testing.T) {
+	forEachKind(t, func(t *testing.T, r trade) {
+		r.accepted(1, edition{"A", 10, 0})
+		r.accepted(2, edition{"A", 20, 0}, edition{"A", 30, 5})
+		r.settleDrifts()
+		if r.count(`select count(*) from drift_alert where state = 'open'`) > 0 {
+			r.decide(gateway.Replace)
+		}
+		r.isLive("A=30")
+	})
+}
+
+func TestReplacingAnotherPartnersInvoiceNeedsItsApproval(t *testing.T) {
+	t.Parallel()
+	r := newIdentityRig(t)
+	r.set("bolt", noAddress, func(p *partners.Partner) { p.Policy.FourEyes = "invoices" })
+	const supplier = "9520001000034::9"
+	r.keyOutcome("bolt", billed("1", "N1", bill{sender: "9520001000027:14", supplier: supplier}))
+	r.keyOutcome("acme", billed("2", "N1", bill{supplier: supplier, function: "5", total: "7", sent: "261129:1100"}))
+	if got := r.decideMessages(r.alert(), gateway.Replace); got.State != "awaiting_approval" || r.liveDocuments() != "N1=100.00" {
+		t.Errorf("%q is live after %+v", r.liveDocuments(), got)
+	}
+}

@@ -64,6 +64,9 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 		act.Action = "drift.messages_decided"
 	}
 	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
+	if len(x.settled) > 0 {
+		act.Detail["settled_indexes"] = x.settled
+	}
 	if x.result.Reversals > 0 {
 		act.Detail["reversals"] = x.result.Reversals
 	}
@@ -110,6 +113,7 @@ func (x *decisionTask) summarize(notices, advices int) {
 	out := &x.result
 	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.check.Ended), notices, advices
 	out.Reversals = len(x.pl.toReverse)
+	out.Settled = len(x.settled)
 	if x.othersOpen {
 		out.State, out.Needs = undecidedState(x.alert), "another payload in this alert still needs a decision"
 	}
@@ -158,7 +162,7 @@ func (x *decisionTask) notifies(v *dedup.Variant) bool {
 // that reports the same, if there is one.
 func (x *decisionTask) partnerNotices(tx *pgtx.Tx, advices []outbox.Event) (notices []outbox.Event) {
 	numbers := x.alert.Documents
-	if x.partial && x.row.Notifies && x.checkMessageCount(DoesNotPost) == nil {
+	if (x.partial || len(x.settled) > 0) && x.row.Notifies && x.checkMessageCount(DoesNotPost) == nil {
 		var err error
 		numbers, err = x.g.documentNumbers(x.in.parts[0], x.held[:min(len(x.held), dedup.NamedAtMost)])
 		tx.Check(err)

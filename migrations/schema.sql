@@ -912,6 +912,13 @@ CREATE TABLE public.drift_copy (
     opened_at timestamp with time zone DEFAULT now() NOT NULL
 );
 
+CREATE TABLE public.drift_recheck (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    alert_id uuid NOT NULL,
+    request_id uuid DEFAULT gen_random_uuid() NOT NULL,
+    due_at timestamp with time zone DEFAULT now() NOT NULL
+);
+
 CREATE TABLE public.effect (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     event_id uuid NOT NULL,
@@ -2365,6 +2372,9 @@ ALTER TABLE ONLY public.drift_alert
 ALTER TABLE ONLY public.drift_copy
     ADD CONSTRAINT drift_copy_pkey PRIMARY KEY (partner_id, content, alert_id);
 
+ALTER TABLE ONLY public.drift_recheck
+    ADD CONSTRAINT drift_recheck_pkey PRIMARY KEY (partner_id, alert_id, request_id);
+
 ALTER TABLE ONLY public.effect_attempt
     ADD CONSTRAINT effect_attempt_pkey PRIMARY KEY (partner_id, attempt_id);
 
@@ -2850,6 +2860,8 @@ CREATE INDEX document_decision_held_advice ON public.document_decision USING btr
 
 CREATE INDEX document_decision_held_content ON public.document_decision USING btree (partner_id, held_content) WHERE (held_content IS NOT NULL);
 
+CREATE INDEX document_decision_held_number ON public.document_decision USING btree (partner_id, number) WHERE (action = 'hold'::text);
+
 CREATE INDEX document_decision_held_order ON public.document_decision USING btree (partner_id) WHERE ((class = 'order'::text) AND (action = 'hold'::text));
 
 CREATE INDEX document_fingerprint ON public.document USING btree (fingerprint) WHERE (fingerprint IS NOT NULL);
@@ -2953,6 +2965,8 @@ CREATE INDEX drift_alert_undecided ON public.drift_alert USING btree (partner_id
 CREATE INDEX drift_alert_waiting ON public.drift_alert USING btree (alert_id, severity, class, kind) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
 CREATE INDEX drift_copy_opened ON public.drift_copy USING btree (opened_at);
+
+CREATE INDEX drift_recheck_due ON public.drift_recheck USING btree (due_at);
 
 CREATE INDEX effect_active ON public.effect USING btree ((((partner_id || '/'::text) || target))) WHERE (("position" IS NOT NULL) AND ((state - 0) = ANY (ARRAY[1, 2])) AND ((attempts > 0) OR (lease_id IS NOT NULL) OR collecting));
 

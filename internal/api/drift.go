@@ -101,7 +101,7 @@ type DriftDetail struct {
 	HeldOmitted bool          `json:"held_messages_omitted,omitempty"` // Whether it holds more
 	// The held messages to which the comparison is limited, as selected by the request or the proposal
 	Selected []int `json:"message_indexes,omitempty"`
-	// If the comparison covers one held message, the partner's live documents with its number
+	// If the comparison covers one held message, the organisation's live documents with its number
 	Originals []PossibleOriginal `json:"possible_originals,omitempty"`
 	Named     uuid.UUID          `json:"original,omitzero"` // The original that the request or the proposal names
 
@@ -147,6 +147,7 @@ type HeldMessage struct {
 // PossibleOriginal is a live document that a held message may replace.
 type PossibleOriginal struct {
 	ID        uuid.UUID `json:"document_id"`
+	Partner   string    `json:"partner"`
 	Supplier  string    `json:"supplier_name,omitempty"` // For an order, the buyer
 	IssueDate string    `json:"issue_date,omitempty"`
 }

@@ -209,12 +209,12 @@ func printSelectors(a *app, d *api.DriftDetail) error {
 		}
 	}
 	for _, o := range d.Originals {
-		originals = append(originals, []string{o.ID.String(), orDash(o.IssueDate), orDash(o.Supplier)})
+		originals = append(originals, []string{o.ID.String(), o.Partner, orDash(o.IssueDate), orDash(o.Supplier)})
 	}
 	if !d.OffersOtherOriginal() {
 		return nil
 	}
-	return a.section("Live documents with this number (select with --original)", []string{"DOCUMENT", "DATE", "ISSUER"}, originals)
+	return a.section("Live documents with this number (select with --original)", []string{"DOCUMENT", "PARTNER", "DATE", "ISSUER"}, originals)
 }
 
 // suspicionsText returns the reasons why documents are held, one per line.

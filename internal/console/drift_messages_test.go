@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -59,4 +60,34 @@ func TestApproverSeesOnlyTheProposedDocument(t *testing.T) {
 	if len(queue.Items) != 1 || queue.Items[0].Number != "RE-1" || queue.Items[0].More != 0 {
 		t.Errorf("the queue shows %+v", queue.Items)
 	}
+}
+
+func TestOperatorNamesTheDocumentToReplace(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.twoEyes()
+	r.decide(r.drift("", billed("A", "RE-1", "119.00"), billed("B", "RE-1", "122.22")), "process_as_new")
+	path := r.drift("", billed("C", "RE-1", "133.33"))
+	first := r.One(`select min(document_id::text) from document`)
+	r.shows(r.open(path), `id="originals"`, "original="+first)
+	page := r.open(path + "?original=" + first)
+	r.shows(page, "119.00", "133.33")
+	if a := r.send(page, path+"/decide?original="+first, "decision", "replace"); a.Status != http.StatusSeeOther {
+		t.Fatalf("%d %s", a.Status, a.Body)
+	}
+	if got := r.liveTotals(); got != "RE-1=122.22 RE-1=133.33" {
+		t.Errorf("live: %s", got)
+	}
+}
+
+func TestDecisionClosesTheDriftThatItSettles(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.twoEyes()
+	sentAt := func(minute, reference, total string) string {
+		return regexp.MustCompile(`(\+\d{6}:\d\d)\d\d`).ReplaceAllString(billed(reference, "RE-1", total), "${1}"+minute)
+	}
+	older := r.drift("", sentAt("01", "1", "119.00"), sentAt("02", "2", "120.00"))
+	r.decide(r.drift("", sentAt("03", "3", "130.00")), "replace")
+	r.shows(r.open(older), "settled: its content, or a later version, has been posted since", `!id="decide"`)
 }

@@ -24,6 +24,7 @@ func (s *Server) listProjections() []projection.Projection {
 		{Name: indexes.NumbersJob, Interval: 10 * time.Second, Pass: s.indexer().Numbers},
 		{Name: indexes.SellersJob, Interval: 5 * time.Second, Pass: s.indexer().Sellers},
 		{Name: indexes.SearchJob, Interval: time.Minute, Pass: s.indexer().Search},
+		{Name: "drift_settlement", Interval: time.Second, Timeout: passTimeout, Pass: s.gateway.SettleDrifts},
 		s.archiveProjection(),
 		{Name: queue.Job, Interval: 10 * time.Second, Timeout: passTimeout, Pass: s.problemsPass()},
 	}

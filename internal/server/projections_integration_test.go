@@ -65,6 +65,8 @@ var faultCases = map[string]faultCase{
 	"problems":      {undivided: true},
 	"arrival_times": {undivided: true},
 
+	"drift_settlement": {testedBy: "../gateway/review_settle_test.go TestFailingDriftDelaysNoOther"},
+
 	"matching":    {testedBy: "payables/payment/scenarios/setaside_test.go TestMatchingSetsAFailingInvoiceAside"},
 	"responses":   {testedBy: "payables/respond/scenarios/setaside_test.go TestAFailingResponseIsSetAside"},
 	"erp_advices": {testedBy: "payables/erp/scenarios/advice_test.go TestAFailingAdviceIsSetAside"},

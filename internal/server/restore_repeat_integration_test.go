@@ -184,3 +184,16 @@ func TestRestoreRepeatsEachDecisionForItsOwnMessages(t *testing.T) {
 		s.await(`select string_agg(number || revision, ' ' order by number) from document where superseded_by is null`, "A1 B2 C2")
 	}
 }
+
+func TestSettledDriftClosesByItselfAlsoAfterARestore(t *testing.T) {
+	s := newSite(t, 1)
+	s.archivePromptly()
+	s.send(trade{reference: 1, number: "A", pieces: 1}, trade{reference: 2, number: "A", pieces: 2})
+	backup := s.backup()
+	s.send(trade{reference: 3, number: "A", pieces: 2, function: "5"})
+	const state = `select state || ' ' || (select count(*) from audit_entry where action = 'drift.settled') from drift_alert`
+	s.await(state, "resolved 1")
+	s.awaitArchived()
+	s.restore(backup)
+	s.await(state, "resolved 1")
+}

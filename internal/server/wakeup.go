@@ -14,6 +14,7 @@ import (
 // of leases. Work whose time is not listed starts up to a minute late.
 var timers = []string{
 	`select due_at from job`,
+	`select due_at from drift_recheck`,
 	`select retry_at from job_set_aside`,
 	`select due_at from effect where state in (1, 2)`,
 	`select due_at from effect_pause`,

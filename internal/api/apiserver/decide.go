@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
 	"net/http"
@@ -76,7 +77,22 @@ func (c *call) decideDrift() error {
 		}
 		d.Confirmation = approval.Confirm(details, text)
 	}
-	return c.ruled(c.api.Gateway.Decide(c.ctx(), d))
+	r, err := c.api.Gateway.Decide(c.ctx(), d)
+	c.settleAfter(r)
+	return c.ruled(r, err)
+}
+
+// settleWait bounds how long the response to a decision waits for the drifts that it settles.
+const settleWait = 2 * time.Second
+
+// settleAfter closes the drifts that a decision has settled, so that the operator is not led to one of them. The background job
+// does the rest, and reports failures. r is nil if the decision has failed.
+func (c *call) settleAfter(r *gateway.Ruling) {
+	ctx, cancel := context.WithTimeout(c.ctx(), settleWait)
+	defer cancel()
+	for more := r != nil && !r.DryRun && r.Posted > 0; more; {
+		more, _ = c.api.Gateway.SettleDrifts(ctx)
+	}
 }
 
 // paymentDetails returns the payment details that the caller can confirm for a payload of an alert, or "".

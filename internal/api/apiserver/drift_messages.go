@@ -8,9 +8,11 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/identity"
 )
 
 // selectHeld lists the messages that a document alert holds. If the request or else the proposal selects some, it narrows a,
@@ -23,43 +25,55 @@ func (c *call) selectHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) er
 	case err != nil && a.Proposed != nil:
 		out.Selected, original = a.Proposed.Messages, a.Proposed.Original
 	}
-	numbers, err := c.listHeld(a, k, out)
+	covered, err := c.listHeld(a, k, out)
 	if err != nil {
 		return err
 	}
-	if c.text["message_index"] != "" && len(numbers) == 0 {
+	if c.text["message_index"] != "" && len(covered) == 0 {
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: locale.Say("compared.not_held", c.text["message_index"])}
 	}
-	if len(numbers) == 0 {
+	if len(covered) == 0 {
 		return nil
 	}
-	someDecided := !out.HeldOmitted && len(numbers) < len(a.Documents)
+	someDecided := !out.HeldOmitted && len(covered) < len(a.Documents)
 	if out.Narrowed = len(out.Selected) > 0 || someDecided; out.Narrowed {
-		a.Documents = numbers
+		a.Documents = nil
+		for _, f := range covered {
+			a.Documents = append(a.Documents, f.Number)
+		}
 	}
 	holdOnly(a, k, out.Selected)
 	held := k.Find([32]byte(a.Digests[0])).Messages
 	out.Suspicions = slices.DeleteFunc(out.Suspicions, func(s dedup.Suspicion) bool {
 		return s.Message < len(held) && held[s.Message].Fate != dedup.Held
 	})
-	if len(numbers) > 1 {
+	if len(covered) > 1 {
 		return nil
 	}
 	if len(out.Selected) == 1 && len(out.Suspicions) == 1 {
 		a.Headline = out.Suspicions[0].Text
 	}
 	out.Named = original
-	list, err := c.documentsOf(a.Partner, numbers[0])
-	for _, d := range list {
-		if d.Class == a.HeldClass() && d.SupersededBy == nil && d.CancelledBy == nil && len(out.Originals) < maxComparedDocuments {
-			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Supplier: briefOf(&d.Document).supplier, IssueDate: d.IssueDate})
-		}
-	}
-	return err
+	return c.listOriginals(a, covered[0], out)
 }
 
-// listHeld sets out.Held, and returns the numbers of the selected messages or, without a selection, of the listed ones.
-func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (numbers []string, err error) {
+// listOriginals sets out.Originals to the organisation's live documents with the number of a held message.
+func (c *call) listOriginals(a *dedup.Alert, held *identity.Facts, out *api.DriftDetail) error {
+	if !held.Numbered() {
+		return nil
+	}
+	organisation := func(partner string) string { return orZero(c.api.Gateway.Partner(partner)).Organisation }
+	return c.api.Documents.EachCandidate(c.ctx(), held.Lookups(), func(_ int, d *documents.Candidate) {
+		listed := slices.ContainsFunc(out.Originals, func(o api.PossibleOriginal) bool { return o.ID == d.ID })
+		if !listed && d.Live && d.Class == a.HeldClass() && d.Test == a.Test && organisation(d.Partner) == organisation(a.Partner) {
+			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
+				Supplier: briefOf(&d.Document).supplier, IssueDate: d.IssueDate})
+		}
+	})
+}
+
+// listHeld sets out.Held, and returns the selected messages or, without a selection, the listed ones.
+func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (covered []*identity.Facts, err error) {
 	v := heldVariant(a, k)
 	if v == nil {
 		return nil, nil
@@ -76,14 +90,14 @@ func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (num
 			return nil
 		}
 		if len(out.Selected) == 0 || selected(m.Index) {
-			numbers = append(numbers, m.Document.Number)
+			covered = append(covered, identity.Summarise(m.Document))
 		}
 		if out.HeldOmitted = len(out.Held) == maxMessages; !out.HeldOmitted {
 			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: briefOf(m.Document).supplier})
 		}
 		return nil
 	})
-	return numbers, err
+	return covered, err
 }
 
 // heldVariant returns the payload of an undecided document alert, or nil. k is nil if it has been purged.

@@ -136,6 +136,9 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 
 // recordedOriginal returns the document that a held message was compared with, or nil if none was recorded.
 func recordedOriginal(drift *api.DriftDetail, index int) *dedup.Earlier {
+	if i := slices.IndexFunc(drift.Originals, func(o api.PossibleOriginal) bool { return o.ID == drift.Named }); i >= 0 {
+		return &dedup.Earlier{Partner: drift.Originals[i].Partner, ID: drift.Named}
+	}
 	if drift.Named != uuid.Nil {
 		return &dedup.Earlier{Partner: drift.Partner, ID: drift.Named}
 	}

@@ -7,6 +7,9 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
+// SettledRule is recorded for a settled message that no rule absorbs.
+const SettledRule = "settled-by-partner"
+
 // Settled reports whether a message that waits for an operator no longer needs a decision: its content is in force, or a
 // newer version of the same supplier's document is. The evidence must have an Operator.
 func Settled(e *Evidence) bool {

@@ -24,6 +24,8 @@ type Review struct {
 	Detail    string            // replaces Phrase if only one message is held
 	Critical  bool
 
+	OriginalEnded bool // an earlier document is no longer live
+
 	Difference difference.Difference // if all messages have the same
 }
 
@@ -62,6 +64,7 @@ func (x *message) hold(d *posting.Decision, own difference.Difference) {
 		review.Difference = difference.Difference{}
 	}
 	review.merge(&d.Review)
+	review.OriginalEnded = review.OriginalEnded || d.Compared != nil && !d.Compared.Live()
 	if len(review.Suspicions) == maxSuspicions {
 		return
 	}
@@ -100,6 +103,16 @@ func (r *Review) merge(one *posting.Review) {
 func (r *Interchange) HoldsConfidentially() bool {
 	for _, review := range r.Reviews {
 		if review.Confidential {
+			return true
+		}
+	}
+	return false
+}
+
+// HoldsAgainstEnded reports whether the earlier document of a held message is no longer live.
+func (r *Interchange) HoldsAgainstEnded() bool {
+	for _, review := range r.Reviews {
+		if review.OriginalEnded {
 			return true
 		}
 	}

@@ -82,7 +82,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		if err != nil {
 			return err
 		}
-		d := posting.Decide(e)
+		d := m.decide(x, e)
 		m.apply(x, e, &d)
 		m.noteOverlaps(x, &d)
 		return m.record(ctx, tx, x, &d)
@@ -91,6 +91,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		return err
 	}
 	dedup.QueueDocumentDecisions(tx.Batch, m.records)
+	m.queueRechecks(tx.Batch)
 	return m.save(ctx, tx)
 }
 

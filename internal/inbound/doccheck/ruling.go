@@ -24,6 +24,14 @@ type Ruling struct {
 
 	AsNew bool // see posting.Operator
 
+	// OnlySettled absorbs the settled messages, and neither posts nor holds the others.
+	OnlySettled bool
+
+	// Set by Check.Decide.
+	Settled       []int // the messages that need no decision, in no particular order
+	Ignored       []Ignored
+	OriginalEnded bool // with OnlySettled: the original of an unsettled held message is no longer live
+
 	Touched []string // set by Check.Decide: the state of the document keys involved, compared again at approval
 
 	superseded []*documents.Brought

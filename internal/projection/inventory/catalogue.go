@@ -20,6 +20,7 @@ const (
 	users                = "about the gateway's users"
 	perPartnerState      = "a position, counter or date for each partner, which says nothing about a message"
 	locks                = "locks, which are deleted before their transaction commits"
+	rechecks             = "the IDs of drifts, which are deleted as soon as the drifts have been examined"
 	gatewayState         = "the state of the gateway and its jobs, which names no partner"
 )
 
@@ -127,6 +128,8 @@ var sent = slices.Concat(
 )
 
 var operations = slices.Concat(
+	// The drifts that may have been settled.
+	ownedBy("internal/inbound/recheck", exemptAs(rechecks, "drift_recheck")),
 	// The documents that background jobs have set aside.
 	ownedBy("internal/projection", []Rule{
 		{Table: "job_set_aside", With: []string{"document", "outbound_message", "report_count"}},

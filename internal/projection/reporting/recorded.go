@@ -60,7 +60,7 @@ func (x *examination) countAbsorbed(ctx context.Context) error {
 }
 
 func (x *examination) countRecorded(ctx context.Context, d *dedup.DocumentDecision) (err error) {
-	if d.Test || d.Cancellation || d.Class != documents.ClassInvoice {
+	if d.Test || d.Cancellation || d.Rule == posting.SettledRule || d.Class != documents.ClassInvoice {
 		return nil
 	}
 	facts := &identity.Facts{Number: d.Number, TypeCode: d.TypeCode, Format: documents.Format(d.Format)}

@@ -149,6 +149,7 @@ var rules = map[string]rule{
 	"import.started":               partOfAnother,
 	"payment.confirmed":            partOfAnother,
 	"supplier.accounts_changed":    partOfAnother,
+	"drift.settled":                askedAgain,
 	"erp.check":                    askedAgain,
 	"erp_destination.refresh":      askedAgain,
 	"gap.dismissed":                askedAgain,

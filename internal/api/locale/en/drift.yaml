@@ -71,7 +71,7 @@ drift.one_message: one document of {0}
 drift.several_messages: Several documents of this interchange are held. Decide them together, or select one to decide it alone.
 drift.more_messages: More are listed once these are decided.
 drift.originals: Live documents with this number
-drift.several_originals: The partner has another live document with this number. To replace that document, select it first.
+drift.several_originals: Another live document has this number. To replace that document, select it first.
 drift.several_payloads: "{0} different payloads arrived after the original (still held: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
@@ -240,6 +240,8 @@ drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
 drift.effect.absorbed.other: "{0} messages are duplicates and are not posted again."
 drift.effect.held.one: 1 document may repeat an earlier one, and is held for a decision of its own.
 drift.effect.held.other: "{0} documents may repeat earlier ones, and are held for a decision of their own."
+drift.effect.settled.one: 1 document needs no decision, because its content or a later version has been posted.
+drift.effect.settled.other: "{0} documents need no decision, because their content or later versions have been posted."
 drift.effect.reversals.one: The ERP has booked the earlier invoice, so its entry must be reversed there.
 drift.effect.reversals.other: "The ERP has booked {0} of the earlier invoices, so their entries must be reversed there."
 drift.effect.difference: The sum owed changes by {0}.

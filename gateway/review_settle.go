@@ -1,0 +1,173 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/inbound/doccheck"
+	"github.com/edigw/edigw/internal/inbound/recheck"
+	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/outbox"
+)
+
+// settledReason is the reason of an alert that has closed by itself.
+const settledReason = "settled: its content, or a later version, has been posted since"
+
+// errNotSettled rolls back the examination of a drift that still needs a decision.
+var errNotSettled = errors.New("the drift is not settled")
+
+// SettleDrifts examines the next open drift whose documents have changed. Held messages whose content or later version has
+// been posted become duplicates, and a drift that has no others is closed without an application advice. Call it after
+// deliveries and decisions, until it reports no more work. A drift for which it fails is tried again a minute later.
+func (g *Gateway) SettleDrifts(ctx context.Context) (more bool, err error) {
+	due, err := recheck.Next(ctx, g.Pool)
+	if due == nil {
+		return false, err
+	}
+	if err = g.settleAlert(ctx, due); err == nil {
+		err = due.Done(ctx, g.Pool)
+		return err == nil, err
+	}
+	postponed := due.Postpone(ctx, g.Pool)
+	if errors.Is(err, ErrBusy) {
+		return postponed == nil, postponed
+	}
+	return postponed == nil, fmt.Errorf("examine drift %s: %w", due.Alert, errors.Join(err, postponed))
+}
+
+// settleAlert examines the payloads that the alert lists.
+func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) error {
+	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, due.Partner, due.Alert)
+	if errors.Is(err, dedup.ErrNoAlert) {
+		return nil
+	}
+	if err != nil || !a.Undecided() || a.Kind == dedup.KindTransport || g.Partner(a.Partner) == nil {
+		return err
+	}
+	for _, digest := range a.Digests {
+		// The dry run comes first because it leases no control numbers, and most drifts are not settled.
+		if err = g.settlePayload(ctx, a, digest, true); err == nil {
+			err = g.settlePayload(ctx, a, digest, false)
+		}
+		if err != nil && !errors.Is(err, errNotSettled) && !errors.As(err, new(*Refusal)) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (g *Gateway) settlePayload(ctx context.Context, a *dedup.Alert, digest []byte, dryRun bool) error {
+	x := &decisionTask{d: Decision{Digest: digest, By: Person{Name: "edigw"}}, row: &DecisionRow{Kind: a.Kind}, alert: a, settling: true,
+		reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: a.Partner, ID: a.MessageID}, owner: g.Partner(a.Partner), dryRun: dryRun}}
+	return x.run(context.WithValue(ctx, unsentAcksKey{}, dryRun), settleTask{x})
+}
+
+// settleTask absorbs what the partner has settled in one payload of an alert.
+type settleTask struct{ *decisionTask }
+
+func (x settleTask) prepare(ctx context.Context) error { return x.load(ctx, true) }
+
+func (x settleTask) lock(ctx context.Context, tx *pgtx.Tx) error {
+	err := x.decisionTask.lock(ctx, tx)
+	if errors.Is(err, errDeferredPending) {
+		return ErrBusy
+	}
+	return err
+}
+
+func (x settleTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
+	if x.row.Kind == dedup.KindInterchange {
+		err = x.absorbInterchange(ctx, tx)
+	} else if err = x.selectMessages(); err == nil {
+		err = x.absorbSettled(ctx, tx)
+		x.stillHeld = x.held
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(x.pl.results) == 0:
+		return errNotSettled
+	case !x.dryRun:
+		x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: x.pl.interchangeAcks()})
+		x.recordSettlement(ctx, tx)
+	}
+	return nil
+}
+
+// absorbInterchange accepts a drifted interchange as a duplicate, if replacing the original with it would change nothing.
+// The original stays the current variant.
+func (x settleTask) absorbInterchange(ctx context.Context, tx *pgtx.Tx) error {
+	if x.v.ViaPurge || x.key.Current().NoDigest || x.v.Epoch != x.key.Epoch {
+		return errNotSettled
+	}
+	x.othersOpen = len(x.undecided(x.key)) > 1
+	x.pl.ruling = &doccheck.Ruling{Replace: true, OnlySettled: true}
+	done := x.effectiveMessages()
+	if err := x.supersedeDocuments(done); err != nil {
+		return err
+	}
+	if err := x.accept(x.addResult(&decisionRule, Drift), done); err != nil {
+		return err
+	}
+	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
+		return err
+	}
+	if !x.pl.check.SettlesDrift() {
+		return errNotSettled
+	}
+	x.updateResponse(tx)
+	return nil
+}
+
+// recordSettlement audits the settled messages, and closes the alert unless something else waits under it. A proposal
+// lapses either way, because its facts have changed.
+func (x *decisionTask) recordSettlement(ctx context.Context, tx *pgtx.Tx) {
+	a := x.alert
+	x.result.Alert, x.result.State, x.result.Settled = a.ID, undecidedState(a), len(x.settled)
+	detail := map[string]any{"alert_id": a.ID, "kind": a.Kind, "message_id": a.MessageID, "payload_sha256": hexOf(x.v.SHA256)}
+	if a.Kind == dedup.KindDocument {
+		detail["message_indexes"] = x.settled
+	}
+	if a.Proposed != nil {
+		detail["lapsed_proposal"] = map[string]string{"decision": a.Proposed.Decision, "by": a.Proposed.By}
+	}
+	dedup.QueueWithdrawal(tx.Batch, a.Partner, a.ID, x.result.State)
+	x.renameAlert(tx)
+	if !x.othersOpen && len(x.stillHeld) == 0 {
+		x.result.State = "resolved"
+		dedup.QueueAlertClose(tx.Batch, a.Partner, a.ID, x.result.State, settledReason)
+		closed := x.g.alertNotice(outbox.AlertClosed, x.in.now, x.owner, a, a.MessageID, map[string]any{"kind": a.Kind, "settled": true})
+		tx.Check(outbox.QueueEvents(tx.Batch, []outbox.Event{closed}))
+	}
+	detail["state"] = x.result.State
+	x.g.audit(ctx, tx, Act{By: x.d.By, Action: "drift.settled", Subject: a.ID.String(), Partner: a.Partner, Detail: detail})
+}
+
+// queueRechecks notes the drifts that the document check cannot find: those that the plan itself opens or joins, and those
+// of which it posts a copy as a new document.
+func (pl *plan) queueRechecks(b *pgx.Batch) {
+	for _, r := range pl.results {
+		quarantined := r.drift != nil && !r.drift.joined && r.p != nil && r.row.Effect == Quarantine
+		if quarantined && r.drift.alert.Class == string(compare.Business) && r.p.ic.Length <= compareLimit {
+			recheck.QueueAlert(b, r.drift.alert.Partner, r.drift.alert.ID) // the partner's correction may have overtaken it
+		}
+	}
+	if len(pl.check.Ended) > 0 {
+		for _, a := range pl.alerts {
+			recheck.QueueAlert(b, a.Partner, a.ID)
+		}
+	}
+	noted := map[uuid.UUID]bool{}
+	for _, c := range pl.in.copies {
+		if c.Kind == dedup.KindInterchange && (&dedup.Alert{State: c.State}).Undecided() && !noted[c.Alert] {
+			noted[c.Alert] = true
+			recheck.QueueAlert(b, c.partner, c.Alert)
+		}
+	}
+}

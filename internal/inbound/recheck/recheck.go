@@ -1,0 +1,101 @@
+// Package recheck lists the open drifts that may have been settled. A transaction that posts a related document adds
+// them, and gateway.Gateway.SettleDrifts examines them afterwards, under the locks of their own keys.
+package recheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// Documents collects posted documents and their earlier versions.
+type Documents struct {
+	partners, ids, numbers, keys []string
+}
+
+// Add adds a document, with the key of the interchange that posted it.
+func (d *Documents) Add(partner string, id uuid.UUID, number, key string) {
+	d.partners = append(d.partners, partner)
+	d.ids = append(d.ids, id.String())
+	d.numbers = append(d.numbers, number)
+	d.keys = append(d.keys, key)
+}
+
+// Queue adds the undecided drifts that resend the interchange of one of the documents, hold a message with its number, or
+// hold one that was compared with it. It queues nothing if there are no documents.
+func (d *Documents) Queue(b *pgx.Batch) {
+	if len(d.ids) == 0 {
+		return
+	}
+	// With "offset 0", each subquery is one index lookup for each document or key.
+	b.Queue(`
+		with posted as (
+			select partner collate "C" as partner, id, number, key collate "C" as key
+			from unnest($1::text[], $2::text[], $3::text[], $4::text[]) as p (partner, id, number, key)
+		), affected as (
+			select partner, key from posted
+			union
+			select p.partner, held.message_id from posted as p, lateral (
+				select d.message_id from document_decision d
+				where d.partner_id = p.partner and d.number = p.number and d.action = 'hold' offset 0) as held
+			where p.number <> ''
+			union
+			select compared.partner_id, compared.message_id from posted as p, lateral (
+				select partner_id, message_id from drift_alert anywhere
+				where detail -> 'suspicions' is not null
+					and jsonb_path_query_array(detail, '$.suspicions[*].earlier.document_id') @> jsonb_build_array(p.id) offset 0) as compared
+		)
+		insert into drift_recheck (partner_id, alert_id)
+		select k.partner, undecided.alert_id from affected as k, lateral (
+			select a.alert_id from drift_alert a
+			where a.partner_id = k.partner and a.message_id = k.key
+				and a.state in ('open', 'in_review', 'awaiting_approval') offset 0) as undecided`,
+		d.partners, d.ids, d.numbers, d.keys)
+}
+
+// QueueAlert adds one drift.
+func QueueAlert(b *pgx.Batch, partner string, alert uuid.UUID) {
+	b.Queue(`insert into drift_recheck (partner_id, alert_id) values ($1, $2)`, partner, alert)
+}
+
+// Due is a drift to examine. Requests that are added after it was read stay in the list.
+type Due struct {
+	Partner  string
+	Alert    uuid.UUID
+	requests []uuid.UUID
+}
+
+// Next returns the drift that has been due the longest, or nil.
+func Next(ctx context.Context, pool *pgxpool.Pool) (*Due, error) {
+	var d Due
+	err := pool.QueryRow(ctx, `
+		select partner_id, alert_id,
+			array(select request_id from drift_recheck where partner_id = r.partner_id and alert_id = r.alert_id)
+		from drift_recheck as r where due_at <= now() order by due_at limit 1`).Scan(&d.Partner, &d.Alert, &d.requests)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("find a drift to examine: %w", err)
+	}
+	return &d, nil
+}
+
+// Done removes the drift from the list.
+func (d *Due) Done(ctx context.Context, pool *pgxpool.Pool) error {
+	_, err := pool.Exec(ctx, `delete from drift_recheck where partner_id = $1 and alert_id = $2 and request_id = any($3)`,
+		d.Partner, d.Alert, d.requests)
+	return err
+}
+
+// Postpone sets the drift aside for a minute, so that it delays no other.
+func (d *Due) Postpone(ctx context.Context, pool *pgxpool.Pool) error {
+	_, err := pool.Exec(ctx, `
+		update drift_recheck set due_at = now() + interval '1 minute'
+		where partner_id = $1 and alert_id = $2 and request_id = any($3)`, d.Partner, d.Alert, d.requests)
+	return err
+}
