@@ -1,0 +1,5 @@
+//go:build integration && !long
+
+package stops_test
+
+const long = false

@@ -1,0 +1,93 @@
+//go:build integration
+
+// Package stops_test checks that nothing stops or goes missing silently: whatever a partner has sent is at the consumer, or
+// an open row of the work queue counts it, and an email has said so.
+package stops_test
+
+import (
+	"slices"
+	"sync"
+	"testing"
+)
+
+// stopped is the number of documents that are sent during a stop.
+const stopped = 20
+
+// concurrentScenarios exceeds the number of cores, because a scenario mostly waits for background jobs.
+const concurrentScenarios = 6
+
+// scenario is one way in which documents fail to reach the consumer. Each function may be nil.
+type scenario struct {
+	name  string
+	inCI  bool // otherwise it needs the tag long
+	alone bool // it disturbs the other databases of the server, as an open transaction does
+
+	setUp  func(*rig) // changes the installation, which still works afterwards
+	stop   func(*rig)
+	send   func(r *rig, n int) // sends document n during the stop; the default is rig.send
+	repair func(*rig)
+	// recover makes the documents of the stop arrive, if the repair does not; see resend.
+	recover func(*rig)
+}
+
+// resend is the recovery from refusals.
+func resend(r *rig) {
+	for n := 1; n <= stopped; n++ {
+		r.send(n)
+	}
+}
+
+func scenarios() []scenario { return slices.Concat(refusals()) }
+
+func TestEveryMissingDocumentIsReported(t *testing.T) {
+	var running sync.WaitGroup
+	slots := make(chan struct{}, concurrentScenarios)
+	selected := slices.DeleteFunc(scenarios(), func(s scenario) bool { return !s.inCI && !long })
+	for _, s := range selected {
+		if !s.alone {
+			slots <- struct{}{}
+			running.Go(func() {
+				defer func() { <-slots }()
+				t.Run(s.name, s.run)
+			})
+		}
+	}
+	running.Wait()
+	for _, s := range selected {
+		if s.alone {
+			t.Run(s.name, s.run)
+		}
+	}
+}
+
+func (s scenario) run(t *testing.T) {
+	r := newRig(t)
+	do := func(step func(*rig)) {
+		if step != nil {
+			step(r)
+		}
+	}
+	do(s.setUp)
+	r.deliver(0, nil)
+	r.awaitArrival("before the stop")
+
+	do(s.stop)
+	for n := 1; n <= stopped; n++ {
+		r.deliver(n, s.send)
+	}
+	r.check("during the stop")
+	if missing := r.missing(); missing != stopped {
+		t.Fatalf("the scenario has stopped %d of %d documents", missing, stopped)
+	}
+	r.restart()
+	r.check("after a restart")
+
+	do(s.repair)
+	r.deliver(stopped+1, nil)
+	if s.recover != nil {
+		r.check("after the repair")
+		s.recover(r)
+	}
+	r.awaitArrival("at the end")
+	r.awaitResolution()
+}
