@@ -112,7 +112,8 @@ func QueueGuardChanges(b *pgx.Batch, guards []*Guard) {
 			contents = append(contents, c[:]...)
 		}
 		b.Queue(`
-			update document_key set contents = $3, document_ids = $4, stamp = $5, purge_on = greatest(purge_on, $6)
+			update document_key set contents = $3, document_ids = $4, stamp = $5, purge_on = greatest(purge_on, $6),
+				seen_at = case when not imported then now() end
 			where partner_id = $1 and document_key = $2`,
 			g.Partner, g.Key[:], contents, g.Documents, g.Stamp, g.PurgeOn)
 	}

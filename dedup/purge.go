@@ -228,7 +228,7 @@ type DueGuard struct {
 }
 
 const guardColumns = `
-	g.partner_id, g.document_key, g.first_at, pg_column_size(g.*), g.document_ids,
+	g.partner_id, g.document_key, greatest(g.first_at, g.seen_at), pg_column_size(g.*), g.document_ids,
 	exists (select from legal_hold h where h.partner_id = g.partner_id and h.message_id = g.message_id),
 	i.kind, i.last_at, i.purge_on, i.hold,
 	exists (select from drift_alert a where a.partner_id = i.partner_id and a.message_id = i.message_id and a.state in ('open', 'in_review', 'awaiting_approval')),

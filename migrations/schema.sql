@@ -737,7 +737,8 @@ CREATE TABLE public.document_key (
     stamp text DEFAULT ''::text NOT NULL,
     imported boolean DEFAULT false NOT NULL,
     first_at timestamp with time zone DEFAULT now() NOT NULL,
-    purge_on date NOT NULL
+    purge_on date NOT NULL,
+    seen_at timestamp with time zone
 );
 
 CREATE TABLE public.document_line_pack (

@@ -108,9 +108,9 @@ func TimeOf(column string) string {
 		then to_timestamp(('x' || replace(left(ID::text, 13), '-', ''))::bit(48)::int8 / 1000.0) end`, "ID", column)
 }
 
-// LastVersionOf returns SQL for the time at which the period of a row of document_key starts: that of the last document
-// that was posted under the key, or else of its import.
+// LastVersionOf returns SQL for the time at which the period of a row of document_key starts: that of the last message
+// about its document, or else of its import. Earlier releases recorded only the messages that they posted.
 func LastVersionOf(row string) string {
-	return strings.ReplaceAll(`case when cardinality(ROW.document_ids) = 1 and not ROW.imported then ROW.first_at
-		else greatest(ROW.first_at, (select max(`+TimeOf("version")+`) from unnest(ROW.document_ids) as version)) end`, "ROW", row)
+	return strings.ReplaceAll(`case when cardinality(ROW.document_ids) = 1 and not ROW.imported then greatest(ROW.first_at, ROW.seen_at)
+		else greatest(ROW.first_at, ROW.seen_at, (select max(`+TimeOf("version")+`) from unnest(ROW.document_ids) as version)) end`, "ROW", row)
 }
