@@ -15,12 +15,18 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
+// reissue is dated a day after the other versions, so it may follow a cancellation without a review.
+var reissue = version{"G", 5, 36}
+
 // publish delivers a version in a new interchange, and returns the document events that it causes.
 func (a *aged) publish(messageType string, v version) string {
 	a.t.Helper()
 	a.sent++
 	a.at(a.clock.Now().Add(time.Hour))
 	text := versionsText(messageType, a.clock.Now().Format("060102:1504"), fmt.Sprint(a.sent), v)
+	if v == reissue {
+		text = strings.Replace(text, "20261127", "20261128", 1)
+	}
 	if _, err := a.deliver("acme", "", text); err != nil {
 		a.t.Fatal(err)
 	}
@@ -62,6 +68,7 @@ func TestPurgeRemembersADocumentFromItsLastVersion(t *testing.T) {
 		{"the replaced original", version{"D", 5, 24}, version{"D", 9, 13}, "", 1},
 		{"the cancelled original", version{"E", 1, 14}, version{"E", 9, 14}, "", 0},
 		{"a resent cancellation", version{"F", 1, 15}, version{"F", 1, 15}, "", 0},
+		{"a reissue", version{"G", 1, 16}, reissue, created, 1},
 	}
 	// A preview cannot count the records of purged invoices, which the run creates before it deletes them.
 	newRecords := cmpopts.IgnoreSliceElements(func(s purge.Step) bool { return s.Kind == "records" })

@@ -193,13 +193,10 @@ func (r *rig) work() {
 	}
 }
 
-// settle closes the drifts that later messages have settled, as a server does in the background. Release 0.8 cannot.
+// settle closes the drifts that later messages have settled, as a server does in the background.
 func (r *rig) settle() {
-	g, ok := any(r.Gateway).(interface {
-		SettleDrifts(context.Context) (bool, error)
-	})
-	for more := ok; more; {
-		more = must(g.SettleDrifts(r.t.Context()))(r.t)
+	for more := true; more; {
+		more = must(r.SettleDrifts(r.t.Context()))(r.t)
 	}
 }
 

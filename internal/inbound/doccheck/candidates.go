@@ -176,6 +176,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	}
 	// A decision can void a document without locking its key. It is then ordered after this transaction.
 	queueEnds(s.Batch, m.guards)
+	queuePurgedVersions(s.Batch, m.guards)
 	return wrap("read document states", s.Flush(ctx))
 }
 
