@@ -97,9 +97,9 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 	r.shows(r.open(both), `data-page="drift_review"`, "<mark>149.00", "<mark>2.00")
 	r.shows(r.open(both+"?view=side"), "differ from the live documents: INVOIC RE-2<")
 
-	preview := r.send(webtest.Response{}, third+"/decide", "decision", "replace")
-	r.decide(both, "replace")
-	r.shows(r.send(preview, third+"/decide", "step", "confirm"), "changed since the preview")
+	preview := r.send(webtest.Response{}, both+"/decide", "decision", "replace")
+	r.decide(third, "replace")
+	r.shows(r.send(preview, both+"/decide", "step", "confirm"), "changed since the preview")
 }
 
 func TestReviewNamesFurtherInterchanges(t *testing.T) {
