@@ -26,6 +26,9 @@ func ResemblanceKeys(class, typeCode, number, date string, test bool, issuers ..
 // with an unknown effect, such as an accounting system's INV, may stand for any other.
 func ResemblanceProbes(p *documents.Profile, issuers ...string) [][32]byte {
 	kinds := storedKinds(p.Class, p.TypeCode)
+	if p.Class == msgtype.Despatch {
+		kinds = append(kinds, "ASN") // as exports call an advice; earlier releases stored no other key for it
+	}
 	if msgtype.ClassOf(p.Class).Payable {
 		kinds = []string{string(msgtype.Unknown)}
 		own := msgtype.EffectOf(p.TypeCode)
