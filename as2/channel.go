@@ -52,6 +52,7 @@ func (c *Channel) Send(ctx context.Context, p *partners.Partner, m *channel.Mess
 	sent, err := c.Sender.Send(request, p, o)
 	if sent != nil {
 		receipt.Exhibits = append(receipt.Exhibits, sent.exhibits...)
+		receipt.Exhibits = append(receipt.Exhibits, expectedExhibits(sent.Checks, err)...)
 		receipt.Evidence, receipt.Signed = sent.Evidence, sent.Signed
 		receipt.Confirmed = err == nil && sent.Notification != nil
 		receipt.Warning = warningOf(sent.Notification)
@@ -88,11 +89,7 @@ func (c *Channel) outgoing(ctx context.Context, m *channel.Message, h header.Hea
 	o.Type, o.Filename, o.Fields = cmp.Or(h.ContentType, o.Type), cmp.Or(h.FileName, o.Filename), h.Fields
 	if m.Remember != nil {
 		o.Expect = func(checks []MIC) error {
-			var notes []string
-			for _, mic := range checks {
-				notes = append(notes, mic.String())
-			}
-			return m.Remember(ctx, notes)
+			return m.Remember(ctx, notesOf(checks))
 		}
 	}
 	return o
@@ -129,6 +126,14 @@ func originalID(n *Notification) (uuid.UUID, bool) {
 	text, ours := strings.CutSuffix(original.Plain, messageIDSuffix)
 	id, err := uuid.Parse(text)
 	return id, ours && err == nil
+}
+
+// notesOf is the inverse of micsOf.
+func notesOf(checks []MIC) (notes []string) {
+	for _, mic := range checks {
+		notes = append(notes, mic.String())
+	}
+	return notes
 }
 
 // micsOf returns the MICs among the notes of a message.

@@ -80,5 +80,7 @@ func (c *Channel) push(ctx context.Context, p *partners.Partner, m *channel.Mess
 	}
 	ctx, cancel := m.WithTimeout(ctx)
 	defer cancel()
-	return Sender{HTTP: client}.SendTo(ctx, p, composed, c.Pusher.Now())
+	answer, err := Sender{HTTP: client}.SendTo(ctx, p, composed, c.Pusher.Now())
+	receipt.Exhibits = append(receipt.Exhibits, answer.expectedExhibits(composed)...)
+	return answer, err
 }

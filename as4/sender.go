@@ -31,7 +31,8 @@ type Answered struct {
 	Signer  *x509.Certificate // nil if the response is unsigned
 	Receipt bool              // the response is a valid receipt for the message
 
-	response *channel.Response
+	response   *channel.Response
+	unverified bool // the response has a signature that could not be verified
 }
 
 // Refused reports that the partner rejected the message with ebMS errors.
@@ -74,9 +75,13 @@ func (s Sender) SendTo(ctx context.Context, p *partners.Partner, c *Composed, no
 	if p.AS4.Unsigned != partners.AS4Refuse && len(p.CertificatesFor(partners.AS4Sign, now)) == 0 {
 		return s.send(ctx, p.AS4.URL, c, nil)
 	}
+	return s.send(ctx, p.AS4.URL, c, signalVerification(p, now))
+}
+
+func signalVerification(p *partners.Partner, now time.Time) *wssec.Verification {
 	v := verification(p, now)
 	v.UnsignedBody = true // a signal has no payload
-	return s.send(ctx, p.AS4.URL, c, &v)
+	return &v
 }
 
 // send makes one attempt. If v is nil, the response need not be signed.
@@ -163,6 +168,7 @@ func (a *Answered) signed(v wssec.Verification) error {
 	}
 	signature, err := env.Verify(nil, v)
 	if err != nil {
+		a.unverified = isSigned(env)
 		return err
 	}
 	if signature.Messaging != env.Messaging {

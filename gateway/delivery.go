@@ -44,6 +44,9 @@ type Delivery struct {
 	Remote   string // client address, for the journal
 	Filename string // informational; never used as a path
 	Signer   string // label of the partner certificate that signed the message, if any
+	// StoredAt is set if the request was refused and stored at that time, and has now been authenticated. Its documents get
+	// that time of arrival, and a Rejection is not journalled again.
+	StoredAt time.Time
 	// PartNames has the file name of each part of the payload, or "" for a part without one. It is nil if Filename suffices.
 	PartNames []string
 	// AddAttachments is set if Payload omits parts of the message because they cannot hold a document. It changes the

@@ -23,6 +23,9 @@ const (
 // Anyone can send such deliveries in a partner's name. They all contend for one database row, so they queue here, one
 // at a time per partner, where they hold no resource that genuine deliveries need.
 func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
+	if !d.StoredAt.IsZero() {
+		return d.Fault
+	}
 	wait := g.maxWait()
 	in := &deliveryState{Delivery: d, mode: modeOf(d), id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
 	if g.quarantine.isFull(d.Partner.ID, in.now) {

@@ -176,7 +176,7 @@ func (p *part) doc(i int) *documents.Document {
 // split finds the interchanges of d with their keys and digests.
 func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err error) {
 	in := &deliveryState{Delivery: d, mode: mode, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
-		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
+		storedAt: d.StoredAt, unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	if mode.isLimited() {
 		in.waitBudget = new(g.maxWait())
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/locale"
 )
@@ -44,6 +46,17 @@ type QueueProblem struct {
 	Action string `json:"action,omitempty" enum:"reevaluate,decide,resolve,approve,retry,acknowledge"`
 	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with
 	Ends   string `json:"ends" amounts:"keep"`    // When the problem leaves the queue
+
+	// The number of refused AS2 and AS4 requests that were too large to keep, and which the partner must therefore resend
+	UnstoredCount int               `json:"unstored_count,omitempty"`
+	Unstored      []UnstoredRequest `json:"unstored,omitempty"` // Up to 100 of them
+}
+
+// UnstoredRequest is a refused request whose content was not kept.
+type UnstoredRequest struct {
+	Delivery    uuid.UUID `json:"delivery_id"`
+	TransportID string    `json:"transport_id,omitempty"` // Contains the message ID that the request states
+	Received    time.Time `json:"received_at"`
 }
 
 // PartnerProblem is the worst of a partner's rows in the work queue.

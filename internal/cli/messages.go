@@ -25,7 +25,7 @@ type messagesCommand struct {
 
 	Status     messagesStatus     `cmd:"" help:"Show the state of a message's receipt, functional acknowledgement and delivery to destinations."`
 	Failures   messagesFailures   `cmd:"" help:"List rejections, failing connections and unknown senders, with causes and remedies."`
-	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Evaluate rejected messages and drifts again with the current settings."`
+	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Evaluate rejected messages, refused requests and drifts again with the current settings."`
 	Evidence   evidenceCommand    `cmd:"" help:"Export the verifiable record of a message as a zip file."`
 
 	Deadletters deadlettersCommand `cmd:"" help:"Replay or discard messages that could not be processed."`

@@ -141,8 +141,13 @@ func (c *certificatesAdd) Run(a *app) error {
 	if err != nil || c.Output == "json" {
 		return err
 	}
-	return a.printLine("Added certificate %s for %s, valid until %s. Confirm its SHA-256 fingerprint with the partner: %s",
+	err = a.printLine("Added certificate %s for %s, valid until %s. Confirm its SHA-256 fingerprint with the partner: %s",
 		entry.Label, strings.Join(entry.Purposes, ", "), display.Time(cert.NotAfter), partners.Fingerprint(cert))
+	if slices.Contains(entry.Purposes, partners.AS2Sign) || slices.Contains(entry.Purposes, partners.AS4Sign) {
+		a.progress("If the partner already signs with it, then process its refused messages and receipts with `edigw messages re-evaluate %s`.",
+			display.Printable(shellWord(c.Partner)))
+	}
+	return err
 }
 
 type certificatesRemove struct {

@@ -92,6 +92,12 @@ func (c *queueList) Run(a *app) error {
 		for text := range strings.Lines(items[i-1].Request) {
 			fmt.Fprintf(&out, "    > %s\n", display.Printable(strings.TrimSpace(text)))
 		}
+		if p := items[i-1].Problem; p != nil {
+			for _, r := range p.Unstored {
+				fmt.Fprintf(&out, "    not kept: %s, received %s\n", display.Printable(cmp.Or(r.TransportID, r.Delivery.String())),
+					display.Time(r.Received))
+			}
+		}
 		for _, command := range commandsFor(items[i-1]) {
 			fmt.Fprintf(&out, "    %s\n", display.Printable(command))
 		}

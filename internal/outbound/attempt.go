@@ -226,24 +226,7 @@ func (s *Store) Settle(ctx context.Context, carrier string, id uuid.UUID, verify
 				return ErrNotFound
 			}
 			receipt, result := verify(m.task.Notes)
-			e := Entry{Kind: EntryReceipt, Channel: m.Channel, Signed: receipt.Signed, Text: failureText(result)}
-			switch {
-			case result == nil:
-				e.Result, e.Text = Delivered, receipt.Warning
-			case errors.Is(result, outbox.ErrInconclusive):
-				e.Result = Unknown
-			case errors.Is(result, outbox.ErrFinal), errors.Is(result, outbox.ErrUnexplained):
-				e.Result = Rejected
-			default:
-				return errUnchanged // anyone can post an invalid receipt
-			}
-			if known, err := hasReceipt(ctx, tx, m, e.Result, receipt.Evidence); known || err != nil {
-				return cmp.Or(err, errUnchanged)
-			}
-			m.stopSending(b)
-			m.Failure = failureText(result)
-			queueExhibits(b, m, receipt.Exhibits)
-			return s.addEvidence(ctx, tx, m, b, e, receipt.Evidence)
+			return s.addReceipt(ctx, tx, m, b, receipt, result)
 		})
 		return err
 	})
@@ -254,6 +237,29 @@ func (s *Store) Settle(ctx context.Context, carrier string, id uuid.UUID, verify
 		return true, nil
 	}
 	return err == nil, err
+}
+
+// addReceipt records a receipt that was verified apart from its attempt, with the result that its channel reports. It returns
+// errUnchanged if that proves nothing new.
+func (s *Store) addReceipt(ctx context.Context, tx pgx.Tx, m *Message, b *pgx.Batch, receipt channel.Receipt, result error) error {
+	e := Entry{Kind: EntryReceipt, Channel: m.Channel, Signed: receipt.Signed, Text: failureText(result)}
+	switch {
+	case result == nil:
+		e.Result, e.Text = Delivered, receipt.Warning
+	case errors.Is(result, outbox.ErrInconclusive):
+		e.Result = Unknown
+	case errors.Is(result, outbox.ErrFinal), errors.Is(result, outbox.ErrUnexplained):
+		e.Result = Rejected
+	default:
+		return errUnchanged // anyone can post an invalid receipt
+	}
+	if known, err := hasReceipt(ctx, tx, m, e.Result, receipt.Evidence); known || err != nil {
+		return cmp.Or(err, errUnchanged)
+	}
+	m.stopSending(b)
+	m.Failure = failureText(result)
+	queueExhibits(b, m, receipt.Exhibits)
+	return s.addEvidence(ctx, tx, m, b, e, receipt.Evidence)
 }
 
 // hasReceipt reports whether a receipt adds nothing to the history of m. A rejection with other bytes may concern

@@ -17,7 +17,7 @@ import (
 // The kinds of history entries.
 const (
 	EntryAttempt         = "attempt"
-	EntryReceipt         = "receipt"         // an asynchronous MDN
+	EntryReceipt         = "receipt"         // an asynchronous MDN, or a stored receipt that was verified later
 	EntryAcknowledgement = "acknowledgement" // see Answer
 	EntryAction          = "action"
 )

@@ -3,11 +3,16 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/outbound/channel"
 )
 
 // actOnOutbound carries out an operator's action on an outbound message and audits it in the same transaction.
@@ -26,4 +31,22 @@ func (s *Server) actOnOutbound(ctx context.Context, by accounts.Identity, m *out
 			Subject: m.ID.String(), Partner: m.Partner, Detail: text})
 	}
 	return s.submissions.Store.Act(ctx, m, outbound.Request{Action: action, By: by.Person, Note: note, Audit: audit})
+}
+
+// verifyReceipt implements backend.Services.VerifyReceipt.
+func (s *Server) verifyReceipt(ctx context.Context, by gateway.Person, m *outbound.Message, dryRun bool) (*gateway.Replayed, error) {
+	status, err := s.submissions.Store.VerifyAgain(ctx, m, outbound.Verification{DryRun: dryRun,
+		Verifiers: map[string]channel.Verifier{
+			as2.Transport: new(as2.Channel).VerifyAgain,
+			as4.Transport: new(as4.Channel).VerifyAgain,
+		},
+		Audit: func(ctx context.Context, tx pgx.Tx, result outbound.Status) error {
+			return s.Admin.recordAct(ctx, tx, gateway.Act{By: by, Action: "message.re-evaluated", Subject: m.ID.String(),
+				Partner: m.Partner, Detail: map[string]any{"number": m.Number, "state": result}})
+		}})
+	if errors.Is(err, outbound.ErrUnverified) {
+		return nil, &gateway.Refusal{Code: gateway.NothingToDo, Why: []string{err.Error()}}
+	}
+	return &gateway.Replayed{Partner: m.Partner, MessageID: m.ID.String(), SHA256: m.SHA256,
+		Verdict: string(gateway.Reevaluation), State: string(status), Dry: dryRun}, err
 }

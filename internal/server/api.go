@@ -64,7 +64,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		IssueToken: admin.IssueToken, RevokeToken: admin.revokeToken, SupplyKeys: admin.supplyKeys,
 		BeginImport: admin.beginImport, ImportRows: admin.importRows, ImportFiles: admin.importFiles,
 		Change: s.change, Report: admin.report, Record: admin.record,
-		Submissions: s.submissions, ActOnOutbound: s.actOnOutbound, TestChannel: s.testChannel,
+		Submissions: s.submissions, ActOnOutbound: s.actOnOutbound, VerifyReceipt: s.verifyReceipt, TestChannel: s.testChannel,
 		Purger: s.purger.Purger, Purge: s.requestPurge,
 		ReceiptLog: inventory.ReceiptLog{Dir: s.config.receiptLogDir(), Days: s.config.ReceiptLogDays},
 		DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {

@@ -181,6 +181,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 		return err
 	}
 	api := s.newAPI(overAS2)
+	api.Reauthenticate = s.reauthenticate(receive)
 	api.Checks = append(api.Checks, s.shutdownCheck())
 	s.registerCollectors(api.Checks)
 	routes := apiserver.New((*backend.Services)(api))

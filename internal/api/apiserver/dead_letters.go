@@ -20,12 +20,13 @@ var deadLetterRoutes = []Route{{
 	summary: "List payloads that were rejected, held as drift or taken for duplicates under earlier settings or rules",
 	response: ok[api.Page[api.RefusedLetter]]("A page of payloads, ordered by partner and deduplication key. The limit "+
 		"parameter counts the deduplication keys examined, not the payloads returned, so a page may be empty. The last "+
-		"page also has the payloads with a sender that was not allowed").
+		"page also has the payloads with a sender that was not allowed, and the queue's stored requests and receipts that "+
+		"failed verification, whose message_id is the ID of the delivery or outbound message").
 		linked("item", "showMessage", "partner", "/items/0/partner", "message_id", "/items/0/message_id"),
 }, {
 	Method: http.MethodPost, Path: "/messages/re-evaluate", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "reevaluateMessages", do: (*call).replayLetters,
-	summary: "Re-evaluate rejected messages, drifts and unchecked duplicates under the current settings, and replay dead letters in the same payloads",
+	summary: "Re-evaluate rejected messages, drifts, unchecked duplicates and unverified requests and receipts under the current settings, and replay dead letters in the same payloads",
 	request: jsonBody[api.Letters](`{"letters": [{"partner": "acme",
 			"message_id": "unb:9520001000010:14:9520002000019:14:REF000709"}]}`),
 	response: ok[api.Page[api.ReplayResult]]("The result for each message"),
@@ -125,7 +126,11 @@ func (c *call) listRefused() error {
 		if err != nil {
 			return err
 		}
-		out.Items = append(out.Items, unassigned...)
+		stored, err := c.storedEvidenceLetters()
+		if err != nil {
+			return err
+		}
+		out.Items = append(append(out.Items, unassigned...), stored...)
 	}
 	return c.reply(http.StatusOK, out)
 }
@@ -137,7 +142,7 @@ const MaxLetters = 100
 // one, as row I4 takes them together.
 func (c *call) replayLetters() error {
 	return c.eachLetter(func(l gateway.Letter, asked *api.Letters) (*gateway.Replayed, error) {
-		return c.api.Gateway.Replay(c.ctx(), l, c.person(), asked.Dry)
+		return c.reevaluate(l, asked.Dry)
 	})
 }
 

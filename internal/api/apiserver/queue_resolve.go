@@ -48,9 +48,11 @@ func (c *call) resolveProblem() error {
 	if len(items) == 0 {
 		return c.reply(http.StatusOK, out)
 	}
-	if err := c.checkResolution(asked, items[0]); err != nil {
+	stored := slices.IndexFunc(items, queue.Item.HasStoredEvidence)
+	if err := c.checkResolution(asked, items[max(stored, 0)]); err != nil {
 		return err
 	}
+	items = queue.ByRequest(items)
 	slices.SortFunc(items, func(a, b queue.Item) int { return strings.Compare(positionOf(a), positionOf(b)) })
 	out.Until = cmp.Or(asked.Until, memberSince(items[len(items)-1]))
 	items = slices.DeleteFunc(items, func(item queue.Item) bool {
@@ -64,6 +66,8 @@ func (c *call) resolveProblem() error {
 			effect, err = c.approveMember(item, asked.DryRun)
 		case item.Alert != nil:
 			effect, err = c.decideMember(item, asked)
+		case stored >= 0:
+			effect, err = c.verifyMember(item, asked.DryRun)
 		case done[letter]:
 			continue
 		default:

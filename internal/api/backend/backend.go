@@ -113,6 +113,13 @@ type Services struct {
 	// ActOnOutbound carries out an action on an outbound message and writes the audit entry in one transaction. See
 	// outbound.Store.Act for the result.
 	ActOnOutbound func(ctx context.Context, by accounts.Identity, m *outbound.Message, action outbound.Action, note string) (*outbound.Message, error)
+	// Reauthenticate authenticates the stored AS2 or AS4 requests of a refused message as of their arrival, and processes those
+	// that pass. If all fail again, the result has a Diagnosis. If none can be tried, the error is a *gateway.Refusal. It is
+	// optional, together with VerifyReceipt.
+	Reauthenticate func(ctx context.Context, by gateway.Person, refused *journal.Delivery, dryRun bool) (*gateway.Replayed, error)
+	// VerifyReceipt verifies the stored receipts of an outbound message again. If its delivery stays unknown, the error is a
+	// *gateway.Refusal.
+	VerifyReceipt func(ctx context.Context, by gateway.Person, m *outbound.Message, dryRun bool) (*gateway.Replayed, error)
 	// DismissGap returns the change that closes a gap in a partner's control references.
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
 	// RefuseTarget returns an *outbox.SpecFault if the egress policy forbids a subscription's target.

@@ -65,7 +65,7 @@ func notResent(refusals, verified []*journal.Delivery) (open []*journal.Delivery
 		resent[d.TransportID] = later(resent[d.TransportID], d.Received)
 	}
 	for _, d := range refusals {
-		if id := d.TransportID; id == "" || !seen[id] && resent[id].Before(d.Received) {
+		if id := d.TransportID; d.Rule != journal.Reauthenticated && (id == "" || !seen[id] && resent[id].Before(d.Received)) {
 			open = append(open, d)
 		}
 		seen[d.TransportID] = true
@@ -115,6 +115,7 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 	if item.Stops {
 		item.Failures = append(item.Failures, asFailingPartner(item.Failures[0]))
 	}
+	s.offerReevaluation(&item, list)
 	s.Add(item)
 }
 

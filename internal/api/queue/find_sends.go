@@ -13,6 +13,7 @@ func findSends(ctx context.Context, s *Search) (err error) {
 	if s.Submissions == nil {
 		return nil
 	}
+	var items []Item
 	for m := range Records(&err, func(last *outbound.Message) ([]*outbound.Message, error) {
 		return s.Submissions.Store.List(ctx, outbound.Filter{NeedsAttention: true, Before: last.ID, Limit: PageSize})
 	}) {
@@ -29,6 +30,10 @@ func findSends(ctx context.Context, s *Search) (err error) {
 		item.Reason = item.Cause
 		item.words = item.Summary
 		item.list = api.WithQuery("/sent", "partner", m.Partner, "status", string(m.Status))
+		items = append(items, item)
+	}
+	err = cmp.Or(err, s.offerVerification(ctx, items))
+	for _, item := range items {
 		s.Add(item)
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/journal"
 )
 
 // Item is one occurrence of a problem, or the row that represents several.
@@ -30,6 +31,7 @@ type Item struct {
 	Alert    *dedup.Alert
 	Rejected *dedup.Asked // a payload with rejected or dead messages
 	Letter   gateway.Letter
+	Refused  []*journal.Delivery // the AS2 and AS4 requests that failed verification
 	Outbound *outbound.Message
 	SetAside *projection.SetAside
 	Invoice  uuid.UUID // the stored document, which supplies the due date

@@ -46,6 +46,7 @@ func (rows rowSet) add(item Item) {
 	r.items++
 	r.Count += item.Count
 	r.documents += item.documents
+	r.Refused = append(r.Refused, item.Refused...)
 	if r.Since.IsZero() || !item.Since.IsZero() && item.Since.Before(r.Since) {
 		r.Since = item.Since
 	}
@@ -106,6 +107,10 @@ func (r *row) item() Item {
 	}
 	item.Problem = &api.QueueProblem{Count: item.Count, Partners: len(r.partners), First: item.Since, Last: item.Last.UTC(),
 		Action: lead.Action(), Page: lead.list, Ends: locale.Say("queue.ends." + lead.kind.Ends)}
+	if r.Refused != nil { // the lead may have left no journal row
+		item.Problem.Action = api.ActionReevaluate
+		nameUnstored(&item, r.Refused)
+	}
 	if lead.Action() == api.ActionResolve {
 		item.Cause = lead.Reason
 		item.Page = lead.list
@@ -225,7 +230,7 @@ func (q *Queue) List(ctx context.Context, f Filter) (Listing, error) {
 		if id == f.Problem {
 			l.Row = new(item)
 		}
-		if item.Count == 1 {
+		if item.Count == 1 && !r.lead.HasStoredEvidence() { // only its row offers that action
 			item = r.lead
 		}
 		l.countRow(item, r.lead)

@@ -29,6 +29,7 @@ queue.send.overdue: Sent, but the partner's confirmation is overdue.
 queue.send.failed: Sending has failed and is no longer retried.
 queue.send.rejected: Rejected by the partner.
 queue.send.unknown: It is unknown whether the message arrived.
+queue.send.unverified_receipt: It is unknown whether the message arrived, because the signature of its receipt cannot be verified. If the partner has a new certificate, add it and re-evaluate.
 queue.send.set_aside: Keeps failing while other messages to the partner succeed.
 queue.send.paused.one: "Sending is paused after repeated failures; {0} message is waiting."
 queue.send.paused.other: "Sending is paused after repeated failures; {0} messages are waiting."
@@ -67,6 +68,8 @@ queue.row.unreadable: unreadable content
 queue.row.refusal.other: "{0} requests were refused. {1}"
 queue.row.not_resent.one: "The connection works again, but a refused message is not known to have been resent. {1}"
 queue.row.not_resent.other: "The connection works again, but {0} refused messages are not known to have been resent. {1}"
+queue.row.unstored.one: 1 request was too large to keep, so the partner must resend it.
+queue.row.unstored.other: "{0} requests were too large to keep, so the partner must resend them."
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
 queue.row.mail.other: "{0} emails are waiting in {1}."
@@ -99,6 +102,7 @@ queue.ends.renewed: When there is a replacement.
 queue.ends.heard: When the partner delivers again.
 queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
 queue.ends.aged: After seven days without such documents.
+queue.unstored: Too large to keep
 queue.for_all.one: Actions
 queue.for_all.other: Actions for all {0}
 queue.choose_decision: Choose a decision to see its effect. Nothing changes until you confirm it.
