@@ -100,4 +100,17 @@ as2: {names: [NORTH-AS2]}
 			t.Errorf("got %q", got)
 		}
 	})
+	t.Run("adding its certificate names the command that authenticates it", func(t *testing.T) {
+		if said := g.must(nil, "partners", "certificates", "add", "north-company", somebody).stderr; !strings.Contains(said, "edigw messages re-evaluate north-company") {
+			t.Errorf("got %q", said)
+		}
+		var results struct{ Items []reprocessResult }
+		g.must(&results, "messages", "re-evaluate", "north-company", "-o", "json")
+		if len(results.Items) != 1 || results.Items[0].MessageID != list.Items[0].ID || results.Items[0].Diagnosis != nil {
+			t.Errorf("got %+v", results.Items)
+		}
+		if signed := g.must(nil, "messages", "list", "--partner", "north-company", "-o", "json").out; !strings.Contains(signed, `"signer"`) {
+			t.Errorf("no delivery was verified: %s", signed)
+		}
+	})
 }

@@ -128,7 +128,9 @@ func (r *renewal) pushInvoices(prefix string, first, last int, wantAccepted bool
 func (r *renewal) rows() []api.QueueItem {
 	var q api.Queue
 	r.check(json.Unmarshal(r.call("GET", "/queue?causes=grouped", "", ""), &q))
-	return slices.DeleteFunc(q.Items, func(item api.QueueItem) bool { return item.Problem == nil || item.Problem.Action != api.ActionReevaluate })
+	return slices.DeleteFunc(q.Items, func(item api.QueueItem) bool {
+		return item.Problem == nil || item.Problem.Action != api.ActionReevaluate
+	})
 }
 
 func (r *renewal) row(count int) api.QueueItem {

@@ -1,0 +1,48 @@
+//go:build integration
+
+package console
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+	"github.com/edigw/edigw/journal"
+)
+
+func TestTheRowOfRefusedRequestsOffersItsActionAndNamesThoseNotKept(t *testing.T) {
+	t.Parallel()
+	rig := webtest.New(t)
+	processed := 0
+	rig.Services.Reauthenticate = func(_ context.Context, _ gateway.Person, d *journal.Delivery, dryRun bool) (*gateway.Replayed, error) {
+		if d.Payload == nil {
+			return nil, &gateway.Refusal{Code: gateway.NoLongerKept, Why: []string{"not kept"}}
+		}
+		if !dryRun {
+			processed++
+		}
+		return &gateway.Replayed{Posted: 1}, nil
+	}
+	served := serve(rig)
+	r := reviewer{served, served.sessionOf(accounts.Operator, 0, 0)}
+	webtest.Quarantined(t, rig)
+	row := r.wantQueue(accounts.Viewer, "?causes=grouped", "failure")[0]
+	if row.Problem == nil || row.Problem.Action != api.ActionReevaluate {
+		t.Fatalf("a single request has the row %+v", row)
+	}
+
+	large := &gateway.Delivery{Transport: "as2", Partner: r.Directory.Partner("acme"), TransportID: "as2:NORTH:large", Received: time.Now(),
+		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed"}}
+	if _, err := rig.Gateway.Receive(t.Context(), large); err != error(large.Fault) {
+		t.Fatal(err)
+	}
+	preview := r.open(row.Page)
+	r.shows(preview, sayCount("drift.effect.posted", 1), sayCount("queue.row.unstored", 1), large.TransportID)
+	if to := r.send(preview, link("/queue/resolve", "problem", row.ID)).Header.Get("Location"); to != "/queue" || processed != 1 {
+		t.Errorf("the action has processed %d requests, and leads to %q", processed, to)
+	}
+}
