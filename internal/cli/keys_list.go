@@ -30,11 +30,15 @@ func (c *keysList) Run(a *app) error {
 		for _, k := range ring.Closed() {
 			closed[k.ID.String()] = true
 		}
+		all, err := (&partners.Store{Pool: s.Pool}).List(a.ctx)
+		if err != nil {
+			return err
+		}
 		now := time.Now()
 		items, rows := []server.KeyInfo{}, [][]string{}
 		for _, k := range list {
 			t := server.DescribeKey(k)
-			t.State = keys.State(list, k, now)
+			t.State = keys.State(keys.Successors(list, k, all), k, now)
 			if opens := !closed[t.ID]; k.Retired == nil {
 				t.Opens = &opens
 				if !opens {

@@ -100,7 +100,7 @@ func (c *keysRetire) Run(a *app) error {
 		a.progress("key %s of %s is retired", display.Printable(c.Label), display.Printable(c.Organisation))
 	}
 	if err == nil && len(left) > 0 {
-		a.progress("%s now has no key for %s", display.Printable(c.Organisation), strings.Join(left, ", "))
+		a.progress("%s now has no key for %s that all its active partners can use", display.Printable(c.Organisation), strings.Join(left, ", "))
 	}
 	return err
 }

@@ -80,9 +80,9 @@ func partnerExpiries(list []*partners.Partner, now time.Time) (ends []outbox.Exp
 const keyEventRetention = 90 * 24 * time.Hour
 
 // keyExpiries lists the certificate expiries of the gateway's keys.
-func keyExpiries(list []*keys.Key, now time.Time) (ends []outbox.Expiry) {
+func keyExpiries(list []*keys.Key, all []*partners.Partner, now time.Time) (ends []outbox.Expiry) {
 	list = slices.DeleteFunc(slices.Clone(list), func(k *keys.Key) bool { return k.Retired != nil })
-	for _, end := range keys.Ends(list, now) {
+	for _, end := range keys.EndsFor(list, all, now) {
 		for _, k := range list {
 			if k.Organisation != end.Organisation || k.Label != end.Label {
 				continue

@@ -61,7 +61,7 @@ func TestExpiryEvents(t *testing.T) {
 		gone.Retired = &retired
 		list := []*keys.Key{gone, key("signing", []string{partners.AS2Sign}, until(4), until(40)), key("tls", []string{partners.TLSClient}, until(3))}
 		want := []string{"north signing as2_sign 2027-01-10", "north tls tls_client 2026-12-04"}
-		if diff := cmp.Diff(want, told(keyExpiries(list, now))); diff != "" {
+		if diff := cmp.Diff(want, told(keyExpiries(list, nil, now))); diff != "" {
 			t.Errorf("(-want +got)\n%s", diff)
 		}
 	})

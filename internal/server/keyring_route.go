@@ -53,7 +53,7 @@ func (k Keyring) AS4Pusher() as4.Pusher {
 // ourExpiries lists the expiries of the gateway's keys. A key that an active partner names in route.key is listed even
 // if it has a successor, because that does not sign for the partner.
 func ourExpiries(list []*keys.Key, all []*partners.Partner, now time.Time) []outbox.Expiry {
-	ends := keyExpiries(list, now)
+	ends := keyExpiries(list, all, now)
 	for _, p := range all {
 		k, _ := keys.ForRoute(list, p, now) // a key that has ended is listed too
 		if k == nil || !p.Active {

@@ -46,8 +46,8 @@ type keyCollector struct {
 }
 
 var keyExpiry = prometheus.NewDesc("edigw_key_expiry_timestamp_seconds",
-	"Unix time after which the organisation has no key with a valid certificate for the given purpose, or a key in a "+
-		"partner's route.key stops signing.", []string{"organisation", "purpose"}, nil)
+	"Unix time after which the organisation has no key with a valid certificate for the given purpose that its active partners "+
+		"can use, or a key in a partner's route.key stops signing.", []string{"organisation", "purpose"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c keyCollector) Describe(to chan<- *prometheus.Desc) { to <- keyExpiry }

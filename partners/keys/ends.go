@@ -26,8 +26,12 @@ func Ends(list []*Key, now time.Time) (ends []End) {
 			ends = append(ends, endOf(list, k.Organisation, p, now))
 		}
 	}
-	slices.SortFunc(ends, func(a, b End) int { return strings.Compare(a.Organisation+" "+a.Purpose, b.Organisation+" "+b.Purpose) })
+	slices.SortFunc(ends, compareEnds)
 	return ends
+}
+
+func compareEnds(a, b End) int {
+	return strings.Compare(a.Organisation+" "+a.Purpose, b.Organisation+" "+b.Purpose)
 }
 
 func endOf(list []*Key, organisation, purpose string, now time.Time) End {

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/partners"
 )
 
 // State describes a key at the given time: when it signs, whether it decrypts, and any scheduled certificate. The list
-// argument must hold all keys of the same organisation.
+// argument must hold the keys that can replace k; see Successors.
 func State(list []*Key, k *Key, at time.Time) string {
 	if k.Retired != nil {
 		return "retired " + date(*k.Retired)
@@ -86,12 +88,17 @@ func later(a, b *Key) bool {
 
 func date(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
-// LeftTx returns those purposes of k that no other key in its organisation currently serves.
+// LeftTx returns those purposes of k that none of its Successors currently serves.
 func (s *Store) LeftTx(ctx context.Context, tx pgx.Tx, k *Key) ([]string, error) {
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null`, k.Organisation)
 	if err != nil {
 		return nil, err
 	}
+	all, err := (&partners.Store{Pool: s.Pool}).List(ctx)
+	if err != nil {
+		return nil, err
+	}
+	list = Successors(list, k, all)
 	now := s.now()
 	var left []string
 	for _, p := range k.Purposes {

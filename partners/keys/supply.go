@@ -75,7 +75,7 @@ func neededBy(p *partners.Partner) (needed []New) {
 	}
 	switch {
 	case p.AS4 == nil:
-	case p.AS4.Profile == "edelivery-2.0":
+	case usesCurves(p.AS4):
 		needed = append(needed, New{Algorithm: "ed25519", Purposes: []string{AS4Sign}}, New{Algorithm: "x25519", Purposes: []string{AS4Decrypt}})
 	default:
 		needed = append(needed, New{Algorithm: "rsa-3072", Purposes: []string{AS4Sign, AS4Decrypt}})

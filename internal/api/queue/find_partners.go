@@ -19,6 +19,17 @@ import (
 // certificateNotice is how long before its expiry a certificate enters the queue.
 const certificateNotice = 30 * 24 * time.Hour
 
+// riskOfExpiry returns the risk of a certificate that is valid for the given further time.
+func riskOfExpiry(left time.Duration) string {
+	switch {
+	case left < 3*24*time.Hour:
+		return "high"
+	case left < 14*24*time.Hour:
+		return "medium"
+	}
+	return "low"
+}
+
 func findGoLiveRequests(ctx context.Context, s *Search) error {
 	requests, err := s.Partners.GoLiveRequests(ctx)
 	for partner, r := range requests {
@@ -40,11 +51,15 @@ func findCertificates(ctx context.Context, s *Search) error {
 			continue
 		}
 		day, expired := e.At.UTC().Format(time.DateOnly), !e.At.After(s.Now)
-		item := Item{QueueItem: api.QueueItem{ID: api.ItemID("certificate", e.Whose, e.Ours, e.Label, day, expired), Kind: api.QueueWarning,
-			Cause: "certificate", Risk: "low", Summary: locale.Say("queue.certificate.expires", e.Label, day)}}
-		item.Reason = fmt.Sprint(e.Whose, e.Ours, e.Label, day) // its expiry is the same problem, but ends a dismissal
+		risk := riskOfExpiry(e.At.Sub(s.Now))
+		identity := []any{"certificate", e.Whose, e.Ours, e.Label, day, expired}
+		if risk != "low" && !expired {
+			identity = append(identity, risk)
+		}
+		item := Item{QueueItem: api.QueueItem{ID: api.ItemID(identity...), Kind: api.QueueWarning,
+			Cause: "certificate", Risk: risk, Summary: locale.Say("queue.certificate.expires", e.Label, day)}}
+		item.Reason = fmt.Sprint(e.Whose, e.Ours, e.Label, day) // a higher risk or the expiry is the same problem, but ends a dismissal
 		if expired {
-			item.Risk = "high"
 			item.Since = e.At
 			item.Summary = locale.Say("queue.certificate.expired", e.Label, day)
 		}

@@ -34,7 +34,13 @@ func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool) {
 		d.Fail("private keys",
 			"provide the master key with EDIGW_MASTER_KEY_FILE; if it is lost, see docs/operations/keys.md", "%v", k.Err)
 	}
-	ends, now := keys.Ends(list, time.Now()), time.Now()
+	all, err := d.partners(pool).List(ctx)
+	if err != nil {
+		d.Fail("private keys", "try again", "%v", err)
+		return
+	}
+	now := time.Now()
+	ends := keys.EndsFor(list, all, now)
 	problems := len(closed)
 	for _, e := range ends {
 		switch {
@@ -42,10 +48,10 @@ func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool) {
 			continue
 		case e.At.After(now):
 			d.Fail("private keys", "create a successor with `edigw keys rotate`, or add a certificate with `edigw keys certify`",
-				"%s has no %s key valid after %s", e.Organisation, e.Purpose, e.At.UTC().Format(time.RFC3339))
+				"%s has no %s key valid after %s that can replace %q", e.Organisation, e.Purpose, e.At.UTC().Format(time.RFC3339), e.Label)
 		default:
 			d.Fail("private keys", "create a successor with `edigw keys rotate`, or add a certificate with `edigw keys certify`",
-				"%s has no valid %s key; the last one was %q", e.Organisation, e.Purpose, e.Label)
+				"%s has no valid %s key that can replace %q", e.Organisation, e.Purpose, e.Label)
 		}
 		problems++
 	}
