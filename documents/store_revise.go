@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// StampOfDecision is the stamp of an operator's decision. It sorts after every interchange stamp, so the decision
-// applies regardless of arrival order.
+// StampOfDecision sorts after every interchange stamp. With it, QueueSupersede and QueueCancel end a document whatever its
+// stamp, as the gateway does once an operator or the posting rules have put the versions in order.
 const StampOfDecision = "~"
 
 // Brought describes a document that came from an interchange, for use in a decision about that interchange.

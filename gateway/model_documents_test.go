@@ -94,15 +94,17 @@ func (w *world) resendsBatch(r *wanted, g *modelGuard, says string) bool {
 			key = d.key
 		}
 	}
-	documents := map[string]bool{}
+	documents, changed := map[string]bool{}, false
 	for i, m := range r.sent.messages {
 		documents[m.document()] = true
 		fromKey := func(d *modelDocument) bool { return d.key == key && d.from != r }
 		if other := w.guards[m.document()]; other == nil || !slices.ContainsFunc(other.rows, fromKey) || !slices.Contains(r.checked, i) {
 			return false
 		}
+		postedBefore := func(d *modelDocument) bool { return d.says == m.says() && d.from != r }
+		changed = changed || !slices.ContainsFunc(w.guards[m.document()].rows, postedBefore)
 	}
-	return len(documents) > 1
+	return changed && len(documents) > 1
 }
 
 // stamp orders revisions: the interchange's date, time and reference, then the
@@ -141,7 +143,7 @@ func (w *world) post(r *wanted, i int) {
 	older := !saysNewer && (o.clock < 0 && o.counter < 0 || o.position < 0)
 	cancelled := !old.stands() && g.latest.cancels
 	switch {
-	case holds, known && (!sinceLastSent.saysNewer() || d.function == "7" || old.stands() && w.resendsBatch(r, g, d.says())):
+	case holds, known && (!sinceLastSent.saysNewer() || d.function == "7" || !revision && old.stands() && old.corrects && w.resendsBatch(r, g, d.says())):
 		m.fate = absorbed
 		if holds && w.order(stamp, g.stamp).saysNewer() {
 			g.stamp = stamp

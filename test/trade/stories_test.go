@@ -210,6 +210,30 @@ func TestQueueIsSafeToWorkFromTheTop(t *testing.T) {
 			s.choose(gateway.Replace, second)
 			s.expect(third, 0)
 		},
+		"oldest first, with a return to its values": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, third, fourth := s.revise(first, original, 20), s.revise(first, original, 30), s.revise(first, original, 20)
+			s.send(first, second, third, fourth)
+			s.choose(gateway.Replace, second)
+			s.choose(gateway.Replace, third)
+			s.expect(fourth, 1)
+		},
+		"one number is used for three documents": func(s *story) {
+			var all []*version
+			for i := range 3 {
+				v := s.issue(1, glnOnly)
+				v.document.order = ""
+				v.line.quantity += i
+				all = append(all, v)
+				s.send(v)
+				s.now = s.now.Add(day)
+			}
+			s.choose(gateway.ProcessAsNew, all[2])
+			s.choose(gateway.ProcessAsNew, all[1])
+			for _, v := range all {
+				s.expect(v, 0)
+			}
+		},
 		"oldest first": func(s *story) {
 			first := s.issue(1, glnOnly)
 			second, third := s.revise(first, original, 20), s.revise(first, original, 30)
@@ -234,6 +258,16 @@ func TestBatchesLeadToTheTruth(t *testing.T) {
 			s.choose(gateway.Replace, changed)
 			s.expect(changed, 0)
 			s.expect(replaced, 0)
+		},
+		"a batch returns to earlier values": func(s *story) {
+			a, b := s.issue(1, glnOnly), s.issue(2, glnOnly)
+			b.document.number += "-2"
+			s.deliver(s.wrap(a, b))
+			s.deliver(s.wrap(s.revise(a, replacement, 560), s.revise(b, replacement, 10)))
+			third := s.revise(a, replacement, 42)
+			s.send(third)
+			s.deliver(s.wrap(s.revise(a, replacement, 560), s.revise(b, replacement, 11)))
+			s.expect(third, 1)
 		},
 		"a held original and its replacement are released together": func(s *story) {
 			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
@@ -300,6 +334,25 @@ func TestSecondFormatThroughASecondPartner(t *testing.T) {
 			convert(s, first)
 			s.expect(first, 1)
 		},
+		"a correction follows the refusal of the second copy": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			convert(s, first)
+			s.send(first)
+			s.choose(gateway.KeepOriginal, first)
+			s.now = s.now.Add(day)
+			s.send(s.revise(first, replacement, 380))
+			s.expect(first, 1)
+		},
+		"a correction follows the replacement by the second copy": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			s.send(first)
+			convert(s, first)
+			s.choose(gateway.Replace, first)
+			s.send(s.revise(first, replacement, 380))
+			s.expect(first, 1)
+		},
 		"an operator applies a correction to the other partner's copy": func(s *story) {
 			first := s.issue(1, glnOnly)
 			convert(s, first)
@@ -308,6 +361,23 @@ func TestSecondFormatThroughASecondPartner(t *testing.T) {
 			s.expect(first, 1)
 			s.choose(gateway.Replace, corrected)
 			s.expect(corrected, 0)
+		},
+	})
+}
+
+func TestConvertedCopyWithOtherWordsIsHeld(t *testing.T) {
+	tell(t, func(class, format string) bool { return class == invoice && format != ubl }, map[string]func(*story){
+		"through the same hub": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			first.line = line{text: "Maintenance of the lifts in buildin", quantity: 3, price: 417}
+			s.send(first)
+			first.line.text += "g 4"
+			converted := s.wrap()
+			converted.format = ubl
+			converted.carry(first, true)
+			s.deliver(converted)
+			s.expect(first, 1)
 		},
 	})
 }

@@ -188,10 +188,12 @@ func (w *wire) send(versions []*version) {
 }
 
 // isConverted reports whether a hub also delivers v as UBL, which cannot cancel an invoice. The hub's copy would not show a
-// corrected party. If it shared neither an identifier nor an order with another version, nothing would connect the two.
+// corrected party. If it shared neither an identifier, an order nor its date and item with another version,
+// nothing would connect the two.
 func (v *version) isConverted() bool {
 	d := v.document
-	recognisable := len(d.versions) == 1 || d.supplier.identity == everything || d.hasOwnOrder()
+	recognisable := len(d.versions) == 1 || d.supplier.identity == everything || d.hasOwnOrder() ||
+		d.supplier.dating == keepsDate && v.line.item != ""
 	return d.supplier.alsoVia != nil && d.class == invoice && !v.cancelled && recognisable &&
 		d.versions[len(d.versions)-1].change != partyChanged
 }

@@ -44,6 +44,8 @@ func (p *pair) otherBusiness() bool {
 		return amounts == differ && (items == differ || mayCoincide && p.ordinaryGoods() && p.otherAccount())
 	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
+	case p.supplier.relation == unknownParty && p.equalOnOneDay():
+		return false // a converter may cut or translate the descriptions
 	case p.supplier.relation == unknownParty && p.sharesArticle(), l.Corrects():
 		return items == differ
 	case items == differ || amounts == differ:
@@ -74,15 +76,23 @@ func (p *pair) equalOnOneDay() bool {
 	return compareText(p.e.Date, p.l.Date) == agree && statesGoods && !p.otherGoods()
 }
 
-// ordersSameItems reports whether the documents cite one order and, as far as they are known, the same items.
-func (p *pair) ordersSameItems() bool {
-	if p.headerOrders() != agree || msgtype.ClassOf(p.l.Class).FromBuyer() {
+// mayBeChangedCopy reports whether the later document may be a version of another partner's, whose supplier cannot be
+// compared. That needs the same items, and the same order, the same date or the mark of a correction.
+func (p *pair) mayBeChangedCopy() bool {
+	orders := p.headerOrders()
+	sameOrder := orders == agree && !msgtype.ClassOf(p.l.Class).FromBuyer()
+	sameDate := compareText(p.e.Date, p.l.Date) == agree
+	switch {
+	case p.onlyHeaders, orders == differ, !sameOrder && !sameDate && !p.l.Corrects():
 		return false
-	}
-	if p.e.Whole() && p.l.Whole() {
+	case !p.e.Whole() || !p.l.Whole():
+		return true
+	case p.l.Corrects():
+		return p.items() != differ
+	case sameOrder:
 		return p.items() == agree
 	}
-	return !p.onlyHeaders
+	return p.sharesArticle()
 }
 
 // LinkedOnlyByOrder reports whether two documents with one order number are not known to have one supplier. The caller

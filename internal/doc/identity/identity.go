@@ -211,13 +211,13 @@ func (p *pair) difference() (Result, bool) {
 
 // showsOneSupplier reports whether there is evidence of the same supplier that also holds across partners. Weaker
 // evidence than an identifier needs the same total as well. An order is placed with only one supplier.
-// Suppliers that cannot be compared may be one if everything else is equal.
+// Suppliers that cannot be compared may be one if everything else is equal, or if one document may be a version of the other.
 func (p *pair) showsOneSupplier() bool {
 	e, l := p.e, p.l
 	switch {
 	case p.supplier.proven:
 		return true
-	case p.supplier.relation == unknownParty && (p.equalOnOneDay() || p.ordersSameItems()):
+	case p.supplier.relation == unknownParty && (p.equalOnOneDay() || p.mayBeChangedCopy()):
 		return true
 	case p.supplier.relation == otherParty || p.totals() != agree:
 		return false

@@ -33,7 +33,8 @@ type Evidence struct {
 	// HeldIn has the stamps of the envelopes in which the same message was held before, whatever became of those copies.
 	HeldIn []string
 
-	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has several.
+	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has
+	// several and one of them has changed.
 	ResentBatches []string
 
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates

@@ -175,13 +175,15 @@ func (s *situation) matchSame(best Candidate) match {
 		best.Result.Reasons = append(slices.Clip(best.Result.Reasons),
 			identity.Reason{Code: "several-originals", Text: "Several live documents could be the original."})
 	default: // it would bring a void document back, which is safe only if nothing has taken its place
+		replacedElsewhere := best.Lineage.Ends[best.Lineage.Latest()].Superseded
 		tookPlace := func(c Candidate) bool {
-			return c.Live() && (c.Lineage == best.Lineage || c.likelyOneSupplier() || c.Result.SharesGoods)
+			return c.Live() && (c.Lineage == best.Lineage || c.likelyOneSupplier() || c.Result.SharesGoods ||
+				replacedElsewhere && c.Scope != identity.OwnPartner)
 		}
 		if live := first(s.related, tookPlace); live != nil {
 			return live.as(matchSuspect)
 		}
-		if !lineageIsLive {
+		if !lineageIsLive && !replacedElsewhere {
 			return best.as(matchLineage)
 		}
 	}

@@ -76,15 +76,12 @@ var arrivalRules = []Rule{
 		Name: "repeat-of-live", Action: Absorb,
 		When:    "A document with the same content is in force.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() && s.contentInForce() },
-		detail: func(s *situation, d *Decision) {
-			s.absorbContent(d)
-			d.repeatsLast = true
-		},
+		detail:  (*situation).absorbContent,
 	},
 	{
 		Name: "repeat-of-void", Action: Absorb,
-		When: "It has the content of a replaced or cancelled document. It is a copy, its envelope is not newer, or its " +
-			"whole interchange is sent again. It raises `document-void` unless it is a cancellation.",
+		When: "It has the content of a replaced or cancelled document. It is a copy, or its envelope is not newer. Or it is an " +
+			"original that the partner has replaced, in a batch that is sent again to change another message. It raises `document-void` unless it is a cancellation.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() || s.inResentBatch() },
 		detail:  (*situation).absorbContent,
 	},
@@ -280,14 +277,15 @@ func (s *situation) absorbedOnArrival() bool {
 	return s.kind == matchLineage && s.AbsorbedBy(s.lineage)
 }
 
-// inResentBatch reports whether the message repeats a void document only because the sender has sent its whole interchange again.
+// inResentBatch reports whether the message repeats an original only because the sender has changed another message of its
+// interchange. The sender has marked its last correction of this document, so it would mark a return to the original too.
 func (s *situation) inResentBatch() bool {
-	if s.foreign() || s.sameContent() < 0 {
+	if s.foreign() || s.revises() || s.sameContent() < 0 {
 		return false
 	}
-	void := s.candidate(s.lineage.Documents[s.sameContent()])
+	void, last := s.candidate(s.lineage.Documents[s.sameContent()]), s.lastVersion()
 	return void != nil && slices.Contains(s.ResentBatches, void.Interchange) && s.Facts.CompareIssued(void.Facts.Issued()) == 0 &&
-		s.hasTarget()
+		last != nil && last.Live() && last.Facts.Corrects()
 }
 
 // correctionInDoubt reports whether the message corrects a document, and the evidence does not agree that it is newer.
@@ -356,6 +354,7 @@ func (s *situation) absorbInto(d *Decision, i int) {
 func (s *situation) absorbContent(d *Decision) {
 	if i := s.sameContent(); i >= 0 {
 		s.absorbInto(d, i)
+		d.repeatsLast = s.lineage.InForce(i)
 	} else {
 		s.absorbImported(d)
 	}

@@ -164,12 +164,14 @@ func (s *situation) overtakenBy() *Candidate {
 	showsSupplier := slices.ContainsFunc(s.related, func(c Candidate) bool {
 		return (c.ID == o.Held.Shown || o.shows(c)) && c.inForce() && c.likelyOneSupplier()
 	})
+	shownIsLive := slices.ContainsFunc(s.related, func(c Candidate) bool { return c.ID == o.Held.Shown && c.Live() })
 	return first(s.related, func(c Candidate) bool {
 		switch {
 		case c.ID == o.Held.Shown || !c.inForce() || c.Result.ByShipment:
 			return false
 		case o.shows(c):
-			return (o.Replace || c.oneSupplier()) && s.orderWith(&c).seemsOlder()
+			precedesRepeat := c.Facts.Format == s.Facts.Format && s.envelopeOrder(lastSent(c.Lineage)).older()
+			return !shownIsLive && (o.Replace || c.oneSupplier()) && (s.orderWith(&c).seemsOlder() || precedesRepeat)
 		}
 		return c.likelyOneSupplier() && !showsSupplier && (c.Uncommitted || !o.Held.follows(c))
 	})

@@ -31,6 +31,11 @@ func (s *situation) settles(c Candidate) bool {
 	if s.Operator.Held != nil && s.Operator.Held.Shown == c.ID || !c.Result.OneDocument {
 		return false
 	}
+	// A supplier may use one number for several documents. One that is live beside another outdates nothing.
+	liveBeside := func(other Candidate) bool { return other.ID != c.ID && other.oneSupplier() && s.staysLive(other) }
+	if slices.ContainsFunc(s.related, liveBeside) {
+		return false
+	}
 	o := s.orderWith(&c)
 	switch {
 	case c.Facts.Revision == model.RevisionCancel && !s.cancels() && c.Result.OtherGoods:

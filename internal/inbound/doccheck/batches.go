@@ -3,10 +3,10 @@ package doccheck
 import "slices"
 
 // findResentBatches finds, for each interchange of several messages, the earlier interchanges that had a document with the
-// number of every one of them.
+// number of every one of them. One of the messages must have new content.
 func (m *matcher) findResentBatches() error {
 	m.resentBatches = map[*Interchange][]string{}
-	compared := map[*Interchange]int{}
+	compared, changed := map[*Interchange]int{}, map[*Interchange]bool{}
 	err := m.eachMessage(func(x *message) error {
 		var keys []string
 		for _, c := range m.candidatesOf(x) {
@@ -17,10 +17,11 @@ func (m *matcher) findResentBatches() error {
 		}
 		m.resentBatches[x.Interchange] = keys
 		compared[x.Interchange]++
+		changed[x.Interchange] = changed[x.Interchange] || m.withSameContent(x) == nil
 		return nil
 	})
 	for r, n := range compared {
-		if n == 1 || n < len(r.Envelope.Messages) || len(m.batch) == 1 {
+		if !changed[r] || n < len(r.Envelope.Messages) || len(m.batch) == 1 {
 			delete(m.resentBatches, r)
 		}
 	}

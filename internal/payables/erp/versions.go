@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/payment"
@@ -28,10 +29,10 @@ type versions struct {
 func (b *batch) readVersions(ctx context.Context) (*versions, error) {
 	v := &versions{replaced: map[uuid.UUID]*documents.Stored{}, statuses: map[uuid.UUID]*payment.Payment{}}
 	var keys, replaced []uuid.UUID
-	var wanted documents.Refs
+	var wanted []uuid.UUID
 	follow := func(d *documents.Stored) {
 		if d.Supersedes != nil && v.replaced[*d.Supersedes] == nil {
-			wanted = append(wanted, documents.Ref{Partner: d.Partner, ID: *d.Supersedes})
+			wanted = append(wanted, *d.Supersedes)
 			replaced = append(replaced, *d.Supersedes)
 		}
 	}
@@ -47,7 +48,7 @@ func (b *batch) readVersions(ctx context.Context) (*versions, error) {
 		return nil, fmt.Errorf("lock the document keys: %w", err)
 	}
 	for depth := 0; len(wanted) > 0 && depth < maxVersions; depth++ {
-		found, err := wanted.Load(ctx, b.tx, documents.Columns)
+		found, err := b.loadReplaced(ctx, wanted)
 		if err != nil {
 			return nil, err
 		}
@@ -77,6 +78,19 @@ func (b *batch) readVersions(ctx context.Context) (*versions, error) {
 		return v, b.readAdviceStatuses(ctx, v, others)
 	}
 	return v, nil
+}
+
+// loadReplaced reads documents of any partner, because an operator can replace the copy that another partner has sent.
+func (b *batch) loadReplaced(ctx context.Context, ids []uuid.UUID) ([]documents.Stored, error) {
+	refs, err := pgrows.All(ctx, b.tx, pgx.RowToStructByPos[documents.Ref], `
+		select d.partner_id, d.document_id from unnest($1::uuid[]) as wanted (id) cross join lateral (
+			select partner_id, document_id from document
+			where octet_length(partner_id) > 0 and document_id between wanted.id and wanted.id
+			order by document_id nulls first limit 1) as d`, ids)
+	if err != nil {
+		return nil, fmt.Errorf("find the replaced documents: %w", err)
+	}
+	return documents.Refs(refs).Load(ctx, b.tx, documents.Columns)
 }
 
 // of returns the documents that an invoice replaces, and the hand-overs of its other versions.
