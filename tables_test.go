@@ -42,7 +42,7 @@ var readers = map[string][]string{
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/api/queue":             {"document", "habit", "partner", "subscription_stream", "subscription_event"}, // for only those rows that have a problem
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},        // for the files and versions that a restore leaves uncertain
-	"internal/inbound/doccheck":      {"document"},                                                                  // for the earlier messages of an unmapped series
+	"internal/inbound/doccheck":      {"document", "document_decision"},                                             // for the evidence about a message
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                          // for the drifts that a posting concerns
 	"internal/inbound/held":          {"payload", "inbox"},                                                          // a description is deleted with them
 	"internal/projection":            {"document", "outbound_message", "payload"},                                   // a record of a failed job is deleted with them

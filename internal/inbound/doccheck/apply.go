@@ -234,14 +234,6 @@ func (p *placement) complete(row *documents.Row) {
 	}
 }
 
-// EarlierVersions returns the stored versions of the documents that the check posts.
-func (ck *Check) EarlierVersions() (list []documents.Ref) {
-	for _, placed := range ck.placements {
-		list = append(list, placed.earlier...)
-	}
-	return list
-}
-
 // Voids reports whether the check replaces or cancels a document, or posts it as already superseded.
 func (ck *Check) Voids(document uuid.UUID) bool { return ck.void[document] }
 

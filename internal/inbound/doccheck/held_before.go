@@ -31,8 +31,8 @@ func (l *heldLookup) queue(b *pgx.Batch, stamps map[postRef][]string) {
 		select k.place, d.held_stamp
 		from unnest((select $1::text[]), (select $2::bytea[])) with ordinality as k (partner_id, content, place)
 		cross join lateral (
-			select held_stamp from document_decision
-			where partner_id = k.partner_id collate "C" and held_content = k.content limit 100) d`, &l.partners, &l.digests,
+			select held_stamp from document_decision h
+			where h.partner_id = k.partner_id collate "C" and held_content = k.content limit 100) d`, &l.partners, &l.digests,
 	).Query(func(rows pgx.Rows) error {
 		var place int
 		var stamp string
