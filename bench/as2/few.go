@@ -49,7 +49,7 @@ func (r *run) fetched() []string {
 		return []string{r.dir, "pyas2", "phase2", "openas2"}
 	case r.cutover:
 		return []string{r.dir, "pyas2", "openas2"}
-	case r.sendRate, r.onboarding:
+	case r.sendRate, r.onboarding, r.renewal:
 		return []string{r.dir, "openas2"}
 	case r.bigSize > 0, r.backlog > 0:
 		return []string{r.dir, "none"}

@@ -21,14 +21,19 @@ const (
 // dir, as PEM files party.{key,cert}.pem.
 func makeKeys(ctx context.Context, dir string) error {
 	for _, party := range []string{sender, receiver} {
-		name := filepath.Join(dir, party)
-		_, err := openssl(ctx, "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", name+".key.pem", "-out", name+".cert.pem",
-			"-subj", "/O=interop/CN="+party, "-days", "730", "-addext", "keyUsage=critical,digitalSignature,keyEncipherment")
-		if err != nil {
+		if err := makeKey(ctx, dir, party); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// makeKey makes or replaces the key of one party.
+func makeKey(ctx context.Context, dir, party string) error {
+	name := filepath.Join(dir, party)
+	_, err := openssl(ctx, "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", name+".key.pem", "-out", name+".cert.pem",
+		"-subj", "/O=interop/CN="+party, "-days", "730", "-addext", "keyUsage=critical,digitalSignature,keyEncipherment")
+	return err
 }
 
 // openssl runs a command of openssl's and gives its output.

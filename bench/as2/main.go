@@ -17,6 +17,7 @@
 //	go run ./bench/as2 [-peers-only] [-short] [-by pyas2] [-dir bin/peers]
 //	go run ./bench/as2 -cutover [-short]
 //	go run ./bench/as2 -onboarding
+//	go run ./bench/as2 -renewal
 //	go run ./bench/as2 -rate [-rounds 5] [-compare NAME=PATH]
 //	go run ./bench/as2 -send-rate [-rounds 5] [-messages 400]
 //	go run ./bench/as2 -send-bytes 1073741824
@@ -30,6 +31,7 @@
 // receiver. With -send-bytes edigw sends one large interchange, and its peak memory is reported.
 // With -cutover, edigw replaces OpenAS2 (package cutover). -short includes a small cut-over.
 // With -onboarding, only OpenAS2 sends, to partners from `partners add`. The full run includes that.
+// With -renewal, only OpenAS2 sends, with an unannounced certificate (package renewal). The full run includes that too.
 package main
 
 import (
@@ -57,6 +59,7 @@ func main() {
 	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
 	flag.BoolVar(&r.cutover, "cutover", false, "test only the migration from OpenAS2 to edigw")
 	flag.BoolVar(&r.onboarding, "onboarding", false, "test only asynchronous MDNs to OpenAS2 as a newly added partner")
+	flag.BoolVar(&r.renewal, "renewal", false, "test only an unannounced renewal of OpenAS2's certificate")
 	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, libas2, openssl, openas2 or edigw")
 	flag.BoolVar(&r.rate, "rate", false, "measure how fast edigw, phase2, OpenAS2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
@@ -77,6 +80,8 @@ func main() {
 		part = func(ctx context.Context) error { return r.cutOver(ctx, r.program) }
 	case r.onboarding:
 		part = func(ctx context.Context) error { return r.onboard(ctx, r.program) }
+	case r.renewal:
+		part = func(ctx context.Context) error { return r.renew(ctx, r.program) }
 	case r.rate:
 		part = r.measureRates
 	case r.sendRate:
@@ -91,7 +96,7 @@ func main() {
 	if r.short && !r.cutover {
 		r.Choice = peers.Chosen(few)
 	}
-	if r.short && (*peersOnly || r.onboarding || r.rate || r.sendRate || r.bigSize > 0 || r.backlog > 0 || r.by != "") {
+	if r.short && (*peersOnly || r.onboarding || r.renewal || r.rate || r.sendRate || r.bigSize > 0 || r.backlog > 0 || r.by != "") {
 		fmt.Fprintln(os.Stderr, "as2: -short is one choice of what is done, -peers-only, -rate and -by are others: give one of them")
 		os.Exit(2)
 	}
@@ -120,6 +125,7 @@ type run struct {
 	rate       bool
 	cutover    bool
 	onboarding bool
+	renewal    bool
 	sendRate   bool
 	bigSize    int64 // bytes that -send-bytes sends
 	backlog    int   // invoices that are queued for a slow endpoint

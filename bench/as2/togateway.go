@@ -90,7 +90,7 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 	case r.short:
 		return r.cutOver(ctx, g.Program)
 	case r.by == "" || r.by == "openas2":
-		return r.onboard(ctx, g.Program)
+		return errors.Join(r.onboard(ctx, g.Program), r.renew(ctx, g.Program))
 	}
 	return nil
 }

@@ -48,24 +48,33 @@ func makeKeys(ctx context.Context, dir string, rsa int) error {
 	}
 	for _, party := range []string{sender, receiver} {
 		for _, k := range keyPairs {
-			name := in(party + "-" + k.keys + "-" + k.purpose)
-			if k.keys == "rsa" {
-				k.options = append(slices.Clone(k.options), "-pkeyopt", fmt.Sprint("rsa_keygen_bits:", rsa))
+			if err := makeKey(ctx, dir, party, k, rsa); err != nil {
+				return err
 			}
-			// A key of X25519 signs no request, so the issuer asks in its place and
-			// is given the key apart.
-			steps := [][]string{
-				append([]string{"genpkey", "-out", name + ".key.pem"}, k.options...),
-				{"pkey", "-in", name + ".key.pem", "-pubout", "-out", name + ".pub.pem"},
-				{"req", "-new", "-key", in("ca.key.pem"), "-subj", "/O=interop/CN=" + party + " " + k.keys + " " + k.purpose, "-out", name + ".csr.pem"},
-				{"x509", "-req", "-in", name + ".csr.pem", "-force_pubkey", name + ".pub.pem", "-CA", in("ca.cert.pem"), "-CAkey", in("ca.key.pem"),
-					"-CAcreateserial", "-days", "730", "-extfile", in("extensions"), "-out", name + ".cert.pem"},
-			}
-			for _, arguments := range steps {
-				if err := openssl(ctx, arguments...); err != nil {
-					return err
-				}
-			}
+		}
+	}
+	return nil
+}
+
+// makeKey makes or replaces one key of a party, and has the issuer in dir certify it.
+func makeKey(ctx context.Context, dir, party string, k keyPair, rsa int) error {
+	in := func(name string) string { return filepath.Join(dir, name) }
+	name := in(party + "-" + k.keys + "-" + k.purpose)
+	if k.keys == "rsa" {
+		k.options = append(slices.Clone(k.options), "-pkeyopt", fmt.Sprint("rsa_keygen_bits:", rsa))
+	}
+	// A key of X25519 signs no request, so the issuer asks in its place and
+	// is given the key apart.
+	steps := [][]string{
+		append([]string{"genpkey", "-out", name + ".key.pem"}, k.options...),
+		{"pkey", "-in", name + ".key.pem", "-pubout", "-out", name + ".pub.pem"},
+		{"req", "-new", "-key", in("ca.key.pem"), "-subj", "/O=interop/CN=" + party + " " + k.keys + " " + k.purpose, "-out", name + ".csr.pem"},
+		{"x509", "-req", "-in", name + ".csr.pem", "-force_pubkey", name + ".pub.pem", "-CA", in("ca.cert.pem"), "-CAkey", in("ca.key.pem"),
+			"-CAcreateserial", "-days", "730", "-extfile", in("extensions"), "-out", name + ".cert.pem"},
+	}
+	for _, arguments := range steps {
+		if err := openssl(ctx, arguments...); err != nil {
+			return err
 		}
 	}
 	return nil

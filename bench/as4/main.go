@@ -16,6 +16,7 @@
 //
 //	go run ./bench/as4 [-peers-only] [-short] [-dir bin/peers]
 //	go run ./bench/as4 -cutover [-short]
+//	go run ./bench/as4 -renewal
 //	go run ./bench/as4 -rate [-rounds 5] [-compare NAME=PATH]
 //
 // With -peers-only phase4's own servlet receives, which shows that the peers and
@@ -23,6 +24,7 @@
 // few combinations stand for the others (few.go), as every change has to pass. With -rate
 // edigw and phase4's servlet, alone and with StAEDI, receive messages by turns (package rate).
 // With -cutover, edigw replaces phase4's servlet (package cutover). -short includes a small cut-over.
+// With -renewal, only phase4 sends, with an unannounced certificate (package renewal). The full run includes that.
 package main
 
 import (
@@ -47,6 +49,7 @@ func main() {
 	flag.StringVar(&r.dir, "dir", "bin/peers", "where the peers are fetched to")
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
 	onlyCutOver := flag.Bool("cutover", false, "test only the migration from phase4 to edigw")
+	onlyRenewal := flag.Bool("renewal", false, "test only an unannounced renewal of phase4's certificate")
 	flag.BoolVar(&r.short, "short", false, "the few combinations that stand for the others")
 	measured := flag.Bool("rate", false, "measure how fast edigw and phase4's servlet receive the same messages")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
@@ -61,13 +64,15 @@ func main() {
 	if r.short && !*onlyCutOver {
 		r.Choice = peers.Chosen(few)
 	}
-	if r.short && (*peersOnly || *measured) {
+	if r.short && (*peersOnly || *measured || *onlyRenewal) {
 		fmt.Fprintln(os.Stderr, "as4: -short is one choice of what is done, -peers-only and -rate are others: give one of them")
 		os.Exit(2)
 	}
 	switch {
 	case *onlyCutOver:
 		part, r.rsa = r.onlyCutOver, 2048
+	case *onlyRenewal:
+		part = func(ctx context.Context) error { return r.renew(ctx, r.program) }
 	case *measured:
 		part, r.rsa = r.measureRates, rateRSA
 	case *peersOnly:
@@ -170,6 +175,8 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 	err = r.phase4ToGateway(ctx, c, g)
 	if r.short {
 		err = errors.Join(err, r.cutOver(ctx, c, g.Program))
+	} else {
+		err = errors.Join(err, r.renew(ctx, g.Program))
 	}
 	return errors.Join(err, c.process.Stop(), r.edigwToPhase4(ctx, g), r.withLibraries(ctx, g))
 }
