@@ -18,6 +18,7 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
@@ -416,5 +417,20 @@ func TestAStoredRequestGetsASecondMDNOnlyIfItIsResent(t *testing.T) {
 		r.want(`select count(*) from functional_acknowledgement where type = 'MDN'`, 1)
 		pushAndWantMDNs(2)
 		r.wantInvoices(1)
+	})
+}
+
+func TestAStoredRequestThatIsOlderThanTheDeduplicationWindowStaysRefused(t *testing.T) {
+	onBothTransports(t, func(t *testing.T, r *renewal) {
+		r.signWith("new")
+		r.pushInvoices("a", 1, 1, false)
+		r.register("new", "")
+		r.exec(`update delivery set received_at = received_at - interval '401 days'`)
+		result := r.call("POST", "/messages/re-evaluate", "application/json",
+			`{"letters": [{"partner": "acme", "message_id": "`+r.one(`select delivery_id from delivery`)+`"}]}`)
+		if !bytes.Contains(result, []byte(gateway.NoLongerKept)) {
+			t.Errorf("got %s", result)
+		}
+		r.wantInvoices(0)
 	})
 }
