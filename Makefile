@@ -442,7 +442,7 @@ chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec:
 checker:
 	@test/install spin
 long-tools:
-	@test/install spin schemathesis tryton odoo
+	@test/install spin schemathesis tryton odoo netns
 rules:
 	@test/install prometheus helm
 

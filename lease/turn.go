@@ -16,6 +16,7 @@ type turns struct {
 	due     []string // sorted
 	asked   time.Time
 	pause   time.Duration // from then on, until it is asked anew
+	polled  time.Duration // the duration of the previous poll
 	last    string
 	running map[string]int
 }
@@ -27,8 +28,12 @@ const (
 	askAtMost = 10 * time.Second
 )
 
-// took notes how long it took to ask. It is called by ask, within next.
-func (t *turns) took(d time.Duration) { t.pause = min(askShare*d, askAtMost) }
+// took sets the pause after a poll that lasted d, for leases of the given term. It is called by ask, within next. A single
+// slow poll has probably waited for a connection, so the faster of the last two counts.
+func (t *turns) took(d, term time.Duration) {
+	t.pause = min(askShare*min(d, t.polled), askAtMost, term/3)
+	t.polled = d
+}
 
 // next gives the partner whose turn it is and counts one piece as being done; ""
 // where nothing is due. ask gives the partners anew, where those known are used up

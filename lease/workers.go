@@ -132,7 +132,7 @@ func (w *Workers) take(polling context.Context) (Piece, string) {
 		due, err := ask(ctx)
 		ask = func(context.Context) ([]string, error) { return nil, nil }
 		if err == nil {
-			w.turns.took(time.Since(began))
+			w.turns.took(time.Since(began), w.Term)
 			if w.pollFailing.Swap(false) {
 				w.Log.Info("polling for due jobs has recovered", "work", w.Source.Name)
 			}

@@ -133,11 +133,19 @@ func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]s
 	return list, nil
 }
 
+// hasWork is the SQL condition that stream t has a resend that is due, or a readable event after its cursor.
+const hasWork = `(
+	exists (select from subscription_event e
+		where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 1 and e.due_at <= now())
+	or (select true from outbox o
+		where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id) and o.xid < ` + horizon + `
+		order by o.xid, o.event_id limit 1))`
+
 // take leases a partner's stream, which it first creates at the subscription's start if necessary. It returns nil if
 // the stream is not available or has nothing to send. A worker takes a partner again after each job, so it would keep
 // leasing and releasing an idle stream.
 func (s *Streams) take(ctx context.Context, partner string, term time.Duration) (lease.Piece, error) {
-	p := &leasedStream{streams: s, partner: partner, lease: s.NewID()}
+	p := &leasedStream{streams: s, partner: partner, lease: s.NewID(), term: term}
 	for range 2 {
 		err := s.Pool.QueryRow(ctx, `
 			with due as materialized (
@@ -145,10 +153,7 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 				where t.partner_id = $2 and t.subscription = $1 and t.due_at <= now() and t.paused_at is null
 					and exists (select from subscription s where s.name = $1 and s.paused_at is null and `+wantsOriginals+` = $5)
 					and `+deliveryEnabled+`
-					and (exists (select from subscription_event e where e.partner_id = $2 and e.subscription = $1 and e.state = 1 and e.due_at <= now())
-						or (select true from outbox o where o.partner_id = $2 and (o.xid, o.event_id) > (t.xid, t.event_id)
-							and o.xid < `+horizon+`
-							order by o.xid, o.event_id limit 1))
+					and `+hasWork+`
 				for update of t skip locked)
 			update subscription_stream as t set lease_id = $3, due_at = now() + $4
 			from due

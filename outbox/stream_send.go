@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/tracing"
 	"github.com/edigw/edigw/lease"
 )
@@ -22,6 +23,7 @@ type leasedStream struct {
 	streams              *Streams
 	partner              string
 	lease                uuid.UUID
+	term                 time.Duration
 	cursor               Place // every event up to here has been sent or parked
 	attempts, rejections int   // of the next event
 
@@ -37,9 +39,44 @@ func (l *leasedStream) hook(point string) {
 	}
 }
 
-// Do first sends the events for which a resend was requested, then sends new events in order until none are left or
+// Do sends the stream's events, and ends the lease.
+func (l *leasedStream) Do(ctx context.Context) error {
+	err := l.deliver(ctx)
+	if err != nil && l.lease != uuid.Nil && ctx.Err() == nil && !errors.Is(err, lease.ErrLost) {
+		l.releaseAfterError(ctx, err)
+	}
+	return err
+}
+
+// releaseAfterError records a database error as a failed attempt, and ends the lease as soon as the database accepts that.
+// It gives up after one term. The failed statement may have committed, so a stream with nothing left to send is not
+// marked as failing: no later attempt would clear the mark.
+func (l *leasedStream) releaseAfterError(ctx context.Context, cause error) {
+	s := l.streams
+	s.Log.WarnContext(ctx, "event delivery was interrupted", "subscription", s.Spec.Name, "partner", l.partner, "err", cause)
+	ctx, cancel := context.WithTimeout(ctx, l.term)
+	defer cancel()
+	const retryInterval = 500 * time.Millisecond
+	periodic.Run(ctx, retryInterval, func() {
+		var b pgx.Batch
+		l.queueLeased(&b, `
+			update subscription_stream t set attempts = attempts + 1, failure = left($4, 1000), failing_since = coalesce(failing_since, now())
+			where partner_id = $1 and subscription = $2 and lease_id = $3 and `+hasWork, firstLine(cause))
+		lost := l.queueLeased(&b, releaseSQL, min(s.retryDelay(l.attempts+1), l.term))
+		if err := l.commit(ctx, &b, lost); err == nil || errors.Is(err, lease.ErrLost) {
+			cancel()
+		}
+	})
+}
+
+// retryDelay returns the delay after a number of consecutive failures.
+func (s *Streams) retryDelay(failures int) time.Duration {
+	return lease.Backoff(failures, cmp.Or(s.First, time.Second), cmp.Or(s.Most, 5*time.Minute))
+}
+
+// deliver first sends the events for which a resend was requested, then sends new events in order until none are left or
 // its time slice ends.
-func (l *leasedStream) Do(ctx context.Context) (err error) {
+func (l *leasedStream) deliver(ctx context.Context) (err error) {
 	defer func() {
 		if e := recover(); e != nil {
 			err = l.backOff(ctx, nil, fmt.Errorf("panic: %v\n%s", e, debug.Stack()))
@@ -53,7 +90,7 @@ func (l *leasedStream) Do(ctx context.Context) (err error) {
 	for since := time.Now(); ; {
 		list, full, err := l.readBatch(ctx, types)
 		if err != nil {
-			return err // the stream is due again when the lease expires
+			return err
 		}
 		if len(list) == 0 {
 			return l.release(ctx, 0)
@@ -235,7 +272,7 @@ func (l *leasedStream) advance(ctx context.Context, to Place, sent int, log []At
 func (l *leasedStream) backOff(ctx context.Context, log []Attempt, cause error) error {
 	s := l.streams
 	l.attempts++
-	wait := lease.Backoff(l.attempts, cmp.Or(s.First, time.Second), cmp.Or(s.Most, 5*time.Minute))
+	wait := s.retryDelay(l.attempts)
 	if later, ok := errors.AsType[*RetryError](cause); ok {
 		wait = max(wait, min(later.After, time.Hour))
 	}
@@ -246,16 +283,20 @@ func (l *leasedStream) backOff(ctx context.Context, log []Attempt, cause error) 
 			due_at = now() + $7, lease_id = null
 		where partner_id = $1 and subscription = $2 and lease_id = $3`, l.attempts, l.rejections, firstLine(cause), wait)
 	l.queueLog(&b, log)
-	err := l.commit(ctx, &b, lost)
+	if err := l.commit(ctx, &b, lost); err != nil {
+		return err
+	}
 	l.lease = uuid.Nil
-	return err
+	return nil
 }
+
+const releaseSQL = `
+	update subscription_stream set lease_id = null, due_at = now() + $4
+	where partner_id = $1 and subscription = $2 and lease_id = $3`
 
 // release ends the lease and makes the stream due after the given delay.
 func (l *leasedStream) release(ctx context.Context, after time.Duration) error {
-	return l.update(ctx, `
-		update subscription_stream set lease_id = null, due_at = now() + $4
-		where partner_id = $1 and subscription = $2 and lease_id = $3`, after)
+	return l.update(ctx, releaseSQL, after)
 }
 
 // Renew extends the lease.

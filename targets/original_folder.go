@@ -31,6 +31,7 @@ type OriginalsFolder struct {
 	Name         string
 	Subscription string
 	Original     func(context.Context, *outbox.Record) (*Original, error)
+	Now          func() time.Time   // dates the files; all gateways must agree on it. Nil means time.Now
 	Hook         func(point string) // fault injection in tests; otherwise nil
 }
 
@@ -52,6 +53,13 @@ func (f *OriginalsFolder) Open() (outbox.Sink, error) {
 }
 
 func (f *OriginalsFolder) staging(name string) string { return filepath.Join(f.Name, ".staging", name) }
+
+func (f *OriginalsFolder) now() time.Time {
+	if f.Now == nil {
+		return time.Now()
+	}
+	return f.Now()
+}
 
 func (f *OriginalsFolder) reached(point string) {
 	if f.Hook != nil {
@@ -119,7 +127,7 @@ func (f *OriginalsFolder) stage(ctx context.Context, root *os.Root, r *outbox.Re
 		return file, errors.Join(err, root.RemoveAll(f.staging(file.Staged)))
 	}
 	// Consumers order the files by this time, and the kernel's own may be too coarse. A share may refuse to set it.
-	_ = root.Chtimes(f.staging(file.Staged), time.Time{}, time.Now())
+	_ = root.Chtimes(f.staging(file.Staged), time.Time{}, f.now())
 	f.reached("original staged")
 	note, err := json.Marshal(file)
 	if err == nil {

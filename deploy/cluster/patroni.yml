@@ -64,6 +64,10 @@ bootstrap:
         # Stop waiting for an unresponsive standby, and continue with the other one.
         wal_sender_timeout: 10s
         wal_receiver_timeout: 10s
+        # An open transaction withholds events, so end the session of a client whose host has died. Gateways set their own values.
+        tcp_keepalives_idle: 15
+        tcp_keepalives_interval: 3
+        tcp_keepalives_count: 5
 
 postgresql:
   listen: "@ADDRESS@:5432"

@@ -182,7 +182,8 @@ func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)
 			return outbox.Sink{}, err
 		}
 		if spec.Originals {
-			folder := &targets.OriginalsFolder{Root: export.Root, Name: export.Name, Subscription: spec.Name, Original: c.original, Hook: c.hook}
+			folder := &targets.OriginalsFolder{Root: export.Root, Name: export.Name, Subscription: spec.Name, Original: c.original,
+				Now: c.now, Hook: c.hook}
 			return folder.Open()
 		}
 		return export.Open()

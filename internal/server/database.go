@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,6 +42,9 @@ const oldestPostgreSQL, NewestPostgreSQL = embeddedpg.Oldest, 18
 // openTimeout bounds the first connection, over all hosts, and the checks that follow it.
 const openTimeout = time.Minute
 
+// defaultHostTimeout is how long the server keeps the session of an unreachable host, unless --work-lease applies.
+const defaultHostTimeout = 30 * time.Second
+
 // poolCloseTimeout is how long Close waits for connections that are in use.
 const poolCloseTimeout = 2 * time.Second
 
@@ -59,6 +63,7 @@ type Database struct {
 
 	allowStandby bool
 	urlFile      string
+	workLease    time.Duration // 0 means defaultHostTimeout
 
 	watchesOutgoing atomic.Bool // new connections run checkNewConnection
 }
@@ -69,7 +74,11 @@ func (db *Database) node() uuid.UUID { return db.mark.Load().ID() }
 // OpenExclusiveDatabase is like [OpenDatabase], but requires a primary, and fails if another process runs the embedded
 // server. A gateway must not depend on a server that stops with that process.
 func OpenExclusiveDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
-	db, err := openDatabase(ctx, &Database{}, dataDir, f, log)
+	return openExclusive(ctx, &Database{}, dataDir, f, log)
+}
+
+func openExclusive(ctx context.Context, db *Database, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
+	db, err := openDatabase(ctx, db, dataDir, f, log)
 	if err != nil || db.Joined == nil {
 		return db, err
 	}
@@ -143,6 +152,7 @@ func (db *Database) connect(ctx context.Context, url string, connections int32, 
 	} else if err != nil {
 		return connectionError(err)
 	}
+	config.SetHostTimeout(cmp.Or(db.workLease, defaultHostTimeout))
 	config.MaxConns = max(connections, 4)
 	config.MinConns = 2
 	config.ConnConfig.OnNotice = onNotice

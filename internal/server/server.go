@@ -221,7 +221,8 @@ func (s *Server) start(ctx context.Context) (err error) {
 
 // openDatabase connects, migrates the schema and synchronises the clock with the database.
 func (s *Server) openDatabase(ctx context.Context) (err error) {
-	if s.database, err = OpenExclusiveDatabase(ctx, s.config.DataDir, s.config.DatabaseConfig, s.log); err != nil {
+	c := &s.config
+	if s.database, err = openExclusive(ctx, &Database{workLease: c.WorkLease}, c.DataDir, c.DatabaseConfig, s.log); err != nil {
 		return err
 	}
 	if err := s.database.Migrate(ctx, s.log); err != nil {

@@ -192,25 +192,9 @@ func (c *consumerRun) loseAndRecover(l loss) {
 	c.counts["restores"]++
 }
 
-func (c *consumerRun) awaitNone(what, sql string) {
-	c.await(func() string {
-		if n := c.count(sql); n > 0 {
-			return fmt.Sprint(n, " ", what)
-		}
-		return ""
-	})
-}
-
 func (c *consumerRun) awaitArchived() {
 	c.exec(`update archive set lease_until = null`) // a stopped process may have it
 	c.awaitNone("originals are not archived", `select count(*) from payload where payload_id not in (select unnest(items) from archive_pack)`)
-}
-
-func (c *consumerRun) awaitDeliveries() {
-	c.awaitNone("events are waiting", `
-		select count(*) + (select count(*) from subscription_event where state = 1)
-		from outbox o cross join subscription s left join subscription_stream t on (t.partner_id, t.subscription) = (o.partner_id, s.name)
-		where t.xid is null or (o.xid, o.event_id) > (t.xid, t.event_id)`)
 }
 
 type queueItem struct {

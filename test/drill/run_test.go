@@ -174,6 +174,7 @@ func (r *run) endDay() {
 	for idle, fewest := 0, math.MaxInt; idle < idleChecks; idle++ {
 		r.awaitProjections("payment", "erp")
 		r.settle()
+		r.awaitDeliveries()
 		problems = slices.Concat(r.outstanding(r.readQueue()), r.blockedByRestore(), r.plainProblems(), r.missingEvents())
 		if len(problems) == 0 {
 			break

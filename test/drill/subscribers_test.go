@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/edigw/edigw/internal/platform/undelivered"
 )
 
 // Two webhooks get the events of the plain organisation and of one other supplier. The second is paused from before each old
@@ -92,6 +94,24 @@ func (r *run) resumeSubscriber() {
 	defer s.mu.Unlock()
 	s.paused = false
 	r.counts["events owed to a paused subscriber"] += len(s.owed)
+}
+
+func (r *run) awaitNone(what, sql string) {
+	r.await(func() string {
+		if n := r.count(sql); n > 0 {
+			return fmt.Sprint(n, " ", what)
+		}
+		return ""
+	})
+}
+
+// awaitDeliveries waits until every subscription that is not paused has read the events of its partners.
+func (r *run) awaitDeliveries() {
+	r.awaitNone("events are waiting", `
+		select count(*) + (select count(*) from subscription_event where state = 1)
+		from outbox o cross join subscription s left join subscription_stream t on (t.partner_id, t.subscription) = (o.partner_id, s.name)
+		where s.paused_at is null and `+undelivered.Covers("o.partner_id")+`
+			and coalesce((o.xid, o.event_id) > (t.xid, t.event_id), o.xid >= s.from_xid)`)
 }
 
 // missingEvents describes the events that a subscriber lacks, or has got in the wrong order.
