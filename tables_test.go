@@ -40,7 +40,7 @@ var readers = map[string][]string{
 	"internal/payables/payment": {"document", "recovery_decision"}, // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
-	"internal/api/queue":             {"document", "habit", "partner", "subscription_stream", "subscription_event"}, // for only those rows that have a problem
+	"internal/api/queue":             {"document", "habit", "node", "partner", "subscription_stream", "subscription_event"}, // for only those rows that have a problem
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},        // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document", "document_decision"},                                             // for the evidence about a message
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                          // for the drifts that a posting concerns

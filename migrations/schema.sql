@@ -1379,7 +1379,10 @@ CREATE TABLE public.node (
     token uuid NOT NULL,
     marked_at timestamp with time zone NOT NULL,
     own_number bigint,
-    earlier_at timestamp with time zone
+    earlier_at timestamp with time zone,
+    write_error text DEFAULT ''::text NOT NULL,
+    low_space text DEFAULT ''::text NOT NULL,
+    disk_problem_since timestamp with time zone
 )
 WITH (fillfactor='50');
 
@@ -2146,7 +2149,10 @@ CREATE TABLE public.subscription_stream (
     paused_at timestamp with time zone,
     sent bigint DEFAULT 0 NOT NULL,
     sent_at timestamp with time zone,
-    notes jsonb
+    notes jsonb,
+    problems_due uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    problems_sent uuid[] DEFAULT '{}'::uuid[] NOT NULL,
+    paused_by text DEFAULT ''::text NOT NULL
 )
 WITH (fillfactor='50');
 

@@ -48,7 +48,10 @@ func (m *Mark) load(ctx context.Context) error {
 	saved, err := readCheckpoint(m.file(identity))
 	switch {
 	case err == nil && (m.Alone || now.Sub(saved.MarkedAt) < staleAfter):
-		return m.verify(ctx, m.conn, &durableState{checkpoint: saved, identity: identity})
+		if err := m.verify(ctx, m.conn, &durableState{checkpoint: saved, identity: identity}); err != nil {
+			return err
+		}
+		return m.adoptUnsaved(ctx)
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		m.Log.Warn("the checkpoint file is unreadable and will be recreated", "file", m.file(identity), "err", err)
 	}
@@ -140,10 +143,10 @@ func (m *Mark) advance(ctx context.Context) error {
 		m.distrusted = false
 		m.Stands(true)
 	}
-	if err := writeCheckpoint(m.file(k.identity), next); err != nil { // the previous file remains valid
+	if err = writeCheckpoint(m.file(k.identity), next); err != nil { // the previous file remains valid
 		m.Log.Error("failed to write the local checkpoint; a database restore to a point after the previous checkpoint will not be detected", "err", err)
 	}
-	return nil
+	return m.reportDisks(ctx, err)
 }
 
 // handleConflict handles a row that is not as this process left it. If the row is ahead, another gateway uses the same ID

@@ -40,6 +40,8 @@ type Options struct {
 	// the connection is lost, cached database state cannot be trusted.
 	Stands func(stands bool)
 	NewID  func() uuid.UUID
+	// LowSpace returns the directories whose lack of space makes the gateway refuse deliveries, or "". It may be nil.
+	LowSpace func() string
 
 	Every time.Duration // interval between checkpoints; 0 means 5 seconds
 }
@@ -56,6 +58,8 @@ type Mark struct {
 	nextToken uuid.UUID  // token of the next checkpoint, once an attempt to write it may have committed
 	// distrusted is set from the discovery of a restore until the next checkpoint. It is guarded by mu.
 	distrusted bool
+	// disksHealthy is set once the row is known to show no disk problem. It is guarded by mu.
+	disksHealthy bool
 
 	recent   recent
 	restores atomic.Int64 // see Restores

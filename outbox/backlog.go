@@ -60,6 +60,7 @@ func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, er
 					select count(*) as n, min(created_at) as oldest from (
 						select o.created_at from outbox o
 						where o.partner_id = p.id and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, $5)) and o.type = any($3)
+							and o.event_id <> all(coalesce(t.problems_sent, '{}'))
 						order by o.xid, o.event_id limit $4) as x) as e
 			where s.name = $1 and `+covers("p.id"),
 			s.Name, s.selectPartners(partners), s.Wants(), maxCounted, uuid.Nil).Scan(&w.Count, &w.More, &w.Oldest)

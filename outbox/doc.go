@@ -11,7 +11,8 @@
 //     [State] and attempt count. A [Relay] runs them: see task*.go and relay*.go. The tasks of an ordered target form
 //     one queue for each partner: see [Placement] and queue*.go.
 //
-// Both stop while outbound delivery is paused, as it is after a restore: see [Outgoing].
+// Both stop while outbound delivery is paused, as it is after a restore: see [Outgoing]. Only the emails about
+// problems pass: see stream_problems.go.
 //
 // # How a 997 is retried
 //

@@ -177,6 +177,7 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 	}
 	QueueAcknowledgements(b, acks)
 	queueOrder(b, events)
+	queueProblemMail(b, events)
 	return nil
 }
 

@@ -33,3 +33,15 @@ func (f Feed) Stalled(ctx context.Context) (since time.Time, holder string, err 
 	holder, err = Subscriptions(f).Holder(ctx)
 	return since, holder, err
 }
+
+// Withheld counts the documents whose events wait for an open transaction, up to 10,000.
+func (f Feed) Withheld(ctx context.Context) (documents int, err error) {
+	err = f.Pool.QueryRow(ctx, `
+		select count(*) from (
+			select from outbox where `+inFeed+` and xid >= `+slowestHorizon+` and type = $1 order by xid limit $2) as withheld`,
+		DocumentCreated, maxCounted).Scan(&documents)
+	if err != nil {
+		return 0, fmt.Errorf("count the withheld documents: %w", err)
+	}
+	return documents, nil
+}

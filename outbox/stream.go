@@ -118,14 +118,14 @@ func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]s
 		select p.id
 		from subscription s cross join unnest($2::text[], $3::text[]::xid8[], $4::uuid[]) as p (id, xid, event_id)
 			left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
-		where s.name = $1 and s.paused_at is null and t.paused_at is null and (t.due_at is null or t.due_at <= now()) and `+deliveryEnabled+`
+		where s.name = $1 and s.paused_at is null and t.paused_at is null and (t.due_at is null or t.due_at <= now())
 			and `+covered+`
-			and (exists (select from subscription_event e where e.partner_id = p.id and e.subscription = s.name and e.state = 1 and e.due_at <= now())
+			and (`+s.maySendAhead()+` or `+deliveryEnabled+` and (exists (select from subscription_event e where e.partner_id = p.id and e.subscription = s.name and e.state = 1 and e.due_at <= now())
 				or (select true from outbox o where o.partner_id = p.id -- the order prevents a scan of all the partner's events
 					and coalesce((p.xid, p.event_id) > (t.xid, t.event_id), p.xid >= s.from_xid)
 					and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))
 					and o.xid < `+horizon+`
-					order by o.xid, o.event_id limit 1))
+					order by o.xid, o.event_id limit 1)))
 		order by p.id collate "C"`, s.Spec.Name, owners, xids, ids)
 	if err != nil {
 		return nil, fmt.Errorf("look up events for subscription %s: %w", s.Spec.Name, err)
@@ -152,14 +152,14 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 				select t.xid from subscription_stream t
 				where t.partner_id = $2 and t.subscription = $1 and t.due_at <= now() and t.paused_at is null
 					and exists (select from subscription s where s.name = $1 and s.paused_at is null and `+wantsOriginals+` = $5)
-					and `+deliveryEnabled+`
-					and `+hasWork+`
+					and (`+s.maySendAhead()+` or `+deliveryEnabled+` and `+hasWork+`)
 				for update of t skip locked)
 			update subscription_stream as t set lease_id = $3, due_at = now() + $4
 			from due
 			where t.partner_id = $2 and t.subscription = $1
-			returning t.xid, t.event_id, t.attempts, t.refusals`,
-			s.Spec.Name, partner, p.lease, term, s.Spec.Originals).Scan(&p.cursor.XID, &p.cursor.ID, &p.attempts, &p.rejections)
+			returning t.xid, t.event_id, t.attempts, t.refusals, t.problems_sent, not `+deliveryEnabled,
+			s.Spec.Name, partner, p.lease, term, s.Spec.Originals).Scan(&p.cursor.XID, &p.cursor.ID, &p.attempts, &p.rejections,
+			&p.sentAhead, &p.paused)
 		if err == nil {
 			return p, nil
 		}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -128,7 +129,8 @@ func (l *leasedStream) findPostings(ctx context.Context, list []*Record) error {
 	return nil
 }
 
-// omitUnwanted removes the body of the events that the subscription omits although it wants their type.
+// omitUnwanted removes the body of the events that the subscription omits although it wants their type, and of
+// those that it has sent ahead.
 func (l *leasedStream) omitUnwanted(ctx context.Context, list []*Record) error {
 	omits := l.streams.Spec.skips
 	if l.streams.Spec.Originals {
@@ -138,7 +140,7 @@ func (l *leasedStream) omitUnwanted(ctx context.Context, list []*Record) error {
 		omits = l.omitsOriginal
 	}
 	for _, r := range list {
-		if omits(r) {
+		if omits(r) || slices.Contains(l.sentAhead, r.ID) {
 			r.Body = nil
 		}
 	}

@@ -91,21 +91,22 @@ func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, err
 // park moves the cursor past a rejected or uncertain event and leaves the event to an operator.
 func (l *leasedStream) park(ctx context.Context, r *Record, log []Attempt, cause error) error {
 	var b pgx.Batch
+	to := l.queuePassed(&b, r.Place)
 	lost := l.queueLeased(&b, `
 		with moved as (
 			update subscription_stream set xid = $4, event_id = $5, attempts = 0, refusals = 0, failure = '', failing_since = null
 			where partner_id = $1 and subscription = $2 and lease_id = $3
 			returning partner_id, subscription)
 		insert into subscription_event as e (partner_id, subscription, event_id, event_month, state, attempts, failure, uncertain)
-		select partner_id, subscription, $5, $6, 2, $7, left($8, 1000), $9 from moved
+		select partner_id, subscription, $10, $6, 2, $7, left($8, 1000), $9 from moved
 		on conflict (partner_id, subscription, event_id) do update set state = 2, attempts = e.attempts + excluded.attempts, failure = excluded.failure`,
-		r.Place.XID, r.ID, r.Month, l.attempts+1, firstLine(cause), errors.Is(cause, ErrUncertain))
+		to.XID, to.ID, r.Month, l.attempts+1, firstLine(cause), errors.Is(cause, ErrUncertain), r.ID)
 	l.queueForgetNotes(&b, log)
 	l.queueLog(&b, log)
 	if err := l.commit(ctx, &b, lost); err != nil {
 		return err
 	}
-	l.cursor, l.attempts, l.rejections = r.Place, 0, 0
+	l.cursor, l.attempts, l.rejections = to, 0, 0
 	return nil
 }
 

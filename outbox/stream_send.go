@@ -27,6 +27,10 @@ type leasedStream struct {
 	cursor               Place // every event up to here has been sent or parked
 	attempts, rejections int   // of the next event
 
+	paused    bool        // outbound delivery is paused, so only problem emails may be sent
+	sentAhead []uuid.UUID // the events after the cursor that have been sent; see sendProblemsAhead
+	ahead     []*Record   // those that are being sent ahead
+
 	postings map[string]postingEvents // of the events that were read last; see findPostings
 }
 
@@ -83,6 +87,9 @@ func (l *leasedStream) deliver(ctx context.Context) (err error) {
 		}
 	}()
 	s := l.streams
+	if l.paused {
+		return l.sendProblemsAhead(ctx)
+	}
 	if err := l.resendRequested(ctx); err != nil || l.lease == uuid.Nil {
 		return err
 	}
@@ -93,7 +100,7 @@ func (l *leasedStream) deliver(ctx context.Context) (err error) {
 			return err
 		}
 		if len(list) == 0 {
-			return l.release(ctx, 0)
+			return l.sendProblemsAhead(ctx)
 		}
 		sent, err := l.sendBatches(ctx, list, since.Add(slice))
 		if err != nil || l.lease == uuid.Nil { // backOff has ended the lease
@@ -252,6 +259,7 @@ func (l *leasedStream) handleFailure(ctx context.Context, r *Record, log []Attem
 // advance moves the cursor to a position up to which every wanted event has arrived.
 func (l *leasedStream) advance(ctx context.Context, to Place, sent int, log []Attempt) error {
 	var b pgx.Batch
+	to = l.queuePassed(&b, to)
 	lost := l.queueLeased(&b, `
 		update subscription_stream set xid = $4, event_id = $5, sent = sent + $6, sent_at = case when $6 > 0 then now() else sent_at end,
 			attempts = 0, refusals = 0, failure = '', failing_since = null

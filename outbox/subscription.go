@@ -122,9 +122,10 @@ func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) e
 		return execOnSubscription(ctx, tx, name, `update subscription set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`, by, reason)
 	}
 	return execOnSubscription(ctx, tx, name, `
-		insert into subscription_stream as t (partner_id, subscription, xid, event_id, paused_at, failure)
-		select $2, s.name, s.from_xid, '00000000-0000-0000-0000-000000000000', now(), $3 from subscription s where s.name = $1
-		on conflict (partner_id, subscription) do update set paused_at = coalesce(t.paused_at, now()), failure = $3`, partner, reason)
+		insert into subscription_stream as t (partner_id, subscription, xid, event_id, paused_at, failure, paused_by)
+		select $2, s.name, s.from_xid, '00000000-0000-0000-0000-000000000000', now(), $3, $4 from subscription s where s.name = $1
+		on conflict (partner_id, subscription) do update set paused_at = coalesce(t.paused_at, now()), failure = $3, paused_by = $4`,
+		partner, reason, by)
 }
 
 // ResumeTx resumes a subscription immediately from its current position, or returns ErrNoSubscription.

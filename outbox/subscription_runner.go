@@ -30,7 +30,7 @@ type Runner struct {
 	Sent     func(subscription, partner string, n int) // optional metrics callback
 	Restored Change                                    // see Outgoing.Restored
 
-	Workers int           // workers per subscription; 0 means 4
+	Workers int           // workers per subscription, except for email, which has one; 0 means 4
 	Term    time.Duration // lease duration; 0 means the default of lease.Workers
 	Look    time.Duration // interval between checks for changes; 0 means 2 seconds
 
@@ -176,7 +176,11 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	if r.Sent != nil {
 		streams.Sent = func(partner string, n int) { r.Sent(s.Name, partner, n) }
 	}
-	w := &lease.Workers{Source: streams.Source(), Count: cmp.Or(r.Workers, 4), Term: r.Term, Changes: r.Changes, Log: r.Log}
+	count := cmp.Or(r.Workers, 4)
+	if s.Mail != nil { // mail servers throttle a sender's concurrent connections
+		count = 1
+	}
+	w := &lease.Workers{Source: streams.Source(), Count: count, Term: r.Term, Changes: r.Changes, Log: r.Log}
 	w.Start()
 	return &runningSubscription{revision: s.Revision, created: s.Created, workers: w, sink: sink}
 }

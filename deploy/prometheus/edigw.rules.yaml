@@ -382,6 +382,14 @@ groups:
           summary: 'File export is falling behind'
           description: 'At least one document has been waiting for more than 30 minutes to be written to a file.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/outbound.md#the-file-export-is-late-or-has-failed
+      - alert: EdigwFeedStalled
+        expr: 'max(edigw_feed_stalled_seconds) > 0'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The event feed is stalled'
+          description: 'An open database transaction withholds events from every consumer.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/outbound.md#the-event-feed-is-stalled
       - alert: EdigwEventsLate
         expr: 'max(edigw_events_oldest_seconds) > 900'
         for: 5m

@@ -810,6 +810,27 @@ tests:
       - alertname: EdigwHandOverLate
         eval_time: 10m
         exp_alerts: []
+  - name: EdigwFeedStalled, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_feed_stalled_seconds{job="edigw",instance="a:8081"}', values: '61+60x20'}
+    alert_rule_test:
+      - alertname: EdigwFeedStalled
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: 'warning'}
+            exp_annotations:
+              summary: 'The event feed is stalled'
+              description: 'An open database transaction withholds events from every consumer.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/outbound.md#the-event-feed-is-stalled
+  - name: EdigwFeedStalled, is quiet
+    interval: 1m
+    input_series:
+      - {series: 'edigw_feed_stalled_seconds{job="edigw",instance="a:8081"}', values: '0x20'}
+    alert_rule_test:
+      - alertname: EdigwFeedStalled
+        eval_time: 10m
+        exp_alerts: []
   - name: EdigwEventsLate, fires
     interval: 1m
     input_series:

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/google/uuid"
@@ -68,7 +69,10 @@ func (s *Server) storeLocalToken(ctx context.Context) error {
 	}
 	access := s.Access
 	access.Token = plain
-	if err := WritePrivateJSON(client.LocalAccessFile(dir), access); err != nil {
+	switch err := WritePrivateJSON(client.LocalAccessFile(dir), access); {
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT): // the gateway can still receive, and report the disk
+		s.log.Error("the data directory is full; local commands may need --api and a token", "err", err)
+	case err != nil:
 		return fmt.Errorf("write the local access file: %w", err)
 	}
 	s.token = localToken{plain, id}

@@ -25,6 +25,7 @@ func (s *Server) registerCollectors(checks []web.Check) {
 		trafficCollector{habits.Store{Pool: pool}, all, s.collectFailed("traffic")},
 		workCollector{pool, s.collectFailed("queues")},
 		subscriptionCollector{outbox.Subscriptions{Pool: pool}, s.collectFailed("subscriptions")},
+		stallCollector{outbox.Feed{Pool: pool}, s.clock.Now, s.collectFailed("feed")},
 		paymentCollector{s.payables.Payments, s.collectFailed("payments")},
 		erpHealthCollector{s.Admin.erp, s.collectFailed("erp")},
 		erpCollector{s.Admin.erp, s.collectFailed("erp")},

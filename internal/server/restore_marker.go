@@ -20,7 +20,7 @@ func (s *Server) openMarker(ctx context.Context) error {
 		Dir: marksDir(c.DataDir), Alone: s.database.Embedded != nil, Conn: s.database.Pool.Config().ConnConfig,
 		BeforeConnect: s.database.Pool.Config().BeforeConnect,
 		Receipts:      c.receiptLogDir(), Lost: s.keeper.AnyLost, Log: s.log,
-		Numbers: g.Numbers.Leased, NewID: g.NewID,
+		Numbers: g.Numbers.Leased, NewID: g.NewID, LowSpace: s.lowSpace,
 		Stands: func(reachable bool) {
 			if reachable {
 				g.Trust()

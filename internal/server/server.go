@@ -307,6 +307,7 @@ func (s *Server) startMaintenance() {
 	s.jobs.Go(s.runDailyMaintenance)
 	s.jobs.Go(s.partitions.run)
 	s.jobs.Go(s.watchForRestore)
+	s.jobs.Go(s.watchFeed)
 	s.jobs.Go(expiryMonitor{pool, directory.Partners, ring.Store.List, s.clock.Now, s.clock.NewID, s.log}.run)
 	s.jobs.Go(s.gateway.KeepReleasing)
 	s.jobs.Go(s.gateway.KeepCheckingAdoptions)

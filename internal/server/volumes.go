@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -94,6 +95,7 @@ func (c *IntakeConfig) volumes(embedded string, log *slog.Logger) (spool, databa
 		return nil, nil, errors.New("--disk-low must not be negative")
 	}
 	spool = &volume{name: "spool", dir: cmp.Or(c.SpoolDir, os.TempDir()), low: uint64(c.DiskLow)}
+	_ = spool.measure(log) // watch reports a failure
 	if dir := cmp.Or(c.DatabaseVolume, embedded); dir != "" {
 		database = &volume{name: "database", dir: dir, low: uint64(c.DiskLow)}
 		if err := database.measure(log); err != nil && c.DatabaseVolume != "" {
@@ -101,6 +103,17 @@ func (c *IntakeConfig) volumes(embedded string, log *slog.Logger) (spool, databa
 		}
 	}
 	return spool, database, nil
+}
+
+// lowSpace lists the directories whose volumes are low on space.
+func (s *Server) lowSpace() string {
+	var dirs []string
+	for _, v := range []*volume{s.spoolVolume, s.databaseVolume} {
+		if v.NoRoom() != nil {
+			dirs = append(dirs, v.dir)
+		}
+	}
+	return strings.Join(dirs, ", ")
 }
 
 var (

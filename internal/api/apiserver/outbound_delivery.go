@@ -69,7 +69,7 @@ func (c *call) showOutgoing() error {
 	return c.reply(http.StatusOK, o)
 }
 
-// holdOutgoing keeps everything from leaving.
+// holdOutgoing pauses outbound delivery.
 func (c *call) holdOutgoing() error {
 	var asked api.OutboundPause
 	if err := c.decode(&asked); err != nil {

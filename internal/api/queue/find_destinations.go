@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,67 +17,169 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// troubledStream is a partner's stream that is failing, or that has parked events.
-type troubledStream struct {
+// stoppedStream is a partner's stream that is paused, or that has failed for longer than briefFailure.
+type stoppedStream struct {
 	Subscription, Partner string
-	Count                 int // of attempts, or of parked events
+	Attempts              int
 	Since                 *time.Time
-	Failure               string
+	Failure               string // or the reason of the pause
+	Paused                bool
+	PausedBy              string
 }
 
-// findFailingSubscriptions finds the destinations that cannot be opened, were paused by the gateway or fail to take events.
-func findFailingSubscriptions(ctx context.Context, s *Search) error {
+// stoppedStreams includes the streams in which only a resend keeps failing.
+func (s *Search) stoppedStreams(ctx context.Context) ([]stoppedStream, error) {
+	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[stoppedStream], `
+		select distinct on (1, 2) * from (
+			select subscription, partner_id, attempts, coalesce(paused_at, failing_since), failure, paused_at is not null as paused, paused_by
+			from subscription_stream
+			where paused_at is not null or attempts > 0 and coalesce(failing_since, '-infinity') < now() - $1::interval
+			union all
+			select subscription, partner_id, attempts, since, failure, false, '' from subscription_event
+			where state = 1 and attempts > 0 and since < now() - $1::interval) as t
+		order by 1, 2, paused desc, 4`, briefFailure)
+	if err != nil {
+		return nil, fmt.Errorf("list the stopped streams: %w", err)
+	}
+	return streams, nil
+}
+
+// findStoppedSubscriptions finds the destinations that cannot be opened, are paused or fail to take events.
+func findStoppedSubscriptions(ctx context.Context, s *Search) error {
 	list, err := s.Subscriptions.List(ctx)
 	if err != nil || len(list) == 0 {
 		return err
 	}
-	add := func(f api.Failure, cause, detail string) {
-		f.Kind = "subscription"
-		f.Page = api.Path("outbox", "subscriptions", f.Name)
-		f.Diagnosis = status.DiagnosisOf(&journal.Diagnosis{Cause: cause, Detail: detail})
-		item := itemOfFailure(f)
-		item.Reason = f.Name
-		item.Supplier = f.Name
-		item.words = f.Name
-		item.list = f.Page
-		s.Add(item)
-	}
-	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[troubledStream], `
-		select subscription, partner_id, attempts, failing_since, failure from subscription_stream where attempts > 0 order by 1, 2`)
+	stopped, err := s.stoppedStreams(ctx)
 	if err != nil {
-		return fmt.Errorf("list the failing streams: %w", err)
+		return err
 	}
 	for _, sub := range list {
-		if sub.Failure != "" {
-			add(api.Failure{Name: sub.Name, At: sub.Changed}, "destination-unusable", sub.Failure)
-		} else if sub.Paused != nil && sub.PausedBy == "" {
-			add(api.Failure{Name: sub.Name, At: *sub.Paused}, "destination-stopped", sub.Reason)
-		}
-		for _, t := range streams {
+		streams := slices.DeleteFunc(slices.Clone(stopped), func(t stoppedStream) bool {
 			// The stream of a partner that has been removed from the subscription is never tried again.
 			selected := len(sub.Partners) == 0 || sub.Originals || slices.Contains(sub.Partners, t.Partner)
-			if t.Subscription == sub.Name && selected {
-				add(api.Failure{Name: sub.Name, Partner: t.Partner, At: orZero(t.Since), Count: int64(t.Count)}, "destination-failing", t.Failure)
-			}
+			return t.Subscription != sub.Name || !selected
+		})
+		items, err := s.stopsOf(ctx, sub, streams)
+		if err == nil && len(items) == 0 {
+			only := func() ([]*outbox.Subscription, error) { return []*outbox.Subscription{sub}, nil }
+			err = s.addCatchingUp(ctx, subscriptionItem(sub.Name, "", "catching up"), only)
+		}
+		if err != nil {
+			return err
+		}
+		for _, item := range items {
+			s.Add(item)
 		}
 	}
 	return nil
 }
 
+// stopsOf returns one item if the whole subscription has stopped, and otherwise one for each stopped stream. A person's pause
+// is a problem only while events wait.
+func (s *Search) stopsOf(ctx context.Context, sub *outbox.Subscription, streams []stoppedStream) (items []Item, err error) {
+	whole := sub.Failure != "" || sub.Paused != nil
+	var owners []string
+	if !whole {
+		for _, t := range streams {
+			owners = append(owners, t.Partner)
+		}
+		if len(owners) == 0 {
+			return nil, nil
+		}
+	}
+	backlogs, err := s.backlogs(ctx, []string{sub.Name}, owners...)
+	if err != nil {
+		return nil, err
+	}
+	waiting := map[string]int{} // by partner; "" has the total
+	for _, b := range backlogs {
+		waiting[b.Partner] = b.Events + b.Problems
+		waiting[""] += b.Events + b.Problems
+	}
+	failing := func(f api.Failure, cause, detail string) {
+		f.Kind = "subscription"
+		f.Name = sub.Name
+		f.Page = api.Path("outbox", "subscriptions", f.Name)
+		f.Diagnosis = status.DiagnosisOf(&journal.Diagnosis{Cause: cause, Detail: detail})
+		item := subscriptionItem(sub.Name, f.Partner, "")
+		item.ID = itemOfFailure(f).ID
+		item.Failures = []api.Failure{f}
+		item.Since = f.At
+		item.Summary = f.Diagnosis.Summary
+		item.Count = waiting[f.Partner]
+		item.documents = item.Count // in case a paused stream leads the row
+		items = append(items, item)
+	}
+	paused := func(partner, by string, since time.Time) {
+		if waiting[partner] > 0 {
+			item := subscriptionItem(sub.Name, partner, "paused")
+			item.Since = since
+			item.countAs(waiting[partner], "queue.paused_subscription", sub.Name, cmp.Or(by, locale.Say("queue.an_operator")))
+			items = append(items, item)
+		}
+	}
+	switch {
+	case sub.Failure != "":
+		failing(api.Failure{At: sub.Changed}, "destination-unusable", sub.Failure)
+	case sub.Paused != nil && sub.PausedBy == "":
+		failing(api.Failure{At: *sub.Paused}, "destination-stopped", sub.Reason)
+	case sub.Paused != nil:
+		paused("", sub.PausedBy, *sub.Paused)
+	default:
+		for _, t := range streams {
+			if t.Paused {
+				paused(t.Partner, t.PausedBy, *t.Since)
+			} else {
+				failing(api.Failure{Partner: t.Partner, At: orZero(t.Since), Count: int64(t.Attempts)}, "destination-failing", t.Failure)
+			}
+		}
+	}
+	return items, nil
+}
+
+// subscriptionItem returns an item about a subscription, or about one partner's stream in it.
+func subscriptionItem(name, partner, state string) Item {
+	page := api.Path("outbox", "subscriptions", name)
+	return Item{Reason: name, words: name, list: page, QueueItem: api.QueueItem{ID: api.ItemID("subscription", partner, name, state),
+		Kind: api.QueueFailure, Cause: "subscription", Risk: "high", Partner: partner, Subject: api.Subject{Supplier: name}, Page: page}}
+}
+
+// parkedStream is a partner's stream that has parked events.
+type parkedStream struct {
+	Subscription, Partner string
+	Count                 int
+	Resending             int // of those
+	Since                 *time.Time
+}
+
 // maxNamedStreams limits the items whose parked document is looked up.
 const maxNamedStreams = 50
 
-// findParkedEvents omits the events that a restore has withheld, which have a kind of their own.
+// findParkedEvents omits the events that a restore has withheld, which have a kind of their own. Once the problem has
+// been reported, a resent event counts until it has arrived.
 func findParkedEvents(ctx context.Context, s *Search) error {
-	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[troubledStream], `
-		select subscription, partner_id, count(*), min(since), '' from subscription_event
-		where state = 2 and not uncertain group by 1, 2 order by 4`)
+	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[parkedStream], `
+		select subscription, partner_id, count(*), count(*) filter (where state = 1), min(since) from subscription_event
+		where (state = 2 or failure <> '') and not uncertain group by 1, 2 order by 5`)
 	if err != nil {
 		return fmt.Errorf("count the parked events: %w", err)
 	}
 	for i, t := range streams {
+		if t.Resending > 0 {
+			reported, err := s.reportedAt(ctx, Item{Reason: t.Subscription})
+			if err != nil {
+				return err
+			}
+			if reported.IsZero() {
+				t.Count -= t.Resending
+			}
+		}
+		if t.Count == 0 {
+			continue
+		}
 		page := api.Path("outbox", "subscriptions", t.Subscription)
-		item := Item{Reason: t.Subscription, words: t.Subscription, list: page, QueueItem: api.QueueItem{
+		item := Item{Reason: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
 			ID: api.ItemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: "parked_events", Risk: "high",
 			Partner: t.Partner, Since: orZero(t.Since), Summary: locale.Count("queue.parked", t.Count, t.Subscription), Page: page}}
 		if i < maxNamedStreams {
@@ -93,7 +196,7 @@ func findParkedEvents(ctx context.Context, s *Search) error {
 const maxParkedRead = 10
 
 // nameParkedDocument gives an item the document of the latest parked event that has one.
-func (s *Search) nameParkedDocument(ctx context.Context, item *Item, t troubledStream) error {
+func (s *Search) nameParkedDocument(ctx context.Context, item *Item, t parkedStream) error {
 	list, err := s.Subscriptions.Asides(ctx, outbox.AsideFilter{Partner: t.Partner, Subscription: t.Subscription, Limit: maxParkedRead})
 	for _, a := range list {
 		if a.State != outbox.SetAside {

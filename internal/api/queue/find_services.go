@@ -8,22 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/outbox"
 )
-
-// CauseLongTransaction is the cause of the item about a stalled feed.
-const CauseLongTransaction = "long_transaction"
-
-// findFeedStall reports a stalled feed. The invoices that it withholds have no payment status or hand-over to report it.
-func findFeedStall(ctx context.Context, s *Search) error {
-	since, holder, err := outbox.Feed{Pool: s.Subscriptions.Pool}.Stalled(ctx)
-	if holder != "" {
-		s.Add(Item{Detail: holder, QueueItem: api.QueueItem{ID: api.ItemID("feed stalled"), Kind: api.QueueFailure,
-			Cause: CauseLongTransaction, Risk: "high", Since: since, Page: "/", Summary: locale.Say("queue.long_transaction"),
-			Subject: api.Subject{Supplier: locale.Say("overview.check.event feed")}}})
-	}
-	return err
-}
 
 func findArchiveProblems(ctx context.Context, s *Search) error {
 	if s.Archive == nil {

@@ -89,14 +89,16 @@ var Kinds = []Kind{
 	// Acknowledgements, events and outbound messages.
 	{Name: unsentAcknowledgements, Find: findUnsentAcknowledgements, Ends: "sent", Dismissal: ForAWeek},
 	{Name: "acknowledgement", Find: findFailingAcknowledgements, By: byPartner | byReason, Ends: "sent", Dismissal: ForAWeek},
-	{Name: "subscription", Find: findFailingSubscriptions, By: byReason, Stops: always, Ends: "working"},
+	{Name: "subscription", Find: findStoppedSubscriptions, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
 	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled"},
 	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
 	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
 	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
 
 	// The gateway itself.
-	{Name: FeedStall, Find: findFeedStall, Stops: always, Ends: "working", Unannounced: true},
+	{Name: "paused_delivery", Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered"},
+	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
+	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},
 	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood},

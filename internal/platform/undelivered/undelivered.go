@@ -71,6 +71,23 @@ func waitingAfter(partners, position string) string {
 		where ` + Covers("p.id")
 }
 
+// Backlog selects the streams of the subscriptions in $1 and the owners in $2 in which events wait to be sent. It counts up
+// to 10,000 unread events of each, and those that are queued for a resend. Its columns are the subscription, the owner, the
+// number of events other than problem events and the time of their oldest, and the number of problem events.
+var Backlog = `
+	select s.name, p.id, count(*) filter (where not e.problem), min(e.at) filter (where not e.problem), count(*) filter (where e.problem)
+	from subscription s cross join unnest($2::text[]) as p (id)
+		left join subscription_stream r on r.partner_id = p.id and r.subscription = s.name
+		cross join lateral (
+			(select created_at as at, starts_with(type, 'problem.') as problem from outbox o
+			where partner_id = p.id and (xid, event_id) > ` + cursor + ` and ` + wanted + `
+				and event_id <> all(coalesce(r.problems_sent, '{}'))
+			order by xid, event_id limit 10000)
+			union all
+			select since, false from subscription_event where partner_id = p.id and subscription = s.name and state = 1) as e
+	where s.name = any($1) and ` + Covers("p.id") + `
+	group by 1, 2`
+
 // unfinishedPostings selects the transactions whose document.created events must stay together: a subscription to
 // originals has parked or queued one of them, or its cursor lies among them. With some of them purged, the rest would look
 // like another posting. The times tell transactions apart to which an earlier release gave one ID after a restore.

@@ -11,6 +11,18 @@ queue.parked_document.one: This document has not reached {1}, which rejected it.
 queue.parked_document.other: This document has not reached {1}, which rejected it. {0} events are waiting to be resent.
 queue.with_detail: "{0} Cause: {1}"
 queue.long_transaction: New invoices and events are waiting until an open database transaction ends.
+queue.withheld.other: "The events of {0} documents are waiting until an open database transaction ends."
+queue.paused_subscription.one: "1 event is waiting for {1}, which was paused by {2}."
+queue.paused_subscription.other: "{0} events are waiting for {1}, which was paused by {2}."
+queue.an_operator: an operator
+queue.paused_delivery.one: "1 event or message is waiting, because outbound delivery was paused by {1}."
+queue.paused_delivery.other: "{0} events and messages are waiting, because outbound delivery was paused by {1}."
+queue.paused_by_gateway.one: "The gateway has paused outbound delivery after a restore or move. 1 event or message is waiting."
+queue.paused_by_gateway.other: "The gateway has paused outbound delivery after a restore or move. {0} events and messages are waiting."
+queue.catching_up.one: "1 delayed event has not been delivered yet."
+queue.catching_up.other: "{0} delayed events have not been delivered yet."
+queue.disk.low: "Deliveries are refused, because disk space is low on {0}."
+queue.disk.unwritable: "The data directory is full or unwritable, so losses in a restore may go undetected. {0}"
 queue.archive.failing: Originals cannot be archived.
 queue.archive.damaged.one: 1 pack of the archive has a missing or altered object.
 queue.archive.damaged.other: "{0} packs of the archive have a missing or altered object."
@@ -74,8 +86,9 @@ queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
 queue.row.mail.other: "{0} emails are waiting in {1}."
 queue.row.acknowledgement.other: "{0} acknowledgements have failed. {1}"
-queue.row.subscription.other: Events cannot be delivered to {1}.
-queue.row.parked_events.other: "{1} has rejected events of {0} partners."
+queue.row.subscription.other: "{0} events cannot be delivered to {1}."
+queue.row.disk.other: "{0} gateways have a full disk."
+queue.row.parked_events.other: "{1} has rejected {0} events."
 queue.row.stuck_task.other: "{0} outbound tasks are stuck. {1}"
 queue.row.send.other: "{0} outbound messages. {1}"
 queue.row.job_failed.other: The background job {1} has failed for {0} documents, and has set them aside.
@@ -93,6 +106,7 @@ queue.ends.verified: When the partner has resent the messages under the same mes
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.working: When it works again.
+queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
 queue.ends.assigned: When each email is assigned or dismissed.
 queue.ends.sent: When everything has been delivered.
 queue.ends.settled: When each is resent or closed.

@@ -169,7 +169,8 @@ func scenarios() map[string]scenario {
 			fix: sql(`update effect set state = 3, ended_at = now() where partner_id = 'acme'`)},
 		"subscription": {stops: true,
 			occur: func(r *rig, name string, n int) {
-				r.exec(`update subscription_stream set attempts = 1, failure = '503', failing_since = now() where partner_id = '%s'`, r.stream(name, n))
+				r.exec(`update subscription_stream set attempts = 1, failure = '503', failing_since = now() - interval '2 minutes'
+					where partner_id = '%s'`, r.stream(name, n))
 			},
 			fix: sql(`update subscription_stream set attempts = 0 where subscription = 'acme'`)},
 		"parked_events": {
@@ -203,6 +204,18 @@ func scenarios() map[string]scenario {
 					n, r.event(partner, outbound.TargetName), partner, outbound.TargetName)
 			},
 			fix: sql(`delete from effect_pause where partner_id = 'acme'`)},
+		"paused_delivery": {stops: true, oneCause: true,
+			occur: func(r *rig, partner string, _ int) {
+				r.change(outbox.HoldAll("dana", "maintenance"))
+				r.event(partner, "folder")
+			},
+			fix: func(r *rig) { r.change(outbox.Confirm("dana")) }},
+		"disk": {stops: true, oneCause: true,
+			occur: func(r *rig, _ string, n int) {
+				r.exec(`insert into node (node_id, number, token, marked_at, low_space, disk_problem_since)
+					values (gen_random_uuid(), 1, gen_random_uuid(), now(), 'host%d: /var/lib/edigw', now())`, n)
+			},
+			fix: sql(`update node set low_space = '', disk_problem_since = null`)},
 		"feed_stall": {stops: true, oneCause: true, alone: true,
 			occur: func(r *rig, partner string, _ int) {
 				if stalling == nil {

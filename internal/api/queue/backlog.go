@@ -1,0 +1,115 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/undelivered"
+	"github.com/edigw/edigw/outbox"
+)
+
+// briefFailure is how long a failure may last and still be expected to heal itself.
+const briefFailure = time.Minute
+
+// promptDelivery is how long an event may wait in a stream that has caught up.
+const promptDelivery = 10 * time.Second
+
+// backlog is the events that wait in one stream.
+type backlog struct {
+	Subscription, Partner string
+	Events                int // other than problem events
+	Oldest                *time.Time
+	Problems              int
+}
+
+// backlogs reads the streams of some subscriptions. Without owners it visits all partners, so call it only during a stop.
+func (s *Search) backlogs(ctx context.Context, subscriptions []string, owners ...string) ([]backlog, error) {
+	if len(owners) == 0 {
+		known, err := s.allPartners(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all := map[string]bool{}
+		for _, p := range known {
+			all[p.ID] = true
+			all[p.Organisation] = true
+		}
+		owners = slices.Collect(maps.Keys(all))
+	}
+	list, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[backlog], undelivered.Backlog, subscriptions, owners)
+	if err != nil {
+		return nil, fmt.Errorf("count the waiting events: %w", err)
+	}
+	return list, nil
+}
+
+// countAs makes an item count n things that wait. The text of the key has their number as {0}, also in a row of several items.
+func (item *Item) countAs(n int, key string, args ...any) {
+	item.Count = n
+	item.documents = n
+	item.summarise = func(total int) string { return locale.Count(key, total, args...) }
+	item.Summary = item.summarise(n)
+}
+
+// reportedAt returns when the problem of an item was last reported, or zero unless it is still reported as open.
+func (s *Search) reportedAt(ctx context.Context, item Item) (time.Time, error) {
+	item.kind = s.kind
+	var event uuid.UUID
+	err := s.Subscriptions.Pool.QueryRow(ctx, `select event_id from queue_notice where problem_id = $1 and closed_at is null`,
+		item.problemID()).Scan(&event)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return time.Time{}, nil
+	} else if err != nil {
+		return time.Time{}, fmt.Errorf("read a reported problem: %w", err)
+	}
+	return time.Unix(event.Time().UnixTime()), nil
+}
+
+// addCatchingUp keeps a reported problem open after its cause has ended, until the subscriptions have sent the events that it
+// delayed. It ignores mail subscriptions, whose events wait by design, and the streams that have a row of their own.
+func (s *Search) addCatchingUp(ctx context.Context, item Item, subscriptions func() ([]*outbox.Subscription, error)) error {
+	reported, err := s.reportedAt(ctx, item)
+	if reported.IsZero() {
+		return err
+	}
+	list, err := subscriptions()
+	if err != nil {
+		return err
+	}
+	var running []string
+	for _, sub := range list {
+		if sub.Mail == nil && sub.Paused == nil && sub.Failure == "" {
+			running = append(running, sub.Name)
+		}
+	}
+	stopped, err := s.stoppedStreams(ctx)
+	if err != nil {
+		return err
+	}
+	backlogs, err := s.backlogs(ctx, running)
+	item.Since = later(reported, s.Now.Add(-promptDelivery))
+	late, events := item.Since, 0
+	for _, b := range backlogs {
+		hasOwnRow := slices.ContainsFunc(stopped, func(t stoppedStream) bool { return t.Subscription == b.Subscription && t.Partner == b.Partner })
+		if b.Oldest != nil && b.Oldest.Before(late) && !hasOwnRow {
+			events += b.Events
+			if b.Oldest.Before(item.Since) {
+				item.Since = *b.Oldest
+			}
+		}
+	}
+	if events > 0 {
+		item.countAs(events, "queue.catching_up")
+		s.Add(item)
+	}
+	return err
+}

@@ -1,0 +1,89 @@
+package scenarios_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/outbox"
+)
+
+func (r *rig) change(do outbox.Change) {
+	r.T.Helper()
+	r.must(pgx.BeginFunc(r.T.Context(), r.Pool, func(tx pgx.Tx) error { return do(r.T.Context(), tx) }))
+}
+
+// deliverUpTo moves the cursor of the subscription erp past the first n documents of acme.
+func (r *rig) deliverUpTo(n int) {
+	r.exec(`insert into subscription_stream (partner_id, subscription, xid, event_id)
+		select partner_id, 'erp', xid, event_id from outbox where partner_id = 'acme' and type = 'document.created'
+		order by xid offset %d limit 1
+		on conflict (partner_id, subscription) do update set xid = excluded.xid, event_id = excluded.event_id`, n-1)
+}
+
+func TestAPauseIsARowFromItsFirstWaitingEventToItsLast(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind          string
+		pause, resume outbox.Change
+	}{
+		"a subscription": {"subscription", outbox.Pause("erp", "", "dana", ""), outbox.Resume("erp", "")},
+		"one partner":    {"subscription", outbox.Pause("erp", "acme", "dana", ""), outbox.Resume("erp", "acme")},
+		"all delivery":   {"paused_delivery", outbox.HoldAll("dana", "maintenance"), outbox.Confirm("dana")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.subscribe("erp", "document.*")
+			r.change(c.pause)
+			r.wantRows(c.kind)
+			for range 40 {
+				r.event("acme")
+			}
+			row := r.wantRows(c.kind, "high 40")[0]
+			if !row.Stops || !strings.Contains(row.Summary, "dana") || !strings.Contains(row.Summary, "40") {
+				t.Errorf("%+v", row)
+			}
+			r.notify()
+			r.change(c.resume)
+			r.deliverUpTo(15)
+			r.wantRows(c.kind, "high 25")
+			if r.notify(); r.events(row.ID) != "opened" {
+				t.Errorf("while events wait: %q", r.events(row.ID))
+			}
+			r.deliverUpTo(40)
+			if r.notify(); r.events(row.ID) != "opened closed" {
+				t.Errorf("after the last event: %q", r.events(row.ID))
+			}
+		})
+	}
+}
+
+func TestThePauseAfterARestoreIsARowAlthoughNothingWaits(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.change(outbox.HoldAll("", outbox.RestoredReason))
+	r.wantRows("paused_delivery", "high 1")
+}
+
+func TestOnlyALastingFailureOfASubscriptionIsARow(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.subscribe("erp", "document.*")
+	delivered := r.event("acme")
+	r.deliverUpTo(1)
+	r.event("acme")
+	r.event("acme")
+	r.exec(`update subscription_stream set attempts = 5, failure = '432 too many connections', failing_since = now()`)
+	r.wantRows("subscription")
+	r.exec(`update subscription_stream set failing_since = now() - interval '61 seconds'`)
+	r.wantRows("subscription", "high 2")
+
+	r.deliverUpTo(3)
+	r.exec(`update subscription_stream set attempts = 0, failing_since = null`)
+	r.change(outbox.Resend("erp", "acme", delivered))
+	r.exec(`update subscription_event set attempts = 1, failure = '503'`)
+	r.wantRows("subscription")
+	r.exec(`update subscription_event set since = now() - interval '61 seconds'`)
+	r.wantRows("subscription", "high 1")
+}
