@@ -75,6 +75,10 @@ func failuresTour(t *testing.T) {
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4714", "1004"), http.StatusAccepted)
 	s.request("POST", s.ingress+"/in/papierwerk", "expired", sample(t, "despatch.edi", "1", "LS-1"))
 
+	wait.Until(t, "the webhook has failed", func() bool { return s.count(`select count(*) from subscription_stream where attempts > 0`) > 0 })
+	_, err = s.pool.Exec(t.Context(), `update subscription_stream set failing_since = failing_since - interval '1 minute'`)
+	check(t, err)
+
 	b := s.signedIn("olga", "operator")
 	fingerprint := partners.Fingerprint(renewed.Leaf)
 	for _, c := range []struct {

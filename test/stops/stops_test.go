@@ -37,7 +37,7 @@ func resend(r *rig) {
 	}
 }
 
-func scenarios() []scenario { return slices.Concat(refusals()) }
+func scenarios() []scenario { return slices.Concat(refusals(), deliveryStops()) }
 
 func TestEveryMissingDocumentIsReported(t *testing.T) {
 	var running sync.WaitGroup
