@@ -40,11 +40,19 @@ func (s *site) collect() map[string]string {
 	return files
 }
 
-// expectFailures compares the queue's failures, as "cause partner", and returns them in that order.
+// expectFailures compares the queue's failures, as "cause partner", and returns them in that order. The pause of
+// outbound delivery is left out of both, but must be in the queue while it lasts.
 func (s *site) expectFailures(want ...string) []api.QueueItem {
 	s.t.Helper()
 	var queue api.Queue
 	s.check(json.Unmarshal(s.call("GET", "/queue?kind=failure", "", ""), &queue))
+	var delivery api.OutboundDelivery
+	s.check(json.Unmarshal(s.call("GET", "/outgoing", "", ""), &delivery))
+	isPause := func(item api.QueueItem) bool { return item.Cause == "paused_delivery" }
+	if listed := slices.ContainsFunc(queue.Items, isPause); listed != delivery.Held {
+		s.t.Fatalf("outbound delivery is paused: %t; the queue says so: %t", delivery.Held, listed)
+	}
+	queue.Items = slices.DeleteFunc(queue.Items, isPause)
 	slices.SortFunc(queue.Items, func(a, b api.QueueItem) int { return strings.Compare(a.Cause, b.Cause) })
 	var got []string
 	for _, item := range queue.Items {
