@@ -140,7 +140,8 @@ func (w *world) post(r *wanted, i int) {
 	o, sinceLastSent := w.order(stamp, last.stamp), w.order(stamp, g.lastSent())
 	saysNewer := o.saysNewer() || revision && len(g.rows) == 1 && !last.corrects
 	newer := saysNewer && !o.saysOlder() && !sinceLastSent.saysOlder()
-	older := !saysNewer && (o.clock < 0 && o.counter < 0 || o.position < 0)
+	older := !saysNewer && (o.clock < 0 && o.counter < 0 || o.position < 0) &&
+		slices.ContainsFunc(g.rows, func(d *modelDocument) bool { return w.order(stamp, d.stamp).counter > 0 })
 	cancelled := !old.stands() && g.latest.cancels
 	switch {
 	case holds, known && (!sinceLastSent.saysNewer() || d.function == "7" || !revision && old.stands() && old.corrects && w.resendsBatch(r, g, d.says())):

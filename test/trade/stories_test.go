@@ -20,6 +20,7 @@ func TestNewEnvelopeIsNoNewVersion(t *testing.T) {
 			s.expect(third, 0)
 			s.send(second)
 			s.expect(third, 1)
+			s.expectNoWarning()
 		},
 		"a replacement is sent again after a cancellation": func(s *story) {
 			first := s.issue(1, glnOnly)
@@ -111,6 +112,22 @@ func TestWrongClockDropsNoVersion(t *testing.T) {
 			sendAt(s, s.revise(first, replacement, 380), -12*time.Hour)
 			s.expect(second, 1)
 		},
+		"a replacement after the counter was reset": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second := s.revise(first, replacement, 390)
+			s.hub.counter += 1000
+			s.send(first, second)
+			s.hub.counter -= 500
+			sendAt(s, s.revise(first, replacement, 380), -12*time.Hour)
+			s.hub.counter += 1000
+			s.expect(second, 1)
+		},
+		"a mistyped year is corrected together with the quantity": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.dated = first.dated.AddDate(-1, 0, 0)
+			s.send(first, s.revise(first, original, 380))
+			s.expect(first, 1)
+		},
 		"a cancellation": func(s *story) {
 			first := s.issue(1, glnOnly)
 			s.send(first)
@@ -169,6 +186,13 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 			s.choose(gateway.ProcessAsNew, b)
 			s.expect(corrected, 0)
 			s.expect(b, 0)
+		},
+		"a cancellation whose original is missing raises no warning": func(s *story) {
+			a, b := s.issue(1, everything), s.issue(2, everything)
+			b.equalTo(a)
+			s.send(a, s.revise(b, cancellation, 0))
+			s.expectNoWarning()
+			s.send(b)
 		},
 		"a cancellation holds no other supplier's document": func(s *story) {
 			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)

@@ -124,6 +124,15 @@ func (s *story) expect(v *version, waiting int) {
 	}
 }
 
+func (s *story) expectNoWarning() {
+	s.t.Helper()
+	for _, d := range s.open {
+		if d.PaymentWarning != "" {
+			s.t.Errorf("%q has the warning %s", d.Alert.Headline, d.PaymentWarning)
+		}
+	}
+}
+
 // choose decides the whole drift that holds a version, if there is one, without asking whether that is right.
 func (s *story) choose(choice gateway.Choice, v *version) (accepted bool) {
 	for _, d := range s.open {

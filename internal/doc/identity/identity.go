@@ -263,7 +263,18 @@ func (p *pair) reused() bool {
 		return p.otherGoods() && p.references() != agree
 	}
 	// An invoice whose year was mistyped and corrected looks like a recurring one, but is sent again soon.
-	return p.otherGoods() || daysBetween(p.e.Sent, p.l.Sent) >= docnumber.ReuseDays
+	return p.otherGoods() && !p.mayCorrectYear() || daysBetween(p.e.Sent, p.l.Sent) >= docnumber.ReuseDays
+}
+
+// mayCorrectYear reports whether a document with other amounts may be the earlier one with its year corrected too. It has the
+// same items, and the same order or the same day of the year.
+func (p *pair) mayCorrectYear() bool {
+	e, l := p.e, p.l
+	sameDay := strings.TrimPrefix(e.Date, yearOf(e.Date)) == strings.TrimPrefix(l.Date, yearOf(l.Date))
+	if p.onlyHeaders || p.supplier.relation < likelySame || !sameDay && p.headerOrders() != agree {
+		return false
+	}
+	return !e.Whole() || !l.Whole() || p.items() == agree
 }
 
 // corrects reports whether the later document is a replacement or cancellation that can be applied without review.

@@ -2,6 +2,7 @@ package posting
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -125,6 +126,14 @@ func (s *situation) orderInLineage() order {
 		o.crossed = o.crossed || earlier.envelopeOrder(sent).saysOlder()
 	}
 	return o
+}
+
+// liesBetweenVersions reports whether the message is older than the last version, and was sent after an earlier one. A
+// control reference below those of all versions suggests a counter that was reset.
+func (s *situation) liesBetweenVersions() bool {
+	return s.orderInLineage().older() && slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
+		return c.Lineage == s.lineage && s.orderWith(&c).counter > 0
+	})
 }
 
 // repeatsLater reports whether a repeat of the current version may be the last that the sender has stated.

@@ -147,11 +147,19 @@ func (r *Review) addReason(code, text string) {
 func (s *situation) describeChanges(r *Review) {
 	earlier := s.with.Facts
 	changes := s.with.Result.Changes
+	if s.with.Result.Verdict == identity.Same { // a correction that is held for its order
+		changes = identity.Diff(earlier, s.Facts)
+	}
+	if s.cancels() { // it directs no payment
+		changes = slices.DeleteFunc(slices.Clone(changes), func(c compare.Change) bool {
+			return identity.MovesPayment([]compare.Change{c})
+		})
+	}
 	for i := range changes {
 		r.Changes = append(r.Changes, changes[i].Facet)
 	}
 	r.Payment = (&compare.MessageResult{Changes: changes}).PaymentFinding()
-	r.NotCompared = !earlier.Whole() || !s.Facts.Whole() || s.with.Result.Verdict != identity.Suspect
+	r.NotCompared = !earlier.Whole() || !s.Facts.Whole()
 	if !r.NotCompared && len(changes) == 0 {
 		r.Changes = append(r.Changes, compare.Other)
 	}
@@ -161,6 +169,10 @@ func (s *situation) describeChanges(r *Review) {
 		r.Critical = false
 	}
 	switch {
+	case s.cancels() && r.Suspicion == suspicionUnordered:
+		r.Detail = "cancelled, but it is unclear which version is newer"
+	case s.cancels() && r.Suspicion == identity.Correction && earlier.Number == s.Facts.Number:
+		r.Detail = "may cancel an earlier document"
 	case otherFormat && r.Suspicion == identity.Changed:
 		r.Detail = fmt.Sprintf("differs from its %s version: %s", earlier.Format, compare.FieldWords(changes))
 	case earlier.Number != s.Facts.Number:

@@ -94,14 +94,15 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "correction-out-of-order", Action: PostOutdated,
-		When: "It is a correction that is older than the last revision, or a further cancellation that is not newer.",
+		When: "It is a correction that is older than the last revision, and whose control reference follows that of an earlier " +
+			"one. Or it is a further cancellation that is not newer.",
 		applies: func(s *situation) bool {
-			return s.correctionInDoubt() && (s.orderInLineage().older() || s.cancels() && !s.hasTarget())
+			return s.correctionInDoubt() && (s.liesBetweenVersions() || s.cancels() && !s.hasTarget())
 		},
 	},
 	{
 		Name: "correction-of-unclear-order", Action: Hold,
-		When:    "It is a correction that is neither newer nor older than the last revision.",
+		When:    "It is any other correction that is not newer than the last revision.",
 		applies: (*situation).correctionInDoubt,
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, suspicionUnordered, identity.Reason{Code: "unclear-order", Text: "The document dates, interchange times " +

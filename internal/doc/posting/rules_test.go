@@ -10,7 +10,8 @@ import (
 )
 
 var (
-	lateReplacement = invoice{function: replacement, total: "80", stamp: late}
+	overtakenReplacement = invoice{function: replacement, total: "80", stamp: "20260000000002/2/1"}
+	lateReplacement      = invoice{function: replacement, total: "80", stamp: late}
 
 	original      = send(invoice{})
 	changed       = send(invoice{total: "7"})
@@ -107,8 +108,10 @@ var ruleCases = []struct {
 		result{posting.Hold, 2, []int{2}, "document-held"}},
 	{"correction-of-unclear-order", []step{original, replace, replace, send(invoice{function: replacement, total: "80", stamp: "20260000000002/2/1"})},
 		result{posting.Hold, 2, []int{2}, "document-held"}},
-	{"correction-out-of-order", []step{original, replace, send(lateReplacement)},
-		result{posting.PostOutdated, 2, []int{2}, "correction-without-effect"}},
+	{"correction-of-unclear-order", []step{original, replace, send(lateReplacement)},
+		result{posting.Hold, 2, []int{2}, "document-held"}},
+	{"correction-out-of-order", []step{original, original, replace, send(overtakenReplacement)},
+		result{posting.PostOutdated, 3, []int{3}, "correction-without-effect"}},
 	{"replacement-after-cancellation", []step{original, cancel, replace},
 		result{posting.Hold, 2, nil, "document-held"}},
 	{"number-of-other-supplier", []step{original, send(invoice{otherSupplier: true})},
@@ -239,8 +242,8 @@ var ruleCases = []struct {
 		result{posting.Hold, 1, nil, "document-held"}},
 	{"drift-would-post-twice", []step{original, driftAsNew(invoice{total: "7"})},
 		result{posting.Refuse, 1, []int{1}, ""}},
-	{"correction-out-of-order", []step{original, replace, driftAsNew(lateReplacement)},
-		result{posting.PostOutdated, 2, []int{2}, "correction-without-effect"}},
+	{"correction-out-of-order", []step{original, original, replace, driftAsNew(overtakenReplacement)},
+		result{posting.PostOutdated, 3, []int{3}, "correction-without-effect"}},
 	{"correction-of-live", []step{original, driftAsNew(invoice{function: replacement, total: "90"})},
 		result{posting.Supersede, 1, []int{2}, ""}},
 }

@@ -277,7 +277,7 @@ func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
 func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 	wanted := map[string]map[uuid.UUID][]*candidate{} // by partner
 	err := m.eachMessage(func(x *message) error {
-		if m.withSameContent(x) != nil {
+		if known, subject := m.withSameContent(x), x.subject(); known != nil && subject.AbsorbedBy(known) {
 			return nil
 		}
 		for _, c := range m.candidatesOf(x) {
