@@ -82,7 +82,11 @@ func (b *batch) readVersions(ctx context.Context) (*versions, error) {
 
 // loadReplaced reads documents of any partner, because an operator can replace the copy that another partner has sent.
 func (b *batch) loadReplaced(ctx context.Context, ids []uuid.UUID) ([]documents.Stored, error) {
-	refs, err := pgrows.All(ctx, b.tx, pgx.RowToStructByPos[documents.Ref], `
+	scan := func(row pgx.CollectableRow) (ref documents.Ref, err error) {
+		err = row.Scan(&ref.Partner, &ref.ID)
+		return ref, err
+	}
+	refs, err := pgrows.All(ctx, b.tx, scan, `
 		select d.partner_id, d.document_id from unnest($1::uuid[]) as wanted (id) cross join lateral (
 			select partner_id, document_id from document
 			where octet_length(partner_id) > 0 and document_id between wanted.id and wanted.id
