@@ -44,6 +44,7 @@ var readers = map[string][]string{
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},        // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document", "document_decision"},                                             // for the evidence about a message
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                          // for the drifts that a posting concerns
+	"internal/inbound/refusals":      {"delivery", "inbox"},                                                         // for the resends of refused requests
 	"internal/inbound/held":          {"payload", "inbox"},                                                          // a description is deleted with them
 	"internal/projection":            {"document", "outbound_message", "payload"},                                   // a record of a failed job is deleted with them
 	"internal/projection/conversion": {"node"},                                                                      // for the last checkpoint of an earlier release

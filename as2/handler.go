@@ -152,8 +152,8 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 	}
 	defer d.close()
 	unread := d.spooled == nil && r.ContentLength != 0
+	line.MessageID = d.key
 	if d.partner != nil {
-		line.MessageID = d.key
 		if d.unauthenticated() {
 			line.Claimed = d.partner.ID
 		} else {
@@ -181,6 +181,8 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 		line.Status, line.Lost = h.refuse(w, r, d, err, unread)
 		line.Reason, line.Err = reasonOf(err)
 		line.Diagnosis = d.diagnosis()
+		line.Request.HasContent = r.ContentLength != 0 && d.report == nil
+		line.Request.Journalled = d.fault != nil && errors.Is(err, d.fault)
 	}
 	line.Took = time.Since(start)
 	if d.notified != nil && err == nil { // an MDN is not a delivery, and is already logged

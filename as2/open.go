@@ -149,14 +149,14 @@ func (h *Handler) identify(header http.Header, o *opened) error {
 	}
 	o.from, o.to = from, to
 	o.id, _ = ParseMessageID(header.Get("Message-ID"))
+	if o.id.Plain != "" {
+		o.key = dedup.TransportKey(Transport, to.Plain, o.id.Plain)
+	}
 	p := h.ByName(from.Plain, to.Plain)
 	if p == nil {
 		return &refusal{status: http.StatusForbidden, reason: unknownPartner, unknownSender: true}
 	}
 	o.partner = p
-	if o.id.Plain != "" {
-		o.key = dedup.TransportKey(Transport, to.Plain, o.id.Plain)
-	}
 	return nil
 }
 

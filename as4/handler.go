@@ -80,8 +80,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case err != nil && o.partner != nil && o.proved == nil:
 		line.Claimed = o.partner.ID // not authenticated
 	case o.partner != nil:
-		line.Partner, line.MessageID = o.partner.ID, o.key
+		line.Partner = o.partner.ID
 	}
+	line.MessageID = o.key
 	line.Signer = o.signer
 	var answer gateway.Rendered
 	switch {
@@ -96,6 +97,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = h.quarantine(r.Context(), o, client, err)
 		line.Reason, line.Err = reasonOf(err)
 		line.Diagnosis = o.diagnosis(err)
+		line.Request.HasContent = !errors.As(err, new(*errorSent))
+		line.Request.Journalled = o.isJournalled(err)
 		answer, err = o.refusal(r.Context(), err)
 	}
 	o.close() // release before responding, because the sender may resend at once

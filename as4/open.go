@@ -130,10 +130,10 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 	}
 	u := head.user
 	o.from, o.to = u.From, u.To
+	o.key, o.formerKeys = transportKeys(u.To.ID, u.MessageInfo.MessageID)
 	if o.partner, err = o.h.sender(u.From, u.To); err != nil {
 		return nil, nil, err
 	}
-	o.key, o.formerKeys = transportKeys(u.To.ID, u.MessageInfo.MessageID)
 	o.expired = expired(env.Security, o.h.now())
 	err = o.h.authenticate(o.partner, env, len(u.Parts), client.Certificate)
 	switch {

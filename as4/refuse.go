@@ -86,20 +86,25 @@ var journalled = map[string]gateway.Answer{
 	ValueNotRecognized: gateway.ToldFaulty, ValueInconsistent: gateway.ToldFaulty, InvalidHeader: gateway.ToldFaulty, MimeInconsistency: gateway.ToldFaulty,
 }
 
+// isJournalled reports whether quarantine records an error.
+func (o *opened) isJournalled(refused error) bool {
+	e, ok := errors.AsType[*Error](refused)
+	if ok {
+		_, ok = journalled[e.Code]
+	}
+	return ok && o.partner != nil
+}
+
 // quarantine journals a rejection under a known name, within the partner's daily cap, with the raw request if it is
 // small. It creates no key, so the real message is unaffected. It returns the error to report; if journalling fails,
 // that is an internal error and the sender retries.
 func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client, refused error) error {
 	var e *Error
-	if o.partner == nil || !errors.As(refused, &e) {
-		return refused
-	}
-	answer, ok := journalled[e.Code]
-	if !ok {
+	if !o.isJournalled(refused) || !errors.As(refused, &e) {
 		return refused
 	}
 	d := &gateway.Delivery{Transport: Transport, Partner: o.partner, TransportID: o.key, Received: h.now(), Remote: client.Address, Signer: o.signer,
-		Fault: &gateway.Rejection{Answer: answer, Reason: e.reason(), Detail: e.Code + ": " + e.Detail}, Refusal: o.refused,
+		Fault: &gateway.Rejection{Answer: journalled[e.Code], Reason: e.reason(), Detail: e.Code + ": " + e.Detail}, Refusal: o.refused,
 		Diagnosis: o.diagnosis(refused)}
 	if len(o.request.kept) > 0 && o.request.ended {
 		d.Payload, d.SHA256 = edi.Bytes(o.request.kept), sha256.Sum256(o.request.kept)

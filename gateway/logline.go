@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/platform/tracing"
 )
 
@@ -31,7 +32,8 @@ type Line struct {
 	Err     error    // a *Rejection, a *Paused, ErrBusy, ErrCrowded or an internal error
 	Lost    error    // error writing the response
 
-	Diagnosis *Diagnosis // of a failed request that names its sender; otherwise nil
+	Diagnosis *Diagnosis       // of a failed request that names its sender; otherwise nil
+	Request   refusals.Request // of a failed request; not logged
 }
 
 // maxLoggedKeys bounds the keys and rules listed in a log line.

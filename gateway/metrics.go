@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/internal/inbound/refusals"
 )
 
 // UnknownPartner is the partner label of unauthenticated requests. All other values of the label are configured
@@ -18,6 +20,7 @@ const UnknownPartner = "unknown"
 type Metrics struct {
 	Inflight   *prometheus.GaugeVec // by transport
 	SpoolBytes prometheus.Gauge     // for Spool.Gauge
+	Refusals   *refusals.Log        // stores the requests that TurnedAway counts; may be nil
 
 	deliveries *prometheus.CounterVec
 	verdicts   *prometheus.CounterVec
@@ -88,12 +91,16 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 		m.rejections.WithLabelValues(l.Transport, l.attributedPartner(), reason).Inc()
 		if l.Receipt == nil {
 			m.refusals.note(l, reason, now)
+			m.store(l, reason, now)
 		}
 		if l.Diagnosis != nil && l.attributedPartner() == UnknownPartner {
 			m.senders.note(l, reason, now)
 		}
 	} else if l.Err != nil && l.Outcome() == "failed" && !errors.Is(l.Err, context.Canceled) {
 		m.refusals.note(l, internalError, now)
+		m.store(l, internalError, now)
+	} else if outcome := l.Outcome(); outcome == "busy" || outcome == "crowded" {
+		m.store(l, outcome, now)
 	}
 	if l.Partner == UnknownPartner {
 		return // fast rejections of unauthenticated clients would distort the latency

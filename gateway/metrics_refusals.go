@@ -2,9 +2,12 @@ package gateway
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/edigw/edigw/internal/inbound/refusals"
 )
 
 // TurnedAway counts the requests that this process refused for one particular reason and for which it issued no
@@ -43,6 +46,25 @@ func (t *refusalCounters) note(l *Line, reason string, now time.Time) {
 	}
 	list[i] = TurnedAway{l.Transport, reason, list[i].Count + 1, now.UTC(), l.Remote, diagnosis}
 	t.by[l.attributedPartner()] = list
+}
+
+// store passes a request that failed for reason to m.Refusals.
+func (m *Metrics) store(l *Line, reason string, now time.Time) {
+	if m.Refusals == nil {
+		return
+	}
+	r := refusals.Refusal{Transport: l.Transport, Reason: reason, Authenticated: l.Partner != UnknownPartner,
+		TransportID: l.MessageID, First: now, Remote: l.Remote, Diagnosis: l.diagnosis(reason)}
+	if partner := l.attributedPartner(); partner != UnknownPartner {
+		r.Partner = partner
+	}
+	if paused, ok := errors.AsType[*Paused](l.Err); ok { // only an authenticated sender learns of a pause
+		r.Paused = paused.Partner
+		r.Authenticated = true
+	}
+	request := l.Request
+	request.Journalled = request.Journalled || errors.As(l.Err, new(*Rejection)) // Receive has returned it
+	m.Refusals.Add(r, request)
 }
 
 // diagnosis returns a bounded diagnosis of a request that failed for reason.

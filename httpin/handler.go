@@ -100,13 +100,16 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		line.Bytes = d.delivery.Payload.Size()
 		line.Receipt, err = h.receive(r.Context(), d)
 	}
+	if err != nil {
+		line.Request = d.describe(w, r)
+	}
 	d.close() // release before responding, because the sender may resend at once
 	if err == nil {
 		line.Status, line.Lost = acknowledge(w, line.Receipt)
 	} else {
 		line.Status, line.Lost = refuse(w, r, err, unread)
 		line.Reason, line.Err = reasonOf(err)
-		line.Claimed = h.claimed(r, d.partner)
+		h.attribute(line, r, d.partner)
 	}
 	line.Took = time.Since(start)
 	h.Metrics.Count(line, h.now())
@@ -115,7 +118,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		wire.Linger(w, r)
 	}
 	if d.partner == nil {
-		h.journalAuthFailure(r, client.Address, err)
+		h.journalAuthFailure(r, line)
 	}
 }
 
@@ -125,17 +128,6 @@ func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, err
 		return nil, errors.New("the gateway returned no response for the delivery")
 	}
 	return r, err
-}
-
-// claimed is the configured partner whose name an unauthenticated sender used.
-func (h *Handler) claimed(r *http.Request, authenticated *partners.Partner) string {
-	if authenticated != nil || h.Partner == nil {
-		return ""
-	}
-	if p := h.Partner(chi.URLParam(r, "partner")); p != nil {
-		return p.ID
-	}
-	return ""
 }
 
 func (h *Handler) now() time.Time {

@@ -22,6 +22,7 @@ type opened struct {
 	release  func() // of the key reservation; may be nil
 	spooled  *gateway.Spooled
 	delivery *gateway.Delivery
+	reading  bool // the body may have been read in part
 	closed   bool
 }
 
@@ -87,6 +88,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	if err != nil {
 		return o, err
 	}
+	o.reading = true
 	o.spooled, err = body.take(h.Spool, p)
 	if err != nil {
 		return o, err

@@ -18,8 +18,8 @@ var journalled = []string{proxy.ReasonForged, proxy.ReasonDoubtful, "expired-cer
 
 // journalAuthFailure journals a failed authentication under the claimed partner, within that partner's daily cap. It runs after
 // the response, so timing does not reveal whether the partner exists.
-func (h *Handler) journalAuthFailure(r *http.Request, remote string, refused error) {
-	reason, _ := reasonOf(refused)
+func (h *Handler) journalAuthFailure(r *http.Request, line *gateway.Line) {
+	reason := line.Reason
 	if !slices.Contains(journalled, reason) || h.Partner == nil {
 		return
 	}
@@ -29,7 +29,7 @@ func (h *Handler) journalAuthFailure(r *http.Request, remote string, refused err
 	}
 	var theirs *gateway.Rejection
 	_, err := h.Receive(context.WithoutCancel(r.Context()), &gateway.Delivery{
-		Transport: Transport, Partner: p, Received: h.now(), Remote: remote,
+		Transport: Transport, Partner: p, TransportID: line.MessageID, Received: h.now(), Remote: line.Remote,
 		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
 	})
 	if err != nil && !errors.As(err, &theirs) {

@@ -1897,7 +1897,11 @@ CREATE TABLE public.queue_notice (
     version integer NOT NULL,
     openings integer NOT NULL,
     local_since timestamp with time zone,
-    closed_at timestamp with time zone
+    closed_at timestamp with time zone,
+    peak_count integer DEFAULT 0 NOT NULL,
+    expires_at timestamp with time zone,
+    expired boolean DEFAULT false NOT NULL,
+    dismissed boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.recovery_content (
@@ -1946,6 +1950,24 @@ CREATE TABLE public.recovery_replay (
     resumed boolean DEFAULT false NOT NULL,
     finished boolean DEFAULT false NOT NULL,
     CONSTRAINT recovery_replay_singleton_check CHECK (singleton)
+);
+
+CREATE TABLE public.refusal (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    refusal_id bytea NOT NULL,
+    transport text NOT NULL,
+    reason text NOT NULL,
+    authenticated boolean NOT NULL,
+    paused_partner text NOT NULL,
+    misaddressed boolean NOT NULL,
+    has_content boolean NOT NULL,
+    transport_id text NOT NULL COLLATE pg_catalog."C",
+    digests bytea[],
+    messages integer NOT NULL,
+    first_at timestamp with time zone NOT NULL,
+    last_at timestamp with time zone NOT NULL,
+    remote text NOT NULL,
+    diagnosis jsonb NOT NULL
 );
 
 CREATE TABLE public.report_count (
@@ -2657,6 +2679,9 @@ ALTER TABLE ONLY public.recovery_message
 
 ALTER TABLE ONLY public.recovery_replay
     ADD CONSTRAINT recovery_replay_pkey PRIMARY KEY (singleton);
+
+ALTER TABLE ONLY public.refusal
+    ADD CONSTRAINT refusal_pkey PRIMARY KEY (partner_id, refusal_id);
 
 ALTER TABLE ONLY public.report_count
     ADD CONSTRAINT report_count_pkey PRIMARY KEY (partner_id, daily, starts_at, measure, label);

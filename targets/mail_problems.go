@@ -15,7 +15,7 @@ import (
 type problemNews struct {
 	*outbox.Record
 	data problemevent.Data
-	end  string // "ended" or "dismissed", if this event or a later one in the same email reports that
+	end  string // how it has ended, if this event or a later one in the same email reports that
 }
 
 // splitProblems separates the events about problems from the others. The worst open problem comes first.
@@ -26,9 +26,12 @@ func splitProblems(batch []*outbox.Record) (problems []problemNews, others []*ou
 			others = append(others, r)
 			continue
 		}
-		if p.data.Dismissed {
-			p.end = "dismissed"
-		} else if r.Type == problemevent.Closed {
+		switch {
+		case p.data.End != "":
+			p.end = p.data.End
+		case p.data.Dismissed:
+			p.end = problemevent.Dismissed
+		case r.Type == problemevent.Closed: // an earlier release did not tell an expiry from a fix
 			p.end = "ended"
 		}
 		for i := range problems {
@@ -75,6 +78,15 @@ func subjectOfProblems(worst problemNews, events int) string {
 
 func (m *Mail) writeProblem(b *strings.Builder, p problemNews) {
 	fmt.Fprintf(b, "%s\r\n", shortText(p.headline(), 400))
+	switch p.data.End {
+	case problemevent.Expired:
+		b.WriteString("  This problem was not resolved. It has left the queue because of its age, and documents may be missing.\r\n")
+	case problemevent.Dismissed:
+		b.WriteString("  This problem was not resolved. An operator has dismissed it, or a part of it.\r\n")
+	}
+	if p.data.PeakCount > p.data.Count {
+		fmt.Fprintf(b, "  Its count had since risen to %d.\r\n", p.data.PeakCount)
+	}
 	if m.Console != "" && p.data.Page != "" {
 		fmt.Fprintf(b, "  %s\r\n", shortText(m.Console+p.data.Page, 900))
 	}

@@ -57,3 +57,17 @@ func problemRecord(eventType string, data problemevent.Data) *outbox.Record {
 	r.Body, _ = json.Marshal(data) // it cannot fail
 	return r
 }
+
+func TestEachEndHasItsOwnWord(t *testing.T) {
+	for _, end := range []string{problemevent.Resolved, problemevent.Dismissed, problemevent.Expired} {
+		problems, _ := splitProblems([]*outbox.Record{
+			problemRecord(problemevent.Closed, problemevent.Data{ID: "1", Words: "10 refused", Count: 10, PeakCount: 60, End: end}),
+		})
+		var text strings.Builder
+		new(Mail).writeProblem(&text, problems[0])
+		warns := strings.Contains(text.String(), "not resolved")
+		if !strings.HasPrefix(text.String(), end) || !strings.Contains(text.String(), "risen to 60") || warns == (end == problemevent.Resolved) {
+			t.Errorf("%s: %s", end, &text)
+		}
+	}
+}

@@ -193,11 +193,23 @@ type QueueRetried struct {
 
 // QueueDismissal removes items from the work queue.
 type QueueDismissal struct {
-	Items []string `json:"item_ids"`                        // The items or problems to dismiss (1 to 500)
-	Note  string   `json:"note,omitempty" maxLength:"1000"` // Stored in the audit log
+	Items  []string `json:"item_ids"`                        // The items or problems to dismiss (1 to 500)
+	Note   string   `json:"note,omitempty" maxLength:"1000"` // Stored in the audit log
+	DryRun bool     `json:"dry_run,omitempty"`               // Return what would be given up, without changing anything
+	// The until of the dry run. What has occurred since stays in the queue
+	Until time.Time `json:"until,omitzero"`
+	// The count of the dry run. If the dismissal would cover more, nothing is dismissed
+	Count int `json:"count,omitempty"`
 }
 
 // QueueDismissed is the result of a dismissal.
 type QueueDismissed struct {
 	Dismissed int `json:"dismissed"` // The number of items dismissed. Items that had already left the queue are not counted
+	Count     int `json:"count"`     // The number of messages, requests or other occurrences in those items
+	// The sum of their invoices, for each currency. Credit notes are negative
+	Amounts   []documents.Money `json:"amounts,omitempty"`
+	Partial   bool              `json:"partial,omitempty"`   // Whether some items have no known amount
+	Summaries []string          `json:"summaries,omitempty"` // What happened, for up to five of the problems
+	DryRun    bool              `json:"dry_run,omitempty"`
+	Until     time.Time         `json:"until,omitzero"` // The time of the latest occurrence
 }

@@ -117,29 +117,6 @@ type queueItemRefs struct {
 	numberScope
 }
 
-type queueDismiss struct {
-	queueItemRefs
-	Note string `placeholder:"TEXT" help:"Reason, for the audit log."`
-	actionFlags
-}
-
-func (c *queueDismiss) Run(a *app) error {
-	ids, err := a.queueItemIDs(c.connection, c.Partner, c.Items, func(item api.QueueItem) bool { return item.Dismissible })
-	if err != nil {
-		return err
-	}
-	var result api.QueueDismissed
-	body, err := a.call(c.connection, http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: ids, Note: c.Note}, &result)
-	if err != nil {
-		return err
-	}
-	if c.Output == "json" {
-		return a.rawJSON(body)
-	}
-	_, err = fmt.Fprintf(a.stdout, "%d of %d dismissed\n", result.Dismissed, max(len(c.Items), result.Dismissed))
-	return err
-}
-
 type queueRetry struct {
 	queueItemRefs
 	actionFlags

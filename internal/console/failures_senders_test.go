@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -17,10 +15,8 @@ import (
 // resetRefusals gives the API empty counters of refused requests.
 func (r *rig) resetRefusals() {
 	r.T.Helper()
-	var err error
-	if r.Services.Receiving, err = gateway.NewMetrics(prometheus.NewRegistry(), "test"); err != nil {
-		r.T.Fatal(err)
-	}
+	r.MustExec(`delete from refusal`)
+	r.CountRefusals()
 }
 
 func TestUnknownSendersAreMatchedToPartners(t *testing.T) {

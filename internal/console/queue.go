@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -200,12 +201,29 @@ func differenceText(m documents.Money) string {
 	return strings.Replace(sumText(m.Amount, m.Currency), "-", "−", 1)
 }
 
+// dismissalView asks for the confirmation of a dismissal.
+type dismissalView struct {
+	api.QueueDismissed
+	Items        []string
+	Cutoff       string // Until, for the form
+	Action, Back string
+}
+
+// dismissWork first shows what a dismissal gives up. The form on that page dismisses no more than it shows.
 func (v *visit) dismissWork() error {
-	result, err := post[api.QueueDismissed](v, "/queue/dismiss", api.QueueDismissal{Items: append([]string{}, v.r.PostForm["item"]...)})
+	asked := api.QueueDismissal{Items: append([]string{}, v.r.PostForm["item"]...), Note: v.field("note")}
+	asked.Count, _ = strconv.Atoi(v.field("count"))
+	until, err := time.Parse(time.RFC3339Nano, v.field("until"))
+	asked.Until, asked.DryRun = until, err != nil || asked.Count <= 0
+	result, err := post[api.QueueDismissed](v, "/queue/dismiss", asked)
 	if err != nil {
 		return err
 	}
-	notice := sayCount("queue.dismissed", result.Dismissed)
+	if asked.DryRun && result.Dismissed > 0 {
+		return v.show("queue_dismiss", dismissalView{QueueDismissed: result, Items: asked.Items, Cutoff: result.Until.Format(time.RFC3339Nano),
+			Action: v.filtered("/queue/dismiss", "kind", "partner", trailParameter), Back: cmp.Or(v.referrer(), "/queue")})
+	}
+	notice := sayCount("queue.dismissed", result.Count)
 	if trail, ok := parseTrail(v.field(trailParameter)); ok {
 		return v.openNext(trail, notice)
 	}

@@ -106,7 +106,7 @@ func TestEachProblemIsQueuedAndLeadsToTheNext(t *testing.T) {
 		form url.Values
 	}{
 		{"/deadletters", url.Values{"act": {"replay"}, "confirmed": {"true"}, "letter": {letter}}},
-		{"/queue/dismiss", url.Values{"item": {items[1].ID}}},
+		{"/queue/dismiss", url.Values{"item": {items[1].ID}, "count": {"1"}, "until": {"2999-01-01T00:00:00Z"}}},
 		{"/outbox/resolve", url.Values{"as": {"done"}, "of": {"acme"}, "event": {event}, "target": {"folder"}, "why": {"it arrived"}}},
 		{items[3].Page, url.Values{"act": {"dismiss"}, "of": {"acme"}, "event": {event}, "why": {"obsolete"}}},
 		{items[4].Page, url.Values{"act": {"close"}, "note": {"confirmed by telephone"}}},

@@ -191,7 +191,16 @@ func TestFailuresLeaveTheQueue(t *testing.T) {
 
 	trail := workTrail{Item: items[0].ID}.String()
 	r.shows(r.open(link(items[0].Page, trailParameter, trail)), `name="item" value="`+items[0].ID)
-	next := r.browse(r.session, http.MethodPost, link("/queue/dismiss", trailParameter, trail), url.Values{"item": {items[0].ID}}).Header.Get("Location")
+	form := url.Values{"item": {items[0].ID}}
+	question := r.browse(r.session, http.MethodPost, link("/queue/dismiss", trailParameter, trail), form)
+	r.shows(question, `id="count">1<`)
+	r.shows(question, "119.00")
+	r.wantQueue(accounts.Viewer, "", "failure RE-1 119.00 EUR", "mail")
+	for _, field := range regexp.MustCompile(`name="(until|count)" value="([^"]+)"`).FindAllStringSubmatch(question.Body, -1) {
+		form.Set(field[1], field[2])
+	}
+	action := regexp.MustCompile(`id="confirm-dismissal" method="post" action="([^"]+)"`).FindStringSubmatch(question.Body)[1]
+	next := r.browse(r.session, http.MethodPost, html.UnescapeString(action), form).Header.Get("Location")
 	if !strings.Contains(next, "queue=") || strings.Contains(next, items[0].ID) {
 		t.Errorf("the dismissal leads to %s", next)
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/periodic"
@@ -281,6 +282,9 @@ func (s *Server) newGateway() (err error) {
 		Audit:          s.Admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.journal,
 		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 	}
+	s.metrics.Refusals = refusals.NewLog(refusals.Store{Pool: pool}, s.gateway.QuarantineFull, func(transport, from string) string {
+		return queue.PartnerOfSender(directory.Partners(), transport, from)
+	})
 	return nil
 }
 
@@ -301,6 +305,7 @@ func (s *Server) startMaintenance() {
 		}
 	}
 	s.jobs.Go(s.changes.Run)
+	s.jobs.Go(func(ctx context.Context) { s.metrics.Refusals.Run(ctx, s.log) })
 	s.jobs.Go(s.watchDurability)
 	s.jobs.Go(directory.Watch)
 	s.jobs.Go(ring.Watch)

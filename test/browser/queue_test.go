@@ -82,6 +82,8 @@ func queueTour(t *testing.T) {
 	clerk.pressOn("s")
 	clerk.look("queue-rejection")
 	clerk.pressOn("d")
+	clerk.look("queue-dismiss")
+	clerk.follow("#confirm-dismissal button")
 	if n := s.count(`select count(*) from audit_entry where action = 'queue.dismissed'`); n != 1 || !strings.HasPrefix(clerk.at(), bank+"?") {
 		t.Errorf("%d items were dismissed, and the next is %s", n, clerk.at())
 	}

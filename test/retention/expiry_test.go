@@ -42,7 +42,7 @@ var (
 
 // transientTables lose rows within the test's time whatever a partner's periods are.
 var transientTables = []string{dataDirectory, "source_record", "drift_copy", "subscription_attempt", "effect", "effect_attempt",
-	"expiry_told"}
+	"expiry_told", "refusal"}
 
 // The purge runs on day 92, because checkExpiry lets one day pass first.
 func TestNoMarkerOutlastsTheLimit(t *testing.T) {

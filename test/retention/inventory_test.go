@@ -51,7 +51,7 @@ func (d dump) inventory(partner string) map[string]int {
 		"payloads":          d.distinct("payload", "payload_id", partner),
 		"originals":         originals,
 		"documents":         rows("document"),
-		"deliveries":        d.distinct("delivery", "delivery_id", partner) + rows("sequence_gap"),
+		"deliveries":        d.distinct("delivery", "delivery_id", partner) + rows("sequence_gap", "refusal"),
 		"keys":              rows("inbox"),
 		"document_keys":     rows("document_key"),
 		"drift_copies":      rows("drift_copy"),

@@ -75,7 +75,7 @@ func unended(emails []news) (n int) {
 }
 
 func (n news) resolved() bool {
-	return n.event == "problem.closed" && strings.HasPrefix(n.headline, "ended")
+	return n.event == "problem.closed" && strings.HasPrefix(n.headline, "resolved")
 }
 
 // awaitArrival waits until the consumer has every document, and checks that it has each under one event ID.
@@ -92,16 +92,16 @@ func (r *rig) awaitArrival(step string) {
 	}
 }
 
-// awaitResolution waits until the queue is empty, and an email has called each reported problem resolved.
-func (r *rig) awaitResolution() {
+// awaitEnd waits until the queue is empty, and an email has reported that end for each problem.
+func (r *rig) awaitEnd(end string) {
 	r.t.Helper()
-	wait.Progress(r.t, "every problem is resolved", func() (string, bool) {
+	wait.Progress(r.t, "every problem has ended", func() (string, bool) {
 		emails := r.mail.news()
 		counted, rows := r.counted()
 		return fmt.Sprintf("%semails: %q", rows, emails), counted == 0 && unended(emails) == 0
 	})
 	for _, e := range r.mail.news() {
-		if e.event == "problem.closed" && !e.resolved() {
+		if e.event == "problem.closed" && !strings.HasPrefix(e.headline, end) {
 			r.t.Errorf("everything has arrived, but an email says %q", e.headline)
 		}
 	}

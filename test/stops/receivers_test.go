@@ -66,7 +66,7 @@ func (c *consumer) eventsOf(number string) []string {
 // news is what an email says about one problem.
 type news struct{ headline, event, id string }
 
-var newsPattern = regexp.MustCompile(`(?m)^(\S.*)\n(?:  http.*\n)?  .*  (problem\.\w+)  event (\S+)`)
+var newsPattern = regexp.MustCompile(`(?m)^(\S.*)\n(?:  [^\d].*\n)*  .*  (problem\.\w+)  event (\S+)`)
 
 // mailCatcher is an SMTP server that keeps the news about problems.
 type mailCatcher struct {

@@ -40,10 +40,11 @@ kind: Partner
 id: acme
 organisation: north
 identifiers: [{qualifier: "14", id: "9520001000010"}]
+acknowledge_by: none
 http: {tokens: [{label: first, sha256: "%x"}]}
 `, sha256.Sum256([]byte(token)))
 
-// rig is a gateway with the partner acme, the webhook subscription erp, and the email subscription operators.
+// rig is a gateway with the partner acme, the webhook subscription erp and, after the set-up, the email subscription operators.
 type rig struct {
 	t        *testing.T
 	db       *pgxpool.Pool
@@ -55,8 +56,9 @@ type rig struct {
 
 	// send sends document n correctly, with the same bytes and transport ID each time. It ignores the response, as a partner
 	// does that never retries. The default uses HTTP.
-	send  func(n int)
-	token string
+	send   func(n int)
+	token  string
+	signer identity // the partner's certificate, if it has one
 
 	sent []string // the document numbers
 }
@@ -75,13 +77,18 @@ func newRig(t *testing.T) *rig {
 	r.program = site.Program{Binary: testkit.FaultBinary(t), DataDir: filepath.Join(dir, "data"), Env: []string{
 		"EDIGW_DATABASE_URL=" + database, "EDIGW_DATABASE_CONNECTIONS=8", "EDIGW_SECRETS_DIR=" + dir,
 		"EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_LISTEN=" + ingress, "EDIGW_OPS_LISTEN=" + operations,
+		"EDIGW_MASTER_KEY=" + strings.Repeat("0123456789abcdef", 4),
 	}}
 	r.start()
 	r.apply("partners", configuration)
 	r.apply("subscriptions", fmt.Sprintf("{name: erp, types: [document.created], webhook: {url: %q, secrets: [erp]}}", r.consumer.url))
+	return r
+}
+
+// subscribeOperators starts the emails about problems.
+func (r *rig) subscribeOperators() {
 	r.apply("subscriptions", fmt.Sprintf(`{name: operators, types: [problem.*],
 		mail: {server: %q, tls: none, from: edigw@north.example, to: [edi@north.example], every: 1s}}`, r.mail.address))
-	return r
 }
 
 func must(t *testing.T, err error) {

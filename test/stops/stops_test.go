@@ -14,7 +14,7 @@ import (
 const stopped = 20
 
 // concurrentScenarios exceeds the number of cores, because a scenario mostly waits for background jobs.
-const concurrentScenarios = 6
+const concurrentScenarios = 10
 
 // scenario is one way in which documents fail to reach the consumer. Each function may be nil.
 type scenario struct {
@@ -28,6 +28,8 @@ type scenario struct {
 	repair func(*rig)
 	// recover makes the documents of the stop arrive, if the repair does not; see resend.
 	recover func(*rig)
+	// dismissed is set if recover ends with a dismissal, because the gateway cannot know that the documents have arrived.
+	dismissed bool
 }
 
 // resend is the recovery from refusals.
@@ -68,6 +70,7 @@ func (s scenario) run(t *testing.T) {
 		}
 	}
 	do(s.setUp)
+	r.subscribeOperators()
 	r.deliver(0, nil)
 	r.awaitArrival("before the stop")
 
@@ -89,5 +92,9 @@ func (s scenario) run(t *testing.T) {
 		s.recover(r)
 	}
 	r.awaitArrival("at the end")
-	r.awaitResolution()
+	end := "resolved"
+	if s.dismissed {
+		end = "dismissed"
+	}
+	r.awaitEnd(end)
 }

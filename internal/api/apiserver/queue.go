@@ -53,13 +53,14 @@ var queueRoutes = []Route{{
 	response: ok[api.QueueSummary]("The counts. Those of drifts and suspected duplicates are current; the " +
 		"others may be up to ten seconds old"),
 }, {
-	Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, amounts: noAmounts,
+	Method: http.MethodPost, Path: "/queue/dismiss", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "dismissQueueItems", do: (*call).dismissQueueItems,
 	summary: "Dismiss failures and warnings from the work queue",
 	description: "A dismissal applies to all users and is audited. A problem returns with its next occurrence. A condition " +
-		"that lasts, such as an expiring certificate, returns after seven days. If an item cannot be dismissed, none is.",
+		"that lasts, such as an expiring certificate, returns after seven days. If an item cannot be dismissed, none is. " +
+		"To dismiss only what you have seen, make a dry run, and repeat the request with its until and count.",
 	request:  jsonBody[api.QueueDismissal](`{"item_ids": ["9f2c51e07ab34d6c81e5"], "note": "The partner will resend it"}`),
-	response: ok[api.QueueDismissed]("The items have left the queue"),
+	response: ok[api.QueueDismissed]("What has been given up, or would be"),
 }, {
 	Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, amounts: noAmounts,
 	id: "retryQueueItems", do: (*call).retryQueueItems,

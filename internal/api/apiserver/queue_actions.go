@@ -100,8 +100,45 @@ func (c *call) dismissQueueItems() error {
 		return notAsAsked(fmt.Sprintf("item %s cannot be dismissed, so nothing was changed; it leaves the queue when it is decided or fixed at %s",
 			chosen[i].ID, chosen[i].Page))
 	}
-	if err := c.api.queue.Dismiss(c.ctx(), c.who, chosen, asked.Note); err != nil {
+	if !asked.Until.IsZero() {
+		chosen = queue.Until(chosen, asked.Until)
+	}
+	out, err := c.describeDismissal(chosen)
+	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, api.QueueDismissed{Dismissed: len(chosen)})
+	if asked.Count > 0 && out.Count > asked.Count {
+		return notAsAsked(fmt.Sprintf("nothing was dismissed: the count is now %d, not %d; check it and try again", out.Count, asked.Count))
+	}
+	if out.DryRun = asked.DryRun; !asked.DryRun {
+		if err := c.api.queue.Dismiss(c.ctx(), c.who, chosen, asked.Note); err != nil {
+			return err
+		}
+	}
+	return c.reply(http.StatusOK, out)
+}
+
+// maxDismissalSummaries limits the problems that the result of a dismissal names.
+const maxDismissalSummaries = 5
+
+// describeDismissal returns what is given up with the items.
+func (c *call) describeDismissal(items []queue.Item) (api.QueueDismissed, error) {
+	out := api.QueueDismissed{Dismissed: len(items), Until: queue.Latest(items)}
+	named := map[string]bool{}
+	for _, item := range items {
+		out.Count += item.Count
+		if !named[item.ProblemID] && len(named) < maxDismissalSummaries {
+			named[item.ProblemID] = true
+			out.Summaries = append(out.Summaries, item.Summary)
+		}
+	}
+	sum := api.QueueProblem{Partial: len(items) > queue.MaxMembers}
+	r := subjectReader{describer: describer{call: c}}
+	for some := range slices.Chunk(items[:min(len(items), queue.MaxMembers)], itemsPerLoad) {
+		if err := r.addToProblem(&sum, some); err != nil {
+			return out, err
+		}
+	}
+	out.Amounts, out.Partial = sum.Amounts, sum.Partial
+	return out, nil
 }

@@ -49,7 +49,7 @@ func responses(ctx context.Context, s *queue.Search) error {
 		case r.State == respond.Withheld:
 			item.Risk = "low"
 		}
-		s.Add(queue.Item{QueueItem: item, Invoice: r.Document})
+		s.Add(queue.Item{QueueItem: item, Invoice: r.Document, Expires: r.Since.Add(queue.Window)})
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func findGaps(ctx context.Context, s *Search) (err error) {
 func findTestFlagged(ctx context.Context, s *Search) error {
 	items := map[string]Item{}
 	note := func(partner string, count int, first time.Time) {
-		items[partner] = Item{Last: first, QueueItem: api.QueueItem{ID: api.ItemID("test_flagged", partner), Kind: api.QueueWarning,
+		items[partner] = Item{Last: first, Expires: first.Add(Window), QueueItem: api.QueueItem{ID: api.ItemID("test_flagged", partner), Kind: api.QueueWarning,
 			Cause: "test_flagged", Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
 			Page: api.WithQuery("/messages", "partner", partner)}}
 	}

@@ -101,6 +101,10 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 	latest := list[0]
 	item := Item{Count: len(list), Last: latest.Received, QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "rejection",
 		Risk: "medium", Partner: latest.Partner, Since: list[len(list)-1].Received, Page: api.DeliveryPage(status.EntryOf(latest))}}
+	item.Expires = item.Since.Add(Window)
+	for _, d := range list {
+		item.occurrences = append(item.occurrences, occurrence{d.Received, 1})
+	}
 	describeRefusal(&item, latest.Outcome)
 	item.Stops = stopping[latest] && orZero(s.partners[latest.Partner]).Active
 	if !stopping[latest] {
@@ -124,36 +128,4 @@ func describeRefusal(item *Item, reason string) {
 	item.Summary = status.DiagnosisOf(&journal.Diagnosis{Cause: reason}).Summary
 	item.words = item.Summary
 	item.list = api.WithQuery("/messages", "partner", item.Partner, "verdict", refused)
-}
-
-// findTurnedAway finds the refused requests that left no journal row, unless the partner has delivered since.
-func (s *Search) findTurnedAway(ctx context.Context) error {
-	for id, p := range s.partners {
-		for _, a := range s.Receiving.TurnedAway(id) {
-			if !p.Active || s.Now.Sub(a.Last) > Window {
-				break
-			}
-			rows, err := s.latestOf(ctx, id)
-			if err != nil {
-				return err
-			}
-			if slices.ContainsFunc(rows, func(d *journal.Delivery) bool {
-				sameRequest := d.Outcome == a.Reason && a.Last.Sub(d.Received) < time.Minute
-				return sameRequest || d.Verdict != refused && !a.Last.After(d.Received)
-			}) {
-				continue
-			}
-			f := api.Failure{Kind: "partner", Partner: id, Transport: a.Transport, Remote: a.Remote, At: a.Last, Count: a.Count,
-				Diagnosis: status.DiagnosisOf(&journal.Diagnosis{Cause: a.Reason}), Page: api.Path("partners", id)}
-			item := itemOfFailure(f) // before the recorded cause is added, so that the ID is the same for every user
-			item.Failures[0].Diagnosis = s.DiagnoseTurnedAway(a)
-			describeRefusal(&item, a.Reason)
-			item.list = f.Page
-			item.Stops = true
-			item.Last = a.Last
-			item.local = true
-			s.Add(item)
-		}
-	}
-	return nil
 }

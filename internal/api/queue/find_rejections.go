@@ -143,6 +143,7 @@ func itemOfRejection(r rejection) Item {
 	content := r.Content()
 	item := Item{Failures: []api.Failure{f}, QueueItem: api.QueueItem{ID: rejectionID(r.Delivery), Kind: api.QueueFailure,
 		Cause: "rejection", Risk: "medium", Partner: r.Partner, Since: r.first, Page: f.Page, Test: stagekey.Is(content.ID)}}
+	item.Expires = r.Received.Add(Window)
 	item.Letter = gateway.Letter{Partner: r.Partner, MessageID: content.ID, Digest: r.Delivery.SHA256}
 	if len(r.DocumentNumbers) > 0 {
 		item.Number, item.More = r.DocumentNumbers[0], len(r.DocumentNumbers)-1

@@ -34,6 +34,9 @@ func findUnknownSenders(ctx context.Context, s *Search) error {
 		return err
 	}
 	for _, u := range senders {
+		if _, _, exact := resembling(u, known); exact { // findTurnedAway has its requests
+			continue
+		}
 		f := failureOfSender(u, known, ourAS2Names)
 		if corrected, err := s.deliveredSince(ctx, f.Partner, u.Last); err != nil {
 			return err
@@ -113,6 +116,14 @@ func ExplainKnownSender(u gateway.UnknownSender, p *partners.Partner, ourAS2Name
 		return locale.Say("failures.wrong_recipient", p.ID, strings.Join(ourAS2Names, "”, “")), locale.Say("remedy.as2-recipient")
 	}
 	return locale.Say("failures.known_sender", p.ID), locale.Say("remedy.now-known")
+}
+
+// PartnerOfSender returns the ID of the partner that has an AS2 or AS4 sender ID, or "".
+func PartnerOfSender(known []*partners.Partner, transport, from string) string {
+	if p, _, exact := resembling(gateway.UnknownSender{TurnedAway: gateway.TurnedAway{Transport: transport}, From: from}, known); exact {
+		return p.ID
+	}
+	return ""
 }
 
 // resembling returns the partner whose ID equals or resembles the one that u names, with that ID. It may return nil.

@@ -56,6 +56,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 			item = stalled(time.Time{}, "source-stalled", locale.Say("failures.backlog", locale.Number(orZero(src.Lag))))
 		case len(src.RecentGaps(s.Now)) > 0:
 			item = past(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
+			item.Expires = src.Gaps[0].Found.Add(source.GapAttention)
 		default:
 			continue
 		}

@@ -21,6 +21,7 @@ type Item struct {
 	Reason     string    // tells the causes of one kind apart; an item without one is a problem of its own
 	Count      int       // the messages or requests that it covers, if there are several
 	Last       time.Time // the latest of them. If it follows a dismissal, the item returns
+	Expires    time.Time // when it, or its oldest message, leaves the queue by age; zero if it does not
 	Unfinished bool      // it cannot be dismissed, although others of its kind can
 
 	Detail   string        // the error of an external service, which may quote an amount
@@ -43,9 +44,17 @@ type Item struct {
 	list   string // the page on which all members can be dealt with, if there is one
 	local  bool   // only this process knows it
 
+	occurrences []occurrence // the parts of Count, if a dismissal can cover some of them
+
 	formerReason string                     // its Reason before a decision was proposed
 	documents    int                        // the number that summarise counts
 	summarise    func(documents int) string // replaces title
+}
+
+// occurrence is a number of messages, and the time of their latest request.
+type occurrence struct {
+	at    time.Time
+	count int
 }
 
 // AssignmentID returns the key of the item's assignment. The items about one invoice share it, so it has one owner.
@@ -103,6 +112,14 @@ func orZero[T any](p *T) (value T) {
 
 func later(a, b time.Time) time.Time {
 	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// earlier returns the earlier of two times, of which it ignores one that is zero.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a

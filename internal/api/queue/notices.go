@@ -31,6 +31,54 @@ type notice struct {
 	Openings   int        // also counts each fall of the risk
 	LocalSince *time.Time // the latest occurrence, if only one process knew the worst item
 	Closed     *time.Time
+
+	// Since the problem last opened.
+	PeakCount int
+	Expires   *time.Time // when its next item leaves by age
+	Expired   bool       // an item has left by age
+	Dismissed bool       // an item has been dismissed
+}
+
+// follow updates the notice of an open problem from its row, and reports whether that has changed it.
+func (n *notice) follow(row Item, now time.Time) (changed bool) {
+	before := *n
+	n.PeakCount = max(n.PeakCount, row.Count)
+	n.Expired = n.hasExpired(now)
+	n.Expires = nil
+	if !row.Expires.IsZero() && !n.Expired {
+		n.Expires = new(row.Expires.Truncate(time.Microsecond))
+	}
+	return n.PeakCount != before.PeakCount || n.Expired != before.Expired || !orZero(n.Expires).Equal(orZero(before.Expires))
+}
+
+func (n *notice) hasExpired(now time.Time) bool {
+	return n.Expired || n.Expires != nil && !n.Expires.After(now)
+}
+
+// end says how the problem has ended. An expiry comes first, because nobody has decided it.
+func (n *notice) end(now time.Time) string {
+	switch {
+	case n.hasExpired(now):
+		return problemevent.Expired
+	case n.Dismissed:
+		return problemevent.Dismissed
+	}
+	return problemevent.Resolved
+}
+
+// noteDismissal records for the problems of the items that they will not have been resolved, whenever they end.
+func noteDismissal(ctx context.Context, tx pgx.Tx, items []Item) error {
+	var problems []string
+	for _, item := range items {
+		problems = append(problems, item.ProblemID)
+	}
+	if _, err := tx.Exec(ctx, `
+		update queue_notice set dismissed = true, version = version + 1 where problem_id in (
+			select problem_id from queue_notice where problem_id = any($1) and closed_at is null order by problem_id for update)`,
+		problems); err != nil {
+		return fmt.Errorf("note a dismissal: %w", err)
+	}
+	return nil
 }
 
 // noticeChange is an event, and the notice that records it. The notice still has the version that was read.
@@ -42,7 +90,9 @@ type noticeChange struct {
 
 func (q *Queue) readNotices(ctx context.Context) (map[string]notice, error) {
 	list, err := pgrows.All(ctx, q.services.Feed.Pool, pgx.RowToStructByPos[notice], `
-		select problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at from queue_notice`)
+		select problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at,
+			peak_count, expires_at, expired, dismissed
+		from queue_notice`)
 	if err != nil {
 		return nil, fmt.Errorf("read the reported problems: %w", err)
 	}
@@ -90,12 +140,15 @@ func (q *Queue) writeNotices(ctx context.Context, s *Search, read map[string]not
 		var events []outbox.Event
 		for _, c := range changes {
 			notices.Queue(`
-				insert into queue_notice as n (problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at)
-				values ($1, $2, $3, $4, $5, $6 + 1, $7, $8, $9)
+				insert into queue_notice as n (problem_id, kind, partner_id, risk, event_id, version, openings, local_since, closed_at,
+					peak_count, expires_at, expired, dismissed)
+				values ($1, $2, $3, $4, $5, $6 + 1, $7, $8, $9, $10, $11, $12, $13)
 				on conflict (problem_id) do update
-				set partner_id = $3, risk = $4, event_id = $5, version = $6 + 1, openings = $7, local_since = $8, closed_at = $9
+				set partner_id = $3, risk = $4, event_id = $5, version = $6 + 1, openings = $7, local_since = $8, closed_at = $9,
+					peak_count = $10, expires_at = $11, expired = $12, dismissed = $13
 				where n.version = $6`,
 				c.ID, c.Kind, c.Owner, c.Risk, c.Event, c.Version, c.Openings, c.LocalSince, c.Closed,
+				c.PeakCount, c.Expires, c.Expired, c.Dismissed,
 			).Exec(func(tag pgconn.CommandTag) error {
 				if tag.RowsAffected() > 0 && c.eventType != "" {
 					events = append(events, outbox.Event{Partner: c.Owner, ID: c.Event, Month: eventMonth(s.Now, s.partners[c.Owner]),

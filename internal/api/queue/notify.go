@@ -113,6 +113,7 @@ func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeCha
 	item := r.item()
 	isOpen := n.Version > 0 && n.Closed == nil
 	flapping := n.Openings > promptReturns
+	changed := isOpen && n.follow(item, s.Now)
 	switch order := problemevent.CompareRisks(item.Risk, n.Risk); {
 	case isOpen && order > 0: // it is stored without an event, so that the next rise is reported
 		if due, err = s.seesAllOf(ctx, n); !due {
@@ -122,17 +123,21 @@ func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeCha
 		n.Openings++
 		return noticeChange{notice: n}, true, nil
 	case isOpen && order == 0:
-		due = r.lead.local && item.Last.Sub(orZero(n.LocalSince)) > localRefresh
-		n.LocalSince = &item.Last
-		return noticeChange{notice: n}, due, nil
-	case isOpen && flapping && s.Now.Sub(time.Unix(n.Event.Time().UnixTime())) < returnDelay,
-		n.Closed != nil && flapping && s.Now.Sub(*n.Closed) < returnDelay:
+		if r.lead.local && item.Last.Sub(orZero(n.LocalSince)) > localRefresh {
+			n.LocalSince = &item.Last
+			changed = true
+		}
+		return noticeChange{notice: n}, changed, nil
+	case isOpen && flapping && s.Now.Sub(time.Unix(n.Event.Time().UnixTime())) < returnDelay:
+		return noticeChange{notice: n}, changed, nil
+	case n.Closed != nil && flapping && s.Now.Sub(*n.Closed) < returnDelay:
 		return change, false, nil
 	case isOpen:
 		change.eventType = problemevent.Escalated
 	default:
 		change.eventType = problemevent.Opened
 		n = notice{ID: item.ID, Kind: item.kind.Name, Owner: s.ownerOf(r), Version: n.Version, Openings: n.Openings + 1}
+		n.follow(item, s.Now)
 	}
 	if r.lead.local {
 		n.LocalSince = &item.Last
@@ -192,15 +197,16 @@ func (s *Search) seesAllOf(ctx context.Context, n notice) (bool, error) {
 	if !searched || s.incomplete[part{kind: n.Kind}] || s.incomplete[part{n.Kind, n.Owner}] {
 		return false, nil
 	}
-	window := Window
-	if n.Kind == unknownSenders {
-		window = senderWindow
-	}
-	// Only the process that refused the requests knows them, and only until it restarts.
-	if n.LocalSince != nil && !s.dismissed[n.ID] && s.Now.Sub(*n.LocalSince) < window+localRefresh {
+	// Only the process that refused the requests of an unknown sender knows them, and only until it restarts.
+	if n.Kind == unknownSenders && !s.dismissed[n.ID] && !s.senderIsForgotten(n) {
 		return s.deliveredSince(ctx, n.Owner, *n.LocalSince)
 	}
 	return true, nil
+}
+
+// senderIsForgotten reports whether no process lists the requests of an unknown sender any longer.
+func (s *Search) senderIsForgotten(n notice) bool {
+	return s.Now.Sub(orZero(n.LocalSince)) >= senderWindow+localRefresh
 }
 
 // reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
@@ -218,7 +224,10 @@ func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, 
 		return change, false, err
 	}
 	data.Page = ""
-	data.Dismissed = s.dismissed[n.ID]
+	n.Expired = n.Expired || n.Kind == unknownSenders && !n.Dismissed && s.senderIsForgotten(n)
+	data.End = n.end(s.Now)
+	data.Dismissed = n.Dismissed
+	data.PeakCount = n.PeakCount
 	n.Closed = &s.Now
 	return noticeChange{notice: n, eventType: problemevent.Closed, data: data}, true, nil
 }

@@ -47,9 +47,8 @@ func (rows rowSet) add(item Item) {
 	r.Count += item.Count
 	r.documents += item.documents
 	r.Refused = append(r.Refused, item.Refused...)
-	if r.Since.IsZero() || !item.Since.IsZero() && item.Since.Before(r.Since) {
-		r.Since = item.Since
-	}
+	r.Since = earlier(r.Since, item.Since)
+	r.Expires = earlier(r.Expires, item.Expires)
 	r.Last = later(r.Last, later(item.Since, item.Last))
 	r.Stops = r.Stops || item.Stops
 	r.Test = r.Test && item.Test

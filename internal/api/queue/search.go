@@ -179,13 +179,25 @@ func (s *Search) readDismissals(ctx context.Context) (map[string]time.Time, erro
 	for {
 		entries, err := s.Accounts.ListAudit(ctx, filter)
 		for _, e := range entries {
-			dismissals[e.Subject] = later(dismissals[e.Subject], e.At)
+			dismissals[e.Subject] = later(dismissals[e.Subject], coveredUntil(e))
 		}
 		if err != nil || len(entries) < filter.Limit {
 			return dismissals, err
 		}
 		filter.Before = &entries[len(entries)-1]
 	}
+}
+
+// lastDismissal returns the time up to which an item has been dismissed, however long ago.
+func (s *Search) lastDismissal(ctx context.Context, id string) (time.Time, error) {
+	if at, recently := s.dismissals[id]; recently {
+		return at, nil
+	}
+	entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+	if len(entries) == 0 {
+		return time.Time{}, err
+	}
+	return coveredUntil(entries[0]), nil
 }
 
 // allPartners returns the partners by ID.

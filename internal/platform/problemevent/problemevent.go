@@ -14,6 +14,13 @@ const (
 	Closed    = "problem.closed"    // it has left the queue
 )
 
+// The ways in which a problem ends.
+const (
+	Resolved  = "resolved"  // its cause is gone, and nothing is known to be missing
+	Dismissed = "dismissed" // a person has given up some or all of its items
+	Expired   = "expired"   // some or all of its items have left the queue by age
+)
+
 // Recommended is the pattern that every template for operators' email subscribes to.
 const Recommended = Prefix + "*"
 
@@ -23,7 +30,7 @@ var Risks = []string{"critical", "high", "medium", "low"}
 // CompareRisks orders the higher risk first.
 func CompareRisks(a, b string) int { return slices.Index(Risks, a) - slices.Index(Risks, b) }
 
-// Data is the data of each type. Closed repeats that of the previous event.
+// Data is the data of each type. Closed repeats that of the previous event, and adds the last three fields.
 type Data struct {
 	ID        string    `json:"problem_id"`
 	Kind      string    `json:"kind,omitempty"`
@@ -35,4 +42,6 @@ type Data struct {
 	Words     string    `json:"words,omitempty"`
 	Page      string    `json:"console_path,omitempty"`
 	Dismissed bool      `json:"dismissed,omitempty"`
+	End       string    `json:"end,omitempty"`
+	PeakCount int       `json:"peak_count,omitempty"`
 }

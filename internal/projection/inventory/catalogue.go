@@ -80,6 +80,10 @@ var received = slices.Concat(
 		exemptAs(unattributed, "key_import"),
 		exemptAs(locks, "document_lock"),
 	),
+	// Refused requests that have no journal row.
+	ownedBy("internal/inbound/refusals", []Rule{
+		{Table: "refusal", Kind: Deliveries, Period: Period{Days: 30}, Dated: "t.first_at", IgnoresHold: true},
+	}),
 	// Descriptions of messages without a document.
 	ownedBy("internal/inbound/held", deletedWith("payload", "held_message")),
 	// Sources, their status in each process, rejected records and missing messages.

@@ -33,12 +33,12 @@ var gapCauses = map[string]string{
 // String describes the gap to an operator.
 func (g Gap) String() string { return g.Missing + ": " + gapCauses[g.Cause] }
 
-// gapAttention is how long a gap counts as a problem of its source.
-const gapAttention = 7 * 24 * time.Hour
+// GapAttention is how long a gap counts as a problem of its source.
+const GapAttention = 7 * 24 * time.Hour
 
 // RecentGaps returns the gaps of the last seven days, newest first.
 func (s *Source) RecentGaps(now time.Time) []Gap {
-	return slices.DeleteFunc(slices.Clone(s.Gaps), func(g Gap) bool { return now.Sub(g.Found) > gapAttention })
+	return slices.DeleteFunc(slices.Clone(s.Gaps), func(g Gap) bool { return now.Sub(g.Found) > GapAttention })
 }
 
 // GapStore is the part of package store that the detection of gaps needs.

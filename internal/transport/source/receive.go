@@ -18,6 +18,7 @@ import (
 	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/unwrap"
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -53,6 +54,7 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	line.Receipt, line.Err = e.deliver(ctx, r, line)
 	if refused, ok := errors.AsType[*RefusedError](line.Err); ok {
 		line.Reason = refused.Reason
+		line.Request.HasContent = e.Spec.IMAP == nil // after another error the source tries again, and an email has its own row
 		e.backlog.progress()
 		e.Counters.record(e.Spec.Name, resultRejected)
 	}
@@ -118,6 +120,11 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 	}
 	defer func() { _ = spooled.Close() }() // the payload is discarded either way
 	line.Bytes = spooled.Payload.Size()
+	defer func() {
+		if content, ok := spooled.Payload.InMemory(); ok && err != nil {
+			line.Request.Digests = refusals.Digests(content)
+		}
+	}()
 	if r.inspect != nil {
 		if err := r.inspect(spooled.Payload); err != nil {
 			return nil, err
@@ -155,9 +162,11 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 		return nil, e.postpone(ctx, r, spooled.Payload, p, paused)
 	}
 	if rejection, ok := errors.AsType[*gateway.Rejection](err); ok { // journalled only within a daily quota
+		line.Request.Journalled = true
 		return nil, &RefusedError{rejection.Reason, p.ID, rejection.Detail}
 	}
 	if err == nil && receipt.Unstored && receipt.Answer != gateway.ToldTryAgain {
+		line.Request.Journalled = true
 		return nil, &RefusedError{reasonOf(receipt), p.ID, "the partner's daily quarantine quota is used up"}
 	}
 	return receipt, err

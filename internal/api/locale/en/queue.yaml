@@ -82,6 +82,9 @@ queue.row.not_resent.one: "The connection works again, but a refused message is 
 queue.row.not_resent.other: "The connection works again, but {0} refused messages are not known to have been resent. {1}"
 queue.row.unstored.one: 1 request was too large to keep, so the partner must resend it.
 queue.row.unstored.other: "{0} requests were too large to keep, so the partner must resend them."
+queue.partner_paused: Partner {0} was paused by {1}.
+queue.partner_resumed: Partner {0} had been paused by {1}, and has been resumed.
+queue.unknown_user: an unknown user
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
 queue.row.mail.other: "{0} emails are waiting in {1}."
@@ -102,7 +105,7 @@ queue.partners.other: "{0} partners"
 queue.ends: Leaves the queue
 queue.ends.decided: When it is decided.
 queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers, or after seven days.
-queue.ends.verified: When the partner has resent the messages under the same message IDs, or after seven days. If they have arrived under new IDs, dismiss it.
+queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.working: When it works again.
@@ -215,6 +218,10 @@ queue.retried.other: "{0} items will be tried again."
 queue.dismiss: Dismiss
 queue.dismiss_all.one: Dismiss 1 item
 queue.dismiss_all.other: Dismiss {0} items
+queue.dismiss_count: Count
+queue.dismiss_no_amount: Not known
+queue.dismiss_warning: If documents are missing, the queue will no longer count them. This cannot be undone. Anything that occurs from now on stays in the queue.
+queue.dismiss_keep: Keep in the queue
 queue.dismissed.one: 1 item was dismissed.
 queue.dismissed.other: "{0} items were dismissed."
 queue.letters.replay: The dead letters were replayed.

@@ -80,6 +80,8 @@ partners.cause.decompression-failure: The compressed payload could not be decomp
 partners.cause.unexpected-processing-error: The MIME structure of the message is invalid.
 partners.cause.invalid-header: The ebMS header is invalid.
 partners.cause.empty: The message has no content.
+partners.cause.crowded: The gateway was overloaded, and told the partner to retry.
+partners.cause.busy: An earlier copy of the message was still being processed, so the partner was told to retry.
 partners.cause.internal-error: The gateway could not handle the request, and told the partner to retry.
 partners.cause.unsupported-message-type: The partner sent a message type that is not enabled for it.
 partners.cause.recipient-unknown: The interchange is addressed to a recipient that is not one of our identifiers.

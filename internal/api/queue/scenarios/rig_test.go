@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
@@ -41,9 +39,7 @@ func newRig(t *testing.T) *rig {
 	r.Services.Archive = &archive.Archive{Pool: r.Pool}
 	r.Handler = apiserver.New(r.Services).Router(nil)
 	r.second = r.otherGateway()
-	var err error
-	r.Services.Receiving, err = gateway.NewMetrics(prometheus.NewRegistry(), "test")
-	r.must(err)
+	r.CountRefusals()
 	r.first = queue.New(r.Services)
 	r.subscribe("operators", "problem.*")
 	return r
@@ -154,6 +150,7 @@ func (r *rig) refuseRequest(claimed, from string) {
 			Diagnosis: &gateway.Diagnosis{From: from, To: "NORTH"}}
 	}
 	r.Services.Receiving.Count(line, time.Now())
+	r.must(r.Services.Receiving.Refusals.Flush(r.T.Context()))
 }
 
 // restores is a backend.Restores whose findings a test sets.

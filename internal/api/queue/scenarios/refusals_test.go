@@ -1,0 +1,229 @@
+package scenarios_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/refusals"
+)
+
+const day = 24 * time.Hour
+
+// turnAway refuses a payload of acme over HTTP, some time ago. With an error, the request is authenticated.
+func (r *rig) turnAway(id, text string, err error, age time.Duration) {
+	line := &gateway.Line{Transport: "http", Partner: "acme", Err: err,
+		Request: refusals.Request{HasContent: true, Digests: refusals.Digests([]byte(text))}}
+	if err == nil {
+		line.Partner, line.Claimed, line.Reason = gateway.UnknownPartner, "acme", "unknown-token"
+	}
+	if id != "" {
+		line.MessageID = dedup.TransportKey("http", "north", id)
+	}
+	r.Services.Receiving.Count(line, time.Now().Add(-age))
+}
+
+func (r *rig) receive(id, text string) {
+	r.Receive("acme", id, text)
+	r.Gateway.Later.Flush(r.T.Context())
+}
+
+// wantEnds notifies, and checks the end and peak count of each problem.closed event.
+func (r *rig) wantEnds(want string) {
+	r.T.Helper()
+	r.must(r.Services.Receiving.Refusals.Flush(r.T.Context()))
+	r.notify()
+	if got := r.One(`select coalesce(string_agg(concat_ws(' ', body->>'end', body->>'peak_count', body->>'dismissed'), ', ' order by event_id), '')
+		from outbox where type = 'problem.closed'`); got != want {
+		r.T.Fatalf("ends: %q, want %q", got, want)
+	}
+}
+
+func (r *rig) askToDismiss(asked api.QueueDismissal) (got api.QueueDismissed) {
+	r.T.Helper()
+	body, err := json.Marshal(asked)
+	r.must(err)
+	r.must(json.Unmarshal([]byte(r.Ask(r.Tokens[accounts.Operator], "POST", "/queue/dismiss", string(body), "Content-Type", "application/json").Body), &got))
+	return got
+}
+
+func TestRefusalsStayUntilEachIsKnownToHaveArrived(t *testing.T) {
+	t.Parallel()
+	same := func(n int) string { return invoice("acme", n) + "\r\n" }
+	rewritten := func(n int) string { return invoice("acme", n, ":0914", ":1000") }
+	for name, c := range map[string]struct {
+		id, resentID func(n int) string
+		resent       func(n int) string
+	}{
+		"the same bytes without an ID":  {func(int) string { return "" }, nil, same},
+		"the same bytes under new IDs":  {func(n int) string { return fmt.Sprint(n) }, func(n int) string { return fmt.Sprint("new", n) }, same},
+		"other bytes under the same ID": {func(n int) string { return fmt.Sprint(n) }, nil, rewritten},
+		"one ID for all":                {func(int) string { return "file.edi" }, nil, same},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			if c.resentID == nil {
+				c.resentID = c.id
+			}
+			for n := range 6 { // each is retried
+				r.turnAway(c.id(n%3), same(n%3), nil, 0)
+			}
+			r.wantRows("refusal", "high 3")
+			r.wantEnds("")
+			r.CountRefusals() // a restart
+			r.wantRows("refusal", "high 3")
+			r.receive("", invoice("acme", 9))
+			for n := range 3 {
+				r.wantRows("refusal", fmt.Sprint("medium ", 3-n))
+				r.wantRows("refusal", fmt.Sprint("medium ", 3-n)) // after the first search has deleted some
+				r.wantEnds("")
+				r.receive(c.resentID(n), c.resent(n))
+			}
+			r.wantRows("refusal")
+			if left := r.One(`select count(*)::text from refusal`); left != "0" {
+				t.Errorf("%s refusals are still stored", left)
+			}
+			if r.notify(); !strings.HasPrefix(r.One(`select body->>'end' from outbox where type = 'problem.closed'`), "resolved") {
+				t.Error("the end is not resolved")
+			}
+		})
+	}
+}
+
+func TestARefusedRetryOfAReceivedPayloadEndsWithTheNextDelivery(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.receive("", invoice("acme", 1))
+	r.turnAway("", invoice("acme", 1), nil, 0)
+	r.wantRows("refusal", "high 1")
+	r.receive("", invoice("acme", 2))
+	r.wantRows("refusal")
+}
+
+func TestAnOverloadIsAProblemOnlyIfTheSenderDoesNotRetry(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.turnAway("1", invoice("acme", 1), gateway.ErrCrowded, 0)
+	r.wantRows("refusal")
+	r.MustExec(`update refusal set first_at = first_at - interval '2 minutes'`)
+	r.wantRows("refusal", "high 1")
+	r.receive("1", invoice("acme", 1))
+	r.wantRows("refusal")
+}
+
+func TestUnauthenticatedRequestsFillOnlyTheirOwnQuotaAndAreStillCounted(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n := range 2600 {
+		if r.turnAway(fmt.Sprint("forged ", n), "", nil, time.Second); n%1300 == 0 {
+			r.must(r.Services.Receiving.Refusals.Flush(t.Context()))
+		}
+	}
+	r.turnAway("1", invoice("acme", 1), &gateway.TooFast{}, 0)
+	r.wantRows("refusal", "high 2600", "high 1")
+	if bounded := r.One(`select (count(*) <= 1003)::text from refusal`); bounded != "true" { // two days, at midnight
+		t.Error("the refusals are not bounded")
+	}
+	r.receive("1", invoice("acme", 1))
+	r.wantRows("refusal", "medium 2600")
+	r.MustExec(`update refusal set first_at = first_at - interval '31 days' where transport_id <> ''`)
+	r.must(refusals.Store{Pool: r.Pool}.Prune(t.Context()))
+	if r.One(`select (max(transport_id) = '' and sum(messages) >= 1600)::text from refusal`) != "true" {
+		t.Error("old refusals were kept, or recent ones deleted")
+	}
+}
+
+func TestUnauthenticatedRequestsCannotKeepARowOpenForGood(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for age := 16; age >= 0; age -= 2 {
+		r.turnAway("", fmt.Sprint("forged ", age), nil, time.Duration(age)*day)
+	}
+	r.wantRows("refusal", "high 4")
+	r.wantEnds("")
+	r.receive("", invoice("acme", 1))
+	r.wantRows("refusal")
+	r.wantEnds("expired 4")
+}
+
+func TestTheEndSaysWhetherAProblemWasResolvedDismissedOrExpired(t *testing.T) {
+	t.Parallel()
+	for kind, occur := range map[string]func(r *rig, n int){
+		"rejection":          func(r *rig, n int) { r.receive("", invoice("acme", n, wrongCount...)) },
+		"refusal":            func(r *rig, n int) { r.turnAway(fmt.Sprint(n), invoice("acme", n), nil, 0) },
+		"refusal/journalled": func(r *rig, n int) { r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed") },
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			kind, _, _ := strings.Cut(kind, "/")
+			resend := func(n int) { r.deliver("acme", fmt.Sprint(n), invoice("acme", n), "") }
+			occur(r, 1)
+			r.wantEnds("")
+			occur(r, 2)
+			r.wantEnds("")
+			r.dismiss(r.rows(kind)[0])
+			r.wantEnds("dismissed 2 true")
+
+			occur(r, 3)
+			r.wantEnds("dismissed 2 true")
+			resend(3)
+			r.wantEnds("dismissed 2 true, resolved 1")
+
+			occur(r, 4)
+			r.wantEnds("dismissed 2 true, resolved 1")
+			r.MustExec(`update delivery set received_at = received_at - interval '7 days';
+				update refusal set first_at = first_at - interval '7 days';
+				update queue_notice set expires_at = expires_at - interval '7 days'`)
+			occur(r, 5) // that it arrives does not resolve the other
+			r.wantEnds("dismissed 2 true, resolved 1")
+			resend(5)
+			r.wantEnds("dismissed 2 true, resolved 1, expired 1")
+		})
+	}
+}
+
+func TestADismissalCoversOnlyWhatItsDryRunShowed(t *testing.T) {
+	t.Parallel()
+	for kind, c := range map[string]struct {
+		occur   func(r *rig, n int)
+		amounts string
+	}{
+		"rejection":          {func(r *rig, n int) { r.receive("", invoice("acme", n, "+9520002000019:14+", "+9520002000026:14+")) }, "238.00 EUR"},
+		"refusal":            {func(r *rig, n int) { r.turnAway("", invoice("acme", n), nil, 0) }, ""},
+		"refusal/journalled": {func(r *rig, n int) { r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed") }, ""},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			kind, _, _ := strings.Cut(kind, "/")
+			c.occur(r, 1)
+			c.occur(r, 2)
+			ids := []string{r.wantRows(kind, "high 2")[0].ID}
+			seen := r.askToDismiss(api.QueueDismissal{Items: ids, DryRun: true})
+			amounts := ""
+			for _, m := range seen.Amounts {
+				amounts += fmt.Sprint(m.Amount, " ", m.Currency)
+			}
+			if seen.Count != 2 || amounts != c.amounts {
+				t.Errorf("the dry run gives up %d for %q", seen.Count, amounts)
+			}
+			for n := 3; n <= 5; n++ {
+				c.occur(r, n)
+			}
+			r.askToDismiss(api.QueueDismissal{Items: ids, Count: seen.Count}) // it is refused
+			r.wantRows(kind, "high 5")
+			if got := r.askToDismiss(api.QueueDismissal{Items: ids, Until: seen.Until, Count: seen.Count}); got.Count != 2 {
+				t.Errorf("%+v", got)
+			}
+			r.wantRows(kind, "high 3")
+		})
+	}
+}

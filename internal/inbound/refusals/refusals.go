@@ -1,0 +1,88 @@
+// Package refusals stores the requests of known partners that ingress refused without a journal row, until their content
+// has arrived. It keeps no content.
+//
+// Anyone can send a request in a partner's name, so a [Log] writes at most once a second, and each partner has separate
+// limits for authenticated requests and others. Requests beyond a limit are still counted, but cannot be matched with a resend.
+package refusals
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"time"
+
+	"github.com/edigw/edigw/journal"
+)
+
+// Retention is how long a refusal is stored after its first request.
+const Retention = 30 * 24 * time.Hour
+
+// The number of refusals that are stored individually for each partner.
+const (
+	maxAuthenticated   = 10000
+	maxUnauthenticated = 1000
+)
+
+// Request is what a transport knows about a refused request, besides its transport ID.
+type Request struct {
+	HasContent bool     // a document may be missing because of the refusal
+	Digests    [][]byte // see Digests; nil if the payload was not read
+	Journalled bool     // the journal records it, unless the partner's daily quota is used up
+}
+
+// Digests returns the digests under which a resend of a payload can appear in the journal. That of an interchange omits the
+// surrounding white space.
+func Digests(payload []byte) [][]byte {
+	whole, trimmed := sha256.Sum256(payload), sha256.Sum256(bytes.TrimSpace(payload))
+	return [][]byte{whole[:], trimmed[:]}
+}
+
+// Refusal is one refused message, or a number of requests that cannot be told apart.
+type Refusal struct {
+	Partner       string
+	ID            []byte
+	Transport     string
+	Reason        string
+	Authenticated bool
+	Paused        string // the partner whose pause is the reason: this one, or a sender behind it
+	Misaddressed  bool   // the sender ID is the partner's, but the request matched no partner
+	HasContent    bool
+	TransportID   string
+	Digests       [][]byte
+	Messages      int // 1 if it has a transport ID or digests
+	First, Last   time.Time
+	Remote        string             // of the latest request
+	Diagnosis     *journal.Diagnosis // likewise
+}
+
+func (r *Refusal) identified() bool { return r.TransportID != "" || r.Digests != nil }
+
+// identify sets the ID, which the attempts of one message share. Other requests share it within a period.
+func (r *Refusal) identify(period time.Duration) {
+	identity := []any{r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent, r.TransportID, r.Digests}
+	if !r.identified() {
+		identity = append(identity, period, r.First.Truncate(period).UnixNano())
+	}
+	sum := sha256.Sum256(fmt.Appendln(nil, identity...))
+	r.ID = sum[:16]
+}
+
+// intoDailyCount makes r part of the count of the day's requests beyond the limit.
+func (r *Refusal) intoDailyCount() {
+	r.TransportID = ""
+	r.Digests = nil
+	r.identify(24 * time.Hour)
+}
+
+// quota names the refusals that share a limit.
+type quota struct {
+	partner       string
+	authenticated bool
+}
+
+func (q quota) limit() int {
+	if q.authenticated {
+		return maxAuthenticated
+	}
+	return maxUnauthenticated
+}

@@ -1,0 +1,130 @@
+package refusals
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
+)
+
+// Store holds the refusals of all gateways.
+type Store struct{ Pool *pgxpool.Pool }
+
+// add stores refusals of one quota. Gateways that write at the same time can each fill the rest of it.
+func (s Store) add(ctx context.Context, q quota, list []*Refusal) error {
+	ids := make([][]byte, len(list))
+	for i, r := range list {
+		ids[i] = r.ID
+	}
+	var used int
+	var storedIDs [][]byte
+	if err := s.Pool.QueryRow(ctx, `
+		select count(*), array_agg(refusal_id) filter (where refusal_id = any($3))
+		from refusal where partner_id = $1 and authenticated = $2`, q.partner, q.authenticated, ids).Scan(&used, &storedIDs); err != nil {
+		return fmt.Errorf("count the refusals of partner %s: %w", q.partner, err)
+	}
+	stored := map[string]bool{}
+	for _, id := range storedIDs {
+		stored[string(id)] = true
+	}
+	set := map[string]*Refusal{}
+	for _, original := range list {
+		r := *original // the caller keeps the list after an error
+		if !stored[string(r.ID)] {
+			if used++; used > q.limit() {
+				r.intoDailyCount()
+			}
+		}
+		merge(set, &r)
+	}
+	var batch pgx.Batch
+	for _, id := range slices.Sorted(maps.Keys(set)) { // the lock order
+		r := set[id]
+		batch.Queue(`
+			insert into refusal as r (partner_id, refusal_id, transport, reason, authenticated, paused_partner, misaddressed,
+				has_content, transport_id, digests, messages, first_at, last_at, remote, diagnosis)
+			values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+			on conflict (partner_id, refusal_id) do update
+			set messages = case when $16 then 1 else r.messages + $11 end, last_at = greatest(r.last_at, $13), remote = $14, diagnosis = $15`,
+			r.Partner, r.ID, r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent, storable(r.TransportID),
+			r.Digests, r.Messages, r.First, r.Last, storable(r.Remote), r.Diagnosis, r.identified())
+	}
+	if err := s.Pool.SendBatch(ctx, &batch).Close(); err != nil {
+		return fmt.Errorf("store the refusals of partner %s: %w", q.partner, err)
+	}
+	return nil
+}
+
+func storable(text string) string {
+	return strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), "")
+}
+
+// Stored is a refusal, and the evidence that its content is not missing.
+type Stored struct {
+	Refusal
+	Arrived bool // its payload or transport ID has been received, possibly before the refusal
+	Resent  bool // that has happened after its first request
+}
+
+// List returns the refusals, oldest first. An empty partner selects all.
+//
+// A sender may give every payload the same transport ID. So if the digest is known, the ID counts only if no other refused
+// payload has it, and no delivery had it before the refusal.
+func (s Store) List(ctx context.Context, partner string) ([]*Stored, error) {
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToAddrOfStructByPos[Stored], `
+		select r.partner_id, r.refusal_id, r.transport, r.reason, r.authenticated, r.paused_partner, r.misaddressed, r.has_content,
+			r.transport_id, r.digests, r.messages, r.first_at, r.last_at, r.remote, r.diagnosis,
+			greatest(by_digest.at, by_id.at) is not null, coalesce(greatest(by_digest.at, by_id.at) > r.first_at, false)
+		from (
+			select *, min(encode(digests[1], 'hex')) over same_id = max(encode(digests[1], 'hex')) over same_id as sole
+			from refusal where $1 in ('', partner_id) window same_id as (partition by partner_id, transport_id)) as r
+		cross join lateral (
+			select max(d.received_at) as at from unnest(r.digests) as digest cross join lateral (
+				select partner_id, payload_sha256, verdict, received_at from delivery
+				where substr(payload_sha256, 1, 7) = substr(digest, 1, 7) offset 0) as d
+			where d.partner_id = r.partner_id and d.payload_sha256 = digest and d.verdict <> 'refused') as by_digest
+		cross join lateral (
+			select max(i.last_at) as at from inbox i
+			where r.transport_id <> '' and i.partner_id = r.partner_id and i.message_id = r.transport_id
+				and (r.digests is null or i.payload_sha256 = any(r.digests) or r.sole and i.first_at > r.first_at)) as by_id
+		order by r.first_at, r.refusal_id`, partner)
+	if err != nil {
+		return nil, fmt.Errorf("list the refusals: %w", err)
+	}
+	return list, nil
+}
+
+// Delete removes refusals, unless they have been repeated since they were read.
+func (s Store) Delete(ctx context.Context, list []*Stored) error {
+	var partners []string
+	var ids [][]byte
+	var times []time.Time
+	for _, r := range list {
+		partners = append(partners, r.Partner)
+		ids = append(ids, r.ID)
+		times = append(times, r.Last)
+	}
+	if _, err := s.Pool.Exec(ctx, `
+		delete from refusal where (partner_id, refusal_id) in (
+			select partner_id, refusal_id from refusal
+			where (partner_id, refusal_id, last_at) in (select * from unnest($1::text[], $2::bytea[], $3::timestamptz[]))
+			for update skip locked)`, partners, ids, times); err != nil {
+		return fmt.Errorf("delete the refusals that have been resent: %w", err)
+	}
+	return nil
+}
+
+// Prune removes the refusals that are older than Retention.
+func (s Store) Prune(ctx context.Context) error {
+	if _, err := s.Pool.Exec(ctx, `delete from refusal where first_at < now() - $1::interval`, Retention); err != nil {
+		return fmt.Errorf("delete old refusals: %w", err)
+	}
+	return nil
+}

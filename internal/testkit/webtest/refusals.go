@@ -1,0 +1,22 @@
+package webtest
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/inbound/refusals"
+)
+
+// CountRefusals gives the rig the empty counters of a gateway that has just started. A search of the queue stores them.
+func (r *Rig) CountRefusals() {
+	r.T.Helper()
+	metrics, err := gateway.NewMetrics(prometheus.NewRegistry(), "test")
+	if err != nil {
+		r.T.Fatal(err)
+	}
+	metrics.Refusals = refusals.NewLog(refusals.Store{Pool: r.Pool}, r.Gateway.QuarantineFull, func(transport, from string) string {
+		return queue.PartnerOfSender(r.Directory.Partners(), transport, from)
+	})
+	r.Services.Receiving = metrics
+}

@@ -1,0 +1,105 @@
+//go:build integration
+
+package stops_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+// Why a reason has no scenario.
+const (
+	noPartner  = "the request is refused before it names a partner"
+	noDocument = "the request has no document"
+	otherName  = "it is only the name in the response; the reasons behind it have scenarios"
+	decided    = "the payload is stored, and a drift or dead letter counts it; the queue's own scenarios cover those"
+	overload   = "it needs an exhausted resource; the queue's scenarios cover how an overload is counted"
+	sameCourse = "it is hard to cause twenty times, and is counted by the same code as "
+)
+
+var withoutScenario = map[string]string{
+	"http/not-found": noPartner, "http/method-not-allowed": noPartner, "as2/no-as2-names": noPartner, "as4/soap-fault": noPartner,
+	"as2/unawaited-mdn": noDocument, "as2/unproven-mdn": noDocument, "as2/unreadable-mdn": noDocument,
+	"as4/error-signal": noDocument, "as4/invalid-receipt": noDocument, "as4/feature-not-supported": noDocument,
+	"http/unauthorized": otherName, "http/unavailable": otherName, "as4/delivery-failure": otherName, "as4/other": otherName,
+	"http/payload-drift": decided, "http/replaced": decided, "http/try-again": decided, "http/not-processed": decided,
+	"http/in-progress": overload, "http/too-many-at-once": overload, "http/spool-share": overload, "http/spool-full": overload,
+	"as2/spool-share": overload, "as2/spool-full": overload, "as2/memory": overload,
+	"http/request-timeout": sameCourse + "incomplete-body", "as2/request-timeout": sameCourse + "incomplete-body",
+	"as4/request-timeout": sameCourse + "incomplete-body", "http/not-durable": sameCourse + "disk-low",
+	"http/key-too-short": sameCourse + "unknown-certificate", "as4/message-expired": sameCourse + "failed-authentication",
+}
+
+// reasonsInSource finds the reasons that are in no exported list. Those of the gateway are tested over HTTP.
+var reasonsInSource = []struct{ transport, files, pattern string }{
+	{"http", "httpin/*.go", `(?:reason: |refused\(|return nil, )"([a-z-]+)"`},
+	{"http", "proxy/*.go", `Reason\w+ += "([a-z-]+)"`},
+	{"http", "partners/*.go", `return "([a-z-]*(?:certificate|key)-[a-z-]+|[a-z]+-certificate)"`},
+	{"http", "gateway/metrics*.go", `(?:return|internalError =) "([a-z]+-[a-z-]+)"`},
+	{"as2", "as2/*.go", `reason: "([a-z0-9-]+)"`},
+	{"as4", "as4/*.go", `Reason: "([a-z-]+)"`},
+	{"as4", "as4/error.go", `\b(?:[A-Z][a-z]+){2,}: "([a-z-]+)",`},
+	{"as4", "as4/refuse.go", `return "([a-z-]+)", err`},
+}
+
+func reasons(t *testing.T) (list []string) {
+	for _, p := range httpin.Problems {
+		list = append(list, "http/"+p.Name)
+	}
+	for _, a := range gateway.Answers {
+		if a.Problem != "" {
+			list = append(list, "http/"+a.Problem)
+		}
+	}
+	for _, r := range as2.Reasons {
+		list = append(list, "as2/"+r.Name)
+	}
+	list = append(list, "as2/"+gateway.ReasonPaused, "as4/"+gateway.ReasonPaused)
+	for _, source := range reasonsInSource {
+		files, err := filepath.Glob(testkit.Root(t, source.files))
+		must(t, err)
+		before := len(list)
+		for _, file := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+			text, err := os.ReadFile(file)
+			must(t, err)
+			for _, match := range regexp.MustCompile(source.pattern).FindAllSubmatch(text, -1) {
+				list = append(list, source.transport+"/"+string(match[1]))
+			}
+		}
+		if len(list) == before {
+			t.Errorf("%s no longer finds a reason in %s", source.pattern, source.files)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func TestEveryReasonForARefusalHasAScenario(t *testing.T) {
+	all := reasons(t)
+	covered := map[string]bool{}
+	for _, s := range refusals() {
+		covered[s.name] = true
+		if !slices.Contains(all, s.name) {
+			t.Errorf("scenario %s names no reason", s.name)
+		}
+	}
+	for _, reason := range all {
+		if _, excused := withoutScenario[reason]; covered[reason] == excused {
+			t.Errorf("%s needs either a scenario or an entry in withoutScenario", reason)
+		}
+	}
+	for reason := range withoutScenario {
+		if !slices.Contains(all, reason) {
+			t.Errorf("withoutScenario lists %s, which is no reason", reason)
+		}
+	}
+}
