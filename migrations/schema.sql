@@ -2118,6 +2118,15 @@ CREATE TABLE public.status_reader (
     read_on date NOT NULL
 );
 
+CREATE TABLE public.stray_folder (
+    watched text NOT NULL,
+    name text NOT NULL,
+    files integer NOT NULL,
+    since timestamp with time zone DEFAULT now() NOT NULL,
+    reported_at timestamp with time zone DEFAULT now() NOT NULL,
+    grown_at timestamp with time zone DEFAULT now() NOT NULL
+);
+
 CREATE TABLE public.subscription (
     name text NOT NULL COLLATE pg_catalog."C",
     spec jsonb NOT NULL,
@@ -2721,6 +2730,9 @@ ALTER TABLE ONLY public.source_status
 
 ALTER TABLE ONLY public.status_reader
     ADD CONSTRAINT status_reader_pkey PRIMARY KEY (read_on);
+
+ALTER TABLE ONLY public.stray_folder
+    ADD CONSTRAINT stray_folder_pkey PRIMARY KEY (watched, name);
 
 ALTER TABLE ONLY public.subscription_attempt
     ADD CONSTRAINT subscription_attempt_pkey PRIMARY KEY (partner_id, attempt_id);

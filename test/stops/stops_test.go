@@ -39,7 +39,7 @@ func resend(r *rig) {
 	}
 }
 
-func scenarios() []scenario { return slices.Concat(refusals(), deliveryStops()) }
+func scenarios() []scenario { return slices.Concat(refusals(), strayFolders(), deliveryStops()) }
 
 func TestEveryMissingDocumentIsReported(t *testing.T) {
 	var running sync.WaitGroup

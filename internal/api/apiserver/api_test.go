@@ -135,6 +135,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /queue":                                  {{"GET", "/queue", "", ""}, {"GET", "/queue?kind=failure&limit=1", "", ""}},
 		"GET /queue/summary":                          {{"GET", "/queue/summary", "", ""}},
 		"POST /queue/assign":                          {{"POST", "/queue/assign", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"],"person":""}`}},
+		"POST /queue/folders":                         {{"POST", "/queue/folders", "application/json", `{"watched":"sftp1:/srv/sftp","folders":[]}`}},
 		"POST /queue/retry":                           {{"POST", "/queue/retry", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"]}`}},
 		"POST /queue/resolve":                         {{"POST", "/queue/resolve", "application/json", `{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`}},
 		"POST /queue/dismiss":                         {{"POST", "/queue/dismiss", "application/json", `{"item_ids":["9f2c51e07ab34d6c81e5"]}`}},

@@ -62,6 +62,13 @@ var queueRoutes = []Route{{
 	request:  jsonBody[api.QueueDismissal](`{"item_ids": ["9f2c51e07ab34d6c81e5"], "note": "The partner will resend it"}`),
 	response: ok[api.QueueDismissed]("What has been given up, or would be"),
 }, {
+	Method: http.MethodPost, Path: "/queue/folders", Role: accounts.Operator, amounts: noAmounts,
+	id: "reportStrayFolders", do: (*call).reportStrayFolders,
+	summary:     "Report files that wait in drop folders of no partner",
+	description: "`edigw sources watch` calls this. Each folder is a row of the work queue, until a report omits it or a week passes without one.",
+	request:     jsonBody[api.FolderReport](`{"watched": "sftp1:/srv/sftp", "folders": [{"name": "acem", "files": 20}]}`),
+	response:    ok[api.FolderReport]("The report has been stored"),
+}, {
 	Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, amounts: noAmounts,
 	id: "retryQueueItems", do: (*call).retryQueueItems,
 	summary: "Retry documents that a background job has set aside",

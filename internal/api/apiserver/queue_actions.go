@@ -142,3 +142,19 @@ func (c *call) describeDismissal(items []queue.Item) (api.QueueDismissed, error)
 	out.Amounts, out.Partial = sum.Amounts, sum.Partial
 	return out, nil
 }
+
+func (c *call) reportStrayFolders() error {
+	report := api.FolderReport{Folders: []api.WaitingFolder{}}
+	if err := c.decode(&report); err != nil {
+		return err
+	}
+	invalid := func(f api.WaitingFolder) bool { return f.Name == "" || len(f.Name) > 255 || f.Files < 1 }
+	if report.Watched == "" || len(report.Watched) > 1000 || len(report.Folders) > api.MaxWaitingFolders || slices.ContainsFunc(report.Folders, invalid) {
+		return notAsAsked(fmt.Sprintf("a report needs watched (up to 1,000 bytes) and at most %d folders, each with a name (up to 255 bytes) "+
+			"and at least one file", api.MaxWaitingFolders))
+	}
+	if err := c.api.queue.ReportFolders(c.ctx(), report); err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, report)
+}

@@ -139,7 +139,7 @@ var operations = slices.Concat(
 		{Table: "job_set_aside", With: []string{"document", "outbound_message", "report_count"}},
 	}),
 	// What was last reported about each row of the work queue. A notice is deleted a day after its problem has ended.
-	ownedBy("internal/api/queue", exemptAs(perPartnerState, "queue_notice")),
+	ownedBy("internal/api/queue", exemptAs(perPartnerState, "queue_notice"), exemptAs(gatewayState, "stray_folder")),
 	// The figures of the overview and the report of prevented duplicates.
 	ownedBy("internal/projection/reporting", []Rule{
 		{Table: "report_count", Kind: Statistics, Period: setting("documents.invoice"), Dated: "t.starts_at"},

@@ -90,12 +90,19 @@ func Watch(ctx context.Context, o Options) (_ Summary, err error) {
 		defer func() { err = errors.Join(err, stop()) }()
 		w.log.Info("metrics", "at", "http://"+address+"/metrics")
 	}
+	stray := &strayReporter{watcher: w}
 	if o.Once {
 		err = w.once()
+		if w.reportsStrayFolders() {
+			stray.update(ctx)
+		}
 	} else {
 		w.log.Info("watching", "dir", o.Dir, "settle", o.Settle, "poll", o.Poll)
 		background := periodic.NewGroup(ctx)
 		background.Go(w.exportMetrics)
+		if w.reportsStrayFolders() {
+			background.Go(stray.run)
+		}
 		w.run()
 		background.Stop()
 	}

@@ -87,6 +87,8 @@ queue.partner_resumed: Partner {0} had been paused by {1}, and has been resumed.
 queue.unknown_user: an unknown user
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
+queue.row.stray_folder.one: "1 file is waiting in the drop folder {1}, which belongs to no partner."
+queue.row.stray_folder.other: "{0} files are waiting in the drop folder {1}, which belongs to no partner."
 queue.row.mail.other: "{0} emails are waiting in {1}."
 queue.row.acknowledgement.other: "{0} acknowledgements have failed. {1}"
 queue.row.subscription.other: "{0} events cannot be delivered to {1}."
@@ -108,6 +110,7 @@ queue.ends.arrived: When the content has been accepted, under the same reference
 queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
+queue.ends.moved: When the folder has a partner's ID as its name, or the files have been removed. It expires a week after the watcher's last report.
 queue.ends.working: When it works again.
 queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
 queue.ends.assigned: When each email is assigned or dismissed.

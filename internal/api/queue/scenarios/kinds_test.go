@@ -128,6 +128,11 @@ func scenarios() map[string]scenario {
 					Diagnosis: &gateway.Diagnosis{From: fmt.Sprint("urn:", partner, n), To: "urn:north"}}, time.Now())
 			},
 			fix: func(r *rig) { r.Receive("acme", "", invoice("acme", 1)) }},
+		"stray_folder": {stops: true,
+			occur: func(r *rig, host string, n int) {
+				r.must(r.first.ReportFolders(r.T.Context(), api.FolderReport{Watched: host, Folders: []api.WaitingFolder{{Name: "acem", Files: int32(n)}}}))
+			},
+			fix: func(r *rig) { r.must(r.first.ReportFolders(r.T.Context(), api.FolderReport{Watched: "acme"})) }},
 		"dead_letter": {
 			occur: func(r *rig, partner string, n int) {
 				r.MustExec(`create or replace function fails() returns trigger language plpgsql as $$ begin raise 'no room'; end $$;

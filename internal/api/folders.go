@@ -1,0 +1,16 @@
+package api
+
+// MaxWaitingFolders limits the directories of a FolderReport.
+const MaxWaitingFolders = 100
+
+// FolderReport lists the subdirectories in which a folder watcher cannot submit files, because it finds no such partner.
+type FolderReport struct {
+	Watched string          `json:"watched" maxLength:"1000"` // The host and path of the watched directory
+	Folders []WaitingFolder `json:"folders"`                  // Up to 100. They replace those of the previous report
+}
+
+// WaitingFolder is a subdirectory with files that have not been submitted.
+type WaitingFolder struct {
+	Name  string `json:"name" maxLength:"255"`
+	Files int32  `json:"files"`
+}
