@@ -38,7 +38,7 @@ func TestAFullDataDirectoryIsReportedAcrossARestart(t *testing.T) {
 		t.Fatalf("after a restart: rows %+v, emails %q", rows, emails)
 	}
 	must(t, os.Remove(ballast))
-	r.awaitResolution()
+	r.awaitEnd("resolved")
 }
 
 func TestLowDiskSpaceIsReported(t *testing.T) {
@@ -50,5 +50,5 @@ func TestLowDiskSpaceIsReported(t *testing.T) {
 	r.awaitEmail("disk space is low")
 	r.program = healthy
 	r.restart()
-	r.awaitResolution()
+	r.awaitEnd("resolved")
 }
