@@ -31,7 +31,7 @@ func TestRestoreQueuesADocumentWhoseHistoryReturnsInAnotherOrder(t *testing.T) {
 	messages := map[rune]string{
 		'o': version(1, 11, "9"), 'a': version(2, 20, "5"), 'b': version(3, 30, "5"), 'A': version(4, 20, "5"),
 		'c': version(5, 11, "1"), 'r': response(version(6, 1, "9")), 's': response(version(7, 2, "9")),
-		'x': trade{reference: 8, number: "OTHER", pieces: 8}.text(),
+		'd': version(9, 40, "5"), 'x': trade{reference: 8, number: "OTHER", pieces: 8}.text(),
 	}
 	for name, c := range map[string]struct {
 		kept, lost, after string
@@ -42,7 +42,7 @@ func TestRestoreQueuesADocumentWhoseHistoryReturnsInAnotherOrder(t *testing.T) {
 		"cancellation before the resend":     {lost: "o", after: "co", items: 1},
 		"separate documents swapped":         {lost: "rs", after: "sr", items: 1},
 		"new document takes a lost key":      {lost: "r", after: "sr", items: 1},
-		"replacements reordered":             {kept: "o", lost: "abA", after: "aAb", items: 1},
+		"replacements reordered":             {kept: "o", lost: "abd", after: "adb", items: 1},
 		"no receipt log":                     {lost: "ox", after: "cx", withoutLog: true, items: 1},
 		"same order, then a new version":     {lost: "oab", after: "xoabA"},
 		"documents without history, swapped": {lost: "ox", after: "xo"},

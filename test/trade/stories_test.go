@@ -83,6 +83,25 @@ func TestNewEnvelopeIsNoNewVersion(t *testing.T) {
 			s.deliver(third)
 			s.expect(fourth, 1)
 		},
+		"a replacement is wrapped after the cancellation of its values": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, cancel := s.revise(first, replacement, 560), s.revise(first, cancellation, 0)
+			s.send(first, cancel, second)
+		},
+		"a replacement that was refused as a drift is sent again": func(s *story) {
+			first := s.issue(1, glnOnly)
+			s.send(first)
+			second := s.revise(first, replacement, 560)
+			drifted := s.wrap(second)
+			third := s.revise(first, replacement, 42)
+			resent := s.wrap(third)
+			resent.reference, resent.sameReferenceAs = drifted.reference, drifted
+			s.deliver(resent)
+			s.deliver(drifted)
+			s.operate()
+			s.send(second)
+			s.expect(third, 1)
+		},
 		"an original is wrapped after its cancellation": func(s *story) {
 			first := s.issue(1, glnOnly)
 			cancel := s.revise(first, cancellation, 0)

@@ -30,8 +30,7 @@ type Evidence struct {
 	Imported   Import
 	PostKnown  bool // the partner has known_document: note for the message's class
 
-	// HeldIn has the stamps of the envelopes in which the same message was held before, whatever became of those copies.
-	HeldIn []string
+	HeldCopies []HeldCopy // whatever became of them
 
 	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has
 	// several and one of them has changed.
@@ -43,6 +42,15 @@ type Evidence struct {
 	NewAccount     bool // the supplier is known, and one of its bank accounts is not
 	HoldTwin       bool // the partner's checks hold an invoice that has a twin, or a reused control reference suggests a resend
 	HoldNewAccount bool // the partner's checks hold an invoice that has a new account
+}
+
+// HeldCopy is an earlier copy of a message that was held, on its own or in a drifted interchange.
+type HeldCopy struct {
+	Stamp          string // of its envelope; empty in a drifted interchange
+	OriginalPurged bool   // the document for which it was held is no longer stored
+
+	Drift  uuid.UUID // the alert of the drifted interchange
+	Closed bool      // that alert was closed without posting it
 }
 
 // ExactRepeat reports whether the message is decided by its content digest alone. The caller can then skip the

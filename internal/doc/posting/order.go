@@ -1,6 +1,7 @@
 package posting
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -120,12 +121,22 @@ func (s *situation) orderInLineage() order {
 		o = s.orderWith(last)
 		o.crossed = precedesRepeat
 	}
-	for _, stamp := range s.HeldIn {
-		earlier := s.Message
-		earlier.Stamp = stamp
-		o.crossed = o.crossed || earlier.envelopeOrder(sent).saysOlder()
+	if !s.Operator.acceptsDrift() { // or it would find its own drift
+		o.crossed = o.crossed || slices.ContainsFunc(s.HeldCopies, func(c HeldCopy) bool { return s.mayPrecede(c, sent) })
 	}
 	return o
+}
+
+// mayPrecede reports whether a held copy of the message may be older than the last version, which was sent under a stamp.
+// The envelope of a drifted interchange is not recorded, so it counts unless its drift is open and nothing has changed since.
+func (s *situation) mayPrecede(c HeldCopy, sent string) bool {
+	if c.Stamp == "" {
+		last := s.lineage.Latest()
+		return c.Closed || bytes.Compare(last[:], c.Drift[:]) > 0
+	}
+	earlier := s.Message
+	earlier.Stamp = c.Stamp
+	return earlier.envelopeOrder(sent).saysOlder()
 }
 
 // liesBetweenVersions reports whether the message is older than the last version, and was sent after an earlier one. A

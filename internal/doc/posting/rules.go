@@ -138,7 +138,7 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "original-not-comparable", Action: Hold,
-		When:    "Its key lists a document that cannot be compared, for example because it was purged.",
+		When:    "Its key lists a document that cannot be compared, or it was held before for a document that has been purged.",
 		applies: func(s *situation) bool { return s.suspect() && s.with == nil },
 		detail:  (*situation).holdUncompared,
 	},

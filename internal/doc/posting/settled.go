@@ -40,6 +40,8 @@ func (s *situation) settles(c Candidate) bool {
 	switch {
 	case c.Facts.Revision == model.RevisionCancel && !s.cancels() && c.Result.OtherGoods:
 		return false // it may cancel an earlier version, of which the message is the reissue
+	case s.cancels() && c.Facts.Revision != model.RevisionCancel && !c.Result.OtherGoods:
+		return false // it may cancel that very version, whose envelope is only late
 	case c.Facts.Revision == model.RevisionReplace && !s.cancels() && len(c.Result.Changes) == 0 && c.Result.Verdict == identity.Suspect:
 		return o.seemsOlder() // the partner has sent the message again as a replacement
 	}

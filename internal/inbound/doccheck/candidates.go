@@ -96,7 +96,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		}
 		shipments.add(x.group, x)
 		unmapped.add(x.group, x)
-		held.add(x)
+		if ref := x.ref; x.mayChangeDocument() || x.mayOutlastOriginal() {
+			held.add(x, func(c posting.HeldCopy) { m.heldCopies[ref] = append(m.heldCopies[ref], c) })
+		}
 		ref := x.ref
 		renumbered.add(m.Check, x, func(original posting.Ref) { m.renumbered[ref] = &original })
 		for partner := range x.partners {
@@ -149,8 +151,8 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	shipments.queue(s.Batch, m.Host, add, func(d *documents.Candidate) { unindexed = append(unindexed, d) })
 	unmapped.queue(s.Batch, func(group int, d *documents.Candidate) { add(group, d, newCandidate(m.Host, d)) })
 	renumbered.queue(s.Batch)
-	m.heldIn = map[postRef][]string{}
-	held.queue(s.Batch, m.heldIn)
+	m.heldCopies = map[postRef][]posting.HeldCopy{}
+	held.queue(s.Batch)
 	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
 		add(groupOf[i], d, newCandidate(m.Host, d))
 	})

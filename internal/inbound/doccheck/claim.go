@@ -215,6 +215,7 @@ type keyClaims struct {
 	shipments  shipmentLookup[claimedPost]
 	unmapped   unmappedLookup[*numberGroup]
 	renumbered renumberedLookup
+	held       heldLookup
 	lockedBy   map[dedup.NumberLock]*Interchange // see unmappedLocks
 }
 
@@ -288,6 +289,9 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	if !x.facts.Numbered() {
 		return
 	}
+	if x.mayOutlastOriginal() {
+		c.held.add(x, func(held posting.HeldCopy) { group.related = group.related || held.OriginalPurged })
+	}
 	if key, differs := x.profile.FormerKey(); differs {
 		former := ck.newGuard(x.post, key)
 		c.former, c.byKey[former.GuardRef] = append(c.former, former), group
@@ -334,6 +338,7 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	})
 	c.unmapped.queue(b, func(group *numberGroup, _ *documents.Candidate) { group.related = true })
 	c.renumbered.queue(b)
+	c.held.queue(b)
 	c.payables.queue(b)
 }
 

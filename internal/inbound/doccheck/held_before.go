@@ -5,40 +5,57 @@ import (
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
-// heldLookup finds the envelopes in which messages were held before; see posting.Evidence.HeldIn.
+// heldLookup finds the copies of messages that were held before, on their own or in a drifted interchange.
 type heldLookup struct {
-	messages          []postRef
-	partners, digests columns.Column
+	found                     []func(posting.HeldCopy)
+	partners, digests, copies columns.Column
 }
 
-// add adds a message that could change a document without a review.
-func (l *heldLookup) add(x *message) {
-	if x.revises() || x.class().Name == msgtype.Despatch {
-		l.messages = append(l.messages, x.ref)
-		l.partners.Text(x.Owner.ID)
-		l.digests.Bytes(x.content[:])
-	}
+// mayChangeDocument reports whether the message could end or reissue a document without a review.
+func (x *message) mayChangeDocument() bool { return x.revises() || x.class().Name == msgtype.Despatch }
+
+// mayOutlastOriginal reports whether the record of a held message can outlast the document for which it was held.
+func (x *message) mayOutlastOriginal() bool {
+	period := x.Owner.Retention.Document(x.class().Name)
+	return period != 0 && period < 2*x.Owner.Retention.DedupWindow
 }
 
-// queue reads the stamps of each message's envelopes. The limit bounds the work for a message that is sent again and again.
-func (l *heldLookup) queue(b *pgx.Batch, stamps map[postRef][]string) {
-	if len(l.messages) == 0 {
+// add makes queue call found with each earlier copy of x.
+func (l *heldLookup) add(x *message, found func(posting.HeldCopy)) {
+	l.found = append(l.found, found)
+	l.partners.Text(x.Owner.ID)
+	l.digests.Bytes(x.content[:])
+	l.copies.Bytes(x.copy[:])
+}
+
+// queue queues the lookup. The limits bound the work for a message that is sent again and again.
+func (l *heldLookup) queue(b *pgx.Batch) {
+	if len(l.found) == 0 {
 		return
 	}
 	columns.Queue(b, `
-		select k.place, d.held_stamp
-		from unnest((select $1::text[]), (select $2::bytea[])) with ordinality as k (partner_id, content, place)
+		select k.place, found.*
+		from unnest((select $1::text[]), (select $2::bytea[]), (select $3::bytea[]))
+			with ordinality as k (partner_id, content, copy, place)
 		cross join lateral (
-			select held_stamp from document_decision h
-			where h.partner_id = k.partner_id collate "C" and held_content = k.content limit 100) d`, &l.partners, &l.digests,
+			(select h.held_stamp, '00000000-0000-0000-0000-000000000000'::uuid, false,
+				h.original_partner = h.partner_id and not exists (
+					select from document d where d.partner_id = k.partner_id collate "C" and d.document_id = h.original_id offset 0)
+			from document_decision h where h.partner_id = k.partner_id collate "C" and h.held_content = k.content limit 100)
+			union all
+			(select '', a.alert_id, a.state not in ('open', 'in_review', 'awaiting_approval'), false
+			from drift_copy c join drift_alert a on a.partner_id = c.partner_id and a.alert_id = c.alert_id
+			where c.partner_id = k.partner_id collate "C" and c.content = k.copy and a.class = 'business'
+				and a.decision in ('', 'keep_original', 'reject_and_notify') limit 100)) as found`,
+		&l.partners, &l.digests, &l.copies,
 	).Query(func(rows pgx.Rows) error {
 		var place int
-		var stamp string
-		_, err := pgx.ForEachRow(rows, []any{&place, &stamp}, func() error {
-			ref := l.messages[place-1]
-			stamps[ref] = append(stamps[ref], stamp)
+		var c posting.HeldCopy
+		_, err := pgx.ForEachRow(rows, []any{&place, &c.Stamp, &c.Drift, &c.Closed, &c.OriginalPurged}, func() error {
+			l.found[place-1](c)
 			return nil
 		})
 		return err

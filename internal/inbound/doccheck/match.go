@@ -35,9 +35,9 @@ type matcher struct {
 	renumbered  map[postRef]*posting.Ref // see renumberedLookup
 	unchanged   map[postRef]*candidate   // see findUnchanged
 
-	heldIn        map[postRef][]string      // see heldLookup
-	resentBatches map[*Interchange][]string // see findResentBatches
-	sharedOrders  map[partnerOrder]bool     // see findSharedOrders
+	heldCopies    map[postRef][]posting.HeldCopy // see heldLookup
+	resentBatches map[*Interchange][]string      // see findResentBatches
+	sharedOrders  map[partnerOrder]bool          // see findSharedOrders
 
 	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
 }
@@ -134,7 +134,7 @@ func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 		e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document, Scope: c.scope, Result: c.result})
 	}
 	e.Facts = x.facts // the comparison may have loaded the whole document
-	e.HeldIn = m.heldIn[x.ref]
+	e.HeldCopies = m.heldCopies[x.ref]
 	e.ResentBatches = m.resentBatches[x.Interchange]
 	e.PartlyCompared = m.partlyCompared(x)
 	e.Separate = m.guardAt(x, x.separateKey())
