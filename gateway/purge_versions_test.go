@@ -125,3 +125,31 @@ func TestPurgeRemembersADocumentFromItsLastVersion(t *testing.T) {
 		}
 	}
 }
+
+// The change is dated in the next year, so the stored key of the original does not recognise it.
+func TestRefusedChangeStaysHeldAfterItsOriginalIsPurged(t *testing.T) {
+	t.Parallel()
+	for _, messageType := range versionedTypes {
+		t.Run(messageType, func(t *testing.T) {
+			t.Parallel()
+			a := newAged(t, time.Date(2026, 11, 29, 0, 0, 0, 0, time.UTC), "documents: {opt_in: [order]}\nretention: {at_most: 90d}")
+			change := func() {
+				a.sent++
+				text := versionsText(messageType, a.clock.Now().Format("060102:1504"), fmt.Sprint(a.sent), version{"A", 9, 20})
+				if _, err := a.deliver("acme", "", strings.Replace(text, "20261127", "20270112", 1)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a.publish(messageType, version{"A", 9, 10})
+			a.days(75)
+			change()
+			a.rejectOpenDrifts()
+			a.days(19)
+			a.purge(cmpopts.IgnoreSliceElements(func(s purge.Step) bool { return s.Kind == "records" }))
+			change()
+			if stored, held := a.count(`select count(*) from document`), a.count(`select count(*) from drift_alert where state = 'open'`); stored != 0 || held != 1 {
+				t.Errorf("%d documents are stored and %d are held, want 0 and 1", stored, held)
+			}
+		})
+	}
+}
