@@ -44,7 +44,7 @@ type placement struct {
 func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 	if d.Matched != nil {
 		d.Matched.KeepUntil(KeyPurgeDate(m.Now, x.Owner.Retention.DedupWindow))
-		m.Ruling.touch(d.Matched)
+		m.Ruling.touchMatches(e, d)
 	}
 	if x.notes == nil {
 		x.notes = make([]posting.Note, x.Identities.len())

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/months"
 )
@@ -117,11 +118,29 @@ func (u *Ruling) refuse(i int, d *posting.Decision) {
 	u.why[i] = fmt.Sprintf("%s (rule %s)", d.Refusal, d.Rule)
 }
 
-// touch records the state of gd. The text is stored with a proposal, so its format must not change.
-func (u *Ruling) touch(gd *dedup.Guard) {
+// touchMatches records the lineages on which d depends, normally that of the best match. If a message was held because
+// suppliers share its number, the best match is whichever of their documents was posted last. Posting it as a separate
+// document depends only on the document in the review, and on those that may be from its own supplier.
+func (u *Ruling) touchMatches(e *posting.Evidence, d *posting.Decision) {
 	if u == nil {
 		return
 	}
+	sharesNumber := func(c posting.Candidate) bool { return c.Result.Suspicion == identity.SharedNumber }
+	shown := func(c posting.Candidate) bool { return u.releases() && c.ID == e.Operator.Held.Shown }
+	heldForNumber := slices.ContainsFunc(e.Candidates, func(c posting.Candidate) bool { return shown(c) && sharesNumber(c) })
+	if d.Action != posting.Post || !heldForNumber {
+		u.touch(d.Matched)
+		return
+	}
+	for _, c := range e.Candidates {
+		if c.Lineage != nil && c.Result.Verdict != identity.Different && (shown(c) || !sharesNumber(c)) {
+			u.touch(c.Lineage)
+		}
+	}
+}
+
+// touch records the state of gd. The text is stored with a proposal, so its format must not change.
+func (u *Ruling) touch(gd *dedup.Guard) {
 	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)
 	for i, d := range gd.Documents {
 		if !gd.Stands(i) {
