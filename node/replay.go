@@ -26,6 +26,8 @@ type Decision struct {
 	// applied: it is in force again; waiting: its message has yet to be resent, or its file imported again;
 	// restricted: only its restrictions apply; listed: it has no effect until a person repeats it
 	Outcome string `json:"outcome" enum:"applied,waiting,restricted,listed"`
+	// for a drift: the decision, and the documents that it covers if they were decided separately
+	Detail string `json:"detail,omitempty"`
 }
 
 // Replay calls do with the period that restores have removed, unless that has succeeded on this gateway before. While

@@ -144,6 +144,9 @@ func printLostDecisions(a *app, list []node.Decision) error {
 		if d.Outcome == "waiting" && strings.HasPrefix(d.Action, "drift.") {
 			now = "applies again when its message has returned"
 		}
+		if d.Detail != "" {
+			d.Action += ": " + d.Detail
+		}
 		rows = append(rows, []string{display.Time(d.At), d.Who, d.Action, d.Partner, d.Subject, now})
 	}
 	return a.table([]string{"DECIDED", "BY", "ACTION", "PARTNER", "SUBJECT", "NOW"}, rows)

@@ -8,8 +8,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -182,6 +184,34 @@ func TestRestoreRepeatsEachDecisionForItsOwnMessages(t *testing.T) {
 		s.await(`select string_agg(outcome, ' ') from recovery_decision where decision ->> 'action' = 'drift.messages_decided'`,
 			"applied applied applied")
 		s.await(`select string_agg(number || revision, ' ' order by number) from document where superseded_by is null`, "A1 B2 C2")
+	}
+}
+
+func TestRecoveryReportNamesEachRepeatedDecisionOnMessages(t *testing.T) {
+	s := newSite(t, 1)
+	s.sendBatch(trade{reference: 1, number: "A", pieces: 1}, trade{number: "B", pieces: 2}, trade{number: "C", pieces: 3},
+		trade{number: "D", pieces: 7})
+	s.sendBatch(trade{reference: 2, number: "A", pieces: 4}, trade{number: "B", pieces: 5}, trade{number: "C", pieces: 6},
+		trade{number: "D", pieces: 8})
+	backup := s.backup()
+	decide := "/drift/" + s.one(`select alert_id from drift_alert`) + "/decide"
+	s.post(decide, `{"decision": "replace", "reason": "corrected", "message_indexes": [2]}`)
+	s.post(decide, `{"decision": "keep_original", "reason": "sent_by_mistake", "message_indexes": [1]}`)
+	s.post(decide, `{"decision": "keep_original", "reason": "sent_by_mistake", "message_indexes": [3]}`)
+	_, err := s.servers[0].keeper.Pass(t.Context())
+	s.check(err)
+	s.restore(backup)
+	s.await(`select count(*) from recovery_decision where outcome in ('waiting', 'listed')`, "0")
+	list, err := s.servers[0].keeper.Decisions(t.Context(), time.Time{})
+	s.check(err)
+	var got []string
+	for _, d := range list {
+		got = append(got, d.Detail+" "+d.Outcome)
+	}
+	want := []string{"replace for C (message index 2) applied", "keep_original for B (message index 1) applied",
+		"keep_original for D (message index 3) applied"}
+	if !slices.Equal(got, want) {
+		t.Errorf("decisions: %q, want %q", got, want)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -122,6 +123,27 @@ func (d *decision) repeated(alert uuid.UUID, digest []byte, by string) gateway.D
 	}
 	return gateway.Decision{Alert: alert, Choice: d.Choice, Digest: digest, Messages: d.Messages, Original: d.Original,
 		Reason: d.Reason, Note: note, By: gateway.Person{Name: by, Role: d.Role}}
+}
+
+// describeChoice words a decision on a drift. numbers has the document numbers of the first messages.
+func describeChoice(choice gateway.Choice, messages []int, numbers []string) string {
+	if len(messages) == 0 {
+		return string(choice)
+	}
+	const maxNamed = 5
+	var named []string
+	for i, index := range messages[:min(len(messages), maxNamed)] {
+		name := fmt.Sprintf("message index %d", index)
+		if i < len(numbers) {
+			name = fmt.Sprintf("%s (%s)", numbers[i], name)
+		}
+		named = append(named, name)
+	}
+	text := fmt.Sprintf("%s for %s", choice, strings.Join(named, ", "))
+	if more := len(messages) - len(named); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
 }
 
 // noteReleases marks the lost releases as applied whose invoices have them again.

@@ -168,7 +168,8 @@ func (k *Keeper) refuseHeld(ctx context.Context, list []*decision) error {
 	stored, _, err := k.split(ctx, payloads)
 	for _, m := range stored {
 		for _, d := range list {
-			if d.Partner == m.Partner && d.Subject == m.ID && slices.Contains(d.Refused, hex.EncodeToString(m.SHA256)) {
+			if i := slices.Index(d.Refused, hex.EncodeToString(m.SHA256)); i >= 0 && d.Partner == m.Partner && d.Subject == m.ID {
+				d.Refused = slices.Delete(d.Refused, i, i+1) // stored has the payload once for each decision on it
 				err = errors.Join(err, k.refuse(ctx, d, m.SHA256))
 			}
 		}
@@ -196,7 +197,7 @@ func (k *Keeper) refuse(ctx context.Context, d *decision, digest []byte) error {
 	}
 	_, err = k.Pool.Exec(ctx, `
 		update recovery_decision set decision = jsonb_set(decision, '{refused}', (decision -> 'refused') - $2::text),
-			outcome = case when (decision -> 'refused') - $2::text = '[]' then $3 else outcome end
+			outcome = case when (decision -> 'refused') - $2::text = '[]' and outcome <> 'applied' then $3 else outcome end
 		where entry_id = $1`, d.ID, hex.EncodeToString(digest), outcome)
 	return err
 }

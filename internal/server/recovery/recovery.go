@@ -122,6 +122,7 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		Digests                 json.RawMessage `json:"payload_sha256"`
 		Postings                gateway.Postings
 		Messages                []int `json:"message_indexes"`
+		Documents               []string
 		Original                uuid.UUID
 		Key                     uuid.UUID `json:"key_id"`
 		Added, Changed, Removed int
@@ -198,6 +199,7 @@ func (k *Keeper) describe(ctx context.Context, e accounts.Entry) (d *decision, e
 		}
 		d.Documents = alerts[0].Documents
 		d.Choice = detail.Decision
+		d.Detail = describeChoice(d.Choice, d.Messages, detail.Documents)
 		if d.Choice == gateway.KeepOriginal || d.Choice == gateway.RejectAndNotify || d.Choice == gateway.RejectPayload {
 			d.Outcome = waiting
 			return d, json.Unmarshal(detail.Digests, &d.Refused)
