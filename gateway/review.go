@@ -284,6 +284,9 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 		x.skipSettled()
 	}
 	x.updateResponse(tx)
+	if err := x.nameEnded(ctx, tx); err != nil {
+		return err
+	}
 	return x.checkERPStatus(ctx, tx)
 }
 

@@ -220,6 +220,17 @@ type Ruling struct {
 	OnlyCopies int `json:"only_copies,omitempty"`
 	// OnlyCopyAmounts is the sum of the invoices among them, for each currency.
 	OnlyCopyAmounts []documents.Money `json:"only_copy_amounts,omitempty"`
+
+	// Ended names the first five of the documents that Replaced counts.
+	Ended []EndedDocument `json:"superseded_documents,omitempty"`
+}
+
+// EndedDocument is a document that a decision replaces or cancels.
+type EndedDocument struct {
+	ID      uuid.UUID `json:"document_id"`
+	Partner string    `json:"partner"`
+	Number  string    `json:"number"`
+	Issuer  string    `json:"issuer,omitempty"` // its name, or else its identifier
 }
 
 // RefusalCode classifies a Refusal.

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,12 +9,16 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
 // maxListedDocuments bounds Ruling.Documents.
 const maxListedDocuments = 100
+
+// maxNamedDocuments bounds Ruling.Ended, and the document numbers in an audit entry.
+const maxNamedDocuments = 5
 
 // cancelOmitted cancels the documents that a replacement omits, and returns their events.
 func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
@@ -64,6 +69,11 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 		act.Action = "drift.messages_decided"
 	}
 	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
+	if x.partial && x.checkMessageCount(DoesNotPost) == nil {
+		numbers, err := x.g.documentNumbers(x.in.parts[0], x.held[:min(len(x.held), maxNamedDocuments)])
+		tx.Check(err)
+		act.Detail["documents"] = numbers
+	}
 	if len(x.settled) > 0 {
 		act.Detail["settled_indexes"] = x.settled
 	}
@@ -106,6 +116,27 @@ func (x *decisionTask) readDifferences(ctx context.Context, tx *pgtx.Tx) {
 	}
 	change.QueueDifference(tx.Batch, x.alert.ID, &x.result.Differences)
 	tx.Check(tx.Flush(ctx))
+}
+
+// nameEnded sets Ruling.Ended. Behind a hub, the number alone does not say whose document ends.
+func (x *decisionTask) nameEnded(ctx context.Context, tx *pgtx.Tx) error {
+	for _, e := range x.pl.check.Ended[:min(len(x.pl.check.Ended), maxNamedDocuments)] {
+		stored, err := documents.LoadHeaders(ctx, tx.Conn, e.Partner, []uuid.UUID{e.Old})
+		if err != nil {
+			return wrap("read the replaced document", err)
+		}
+		if len(stored) == 0 { // it has been purged, or this decision posts it
+			continue
+		}
+		d := &stored[0]
+		name := d.Supplier.Name
+		if msgtype.ClassOf(d.Class).FromBuyer() {
+			name = d.Buyer.Name
+		}
+		x.result.Ended = append(x.result.Ended,
+			EndedDocument{ID: e.Old, Partner: e.Partner, Number: d.Number, Issuer: cmp.Or(name, d.Issuer.Value)})
+	}
+	return nil
 }
 
 // summarize completes the result.

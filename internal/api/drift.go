@@ -211,3 +211,15 @@ type ProposalResult struct {
 	Code    string          `json:"code,omitempty"`    // The code of the refusal, or else not-found, busy or failed
 	Why     string          `json:"why,omitempty"`
 }
+
+// NeedsSelection reports whether the review covers several held messages, and explains one only once it is selected.
+func (d DriftDetail) NeedsSelection() bool { return len(d.Held) > 1 && len(d.Suspicions) > 1 }
+
+// Explained returns the suspicions that a review displays. A closed drift offers no selection, so it displays the first few.
+func (d DriftDetail) Explained() []dedup.Suspicion {
+	const maxExplained = 10
+	if d.NeedsSelection() {
+		return nil
+	}
+	return d.Suspicions[:min(len(d.Suspicions), maxExplained)]
+}

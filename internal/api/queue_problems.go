@@ -47,6 +47,9 @@ type QueueProblem struct {
 	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with
 	Ends   string `json:"ends" amounts:"keep"`    // When the problem leaves the queue
 
+	// The decision that usually fits all items, if there is one. It is process_as_new for a number that several suppliers share
+	Suggested string `json:"suggested_decision,omitempty"`
+
 	// The number of refused AS2 and AS4 requests that were too large to keep, and which the partner must therefore resend
 	UnstoredCount int               `json:"unstored_count,omitempty"`
 	Unstored      []UnstoredRequest `json:"unstored,omitempty"` // Up to 100 of them

@@ -124,6 +124,12 @@ func (c *driftShow) Run(a *app) error {
 	return printDrift(a, &d, a.color(c.Color))
 }
 
+// Limits on the output for a held batch.
+const (
+	maxComparedMessages = 5
+	maxListedMessages   = 50
+)
+
 func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	original, proposed := d.Original, ""
 	if d.With != nil { // the alert of a held document does not name the original itself
@@ -160,8 +166,12 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	if in := d.Interchanges; in != nil && in.Differing > 1 {
 		several = fmt.Sprintf("%d of %d that differ; select another with --interchange", in.Compared, in.Differing)
 	}
+	decided, closed := "decided", d.Reason
+	if d.Undecided() { // only some of its messages or payloads have been decided
+		decided, closed = "last partial decision", ""
+	}
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
-		{"awaiting approval", proposed}, {"decided", decisionText(d.Decided)}, {"closed", d.Reason}, {"interchange",
+		{"awaiting approval", proposed}, {decided, decisionText(d.Decided)}, {"closed", closed}, {"interchange",
 			several}, {"note", d.Note},
 		{"recommended", recommended}, {"warning", warning}, {"bank details", d.PaymentDetails}, {"confirmation", d.Confirmation}} {
 		if line.text == "" {
@@ -171,18 +181,16 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 			return err
 		}
 	}
-	for _, decision := range d.Decisions {
+	for _, decision := range d.Decisions[:min(len(d.Decisions), maxComparedMessages)] {
 		if _, err := fmt.Fprintf(a.stdout, "  rule for %s: %s\n", display.Printable(decision.Number), decision.Rule); err != nil {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintln(a.stdout, suspicionsText(d.Suspicions)); err != nil {
+	if _, err := fmt.Fprintln(a.stdout, suspicionsText(d.Explained())); err != nil {
 		return err
 	}
-	if d.Comparison != nil {
-		if err := d.Comparison.Text(unfiltered(a.stdout), compare.Unified, color); err != nil {
-			return err
-		}
+	if err := printComparison(a, d, color); err != nil {
+		return err
 	}
 	if err := printSelectors(a, d); err != nil {
 		return err
@@ -194,14 +202,34 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	return a.section("Receptions", deliveryTitles, rows)
 }
 
+// printComparison prints the differences. Of a held batch, it prints those of the first messages.
+func printComparison(a *app, d *api.DriftDetail, color bool) error {
+	var notes string
+	if d.Comparison != nil {
+		shown := *d.Comparison
+		if more := len(shown.Messages) - maxComparedMessages; more > 0 && d.Kind == dedup.KindDocument {
+			shown.Messages = shown.Messages[:maxComparedMessages]
+			notes = fmt.Sprintf("Not shown: the differences of %s (see -o json).\n", display.Plural(more, "further message"))
+		}
+		if err := shown.Text(unfiltered(a.stdout), compare.Unified, color); err != nil {
+			return err
+		}
+	}
+	if d.NeedsSelection() {
+		notes += "Select a message with --message-index to see its differences, and why it is held.\n"
+	}
+	_, err := fmt.Fprint(a.stdout, notes)
+	return err
+}
+
 // printSelectors lists the values of --message-index and --original, if there is a choice.
 func printSelectors(a *app, d *api.DriftDetail) error {
 	var held, originals [][]string
-	for _, m := range d.Held {
+	for _, m := range d.Held[:min(len(d.Held), maxListedMessages)] {
 		held = append(held, []string{strconv.Itoa(m.Index), m.Number, orDash(m.Supplier)})
 	}
-	if d.HeldOmitted {
-		held = append(held, []string{"…", "and more", ""})
+	if d.HeldOmitted || len(d.Held) > maxListedMessages {
+		held = append(held, []string{"…", "and more (see -o json)", ""})
 	}
 	if len(held) > 1 {
 		if err := a.section("Held messages (select with --message-index)", []string{"INDEX", "NUMBER", "ISSUER"}, held); err != nil {

@@ -3,6 +3,8 @@
 package cli
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -38,4 +40,32 @@ func TestHeldMessageIsSelectedByItsIndex(t *testing.T) {
 	o.expect("anna", exitOK, "The drift stays open", append(keep, "--message-index", "0")...)
 	o.expect("anna", exitOK, "Held: invoice RG-2", "drift", "show", alert, "--message-index", "1")
 	o.expect("anna", exitOK, "The drift is closed", append(keep, "--message-index", "1")...)
+}
+
+func TestHeldBatchIsShownBriefly(t *testing.T) {
+	t.Parallel()
+	o := newOperatedWith(t, "payment_checks: off\n")
+	header, message, _ := strings.Cut(read(t, "testdata/invoice.edi"), "UNH+1+")
+	message, _, _ = strings.Cut(message, "UNT+")
+	for reference, total := range []string{"119.01", "129.01"} {
+		text := header
+		for i := range 70 {
+			own := strings.NewReplacer("RG-44", fmt.Sprint("RG-", i), "BE-55012", fmt.Sprint("BE-7", i), "119.01", total)
+			text += fmt.Sprintf("UNH+%d+%sUNT+17+%[1]d'", i+1, own.Replace(message))
+		}
+		text = strings.ReplaceAll(text+"UNZ+70+REF000709'", "REF000709", fmt.Sprint("REF", reference))
+		edigw(t, text, []string{"EDIGW_DATA_DIR=" + o.dir}, "ingest", "-", "--partner", "acme")
+	}
+	alert := o.drift("open")
+	o.expect("anna", exitOK, "The drift stays open",
+		"drift", "decide", alert, "--decision", "keep_original", "--reason", "sent_by_mistake", "--message-index", "0")
+	all := o.as("anna", "drift", "show", alert).out
+	namesIssuer := regexp.MustCompile(`(?m)^1 +RG-1 +9520001000010$`).MatchString(all)
+	if strings.Count(all, "\n") > 150 || strings.Contains(all, "closed:") || !namesIssuer {
+		t.Errorf("want a short review of an open drift, with its issuers:\n%s", all)
+	}
+	one := o.as("anna", "drift", "show", alert, "--message-index", "60").out
+	if strings.Count(one, "rule for ") != 1 || strings.Count(one, "Held: ") != 1 || !strings.Contains(one, "Held: invoice RG-60") {
+		t.Errorf("want the reasons for RG-60 alone:\n%s", one)
+	}
 }

@@ -49,7 +49,11 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		case api.ActionReevaluate:
 			l.add("queue resolve %s --dry-run", item.ID)
 		case api.ActionDecide:
-			l.add("queue resolve %s --decision WORD --reason CODE --dry-run", item.ID)
+			if p.Suggested == "process_as_new" {
+				l.add("queue resolve %s --decision process_as_new --reason number_reused --dry-run", item.ID)
+			} else {
+				l.add("queue resolve %s --decision WORD --reason CODE --dry-run", item.ID)
+			}
 		case api.ActionApprove:
 			l.add("queue resolve %s --decision approve --dry-run", item.ID)
 		case api.ActionRetry:

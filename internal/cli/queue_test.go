@@ -5,6 +5,7 @@ package cli
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -160,4 +161,20 @@ func TestOneCommandReevaluatesARowOfRejections(t *testing.T) {
 	o.expect("anna", exitOK, "2 documents are posted", "queue", "resolve", id, "--dry-run")
 	o.expect("anna", exitOK, "2 documents are posted", "queue", "resolve", id)
 	o.expect("anna", exitFailed, id, "queue", "resolve", id)
+}
+
+func TestQueueSuggestsPostingInvoicesWithASharedNumber(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	for i, name := range []string{"Alpha", "Birch", "Cedar"} {
+		text := strings.NewReplacer("REF000709", name, "RFF+ON:BE-55012'", "", "UNT+17", "UNT+16",
+			"NAD+SU+9520001000010::9", "NAD+SU+S"+strconv.Itoa(i)+"::92++"+name).Replace(read(t, "testdata/invoice.edi"))
+		edigw(t, text, []string{"EDIGW_DATA_DIR=" + o.dir}, "ingest", "-", "--partner", "acme")
+	}
+	out := o.as("anna", "queue", "--kind", "drift").out
+	command := regexp.MustCompile(`edigw queue resolve .*`).FindString(out)
+	if !strings.Contains(command, "process_as_new") {
+		t.Fatalf("want process_as_new:\n%s", out)
+	}
+	o.expect("anna", exitOK, "2 documents are posted", argumentsOf(command)...)
 }

@@ -33,6 +33,8 @@ func TestOneDocumentOfAHeldBatchIsReviewedAlone(t *testing.T) {
 	r.twoEyes()
 	path := r.drift("", billedTogether("A", "119.00", "119.00", "119.00"), billedTogether("B", "121.11", "122.22", "123.33"))
 	r.shows(r.open(path), `id="held"`, path+"?message_index=0", path+"?message_index=2", "121.11", "122.22")
+	r.shows(r.open(path), say("drift.select_for_reasons"), `!data-reason="changed"`)
+	r.shows(r.open(path+"?message_index=1"), "!"+say("drift.select_for_reasons"), `data-reason="changed"`)
 	r.shows(r.open(path+"?message_index=1&view=side"), "122.22", "!121.11", "!123.33")
 	page := r.open(path + "?message_index=1")
 	r.shows(page, "122.22", "!121.11", "!123.33", "message_index=1", say("drift.effect.state.open"))

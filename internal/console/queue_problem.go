@@ -38,6 +38,8 @@ func (p problemView) Decisions() []string {
 		return nil
 	case p.Row.PaymentChange:
 		return []string{string(gateway.KeepOriginal)}
+	case p.Row.Problem.Suggested != "":
+		return []string{p.Row.Problem.Suggested, string(gateway.KeepOriginal)}
 	case p.Row.Kind == api.QueueDuplicate:
 		return []string{string(gateway.KeepOriginal), string(gateway.ProcessAsNew)}
 	}

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -67,7 +68,7 @@ func (c *call) listOriginals(a *dedup.Alert, held *identity.Facts, out *api.Drif
 		listed := slices.ContainsFunc(out.Originals, func(o api.PossibleOriginal) bool { return o.ID == d.ID })
 		if !listed && d.Live && d.Class == a.HeldClass() && d.Test == a.Test && organisation(d.Partner) == organisation(a.Partner) {
 			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
-				Supplier: briefOf(&d.Document).supplier, IssueDate: d.IssueDate})
+				Supplier: issuerOf(&d.Document), IssueDate: d.IssueDate})
 		}
 	})
 }
@@ -93,12 +94,15 @@ func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (cov
 			covered = append(covered, identity.Summarise(m.Document))
 		}
 		if out.HeldOmitted = len(out.Held) == maxMessages; !out.HeldOmitted {
-			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: briefOf(m.Document).supplier})
+			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: issuerOf(m.Document)})
 		}
 		return nil
 	})
 	return covered, err
 }
+
+// issuerOf returns the name of a document's issuer, or else its identifier.
+func issuerOf(d *documents.Document) string { return cmp.Or(briefOf(d).supplier, d.Issuer.Value) }
 
 // heldVariant returns the payload of an undecided document alert, or nil. k is nil if it has been purged.
 func heldVariant(a *dedup.Alert, k *dedup.Key) *dedup.Variant {

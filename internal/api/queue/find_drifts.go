@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
@@ -57,6 +58,8 @@ func (s *Search) groupByDifference(item *Item, a *dedup.Alert) {
 		item.summarise = func(documents int) string {
 			return locale.Say("queue.row.proposal", locale.Word("drift.decision", p.Decision), s.describeDifference(d, documents))
 		}
+	} else if d.Number != "" {
+		item.suggested = gateway.ProcessAsNew
 	}
 }
 

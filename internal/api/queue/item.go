@@ -46,6 +46,7 @@ type Item struct {
 
 	occurrences []occurrence // the parts of Count, if a dismissal can cover some of them
 
+	suggested    gateway.Choice             // the decision for its row, if one usually fits
 	formerReason string                     // its Reason before a decision was proposed
 	documents    int                        // the number that summarise counts
 	summarise    func(documents int) string // replaces title

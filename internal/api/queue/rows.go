@@ -105,7 +105,7 @@ func (r *row) item() Item {
 		item.Supplier = locale.Count("queue.partners", len(r.partners))
 	}
 	item.Problem = &api.QueueProblem{Count: item.Count, Partners: len(r.partners), First: item.Since, Last: item.Last.UTC(),
-		Action: lead.Action(), Page: lead.list, Ends: locale.Say("queue.ends." + lead.kind.Ends)}
+		Action: lead.Action(), Page: lead.list, Ends: locale.Say("queue.ends." + lead.kind.Ends), Suggested: string(lead.suggested)}
 	if r.Refused != nil { // the lead may have left no journal row
 		item.Problem.Action = api.ActionReevaluate
 		nameUnstored(&item, r.Refused)

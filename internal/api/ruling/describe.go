@@ -2,6 +2,7 @@
 package ruling
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/edigw/edigw/documents"
@@ -31,6 +32,9 @@ func Describe(r *gateway.Ruling, forwarders Forwarders) (sentences []string) {
 		if count.n > 0 {
 			sentences = append(sentences, locale.Count("drift.effect."+count.what, count.n))
 		}
+	}
+	for _, d := range r.Ended {
+		sentences = append(sentences, locale.Say("drift.effect.ended", d.Number, cmp.Or(d.Issuer, d.Partner), d.Partner))
 	}
 	for _, m := range r.Differences {
 		if m.Amount.Sign() != 0 {

@@ -38,6 +38,7 @@ drift.case.transport: The partner reused a transport ID for a different payload.
 drift.case.document: A known document number arrived in a new interchange with different content.
 drift.case.suspect: A document in a new interchange needs your review before it can be posted.
 drift.suspicions: Why it is held
+drift.select_for_reasons: Select a document to see why it is held.
 drift.earlier_document: "Earlier document:"
 drift.badge.account: Check bank details
 drift.badge.payee: Check the payee
@@ -234,6 +235,7 @@ drift.effect.posted.one: 1 document is posted.
 drift.effect.posted.other: "{0} documents are posted."
 drift.effect.superseded.one: 1 earlier document is superseded.
 drift.effect.superseded.other: "{0} earlier documents are superseded."
+drift.effect.ended: "Superseded: document {0} from {1} (partner {2})."
 drift.effect.cancelled.one: 1 document is cancelled because it is not in the new payload.
 drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
 drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
