@@ -60,7 +60,7 @@ func TestOneApprovalPostsAllInvoicesWithASharedNumber(t *testing.T) {
 	r.wantCount("document where superseded_by is null", 60)
 }
 
-func TestProposalForASharedNumberLapsesIfItsSupplierHasPostedSince(t *testing.T) {
+func TestApprovalOfASharedNumberSkipsASupplierThatHasPostedSince(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.proposeFees(4)
