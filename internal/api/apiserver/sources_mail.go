@@ -182,7 +182,7 @@ func (c *call) dismissRejectedRecord() error {
 		return err
 	}
 	entry := accounts.Entry{Action: "source.record_dismissed", Partner: record.Partner, Subject: recordSubject(id)}
-	detail := map[string]string{"source": name, "reason": request.Reason}
+	detail := map[string]string{"source": name, "cause": record.Reason, "reason": request.Reason}
 	if err := c.api.Change(c.ctx(), c.who, entry, detail, store.Dismiss(name, id, c.who.Person, request.Reason)); err != nil {
 		return SourceProblem(err)
 	}

@@ -17,10 +17,13 @@ import (
 // refused is the verdict of a request that failed verification.
 const refused = "refused"
 
+// refusalsPerRound exceeds what the daily quota lets one partner have in the window, so forged requests hide no genuine one.
+const refusalsPerRound = 8*1000 + 1
+
 // findRefusals finds the requests in a partner's name that failed verification or authentication. Their reason is the one
 // that the sender was given, because the recorded cause is not for every user.
 func findRefusals(ctx context.Context, s *Search) error {
-	rows, err := s.recentRows(ctx, journal.Filter{Verdict: refused})
+	rows, err := s.recentRows(ctx, journal.Filter{Verdict: refused, Limit: refusalsPerRound})
 	if err != nil {
 		return err
 	}
@@ -40,6 +43,9 @@ func findRefusals(ctx context.Context, s *Search) error {
 		open := notResent(refusals, verified)
 		if len(verified) > 0 {
 			if open, err = s.withoutStored(ctx, open); err != nil {
+				return err
+			}
+			if open, err = s.withoutForged(ctx, open, verified[0].Received); err != nil {
 				return err
 			}
 		}

@@ -44,7 +44,7 @@ func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*jour
 		f.Partners = []string{s.scope.Partner}
 	}
 	f.After = s.Now.Add(-Window)
-	f.Limit = rowsPerRound
+	f.Limit = cmp.Or(f.Limit, rowsPerRound)
 	for range maxRounds {
 		page, err := s.Journal.List(ctx, f)
 		rows = append(rows, page...)

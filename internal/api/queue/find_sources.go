@@ -90,9 +90,13 @@ func findMail(ctx context.Context, s *Search) error {
 	return err
 }
 
+func mailWords(source, reason string) string {
+	return source + ": " + strings.ReplaceAll(reason, "-", " ")
+}
+
 func (s *Search) itemOfMail(r *source.Rejected, f api.Failure) Item {
 	reason := strings.ReplaceAll(r.Reason, "-", " ")
-	item := Item{Failures: []api.Failure{f}, words: f.Name + ": " + reason, list: f.Page, QueueItem: api.QueueItem{ID: r.ID.String(),
+	item := Item{Failures: []api.Failure{f}, words: mailWords(f.Name, r.Reason), list: f.Page, QueueItem: api.QueueItem{ID: r.ID.String(),
 		Kind: api.QueueMail, Cause: r.Reason, Risk: "medium", Partner: r.Partner, Summary: locale.Say("queue.mail", f.Name, reason),
 		Since: r.Received, Page: f.Page}}
 	if r.Partner == "" {

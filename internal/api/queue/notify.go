@@ -224,7 +224,12 @@ func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, 
 		return change, false, err
 	}
 	data.Page = ""
-	n.Expired = n.Expired || n.Kind == unknownSenders && !n.Dismissed && s.senderIsForgotten(n)
+	givenUp, err := s.wasGivenUp(ctx, n, earlier(data.Since, time.Unix(n.Event.Time().UnixTime())))
+	if err != nil {
+		return change, false, err
+	}
+	n.Dismissed = n.Dismissed || givenUp
+	n.Expired = n.Expired || s.expired[n.ID] || n.Kind == unknownSenders && !n.Dismissed && s.senderIsForgotten(n)
 	data.End = n.end(s.Now)
 	data.Dismissed = n.Dismissed
 	data.PeakCount = n.PeakCount

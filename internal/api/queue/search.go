@@ -67,6 +67,7 @@ type Search struct {
 	added      map[string]bool
 
 	dismissed  map[string]bool   // the problems with a dismissed item
+	expired    map[string]bool   // the problems with an item that is omitted as probably forged
 	proposed   map[string]bool   // the problems that an item has left only to await approval
 	incomplete map[part]bool     // where the search has reached a limit
 	closed     map[string]string // the assignments whose items were not found
@@ -83,7 +84,7 @@ type part struct{ kind, partner string }
 // search passes each open item to visit.
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
 	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, Now: time.Now(), queue: q, scope: scope, visit: visit,
-		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{},
+		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{}, expired: map[string]bool{},
 		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
 	if s.dismissals, err = s.readDismissals(ctx); err != nil {
 		return nil, err

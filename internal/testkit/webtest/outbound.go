@@ -50,7 +50,8 @@ func (r *Rig) enableSending() {
 		note string) (*outbound.Message, error) {
 		audit := func(ctx context.Context, tx pgx.Tx, _ *outbound.Message) error {
 			return r.Services.Accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role,
-				Action: "outbound." + string(action), Subject: m.ID.String(), Partner: m.Partner})
+				Action: "outbound." + string(action), Subject: m.ID.String(), Partner: m.Partner,
+				Detail: fmt.Appendf(nil, `{"status": %q}`, m.Status)})
 		}
 		return store.Act(ctx, m, outbound.Request{Action: action, By: by.Person, Note: note, Audit: audit})
 	}

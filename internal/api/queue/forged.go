@@ -1,0 +1,59 @@
+package queue
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/journal"
+)
+
+// settingsDelay is how long after a change of a partner a gateway may still use the former settings.
+const settingsDelay = time.Minute
+
+// withoutForged omits the refusals that would let anyone keep a row open for good. open are those of one partner and
+// transport, and delivered is the time of its latest verified request.
+//
+// A refusal is omitted if its reason has also occurred in each of the two weeks before the queue's window, and the partner has
+// since passed verification under the settings that refused it. After a certificate renewal the partner passes only under
+// new settings, so those refusals stay.
+func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery, delivered time.Time) ([]*journal.Delivery, error) {
+	chronic := map[string]bool{} // by reason
+	var changed time.Time
+	for _, d := range open {
+		if _, known := chronic[d.Outcome]; known || !d.Received.Before(delivered) {
+			continue
+		}
+		var err error
+		if chronic[d.Outcome], err = s.recursWeekly(ctx, d); err != nil {
+			return nil, err
+		}
+		if chronic[d.Outcome] && changed.IsZero() {
+			revisions, err := s.Partners.History(ctx, d.Partner, 0, 1)
+			if err != nil || len(revisions) == 0 {
+				return open, err
+			}
+			changed = revisions[0].Applied.Add(settingsDelay)
+		}
+	}
+	return slices.DeleteFunc(open, func(d *journal.Delivery) bool {
+		forged := chronic[d.Outcome] && d.Received.After(changed) && d.Received.Before(delivered)
+		if forged {
+			s.expired[Item{kind: s.kind, Reason: d.Outcome, QueueItem: api.QueueItem{Partner: d.Partner}}.problemID()] = true
+		}
+		return forged
+	}), nil
+}
+
+// recursWeekly reports whether requests like d were refused in each of the two weeks before the queue's window.
+func (s *Search) recursWeekly(ctx context.Context, d *journal.Delivery) (bool, error) {
+	for _, end := range []time.Time{s.Now.Add(-Window), s.Now.Add(-2 * Window)} {
+		rows, err := s.Journal.List(ctx, journal.Filter{Partners: []string{d.Partner}, Transport: d.Transport, Verdict: refused,
+			Outcome: d.Outcome, After: end.Add(-Window), Before: end, Limit: 1})
+		if len(rows) == 0 {
+			return false, err
+		}
+	}
+	return true, nil
+}

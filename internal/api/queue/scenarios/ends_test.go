@@ -1,0 +1,122 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+// forgeForWeeks leaves AS2 requests with bad signatures, one every two days, of which four are in the queue's window.
+func (r *rig) forgeForWeeks(weeks int) {
+	r.MustExec(`update partner_revision set applied_at = applied_at - interval '30 days'`)
+	for age := weeks * 7 / 2 * 2; age >= 0; age -= 2 {
+		r.deliver("acme", fmt.Sprint("forged ", age), "sealed", "authentication-failed")
+		at := time.Now().Add(-time.Duration(age) * day)
+		r.exec(`update delivery set received_at = '%s', delivery_id = ('%012x' || substr(delivery_id::text, 14))::uuid
+			where transport_id = 'as2:NORTH:forged %d'`, at.Format(time.RFC3339Nano), at.UnixMilli(), age)
+	}
+}
+
+func TestForgedSignaturesCannotKeepARowOpenForGood(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.forgeForWeeks(3)
+	r.wantRows("refusal", "high 4")
+	r.wantEnds("")
+	r.receive("", invoice("acme", 1)) // HTTP does not show that its signatures work
+	r.wantRows("refusal", "high 4")
+	r.deliver("acme", "2", invoice("acme", 2), "")
+	r.wantRows("refusal")
+	r.wantEnds("expired 4")
+}
+
+func TestRefusalsThatMayBeGenuineOutlastADelivery(t *testing.T) {
+	t.Parallel()
+	t.Run("they began less than two weeks ago", func(t *testing.T) {
+		t.Parallel()
+		r := newRig(t)
+		r.forgeForWeeks(1)
+		r.deliver("acme", "new", invoice("acme", 1), "")
+		r.wantRows("refusal", "medium 4")
+	})
+	t.Run("a certificate is renewed among forged requests", func(t *testing.T) {
+		t.Parallel()
+		r := newRig(t)
+		r.forgeForWeeks(3)
+		for n := range 20 {
+			r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed")
+		}
+		r.MustApply(withSettings("as2: {names: [ACME]}", "")) // a new revision, as when a certificate is registered
+		r.deliver("acme", "new", invoice("acme", 1), "")
+		r.wantRows("refusal", "medium 24")
+		r.wantEnds("")
+	})
+}
+
+func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
+	t.Parallel()
+	ask := func(r *rig, method, path, body string) {
+		r.T.Helper()
+		if a := r.Ask(r.Tokens[accounts.Admin], method, path, body, "Content-Type", "application/json"); a.Status >= http.StatusMultipleChoices {
+			r.T.Fatalf("%s: %d %s", path, a.Status, a.Body)
+		}
+	}
+	deleting := func(path string) func(*rig) { return func(r *rig) { ask(r, "DELETE", path, "") } }
+	for name, c := range map[string]struct {
+		kind   string
+		giveUp func(r *rig) // the cause acme of the kind's scenario
+	}{
+		"dead letter": {"dead_letter", func(r *rig) {
+			ask(r, "POST", "/deadletters/discard", fmt.Sprintf(`{"letters": [{"partner": "acme", "message_id": %q}], "reason": "our_fault"}`,
+				r.rows("dead_letter")[0].Members[0].Letter.MessageID))
+		}},
+		"parked event": {"parked_events", func(r *rig) {
+			ask(r, "POST", "/subscriptions/acme/dismiss", fmt.Sprintf(`{"partner": "p1", "event_id": %q, "reason": "not needed"}`,
+				r.One(`select event_id::text from subscription_event where subscription = 'acme'`)))
+		}},
+		"subscription with parked events": {"parked_events", deleting("/subscriptions/acme")},
+		"failing subscription":            {"subscription", deleting("/subscriptions/acme")},
+		"failing source":                  {"source", deleting("/sources/acme")},
+		"gap": {"gap", func(r *rig) {
+			ask(r, "POST", r.One(`select '/gaps/acme/' || gap_id || '/dismiss' from sequence_gap where partner_id = 'acme'`), `{"reason": "unused"}`)
+		}},
+		"email": {"mail", func(r *rig) {
+			ask(r, "POST", r.One(`select '/sources/' || source || '/rejected/' || record_id || '/dismiss' from source_record where reason = 'acme'`),
+				`{"reason": "spam"}`)
+		}},
+		"outbound message": {"send", scenarios()["send"].fix},
+		"withheld originals": {"uncertain_originals", func(r *rig) {
+			ask(r, "POST", "/recovery/originals", `{"decision": "skip", "files": 1}`)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, s := newRig(t), scenarios()[c.kind]
+			if s.setUp != nil {
+				s.setUp(r)
+			}
+			s.occur(r, "acme", 1)
+			id := r.rows(c.kind)[0].ID
+			wantEnds := func(want string) {
+				t.Helper()
+				r.notify()
+				if got := r.One(`select coalesce(string_agg(body->>'end', ' ' order by event_id), '') from outbox
+					where type = 'problem.closed' and body->>'problem_id' = '` + id + `'`); got != want {
+					t.Fatalf("ends: %q, want %q", got, want)
+				}
+			}
+			wantEnds("")
+			c.giveUp(r)
+			wantEnds("dismissed")
+			if c.kind == "dead_letter" || c.kind == "parked_events" { // the decision does not extend to a recurrence
+				s.occur(r, "acme", 2)
+				wantEnds("dismissed")
+				s.fix(r)
+				wantEnds("dismissed resolved")
+			}
+		})
+	}
+}
