@@ -125,6 +125,8 @@ type QueueItem struct {
 	Request string `json:"resend_request,omitempty"`
 
 	Change string `json:"change,omitempty"` // The group of a drift
+	// For a drift with several payloads, their number. Each may hold other documents
+	Payloads int `json:"payloads,omitempty"`
 	// Whether the bank account or the payee changed, or may have changed
 	PaymentChange bool `json:"payment_change,omitempty"`
 	// For a drift with payment_change, what the comparison found

@@ -35,7 +35,7 @@ func (r *rig) missing() (n int) {
 // counted returns how much the open rows count, and a description of them.
 func (r *rig) counted() (n int, description string) {
 	for _, row := range r.rows() {
-		count := 1
+		count := max(row.Payloads, 1)
 		if row.Problem != nil {
 			count = row.Problem.Count
 		}

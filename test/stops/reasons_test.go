@@ -18,12 +18,10 @@ import (
 
 // Why a reason has no scenario.
 const (
-	noPartner  = "the request is refused before it names a partner"
-	noDocument = "the request has no document"
-	otherName  = "it is only the name in the response; the reasons behind it have scenarios"
-	decided    = "the payload is stored, and a drift or dead letter counts it; the queue's own scenarios cover those"
-	overload   = "it needs an exhausted resource; the queue's scenarios cover how an overload is counted"
-	sameCourse = "it is hard to cause twenty times, and is counted by the same code as "
+	noPartner   = "the request is refused before it names a partner"
+	noDocument  = "the request has no document"
+	otherName   = "it is only the name in the response; the reasons behind it have scenarios"
+	unreachable = "a client certificate must have a registered key, and a key that is too short cannot be registered"
 )
 
 var withoutScenario = map[string]string{
@@ -31,12 +29,7 @@ var withoutScenario = map[string]string{
 	"as2/unawaited-mdn": noDocument, "as2/unproven-mdn": noDocument, "as2/unreadable-mdn": noDocument,
 	"as4/error-signal": noDocument, "as4/invalid-receipt": noDocument, "as4/feature-not-supported": noDocument,
 	"http/unauthorized": otherName, "http/unavailable": otherName, "as4/delivery-failure": otherName, "as4/other": otherName,
-	"http/payload-drift": decided, "http/replaced": decided, "http/try-again": decided, "http/not-processed": decided,
-	"http/in-progress": overload, "http/too-many-at-once": overload, "http/spool-share": overload, "http/spool-full": overload,
-	"as2/spool-share": overload, "as2/spool-full": overload, "as2/memory": overload,
-	"http/request-timeout": sameCourse + "incomplete-body", "as2/request-timeout": sameCourse + "incomplete-body",
-	"as4/request-timeout": sameCourse + "incomplete-body", "http/not-durable": sameCourse + "disk-low",
-	"http/key-too-short": sameCourse + "unknown-certificate", "as4/message-expired": sameCourse + "failed-authentication",
+	"http/key-too-short": unreachable,
 }
 
 // reasonsInSource finds the reasons that are in no exported list. Those of the gateway are tested over HTTP.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/x509"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,15 +16,19 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
 // refusalsInCI has a pause, a refusal before authentication, and one that the journal records.
 var refusalsInCI = []string{"http/paused", "http/unknown-token", "as2/authentication-failed"}
 
+// loggedOutcomes has the outcome of the refusals that are logged without a reason.
+var loggedOutcomes = map[string]string{"internal-error": "failed", "in-progress": "busy", "too-many-at-once": "crowded"}
+
 // refusals returns a scenario for each reason for which ingress refuses a known partner. Its name is the transport and the
 // reason, which the gateway must log.
 func refusals() []scenario {
-	list := slices.Concat(httpRefusals(), certificateRefusals(), rejections(), as2Refusals(), as4Refusals())
+	list := slices.Concat(httpRefusals(), certificateRefusals(), rejections(), undecided(), overloads(), as2Refusals(), as4Refusals())
 	for i, s := range list {
 		list[i].inCI = slices.Contains(refusalsInCI, s.name)
 		if s.recover == nil {
@@ -36,7 +41,11 @@ func refusals() []scenario {
 				s.send(r, n)
 			}
 			_, reason, _ := strings.Cut(s.name, "/")
-			if n == stopped && reason != "internal-error" && r.gateway.Record("reason", reason) == nil { // an internal error is logged without one
+			field := "reason"
+			if outcome, ok := loggedOutcomes[reason]; ok {
+				field, reason = "outcome", outcome
+			}
+			if n == stopped && r.gateway.Record(field, reason) == nil {
 				r.t.Fatalf("no request was refused for this reason: %v", r.gateway.Record("level", "WARN"))
 			}
 		}
@@ -105,6 +114,12 @@ func httpRefusals() []scenario {
 		must(r.t, err)
 		return token
 	}
+	assumeDurable := func(value string) func(*rig) {
+		return func(r *rig) {
+			r.execSQL(fmt.Sprintf(`alter database %q set edigw.assume_durable = %s`, r.db.Config().ConnConfig.Database, value))
+			r.restart()
+		}
+	}
 	renewToken := func(r *rig) { r.token = issueToken(r, "acme") }
 	return []scenario{
 		{name: "http/paused", stop: pausePartner, repair: resumePartner},
@@ -123,6 +138,7 @@ func httpRefusals() []scenario {
 		{name: "http/unsupported-content-type", send: withHeader("Content-Type", "multipart/form-data; boundary=x")},
 		{name: "http/empty", send: withBody(func(string) string { return "" })},
 		{name: "http/incomplete-body", send: func(r *rig, n int) { r.cutOff(r.request(n)) }},
+		{name: "http/request-timeout", send: stalling((*rig).request)},
 		{name: "http/content-too-large", setUp: restartWith("EDIGW_MAX_BODY=10000"), send: withBody(padded(10000))},
 		{name: "http/compression-ratio", send: func(r *rig, n int) {
 			request := r.requestWith(n, compressed(r, padded(beyondRatio)(invoice(n))))
@@ -136,6 +152,7 @@ func httpRefusals() []scenario {
 		{name: "http/disk-low", repair: restartWith("EDIGW_DISK_LOW=1"), stop: func(r *rig) {
 			restartWith("EDIGW_DATABASE_VOLUME="+r.t.TempDir(), "EDIGW_DISK_LOW=4611686018427387904")(r)
 		}},
+		{name: "http/not-durable", stop: assumeDurable("off"), repair: assumeDurable("on")}, // the tests' server has fsync off
 		{name: "http/internal-error", repair: execute(`drop trigger fails on inbox`),
 			stop: execute(`create function fails() returns trigger language plpgsql as $$ begin raise 'no room' using errcode = 'disk_full'; end $$;
 				create trigger fails before insert on inbox for each row execute function fails()`)},
@@ -172,13 +189,55 @@ func certificateRefusals() []scenario {
 	}
 }
 
-// rejections has the payloads that are stored, but not accepted.
-func rejections() []scenario {
-	reevaluate := func(r *rig) {
-		for _, row := range r.rows() {
-			r.run("queue", "resolve", row.ID)
+// reevaluate runs the action of each row.
+func reevaluate(r *rig) {
+	for _, row := range r.rows() {
+		r.run("queue", "resolve", row.ID)
+	}
+}
+
+// undecided has the payloads that are stored as a drift or dead letter.
+func undecided() []scenario {
+	failing := func(settings ...string) func(*rig) {
+		return func(r *rig) {
+			set(append(settings, "on_dead=refuse")...)(r)
+			r.execSQL(`create function fails() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
+				create trigger fails before insert on document for each row when (new.number like 'RE-%') execute function fails()`)
 		}
 	}
+	working := execute(`drop trigger fails on document`)
+	underFirstID := withHeader("Idempotency-Key", number(0))
+	return []scenario{
+		{name: "http/payload-drift", send: underFirstID, repair: set("transport_id=unreliable"), recover: func(r *rig) {
+			for n := 1; n <= stopped; n++ {
+				underFirstID(r, n)
+			}
+		}},
+		{name: "http/try-again", stop: failing(), repair: working},
+		{name: "http/not-processed", stop: failing("attempts=1"), repair: working, recover: reevaluate},
+		{name: "http/replaced", stop: failing(), repair: working, dismissed: true,
+			send: func(r *rig, n int) { // the sender uses the IDs of a failed invoice for another, and then retries the first
+				r.send(n)
+				withBody(func(text string) string { return strings.Replace(text, "RE-", "OTHER-", 1) })(r, n)
+				r.send(n)
+			},
+			recover: func(r *rig) {
+				for n := 1; n <= stopped; n++ {
+					r.do(r.requestWith(100+n, webtest.Invoice{Reference: fmt.Sprint(2000 + n), Number: number(n), Total: "119.00"}.Text()))
+				}
+				r.awaitArrival("before the dead letters are discarded")
+				var dead api.Page[api.DeadLetter]
+				_, err := r.api.Call(r.t.Context(), http.MethodGet, "/deadletters", nil, nil, &dead)
+				must(r.t, err)
+				for _, l := range dead.Items {
+					r.run("messages", "deadletters", "discard", "acme", l.MessageID, "--digest", l.SHA256, "--reason", "our_fault")
+				}
+			}},
+	}
+}
+
+// rejections has the payloads that are stored, but not accepted.
+func rejections() []scenario {
 	// A correction needs a new transport ID.
 	changed := func(old, new string) func(*rig, int) {
 		return func(r *rig, n int) {
@@ -245,6 +304,7 @@ func as2Refusals() []scenario {
 		{name: "as2/unsupported-content-encoding", send: withField("Content-Encoding", "gzip")},
 		{name: "as2/content-too-large", stop: restartWith("EDIGW_MAX_BODY=10000"),
 			send: with(func(_ *rig, m *as2Message) { m.text = padded(10000)(m.text) })},
+		{name: "as2/request-timeout", send: stalling(func(r *rig, n int) *http.Request { return r.as2Request(n, func(*as2Message) {}) })},
 		{name: "as2/incomplete-body", send: func(r *rig, n int) { r.cutOff(r.as2Request(n, func(*as2Message) {})) }},
 	}
 	for i := range list {
@@ -252,6 +312,9 @@ func as2Refusals() []scenario {
 	}
 	return list
 }
+
+const expiredTimestamp = `<u:Timestamp xmlns:u="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-utility-1.0.xsd">` +
+	`<u:Expires>2020-01-01T00:00:00Z</u:Expires></u:Timestamp>`
 
 func as4Refusals() []scenario {
 	with := func(edit func(*rig, *as4Message)) func(*rig, int) {
@@ -288,6 +351,8 @@ func as4Refusals() []scenario {
 		{name: "as4/mime-inconsistency", send: replacing("Content-Transfer-Encoding: binary\r\nContent-ID: <payload", "Content-Transfer-Encoding: other\r\nContent-ID: <payload")},
 		{name: "as4/decompression-failure", send: declaringGzip(func(*rig) string { return "not compressed" })},
 		{name: "as4/compression-ratio", send: declaringGzip(func(r *rig) string { return compressed(r, padded(beyondRatio)("UNB")) })},
+		{name: "as4/message-expired", send: replacing("</wsse:Security>", expiredTimestamp+"</wsse:Security>")},
+		{name: "as4/request-timeout", send: stalling(func(r *rig, n int) *http.Request { return r.as4Request(n, func(*as4Message) {}) })},
 		{name: "as4/incomplete-body", send: func(r *rig, n int) { r.cutOff(r.as4Request(n, func(*as4Message) {})) }},
 	}
 	for i := range list {

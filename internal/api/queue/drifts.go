@@ -49,8 +49,13 @@ func ItemOf(a *dedup.Alert) Item {
 		item.Number, item.More = a.Documents[0], len(a.Documents)-1
 		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
 	}
-	if a.Kind == dedup.KindInterchange && a.DigestsSeen() > 1 { // the row's number and amount are those of the payload at issue
-		item.Summary = locale.Say("queue.several_payloads", item.Summary, a.DigestsSeen())
+	if n := a.DigestsSeen(); n > 1 && a.Kind != dedup.KindDocument { // the row's number and amount are those of one payload
+		key := "queue.several_payloads"
+		if a.Kind == dedup.KindTransport {
+			key = "queue.several_transport_payloads"
+		}
+		item.Summary = locale.Say(key, item.Summary, n)
+		item.Payloads = n
 	}
 	if a.State == "awaiting_approval" && a.Proposed != nil {
 		item.Kind = api.QueueApproval

@@ -30,6 +30,9 @@ func findDrifts(ctx context.Context, s *Search) (err error) {
 			item.Count = a.DigestsSeen()
 			item.action = api.ActionResolve
 			item.list = api.WithQuery("/drift/cause", "partner", a.Partner, "cause", cause)
+		} else if summary := item.Summary; item.Payloads > 1 {
+			item.Count = item.Payloads
+			item.summarise = func(int) string { return summary }
 		} else {
 			s.groupByDifference(&item, a)
 		}

@@ -161,6 +161,7 @@ queue.item.failure: Failure
 queue.item.send: Outbound message
 queue.item.mail: Email
 queue.item.warning: Warning
+queue.several_transport_payloads: "{0} (one of {1} payloads, which may concern other documents)"
 queue.several_payloads: "{0} (the most serious of {1} payloads, which may concern other documents)"
 queue.change.payment: Bank details
 queue.change.duplicate: Suspected duplicate
