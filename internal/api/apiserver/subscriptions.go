@@ -226,10 +226,26 @@ func (c *call) putSubscription() error {
 	if err != nil {
 		return err
 	}
-	if err := c.change("subscription.applied", spec.Name, "", do, secrets.Audited(spec)); err != nil {
+	existing, err := c.api.Subscriptions.List(c.ctx())
+	if err != nil {
+		return err
+	}
+	detail := secrets.Audited(spec)
+	if slices.ContainsFunc(existing, func(s *outbox.Subscription) bool { return s.Name == spec.Name && narrows(&s.Spec, &spec) }) {
+		detail["narrowed"] = true
+	}
+	if err := c.change("subscription.applied", spec.Name, "", do, detail); err != nil {
 		return err
 	}
 	return c.tellSubscription(spec.Name, http.StatusOK)
+}
+
+// narrows reports whether a change of a subscription drops a type or partner, and with it the events that wait.
+func narrows(before, after *outbox.Spec) bool {
+	drops := func(before, after []string) bool { // an empty list selects everything
+		return len(after) > 0 && (len(before) == 0 || slices.ContainsFunc(before, func(s string) bool { return !slices.Contains(after, s) }))
+	}
+	return drops(before.Wants(), after.Wants()) || drops(before.Partners, after.Partners)
 }
 
 func (c *call) deleteSubscription() error {

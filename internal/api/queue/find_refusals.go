@@ -40,6 +40,11 @@ func findRefusals(ctx context.Context, s *Search) error {
 			return err
 		}
 		verified := slices.DeleteFunc(latest, func(d *journal.Delivery) bool { return d.Verdict == refused })
+		if connection[1] == "http" {
+			if err := s.forgetReusedIDs(ctx, refusals); err != nil {
+				return err
+			}
+		}
 		open := notResent(refusals, verified)
 		if len(verified) > 0 {
 			if open, err = s.withoutStored(ctx, open); err != nil {
@@ -79,9 +84,20 @@ func notResent(refusals, verified []*journal.Delivery) (open []*journal.Delivery
 	return open
 }
 
-// withoutStored omits the refusals under whose transport ID a later delivery is stored. It finds the resends that further
-// traffic has pushed out of the latest journal rows.
-func (s *Search) withoutStored(ctx context.Context, refusals []*journal.Delivery) ([]*journal.Delivery, error) {
+// forgetReusedIDs clears the transport IDs that were in use before their refusal. An HTTP sender may give every payload the
+// same ID, which then identifies neither a retry nor a resend.
+func (s *Search) forgetReusedIDs(ctx context.Context, refusals []*journal.Delivery) error {
+	keys, err := s.transportKeys(ctx, refusals)
+	for _, d := range refusals {
+		if k := keys[dedup.Ref{Partner: d.Partner, ID: d.TransportID}]; k != nil && k.FirstAt.Before(d.Received) {
+			d.TransportID = ""
+		}
+	}
+	return err
+}
+
+// transportKeys returns the stored keys that have the transport ID of a refusal.
+func (s *Search) transportKeys(ctx context.Context, refusals []*journal.Delivery) (map[dedup.Ref]*dedup.Key, error) {
 	var refs []dedup.Ref
 	for _, d := range refusals {
 		if d.TransportID != "" {
@@ -89,9 +105,15 @@ func (s *Search) withoutStored(ctx context.Context, refusals []*journal.Delivery
 		}
 	}
 	if refs == nil {
-		return refusals, nil
+		return nil, nil
 	}
-	keys, err := s.Inbox.Several(ctx, dedup.SortRefs(refs), nil)
+	return s.Inbox.Several(ctx, dedup.SortRefs(refs), nil)
+}
+
+// withoutStored omits the refusals under whose transport ID a later delivery is stored. It finds the resends that further
+// traffic has pushed out of the latest journal rows.
+func (s *Search) withoutStored(ctx context.Context, refusals []*journal.Delivery) ([]*journal.Delivery, error) {
+	keys, err := s.transportKeys(ctx, refusals)
 	return slices.DeleteFunc(refusals, func(d *journal.Delivery) bool {
 		k := keys[dedup.Ref{Partner: d.Partner, ID: d.TransportID}]
 		return k != nil && k.Current() != nil && bytes.Compare(k.Current().DeliveryID[:], d.ID[:]) > 0

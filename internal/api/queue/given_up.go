@@ -16,9 +16,19 @@ type surrender struct {
 }
 
 // surrenderDetail has the fields of an audit entry's detail that identify a problem.
-type surrenderDetail struct{ Source, Cause, Status string }
+type surrenderDetail struct {
+	Source, Cause, Status string
+	Narrowed              bool
+}
 
 func itemOfSubject(e accounts.Entry, _ surrenderDetail) Item { return Item{Reason: e.Subject} }
+
+func itemOfNarrowing(e accounts.Entry, d surrenderDetail) (item Item) {
+	if d.Narrowed {
+		item.Reason = e.Subject
+	}
+	return item
+}
 
 func itemOfSend(e accounts.Entry, d surrenderDetail) Item {
 	return Item{Reason: d.Status, QueueItem: api.QueueItem{Partner: e.Partner}}
@@ -30,7 +40,7 @@ var surrenders = map[string][]surrender{
 	"gap":           {{"gap.dismissed", nil}},
 	lostMessages:    {{"recovery.closed", nil}},
 	"parked_events": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
-	"subscription":  {{"subscription.deleted", itemOfSubject}},
+	"subscription":  {{"subscription.deleted", itemOfSubject}, {"subscription.applied", itemOfNarrowing}},
 	"source":        {{"source.deleted", itemOfSubject}},
 	"send":          {{"outbound.cancel", itemOfSend}, {"outbound.close", itemOfSend}},
 	"mail": {{"source.record_dismissed", func(_ accounts.Entry, d surrenderDetail) Item {

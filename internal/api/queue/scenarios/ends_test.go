@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/server/recovery"
 )
 
 // forgeForWeeks leaves AS2 requests with bad signatures, one every two days, of which four are in the queue's window.
@@ -56,6 +59,23 @@ func TestRefusalsThatMayBeGenuineOutlastADelivery(t *testing.T) {
 	})
 }
 
+func TestAConstantIdempotencyKeyNeitherMergesNorEndsRefusals(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.receive("file.edi", invoice("acme", 1))
+	for range 3 {
+		_, err := r.Gateway.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.Directory.Partner("acme"),
+			TransportID: dedup.TransportKey("http", "north", "file.edi"), Received: time.Now(),
+			Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "expired-certificate"}})
+		if err == nil {
+			t.Fatal("the request was accepted")
+		}
+	}
+	r.wantRows("refusal", "high 3")
+	r.receive("file.edi", invoice("acme", 2))
+	r.wantRows("refusal", "medium 3")
+}
+
 func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
 	t.Parallel()
 	ask := func(r *rig, method, path, body string) {
@@ -79,7 +99,15 @@ func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
 		}},
 		"subscription with parked events": {"parked_events", deleting("/subscriptions/acme")},
 		"failing subscription":            {"subscription", deleting("/subscriptions/acme")},
-		"failing source":                  {"source", deleting("/sources/acme")},
+		"partner of a failing subscription": {"subscription", func(r *rig) {
+			ask(r, "PUT", "/subscriptions/acme", `{"types": ["document.*"], "partners": ["bolt"],
+				"folder": {"name": "erp"}}`)
+		}},
+		"messages lost in a restore": {"lost_messages", func(r *rig) {
+			r.must(r.Services.Accounts.Audit(r.T.Context(), r.Pool, accounts.Entry{Who: "olga", Role: accounts.Admin, Action: recovery.Closed, Partner: "acme"}))
+			r.losses = nil
+		}},
+		"failing source": {"source", deleting("/sources/acme")},
 		"gap": {"gap", func(r *rig) {
 			ask(r, "POST", r.One(`select '/gaps/acme/' || gap_id || '/dismiss' from sequence_gap where partner_id = 'acme'`), `{"reason": "unused"}`)
 		}},
