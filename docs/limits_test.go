@@ -41,7 +41,7 @@ var limitSources = map[string][]string{
 	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole", "maxKept"},
 	"entity/*.go":               {"maxParameters", "maxPadding", "longestLabel"},
 	"wire/*.go":                 {"maxReadingHeader"},
-	"httpin/*.go":               {"maxItemBytes", "maxErrors"},
+	"httpin/*.go":               {"maxItemBytes", "maxErrors", "maxDigestedBody"},
 	"edifact/reader.go":         nil,
 	"x12/reader.go":             nil,
 	"edi/pass.go":               nil,

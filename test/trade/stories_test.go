@@ -302,6 +302,15 @@ func TestBatchesLeadToTheTruth(t *testing.T) {
 			s.expect(changed, 0)
 			s.expect(replaced, 0)
 		},
+		"a batch with two versions reuses a control reference": func(s *story) {
+			other, first := s.issue(1, glnOnly), s.issue(2, glnOnly)
+			other.document.number += "-1"
+			earlier := s.wrap(other)
+			s.deliver(earlier)
+			batch := s.wrap(first, s.revise(first, original, 380))
+			batch.reference = earlier.reference
+			s.deliver(batch)
+		},
 		"a batch returns to earlier values": func(s *story) {
 			a, b := s.issue(1, glnOnly), s.issue(2, glnOnly)
 			b.document.number += "-2"

@@ -80,7 +80,7 @@ func (p *pair) equalOnOneDay() bool {
 // compared. That needs the same items, and the same order, the same date or the mark of a correction.
 func (p *pair) mayBeChangedCopy() bool {
 	orders := p.headerOrders()
-	sameOrder := orders == agree && !msgtype.ClassOf(p.l.Class).FromBuyer()
+	sameOrder := p.citesSameOrder()
 	sameDate := compareText(p.e.Date, p.l.Date) == agree
 	switch {
 	case p.onlyHeaders, orders == differ, !sameOrder && !sameDate && !p.l.Corrects():
@@ -99,8 +99,7 @@ func (p *pair) mayBeChangedCopy() bool {
 // should then find out whether to set SharedOrder.
 func LinkedOnlyByOrder(earlier, later *Facts) bool {
 	p := pair{e: earlier, l: later}
-	return p.headerOrders() == agree && earlier.Class == later.Class && !msgtype.ClassOf(later.Class).FromBuyer() &&
-		p.supplierRelation().relation <= unknownParty
+	return p.citesSameOrder() && earlier.Class == later.Class && p.supplierRelation().relation <= unknownParty
 }
 
 // headerOrders compares the orders in the headers. An equal one says nothing if many suppliers cite it.
@@ -110,6 +109,11 @@ func (p *pair) headerOrders() outcome {
 		return unknown
 	}
 	return result
+}
+
+// citesSameOrder reports whether the headers link the documents by an order. The number of an order itself does not.
+func (p *pair) citesSameOrder() bool {
+	return p.headerOrders() == agree && !msgtype.ClassOf(p.l.Class).FromBuyer()
 }
 
 // orders is like headerOrders for all orders of two whole documents.

@@ -139,7 +139,7 @@ func (p *pair) byNumber() Result {
 
 func (p *pair) suspect(changes []compare.Change) Result {
 	return Result{Verdict: Suspect, Suspicion: p.suspicion(), Changes: changes, OtherGoods: p.otherGoods(),
-		SameSupplier: p.supplier.relation == sameParty, SameOrder: p.headerOrders() == agree,
+		SameSupplier: p.supplier.relation == sameParty, SameOrder: p.citesSameOrder(),
 		Reasons: append(p.agreements(), p.doubts(changes)...)}
 }
 

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 func (p *pair) suspicion() Suspicion {
@@ -45,7 +44,7 @@ func (p *pair) agreements() []Reason {
 	}
 	add(compareText(e.Date, l.Date) == agree, "same-date", "The issue dates are equal.")
 	add(p.totals() == agree, "same-total", "The totals are equal.")
-	add(p.headerOrders() == agree && !msgtype.ClassOf(l.Class).FromBuyer(), "same-order", "Both refer to the same order.")
+	add(p.citesSameOrder(), "same-order", "Both refer to the same order.")
 	add(p.lines() == agree, "same-lines", "The lines are equal.")
 	return list
 }

@@ -173,6 +173,7 @@ type Operator struct {
 type Held struct {
 	Alert uuid.UUID // a document with a greater ID arrived after the message was held
 	Shown uuid.UUID // the earlier document that the alert shows or that the operator has named, if any
+	Named bool      // the operator has named it
 }
 
 func (o *Operator) acceptsDrift() bool { return o != nil && o.Held == nil }

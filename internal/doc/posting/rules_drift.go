@@ -65,7 +65,7 @@ var driftRules = []Rule{
 			"correction.",
 		applies: func(s *situation) bool {
 			changesOriginal := s.kind == matchSuspect && s.with != nil && s.with.Live() && s.with.oneSupplier() &&
-				!s.foreign() && s.with.Interchange == s.Interchange
+				!s.foreign() && !s.with.Uncommitted && s.with.Interchange == s.Interchange
 			return s.Operator.AsNew && changesOriginal && !s.revises()
 		},
 		detail: func(s *situation, d *Decision) {

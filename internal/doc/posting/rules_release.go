@@ -161,7 +161,7 @@ func (s *situation) overtakenBy() *Candidate {
 	if s.repeatsLiveDocument() {
 		return nil
 	}
-	showsSupplier := slices.ContainsFunc(s.related, func(c Candidate) bool {
+	showsSupplier := o.Held.Named || slices.ContainsFunc(s.related, func(c Candidate) bool {
 		return (c.ID == o.Held.Shown || o.shows(c)) && c.inForce() && c.likelyOneSupplier()
 	})
 	shownIsLive := slices.ContainsFunc(s.related, func(c Candidate) bool { return c.ID == o.Held.Shown && c.Live() })

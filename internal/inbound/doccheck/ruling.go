@@ -106,7 +106,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	}
 	o := &posting.Operator{Replace: u.Replace, AsNew: u.AsNew, Superseded: u.live, Current: u.current}
 	if u.releases() {
-		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: cmp.Or(u.Original, u.shown[i])}
+		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: cmp.Or(u.Original, u.shown[i]), Named: u.Original != uuid.Nil}
 	}
 	return o
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/inbound/recheck"
 )
@@ -62,12 +63,14 @@ func (ck *Check) SettlesDrift() bool {
 func (m *matcher) queueRechecks(b *pgx.Batch) {
 	var related recheck.Documents
 	for _, group := range m.batch {
-		list := m.candidates[group]
-		if !slices.ContainsFunc(list, func(c *candidate) bool { return c.Uncommitted }) {
-			continue
+		extended := map[*dedup.Guard]bool{}
+		for _, c := range m.candidates[group] {
+			extended[c.Lineage] = extended[c.Lineage] || c.Uncommitted
 		}
-		for _, c := range list {
-			related.Add(c.Partner, c.ID, c.Facts.Number, c.messageID)
+		for _, c := range m.candidates[group] {
+			if m.void[c.ID] || extended[c.Lineage] {
+				related.Add(c.Partner, c.ID, c.Facts.Number, c.messageID)
+			}
 		}
 	}
 	related.Queue(b)

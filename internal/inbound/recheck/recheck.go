@@ -35,7 +35,7 @@ func (d *Documents) Queue(b *pgx.Batch) {
 	b.Queue(`
 		with posted as (
 			select partner collate "C" as partner, id, number, key collate "C" as key
-			from unnest($1::text[], $2::text[], $3::text[], $4::text[]) as p (partner, id, number, key)
+			from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::text[])) as p (partner, id, number, key)
 		), affected as (
 			select partner, key from posted
 			union
