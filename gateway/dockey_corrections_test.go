@@ -83,8 +83,13 @@ func TestHeldInvoiceCannotBeReleasedAfterItWasOvertaken(t *testing.T) {
 			r.sendBills(c.untilHeld...)
 			alert := r.alert()
 			r.sendBills(c.later)
-			if got := r.decideMessages(alert, c.choice); got.Settled != 1 || got.Posted != 0 || r.liveDocuments() != c.live {
-				t.Errorf("%q is live after %+v, want %q", r.liveDocuments(), got, c.live)
+			if c.later.function == "" { // an original may be the older of the two, so it settles nothing
+				r.refused(gateway.Decision{Alert: alert, Choice: c.choice}, gateway.DoesNotPost)
+			} else if got := r.decideMessages(alert, c.choice); got.Settled != 1 || got.Posted != 0 {
+				t.Errorf("ruling %+v", got)
+			}
+			if r.liveDocuments() != c.live {
+				t.Errorf("%q is live, want %q", r.liveDocuments(), c.live)
 			}
 		})
 	}
