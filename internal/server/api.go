@@ -49,6 +49,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 	return &web.API{
 		ConsoleURL: s.ConsoleURL, SSO: s.sso, Client: clientAddress(s.proxies), Front: s.publicEndpoint(publicKeys),
 		Settings: s.config.Settings, Version: s.config.Version, Stopping: s.stopping, Log: s.log,
+		NoWorkers: s.config.Workers == 0, NoEventWorkers: s.config.EventWorkers == 0,
 
 		// Stores.
 		Accounts: admin.accounts, Partners: admin.partners, Documents: documents.Store{Pool: pool},

@@ -144,6 +144,41 @@ func missingSecret() scenario {
 		repair: func(r *rig) { move(r, "mislaid", "erp") }}
 }
 
+// withoutDeferredWorkers stops the deferred jobs.
+func withoutDeferredWorkers() scenario {
+	return scenario{name: "delivery/no workers", inCI: true,
+		setUp: set("processing=deferred"), stop: restartWith("EDIGW_WORKERS=0"), repair: restartWith("EDIGW_WORKERS=2"),
+		send: afterLast(func(r *rig) {
+			if !long {
+				r.execSQL(`update job set due_at = due_at - interval '1 minute';
+					update delivery set received_at = received_at - interval '1 minute'`)
+			}
+		})}
+}
+
+// Without event workers no email can be sent either, so this stop is not a scenario of the table.
+func TestEventsWithoutWorkersAreCountedAndReportedAfterwards(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.subscribeOperators()
+	restartWith("EDIGW_EVENT_WORKERS=0")(r)
+	for n := 1; n <= stopped; n++ {
+		r.deliver(n, nil)
+	}
+	if !long {
+		r.execSQL(`update outbox set created_at = created_at - interval '1 minute'`)
+	}
+	r.awaitSQL("the stop has been reported", `exists (select from outbox where type = 'problem.opened')`)
+	r.restart()
+	if counted, rows := r.counted(); counted != stopped || r.missing() != stopped {
+		t.Errorf("%d documents are missing\n%s", r.missing(), rows)
+	}
+	restartWith("EDIGW_EVENT_WORKERS=4")(r)
+	r.awaitArrival("at the end")
+	r.awaitEmail("--event-workers")
+	r.awaitEnd("resolved")
+}
+
 func allDeliveryStops() []deliveryStop {
 	return []deliveryStop{
 		{[]string{"subscription.paused_at"}, scenario{name: "delivery/paused subscription", inCI: true,
@@ -155,6 +190,7 @@ func allDeliveryStops() []deliveryStop {
 			stop: command("outbound", "pause", "--reason", "Maintenance"), send: namesWhoPaused, repair: resumeDelivery}},
 		{[]string{"outgoing.database_oid"}, scenario{name: "delivery/moved database", stop: moveDatabase, repair: resumeDelivery}},
 		{[]string{"subscription.failure"}, missingSecret()},
+		{nil, withoutDeferredWorkers()},
 		{[]string{"subscription_stream.xid"}, stalledFeed()},
 		{[]string{"subscription_stream.attempts", "subscription_stream.due_at"}, scenario{name: "delivery/unavailable destination",
 			stop: respond(http.StatusServiceUnavailable), repair: respond(0)}},

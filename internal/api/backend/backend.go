@@ -47,6 +47,8 @@ type Services struct {
 	Journal          journal.Reader
 	Documents        documents.Store
 	Jobs             dedup.Jobs
+	NoWorkers        bool // this process leaves deferred jobs to others
+	NoEventWorkers   bool // likewise for events
 	Effects          outbox.Effects
 	Feed             outbox.Feed
 	Outgoing         outbox.Outgoing

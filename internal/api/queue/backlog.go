@@ -31,6 +31,10 @@ type backlog struct {
 	Problems              int
 }
 
+func (b backlog) hasOwnRow(stopped []stoppedStream) bool {
+	return slices.ContainsFunc(stopped, func(t stoppedStream) bool { return t.Subscription == b.Subscription && t.Partner == b.Partner })
+}
+
 // backlogs reads the streams of some subscriptions. Without owners it visits all partners, so call it only during a stop.
 func (s *Search) backlogs(ctx context.Context, subscriptions []string, owners ...string) ([]backlog, error) {
 	if len(owners) == 0 {
@@ -99,8 +103,7 @@ func (s *Search) addCatchingUp(ctx context.Context, item Item, subscriptions fun
 	item.Since = later(reported, s.Now.Add(-promptDelivery))
 	late, events := item.Since, 0
 	for _, b := range backlogs {
-		hasOwnRow := slices.ContainsFunc(stopped, func(t stoppedStream) bool { return t.Subscription == b.Subscription && t.Partner == b.Partner })
-		if b.Oldest != nil && b.Oldest.Before(late) && !hasOwnRow {
+		if b.Oldest != nil && b.Oldest.Before(late) && !b.hasOwnRow(stopped) {
 			events += b.Events
 			if b.Oldest.Before(item.Since) {
 				item.Since = *b.Oldest

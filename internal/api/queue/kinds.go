@@ -99,6 +99,7 @@ var Kinds = []Kind{
 	// The gateway itself.
 	{Name: "paused_delivery", Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered"},
 	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
+	{Name: "no_workers", Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true},
 	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
@@ -26,6 +27,7 @@ type Queue struct {
 	services *backend.Services
 	kinds    []Kind
 	unsent   unsentWatch
+	drained  atomic.Value // the latest database snapshot in which no event waited; see findUnattendedEvents
 }
 
 // New returns a queue of the gateway's kinds and the registered ones.

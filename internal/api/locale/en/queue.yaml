@@ -21,6 +21,12 @@ queue.paused_by_gateway.one: "The gateway has paused outbound delivery after a r
 queue.paused_by_gateway.other: "The gateway has paused outbound delivery after a restore or move. {0} events and messages are waiting."
 queue.catching_up.one: "1 delayed event has not been delivered yet."
 queue.catching_up.other: "{0} delayed events have not been delivered yet."
+queue.no_workers.one: "1 deferred interchange is waiting, because no gateway processes it. Start one with --workers set to 1 or more."
+queue.no_workers.other: "{0} deferred interchanges are waiting, because no gateway processes them. Start one with --workers set to 1 or more."
+queue.no_event_workers.one: "1 event is waiting, because no gateway sends it. Start one with --event-workers set to 1 or more."
+queue.no_event_workers.other: "{0} events are waiting, because no gateway sends them. Start one with --event-workers set to 1 or more."
+queue.jobs_catching_up.one: "1 delayed interchange has not been processed yet."
+queue.jobs_catching_up.other: "{0} delayed interchanges have not been processed yet."
 queue.disk.low: "Deliveries are refused, because disk space is low on {0}."
 queue.disk.unwritable: "The data directory is full or unwritable, so losses in a restore may go undetected. {0}"
 queue.archive.failing: Originals cannot be archived.
@@ -107,12 +113,13 @@ queue.partners.other: "{0} partners"
 queue.ends: Leaves the queue
 queue.ends.decided: When it is decided.
 queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers, or after seven days.
-queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
+queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.moved: When the folder has a partner's ID as its name, or the files have been removed. It expires a week after the watcher's last report.
 queue.ends.working: When it works again.
 queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
+queue.ends.worked_off: When a gateway has workers again, and they have cleared the backlog.
 queue.ends.assigned: When each email is assigned or dismissed.
 queue.ends.sent: When everything has been delivered.
 queue.ends.settled: When each is resent or closed.

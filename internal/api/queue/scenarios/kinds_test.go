@@ -215,6 +215,15 @@ func scenarios() map[string]scenario {
 				r.event(partner, "folder")
 			},
 			fix: func(r *rig) { r.change(outbox.Confirm("dana")) }},
+		"no_workers": {stops: true, setUp: (*rig).withoutWorkers,
+			occur: func(r *rig, cause string, n int) {
+				if cause == "acme" {
+					r.deferJob(n, "2 minutes")
+				} else {
+					r.overdueEvent()
+				}
+			},
+			fix: sql(`delete from job`)},
 		"disk": {stops: true, oneCause: true,
 			occur: func(r *rig, _ string, n int) {
 				r.exec(`insert into node (node_id, number, token, marked_at, low_space, disk_problem_since)

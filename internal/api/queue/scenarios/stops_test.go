@@ -87,3 +87,66 @@ func TestOnlyALastingFailureOfASubscriptionIsARow(t *testing.T) {
 	r.exec(`update subscription_event set since = now() - interval '61 seconds'`)
 	r.wantRows("subscription", "high 1")
 }
+
+func (r *rig) withoutWorkers() {
+	r.Services.NoWorkers = true
+	r.Services.NoEventWorkers = true
+	r.second = r.otherGateway()
+	r.subscribe("erp", "document.*")
+}
+
+func (r *rig) deferJob(n int, age string) {
+	r.exec(`insert into job (partner_id, message_id, payload_sha256, due_at, since)
+		values ('acme', '%d', sha256(''), now() - interval '%s', now() - interval '%[2]s')`, n, age)
+}
+
+func (r *rig) overdueEvent() {
+	r.exec(`update outbox set created_at = now() - interval '2 minutes' where event_id = '%s'`, r.event("acme"))
+}
+
+func TestDeferredJobsAreAStopOnlyIfNobodyWorksOnThem(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.withoutWorkers()
+	r.deferJob(1, "0")
+	r.wantRows("no_workers")
+	r.deferJob(2, "2 minutes")
+	r.deferJob(3, "2 minutes")
+	r.wantRows("no_workers", "high 3")
+
+	r.exec(`update job set lease_id = gen_random_uuid(), due_at = now() + interval '10 minutes' where message_id = '2'`)
+	r.wantRows("no_workers")
+	r.exec(`delete from job where message_id = '2'`)
+	r.receive("", invoice("acme", 2))
+	r.exec(`update delivery set transport = 'worker'`) // the worker is between two jobs
+	r.wantRows("no_workers")
+	r.exec(`update delivery set received_at = now() - interval '2 minutes'`)
+	row := r.wantRows("no_workers", "high 2")[0]
+
+	r.notify()
+	r.Services.NoWorkers = false
+	r.exec(`delete from job where message_id = '3'`)
+	r.wantRows("no_workers", "high 1")
+	r.exec(`delete from job`)
+	if r.notify(); r.events(row.ID) != "opened closed" {
+		t.Errorf("after the last job: %q", r.events(row.ID))
+	}
+}
+
+func TestWaitingEventsAreAStopOnlyIfNobodyLeasesTheirStreams(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.withoutWorkers()
+	r.wantRows("no_workers")
+	r.event("acme")
+	r.wantRows("no_workers")
+	r.overdueEvent()
+	r.overdueEvent()
+	r.wantRows("no_workers", "high 3")
+	r.deliverUpTo(1)
+	r.wantRows("no_workers")
+	r.exec(`update subscription_stream set due_at = now() - interval '2 minutes'`)
+	r.wantRows("no_workers", "high 2")
+	r.change(outbox.HoldAll("dana", "maintenance"))
+	r.wantRows("no_workers")
+}
