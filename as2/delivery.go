@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/unwrap"
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
@@ -107,6 +108,28 @@ func (o *opened) payload(d *gateway.Delivery, leads func([]byte) bool) error {
 		}
 	}
 	return nil
+}
+
+// digests identifies the payload of a refused message, so that a resend is recognised under a new Message-ID too. It returns
+// nil if the message was not opened, or has several EDI parts, of which one would not show that the others have arrived.
+func (o *opened) digests() [][]byte {
+	if o.m == nil || o.report != nil {
+		return nil
+	}
+	parts := o.m.Parts
+	if len(parts) > 1 {
+		parts = slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.EDI })
+	}
+	if len(parts) != 1 {
+		return nil
+	}
+	if o.memory != nil { // it was decoded
+		return refusals.Digests(parts[0].Body)
+	}
+	if body, ok := o.spooled.Payload.InMemory(); ok {
+		return refusals.Digests(body)
+	}
+	return [][]byte{o.spooled.SHA256[:]}
 }
 
 // selectParts makes the parts that are not attached the payload of d. attached is nil if none is.

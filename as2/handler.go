@@ -174,6 +174,9 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 			line.Signer = d.m.Signer.Label
 		}
 	}
+	if err != nil {
+		line.Request.Digests = d.digests()
+	}
 	d.close() // release before responding, because the sender may resend at once
 	if err == nil {
 		line.Status, line.Lost = h.acknowledge(w, d, line.Receipt)

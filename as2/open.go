@@ -64,10 +64,9 @@ func (o *opened) releaseMemory() {
 	}
 }
 
-// unauthenticated reports whether a message that must be signed failed before its signature was verified, so that anyone
-// could have sent it.
+// unauthenticated reports whether a message must be signed and has no verified signature, so that anyone could have sent it.
 func (o *opened) unauthenticated() bool {
-	return o.fault != nil && o.partner.AS2.SignatureRequired && (o.m == nil || !o.m.Signed)
+	return o.partner.AS2.SignatureRequired && (o.m == nil || !o.m.Signed)
 }
 
 // open identifies the partner and the message, reads the body and decodes it. The error is a *refusal, a

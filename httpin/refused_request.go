@@ -24,7 +24,7 @@ const (
 // describe returns what identifies the content of a refused request, so that its resend can be recognised. It must be called
 // before the response is sent, and does the same for every partner and sender.
 func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Request {
-	request := refusals.Request{HasContent: r.ContentLength != 0 || o.partner != nil}
+	request := refusals.Request{HasContent: r.ContentLength != 0 || o.partner != nil, Length: r.ContentLength}
 	switch {
 	case o.spooled != nil && o.spooled.Blank:
 	case o.spooled != nil:

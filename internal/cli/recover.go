@@ -100,6 +100,10 @@ func printRecovery(a *app, r *node.Report) error {
 				timeOr(r.LogBegins, "now"))
 		}
 	}
+	if len(r.Returns) > 0 {
+		b.WriteString("Requests that were refused after the restore point are no longer in the queue, and are not listed here. " +
+			"Ask the partners that had refusals to resend.\n")
+	}
 	if r.Warning != "" {
 		fmt.Fprintf(&b, "Before you resume outbound delivery: %s.\n", r.Warning)
 	}

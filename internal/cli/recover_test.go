@@ -116,3 +116,16 @@ func TestDoctorAndTheReportCannotTellWithoutAReceiptLog(t *testing.T) {
 	first.stop()
 	expect(serveGatewayOn(t, first.url), true, exitFindings)
 }
+
+func TestTheReportSaysThatARestoreErasesRefusals(t *testing.T) {
+	t.Parallel()
+	for _, returns := range [][]node.Return{nil, {{}}} {
+		var out strings.Builder
+		if err := printRecovery(&app{stdout: &out}, &node.Report{Returns: returns, LogOff: true}); err != nil {
+			t.Fatal(err)
+		}
+		if says := strings.Contains(out.String(), "refused after the restore point"); says != (returns != nil) {
+			t.Errorf("after %d restores: %s", len(returns), &out)
+		}
+	}
+}

@@ -18,17 +18,16 @@ import (
 
 // A request that failed verification has no key, and neither has an outbound message. As a letter, each is named by its ID.
 
-// storedEvidenceLetters lists the stored requests and receipts that the queue offers for re-evaluation, oldest first.
+// storedEvidenceLetters lists the stored requests and receipts that can be re-evaluated, oldest first.
 func (c *call) storedEvidenceLetters() (list []api.RefusedLetter, err error) {
 	wanted := c.text["message_id"]
 	if wanted != "" && uuid.Validate(wanted) != nil {
 		return nil, nil
 	}
-	items, err := c.api.queue.Items(c.ctx(), queue.Scope{Partner: c.text["partner"], Kinds: queue.ReevaluableKinds})
-	items = queue.ByRequest(items)
+	items, err := c.api.queue.StoredEvidence(c.ctx(), c.text["partner"])
 	slices.SortStableFunc(items, func(a, b queue.Item) int { return a.Since.Compare(b.Since) })
 	for _, item := range items {
-		if !item.HasStoredEvidence() || wanted != "" && wanted != item.ID {
+		if wanted != "" && wanted != item.ID {
 			continue
 		}
 		l := api.Letter{Partner: item.Partner, MessageID: item.ID, Messages: 1, LastAt: item.Since.Format(time.RFC3339)}
@@ -38,9 +37,6 @@ func (c *call) storedEvidenceLetters() (list []api.RefusedLetter, err error) {
 			l.Message = api.Prefix + api.Path("outbound", "messages", m.ID)
 		} else {
 			d := item.Refused[0]
-			if d.Payload == nil {
-				continue
-			}
 			l.SHA256 = hex.EncodeToString(d.SHA256)
 			l.State = dedup.Refused.String()
 			l.Told = d.Outcome

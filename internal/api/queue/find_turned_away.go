@@ -26,21 +26,31 @@ func (s *Search) findTurnedAway(ctx context.Context) error {
 		_ = s.Receiving.Refusals.Flush(ctx) // the log's own job retries, and reports the error
 	}
 	store := refusals.Store{Pool: s.Journal.Pool}
-	list, err := store.List(ctx, s.scope.Partner)
+	known, err := s.KnownPartners(ctx)
+	if err != nil {
+		return err
+	}
+	list, err := store.List(ctx, s.scope.Partner, known)
 	if err != nil {
 		return err
 	}
 	var ids []string
 	var settled []*refusals.Stored
 	byItem, openIDs := map[string][]*refusals.Stored{}, map[[2]string]bool{}
+	dismissed := map[string]time.Time{}
 	for _, r := range list {
+		id := api.ItemID("turned_away", r.Partner, r.Reason, r.Paused, r.Authenticated, r.Misaddressed)
+		if _, read := dismissed[id]; !read {
+			if dismissed[id], err = s.lastDismissal(ctx, id); err != nil {
+				return err
+			}
+		}
 		if done, err := s.isSettled(ctx, r); err != nil {
 			return err
-		} else if done {
+		} else if done || !r.Last.After(dismissed[id]) {
 			settled = append(settled, r)
 			continue
 		}
-		id := api.ItemID("turned_away", r.Partner, r.Reason, r.Paused, r.Authenticated, r.Misaddressed)
 		if byItem[id] == nil {
 			ids = append(ids, id)
 		}
@@ -75,21 +85,11 @@ func (s *Search) isSettled(ctx context.Context, r *refusals.Stored) (bool, error
 
 // addTurnedAway adds the item for the refusals of one partner and reason, which are ordered oldest first.
 func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.Stored) error {
-	dismissed, err := s.lastDismissal(ctx, id)
-	if err != nil {
-		return err
-	}
 	item := Item{QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "partner", Risk: "medium", Partner: list[0].Partner}}
 	var latest *refusals.Stored
 	var forged series
 	for _, r := range list {
-		if !r.Last.After(dismissed) {
-			continue
-		}
-		expires := r.First.Add(refusals.Retention)
-		if !r.Authenticated {
-			expires = r.First.Add(Window)
-		}
+		expires := r.Expires()
 		if !r.Authenticated && forged.isChronic(r.First) {
 			if delivered, err := s.deliveredSince(ctx, r.Partner, r.Last); err != nil {
 				return err

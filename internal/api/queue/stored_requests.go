@@ -3,15 +3,14 @@ package queue
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
 )
-
-// ReevaluableKinds are the kinds whose items can have a stored request or receipt.
-var ReevaluableKinds = []string{"refusal", "send"}
 
 // maxUnstored limits the requests that a row names as not stored.
 const maxUnstored = 100
@@ -19,10 +18,80 @@ const maxUnstored = 100
 // offerReevaluation gives an item of refused requests its action, if they are signed by their transport.
 func (s *Search) offerReevaluation(item *Item, list []*journal.Delivery) {
 	for _, d := range list {
-		if s.Reauthenticate != nil && (d.Transport == "as2" || d.Transport == "as4") {
+		if s.canReauthenticate(d) {
 			item.Refused = append(item.Refused, d)
 			item.action = api.ActionReevaluate
 		}
+	}
+}
+
+func (s *Search) canReauthenticate(d *journal.Delivery) bool {
+	return s.Reauthenticate != nil && (d.Transport == "as2" || d.Transport == "as4")
+}
+
+// StoredEvidence returns an item for each stored request and receipt that can be re-evaluated. That includes the requests that
+// have left the queue by age. An empty partner selects all.
+func (q *Queue) StoredEvidence(ctx context.Context, partner string) (items []Item, err error) {
+	s, err := q.search(ctx, Scope{Partner: partner, Kinds: []string{"send"}}, func(item Item) {
+		if item.HasStoredEvidence() {
+			items = append(items, item)
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	known, err := s.KnownPartners(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range known {
+		if partner != "" && partner != p.ID {
+			continue
+		}
+		requests, err := s.storedRequests(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, ByRequest([]Item{{Refused: requests, QueueItem: api.QueueItem{Partner: p.ID}}})...)
+	}
+	return items, nil
+}
+
+// storedRequests returns the latest stored attempt of each refused message that has neither arrived nor been dismissed. The
+// result is never nil.
+func (s *Search) storedRequests(ctx context.Context, p *partners.Partner) ([]*journal.Delivery, error) {
+	filter := journal.Filter{Partners: []string{p.ID}, Verdict: refused, Limit: rowsPerRound,
+		After: s.Now.Add(-min(p.Retention.Quarantine, p.Retention.DedupWindow))}
+	list, seen, dismissed := []*journal.Delivery{}, map[string]bool{}, map[string]time.Time{}
+	for {
+		page, err := s.Journal.List(ctx, filter)
+		if err != nil {
+			return nil, err
+		}
+		var open []*journal.Delivery
+		for _, d := range page {
+			if !s.canReauthenticate(d) || d.Payload == nil || seen[d.TransportID] {
+				continue
+			}
+			seen[d.TransportID] = d.TransportID != ""
+			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay()) // as in findRefusals
+			if _, read := dismissed[id]; !read {
+				if dismissed[id], err = s.lastDismissal(ctx, id); err != nil {
+					return nil, err
+				}
+			}
+			if d.Rule != journal.Reauthenticated && d.Received.After(dismissed[id]) {
+				open = append(open, d)
+			}
+		}
+		if open, err = s.withoutStored(ctx, open); err != nil {
+			return nil, err
+		}
+		if list = append(list, open...); len(page) < filter.Limit {
+			return list, nil
+		}
+		last := page[len(page)-1]
+		filter.From = &journal.Position{ID: last.ID, Seq: last.Seq}
 	}
 }
 

@@ -18,7 +18,7 @@ func (d *doctor) pausedPartners(ctx context.Context, pool *pgxpool.Pool) {
 	all, err := store.List(ctx)
 	var list []*refusals.Stored
 	if err == nil {
-		list, err = refusals.Store{Pool: pool}.List(ctx, "")
+		list, err = refusals.Store{Pool: pool}.List(ctx, "", all)
 	}
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)
@@ -43,7 +43,7 @@ func (d *doctor) pausedPartners(ctx context.Context, pool *pgxpool.Pool) {
 			d.Fail(check, "resume it with `edigw partners set "+p.ID+" state=active` and ask it to resend, or ask it to stop sending",
 				"partner %s was paused by %s; requests refused in the last 30 days: %d", p.ID, by, refused[p.ID])
 		default:
-			d.Pass(check, "partner %s was paused by %s, and none of its requests has been refused", p.ID, by)
+			d.Pass(check, "partner %s was paused by %s, and no refused request is waiting to be resent", p.ID, by)
 		}
 	}
 }

@@ -17,7 +17,10 @@ import (
 // Retention is how long a refusal is stored after its first request.
 const Retention = 30 * 24 * time.Hour
 
-// The number of refusals that are stored individually for each partner.
+// unauthenticatedLifetime is how long a refusal counts that anyone could have caused.
+const unauthenticatedLifetime = 7 * 24 * time.Hour
+
+// The number of unexpired refusals that are stored individually for each partner.
 const (
 	maxAuthenticated   = 10000
 	maxUnauthenticated = 1000
@@ -27,6 +30,7 @@ const (
 type Request struct {
 	HasContent bool     // a document may be missing because of the refusal
 	Digests    [][]byte // see Digests; nil if the payload was not read
+	Length     int64    // of the body, if every attempt of a message has the same; otherwise 0
 	Journalled bool     // the journal records it, unless the partner's daily quota is used up
 }
 
@@ -57,10 +61,20 @@ type Refusal struct {
 
 func (r *Refusal) identified() bool { return r.TransportID != "" || r.Digests != nil }
 
+// Expires returns the time from which r is no longer reported.
+func (r *Refusal) Expires() time.Time {
+	return r.First.Add(quota{r.Partner, r.Authenticated}.lifetime())
+}
+
 // identify sets the ID, which the attempts of one message share. Other requests share it within a period.
-func (r *Refusal) identify(period time.Duration) {
-	identity := []any{r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent, r.TransportID, r.Digests}
-	if !r.identified() {
+func (r *Refusal) identify(length int64, period time.Duration) {
+	identity := []any{r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent}
+	switch {
+	case r.Digests != nil: // some senders give each attempt a new transport ID
+		identity = append(identity, r.Digests)
+	case r.TransportID != "": // others give every payload the same
+		identity = append(identity, r.TransportID, length)
+	default:
 		identity = append(identity, period, r.First.Truncate(period).UnixNano())
 	}
 	sum := sha256.Sum256(fmt.Appendln(nil, identity...))
@@ -71,7 +85,7 @@ func (r *Refusal) identify(period time.Duration) {
 func (r *Refusal) intoDailyCount() {
 	r.TransportID = ""
 	r.Digests = nil
-	r.identify(24 * time.Hour)
+	r.identify(0, 24*time.Hour)
 }
 
 // quota names the refusals that share a limit.
@@ -85,4 +99,11 @@ func (q quota) limit() int {
 		return maxAuthenticated
 	}
 	return maxUnauthenticated
+}
+
+func (q quota) lifetime() time.Duration {
+	if q.authenticated {
+		return Retention
+	}
+	return unauthenticatedLifetime
 }

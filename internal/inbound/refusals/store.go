@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/partners"
 )
 
 // Store holds the refusals of all gateways.
@@ -26,8 +27,9 @@ func (s Store) add(ctx context.Context, q quota, list []*Refusal) error {
 	var used int
 	var storedIDs [][]byte
 	if err := s.Pool.QueryRow(ctx, `
-		select count(*), array_agg(refusal_id) filter (where refusal_id = any($3))
-		from refusal where partner_id = $1 and authenticated = $2`, q.partner, q.authenticated, ids).Scan(&used, &storedIDs); err != nil {
+		select count(*) filter (where first_at > now() - $4::interval), array_agg(refusal_id) filter (where refusal_id = any($3))
+		from refusal where partner_id = $1 and authenticated = $2`, q.partner, q.authenticated, ids, q.lifetime(),
+	).Scan(&used, &storedIDs); err != nil {
 		return fmt.Errorf("count the refusals of partner %s: %w", q.partner, err)
 	}
 	stored := map[string]bool{}
@@ -73,18 +75,35 @@ type Stored struct {
 	Resent  bool // that has happened after its first request
 }
 
-// List returns the refusals, oldest first. An empty partner selects all.
+// longestDelivery is how long before a busy refusal the transaction of the copy in progress may have begun.
+const longestDelivery = 10 * time.Minute
+
+// List returns the refusals, oldest first. An empty partner selects all. known lists the configured partners.
 //
-// A sender may give every payload the same transport ID. So if the digest is known, the ID counts only if no other refused
-// payload has it, and no delivery had it before the refusal.
-func (s Store) List(ctx context.Context, partner string) ([]*Stored, error) {
+// A sender may give every payload the same transport ID. So the ID counts only if no other refused payload has it, and no
+// delivery had it before the refusal. Without a digest, payloads differ by their length. The ID never counts if the
+// partner's IDs are unreliable, nor against the digest for a hub, which may resend only a part of a delivery.
+func (s Store) List(ctx context.Context, partner string, known []*partners.Partner) ([]*Stored, error) {
+	unreliable, hubs := []string{}, []string{}
+	for _, p := range known {
+		if p.Policy.TransportID == "unreliable" {
+			unreliable = append(unreliable, p.ID)
+		}
+		if len(p.SpeaksFor) > 0 {
+			hubs = append(hubs, p.ID)
+		}
+	}
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowToAddrOfStructByPos[Stored], `
 		select r.partner_id, r.refusal_id, r.transport, r.reason, r.authenticated, r.paused_partner, r.misaddressed, r.has_content,
 			r.transport_id, r.digests, r.messages, r.first_at, r.last_at, r.remote, r.diagnosis,
 			greatest(by_digest.at, by_id.at) is not null, coalesce(greatest(by_digest.at, by_id.at) > r.first_at, false)
 		from (
-			select *, min(encode(digests[1], 'hex')) over same_id = max(encode(digests[1], 'hex')) over same_id as sole
-			from refusal where $1 in ('', partner_id) window same_id as (partition by partner_id, transport_id)) as r
+			select *, partner_id <> all($2) and case when digests is null then count(*) over same_cause = 1
+				else partner_id <> all($4)
+					and min(encode(digests[1], 'hex')) over same_id = max(encode(digests[1], 'hex')) over same_id end as sole
+			from refusal where $1 in ('', partner_id)
+			window same_id as (partition by partner_id, transport_id),
+				same_cause as (partition by partner_id, transport_id, reason, authenticated, paused_partner, has_content, digests)) as r
 		cross join lateral (
 			select max(d.received_at) as at from unnest(r.digests) as digest cross join lateral (
 				select partner_id, payload_sha256, verdict, received_at from delivery
@@ -93,8 +112,9 @@ func (s Store) List(ctx context.Context, partner string) ([]*Stored, error) {
 		cross join lateral (
 			select max(i.last_at) as at from inbox i
 			where r.transport_id <> '' and i.partner_id = r.partner_id and i.message_id = r.transport_id
-				and (r.digests is null or i.payload_sha256 = any(r.digests) or r.sole and i.first_at > r.first_at)) as by_id
-		order by r.first_at, r.refusal_id`, partner)
+				and (i.payload_sha256 = any(r.digests) or r.sole and i.first_at > r.first_at
+					- case when r.digests is null and r.reason = 'busy' then $3::interval else '0' end)) as by_id
+		order by r.first_at, r.refusal_id`, partner, unreliable, longestDelivery, hubs)
 	if err != nil {
 		return nil, fmt.Errorf("list the refusals: %w", err)
 	}
@@ -116,7 +136,7 @@ func (s Store) Delete(ctx context.Context, list []*Stored) error {
 			select partner_id, refusal_id from refusal
 			where (partner_id, refusal_id, last_at) in (select * from unnest($1::text[], $2::bytea[], $3::timestamptz[]))
 			for update skip locked)`, partners, ids, times); err != nil {
-		return fmt.Errorf("delete the refusals that have been resent: %w", err)
+		return fmt.Errorf("delete the refusals that have ended: %w", err)
 	}
 	return nil
 }

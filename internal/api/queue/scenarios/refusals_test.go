@@ -1,8 +1,10 @@
 package scenarios_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +13,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/journal"
 )
 
 const day = 24 * time.Hour
@@ -97,6 +101,116 @@ func TestRefusalsStayUntilEachIsKnownToHaveArrived(t *testing.T) {
 	}
 }
 
+// turnAwayUnread refuses an authenticated request of acme whose digest is not known.
+func (r *rig) turnAwayUnread(id string, length int64, err error, age time.Duration) {
+	r.Services.Receiving.Count(&gateway.Line{Transport: "http", Partner: "acme", MessageID: dedup.TransportKey("http", "north", id),
+		Err: err, Request: refusals.Request{HasContent: true, Length: length}}, time.Now().Add(-age))
+}
+
+func TestWithoutADigestOnlyAnIDOfOneMessageShowsItsResend(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		setUp         func(*rig)
+		lengths       []int64
+		before, after []string
+	}{
+		"a new ID":         {func(*rig) {}, []int64{70, 70}, []string{"high 1"}, nil},
+		"several payloads": {func(*rig) {}, []int64{70, 71, 72, 70}, []string{"high 3"}, []string{"medium 3"}},
+		"a known ID": {func(r *rig) { r.receive("file.edi", invoice("acme", 1)) },
+			[]int64{70}, []string{"high 1"}, []string{"medium 1"}},
+		"unreliable IDs": {func(r *rig) { r.MustApply(withSettings("transport_id: unreliable", "")) },
+			[]int64{70}, []string{"high 1"}, []string{"medium 1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			c.setUp(r)
+			for _, length := range c.lengths {
+				r.turnAwayUnread("file.edi", length, &gateway.TooFast{}, 0)
+			}
+			r.wantRows("refusal", c.before...)
+			r.receive("file.edi", invoice("acme", 9))
+			r.wantRows("refusal", c.after...)
+		})
+	}
+}
+
+func TestOtherBytesUnderItsIDDoNotEndTheRefusalOfAHubOrOfUnreliableIDs(t *testing.T) {
+	t.Parallel()
+	for _, setting := range []string{"speaks_for: [bolt]", "transport_id: unreliable"} {
+		t.Run(setting, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.MustApply(withSettings(setting, ""))
+			r.turnAway("file.edi", invoice("acme", 1), nil, 0)
+			r.receive("file.edi", invoice("acme", 2))
+			r.wantRows("refusal", "medium 1")
+			r.receive("", invoice("acme", 1))
+			r.wantRows("refusal")
+		})
+	}
+}
+
+func TestTheUnreadCopyOfAMessageInProgressIsNotMissing(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.turnAwayUnread("1", 70, gateway.ErrBusy, 2*time.Minute)
+	r.wantRows("refusal", "high 1")
+	r.receive("1", invoice("acme", 1))
+	r.MustExec(`update inbox set first_at = now() - interval '3 minutes'`) // when its transaction began
+	r.wantRows("refusal")
+}
+
+func TestDismissedAndExpiredRefusalsFreeTheirQuota(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*rig, queue.Item){
+		"dismissed": (*rig).dismiss,
+		"expired":   func(r *rig, _ queue.Item) { r.MustExec(`update refusal set first_at = first_at - interval '8 days'`) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			for n := range 1000 {
+				r.turnAway("", fmt.Sprint("forged ", n), nil, time.Second)
+			}
+			end(r, r.wantRows("refusal", "high 1000")[0])
+			r.wantRows("refusal")
+			r.turnAway("1", invoice("acme", 1), nil, 0)
+			r.wantRows("refusal", "high 1")
+			r.receive("1", invoice("acme", 1))
+			r.wantRows("refusal")
+		})
+	}
+}
+
+func TestStoredRequestsCanBeReevaluatedAfterTheirRowHasExpired(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Services.Reauthenticate = func(context.Context, gateway.Person, *journal.Delivery, bool) (*gateway.Replayed, error) {
+		return &gateway.Replayed{}, nil
+	}
+	r.deliver("acme", "dismissed", "sealed", "authentication-failed")
+	r.dismiss(r.wantRows("refusal", "high 1")[0])
+	for _, id := range []string{"retried", "retried", "resent", "processed"} {
+		r.deliver("acme", id, "sealed "+id, "authentication-failed")
+	}
+	r.deliver("acme", "resent", invoice("acme", 1), "")
+	r.exec(`update delivery set rule = '%s' where transport_id like '%%processed'`, journal.Reauthenticated)
+	r.deliver("bolt", "old", "sealed", "authentication-failed")
+	r.MustExec(`update delivery set received_at = received_at - interval '8 days' where partner_id = 'bolt'`)
+	r.wantRows("refusal", "medium 1")
+
+	var got []string
+	items, err := r.first.StoredEvidence(t.Context(), "")
+	r.must(err)
+	for _, item := range items {
+		got = append(got, item.Partner+" "+item.Refused[0].TransportID)
+	}
+	if slices.Sort(got); !slices.Equal(got, []string{"acme as2:NORTH:retried", "bolt as2:NORTH:old"}) {
+		t.Errorf("stored requests: %q", got)
+	}
+}
+
 func TestARefusedRetryOfAReceivedPayloadEndsWithTheNextDelivery(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -122,7 +236,7 @@ func TestUnauthenticatedRequestsFillOnlyTheirOwnQuotaAndAreStillCounted(t *testi
 	t.Parallel()
 	r := newRig(t)
 	for n := range 2600 {
-		if r.turnAway(fmt.Sprint("forged ", n), "", nil, time.Second); n%1300 == 0 {
+		if r.turnAway(fmt.Sprint("forged ", n), fmt.Sprint(n), nil, time.Second); n%1300 == 0 {
 			r.must(r.Services.Receiving.Refusals.Flush(t.Context()))
 		}
 	}
