@@ -90,6 +90,9 @@ func problemsTour(t *testing.T) {
 	}
 	subscribe("erp", "document.created")
 	wait.Until(t, "four streams fail", func() bool { return s.count(`select count(*) from subscription_stream where attempts > 0`) == 4 })
+	// A brief failure is no problem yet.
+	s.count(`with aged as (update subscription_stream set failing_since = now() - interval '2 minutes' where attempts > 0 returning 1)
+		select count(*) from aged`)
 	subscribe("operators", "problem.*")
 
 	b := s.signedIn("ada", "admin")

@@ -17,12 +17,13 @@ import (
 )
 
 // writtenApart reports whether a partner may have rows in a table without a committed delivery, because they are
-// configuration or the work of a background job. Control numbers are leased in blocks outside the transaction.
+// configuration, refusals or the work of a background job. Control numbers are leased in blocks outside the transaction.
 func writtenApart(rule inventory.Rule) bool {
 	owners := []string{"partners", "internal/inbound/held", "internal/projection/archive", "internal/projection/reporting",
 		"internal/server/recovery", "internal/payables/erp", "internal/payables/invoices", "internal/payables/payment",
 		"internal/payables/respond"}
-	tables := []string{"control_number", "document_search", "document_seller", "habit", "habit_series", "match_purged", "purge_step"}
+	tables := []string{"control_number", "document_search", "document_seller", "habit", "habit_series", "match_purged", "purge_step",
+		"refusal"}
 	return slices.Contains(owners, rule.Owner) || slices.Contains(tables, rule.Table)
 }
 

@@ -46,6 +46,8 @@ func (p *pair) otherBusiness() bool {
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
 	case p.supplier.relation == unknownParty && p.equalOnOneDay():
 		return false // a converter may cut or translate the descriptions
+	case p.cancelsOtherTotal() && items != agree:
+		return true
 	case p.supplier.relation == unknownParty && p.sharesArticle(), l.Corrects():
 		return items == differ
 	case items == differ || amounts == differ:
@@ -57,6 +59,13 @@ func (p *pair) otherBusiness() bool {
 	common := len(l.body.lines) <= 1 && (!msgtype.ClassOf(l.Class).Payable || listedPrice || l.hasRoundTotal())
 	unrelated := p.supplier.relation == otherParty && !overlap(e.accounts, l.accounts)
 	return mayCoincide && p.days > 0 && (common || unrelated && p.ordinaryGoods())
+}
+
+// cancelsOtherTotal reports whether the later document is another supplier's cancellation of another amount. Unlike a
+// replacement, a cancellation repeats the total of its original.
+func (p *pair) cancelsOtherTotal() bool {
+	statesTotal := p.l.total() != "" && p.l.total() != "0"
+	return p.l.Revision == documents.RevisionCancel && p.supplier.relation == otherParty && statesTotal && p.totals() == differ
 }
 
 // mayShareNumber reports whether only their suppliers could tell two documents apart, as with the fees of franchisees.
