@@ -295,6 +295,10 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 func (x *decisionTask) checkEffect() error {
 	r, refused := x.pl.results[0], doesNotPost()
 	changes := len(r.posts) + len(r.checked.Held) + len(x.omitted())
+	onlyHeldAgain := x.row.Choice == CompleteWith && len(x.v.Messages) == 1 && len(r.checked.Held) == 1 && x.alert.Original != nil
+	if onlyHeldAgain {
+		return refusal(DoesNotPost, "the interchange's only message would be held again: use %s or %s", Replace, ProcessAsNew)
+	}
 	expectsDuplicates := x.row.Choice == CompleteWith || x.alert.Original == nil
 	if x.row.Kind == dedup.KindInterchange && (changes > 0 || expectsDuplicates) {
 		return nil

@@ -115,7 +115,7 @@ func TestDriftFourEyes(t *testing.T) {
 		t.Fatalf("%d documents before the approval", n)
 	}
 	second.pressOn("gy")
-	second.sees("Approved and applied", "another payload that needs a decision", "Hafenweg", "has replaced the original")
+	second.sees("Approved and applied", "another payload or document that needs a decision", "Hafenweg", "has replaced the original")
 	if n := s.count(`select count(*) from document, drift_alert where decided_by = 'ada' and approved_by = 'emil' and decided_note = 'in writing'`); n != 2 {
 		t.Errorf("%d documents after it", n)
 	}
