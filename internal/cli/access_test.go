@@ -295,6 +295,9 @@ func (d *doors) rows(t *testing.T) map[string]string {
 		if strings.HasSuffix(name, "_cursor") || name == "conversion" || name == "invoice_unposted" || name == "held_message" {
 			continue
 		}
+		if name == "drift_recheck" { // a background job empties it
+			continue
+		}
 		// Another job adds the numbers of rejected documents to the journal.
 		digests[name] = d.one(`select count(*) || ' ' || coalesce(md5(string_agg(r, '' order by r)), '')
 			from (select (to_jsonb(x) - '{last_used_at,seen_at,document_numbers,order_numbers}'::text[])::text as r
