@@ -295,7 +295,8 @@ func (d *doors) rows(t *testing.T) map[string]string {
 		if strings.HasSuffix(name, "_cursor") || name == "conversion" || name == "invoice_unposted" || name == "held_message" {
 			continue
 		}
-		if name == "drift_recheck" { // a background job empties it
+		// Background jobs also work off the drifts to recheck, and record a known partner's refused deliveries for the queue.
+		if name == "drift_recheck" || name == "refusal" {
 			continue
 		}
 		// Another job adds the numbers of rejected documents to the journal.
