@@ -176,7 +176,8 @@ func (s *scan) decide(cluster []*item) {
 			return
 		}
 		keys := slices.Concat(x.postingKeys())
-		m := posting.Message{Partner: x.supplier.partner, Stamp: x.stamp, Facts: x.facts}
+		// A scan does not know when a sender restarts its control references.
+		m := posting.Message{Partner: x.supplier.partner, Stamp: x.stamp, References: posting.CountNever, Facts: x.facts}
 		interchange := x.stamp[:strings.LastIndexByte(x.stamp, '/')]
 		binary.BigEndian.PutUint64(m.ID[:], uint64(keyOf(interchange+string(x.at.parent()))))
 		binary.BigEndian.PutUint32(m.ID[12:], uint32(i))
