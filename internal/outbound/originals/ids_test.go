@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -51,6 +52,13 @@ func TestARespelledReturnToPurgedContentHasItsOwnEventID(t *testing.T) {
 				text = strings.Replace(text, "RE-1+9", "RE-1+5", 1)
 			}
 			r.Receive("acme", "", interchange(fmt.Sprint(i+1), text))
+			// A return that is recognised as one is held.
+			if held := r.One(`select coalesce(min(alert_id::text), '') from drift_alert where state = 'open'`); held != "" {
+				d := gateway.Decision{Alert: uuid.MustParse(held), Choice: gateway.Replace, Reason: "corrected", By: operator}
+				if _, err := r.Gateway.Decide(t.Context(), d); err != nil {
+					t.Fatal(err)
+				}
+			}
 			r.MustExec(afterEach)
 		}
 		if got := r.One(`select count(distinct stable_id)::text from outbox where type like 'document.%'`); got != "15" {
