@@ -304,7 +304,7 @@ func (x *decisionTask) checkEffect() error {
 		return nil
 	}
 	endsOriginal := slices.ContainsFunc(x.pl.check.Ended, func(e doccheck.Ending) bool { return e.Old == x.d.Original })
-	if x.d.Original != uuid.Nil && changes > 0 && !endsOriginal {
+	if x.d.Original != uuid.Nil && changes > 0 && !endsOriginal && !x.pl.ruling.Reissued {
 		return refusal(DoesNotPost, "document %s would not be replaced: name a live document with the held "+
 			"message's number, as `edigw drift show %s` lists them", x.d.Original, x.alert.ID)
 	}

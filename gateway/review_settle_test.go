@@ -298,6 +298,26 @@ func TestDecisionThatWouldBeIgnoredIsRefused(t *testing.T) {
 	r.decide(gateway.KeepOriginal)
 }
 
+func TestHeldReissueCanFollowTheCancellationThatOvertookIt(t *testing.T) {
+	t.Parallel()
+	r := newTrade(t, documentKinds[0])
+	r.accepted(1, edition{"A", 10, 0})
+	r.accepted(2, edition{"A", 20, 0})
+	r.accepted(3, edition{"A", 10, 1})
+	var cancellation uuid.UUID
+	if err := r.Pool.QueryRow(t.Context(), `select document_id from document where function_code = '1'`).Scan(&cancellation); err != nil {
+		t.Fatal(err)
+	}
+	r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost)
+	d := gateway.Decision{Alert: r.alert(), Choice: gateway.Replace, Original: cancellation, Reason: "corrected", By: anna}
+	if _, err := r.Decide(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
+	if n := r.live("A"); n != 1 {
+		t.Errorf("%d versions are live, want 1", n)
+	}
+}
+
 func TestNamedOriginalMustBeReplaced(t *testing.T) {
 	t.Parallel()
 	r := newTrade(t, documentKinds[0])

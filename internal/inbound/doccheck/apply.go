@@ -45,6 +45,7 @@ func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 	if d.Matched != nil {
 		d.Matched.KeepUntil(KeyPurgeDate(m.Now, x.Owner.Retention.DedupWindow))
 		m.Ruling.touchMatches(e, d)
+		m.Ruling.noteReissue(d)
 	}
 	if x.notes == nil {
 		x.notes = make([]posting.Note, x.Identities.len())

@@ -32,6 +32,7 @@ type Ruling struct {
 	Settled       []int // the messages that need no decision, in no particular order
 	Ignored       []Ignored
 	OriginalEnded bool // with OnlySettled: the original of an unsettled held message is no longer live
+	Reissued      bool // a message is posted as the next revision after Original, which is not live
 
 	Touched []string // set by Check.Decide: the state of the document keys involved, compared again at approval
 
@@ -116,6 +117,13 @@ func (u *Ruling) refuse(i int, d *posting.Decision) {
 		u.why = map[int]string{}
 	}
 	u.why[i] = fmt.Sprintf("%s (rule %s)", d.Refusal, d.Rule)
+}
+
+// noteReissue sets Reissued. It must be called before d is applied.
+func (u *Ruling) noteReissue(d *posting.Decision) {
+	if u != nil && d.Action == posting.Reissue && slices.Contains(d.Matched.Documents, u.Original) {
+		u.Reissued = true
+	}
 }
 
 // touchMatches records the lineages on which d depends, normally that of the best match. If a message was held because
