@@ -64,7 +64,7 @@ func TestHeldDocumentIsSettledByThePartner(t *testing.T) {
 				r.closesSilently(alert)
 				if retry := string(r.accepted(2, edition{"A", 20, 0}).Rendered.Body); !strings.Contains(retry, `"state":"absorbed"`) ||
 					strings.Contains(retry, "held") {
-					t.Errorf("the retry is told %s", retry)
+					t.Errorf("the response to the retry is %s", retry)
 				}
 				r.refused(gateway.Decision{Alert: alert, Choice: gateway.ProcessAsNew}, gateway.AlreadyDecided)
 				r.isLive(c.live)

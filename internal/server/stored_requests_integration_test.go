@@ -176,7 +176,7 @@ func TestOneActionPostsTheInvoicesThatWereRefusedDuringARenewal(t *testing.T) {
 		r.pushInvoices("a", 1, 20, false)
 		r.signWith("other")
 		r.pushInvoices("a", 21, 21, false)
-		if r.push("a7@acme", numberedInvoice(22)) { // a stranger's request hides no genuine one
+		if r.push("a7@acme", numberedInvoice(22)) { // an unauthenticated request does not hide a genuine one
 			t.Fatal("another key was accepted")
 		}
 		row := r.row(21)

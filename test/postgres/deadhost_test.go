@@ -115,7 +115,7 @@ func TestEventsResumeWhenAnotherGatewaysHostDiesInABatch(t *testing.T) {
 		t.Fatal("the second gateway has not started")
 	}
 
-	// The link fails for good in the middle of the next large transfer.
+	// The link fails permanently in the middle of the next large transfer.
 	runTool(t, "nft", `add table inet power; add chain inet power in { type filter hook input priority 0; };
 		add rule inet power in iifname "database" quota over 400 kbytes drop`)
 	large, file := largeInvoice("LARGE"), filepath.Join(t.TempDir(), "large.edi")

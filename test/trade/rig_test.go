@@ -186,7 +186,7 @@ func (r *rig) work() {
 			r.backlogSince = time.Time{}
 		case idle > 200:
 			r.t.Fatalf("%s: the deferred jobs do not finish", r.clock)
-		case len(jobs) == 0: // a job was put off
+		case len(jobs) == 0: // a job was postponed
 			idle++
 			r.clock.Advance(30 * time.Second)
 		}

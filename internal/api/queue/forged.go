@@ -12,7 +12,7 @@ import (
 // settingsDelay is how long after a change of a partner a gateway may still use the former settings.
 const settingsDelay = time.Minute
 
-// withoutForged omits the refusals that would let anyone keep a row open for good. open are those of one partner and
+// withoutForged omits the refusals that would let anyone keep a row open indefinitely. open are those of one partner and
 // transport, and delivered is the time of its latest verified request.
 //
 // A refusal is omitted if its reason has also occurred in each of the two weeks before the queue's window, and the partner has
