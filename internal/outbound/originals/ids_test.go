@@ -43,6 +43,8 @@ func TestARespelledResendKeepsItsEventIDsAndAChangedOneDoesNot(t *testing.T) {
 	}
 }
 
+var operator = gateway.Person{Name: "anna", Role: "operator"}
+
 func TestARespelledReturnToPurgedContentHasItsOwnEventID(t *testing.T) {
 	play := func(afterEach string, quantities ...string) string {
 		r := newRig(t)

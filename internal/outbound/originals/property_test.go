@@ -213,8 +213,6 @@ func (h *history) tolerate(err error) {
 	}
 }
 
-var operator = gateway.Person{Name: "anna", Role: "operator"}
-
 func (h *history) decide() string {
 	kind, id, found := strings.Cut(h.pick(`select alert_id, kind || ' ' || alert_id from drift_alert where state = 'open'`), " ")
 	if !found {
