@@ -229,7 +229,7 @@ var bothLive = []reason{
 var noChange = []reason{
 	{"Another transmission", func(c *resend) bool { return c.only(c.transmission()...) }},
 	{"A redated copy", func(c *resend) bool { return c.as == copied && c.only(append(c.transmission(), date, year)...) }},
-	{"An advice generated again", func(c *resend) bool {
+	{"A despatch advice generated again", func(c *resend) bool {
 		datesShipment := c.second.has(shipped) || c.second.has(label)
 		return datesShipment && c.only(append(c.transmission(), date, year)...)
 	}},
