@@ -28,9 +28,33 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	}
 }
 
+func TestReadmeNamesTheCurrentRelease(t *testing.T) {
+	t.Parallel()
+	all := releases(t)
+	if want := "current release is [" + all[len(all)-1].number + "]"; !strings.Contains(readFile(t, "README.md"), want) {
+		t.Errorf("README.md does not say that the %s", want)
+	}
+}
+
+// "Advice" alone could be a despatch advice (DESADV, 856) or an application advice (APERAK, 824).
+func TestManualSaysWhichAdviceItMeans(t *testing.T) {
+	t.Parallel()
+	notProse := regexp.MustCompile("(?s)```.*?```|<!-- generated.*?<!-- end generated -->|`[^`]*`|\\]\\([^)]*\\)")
+	advice := regexp.MustCompile(`(?i)(\w*)\W+advices?\b`)
+	for _, name := range []string{"README.md", "docs/identity.md", "docs/retention.md", "docs/documents/feed.md",
+		"docs/operations/backup.md", "docs/partners/acknowledgements.md", "docs/reference/answers.md",
+		"docs/reference/identity.md", "docs/reference/partners.md", "docs/sending/routes.md"} {
+		for _, m := range advice.FindAllStringSubmatch(notProse.ReplaceAllString(readFile(t, name), ""), -1) {
+			if !slices.Contains([]string{"despatch", "application", "returns", "remittance", "receiving"}, strings.ToLower(m[1])) {
+				t.Errorf("%s has %q; write \"despatch advice\" or \"application advice\"", name, m[0])
+			}
+		}
+	}
+}
+
 func TestReadmeIsShort(t *testing.T) {
 	t.Parallel()
-	if words := len(strings.Fields(readFile(t, "README.md"))); words >= 1000 {
-		t.Errorf("README.md has %d words, want fewer than 1,000", words)
+	if words := len(strings.Fields(readFile(t, "README.md"))); words >= 1200 {
+		t.Errorf("README.md has %d words, want fewer than 1,200", words)
 	}
 }

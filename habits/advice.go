@@ -75,8 +75,8 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 	}
 	repeat := float64(longest.Longest) / 86400
 	need := 0 // days that cover the longest repeat, with a margin
-	repeated := fmt.Sprintf("the longest delay before a duplicate arrived was %s (%s, on %s; %d duplicate transport IDs and %d "+
-		"duplicate interchanges seen)",
+	repeated := fmt.Sprintf("the longest delay before a retry arrived was %s (%s, on %s; %d repeated transport IDs and %d "+
+		"repeated interchanges seen)",
 		formatDays(repeat), seen, longest.At.Format(time.DateOnly), e.Transport.Count, e.Interchange.Count)
 	if longest.Count > 0 {
 		need = int(math.Ceil(repeat*1.5)) + 1
@@ -94,7 +94,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 			warn("retry_window", "is %s, but %s", formatWindow(retry), repeated)
 		}
 		if float64(dedup) < repeat {
-			warn("dedup_window", "is %s, but %s. A duplicate that arrives this late would be processed again.", formatWindow(dedup), repeated)
+			warn("dedup_window", "is %s, but %s. A retry that arrives this late would be processed again.", formatWindow(dedup), repeated)
 		} else if dedup < need {
 			warn("dedup_window", "is %s, but %s. The window leaves too small a safety margin.", formatWindow(dedup), repeated)
 		}
@@ -118,7 +118,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 				suggest("reuse_after", reuse, within, c.reason)
 			}
 		} else if p.Policy.ControlReference == "unique" && within <= need {
-			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.reason + ", and " + repeated + ". The date is needed to distinguish a reused reference from a duplicate"})
+			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.reason + ", and " + repeated + ". The date is needed to distinguish a reused reference from a retry"})
 		}
 	}
 	if r := e.Reused; r.Soon >= 5 && r.Soon*5 > e.Deliveries && p.Policy.ControlReference != "unreliable" {

@@ -28,7 +28,7 @@ type grammar struct {
 	Validate validateCommand `cmd:"" section:"Files" help:"Validate EDI files."`
 	Diff     diffCommand     `cmd:"" section:"Files" help:"Compare two EDI files segment by segment."`
 	Ingest   ingestCommand   `cmd:"" section:"Files" help:"Submit files to the gateway over HTTP."`
-	Send     sendCommand     `cmd:"" section:"Files" help:"Send files to a partner, exactly once."`
+	Send     sendCommand     `cmd:"" section:"Files" help:"Send files to a partner. Repeating the command is safe."`
 
 	Queue     queueCommand     `cmd:"" section:"Daily work" help:"List what needs a person, with the commands to decide it."`
 	Messages  messagesCommand  `cmd:"" section:"Daily work" help:"Search messages; handle dead letters, gaps and imports."`

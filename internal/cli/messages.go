@@ -38,7 +38,7 @@ type messagesList struct {
 	Partner   string    `placeholder:"ID" help:"Filter by partner."`
 	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by deduplication key or transport message ID."`
 	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, kafka, rabbitmq, sftp, imap, or worker for deferred processing."`
-	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
+	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate (a retry), retry (a new attempt at a dead letter), re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
 	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined (held), received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
 	Reference string    `placeholder:"TEXT" help:"Filter by document or order number, SSCC, batch number, file name, alert ID, transport ID or control reference."`

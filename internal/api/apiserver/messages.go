@@ -111,8 +111,9 @@ var MessageFilters = append([]Parameter{
 	partnerFilter,
 	messageIDFilter,
 	{"transport", Text, slices.Concat(Transports, []string{"worker"}), ""},
-	{"verdict", Text, verdicts, "Filter by how the delivery was classified, for example as a duplicate. The value " +
-		`"refused" means that the delivery failed verification`},
+	{"verdict", Text, verdicts, "Filter by how the delivery was classified. " +
+		`A retry has the verdict "duplicate", and a new attempt at a dead letter has "retry". ` +
+		`The value "refused" means that the delivery failed verification`},
 	{"result", Text, results, "Filter by what became of the delivery, as GET /reports/activity counts it. Unlike outcome, " +
 		"it separates retries, and an accepted interchange with a held document is held, also after the decision. " +
 		"Accepted includes interchanges whose documents were duplicates"},

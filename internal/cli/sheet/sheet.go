@@ -114,7 +114,7 @@ func (s *connectionSheet) markdown() string {
 			"If you receive 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
 			"response explains what needs to be corrected.\n", s.Limits.RetryDays)
 	}
-	line("Each message is processed once, however often it is sent, and a duplicate receives the original "+
+	line("Each message is processed once, however often it is sent, and a retry receives the original "+
 		"response. An interchange that reuses a control reference with different content within %d days is rejected or "+
 		"held for review.\n", s.Limits.KnownDays)
 	switch {

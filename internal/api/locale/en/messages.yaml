@@ -51,8 +51,8 @@ messages.transport.folder: Folder
 messages.transport.source: Reply to the message source
 messages.verdict: Recognised as
 messages.verdict.first: New
-messages.verdict.duplicate: Duplicate
-messages.verdict.retry: Retry
+messages.verdict.duplicate: Retry
+messages.verdict.retry: New attempt
 messages.verdict.re-evaluation: Re-evaluation
 messages.verdict.correction: Correction
 messages.verdict.completion: Completion

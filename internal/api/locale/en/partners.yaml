@@ -200,10 +200,10 @@ partners.hint.acceptance: Applies to interchanges with several messages.
 partners.option.acceptance.interchange: The whole interchange is rejected
 partners.option.acceptance.message: The other messages are accepted
 partners.field.control_reference: Interchange references
-partners.hint.control_reference: Determines how a duplicate interchange is recognised.
+partners.hint.control_reference: Determines how the retry of an interchange is recognised.
 partners.option.control_reference.unique: Never reused
 partners.option.control_reference.unique_per_day: Unique within a day
-partners.option.control_reference.unreliable: Unreliable (duplicates are recognised by payload digest)
+partners.option.control_reference.unreliable: Unreliable (retries are recognised by payload digest)
 partners.field.http.credentials: Authentication
 partners.hint.http.credentials: The credentials that a plain HTTP request must include.
 partners.option.http.credentials.any: Token or client certificate
@@ -379,7 +379,7 @@ partners.sheet.by.none: Not sent
 partners.sheet.gets: We send you
 partners.sheet.refusing: Checks that cause a message to be rejected
 partners.sheet.retries: If you get no response
-partners.sheet.retries_mean: Resend the message unchanged within {0} days. Duplicates are recognised for {1} days and are not processed twice.
+partners.sheet.retries_mean: Resend the message unchanged within {0} days. Retries are recognised for {1} days and are not processed twice.
 partners.sheet.server: Our TLS certificate
 partners.sheet.url: URL
 partners.sheet.example: Example

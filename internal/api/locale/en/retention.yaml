@@ -27,10 +27,10 @@ retention.more: Other periods, retention class and legal hold
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
 retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate and may get its former event ID, so consumers must forget IDs by then."
-retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
+retention.means.acknowledgements: The stored responses that are sent again when a retry arrives.
 retention.means.at_most: Everything about this partner is deleted at this age, even if another period is longer.
 retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.
-retention.means.dedup_window: How long duplicates are recognised after the last delivery of a message.
+retention.means.dedup_window: How long retries are recognised after the last delivery of a message.
 retention.means.deliveries: The journal entry recorded for each delivery.
 retention.means.documents.despatch: Despatch advices, including their lines and packages.
 retention.means.documents.invoice: Invoices and credit notes, including their lines.
@@ -59,7 +59,7 @@ retention.rests: "Suggestions are based on this partner's traffic ({0})."
 retention.save: Save the change
 retention.same_as_payloads: Same as payloads
 retention.saved: The retention settings have been saved.
-retention.seen.no_repeat: No duplicates have been seen.
+retention.seen.no_repeat: No retries have been seen.
 retention.seen.no_reuse: No reuse of control references has been seen.
 retention.seen.repeat: "The longest time between a message and its duplicate was {0}."
 retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
