@@ -45,14 +45,42 @@ func TestEveryDeploymentKeepsTheDataDirectory(t *testing.T) {
 			}
 		}
 	}
-	for mode, policy := range map[string]any{"external": "Parallel", "embedded": nil} { // an upgrade cannot change the policy
+	for _, mode := range []string{"external", "embedded"} {
 		spec := at(render(t, `{database: {mode: `+mode+`}}`)["StatefulSet edigw"], "spec")
 		pod := at(spec, "template", "spec")
 		volume := at(named(at(pod, "containers", 0, "volumeMounts"), "mountPath", dataDir), "name")
 		claim := at(spec, "volumeClaimTemplates", 0, "metadata", "name")
-		if claim == nil || claim != volume || named(at(pod, "volumes"), "name", volume) != nil || at(spec, "podManagementPolicy") != policy {
+		if claim == nil || claim != volume || named(at(pod, "volumes"), "name", volume) != nil {
 			t.Errorf("%s: %v", mode, spec)
 		}
+	}
+}
+
+// With the default policy, OrderedReady, a StatefulSet does not replace a pod that is not ready.
+func TestChartUpgradeReplacesAFailingPod(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []string{"external", "embedded"} {
+		workload := render(t, `{database: {mode: `+mode+`}}`)["StatefulSet edigw"]
+		if policy := at(workload, "spec", "podManagementPolicy"); policy != "Parallel" {
+			t.Errorf("%s: the policy is %v, want Parallel", mode, policy)
+		}
+	}
+}
+
+func TestChartJoinsTheGroupOfASharedFolder(t *testing.T) {
+	t.Parallel()
+	groups := func(values string) any {
+		return at(render(t, values)["StatefulSet edigw"], "spec", "template", "spec", "securityContext", "supplementalGroups")
+	}
+	// Helm prints a large number in floating-point notation, unless the template prevents that.
+	if got := groups(`{supplementalGroups: [2000, 1000680000]}`); at(got, 0) != uint64(2000) || at(got, 1) != uint64(1000680000) {
+		t.Errorf("the groups are %v", got)
+	}
+	if got := groups(`{}`); got != nil {
+		t.Errorf("the default groups are %v", got)
+	}
+	if _, err := helm(t, `{supplementalGroups: [0]}`, "template", "edigw"); err == nil {
+		t.Error("the pod may join root's group")
 	}
 }
 

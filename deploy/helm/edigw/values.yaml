@@ -31,6 +31,8 @@ extraEnv: []
 #   extraVolumeMounts: [{name: export, mountPath: /srv/export}]
 extraVolumes: []
 extraVolumeMounts: []
+# Further group IDs of the gateway's process, such as the group that owns a translator's folder.
+supplementalGroups: []
 
 # A kubernetes.io/tls Secret for the ingress. Leave empty if a proxy terminates TLS.
 tls:

@@ -44,6 +44,9 @@ spec:
     runAsGroup: 65532
     fsGroup: 65532
     fsGroupChangePolicy: OnRootMismatch
+    {{- with .Values.supplementalGroups }}
+    supplementalGroups: {{ toJson . }}
+    {{- end }}
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: edigw

@@ -12,10 +12,8 @@ metadata:
 spec:
   replicas: {{ ternary .Values.replicas 1 $external }}
   serviceName: {{ include "edigw.name" . }}
-  {{- if $external }}
-  {{- /* No pod may wait for another to start. A rollout still replaces one at a time. */}}
+  {{- /* The default policy waits for a failing pod, even with the upgrade that repairs it. A rollout still replaces one pod at a time. */}}
   podManagementPolicy: Parallel
-  {{- end }}
   selector:
     matchLabels:
       {{- include "edigw.selector" . | nindent 6 }}
