@@ -36,10 +36,12 @@ type NotFoundError struct {
 func (e *NotFoundError) Error() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "PostgreSQL %d or newer not found", Oldest)
-	if len(e.TooOld) > 0 {
+	install := fmt.Sprintf("install it with `%s`", InstallCommand)
+	if len(e.TooOld) > 0 { // the distribution's default package is probably what installed it
 		fmt.Fprintf(&b, " (too old: %s)", strings.Join(e.TooOld, ", "))
+		install = "install a newer version from the package repositories at https://www.postgresql.org/download/"
 	}
-	fmt.Fprintf(&b, ": install it with `%s`, set EDIGW_PG_BIN to its bin directory, or use an external server with --database-url", InstallCommand)
+	fmt.Fprintf(&b, ": %s, set EDIGW_PG_BIN to its bin directory, or use an external server with --database-url", install)
 	return b.String()
 }
 

@@ -138,11 +138,23 @@ func TestMissingBinaries(t *testing.T) {
 	})
 
 	t.Run("the message names the command, the variable and the flag", func(t *testing.T) {
-		message := (&embeddedpg.NotFoundError{TooOld: []string{"13 in /usr/lib/postgresql/13/bin"}}).Error()
-		for _, words := range []string{"apt-get install postgresql", "EDIGW_PG_BIN", "--database-url", "13 in /usr/lib"} {
+		message := (&embeddedpg.NotFoundError{}).Error()
+		for _, words := range []string{embeddedpg.InstallCommand, "EDIGW_PG_BIN", "--database-url"} {
 			if !strings.Contains(message, words) {
 				t.Errorf("%q does not say %q", message, words)
 			}
+		}
+	})
+
+	t.Run("an old version is not answered with the command that installed it", func(t *testing.T) {
+		message := (&embeddedpg.NotFoundError{TooOld: []string{"13 in /usr/lib/postgresql/13/bin"}}).Error()
+		for _, words := range []string{"postgresql.org", "EDIGW_PG_BIN", "--database-url", "13 in /usr/lib"} {
+			if !strings.Contains(message, words) {
+				t.Errorf("%q does not say %q", message, words)
+			}
+		}
+		if strings.Contains(message, embeddedpg.InstallCommand) {
+			t.Errorf("%q recommends the distribution's default package", message)
 		}
 	})
 
