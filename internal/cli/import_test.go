@@ -210,7 +210,7 @@ func TestImportKeys(t *testing.T) {
 	t.Run("a header is held against what there is", func(t *testing.T) {
 		for header, want := range map[string]string{
 			"partner,kind,mesage_id":       `:1: column 3: unknown column "mesage_id"; did you mean message_id?`,
-			"partner,kind,invoice_total":   `:1: column 3: unknown column "invoice_total"; remove it or use one of: partner, kind, message_id,`,
+			"partner,kind,remarks,Tset":    `:1: column 4: unknown column "tset"; did you mean test?`,
 			"partner,kind,number,number":   ":1: column 4: duplicate column number",
 			"partner,message_id":           ":1: the required column kind is missing",
 			"partner":                      ":1: expected a header",
@@ -219,6 +219,13 @@ func TestImportKeys(t *testing.T) {
 			if _, stderr := imported(t, exitFailed, importFile(t, header)); !strings.Contains(stderr, want) {
 				t.Errorf("%q is missing in %s", want, stderr)
 			}
+		}
+	})
+	t.Run("an extra column is ignored with a warning", func(t *testing.T) {
+		im, stderr := imported(t, exitOK, importFile(t, envelopes+",Remarks", envelope("REMARKED", "")+",checked"), "--dry-run")
+		counts(t, im, 1, 0, 0, 0, 0)
+		if want := `:1: column 11: unknown column "remarks" is ignored`; strings.Count(stderr, want) != 1 {
+			t.Errorf("%q is not once in %s", want, stderr)
 		}
 	})
 	t.Run("imports are listed, and stand in the audit log", func(t *testing.T) {

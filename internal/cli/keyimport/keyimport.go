@@ -60,6 +60,9 @@ func Run(ctx context.Context, file *edi.Payload, o Options) (api.ImportedRows, e
 	}
 	if err == nil && s.at.Finished == nil {
 		if s.rows, err = readRows(o.File, file.Reader(0, file.Size())); err == nil {
+			for _, warning := range s.rows.warnings() {
+				s.Logf("warning: %s", warning)
+			}
 			err = s.all(o.Progress(int(total)))
 		}
 	}

@@ -26,6 +26,7 @@ type rowFile struct {
 	skipped int                    // title lines before the header
 	line    int                    // the line on which the previous row ended
 	columns []gateway.ImportColumn // by position; the zero value is a column without a name
+	ignored []int                  // positions of the columns with unknown names, which have no Value
 }
 
 // headerSearchBytes is how far into a file the header is searched for.
@@ -86,7 +87,8 @@ func (f *rowFile) parseHeader(names []string) error {
 		case at < 0 && partners.Nearest(name, known) != "":
 			return fail("column %d: unknown column %q; did you mean %s?", i+1, short(name), partners.Nearest(name, known))
 		case at < 0:
-			return fail("column %d: unknown column %q; remove it or use one of: %s", i+1, short(name), strings.Join(known, ", "))
+			f.columns = append(f.columns, gateway.ImportColumn{Name: name})
+			f.ignored = append(f.ignored, i)
 		case has(name):
 			return fail("column %d: duplicate column %s", i+1, name)
 		default:
@@ -99,6 +101,14 @@ func (f *rowFile) parseHeader(names []string) error {
 		}
 	}
 	return nil
+}
+
+// warnings names each column that is ignored.
+func (f *rowFile) warnings() (list []string) {
+	for _, i := range f.ignored {
+		list = append(list, fmt.Sprintf("%s:%d: column %d: unknown column %q is ignored", f.name, f.skipped+1, i+1, short(f.columns[i].Name)))
+	}
+	return list
 }
 
 // read returns the next record, which may have at most textfile.MaxRecord bytes, or io.EOF.
@@ -142,6 +152,7 @@ func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
 				len(values), len(f.columns))
 		case f.columns[i].Name == "":
 			unread = fmt.Sprintf("the row has a value in column %d, which has no name in the header", i+1)
+		case f.columns[i].Value == nil: // an ignored column
 		case !utf8.ValidString(v):
 			unread = fmt.Sprintf("%s is not valid UTF-8: save the file as UTF-8", f.columns[i].Name)
 		case strings.ContainsRune(v, 0): // the API refuses a whole request for it

@@ -35,6 +35,7 @@ func TestKeyFileVariationsGiveTheSameRows(t *testing.T) {
 		"empty first column":        {replace("partner", ",partner", "acme", ",acme"), 2},
 		"title rows":                {"Keys of the \"old\" system,,\n\n,,\n" + clean, 5},
 		"empty rows":                {replace("date\n", "date\n,,,,,,\n  \n") + ",,,,,,\n\n", 4},
+		"a column of remarks":       {replace("kind,", "kind,Remarks,", "document,", "document,ask \xff,"), 2},
 		"headings as words":         {replace("partner", "Partner", "issuer_scheme", " Issuer Scheme "), 2},
 	} {
 		f, err := readRows("keys.csv", strings.NewReader(c.text))
