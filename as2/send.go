@@ -186,9 +186,21 @@ func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, 
 	case n.MIC.Digest == nil && signed:
 		return fmt.Errorf("%w: the MDN has no Received-content-MIC", ErrUnproven)
 	case n.MIC.Digest != nil && !slices.ContainsFunc(checks, n.MIC.Equal):
-		return fmt.Errorf("%w: MIC mismatch: the MDN reports %s, expected %s", ErrRefused, n.MIC, checks[0])
+		return &micMismatch{reported: n.MIC, expected: checks[0]}
 	}
 	return nil
+}
+
+// micMismatch is the error for a positive MDN with an unexpected MIC. It matches ErrRefused, because a retry will not
+// succeed, but must not read like a rejection: the partner reports that it has processed the message.
+type micMismatch struct{ reported, expected MIC }
+
+func (e *micMismatch) Is(target error) bool { return target == ErrRefused }
+
+func (e *micMismatch) Error() string {
+	return fmt.Sprintf("MIC mismatch: the partner has processed the message, but its MDN reports %s, expected %s. It may use another "+
+		"digest algorithm, include other headers or line endings, or treat compression differently; or the content changed on "+
+		"the way. Ask the partner what it received before you send the message again", e.reported, e.expected)
 }
 
 // reasonIn returns the partner's explanation in a negative MDN: its Error fields, or else the human-readable part.

@@ -144,6 +144,12 @@ func TestSend(t *testing.T) {
 	negative := func(modifier string) MDN {
 		return MDN{Original: "<1@edigw>", Disposition: Disposition{"processed", modifier}}
 	}
+	t.Run("a MIC mismatch is not called a rejection", func(t *testing.T) {
+		_, err := answering(t, MDN{Original: "1@edigw", Disposition: processed, MIC: MIC{make([]byte, 32), "sha256"}})
+		if err == nil || !strings.Contains(err.Error(), "MIC mismatch") || strings.Contains(err.Error(), "reject") {
+			t.Errorf("got %v", err)
+		}
+	})
 	for name, c := range map[string]struct {
 		m    MDN
 		want error

@@ -89,6 +89,8 @@ func TestResponseWithoutAReceiptIsExplainedAndStored(t *testing.T) {
 		want              error
 	}{
 		"202 before a callback receipt":        {202, "", "", "callback", outbox.ErrInconclusive},
+		"202 from a P-Mode without receipts":   {202, "", "", "no receipt", outbox.ErrInconclusive},
+		"202 after a failure of the back end":  {202, "", "", "back end", outbox.ErrInconclusive},
 		"200 with a login page":                {200, "text/html", "<html><style>p {}</style><p>Log &amp; go</p></html>", `"Log & go"`, outbox.ErrInconclusive},
 		"200 with only a warning":              {200, soap, signal("EBMS:0006", "warning", detail), reason, outbox.ErrInconclusive},
 		"200 with an unsigned transient error": {200, soap, signal("EBMS:0202", "failure", detail), reason, outbox.ErrInconclusive},

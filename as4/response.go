@@ -18,8 +18,9 @@ import (
 func (a *Answered) read() error {
 	r := a.response
 	if r.OK() && len(bytes.TrimSpace(r.Body)) == 0 {
-		return fmt.Errorf("the partner returned %s. It may send receipts by callback, which is not supported; ask it to "+
-			"return them in the response (reply pattern Response)", r)
+		return fmt.Errorf("the partner returned %s. Its P-Mode may define no receipt, or send receipts by callback, "+
+			"which is not supported, or its back end may have failed to take the message. Ask the partner whether it has "+
+			"the message, and to return a signed receipt in the response (reply pattern Response)", r)
 	}
 	// QUIRK: some receivers wrap the envelope in a single-part multipart/related.
 	e, err := readEnvelope(r.Header.Get("Content-Type"), bytes.NewReader(r.Body), Limits{}.withDefaults(), &gateway.Spool{})
