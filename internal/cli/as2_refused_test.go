@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/api"
 )
 
 // TestAS2RefusedIsReadByOpenSSL has openssl verify what was refused here: a message that
@@ -73,6 +75,16 @@ as2: {names: [NORTH-AS2]}
 	if err := json.Unmarshal([]byte(page), &list); err != nil || len(list.Items) != 1 || list.Items[0].Outcome != "authentication-failed" {
 		t.Fatalf("%v %s\n%s", err, page, g.log)
 	}
+	t.Run("messages show finds it by its row or its delivery ID", func(t *testing.T) {
+		var listed api.Page[api.JournalEntry]
+		g.must(&listed, "messages", "list", "--verdict", "refused", "-o", "json")
+		d := listed.Items[0]
+		for _, id := range []string{deliveryKey(d), d.ID.String(), d.TransportID} {
+			if out := g.must(nil, "messages", "show", "north-company", id).out; !strings.Contains(out, "authentication-failed") {
+				t.Errorf("messages show %q prints %s", id, out)
+			}
+		}
+	})
 	t.Run("with its header it is a message that openssl verifies, to the signed entity", func(t *testing.T) {
 		whole := write("refused.eml", g.must(nil, "messages", "raw", "north-company", list.Items[0].ID, "--header").out)
 		content := filepath.Join(g.dir, "content")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
@@ -115,6 +116,9 @@ type messagesShow struct {
 func (c *messagesShow) Run(a *app) error {
 	var m api.MessageDetail
 	body, err := a.call(c.connection, http.MethodGet, c.path(), nil, nil, &m)
+	if p, _ := errors.AsType[*client.Problem](err); p.HasType("not-found") {
+		return c.showDeliveries(a, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -122,6 +126,62 @@ func (c *messagesShow) Run(a *app) error {
 		return a.rawJSON(body)
 	}
 	return printMessage(a, &m)
+}
+
+// showDeliveries shows the journal entries of an ID that is not a deduplication key: the delivery was refused before it
+// took a key, or its key has been purged. It returns notFound if the journal has no such entry either.
+func (c *messagesShow) showDeliveries(a *app, notFound error) error {
+	entries, err := c.journalEntries(a)
+	if err != nil {
+		return err
+	}
+	if len(entries.Items) == 0 {
+		return notFound
+	}
+	if c.Output == "json" { // the fields of api.MessageDetail that need no key
+		return a.json(map[string]any{"partner": c.Partner, "message_id": c.MessageID, "receptions": entries.Items,
+			"receptions_omitted": entries.Next != ""})
+	}
+	if _, err := fmt.Fprintf(a.stdout, "%s\n  partner %s; the journal has these deliveries, but no deduplication key is stored\n",
+		display.Printable(c.MessageID), display.Printable(c.Partner)); err != nil {
+		return err
+	}
+	return printReceptions(a, entries.Items)
+}
+
+// journalEntries returns the latest entries that deliveryKey calls c.MessageID.
+func (c *messagesShow) journalEntries(a *app) (page api.Page[api.JournalEntry], err error) {
+	// A message ID is never a bare UUID, and the ID of a refused delivery is the last word of its row.
+	if id, err := uuid.Parse(c.MessageID[strings.LastIndexByte(c.MessageID, ' ')+1:]); err == nil {
+		var d api.JournalEntryDetail
+		_, err := a.call(c.connection, http.MethodGet, api.Path("deliveries", c.Partner, id.String()), nil, nil, &d)
+		page.Items = []api.JournalEntry{d.Delivery}
+		return page, err
+	}
+	_, err = a.call(c.connection, http.MethodGet, "/messages", filters("partner", c.Partner, "message_id", c.MessageID), nil, &page)
+	if digest, ok := strings.CutPrefix(c.MessageID, "sha256:"); ok && err == nil && len(page.Items) == 0 {
+		_, err = a.call(c.connection, http.MethodGet, "/messages", filters("partner", c.Partner, "sha256", digest), nil, &page)
+	}
+	return page, err
+}
+
+// printReceptions prints deliveries, which are sorted newest first, and the cause of the latest failure among them.
+func printReceptions(a *app, deliveries []api.JournalEntry) error {
+	titles := deliveryTitles
+	if slices.ContainsFunc(deliveries, func(d api.JournalEntry) bool { return d.Signer != "" }) {
+		titles = append(slices.Clone(titles), "SIGNED BY")
+	}
+	var rows [][]string
+	for _, d := range deliveries {
+		rows = append(rows, append(deliveryRow(d), d.Signer)[:len(titles)])
+	}
+	if err := a.section("Receptions", titles, rows); err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(deliveries, func(d api.JournalEntry) bool { return d.Diagnosed != nil }); i >= 0 {
+		return printDiagnosis(a, "Latest failure", deliveries[i].Diagnosed)
+	}
+	return nil
 }
 
 func printMessage(a *app, m *api.MessageDetail) error {
@@ -172,21 +232,8 @@ func printMessage(a *app, m *api.MessageDetail) error {
 	if err := a.section("Pending", []string{"PAYLOAD SHA256", "SINCE", "NEXT TRY", "FAILED", "FAILURE"}, rows); err != nil {
 		return err
 	}
-	rows = nil
-	titles := deliveryTitles
-	if slices.ContainsFunc(m.Receptions, func(d api.JournalEntry) bool { return d.Signer != "" }) {
-		titles = append(slices.Clone(titles), "SIGNED BY")
-	}
-	for _, d := range m.Receptions {
-		rows = append(rows, append(deliveryRow(d), d.Signer)[:len(titles)])
-	}
-	if err := a.section("Receptions", titles, rows); err != nil {
+	if err := printReceptions(a, m.Receptions); err != nil {
 		return err
-	}
-	if i := slices.IndexFunc(m.Receptions, func(d api.JournalEntry) bool { return d.Diagnosed != nil }); i >= 0 {
-		if err := printDiagnosis(a, "Latest failure", m.Receptions[i].Diagnosed); err != nil {
-			return err
-		}
 	}
 	rows = nil
 	for _, d := range m.Alerts {

@@ -5,10 +5,63 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
+
+func TestMessagesShowFindsEveryListedRow(t *testing.T) {
+	t.Parallel()
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	invoice := read(t, "testdata/invoice.edi")
+	foreign := strings.Replace(invoice, "9520001000010:14", "STRANGER:ZZ", 1)
+	for _, content := range []string{invoice, foreign, renumbered(t, "REF2", "RG-2", "2.00") + strings.ReplaceAll(foreign, "REF000709", "REF3")} {
+		g.do("ingest", g.write("file", content), "--partner", "acme")
+	}
+	g.do("ingest", g.write("file", foreign), "--partner", "acme", "--message-id", "named")
+
+	var listed api.Page[api.JournalEntry]
+	wait.Until(t, "the deliveries are listed", func() bool {
+		listed.Items = nil
+		g.must(&listed, "messages", "list", "-o", "json")
+		return len(listed.Items) == 5
+	})
+	showEach := func() {
+		t.Helper()
+		for _, d := range listed.Items {
+			var m api.MessageDetail
+			g.must(&m, "messages", "show", "acme", deliveryKey(d), "-o", "json")
+			if !slices.ContainsFunc(m.Receptions, func(r api.JournalEntry) bool { return r.ID == d.ID && r.Seq == d.Seq }) {
+				t.Errorf("%s lacks delivery %s: %+v", deliveryKey(d), d.ID, m.Receptions)
+			}
+			if out := g.must(nil, "messages", "show", "acme", deliveryKey(d)).out; d.Outcome == "rejected" && !strings.Contains(out, "STRANGER") {
+				t.Errorf("messages show %s omits the unauthorised sender:\n%s", deliveryKey(d), out)
+			}
+		}
+	}
+	showEach()
+
+	// The journal can have a longer period than the keys.
+	conn, err := pgx.Connect(t.Context(), g.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	if _, err := conn.Exec(t.Context(), `delete from inbox`); err != nil {
+		t.Fatal(err)
+	}
+	showEach()
+
+	for _, unknown := range []string{"unb:A:ZZ:B:ZZ:1", "sha256:" + strings.Repeat("0", 64), uuid.NewString()} {
+		if r := g.do("messages", "show", "acme", unknown); r.code != exitFailed {
+			t.Errorf("messages show %s exits with %d: %s", unknown, r.code, r.out)
+		}
+	}
+}
 
 func TestAnUnreadableFileShowsItsOwnDeliveryAndReason(t *testing.T) {
 	t.Parallel()

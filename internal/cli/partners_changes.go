@@ -216,7 +216,7 @@ func (c *partnersExport) Run(a *app) error {
 
 type partnersSet struct {
 	Partner      string   `arg:"" help:"Partner ID, or an organisation ID if --organisation is set."`
-	Settings     []string `arg:"" placeholder:"KEY=VALUE" help:"Settings to change, such as retention.payloads=60d or types=INVOIC,DESADV. Join nested YAML keys with dots. An empty value (KEY=) restores the default."`
+	Settings     []string `arg:"" placeholder:"KEY=VALUE" help:"Settings to change, such as retention.payloads=60d, types=INVOIC,DESADV or identifiers=14:9520001000010,ZZ:ACME. A list replaces the former list. Join nested YAML keys with dots. An empty value (KEY=) restores the default."`
 	Organisation bool     `help:"Change an organisation's settings."`
 	Yes          bool     `help:"Accept the effects of switching an organisation's payment_checks."`
 	Output       string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
@@ -301,9 +301,16 @@ func put(into map[string]any, path []string, value string) error {
 		if closed != bracketed {
 			return errors.New("a list needs both brackets or neither")
 		}
-		list := []string{}
+		list := []any{}
 		for word := range strings.SplitSeq(inner, ",") {
-			if word = strings.TrimSpace(word); word != "" {
+			switch word = strings.TrimSpace(word); {
+			case word == "":
+			case slices.Equal(path, []string{"identifiers"}):
+				if strings.ContainsAny(word, "{}") {
+					return errors.New("write each identifier as QUALIFIER:ID, as in identifiers=14:9520001000010,ZZ:ACME")
+				}
+				list = append(list, parseIdentifier(word))
+			default:
 				list = append(list, word)
 			}
 		}
