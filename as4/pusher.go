@@ -87,12 +87,16 @@ func (s Pusher) compose(ctx context.Context, p *partners.Partner, o Outgoing, h 
 	if len(signers) == 0 && p.AS4.Unsigned == partners.AS4Refuse {
 		return nil, nil, lacks("valid as4_sign certificate to verify its receipts")
 	}
+	var agreement Agreement
+	if h.AS4.Agreement != header.None {
+		agreement = Agreement{Value: cmp.Or(h.AS4.Agreement, p.AS4.Agreement), Type: p.AS4.AgreementType}
+	}
 	u := &UserMessage{
 		MPC:         p.AS4.MPC,
 		MessageInfo: MessageInfo{Timestamp: o.At, MessageID: o.MessageID, RefToMessageID: h.RefToMessageID},
 		From:        Party{p.AS4.To.ID, p.AS4.To.Type, h.AS4.FromRole},
 		To:          Party{p.AS4.From.ID, p.AS4.From.Type, h.AS4.ToRole},
-		Collaboration: CollaborationInfo{Agreement: Agreement{Value: p.AS4.Agreement, Type: p.AS4.AgreementType},
+		Collaboration: CollaborationInfo{Agreement: agreement,
 			Service: h.AS4.Service, ServiceType: h.AS4.ServiceType, Action: h.AS4.Action, ConversationID: *h.ConversationID},
 		Properties: messageProperties(p.AS4.Properties, o.Properties),
 	}

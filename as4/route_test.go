@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"math/big"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -37,6 +38,32 @@ func TestRouteSetsTheHeaderAndTheAlgorithms(t *testing.T) {
 	}
 	if !strings.Contains(side.envelope, "<eb:ConversationId/>") && !strings.Contains(side.envelope, "<eb:ConversationId></") {
 		t.Errorf("the ConversationId is not empty in %s", side.envelope)
+	}
+}
+
+func TestRouteChoosesTheAgreement(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ inbound, route, want string }{
+		{"urn:in", "", "urn:in"},
+		{"urn:in", "urn:out", "urn:out"},
+		{"", "urn:out", "urn:out"},
+		{"urn:in", "none", ""},
+	} {
+		var side *theirSide
+		receipt, err := sendInvoice(t, func(s *theirSide, p *partners.Partner) {
+			side = s
+			s.handler.ByParties("nordhafen-ap", partyType, "talquist-ap", partyType).AS4.Agreement = c.want
+			p.AS4.Agreement = c.inbound
+			p.Routing = &partners.RouteSpec{AS4: &partners.RouteAS4{Agreement: c.route}}
+		})
+		checkResult(t, receipt, err, nil)
+		var got string
+		if m := regexp.MustCompile(`<eb:AgreementRef[^>]*>([^<]*)`).FindStringSubmatch(side.envelope); m != nil {
+			got = m[1]
+		}
+		if got != c.want {
+			t.Errorf("%+v: the AgreementRef is %q", c, got)
+		}
 	}
 }
 

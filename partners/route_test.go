@@ -14,7 +14,7 @@ import (
 // variedRoute is the route section of testdata/varied.yaml.
 func variedRoute() *partners.RouteSpec {
 	return &partners.RouteSpec{Key: "2027", FileName: "{type}_{id}.edi", Headers: map[string]string{"X-Route": "{partner}", "Null": "007"},
-		AS4: &partners.RouteAS4{FromRole: "Sender", ConversationID: "none"}}
+		AS4: &partners.RouteAS4{FromRole: "Sender", Agreement: "none", ConversationID: "none"}}
 }
 
 const overAS4 = `as4: {profile: edelivery-1.15, from: {id: a}, to: {id: b}, url: "https://a.example/as4"}`

@@ -30,6 +30,9 @@ type RouteAS4 struct {
 	FromRole string `yaml:"from_role,omitempty" json:"from_role,omitempty"` // the organisation's role
 	ToRole   string `yaml:"to_role,omitempty" json:"to_role,omitempty"`
 
+	// Agreement replaces as4.agreement in outbound messages. AS4None omits eb:AgreementRef.
+	Agreement string `yaml:"agreement,omitempty" json:"agreement,omitempty"`
+
 	Service     string `yaml:"service,omitempty" json:"service,omitempty"`
 	ServiceType string `yaml:"service_type,omitempty" json:"service_type,omitempty"`
 	Action      string `yaml:"action,omitempty" json:"action,omitempty"`
@@ -126,6 +129,7 @@ func (d *document) routeAS4(into **RouteAS4) func(ast.Node, string) {
 		d.mapping(n, path,
 			field{"from_role", d.as4Value(&s.FromRole)},
 			field{"to_role", d.as4Value(&s.ToRole)},
+			field{"agreement", d.as4Value(&s.Agreement)},
 			field{"service", d.as4Value(&s.Service)},
 			field{"service_type", d.as4Value(&s.ServiceType)},
 			field{"action", d.as4Value(&s.Action)},
@@ -183,6 +187,7 @@ func (s *RouteSpec) applyTo(h *header.Templates) {
 	set(&h.RefToMessageID, a.RefToMessageID)
 	set(&h.AS4.FromRole, a.FromRole)
 	set(&h.AS4.ToRole, a.ToRole)
+	set(&h.AS4.Agreement, a.Agreement)
 	set(&h.AS4.ContentID, a.ContentID)
 	set(&h.AS4.MimeType, a.MimeType)
 	set(&h.AS4.Encryption, a.Encryption)

@@ -216,7 +216,7 @@ func TestApply(t *testing.T) {
 				fields = 36
 			}
 			if path == ".Route" {
-				fields = 6
+				fields = 7
 			}
 			if len(changes) != 1 || changes[0].ID != "varied" || changes[0].Revision != revision || len(changes[0].Fields) != fields {
 				t.Errorf("%s: got %#v, want revision %d and %d fields", path, changes, revision, fields)

@@ -257,6 +257,8 @@ type SheetAS4 struct {
 	Errors string `json:"errors" enum:"signal,fault"`
 	// How the gateway's signatures reference the signing certificate
 	Token string `json:"token" enum:"bst,pkipath,ski,issuer-serial"`
+	// The number of hours for which the gateway may repeat a document after a lost response, rounded up
+	RepeatHours int `json:"repeat_hours,omitempty"`
 	// Outbound settings; absent if the gateway does not send to the partner
 	Sends *SheetAS4Send `json:"we_send,omitempty"`
 }
@@ -271,6 +273,7 @@ type SheetAS4Send struct {
 
 	FromRole       string `json:"from_role,omitempty"`
 	ToRole         string `json:"to_role,omitempty"`
+	Agreement      string `json:"agreement,omitempty"`         // The route.as4.agreement setting
 	ConversationID string `json:"conversation_id,omitempty"`   // The route.as4.conversation_id setting
 	RefToMessageID string `json:"ref_to_message_id,omitempty"` // The route.as4.ref_to_message_id setting
 	ContentID      string `json:"content_id,omitempty"`

@@ -41,6 +41,7 @@ func (s Sheet) RouteFacts() (facts []SheetFact) {
 	a := s.AS4.Sends
 	add("from_role", a.FromRole)
 	add("to_role", a.ToRole)
+	add("agreement", a.Agreement)
 	add("service", a.Documents.Service)
 	add("service_type", a.Documents.Type)
 	add("action", a.Documents.Action)

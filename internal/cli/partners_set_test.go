@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
 func TestPartnersSetAcceptsListsWithoutBrackets(t *testing.T) {
@@ -16,7 +17,7 @@ func TestPartnersSetAcceptsListsWithoutBrackets(t *testing.T) {
 		"types=[810, 855]":      `{"types":["810","855"]}`,
 		"types=INVOIC":          `{"types":["INVOIC"]}`,
 		"types=":                `{"types":null}`,
-		"identifiers=14:1,2":    `{"identifiers":["14:1","2"]}`,
+		"identifiers=14:1,2":    `{"identifiers":[{"qualifier":"14","id":"1"},{"qualifier":"","id":"2"}]}`,
 		"as2.names=A,B":         `{"as2":{"names":["A","B"]}}`,
 		"name=Smith, Jones":     `{"name":"Smith, Jones"}`,
 		"name=Smith [UK]":       `{"name":"Smith [UK]"}`,
@@ -29,6 +30,23 @@ func TestPartnersSetAcceptsListsWithoutBrackets(t *testing.T) {
 	}
 	stub.run(exitUsage, "partners", "set", "acme", "types=[810")
 	stub.run(exitUsage, "partners", "set", "acme", "types=810]")
+	stub.run(exitUsage, "partners", "set", "acme", "identifiers=[{qualifier: ZZ, id: ACME}]")
+}
+
+func TestPartnersSetChangesIdentifiers(t *testing.T) {
+	t.Parallel()
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	g.must(nil, "partners", "set", "acme", "identifiers=14:9520001000096,ZZ:ACME")
+	g.must(nil, "partners", "set", "--organisation", "north", "identifiers=14:9520002000088")
+	invoice := strings.NewReplacer("9520001000010:14", "ACME:ZZ", "9520002000019:14", "9520002000088:14").
+		Replace(read(t, "testdata/invoice.edi"))
+	wait.Until(t, "the new addresses are accepted", func() bool {
+		return g.do("ingest", g.write("new.edi", invoice), "--partner", "acme").code == exitOK
+	})
+	if r := g.do("ingest", "testdata/invoice.edi", "--partner", "acme"); r.code == exitOK {
+		t.Errorf("the former addresses are still accepted: %s", r.out)
+	}
 }
 
 func TestSwitchingPaymentChecksShowsTheEffectsFirst(t *testing.T) {
@@ -52,4 +70,24 @@ func TestSwitchingPaymentChecksShowsTheEffectsFirst(t *testing.T) {
 			t.Errorf("%q is missing from %s", want, last)
 		}
 	}
+}
+
+func TestSheetAsksAnAS4PartnerForWhatSendingNeeds(t *testing.T) {
+	t.Parallel()
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	g.must(nil, "partners", "set", "acme", "as4.profile=edelivery-1.15", "as4.from.id=acme", "as4.to.id=north")
+	check := func(wanted ...string) {
+		t.Helper()
+		sheet := g.must(nil, "partners", "sheet", "acme").out
+		for _, want := range wanted {
+			if !strings.Contains(sheet, want) {
+				t.Errorf("%q is missing from\n%s", want, sheet)
+			}
+		}
+	}
+	check("Eliminate duplicates", "24 hours", "signed receipt in the HTTP response", "Accept our connection test")
+	g.must(nil, "partners", "set", "acme", "as4.url=https://as4.acme.example/as4", "route.as4.service=s", "route.as4.action=a",
+		"route.as4.agreement=urn:acme:inbound", "send.by=none", "send.repeat_within=3d")
+	check("72 hours", "| eb:AgreementRef | `urn:acme:inbound` |")
 }

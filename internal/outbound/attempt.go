@@ -33,8 +33,8 @@ type attempt struct {
 
 // The defaults of send.repeat_within.
 const (
-	// EDI translators check the control numbers of interchanges for days or longer.
-	repeatInterchangeWithin = 24 * time.Hour
+	// RepeatInterchangeWithin relies on EDI translators, which check control numbers for days or longer.
+	RepeatInterchangeWithin = 24 * time.Hour
 	// AS4 requires duplicate detection, but sets no period. phase4 remembers a MessageId for ten minutes.
 	repeatAS4Within = 5 * time.Minute
 )
@@ -46,7 +46,7 @@ func repeatWindow(p, carrier *partners.Partner, m *Message) time.Duration {
 	case configured > 0:
 		return configured
 	case m.Syntax != edi.SyntaxXML:
-		return repeatInterchangeWithin
+		return RepeatInterchangeWithin
 	case m.Channel == "as4":
 		return repeatAS4Within
 	}

@@ -194,7 +194,7 @@ send:
     directory: /inbox/
     upload: direct
 route:
-  {key: "2027", file_name: "{type}_{id}.edi", headers: {X-Route: "{partner}", "Null": 007}, as4: {from_role: Sender, conversation_id: ""}}
+  {key: "2027", file_name: "{type}_{id}.edi", headers: {X-Route: "{partner}", "Null": 007}, as4: {from_role: Sender, agreement: none, conversation_id: ""}}
 ---
 kind: Partner
 id: small

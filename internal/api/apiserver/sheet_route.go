@@ -33,7 +33,7 @@ func sheetAS4Send(p *partners.Partner) *api.SheetAS4Send {
 		URL: p.AS4.URL, Compression: p.AS4.Compression != "",
 		Reply:    partners.AS4Service{Service: h.AS4.Service, Type: h.AS4.ServiceType, Action: h.AS4.Action},
 		FromRole: h.AS4.FromRole, ToRole: h.AS4.ToRole, ConversationID: h.ConversationID, RefToMessageID: h.RefToMessageID,
-		ContentID: h.AS4.ContentID, MimeType: cmp.Or(h.AS4.MimeType, h.ContentType),
+		Agreement: h.AS4.Agreement, ContentID: h.AS4.ContentID, MimeType: cmp.Or(h.AS4.MimeType, h.ContentType),
 		Encryption: h.AS4.Encryption, KeyTransport: h.AS4.KeyTransport, KeyDerivation: h.AS4.KeyDerivation,
 	}
 	if d := p.RouteThrough(partners.ForDocuments, p); d.Channel == "as4" {

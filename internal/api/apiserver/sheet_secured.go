@@ -1,7 +1,11 @@
 package apiserver
 
 import (
+	"cmp"
+	"math"
+
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -42,6 +46,7 @@ func overAS4(p *partners.Partner, url string) *api.SheetAS4 {
 	s := &api.SheetAS4{URL: url + "/as4", Profile: a.Profile, From: a.From, To: a.To, Agreement: a.Agreement, AgreementType: a.AgreementType,
 		Services: append([]partners.AS4Service{}, a.Services...), Signatures: a.Signatures, RSABits: p.FewestRSA(partners.AS4Sign), Encrypted: a.Unencrypted == partners.AS4Refuse,
 		MPC: a.MPC, SHA1: a.SHA1 == partners.AS4Accept, CBC: a.CBC == partners.AS4Accept, Errors: a.Errors, Token: a.Token}
+	s.RepeatHours = int(math.Ceil(cmp.Or(p.Send.RepeatWithin, outbound.RepeatInterchangeWithin).Hours()))
 	s.Sends = sheetAS4Send(p)
 	return s
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -209,4 +210,12 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 		"status is 5xx (such as 503 with EBMS:0202), resend the message with the same eb:MessageId, for up "+
 		"to %d days. The message is processed once, and each copy gets a receipt. Any other eb:Error is final: send "+
 		"the corrected message with a new eb:MessageId.", s.Limits.RetryDays)
+	line("\nIf you receive messages from us over AS4, your P-Mode must meet these requirements:\n")
+	line("- **Eliminate duplicates** by eb:MessageId for at least %s. If your response is lost, we send the message again "+
+		"with the same eb:MessageId. Without duplicate elimination, your application then gets the document twice.",
+		display.Plural(v.RepeatHours, "hour"))
+	line("- **Return a signed receipt in the HTTP response** (reply pattern Response), with non-repudiation information. " +
+		"We do not accept receipts by callback, and cannot confirm a delivery without a receipt.")
+	line("- **Accept our connection test,** which has the service `%s` and the action `%s`. It may need its own P-Mode.",
+		as4.TestService, as4.TestAction)
 }

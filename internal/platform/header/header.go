@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// Keywords of Templates.ConversationID and Templates.RefToMessageID.
+// Keywords of Templates.ConversationID, Templates.RefToMessageID and AS4.Agreement.
 const (
-	None     = "none"     // an empty eb:ConversationId, or no eb:RefToMessageId
+	None     = "none"     // an empty eb:ConversationId, or no eb:RefToMessageId or eb:AgreementRef
 	Received = "received" // the value of the AS4 message that is being answered
 )
 
@@ -32,6 +32,7 @@ type Templates struct {
 type AS4 struct {
 	FromRole    string `json:"from_role,omitempty"`
 	ToRole      string `json:"to_role,omitempty"`
+	Agreement   string `json:"agreement,omitempty"` // None omits eb:AgreementRef; empty selects the partner's as4.agreement
 	Service     string `json:"service,omitempty"`
 	ServiceType string `json:"service_type,omitempty"`
 	Action      string `json:"action,omitempty"`

@@ -62,6 +62,7 @@ partners.sheet.route.subject: Subject
 partners.sheet.route.header: HTTP header
 partners.sheet.route.from_role: eb:Role in eb:From
 partners.sheet.route.to_role: eb:Role in eb:To
+partners.sheet.route.agreement: eb:AgreementRef
 partners.sheet.route.service: eb:Service of documents
 partners.sheet.route.service_type: Type of that service
 partners.sheet.route.action: eb:Action of documents
