@@ -84,6 +84,12 @@ func (m *Mail) writeProblem(b *strings.Builder, p problemNews) {
 	case problemevent.Dismissed:
 		b.WriteString("  This problem was not resolved. An operator has dismissed it, or a part of it.\r\n")
 	}
+	if p.data.DismissedCount > 0 {
+		fmt.Fprintf(b, "  Count given up: %d\r\n", p.data.DismissedCount)
+	}
+	for _, sum := range p.data.DismissedAmounts {
+		fmt.Fprintf(b, "  Known amount given up: %s %s\r\n", sum.Amount, shortText(sum.Currency, 10))
+	}
 	if p.data.PeakCount > p.data.Count {
 		fmt.Fprintf(b, "  Its count had since risen to %d.\r\n", p.data.PeakCount)
 	}

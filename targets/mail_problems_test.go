@@ -71,3 +71,14 @@ func TestEachEndHasItsOwnWord(t *testing.T) {
 		}
 	}
 }
+
+func TestADismissalStatesItsCountAndAmount(t *testing.T) {
+	r := problemRecord(problemevent.Closed, problemevent.Data{})
+	r.Body = []byte(`{"end": "dismissed", "count": 10, "dismissed_count": 40, "dismissed_amounts": [{"currency": "EUR", "amount": "4760.00"}]}`)
+	problems, _ := splitProblems([]*outbox.Record{r})
+	var text strings.Builder
+	new(Mail).writeProblem(&text, problems[0])
+	if !strings.Contains(text.String(), "given up: 40\r\n") || !strings.Contains(text.String(), "given up: 4760.00 EUR") {
+		t.Error(&text)
+	}
+}

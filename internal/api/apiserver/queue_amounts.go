@@ -41,11 +41,18 @@ func (c *call) addRowAmounts(items []queue.Item) error {
 	return nil
 }
 
+// addToProblem adds the amounts of members to p, and sets that of each member.
 func (r *subjectReader) addToProblem(p *api.QueueProblem, members []queue.Item) error {
 	if err := r.load(members); err != nil {
 		return err
 	}
 	for i := range members {
+		if members[i].Parked != "" {
+			if err := r.api.queue.ParkedAmounts(r.ctx(), p, members[i]); err != nil {
+				return err
+			}
+			continue
+		}
 		s, err := r.read(&members[i])
 		if err != nil {
 			return err
@@ -54,6 +61,7 @@ func (r *subjectReader) addToProblem(p *api.QueueProblem, members []queue.Item) 
 			s.Subject = members[i].Subject
 		}
 		if s.Amount.Valid() {
+			members[i].Amount, members[i].Currency = s.Amount, s.Currency
 			p.Amounts = documents.AddMoney(p.Amounts, documents.Money{Currency: s.Currency, Amount: s.Amount})
 		} else {
 			p.Partial = true

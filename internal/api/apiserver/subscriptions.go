@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -233,6 +234,7 @@ func (c *call) putSubscription() error {
 	detail := secrets.Audited(spec)
 	if slices.ContainsFunc(existing, func(s *outbox.Subscription) bool { return s.Name == spec.Name && narrows(&s.Spec, &spec) }) {
 		detail["narrowed"] = true
+		do = queue.CountingDropped(spec.Name, detail, do)
 	}
 	if err := c.change("subscription.applied", spec.Name, "", do, detail); err != nil {
 		return err
@@ -257,7 +259,8 @@ func (c *call) deleteSubscription() error {
 	if err != nil {
 		return err
 	}
-	if err := c.change("subscription.deleted", name, "", do, struct{}{}); err != nil {
+	detail := map[string]any{}
+	if err := c.change("subscription.deleted", name, "", queue.CountingDropped(name, detail, do), detail); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)

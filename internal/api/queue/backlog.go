@@ -116,3 +116,35 @@ func (s *Search) addCatchingUp(ctx context.Context, item Item, subscriptions fun
 	}
 	return err
 }
+
+// waitsElsewhere reports whether something that a stop has delayed is still missing, and is now counted by another row. The end
+// of that stop is then not known yet.
+func (s *Search) waitsElsewhere(ctx context.Context, n notice, reported time.Time, open rowSet) (waits bool, err error) {
+	switch {
+	case n.Kind == "disk":
+		for _, r := range open {
+			waits = waits || r.lead.Reason == "disk-low"
+		}
+		return waits, nil
+	case n.Kind == "subscription", n.Kind == pausedDelivery, n.Kind == FeedStall:
+	case n.Kind != noWorkers || !s.isItemOf(n, Item{Reason: unattendedEvents}):
+		return false, nil
+	}
+	list, err := s.Subscriptions.List(ctx)
+	if err != nil {
+		return false, err
+	}
+	var names []string
+	for _, sub := range list {
+		if sub.Mail == nil && (n.Kind != "subscription" || s.isItemOf(n, Item{Reason: sub.Name})) {
+			names = append(names, sub.Name)
+		}
+	}
+	if err := s.Subscriptions.Pool.QueryRow(ctx, `select exists (select from subscription_event where subscription = any($1) and since >= $2)`,
+		names, reported).Scan(&waits); err != nil {
+		return false, fmt.Errorf("look for parked events: %w", err)
+	}
+	backlogs, err := s.backlogs(ctx, names)
+	late := later(reported, s.Now.Add(-promptDelivery))
+	return waits || slices.ContainsFunc(backlogs, func(b backlog) bool { return b.Oldest != nil && b.Oldest.Before(late) }), err
+}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 )
 
@@ -40,6 +40,18 @@ func Until(items []Item, until time.Time) (seen []Item) {
 	return seen
 }
 
+// dismissal is the detail of a dismissal's audit entry.
+type dismissal struct {
+	Cause    string           `json:"cause"`
+	Page     string           `json:"console_path"`
+	Note     string           `json:"note"`
+	Problem  string           `json:"problem_id"`
+	Count    int              `json:"count"`
+	Amount   documents.Number `json:"amount,omitzero"`
+	Currency string           `json:"currency,omitempty"`
+	Until    time.Time        `json:"until,omitzero"` // the last occurrence, if it may cover only some of the item's
+}
+
 // coveredUntil returns the time of the last occurrence that a dismissal covers.
 func coveredUntil(dismissal accounts.Entry) time.Time {
 	var detail struct{ Until time.Time }
@@ -54,11 +66,13 @@ func (q *Queue) Dismiss(ctx context.Context, who accounts.Identity, items []Item
 	if len(items) == 0 {
 		return nil
 	}
-	entry := func(item Item) (accounts.Entry, map[string]string) {
-		detail := map[string]string{"cause": item.Cause, "console_path": item.Page, "note": note}
+	entry := func(item Item) (accounts.Entry, dismissal) {
+		detail := dismissal{Cause: item.Cause, Page: item.Page, Note: note, Problem: item.ProblemID, Count: item.Count}
+		if item.Amount.Valid() {
+			detail.Amount, detail.Currency = item.Amount, item.Currency
+		}
 		if item.occurrences != nil {
-			detail["count"] = strconv.Itoa(item.Count)
-			detail["until"] = item.Last.UTC().Format(time.RFC3339Nano)
+			detail.Until = item.Last.UTC()
 		}
 		return accounts.Entry{Who: who.Person, Role: who.Role, Action: api.DismissalAction, Subject: item.ID, Partner: item.Partner}, detail
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
@@ -179,7 +180,7 @@ func findParkedEvents(ctx context.Context, s *Search) error {
 			continue
 		}
 		page := api.Path("outbox", "subscriptions", t.Subscription)
-		item := Item{Reason: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
+		item := Item{Reason: t.Subscription, Parked: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
 			ID: api.ItemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: "parked_events", Risk: "high",
 			Partner: t.Partner, Since: orZero(t.Since), Summary: locale.Count("queue.parked", t.Count, t.Subscription), Page: page}}
 		if i < maxNamedStreams {
@@ -190,6 +191,29 @@ func findParkedEvents(ctx context.Context, s *Search) error {
 		s.Add(item)
 	}
 	return nil
+}
+
+// ParkedAmounts adds to p the amounts of the documents whose events an item counts as parked, each document once.
+func (q *Queue) ParkedAmounts(ctx context.Context, p *api.QueueProblem, item Item) error {
+	refs, err := pgrows.All(ctx, q.services.Feed.Pool, pgx.RowToStructByNameLax[documents.Ref], `
+		select distinct e.partner_id as partner, (o.body->>'document_id')::uuid as id from subscription_event e cross join lateral (
+			select body from outbox where partner_id = e.partner_id and event_id = e.event_id and purge_month = e.event_month limit 1) as o
+		where e.partner_id = $1 and e.subscription = $2 and (e.state = 2 or e.failure <> '') and not e.uncertain
+			and o.body->>'document_id' is not null
+		limit $3`, item.Partner, item.Parked, MaxMembers)
+	if err != nil {
+		return fmt.Errorf("list the documents of parked events: %w", err)
+	}
+	list, err := documents.Refs(refs).Load(ctx, q.services.Feed.Pool, documents.Columns)
+	p.Partial = p.Partial || len(refs) == MaxMembers || len(list) < len(refs)
+	for i := range list {
+		if d := status.DocumentOf(&list[i]); d.Amount.Valid() {
+			p.Amounts = documents.AddMoney(p.Amounts, documents.Money{Currency: d.Currency, Amount: d.Amount})
+		} else {
+			p.Partial = true
+		}
+	}
+	return err
 }
 
 // maxParkedRead limits the events of one stream that are read to name a document.

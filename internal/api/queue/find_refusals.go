@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
@@ -29,6 +30,9 @@ func findRefusals(ctx context.Context, s *Search) error {
 	}
 	byConnection := map[[2]string][]*journal.Delivery{}
 	for _, d := range rows {
+		if d.Transport == "http" && d.TransportID != "" && strings.Contains(d.Outcome, "certificate") {
+			continue // findTurnedAway counts it, and has its digest
+		}
 		connection := [2]string{d.Partner, d.Transport}
 		byConnection[connection] = append(byConnection[connection], d)
 	}
@@ -50,9 +54,9 @@ func findRefusals(ctx context.Context, s *Search) error {
 			if open, err = s.withoutStored(ctx, open); err != nil {
 				return err
 			}
-			if open, err = s.withoutForged(ctx, open, verified[0].Received); err != nil {
-				return err
-			}
+		}
+		if open, err = s.withoutForged(ctx, open); err != nil {
+			return err
 		}
 		for _, d := range open {
 			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
@@ -84,12 +88,19 @@ func notResent(refusals, verified []*journal.Delivery) (open []*journal.Delivery
 	return open
 }
 
-// forgetReusedIDs clears the transport IDs that were in use before their refusal. An HTTP sender may give every payload the
-// same ID, which then identifies neither a retry nor a resend.
+// forgetReusedIDs clears the transport IDs that were in use before their refusal, or that several refused payloads have. An
+// HTTP sender may give every payload the same ID, which then identifies neither a retry nor a resend.
 func (s *Search) forgetReusedIDs(ctx context.Context, refusals []*journal.Delivery) error {
+	digests, shared := map[string][]byte{}, map[string]bool{}
+	for _, d := range refusals {
+		if other, seen := digests[d.TransportID]; seen && !bytes.Equal(other, d.SHA256) {
+			shared[d.TransportID] = true
+		}
+		digests[d.TransportID] = d.SHA256
+	}
 	keys, err := s.transportKeys(ctx, refusals)
 	for _, d := range refusals {
-		if k := keys[dedup.Ref{Partner: d.Partner, ID: d.TransportID}]; k != nil && k.FirstAt.Before(d.Received) {
+		if k := keys[dedup.Ref{Partner: d.Partner, ID: d.TransportID}]; shared[d.TransportID] || k != nil && k.FirstAt.Before(d.Received) {
 			d.TransportID = ""
 		}
 	}

@@ -30,7 +30,8 @@ func failureOfSource(kind string, src *source.Source, at time.Time, cause, detai
 		Diagnosis: status.DiagnosisOf(&journal.Diagnosis{Cause: cause, Detail: detail}), Page: api.Path("connections", "sources", src.Name)}
 }
 
-// findStalledSources finds the sources that are not consuming, or that have recently missed messages.
+// findStalledSources finds the sources that are not consuming, or that have recently missed messages. Each source is one
+// problem, whatever its state. Once that is reported, it stays open until the backlog is gone.
 func findStalledSources(ctx context.Context, s *Search) error {
 	list, err := s.allSources(ctx)
 	for _, src := range list {
@@ -57,12 +58,25 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		case len(src.RecentGaps(s.Now)) > 0:
 			item = past(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
 			item.Expires = src.Gaps[0].Found.Add(source.GapAttention)
+		case src.State == source.StateWaiting || orZero(src.Lag) > 0:
+			reported, err := s.reportedAt(ctx, Item{Reason: src.Name})
+			if err != nil {
+				return err
+			} else if reported.IsZero() {
+				continue
+			}
+			item.QueueItem = api.QueueItem{ID: api.ItemID("source", src.Name, "catching up"), Kind: api.QueueFailure, Cause: "source",
+				Since: reported, Summary: locale.Say("queue.source_catching_up"), Page: api.Path("connections", "sources", src.Name)}
+			item.Unfinished = true
 		default:
 			continue
 		}
-		if item.Stops {
-			item.Reason = src.Name
+		if item.Expires.IsZero() { // a gap is not in the backlog
+			item.Count = int(orZero(src.Lag))
 		}
+		item.Reason = src.Name
+		item.words = item.Summary
+		item.list = item.Page
 		item.Risk = "high"
 		item.Supplier = src.Name
 		s.Add(item)

@@ -13,13 +13,16 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
+// unattendedEvents is the reason of the item about missing event workers.
+const unattendedEvents = "events"
+
 // findUnattendedWork finds the deferred messages and events that wait because no gateway has workers for them. A gateway that
 // has such workers itself need not look, and only keeps a reported problem open until the backlog is gone.
 func findUnattendedWork(ctx context.Context, s *Search) error {
 	if err := s.findUnattendedJobs(ctx); err != nil {
 		return err
 	}
-	item := s.unattendedItem("events", "/outbox")
+	item := s.unattendedItem(unattendedEvents, "/outbox")
 	if s.NoEventWorkers {
 		if found, err := s.findUnattendedEvents(ctx, item); found || err != nil {
 			return err

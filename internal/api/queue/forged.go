@@ -13,19 +13,25 @@ import (
 const settingsDelay = time.Minute
 
 // withoutForged omits the refusals that would let anyone keep a row open indefinitely. open are those of one partner and
-// transport, and delivered is the time of its latest verified request.
+// transport.
 //
 // A refusal is omitted if its reason has also occurred in each of the two weeks before the queue's window, and the partner has
-// since passed verification under the settings that refused it. After a certificate renewal the partner passes only under
-// new settings, so those refusals stay.
-func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery, delivered time.Time) ([]*journal.Delivery, error) {
+// since passed verification, over any transport, under the settings that refused it. After a certificate renewal the partner
+// passes only under new settings, so those refusals stay.
+func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery) ([]*journal.Delivery, error) {
+	if len(open) == 0 {
+		return nil, nil
+	}
+	delivered, err := s.lastDelivery(ctx, open[0].Partner)
+	if err != nil {
+		return nil, err
+	}
 	chronic := map[string]bool{} // by reason
 	var changed time.Time
 	for _, d := range open {
 		if _, known := chronic[d.Outcome]; known || !d.Received.Before(delivered) {
 			continue
 		}
-		var err error
 		if chronic[d.Outcome], err = s.recursWeekly(ctx, d); err != nil {
 			return nil, err
 		}

@@ -3,10 +3,19 @@ package queue
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"iter"
+	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/platform/undelivered"
+	"github.com/edigw/edigw/outbox"
 )
 
 // surrender is an audited action with which a person gives up an item outside the queue.
@@ -15,10 +24,11 @@ type surrender struct {
 	item   func(accounts.Entry, surrenderDetail) Item // with the fields of its fingerprint; nil if the kind has one problem for each owner
 }
 
-// surrenderDetail has the fields of an audit entry's detail that identify a problem.
+// surrenderDetail has the fields of an audit entry's detail that identify a problem, or count what was given up.
 type surrenderDetail struct {
-	Source, Cause, Status string
-	Narrowed              bool
+	Source, Cause, Status     string
+	Narrowed                  bool
+	Discarded, Dropped, Files int
 }
 
 func itemOfSubject(e accounts.Entry, _ surrenderDetail) Item { return Item{Reason: e.Subject} }
@@ -34,28 +44,95 @@ func itemOfSend(e accounts.Entry, d surrenderDetail) Item {
 	return Item{Reason: d.Status, QueueItem: api.QueueItem{Partner: e.Partner}}
 }
 
+func itemOfUncertainOriginals(e accounts.Entry, d surrenderDetail) (item Item) {
+	if countOf(e, d) > 0 {
+		item.ID = api.ItemID(api.CauseUncertainOriginals)
+	}
+	return item
+}
+
+// droppingEvents returns the surrenders of a problem that stops all subscriptions.
+func droppingEvents(reason string) []surrender {
+	item := func(e accounts.Entry, d surrenderDetail) (item Item) {
+		if countOf(e, d) > 0 {
+			item.Reason = reason
+		}
+		return item
+	}
+	return []surrender{{"subscription.deleted", item}, {"subscription.applied", item}, {"event.dismissed", item}}
+}
+
 // surrenders lists them by kind.
 var surrenders = map[string][]surrender{
-	"dead_letter":   {{"message.discarded", nil}},
+	"dead_letter": {{"message.discarded", nil}},
+	uncheckedDuplicates: {{"message.discarded", func(_ accounts.Entry, d surrenderDetail) (item Item) {
+		if d.Discarded == 0 { // otherwise it was a dead letter
+			item.ID = api.ItemID(uncheckedDuplicates)
+		}
+		return item
+	}}},
 	"gap":           {{"gap.dismissed", nil}},
 	lostMessages:    {{"recovery.closed", nil}},
 	"parked_events": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
-	"subscription":  {{"subscription.deleted", itemOfSubject}, {"subscription.applied", itemOfNarrowing}},
-	"source":        {{"source.deleted", itemOfSubject}},
-	"send":          {{"outbound.cancel", itemOfSend}, {"outbound.close", itemOfSend}},
-	"mail": {{"source.record_dismissed", func(_ accounts.Entry, d surrenderDetail) Item {
-		return Item{Reason: mailWords(d.Source, d.Cause)}
-	}}},
-	uncertainOriginals: {{"recovery.originals_skipped", func(accounts.Entry, surrenderDetail) Item {
-		return Item{QueueItem: api.QueueItem{ID: api.ItemID(api.CauseUncertainOriginals)}}
-	}}},
+	"subscription": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject},
+		{"subscription.applied", itemOfNarrowing}},
+	pausedDelivery: droppingEvents(pausedDelivery),
+	FeedStall:      droppingEvents(FeedStall),
+	noWorkers:      droppingEvents(unattendedEvents),
+	"source":       {{"source.deleted", itemOfSubject}},
+	"send":         {{"outbound.cancel", itemOfSend}, {"outbound.close", itemOfSend}},
+	"paused_queue": {{"outbound.cancel", nil}},
+	"mail": {
+		{"source.record_dismissed", func(_ accounts.Entry, d surrenderDetail) Item { return Item{Reason: mailWords(d.Source, d.Cause)} }},
+		{"source.deleted", func(e accounts.Entry, d surrenderDetail) Item { return Item{Reason: mailWords(e.Subject, d.Cause)} }},
+	},
+	uncertainOriginals: {{"recovery.originals_skipped", itemOfUncertainOriginals}, {"subscription.deleted", itemOfUncertainOriginals}},
 }
 
-// wasGivenUp reports whether a person has given up an item of a problem outside the queue, since a time.
-func (s *Search) wasGivenUp(ctx context.Context, n notice, since time.Time) (givenUp bool, err error) {
-	for _, rule := range surrenders[n.Kind] {
-		for e := range Records(&err, func(last *accounts.Entry) (page []*accounts.Entry, err error) {
-			filter := accounts.AuditFilter{Action: rule.action, Since: since, Limit: PageSize}
+// countOf returns how much an action has given up. It is 0 if that is not known.
+func countOf(e accounts.Entry, d surrenderDetail) int {
+	switch e.Action {
+	case "subscription.deleted", "subscription.applied", "source.deleted", "recovery.closed", "recovery.originals_skipped":
+		return d.Dropped + d.Files
+	}
+	return 1
+}
+
+// CountingDropped returns a change of a subscription that also adds to its audit detail how many undelivered events it drops.
+func CountingDropped(name string, detail map[string]any, do outbox.Change) outbox.Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		before, err := countUndelivered(ctx, tx, name)
+		if err != nil {
+			return err
+		}
+		if err := do(ctx, tx); err != nil {
+			return err
+		}
+		after, err := countUndelivered(ctx, tx, name)
+		detail["dropped"] = max(before-after, 0)
+		return err
+	}
+}
+
+func countUndelivered(ctx context.Context, tx pgx.Tx, subscription string) (n int, err error) {
+	var owners []string
+	err = tx.QueryRow(ctx, `select array(select partner_id from partner union select organisation_id from partner)`).Scan(&owners)
+	if err == nil {
+		err = tx.QueryRow(ctx, `
+			select coalesce(sum(b.events), 0) + (select count(*) from subscription_event where subscription = any($1) and state = 2)
+			from (`+undelivered.Backlog+`) as b (subscription, owner, events)`, []string{subscription}, owners).Scan(&n)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("count the undelivered events of %s: %w", subscription, err)
+	}
+	return n, nil
+}
+
+// addGivenUp adds to the last event of a problem what people have given up since a time, in the queue or outside it.
+func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data *problemevent.Data) (err error) {
+	entries := func(action string) iter.Seq[*accounts.Entry] {
+		return Records(&err, func(last *accounts.Entry) (page []*accounts.Entry, err error) {
+			filter := accounts.AuditFilter{Action: action, Since: since, Limit: PageSize}
 			if !last.At.IsZero() {
 				filter.Before = last
 			}
@@ -64,31 +141,52 @@ func (s *Search) wasGivenUp(ctx context.Context, n notice, since time.Time) (giv
 				page = append(page, &entries[i])
 			}
 			return page, err
-		}) {
-			if s.concerns(rule, *e, n) {
-				return true, nil
+		})
+	}
+	if data.Dismissed = n.Dismissed; n.Dismissed {
+		counted := map[string]bool{}
+		for e := range entries(api.DismissalAction) {
+			var d dismissal
+			// A later dismissal of an item includes the earlier ones, unless each covers only some occurrences.
+			if json.Unmarshal(e.Detail, &d) != nil || d.Problem != n.ID || counted[e.Subject] && d.Until.IsZero() {
+				continue
+			}
+			counted[e.Subject] = true
+			data.DismissedCount += d.Count
+			if d.Amount.Valid() {
+				data.DismissedAmounts = documents.AddMoney(data.DismissedAmounts, documents.Money{Currency: d.Currency, Amount: d.Amount})
 			}
 		}
 	}
-	return false, err
+	for _, rule := range surrenders[n.Kind] {
+		if err != nil {
+			break
+		}
+		for e := range entries(rule.action) {
+			detail := surrenderDetail{Cause: data.Cause}
+			_ = json.Unmarshal(e.Detail, &detail) // without a detail, the entry names no problem that needs one
+			if s.concerns(rule, *e, detail, n) {
+				data.Dismissed = true
+				data.DismissedCount += countOf(*e, detail)
+			}
+		}
+	}
+	return err
 }
 
-func (s *Search) concerns(rule surrender, e accounts.Entry, n notice) bool {
+func (s *Search) concerns(rule surrender, e accounts.Entry, detail surrenderDetail, n notice) bool {
 	if rule.item == nil {
 		return e.Partner == n.Owner
 	}
-	var detail surrenderDetail
-	_ = json.Unmarshal(e.Detail, &detail) // without a detail, the entry names no problem that needs one
-	item := rule.item(e, detail)
+	return s.isItemOf(n, rule.item(e, detail))
+}
+
+// isItemOf reports whether an item of a reported problem's kind has the fingerprint of that problem.
+func (s *Search) isItemOf(n notice, item Item) bool {
 	item.kind = s.queue.kindNamed(n.Kind)
 	return item.problemID() == n.ID
 }
 
 func (q *Queue) kindNamed(name string) *Kind {
-	for i := range q.kinds {
-		if q.kinds[i].Name == name {
-			return &q.kinds[i]
-		}
-	}
-	return nil
+	return &q.kinds[slices.IndexFunc(q.kinds, func(k Kind) bool { return k.Name == name })]
 }

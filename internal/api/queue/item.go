@@ -35,6 +35,7 @@ type Item struct {
 	Refused  []*journal.Delivery // the AS2 and AS4 requests that failed verification
 	Outbound *outbound.Message
 	SetAside *projection.SetAside
+	Parked   string    // the subscription that has parked events of the partner
 	Invoice  uuid.UUID // the stored document, which supplies the due date
 
 	kind   *Kind

@@ -64,6 +64,9 @@ const (
 	Archive                = "archive"
 	unsentAcknowledgements = "unsent_acknowledgement"
 	unknownSenders         = "unknown_sender"
+	uncheckedDuplicates    = "unchecked_duplicates"
+	pausedDelivery         = "paused_delivery"
+	noWorkers              = "no_workers"
 	lostMessages           = "lost_messages"
 	changedIDs             = "changed_ids"
 	uncertainOriginals     = "uncertain_originals"
@@ -72,7 +75,8 @@ const (
 // RestoreKinds are the kinds that show that the recovery from a restore is incomplete.
 var RestoreKinds = []string{lostMessages, changedIDs, uncertainOriginals}
 
-// Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go.
+// Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go, and an entry in surrenders if a person
+// can give up its items outside the queue.
 var Kinds = []Kind{
 	// Receiving.
 	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
@@ -82,7 +86,7 @@ var Kinds = []Kind{
 		Unannounced: true},
 	{Name: unknownSenders, Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
-	{Name: "unchecked_duplicates", Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
+	{Name: uncheckedDuplicates, Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
 	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "stray_folder", Find: findStrayFolders, By: byReason, Stops: always, Ends: "moved", Dismissal: ForAWeek},
 	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
@@ -97,9 +101,9 @@ var Kinds = []Kind{
 	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
 
 	// The gateway itself.
-	{Name: "paused_delivery", Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered"},
+	{Name: pausedDelivery, Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered"},
 	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
-	{Name: "no_workers", Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true},
+	{Name: noWorkers, Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true},
 	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},

@@ -93,7 +93,7 @@ func (q *Queue) notify(ctx context.Context, scope Scope) error {
 		if rows[id] != nil || s.proposed[id] || n.Closed != nil {
 			continue
 		}
-		change, due, err := s.reportEnd(ctx, n)
+		change, due, err := s.reportEnd(ctx, n, rows)
 		if err != nil {
 			return err
 		}
@@ -210,7 +210,7 @@ func (s *Search) senderIsForgotten(n notice) bool {
 }
 
 // reportEnd returns the event for a problem that the search has not found, if that shows that it has ended.
-func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, due bool, err error) {
+func (s *Search) reportEnd(ctx context.Context, n notice, open rowSet) (change noticeChange, due bool, err error) {
 	if ended, err := s.seesAllOf(ctx, n); !ended {
 		return change, false, err
 	}
@@ -224,14 +224,22 @@ func (s *Search) reportEnd(ctx context.Context, n notice) (change noticeChange, 
 		return change, false, err
 	}
 	data.Page = ""
-	givenUp, err := s.wasGivenUp(ctx, n, earlier(data.Since, time.Unix(n.Event.Time().UnixTime())))
-	if err != nil {
+	reported := time.Unix(n.Event.Time().UnixTime())
+	if waits, err := s.waitsElsewhere(ctx, n, reported, open); err != nil {
+		return change, false, err
+	} else if waits { // its risk falls without an event, so that its return is reported
+		due = n.Risk != "low"
+		n.Risk = "low"
+		n.Openings++
+		return noticeChange{notice: n}, due, nil
+	}
+	if err := s.addGivenUp(ctx, n, earlier(data.Since, reported), &data); err != nil {
 		return change, false, err
 	}
-	n.Dismissed = n.Dismissed || givenUp
-	n.Expired = n.Expired || s.expired[n.ID] || n.Kind == unknownSenders && !n.Dismissed && s.senderIsForgotten(n)
+	n.Dismissed = data.Dismissed
+	unresolvable := s.queue.kindNamed(n.Kind).Ends == "dismissed" || n.Kind == unknownSenders && s.senderIsForgotten(n)
+	n.Expired = n.Expired || s.expired[n.ID] || unresolvable && !n.Dismissed
 	data.End = n.end(s.Now)
-	data.Dismissed = n.Dismissed
 	data.PeakCount = n.PeakCount
 	n.Closed = &s.Now
 	return noticeChange{notice: n, eventType: problemevent.Closed, data: data}, true, nil

@@ -234,6 +234,20 @@ func (s *Search) deliveredSince(ctx context.Context, partner string, t time.Time
 	if partner == "" {
 		return false, nil
 	}
+	last, err := s.lastDelivery(ctx, partner)
+	return last.After(t), err
+}
+
+// lastDelivery returns the time of the partner's latest request that has passed verification, or zero.
+func (s *Search) lastDelivery(ctx context.Context, partner string) (time.Time, error) {
+	isVerified := func(d *journal.Delivery) bool { return d.Verdict != refused }
 	rows, err := s.latestOf(ctx, partner)
-	return slices.ContainsFunc(rows, func(d *journal.Delivery) bool { return d.Verdict != refused && d.Received.After(t) }), err
+	if len(rows) == latestRows && !slices.ContainsFunc(rows, isVerified) { // forged requests must not hide it
+		rows, err = s.Journal.List(ctx, journal.Filter{Partners: []string{partner}, Limit: refusalsPerRound})
+		s.latest[partner] = rows
+	}
+	if i := slices.IndexFunc(rows, isVerified); i >= 0 {
+		return rows[i].Received, err
+	}
+	return time.Time{}, err
 }

@@ -4,6 +4,8 @@ package problemevent
 import (
 	"slices"
 	"time"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The event types. A bare asterisk does not select them.
@@ -30,7 +32,7 @@ var Risks = []string{"critical", "high", "medium", "low"}
 // CompareRisks orders the higher risk first.
 func CompareRisks(a, b string) int { return slices.Index(Risks, a) - slices.Index(Risks, b) }
 
-// Data is the data of each type. Closed repeats that of the previous event, and adds the last three fields.
+// Data is the data of each type. Closed repeats that of the previous event, and adds the fields from Dismissed on.
 type Data struct {
 	ID        string    `json:"problem_id"`
 	Kind      string    `json:"kind,omitempty"`
@@ -44,4 +46,8 @@ type Data struct {
 	Dismissed bool      `json:"dismissed,omitempty"`
 	End       string    `json:"end,omitempty"`
 	PeakCount int       `json:"peak_count,omitempty"`
+
+	// What people have given up, as far as it is known.
+	DismissedCount   int           `json:"dismissed_count,omitempty"`
+	DismissedAmounts []model.Money `json:"dismissed_amounts,omitempty"`
 }

@@ -1,13 +1,14 @@
 package scenarios_test
 
 import (
+	"crypto/sha256"
 	"fmt"
-	"net/http"
 	"testing"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/server/recovery"
 )
@@ -25,15 +26,25 @@ func (r *rig) forgeForWeeks(weeks int) {
 
 func TestForgedSignaturesCannotKeepARowOpenForGood(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
-	r.forgeForWeeks(3)
-	r.wantRows("refusal", "high 4")
-	r.wantEnds("")
-	r.receive("", invoice("acme", 1)) // HTTP does not show that its signatures work
-	r.wantRows("refusal", "high 4")
-	r.deliver("acme", "2", invoice("acme", 2), "")
-	r.wantRows("refusal")
-	r.wantEnds("expired 4")
+	for name, deliver := range map[string]func(*rig){
+		"the partner uses AS2":  func(r *rig) { r.deliver("acme", "2", invoice("acme", 2), "") },
+		"the partner uses HTTP": func(r *rig) { r.receive("", invoice("acme", 1)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			r.forgeForWeeks(3)
+			r.wantRows("refusal", "high 4")
+			r.wantEnds("")
+			deliver(r)
+			r.wantRows("refusal")
+			r.wantEnds("expired 4")
+			for n := range 25 { // they do not hide the delivery
+				r.deliver("acme", fmt.Sprint("flood ", n), "sealed", "authentication-failed")
+			}
+			r.wantRows("refusal", "high 25")
+		})
+	}
 }
 
 func TestRefusalsThatMayBeGenuineOutlastADelivery(t *testing.T) {
@@ -61,63 +72,69 @@ func TestRefusalsThatMayBeGenuineOutlastADelivery(t *testing.T) {
 
 func TestAConstantIdempotencyKeyNeitherMergesNorEndsRefusals(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
-	r.receive("file.edi", invoice("acme", 1))
-	for range 3 {
-		_, err := r.Gateway.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.Directory.Partner("acme"),
-			TransportID: dedup.TransportKey("http", "north", "file.edi"), Received: time.Now(),
-			Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "expired-certificate"}})
-		if err == nil {
-			t.Fatal("the request was accepted")
+	for _, known := range []bool{true, false} {
+		r := newRig(t)
+		if known {
+			r.receive("file.edi", invoice("acme", 1))
 		}
+		for n := range 3 {
+			text := []byte(invoice("acme", 10+n))
+			_, err := r.Gateway.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.Directory.Partner("acme"),
+				TransportID: dedup.TransportKey("http", "north", "file.edi"), Received: time.Now(), Payload: edi.Bytes(text),
+				SHA256: sha256.Sum256(text), Fault: &gateway.Rejection{Answer: gateway.ToldFaulty, Reason: "digest-mismatch"}})
+			if err == nil {
+				t.Fatal("the request was accepted")
+			}
+		}
+		r.wantRows("refusal", "high 3")
+		r.receive("file.edi", invoice("acme", 2))
+		r.wantRows("refusal", "medium 3")
 	}
-	r.wantRows("refusal", "high 3")
-	r.receive("file.edi", invoice("acme", 2))
-	r.wantRows("refusal", "medium 3")
 }
 
 func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
 	t.Parallel()
-	ask := func(r *rig, method, path, body string) {
-		r.T.Helper()
-		if a := r.Ask(r.Tokens[accounts.Admin], method, path, body, "Content-Type", "application/json"); a.Status >= http.StatusMultipleChoices {
-			r.T.Fatalf("%s: %d %s", path, a.Status, a.Body)
-		}
-	}
-	deleting := func(path string) func(*rig) { return func(r *rig) { ask(r, "DELETE", path, "") } }
+	deleting := func(path string) func(*rig) { return func(r *rig) { r.ask("DELETE", path, "") } }
 	for name, c := range map[string]struct {
 		kind   string
 		giveUp func(r *rig) // the cause acme of the kind's scenario
 	}{
 		"dead letter": {"dead_letter", func(r *rig) {
-			ask(r, "POST", "/deadletters/discard", fmt.Sprintf(`{"letters": [{"partner": "acme", "message_id": %q}], "reason": "our_fault"}`,
+			r.ask("POST", "/deadletters/discard", fmt.Sprintf(`{"letters": [{"partner": "acme", "message_id": %q}], "reason": "our_fault"}`,
 				r.rows("dead_letter")[0].Members[0].Letter.MessageID))
 		}},
 		"parked event": {"parked_events", func(r *rig) {
-			ask(r, "POST", "/subscriptions/acme/dismiss", fmt.Sprintf(`{"partner": "p1", "event_id": %q, "reason": "not needed"}`,
+			r.ask("POST", "/subscriptions/acme/dismiss", fmt.Sprintf(`{"partner": "p1", "event_id": %q, "reason": "not needed"}`,
 				r.One(`select event_id::text from subscription_event where subscription = 'acme'`)))
 		}},
 		"subscription with parked events": {"parked_events", deleting("/subscriptions/acme")},
 		"failing subscription":            {"subscription", deleting("/subscriptions/acme")},
 		"partner of a failing subscription": {"subscription", func(r *rig) {
-			ask(r, "PUT", "/subscriptions/acme", `{"types": ["document.*"], "partners": ["bolt"],
+			r.ask("PUT", "/subscriptions/acme", `{"types": ["document.*"], "partners": ["bolt"],
 				"folder": {"name": "erp"}}`)
 		}},
 		"messages lost in a restore": {"lost_messages", func(r *rig) {
 			r.must(r.Services.Accounts.Audit(r.T.Context(), r.Pool, accounts.Entry{Who: "olga", Role: accounts.Admin, Action: recovery.Closed, Partner: "acme"}))
 			r.losses = nil
 		}},
-		"failing source": {"source", deleting("/sources/acme")},
+		"failing source":             {"source", deleting("/sources/acme")},
+		"source with waiting emails": {"mail", func(r *rig) { r.ask("DELETE", r.One(`select '/sources/' || source from source_record`), "") }},
+		"unchecked duplicate": {"unchecked_duplicates", func(r *rig) {
+			r.MustExec(`delete from payload`) // otherwise it must be re-evaluated
+			r.ask("POST", "/deadletters/discard", `{"letters": [{"partner": "acme", "message_id": "unb:9520001000010:14:9520002000019:14:1"}],
+				"reason": "our_fault"}`)
+		}},
+		"translator of withheld originals": {"uncertain_originals", deleting("/subscriptions/acme")},
 		"gap": {"gap", func(r *rig) {
-			ask(r, "POST", r.One(`select '/gaps/acme/' || gap_id || '/dismiss' from sequence_gap where partner_id = 'acme'`), `{"reason": "unused"}`)
+			r.ask("POST", r.One(`select '/gaps/acme/' || gap_id || '/dismiss' from sequence_gap where partner_id = 'acme'`), `{"reason": "unused"}`)
 		}},
 		"email": {"mail", func(r *rig) {
-			ask(r, "POST", r.One(`select '/sources/' || source || '/rejected/' || record_id || '/dismiss' from source_record where reason = 'acme'`),
+			r.ask("POST", r.One(`select '/sources/' || source || '/rejected/' || record_id || '/dismiss' from source_record where reason = 'acme'`),
 				`{"reason": "spam"}`)
 		}},
 		"outbound message": {"send", scenarios()["send"].fix},
 		"withheld originals": {"uncertain_originals", func(r *rig) {
-			ask(r, "POST", "/recovery/originals", `{"decision": "skip", "files": 1}`)
+			r.ask("POST", "/recovery/originals", `{"decision": "skip", "files": 1}`)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
