@@ -101,7 +101,7 @@ type DriftDetail struct {
 	HeldOmitted bool          `json:"held_messages_omitted,omitempty"` // Whether it holds more
 	// The held messages to which the comparison is limited, as selected by the request or the proposal
 	Selected []int `json:"message_indexes,omitempty"`
-	// If the comparison covers one held message, the organisation's live documents with its number
+	// If the comparison covers one held message, the organisation's live documents and last cancellations with its number
 	Originals []PossibleOriginal `json:"possible_originals,omitempty"`
 	Named     uuid.UUID          `json:"original,omitzero"` // The original that the request or the proposal names
 
@@ -144,12 +144,14 @@ type HeldMessage struct {
 	Supplier string `json:"supplier_name,omitempty"` // For an order, the buyer
 }
 
-// PossibleOriginal is a live document that a held message may replace.
+// PossibleOriginal is a live document that a held message may replace, or a cancellation after which it may be reissued.
 type PossibleOriginal struct {
 	ID        uuid.UUID `json:"document_id"`
 	Partner   string    `json:"partner"`
 	Supplier  string    `json:"supplier_name,omitempty"` // For an order, the buyer
 	IssueDate string    `json:"issue_date,omitempty"`
+
+	Cancellation bool `json:"cancellation,omitempty"`
 }
 
 // DriftInterchanges identifies the compared interchanges of two payloads that contain several.

@@ -237,12 +237,16 @@ func printSelectors(a *app, d *api.DriftDetail) error {
 		}
 	}
 	for _, o := range d.Originals {
-		originals = append(originals, []string{o.ID.String(), o.Partner, orDash(o.IssueDate), orDash(o.Supplier)})
+		state := "live"
+		if o.Cancellation {
+			state = "cancellation"
+		}
+		originals = append(originals, []string{o.ID.String(), o.Partner, orDash(o.IssueDate), state, orDash(o.Supplier)})
 	}
 	if !d.OffersOtherOriginal() {
 		return nil
 	}
-	return a.section("Live documents with this number (select with --original)", []string{"DOCUMENT", "PARTNER", "DATE", "ISSUER"}, originals)
+	return a.section("Documents with this number (select with --original)", []string{"DOCUMENT", "PARTNER", "DATE", "STATE", "ISSUER"}, originals)
 }
 
 // suspicionsText returns the reasons why documents are held, one per line.

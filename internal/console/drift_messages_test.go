@@ -82,6 +82,23 @@ func TestOperatorNamesTheDocumentToReplace(t *testing.T) {
 	}
 }
 
+func TestOperatorReissuesADocumentAfterTheCancellationThatOvertookIt(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.twoEyes()
+	path := r.drift("", billed("1", "RE-1", "119.00"), billed("2", "RE-1", "122.22"))
+	r.Receive("acme", "", strings.Replace(billed("3", "RE-1", "119.00"), "RE-1+9", "RE-1+1", 1))
+	cancellation := r.One(`select document_id::text from document where function_code = '1'`)
+	r.shows(r.open(path), `id="originals"`, "original="+cancellation)
+	page := r.open(path + "?original=" + cancellation)
+	if a := r.send(page, path+"/decide?original="+cancellation, "decision", "replace"); a.Status != http.StatusSeeOther {
+		t.Fatalf("%d %s", a.Status, a.Body)
+	}
+	if got := r.liveTotals(); !strings.HasSuffix(got, "RE-1=122.22") {
+		t.Errorf("live: %s", got)
+	}
+}
+
 func TestDecisionClosesTheDriftThatItSettles(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)

@@ -49,6 +49,35 @@ func TestNewEnvelopeIsNoNewVersion(t *testing.T) {
 			s.send(second)
 			s.expect(third, 1)
 		},
+		"a replacement that an operator has refused is sent again": func(s *story) {
+			other, first := s.issue(2, nameAndVAT), s.issue(1, glnOnly)
+			other.equalTo(first)
+			delayed := s.wrap(first)
+			second, third := s.revise(first, replacement, 560), s.revise(first, replacement, 400)
+			s.send(other, second, third)
+			s.deliver(delayed)
+			s.choose(gateway.ProcessAsNew, first)
+			s.operate()
+			s.send(second)
+			s.expect(third, 1)
+		},
+		"a cancellation without parties overtakes the original and its replacement": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second, cancel := s.revise(first, replacement, 560), s.revise(first, cancellation, 0)
+			cancel.withoutParties = true
+			first.document.order = ""
+			s.send(cancel, first, second)
+		},
+		"a reissue is wrapped after its wrongly dated replacement": func(s *story) {
+			first := s.issue(1, glnOnly)
+			cancel, reissue, last := s.revise(first, cancellation, 0), s.revise(first, original, 380), s.revise(first, replacement, 42)
+			reissue.dated = last.dated
+			s.send(first, cancel)
+			wronglyDated := s.wrap(last)
+			wronglyDated.stamped = s.now.AddDate(-1, 0, 0)
+			s.deliver(wronglyDated)
+			s.send(reissue)
+		},
 		"a cancellation is sent again after a reissue": func(s *story) {
 			first := s.issue(1, glnOnly)
 			cancel, reissue := s.revise(first, cancellation, 0), s.revise(first, original, 380)
@@ -183,6 +212,18 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 	tell(t, canMark, map[string]func(*story){
 		"other business is posted although the suppliers cannot be compared": func(s *story) {
 			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			s.send(a, b)
+			s.expect(a, 0)
+			s.expect(b, 0)
+		},
+		"a cost centre does not link goods that are identified differently": func(s *story) {
+			a, b := s.issue(1, everything), s.issue(2, everything)
+			b.document.order = a.document.order
+			b.line = line{gtin: "9520000001018", quantity: 84, price: 3}
+			a.party, b.party = party{name: a.party.name}, party{name: b.party.name}
+			if s.format == x12 { // an X12 party is written without its name
+				a.party, b.party = party{vendor: "1"}, party{vendor: "2"}
+			}
 			s.send(a, b)
 			s.expect(a, 0)
 			s.expect(b, 0)

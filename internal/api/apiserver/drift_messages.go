@@ -1,7 +1,9 @@
 package apiserver
 
 import (
+	"bytes"
 	"cmp"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -58,19 +60,30 @@ func (c *call) selectHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) er
 	return c.listOriginals(a, covered[0], out)
 }
 
-// listOriginals sets out.Originals to the organisation's live documents with the number of a held message.
+// listOriginals sets out.Originals to the organisation's documents with the number of a held message that are in force:
+// the live ones, and the cancellations after which nothing was posted.
 func (c *call) listOriginals(a *dedup.Alert, held *identity.Facts, out *api.DriftDetail) error {
 	if !held.Numbered() {
 		return nil
 	}
 	organisation := func(partner string) string { return orZero(c.api.Gateway.Partner(partner)).Organisation }
-	return c.api.Documents.EachCandidate(c.ctx(), held.Lookups(), func(_ int, d *documents.Candidate) {
-		listed := slices.ContainsFunc(out.Originals, func(o api.PossibleOriginal) bool { return o.ID == d.ID })
-		if !listed && d.Live && d.Class == a.HeldClass() && d.Test == a.Test && organisation(d.Partner) == organisation(a.Partner) {
-			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
-				Supplier: issuerOf(&d.Document), IssueDate: d.IssueDate})
+	found := map[uuid.UUID]documents.Candidate{}
+	err := c.api.Documents.EachCandidate(c.ctx(), held.Lookups(), func(_ int, d *documents.Candidate) {
+		if d.Class == a.HeldClass() && d.Test == a.Test && organisation(d.Partner) == organisation(a.Partner) {
+			found[d.ID] = *d
 		}
 	})
+	byArrival := func(a, b documents.Candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) }
+	all := slices.SortedFunc(maps.Values(found), byArrival)
+	for i, d := range all {
+		follows := func(later documents.Candidate) bool { return later.Live && later.Partner == d.Partner && later.Lineage == d.Lineage }
+		cancels := d.Revision() == documents.RevisionCancel
+		if d.Live || cancels && held.Revision != documents.RevisionCancel && !slices.ContainsFunc(all[i+1:], follows) {
+			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
+				Supplier: issuerOf(&d.Document), IssueDate: d.IssueDate, Cancellation: cancels})
+		}
+	}
+	return err
 }
 
 // listHeld sets out.Held, and returns the selected messages or, without a selection, the listed ones.

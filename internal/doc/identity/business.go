@@ -41,7 +41,8 @@ func (p *pair) otherBusiness() bool {
 		sameGoods := p.link != unlinked && items != differ && p.lines() == agree
 		return !sameGoods && !(claimsOriginal && items == agree) || mayCoincide && p.ordinaryGoods()
 	case orders == agree || p.sameDelivery(): // an order is placed with one supplier
-		return amounts == differ && (items == differ || mayCoincide && p.ordinaryGoods() && p.otherAccount())
+		otherGoods := p.ordinaryGoods() && p.otherAccount() || p.supplier.relation < unknownParty && p.namesItemsDifferently()
+		return amounts == differ && (items == differ || mayCoincide && otherGoods)
 	case items == agree && (claimsOriginal || p.supplier.indirect || p.supplier.warehouse):
 		return false // one supplier may have several factors and warehouses, and an amount may have been corrected too
 	case p.supplier.relation == unknownParty && p.equalOnOneDay():
@@ -176,8 +177,10 @@ func (f *Facts) hasRoundTotal() bool {
 	})
 }
 
+// cancelsWithoutGoods reports whether nothing but its number says what a cancellation is about. A total alone does not,
+// because it may be that of a later version.
 func (f *Facts) cancelsWithoutGoods() bool {
-	return f.Revision == documents.RevisionCancel && f.LineCount == 0 && (f.total() == "" || f.total() == "0")
+	return f.Revision == documents.RevisionCancel && f.LineCount == 0 && (f.total() == "" || f.total() == "0" || f.supplier.empty())
 }
 
 // ordersOf returns the orders that d names anywhere, without placeholders such as N/A. An order names only itself, which
@@ -228,6 +231,15 @@ func (p *pair) items() outcome {
 		return p.compareLines(func(l *line) string { return compact(l.description) }).outcome()
 	}
 	return byNumber.outcome()
+}
+
+// namesItemsDifferently reports whether two whole documents identify their items, but never by the same kind of value, as
+// when one states GTINs and the other only descriptions.
+func (p *pair) namesItemsDifferently() bool {
+	identifies := func(l line) bool { return l.gtin != "" || l.item != "" || l.buyerItem != "" || l.description != "" }
+	common := p.compareLines(func(l *line) string { return l.gtin }, func(l *line) string { return l.item },
+		func(l *line) string { return l.buyerItem }, func(l *line) string { return compact(l.description) })
+	return common.stated == 0 && slices.ContainsFunc(p.e.body.lines, identifies) && slices.ContainsFunc(p.l.body.lines, identifies)
 }
 
 // amounts compares the totals and the values of the lines. They agree if either does, because freight may have been added.

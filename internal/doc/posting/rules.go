@@ -237,6 +237,18 @@ var arrivalRules = []Rule{
 		},
 	},
 	{
+		Name: "correction-held-before", Action: Hold,
+		When: "It corrects a live document, and was held before. An operator may have refused it.",
+		applies: func(s *situation) bool {
+			heldAlone := func(c HeldCopy) bool { return c.Stamp != "" }
+			return s.kind == matchLineage && s.hasTarget() && slices.ContainsFunc(s.HeldCopies, heldAlone)
+		},
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionUnordered, identity.Reason{Code: "held-before", Text: "The same correction was held before, so " +
+				"its new envelope does not show that it is the last version. Ask the partner."})
+		},
+	},
+	{
 		Name: "correction-of-live", Action: Supersede,
 		When:    "It is a newer correction of a live document.",
 		applies: func(s *situation) bool { return s.kind == matchLineage && s.hasTarget() },

@@ -31,8 +31,8 @@ func (s *situation) settles(c Candidate) bool {
 	if s.Operator.Held != nil && s.Operator.Held.Shown == c.ID || !c.Result.OneDocument {
 		return false
 	}
-	if !c.Facts.Corrects() && len(c.Lineage.Documents) == 1 {
-		return false // a first original has taken the place of nothing, and its envelope may only be late
+	if !c.Facts.Corrects() && (len(c.Lineage.Documents) == 1 || s.Facts.Revision == model.RevisionReplace) {
+		return false // it may be the original that the message corrects, in an envelope that is only late
 	}
 	// A supplier may use one number for several documents. One that is live beside another outdates nothing.
 	liveBeside := func(other Candidate) bool { return other.ID != c.ID && other.oneSupplier() && s.staysLive(other) }

@@ -71,8 +71,9 @@ drift.all_messages: All
 drift.one_message: one document of {0}
 drift.several_messages: Several documents of this interchange are held. Decide them together, or select one to decide it alone.
 drift.more_messages: More are listed once these are decided.
-drift.originals: Live documents with this number
-drift.several_originals: Another live document has this number. To replace that document, select it first.
+drift.original_cancels: cancellation
+drift.originals: Documents with this number
+drift.several_originals: Another document has this number. To replace that document, or to reissue it after its cancellation, select it first.
 drift.several_payloads: "{0} different payloads arrived after the original (still held: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
