@@ -116,8 +116,8 @@ func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, erro
 	return c, mics[0], nil
 }
 
-// wrap is like Wrap but returns every acceptable MIC, the standard one first. An unsigned compressed message has
-// several (AS2CompressedMICs).
+// wrap is like Wrap but returns every acceptable MIC, the standard one first. A compressed message can have
+// several, because products digest different layers of it.
 func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, error) {
 	s, _, mics, err := w.stream(content.streamed(), asked)
 	if err != nil {
@@ -143,7 +143,7 @@ func (w Wrapping) stream(content streamed, asked crypto.Hash) (s, compressed str
 		}
 		compressed = s
 	}
-	var checked []streamed // what the MICs of an unsigned message may cover
+	var checked []streamed // what the MICs may cover, besides the signed entity
 	switch {
 	case w.Signature != nil:
 		var mic MIC
@@ -151,6 +151,12 @@ func (w Wrapping) stream(content streamed, asked crypto.Hash) (s, compressed str
 			return s, compressed, nil, err
 		}
 		mics = []MIC{mic}
+		if w.Compress && !compressLast {
+			// QUIRK: Apache Camel and phase2 digest the uncompressed entity, and not the signed one (RFC 5402 §4.1).
+			// That digest identifies the content just as well.
+			checked = []streamed{content.nested()}
+			asked = w.hash()
+		}
 	case w.Compress:
 		checked = []streamed{content.nested(), content, s.nested(), s}
 	case w.Envelope != nil:

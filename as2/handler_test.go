@@ -391,6 +391,28 @@ func TestServe(t *testing.T) {
 	})
 }
 
+func TestContentEncodingMayOnlyRepeatTheTransferEncoding(t *testing.T) {
+	binary, _ := wrap(t, Wrapping{Signature: signature(known().partner), Envelope: envelope(known().us)}, edifact, 0)
+	for _, c := range []struct{ transfer, content, want string }{
+		{"base64", "base64", "200 processed"},
+		{"Base64", "BASE64", "200 processed"},
+		{"binary", "binary", "200 processed"},
+		{"binary", "base64", "415"},
+		{"base64", "base64, gzip", "415"},
+		{"base64", "gzip", "415"},
+		{"gzip", "gzip", "415"},
+	} {
+		in, message := newIngress(t), binary
+		if message.Encoding = c.transfer; strings.EqualFold(c.transfer, "base64") {
+			message.Body = []byte(lines(binary.Body))
+		}
+		got := in.send(message, "Content-Encoding: "+c.content).says()
+		if processed := len(in.payloads) == 1 && in.payloads[0] == string(edifact.Body); got != c.want || processed != (c.want != "415") {
+			t.Errorf("%+v: got %s and the payloads %q", c, got, in.payloads)
+		}
+	}
+}
+
 func TestMDNSaysWhyNoAcknowledgementFollows(t *testing.T) {
 	const why = "No CONTRL is sent."
 	in := newIngress(t, unsigned)

@@ -192,7 +192,7 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 		take = o.entry.TakeUnhashed // the body's digest matters only if it cannot be decoded
 	}
 	large := &refusal{status: http.StatusRequestEntityTooLarge, reason: "content-too-large", text: fmt.Sprintf("The message exceeds %d bytes. Split its interchanges across several messages.", limit)}
-	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
+	if hasContentCoding(r.Header) {
 		return &refusal{status: http.StatusUnsupportedMediaType, reason: "unsupported-content-encoding", text: "Content-Encoding is not supported for AS2. Use AS2 compression (RFC 5402) or send the message uncompressed."}
 	}
 	if r.ContentLength > limit {
@@ -223,6 +223,18 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 		_ = in.Close() // the payload is discarded either way
 	})
 	return nil
+}
+
+// hasContentCoding reports whether the body has an HTTP content coding, such as gzip (RFC 9110 §8.4).
+func hasContentCoding(h http.Header) bool {
+	switch coding := strings.ToLower(strings.TrimSpace(strings.Join(h.Values("Content-Encoding"), ","))); coding {
+	case "", "identity":
+		return false
+	case "7bit", "8bit", "binary", "base64", "quoted-printable":
+		// QUIRK: Apache Camel repeats the MIME transfer encoding here, but applies it only once.
+		return coding != entity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
+	}
+	return true
 }
 
 // isPlain reports whether the body is the payload itself and needs no decoding.

@@ -2,6 +2,7 @@ package as2
 
 import (
 	"context"
+	"crypto/sha512"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
@@ -128,7 +129,7 @@ func TestSend(t *testing.T) {
 			}
 		})
 	}
-	answering := func(t *testing.T, m MDN) (*Sent, error) {
+	answering := func(t *testing.T, m MDN, change ...func(*partners.AS2Send)) (*Sent, error) {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			r, err := m.Render(signature(known().partner))
 			if err != nil {
@@ -139,11 +140,25 @@ func TestSend(t *testing.T) {
 			}
 		}))
 		t.Cleanup(server.Close)
-		return sender().Send(context.Background(), sendsTo(server.URL), contrl)
+		return sender().Send(context.Background(), sendsTo(server.URL, change...), contrl)
 	}
 	negative := func(modifier string) MDN {
 		return MDN{Original: "<1@edigw>", Disposition: Disposition{"processed", modifier}}
 	}
+	t.Run("the MIC of a compressed and signed message may cover the uncompressed entity", func(t *testing.T) {
+		const header = "Content-Type: application/EDIFACT\r\nContent-Transfer-Encoding: binary\r\n" +
+			"Content-Disposition: attachment; filename=\"a _b_.edi\"\r\n\r\n"
+		for content, want := range map[string]error{string(contrl.Content): nil, "other content": ErrRefused} {
+			digest := sha512.Sum512([]byte(header + content))
+			mdn := MDN{Original: "1@edigw", Disposition: processed, MIC: MIC{digest[:], "sha512"}}
+			if _, err := answering(t, mdn, func(s *partners.AS2Send) {
+				s.Signature = "sha512"
+				s.Compression = true
+			}); !errors.Is(err, want) {
+				t.Errorf("MIC of %q: got %v, want %v", content, err, want)
+			}
+		}
+	})
 	t.Run("a MIC mismatch is not called a rejection", func(t *testing.T) {
 		_, err := answering(t, MDN{Original: "1@edigw", Disposition: processed, MIC: MIC{make([]byte, 32), "sha256"}})
 		if err == nil || !strings.Contains(err.Error(), "MIC mismatch") || strings.Contains(err.Error(), "reject") {
