@@ -312,7 +312,7 @@ interop: setup ## Run a subset of the interop-as2, interop-as4 and cutover tests
 	$(DEV) $(QUICK_JVM) go run ./bench/as4 -short
 	$(DEV) $(QUICK_JVM) go run ./bench/cms -peers bin/peers
 
-interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only excludes edigw)
+interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2, Apache Camel and libas2 (ARGS=-peers-only excludes edigw)
 	go run ./bench/as2 $(ARGS)
 
 interop-as4: setup ## Test AS4 against phase4, Apache CXF and the Python library as4 (ARGS=-peers-only tests phase4 against itself)

@@ -13,7 +13,7 @@ import (
 
 // combination is a message that one of the senders sends.
 type combination struct {
-	by      string // pyas2, phase2, libas2, openssl
+	by      string // pyas2, phase2, camel, libas2, openssl
 	message message
 	again   bool // it is sent a second time, under its Message-ID
 	ownMIC  bool // the sender's own MIC is over other bytes than the specifications say
@@ -110,6 +110,26 @@ func byPhase2() (list []combination) {
 	return list
 }
 
+// byCamel returns signed messages in each of Camel's structures. Its asynchronous MDNs are not tested.
+func byCamel() (list []combination) {
+	for _, m := range []message{
+		{digest: "sha256"},
+		{digest: "sha256", compressed: true},
+		{digest: "sha256", compressed: true, last: true},
+		{digest: "sha256", encryption: "aes256-cbc", compressed: true},
+		{digest: "sha256", encryption: "aes256-cbc", compressed: true, last: true},
+		{digest: "sha384", encryption: "aes192-cbc"},
+		{digest: "sha512", encryption: "aes256-cbc"},
+		{digest: "sha256", encryption: "aes128-gcm"},
+		{digest: "sha256", encryption: "aes128-cbc"},
+	} {
+		m.mdn, m.mdnDigest = "sync", m.digest
+		// Camel's MIC always covers the uncompressed entity, and not the signed one (RFC 5402 §4.1).
+		list = append(list, combination{by: "camel", message: m, ownMIC: m.compressed && !m.last})
+	}
+	return list
+}
+
 // byLibas2 are what it can: no compression, and MDNs in the answer. Its GCM stands in
 // EnvelopedData with the nonce alone for parameters.
 func byLibas2() (list []combination) {
@@ -130,7 +150,7 @@ func byLibas2() (list []combination) {
 func (c *combination) write(dir string, number int) error {
 	m := &c.message
 	m.from, m.to, m.messageID = senderName, receiverName, fmt.Sprintf("%s-%04d", c.by, number)
-	if c.by == "libas2" { // it quotes no name
+	if c.by == "libas2" || c.by == "camel" { // they quote no name
 		m.to = plainName
 	}
 	m.kind, m.filename = "application/EDIFACT", fmt.Sprintf("invoic-%d.edi", number)

@@ -26,8 +26,18 @@ func submissions() (list []submission) {
 	for _, to := range []string{"openas2", "phase2", "pyas2"} {
 		o := outgoing{to: to, signature: "sha256", encryption: "aes128-cbc", mdn: "signed"}
 		list = append(list, submission{o, false, len(list)})
-		o.encryption, o.compression = "aes256-cbc", to != "phase2" // phase2 computes another MIC for compressed messages
+		o.encryption, o.compression = "aes256-cbc", true
 		list = append(list, submission{o, true, len(list)})
+	}
+	// Camel's asynchronous MDNs lack AS2-From and AS2-To, and it cannot read GCM in AuthEnvelopedData.
+	for _, o := range []outgoing{
+		{signature: "sha256", encryption: "aes128-cbc"},
+		{signature: "sha256", encryption: "aes256-cbc", compression: true},
+		{signature: "sha512", encryption: "aes192-cbc", compression: true},
+		{signature: "sha256", encryption: "aes256-cbc", oaep: true},
+	} {
+		o.to, o.mdn = "camel", "signed"
+		list = append(list, submission{o, false, len(list)})
 	}
 	return list
 }

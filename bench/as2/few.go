@@ -22,6 +22,9 @@ phase2: compressed, signed sha256, encrypted aes128-cbc, sync MDN sha256
 phase2: encrypted aes128-cbc, sync MDN sha256
 phase2: signed sha256, compressed last, encrypted aes256-gcm, sync MDN sha256
 phase2: signed sha256, compressed last, encrypted aes256-gcm, sync MDN sha256, again
+camel: signed sha256, encrypted aes128-cbc, sync MDN sha256
+camel: compressed, signed sha256, encrypted aes256-cbc, sync MDN sha256
+camel: signed sha256, compressed last, encrypted aes256-cbc, sync MDN sha256
 openssl: signed, detached
 openssl: signed, without attributes
 openssl: signed, encrypted AES-256-CBC in BER of indefinite length
@@ -34,10 +37,12 @@ edigw to pyas2: compressed, signed sha256, encrypted aes128-cbc, MDN signed
 edigw to pyas2: signed sha256, encrypted none, MDN unsigned
 edigw acknowledges to pyas2: signed sha256, encrypted none, MDN signed brought
 edigw acknowledges to phase2: signed sha256, encrypted aes128-cbc, MDN signed brought
+document to camel: signed sha256, encrypted aes128-cbc, MDN signed
+document to camel: compressed, signed sha256, encrypted aes256-cbc, MDN signed
 document to openas2: signed sha256, encrypted aes128-cbc, MDN signed
 document to openas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
 document to phase2: signed sha256, encrypted aes128-cbc, MDN signed
-document to phase2: signed sha256, encrypted aes256-cbc, MDN signed, async
+document to phase2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
 document to pyas2: signed sha256, encrypted aes128-cbc, MDN signed
 document to pyas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
 `
@@ -45,7 +50,9 @@ document to pyas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, 
 // fetched are the arguments of the script that fetches the peers.
 func (r *run) fetched() []string {
 	switch {
-	case r.short, r.rate:
+	case r.short:
+		return []string{r.dir, "pyas2", "phase2", "openas2", "camel"}
+	case r.rate:
 		return []string{r.dir, "pyas2", "phase2", "openas2"}
 	case r.cutover:
 		return []string{r.dir, "pyas2", "openas2"}

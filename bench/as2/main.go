@@ -2,14 +2,14 @@
 // processes of their own, and says of every combination whether it holds:
 //
 //   - pyas2lib (PyPI), in every combination of signing, encryption, compression and the
-//     ways to ask for an MDN; phase2 (Maven), libas2 (npm), openssl and OpenAS2 (Maven,
-//     the whole server), in what they add; and a connection that is cut before the MDN;
+//     ways to ask for an MDN; phase2 and Apache Camel (Maven), libas2 (npm), openssl and OpenAS2
+//     (Maven, the whole server), in what they add; and a connection that is cut before the MDN;
 //   - what a receiver has understood is held against what was sent, byte for byte, and
 //     its MDN by the sender's own check of signature and MIC;
 //   - edigw sends to the receivers of phase2, pyas2lib, OpenAS2 and libas2, and judges
 //     their MDNs; functional acknowledgements leave by themselves, and the receivers bring
 //     their MDNs to edigw's /as2;
-//   - documents submitted through the API reach OpenAS2, phase2 and pyas2lib, and OpenSSL
+//   - documents submitted through the API reach OpenAS2, phase2, pyas2lib and Camel, and OpenSSL
 //     verifies the stored MDNs.
 //
 // Usage:
@@ -60,7 +60,7 @@ func main() {
 	flag.BoolVar(&r.cutover, "cutover", false, "test only the migration from OpenAS2 to edigw")
 	flag.BoolVar(&r.onboarding, "onboarding", false, "test only asynchronous MDNs to OpenAS2 as a newly added partner")
 	flag.BoolVar(&r.renewal, "renewal", false, "test only an unannounced renewal of OpenAS2's certificate")
-	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, libas2, openssl, openas2 or edigw")
+	flag.StringVar(&r.by, "by", "", "only what this sender sends: pyas2, phase2, camel, libas2, openssl, openas2 or edigw")
 	flag.BoolVar(&r.rate, "rate", false, "measure how fast edigw, phase2, OpenAS2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 6 KB that -rate sends in a round, and a sixteenth of 1 MB")

@@ -15,7 +15,7 @@ import (
 
 // outgoing is how edigw sends to a partner, in the words of its settings.
 type outgoing struct {
-	to                    string // phase2, pyas2, openas2 or libas2
+	to                    string // phase2, pyas2, openas2, camel or libas2
 	signature, encryption string
 	oaep, compression     bool
 	mdn                   string

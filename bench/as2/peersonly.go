@@ -57,6 +57,9 @@ func (r *run) peersOnly(ctx context.Context) (err error) {
 func (c combination) peersReceive() bool {
 	m := c.message
 	switch {
+	case c.by == "camel":
+		// It cannot verify the signature of phase2's MDNs.
+		return false
 	case c.by == "libas2":
 		// It gives the key by RSAES-OAEP with SHA-512, which neither reads.
 		return m.encryption == ""
@@ -118,6 +121,10 @@ func (r *run) senders() []sending {
 			p, err := peers.Start(ctx, "phase2", java(r.dir, "phase2", "Client", r.keys, sender, receiver)...)
 			return program{process: p, checksMIC: true}, err
 		}, byPhase2()},
+		{"camel", func(ctx context.Context) (program, error) {
+			p, err := peers.Start(ctx, "camel", java(r.dir, "camel", "Client", r.keys, sender, receiver)...)
+			return program{process: p, checksMIC: true}, err
+		}, byCamel()},
 		{"libas2", func(ctx context.Context) (program, error) {
 			p, err := peers.Start(ctx, "libas2", node(r.dir, "libas2_client.js", r.keys, sender, receiver)...)
 			return program{process: p}, err

@@ -26,6 +26,14 @@ func (r *run) withGateway(ctx context.Context) (err error) {
 		return err
 	}
 	servers["openas2"] = r.openAS2Receives(ports)
+	camel, err := r.receiver(ctx, "camel", func(folder string) []string {
+		return java(r.dir, "camel", "Server", r.keys, sender, receiver, folder)
+	})
+	if err != nil {
+		return err
+	}
+	camel.bare = true
+	servers["camel"] = camel
 	if !r.short {
 		if servers["libas2"], err = r.receiver(ctx, "libas2", func(folder string) []string {
 			return node(r.dir, "libas2_server.js", r.keys, sender, receiver, folder)
