@@ -378,6 +378,9 @@ bin/edigw-$(PREVIOUS_RELEASE):
 bench-defaults: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare small invoices, batches, a flood, large invoices and ANALYZE with the previous release (ARGS='-rows batch,flood' selects workloads)
 	go run ./bench/receive -what defaults -seconds 2 -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
 
+bench-sustained: setup bin/edigw-$(PREVIOUS_RELEASE) ## Measure the rate that reaches a webhook for five minutes, beside the previous release (ARGS='-cases 20' selects workloads)
+	go run ./bench/receive -what sustained -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
+
 bench-cost: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare the costs of receiving, archiving and idling with those of the previous release (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)
 
@@ -386,9 +389,6 @@ bench-count: setup ## Count the instructions, statements, round trips, allocatio
 
 bench-indexes: setup build ## Measure the database CPU time that the search indexes add to an invoice
 	go run ./bench/receive -what indexes -program bin/edigw -rounds 10 $(ARGS)
-
-bench-payments: setup ## Receive 500 invoices a second for a minute, and show the backlog of pending payment statuses
-	go run ./bench/receive -what payments $(ARGS)
 
 bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU time and memory for large UBL invoices
 	go run ./bench/receive -what xml $(ARGS)

@@ -79,7 +79,7 @@ const isSelected = `partner_id = wanted.partner and document_id = wanted.id`
 
 // forEachSelected returns a query that runs sql once for each document of a selection, in order. The WITH query hides the
 // table of the same name, so that its primary key is used whatever the statistics say. The subqueries hide the length of
-// the arrays, so that the plan is cached.
+// the arrays, so that one plan suits every call. Run it with pgrows.Generic.
 func forEachSelected(sql string) string {
 	return `select found.* from unnest((select $1::text[]), (select $2::uuid[])) as wanted (partner, id) cross join lateral (
 		with document as not materialized (

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // Lines are stored in two tables, which the view document_line combines. A row of document_line_pack holds a compressed
@@ -147,7 +148,7 @@ func (c *lineColumns) queue(b *pgx.Batch) (err error) {
 // scanLines visits the lines after line number after, up to and including last. It reads the tables instead of the
 // view, so that a page of a long document decompresses only its own packs.
 func scanLines(ctx context.Context, q Querier, s selection, after, last int, visit func(uuid.UUID, *Line)) error {
-	rows, err := q.Query(ctx, forEachSelected(`
+	rows, err := pgrows.Generic(q).Query(ctx, forEachSelected(`
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
   to_char(best_before::timestamp, 'YYYY-MM-DD'), rest

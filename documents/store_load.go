@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // Part says how much of a document to read. Each part includes the ones before it.
@@ -125,7 +127,7 @@ func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, er
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}
-	rows, err := q.Query(ctx, forEachSelected(`select `+storedColumns+`, `+rest+`
+	rows, err := pgrows.Generic(q).Query(ctx, forEachSelected(`select `+storedColumns+`, `+rest+`
 from document d
 where `+isSelected), s.partners, s.ids)
 	if err != nil {
@@ -143,12 +145,16 @@ where `+isSelected), s.partners, s.ids)
 		return list, err
 	}
 	of := make(map[uuid.UUID]*Stored, len(list))
+	hasPackages := slices.ContainsFunc(list, func(d Stored) bool { return d.PackageCount > 0 })
 	for i := range list {
 		d := &list[i]
 		of[d.ID], d.Lines, d.Packages = d, slices.Grow(d.Lines, d.LineCount), slices.Grow(d.Packages, d.PackageCount)
 	}
 	if err := loadLines(ctx, q, s, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("lines: %w", err)
+	}
+	if !hasPackages {
+		return list, nil
 	}
 	if err := loadPackages(ctx, q, s, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("packages: %w", err)
@@ -182,7 +188,7 @@ func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, v
 }
 
 func loadPackages(ctx context.Context, q Querier, s selection, of map[uuid.UUID]*Stored, after, last int) error {
-	rows, err := q.Query(ctx, forEachSelected(`
+	rows, err := pgrows.Generic(q).Query(ctx, forEachSelected(`
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,
   gross_weight, weight_unit, rest
 from document_package

@@ -78,7 +78,7 @@ func (refs Refs) measure(ctx context.Context, q Querier, rows bool) (map[uuid.UU
 	selected := refs.selection()
 	var id uuid.UUID
 	var size Size
-	err := pgrows.Each(ctx, q, []any{&id, &size.Detail, &size.Segments, &size.Rows, &size.LargestRow}, func() {
+	err := pgrows.Each(ctx, pgrows.Generic(q), []any{&id, &size.Detail, &size.Segments, &size.Rows, &size.LargestRow}, func() {
 		size.Detail *= detailFactor
 		size.Segments *= segmentsFactor
 		sizes[id] = size
@@ -132,7 +132,7 @@ func (refs Refs) HeadersThatFit(ctx context.Context, q Querier, limit int64) (in
 // is SQL for a row of the table document.
 func (refs Refs) countWithin(ctx context.Context, q Querier, size string, limit int64) (int, error) {
 	partners, ids := refs.Arrays()
-	n, err := pgrows.One(ctx, q, pgx.RowTo[int], `
+	n, err := pgrows.One(ctx, pgrows.Generic(q), pgx.RowTo[int], `
 		select count(*) from (
 			select k.place, sum(coalesce(d.size, 0)) over (order by k.place) as total
 			from unnest((select $1::text[]), (select $2::uuid[])) with ordinality as k (partner, id, place) left join lateral (

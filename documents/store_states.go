@@ -32,7 +32,7 @@ func (refs Refs) States(ctx context.Context, q Querier) ([]Stored, error) {
 		return d, err
 	}
 	selected := refs.selection()
-	list, err := pgrows.All(ctx, q, scan, forEachSelected(`
+	list, err := pgrows.All(ctx, pgrows.Generic(q), scan, forEachSelected(`
   select partner_id, document_id, coalesce(erp_key, document_id), class, function_code, test,
     to_char(issue_date::timestamp, 'YYYY-MM-DD'), encode(message_sha256, 'hex'), `+timeColumns+`, state, supersedes,
     superseded_by, cancelled_by, report, reported_at

@@ -51,6 +51,7 @@ type Record struct {
 	Subject string
 	At      time.Time
 	Body    json.RawMessage // nil unless requested
+	Data    json.RawMessage // to send in place of Body; set only by Sink.ReadAhead
 	Posting *Posting        // set only for the sink of a subscription to originals
 
 	Traceparent string // W3C trace context of the transaction that wrote the record; "" if the transaction was not traced

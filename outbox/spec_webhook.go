@@ -18,7 +18,7 @@ type WebhookSpec struct {
 
 	// Headers names additional request headers, such as Authorization. Each value is the secret HeaderSecret(name).
 	Headers []string `json:"headers,omitempty" yaml:"headers,omitempty"`
-	// IncludeDocument adds the document, as it is at the time of sending, to the data of document events.
+	// IncludeDocument adds the document, as it is just before sending, to the data of document events.
 	IncludeDocument bool `json:"include_document,omitempty" yaml:"include_document,omitempty"`
 }
 

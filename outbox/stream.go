@@ -28,6 +28,9 @@ type Sink struct {
 	// stream omits them, but a resend or backfill does not. It may also remove some messages from a posting.
 	// ErrUncertain parks the first event of the batch.
 	Delivered func(ctx context.Context, partner string, batch []*Record) ([]uuid.UUID, error)
+	// ReadAhead, if not nil, gets the events that will be sent next, in order, and may set the Data of the first ones. The
+	// stream discards Data that it has not sent within about a second, or whose attempt has failed.
+	ReadAhead func(ctx context.Context, next []*Record)
 	// Batch is the maximum number of events for one Send; 0 means 1.
 	Batch int
 	// Rest is how long to wait after a send, so that a partner's events can accumulate. There is no delay after a full

@@ -14,7 +14,7 @@ func TestADatabaseOutageDoesNotCostAStreamItsLease(t *testing.T) {
 	if err != nil || piece == nil {
 		t.Fatal(piece, err)
 	}
-	// The outage rejects the cursor, and then the first attempt to end the lease.
+	// The outage rejects the cursor, and then the first attempt to save it again.
 	p.exec(`create sequence writes;
 		create function outage() returns trigger language plpgsql as $$ begin
 			if nextval('writes') <= 2 then raise 'the database is restarting'; end if;
@@ -24,13 +24,12 @@ func TestADatabaseOutageDoesNotCostAStreamItsLease(t *testing.T) {
 	if err := piece.Do(t.Context()); err == nil {
 		t.Fatal("the job has not failed")
 	}
-	if s := p.stream("acme"); s.Attempts != 1 || s.Next.After(s.FailingSince.Add(time.Second)) {
-		t.Fatalf("the stream is not retried within a second: %+v", s)
-	}
-	wait.Until(t, "the event is recorded as sent", func() bool {
+	p.write("acme", "2")
+	wait.Until(t, "the stream resumes long before its lease of an hour would end", func() bool {
 		p.run()
-		return p.stream("acme").Sent == 1
+		return p.stream("acme").Sent == 2
 	})
+	p.wantArrived("acme 1", "acme 2")
 	if s := p.stream("acme"); s.Attempts != 0 {
 		t.Errorf("the stream is still failing: %+v", s)
 	}

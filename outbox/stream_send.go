@@ -27,6 +27,8 @@ type leasedStream struct {
 	cursor               Place // every event up to here has been sent or parked
 	attempts, rejections int   // of the next event
 
+	unsaved progress // since the cursor
+
 	paused    bool        // outbound delivery is paused, so only problem emails may be sent
 	sentAhead []uuid.UUID // the events after the cursor that have been sent; see sendProblemsAhead
 	ahead     []*Record   // those that are being sent ahead
@@ -62,6 +64,9 @@ func (l *leasedStream) releaseAfterError(ctx context.Context, cause error) {
 	defer cancel()
 	const retryInterval = 500 * time.Millisecond
 	periodic.Run(ctx, retryInterval, func() {
+		if err := l.save(ctx); err != nil && !errors.Is(err, lease.ErrLost) {
+			return
+		}
 		var b pgx.Batch
 		l.queueLeased(&b, `
 			update subscription_stream t set attempts = attempts + 1, failure = left($4, 1000), failing_since = coalesce(failing_since, now())
@@ -83,7 +88,7 @@ func (s *Streams) retryDelay(failures int) time.Duration {
 func (l *leasedStream) deliver(ctx context.Context) (err error) {
 	defer func() {
 		if e := recover(); e != nil {
-			err = l.backOff(ctx, nil, fmt.Errorf("panic: %v\n%s", e, debug.Stack()))
+			err = errors.Join(l.save(ctx), l.backOff(ctx, nil, fmt.Errorf("panic: %v\n%s", e, debug.Stack())))
 		}
 	}()
 	s := l.streams
@@ -149,11 +154,12 @@ func (l *leasedStream) readBatch(ctx context.Context, types []string) (list []*R
 	}
 }
 
-// sendBatches sends list in batches and advances the cursor after each. It stops at the first failure, or when the time
+// sendBatches sends list in batches and advances the cursor. It stops at the first failure, or when the time
 // until has passed.
 func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until time.Time) (sentAny bool, err error) {
 	size := max(l.streams.Sink.Batch, 1)
 	for len(list) > 0 {
+		began := time.Now()
 		var batch []*Record
 		n := 0
 		for n < len(list) && len(batch) < size {
@@ -166,7 +172,8 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 			n++
 		}
 		if len(batch) == 0 {
-			return sentAny, l.advance(ctx, list[n-1].Place, 0, nil)
+			l.unsaved.add(began, list[n-1].Place, 0, nil)
+			return sentAny, l.save(ctx)
 		}
 		l.hook("events read")
 		var sent int
@@ -176,7 +183,9 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 			continue
 		}
 		if err == nil {
+			l.readDataAhead(ctx, list)
 			sent, log, err = l.streams.send(ctx, batch)
+			dropData(batch)
 		}
 		l.hook("events sent")
 		if err != nil {
@@ -185,9 +194,10 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 			}
 			if sent > 0 {
 				l.attempts, l.rejections = 0, 0
-				if err := l.advance(ctx, batch[sent-1].Place, sent, nil); err != nil {
-					return sentAny, err
-				}
+				l.unsaved.add(began, batch[sent-1].Place, sent, nil)
+			}
+			if err := l.save(ctx); err != nil {
+				return sentAny, err
 			}
 			on, err := l.handleFailure(tracing.WithParent(ctx, batch[sent].Traceparent), batch[sent], log, err)
 			if !on || err != nil {
@@ -196,15 +206,16 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 			return true, nil // parked; the caller reads the following events again
 		}
 		sentAny, l.attempts, l.rejections = true, 0, 0
-		if err := l.advance(ctx, list[n-1].Place, len(batch), log); err != nil {
-			return sentAny, err
-		}
+		l.unsaved.add(began, list[n-1].Place, len(batch), log)
 		list = list[n:]
 		if time.Now().After(until) || l.streams.Sink.Rest > 0 {
 			break
 		}
+		if err := l.saveIfDue(ctx, list); err != nil {
+			return sentAny, err
+		}
 	}
-	return sentAny, nil
+	return sentAny, l.save(ctx)
 }
 
 // prepareBatch reads the postings if the subscription wants originals. It then removes the body of the events that the
@@ -256,26 +267,6 @@ func (l *leasedStream) handleFailure(ctx context.Context, r *Record, log []Attem
 	return false, l.backOff(ctx, log, cause)
 }
 
-// advance moves the cursor to a position up to which every wanted event has arrived.
-func (l *leasedStream) advance(ctx context.Context, to Place, sent int, log []Attempt) error {
-	var b pgx.Batch
-	to = l.queuePassed(&b, to)
-	lost := l.queueLeased(&b, `
-		update subscription_stream set xid = $4, event_id = $5, sent = sent + $6, sent_at = case when $6 > 0 then now() else sent_at end,
-			attempts = 0, refusals = 0, failure = '', failing_since = null
-		where partner_id = $1 and subscription = $2 and lease_id = $3`, to.XID, to.ID, sent)
-	l.queueForgetNotes(&b, log)
-	l.queueLog(&b, log)
-	if err := l.commit(ctx, &b, lost); err != nil {
-		return err
-	}
-	l.cursor = to
-	if sent > 0 && l.streams.Sent != nil {
-		l.streams.Sent(l.partner, sent)
-	}
-	return nil
-}
-
 // backOff records a failure, schedules the retry and ends the lease.
 func (l *leasedStream) backOff(ctx context.Context, log []Attempt, cause error) error {
 	s := l.streams
@@ -318,12 +309,16 @@ func (l *leasedStream) Renew(ctx context.Context, term time.Duration) (bool, err
 	return err == nil, err
 }
 
-// Return releases the lease without moving the cursor.
+// Return saves the progress, and releases the lease.
 func (l *leasedStream) Return(ctx context.Context) error {
-	if err := l.release(ctx, 0); err != nil && !errors.Is(err, lease.ErrLost) {
-		return err
+	err := l.save(ctx)
+	if err == nil {
+		err = l.release(ctx, 0)
 	}
-	return nil
+	if errors.Is(err, lease.ErrLost) {
+		return nil
+	}
+	return err
 }
 
 func (l *leasedStream) update(ctx context.Context, sql string, args ...any) error {

@@ -158,13 +158,16 @@ func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)
 		}
 		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Headers: spec.Webhook.Headers,
 			Timeout: timeout, CA: spec.Webhook.CA, Secret: secret, Guard: c.guard, Now: c.now}
-		if spec.Webhook.IncludeDocument {
-			w.Data = c.dataWithDocument
-		}
 		if spec.Originals {
 			w.Original = c.original
 		}
-		return w.Open()
+		if !spec.Webhook.IncludeDocument {
+			return w.Open()
+		}
+		w.Data = c.dataWithDocument
+		sink, err := w.Open()
+		sink.ReadAhead = c.documents.readAhead
+		return sink, err
 	case spec.Kafka != nil:
 		return (&targets.Kafka{Spec: *spec.Kafka, Secret: secret, Guard: c.guard}).Open()
 	case spec.RabbitMQ != nil:
@@ -225,6 +228,9 @@ func parkIfPurged(r *outbox.Record, err error) error {
 
 // dataWithDocument returns the data of an event, with the field "document" added if the event refers to one.
 func (c *connections) dataWithDocument(ctx context.Context, r *outbox.Record) ([]byte, error) {
+	if r.Data != nil {
+		return r.Data, nil
+	}
 	if !slices.Contains(outbox.DocumentTypes, r.Type) {
 		return r.Body, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -40,6 +41,32 @@ func (e eventDocuments) data(ctx context.Context, partner string, data []byte) (
 		return nil, err
 	}
 	return e.embed(ctx, partner, data, string(start), docread.EventStyle, "}")
+}
+
+// readAhead sets the Data of the first events, as data would, with a constant number of statements. It leaves a large or
+// unreadable document to the attempt that sends it, which reports any error.
+func (e eventDocuments) readAhead(ctx context.Context, next []*outbox.Record) {
+	var refs documents.Refs
+	var events []*outbox.Record
+	for _, r := range next {
+		if !slices.Contains(outbox.DocumentTypes, r.Type) {
+			r.Data = r.Body
+		} else if id, err := docread.OfEvent(r.Body); err == nil {
+			refs = append(refs, documents.Ref{Partner: r.Partner, ID: id})
+			events = append(events, r)
+		}
+	}
+	_ = e.reader.First(ctx, refs, func(i int, d *documents.Stored) error { // see above
+		start, err := docread.OpenEventData(events[i].Body)
+		if err != nil || d == nil {
+			return docread.ErrFull
+		}
+		document, err := json.Marshal(d) // in docread.EventStyle
+		if err == nil {
+			events[i].Data = slices.Concat(start, document, []byte("}"))
+		}
+		return err
+	})
 }
 
 // file returns the content of the file for an event.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docread"
@@ -173,5 +175,49 @@ func TestEachReadsGroupsWithinMaxDirect(t *testing.T) {
 	}
 	if err := r.Each(t.Context(), out, refs[122:], v); !errors.Is(err, docread.ErrFull) || sent.String() != "6000" || b.peak <= docread.MaxDirect {
 		t.Errorf("sent %q, %v, with %d bytes reserved", &sent, err, b.peak)
+	}
+}
+
+func TestFirstVisitsOnlyTheSmallDocumentsAtTheStart(t *testing.T) {
+	t.Parallel()
+	for rows, want := range map[int][]int{20: {20, -1, 20}, documents.RowsAtOnce: nil} {
+		r, b, id := store(t, rows, "")
+		refs := documents.Refs{{Partner: "acme", ID: id}, {Partner: "acme", ID: uuid.Max}, {Partner: "acme", ID: id}}
+		var lines []int // -1 for a missing document
+		err := r.First(t.Context(), refs, func(_ int, d *documents.Stored) error {
+			if lines = append(lines, -1); d != nil {
+				lines[len(lines)-1] = len(d.Lines)
+			}
+			return nil
+		})
+		if err != nil || !slices.Equal(lines, want) || b.peak > 1<<20 {
+			t.Errorf("%d rows: visited %v with %d bytes reserved, want %v: %v", rows, lines, b.peak, want, err)
+		}
+	}
+}
+
+func TestReadingPlansEachStatementOnce(t *testing.T) {
+	t.Parallel()
+	r, _, id := store(t, 20, "")
+	config := r.Store.Pool.Config()
+	config.MaxConns = 1
+	pool, err := pgxpool.NewWithConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pool.Close()
+	r.Store.Pool = pool
+	for range 3 {
+		if err := r.JSON(t.Context(), &docread.Output{To: io.Discard}, "acme", id, docread.All, docread.Style{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var generic, custom int
+	var mode string
+	err = pool.QueryRow(t.Context(), `
+		select sum(generic_plans), sum(custom_plans), current_setting('plan_cache_mode')
+		from pg_prepared_statements where statement like 'select found.%'`).Scan(&generic, &custom, &mode)
+	if err != nil || generic == 0 || custom != 0 || mode != "auto" {
+		t.Errorf("%d executions used the cached plan and %d were planned anew; the mode is now %q: %v", generic, custom, mode, err)
 	}
 }

@@ -35,7 +35,7 @@ func (r Reader) Each(ctx context.Context, out *Output, refs documents.Refs, v Vi
 				return err
 			}
 		}
-		n, bytes := firstGroup(sizes, v.Part)
+		n, bytes := firstGroup(sizes, v.Part, MaxDirect)
 		if bytes > MaxDirect && v.Stream != nil {
 			err = v.Stream(done, r)
 		} else {
@@ -51,15 +51,35 @@ func (r Reader) Each(ctx context.Context, out *Output, refs documents.Refs, v Vi
 	return nil
 }
 
-// firstGroup returns how many documents, from the first, are read together, and their memory. That exceeds MaxDirect only
+// maxAhead is the memory that First may use. The gateway grants that much without waiting.
+const maxAhead = 1 << 20
+
+// First reads as many whole documents together as fit into a small amount of memory, from the first, and visits them like
+// Each. It visits none if the first document is too large.
+func (r Reader) First(ctx context.Context, refs documents.Refs, visit func(i int, d *documents.Stored) error) error {
+	if len(refs) == 0 {
+		return nil
+	}
+	sizes, err := refs.MeasureFirst(ctx, r.Store.Pool, true)
+	if err != nil {
+		return err
+	}
+	n, bytes := firstGroup(sizes, documents.WithRows, maxAhead)
+	if bytes > maxAhead {
+		return nil
+	}
+	return r.visitGroup(ctx, nil, refs[:n], 0, bytes, Visitor{Part: documents.WithRows, Visit: visit})
+}
+
+// firstGroup returns how many documents, from the first, are read together, and their memory. That exceeds the limit only
 // for a single document.
-func firstGroup(sizes []documents.Size, part documents.Part) (n int, total int64) {
+func firstGroup(sizes []documents.Size, part documents.Part, limit int64) (n int, total int64) {
 	for _, size := range sizes {
 		bytes := size.Detail
 		if part >= documents.WithSegments {
 			bytes = size.Whole()
 		}
-		if n > 0 && total+bytes > MaxDirect {
+		if n > 0 && total+bytes > limit {
 			break
 		}
 		total += bytes
