@@ -150,19 +150,6 @@ func (in *ingress) journalledBy(t *testing.T, journalled *[]*gateway.Delivery, n
 	return got
 }
 
-func TestAnUnreliableIDOfAFailedAuthenticationIsNotJournalled(t *testing.T) {
-	for policy, kept := range map[string]bool{"unique": true, "unreliable": false} {
-		in, journalled := certified(t, endedCertificate, nil, "any")
-		in.Partner = func(id string) *partners.Partner {
-			return &partners.Partner{ID: id, Organisation: "north", Policy: partners.Policy{TransportID: policy}}
-		}
-		in.post(t, "acme", strings.NewReader(interchange), "Authorization", "", "Idempotency-Key", "file.edi")
-		if id := in.journalledBy(t, journalled, 1)[0].TransportID; (id != "") != kept {
-			t.Errorf("with transport_id: %s, the journal has the ID %q", policy, id)
-		}
-	}
-}
-
 func TestForgedCertificateHeader(t *testing.T) {
 	for reason, err := range map[string]error{"forged-certificate-header": proxy.ErrForged, "doubtful-certificate-header": proxy.ErrDoubtful} {
 		in, journalled := certified(t, acmeCertificate, err, "any")

@@ -1,6 +1,7 @@
 package httpin
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"mime"
@@ -22,7 +23,7 @@ type opened struct {
 	release  func() // of the key reservation; may be nil
 	spooled  *gateway.Spooled
 	delivery *gateway.Delivery
-	reading  bool // the body may have been read in part
+	head     *head // set before the body is read
 	closed   bool
 }
 
@@ -88,7 +89,8 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	if err != nil {
 		return o, err
 	}
-	o.reading = true
+	o.head = &head{Hash: sha256.New()}
+	body.wire.Hashes = append(body.wire.Hashes, o.head)
 	o.spooled, err = body.take(h.Spool, p)
 	if err != nil {
 		return o, err

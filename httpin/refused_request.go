@@ -1,6 +1,10 @@
 package httpin
 
 import (
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"hash"
 	"io"
 	"net/http"
 	"slices"
@@ -21,10 +25,26 @@ const (
 	digestTimeout   = 2 * time.Second
 )
 
+// headBytes is the length of the start of a body that tells it from others. It includes the envelope's control reference.
+const headBytes = 4 << 10
+
+// head is the digest of the first headBytes of a body.
+type head struct {
+	hash.Hash
+	size int64
+}
+
+// Write implements io.Writer.
+func (h *head) Write(p []byte) (int, error) {
+	n, _ := h.Hash.Write(p[:min(int64(len(p)), headBytes-h.size)]) // it never fails
+	h.size += int64(n)
+	return len(p), nil
+}
+
 // describe returns what identifies the content of a refused request, so that its resend can be recognised. It must be called
 // before the response is sent, and does the same for every partner and sender.
 func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Request {
-	request := refusals.Request{HasContent: r.ContentLength != 0 || o.partner != nil, Length: r.ContentLength}
+	request := refusals.Request{HasContent: r.ContentLength != 0 || o.partner != nil}
 	switch {
 	case o.spooled != nil && o.spooled.Blank:
 	case o.spooled != nil:
@@ -32,14 +52,24 @@ func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Reque
 		if body, ok := o.spooled.Payload.InMemory(); ok {
 			request.Digests = refusals.Digests(body)
 		}
-	case o.reading, r.ContentLength <= 0, r.ContentLength > maxDigestedBody:
-	case r.Header.Get("Expect") != "", r.Header.Get("Content-Encoding") != "":
+	case o.head != nil, r.ContentLength == 0, r.Header.Get("Expect") != "":
 	case http.NewResponseController(w).SetReadDeadline(time.Now().Add(digestTimeout)) == nil:
-		if body, err := io.ReadAll(r.Body); err == nil {
-			request.Digests = refusals.Digests(body)
-		} else {
-			w.Header().Set("Connection", "close")
+		limit := int64(headBytes)
+		whole := r.ContentLength > 0 && r.ContentLength <= maxDigestedBody && r.Header.Get("Content-Encoding") == ""
+		if whole {
+			limit = maxDigestedBody + 1
 		}
+		o.head = &head{Hash: sha256.New()}
+		if body, err := io.ReadAll(io.TeeReader(io.LimitReader(r.Body, limit), o.head)); err != nil {
+			w.Header().Set("Connection", "close")
+		} else if whole {
+			request.Digests = refusals.Digests(body)
+		}
+	}
+	if h := o.head; h != nil && (h.size == headBytes || h.size == r.ContentLength) {
+		request.Variant = fmt.Sprint(r.ContentLength, h.Sum(nil))
+	} else { // nothing shows that it repeats an earlier request
+		request.Variant = rand.Text()
 	}
 	return request
 }
@@ -50,10 +80,11 @@ func (h *Handler) attribute(line *gateway.Line, r *http.Request, p *partners.Par
 	if p == nil && h.Partner != nil {
 		if p = h.Partner(chi.URLParam(r, "partner")); p != nil {
 			line.Claimed = p.ID
-			line.Request.Journalled = slices.Contains(journalled, line.Reason)
 		}
 	}
 	if id, _ := messageID(r.Header); p != nil && id != "" { // an invalid ID is as good as none
 		line.MessageID = dedup.TransportKey(Transport, p.Organisation, id)
 	}
+	// The journal row has no digest, so it cannot tell a retry from another payload under the same ID.
+	line.Request.Journalled = line.MessageID == "" && slices.Contains(journalled, line.Reason)
 }

@@ -27,16 +27,12 @@ func (h *Handler) journalAuthFailure(r *http.Request, line *gateway.Line) {
 	if p == nil {
 		return
 	}
-	id := line.MessageID
-	if p.Policy.TransportID == "unreliable" { // the row has no digest, so any delivery under the ID would count as its resend
-		id = ""
-	}
-	var theirs *gateway.Rejection
+	var rejection *gateway.Rejection
 	_, err := h.Receive(context.WithoutCancel(r.Context()), &gateway.Delivery{
-		Transport: Transport, Partner: p, TransportID: id, Received: h.now(), Remote: line.Remote,
+		Transport: Transport, Partner: p, TransportID: line.MessageID, Received: h.now(), Remote: line.Remote,
 		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
 	})
-	if err != nil && !errors.As(err, &theirs) {
+	if err != nil && !errors.As(err, &rejection) {
 		h.log().WarnContext(r.Context(), "failed to record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)
 	}
 }

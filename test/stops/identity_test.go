@@ -4,7 +4,6 @@ package stops_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit/wait"
@@ -61,20 +60,44 @@ func TestAnAS2ResendIsRecognisedUnderANewMessageID(t *testing.T) {
 	r.awaitRowsOf(0)
 }
 
-func TestUnreadRequestsUnderOneKeyAreCountedByTheirLength(t *testing.T) {
+func TestUnreadRequestsOfEqualLengthUnderOneKeyAreAllCounted(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	send := func(n int) {
-		request := r.requestWith(n, invoice(n)+strings.Repeat("\n", 64<<10+n))
-		request.Header.Set("Idempotency-Key", "file.edi")
-		r.do(request)
+	send := func(key string, n int, expect bool) {
+		request := r.requestWith(n, padded(64<<10)(invoice(n)))
+		request.Header.Set("Idempotency-Key", key)
+		if expect {
+			r.offer(request)
+		} else {
+			r.do(request)
+		}
 	}
 	pausePartner(r)
 	for n := range 6 { // each is retried
-		send(n % 3)
+		send("file.edi", 1+n%3, false)
+		send("unique", 4, false)
 	}
+	send("other.edi", 5, true)
+	send("other.edi", 6, true)
 	resumePartner(r)
-	send(9)
+	send("file.edi", 8, false)
+	send("other.edi", 9, false)
+	send("unique", 4, false)
 	r.restart() // it stores the refusals and the journal
-	r.wantCounted(3)
+	r.wantCounted(5)
+}
+
+func TestFailedAuthenticationsUnderOneKeyAreCountedByTheirContent(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	restartWith("EDIGW_TRUSTED_PROXIES=127.0.0.1", "EDIGW_CLIENT_CERT_HEADER=X-Client-Cert")(r)
+	for n := range 6 { // each is retried
+		request := r.request(1 + n%3)
+		request.Header.Set("Idempotency-Key", "file.edi")
+		request.Header.Set("X-Client-Cert", "damaged")
+		r.do(request)
+	}
+	withHeader("Idempotency-Key", "file.edi")(r, 1)
+	r.restart() // it stores the refusals and the journal
+	r.wantCounted(2)
 }

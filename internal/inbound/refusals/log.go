@@ -48,7 +48,7 @@ func (l *Log) Add(r Refusal, request Request) {
 	r.Digests = request.Digests
 	r.Messages = 1
 	r.Last = r.First
-	r.identify(request.Length, time.Microsecond)
+	r.identify(request.Variant, time.Microsecond)
 	l.keep(&r)
 }
 

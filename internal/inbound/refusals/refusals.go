@@ -30,7 +30,7 @@ const (
 type Request struct {
 	HasContent bool     // a document may be missing because of the refusal
 	Digests    [][]byte // see Digests; nil if the payload was not read
-	Length     int64    // of the body, if every attempt of a message has the same; otherwise 0
+	Variant    string   // tells apart the payloads without digests that may share a transport ID
 	Journalled bool     // the journal records it, unless the partner's daily quota is used up
 }
 
@@ -67,13 +67,13 @@ func (r *Refusal) Expires() time.Time {
 }
 
 // identify sets the ID, which the attempts of one message share. Other requests share it within a period.
-func (r *Refusal) identify(length int64, period time.Duration) {
+func (r *Refusal) identify(variant string, period time.Duration) {
 	identity := []any{r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent}
 	switch {
 	case r.Digests != nil: // some senders give each attempt a new transport ID
 		identity = append(identity, r.Digests)
 	case r.TransportID != "": // others give every payload the same
-		identity = append(identity, r.TransportID, length)
+		identity = append(identity, r.TransportID, variant)
 	default:
 		identity = append(identity, period, r.First.Truncate(period).UnixNano())
 	}
@@ -85,7 +85,7 @@ func (r *Refusal) identify(length int64, period time.Duration) {
 func (r *Refusal) intoDailyCount() {
 	r.TransportID = ""
 	r.Digests = nil
-	r.identify(0, 24*time.Hour)
+	r.identify("", 24*time.Hour)
 }
 
 // quota names the refusals that share a limit.

@@ -81,7 +81,7 @@ const longestDelivery = 10 * time.Minute
 // List returns the refusals, oldest first. An empty partner selects all. known lists the configured partners.
 //
 // A sender may give every payload the same transport ID. So the ID counts only if no other refused payload has it, and no
-// delivery had it before the refusal. Without a digest, payloads differ by their length. The ID never counts if the
+// delivery had it before the refusal. Without a digest, payloads differ by their Request.Variant. The ID never counts if the
 // partner's IDs are unreliable, nor against the digest for a hub, which may resend only a part of a delivery.
 func (s Store) List(ctx context.Context, partner string, known []*partners.Partner) ([]*Stored, error) {
 	unreliable, hubs := []string{}, []string{}

@@ -104,7 +104,7 @@ func TestRefusalsStayUntilEachIsKnownToHaveArrived(t *testing.T) {
 // turnAwayUnread refuses an authenticated request of acme whose digest is not known.
 func (r *rig) turnAwayUnread(id string, length int64, err error, age time.Duration) {
 	r.Services.Receiving.Count(&gateway.Line{Transport: "http", Partner: "acme", MessageID: dedup.TransportKey("http", "north", id),
-		Err: err, Request: refusals.Request{HasContent: true, Length: length}}, time.Now().Add(-age))
+		Err: err, Request: refusals.Request{HasContent: true, Variant: fmt.Sprint(length)}}, time.Now().Add(-age))
 }
 
 func TestWithoutADigestOnlyAnIDOfOneMessageShowsItsResend(t *testing.T) {
