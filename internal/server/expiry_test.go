@@ -48,6 +48,14 @@ func TestExpiryEvents(t *testing.T) {
 			t.Error("another certificate's fingerprint")
 		}
 	})
+	t.Run("of a key that is created during the search", func(t *testing.T) {
+		created := now.Add(time.Second)
+		k := &keys.Key{Organisation: "north", Label: "new", Purposes: []string{partners.AS2Sign}, From: created, Created: created,
+			Certificates: []keys.Certificate{{Chain: []*x509.Certificate{leaf("new", created, until(200))}, From: created}}}
+		if diff := cmp.Diff([]string{"north new as2_sign 2027-06-19"}, told(ourExpiries([]*keys.Key{k}, nil, now))); diff != "" {
+			t.Errorf("(-want +got)\n%s", diff)
+		}
+	})
 	t.Run("of our keys, where neither a certificate nor a key follows", func(t *testing.T) {
 		key := func(label string, purposes []string, ends ...time.Time) *keys.Key {
 			k := &keys.Key{Organisation: "north", Label: label, Purposes: purposes, From: until(-300)}

@@ -53,6 +53,11 @@ func (k Keyring) AS4Pusher() as4.Pusher {
 // ourExpiries lists the expiries of the gateway's keys. A key that an active partner names in route.key is listed even
 // if it has a successor, because that does not sign for the partner.
 func ourExpiries(list []*keys.Key, all []*partners.Partner, now time.Time) []outbox.Expiry {
+	for _, k := range list { // a key that was created after the caller read the clock would seem to have no valid certificate
+		if k.Created.After(now) {
+			now = k.Created
+		}
+	}
 	ends := keyExpiries(list, all, now)
 	for _, p := range all {
 		k, _ := keys.ForRoute(list, p, now) // a key that has ended is listed too
