@@ -63,6 +63,30 @@ func (s *Streams) maySendAhead() string {
 	return `(t.problems_due <> '{}' and exists (` + listedAfter("", "t.problems_due", streamCursor) + `))`
 }
 
+// standInDelay is how long a process without event workers leaves a problem email to the others.
+const standInDelay = 15 * time.Second
+
+// withUnsentProblems selects the subscriptions whose problem emails are overdue, or are being sent by this runner. idle reports
+// that no problem email waits.
+func (r *Runner) withUnsentProblems(ctx context.Context, list []*Subscription) (selected []*Subscription, idle bool, err error) {
+	overdue := map[string]bool{}
+	var name string
+	var late bool
+	if err := pgrows.Each(ctx, r.Pool, []any{&name, &late}, func() { overdue[name] = late }, `
+		select t.subscription, bool_or(greatest(t.due_at, o.created_at) < now() - $1::interval)
+		from subscription_stream t join subscription s on s.name = t.subscription
+			cross join lateral (`+listedAfter("o.created_at", "t.problems_due", streamCursor)+`) as o
+		where t.problems_due <> '{}' and t.paused_at is null and s.paused_at is null group by 1`, standInDelay); err != nil {
+		return nil, false, fmt.Errorf("look for unsent problem emails: %w", err)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.DeleteFunc(list, func(s *Subscription) bool {
+		late, waiting := overdue[s.Name]
+		return !waiting || !late && r.running[s.Name] == nil
+	}), len(overdue) == 0, nil
+}
+
 // sendProblemsAhead sends one batch of the problem events that the cursor cannot reach, and ends the lease.
 func (l *leasedStream) sendProblemsAhead(ctx context.Context) (err error) {
 	s := l.streams

@@ -30,7 +30,9 @@ type Runner struct {
 	Sent     func(subscription, partner string, n int) // optional metrics callback
 	Restored Change                                    // see Outgoing.Restored
 
-	Workers int           // workers per subscription, except for email, which has one; 0 means 4
+	// Workers is the number of workers per subscription, except for email, which has one; 0 means 4. If it is negative, the
+	// runner only stands in for the mail subscriptions whose problem events no other process sends.
+	Workers int
 	Term    time.Duration // lease duration; 0 means the default of lease.Workers
 	Look    time.Duration // interval between checks for changes; 0 means 2 seconds
 
@@ -119,6 +121,10 @@ const stopTimeout = 10 * time.Second
 // reconcile starts, restarts and stops workers to match the stored subscriptions. It reports whether all are running.
 func (r *Runner) reconcile(ctx context.Context) (complete bool) {
 	list, err := Subscriptions{r.Pool}.List(ctx)
+	complete = true
+	if err == nil && r.Workers < 0 {
+		list, complete, err = r.withUnsentProblems(ctx, list)
+	}
 	if err != nil {
 		if ctx.Err() == nil {
 			r.Log.Error("failed to list subscriptions", "err", err)
@@ -141,7 +147,6 @@ func (r *Runner) reconcile(ctx context.Context) (complete bool) {
 		cancel()
 		delete(r.running, name)
 	}
-	complete = true
 	for _, s := range list {
 		if r.running[s.Name] == nil && ctx.Err() == nil {
 			run := r.open(ctx, s)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/jackc/pgx/v5"
@@ -14,7 +15,7 @@ import (
 
 // SubscriptionConfig controls event delivery.
 type SubscriptionConfig struct {
-	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
+	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes, except for problem emails that none of them sends."`
 	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions, sources and partners, one file per secret."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events, acknowledgements and documents, such as erp.north.example,10.1.0.0/16."`
 	ExportDir    string   `setting:"" placeholder:"DIR" help:"Parent directory of folder destinations."`
@@ -60,11 +61,11 @@ func (s *Server) prepareSubscriptions() error {
 	})
 	s.registry.MustRegister(sent)
 	secrets := targets.Secrets{Dir: c.SecretsDir, Env: c.LookupEnv}
-	if err := s.prepareAcknowledgements(secrets); err != nil || c.EventWorkers == 0 {
+	if err := s.prepareAcknowledgements(secrets); err != nil {
 		return err
 	}
 	s.runner = &outbox.Runner{
-		Pool: pool, Open: s.openSink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
+		Pool: pool, Open: s.openSink, Workers: cmp.Or(c.EventWorkers, -1), NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 		Partners: func() []string { return eventOwners(s.Admin.directory.Partners()) },
 		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
 		Restored: outboundControl(pool).Restored,
