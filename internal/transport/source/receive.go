@@ -54,9 +54,15 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	line.Receipt, line.Err = e.deliver(ctx, r, line)
 	if refused, ok := errors.AsType[*RefusedError](line.Err); ok {
 		line.Reason = refused.Reason
-		line.Request.HasContent = e.Spec.IMAP == nil // after another error the source tries again, and an email has its own row
+		line.Request.HasContent = e.Spec.IMAP == nil // an email has its own row
+		if line.Partner == gateway.UnknownPartner {  // the queue counts only the refusals that name a partner
+			line.Claimed = cmp.Or(line.Claimed, e.Spec.PartnerIDs()[0])
+		}
 		e.backlog.progress()
 		e.Counters.record(e.Spec.Name, resultRejected)
+	}
+	if line.Err != nil && r.Reader == nil && line.Request.Digests != nil { // after repeated errors, the record is rejected
+		line.Request.HasContent = true
 	}
 	if line.Receipt != nil {
 		if line.Status = line.Receipt.Rendered.Status; line.Receipt.Repeat && line.Status == http.StatusCreated {
@@ -110,6 +116,11 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 	content, size := r.Reader, r.Size
 	if content == nil {
 		content, size = io.Reader(bytes.NewReader(body)), int64(len(body))
+		defer func() {
+			if err != nil {
+				line.Request.Digests = refusals.Digests(body)
+			}
+		}()
 	}
 	spooled, err := g.Spool.Take(g.Partner(e.Spec.Partner), content, size, e.MaxBody)
 	if errors.Is(err, gateway.ErrTooLarge) {
@@ -121,7 +132,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 	defer func() { _ = spooled.Close() }() // the payload is discarded either way
 	line.Bytes = spooled.Payload.Size()
 	defer func() {
-		if content, ok := spooled.Payload.InMemory(); ok && err != nil {
+		if content, ok := spooled.Payload.InMemory(); ok && err != nil && r.Reader != nil {
 			line.Request.Digests = refusals.Digests(content)
 		}
 	}()
@@ -131,7 +142,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 		}
 	}
 
-	p, err := e.selectPartner(r, spooled.Payload)
+	p, err := e.selectPartner(r, spooled.Payload, line)
 	if err != nil {
 		return nil, err
 	}
@@ -199,8 +210,9 @@ func (e *Env) checkOnlyPartner() error {
 	return nil
 }
 
-// selectPartner returns the partner that a record belongs to.
-func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner, error) {
+// selectPartner returns the partner that a record belongs to. If the record names a known partner that the source does not
+// have, that becomes the claimed partner of line.
+func (e *Env) selectPartner(r *Record, payload *edi.Payload, line *gateway.Line) (*partners.Partner, error) {
 	id := cmp.Or(r.partner, e.Spec.Partner)
 	switch {
 	case e.Spec.PartnerHeader != "":
@@ -208,12 +220,15 @@ func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner,
 			return nil, &RefusedError{Reason: ReasonUnknownPartner, Detail: "header " + e.Spec.PartnerHeader + " is missing"}
 		}
 		if !slices.Contains(e.Spec.Partners, id) {
+			if e.Gateway.Partner(id) != nil {
+				line.Claimed = id
+			}
 			return nil, &RefusedError{Reason: ReasonUnknownPartner,
 				Detail: fmt.Sprintf("header %s is %.40q, which is not one of the source's partners", e.Spec.PartnerHeader, id)}
 		}
 	case id == "":
 		var err error
-		if id, err = e.partnerBySender(payload); err != nil {
+		if id, err = e.partnerBySender(payload, line); err != nil {
 			return nil, err
 		}
 	}
@@ -225,7 +240,7 @@ func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner,
 
 // partnerBySender returns the listed partner that sent the first readable interchange, or else one that speaks for its
 // sender. The gateway checks the senders of all interchanges against that partner.
-func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
+func (e *Env) partnerBySender(payload *edi.Payload, line *gateway.Line) (string, error) {
 	g := e.Gateway
 	ic, err := firstInterchange(payload, g.Formats)
 	switch {
@@ -251,6 +266,7 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 				return id, nil
 			}
 		}
+		line.Claimed = owner.ID
 	}
 	return "", &RefusedError{Reason: ReasonUnknownPartner,
 		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", ic.Sender.ID, ic.Sender.Qualifier)}
