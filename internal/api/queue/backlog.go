@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -120,13 +121,21 @@ func (s *Search) addCatchingUp(ctx context.Context, item Item, subscriptions fun
 // waitsElsewhere reports whether something that a stop has delayed is still missing, and is now counted by another row. The end
 // of that stop is then not known yet.
 func (s *Search) waitsElsewhere(ctx context.Context, n notice, reported time.Time, open rowSet) (waits bool, err error) {
+	ofOne := n.Kind == "subscription" || n.Kind == "parked_events"
 	switch {
 	case n.Kind == "disk":
 		for _, r := range open {
 			waits = waits || r.lead.Reason == "disk-low"
 		}
 		return waits, nil
-	case n.Kind == "subscription", n.Kind == pausedDelivery, n.Kind == FeedStall:
+	case n.Kind == "source":
+		for _, r := range open {
+			origin, _, _ := strings.Cut(r.lead.remote, " ")
+			name, fromSource := strings.CutPrefix(origin, "source=")
+			waits = waits || fromSource && s.isItemOf(n, Item{Reason: name})
+		}
+		return waits, nil
+	case ofOne, n.Kind == pausedDelivery, n.Kind == FeedStall:
 	case n.Kind != noWorkers || !s.isItemOf(n, Item{Reason: unattendedEvents}):
 		return false, nil
 	}
@@ -136,15 +145,19 @@ func (s *Search) waitsElsewhere(ctx context.Context, n notice, reported time.Tim
 	}
 	var names []string
 	for _, sub := range list {
-		if sub.Mail == nil && (n.Kind != "subscription" || s.isItemOf(n, Item{Reason: sub.Name})) {
+		if sub.Mail == nil && (!ofOne || s.isItemOf(n, Item{Reason: sub.Name})) {
 			names = append(names, sub.Name)
 		}
 	}
-	if err := s.Subscriptions.Pool.QueryRow(ctx, `select exists (select from subscription_event where subscription = any($1) and since >= $2)`,
+	if err := s.Subscriptions.Pool.QueryRow(ctx, `
+		select exists (select from subscription_event where subscription = any($1) and (since >= $2 or state = 1))`,
 		names, reported).Scan(&waits); err != nil {
 		return false, fmt.Errorf("look for parked events: %w", err)
 	}
+	if waits || n.Kind == "parked_events" {
+		return waits, nil
+	}
 	backlogs, err := s.backlogs(ctx, names)
 	late := later(reported, s.Now.Add(-promptDelivery))
-	return waits || slices.ContainsFunc(backlogs, func(b backlog) bool { return b.Oldest != nil && b.Oldest.Before(late) }), err
+	return slices.ContainsFunc(backlogs, func(b backlog) bool { return b.Oldest != nil && b.Oldest.Before(late) }), err
 }

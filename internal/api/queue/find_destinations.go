@@ -150,35 +150,21 @@ func subscriptionItem(name, partner, state string) Item {
 type parkedStream struct {
 	Subscription, Partner string
 	Count                 int
-	Resending             int // of those
 	Since                 *time.Time
 }
 
 // maxNamedStreams limits the items whose parked document is looked up.
 const maxNamedStreams = 50
 
-// findParkedEvents omits the events that a restore has withheld, which have a kind of their own. Once the problem has
-// been reported, a resent event counts until it has arrived.
+// findParkedEvents omits the events that a restore has withheld, which have a kind of their own.
 func findParkedEvents(ctx context.Context, s *Search) error {
 	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[parkedStream], `
-		select subscription, partner_id, count(*), count(*) filter (where state = 1), min(since) from subscription_event
-		where (state = 2 or failure <> '') and not uncertain group by 1, 2 order by 5`)
+		select subscription, partner_id, count(*), min(since) from subscription_event
+		where state = 2 and not uncertain group by 1, 2 order by 4`)
 	if err != nil {
 		return fmt.Errorf("count the parked events: %w", err)
 	}
 	for i, t := range streams {
-		if t.Resending > 0 {
-			reported, err := s.reportedAt(ctx, Item{Reason: t.Subscription})
-			if err != nil {
-				return err
-			}
-			if reported.IsZero() {
-				t.Count -= t.Resending
-			}
-		}
-		if t.Count == 0 {
-			continue
-		}
 		page := api.Path("outbox", "subscriptions", t.Subscription)
 		item := Item{Reason: t.Subscription, Parked: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
 			ID: api.ItemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: "parked_events", Risk: "high",
@@ -198,7 +184,7 @@ func (q *Queue) ParkedAmounts(ctx context.Context, p *api.QueueProblem, item Ite
 	refs, err := pgrows.All(ctx, q.services.Feed.Pool, pgx.RowToStructByNameLax[documents.Ref], `
 		select distinct e.partner_id as partner, (o.body->>'document_id')::uuid as id from subscription_event e cross join lateral (
 			select body from outbox where partner_id = e.partner_id and event_id = e.event_id and purge_month = e.event_month limit 1) as o
-		where e.partner_id = $1 and e.subscription = $2 and (e.state = 2 or e.failure <> '') and not e.uncertain
+		where e.partner_id = $1 and e.subscription = $2 and e.state = 2 and not e.uncertain
 			and o.body->>'document_id' is not null
 		limit $3`, item.Partner, item.Parked, MaxMembers)
 	if err != nil {

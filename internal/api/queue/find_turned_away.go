@@ -113,6 +113,7 @@ func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.
 		return nil
 	}
 	item.Last = latest.Last
+	item.remote = latest.Remote
 	if err := s.describeTurnedAway(ctx, &item, &latest.Refusal); err != nil {
 		return err
 	}

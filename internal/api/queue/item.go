@@ -43,6 +43,7 @@ type Item struct {
 	title  string // the key of the row's text, if it is not queue.row.KIND
 	words  string // {1} in that text
 	list   string // the page on which all members can be dealt with, if there is one
+	remote string // the origin of the latest refused request or record
 	local  bool   // only this process knows it
 
 	occurrences []occurrence // the parts of Count, if a dismissal can cover some of them

@@ -103,6 +103,25 @@ func TestAStopIsNotResolvedWhileItsEventsWaitForAnotherReason(t *testing.T) {
 	})
 }
 
+func TestAResentEventIsCountedOnceAndResolvesItsRowOnArrival(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.subscribe("erp", "document.*")
+	event := r.event("acme")
+	r.deliverUpTo(1)
+	r.exec(`insert into subscription_event (partner_id, subscription, event_id, event_month, state, failure)
+		values ('acme', 'erp', '%s', '2099-01-01', 2, '422')`, event)
+	id := r.wantRows("parked_events", "high 1")[0].ID
+	r.notify()
+	r.change(outbox.Pause("erp", "", "dana", ""))
+	r.change(outbox.Resend("erp", "acme", event))
+	r.wantRows("parked_events")
+	r.wantRows("subscription", "high 1")
+	r.wantEndOf(id, "")
+	r.MustExec(`delete from subscription_event`)
+	r.wantEndOf(id, "resolved")
+}
+
 func TestASourceIsOneProblemUntilItsBacklogIsGone(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
