@@ -156,27 +156,16 @@ func withoutDeferredWorkers() scenario {
 		})}
 }
 
-// Without event workers no email can be sent either, so this stop is not a scenario of the table.
-func TestEventsWithoutWorkersAreCountedAndReportedAfterwards(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.subscribeOperators()
-	restartWith("EDIGW_EVENT_WORKERS=0")(r)
-	for n := 1; n <= stopped; n++ {
-		r.deliver(n, nil)
-	}
-	if !long {
-		r.execSQL(`update outbox set created_at = created_at - interval '1 minute'`)
-	}
-	r.awaitSQL("the stop has been reported", `exists (select from outbox where type = 'problem.opened')`)
-	r.restart()
-	if counted, rows := r.counted(); counted != stopped || r.missing() != stopped {
-		t.Errorf("%d documents are missing\n%s", r.missing(), rows)
-	}
-	restartWith("EDIGW_EVENT_WORKERS=4")(r)
-	r.awaitArrival("at the end")
-	r.awaitEmail("--event-workers")
-	r.awaitEnd("resolved")
+func withoutEventWorkers() scenario {
+	return scenario{name: "delivery/no event workers", inCI: true,
+		stop: restartWith("EDIGW_EVENT_WORKERS=0"), repair: restartWith("EDIGW_EVENT_WORKERS=4"),
+		send: afterLast(func(r *rig) {
+			if !long {
+				r.execSQL(`update outbox set created_at = created_at - interval '1 minute';
+					update subscription_stream set due_at = due_at - interval '1 minute'`)
+			}
+			r.awaitEmail("--event-workers")
+		})}
 }
 
 func allDeliveryStops() []deliveryStop {
@@ -188,9 +177,11 @@ func allDeliveryStops() []deliveryStop {
 			repair: command("subscriptions", "resume", "erp", "--partner", "acme")}},
 		{[]string{"outgoing.held_since"}, scenario{name: "delivery/outbound pause", inCI: true,
 			stop: command("outbound", "pause", "--reason", "Maintenance"), send: namesWhoPaused, repair: resumeDelivery}},
-		{[]string{"outgoing.database_oid"}, scenario{name: "delivery/moved database", stop: moveDatabase, repair: resumeDelivery}},
+		{[]string{"outgoing.database_oid"}, scenario{name: "delivery/moved database", stop: moveDatabase, repair: resumeDelivery,
+			send: afterLast(func(r *rig) { r.awaitEmail("forgets refused requests, so ask all partners to resend everything") })}},
 		{[]string{"subscription.failure"}, missingSecret()},
 		{nil, withoutDeferredWorkers()},
+		{nil, withoutEventWorkers()},
 		{[]string{"subscription_stream.xid"}, stalledFeed()},
 		{[]string{"subscription_stream.attempts", "subscription_stream.due_at"}, scenario{name: "delivery/unavailable destination",
 			stop: respond(http.StatusServiceUnavailable), repair: respond(0)}},

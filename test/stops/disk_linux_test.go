@@ -19,6 +19,7 @@ func TestAFullDataDirectoryIsReportedAcrossARestart(t *testing.T) {
 	must(t, syscall.Mount("tmpfs", volume, "tmpfs", 0, "size=4m"))
 	t.Cleanup(func() { must(t, syscall.Unmount(volume, syscall.MNT_DETACH)) })
 	r := newRig(t)
+	r.subscribeOperators()
 	r.gateway.Stop(t)
 	moved := filepath.Join(volume, "data")
 	must(t, os.CopyFS(moved, os.DirFS(r.program.DataDir)))
@@ -44,6 +45,7 @@ func TestAFullDataDirectoryIsReportedAcrossARestart(t *testing.T) {
 func TestLowDiskSpaceIsReported(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.subscribeOperators()
 	healthy := r.program
 	r.program = healthy.With("EDIGW_DISK_LOW=1000000000000000000", "EDIGW_DATABASE_VOLUME="+t.TempDir())
 	r.restart()

@@ -39,13 +39,15 @@ func (r *rig) counted() (n int, description string) {
 		if row.Problem != nil {
 			count = row.Problem.Count
 		}
-		n += count
+		if row.Cause != "disk" { // it counts gateways
+			n += count
+		}
 		description += fmt.Sprintf("row of %d: %s\n", count, row.Summary)
 	}
 	return n, description
 }
 
-// check waits until the rows count every missing document, and an email has reported a problem that has not ended. No email
+// check waits until the rows count exactly the missing documents, and an email has reported a problem that has not ended. No email
 // may have called a problem resolved while documents are missing.
 func (r *rig) check(step string) {
 	r.t.Helper()
@@ -57,7 +59,8 @@ func (r *rig) check(step string) {
 		if missing > 0 && slices.ContainsFunc(emails, news.resolved) {
 			r.t.Fatalf("%s, an email says \"resolved\" too early: %s", step, state)
 		}
-		return state, missing == 0 || counted >= missing && unended(emails) > 0
+		exact := counted == missing || r.uncounted && counted > 0 && counted < missing
+		return state, missing == 0 || exact && unended(emails) > 0
 	})
 }
 
@@ -97,8 +100,8 @@ func (r *rig) awaitEnd(end string) {
 	r.t.Helper()
 	wait.Progress(r.t, "every problem has ended", func() (string, bool) {
 		emails := r.mail.news()
-		counted, rows := r.counted()
-		return fmt.Sprintf("%semails: %q", rows, emails), counted == 0 && unended(emails) == 0
+		_, rows := r.counted()
+		return fmt.Sprintf("%semails: %q", rows, emails), rows == "" && unended(emails) == 0
 	})
 	for _, e := range r.mail.news() {
 		if e.event == "problem.closed" && !strings.HasPrefix(e.headline, end) {

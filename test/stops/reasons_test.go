@@ -18,10 +18,12 @@ import (
 
 // Why a reason has no scenario.
 const (
-	noPartner   = "the request is refused before it names a partner"
-	noDocument  = "the request has no document"
-	otherName   = "it is only the name in the response; the reasons behind it have scenarios"
-	unreachable = "a client certificate must have a registered key, and a key that is too short cannot be registered"
+	noPartner  = "the request is refused before it names a partner"
+	noDocument = "the request has no document"
+	otherName  = "it is only the name in a response; the reasons behind it have scenarios"
+	received   = "the documents of the email have been received"
+	faultyLink = "it needs a relay that cuts the connection; see TestMailThatCannotBeDownloadedIsListed. Its row is that of too-large"
+	slowStall  = "it takes 15 minutes, and has the row of source-failing"
 )
 
 var withoutScenario = map[string]string{
@@ -29,7 +31,8 @@ var withoutScenario = map[string]string{
 	"as2/unawaited-mdn": noDocument, "as2/unproven-mdn": noDocument, "as2/unreadable-mdn": noDocument,
 	"as4/error-signal": noDocument, "as4/invalid-receipt": noDocument, "as4/feature-not-supported": noDocument,
 	"http/unauthorized": otherName, "http/unavailable": otherName, "as4/delivery-failure": otherName, "as4/other": otherName,
-	"http/key-too-short": unreachable,
+	"source/unread-attachment": received, "source/warning": received, "source/download-failed": faultyLink, "source/source-stalled": slowStall,
+	"state/active": "it stops nothing", "state/failing": otherName, "state/paused": otherName, "state/waiting": otherName,
 }
 
 // reasonsInSource finds the reasons that are in no exported list. Those of the gateway are tested over HTTP.
@@ -42,6 +45,10 @@ var reasonsInSource = []struct{ transport, files, pattern string }{
 	{"as4", "as4/*.go", `Reason: "([a-z-]+)"`},
 	{"as4", "as4/error.go", `\b(?:[A-Z][a-z]+){2,}: "([a-z-]+)",`},
 	{"as4", "as4/refuse.go", `return "([a-z-]+)", err`},
+	{"source", "internal/transport/source/*.go", `Reason\w+ += "([a-z-]+)"`},
+	{"source", "internal/api/queue/find_sources.go", `"(source-[a-z-]+)"`},
+	{"state", "internal/transport/source/*.go", `State\w+ += "([a-z-]+)"`},
+	{"type", "internal/transport/source/types.go", `\{"(\w+)", b\.`},
 }
 
 func reasons(t *testing.T) (list []string) {
@@ -79,10 +86,17 @@ func reasons(t *testing.T) (list []string) {
 func TestEveryReasonForARefusalHasAScenario(t *testing.T) {
 	all := reasons(t)
 	covered := map[string]bool{}
+	var names []string
 	for _, s := range refusals() {
-		covered[s.name] = true
-		if !slices.Contains(all, s.name) {
-			t.Errorf("scenario %s names no reason", s.name)
+		names = append(names, s.name)
+	}
+	for _, s := range sourceStops() {
+		kind, reason, _ := strings.Cut(strings.Fields(s.name)[0], "/")
+		names = append(names, "type/"+kind, "source/"+reason)
+	}
+	for _, name := range names {
+		if covered[name] = true; !slices.Contains(all, name) {
+			t.Errorf("scenario %s names no reason", name)
 		}
 	}
 	for _, reason := range all {

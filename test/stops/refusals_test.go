@@ -184,6 +184,12 @@ func certificateRefusals() []scenario {
 		{name: "http/certificate-not-yet-valid", setUp: both, send: showing(func(c *x509.Certificate) { c.NotBefore = time.Now().AddDate(0, 1, 0) })},
 		{name: "http/certificate-not-for-this", setUp: both,
 			send: showing(func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageCodeSigning} })},
+		{name: "http/key-too-short", setUp: both, repair: both, stop: func(r *rig) { // it cannot be registered, but may be stored
+			weak := r.weakCertificate()
+			r.execSQL(fmt.Sprintf(`update partner set spec = replace(spec::text, '%s', '%s')::jsonb`, r.signer.base64(), weak.base64()))
+			r.signer = weak
+			r.restart()
+		}},
 		{name: "http/doubtful-certificate-header", setUp: both, send: withHeader(header, "damaged")},
 		{name: "http/forged-certificate-header", setUp: behindProxy("127.0.0.2", "any"), send: showing(nil)},
 	}
@@ -253,14 +259,7 @@ func rejections() []scenario {
 		{name: "http/invalid-interchange", send: changed("UNT+14", "UNT+99")},
 		{name: "http/unsupported", stop: set("types=DESADV"), repair: set("types=INVOIC"), recover: reevaluate},
 		{name: "http/sender-not-allowed", stop: identifier("9520001000041"), repair: identifier("9520001000010"), recover: reevaluate},
-		{name: "http/unreadable-interchange", send: changed("UNB+", "\x00\x01"), dismissed: true, recover: func(r *rig) {
-			resend(r)
-			r.awaitArrival("before the dismissal")
-			for _, row := range r.rows() { // nothing shows that the files were the same documents
-				_, err := r.api.Call(r.t.Context(), http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: []string{row.ID}}, nil)
-				must(r.t, err)
-			}
-		}},
+		{name: "http/unreadable-interchange", send: changed("UNB+", "\x00\x01"), dismissed: true, recover: resendAndDismiss},
 	}
 }
 

@@ -59,8 +59,10 @@ type rig struct {
 	send   func(n int)
 	token  string
 	signer identity // the partner's certificate, if it has one
+	origin origin   // the server of its source, if it has one
 
-	sent []string // the document numbers
+	sent      []string // the document numbers
+	uncounted bool     // see scenario
 }
 
 var partitioned = pgtest.Prepared(partitions.Ensure)
@@ -165,6 +167,13 @@ func (r *rig) rows() (rows []api.QueueItem) {
 		}
 	}
 	return rows
+}
+
+func (r *rig) dismissRows() {
+	for _, row := range r.rows() {
+		_, err := r.api.Call(r.t.Context(), http.MethodPost, "/queue/dismiss", nil, api.QueueDismissal{Items: []string{row.ID}}, nil)
+		must(r.t, err)
+	}
 }
 
 // metric returns the value of the first series that matches a pattern, or -1.

@@ -13,6 +13,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"math/big"
 	"net"
 	"net/http"
 	"strings"
@@ -52,6 +53,17 @@ func (r *rig) identity(key func() (*rsa.PrivateKey, error), edit func(*x509.Cert
 	id.x509, err = x509.ParseCertificate(der)
 	must(r.t, err)
 	id.cms, err = cms.CertificateOf(id.x509)
+	must(r.t, err)
+	return id
+}
+
+// weakCertificate returns a certificate for a 512-bit key, which Go refuses to generate.
+func (r *rig) weakCertificate() (id identity) {
+	issuer := r.identity(partnerKey, nil)
+	modulus := new(big.Int).Rsh(issuer.key.N, 2048-512)
+	der, err := x509.CreateCertificate(rand.Reader, issuer.x509, issuer.x509, &rsa.PublicKey{N: modulus.SetBit(modulus, 0, 1), E: 65537}, issuer.key)
+	must(r.t, err)
+	id.x509, err = x509.ParseCertificate(der)
 	must(r.t, err)
 	return id
 }

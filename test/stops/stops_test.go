@@ -30,6 +30,8 @@ type scenario struct {
 	recover func(*rig)
 	// dismissed is set if recover ends with a dismissal, because the gateway cannot know that the documents have arrived.
 	dismissed bool
+	// uncounted is set if the documents wait on a server that the gateway cannot ask. A row may then count too few.
+	uncounted bool
 }
 
 // resend is the recovery from refusals.
@@ -39,7 +41,9 @@ func resend(r *rig) {
 	}
 }
 
-func scenarios() []scenario { return slices.Concat(refusals(), strayFolders(), deliveryStops()) }
+func scenarios() []scenario {
+	return slices.Concat(deliveryStops(), sourceStops(), strayFolders(), refusals())
+}
 
 func TestEveryMissingDocumentIsReported(t *testing.T) {
 	var running sync.WaitGroup
@@ -64,6 +68,7 @@ func TestEveryMissingDocumentIsReported(t *testing.T) {
 
 func (s scenario) run(t *testing.T) {
 	r := newRig(t)
+	r.uncounted = s.uncounted
 	do := func(step func(*rig)) {
 		if step != nil {
 			step(r)
