@@ -186,6 +186,7 @@ func (d *differ) finish(before Counts) {
 			_, d.t.account = d.m.payment()
 		}
 		d.m.Headline = d.t.words()
+		d.m.onlySegments = d.t.onlySegments()
 		d.r.Counts.MessagesChanged++
 		for f, n := range d.t.counts {
 			if d.r.Counts.Facets == nil {

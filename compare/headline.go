@@ -2,7 +2,6 @@ package compare
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -70,9 +69,6 @@ func (r *Result) envelopeWords() string {
 	return some(parts)
 }
 
-// onlySegments matches the headline of a message that differs in nothing but the segments that tally.segmentWords names.
-var onlySegments = regexp.MustCompile(`^([A-Z]\S* (added|removed)(, )?)+$`)
-
 // messageWords: the words of the one message, or 2 of 40 messages: RG-3 ….
 func (r *Result) messageWords(of int) string {
 	if of <= 1 && len(r.Messages) == 1 {
@@ -81,7 +77,7 @@ func (r *Result) messageWords(of int) string {
 	differs := func(m MessageResult) bool {
 		return m.Kind != Changed || m.BeforeNumber != "" || m.Headline != r.Messages[0].Headline
 	}
-	if len(r.Messages) > 0 && onlySegments.MatchString(r.Messages[0].Headline) && !slices.ContainsFunc(r.Messages, differs) {
+	if len(r.Messages) > 0 && r.Messages[0].onlySegments && !slices.ContainsFunc(r.Messages, differs) {
 		return fmt.Sprintf("%s in %d of %d messages", r.Messages[0].Headline, len(r.Messages), of)
 	}
 	var parts []string

@@ -102,6 +102,8 @@ type MessageResult struct {
 
 	// Rows holds all aligned segments, including equal ones, for a side-by-side view.
 	Rows []Row `json:"-"`
+
+	onlySegments bool // Headline names added and removed segments, and nothing else differs
 }
 
 // Row is one row of a side-by-side view. A side is nil if that interchange does not contain the segment.

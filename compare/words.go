@@ -132,6 +132,16 @@ func (t *tally) segmentWords(f Facet) string {
 	return strings.Join(names, ", ")
 }
 
+// onlySegments reports whether segmentWords names every change, apart from control totals.
+func (t *tally) onlySegments() bool {
+	for f := range t.counts {
+		if f != Count && t.segmentWords(f) == "" {
+			return false
+		}
+	}
+	return len(t.counts) > 0 && t.segments != nil
+}
+
 // add takes a line or package.
 func (t *tally) add(f Facet, kind Kind) {
 	t.content = true

@@ -18,6 +18,9 @@ import (
 func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	originals := originalReader{g: g, s: s}
 	err := g.documentCheck(pl).Decide(ctx, s, &originals)
+	if err == nil {
+		err = originals.addDifferences(ctx, pl.results)
+	}
 	originals.close()
 	pl.in.metKnownDocument = !pl.check.AllNew()
 	if errors.Is(err, doccheck.ErrConflict) {

@@ -8,7 +8,7 @@ import (
 
 // PreviewReplay is a dry run of Replay as if the partner's policy had just been changed to the given one.
 func (g *Gateway) PreviewReplay(ctx context.Context, l Letter, policy partners.Policy) (*Replayed, error) {
-	x := &replayTask{deadLetterTask: g.newDeadLetterTask(l, Person{}, true)}
+	x := &replayTask{deadLetterTask: g.newDeadLetterTask(l, Person{Name: "edigw"}, true)}
 	if x.owner != nil {
 		changed := *x.owner
 		if was := changed.Policy; keyShape(was) != keyShape(policy) {
@@ -19,5 +19,5 @@ func (g *Gateway) PreviewReplay(ctx context.Context, l Letter, policy partners.P
 		changed.Revision++
 		x.owner = &changed
 	}
-	return x.execute(ctx, x)
+	return x.executeOrRelease(ctx, l)
 }

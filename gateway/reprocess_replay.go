@@ -37,14 +37,14 @@ type Replayed struct {
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
 // It applies rule I4, but ignores the limit on attempts and does not increase the attempt count. It also applies rules
-// I7a and I7b to a drift, and corrects an unchecked adoption (see CheckAdoptions) and then the drifts under its key. If
+// I7a, I7b and T2a to a drift, and corrects an unchecked adoption (see CheckAdoptions) and then the drifts under its key. If
 // the outcome is unchanged, the stored response is kept, and no acknowledgement or event is sent. If dry is set, Replay
 // reports the result and changes nothing. If the interchange cannot be replayed, the error is a *Refusal that gives the
 // reason.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
 	x := &replayTask{deadLetterTask: g.newDeadLetterTask(l, by, dry)}
-	did, err := x.execute(ctx, x)
-	if namesInterchange := x.key != nil && x.key.Kind == dedup.Interchange; err != nil && !namesInterchange {
+	did, err := x.executeOrRelease(ctx, l)
+	if namesInterchange := x.key != nil && x.key.Kind == dedup.Interchange; err != nil && !namesInterchange && !x.isTransportDrift {
 		did, err = g.replayUnassigned(ctx, l, by, dry, err)
 	}
 	if err == nil && x.wasAdoption && !dry {
@@ -127,6 +127,8 @@ func (x *deadLetterTask) audit(ctx context.Context, tx *pgtx.Tx, action string, 
 type replayTask struct {
 	deadLetterTask
 	wasAdoption bool // the payload was an unchecked adoption
+
+	isTransportDrift bool
 }
 
 func (x *replayTask) prepare(ctx context.Context) error {

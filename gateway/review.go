@@ -79,6 +79,8 @@ type decisionTask struct {
 	alert    *dedup.Alert
 	settling bool // this is no decision, but a settleTask
 
+	releasing bool // the partner's settings allow the decision, so it needs no approval
+
 	// Envelopes of the interchanges that get an application advice if they are rejected. nil means unreadable.
 	envelopes map[[32]byte][]*part
 
@@ -336,7 +338,7 @@ func (x *decisionTask) checkApproval() error {
 	if x.approver.Name != "" {
 		return x.facts.checkUnchanged(x.alert.Proposed)
 	}
-	x.needsApproval = x.hasDualApproval() && x.affectsInvoice()
+	x.needsApproval = !x.releasing && x.hasDualApproval() && x.affectsInvoice()
 	if err := x.checkBasis(); err != nil || !x.needsApproval || x.dryRun {
 		return err
 	}

@@ -14,27 +14,30 @@ const (
 	CauseNewEnvelope     = "new_envelope"     // the same documents with other times or references
 	CauseCounterReset    = "counter_reset"    // other documents under control references that were used before
 	CauseReusedReference = "reused_reference" // other content under the references of imported or purged interchanges
+
+	CauseConstantTransportID = "constant_transport_id" // at least three different payloads under one transport ID
 )
 
 // DriftCauses lists the causes.
-var DriftCauses = []string{CauseReformatted, CauseNewEnvelope, CauseCounterReset, CauseReusedReference}
+var DriftCauses = []string{CauseReformatted, CauseNewEnvelope, CauseCounterReset, CauseReusedReference, CauseConstantTransportID}
 
 // The reasons why a drift is treated as a change of payment details.
 const (
-	WarnAccount     = "account"
-	WarnPayee       = "payee"
-	WarnDetails     = "details" // other payment details differ, or it was not recorded which
-	WarnNotCompared = "not_compared"
+	WarnAccount        = "account"
+	WarnAccountRemoved = "account_removed"
+	WarnPayee          = "payee"
+	WarnDetails        = "details" // other payment details differ, or it was not recorded which
+	WarnNotCompared    = "not_compared"
 )
 
 // PaymentFindings are the warnings that name a difference, most serious first. All but WarnPayee are results of
 // compare.MessageResult.PaymentFinding.
-var PaymentFindings = []string{WarnAccount, "account_added", WarnPayee, "account_removed", "bank", "holder", "means"}
+var PaymentFindings = []string{WarnAccount, "account_added", WarnPayee, WarnAccountRemoved, "bank", "holder", "means"}
 
 // DriftCause summarises a partner's undecided drifts that have one cause.
 type DriftCause struct {
 	Partner  string    `json:"partner"`
-	Cause    string    `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference"`
+	Cause    string    `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference,constant_transport_id"`
 	Change   string    `json:"change"` // The group of the latest of them in the work queue
 	Drifts   int       `json:"drifts"`
 	Payloads int       `json:"payloads"` // The number of held interchanges. A drift can have several
@@ -55,7 +58,7 @@ func (c DriftCause) Period() string {
 // NewResolution previews or applies the recommended action for a cause of drift.
 type NewResolution struct {
 	Partner string `json:"partner"`
-	Cause   string `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference"`
+	Cause   string `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference,constant_transport_id"`
 	// Choose the setting and preview its effect on the oldest drifts, without changing anything
 	DryRun bool `json:"dry_run,omitempty"`
 	// The setting that the dry run returned. Without it, the drifts are re-evaluated under the current settings

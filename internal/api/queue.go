@@ -40,6 +40,8 @@ type QueueSummary struct {
 	Counts   map[string]int `json:"counts"`   // The number of items of each kind
 	// The number of rows of each kind, as with causes=grouped and approvals=all. It may be up to ten seconds old
 	Rows map[string]int `json:"rows"`
+	// The number of those rows that keep documents or events from flowing
+	Blocked int `json:"blocked_rows,omitempty"`
 }
 
 // OfRows returns the summary with rows in place of items, as the console counts them.
@@ -137,7 +139,9 @@ type QueueItem struct {
 	// How the proposer confirmed the payment details with the supplier
 	Confirmation string `json:"confirmation,omitempty"`
 
-	ProblemID string      `json:"problem_id,omitempty"`    // The same for all items with one cause
+	ProblemID string `json:"problem_id,omitempty"` // The same for all items with one cause
+	// For a drift that item_id selects, the number of other items with its problem_id
+	Equal     int         `json:"equal_items,omitempty"`
 	Stops     bool        `json:"stops_traffic,omitempty"` // Whether it keeps documents or events from flowing
 	Diagnoses []Diagnosis `json:"diagnoses,omitempty"`     // For a failure, up to five causes with their remedies
 	// Present if the item represents all items with one cause, which needs causes=grouped. Its item_id is their problem_id

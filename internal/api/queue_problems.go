@@ -33,6 +33,9 @@ const (
 	ActionAcknowledge = "acknowledge"
 )
 
+// Decline is the decision that removes the proposals of a row with the action approve.
+const Decline = "decline"
+
 // QueueProblem describes a row that represents all items with one cause.
 type QueueProblem struct {
 	Count    int       `json:"count"` // The number of messages, requests or other occurrences
@@ -42,7 +45,7 @@ type QueueProblem struct {
 	// The sum of the invoices, for each currency. Credit notes are negative
 	Amounts []documents.Money `json:"amounts,omitempty"`
 	Partial bool              `json:"partial,omitempty"` // Whether the amounts omit some items
-	// The action for all items. POST /queue/resolve does reevaluate, decide and approve, and POST /drift/causes/resolve does resolve
+	// The action for all items. POST /queue/resolve performs it
 	Action string `json:"action,omitempty" enum:"reevaluate,decide,resolve,approve,retry,acknowledge"`
 	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with
 	Ends   string `json:"ends" amounts:"keep"`    // When the problem leaves the queue
@@ -74,11 +77,17 @@ type PartnerProblem struct {
 // NewQueueResolution previews or applies the action of a problem.
 type NewQueueResolution struct {
 	Problem string `json:"problem_id"`
-	// For the action decide, the decision on every drift. For the action approve, the word approve
-	Decision string `json:"decision,omitempty" enum:"keep_original,replace,process_as_new,reject_and_notify,approve"`
+	// For the action decide, the decision on every drift. For the action approve, approve or decline
+	Decision string `json:"decision,omitempty" enum:"keep_original,replace,process_as_new,reject_and_notify,approve,decline"`
 	Reason   string `json:"reason,omitempty"` // As for the decision on one drift
 	Note     string `json:"note,omitempty" maxLength:"1000"`
 	DryRun   bool   `json:"dry_run,omitempty"` // Preview the result without changing anything
+	// How the payment details were confirmed with the supplier. A decision that accepts new details requires it
+	Confirmation string `json:"confirmation,omitempty" maxLength:"1000"`
+	// The payment_details of the dry run, which the confirmation is about. Invoices with other details are left out
+	PaymentDetails string `json:"payment_details,omitempty"`
+	// For the action resolve, the setting of the dry run. Without it, the drifts are re-evaluated under the current settings
+	Setting string `json:"setting,omitempty"`
 	// The until of the dry run. Items that have arrived since are left out
 	Until  time.Time `json:"until,omitzero"`
 	Cursor string    `json:"cursor,omitempty"` // The next value of the previous response
@@ -99,9 +108,17 @@ type QueueResolution struct {
 	Untold    int `json:"untold"`    // The number of refusals for which the partner gets no APERAK or 824
 	Advices   int `json:"advices"`   // The number of APERAK and 824 messages
 
+	Declined         int `json:"declined,omitempty"`         // The number of proposals that were removed. Their drifts need a new decision
+	Retried          int `json:"retried,omitempty"`          // The number of items that a background job will try again
+	Acknowledgements int `json:"acknowledgements,omitempty"` // The number of stored acknowledgements that are sent
+
 	DryRun     bool      `json:"dry_run,omitempty"`
-	Until      time.Time `json:"until,omitzero"`                      // When the latest item of the problem arrived
-	Difference string    `json:"difference,omitempty" amounts:"keep"` // How the decided documents differ from their originals
+	Until      time.Time `json:"until,omitzero"`       // When the latest item of the problem arrived
+	Difference string    `json:"difference,omitempty"` // How the decided documents differ from their originals
+	// The payment details that the decision accepts, and which need a confirmation
+	PaymentDetails string `json:"payment_details,omitempty"`
+	// For the action resolve, the change to the partner, as a line of its YAML
+	Setting string `json:"setting,omitempty"`
 	// The cursor with which to repeat the request. Absent when all items have been examined
 	Next string `json:"next,omitempty"`
 }
@@ -111,6 +128,8 @@ const maxObstacles = 3
 // Add adds the counts and obstacles of further items.
 func (r *QueueResolution) Add(more QueueResolution) {
 	r.Difference = cmp.Or(r.Difference, more.Difference)
+	r.PaymentDetails = cmp.Or(r.PaymentDetails, more.PaymentDetails)
+	r.Setting = cmp.Or(r.Setting, more.Setting)
 	r.Examined += more.Examined
 	r.Resolved += more.Resolved
 	r.Proposed += more.Proposed
@@ -121,6 +140,9 @@ func (r *QueueResolution) Add(more QueueResolution) {
 	r.Reversals += more.Reversals
 	r.Untold += more.Untold
 	r.Advices += more.Advices
+	r.Declined += more.Declined
+	r.Retried += more.Retried
+	r.Acknowledgements += more.Acknowledgements
 	for _, why := range more.Obstacles {
 		if len(r.Obstacles) < maxObstacles && !slices.Contains(r.Obstacles, why) {
 			r.Obstacles = append(r.Obstacles, why)
@@ -128,12 +150,23 @@ func (r *QueueResolution) Add(more QueueResolution) {
 	}
 }
 
+// Left returns the number of examined items that the action has not changed.
+func (r QueueResolution) Left() int {
+	return r.Examined - r.Resolved - r.Proposed - r.Declined - r.Retried
+}
+
 // Effects describes the result, with one sentence for each count.
 func (r QueueResolution) Effects() (effects []string) {
+	if r.Setting != "" {
+		effects = append(effects, locale.Say("cause.setting", r.Setting), locale.SettingEffect(r.Setting))
+	}
 	if r.Difference != "" {
 		effects = append(effects, locale.Say("queue.effect.difference", r.Difference))
 	}
-	if r.Posted+r.Replaced+r.Cancelled == 0 && r.Proposed == 0 {
+	if r.PaymentDetails != "" {
+		effects = append(effects, locale.Say("queue.effect.details", r.PaymentDetails))
+	}
+	if r.Posted+r.Replaced+r.Cancelled+r.Proposed+r.Retried+r.Acknowledgements == 0 {
 		effects = append(effects, locale.Say("drift.effect.nothing"))
 	}
 	for _, count := range []struct {
@@ -143,7 +176,8 @@ func (r QueueResolution) Effects() (effects []string) {
 		{r.Resolved, "queue.effect.resolved"}, {r.Proposed, "queue.effect.proposed"}, {r.Posted, "drift.effect.posted"},
 		{r.Replaced, "drift.effect.superseded"}, {r.Cancelled, "drift.effect.cancelled"}, {r.Held, "drift.effect.held"},
 		{r.Reversals, "drift.effect.reversals"}, {r.Advices, "drift.effect.advices"}, {r.Untold, "queue.effect.untold"},
-		{r.Examined - r.Resolved - r.Proposed, "queue.effect.stay"},
+		{r.Declined, "approvals.declined"}, {r.Retried, "queue.retried"}, {r.Acknowledgements, "queue.effect.acknowledgements"},
+		{r.Left(), "queue.effect.stay"},
 	} {
 		if count.n > 0 {
 			effects = append(effects, locale.Count(count.key, count.n))

@@ -15,7 +15,7 @@ import (
 
 type driftResolve struct {
 	Partner string `arg:"" help:"Partner ID."`
-	Cause   string `arg:"" enum:"reformatted,new_envelope,counter_reset,reused_reference" help:"Cause, as shown by \"edigw queue\": reformatted, new_envelope, counter_reset or reused_reference."`
+	Cause   string `arg:"" enum:"reformatted,new_envelope,counter_reset,reused_reference,constant_transport_id" help:"Cause, as shown by \"edigw queue\": reformatted, new_envelope, counter_reset, reused_reference or constant_transport_id."`
 	DryRun  bool   `help:"Show the recommended setting and its effect, without changing anything."`
 	actionFlags
 }

@@ -18,7 +18,7 @@ type queueCommand struct {
 	Assign      queueAssign      `cmd:"" help:"Assign items to a user."`
 	AssignEmail queueAssignEmail `cmd:"" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
 	Approvals   queueApprovals   `cmd:"" help:"Preview, approve or decline up to 100 proposals of any kind. New payment details, emails and requests to go live are included only by name."`
-	Resolve     queueResolve     `cmd:"" help:"Re-evaluate or decide all items of one row."`
+	Resolve     queueResolve     `cmd:"" help:"Apply the action of a row to all its items: decide, approve, re-evaluate, change a setting, retry or acknowledge."`
 	Dismiss     queueDismiss     `cmd:"" help:"Dismiss failures or warnings from the queue."`
 	Retry       queueRetry       `cmd:"" help:"Retry documents that a background job has set aside."`
 }

@@ -38,15 +38,10 @@ func (l *commandList) add(format string, values ...string) {
 // commandsFor returns the command that shows a queue item, followed by those that decide it. Words in capitals are for
 // the user to fill in.
 func commandsFor(item api.QueueItem) (l commandList) {
-	if item.Group != nil {
-		l.add("drift resolve %s %s --dry-run", item.Partner, item.Cause)
-		l.add("drift resolve %s %s", item.Partner, item.Cause)
-		return l
-	}
 	if p := item.Problem; p != nil {
 		l.add("queue --problem %s", item.ID)
 		switch p.Action {
-		case api.ActionReevaluate:
+		case api.ActionReevaluate, api.ActionResolve, api.ActionAcknowledge:
 			l.add("queue resolve %s --dry-run", item.ID)
 		case api.ActionDecide:
 			if p.Suggested == "process_as_new" {
@@ -57,7 +52,7 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		case api.ActionApprove:
 			l.add("queue resolve %s --decision approve --dry-run", item.ID)
 		case api.ActionRetry:
-			l.add("queue retry %s", item.ID)
+			l.add("queue resolve %s", item.ID)
 		}
 		if len(item.Diagnoses) > 0 {
 			l.add("messages failures")
@@ -230,7 +225,7 @@ func (l *commandList) addForWarning(item api.QueueItem, record string) {
 	case item.Cause == "certificate":
 		l.add("partners sheet %s", item.Partner)
 		l.add("partners certificates add %s FILE", item.Partner)
-	case item.Partner != "":
+	case item.Cause == "silent_partner":
 		l.add("partners baseline %s", item.Partner)
 	}
 }

@@ -68,6 +68,25 @@ func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {
 	})
 }
 
+func TestQueueResolvePerformsTheActionOfARowWithACause(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	for _, reference := range []string{"R1", "R2"} {
+		o.send("accepted", reference, "RG-"+reference, "119.01")
+		o.send("drift", reference, "NEW-"+reference, "129.01")
+	}
+	command := regexp.MustCompile(`edigw queue resolve \w+`).FindString(o.as("anna", "queue", "--kind", "drift").out)
+	resolve := argumentsOf(command)
+	o.expect("anna", exitOK, "control_reference: unreliable", append(resolve, "--dry-run")...)
+	if r := o.as("anna", resolve...); r.code == exitOK {
+		t.Errorf("an operator has changed the setting:\n%s", r.out)
+	}
+	if r := o.do(resolve...); r.code != exitOK || !strings.Contains(r.out, "2 documents are posted") {
+		t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
+	}
+	o.expect("anna", exitOK, "NEW-R2", "documents", "list")
+}
+
 func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	t.Parallel()
 	const id, key = "01980c3e-1b2c-7d3e-8f40-5162738495a6", "unb:A B:14:$(x)'; y"
@@ -81,6 +100,9 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 			item := api.QueueItem{ID: id, Kind: kind, Cause: cause, Partner: "acme", Dismissible: kind == api.QueueWarning,
 				Page: api.WithQuery(api.Path("documents", id), "message_id", key)}
 			commands := commandsFor(item)
+			if baseline := slices.Contains(commands, "edigw partners baseline acme"); baseline != (cause == "silent_partner") {
+				t.Errorf("%s %s: %q", kind, cause, commands)
+			}
 			if len(commands) == 0 {
 				t.Errorf("%s %s has no command", kind, cause)
 			}

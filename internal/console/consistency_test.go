@@ -3,7 +3,6 @@
 package console
 
 import (
-	"html"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -32,7 +31,9 @@ func TestEveryPageShowsTheSameRisk(t *testing.T) {
 			t.Errorf("%s: its page shows %q, and the filter finds %q", want, page, filtered)
 		}
 	}
-	r.shows(r.open("/"), say("overview.critical", 1))
+	if overview := risks("/"); !strings.HasPrefix(overview, "critical high") {
+		t.Errorf("the overview shows %q", overview)
+	}
 
 	r.MustExec(`update account set amounts_withheld = true where person = 'p. viewer'`)
 	if got := listed(r.rig, "/drift?risk=high", func(a api.AlertItem) string { return a.Subject.Number }); got != "LESS, MORE" {
@@ -76,31 +77,6 @@ func TestChartAndMessagesCountAlike(t *testing.T) {
 			t.Errorf("%s finds %q, want %q", query, got, want)
 		}
 	}
-}
-
-func TestBatchIsOfOneSupplierUnlessItSaysOtherwise(t *testing.T) {
-	t.Parallel()
-	r := newReviewer(t)
-	for _, number := range []string{"OWN-1", "OWN-2"} {
-		r.changedTotal(number, "130.00")
-	}
-	for _, total := range []string{"119.00", "130.00"} {
-		r.Receive("bolt", "", webtest.Invoice{Reference: "1", Number: "OTHER-1", Total: total, Sender: "9520001000027"}.Text())
-	}
-	buttons := func(path string) (links []string) {
-		for _, m := range regexp.MustCompile(`data-batch="total" href="([^"]+)"`).FindAllStringSubmatch(r.open(path).Body, -1) {
-			links = append(links, html.UnescapeString(m[1]))
-		}
-		return links
-	}
-	offered, ofGroup := buttons("/queue"), buttons("/queue?change=total")
-	if len(offered) != 1 || len(ofGroup) != 2 {
-		t.Fatalf("the queue offers %q, and the group %q", offered, ofGroup)
-	}
-	r.shows(r.open(offered[0]), "OWN-1", "OWN-2", "!OTHER-1")
-	r.shows(r.open(link(offered[0], "supplier", "Another seller")), "!OWN-1")
-	r.shows(r.open(ofGroup[1]), "OWN-1", "OWN-2", "OTHER-1")
-	r.shows(r.open("/queue?change=total"), say("queue.several_suppliers", 2))
 }
 
 func TestParkedEventNamesItsInvoice(t *testing.T) {

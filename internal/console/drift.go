@@ -14,15 +14,14 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/queue"
 )
 
 var driftPages = []Page{
 	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, do: (*visit).redirectDriftList},
-	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftSeveral},
-	{Method: http.MethodPost, Path: "/drift/several", Role: accounts.Operator, do: (*visit).driftDecideSeveral, again: (*visit).driftSeveral},
-	{Method: http.MethodGet, Path: "/drift/cause", Role: accounts.Viewer, do: (*visit).driftCause},
-	{Method: http.MethodPost, Path: "/drift/cause", Role: accounts.Operator, do: (*visit).resolveDriftCause, again: (*visit).driftCause},
-	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Approver, do: (*visit).redirectApprovals},
+	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Viewer, do: (*visit).redirectDriftList},
+	{Method: http.MethodGet, Path: "/drift/cause", Role: accounts.Viewer, do: (*visit).redirectCause},
+	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Viewer, do: (*visit).redirectApprovals},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/raw", Role: accounts.Viewer, do: (*visit).driftDownload},
@@ -80,26 +79,13 @@ func capitalised(text string) string {
 // Key returns the deduplication key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
-// Pick identifies the alert and its latest payload, so that a decision does not apply to a newer payload that the user
-// has not seen.
-func (d driftItem) Pick() string {
-	if len(d.Digests) == 0 {
-		return d.ID.String()
-	}
-	return d.ID.String() + "." + d.Digests[len(d.Digests)-1]
-}
-
 // Decidable reports whether a decision can be made or proposed.
 func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
-
-// Pickable reports whether an operator can decide the alert directly from the list. The list shows only one payload
-// per alert, so an alert with several payloads is not pickable.
-func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
 // decidedStates are the states of the drifts that have left the queue.
 var decidedStates = []string{"resolved", "auto_resolved"}
 
-// redirectDriftList leads from the former list of drifts to the closest view of the queue.
+// redirectDriftList leads from the former lists of drifts to the closest view of the queue.
 func (v *visit) redirectDriftList() error {
 	to := workTrail{Filters: v.r.URL.Query()}.List()
 	switch state := v.field("state"); {
@@ -113,8 +99,17 @@ func (v *visit) redirectDriftList() error {
 	return v.done(to, "")
 }
 
+// redirectApprovals leads from the former list of proposals to the queue.
 func (v *visit) redirectApprovals() error {
-	return v.done(v.filtered("/queue/approvals", "change", "partner"), "")
+	return v.done(link(workTrail{Filters: v.r.URL.Query()}.List(), "kind", api.QueueApproval), "")
+}
+
+// redirectCause leads to the row of a partner's drifts with one cause.
+func (v *visit) redirectCause() error {
+	if v.field("partner") == "" || v.field("cause") == "" {
+		return v.done("/queue", "")
+	}
+	return v.done(link("/queue", "problem", queue.CauseProblem(v.field("partner"), v.field("cause"))), "")
 }
 
 type decidedView struct {
@@ -140,10 +135,7 @@ func (v *visit) decidedDrifts() error {
 	return v.show("queue_decided", view)
 }
 
-// driftAlert gives one alert without reading its payloads.
-func (v *visit) driftAlert(id string) (driftItem, error) { return v.driftFrom("/drift", id) }
-
-// driftSubject is like driftAlert, and adds the supplier, number and amount.
+// driftSubject returns one alert with its supplier, number and amount.
 func (v *visit) driftSubject(id string) (driftItem, error) {
 	return v.driftFrom("/drift?subjects=true", id)
 }

@@ -3,7 +3,6 @@ package console
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -166,32 +165,33 @@ func TestInterruptedResolutionCanBeRepeated(t *testing.T) {
 		originals, reset = originals+yesterday(edited(i)), reset+edited(i, newInvoice()...)
 	}
 	r.drift("", originals, reset)
-	page := "/drift/cause?partner=acme&cause=counter_reset"
+	page := r.open("/drift/cause?partner=acme&cause=counter_reset").Header.Get("Location")
+	action := strings.Replace(page, "/queue", "/queue/resolve", 1)
 	r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\ncontrol_reference: unique_per_day", 1))
-	progress := r.send(webtest.Response{}, page, "total", fmt.Sprint(n), "queue", "x.0.partner=acme")
+	progress := r.send(r.open(link(page, "queue", "x.0.partner=acme")), action)
 	r.shows(progress, fmt.Sprintf(`<progress value="%d" max="%d">`, apiserver.MaxLetters, n))
 
 	again := r.open(link(page, "queue", "x.0.partner=acme"))
 	r.shows(again, sayCount("drift.effect.posted", 2), say("cause.keep"))
 	for _, form := range []webtest.Response{again, progress} {
-		if to := r.send(form, page).Header.Get("Location"); to != "/queue?partner=acme" {
+		if to := r.send(form, action).Header.Get("Location"); to != "/queue?partner=acme" {
 			t.Errorf("the last step leads to %q", to)
 		}
 	}
 	if got := r.One(`select count(*) || ' ' || count(distinct number) from document`); got != fmt.Sprint(2*n, 2*n) {
 		t.Errorf("documents and numbers: %s", got)
 	}
-	r.shows(r.open(page), say("cause.none"))
+	r.shows(r.open(page), say("queue.left"))
 }
 
 func TestResolutionLeavesAPartnerInAFileAlone(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.drift("", edited(1), edited(1, ":0914", ":1000"))
-	page := "/drift/cause?partner=acme&cause=new_envelope"
+	page := r.open("/drift/cause?partner=acme&cause=new_envelope").Header.Get("Location")
 	preview := r.open(page)
 	r.shows(preview, "absorb: [envelope]", say("cause.in_file"), "!"+say("cause.apply"))
-	if got := r.send(preview, page); got.Status != http.StatusConflict {
+	if got := r.send(preview, strings.Replace(page, "/queue", "/queue/resolve", 1)); got.Status != http.StatusConflict {
 		t.Errorf("status %d", got.Status)
 	}
 	r.MustExec(`update account set amounts_withheld = true where person = 'p. operator'`)
@@ -216,11 +216,8 @@ func TestRefusalPreviewsTheDocumentsThatWouldBeLost(t *testing.T) {
 			t.Errorf("status %d, %+v, want %s", status, got, want)
 		}
 	}
-	r.shows(r.open("/drift/several?change=different_document"), `value="process_as_new" data-key="1"`, `!value="replace"`)
-	picks := r.One(`select string_agg(alert_id || '.' || encode(digests[1], 'hex'), ' ') from drift_alert where class = 'different_document'`)
-	preview := r.browse(r.session, http.MethodPost, "/drift/several",
-		url.Values{"pick": strings.Fields(picks), "decision": {"keep_original"}, "reason": {"sent_by_mistake"}})
-	r.shows(preview, sayCount("drift.effect.only_copies", 2), "238.00\u00a0EUR", "!"+say("drift.effect.nothing"))
+	path := r.drift("", edited(5), edited(5, newInvoice()...))
+	r.shows(r.open(path), `value="process_as_new" data-key="1"`, sayCount("drift.effect.only_copies", 1), "119.00\u00a0EUR")
 }
 
 func TestWarningStatesWhatWasFound(t *testing.T) {

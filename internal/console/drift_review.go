@@ -264,20 +264,19 @@ func (s driftSide) rawPath() string {
 	return link(at("messages", s.Partner, s.MessageID, "raw"), "sha256", s.SHA256)
 }
 
-// others finds the partner's earlier drifts, and counts those that are like this one.
+// others finds the partner's earlier drifts, and the row of those that equal this one.
 func (d *driftView) others() error {
 	list, err := get[api.Page[api.AlertItem]](d.v, link("/drift", "partner", d.Partner, "limit", driftEarlier, "cursor", driftBelow(d.ID.String())))
 	if err != nil {
 		return err
 	}
 	d.Earlier = d.v.driftItems(list.Items)
-	if d.Cause != "" { // the page offers the action for the cause instead
+	if d.Cause != "" || !d.Decidable() { // a cause has a link of its own
 		return nil
 	}
-	alike, err := d.v.driftsLike(d.driftItem, "/drift")
-	d.Form.Alike = min(len(slices.DeleteFunc(alike, func(a driftItem) bool { return a.PaymentChange })), driftMaxSeveral)
-	if d.Pickable() && d.Form.Alike > 1 {
-		d.Form.AlikeLink = link("/drift/several", "like", d.ID)
+	equal, err := get[api.Queue](d.v, link(ungroupedQueue, "partner", d.Partner, "item_id", d.ID))
+	if err == nil && len(equal.Items) > 0 && equal.Items[0].Equal > 0 {
+		d.Form.Equal, d.Form.EqualLink = equal.Items[0].Equal, link("/queue", "problem", equal.Items[0].ProblemID)
 	}
 	return err
 }

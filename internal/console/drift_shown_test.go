@@ -127,6 +127,7 @@ func TestReviewFarDownTheList(t *testing.T) {
 	older := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
 	path := r.drift("", billed("B", "RE-2", "1119.00"), billed("B", "RE-2", "1234567.00"))
 	r.One(`insert into drift_alert select (jsonb_populate_record(a, jsonb_build_object('message_id', n::text, 'assignee', 'p. operator',
+		'detail', a.detail - 'difference',
 		'alert_id', 'f' || lpad(n::text, 31, '0')))).* from (select * from drift_alert limit 1) a0 join drift_alert a using (alert_id), generate_series(1, 501) n returning ''`)
 	r.shows(r.open(path), older, "1\u00a0119.00 → 1\u00a0234\u00a0567.00\u00a0EUR", `<option value="p. operator">`, "!p. viewer")
 	for from, want := range map[string]string{path: older, older: path} {
@@ -137,7 +138,7 @@ func TestReviewFarDownTheList(t *testing.T) {
 
 	r.decide(path, "replace")
 	r.Ask(r.Tokens[accounts.Operator], "POST", older+"/decide", `{"decision": "replace", "reason": "corrected"}`, "Content-Type", "application/json")
-	r.shows(r.open("/queue/approvals"), older, "!"+path)
+	r.shows(r.open("/queue?kind=approval"), older, path)
 }
 
 func TestReviewOfSeveralPayloads(t *testing.T) {
@@ -150,7 +151,6 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 	form := r.open(path)
 	r.shows(form, `"badge">Formatting`, "more serious")
 	r.shows(r.send(webtest.Response{}, path+"/decide", "decision", "keep_original", "digest", hexOf(webtest.SHA256(dearer))), `"badge">Business content`, "Effects of this decision", "!Accept similar")
-	r.shows(r.send(webtest.Response{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(webtest.SHA256(folded))), "review it separately")
 
 	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")
 	r.decide(path, "keep_original", "digest", hexOf(webtest.SHA256(folded)))
@@ -163,21 +163,17 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.Gateway.Numbers.Block = 1
-	dearer := billed("A", "RE-1", "129.00")
-	path := r.drift("", billed("A", "RE-1", "119.00"), dearer)
+	path := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
 	const numbers = `select sum(next)::text from control_number`
 	before := r.One(numbers)
 	form := r.open(path)
 	one := r.send(webtest.Response{}, path+"/decide", "decision", "replace")
-	several := r.send(webtest.Response{}, "/drift/several", "decision", "replace", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(webtest.SHA256(dearer)))
 	if after := r.One(numbers); after != before {
 		t.Errorf("previews took control numbers: %s, then %s", before, after)
 	}
-	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "not notified automatically: acme.")
 	r.twoEyes()
 	r.shows(r.send(one, path+"/decide", "step", "confirm"), "changed since the preview")
 	r.shows(r.send(form, path+"/decide", "decision", "replace"), "changed since the preview")
-	r.shows(r.send(several, "/drift/several", "step", "confirm"), "changed since the preview")
 	r.send(one, path+"/decide", "step", "confirm", "basis", "")
 	if n := r.One(`select count(*)::text from document`); n != "1" {
 		t.Errorf("%s documents", n)

@@ -48,50 +48,6 @@ func TestInvoiceHeldForANewAccountHasNoOriginal(t *testing.T) {
 	r.shows(r.open(path+"?view=side"), say("compared.no_original"), "!"+say("compared.original_gone"))
 }
 
-func TestBulkDecisionNeverPreselectsAPaymentChange(t *testing.T) {
-	t.Parallel()
-	r := newReviewer(t)
-	withAccount := func(text string) string {
-		return strings.NewReplacer("NAD+BY", "FII+RB+DE89370400440532013000'NAD+BY", "UNT+14", "UNT+15").Replace(text)
-	}
-	boxes := func(path string) (all, checked int) {
-		body := r.open("/drift/several?like=" + strings.TrimPrefix(path, "/drift/")).Body
-		for _, box := range regexp.MustCompile(`<input type="checkbox" name="pick"[^>]*>`).FindAllString(body, -1) {
-			if all++; strings.HasSuffix(box, " checked>") {
-				checked++
-			}
-		}
-		return all, checked
-	}
-	// The changed invoices arrive under the same control reference, and then under a new one.
-	for _, reference := range []string{"A", "B"} {
-		var paths []string
-		for _, n := range []string{"1", "2", "3"} {
-			changed := billed(reference+"X"+n, reference+n, "130.00")
-			if reference == "A" {
-				changed = billed(reference+n, reference+n, "130.00")
-			}
-			if n == "3" {
-				changed = withAccount(changed)
-			}
-			paths = append(paths, r.drift("", billed(reference+n, reference+n, "119.00"), changed))
-		}
-		if all, checked := boxes(paths[0]); all != 3 || checked != 2 {
-			t.Errorf("%s: %d of %d drifts like a changed total are selected, want 2 of 3", reference, checked, all)
-		}
-		if all, checked := boxes(paths[2]); all != 1 || checked != 0 {
-			t.Errorf("%s: %d of %d drifts like a changed account are selected, want 0 of 1", reference, checked, all)
-		}
-	}
-	// An earlier release did not record what changed.
-	if _, err := r.Pool.Exec(t.Context(), `update drift_alert set detail = detail - 'changes'`); err != nil {
-		t.Fatal(err)
-	}
-	if all, checked := boxes(r.drift("")); all != 3 || checked != 0 {
-		t.Errorf("%d of %d drifts with unknown changes are selected, want 0 of 3", checked, all)
-	}
-}
-
 func TestDriftPageShowsTheCauseOfAHold(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)

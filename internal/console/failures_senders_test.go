@@ -56,7 +56,7 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	if list := refuse("as2", "UNKNOWN-AS2", "NORTH", time.Now().Add(-25*time.Hour)); len(list.Items) != 0 {
 		t.Errorf("a request older than a day is listed: %+v", list)
 	}
-	r.submit("/partners/dune/state", http.StatusSeeOther, "state", "paused")
+	r.submit("/partners/dune/state", http.StatusSeeOther, "state", "paused", "confirmed", "true")
 	if err := r.Directory.Reload(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -66,7 +66,7 @@ var navigation = []navigationGroup{
 		{Name: "erp", Path: "/erp", Icon: "organisation", shown: withPayables},
 		{Name: "connections", Path: "/connections", Icon: "plug", Key: "c"},
 		{Name: "organisation", Path: "/organisation", Icon: "organisation", Key: "n", also: []string{"/setup"}},
-		{Name: "retention", Path: "/retention", Icon: "archive", Key: "r"},
+		{Name: "retention", Path: "/retention/partners", Icon: "archive", Key: "r", also: []string{"/retention"}},
 		{Name: "administration", Path: "/users", Icon: "settings", Role: accounts.Admin, tabs: []section{
 			{Name: "users", Path: "/users", Key: "u"},
 			{Name: "tokens", Path: "/tokens", Key: "t"},

@@ -18,7 +18,7 @@ var overviewPeriods = []string{"24h", "7d", "30d", "90d"}
 type overviewView struct {
 	api.Overview
 	Queue  api.QueueSummary
-	Needs  []overviewNeed
+	Rows   []workRow // the worst of the queue
 	Failed []api.OverviewCheck
 	// PurgeStalled is set if the last purge failed, was refused or is paused.
 	PurgeStalled bool
@@ -37,11 +37,8 @@ type overviewView struct {
 	Currencies           []string // the one with the most invoices first
 }
 
-// overviewNeed is one kind of item in the work queue.
-type overviewNeed struct {
-	Kind, Tone string
-	Count      int
-}
+// overviewRows is the number of rows of the queue that the overview shows.
+const overviewRows = 5
 
 func (v *visit) overview() (err error) {
 	view := overviewView{Period: "30d", Periods: overviewPeriods}
@@ -58,10 +55,11 @@ func (v *visit) overview() (err error) {
 		}
 		view.HasERP = len(connected) > 0
 	}
-	if view.Queue, err = get[api.QueueSummary](v, "/queue/summary?approvals=all"); err != nil {
+	q, err := get[api.Queue](v, link(queueSource, "limit", overviewRows))
+	if err != nil {
 		return err
 	}
-	view.Queue = view.Queue.OfRows()
+	view.Queue, view.Rows = q.OfRows(), workRows(q, workTrail{})
 	report, err := get[api.PreventedReport](v, link("/reports/prevented", "period", view.Period))
 	if err != nil {
 		return err
@@ -73,12 +71,6 @@ func (v *visit) overview() (err error) {
 	if v.checksPayments() {
 		if view.Automation, err = v.loadAutomation(view.Period); err != nil {
 			return err
-		}
-	}
-	tones := map[string]string{api.QueueFailure: "bad", api.QueueSend: "bad", api.QueueApproval: "info"}
-	for _, kind := range api.QueueKinds {
-		if n := view.Queue.Counts[kind]; n > 0 {
-			view.Needs = append(view.Needs, overviewNeed{kind, cmp.Or(tones[kind], "warn"), n})
 		}
 	}
 	view.Failed = slices.DeleteFunc(slices.Clone(view.Checks), func(c api.OverviewCheck) bool { return c.Failure == "" })

@@ -3,12 +3,14 @@ package console
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -77,11 +79,27 @@ func partnerSigns(p api.PartnerItem) []partnersSign {
 	return signs
 }
 
+// urgencyOf orders a page of partners by their states, worst first.
+func urgencyOf(p api.PartnerItem) int {
+	return -slices.Index([]string{"silent", "attention", "failing", "paused", "blocked"}, p.Health.Status)
+}
+
+// partnerReason says why a partner has its state. It names the partner's worst row of the queue, if that is the reason.
+func partnerReason(p api.PartnerItem) partnersSign {
+	h := p.Health
+	reason := partnersSign{Tone: partnerTones[h.Status], Text: locale.Optional("partners.reason." + h.Status)}
+	if h.Problem != nil && (h.Problem.Stops || h.Status == "failing" || h.Status == "attention") {
+		reason.Text, reason.Problem = capitalised(h.Problem.Summary), h.Problem
+	}
+	return reason
+}
+
 func (v *visit) partnersList() error {
 	list, err := get[api.Page[api.PartnerItem]](v, v.filtered("/partners?with=health", "q", "state", "identifier", "organisation"))
 	if err != nil {
 		return err
 	}
+	slices.SortStableFunc(list.Items, func(a, b api.PartnerItem) int { return urgencyOf(a) - urgencyOf(b) })
 	return v.show("partners", list)
 }
 
@@ -157,13 +175,16 @@ func cautions(warnings []string) (text string) {
 	return text
 }
 
-// partnersSetState pauses or resumes, whatever else has changed since the page was loaded.
+// partnersSetState pauses or resumes, whatever else has changed since the page was loaded. It asks before it pauses.
 func (v *visit) partnersSetState() error {
 	p, err := v.partnersOpen()
 	if err != nil {
 		return err
 	}
 	state := v.field("state")
+	if state == "paused" && v.field("confirmed") == "" {
+		return v.show("partner_pause", p)
+	}
 	if _, err := ask[any](v, http.MethodPatch, at("partners", p.ID), map[string]any{"state": state}, "If-Match", apiserver.ETag(p.Revision)); err != nil {
 		return err
 	}

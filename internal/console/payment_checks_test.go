@@ -154,8 +154,7 @@ func TestSwitchingShowsItsEffectsAndNeedsApproval(t *testing.T) {
 	}
 
 	approver := desk{d.rig, d.sessionOf(accounts.Approver, 0, 0)}
-	proposal := captured(`name="proposal" value="(payment_checks[^"]+)"`, approver.shown("/queue/approvals", nil, "leave the queue: 1."))
-	approver.taken("/queue/approve", url.Values{"proposal": {proposal}})
+	approver.taken("/queue/approve", proposalOn(approver.shown(link("/queue", "problem", api.SwitchID("north")), nil, "leave the queue: 1.")))
 	if checks() {
 		t.Error("the approved switch was not carried out")
 	}

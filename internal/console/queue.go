@@ -21,8 +21,7 @@ var workPages = []Page{
 	{Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, do: (*visit).resolveProblem, again: (*visit).problemPage},
 	{Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, do: (*visit).assignWork},
 	{Method: http.MethodGet, Path: "/queue/decided", Role: accounts.Viewer, do: (*visit).decidedDrifts},
-	{Method: http.MethodGet, Path: "/queue/approvals", Role: accounts.Approver, do: (*visit).approvals},
-	{Method: http.MethodPost, Path: "/queue/approvals", Role: accounts.Approver, do: (*visit).submitBatch, again: (*visit).approvals},
+	{Method: http.MethodGet, Path: "/queue/approvals", Role: accounts.Viewer, do: (*visit).redirectApprovals},
 	{Method: http.MethodPost, Path: "/queue/approve", Role: accounts.Approver, do: (*visit).approveProposal},
 	{Method: http.MethodPost, Path: "/queue/decline", Role: accounts.Operator, do: (*visit).declineProposal},
 }
@@ -32,21 +31,14 @@ const queueSource = ungroupedQueue + "&causes=grouped"
 
 const ungroupedQueue = "/queue?approvals=all"
 
-const (
-	maxChangeChips  = 8
-	maxBatchButtons = 2
-)
+const maxChangeChips = 8
 
 // workView is a page of the work queue.
 type workView struct {
 	api.Queue
-	Rows        []workRow
-	Kinds       []workChip
-	Changes     []workChip
-	Batches     []workBatch
-	Approvals   string // the address at which the matching proposals are approved together
-	HasDrifts   bool
-	Dismissible []string
+	Rows    []workRow
+	Kinds   []workChip
+	Changes []workChip
 }
 
 type workRow struct {
@@ -68,31 +60,6 @@ type workChip struct {
 	Count        int
 }
 
-// workBatch is a button that decides several drifts together.
-type workBatch struct {
-	Change, Label, Link string
-}
-
-// workBatches offers the largest batches of one supplier each. Drifts of several suppliers are offered together only if
-// the user has chosen their group, and the button then says so.
-func workBatches(q api.Queue, change, partner string) (buttons []workBatch) {
-	offer := func(b api.QueueBatch, from string) {
-		buttons = append(buttons, workBatch{b.Change, say("queue.decide", min(b.Count, driftMaxSeveral), from, changeLabel(b.Change)),
-			link("/drift/several", "change", b.Change, "partner", b.Partner, "supplier", b.Supplier)})
-	}
-	all := api.QueueBatch{Change: change, Partner: partner}
-	for _, b := range q.Batches {
-		if all.Count += b.Count; b.Count > 1 && len(buttons) < maxBatchButtons {
-			offer(b, b.Supplier)
-		}
-	}
-	if change != "" && len(q.Batches) > 1 {
-		buttons = buttons[:min(len(buttons), maxBatchButtons-1)]
-		offer(all, say("queue.several_suppliers", len(q.Batches)))
-	}
-	return buttons
-}
-
 func (v *visit) workQueue() error {
 	if v.field("problem") != "" {
 		return v.problemPage()
@@ -104,13 +71,7 @@ func (v *visit) workQueue() error {
 	}
 	q.QueueSummary = q.OfRows()
 	trail := workTrail{Filters: v.r.URL.Query()}
-	view := workView{Queue: q, Rows: workRows(q, trail), Approvals: trail.filter("/queue/approvals")}
-	for _, item := range q.Items {
-		view.HasDrifts = view.HasDrifts || item.Problem == nil && (item.Kind == api.QueueDrift || item.Kind == api.QueueDuplicate)
-		if item.Dismissible {
-			view.Dismissible = append(view.Dismissible, item.ID)
-		}
-	}
+	view := workView{Queue: q, Rows: workRows(q, trail)}
 	for _, k := range api.QueueKinds {
 		if q.Counts[k] > 0 || k == kind {
 			view.Kinds = append(view.Kinds, workChip{k, wordOf("queue.kind", k), q.Counts[k]})
@@ -122,10 +83,6 @@ func (v *visit) workQueue() error {
 			view.Changes = append(view.Changes, chip)
 		}
 	}
-	if v.field("risk")+v.field("assignee")+v.field("assigned") == "" { // the page of a batch has none of these filters
-		view.Batches = workBatches(q, change, v.field("partner"))
-	}
-	view.Approvable = min(q.Approvable, api.MaxProposals)
 	return v.show("queue", view)
 }
 
@@ -191,14 +148,6 @@ func sumText(amount documents.Number, currency string) string {
 	}
 	d := amount.Decimal()
 	return strings.TrimSpace(grouped(d.StringFixed(max(2, -d.Exponent()))) + "\u00a0" + currency)
-}
-
-// differenceText formats a change in the sum owed, with its sign.
-func differenceText(m documents.Money) string {
-	if m.Amount.Sign() > 0 {
-		return "+" + sumText(m.Amount, m.Currency)
-	}
-	return strings.Replace(sumText(m.Amount, m.Currency), "-", "−", 1)
 }
 
 // dismissalView asks for the confirmation of a dismissal.

@@ -170,10 +170,6 @@ func TestEveryKindOfProposalFollowsTheSameRules(t *testing.T) {
 	second := propose()
 	answer(accounts.Approver, "approve", first, gateway.FactsChanged)
 	answer(accounts.Approver, "decline", first, gateway.FactsChanged)
-	page := r.pageAs(accounts.Approver, "/queue/approvals")
-	if got := captured(`value="(\w+)@[^>]* checked>`, page); got != "drift" || strings.Count(page, `name="proposal"`) != 4 || !strings.Contains(page, `id="fraud"`) {
-		t.Errorf("preselected %q:\n%s", got, page)
-	}
 
 	r.MustExec(`update account set provisioned = true where person = 'p. admin'`)
 	answer(accounts.Approver, "approve", second, gateway.SamePerson)
@@ -268,7 +264,10 @@ func TestFormerDriftListsRedirect(t *testing.T) {
 		"/drift?assignee=dora&class=business": "/queue?assignee=dora",
 		"/drift?state=awaiting_approval":      "/queue?kind=approval",
 		"/drift?state=any&partner=acme":       "/queue/decided?partner=acme",
-		"/drift/approvals?change=price":       "/queue/approvals?change=price",
+		"/drift/approvals?change=price":       "/queue?change=price&kind=approval",
+		"/queue/approvals":                    "/queue?kind=approval",
+		"/drift/several?change=price&like=1":  "/queue?change=price",
+		"/drift/cause":                        "/queue",
 	} {
 		if got := r.open(from).Header.Get("Location"); got != want || r.open(got).Status != http.StatusOK {
 			t.Errorf("%s leads to %q, want %s", from, got, want)

@@ -12,6 +12,9 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/partners"
 )
 
 // problemView is one problem of the queue: its members and the preview of its action, or the progress of that action.
@@ -19,6 +22,9 @@ type problemView struct {
 	Row  *api.QueueItem // nil if the problem has ended, and while its action runs
 	Rows []workRow
 	Next string // the cursor of the next members
+
+	Change *sharedChange // nil unless the members are drifts with equal differences
+	InFile bool          // the action would change a partner that is managed in a file
 
 	Asked   api.NewQueueResolution
 	Result  *api.QueueResolution // of the preview, or of the steps so far
@@ -29,28 +35,43 @@ type problemView struct {
 
 // suggestedReasons has the reason that a problem's page suggests for each decision that it can offer.
 var suggestedReasons = map[string]string{string(gateway.KeepOriginal): "sent_by_mistake", string(gateway.Replace): "corrected",
-	string(gateway.ProcessAsNew): "number_reused"}
+	string(gateway.ProcessAsNew): "number_reused", string(gateway.RejectAndNotify): "wrong_content"}
+
+// grouped reports whether the row can have several members.
+func (p problemView) grouped() bool { return p.Rows[0].ID != p.Row.ID }
 
 // Decisions returns those that can be taken for all members.
 func (p problemView) Decisions() []string {
 	switch {
-	case p.Row.Problem.Action != api.ActionDecide || p.Rows[0].ID == p.Row.ID:
+	case p.Row.Problem.Action != api.ActionDecide || !p.grouped():
 		return nil
-	case p.Row.PaymentChange:
-		return []string{string(gateway.KeepOriginal)}
 	case p.Row.Problem.Suggested != "":
 		return []string{p.Row.Problem.Suggested, string(gateway.KeepOriginal)}
 	case p.Row.Kind == api.QueueDuplicate:
-		return []string{string(gateway.KeepOriginal), string(gateway.ProcessAsNew)}
+		return []string{string(gateway.KeepOriginal), string(gateway.ProcessAsNew), string(gateway.Replace)}
 	}
-	return []string{string(gateway.Replace), string(gateway.KeepOriginal)}
+	return []string{string(gateway.Replace), string(gateway.KeepOriginal), string(gateway.RejectAndNotify)}
 }
 
 // Approves reports whether the action is the approval of proposals.
 func (p problemView) Approves() bool { return p.Asked.Decision == api.ActionApprove }
 
+// Answers reports whether the action approves or declines proposals.
+func (p problemView) Answers() bool { return p.Approves() || p.Asked.Decision == api.Decline }
+
+// OwnProposal returns the row's only member if it is a proposal that has no page of its own, or else nil.
+func (p problemView) OwnProposal() *api.ProposalRef {
+	if p.Rows[0].ProposalKind != approval.PaymentChecks {
+		return nil
+	}
+	return new(p.Rows[0].Ref())
+}
+
 // Reasons returns the reasons that fit the chosen decision.
 func (p problemView) Reasons() []string { return reasonsFor(gateway.Choice(p.Asked.Decision)) }
+
+// Warning returns the advice for a payment change.
+func (p problemView) Warning() string { return locale.PaymentWarning(p.Row.PaymentWarning) }
 
 // Until returns the value of the form's field for api.NewQueueResolution.Until.
 func (p problemView) Until() string { return p.Result.Until.Format(time.RFC3339Nano) }
@@ -75,16 +96,32 @@ func (v *visit) problemPage() error {
 	}
 	p.Total = q.Row.Problem.Count
 	action := q.Row.Problem.Action
-	if decision := v.field("decision"); slices.Contains(p.Decisions(), decision) {
+	if (action == api.ActionDecide || action == api.ActionApprove) && p.grouped() {
+		if p.Change, err = v.sharedChangeOf(p.Rows[0]); err != nil {
+			return err
+		}
+	}
+	switch decision := v.field("decision"); {
+	case slices.Contains(p.Decisions(), decision):
 		p.Asked.Decision = decision
 		p.Asked.Reason = suggestedReasons[decision]
-	} else if action == api.ActionApprove && v.mayApprove(q.Items[0].Proposed.By) && q.Items[0].ID != id {
+	case action == api.ActionApprove && p.grouped() && v.mayApprove(q.Items[0].Proposed.By):
 		p.Asked.Decision = api.ActionApprove
+	case action == api.ActionApprove && p.grouped():
+		p.Asked.Decision = api.Decline
 	}
-	if v.who.Role.AtLeast(accounts.Operator) && (action == api.ActionReevaluate || p.Asked.Decision != "") {
+	needsNoDecision := action == api.ActionReevaluate || action == api.ActionResolve || action == api.ActionAcknowledge
+	if v.who.Role.AtLeast(accounts.Operator) && (needsNoDecision || p.Asked.Decision != "") {
 		if p.Result, err = resolveStep(v, p.Asked); err != nil {
 			return err
 		}
+	}
+	if p.Result != nil && p.Result.Setting != "" {
+		owner, err := get[api.PartnerDetail](v, at("partners", q.Row.Partner))
+		if err != nil {
+			return err
+		}
+		p.InFile = owner.ManagedBy == partners.ByFile
 	}
 	return v.show("queue_problem", p)
 }
@@ -97,14 +134,18 @@ func resolveStep(v *visit, asked api.NewQueueResolution) (*api.QueueResolution, 
 // resolveProblem takes one step of the action. If members remain, it shows the progress in a form that submits itself.
 func (v *visit) resolveProblem() (err error) {
 	p := problemView{Running: true, Trail: v.field(trailParameter), Asked: api.NewQueueResolution{Problem: v.field("problem"),
-		Decision: v.field("decision"), Reason: v.field("reason"), Note: v.field("note"), Cursor: v.field("after")}}
+		Decision: v.field("decision"), Reason: v.field("reason"), Note: v.field("note"), Cursor: v.field("after"),
+		Confirmation: v.field("confirmation"), PaymentDetails: v.field("payment_details"), Setting: v.field("setting")}}
 	if p.Asked.Until, err = time.Parse(time.RFC3339Nano, v.field("until")); err != nil {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	if p.Asked.Decision != "" && !p.Approves() {
+	if p.Asked.Decision != "" && !p.Answers() {
 		if err := v.checkDriftForm(); err != nil {
 			return err
 		}
+	}
+	if p.Asked.PaymentDetails != "" && p.Asked.Confirmation == "" {
+		return objection(http.StatusUnprocessableEntity, "drift.error.confirmation").About("confirmation")
 	}
 	var earlier api.QueueResolution
 	if sum := v.field("sum"); sum != "" && json.Unmarshal([]byte(sum), &earlier) != nil {

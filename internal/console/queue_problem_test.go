@@ -126,7 +126,6 @@ func TestAMappingUpgradeIsOneRowAndNeedsTheSameApproval(t *testing.T) {
 				t.Errorf("an operator's approval gets %d", status)
 			}
 			approver := reviewer{r.rig, r.sessionOf(accounts.Approver, 0, 0)}
-			r.shows(approver.open(link("/queue/approvals", "problem", proposals.ID)), sayCount("approvals.approve", 3))
 			approval := approver.open(proposals.Page)
 			r.shows(approval, sayCount("approvals.approve", 3), sayCount("drift.effect.superseded", 3))
 			r.send(r.open(link(row.Page, "decision", "replace")), link("/queue/resolve", "problem", row.ID), "reason", "corrected")

@@ -184,7 +184,7 @@ func (s screen) TrailBar() *trailBar {
 // states reports whether the page begins with the summary of a queue item.
 func (s screen) states(item api.QueueItem) bool {
 	switch d := s.Data.(type) {
-	case *driftView, causeView, problemView:
+	case *driftView, problemView:
 		return true
 	case documentView:
 		isReason := func(r api.PaymentReason) bool { return r.Code == item.Cause }

@@ -62,9 +62,14 @@ func retentionWindows(s partners.RetentionSpec) []retentionWindow {
 	}
 }
 
+// inYears reports whether a period is whole years, as one is that was entered as "11y".
+func inYears(d partners.Days) bool { return d > 0 && d%partners.Year == 0 }
+
 // Words formats d, a value of this retention setting, for display.
 func (w retentionWindow) Words(d partners.Days) string {
 	switch {
+	case inYears(d):
+		return sayCount("retention.years", int(d/partners.Year))
 	case d > 0:
 		return sayCount("retention.days", int(d))
 	case w.Key == "at_most":
@@ -110,7 +115,9 @@ func (v *visit) readRetention() (r retentionView, err error) {
 		if w.Set == r.Set.AtMost && own != w.Set {
 			w.Origin = say("retention.window.at_most")
 		}
-		if origin == "partner" {
+		if origin == "partner" && inYears(own) {
+			w.Own = strconv.Itoa(int(own/partners.Year)) + "y"
+		} else if origin == "partner" {
 			w.Own = strings.TrimSuffix(own.String(), "d")
 		}
 	}
@@ -252,7 +259,7 @@ func (v *visit) previewRetention() error {
 		}
 	}
 	if limit := p.Preview.Set.AtMost; limit > 0 {
-		p.Warnings = append(p.Warnings, say("retention.limit_warning", sayCount("retention.days", int(limit))))
+		p.Warnings = append(p.Warnings, say("retention.limit_warning", retentionWindow{}.Words(limit)))
 	}
 	if d := archive.DeletionUnder(r.Partner, p.Preview.Set); d != nil {
 		p.Warnings = append(p.Warnings, say("retention.deletes.originals", d.Partner, sayCount("retention.days", d.Days)))

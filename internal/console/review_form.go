@@ -19,8 +19,8 @@ type decisionForm struct {
 	Remarks      []remark // shown above the button
 
 	Unavailable []driftObstacle
-	Alike       int // similar drifts that can be decided together with this one
-	AlikeLink   string
+	Equal       int    // the number of other drifts with the same differences
+	EqualLink   string // to their row
 }
 
 // decisionChoice is one answer in a decisionForm.

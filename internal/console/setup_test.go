@@ -86,7 +86,7 @@ func TestEarlyDeletionOfOriginalsIsShown(t *testing.T) {
 	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"366"}, "approver": {"no"}})
 	d.shown("/retention", nil, `id="early-deletions"`, "366 days")
 	d.shown("/partners/bolt/retention", nil, `id="early-deletion"`, "366 days")
-	d.shown("/retention/partners", nil, "\"Archived originals\">4\u00a0026 days<", `data-label="Payloads">90 days<`) // in the grace period
+	d.shown("/retention/partners", nil, "\"Archived originals\">11 years<", `data-label="Payloads">90 days<`) // in the grace period
 }
 
 func TestPartnerFormsRouteAcknowledgements(t *testing.T) {

@@ -1,24 +1,16 @@
 package console
 
 import (
-	"errors"
 	"net/http"
-	"slices"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/journal"
 )
 
 var statusPages = []Page{
 	{Method: http.MethodGet, Path: "/failures", Role: accounts.Viewer, do: (*visit).failures},
 	{Method: http.MethodPost, Path: "/messages/{partner}/{message_id}/acknowledge", Role: accounts.Operator,
 		do: (*visit).sendAcknowledgement, again: (*visit).messagePage},
-	{Method: http.MethodPost, Path: "/partners/{partner}/acknowledge", Role: accounts.Operator,
-		do: (*visit).sendAllAcknowledgements, again: (*visit).failures},
 }
 
 // failures shows the queue's rows of the kind failure, each with its causes and remedies.
@@ -42,46 +34,6 @@ func (v *visit) sendAcknowledgement() error {
 		return err
 	}
 	return v.done(link(at("messages", partner, key), "sha256", digest), say("status.send.done"))
-}
-
-// sendAllAcknowledgements sends a partner's recent unsent acknowledgements, oldest first. It stops at the first error,
-// and can be repeated.
-func (v *visit) sendAllAcknowledgements() error {
-	partner := v.param("partner")
-	rows, err := v.api.Journal.PossiblyUnacknowledged(v.ctx(), []string{partner}, status.MaxUnsentDepth)
-	if err != nil {
-		return err
-	}
-	var lines []api.JournalEntry
-	for _, d := range slices.Backward(rows) {
-		lines = append(lines, status.EntryOf(d))
-	}
-	if err := (status.Reader{Services: v.api.Services, Who: v.who}).AddStates(v.ctx(), lines); err != nil {
-		return err
-	}
-	queued := map[dedup.Asked]bool{}
-	for _, d := range lines {
-		if queued[d.Content()] || !d.AwaitsAcknowledgement() {
-			continue
-		}
-		body := map[string]string{"partner": partner, "message_id": d.MessageID, "payload_sha256": d.SHA256}
-		_, err := post[any](v, "/acknowledgements/send", body)
-		if no, ok := errors.AsType[*gateway.Refusal](err); ok && no.Code == gateway.AlreadyQueued {
-			continue
-		} else if err != nil {
-			return err
-		}
-		queued[d.Content()] = true
-	}
-	notice := sayCount("failures.send_all.done", len(queued))
-	recent, err := v.api.Journal.List(v.ctx(), journal.Filter{Partners: []string{partner}, Limit: status.MaxUnsentDepth + 1})
-	if err != nil {
-		return err
-	}
-	if len(recent) > status.MaxUnsentDepth {
-		notice += " " + say("failures.send_all.limit", grouped(status.MaxUnsentDepth))
-	}
-	return v.decided("/failures", notice)
 }
 
 var statusTones = map[string]string{

@@ -56,9 +56,11 @@ func TestConsoleReportsTrueStatus(t *testing.T) {
 		if list := failures("unsent_acknowledgement"); len(list) != 1 || list[0].MessageID != key("3") {
 			t.Fatalf("%+v", list)
 		}
-		r.shows(r.open(link("/queue", "problem", failures("unsent_acknowledgement")[0].ProblemID)), `action="/partners/cove/acknowledge"`)
+		row := failures("unsent_acknowledgement")[0].ProblemID
+		preview := r.open(link("/queue", "problem", row))
+		r.shows(preview, say("failures.send_all"), sayCount("queue.effect.acknowledgements", 2))
 		for range 2 {
-			if a := r.send(webtest.Response{}, "/partners/cove/acknowledge"); a.Status != http.StatusSeeOther {
+			if a := r.send(preview, link("/queue/resolve", "problem", row)); a.Status != http.StatusSeeOther {
 				t.Fatalf("%d %s", a.Status, a.Body)
 			}
 		}

@@ -178,21 +178,17 @@ func TestDriftSeveralAtOnce(t *testing.T) {
 	}
 	s.driftOf("papierwerk", "despatch.edi", "4", driftLater...)
 	b := s.signedIn("ada", "admin")
-	b.open("/queue")
-	b.pressOn("jxjjjxd")
-	b.sees("only if they are of the same kind and class")
 	b.open(page)
-	b.follow("#alike")
-	b.submit("#several", "decision", "keep_original", "reason", "other")
-	b.sees("add a note that explains", "One decision for 3 drifts")
-	b.submit("#several", "note", "the warehouse has counted them")
-	b.sees("The decision applies to 3 of 3")
+	b.follow("#row")
+	b.follow("[data-decision=keep_original]")
+	b.submit("#resolve", "reason", "other")
+	b.sees("add a note that explains", "3 items leave the queue")
 
-	// What arrives after the count is not decided unseen.
+	// What arrives after the preview is not decided unseen.
 	s.driftOf("papierwerk", "despatch.edi", "5", driftFewer...)
 	s.send("papierwerk", sample(t, "despatch.edi", "3", "3", driftLater...), http.StatusUnprocessableEntity)
-	b.submit("#several")
-	b.sees("2 drifts were decided", "another payload arrived")
+	b.submit("#resolve", "note", "the warehouse has counted them")
+	b.sees("2 items leave the queue")
 	if n := s.count(`select count(*) from drift_alert where state = 'open'`); n != 3 {
 		t.Errorf("%d drifts are open, want 3", n)
 	}

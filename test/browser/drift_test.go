@@ -108,11 +108,6 @@ func driftTour(t *testing.T) {
 	b.open(alike)
 	b.follow("#cause")
 	b.sees("managed in a file", "absorb: [envelope]")
-	b.follow("#members")
-	b.follow("[data-batch]")
-	b.submit("#several", "decision", "keep_original", "reason", "already_processed")
-	b.sees("2 drifts will be closed. This cannot be undone.")
-	b.look("drift-several")
 	b.open(earlier)
 	b.look("drift-decided")
 

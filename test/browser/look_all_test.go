@@ -19,6 +19,7 @@ func TestEveryPage(t *testing.T) {
 		"guides":      guidesTour,
 		"mappings":    mappingsTour,
 		"queue":       queueTour,
+		"changes":     changesTour,
 		"flood":       floodTour,
 		"problems":    problemsTour,
 	}

@@ -32,6 +32,7 @@ var looked sync.Map
 // TestMainPages is the part of TestEveryPage that CI runs.
 func TestMainPages(t *testing.T) {
 	tours := map[string]func(*testing.T){
+		"changes":   changesTour,
 		"documents": documentsTour,
 		"drift":     driftTour,
 		"problems":  problemsTour,

@@ -40,11 +40,11 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 
 	badMorning(s, far)
-	for _, text := range []string{"1 drift to decide", "3 warnings", "Dead letter 2"} {
+	for _, text := range []string{"Open the queue (", "Dead letter 2"} {
 		b.awaits(text) // the page is not loaded again
 	}
 	b.lacks("First steps")
-	b.follow("#need-failure")
+	b.follow("#failures")
 	b.open("/deadletters")
 	b.follow("[value=replay_shown]")
 	b.sees("2 messages still fail")

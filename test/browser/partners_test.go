@@ -72,6 +72,9 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.lacks("Waiting for the first message")
 
 	b.submit("#state")
+	b.look("partner-pause")
+	s.send("muster-kaffee", invoice, http.StatusOK)
+	b.submit("#confirm-pause")
 	s.send("muster-kaffee", invoice, http.StatusServiceUnavailable)
 	b.submit("#state")
 	s.send("muster-kaffee", invoice, http.StatusOK)
@@ -260,6 +263,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 
 	b.open("/partners/papierwerk")
 	b.submit("#state")
+	b.submit("#confirm-pause")
 	b.sees("is paused.", "Managed in a file")
 	b.open("/partners")
 	b.sees("Needs attention", "No messages yet", "Certificate expires in 12 days")

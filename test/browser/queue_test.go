@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
-// queueTour has two people propose and approve 30 similar drifts, among which one changes a bank account.
+// queueTour has two people propose and approve 30 equal drifts, beside which one also changes a bank account.
 func queueTour(t *testing.T) {
 	s := newSite(t).withPartners()
 	clerk, controller := s.signedIn("dora", "operator"), s.signedIn("emil", "approver")
@@ -42,29 +42,18 @@ func queueTour(t *testing.T) {
 	clerk.open("/")
 	counted(clerk.follow, `.side a[href="/queue"]`)
 	clerk.look("queue")
-	if rows := eval[int](clerk, `() => [...document.querySelectorAll("#queue tbody tr")].filter((r) => r.getBoundingClientRect().bottom <= innerHeight).length`); rows < 15 {
-		t.Errorf("%d rows fit into 1440 × 900, want at least 15", rows)
-	} else {
-		t.Logf("%d rows fit into 1440 × 900", rows)
-	}
-	counted(clerk.follow, `[data-batch=price]`)
-	if got := clerk.text("#excluded tbody"); !strings.Contains(got, "RE-21017") {
-		t.Errorf("left out: %s", got)
-	}
-	counted(clerk.click, `[name=decision][value=replace]`)
-	counted(func(reason string) { clerk.fill("#several", "reason", reason) }, "corrected")
+	counted(clerk.follow, `[data-members="30"] a`)
+	clerk.lacks("RE-21017")
+	counted(clerk.follow, `[data-decision=replace]`)
 	clerk.look("queue-group")
-	counted(clerk.follow, `#several .primary`)
-	counted(clerk.follow, `[value=confirm]`)
+	counted(clerk.follow, `#resolve button`)
 
 	controller.open("/")
 	counted(controller.follow, `.side a[href="/queue"]`)
-	counted(controller.follow, `#approve-batch`)
-	if got := strings.Join(strings.Fields(controller.text("#difference strong")), " "); got != "+2 570.40 EUR" { // 30 × 85.68
-		t.Errorf("total difference: %q", got)
-	}
+	counted(controller.follow, `[data-members="30"] a`)
+	controller.sees("2 536.60 EUR 2 622.28 EUR")
 	controller.look("queue-approvals")
-	counted(controller.follow, `#approve`)
+	counted(controller.follow, `#resolve button`)
 
 	approved := s.count(`select count(*) from drift_alert where decided_by = 'dora' and approved_by = 'emil'`)
 	revised := s.count(`select count(*) from document where revision = 2`)
@@ -104,8 +93,7 @@ func queueTour(t *testing.T) {
 	clerk.look("drift-account")
 	clerk.submit("#decide", "decision", "replace", "reason", "corrected", "confirmation", "Called the number in our ERP")
 	controller.open("/drift/approvals")
-	controller.look("queue-approvals-account")
-	controller.follow("#excluded tbody a")
+	controller.follow("#queue tbody a")
 	controller.sees("invoice fraud", "Called the number in our ERP")
 	controller.submit("#approve")
 	wait.Until(t, "the new version is released", func() bool {

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -26,7 +28,7 @@ var pages = []page{
 	{name: "drift", find: lastOf("/drift?state=open&partner=juniper-flats", "/drift/%s", "alert_id"), choose: "replace", readme: "drift-review.png"},
 	{name: "despatch", set: despatch, find: lastOf("/documents", "/documents/%s", "document_id"), choose: "replace", readme: "drift-despatch.png"},
 	{name: "segments", set: despatch, find: lastOf("/documents", "/documents/%s?view=side", "document_id"), readme: "drift-segments.png"},
-	{name: "batch", path: "/queue/approvals"},
+	{name: "flood", find: flood, readme: "drift-row.png"},
 	{name: "messages", path: "/messages"},
 	{name: "message", find: lastOf("/documents?partner=muster-kaffee&class=invoice&limit=12", "/messages/%s/%s", "partner", "message_id")},
 	{name: "invoices", path: "/invoices"},
@@ -40,7 +42,7 @@ var pages = []page{
 	{name: "organisation", path: "/organisation"},
 	{name: "connections", path: "/connections"},
 	{name: "outbox", path: "/outbox"},
-	{name: "retention", path: "/retention"},
+	{name: "retention", path: "/retention/partners"},
 	{name: "users", path: "/users"},
 	{name: "audit", path: "/audit"},
 	{name: "settings", path: "/settings"},
@@ -90,6 +92,17 @@ func lastOf(request, format string, fields ...string) func(context.Context, *gat
 		}
 		return fmt.Sprintf(format, values...), nil
 	}
+}
+
+// flood finds the page of the row of equal drifts, with the preview of a decision.
+func flood(ctx context.Context, g *gateway) (string, error) {
+	items, err := g.list(ctx, "/queue?causes=grouped&kind=drift")
+	for _, item := range items {
+		if item["problem"] != nil && item["group"] == nil {
+			return fmt.Sprint(item["console_path"], "&decision=replace"), nil
+		}
+	}
+	return "", cmp.Or(err, errors.New("the queue has no row of equal drifts"))
 }
 
 // blockedFor finds the page of an invoice that is blocked for a reason.

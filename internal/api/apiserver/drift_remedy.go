@@ -47,6 +47,10 @@ func remediesFor(cause string, current partners.Policy) []remedy {
 		return []remedy{keep, absorb(compare.Formatting)}
 	case cause == api.CauseNewEnvelope:
 		return []remedy{keep, absorb(compare.Envelope), absorb(compare.Envelope, compare.Formatting)}
+	case cause == api.CauseConstantTransportID:
+		ignore := remedy{setting: "transport_id: unreliable", policy: current, inForce: current.TransportID == "unreliable"}
+		ignore.policy.TransportID = "unreliable"
+		return []remedy{keep, ignore}
 	case current.ControlReference == "unreliable":
 		return []remedy{keep, reference("unreliable")}
 	}

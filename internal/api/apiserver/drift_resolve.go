@@ -25,25 +25,41 @@ func (c *call) resolveDriftCause() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	after, err := uuid.Parse(asked.Cursor)
-	if err != nil && asked.Cursor != "" {
-		return notAsAsked("invalid cursor: use the next value of the previous response, or omit it to start again")
-	}
-	p, err := c.api.Partners.Get(c.ctx(), asked.Partner)
-	if err != nil {
-		return err
-	}
-	remedies := remediesFor(asked.Cause, p.Policy)
-	var out api.Resolution
-	if asked.DryRun {
-		out, err = c.previewResolution(asked, remedies)
-	} else if err = c.applyRemedy(p, remedies, asked.Setting); err == nil {
-		out, err = c.reevaluateCause(asked, after)
-	}
+	out, err := c.resolveCause(asked)
 	if err != nil {
 		return err
 	}
 	return c.reply(http.StatusOK, out)
+}
+
+// resolveCauseOf applies the action of a row of the queue whose drifts have a cause.
+func (c *call) resolveCauseOf(item queue.Item, asked api.NewQueueResolution) error {
+	r, err := c.resolveCause(api.NewResolution{Partner: item.Partner, Cause: item.Reason, DryRun: asked.DryRun,
+		Setting: asked.Setting, Cursor: asked.Cursor})
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, api.QueueResolution{Examined: r.Examined, Resolved: r.Accepted, Posted: r.Posted, Held: r.Held,
+		Setting: r.Setting, Next: r.Next, DryRun: asked.DryRun, Until: asked.Until})
+}
+
+func (c *call) resolveCause(asked api.NewResolution) (out api.Resolution, _ error) {
+	after, err := uuid.Parse(asked.Cursor)
+	if err != nil && asked.Cursor != "" {
+		return out, notAsAsked("invalid cursor: use the next value of the previous response, or omit it to start again")
+	}
+	p, err := c.api.Partners.Get(c.ctx(), asked.Partner)
+	if err != nil {
+		return out, err
+	}
+	remedies := remediesFor(asked.Cause, p.Policy)
+	if asked.DryRun {
+		return c.previewResolution(asked, remedies)
+	}
+	if err := c.applyRemedy(p, remedies, asked.Setting); err != nil {
+		return out, err
+	}
+	return c.reevaluateCause(asked, after)
 }
 
 func (c *call) previewResolution(asked api.NewResolution, remedies []remedy) (api.Resolution, error) {

@@ -79,9 +79,10 @@ var queueRoutes = []Route{{
 }, {
 	Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, amounts: redactsAmounts,
 	id: "resolveQueueProblem", do: (*call).resolveProblem,
-	summary: "Re-evaluate, decide or approve all items with one cause",
+	summary: "Apply the action of a row to all its items",
 	description: "A request covers the next 100 items, oldest first. Repeat it with the cursor and until that it returns. " +
-		"Each item takes its own transaction, and needs the same role and approval as on its own.",
+		"Each item takes its own transaction, and needs the same role and approval as on its own. For the action resolve, " +
+		"make a dry run, and send the setting that it returns with the first request.",
 	request:  jsonBody[api.NewQueueResolution](`{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`),
 	response: ok[api.QueueResolution]("The result for the items that this request examined"),
 }, {
@@ -130,7 +131,7 @@ func (c *call) searchQueue(filter *queue.Filter) (queue.Listing, error) {
 
 func (c *call) queueSummary(problems queue.Totals, alerts dedup.AlertBacklog) api.QueueSummary {
 	s := api.QueueSummary{Total: alerts.Drifts + alerts.Duplicates + alerts.Proposals,
-		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}, Rows: problems.Rows}
+		Critical: alerts.PaymentChanges + problems.Critical, Counts: map[string]int{}, Rows: problems.Rows, Blocked: problems.Blocked}
 	for _, kind := range api.QueueKinds {
 		s.Counts[kind] = 0
 	}
@@ -168,7 +169,11 @@ func (c *call) listQueue() error {
 		return err
 	}
 	counts := alertCounts{call: c, groups: map[string]*api.QueueGroup{}}
-	filter.Visit = counts.add
+	members := map[string]int{}
+	filter.Visit = func(item queue.Item) {
+		counts.add(item)
+		members[item.ProblemID]++
+	}
 	found, err := c.searchQueue(&filter)
 	if err != nil {
 		return err
@@ -221,6 +226,9 @@ func (c *call) listQueue() error {
 		}
 	}
 	for _, w := range items {
+		if w.Alert != nil && c.text["item_id"] != "" {
+			w.Equal = members[w.ProblemID] - 1
+		}
 		out.Items = append(out.Items, c.withDetail(w))
 	}
 	return c.reply(http.StatusOK, out)

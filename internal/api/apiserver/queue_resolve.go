@@ -17,7 +17,9 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/platform/display"
 )
 
 // positionOf orders the items of a problem, oldest first. It is the cursor of an action.
@@ -52,6 +54,9 @@ func (c *call) resolveProblem() error {
 	if err := c.checkResolution(asked, items[max(stored, 0)]); err != nil {
 		return err
 	}
+	if items[0].Action() == api.ActionResolve {
+		return c.resolveCauseOf(items[0], asked)
+	}
 	items = queue.ByRequest(items)
 	slices.SortFunc(items, func(a, b queue.Item) int { return strings.Compare(positionOf(a), positionOf(b)) })
 	out.Until = cmp.Or(asked.Until, memberSince(items[len(items)-1]))
@@ -62,10 +67,16 @@ func (c *call) resolveProblem() error {
 		item := items[0]
 		var effect api.QueueResolution
 		switch letter := letterOfItem(item); {
+		case item.Action() == api.ActionRetry:
+			effect, err = c.retryMember(item, asked.DryRun)
+		case item.Action() == api.ActionAcknowledge:
+			effect, err = c.sendUnsent(item.Partner, asked.DryRun)
+		case item.Proposed != nil && asked.Decision == api.Decline:
+			effect, err = c.declineMember(item, asked)
 		case item.Proposed != nil:
 			effect, err = c.approveMember(item, asked.DryRun)
 		case item.Alert != nil:
-			effect, err = c.decideMember(item, asked)
+			effect, err = c.decideMember(item, &asked)
 		case stored >= 0:
 			effect, err = c.verifyMember(item, asked.DryRun)
 		case done[letter]:
@@ -94,16 +105,19 @@ func (c *call) checkResolution(asked api.NewQueueResolution, item queue.Item) er
 	switch action := item.Action(); {
 	case item.Alert != nil && item.ID == asked.Problem:
 		return notAsAsked("nothing was changed: this drift needs a review of its own; see `edigw drift show " + item.ID + "`")
+	case action == api.ActionApprove && asked.Decision == api.Decline:
 	case action == api.ActionApprove && !c.who.Role.AtLeast(accounts.Approver):
 		return &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "nothing was changed: these proposals need an approver"}
 	case action == api.ActionApprove && asked.Decision != api.ActionApprove:
-		return notAsAsked("nothing was changed: these drifts await approval; give the decision approve")
-	case action == api.ActionDecide && (asked.Decision == "" || asked.Decision == api.ActionApprove || asked.Reason == ""):
+		return notAsAsked("nothing was changed: these drifts await approval; give the decision approve or decline")
+	case action == api.ActionDecide && (slices.Contains([]string{"", api.ActionApprove, api.Decline}, asked.Decision) || asked.Reason == ""):
 		return notAsAsked("nothing was changed: these drifts need a decision and a reason")
-	case action == api.ActionReevaluate && asked.Decision != "":
-		return notAsAsked("nothing was changed: these messages can be re-evaluated, but not decided; omit the decision")
-	case action != api.ActionDecide && action != api.ActionReevaluate && action != api.ActionApprove:
-		return notAsAsked("nothing was changed: this problem can be neither re-evaluated nor decided; `edigw queue` shows its commands")
+	case asked.Confirmation != "" && asked.PaymentDetails == "" && !asked.DryRun:
+		return notAsAsked("nothing was changed: a confirmation needs the payment_details that a dry run returns")
+	case action == "":
+		return notAsAsked("nothing was changed: this row has no action for all its items; `edigw queue` shows its commands")
+	case action != api.ActionDecide && action != api.ActionApprove && asked.Decision != "":
+		return notAsAsked("nothing was changed: the action of this row is " + action + ", which takes no decision; omit the decision")
 	}
 	return nil
 }
@@ -133,20 +147,45 @@ func (c *call) reevaluateMember(item queue.Item, remaining []queue.Item, dryRun 
 }
 
 // decideMember decides one drift, unless it needs a review of its own.
-func (c *call) decideMember(item queue.Item, asked api.NewQueueResolution) (api.QueueResolution, error) {
-	choice := gateway.Choice(asked.Decision)
-	if posts := choice != gateway.KeepOriginal && choice != gateway.RejectAndNotify; posts && item.PaymentChange {
-		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.payment_change")}}, nil
+func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api.QueueResolution, error) {
+	leave := func(why string, err error) (api.QueueResolution, error) {
+		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say(why)}}, err
 	}
-	if choice == gateway.Replace && difference.In(item.Alert.Detail).Number != "" {
-		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.shared_number")}}, nil
+	d := gateway.Decision{Alert: item.Alert.ID, Choice: gateway.Choice(asked.Decision), Digest: item.Alert.Digests[0],
+		Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun}
+	stored := difference.In(item.Alert.Detail)
+	if d.Choice == gateway.Replace && stored.Number != "" {
+		return leave("queue.effect.shared_number", nil)
 	}
 	if same, err := c.hasStoredDifference(item.Alert); !same {
-		return api.QueueResolution{Examined: 1, Obstacles: []string{locale.Say("queue.effect.other_change")}}, err
+		return leave("queue.effect.other_change", err)
 	}
-	r, err := c.api.Gateway.Decide(c.ctx(), gateway.Decision{Alert: item.Alert.ID, Choice: choice,
-		Digest: item.Alert.Digests[0], Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun})
-	return resolutionOf(item, r), err
+	var details string
+	if posts := d.Choice != gateway.KeepOriginal && d.Choice != gateway.RejectAndNotify; posts && item.PaymentChange {
+		var err error
+		details, err = c.paymentDetails(item.Alert, d.Digest, nil)
+		shown, confirmation := display.Printable(details), strings.TrimSpace(asked.Confirmation)
+		if asked.DryRun { // the first details are those to confirm
+			asked.PaymentDetails = cmp.Or(asked.PaymentDetails, shown)
+		}
+		paysNobody := stored.Class != "" && !msgtype.ClassOf(stored.Class).Payable
+		nothingToConfirm := details == "" && c.who.SeesPayloads() && (paysNobody || item.PaymentWarning == api.WarnAccountRemoved)
+		switch {
+		case err != nil, stored.Fields == nil, details == "" && !nothingToConfirm:
+			return leave("queue.effect.payment_change", err)
+		case nothingToConfirm:
+		case confirmation == "" && !asked.DryRun:
+			return leave("queue.effect.unconfirmed", nil)
+		case shown != asked.PaymentDetails:
+			return leave("queue.effect.other_details", nil)
+		case confirmation != "":
+			d.Confirmation = approval.Confirm(details, confirmation)
+		}
+	}
+	r, err := c.api.Gateway.Decide(c.ctx(), d)
+	effect := resolutionOf(item, r)
+	effect.PaymentDetails = display.Printable(details)
+	return effect, err
 }
 
 // approveMember approves one proposal. checkResolution has checked the caller's role.
@@ -155,13 +194,33 @@ func (c *call) approveMember(item queue.Item, dryRun bool) (api.QueueResolution,
 	return resolutionOf(item, outcome.ruling), err
 }
 
+func (c *call) declineMember(item queue.Item, asked api.NewQueueResolution) (effect api.QueueResolution, err error) {
+	if !asked.DryRun {
+		_, err = c.decline(approval.Drift, item.Alert.ID, &item.Proposed.At, asked.Note)
+	}
+	if effect.Examined = 1; err == nil {
+		effect.Declined = 1
+	}
+	return effect, err
+}
+
+func (c *call) retryMember(item queue.Item, dryRun bool) (effect api.QueueResolution, err error) {
+	if item.Retryable && !dryRun {
+		err = c.retry(item)
+	}
+	if effect.Examined = 1; item.Retryable && err == nil {
+		effect.Retried = 1
+	}
+	return effect, err
+}
+
 // resolutionOf counts the effects of a decision. r is nil if that has failed.
 func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 	if r == nil {
 		return api.QueueResolution{Examined: 1}
 	}
 	effect := api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
-		Reversals: r.Reversals, Advices: r.Advices, Difference: difference.In(item.Alert.Detail).Words}
+		Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeDifference(difference.In(item.Alert.Detail))}
 	if r.Notices > 0 && r.Advices == 0 {
 		effect.Untold = 1
 	}
@@ -174,15 +233,16 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 	return effect
 }
 
-// hasStoredDifference reports whether an alert still has the difference of its row. Its originals may have been corrected since.
+// hasStoredDifference reports whether an alert still has the difference of its row, which it has while its originals are in
+// force.
 func (c *call) hasStoredDifference(a *dedup.Alert) (bool, error) {
 	stored, suspicions := difference.In(a.Detail), a.Review().Suspicions
 	if stored.Number != "" {
 		return true, nil
 	}
-	if stored.Partner != "" {
+	if a.Kind == dedup.KindDocument && len(suspicions) == stored.Documents {
 		for _, s := range suspicions {
-			d, err := c.api.Documents.GetPart(c.ctx(), stored.Partner, orZero(s.Earlier).ID, documents.Columns)
+			d, err := c.api.Documents.GetPart(c.ctx(), orZero(s.Earlier).Partner, orZero(s.Earlier).ID, documents.Columns)
 			if errors.Is(err, documents.ErrNotFound) {
 				return false, nil
 			}
@@ -190,13 +250,16 @@ func (c *call) hasStoredDifference(a *dedup.Alert) (bool, error) {
 				return false, err
 			}
 		}
-		return len(suspicions) == stored.Documents, nil
+		return true, nil
 	}
-	defer c.comparing.free()
 	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
-	if err != nil || k == nil {
+	if err != nil || k == nil || k.Current() == nil || stored.Partner != "" {
 		return false, err
 	}
+	if a.Kind == dedup.KindInterchange {
+		return slices.Equal(k.Current().SHA256[:], a.Original), nil
+	}
+	defer c.comparing.free() // the alert holds too many documents to list their originals
 	compared := api.DriftDetail{AlertItem: alertOf(a), Suspicions: suspicions}
 	if err := c.compareDrift(a, k, [32]byte(a.Digests[0]), &compared); err != nil || compared.Comparison == nil || compared.Incomplete {
 		return false, err

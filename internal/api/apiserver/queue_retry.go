@@ -25,9 +25,7 @@ func (c *call) retryQueueItems() error {
 			chosen[i].ID, chosen[i].Page))
 	}
 	for _, w := range chosen {
-		entry := accounts.Entry{Action: "queue.retried", Subject: w.SetAside.ID.String(), Partner: w.Partner}
-		detail := map[string]string{"job": w.SetAside.Job, "console_path": w.Page}
-		if err := c.api.Change(c.ctx(), c.who, entry, detail, projection.Retry(w.SetAside.Job, w.SetAside.ID)); err != nil {
+		if err := c.retry(w); err != nil {
 			return err
 		}
 	}
@@ -35,4 +33,11 @@ func (c *call) retryQueueItems() error {
 		return slices.ContainsFunc(chosen, func(w queue.Item) bool { return w.ID == id || w.ProblemID == id })
 	})
 	return c.reply(http.StatusOK, api.QueueRetried{Retried: len(chosen), NotFound: notFound})
+}
+
+// retry asks a background job to try the document of a retryable item again.
+func (c *call) retry(w queue.Item) error {
+	entry := accounts.Entry{Action: "queue.retried", Subject: w.SetAside.ID.String(), Partner: w.Partner}
+	detail := map[string]string{"job": w.SetAside.Job, "console_path": w.Page}
+	return c.api.Change(c.ctx(), c.who, entry, detail, projection.Retry(w.SetAside.Job, w.SetAside.ID))
 }

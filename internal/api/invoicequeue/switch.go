@@ -27,7 +27,7 @@ func switchRequests(ctx context.Context, s *queue.Search) error {
 		}
 		w := queue.Item{QueueItem: api.QueueItem{ID: api.SwitchID(organisation).String(), Kind: api.QueueWarning, Cause: approval.PaymentChecks,
 			Risk: "high", Since: r.At, Summary: locale.Say("queue.payment_checks", organisation, r.To),
-			Subject: api.Subject{Supplier: organisation}, Page: "/queue/approvals"}}
+			Subject: api.Subject{Supplier: organisation}}}
 		w.Propose(approval.PaymentChecks, dedup.Proposed{Decision: approval.PaymentChecks, By: r.By.Name, At: r.At, Reason: "other", Note: effects})
 		s.Add(w)
 	}

@@ -165,8 +165,14 @@ func ChangeOf(a *dedup.Alert) string {
 // CauseOf returns the cause of an undecided drift if a partner setting removes it, and otherwise "". All payloads of
 // the alert must fit the cause, so a change of business content never has one.
 func CauseOf(a *dedup.Alert) string {
-	if a.Kind != dedup.KindInterchange || !a.Undecided() || a.Proposed != nil || MayChangePayment(a) {
+	if a.Kind == dedup.KindDocument || !a.Undecided() || a.Proposed != nil || MayChangePayment(a) {
 		return ""
+	}
+	if a.Kind == dedup.KindTransport {
+		if a.DigestsSeen() == 1 { // one reuse may be a mistake, or a changed file
+			return ""
+		}
+		return api.CauseConstantTransportID
 	}
 	classes := append(a.Classes(), a.Class)
 	only := func(allowed ...compare.Class) bool {
@@ -189,5 +195,5 @@ func CauseOf(a *dedup.Alert) string {
 // holdsNewDocuments reports whether a drift has a cause that also holds the partner's next documents.
 func holdsNewDocuments(a *dedup.Alert) bool {
 	cause := CauseOf(a)
-	return cause == api.CauseCounterReset || cause == api.CauseReusedReference
+	return cause == api.CauseCounterReset || cause == api.CauseReusedReference || cause == api.CauseConstantTransportID
 }

@@ -151,7 +151,7 @@ func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeCha
 	change.notice = n
 	change.data = problemevent.Data{ID: item.ID, Kind: item.Kind, Cause: item.Cause, Risk: item.Risk, Stops: item.Stops,
 		Count: item.Count, Since: item.Since, Page: item.Page, Words: wordsOf(item, r.lead)}
-	if !r.lead.groupable() {
+	if !r.lead.groupable() || item.Count == 1 && r.lead.Alert != nil {
 		change.data.Page = r.lead.Page
 	}
 	return change, true, nil

@@ -112,7 +112,6 @@ func (r *row) item() Item {
 	}
 	if lead.Action() == api.ActionResolve {
 		item.Cause = lead.Reason
-		item.Page = lead.list
 		item.Summary = locale.Word("cause.summary", item.Cause)
 		item.Group = &api.DriftCause{Partner: item.Partner, Cause: item.Cause, Change: item.Change, Drifts: r.items,
 			Payloads: item.Count, First: item.Since, Last: item.Last.UTC()}
@@ -150,6 +149,8 @@ type Totals struct {
 
 	Rows  map[string]int                // the problems by kind; every proposal has the kind approval
 	Worst map[string]api.PartnerProblem // by partner
+
+	Blocked int // the problems that stop traffic
 }
 
 func (t *Totals) countItem(item Item) {
@@ -174,6 +175,9 @@ func (t *Totals) countRow(item, lead Item) {
 		t.Rows[api.QueueApproval]++
 	} else {
 		t.Rows[item.Kind]++
+	}
+	if item.Stops {
+		t.Blocked++
 	}
 	if !lead.affectsPartner() {
 		return

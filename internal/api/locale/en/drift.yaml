@@ -1,4 +1,4 @@
-# The list of drifts, the review of one, and a decision on several.
+# The list of drifts, and the review of one.
 drift.any_partner: All partners
 drift.what: What changed
 drift.assignee: Assignee
@@ -217,7 +217,8 @@ drift.for_all: Apply to all {0} held payloads
 drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
 drift.decide: Confirm the decision
-drift.alike: Decide {0} similar drifts together
+drift.equal.one: 1 other drift has the same differences. Decide both at once.
+drift.equal.other: "{0} other drifts have the same differences. Decide all at once."
 drift.will: Effects of this decision
 drift.confirm: Confirm
 drift.propose: Ask for approval
@@ -277,35 +278,6 @@ drift.error.no_details.payables: ", and release each blocked invoice afterwards"
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason for withdrawing (optional)
 
-drift.several.title: Decide several drifts
-drift.several.none: No drift is selected. Select at least one in the list.
-drift.several.unlike: Drifts can be decided together only if they are of the same kind and class. Deselect the ones that differ.
-drift.several.payment: Drifts that may change a bank account or payee are not selected. Confirm each with the supplier before you include it.
-drift.several.selected: One decision for the selected drifts
-drift.several.go_on: Continue with the selected drifts
-drift.several.picked.one: One decision for 1 drift
-drift.several.picked.other: One decision for {0} drifts
-drift.several.count: The decision applies to {0} of {1} selected drifts
-drift.several.confirm.one: Decide 1 drift
-drift.several.confirm.other: Decide {0} drifts
-drift.several.left_out: Left out
-drift.several.included: Included
-drift.several.excluded.one: 1 drift that may change bank details is left out.
-drift.several.excluded.other: "{0} drifts that may change bank details are left out."
-drift.several.alone: this drift has several payloads; review it separately
-drift.several.further: another payload arrived after you selected this drift
-drift.several.waits.one: 1 drift affects an invoice, so its decision must first be approved by a second person.
-drift.several.waits.other: "{0} drifts affect an invoice, so their decisions must first be approved by a second person."
-drift.several.closes.one: 1 drift will be closed. This cannot be undone.
-drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
-drift.several.stays.one: 1 drift will stay open because it holds other payloads or documents.
-drift.several.stays.other: "{0} drifts will stay open because they have other held payloads."
-drift.several.done.one: 1 drift was decided.
-drift.several.done.other: "{0} drifts were decided."
-drift.several.proposed.one: 1 decision is awaiting approval.
-drift.several.proposed.other: "{0} decisions are awaiting approval."
-drift.several.untold: "These partners are not notified automatically: {0}. Contact them yourself, unless a subscription forwards rejection notices."
-drift.several.left: The drifts below were skipped.
 
 drift.subject: "{0} from {1}"
 drift.done.decided: "Decided: {0} ({1})."

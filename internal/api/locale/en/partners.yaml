@@ -270,6 +270,15 @@ partners.other_keys: "Our AS4 private keys were created for a different profile:
 partners.no_way: This partner can deliver only by email, SFTP or broker, through a source that names it. To let it connect directly, set up a token, a client certificate, AS2 names for both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, the gateway stores none of its messages and asks it to retry. If its retries run out before you resume it, it must resend them.
+partners.reason.receiving: Nothing holds up this partner's messages.
+partners.reason.waiting: The partner has not sent a message yet.
+partners.reason.silent: The partner has sent nothing for longer than usual.
+partners.reason.failing: The partner's latest request was refused or rejected.
+partners.reason.paused: Every message of the partner is refused until you resume it.
+partners.pause.ask: Pause {0}?
+partners.pause.refuses: The gateway refuses every message from this partner, stores none of them, and asks the partner to retry.
+partners.pause.resend: If the partner's retries run out before you resume it, it must resend those messages.
+partners.pause.counted: The queue counts the refused messages as blocked traffic until they have arrived.
 partners.pause.file: You can also pause a partner that is managed in a file, but applying the file again restores the state set in the file.
 partners.pause: Pause this partner
 partners.resume: Resume this partner

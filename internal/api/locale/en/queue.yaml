@@ -66,10 +66,18 @@ queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."
 
 # The rows that represent several items. {0} is their number.
-queue.row.invoices.one: 1 invoice
-queue.row.invoices.other: "{0} invoices"
-queue.row.documents.one: 1 document
-queue.row.documents.other: "{0} documents"
+queue.row.class.invoice.one: 1 invoice
+queue.row.class.invoice.other: "{0} invoices"
+queue.row.class.despatch.one: 1 despatch advice
+queue.row.class.despatch.other: "{0} despatch advices"
+queue.row.class.order.one: 1 order
+queue.row.class.order.other: "{0} orders"
+queue.row.class.order_change.one: 1 order change
+queue.row.class.order_change.other: "{0} order changes"
+queue.row.class.order_response.one: 1 order response
+queue.row.class.order_response.other: "{0} order responses"
+queue.row.class.generic.one: 1 document
+queue.row.class.generic.other: "{0} documents"
 queue.row.added: "{0} to {1}"
 queue.row.removed: "{0} from {1}"
 queue.row.segments: "{0} in {1}"
@@ -132,6 +140,12 @@ queue.ends.heard: When the partner delivers again.
 queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
 queue.ends.aged: After seven days without such documents.
 queue.unstored: Too large to keep
+queue.selection: Selection
+queue.change_title: What changed
+queue.change_example: "Every document of this row has these differences, and no others. The example is"
+queue.confirmation: Bank details confirmed
+queue.effect.acknowledgements.one: 1 acknowledgement is queued for delivery.
+queue.effect.acknowledgements.other: "{0} acknowledgements are queued for delivery."
 queue.for_all.one: Actions
 queue.for_all.other: Actions for all {0}
 queue.choose_decision: Choose a decision to see its effect. Nothing changes until you confirm it.
@@ -141,8 +155,11 @@ queue.open_list: Open the details
 queue.running: Applying the action
 queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
 queue.effect.difference: "The only difference is: {0}."
+queue.effect.details: "These payment details count as confirmed: {0}."
 queue.effect.other_change: Documents whose originals have changed or cannot be compared need a review of their own.
 queue.effect.shared_number: A document can replace one of another supplier only on its own page.
+queue.effect.unconfirmed: New bank details can be accepted only with a record of how they were confirmed.
+queue.effect.other_details: Invoices of another supplier, or with other payment details, need a confirmation of their own.
 queue.effect.payment_change: A document that may change a payment can be accepted only on its own page.
 queue.effect.resolved.one: 1 item leaves the queue.
 queue.effect.resolved.other: "{0} items leave the queue."
@@ -152,6 +169,38 @@ queue.effect.untold.one: The partner gets no message about 1 refusal. Contact it
 queue.effect.untold.other: The partner gets no message about {0} refusals. Contact it yourself.
 queue.effect.stay.one: 1 item stays in the queue.
 queue.effect.stay.other: "{0} items stay in the queue."
+
+# The changes that the drifts of a row share.
+queue.field.values: "{0} {1} → {2}"
+queue.field.changed: "{0} changed"
+queue.field.added: "{0} added"
+queue.field.removed: "{0} removed"
+queue.field.moved: "{0} moved"
+queue.field.zeros.added: number padded with zeros
+queue.field.zeros.removed: number without its leading zeros
+queue.field.in_line: "line {0}: {1}"
+queue.field.more: "{0} and further changes"
+queue.field.date.issue: Issue date
+queue.field.date.invoice: Invoice date
+queue.field.date.reference: Reference date
+queue.field.date.value: Value date
+queue.field.date.rate: Exchange rate date
+queue.field.party.payee: Payee
+queue.field.step.tax: Tax total
+queue.field.tag.FTX: Text
+queue.field.tag.NTE: Text
+queue.field.tag.MSG: Text
+queue.field.tag.PAI: Payment method
+queue.field.tag.PAT: Payment terms
+queue.field.tag.PYT: Payment terms
+queue.field.tag.ITD: Payment terms
+queue.field.tag.TDT: Carrier
+queue.field.tag.TD5: Carrier
+queue.field.tag.MEA: Weight or measure
+queue.field.tag.PAC: Packages
+queue.field.tag.MAN: Packages
+queue.field.tag.MOA: Amount
+queue.field.tag.TAX: Tax
 
 queue.title: Queue
 queue.all: All
@@ -217,12 +266,8 @@ queue.unassigned.one: 1 item is now unassigned.
 queue.unassigned.other: "{0} items are now unassigned."
 queue.none_selected: Select the items first.
 queue.decided: Decided drifts
-queue.keys.mine: Show your items; decide the selected drifts
+queue.keys.mine: Show your items
 queue.start: Start
-queue.decide: "Decide {0} from {1}: {2}"
-queue.several_suppliers: "{0} suppliers"
-queue.approve.one: Review 1 proposal
-queue.approve.other: Review {0} proposals
 queue.job_failed: The background job {0} has failed for this document, and has set it aside.
 queue.job_retrying: The background job {0} has failed for this document, and is about to try again.
 queue.retry: Retry
@@ -251,18 +296,10 @@ queue.show_all: Show the whole queue
 queue.empty: The queue is empty
 queue.empty_hint: Drifts, suspected duplicates, approvals and failures appear here when they need a person.
 queue.keys.start: Open the first item
-queue.keys.batch: Decide the largest group, or review proposals
 
-approvals.title: Approve proposals
-approvals.none: No proposal is waiting for you. Your own proposals need another approver.
-approvals.selected.one: 1 proposal selected
-approvals.selected.other: "{0} proposals selected"
-approvals.total: Total difference
-approvals.change: Change and proposed decision
-approvals.releases: To be released for payment
-approvals.own_review: New bank details, emails, and requests to go live or to switch payment checks are not preselected. Check each one, tick it, and choose Update the total.
-approvals.excluded.one: 1 proposal is left out.
-approvals.excluded.other: "{0} proposals are left out."
+approvals.title: Show the proposals
+approvals.decline.one: Decline the proposal
+approvals.decline.other: Decline all {0}
 approvals.action.release: Approve the release
 approvals.action.mail: Approve and assign
 approvals.action.go_live: Approve and go live
@@ -275,16 +312,9 @@ approvals.replaced: that proposal was withdrawn and {0} has made a new one; revi
 approvals.final: Approved decisions take effect at once and cannot be undone.
 approvals.approve.one: Approve 1
 approvals.approve.other: Approve {0}
-approvals.update: Update the total
-approvals.decline: Decline the selected proposals
-approvals.changed: Nothing has been approved yet. Check the total for your selection, then approve.
-approvals.more: More proposals are waiting. They are listed when you have dealt with these.
-approvals.none_selected: Select between 1 and {0} proposals.
 approvals.approved.one: 1 proposal was approved and applied.
 approvals.approved.other: "{0} proposals were approved and applied."
 approvals.declined.one: 1 proposal was declined. Its item needs a new decision.
 approvals.declined.other: "{0} proposals were declined. Their items need a new decision."
-approvals.refused.one: "1 was left unchanged:"
-approvals.refused.other: "{0} were left unchanged:"
 approvals.busy: The message is in use. Try again.
 approvals.failed: An internal error occurred. Check the item's state, then try again.

@@ -3,27 +3,11 @@
 overview.calm: Nothing needs your attention.
 overview.queue_empty: The work queue is empty.
 overview.needs: Needs attention
-overview.critical: "{0} critical"
-overview.open_queue: Open the queue
+overview.blocked.one: 1 problem blocks traffic
+overview.blocked.other: "{0} problems block traffic"
+overview.open_queue.one: Open the queue
+overview.open_queue.other: Open the queue ({0} rows)
 overview.all_failures: Causes of failures
-overview.need.drift.one: drift to decide
-overview.need.drift.other: drifts to decide
-overview.need.duplicate.one: suspected duplicate
-overview.need.duplicate.other: suspected duplicates
-overview.need.approval.one: decision to approve
-overview.need.approval.other: decisions to approve
-overview.need.payment.one: blocked invoice
-overview.need.payment.other: blocked invoices
-overview.need.erp.one: ERP hand-over to review
-overview.need.erp.other: ERP hand-overs to review
-overview.need.failure.one: failure
-overview.need.failure.other: failures
-overview.need.send.one: send to review
-overview.need.send.other: sends to review
-overview.need.mail.one: unresolved email
-overview.need.mail.other: unresolved emails
-overview.need.warning.one: warning
-overview.need.warning.other: warnings
 overview.prevented: Prevented
 overview.open_report: Open the report
 overview.deliveries: Deliveries

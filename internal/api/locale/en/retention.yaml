@@ -11,6 +11,8 @@ retention.column.origin: Set by
 retention.column.own: Value for this partner
 retention.column.seen: Observed traffic
 retention.column.window: Period
+retention.years.one: "{0} year"
+retention.years.other: "{0} years"
 retention.days.one: "{0} day"
 retention.days.other: "{0} days"
 retention.deletes.originals: "The only originals of invoices exchanged with {0} are deleted after {1}. Check how long the law requires you to keep them."

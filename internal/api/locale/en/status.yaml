@@ -16,8 +16,6 @@ failures.sender_type: The sender ID belongs to partner {0}, but its type differs
 failures.mdn_host: The partner gets no asynchronous MDN, because {0} is not in as2.mdn_hosts. After adding it, ask the partner to resend the messages that have no MDN.
 failures.mdn_host.remedy: If {0} belongs to the partner, add it to as2.mdn_hosts. The partner gets a missing MDN when it sends that message again.
 failures.send_all: Send all unsent acknowledgements
-failures.send_all.done.one: 1 acknowledgement is queued for delivery.
-failures.send_all.done.other: "{0} acknowledgements are queued for delivery."
 failures.send_all.limit: Only the latest {0} deliveries were examined. For older ones, use “edigw outbound acknowledgements send --after”.
 failures.backlog: "Records or files waiting: {0}"
 failures.mail: "Emails waiting: {0}"

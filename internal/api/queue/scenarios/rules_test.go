@@ -308,7 +308,7 @@ func TestEachDifferenceHasItsOwnRow(t *testing.T) {
 				r.Receive("acme", "", invoice("acme", n))
 				r.Receive("acme", "", renumbered(n, n+offset, withSegment(segment)...))
 			}
-			row := r.wantRows("drift", "medium 3", "medium 1", "medium 1", "medium 1", "medium 1")[0]
+			row := r.wantRows("drift", "medium 3", "medium 1", "medium 1", "medium 2")[0]
 			if row.Summary != "FTX+REG added to 3 invoices" {
 				t.Errorf("the row says %q", row.Summary)
 			}
@@ -322,7 +322,7 @@ func TestEachDifferenceHasItsOwnRow(t *testing.T) {
 			if got := r.resolve(accounts.Admin, proposals, "approve", ""); got.Resolved != 3 || got.Replaced != 3 {
 				t.Errorf("a second person approves: %+v", got)
 			}
-			r.wantRows("drift", "medium 1", "medium 1", "medium 1", "medium 1")
+			r.wantRows("drift", "medium 1", "medium 1", "medium 2")
 		})
 	}
 }

@@ -1,0 +1,82 @@
+package difference
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edifact"
+)
+
+const invoice = "BGM+380+RE-@+9'DTM+137:20261127:102'DTM+13:20270110:102'FTX+AAI+++Note'RFF+ON:PO-1'NAD+SU+95::9++Acme'FII+RB+DE89370400440532013000'" +
+	"NAD+DP+96::9'TOD+6++DDP'LIN+1++A:SA'QTY+47:10:PCE'LIN+2++B:SA'QTY+47:10:PCE'UNS+S'CNT+2:2'MOA+77:119'"
+
+// between compares two interchanges, each of which has one invoice for each body.
+func between(t *testing.T, before, after []string) *compare.Result {
+	side := func(bodies []string) *compare.Interchange {
+		text := "UNB+UNOC:3+A+B+261128:0914+1'"
+		for i, body := range bodies {
+			text += fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'%sUNT+%d+%[1]d'", i+1, strings.ReplaceAll(body, "@", fmt.Sprint(i+9)), strings.Count(body, "'")+2)
+		}
+		p := edi.Bytes(fmt.Appendf(nil, "%sUNZ+%d+1'", text, len(bodies)))
+		ic, err := edifact.Reader{}.Split(p, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := compare.Builder{Envelope: ic, Payload: p}
+		if err := (edifact.Reader{}).Scan(p, ic, b.Visit); err != nil {
+			t.Fatal(err)
+		}
+		return b.Interchange()
+	}
+	return compare.Diff(side(before), side(after), compare.Names{})
+}
+
+func TestAnyFurtherEditGivesAnotherDifference(t *testing.T) {
+	shared := strings.Replace(invoice, "20270110", "20270112", 1)
+	variants := []string{shared}
+	for _, at := range regexp.MustCompile(`[+:][^+:']+`).FindAllStringIndex(shared, -1) {
+		variants = append(variants, shared[:at[0]+1]+"7"+shared[at[0]+1:])
+	}
+	for _, at := range regexp.MustCompile(`[^']+'`).FindAllStringIndex(shared, -1)[1:] {
+		variants = append(variants, shared[:at[0]]+shared[at[1]:], shared[:at[1]]+"GIR+1+X'"+shared[at[1]:])
+	}
+	key := OfSegments(between(t, []string{invoice}, []string{shared})).Key()
+	for _, variant := range variants {
+		alone := OfSegments(between(t, []string{invoice}, []string{variant}))
+		together := OfSegments(between(t, []string{invoice, invoice}, []string{shared, variant}))
+		if equal := variant == shared; (alone.Key() == key) != equal || together.Known() != equal {
+			t.Errorf("%s: alone %+v, beside an equal message %+v", variant, alone, together)
+		}
+	}
+}
+
+func TestADifferenceDoesNotDependOnTheHeadline(t *testing.T) {
+	changed := strings.Replace(invoice, "RFF+ON", "FTX+REG+++Kiel'RFF+ON", 1)
+	r := between(t, []string{invoice, invoice}, []string{changed, changed})
+	r.Headline, r.Messages[0].Headline = "other words", "other words"
+	if d := OfSegments(r); d.Words != "FTX+REG added" || d.Documents != 2 || d.Class != "invoice" {
+		t.Errorf("%+v", d)
+	}
+}
+
+func TestAnIncompleteComparisonHasNoDifference(t *testing.T) {
+	long := strings.Replace(invoice, "RFF+ON", "FTX+REG+++"+strings.Repeat("x", 5000)+"'RFF+ON", 1)
+	changed := strings.Replace(invoice, "PO-1", "PO-2", 1)
+	for name, after := range map[string][]string{"a cut segment": {long}, "an added message": {changed, changed}} {
+		if d := OfSegments(between(t, []string{invoice}, after)); d.Known() {
+			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
+
+func TestFieldsHaveNoAddressTextOrAccountNumber(t *testing.T) {
+	changed := strings.NewReplacer("Acme", "Secret", "Note", "Secret", "DE89370400440532013000", "GB82WEST12345698765432").Replace(invoice)
+	stored := string(OfSegments(between(t, []string{invoice}, []string{changed})).AddTo([]byte("{}")))
+	if strings.Contains(stored, "Secret") || strings.Contains(stored, "WEST") || !strings.Contains(stored, "GB82…5432") {
+		t.Error(stored)
+	}
+}
