@@ -199,18 +199,28 @@ func (p *plan) openWork() {
 	ago := func(hours float64) time.Time {
 		return p.end.Add(-time.Duration(hours*float64(time.Hour)) - p.between(0, 5*time.Minute))
 	}
-	// A supplier exports a day's invoices again with its new price list, and one of them with another bank account.
+	// A supplier exports a day's invoices again with its new bank account, and one of them also with new prices.
 	for i := range 12 {
-		p.drift("kornblume", ago(46-float64(i)*1.7), ago(5), raisePrices)
+		p.drift("kornblume", ago(46-float64(i)*1.7), ago(5), changeAccount)
 	}
-	p.drift("kornblume", ago(29), ago(5), changeAccount)
+	p.drift("kornblume", ago(29), ago(5), func(c *purchase) { changeAccount(c); raisePrices(c) })
 	p.drift("juniper-flats", ago(41), ago(17), addQuantity)
 	p.drift("firnlicht", ago(27), ago(2), raisePrices)
 
-	for i := range 5 {
-		_, alert := p.drift("marschland", ago(45-float64(i)*3), ago(23), cutQuantity)
-		p.add(ago(20), func() error {
-			return p.decide(*alert, api.NewDecision{Decision: "replace", Reason: "corrected", Note: "Short delivery, confirmed by the warehouse."})
+	_, alert := p.drift("marschland", ago(45), ago(23), cutQuantity)
+	p.add(ago(20), func() error {
+		return p.decide(*alert, api.NewDecision{Decision: "replace", Reason: "corrected", Note: "Short delivery, confirmed by the warehouse."})
+	})
+
+	// A supplier's counter has gone back, so its new invoices are held.
+	for i := range 3 {
+		earlier, held := p.purchase(p.supplier("harborline")), p.purchase(p.supplier("harborline"))
+		p.add(ago(40-float64(i)), func() error { return p.issue(earlier, true) })
+		p.add(ago(3.5-float64(i)), func() error {
+			p.number(held)
+			held.reference = earlier.reference
+			_, err := p.hold(held)
+			return err
 		})
 	}
 
@@ -224,7 +234,7 @@ func (p *plan) openWork() {
 		return err
 	})
 
-	// The same invoice under a new number, and an invoice for a new bank account. Neither reaches the ERP.
+	// The same invoice under a new number, which does not reach the ERP.
 	billed := p.purchase(p.supplier("lindenroesterei"))
 	p.add(ago(43), func() error { return p.issue(billed, true) })
 	p.add(ago(8), func() error {
@@ -232,8 +242,6 @@ func (p *plan) openWork() {
 		again.issued = billed.issued
 		return p.deliverNew(again, true)
 	})
-	diverted := p.purchase(billed.from).changed(changeAccount)
-	p.add(ago(6), func() error { return p.issue(diverted, true) })
 	p.add(ago(1), p.book)
 
 	truncated := p.purchase(p.supplier(despatchPartner))

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"testing"
 	"time"
 
@@ -69,21 +70,38 @@ func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var queue api.Queue
+	if _, err := local.Call(ctx, http.MethodGet, "/queue", url.Values{"causes": {"grouped"}}, nil, &queue); err != nil {
+		t.Fatal(err)
+	}
+	var drifts, floods, blocked int
+	for _, row := range queue.Items[:slices.IndexFunc(queue.Items, func(row api.QueueItem) bool { return row.Kind == api.QueuePayment })] {
+		switch {
+		case row.Stops && row.Partner != "":
+			blocked++
+		case row.Kind == api.QueueDrift && row.Problem == nil:
+			drifts++
+		case row.Kind == api.QueueDrift && row.Problem.Count == 12:
+			floods++
+		}
+	}
+	if drifts == 0 || floods != 1 || blocked != 1 {
+		t.Errorf("%d drifts, %d floods and %d blocked partners precede the first blocked invoice: %+v", drifts, floods, blocked, queue.Items)
+	}
 	for request, want := range map[string]int{
 		"/erp/destinations": 1,
 		"/queue?kind=erp":   0,
-		"/invoices?status=blocked&cause=possible-duplicate":  1,
-		"/invoices?status=blocked&cause=unconfirmed-account": 1,
-		"/invoices?cause=order-mismatch&limit=1":             1,
-		"/invoices?status=booked&limit=1":                    1,
-		"/organisations/nordhandel/suppliers":                12,
-		"/organisations/nordhandel/mappings":                 4,
-		"/drift?state=open":                                  16,
-		"/drift?state=awaiting_approval":                     5,
-		"/outbound/messages?status=overdue":                  1,
-		"/subscriptions/reporting/set-aside":                 1,
-		"/sources/invoice-mailbox/rejected":                  1,
-		"/messages?outcome=rejected&limit=500":               1,
+		"/invoices?status=blocked&cause=possible-duplicate": 1,
+		"/invoices?cause=order-mismatch&limit=1":            1,
+		"/invoices?status=booked&limit=1":                   1,
+		"/organisations/nordhandel/suppliers":               12,
+		"/organisations/nordhandel/mappings":                4,
+		"/drift?state=open":                                 19,
+		"/drift?state=awaiting_approval":                    1,
+		"/outbound/messages?status=overdue":                 1,
+		"/subscriptions/reporting/set-aside":                1,
+		"/sources/invoice-mailbox/rejected":                 1,
+		"/messages?outcome=rejected&limit=500":              1,
 	} {
 		u, err := url.Parse(request)
 		if err != nil {
