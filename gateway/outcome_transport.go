@@ -76,7 +76,7 @@ var Transports = []TransportRow{
 	{Name: "T2b",
 		Found: "D was held as transport drift and then rejected",
 		Then:  StoredAnswer,
-		Text:  "treat the delivery as a duplicate, and return the stored response",
+		Text:  "treat the delivery as a retry, and return the stored response",
 		id:    ruleRejectedTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Refused

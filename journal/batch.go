@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
-// Batch writes the journal rows for duplicate deliveries in the background, after their responses have been sent.
+// Batch writes the journal rows for retries in the background, after their responses have been sent.
 // After a database error it keeps the rows and retries. Rows are lost only if the process crashes before writing them,
 // or if more than 20,000 accumulate.
 type Batch struct {
@@ -49,7 +49,7 @@ func (w *Batch) Start() {
 		periodic.RunDelayed(ctx, cmp.Or(w.Every, time.Second), func() { w.Flush(flushing) })
 		for left := w.flush(flushing); left > 0; left = w.flush(flushing) {
 			if flushing.Err() != nil {
-				w.Log.Error("journal rows for duplicate deliveries were lost at shutdown", "rows", left)
+				w.Log.Error("journal rows for retries were lost at shutdown", "rows", left)
 				return
 			}
 			time.Sleep(stopRetry)
@@ -88,7 +88,7 @@ func (w *Batch) flush(ctx context.Context) int {
 	w.dropped = 0
 	w.mu.Unlock()
 	if dropped > 0 {
-		w.Log.Warn("journal rows for duplicate deliveries were dropped because the queue was full", "rows", dropped)
+		w.Log.Warn("journal rows for retries were dropped because the queue was full", "rows", dropped)
 	}
 	if len(ds) == 0 {
 		return 0
@@ -97,7 +97,7 @@ func (w *Batch) flush(ctx context.Context) int {
 	defer cancel()
 	done, err := w.write(ctx, ds)
 	if err != nil {
-		w.Log.Warn("failed to write journal rows for duplicate deliveries; the write will be retried", "rows", len(ds)-done, "err", err)
+		w.Log.Warn("failed to write journal rows for retries; the write will be retried", "rows", len(ds)-done, "err", err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -115,7 +115,7 @@ func (w *Batch) write(ctx context.Context, ds []*Delivery) (done int, err error)
 		return 0, err
 	}
 	if len(ds) == 1 {
-		w.Log.Error("the database rejected the journal row for a duplicate delivery", "partner", ds[0].Partner, "delivery_id", ds[0].ID, "err", err)
+		w.Log.Error("the database rejected the journal row for a retry", "partner", ds[0].Partner, "delivery_id", ds[0].ID, "err", err)
 		if err = w.send(ctx, nil, ds); err != nil && !pgtx.IsDataError(err) {
 			return 0, err
 		}

@@ -1334,8 +1334,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
-              summary: 'The share of duplicates is rising'
-              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              summary: 'The share of retries is rising'
+              description: 'The share of retries over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#duplicates-are-rising
   - name: EdigwDuplicatesRising, fires on the first duplicates
     interval: 5m
@@ -1349,8 +1349,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
-              summary: 'The share of duplicates is rising'
-              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              summary: 'The share of retries is rising'
+              description: 'The share of retries over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#duplicates-are-rising
   - name: EdigwDuplicatesRising, fires on a first burst
     interval: 5m
@@ -1364,8 +1364,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
-              summary: 'The share of duplicates is rising'
-              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              summary: 'The share of retries is rising'
+              description: 'The share of retries over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#duplicates-are-rising
   - name: EdigwDuplicatesRising, fires after an idle day
     interval: 5m
@@ -1378,8 +1378,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
-              summary: 'The share of duplicates is rising'
-              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              summary: 'The share of retries is rising'
+              description: 'The share of retries over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#duplicates-are-rising
   - name: EdigwDuplicatesRising, is quiet at a high but steady share
     interval: 5m

@@ -189,8 +189,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'The share of duplicates is rising'
-          description: 'The share of duplicates over {{ $labels.transport }} is more than 20 percentage points higher than it was during the previous 24 hours.'
+          summary: 'The share of retries is rising'
+          description: 'The share of retries over {{ $labels.transport }} is more than 20 percentage points higher than it was during the previous 24 hours.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/receiving.md#duplicates-are-rising
       - alert: EdigwStrangers
         expr: 'sum(max_over_time(edigw:deliveries:increase10m{partner="unknown"}[5m])) > 100'
