@@ -19,7 +19,8 @@ func TestMessagesShowFindsEveryListedRow(t *testing.T) {
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	invoice := read(t, "testdata/invoice.edi")
 	foreign := strings.Replace(invoice, "9520001000010:14", "STRANGER:ZZ", 1)
-	for _, content := range []string{invoice, foreign, renumbered(t, "REF2", "RG-2", "2.00") + strings.ReplaceAll(foreign, "REF000709", "REF3")} {
+	mixed := strings.NewReplacer("REF000709", "REF2", "RG-44", "RG-2").Replace(invoice) + strings.ReplaceAll(foreign, "REF000709", "REF3")
+	for _, content := range []string{invoice, foreign, mixed} {
 		g.do("ingest", g.write("file", content), "--partner", "acme")
 	}
 	g.do("ingest", g.write("file", foreign), "--partner", "acme", "--message-id", "named")
