@@ -62,7 +62,7 @@ func onboardingTour(t *testing.T) {
 	b.look("partner-settings-as2")
 	b.open("/partners/cedar-mill/retention")
 	b.click("#other-periods summary")
-	b.sees("3 660 days Organisation")
+	b.sees("10 years Organisation")
 	b.open("/partners/cedar-mill/test")
 	b.partnersDrop("payload", []byte(invoice))
 	b.submit("#test")
