@@ -214,7 +214,9 @@ var bothLive = []reason{
 		})
 		amountSuffices := c.as == original && (c.first.has(issuer) || c.second.has(issuer)) || !hasItems
 		otherGoods := c.touches(goods) && (amountSuffices || strings.Contains(c.name, "#"))
-		otherBusiness := otherGoods && !c.sharesOrder() || c.unmapped() && !c.only(sender, sent)
+		// Without an order, the same plain goods from another issuer on another day look like a second franchisee's fee.
+		otherDay := c.as == original && c.touches(issuer) && c.touches(date) && !c.first.has(order)
+		otherBusiness := otherGoods && !c.sharesOrder() || otherDay || c.unmapped() && !c.only(sender, sent)
 		return c.touches(issuer, sender) && otherBusiness
 	}},
 	{"The next in a series", func(c *resend) bool {
