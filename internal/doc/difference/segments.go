@@ -68,7 +68,7 @@ func ofMessage(m *compare.MessageResult) (d Difference) {
 			removed[row.A.Location] = row.A
 		}
 	}
-	var values []string
+	var changes []lineChange
 	for _, c := range m.Changes {
 		if c.Facet == compare.Control {
 			continue
@@ -84,12 +84,17 @@ func ofMessage(m *compare.MessageResult) (d Difference) {
 		if !complete {
 			return Difference{}
 		}
-		if f.Zeros { // each document has its own number
+		if f.Zeros || c.Facet == compare.Count && c.Kind != compare.Changed { // each document has its own number and counts
 			content = nil
 		}
-		values = append(values, fmt.Sprintf("%q %v %q", []string{m.Type, string(f.Kind), f.Segment, c.Group, c.Package, c.Line, c.Item},
-			[]int{c.Element, c.Repetition, c.Component}, content))
-		d.add(f)
+		value := fmt.Sprintf("%q %v %q", []string{m.Type, string(f.Kind), f.Segment, secondQualifier(s), c.Group, c.Item},
+			[]int{c.Element, c.Repetition, c.Component}, content)
+		changes = append(changes, lineChange{f, value, c.Package, c.Line})
+	}
+	var values []string
+	for _, c := range mergeEveryLine(m, changes) {
+		values = append(values, fmt.Sprintf("%s %q %q", c.value, c.pack, c.line))
+		d.add(c.field)
 	}
 	if values == nil {
 		return Difference{}
@@ -192,6 +197,17 @@ func fieldOf(m *compare.MessageResult, c *compare.Change, s *compare.Segment) Fi
 		f.Before, f.After = short(c.Before), short(c.After)
 	}
 	return f
+}
+
+// secondQualifier returns the code that tells apart the segments that have one first qualifier, such as the gross and net weight.
+func secondQualifier(s *compare.Segment) string {
+	if s == nil || !slices.Contains([]string{"MEA", "TAX", "SAC"}, s.Tag) {
+		return ""
+	}
+	if i := slices.IndexFunc(s.Values, func(v compare.Value) bool { return v.Element == 2 }); i >= 0 {
+		return s.Values[i].Text
+	}
+	return ""
 }
 
 // separatorOf returns the element separator for a message type. Those of X12 are numbers.

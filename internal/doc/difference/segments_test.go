@@ -80,3 +80,38 @@ func TestFieldsHaveNoAddressTextOrAccountNumber(t *testing.T) {
 		t.Error(stored)
 	}
 }
+
+func TestASegmentAddedToEveryLineIsOneDifference(t *testing.T) {
+	const note = "IMD+F++:::Organic'"
+	keyOf := func(lines, withNote int) string {
+		var before, after string
+		for n := range lines {
+			before += fmt.Sprintf("LIN+%d++A%[1]d:SA'QTY+47:10:PCE'", n+1)
+			after += fmt.Sprintf("LIN+%d++A%[1]d:SA'%sQTY+47:10:PCE'", n+1, strings.Repeat(note, min(1, max(0, withNote-n))))
+		}
+		const head = "BGM+380+RE-@+9'"
+		d := OfSegments(between(t, []string{head + before + "UNS+S'"}, []string{head + after + fmt.Sprintf("UNS+S'CNT+2:%d'", lines)}))
+		if !d.Known() {
+			t.Errorf("%d of %d lines: no difference", withNote, lines)
+		}
+		return d.Key()
+	}
+	if keyOf(1, 1) != keyOf(3, 3) || keyOf(3, 3) != keyOf(30, 30) {
+		t.Error("the difference depends on the number of lines")
+	}
+	if keyOf(3, 2) == keyOf(3, 3) || keyOf(3, 2) == keyOf(2, 2) {
+		t.Error("a line without the segment makes no difference")
+	}
+}
+
+func TestGrossAndNetWeightAreDifferentFields(t *testing.T) {
+	keyOf := func(dimension string) string {
+		with := func(weight string) []string {
+			return []string{strings.Replace(invoice, "QTY+47", "MEA+PD+"+dimension+"+KGM:"+weight+"'QTY+47", 1)}
+		}
+		return OfSegments(between(t, with("50"), with("55"))).Key()
+	}
+	if keyOf("AAD") == keyOf("AAC") {
+		t.Error("the two changes are one difference")
+	}
+}

@@ -1,0 +1,50 @@
+package difference
+
+import (
+	"slices"
+
+	"github.com/edigw/edigw/compare"
+)
+
+// lineChange is a change with its place. value identifies it apart from that place.
+type lineChange struct {
+	field             Field
+	value, pack, line string
+}
+
+// lineTags are the segments that open a line in EDIFACT and X12.
+var lineTags = []string{"LIN", "IT1", "PO1", "POC"}
+
+// mergeEveryLine replaces a segment that was added to every line, or removed from every line, with one change. A sender's new
+// mapping then gives the same difference, however many lines a document has.
+func mergeEveryLine(m *compare.MessageResult, changes []lineChange) (merged []lineChange) {
+	lines := 0
+	for _, row := range m.Rows {
+		if row.B != nil && slices.Contains(lineTags, row.B.Tag) {
+			lines++
+		}
+	}
+	places, count := map[lineChange]bool{}, map[string]int{}
+	for _, c := range changes {
+		if c.line == "" || c.field.Kind != compare.Added && c.field.Kind != compare.Removed {
+			continue
+		}
+		if places[c] { // twice in one line
+			count[c.value] = -len(changes)
+		}
+		places[c] = true
+		count[c.value]++
+	}
+	listed := map[string]bool{}
+	for _, c := range changes {
+		if places[c] && count[c.value] == lines {
+			if listed[c.value] {
+				continue
+			}
+			listed[c.value] = true
+			c.pack, c.line, c.field.Line = "", "every", ""
+		}
+		merged = append(merged, c)
+	}
+	return merged
+}
