@@ -76,7 +76,9 @@ func (c *call) listOriginals(a *dedup.Alert, held *identity.Facts, out *api.Drif
 	byArrival := func(a, b documents.Candidate) int { return bytes.Compare(a.ID[:], b.ID[:]) }
 	all := slices.SortedFunc(maps.Values(found), byArrival)
 	for i, d := range all {
-		follows := func(later documents.Candidate) bool { return later.Live && later.Partner == d.Partner && later.Lineage == d.Lineage }
+		follows := func(later documents.Candidate) bool {
+			return later.Live && later.Partner == d.Partner && later.Lineage == d.Lineage
+		}
 		cancels := d.Revision() == documents.RevisionCancel
 		if d.Live || cancels && held.Revision != documents.RevisionCancel && !slices.ContainsFunc(all[i+1:], follows) {
 			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
