@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/doc/lineage"
 )
 
@@ -64,13 +65,15 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
-		b.Queue(`
-			select g.partner_id from document_key g
-			join unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
-				on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key
-			order by g.partner_id, g.document_key
-			for update of g`, partner, key)
+		b.Queue(`select g.partner_id from `+eachGuard(` for update`), partner, key)
 	}
+}
+
+// eachGuard returns a FROM clause that looks up the keys in $1 and $2 one by one, in order. With a join, the planner would
+// read the whole table while that is small.
+func eachGuard(lock string) string {
+	return `unnest((select $1::text[]), (select $2::bytea[])) as k (partner_id, document_key) cross join lateral (
+		select * from document_key where partner_id = k.partner_id collate "C" and ` + pgrows.Seek("document_key", "k.document_key") + lock + `) as g`
 }
 
 // QueueGuardRead reads the existing rows of the given document keys and stores them in guards.
@@ -79,9 +82,7 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 		partner, key := splitGuards(part)
 		b.Queue(`
 			select g.partner_id, g.document_key, g.contents, g.document_ids, coalesce(g.message_id, ''), g.stamp, g.imported, g.purge_on
-			from document_key g
-			join unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
-				on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partner, key,
+			from `+eachGuard(""), partner, key,
 		).Query(func(rows pgx.Rows) error {
 			defer rows.Close()
 			for rows.Next() {
