@@ -44,8 +44,13 @@ func (q *Queue) StoredEvidence(ctx context.Context, partner string) (items []Ite
 	if err != nil {
 		return nil, err
 	}
+	latest, err := s.Journal.List(ctx, journal.Filter{Verdict: refused, Limit: rowsPerRound})
+	if err != nil {
+		return nil, err
+	}
 	for _, p := range known {
-		if partner != "" && partner != p.ID {
+		neverRefused := len(latest) < rowsPerRound && !slices.ContainsFunc(latest, func(d *journal.Delivery) bool { return d.Partner == p.ID })
+		if partner != "" && partner != p.ID || neverRefused {
 			continue
 		}
 		requests, err := s.storedRequests(ctx, p)
