@@ -87,6 +87,44 @@ func TestQueueResolvePerformsTheActionOfARowWithACause(t *testing.T) {
 	o.expect("anna", exitOK, "NEW-R2", "documents", "list")
 }
 
+func TestQueueResolveConfirmsAndShowsOnlyThePreviewedPaymentDetails(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	const account = "GB82WEST12345698765432"
+	for _, seller := range []string{"alpha", "beta", "gamma"} {
+		for _, iban := range []string{"DE89370400440532013000", account} {
+			text := strings.NewReplacer("REF000709", seller, "RG-44", "RG-"+seller, "UNT+17", "UNT+18",
+				"::9'NAD+BY", "::9++"+seller+"?'s shop'FII+RB+"+iban+"'NAD+BY").Replace(read(t, "testdata/invoice.edi"))
+			edigw(t, text, []string{"EDIGW_DATA_DIR=" + o.dir}, "ingest", "-", "--partner", "acme")
+		}
+	}
+	resolve := func(kind, decision string) string {
+		t.Helper()
+		var q api.Queue
+		if o.must(&q, "queue", "--kind", kind, "-o", "json"); len(q.Items) == 0 {
+			t.Fatalf("no item of the kind %s", kind)
+		}
+		return "edigw queue resolve " + q.Items[0].ProblemID + " --decision " + decision
+	}
+	replace := resolve("drift", "replace --reason corrected")
+	preview := o.as("anna", argumentsOf(replace+" --dry-run")...).out
+	details := regexp.MustCompile(`--payment-details .*alpha.*`).FindString(preview)
+	if details == "" {
+		t.Fatalf("the preview does not offer the oldest member's details:\n%s", preview)
+	}
+	replace += " --confirmation 'Called the seller' "
+	o.expect("anna", 1, "--payment-details", argumentsOf(replace)...)
+	o.expect("anna", 1, "2 of 3 items", argumentsOf(replace+details)...)
+	o.expect("anna", 1, "2 of 2 items", argumentsOf(replace+details)...)
+
+	approval := o.as("bert", argumentsOf(resolve("approval", "approve --dry-run"))...)
+	for _, want := range []string{"Supplier: alpha's shop", "Proposed by anna: replace", account, "Confirmation: Called the seller"} {
+		if !strings.Contains(approval.out, want) {
+			t.Errorf("want %q:\n%s%s", want, approval.out, approval.stderr)
+		}
+	}
+}
+
 func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	t.Parallel()
 	const id, key = "01980c3e-1b2c-7d3e-8f40-5162738495a6", "unb:A B:14:$(x)'; y"

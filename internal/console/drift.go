@@ -21,6 +21,7 @@ var driftPages = []Page{
 	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, do: (*visit).redirectDriftList},
 	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Viewer, do: (*visit).redirectDriftList},
 	{Method: http.MethodGet, Path: "/drift/cause", Role: accounts.Viewer, do: (*visit).redirectCause},
+	{Method: http.MethodGet, Path: "/drift/causes", Role: accounts.Viewer, do: (*visit).redirectCause},
 	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Viewer, do: (*visit).redirectApprovals},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},

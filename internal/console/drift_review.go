@@ -7,12 +7,12 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/identity"
 )
 
@@ -65,6 +65,11 @@ func (d *driftView) To(below ...any) string {
 	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange", "message_index", "original"), "digest", d.Drift.Compared)
 }
 
+// ToCause returns the URL of the row of the partner's drifts with a cause.
+func (d *driftView) ToCause(cause string) string {
+	return link("/queue", "problem", queue.CauseProblem(d.Partner, cause))
+}
+
 // ToMessage returns the URL of the review of one held message, or of all if index is "".
 func (d *driftView) ToMessage(index any) string {
 	return link(d.v.driftHere(), "message_index", fmt.Sprint(index))
@@ -93,7 +98,7 @@ func (d *driftView) Verdict() string {
 	switch c := d.Drift.Comparison; {
 	case d.Suspected(), c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
 		return cmp.Or(d.Shown().Headline, wordOf("drift.class", d.Shown().Class))
-	case c.Class == compare.Business && len(c.Messages) == 1 && !strings.Contains(c.Headline, c.Messages[0].Type):
+	case c.Class == compare.Business && len(c.Messages) == 1 && c.Messages[0].Type != "" && c.Messages[0].BeforeType == "":
 		return say("drift.value", driftDocument(&c.Messages[0]), c.Headline)
 	default:
 		return c.Headline

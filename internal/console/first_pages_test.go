@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -40,11 +42,26 @@ func TestOverviewBeginsWithTheFiveWorstRowsAndIsNotGreenWhileTrafficIsBlocked(t 
 	for n := range 5 { // these outrank the blocked partner
 		r.drift("", edited(n), edited(n, "::9'NAD+BY", fmt.Sprintf("::9++Payee %d'NAD+BY", n)))
 	}
+	r.postJSON("operator", "/queue/assign", map[string]any{"item_ids": []string{"none"}, "person": ""}, nil)
 	page := r.open("/")
+	r.before(page, `data-risk="critical"`, "Bolt", say("cause.title.constant_transport_id"), say("overview.prevented"))
 	r.shows(page, sayCount("overview.blocked", 1), "!"+say("overview.healthy"), "!SMALL")
-	if n := strings.Count(page.Body, `data-risk="critical"`); n != 5 {
-		t.Errorf("the overview has %d critical rows, want 5", n)
+	if n := strings.Count(page.Body, `data-risk="critical"`); n != 4 {
+		t.Errorf("the overview has %d critical rows, want 4", n)
 	}
+}
+
+func TestOverviewReusesItsRowsUntilTheyExpire(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	r.changedTotal("SMALL", "110.00")
+	began := time.Now()
+	r.shows(r.open("/"), "SMALL")
+	r.MustExec(`update drift_alert set assignee = 'zoe.assigned'`)
+	if page := r.open("/"); time.Since(began) < time.Second { // the shortest lifetime of the cache
+		r.shows(page, "SMALL", "!zoe.assigned")
+	}
+	wait.Until(t, "the overview shows the assignee", func() bool { return strings.Contains(r.open("/").Body, "zoe.assigned") })
 }
 
 func TestPartnerPagesBeginWithTheStateAndItsReason(t *testing.T) {

@@ -41,8 +41,6 @@ func (v *visit) treatDeadLetters() error {
 	chosen, body := v.r.PostForm["letter"], map[string]any{"dry_run": t.Dry}
 	switch t.Act {
 	case "replay":
-	case "replay_shown":
-		t.Act, chosen = "replay", v.r.PostForm["shown"]
 	case "discard":
 		if v.field("reason") == "" || v.field("reason") == "other" && v.field("note") == "" {
 			return objection(http.StatusUnprocessableEntity, "letters.no_reason").About(v.blank("reason", "note")[0])

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/locale"
 )
 
@@ -37,9 +39,6 @@ type overviewView struct {
 	Currencies           []string // the one with the most invoices first
 }
 
-// overviewRows is the number of rows of the queue that the overview shows.
-const overviewRows = 5
-
 func (v *visit) overview() (err error) {
 	view := overviewView{Period: "30d", Periods: overviewPeriods}
 	if slices.Contains(overviewPeriods, v.field("period")) {
@@ -55,7 +54,7 @@ func (v *visit) overview() (err error) {
 		}
 		view.HasERP = len(connected) > 0
 	}
-	q, err := get[api.Queue](v, link(queueSource, "limit", overviewRows))
+	q, err := ask[api.Queue](v, http.MethodGet, queueSource, nil, apiserver.WorstRowsHeader, "true")
 	if err != nil {
 		return err
 	}

@@ -267,6 +267,7 @@ func TestFormerDriftListsRedirect(t *testing.T) {
 		"/drift/approvals?change=price":       "/queue?change=price&kind=approval",
 		"/queue/approvals":                    "/queue?kind=approval",
 		"/drift/several?change=price&like=1":  "/queue?change=price",
+		"/drift/causes":                       "/queue",
 		"/drift/cause":                        "/queue",
 	} {
 		if got := r.open(from).Header.Get("Location"); got != want || r.open(got).Status != http.StatusOK {

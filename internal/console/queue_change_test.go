@@ -5,11 +5,13 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -84,6 +86,20 @@ func TestANewBankAccountIsConfirmedAndApprovedOnce(t *testing.T) {
 	r.wantCount("drift_alert where state = 'open'", 2)
 }
 
+func TestARowShowsThePaymentDetailsThatItsFormConfirms(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	for n, seller := range []string{"Alpha", "Beta", "Gamma"} { // the newest has the largest amount, and is listed first
+		r.resendWithAccount(n, newAccount, "::9'FII", "::9++"+seller+"'FII")
+	}
+	page := r.open(link(r.onlyRow().Page, "decision", "replace")).Body
+	shown := regexp.MustCompile(`id="fraud".*<strong>(.*?)</strong>`).FindStringSubmatch(page)
+	confirmed := regexp.MustCompile(`name="payment_details" value="(.*?)"`).FindStringSubmatch(page)
+	if shown == nil || confirmed == nil || shown[1] != confirmed[1] || !strings.Contains(strings.ToLower(shown[1]), "alpha") {
+		t.Errorf("the page shows %q and confirms %q, want Alpha's details", shown, confirmed)
+	}
+}
+
 func TestARowLeavesOutADocumentWhoseOriginalHasBeenCorrectedSince(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
@@ -128,6 +144,7 @@ func TestAConstantTransportIDIsBlockedTrafficWithOneAction(t *testing.T) {
 	if !row.Stops || row.Risk != "high" || row.Cause != api.CauseConstantTransportID || row.Problem.Count != n {
 		t.Fatalf("%+v", row)
 	}
+	r.shows(r.open("/drift/"+r.One(`select min(alert_id::text) from drift_alert`)), `id="cause" href="`+row.Page)
 	var untouched api.QueueResolution
 	if r.mustPost(accounts.Operator, "/queue/resolve", api.NewQueueResolution{Problem: row.ID}, &untouched); untouched.Resolved > 0 {
 		t.Errorf("without the setting: %+v", untouched)
@@ -146,4 +163,13 @@ func TestAConstantTransportIDIsBlockedTrafficWithOneAction(t *testing.T) {
 		t.Errorf("documents and numbers: %s", got)
 	}
 	r.wantQueue(accounts.Viewer, "", "drift OLD-0 999.00 EUR") // the changed invoice still needs a decision
+}
+
+func TestVerdictNamesADocumentWhoseAmountContainsItsType(t *testing.T) {
+	t.Parallel()
+	d := driftView{Drift: api.DriftDetail{Comparison: &compare.Result{Class: compare.Business, Headline: "total 810.00 → 900.00",
+		Messages: []compare.MessageResult{{Type: "810", Number: "RG-1"}}}}}
+	if got := d.Verdict(); !strings.Contains(got, "RG-1") {
+		t.Errorf("verdict: %s", got)
+	}
 }

@@ -116,6 +116,9 @@ func (v *visit) problemPage() error {
 			return err
 		}
 	}
+	if p.Change != nil && p.Result != nil && p.Result.PaymentDetails != "" {
+		p.Change.PaymentDetails = p.Result.PaymentDetails // the form confirms these, and the example may be another seller's
+	}
 	if p.Result != nil && p.Result.Setting != "" {
 		owner, err := get[api.PartnerDetail](v, at("partners", q.Row.Partner))
 		if err != nil {

@@ -38,6 +38,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /queue/approvals":                              accounts.Viewer,
 	"GET /drift/several":                                accounts.Viewer,
 	"GET /drift/{alert_id}":                             accounts.Viewer,
+	"GET /drift/causes":                                 accounts.Viewer,
 	"GET /drift/cause":                                  accounts.Viewer,
 	"POST /drift/{alert_id}/alone":                      accounts.Admin,
 	"POST /drift/{alert_id}/approve":                    accounts.Approver,

@@ -46,7 +46,7 @@ func operationsTour(t *testing.T) {
 	b.lacks("First steps")
 	b.follow("#failures")
 	b.open("/deadletters")
-	b.follow("[value=replay_shown]")
+	b.pressOn("jxjxr")
 	b.sees("2 messages still fail")
 
 	dayBefore(s)

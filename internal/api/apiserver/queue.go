@@ -102,17 +102,21 @@ type totalsCache struct {
 	sync.Mutex
 	last  queue.Totals // read-only
 	until time.Time
+	worst map[visibility]cachedRows
 	stale atomic.Bool // set by a request that may have dealt with a problem
 }
 
-// searchQueue lists the items that the filter selects. With a nil filter it returns only the totals, which are reused for
-// ten times as long as the search took, between one second and ten.
+// searchQueue lists the items that the filter selects. With a nil filter it returns only the totals, which are cached.
 func (c *call) searchQueue(filter *queue.Filter) (queue.Listing, error) {
 	cache := &c.api.problems
 	cache.Lock()
 	defer cache.Unlock()
 	began := time.Now()
-	if stale := cache.stale.Swap(false); !stale && filter == nil && began.Before(cache.until) {
+	if cache.stale.Swap(false) {
+		cache.until = began
+		clear(cache.worst)
+	}
+	if filter == nil && began.Before(cache.until) {
 		return queue.Listing{Totals: cache.last}, nil
 	}
 	ctx, cancel := context.WithTimeout(c.ctx(), 30*time.Second) // other requests wait for the lock
@@ -124,9 +128,15 @@ func (c *call) searchQueue(filter *queue.Filter) (queue.Listing, error) {
 	cache.until = began
 	if err == nil && filter.Partner == "" {
 		cache.last = found.Totals
-		cache.until = time.Now().Add(min(max(10*time.Since(began), time.Second), 10*time.Second))
+		cache.until = cacheExpiry(began)
 	}
 	return found, err
+}
+
+// cacheExpiry returns when the result of a search expires: after ten times as long as the search took, between one second
+// and ten.
+func cacheExpiry(began time.Time) time.Time {
+	return time.Now().Add(min(max(10*time.Since(began), time.Second), 10*time.Second))
 }
 
 func (c *call) queueSummary(problems queue.Totals, alerts dedup.AlertBacklog) api.QueueSummary {
@@ -160,6 +170,9 @@ func (c *call) showQueueSummary() error {
 }
 
 func (c *call) listQueue() error {
+	if c.recorder() != nil && c.r.Header.Get(WorstRowsHeader) != "" {
+		return c.listWorstRows()
+	}
 	from, err := strconv.Atoi(cmp.Or(c.cursor, "0"))
 	if err != nil || from < 0 {
 		return badCursor()

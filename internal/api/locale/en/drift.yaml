@@ -7,7 +7,6 @@ drift.payloads: "{0} payloads"
 drift.payload: payload {0}
 drift.worst: "Another payload in this drift is more serious: {0}"
 drift.select: "Select: {0}"
-drift.decide_selected: Decide on the selected drifts
 drift.none_matches: No drift matches these filters.
 drift.age: Age
 drift.age.now: < 1 min
@@ -293,7 +292,6 @@ drift.error.reason: “{0}” is not a reason for “{1}”. Choose another reas
 drift.error.further: Another payload arrived after you opened this page. Review it before you apply a decision to all payloads.
 drift.error.note: If you choose “Other” as the reason, add a note that explains your decision.
 drift.error.person: There is no active user named {0}. Choose someone else.
-drift.error.many: At most {0} drifts can be decided together.
 drift.error.in_file: "This partner is managed in a file. Add this line to the file: {0}"
 
 # By the code of a refusal; {0} is the gateway's own account.
