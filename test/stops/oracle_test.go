@@ -4,7 +4,9 @@ package stops_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edigw/edigw/internal/testkit/wait"
@@ -59,9 +61,20 @@ func (r *rig) check(step string) {
 		if missing > 0 && slices.ContainsFunc(emails, news.resolved) {
 			r.t.Fatalf("%s, an email says \"resolved\" too early: %s", step, state)
 		}
-		exact := counted == missing || r.uncounted && counted > 0 && counted < missing
+		// A busy machine may also refuse some documents as an overload, and each reason has its own row.
+		exact := counted == missing || counted-overloaded(rows) == missing || r.uncounted && counted > 0 && counted < missing
 		return state, missing == 0 || exact && unended(emails) > 0
 	})
+}
+
+var overloadRow = regexp.MustCompile(`row of (\d+): .*The gateway was overloaded`)
+
+// overloaded returns the count of the row about an overload in a description of the rows, or 0.
+func overloaded(rows string) (n int) {
+	if m := overloadRow.FindStringSubmatch(rows); m != nil {
+		n, _ = strconv.Atoi(m[1]) // they are digits
+	}
+	return n
 }
 
 // unended returns the number of problems that the emails have opened and not closed.
