@@ -65,7 +65,7 @@ func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *N
 	said := acknowledges(p, n, m.Signed, event.String()+messageIDSuffix, checks)
 	why = said
 	switch failure := failureOf(n, said); {
-	case failure.Taken():
+	case failure.Taken(), failure.Ambiguous: // the partner has answered the request itself with 2xx
 		said = channel.Inconclusive(why)
 	case failure.ForAcknowledgement() == outbox.Refused:
 		said = fmt.Errorf("%w: %w", outbox.ErrFinal, why)

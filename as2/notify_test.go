@@ -108,9 +108,9 @@ func TestNotifications(t *testing.T) {
 		"a door is noted, and it is sent again": {func(c MIC) MDN {
 			return MDN{Original: ours, Disposition: Disposition{"processed", "error: decryption-failed"}}
 		}, ErrShut, "decryption-failed", false},
-		"the check of another content is final": {func(MIC) MDN {
+		"the check of another content leaves the result unknown": {func(MIC) MDN {
 			return MDN{Original: ours, Disposition: processed, MIC: MIC{make([]byte, 32), "sha256"}}
-		}, outbox.ErrFinal, "MIC mismatch", false},
+		}, outbox.ErrInconclusive, "MIC mismatch", false},
 		"a right one that is not signed proves nothing": {func(c MIC) MDN { return MDN{Original: ours, Disposition: processed, MIC: c} }, ErrUnproven, "is not signed", true},
 		"a negative one that is not signed ends nothing": {func(MIC) MDN {
 			return MDN{Original: ours, Disposition: Disposition{"processed", "error: authentication-failed"}}
