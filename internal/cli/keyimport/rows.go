@@ -84,8 +84,8 @@ func (f *rowFile) parseHeader(names []string) error {
 		switch {
 		case name == "":
 			f.columns = append(f.columns, gateway.ImportColumn{})
-		case at < 0 && partners.Nearest(name, known) != "":
-			return fail("column %d: unknown column %q; did you mean %s?", i+1, short(name), partners.Nearest(name, known))
+		case at < 0 && resembled(name, known, names) != "":
+			return fail("column %d: unknown column %q; did you mean %s?", i+1, short(name), resembled(name, known, names))
 		case at < 0:
 			f.columns = append(f.columns, gateway.ImportColumn{Name: name})
 			f.ignored = append(f.ignored, i)
@@ -101,6 +101,25 @@ func (f *rowFile) parseHeader(names []string) error {
 		}
 	}
 	return nil
+}
+
+// resembled returns the known column that an unknown name may stand for, or "". The name is a misspelling, or shares a word with
+// a column that the header lacks, as is_test does with test.
+func resembled(name string, known, header []string) string {
+	if nearest := partners.Nearest(name, known); nearest != "" {
+		return nearest
+	}
+	words := strings.Split(name, "_")
+	for _, column := range known {
+		inHeader := slices.ContainsFunc(header, func(cell string) bool { return textfile.ColumnName(cell) == column })
+		sharesWord := slices.ContainsFunc(strings.Split(column, "_"), func(word string) bool {
+			return len(word) > len("id") && slices.Contains(words, word)
+		})
+		if !inHeader && sharesWord {
+			return column
+		}
+	}
+	return ""
 }
 
 // warnings names each column that is ignored.

@@ -63,3 +63,15 @@ func TestKeyFileVariationsGiveTheSameRows(t *testing.T) {
 		}
 	}
 }
+
+func TestAColumnThatMayStandForAMissingOneIsRefused(t *testing.T) {
+	for name, meant := range map[string]string{"is_test": "test", "Test Flag": "test", "sha256": "payload_sha256", "received": "received_at"} {
+		_, err := readRows("keys.csv", strings.NewReader("partner,kind,"+name+"\n"))
+		if err == nil || !strings.Contains(err.Error(), "did you mean "+meant) {
+			t.Errorf("%s: %v", name, err)
+		}
+		if _, err := readRows("keys.csv", strings.NewReader("partner,kind,"+name+","+meant+"\n")); err != nil && name != "received" {
+			t.Errorf("%s beside %s: %v", name, meant, err)
+		}
+	}
+}
