@@ -73,7 +73,8 @@ func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 // read the whole table while that is small.
 func eachGuard(lock string) string {
 	return `unnest((select $1::text[]), (select $2::bytea[])) as k (partner_id, document_key) cross join lateral (
-		select * from document_key where partner_id = k.partner_id collate "C" and ` + pgrows.Seek("document_key", "k.document_key") + lock + `) as g`
+		select * from document_key d
+		where d.partner_id = k.partner_id collate "C" and ` + pgrows.Seek("d.document_key", "k.document_key") + lock + `) as g`
 }
 
 // QueueGuardRead reads the existing rows of the given document keys and stores them in guards.

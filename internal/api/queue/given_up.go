@@ -145,6 +145,7 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 	}
 	if data.Dismissed = n.Dismissed; n.Dismissed {
 		counted := map[string]bool{}
+		var sums []documents.Money
 		for e := range entries(api.DismissalAction) {
 			var d dismissal
 			// A later dismissal of an item includes the earlier ones, unless each covers only some occurrences.
@@ -154,8 +155,11 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 			counted[e.Subject] = true
 			data.DismissedCount += d.Count
 			if d.Amount.Valid() {
-				data.DismissedAmounts = documents.AddMoney(data.DismissedAmounts, documents.Money{Currency: d.Currency, Amount: d.Amount})
+				sums = documents.AddMoney(sums, documents.Money{Currency: d.Currency, Amount: d.Amount})
 			}
+		}
+		for _, sum := range sums {
+			data.DismissedAmounts = append(data.DismissedAmounts, problemevent.Money{Currency: sum.Currency, Amount: sum.Amount.String()})
 		}
 	}
 	for _, rule := range surrenders[n.Kind] {

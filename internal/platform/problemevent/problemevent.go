@@ -4,8 +4,6 @@ package problemevent
 import (
 	"slices"
 	"time"
-
-	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The event types. A bare asterisk does not select them.
@@ -48,6 +46,12 @@ type Data struct {
 	PeakCount int       `json:"peak_count,omitempty"`
 
 	// What people have given up, as far as it is known.
-	DismissedCount   int           `json:"dismissed_count,omitempty"`
-	DismissedAmounts []model.Money `json:"dismissed_amounts,omitempty"`
+	DismissedCount   int     `json:"dismissed_count,omitempty"`
+	DismissedAmounts []Money `json:"dismissed_amounts,omitempty"`
+}
+
+// Money is a decimal amount with its currency.
+type Money struct {
+	Currency string `json:"currency"`
+	Amount   string `json:"amount"`
 }
