@@ -41,7 +41,14 @@ func (s Sheet) RouteFacts() (facts []SheetFact) {
 	a := s.AS4.Sends
 	add("from_role", a.FromRole)
 	add("to_role", a.ToRole)
-	add("agreement", a.Agreement)
+	switch {
+	case a.Agreement == "none":
+		add("agreement", "(omitted)")
+	case a.Agreement != "" && s.AS4.AgreementType != "":
+		add("agreement", a.Agreement+" (type "+s.AS4.AgreementType+")")
+	default:
+		add("agreement", a.Agreement)
+	}
 	add("service", a.Documents.Service)
 	add("service_type", a.Documents.Type)
 	add("action", a.Documents.Action)

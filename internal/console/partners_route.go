@@ -41,7 +41,7 @@ func (p partnersView) routeAS4Keys() []string {
 	if !p.uses("as4") && p.route().Via == "" {
 		return nil
 	}
-	keys := []string{"route.as4.from_role", "route.as4.to_role"}
+	keys := []string{"route.as4.from_role", "route.as4.to_role", "route.as4.agreement"}
 	if !p.hasSendAS4() || p.Setting("route.as4.service") != "" {
 		keys = append(keys, "route.as4.service", "route.as4.service_type", "route.as4.action")
 	}

@@ -72,7 +72,7 @@ func driftTour(t *testing.T) {
 	b.open("/drift?risk=high&partner=muster-kaffee")
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
-	b.sees("Invoice RE-20931: total", "received a rejection", "Line 2 (differs) Espresso beans", "Received 2 times", "exact duplicate", "Not signed", "Keep the original · Already processed")
+	b.sees("Invoice RE-20931: total", "received a rejection", "Line 2 (differs) Espresso beans", "Received 2 times", "exact retry", "Not signed", "Keep the original · Already processed")
 	if got := b.text(".compared td:last-child mark"); got != "2 622.28 EUR 2 203.60 EUR 418.68 EUR at 21.90 525.60 EUR 418.68 EUR of 2 203.60 EUR" {
 		t.Errorf("marked as new: %s", got)
 	}

@@ -54,7 +54,7 @@ func retentionTour(t *testing.T) {
 	b.lacks("Save the change")
 
 	b.open("/partners/muster-kaffee/retention")
-	b.sees("400 days Default The longest time between a message and its duplicate was 24 days")
+	b.sees("400 days Default The longest time between a message and its retry was 24 days")
 	b.look("partner-retention-main")
 	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
 	b.sees("“a month” is not a period")

@@ -155,7 +155,7 @@ drift.transport.rabbitmq: RabbitMQ
 drift.transport.sftp: SFTP
 drift.transport.imap: Email
 drift.verdict.first: first delivery
-drift.verdict.duplicate: exact duplicate
+drift.verdict.duplicate: exact retry
 drift.verdict.drift: drift
 drift.variant.accepted: Accepted
 drift.document_held: but this document is held

@@ -401,6 +401,8 @@ partners.sheet.mdn: MDN
 partners.sheet.mdn_sync: Synchronous
 partners.sheet.mdn_async: Synchronous, or sent asynchronously to {0}
 partners.sheet.we_send: We send to
+partners.sheet.as4_receiving: If you receive from us
+partners.sheet.as4_requirements: "Eliminate duplicates by eb:MessageId for at least {0} h, return a signed receipt in the HTTP response, and accept the ebMS test service."
 partners.sheet.as4_from: Your party (eb:From)
 partners.sheet.as4_to: Our party (eb:To)
 partners.sheet.type: "Type: {0}"

@@ -63,7 +63,7 @@ retention.same_as_payloads: Same as payloads
 retention.saved: The retention settings have been saved.
 retention.seen.no_repeat: No retries have been seen.
 retention.seen.no_reuse: No reuse of control references has been seen.
-retention.seen.repeat: "The longest time between a message and its duplicate was {0}."
+retention.seen.repeat: "The longest time between a message and its retry was {0}."
 retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs

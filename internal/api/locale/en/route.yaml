@@ -18,6 +18,8 @@ partners.field.route.as4.from_role: Our role
 partners.hint.route.as4.from_role: The eb:Role in eb:From, such as Sender. Empty means the standard initiator role, or our own role in received messages.
 partners.field.route.as4.to_role: Their role
 partners.hint.route.as4.to_role: The eb:Role in eb:To, such as Receiver. Empty means the standard responder role, or their own role in received messages.
+partners.field.route.as4.agreement: Agreement
+partners.hint.route.as4.agreement: The eb:AgreementRef, which must be a URI unless the agreement has a type. Empty means the agreement of received messages, and "none" omits it.
 partners.field.route.as4.service: Service
 partners.hint.route.as4.service: The eb:Service that the partner expects.
 partners.field.route.as4.service_type: Type of the service
