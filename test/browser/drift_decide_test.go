@@ -162,11 +162,10 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 		t.Error("the reason or the note is not recorded")
 	}
 	b.pressOn("s")
-	b.pressOn("jxd")
+	b.pressOn("j\r")
 	reason("1")
 	b.pressOn("s\t\r")
-	b.pressOn("y")
-	b.sees("1 drift was decided", "The queue is empty")
+	b.sees("Decided: Keep the original", "The queue is empty")
 }
 
 func TestDriftSeveralAtOnce(t *testing.T) {

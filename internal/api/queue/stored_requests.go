@@ -44,7 +44,11 @@ func (q *Queue) StoredEvidence(ctx context.Context, partner string) (items []Ite
 	if err != nil {
 		return nil, err
 	}
-	latest, err := s.Journal.List(ctx, journal.Filter{Verdict: refused, Limit: rowsPerRound})
+	anyRefusal := journal.Filter{Verdict: refused, Limit: rowsPerRound}
+	for _, p := range known {
+		anyRefusal.Partners = append(anyRefusal.Partners, p.ID)
+	}
+	latest, err := s.Journal.List(ctx, anyRefusal)
 	if err != nil {
 		return nil, err
 	}
