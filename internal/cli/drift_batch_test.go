@@ -26,7 +26,7 @@ func TestBatchApprovesOnlyWhatWasPreviewed(t *testing.T) {
 	propose("R1")
 	outdated := preview("10.00")
 	propose("R2")
-	o.expect("vera", 0, "RG-R2", "drift", "queue", "--kind", "approval")
+	o.expect("vera", 0, "in 2 invoices", "drift", "queue", "--kind", "approval")
 	o.expect("bert", 1, outdated, "drift", "batch", "--approve", outdated)
 	code := preview("20.00")
 	o.expect("anna", 1, "2 of 2", "drift", "batch", "--approve", code)

@@ -172,7 +172,16 @@ func (n *loadCounter) TraceQueryStart(ctx context.Context, _ *pgx.Conn, q pgx.Tr
 	return ctx
 }
 
-func (*loadCounter) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+func (n *loadCounter) TraceBatchStart(ctx context.Context, conn *pgx.Conn, b pgx.TraceBatchStartData) context.Context {
+	for _, q := range b.Batch.QueuedQueries {
+		n.TraceQueryStart(ctx, conn, pgx.TraceQueryStartData{SQL: q.SQL})
+	}
+	return ctx
+}
+
+func (*loadCounter) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData)     {}
+func (*loadCounter) TraceBatchQuery(context.Context, *pgx.Conn, pgx.TraceBatchQueryData) {}
+func (*loadCounter) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndData)     {}
 
 func TestBatchIsLoadedOnceForPlanningAndOnceForCompletion(t *testing.T) {
 	r := newRig(t, erptest.Lookup)
