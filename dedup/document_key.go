@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/doc/lineage"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
