@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -76,11 +77,11 @@ func scanRecord(row pgx.CollectableRow) (*Record, error) {
 // readAfter reads a partner's events after a position, in order. It stops before any event that a running transaction
 // could still precede. Events that have none of the given types get a nil Body, so that the cursor can pass them.
 func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Place, types []string, limit int) ([]*Record, error) {
-	list, err := pgrows.All(ctx, pool, scanRecord, `
+	list, err := columns.Page(ctx, pool, `
 		select `+recordColumns+`, case when type = any($4) then body end
 		from outbox o
 		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < `+horizon+`
-		order by xid, event_id limit $5`, partner, after.XID, after.ID, types, limit)
+		order by xid, event_id limit $5`, []any{partner, after.XID, after.ID, types, limit}, scanRecord)
 	if err != nil {
 		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
