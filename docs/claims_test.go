@@ -14,6 +14,8 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n## ")
 	quoted := strings.Fields(section)
 	for name, row := range map[string]string{
+		"sustained rate": `\| 20 partners, without payment checks \| ([0-9,]+) \|`,
+		"checked rate":   `\| 20 partners, with payment checks \| ([0-9,]+) \|`,
 		"HTTP rate":      `\| New invoices, 32 clients \| ([0-9,]+) \|`,
 		"AS2 rate":       `\| AS2, 6 KB \| ([0-9,]+) \|`,
 		"ratio for 6 KB": `\| AS2, 6 KB \|.*\n\| \| \| OpenAS2 \| ([0-9.]+) \|`,
