@@ -31,7 +31,7 @@ type Runner struct {
 	Restored Change                                    // see Outgoing.Restored
 
 	// Workers is the number of workers per subscription, except for email, which has one; 0 means 4. If it is negative, the
-	// runner only stands in for the mail subscriptions whose problem events no other process sends.
+	// runner only serves the mail subscriptions whose problem events no other process sends.
 	Workers int
 	Term    time.Duration // lease duration; 0 means the default of lease.Workers
 	Look    time.Duration // interval between checks for changes; 0 means 2 seconds

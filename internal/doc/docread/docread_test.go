@@ -218,6 +218,6 @@ func TestReadingPlansEachStatementOnce(t *testing.T) {
 		select sum(generic_plans), sum(custom_plans), current_setting('plan_cache_mode')
 		from pg_prepared_statements where statement like 'select found.%'`).Scan(&generic, &custom, &mode)
 	if err != nil || generic == 0 || custom != 0 || mode != "auto" {
-		t.Errorf("%d executions used the cached plan and %d were planned anew; the mode is now %q: %v", generic, custom, mode, err)
+		t.Errorf("%d executions used the cached plan and %d were planned again; the mode is now %q: %v", generic, custom, mode, err)
 	}
 }
