@@ -2111,7 +2111,8 @@ CREATE TABLE public.source_status (
     reported_at timestamp with time zone DEFAULT now() NOT NULL,
     running_until timestamp with time zone NOT NULL,
     stalled boolean DEFAULT false NOT NULL,
-    risks text[]
+    risks text[],
+    failing_since timestamp with time zone
 );
 
 CREATE TABLE public.status_reader (
@@ -2124,7 +2125,9 @@ CREATE TABLE public.stray_folder (
     files integer NOT NULL,
     since timestamp with time zone DEFAULT now() NOT NULL,
     reported_at timestamp with time zone DEFAULT now() NOT NULL,
-    grown_at timestamp with time zone DEFAULT now() NOT NULL
+    grown_at timestamp with time zone DEFAULT now() NOT NULL,
+    digests bytea[] DEFAULT '{}'::bytea[] NOT NULL,
+    removed bytea[] DEFAULT '{}'::bytea[] NOT NULL
 );
 
 CREATE TABLE public.subscription (

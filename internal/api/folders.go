@@ -1,7 +1,10 @@
 package api
 
-// MaxWaitingFolders limits the directories of a FolderReport.
-const MaxWaitingFolders = 100
+// The limits of a FolderReport: its directories, and the digests of one directory.
+const (
+	MaxWaitingFolders = 100
+	MaxWaitingDigests = 10000
+)
 
 // FolderReport lists the subdirectories in which a folder watcher cannot submit files, because it finds no such partner.
 type FolderReport struct {
@@ -13,4 +16,6 @@ type FolderReport struct {
 type WaitingFolder struct {
 	Name  string `json:"name" maxLength:"255"`
 	Files int32  `json:"files"`
+	// The digests of up to 10,000 of its files, in hexadecimal. A file that leaves the folder is counted until a payload with its digest is received
+	SHA256 []string `json:"sha256,omitempty"`
 }

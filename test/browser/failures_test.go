@@ -79,6 +79,10 @@ func failuresTour(t *testing.T) {
 	_, err = s.pool.Exec(t.Context(), `update subscription_stream set failing_since = failing_since - interval '1 minute'`)
 	check(t, err)
 
+	wait.Until(t, "the source has failed", func() bool { return s.count(`select count(*) from source_status where failing`) > 0 })
+	_, err = s.pool.Exec(t.Context(), `update source_status set failing_since = failing_since - interval '1 minute'`)
+	check(t, err)
+
 	b := s.signedIn("olga", "operator")
 	fingerprint := partners.Fingerprint(renewed.Leaf)
 	for _, c := range []struct {

@@ -8,23 +8,33 @@ import (
 
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/site"
+	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
 // strayFolders returns the scenarios in which files are uploaded to a directory that belongs to no partner.
 func strayFolders() []scenario {
-	named := func(name, folder string) scenario {
-		var root string
+	named := func(name, folder string, root *string) scenario {
 		return scenario{name: "folder/" + name,
 			setUp: func(r *rig) {
-				root = r.t.TempDir()
-				must(r.t, os.Mkdir(filepath.Join(root, folder), 0o755))
-				site.Start(r.t, r.program.Command("sources", "watch", root))
+				*root = r.t.TempDir()
+				must(r.t, os.Mkdir(filepath.Join(*root, folder), 0o755))
+				site.Start(r.t, r.program.Command("sources", "watch", *root))
 			},
 			send: func(r *rig, n int) {
-				testkit.WriteFile(r.t, filepath.Join(root, folder, number(n)+".edi"), []byte(invoice(n)))
+				testkit.WriteFile(r.t, filepath.Join(*root, folder, number(n)+".edi"), []byte(invoice(n)))
 			},
-			repair: func(r *rig) { must(r.t, os.Rename(filepath.Join(root, folder), filepath.Join(root, "acme"))) },
+			repair: func(r *rig) { must(r.t, os.Rename(filepath.Join(*root, folder), filepath.Join(*root, "acme"))) },
 		}
 	}
-	return []scenario{named("misspelt", "acem"), named("invalid-name", "Acme GmbH")}
+	var deletedRoot string
+	deleted := named("deleted", "acem", &deletedRoot)
+	deleted.repair = func(r *rig) {
+		must(r.t, os.RemoveAll(filepath.Join(deletedRoot, "acem")))
+		wait.Until(r.t, "the watcher has reported the deletion", func() (reported bool) {
+			must(r.t, r.db.QueryRow(r.t.Context(), `select not exists (select from stray_folder where files > 0)`).Scan(&reported))
+			return reported
+		})
+	}
+	deleted.recover = resend
+	return []scenario{named("misspelt", "acem", new(string)), named("invalid-name", "Acme GmbH", new(string)), deleted}
 }

@@ -64,10 +64,11 @@ var queueRoutes = []Route{{
 }, {
 	Method: http.MethodPost, Path: "/queue/folders", Role: accounts.Operator, amounts: noAmounts,
 	id: "reportStrayFolders", do: (*call).reportStrayFolders,
-	summary:     "Report files that wait in drop folders of no partner",
-	description: "`edigw sources watch` calls this. Each folder is a row of the work queue, until a report omits it or a week passes without one.",
-	request:     jsonBody[api.FolderReport](`{"watched": "sftp1:/srv/sftp", "folders": [{"name": "acem", "files": 20}]}`),
-	response:    ok[api.FolderReport]("The report has been stored"),
+	summary: "Report files that wait in drop folders of no partner",
+	description: "`edigw sources watch` calls this. Each folder is a row of the work queue, until a report omits it and its files have been " +
+		"received, or a week passes without a report.",
+	request:  jsonBody[api.FolderReport](`{"watched": "sftp1:/srv/sftp", "folders": [{"name": "acem", "files": 20}]}`),
+	response: ok[api.FolderReport]("The report has been stored"),
 }, {
 	Method: http.MethodPost, Path: "/queue/retry", Role: accounts.Operator, amounts: noAmounts,
 	id: "retryQueueItems", do: (*call).retryQueueItems,

@@ -1,6 +1,8 @@
 package apiserver
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/http"
@@ -145,13 +147,19 @@ func (c *call) describeDismissal(items []queue.Item) (api.QueueDismissed, error)
 
 func (c *call) reportStrayFolders() error {
 	report := api.FolderReport{Folders: []api.WaitingFolder{}}
-	if err := c.decode(&report); err != nil {
+	if err := c.decodeUpTo(1<<20, &report); err != nil {
 		return err
 	}
-	invalid := func(f api.WaitingFolder) bool { return f.Name == "" || len(f.Name) > 255 || f.Files < 1 }
+	invalidDigest := func(text string) bool {
+		digest, err := hex.DecodeString(text)
+		return err != nil || len(digest) != sha256.Size
+	}
+	invalid := func(f api.WaitingFolder) bool {
+		return f.Name == "" || len(f.Name) > 255 || f.Files < 1 || len(f.SHA256) > api.MaxWaitingDigests || slices.ContainsFunc(f.SHA256, invalidDigest)
+	}
 	if report.Watched == "" || len(report.Watched) > 1000 || len(report.Folders) > api.MaxWaitingFolders || slices.ContainsFunc(report.Folders, invalid) {
-		return notAsAsked(fmt.Sprintf("a report needs watched (up to 1,000 bytes) and at most %d folders, each with a name (up to 255 bytes) "+
-			"and at least one file", api.MaxWaitingFolders))
+		return notAsAsked(fmt.Sprintf("a report needs watched (up to 1,000 bytes) and at most %d folders, each with a name (up to 255 bytes), "+
+			"at least one file, and at most %d SHA-256 digests in hexadecimal", api.MaxWaitingFolders, api.MaxWaitingDigests))
 	}
 	if err := c.api.queue.ReportFolders(c.ctx(), report); err != nil {
 		return err

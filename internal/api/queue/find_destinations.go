@@ -224,22 +224,3 @@ func (s *Search) nameParkedDocument(ctx context.Context, item *Item, t parkedStr
 	}
 	return err
 }
-
-func findStuckTasks(ctx context.Context, s *Search) (err error) {
-	for t := range Records(&err, func(last *outbox.Effect) ([]*outbox.Effect, error) {
-		filter := outbox.EffectFilter{States: []outbox.State{outbox.GivenUp, outbox.Unknown}, Limit: PageSize}
-		if last.Target != "" {
-			filter.Before = &outbox.EffectRef{Partner: last.Partner, Event: last.Event, Target: last.Target}
-		}
-		return s.Effects.List(ctx, filter)
-	}) {
-		if t.Kind.IsReply() { // it is a failing acknowledgement
-			continue
-		}
-		summary := locale.Say("queue.task."+t.State.String(), t.Target)
-		s.Add(Item{Reason: t.Target + " " + t.State.String(), words: summary, list: "/outbox", QueueItem: api.QueueItem{
-			ID: api.ItemID("task", t.Partner, t.Event, t.Target), Kind: api.QueueFailure, Cause: "stuck_task", Risk: "high",
-			Partner: t.Partner, Since: t.Created, Summary: summary, Page: api.WithQuery("/outbox", "partner", t.Partner)}})
-	}
-	return err
-}

@@ -5,43 +5,82 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// ReportFolders replaces the stray folders of one watched directory. It also deletes those that no watcher has reported
-// for a week.
+// ReportFolders replaces the stray folders of one watched directory, and remembers the digests of the files that have left
+// them. It also deletes the folders that no watcher has reported for a week.
+//
+// A digest also changes while its file is being uploaded, so files count as removed only if their number has fallen.
 func (q *Queue) ReportFolders(ctx context.Context, report api.FolderReport) error {
-	names, files := []string{}, []int32{}
+	var batch pgx.Batch
+	batch.Queue(`delete from stray_folder where reported_at < now() - $1::interval`, Window)
+	names := []string{}
 	for _, f := range report.Folders {
 		names = append(names, f.Name)
-		files = append(files, f.Files)
+		batch.Queue(`
+			insert into stray_folder as f (watched, name, files, digests)
+			values ($1, $2, $3, array(select decode(digest, 'hex') from unnest($4::text[]) as digest))
+			on conflict (watched, name) do update
+			set files = $3, digests = excluded.digests, reported_at = now(),
+				grown_at = case when $3 > f.files then now() else f.grown_at end,
+				removed = array(
+					select unnest(case when $3 < f.files then f.removed || f.digests else f.removed end)
+					except select unnest(excluded.digests) limit $5)`,
+			report.Watched, f.Name, f.Files, f.SHA256, api.MaxWaitingDigests)
 	}
-	if _, err := q.services.Feed.Pool.Exec(ctx, `
-		with gone as (
-			delete from stray_folder
-			where case when watched = $1 then name <> all($2) else reported_at < now() - $4::interval end)
-		insert into stray_folder as f (watched, name, files)
-		select $1, name, max(files) from unnest($2::text[], $3::int[]) as r (name, files) group by name
-		on conflict (watched, name) do update
-		set files = excluded.files, reported_at = now(), grown_at = case when excluded.files > f.files then now() else f.grown_at end`,
-		report.Watched, names, files, Window); err != nil {
+	batch.Queue(`
+		update stray_folder set files = 0, digests = '{}', removed = removed || digests, reported_at = now()
+		where watched = $1 and name <> all($2) and files > 0`, report.Watched, names)
+	if err := q.services.Feed.Pool.SendBatch(ctx, &batch).Close(); err != nil {
 		return fmt.Errorf("store the report of a folder watcher: %w", err)
 	}
 	return nil
 }
 
-// findStrayFolders finds the files that wait in a drop folder that belongs to no partner.
+type strayFolder struct {
+	Watched, Name          string
+	Files                  int
+	Missing                int // the files that have left it, and whose content has not been received
+	Since, Reported, Grown time.Time
+}
+
+// findStrayFolders finds the files that were put in a drop folder that belongs to no partner, until they are received.
 func findStrayFolders(ctx context.Context, s *Search) error {
-	var watched, name string
-	var files int
-	var since, reported, grown time.Time
-	return pgrows.Each(ctx, s.Feed.Pool, []any{&watched, &name, &files, &since, &reported, &grown}, func() {
-		item := Item{Count: files, Last: grown, Expires: reported.Add(Window), words: watched + "/" + name, QueueItem: api.QueueItem{
-			ID: api.ItemID("stray_folder", watched, name), Kind: api.QueueFailure, Cause: "stray_folder", Risk: "high", Since: since}}
+	folders, err := pgrows.All(ctx, s.Feed.Pool, pgx.RowToStructByPos[strayFolder], `
+		select watched, name, files, (
+			select count(distinct digest) from unnest(removed) as digest where not exists (
+				select from (
+					select payload_sha256, verdict from delivery where substr(payload_sha256, 1, 7) = substr(digest, 1, 7) offset 0) as d
+				where d.payload_sha256 = digest and d.verdict <> 'refused')),
+			since, reported_at, grown_at
+		from stray_folder where reported_at > $1`, s.Now.Add(-Window))
+	if err != nil {
+		return fmt.Errorf("list the stray folders: %w", err)
+	}
+	for _, f := range folders {
+		id := api.ItemID("stray_folder", f.Watched, f.Name)
+		item := Item{Count: f.Files + f.Missing, Last: f.Grown, Expires: f.Reported.Add(Window), words: f.Watched + "/" + f.Name,
+			QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "stray_folder", Risk: "high", Since: f.Since}}
 		item.Reason = item.words
-		item.Summary = locale.Count("queue.row.stray_folder", files, item.words)
-		s.Add(item)
-	}, `select watched, name, files, since, reported_at, grown_at from stray_folder where reported_at > $1`, s.Now.Add(-Window))
+		item.Stops = f.Files > 0
+		item.title = "queue.row.stray_folder"
+		if f.Missing > 0 {
+			item.title = "queue.row.left_folder"
+		}
+		item.Summary = locale.Count(item.title, item.Count, item.words)
+		if ended := f.Files == 0 && (f.Missing == 0 || !f.Grown.After(s.dismissals[id])); !ended {
+			s.Add(item)
+			continue
+		}
+		if _, err := s.Feed.Pool.Exec(ctx, `delete from stray_folder where (watched, name, reported_at) = ($1, $2, $3)`,
+			f.Watched, f.Name, f.Reported); err != nil {
+			return fmt.Errorf("forget a stray folder: %w", err)
+		}
+	}
+	return nil
 }

@@ -45,9 +45,16 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		past := func(at time.Time, cause, detail string) Item {
 			return itemOfFailure(failureOfSource("source", src, at, cause, detail), at.UnixMicro())
 		}
+		var reported time.Time
+		if idle := src.State == source.StateActive && orZero(src.Lag) == 0; !idle {
+			if reported, err = s.reportedAt(ctx, Item{Reason: src.Name}); err != nil {
+				return err
+			}
+		}
+		mayHeal := reported.IsZero() && s.Now.Sub(orZero(src.FailingSince)) < briefFailure
 		var item Item
 		switch {
-		case src.State == source.StateFailing:
+		case src.State == source.StateFailing && !mayHeal:
 			item = stalled(orZero(src.LastErrorAt), "source-failing", src.LastError)
 		case src.State == source.StatePaused:
 			item = past(*src.Paused, "source-paused", strings.TrimSuffix(src.PausedBy+": "+src.Reason, ": "))
@@ -58,13 +65,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		case len(src.RecentGaps(s.Now)) > 0:
 			item = past(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
 			item.Expires = src.Gaps[0].Found.Add(source.GapAttention)
-		case src.State == source.StateWaiting || orZero(src.Lag) > 0:
-			reported, err := s.reportedAt(ctx, Item{Reason: src.Name})
-			if err != nil {
-				return err
-			} else if reported.IsZero() {
-				continue
-			}
+		case !reported.IsZero():
 			item.QueueItem = api.QueueItem{ID: api.ItemID("source", src.Name, "catching up"), Kind: api.QueueFailure, Cause: "source",
 				Since: reported, Summary: locale.Say("queue.source_catching_up"), Page: api.Path("connections", "sources", src.Name)}
 			item.Unfinished = true

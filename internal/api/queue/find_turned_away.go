@@ -91,9 +91,9 @@ func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.
 	for _, r := range list {
 		expires := r.Expires()
 		if !r.Authenticated && forged.isChronic(r.First) {
-			if delivered, err := s.deliveredSince(ctx, r.Partner, r.Last); err != nil {
+			if until, err := s.forgedUntil(ctx, r.Partner); err != nil {
 				return err
-			} else if delivered {
+			} else if until.After(r.Last) {
 				continue
 			}
 			item.Expires = r.First // so that its end is never reported as resolved
@@ -125,7 +125,7 @@ func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.
 type series struct{ first, last time.Time }
 
 // isChronic takes the time of the next request, and reports whether the series has by then lasted for a week. Such a request
-// is listed only until the partner delivers. Otherwise anyone could keep a row open with one request a week.
+// is listed only until the partner delivers or is paused. Otherwise anyone could keep a row open with one request a week.
 func (s *series) isChronic(at time.Time) bool {
 	if at.Sub(s.last) > Window {
 		s.first = at

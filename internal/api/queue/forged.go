@@ -17,12 +17,12 @@ const settingsDelay = time.Minute
 //
 // A refusal is omitted if its reason has also occurred in each of the two weeks before the queue's window, and the partner has
 // since passed verification, over any transport, under the settings that refused it. After a certificate renewal the partner
-// passes only under new settings, so those refusals stay.
+// passes only under new settings, so those refusals stay. See forgedUntil for a partner that never delivers.
 func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery) ([]*journal.Delivery, error) {
 	if len(open) == 0 {
 		return nil, nil
 	}
-	delivered, err := s.lastDelivery(ctx, open[0].Partner)
+	delivered, err := s.forgedUntil(ctx, open[0].Partner)
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +50,16 @@ func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery) ([
 		}
 		return forged
 	}), nil
+}
+
+// forgedUntil returns the time up to which chronic unauthenticated requests in a partner's name count as forged. That is its
+// latest delivery. If it never delivers, they may all be genuine, until an operator says otherwise by pausing it.
+func (s *Search) forgedUntil(ctx context.Context, partner string) (time.Time, error) {
+	known, err := s.allPartners(ctx)
+	if p := known[partner]; err != nil || p != nil && !p.Active {
+		return s.Now, err
+	}
+	return s.lastDelivery(ctx, partner)
 }
 
 // recursWeekly reports whether requests like d were refused in each of the two weeks before the queue's window.

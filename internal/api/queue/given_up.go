@@ -128,25 +128,27 @@ func countUndelivered(ctx context.Context, tx pgx.Tx, subscription string) (n in
 	return n, nil
 }
 
+// auditEntries iterates over the entries of an action since a time, newest first.
+func (s *Search) auditEntries(ctx context.Context, err *error, action string, since time.Time) iter.Seq[*accounts.Entry] {
+	return Records(err, func(last *accounts.Entry) (page []*accounts.Entry, err error) {
+		filter := accounts.AuditFilter{Action: action, Since: since, Limit: PageSize}
+		if !last.At.IsZero() {
+			filter.Before = last
+		}
+		entries, err := s.Accounts.ListAudit(ctx, filter)
+		for i := range entries {
+			page = append(page, &entries[i])
+		}
+		return page, err
+	})
+}
+
 // addGivenUp adds to the last event of a problem what people have given up since a time, in the queue or outside it.
 func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data *problemevent.Data) (err error) {
-	entries := func(action string) iter.Seq[*accounts.Entry] {
-		return Records(&err, func(last *accounts.Entry) (page []*accounts.Entry, err error) {
-			filter := accounts.AuditFilter{Action: action, Since: since, Limit: PageSize}
-			if !last.At.IsZero() {
-				filter.Before = last
-			}
-			entries, err := s.Accounts.ListAudit(ctx, filter)
-			for i := range entries {
-				page = append(page, &entries[i])
-			}
-			return page, err
-		})
-	}
 	if data.Dismissed = n.Dismissed; n.Dismissed {
 		counted := map[string]bool{}
 		var sums []documents.Money
-		for e := range entries(api.DismissalAction) {
+		for e := range s.auditEntries(ctx, &err, api.DismissalAction, since) {
 			var d dismissal
 			// A later dismissal of an item includes the earlier ones, unless each covers only some occurrences.
 			if json.Unmarshal(e.Detail, &d) != nil || d.Problem != n.ID || counted[e.Subject] && d.Until.IsZero() {
@@ -166,7 +168,7 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 		if err != nil {
 			break
 		}
-		for e := range entries(rule.action) {
+		for e := range s.auditEntries(ctx, &err, rule.action, since) {
 			detail := surrenderDetail{Cause: data.Cause}
 			_ = json.Unmarshal(e.Detail, &detail) // without a detail, the entry names no problem that needs one
 			if s.concerns(rule, *e, detail, n) {

@@ -88,7 +88,7 @@ var Kinds = []Kind{
 	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
 	{Name: uncheckedDuplicates, Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
 	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
-	{Name: "stray_folder", Find: findStrayFolders, By: byReason, Stops: always, Ends: "moved", Dismissal: ForAWeek},
+	{Name: "stray_folder", Find: findStrayFolders, By: byReason, Stops: sometimes, Ends: "moved", Dismissal: ForAWeek},
 	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
 
 	// Acknowledgements, events and outbound messages.

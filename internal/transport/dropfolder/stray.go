@@ -2,11 +2,13 @@ package dropfolder
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
+	"reflect"
 	"strings"
 	"time"
 
@@ -21,13 +23,23 @@ const (
 	strayRefresh  = time.Hour
 )
 
-// maxStrayFolders is the number of folders that the API accepts in a report.
-const maxStrayFolders = 100
+// The numbers of folders and digests that the API accepts in a report.
+const (
+	maxStrayFolders = 100
+	maxStrayDigests = 10000
+)
 
 // strayFolder is a directory with files that belongs to no partner.
 type strayFolder struct {
-	Name  string `json:"name"`
-	Files int32  `json:"files"`
+	Name   string   `json:"name"`
+	Files  int      `json:"files"`
+	SHA256 []string `json:"sha256"`
+}
+
+// fileVersion identifies the content of a file without reading it.
+type fileVersion struct {
+	path           string
+	size, modified int64
 }
 
 // strayReporter tells the gateway of the files in directories that belong to no partner, so that they enter its work queue.
@@ -36,6 +48,7 @@ type strayReporter struct {
 	last     []strayFolder
 	reported time.Time // zero at first, so that the first report replaces that of an earlier run
 	failing  bool
+	digests  map[fileVersion]string // of the latest search
 }
 
 // reportsStrayFolders reports whether the watcher receives files, and has access to the API.
@@ -60,7 +73,7 @@ func (r *strayReporter) report(ctx context.Context) error {
 		return err
 	}
 	folders, err := r.findStray(ctx, gateway)
-	if err != nil || slices.Equal(folders, r.last) && time.Since(r.reported) < strayRefresh {
+	if err != nil || reflect.DeepEqual(folders, r.last) && time.Since(r.reported) < strayRefresh {
 		return err
 	}
 	host, hostErr := os.Hostname()
@@ -94,9 +107,11 @@ func (r *strayReporter) findStray(ctx context.Context, gateway *client.Client) (
 		}
 	}
 	folders := []strayFolder{}
+	digests := map[fileVersion]string{}
 	for _, name := range names {
-		files := countUploads(paths[name])
-		if files == 0 || len(folders) == maxStrayFolders {
+		dir := paths[name]
+		files := listUploads(dir)
+		if len(files) == 0 || len(folders) == maxStrayFolders {
 			continue
 		}
 		if partnerDirPattern.MatchString(name) {
@@ -109,18 +124,44 @@ func (r *strayReporter) findStray(ctx context.Context, gateway *client.Client) (
 			}
 		}
 		name = display.Printable(name)
-		folders = append(folders, strayFolder{Name: strings.ToValidUTF8(name[:min(len(name), 255)], ""), Files: files})
+		folder := strayFolder{Name: strings.ToValidUTF8(name[:min(len(name), 255)], ""), Files: len(files), SHA256: []string{}}
+		for _, file := range files[:min(len(files), maxStrayDigests-len(digests))] {
+			version := fileVersion{filepath.Join(dir, file.Name()), file.Size(), file.ModTime().UnixNano()}
+			digests[version] = r.digestOf(version)
+			if digests[version] != "" {
+				folder.SHA256 = append(folder.SHA256, digests[version])
+			}
+		}
+		folders = append(folders, folder)
 	}
+	r.digests = digests
 	return folders, nil
 }
 
-// countUploads returns the number of files that a Scanner would consider. An unreadable directory, such as lost+found, has none.
-func countUploads(path string) (n int32) {
-	entries, _ := os.ReadDir(path)
+// digestOf returns the SHA-256 of a file, which it reads only once. It returns "" if the file is empty or cannot be read.
+func (r *strayReporter) digestOf(file fileVersion) string {
+	if digest := r.digests[file]; digest != "" || file.size == 0 {
+		return digest
+	}
+	root, err := os.OpenRoot(filepath.Dir(file.path))
+	if err != nil {
+		return ""
+	}
+	defer root.Close()
+	digest, err := rootFS{root}.SHA256(filepath.Base(file.path))
+	if err != nil {
+		return ""
+	}
+	return hex.EncodeToString(digest)
+}
+
+// listUploads returns the files that a Scanner would consider. An unreadable directory, such as lost+found, has none.
+func listUploads(dir string) (files []fs.FileInfo) {
+	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if e.Type().IsRegular() && isCandidate(e.Name()) {
-			n++
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && isCandidate(e.Name()) {
+			files = append(files, info)
 		}
 	}
-	return n
+	return files
 }

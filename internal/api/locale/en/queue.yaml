@@ -2,6 +2,7 @@
 queue.dead_letter.one: A message of interchange {1} could not be processed.
 queue.dead_letter.other: "{0} messages of interchange {1} could not be processed."
 queue.task.given_up: Delivery to {0} has failed and is no longer retried.
+queue.task.repeated: Delivery to {0} has been started again, and has not succeeded yet.
 queue.task.unknown: Delivery to {0} has an unknown result.
 queue.unchecked_duplicates.one: An interchange was acknowledged as a duplicate of an imported reference, but may be new. Re-evaluate it to post it.
 queue.unchecked_duplicates.other: "{0} interchanges were acknowledged as duplicates of imported references, but may be new. Re-evaluate them to post them."
@@ -102,6 +103,8 @@ queue.partner_resumed: Partner {0} had been paused by {1}, and has been resumed.
 queue.unknown_user: an unknown user
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
+queue.row.left_folder.one: "1 file has been removed from the drop folder {1}, which belongs to no partner, and has not been received."
+queue.row.left_folder.other: "{0} files from the drop folder {1}, which belongs to no partner, have not been received. Some or all of them have been removed from it."
 queue.row.stray_folder.one: "1 file is waiting in the drop folder {1}, which belongs to no partner."
 queue.row.stray_folder.other: "{0} files are waiting in the drop folder {1}, which belongs to no partner."
 queue.row.source.other: "{0} messages or files are waiting. {1}"
@@ -126,13 +129,13 @@ queue.ends.arrived: When the content has been accepted, under the same reference
 queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
-queue.ends.moved: When the folder has a partner's ID as its name, or the files have been removed. It expires a week after the watcher's last report.
+queue.ends.moved: When its files have been received. Rename the folder to a partner's ID, or move the files to that partner's folder. If you delete them, dismiss the row. It expires a week after the watcher last saw the files.
 queue.ends.working: When it works again.
 queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
 queue.ends.worked_off: When a gateway has workers again, and they have cleared the backlog.
 queue.ends.assigned: When each email is assigned or dismissed.
 queue.ends.sent: When everything has been delivered.
-queue.ends.settled: When each is resent or closed.
+queue.ends.settled: When each has been resent successfully, or closed.
 queue.ends.retried: When a retry succeeds.
 queue.ends.dismissed: When you dismiss it.
 queue.ends.renewed: When there is a replacement.

@@ -6,11 +6,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/server/recovery"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // forgeForWeeks leaves AS2 requests with bad signatures, one every two days, of which four are in the queue's window.
@@ -164,4 +168,118 @@ func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPausingAPartnerThatNeverDeliversEndsItsForgedRequests(t *testing.T) {
+	t.Parallel()
+	for name, forge := range map[string]func(*rig){
+		"signatures": func(r *rig) { r.forgeForWeeks(3) },
+		"tokens": func(r *rig) {
+			for age := 16; age >= 0; age -= 2 {
+				r.turnAway("", fmt.Sprint("forged ", age), nil, time.Duration(age)*day)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			forge(r)
+			r.wantRows("refusal", "high 4")
+			r.wantEnds("")
+			r.MustApply(withSettings("state: paused", ""))
+			r.MustExec(`update partner_revision set applied_at = applied_at - interval '8 days'`)
+			r.wantRows("refusal")
+			r.wantEnds("expired 4")
+
+			r.turnAway("genuine", invoice("acme", 1), &gateway.Paused{Partner: "acme"}, 0)
+			r.wantRows("refusal", "high 1")
+		})
+	}
+}
+
+func TestARepeatedTaskKeepsItsRowUntilItHasSucceeded(t *testing.T) {
+	t.Parallel()
+	r, s := newRig(t), scenarios()["stuck_task"]
+	s.occur(r, "acme", 1)
+	id := r.wantRows("stuck_task", "high 1")[0].ID
+	r.wantEndOf(id, "")
+	r.ask("POST", "/effects/resolve", fmt.Sprintf(`{"partner": "acme", "event_id": %q, "target": "acme", "as": "repeat", "note": "not booked"}`,
+		r.One(`select event_id::text from effect where target = 'acme'`)))
+	r.wantRows("stuck_task", "high 1")
+	r.wantEndOf(id, "")
+	s.fix(r)
+	r.wantEndOf(id, "resolved")
+}
+
+func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
+	t.Parallel()
+	report := func(r *rig, files ...string) {
+		asked := api.FolderReport{Watched: "sftp1:/srv"}
+		if len(files) > 0 {
+			asked.Folders = []api.WaitingFolder{{Name: "acem", Files: int32(len(files))}}
+		}
+		for _, content := range files {
+			asked.Folders[0].SHA256 = append(asked.Folders[0].SHA256, fmt.Sprintf("%x", sha256.Sum256([]byte(content))))
+		}
+		r.must(r.first.ReportFolders(r.T.Context(), asked))
+	}
+	one, two, three := invoice("acme", 1), invoice("acme", 2), invoice("acme", 3)
+	for end, finish := range map[string]func(*rig){
+		"resolved":    func(r *rig) { r.receive("", two); r.receive("", three) },
+		"dismissed 2": func(r *rig) { r.dismiss(r.rows("stray_folder")[0]) },
+		"expired": func(r *rig) {
+			r.MustExec(`update stray_folder set reported_at = reported_at - interval '7 days';
+				update queue_notice set expires_at = expires_at - interval '7 days'`)
+		},
+	} {
+		t.Run(end, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			report(r, one, two, three[:20]) // it is still being uploaded
+			report(r, one, two, three)
+			id := r.wantRows("stray_folder", "high 3")[0].ID
+			r.wantEndOf(id, "")
+			report(r, three)
+			r.wantRows("stray_folder", "high 3")
+			r.receive("", one)
+			report(r)
+			r.wantRows("stray_folder", "high 2")
+			r.wantEndOf(id, "")
+			finish(r)
+			r.wantRows("stray_folder")
+			r.wantEndOf(id, end)
+			report(r, invoice("acme", 4))
+			r.wantRows("stray_folder", "high 1")
+		})
+	}
+}
+
+func TestABriefFailureOfASourceIsNoRow(t *testing.T) {
+	t.Parallel()
+	r, process := newRig(t), uuid.New()
+	r.MustExec(`insert into source (name, spec) values ('in', '{"name": "in", "kafka": {"topic": "edi"}}')`)
+	report := func(failing bool) {
+		src, err := r.Services.Sources.Get(t.Context(), "in")
+		r.must(err)
+		r.must(r.Services.Sources.Report(t.Context(), src, process, source.Health{Failing: failing, LastError: "down", LastErrorAt: time.Now()}, time.Hour))
+	}
+	wait := func() { r.MustExec(`update source_status set failing_since = failing_since - interval '40 seconds'`) }
+	for range 2 {
+		report(true)
+		wait()
+		r.wantRows("source")
+		report(false)
+	}
+	for range 2 {
+		report(true)
+		wait()
+	}
+	id := r.wantRows("source", "high 1")[0].ID
+	r.wantEndOf(id, "")
+
+	r.MustExec(`delete from source_status`) // a restart does not end the row
+	report(true)
+	r.wantEndOf(id, "")
+	report(false)
+	r.wantEndOf(id, "resolved")
 }

@@ -46,7 +46,7 @@ func notFound(name string) error { return fmt.Errorf("%w: %.60q", source.ErrNotF
 func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.created_at, s.changed_at,
-			t.gateways, t.failing, t.lag, t.retention, t.last_error, t.last_error_at, t.stalled,
+			t.gateways, t.failing, t.failing_since, t.lag, t.retention, t.last_error, t.last_error_at, t.stalled,
 			(select risks from source_status where source = s.name and revision = s.revision and risks is not null
 				order by reported_at desc limit 1),
 			(select json_agg(g order by found_at desc, missing) from (
@@ -57,6 +57,7 @@ func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error)
 			from source_record where source = s.name and mail is not null and resolved_at is null) m, lateral (
 			select count(*) filter (where running_until > now()) as gateways,
 				coalesce(bool_or(failing and running_until > now()), false) as failing,
+				min(failing_since) filter (where running_until > now()) as failing_since,
 				coalesce(bool_and(stalled) filter (where running_until > now()), false) as stalled,
 				(array_agg(lag order by reported_at desc) filter (where lag is not null and running_until > now()))[1] as lag,
 				(array_agg(retention_seconds order by reported_at desc) filter (where retention_seconds is not null))[1] as retention,
@@ -87,7 +88,7 @@ func scanSource(row pgx.CollectableRow) (*source.Source, error) {
 	var failing bool
 	var stored storedSpec
 	if err := row.Scan(&stored, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
-		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps,
+		&s.Gateways, &failing, &s.FailingSince, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled, &s.Risks, &s.Gaps,
 		&s.UnresolvedMail, &s.UnresolvedSince); err != nil {
 		return nil, err
 	}
@@ -186,14 +187,14 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 		errorAge = new(time.Since(h.LastErrorAt))
 	}
 	_, err := s.Pool.Exec(ctx, `
-		insert into source_status (source, process_id, revision, lag, retention_seconds, failing, last_error, last_error_at,
-			running_until, stalled, risks)
-		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval, $11, $12
+		insert into source_status as t (source, process_id, revision, lag, retention_seconds, failing, last_error, last_error_at,
+			running_until, stalled, risks, failing_since)
+		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval, $11, $12, case when $6 then now() end
 		from source where name = $1 and created_at = $10
 		for key share
 		on conflict (source, process_id) do update set revision = $3, lag = $4, retention_seconds = $5, failing = $6,
 			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until,
-			stalled = $11, risks = $12`,
+			stalled = $11, risks = $12, failing_since = case when $6 then coalesce(t.failing_since, now()) end`,
 		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created, h.Stalled,
 		h.Risks)
 	if err != nil {
