@@ -21,18 +21,17 @@ func defaultTypes() []string { return msgtype.MappedTypes() }
 // acceptedTypes returns the listed message types and those of the classes that the partner has opted in to. A partner
 // that is sent documents may also answer them.
 func (s *PartnerSpec) acceptedTypes() []string {
-	types := s.Types
+	types := slices.Clone(s.Types)
 	if s.Send != nil || s.Route.hub() != "" {
-		types = slices.Concat(types, documentAnswers)
-		sortSet(&types)
+		types = append(types, documentAnswers...)
 	}
 	for _, class := range msgtype.Classes {
 		if class.ChosenBy(s.Documents.OptIn) {
-			types = slices.Concat(types, class.Types())
-			sortSet(&types)
+			types = append(types, class.Types()...)
 		}
 	}
-	return types
+	sortSet(&types)
+	return slices.Compact(types)
 }
 
 // byClass returns the released fields of k by the name of their class.
