@@ -98,6 +98,18 @@ func (v *visit) joinLists() {
 	}
 }
 
+// acceptOnlyAgreedTypes makes the agreed types of a new partner replace the default types, as `partners add --receive`
+// does. If no type is agreed, the default applies.
+func (v *visit) acceptOnlyAgreedTypes() {
+	agreed := slices.DeleteFunc(splitList(v.field("agreed_types.receive")), func(name string) bool {
+		return name != strings.ToUpper(name) // the reader reports it, at the field where it was typed
+	})
+	if len(agreed) > 0 {
+		v.setList("types", agreed)
+	}
+	v.acceptAgreedTypes(partners.PartnerSpec{})
+}
+
 // acceptAgreedTypes extends the form so that the partner may send the types that are newly agreed. stored holds the
 // settings before the change.
 func (v *visit) acceptAgreedTypes(stored partners.PartnerSpec) {

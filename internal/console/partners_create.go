@@ -58,7 +58,7 @@ func (v *visit) partnersCreate() error {
 	}
 	d := &partnersDraft{visit: v}
 	v.joinLists()
-	v.acceptAgreedTypes(partners.Defaults())
+	v.acceptOnlyAgreedTypes()
 	certificates, err := d.certificates()
 	if err != nil {
 		return err

@@ -73,7 +73,7 @@ func TestNewPartnerFormSetsUpBothDirections(t *testing.T) {
 	if !p.Testing || p.Send.By != "as2" || fmt.Sprint(d.spec("elm").AgreedTypes) != "{[880 INVOIC ORDCHG RECADV] [ORDERS]}" {
 		t.Errorf("testing %t, sending by %q, agreed %v", p.Testing, p.Send.By, d.spec("elm").AgreedTypes)
 	}
-	for _, name := range []string{"880", "DESADV", "ORDCHG", "RECADV"} {
+	for _, name := range []string{"880", "INVOIC", "ORDCHG", "RECADV"} {
 		if !slices.Contains(p.Types, name) {
 			t.Errorf("%s is not among the accepted types %v", name, p.Types)
 		}
@@ -110,6 +110,28 @@ func TestNewPartnerFormSetsUpBothDirections(t *testing.T) {
 	d.taken("/partners/_new", form)
 	if p := d.storedPartner("oak"); p.Send.SFTP == nil || p.Send.SFTP.Host != "oak.example:22" || d.One(`select count(*)::text from partner_token where partner_id = 'oak'`) != "0" {
 		t.Errorf("the partner of a source sends by %+v, or has a token", p.Send)
+	}
+}
+
+func TestNewPartnerAcceptsOnlySelectedTypes(t *testing.T) {
+	t.Parallel()
+	d := stageDesk(t)
+	const common = "organisation=north&stage=testing&transport=source&send.by=auto&send.format=none&"
+	for id, c := range map[string]struct {
+		selected string
+		want     []string
+	}{
+		"invoices": {"810", []string{"810"}},
+		"orders":   {"850", []string{"850", "860", "ORDCHG", "ORDERS", "UBL-ORDER", "UBL-ORDERCHANGE"}}, // the whole class
+		"nothing":  {"", partners.Defaults().Types},
+	} {
+		d.taken("/partners/_new", formOf(t, common+"id="+id+"&agreed_types.receive="+c.selected))
+		if got := d.storedPartner(id).Types; !slices.Equal(got, c.want) {
+			t.Errorf("selecting %q accepts %v, want %v", c.selected, got, c.want)
+		}
+	}
+	if got := d.refusedFields("/partners/_new", formOf(t, common+"id=typo&agreed_types.receive=invoic")); got != "agreed_types.receive" {
+		t.Errorf("a type in lower case marks %q", got)
 	}
 }
 

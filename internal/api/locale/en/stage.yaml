@@ -79,7 +79,7 @@ partners.stage.means.live: Its first invoice is a real one. A live partner canno
 partners.group.stage: Testing and agreed documents
 partners.field.stage: Stage
 partners.field.agreed_types.receive: The partner sends us
-partners.hint.agreed_types.receive: Each selected type is accepted from the partner, and must be tested before going live.
+partners.hint.agreed_types.receive: Each selected type is accepted from the partner, and must be tested before going live. If you select none for a new partner, invoices and despatch advices are accepted in any format.
 partners.field.agreed_types.send: We send the partner
 partners.hint.agreed_types.send: Each selected type must be tested before going live. XML is not offered, because it cannot be marked as test data.
 partners.awaits_certificate: No message can be exchanged until the partner's certificate is added. Ask the partner for it, and confirm its fingerprint by phone.
