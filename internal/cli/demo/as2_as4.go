@@ -251,7 +251,7 @@ func (d *demo) overAS4() error {
 	var first []byte
 	for i, heading := range []string{
 		as4Partner + " sends a despatch advice over AS4, signed and encrypted",
-		"It misses the receipt and sends the advice again",
+		"It misses the receipt and sends the despatch advice again",
 	} {
 		d.heading("%s", heading)
 		c, err := as4.Compose(u, []as4.Payload{payload},

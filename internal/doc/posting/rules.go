@@ -152,8 +152,8 @@ var arrivalRules = []Rule{
 		},
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, suspicionUncompared, identity.Reason{Code: "lookup-limit", Text: "Its interchange has over 100,000 " +
-				"package and delivery note numbers, or one of its numbers is on 1,000 earlier advices. Ask the partner " +
-				"for smaller interchanges or unique numbers."})
+				"package and delivery note numbers, or one of its numbers is on 1,000 earlier despatch advices. " +
+				"Ask the partner for smaller interchanges or unique numbers."})
 		},
 	},
 	{
@@ -166,12 +166,13 @@ var arrivalRules = []Rule{
 	{
 		Name: "advice-after-cancellation", Action: Reissue,
 		When: "It is a newer despatch advice with the number of one that was posted and then cancelled. It has other " +
-			"content, and resembles no live advice.",
+			"content, and resembles no live despatch advice.",
 		applies: (*situation).correctsCancelledAdvice,
 	},
 	{
 		Name: "shipment-already-announced", Action: Hold,
-		When:    "It is a despatch advice that repeats a package, delivery note or load of a live advice with another number.",
+		When: "It is a despatch advice that repeats a package, delivery note or load of a live despatch advice with " +
+			"another number.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.RepeatedShipment) },
 		detail:  (*situation).holdSuspect,
 	},
@@ -214,7 +215,7 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "revision-repeats-other-shipment", Action: Hold,
-		When:    "It is a version of one despatch advice, and repeats goods of a second live advice.",
+		When:    "It is a version of one despatch advice, and repeats goods of a second live despatch advice.",
 		applies: func(s *situation) bool { return s.secondShipment() != nil },
 		detail:  func(s *situation, d *Decision) { s.hold(d, identity.RepeatedShipment) },
 	},

@@ -26,11 +26,12 @@ var driftRules = []Rule{
 	},
 	{
 		Name: "drift-repeats-shipment", Action: Refuse,
-		When:    "It replaces a despatch advice of the original payload, and repeats goods of another advice that stays live.",
+		When: "It replaces a despatch advice of the original payload, and repeats goods of another despatch advice " +
+			"that stays live.",
 		applies: func(s *situation) bool { return s.replacesPayload() && s.secondShipment() != nil },
 		detail: func(s *situation, d *Decision) {
-			d.Refusal = fmt.Sprintf("despatch advice %s repeats a package or delivery note of another live advice: use "+
-				"complete, and then review the advice on its own", s.Facts.Number)
+			d.Refusal = fmt.Sprintf("despatch advice %s repeats a package or delivery note of another live despatch "+
+				"advice: use complete, and then review despatch advice %[1]s on its own", s.Facts.Number)
 		},
 	},
 	{

@@ -35,8 +35,8 @@ var releaseRules = []Rule{
 	},
 	{
 		Name: "release-repeats-unseen-advice", Action: Refuse,
-		When: "It is a despatch advice, and another that the review does not show has announced its packages since " +
-			"it was held.",
+		When: "It is a despatch advice, and another despatch advice that the review does not show has announced " +
+			"its packages since it was held.",
 		applies: func(s *situation) bool { return s.unseenShipment() != nil && !s.repeatsLiveMatch() },
 		detail: func(s *situation, d *Decision) {
 			d.Refusal = fmt.Sprintf("despatch advice %s has announced the same packages since %s was held: use "+

@@ -4,8 +4,8 @@ queue.dead_letter.other: "{0} messages of interchange {1} could not be processed
 queue.task.given_up: Delivery to {0} has failed and is no longer retried.
 queue.task.repeated: Delivery to {0} has been started again, and has not succeeded yet.
 queue.task.unknown: Delivery to {0} has an unknown result.
-queue.unchecked_duplicates.one: An interchange was acknowledged as a duplicate of an imported reference, but may be new. Re-evaluate it to post it.
-queue.unchecked_duplicates.other: "{0} interchanges were acknowledged as duplicates of imported references, but may be new. Re-evaluate them to post them."
+queue.unchecked_duplicates.one: An interchange was acknowledged as a retry because its reference was imported, but it may be new. Re-evaluate it to post it.
+queue.unchecked_duplicates.other: "{0} interchanges were acknowledged as retries because their references were imported, but they may be new. Re-evaluate them to post them."
 queue.parked.one: 1 event has not reached {1}, which rejected it.
 queue.parked.other: "{0} events have not reached {1}, which rejected them."
 queue.parked_document.one: This document has not reached {1}, which rejected it.
