@@ -49,3 +49,42 @@ func TestInstallerUsesOnlyHelm4FromPath(t *testing.T) {
 		}
 	}
 }
+
+// Debian 12 has promtool in the package prometheus, and Debian 13 in a separate package. Not parallel, as above.
+func TestInstallerFindsPromtoolInEitherDebianPackage(t *testing.T) {
+	// The installer would prefer the machine's own programs, so they are hidden from its `command -v`.
+	startup := filepath.Join(t.TempDir(), "startup")
+	const hide = `command() { [[ $2 != promtool ]] && builtin command "$@"; }`
+	if err := os.WriteFile(startup, []byte(hide), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("BASH_ENV", startup)
+
+	// Each package is a file that lists its programs.
+	for release, packages := range map[string]map[string]string{
+		"Debian 12": {"prometheus": "prometheus promtool"},
+		"Debian 13": {"prometheus": "prometheus", "promtool": "promtool"},
+	} {
+		t.Run(release, func(t *testing.T) {
+			mirror := t.TempDir()
+			for name, programs := range packages {
+				if err := os.WriteFile(filepath.Join(mirror, name+".deb"), []byte(programs), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			t.Setenv("MIRROR", mirror)
+			bin := installTool(t, "prometheus", map[string]string{
+				"sudo":      "exit 1",
+				"apt-cache": `for name; do :; done; [ -f "$MIRROR/$name.deb" ] && echo "Package: $name"`,
+				"apt-get": `[ "$1" = download ] || exit 0
+					for name; do case $name in prom*) cp "$MIRROR/$name.deb" . || exit 100;; esac; done`,
+				"dpkg-deb": `mkdir -p "$3/usr/bin" && for name in $(cat "$2"); do touch "$3/usr/bin/$name"; done`,
+			})
+			for _, name := range []string{"prometheus", "promtool"} {
+				if _, err := os.Stat(filepath.Join(bin, "prometheus", name)); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+}
