@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/gateway"
@@ -103,17 +104,20 @@ func (f *rowFile) parseHeader(names []string) error {
 	return nil
 }
 
-// resembled returns the known column that an unknown name may stand for, or "". The name is a misspelling, or shares a word with
-// a column that the header lacks, as is_test does with test.
+// resembled returns the known column that an unknown name may stand for, or "". The name is a misspelling, or has a word of
+// a column that the header lacks, as is_test and testflag have test. That word may also begin or end a compound.
 func resembled(name string, known, header []string) string {
 	if nearest := partners.Nearest(name, known); nearest != "" {
 		return nearest
 	}
-	words := strings.Split(name, "_")
+	words := strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	words = append(words, strings.Join(words, ""))
 	for _, column := range known {
 		inHeader := slices.ContainsFunc(header, func(cell string) bool { return textfile.ColumnName(cell) == column })
 		sharesWord := slices.ContainsFunc(strings.Split(column, "_"), func(word string) bool {
-			return len(word) > len("id") && slices.Contains(words, word)
+			return len(word) > len("id") && slices.ContainsFunc(words, func(compound string) bool {
+				return strings.HasPrefix(compound, word) || strings.HasSuffix(compound, word)
+			})
 		})
 		if !inHeader && sharesWord {
 			return column

@@ -65,7 +65,9 @@ func TestKeyFileVariationsGiveTheSameRows(t *testing.T) {
 }
 
 func TestAColumnThatMayStandForAMissingOneIsRefused(t *testing.T) {
-	for name, meant := range map[string]string{"is_test": "test", "Test Flag": "test", "sha256": "payload_sha256", "received": "received_at"} {
+	for name, meant := range map[string]string{"is_test": "test", "Test Flag": "test", "sha256": "payload_sha256", "received": "received_at",
+		"TestFlag": "test", "TestIndicator": "test", "testmode": "test", "Testkennzeichen": "test",
+		"SHA-256": "payload_sha256", "sha256sum": "payload_sha256"} {
 		_, err := readRows("keys.csv", strings.NewReader("partner,kind,"+name+"\n"))
 		if err == nil || !strings.Contains(err.Error(), "did you mean "+meant) {
 			t.Errorf("%s: %v", name, err)
