@@ -111,7 +111,7 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	switch {
 	case !response.OK():
 		sent.Evidence = response.Evidence()
-		err := channel.RetryAfter(fmt.Errorf("%s returned %s", r.URL.Host, response), response.Header)
+		err := channel.RetryAfter(fmt.Errorf("%s returned %s", r.URL.Host, response.Explained()), response.Header)
 		if wire.Taken(response.Status) {
 			return sent, fmt.Errorf("%w: %w", ErrLost, err)
 		}
@@ -127,7 +127,8 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	sent.Evidence = mdnEntity(response.Header, response.Body)
 	err = s.judge(p, o, sent, response.Header, response.Body)
 	if sent.Notification == nil && !isMultipart(response.Header) {
-		return sent, fmt.Errorf("%w; the partner returned %s", err, response)
+		return sent, fmt.Errorf("%w; the partner returned %s. The URL may not be its AS2 endpoint, or it may send no MDNs, or only "+
+			"asynchronous ones. Ask the partner whether it has the message, and check as2.send.mdn", err, response)
 	}
 	return sent, err
 }

@@ -37,7 +37,7 @@ func (a *Answered) read() error {
 	case a.faultReason() != "":
 		return fmt.Errorf("the partner returned HTTP %d with a SOAP Fault: %.600q", r.Status, a.faultReason())
 	case a.SOAP == nil:
-		return fmt.Errorf("the partner returned %s", r)
+		return fmt.Errorf("the partner returned %s", r.Explained())
 	}
 	return fmt.Errorf("%w; the partner returned %s", err, r)
 }

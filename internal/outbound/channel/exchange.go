@@ -87,5 +87,25 @@ func (r *Response) String() string {
 	return fmt.Sprintf("HTTP %d: %.400q", r.Status, display.Readable(text))
 }
 
+// Explained describes a response that has neither an MDN nor an ebMS signal, and names the likely causes of its status.
+func (r *Response) Explained() string {
+	var causes string
+	switch status := r.Status; {
+	case status/100 == 3:
+		causes = "Redirects are not followed: the endpoint may have moved, or a proxy may ask for a login. Ask the partner for the final URL"
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		causes = "Check the HTTP credentials and the client certificate, and ask the partner whether it allows your IP address and knows your ID"
+	case status == http.StatusNotFound, status == http.StatusMethodNotAllowed:
+		causes = "The URL may be wrong, or the partner's endpoint may not be running"
+	case status == http.StatusUnsupportedMediaType:
+		causes = "The URL may belong to another protocol, or the partner may not accept the content type, encryption or compression"
+	case status/100 == 5:
+		causes = "The partner's server or its proxy has failed. If that lasts, ask the partner for the error in its log"
+	default:
+		return r.String()
+	}
+	return r.String() + ". " + causes
+}
+
 // OneLine collapses the white space in a partner's text, because only the first line of an error is shown.
 func OneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
