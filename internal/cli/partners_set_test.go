@@ -90,4 +90,9 @@ func TestSheetAsksAnAS4PartnerForWhatSendingNeeds(t *testing.T) {
 	g.must(nil, "partners", "set", "acme", "as4.url=https://as4.acme.example/as4", "route.as4.service=s", "route.as4.action=a",
 		"route.as4.agreement=urn:acme:inbound", "send.by=none", "send.repeat_within=3d")
 	check("72 hours", "| eb:AgreementRef | `urn:acme:inbound` |")
+
+	g.must(nil, "partners", "add", "bolt", "--organisation", "north", "--identifier", "14:9520001000027")
+	g.must(nil, "partners", "set", "acme", "speaks_for=bolt")
+	g.must(nil, "partners", "set", "bolt", "route.via=acme", "send.by=via", "send.repeat_within=5d")
+	check("120 hours")
 }

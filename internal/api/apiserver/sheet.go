@@ -52,7 +52,14 @@ func (c *call) partnerSheet() error {
 	if s.AS2 != nil {
 		s.AS2.MaxBytes = cmp.Or(front.MaxAS2, front.MaxBody)
 	}
-	s.AS4, s.Route = overAS4(p, front.URL()), sheetRoute(p)
+	var known []*partners.Partner
+	if p.AS4 != nil && len(p.SpeaksFor) > 0 {
+		if known, err = c.api.Partners.List(c.ctx()); err != nil {
+			return err
+		}
+	}
+	s.AS4 = overAS4(p, known, front.URL())
+	s.Route = sheetRoute(p)
 	if cert := front.Certificate(); cert != nil {
 		s.Server = &api.SheetServer{Subject: cert.Subject.String(), Fingerprint: partners.Fingerprint(cert), Until: cert.NotAfter.UTC()}
 	}

@@ -37,8 +37,9 @@ func overAS2(p *partners.Partner, ours []string, url string) *api.SheetAS2 {
 	return s
 }
 
-// overAS4 is what a partner has to know of AS4; nil where it does not use it.
-func overAS4(p *partners.Partner, url string) *api.SheetAS4 {
+// overAS4 is what a partner has to know of AS4; nil where it does not use it. A hub must eliminate duplicates for the longest
+// period of the known partners behind it.
+func overAS4(p *partners.Partner, known []*partners.Partner, url string) *api.SheetAS4 {
 	a := p.AS4
 	if a == nil {
 		return nil
@@ -46,7 +47,13 @@ func overAS4(p *partners.Partner, url string) *api.SheetAS4 {
 	s := &api.SheetAS4{URL: url + "/as4", Profile: a.Profile, From: a.From, To: a.To, Agreement: a.Agreement, AgreementType: a.AgreementType,
 		Services: append([]partners.AS4Service{}, a.Services...), Signatures: a.Signatures, RSABits: p.FewestRSA(partners.AS4Sign), Encrypted: a.Unencrypted == partners.AS4Refuse,
 		MPC: a.MPC, SHA1: a.SHA1 == partners.AS4Accept, CBC: a.CBC == partners.AS4Accept, Errors: a.Errors, Token: a.Token}
-	s.RepeatHours = int(math.Ceil(cmp.Or(p.Send.RepeatWithin, outbound.RepeatInterchangeWithin).Hours()))
+	period := cmp.Or(p.Send.RepeatWithin, outbound.RepeatInterchangeWithin)
+	for _, other := range known {
+		if other.Routing != nil && other.Routing.Via == p.ID {
+			period = max(period, other.Send.RepeatWithin)
+		}
+	}
+	s.RepeatHours = int(math.Ceil(period.Hours()))
 	s.Sends = sheetAS4Send(p)
 	return s
 }

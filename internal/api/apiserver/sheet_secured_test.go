@@ -30,7 +30,7 @@ func TestSheetSaysAllSettings(t *testing.T) {
 				URL: "https://acme.example/as4", Reply: partners.AS4Service{Service: "urn:acme"}}}}
 	}
 	told := func(p *partners.Partner) string {
-		text, err := json.Marshal([]any{overAS2(p, []string{"NORTH"}, ""), overAS4(p, "")})
+		text, err := json.Marshal([]any{overAS2(p, []string{"NORTH"}, ""), overAS4(p, nil, "")})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func TestSheetSaysAllSettings(t *testing.T) {
 			t.Errorf("got %d", got)
 		}
 		p.AS2.OldAlgorithms = []string{"rsa-1024"}
-		if as2, as4 := overAS2(p, []string{"NORTH"}, ""), overAS4(p, ""); as2.RSABits != 1024 || as4.RSABits != 2048 {
+		if as2, as4 := overAS2(p, []string{"NORTH"}, ""), overAS4(p, nil, ""); as2.RSABits != 1024 || as4.RSABits != 2048 {
 			t.Errorf("got %d over AS2, %d over AS4", as2.RSABits, as4.RSABits)
 		}
 	})

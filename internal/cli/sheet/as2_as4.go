@@ -88,6 +88,10 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 		"status is 408 or 5xx, resend the same content with the same Message-ID after 5, 10, 20, 40 minutes "+
 		"and so on, for up to %d days. The message is processed once, and each copy gets the original response. An "+
 		"MDN is final: after `processed/error`, send the corrected message with a new Message-ID.", s.Limits.RetryDays)
+	if v.Sends != nil {
+		line("\nIf your response to one of our messages is lost, we send the message again with the same Message-ID and content. " +
+			"**Eliminate duplicates** by Message-ID or control reference, or your application gets the document twice.")
+	}
 }
 
 // compressedMICs describe what the MIC of a compressed, unsigned message covers.
