@@ -3,8 +3,8 @@
 alter table source_status add column failing_since timestamptz;
 
 alter table stray_folder
-    add column digests bytea[] not null default '{}', -- SHA-256 of the files in the folder
-    add column removed bytea[] not null default '{}'; -- and of those that have left it
+    add column digests jsonb not null default '{}', -- the SHA-256 of the files in the folder, by file name
+    add column removed jsonb not null default '{}'; -- the same for the files that have left it
 
 -- +goose Down
 alter table stray_folder drop column digests, drop column removed;

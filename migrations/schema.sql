@@ -2126,8 +2126,8 @@ CREATE TABLE public.stray_folder (
     since timestamp with time zone DEFAULT now() NOT NULL,
     reported_at timestamp with time zone DEFAULT now() NOT NULL,
     grown_at timestamp with time zone DEFAULT now() NOT NULL,
-    digests bytea[] DEFAULT '{}'::bytea[] NOT NULL,
-    removed bytea[] DEFAULT '{}'::bytea[] NOT NULL
+    digests jsonb DEFAULT '{}'::jsonb NOT NULL,
+    removed jsonb DEFAULT '{}'::jsonb NOT NULL
 );
 
 CREATE TABLE public.subscription (

@@ -16,6 +16,6 @@ type FolderReport struct {
 type WaitingFolder struct {
 	Name  string `json:"name" maxLength:"255"`
 	Files int32  `json:"files"`
-	// The digests of up to 10,000 of its files, in hexadecimal. A file that leaves the folder is counted until a payload with its digest is received
-	SHA256 []string `json:"sha256,omitempty"`
+	// The digests of up to 10,000 of its files in hexadecimal, by file name. A file that leaves the folder is counted until it is received
+	SHA256 map[string]string `json:"sha256,omitempty"`
 }

@@ -3,6 +3,9 @@
 package stops_test
 
 import (
+	"archive/zip"
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 
@@ -36,5 +39,21 @@ func strayFolders() []scenario {
 		})
 	}
 	deleted.recover = resend
-	return []scenario{named("misspelt", "acem", new(string)), named("invalid-name", "Acme GmbH", new(string)), deleted}
+	var wrappedRoot string
+	wrapped := named("wrapped-files", "acem", &wrappedRoot)
+	wrapped.inCI = true
+	wrapped.send = func(r *rig, n int) { // no file has the digest of its interchange
+		content := []byte("\ufeff" + invoice(n) + "\r\n")
+		if n%2 == 0 {
+			var archive bytes.Buffer
+			w := zip.NewWriter(&archive)
+			member, err := w.Create("invoice.edi")
+			must(r.t, err)
+			_, err = member.Write(content)
+			must(r.t, errors.Join(err, w.Close()))
+			content = archive.Bytes()
+		}
+		testkit.WriteFile(r.t, filepath.Join(wrappedRoot, "acem", "Rechnung für "+number(n)), content)
+	}
+	return []scenario{wrapped, named("misspelt", "acem", new(string)), named("invalid-name", "Acme GmbH", new(string)), deleted}
 }

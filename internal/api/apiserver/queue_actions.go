@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
@@ -147,15 +148,16 @@ func (c *call) describeDismissal(items []queue.Item) (api.QueueDismissed, error)
 
 func (c *call) reportStrayFolders() error {
 	report := api.FolderReport{Folders: []api.WaitingFolder{}}
-	if err := c.decodeUpTo(1<<20, &report); err != nil {
+	if err := c.decodeUpTo(8<<20, &report); err != nil {
 		return err
 	}
-	invalidDigest := func(text string) bool {
-		digest, err := hex.DecodeString(text)
-		return err != nil || len(digest) != sha256.Size
-	}
 	invalid := func(f api.WaitingFolder) bool {
-		return f.Name == "" || len(f.Name) > 255 || f.Files < 1 || len(f.SHA256) > api.MaxWaitingDigests || slices.ContainsFunc(f.SHA256, invalidDigest)
+		for name, text := range f.SHA256 {
+			if digest, err := hex.DecodeString(text); err != nil || len(digest) != sha256.Size || strings.ContainsRune(name, 0) {
+				return true
+			}
+		}
+		return f.Name == "" || len(f.Name) > 255 || f.Files < 1 || len(f.SHA256) > api.MaxWaitingDigests
 	}
 	if report.Watched == "" || len(report.Watched) > 1000 || len(report.Folders) > api.MaxWaitingFolders || slices.ContainsFunc(report.Folders, invalid) {
 		return notAsAsked(fmt.Sprintf("a report needs watched (up to 1,000 bytes) and at most %d folders, each with a name (up to 255 bytes), "+

@@ -3,6 +3,7 @@ package queue
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,29 +15,27 @@ import (
 
 // ReportFolders replaces the stray folders of one watched directory, and remembers the digests of the files that have left
 // them. It also deletes the folders that no watcher has reported for a week.
-//
-// A digest also changes while its file is being uploaded, so files count as removed only if their number has fallen.
 func (q *Queue) ReportFolders(ctx context.Context, report api.FolderReport) error {
 	var batch pgx.Batch
 	batch.Queue(`delete from stray_folder where reported_at < now() - $1::interval`, Window)
 	names := []string{}
 	for _, f := range report.Folders {
 		names = append(names, f.Name)
+		digests := map[string]string{}
+		for name, digest := range f.SHA256 {
+			digests[name] = strings.ToLower(digest)
+		}
 		batch.Queue(`
-			insert into stray_folder as f (watched, name, files, digests)
-			values ($1, $2, $3, array(select decode(digest, 'hex') from unnest($4::text[]) as digest))
+			insert into stray_folder as f (watched, name, files, digests) values ($1, $2, $3, $4)
 			on conflict (watched, name) do update
-			set files = $3, digests = excluded.digests, reported_at = now(),
-				grown_at = case when $3 > f.files then now() else f.grown_at end,
-				removed = array(
-					select unnest(case when $3 < f.files then f.removed || f.digests else f.removed end)
-					except select unnest(excluded.digests) limit $5)`,
-			report.Watched, f.Name, f.Files, f.SHA256, api.MaxWaitingDigests)
+			set files = $3, digests = $4, removed = (f.removed || f.digests) - array(select jsonb_object_keys($4)),
+				reported_at = now(), grown_at = case when $3 > f.files then now() else f.grown_at end`,
+			report.Watched, f.Name, f.Files, digests)
 	}
 	batch.Queue(`
 		update stray_folder set files = 0, digests = '{}', removed = removed || digests, reported_at = now()
 		where watched = $1 and name <> all($2) and files > 0`, report.Watched, names)
-	if err := q.services.Feed.Pool.SendBatch(ctx, &batch).Close(); err != nil {
+	if err := q.services.Journal.Pool.SendBatch(ctx, &batch).Close(); err != nil {
 		return fmt.Errorf("store the report of a folder watcher: %w", err)
 	}
 	return nil
@@ -50,13 +49,24 @@ type strayFolder struct {
 }
 
 // findStrayFolders finds the files that were put in a drop folder that belongs to no partner, until they are received.
+//
+// The journal has the digest of each interchange, which need not be that of its file. So a file has also arrived if a delivery
+// has its name, and a transport ID that ends with its digest; see dedup.DroppedFileID.
 func findStrayFolders(ctx context.Context, s *Search) error {
-	folders, err := pgrows.All(ctx, s.Feed.Pool, pgx.RowToStructByPos[strayFolder], `
+	folders, err := pgrows.All(ctx, s.Journal.Pool, pgx.RowToStructByPos[strayFolder], `
 		select watched, name, files, (
-			select count(distinct digest) from unnest(removed) as digest where not exists (
-				select from (
-					select payload_sha256, verdict from delivery where substr(payload_sha256, 1, 7) = substr(digest, 1, 7) offset 0) as d
-				where d.payload_sha256 = digest and d.verdict <> 'refused')),
+			select count(*) from (
+				select value from jsonb_each_text(removed) group by value
+				having not bool_or(exists (
+					select from (
+						select payload_sha256, verdict from delivery
+						where substr(payload_sha256, 1, 7) = substr(decode(value, 'hex'), 1, 7) offset 0) as d
+					where d.payload_sha256 = decode(value, 'hex') and d.verdict <> 'refused'
+				) or exists (
+					select from (
+						select transport_id, verdict from delivery where filename <> '' and upper(filename) collate "C" = upper(key) offset 0) as d
+					where right(d.transport_id, length(value)) = value and d.verdict <> 'refused'))
+				except select value from jsonb_each_text(digests)) as missing),
 			since, reported_at, grown_at
 		from stray_folder where reported_at > $1`, s.Now.Add(-Window))
 	if err != nil {
@@ -77,7 +87,7 @@ func findStrayFolders(ctx context.Context, s *Search) error {
 			s.Add(item)
 			continue
 		}
-		if _, err := s.Feed.Pool.Exec(ctx, `delete from stray_folder where (watched, name, reported_at) = ($1, $2, $3)`,
+		if _, err := s.Journal.Pool.Exec(ctx, `delete from stray_folder where (watched, name, reported_at) = ($1, $2, $3)`,
 			f.Watched, f.Name, f.Reported); err != nil {
 			return fmt.Errorf("forget a stray folder: %w", err)
 		}

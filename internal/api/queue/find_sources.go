@@ -30,6 +30,18 @@ func failureOfSource(kind string, src *source.Source, at time.Time, cause, detai
 		Diagnosis: status.DiagnosisOf(&journal.Diagnosis{Cause: cause, Detail: detail}), Page: api.Path("connections", "sources", src.Name)}
 }
 
+// healingTime returns how long a source may fail before that is a problem. It includes a second poll, unless polls are rare.
+func healingTime(src *source.Source) time.Duration {
+	var poll time.Duration
+	switch { // the stored intervals are valid
+	case src.SFTP != nil:
+		poll, _ = time.ParseDuration(src.SFTP.Poll)
+	case src.IMAP != nil:
+		poll, _ = time.ParseDuration(src.IMAP.Poll)
+	}
+	return briefFailure + min(poll, 10*time.Minute)
+}
+
 // findStalledSources finds the sources that are not consuming, or that have recently missed messages. Each source is one
 // problem, whatever its state. Once that is reported, it stays open until the backlog is gone.
 func findStalledSources(ctx context.Context, s *Search) error {
@@ -51,7 +63,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 				return err
 			}
 		}
-		mayHeal := reported.IsZero() && s.Now.Sub(orZero(src.FailingSince)) < briefFailure
+		mayHeal := reported.IsZero() && s.Now.Sub(orZero(src.FailingSince)) < healingTime(src)
 		var item Item
 		switch {
 		case src.State == source.StateFailing && !mayHeal:

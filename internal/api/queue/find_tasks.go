@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"iter"
+	"time"
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
@@ -18,7 +19,11 @@ func findStuckTasks(ctx context.Context, s *Search) (err error) {
 		s.Add(itemOfTask(t, t.State.String()))
 	}
 	type destination struct{ partner, target string }
-	repeated := map[destination]map[string]string{} // the former state, by event ID
+	type repetition struct {
+		was string // the former state
+		at  time.Time
+	}
+	repeated := map[destination]map[string]repetition{} // the latest, by event ID
 	for e := range s.auditEntries(ctx, &err, "effect.resolved", s.Now.Add(-Window)) {
 		var d struct{ Target, Was, As string }
 		if json.Unmarshal(e.Detail, &d) != nil || d.As != "repeat" {
@@ -26,15 +31,16 @@ func findStuckTasks(ctx context.Context, s *Search) (err error) {
 		}
 		to := destination{e.Partner, d.Target}
 		if repeated[to] == nil {
-			repeated[to] = map[string]string{}
+			repeated[to] = map[string]repetition{}
 		}
-		repeated[to][e.Subject] = cmp.Or(repeated[to][e.Subject], d.Was) // the latest comes first
+		repeated[to][e.Subject] = cmp.Or(repeated[to][e.Subject], repetition{d.Was, e.At})
 	}
-	for to, states := range repeated {
+	for to, events := range repeated {
 		unfinished := outbox.EffectFilter{Partner: to.partner, Target: to.target, States: []outbox.State{outbox.Pending, outbox.Started}}
 		for t := range s.tasks(ctx, &err, unfinished) {
-			if was, found := states[t.Event.String()]; found {
-				item := itemOfTask(t, was)
+			if r, found := events[t.Event.String()]; found {
+				item := itemOfTask(t, r.was)
+				item.Expires = r.at.Add(Window)
 				item.Summary = locale.Say("queue.task.repeated", t.Target)
 				item.words = item.Summary
 				s.Add(item)

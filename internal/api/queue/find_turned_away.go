@@ -86,14 +86,18 @@ func (s *Search) isSettled(ctx context.Context, r *refusals.Stored) (bool, error
 // addTurnedAway adds the item for the refusals of one partner and reason, which are ordered oldest first.
 func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.Stored) error {
 	item := Item{QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "partner", Risk: "medium", Partner: list[0].Partner}}
+	paused, err := s.pausedSince(ctx, item.Partner)
+	if err != nil {
+		return err
+	}
 	var latest *refusals.Stored
 	var forged series
 	for _, r := range list {
 		expires := r.Expires()
 		if !r.Authenticated && forged.isChronic(r.First) {
-			if until, err := s.forgedUntil(ctx, r.Partner); err != nil {
+			if delivered, err := s.deliveredSince(ctx, r.Partner, r.Last); err != nil {
 				return err
-			} else if until.After(r.Last) {
+			} else if delivered || r.First.After(paused) {
 				continue
 			}
 			item.Expires = r.First // so that its end is never reported as resolved
@@ -125,7 +129,8 @@ func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.
 type series struct{ first, last time.Time }
 
 // isChronic takes the time of the next request, and reports whether the series has by then lasted for a week. Such a request
-// is listed only until the partner delivers or is paused. Otherwise anyone could keep a row open with one request a week.
+// is listed only until the partner delivers, and not if it came during a pause.
+// Otherwise anyone could keep a row open with one request a week.
 func (s *series) isChronic(at time.Time) bool {
 	if at.Sub(s.last) > Window {
 		s.first = at

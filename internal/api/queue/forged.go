@@ -17,34 +17,37 @@ const settingsDelay = time.Minute
 //
 // A refusal is omitted if its reason has also occurred in each of the two weeks before the queue's window, and the partner has
 // since passed verification, over any transport, under the settings that refused it. After a certificate renewal the partner
-// passes only under new settings, so those refusals stay. See forgedUntil for a partner that never delivers.
+// passes only under new settings, so those refusals stay. It is also omitted if it came during the current pause.
 func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery) ([]*journal.Delivery, error) {
 	if len(open) == 0 {
 		return nil, nil
 	}
-	delivered, err := s.forgedUntil(ctx, open[0].Partner)
+	delivered, err := s.lastDelivery(ctx, open[0].Partner)
 	if err != nil {
 		return nil, err
 	}
+	paused, err := s.pausedSince(ctx, open[0].Partner)
+	if err != nil {
+		return nil, err
+	}
+	suspect := func(d *journal.Delivery) bool { return d.Received.Before(delivered) || d.Received.After(paused) }
 	chronic := map[string]bool{} // by reason
 	var changed time.Time
 	for _, d := range open {
-		if _, known := chronic[d.Outcome]; known || !d.Received.Before(delivered) {
+		if _, known := chronic[d.Outcome]; known || !suspect(d) {
 			continue
 		}
 		if chronic[d.Outcome], err = s.recursWeekly(ctx, d); err != nil {
 			return nil, err
 		}
 		if chronic[d.Outcome] && changed.IsZero() {
-			revisions, err := s.Partners.History(ctx, d.Partner, 0, 1)
-			if err != nil || len(revisions) == 0 {
-				return open, err
+			if changed, err = s.settingsInForceSince(ctx, d.Partner); err != nil {
+				return nil, err
 			}
-			changed = revisions[0].Applied.Add(settingsDelay)
 		}
 	}
 	return slices.DeleteFunc(open, func(d *journal.Delivery) bool {
-		forged := chronic[d.Outcome] && d.Received.After(changed) && d.Received.Before(delivered)
+		forged := chronic[d.Outcome] && d.Received.After(changed) && suspect(d)
 		if forged {
 			s.expired[Item{kind: s.kind, Reason: d.Outcome, QueueItem: api.QueueItem{Partner: d.Partner}}.problemID()] = true
 		}
@@ -52,14 +55,23 @@ func (s *Search) withoutForged(ctx context.Context, open []*journal.Delivery) ([
 	}), nil
 }
 
-// forgedUntil returns the time up to which chronic unauthenticated requests in a partner's name count as forged. That is its
-// latest delivery. If it never delivers, they may all be genuine, until an operator says otherwise by pausing it.
-func (s *Search) forgedUntil(ctx context.Context, partner string) (time.Time, error) {
-	known, err := s.allPartners(ctx)
-	if p := known[partner]; err != nil || p != nil && !p.Active {
+// settingsInForceSince returns the time from which every gateway has used a partner's current settings.
+func (s *Search) settingsInForceSince(ctx context.Context, partner string) (time.Time, error) {
+	revisions, err := s.Partners.History(ctx, partner, 0, 1)
+	if len(revisions) == 0 {
 		return s.Now, err
 	}
-	return s.lastDelivery(ctx, partner)
+	return revisions[0].Applied.Add(settingsDelay), nil
+}
+
+// pausedSince returns a time since which a partner has been paused, or a future time if it is active. The requests in the name of a partner
+// that never delivers may all be genuine, until an operator says otherwise by pausing it.
+func (s *Search) pausedSince(ctx context.Context, partner string) (time.Time, error) {
+	known, err := s.allPartners(ctx)
+	if p := known[partner]; p == nil || p.Active {
+		return s.Now.Add(Window), err
+	}
+	return s.settingsInForceSince(ctx, partner)
 }
 
 // recursWeekly reports whether requests like d were refused in each of the two weeks before the queue's window.

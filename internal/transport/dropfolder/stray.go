@@ -31,9 +31,9 @@ const (
 
 // strayFolder is a directory with files that belongs to no partner.
 type strayFolder struct {
-	Name   string   `json:"name"`
-	Files  int      `json:"files"`
-	SHA256 []string `json:"sha256"`
+	Name   string            `json:"name"`
+	Files  int               `json:"files"`
+	SHA256 map[string]string `json:"sha256"` // by file name
 }
 
 // fileVersion identifies the content of a file without reading it.
@@ -124,12 +124,12 @@ func (r *strayReporter) findStray(ctx context.Context, gateway *client.Client) (
 			}
 		}
 		name = display.Printable(name)
-		folder := strayFolder{Name: strings.ToValidUTF8(name[:min(len(name), 255)], ""), Files: len(files), SHA256: []string{}}
+		folder := strayFolder{Name: strings.ToValidUTF8(name[:min(len(name), 255)], ""), Files: len(files), SHA256: map[string]string{}}
 		for _, file := range files[:min(len(files), maxStrayDigests-len(digests))] {
 			version := fileVersion{filepath.Join(dir, file.Name()), file.Size(), file.ModTime().UnixNano()}
 			digests[version] = r.digestOf(version)
 			if digests[version] != "" {
-				folder.SHA256 = append(folder.SHA256, digests[version])
+				folder.SHA256[file.Name()] = digests[version]
 			}
 		}
 		folders = append(folders, folder)

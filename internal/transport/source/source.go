@@ -30,7 +30,7 @@ type Source struct {
 	Risks       []string   `json:"risks,omitempty"` // settings of the broker that can lose messages
 	Gaps        []Gap      `json:"gaps,omitempty"`  // the latest ones, newest first
 
-	// FailingSince is nil unless the source is failing. Gateways of release 0.8 do not report it.
+	// FailingSince is the start of the latest failure, if that is recent. Gateways of release 0.8 do not report it.
 	FailingSince *time.Time `json:"-"`
 
 	// UnresolvedMail counts the emails that wait for an operator, the oldest of them since UnresolvedSince.

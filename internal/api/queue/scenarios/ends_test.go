@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -187,6 +188,7 @@ func TestPausingAPartnerThatNeverDeliversEndsItsForgedRequests(t *testing.T) {
 			r.wantRows("refusal", "high 4")
 			r.wantEnds("")
 			r.MustApply(withSettings("state: paused", ""))
+			r.wantRows("refusal", "medium 4") // the requests before the pause stay until they expire
 			r.MustExec(`update partner_revision set applied_at = applied_at - interval '8 days'`)
 			r.wantRows("refusal")
 			r.wantEnds("expired 4")
@@ -216,10 +218,10 @@ func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
 	report := func(r *rig, files ...string) {
 		asked := api.FolderReport{Watched: "sftp1:/srv"}
 		if len(files) > 0 {
-			asked.Folders = []api.WaitingFolder{{Name: "acem", Files: int32(len(files))}}
+			asked.Folders = []api.WaitingFolder{{Name: "acem", Files: int32(len(files)), SHA256: map[string]string{}}}
 		}
-		for _, content := range files {
-			asked.Folders[0].SHA256 = append(asked.Folders[0].SHA256, fmt.Sprintf("%x", sha256.Sum256([]byte(content))))
+		for _, content := range files { // the control reference makes the name unique
+			asked.Folders[0].SHA256[content[:strings.Index(content, "UNH")]] = fmt.Sprintf("%x", sha256.Sum256([]byte(content)))
 		}
 		r.must(r.first.ReportFolders(r.T.Context(), asked))
 	}
@@ -235,7 +237,7 @@ func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
 		t.Run(end, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
-			report(r, one, two, three[:20]) // it is still being uploaded
+			report(r, one, two, three[:len(three)-20]) // it is still being uploaded
 			report(r, one, two, three)
 			id := r.wantRows("stray_folder", "high 3")[0].ID
 			r.wantEndOf(id, "")
@@ -258,22 +260,34 @@ func TestABriefFailureOfASourceIsNoRow(t *testing.T) {
 	t.Parallel()
 	r, process := newRig(t), uuid.New()
 	r.MustExec(`insert into source (name, spec) values ('in', '{"name": "in", "kafka": {"topic": "edi"}}')`)
+	var failed time.Time
 	report := func(failing bool) {
+		if failing {
+			failed = time.Now()
+		}
 		src, err := r.Services.Sources.Get(t.Context(), "in")
 		r.must(err)
-		r.must(r.Services.Sources.Report(t.Context(), src, process, source.Health{Failing: failing, LastError: "down", LastErrorAt: time.Now()}, time.Hour))
+		r.must(r.Services.Sources.Report(t.Context(), src, process, source.Health{Failing: failing, LastError: "down", LastErrorAt: failed}, time.Hour))
 	}
-	wait := func() { r.MustExec(`update source_status set failing_since = failing_since - interval '40 seconds'`) }
+	wait := func() {
+		r.MustExec(`update source_status set failing_since = failing_since - interval '40 seconds'`)
+		failed = failed.Add(-40 * time.Second)
+	}
 	for range 2 {
 		report(true)
 		wait()
 		r.wantRows("source")
+		wait()
 		report(false)
 	}
-	for range 2 {
-		report(true)
-		wait()
-	}
+	report(true)
+	wait()
+	report(false) // it connects, and fails again
+	report(true)
+	wait()
+	r.MustExec(`update source set spec = '{"name": "in", "sftp": {"poll": "1m"}}'`)
+	r.wantRows("source") // only one poll has failed
+	wait()
 	id := r.wantRows("source", "high 1")[0].ID
 	r.wantEndOf(id, "")
 

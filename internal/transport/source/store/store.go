@@ -180,7 +180,7 @@ func change(ctx context.Context, tx pgx.Tx, sql, name string, args ...any) error
 }
 
 // Report records the health of a source in one process, which counts as running it for the given term. It does
-// nothing if the source has been deleted.
+// nothing if the source has been deleted. Failures that are less than a minute apart count as one lasting failure.
 func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID, h source.Health, term time.Duration) error {
 	var errorAge *time.Duration // stored times come from the database's clock
 	if !h.LastErrorAt.IsZero() {
@@ -194,7 +194,8 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 		for key share
 		on conflict (source, process_id) do update set revision = $3, lag = $4, retention_seconds = $5, failing = $6,
 			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until,
-			stalled = $11, risks = $12, failing_since = case when $6 then coalesce(t.failing_since, now()) end`,
+			stalled = $11, risks = $12, failing_since = case when $6 then coalesce(t.failing_since, now())
+				when $8::interval < '1 minute' then t.failing_since end`,
 		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created, h.Stalled,
 		h.Risks)
 	if err != nil {
