@@ -29,7 +29,7 @@ type NewDecision struct {
 	Payloads int `json:"payloads,omitempty" minimum:"1" maximum:"2147483647"`
 	// For held documents, the message_index of each message to decide. The others stay held. Defaults to all that the alert
 	// still holds
-	Messages []int `json:"message_indexes,omitempty"`
+	Messages []int `json:"message_indexes,omitempty" minimum:"0" maximum:"2147483647"`
 	// For the decision replace on one held message, the ID of the document to replace. Defaults to the one with which the
 	// message is compared
 	Original uuid.UUID `json:"original,omitzero"`

@@ -15,7 +15,7 @@ type FolderReport struct {
 // WaitingFolder is a subdirectory with files that have not been submitted.
 type WaitingFolder struct {
 	Name  string `json:"name" maxLength:"255"`
-	Files int32  `json:"files"`
+	Files int32  `json:"files" minimum:"1" maximum:"2147483647"`
 	// The digests of up to 10,000 of its files in hexadecimal, by file name. A file that leaves the folder is counted until it is received
 	SHA256 map[string]string `json:"sha256,omitempty"`
 }
