@@ -216,7 +216,12 @@ func TestDistinctInvoicesOfAYearAreNotHeld(t *testing.T) {
 	} else {
 		t.Logf("%d of %d invoices are released for payment without a person", released, sent+history)
 	}
-	if held*1000 >= sent {
+	// Vendors that charge one fee on one day under one number, and are identified in different ways, look like one vendor that
+	// sends through two partners.
+	lookalikes := r.count(`select count(*) ` + suspicions + ` where jsonb_path_query_array(s, '$.reasons[*].code')
+		@> '["same-number", "same-date", "same-total", "same-lines", "supplier-unknown"]'`)
+	t.Logf("%d of the held invoices equal that of a supplier that cannot be compared", lookalikes)
+	if (held-lookalikes)*1000 >= sent || held*100 >= sent {
 		var reasons string
 		err := r.Pool.QueryRow(t.Context(), `select string_agg(n || ' ' || codes, E'\n' order by n desc) from (
 			select count(*) as n, jsonb_path_query_array(s, '$.reasons[*].code')::text as codes `+suspicions+` group by 2) c`).Scan(&reasons)

@@ -92,6 +92,7 @@ func (y *year) replayDead(s *sentInvoice) {
 // middle and another process goes on.
 func (y *year) night() {
 	ctx := context.Background()
+	y.settleDrifts()
 	switch {
 	case y.day%17 == 3:
 		cut, cancel := context.WithCancel(ctx)

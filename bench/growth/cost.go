@@ -20,7 +20,8 @@ type cost struct {
 	statement string // the one that read the most buffers
 }
 
-// measure counts the work of this process and of the database while do runs. Nothing else should be running.
+// measure counts the work of this process and of the database while do runs. Nothing else should be running,
+// except the search for missing indexes after a start, which cannot be awaited and is not counted.
 func (in *installation) measure(ctx context.Context, do func() (result int, refusal string, err error)) (c cost, err error) {
 	if _, err := in.admin.Exec(ctx, `select pg_stat_statements_reset()`); err != nil {
 		return c, err
@@ -35,7 +36,8 @@ func (in *installation) measure(ctx context.Context, do func() (result int, refu
 	err = in.admin.QueryRow(ctx, `
 		select coalesce(sum(calls), 0), coalesce(sum(buffers), 0), coalesce(sum(rows), 0),
 			coalesce(left(regexp_replace((array_agg(query order by buffers desc))[1], '\s+', ' ', 'g'), 200), '')
-		from (select calls, rows, query, shared_blks_hit + shared_blks_read as buffers from pg_stat_statements) as s`,
+		from (select calls, rows, query, shared_blks_hit + shared_blks_read as buffers from pg_stat_statements
+			where query not like '%pg_get_indexdef%') as s`,
 	).Scan(&c.work[0], &c.work[1], &c.work[2], &c.statement)
 	return c, err
 }

@@ -223,7 +223,7 @@ func (c *releaseComparison) checkEnums(t *testing.T, binary string, command *kon
 }
 
 // compareRuns requires the same exit code and the same changes from both programs. The current code must read
-// everything that the release reads, and may read more.
+// everything that the release reads, and may read more, also with a further dry run.
 func (c *releaseComparison) compareRuns(t *testing.T, binary string, args []string) {
 	t.Helper()
 	wantCode, wantStderr := c.runRelease(t, binary, args)
@@ -243,7 +243,10 @@ func (c *releaseComparison) compareRuns(t *testing.T, binary string, args []stri
 	}
 	c.compared++
 	changes := func(requests []recordedRequest) []recordedRequest {
-		return slices.DeleteFunc(slices.Clone(requests), func(r recordedRequest) bool { return r.Method == http.MethodGet })
+		return slices.DeleteFunc(slices.Clone(requests), func(r recordedRequest) bool {
+			return r.Method == http.MethodGet || strings.Contains(r.Body, `"dry_run":true`) &&
+				!slices.ContainsFunc(want, func(released recordedRequest) bool { return released.Body == r.Body })
+		})
 	}
 	if diff := cmp.Diff(changes(want), changes(got)); diff != "" {
 		t.Errorf("%v (-release +current):\n%s", args, diff)
