@@ -98,7 +98,7 @@ func messagesTour(t *testing.T) {
 	b.sees("payload.read", "evidence.exported")
 	b.look("message-audit")
 	b.follow("#tab-receptions")
-	b.sees("New Accepted (HTTP 201)", "Duplicate Accepted (HTTP 200)", "Drift Held (HTTP 422)")
+	b.sees("New Accepted (HTTP 201)", "Retry Accepted (HTTP 200)", "Drift Held (HTTP 422)")
 	b.look("message-receptions")
 	b.pressOn("j\r")
 	b.sees("payload-drift")

@@ -119,6 +119,7 @@ func (m *moving) kept(t *testing.T, pool *pgxpool.Pool) map[string]int {
 			sum[table] += n
 		}
 	}
+	delete(sum, "drift_recheck") // a running gateway empties it
 	return sum
 }
 

@@ -57,6 +57,19 @@ func (c *consumerRun) transmit(x interchange) {
 	_, err := c.post(c.t.Context(), "http://"+c.gateway.ingress+"/in/"+x.partner, x.text(),
 		http.Header{"Authorization": {"Bearer " + partnerToken(x.partner)}})
 	must(c.t, err)
+	c.applyReturns()
+}
+
+// applyReturns decides the corrections that return to an earlier content. They are held, because they look like old messages
+// in a new envelope. Only the first invoice of a day has such a correction.
+func (c *consumerRun) applyReturns() {
+	for _, alert := range c.list("/drift?state=open&subjects=true") {
+		if strings.HasSuffix(alert.Subject.Number, "N1") {
+			c.call(operator, http.MethodPost, "/drift/"+alert.Alert+"/decide", object{"decision": "replace", "reason": "corrected"}, nil)
+			c.call(controller, http.MethodPost, "/drift/"+alert.Alert+"/approve", nil, nil)
+			c.counts["returns applied by the operator"]++
+		}
+	}
 }
 
 func (c *consumerRun) newInvoice(partner, suffix string) invoiceVersion {
