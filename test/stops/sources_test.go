@@ -176,7 +176,11 @@ func sourceStops() (list []scenario) {
 			r.execSQL(`update source set lease_id = gen_random_uuid(), lease_until = now() + interval '1 hour'`) // of a gateway that hangs
 			r.restart()
 		}},
-		{name: "kafka/source-gap", uncounted: true, dismissed: true, stop: pause, send: afterLast(func(r *rig) { r.origin.expire() }),
+		{name: "kafka/source-gap", uncounted: true, dismissed: true, send: afterLast(func(r *rig) { r.origin.expire() }),
+			stop: func(r *rig) {
+				r.awaitSQL("the source has connected", `exists (select from source where positions <> '{}')`)
+				pause(r)
+			},
 			repair: func(r *rig) {
 				resume(r)
 				r.awaitSQL("the gap has been found", `exists (select from source_gap)`)

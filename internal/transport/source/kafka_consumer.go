@@ -323,12 +323,12 @@ func (c *consumer) stopPartitions(selected func(id int32) bool) {
 func (c *consumer) reportLag(ctx context.Context) {
 	partitions, err := c.describePartitions(ctx, c.client)
 	if err == nil {
-		var lag int64
+		var lag int64 // expired records count until their gap is reported, so that the source never seems to have caught up
+		lag, err = c.advancePositions(ctx, partitions)
 		for _, o := range partitions {
 			lag += max(0, o.end-o.next())
 		}
 		c.env.SetLag(lag)
-		err = c.advancePositions(ctx, partitions)
 	}
 	for _, stopped := range c.oversized.Range {
 		err = stopped.(error)

@@ -65,12 +65,14 @@ func (c *consumer) checkContinuity(ctx context.Context, id int32, next, offset i
 
 // advancePositions stores the positions. It also reports the gap in a partition whose unread records have all expired,
 // where no later record reveals it.
-func (c *consumer) advancePositions(ctx context.Context, partitions map[int32]offsets) error {
+//
+// unreported counts the offsets that had expired from empty partitions, and were not yet known as a gap.
+func (c *consumer) advancePositions(ctx context.Context, partitions map[int32]offsets) (unreported int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	stored, err := c.env.Gaps.Positions(ctx, c.env.Spec.Name)
 	if err != nil {
-		return err
+		return unreported, err
 	}
 	changed := map[string]int64{}
 	for id, o := range partitions {
@@ -81,9 +83,12 @@ func (c *consumer) advancePositions(ctx context.Context, partitions map[int32]of
 		}
 		// Only the partition's owner knows whether it holds the records in memory.
 		fetched, assigned := c.fetched.Load(id)
+		if o.start == o.end {
+			unreported += max(0, o.start-position)
+		}
 		if assigned && position < o.start && o.start == o.end && fetched.(int64) <= position {
 			if err := c.env.reportGap(ctx, c.gap(id, position, o.start, GapExpired)); err != nil {
-				return err
+				return unreported, err
 			}
 			position = o.start
 		}
@@ -91,7 +96,7 @@ func (c *consumer) advancePositions(ctx context.Context, partitions map[int32]of
 			changed[c.positionKey(id)] = position
 		}
 	}
-	return c.env.Gaps.SetPositions(ctx, c.env.Spec.Name, changed)
+	return unreported, c.env.Gaps.SetPositions(ctx, c.env.Spec.Name, changed)
 }
 
 // storeCommitted stores the positions of partitions that this member gives up, since it may be the last one.
