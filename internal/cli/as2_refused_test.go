@@ -75,7 +75,7 @@ as2: {names: [NORTH-AS2]}
 	if err := json.Unmarshal([]byte(page), &list); err != nil || len(list.Items) != 1 || list.Items[0].Outcome != "authentication-failed" {
 		t.Fatalf("%v %s\n%s", err, page, g.log)
 	}
-	t.Run("messages show finds it by its row or its delivery ID", func(t *testing.T) {
+	t.Run("it is found by its row or its delivery ID", func(t *testing.T) {
 		var listed api.Page[api.JournalEntry]
 		g.must(&listed, "messages", "list", "--verdict", "refused", "-o", "json")
 		d := listed.Items[0]
@@ -83,6 +83,9 @@ as2: {names: [NORTH-AS2]}
 			if out := g.must(nil, "messages", "show", "north-company", id).out; !strings.Contains(out, "authentication-failed") {
 				t.Errorf("messages show %q prints %s", id, out)
 			}
+		}
+		if got := g.must(nil, "messages", "raw", "north-company", deliveryKey(d)).out; got != string(body) {
+			t.Errorf("messages raw %q does not write the request body", deliveryKey(d))
 		}
 	})
 	t.Run("with its header it is a message that openssl verifies, to the signed entity", func(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
@@ -107,6 +106,14 @@ func (n messageRef) path() string {
 	return "/messages/" + url.PathEscape(n.Partner) + "/" + url.PathEscape(n.MessageID)
 }
 
+// deliveryID returns the ID of a refused delivery, given alone or as the last word of its row. A message ID is never
+// a bare UUID.
+func (n messageRef) deliveryID() (id uuid.UUID, ok bool) {
+	id, err := uuid.Parse(n.MessageID[strings.LastIndexByte(n.MessageID, ' ')+1:])
+	isRow := strings.HasSuffix(" "+n.MessageID, " delivery "+id.String())
+	return id, err == nil && (isRow || !strings.Contains(n.MessageID, " "))
+}
+
 type messagesShow struct {
 	messageRef
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
@@ -116,7 +123,7 @@ type messagesShow struct {
 func (c *messagesShow) Run(a *app) error {
 	var m api.MessageDetail
 	body, err := a.call(c.connection, http.MethodGet, c.path(), nil, nil, &m)
-	if p, _ := errors.AsType[*client.Problem](err); p.HasType("not-found") {
+	if isNotFound(err) {
 		return c.showDeliveries(a, err)
 	}
 	if err != nil {
@@ -131,7 +138,7 @@ func (c *messagesShow) Run(a *app) error {
 // showDeliveries shows the journal entries of an ID that is not a deduplication key: the delivery was refused before it
 // took a key, or its key has been purged. It returns notFound if the journal has no such entry either.
 func (c *messagesShow) showDeliveries(a *app, notFound error) error {
-	entries, err := c.journalEntries(a)
+	entries, err := c.journalEntries(a, c.connection)
 	if err != nil {
 		return err
 	}
@@ -149,20 +156,28 @@ func (c *messagesShow) showDeliveries(a *app, notFound error) error {
 	return printReceptions(a, entries.Items)
 }
 
-// journalEntries returns the latest entries that deliveryKey calls c.MessageID.
-func (c *messagesShow) journalEntries(a *app) (page api.Page[api.JournalEntry], err error) {
-	// A message ID is never a bare UUID, and the ID of a refused delivery is the last word of its row.
-	if id, err := uuid.Parse(c.MessageID[strings.LastIndexByte(c.MessageID, ' ')+1:]); err == nil {
+// journalEntries returns the latest entries that deliveryKey calls n.MessageID.
+func (n messageRef) journalEntries(a *app, at connection) (page api.Page[api.JournalEntry], err error) {
+	if id, ok := n.deliveryID(); ok {
 		var d api.JournalEntryDetail
-		_, err := a.call(c.connection, http.MethodGet, api.Path("deliveries", c.Partner, id.String()), nil, nil, &d)
+		_, err := a.call(at, http.MethodGet, api.Path("deliveries", n.Partner, id.String()), nil, nil, &d)
 		page.Items = []api.JournalEntry{d.Delivery}
 		return page, err
 	}
-	_, err = a.call(c.connection, http.MethodGet, "/messages", filters("partner", c.Partner, "message_id", c.MessageID), nil, &page)
-	if digest, ok := strings.CutPrefix(c.MessageID, "sha256:"); ok && err == nil && len(page.Items) == 0 {
-		_, err = a.call(c.connection, http.MethodGet, "/messages", filters("partner", c.Partner, "sha256", digest), nil, &page)
+	_, err = a.call(at, http.MethodGet, "/messages", filters("partner", n.Partner, "message_id", n.MessageID), nil, &page)
+	if digest, ok := strings.CutPrefix(n.MessageID, "sha256:"); ok && err == nil && len(page.Items) == 0 {
+		_, err = a.call(at, http.MethodGet, "/messages", filters("partner", n.Partner, "sha256", digest), nil, &page)
 	}
 	return page, err
+}
+
+// isOnlyInJournal reports whether the journal is known to list n.MessageID although no such key is stored.
+func (n messageRef) isOnlyInJournal(a *app, at connection) bool {
+	if _, err := a.call(at, http.MethodGet, n.path(), nil, nil, &api.MessageDetail{}); !isNotFound(err) {
+		return false
+	}
+	entries, err := n.journalEntries(a, at)
+	return err == nil && len(entries.Items) > 0
 }
 
 // printReceptions prints deliveries, which are sorted newest first, and the cause of the latest failure among them.
@@ -306,8 +321,10 @@ type messagesRaw struct {
 }
 
 func (c *messagesRaw) Run(a *app) error {
-	path, asked := messageRef{c.Partner, c.MessageID}.path(), filters("sha256", c.SHA256)
-	if id, err := uuid.Parse(c.MessageID); err == nil { // a message ID is never a bare UUID
+	ref := messageRef{c.Partner, c.MessageID}
+	path, asked := ref.path(), filters("sha256", c.SHA256)
+	id, isDelivery := ref.deliveryID()
+	if isDelivery {
 		path = "/deliveries/" + url.PathEscape(c.Partner) + "/" + id.String()
 	} else if c.Header {
 		return errors.New("--header requires the ID of a delivery that failed verification, not a message ID")
@@ -315,5 +332,10 @@ func (c *messagesRaw) Run(a *app) error {
 	if c.Header {
 		asked.Set("with", "header")
 	}
-	return a.download(c.connection, path+"/raw", asked)
+	err := a.download(c.connection, path+"/raw", asked)
+	if isNotFound(err) && !isDelivery && ref.isOnlyInJournal(a, c.connection) {
+		return fmt.Errorf("cannot download %q: the delivery was rejected before it took a deduplication key, or its key has been "+
+			"purged; \"edigw messages show\" prints its journal entries", c.MessageID)
+	}
+	return err
 }

@@ -56,10 +56,18 @@ func TestMessagesShowFindsEveryListedRow(t *testing.T) {
 		t.Fatal(err)
 	}
 	showEach()
+	for _, d := range listed.Items {
+		if r := g.do("messages", "raw", "acme", deliveryKey(d)); r.code != exitFailed || !strings.Contains(r.stderr, "messages show") {
+			t.Errorf("messages raw %s exits with %d, and does not point to the journal: %s", deliveryKey(d), r.code, r.stderr)
+		}
+	}
 
 	for _, unknown := range []string{"unb:A:ZZ:B:ZZ:1", "sha256:" + strings.Repeat("0", 64), uuid.NewString()} {
 		if r := g.do("messages", "show", "acme", unknown); r.code != exitFailed {
 			t.Errorf("messages show %s exits with %d: %s", unknown, r.code, r.out)
+		}
+		if r := g.do("messages", "raw", "acme", unknown); r.code != exitFailed || strings.Contains(r.stderr, "messages show") {
+			t.Errorf("messages raw %s exits with %d: %s", unknown, r.code, r.stderr)
 		}
 	}
 }
