@@ -174,9 +174,6 @@ lint-js: ## Run ESLint and the TypeScript checker on the JavaScript of the conso
 	bin/javascript/node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		--lib es2022,dom,dom.iterable $(BROWSER_SCRIPTS)
 
-compat: ## Check that the Go API is compatible with every release, and that new exported names are listed
-	@$(DEV) go run ./test/compat/goapi
-
 # The dumps must load on the oldest supported PostgreSQL.
 fixtures: export EDIGW_PG_BIN = $(realpath bin/postgresql-15/bin)
 fixtures: postgresql-15 ## Build the earlier releases, and record the responses and databases that the tests replay

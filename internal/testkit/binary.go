@@ -11,9 +11,12 @@ import (
 	"testing"
 )
 
-// PreviousRelease is the commit of the last release, with schema 313. It is the only release that tests run. Package
+// PreviousRelease is the commit of the last release, with schema 323. It is the only release that tests run. Package
 // release replays the earlier ones from fixtures.
-const PreviousRelease = "25adbce30d2617d78ee3ebfe6b858d8bdb7f678c"
+const PreviousRelease = "f0a05638ee89d079a3ff8b905dd9515e48b630df"
+
+// EighthRelease is the commit of the release with schema 313.
+const EighthRelease = "25adbce30d2617d78ee3ebfe6b858d8bdb7f678c"
 
 // SeventhRelease is the commit of the release with schema 307.
 const SeventhRelease = "143bc49f7a2d633147bf397bd95fc9c2ea8bf2c3"
@@ -33,12 +36,12 @@ const ThirdRelease = "cf09e65ec6e69dc8705d9f01d191360255a0ccf9"
 // SecondRelease is the commit of the release with schema 52.
 const SecondRelease = "6226452de67d2289cec12d814848d52ca290407c"
 
-// FirstRelease is the commit of the oldest release. Its data and its Go API are still supported.
+// FirstRelease is the commit of the oldest release. Its data is still supported.
 const FirstRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
 
 // Releases lists the commits of all releases, oldest first.
 var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, FourthRelease, FifthRelease, SixthRelease,
-	SeventhRelease, PreviousRelease}
+	SeventhRelease, EighthRelease, PreviousRelease}
 
 // RecordingFixtures reports whether `make fixtures` is running the tests.
 func RecordingFixtures() bool { return os.Getenv("EDIGW_RECORD_FIXTURES") != "" }

@@ -12,7 +12,7 @@ import (
 
 // Release 0.8 counted rejected lines, kept the padding of country codes, listed a currency for each line, and imported a
 // number only under its own type.
-func TestRejectedLinesPaddedCodesAndImportsOfTheLastRelease(t *testing.T) {
+func TestRejectedLinesPaddedCodesAndImportsOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	read := func(name string, edits ...string) string {
 		text, err := os.ReadFile("../../internal/format/readers/testdata/" + name)
@@ -26,7 +26,7 @@ func TestRejectedLinesPaddedCodesAndImportsOfTheLastRelease(t *testing.T) {
 			"DTM*011*20270103~\nHL*1**S", "HL*1**S~\nREF*BM*"+lading)
 	}
 	stored := []string{read("line-currency.edi"), read("line-currency.x12"), notice("SH-1", "7701")}
-	s := newSite(t, testkit.PreviousRelease)
+	s := newSite(t, testkit.EighthRelease)
 	s.previous.run("partner,kind,class,type,number,date\nhub,document,invoice,INV,R-80,2026\nhub,document,despatch,351,SH-80,2027\n"+
 		"hub,document,despatch,345,LS-80,2026\n", nil, "import", "keys", "-")
 	n := 0

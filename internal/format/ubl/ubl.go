@@ -1,5 +1,5 @@
 // Package ubl reads UBL 2.1 invoices, credit notes, despatch advices, orders, order changes and order responses. The
-// writer is package documents/ubl, whose import path is released.
+// writer is package documents/ubl.
 package ubl
 
 import (
