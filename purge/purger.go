@@ -25,7 +25,7 @@ type Purger struct {
 	Batch    int                // keys per transaction; 0 means 500
 	Rest     int                // pause after each transaction, as a multiple of its duration; see Gently
 	Tries    int                // attempts to drop a partition in one run; 0 means 50 attempts, which take about half a minute
-	Archive  *archive.Archive   // nil keeps the originals of invoices in the database
+	Archive  *archive.Archive   // nil keeps the originals in the database
 	Records  []expiry.Func      // optional; delete the lasting records of the packages above this one
 	Gone     func(Step)         // optional; called after data has been deleted
 	Hook     func(point string) // fault injection in tests; otherwise nil

@@ -27,7 +27,7 @@ func (d *doctor) archive(ctx context.Context, pool *pgxpool.Pool) {
 	case s.External():
 		d.Pass("archive", "originals are archived in %s", s.Location)
 	default:
-		d.Pass("archive", "none is configured, so the originals of invoices stay in the database")
+		d.Pass("archive", "none is configured, so the originals stay in the database")
 	}
 	if s.Damaged > 0 {
 		d.Fail("archive", "list them with `edigw archive verify`, and restore them", "%s with a missing or altered object",

@@ -6,7 +6,7 @@
 // processes, never replaces other content.
 //
 // With a bucket or folder, a [Worker] archives every original in the background. Without one, the purge packs the
-// originals of invoices into the database just before their rows expire. In both cases the purge deletes rows only
+// originals into the database just before their rows expire. In both cases the purge deletes rows only
 // after a [Guard] has read their copies, and [Archive.Payload] and its siblings then read from the packs.
 package archive
 

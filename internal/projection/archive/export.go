@@ -111,7 +111,7 @@ func (e *exporter) received(ctx context.Context, partner string) error {
 		if ids, err = e.missing(ctx, partner, ids); err != nil {
 			return err
 		}
-		if err := e.eachReceived(ctx, partner, ids, true, e.addRecords(ctx)); err != nil {
+		if err := e.eachReceived(ctx, partner, ids, e.addRecords(ctx)); err != nil {
 			return err
 		}
 	}
@@ -130,7 +130,7 @@ func (e *exporter) sent(ctx context.Context, partner string) error {
 				ids = append(ids, m.ID)
 			}
 		}
-		if err := e.eachSent(ctx, ids, true, e.addRecords(ctx)); err != nil {
+		if err := e.eachSent(ctx, ids, e.addRecords(ctx)); err != nil {
 			return err
 		}
 	}
@@ -170,7 +170,7 @@ func (e *exporter) salvage(ctx context.Context, pack entry, damage *Damage) erro
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := e.eachReceived(ctx, pack.Partner, ids, true, e.addRecords(ctx)); err != nil {
+	if err := e.eachReceived(ctx, pack.Partner, ids, e.addRecords(ctx)); err != nil {
 		return err
 	}
 	for _, id := range ids {

@@ -104,13 +104,13 @@ func (p Policy) unexpired(ids []uuid.UUID) []uuid.UUID {
 }
 
 func (a *Archive) writeReceived(ctx context.Context, p Policy, ids []uuid.UUID) error {
-	return a.eachReceived(ctx, p.Partner, p.unexpired(ids), a.external(), func(records []*record) error {
+	return a.eachReceived(ctx, p.Partner, p.unexpired(ids), func(records []*record) error {
 		return a.write(ctx, p, records, true)
 	})
 }
 
 func (a *Archive) writeSent(ctx context.Context, p Policy, ids []uuid.UUID) error {
-	return a.eachSent(ctx, p.unexpired(ids), a.external(), func(records []*record) error { return a.write(ctx, p, records, true) })
+	return a.eachSent(ctx, p.unexpired(ids), func(records []*record) error { return a.write(ctx, p, records, true) })
 }
 
 // Secure returns nil if the payloads may be deleted: each either does not belong in the archive, or its copy has been
@@ -143,7 +143,7 @@ func (g *Guard) Secure(ctx context.Context, p Policy, ids []uuid.UUID) error {
 	// Downloads and legal holds need the keys that a decision has added since. The first copy stays, because it may have
 	// acknowledgements that have been purged.
 	drifted := slices.DeleteFunc(slices.Clone(ids), func(id uuid.UUID) bool { return !g.drifted[id] })
-	if err := g.a.eachReceived(ctx, p.Partner, p.unexpired(drifted), true, func(records []*record) error {
+	if err := g.a.eachReceived(ctx, p.Partner, p.unexpired(drifted), func(records []*record) error {
 		if records = slices.DeleteFunc(records, func(r *record) bool { return len(r.Documents) == 0 }); len(records) == 0 {
 			return nil
 		}
@@ -151,15 +151,8 @@ func (g *Guard) Secure(ctx context.Context, p Policy, ids []uuid.UUID) error {
 	}); err != nil {
 		return err
 	}
-	swept, err := g.a.cursor(ctx, p.Partner, cursorSwept)
-	if err != nil {
-		return err
-	}
 	never := setOf(without(ids, packs))
-	missing := slices.DeleteFunc(without(ids, intact), func(id uuid.UUID) bool {
-		// Sweep has left a payload out of the database's packs while its documents could still tell what it is.
-		return never[id] && (!p.Archives || !g.a.external() && compareIDs(id, swept.ID) <= 0)
-	})
+	missing := slices.DeleteFunc(without(ids, intact), func(id uuid.UUID) bool { return never[id] && !p.Archives })
 	if err := g.refuseSetAside(p, missing); err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func PolicyOf(all *partners.Retentions, partner string, hasArchive bool) Policy 
 	return p
 }
 
-// OriginalsPeriod returns how long the original of an invoice is kept. A payload is an original, so it is never shorter
+// OriginalsPeriod returns how long an original is kept. A payload is an original, so it is never shorter
 // than the period for payloads.
 func OriginalsPeriod(s partners.RetentionSpec) partners.Days {
 	s = s.Limited()
@@ -54,7 +54,7 @@ func OriginalsPeriod(s partners.RetentionSpec) partners.Days {
 // expired reports whether the period of an original of the given time has ended.
 func (p Policy) expired(at time.Time) bool { return !p.Hold && at.Add(p.Period).Before(p.Now) }
 
-// Deletion is an explicit setting under which the only originals of a partner's invoices are deleted within ten years.
+// Deletion is an explicit setting under which a partner's only originals are deleted within ten years.
 type Deletion struct {
 	Partner string `json:"partner"`
 	Setting string `json:"setting" enum:"payloads,originals,at_most"` // The retention period that causes the deletion

@@ -27,7 +27,6 @@ type payload struct {
 	acks         []uuid.UUID
 	refused      bool // it failed verification, so it may not be from the partner
 	known        bool // a journal row or key describes it
-	mayInvoice   bool
 }
 
 // eachBatch divides originals, given in order, into the batches that become packs.
@@ -50,8 +49,8 @@ func eachBatch[T any](list []T, describe func(T) (at time.Time, bytes int64), ea
 }
 
 // eachReceived passes the records of a partner's payloads to each, one pack at a time. It omits the payloads that failed
-// verification and, unless all is set, those that are known to contain no invoice.
-func (a *Archive) eachReceived(ctx context.Context, partner string, ids []uuid.UUID, all bool, each func([]*record) error) error {
+// verification.
+func (a *Archive) eachReceived(ctx context.Context, partner string, ids []uuid.UUID, each func([]*record) error) error {
 	if len(ids) == 0 {
 		return nil
 	}
@@ -59,11 +58,7 @@ func (a *Archive) eachReceived(ctx context.Context, partner string, ids []uuid.U
 	if err != nil {
 		return err
 	}
-	if list = slices.DeleteFunc(list, func(p *payload) bool { return p.refused }); !all {
-		if list, err = a.possibleInvoices(ctx, partner, list); err != nil {
-			return err
-		}
-	}
+	list = slices.DeleteFunc(list, func(p *payload) bool { return p.refused })
 	return eachBatch(list, func(p *payload) (time.Time, int64) { return p.At, p.size }, func(batch []*payload) error {
 		if err := a.addContent(ctx, partner, batch); err != nil {
 			return err
@@ -224,13 +219,8 @@ func (p *payload) addDelivery(d *journal.Delivery) {
 	if d.Ack != nil && d.AckIn != nil {
 		p.addAck(*d.Ack)
 	}
-	if d.Outcome == "rejected" || d.Outcome == "partly" {
-		p.mayInvoice = true
-	}
-	switch {
-	case d.MessageID == "": // for example, the signed whole of what a network delivered for others
-		p.mayInvoice = true
-	case !p.hasMessage([]string{d.MessageID}):
+	// The signed whole of what a network delivered for others has no message ID.
+	if d.MessageID != "" && !p.hasMessage([]string{d.MessageID}) {
 		m := message{ID: d.MessageID}
 		if d.Outcome == "rejected" {
 			m.State = int16(dedup.Rejected)
@@ -239,9 +229,7 @@ func (p *payload) addDelivery(d *journal.Delivery) {
 	}
 }
 
-// addDocuments lists the documents of each payload, and decides whether it may be the original of an invoice. It is
-// not if each of its interchanges has only documents of other classes, or was refused by an operator. A rejected
-// interchange may be, and can be accepted later without being stored again.
+// addDocuments lists the documents of each payload.
 func (a *Archive) addDocuments(ctx context.Context, partner string, list []*payload) error {
 	type found struct {
 		document
@@ -262,31 +250,21 @@ func (a *Archive) addDocuments(ctx context.Context, partner string, list []*payl
 	}
 	for _, p := range list {
 		for _, m := range p.Messages {
-			state := dedup.State(m.State)
 			if m.Transport {
-				p.mayInvoice = p.mayInvoice || state == dedup.Quarantined
 				continue
 			}
 			states, err := dedup.UnpackMessages(m.States)
 			if err != nil {
 				return fmt.Errorf("message %s: %w", m.ID, err)
 			}
-			digests, other := map[string]bool{}, map[string]bool{}
+			digests := map[string]bool{}
 			for _, s := range states {
 				digests[hex.EncodeToString(s.SHA256[:])] = true
 			}
 			for _, d := range byMessage[m.ID] {
-				if m.SHA256 != "" && !digests[d.digest] {
-					continue
+				if m.SHA256 == "" || digests[d.digest] {
+					p.Documents = append(p.Documents, d.document)
 				}
-				if p.Documents = append(p.Documents, d.document); mayBeInvoice(d.Class) {
-					p.mayInvoice = true
-				} else {
-					other[d.digest] = true
-				}
-			}
-			if state != dedup.Refused && len(other) < max(len(digests), 1) {
-				p.mayInvoice = true
 			}
 		}
 	}

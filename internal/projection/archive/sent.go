@@ -26,7 +26,7 @@ func idsOf(list []outbound.Finished) []uuid.UUID {
 }
 
 // eachSent is like eachReceived for outbound messages. It omits those that were cancelled.
-func (a *Archive) eachSent(ctx context.Context, ids []uuid.UUID, all bool, each func([]*record) error) error {
+func (a *Archive) eachSent(ctx context.Context, ids []uuid.UUID, each func([]*record) error) error {
 	var list []*outbound.Message
 	for _, id := range slices.SortedFunc(slices.Values(ids), compareIDs) {
 		m, err := a.outbound().Get(ctx, id)
@@ -36,7 +36,7 @@ func (a *Archive) eachSent(ctx context.Context, ids []uuid.UUID, all bool, each 
 		if err != nil {
 			return err
 		}
-		if !m.Purged() && m.Status != outbound.Cancelled && (all || mayBeInvoice(m.Class)) {
+		if !m.Purged() && m.Status != outbound.Cancelled {
 			list = append(list, m)
 		}
 	}

@@ -15,7 +15,7 @@ retention.years.one: "{0} year"
 retention.years.other: "{0} years"
 retention.days.one: "{0} day"
 retention.days.other: "{0} days"
-retention.deletes.originals: "The only originals of invoices exchanged with {0} are deleted after {1}. Check how long the law requires you to keep them."
+retention.deletes.originals: "The only originals of documents exchanged with {0} are deleted after {1}. Check how long the law requires you to keep them."
 retention.for_good: Forever
 retention.from_file: This partner is managed in a file. You can preview a change here, but you must make it in the file.
 retention.grace.one: "The purge continues to use the old values for a grace period of at least {0} day. During that time, you can undo the change without losing data."
@@ -39,7 +39,7 @@ retention.means.documents.invoice: Invoices and credit notes, including their li
 retention.means.documents.other: Orders, order responses and documents of any other type.
 retention.means.grace: How long the old value still applies after a retention period is shortened.
 retention.means.legal_hold: Prevents any of this partner's data from being purged.
-retention.means.originals: The originals in the archive, with their evidence. Without an archive, this period applies to invoices, which stay in the database.
+retention.means.originals: The original files of all documents, with their evidence. They are kept in the archive, or in the database if there is no archive.
 retention.means.payloads: The messages exactly as they were received. They are needed to compare payloads when a drift occurs.
 retention.means.quarantine: Payloads of refused drifts, and requests that failed verification. A rejected file has the period for payloads.
 retention.means.records: Audit entries, earlier settings, known bank accounts and the other records that outlast messages and documents.
@@ -89,7 +89,7 @@ retention.would: Data due to be purged under the new periods
 
 archive.current: Last up to date
 archive.damaged: Objects in the archive are missing or altered. An operator can list them with “edigw archive verify”.
-archive.database: No archive is configured, so the originals of invoices stay in the database.
+archive.database: No archive is configured, so the originals stay in the database.
 archive.failing: "Archiving is failing, and nothing unarchived will be purged: {0}"
 archive.location: Location
 archive.title: Archive

@@ -21,7 +21,7 @@ import (
 
 func sum(text string) [32]byte { return sha256.Sum256([]byte(text)) }
 
-func TestByDefaultAnInvoiceIsKeptForTenYearsAfterTheEndOfItsYear(t *testing.T) {
+func TestByDefaultAnOriginalIsKeptForTenYearsAfterTheEndOfItsYear(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "", "")
 	invoice, despatch, viaNetwork := r.invoice(), r.deliver("acme", despatchBody, ""), r.deliver("van", invoiceBody, "")
@@ -33,8 +33,7 @@ func TestByDefaultAnInvoiceIsKeptForTenYearsAfterTheEndOfItsYear(t *testing.T) {
 	for _, days := range []int{50, 320, 3569} {
 		r.days(days)
 		r.purge()
-		r.expect(true, invoice, viaNetwork)
-		r.expect(false, despatch)
+		r.expect(true, invoice, despatch, viaNetwork)
 		if n := r.count("payload"); n > 0 {
 			t.Errorf("%d payloads are left", n)
 		}
@@ -59,7 +58,7 @@ func TestByDefaultAnInvoiceIsKeptForTenYearsAfterTheEndOfItsYear(t *testing.T) {
 	}
 	r.days(8)
 	r.purge()
-	if r.expect(false, invoice, viaNetwork); r.count("archive_pack")+r.count("archive_chunk") > 0 {
+	if r.expect(false, invoice, despatch, viaNetwork); r.count("archive_pack")+r.count("archive_chunk") > 0 {
 		t.Error("expired packs are left")
 	}
 }

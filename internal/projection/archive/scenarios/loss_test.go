@@ -44,7 +44,7 @@ func (r *rig) send(transportID, text string, evidence ...gateway.Exhibit) {
 	r.must(err)
 }
 
-func TestOnlyWhatIsKnownToBeNoInvoiceIsDeletedWithItsPayload(t *testing.T) {
+func TestOriginalsOutlastTheirPayloadsWithoutAnArchive(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "", "")
 	r.allow("DESADV, IFTFCC", "grace: 7d")
@@ -66,18 +66,61 @@ func TestOnlyWhatIsKnownToBeNoInvoiceIsDeletedWithItsPayload(t *testing.T) {
 	rejected := r.interchange("I1", fmt.Sprintf(invoiceBody, 1))
 	r.send("1", freight.text)
 	r.send("2", rejected.text)
-	inContainer, withAttachment := despatch(3), despatch(4)
+	inContainer, withAttachment, alone, plain := despatch(3), despatch(4), despatch(5), despatch(6)
 	r.send("3", zipped(inContainer, pdf))
 	r.send("4", withAttachment.text, gateway.Exhibit{Name: "part-2-invoice.pdf", MediaType: "application/pdf", Body: edi.Bytes([]byte(pdf))})
-	r.send("5", zipped(despatch(5)))
-	r.send("6", despatch(6).text)
+	r.send("5", zipped(alone))
+	r.send("6", plain.text)
 	if generic, despatches := r.count("document where class = 'generic'"), r.count("document where class = 'despatch'"); generic != 1 || despatches != 4 {
 		t.Fatalf("%d generic documents and %d despatch advices were posted", generic, despatches)
 	}
 	r.days(130)
 	r.purge()
-	r.expect(true, freight, rejected, inContainer, withAttachment)
-	r.expect(false, despatch(5), despatch(6))
+	r.expect(true, freight, rejected, inContainer, withAttachment, alone, plain)
+}
+
+func TestOriginalsOfEveryClassAreKeptByDefault(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "", "")
+	r.configure("grace: 7d}\ntypes: [INVOIC, DESADV, ORDERS, ORDRSP, ORDCHG, RECADV, IFTMIN]\ndocuments: {opt_in: [order]")
+	var all []original
+	for i, head := range []string{"INVOIC:D:96A:UN'BGM+380", "DESADV:D:96A:UN'BGM+351", "ORDERS:D:96A:UN'BGM+220", "ORDRSP:D:96A:UN'BGM+231",
+		"ORDCHG:D:96A:UN'BGM+230", "RECADV:D:96A:UN'BGM+632", "IFTMIN:D:96A:UN'BGM+610"} {
+		body := fmt.Sprintf("%s+N-%d+9'DTM+137:20261127:102'NAD+SU+9520001000010::9'NAD+BY+9520002000019::9'", head, i)
+		switch head[:6] {
+		case "INVOIC":
+			body = fmt.Sprintf(invoiceBody, i+1)
+		case "ORDERS", "ORDRSP", "ORDCHG":
+			body += "LIN+1++9520000001018:EN'QTY+21:1'UNS+S'"
+		}
+		all = append(all, r.interchange(fmt.Sprint("C", i), body))
+		r.send(fmt.Sprint(i), all[i].text)
+	}
+	if n := r.count("document"); n != len(all) {
+		t.Fatalf("%d of %d documents were posted", n, len(all))
+	}
+	for _, days := range []int{130, 3889} {
+		r.days(days)
+		r.purge()
+		r.expect(true, all...)
+	}
+}
+
+// Release 0.9 moved its cursor past the originals that were no invoices, without copying them.
+func TestPayloadBehindTheSweepIsCopiedBeforeItIsDeleted(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "", "")
+	despatch := r.deliver("acme", despatchBody, "")
+	r.days(89)
+	if r.purge(); r.count("archive_pack") != 1 || r.count("payload") != 1 {
+		t.Fatal("the payload must have been swept, and not yet deleted")
+	}
+	r.exec(`delete from archive_chunk; delete from archive_pack`)
+	r.days(41)
+	if r.purge(); r.count("payload") > 0 {
+		t.Error("the payload is left")
+	}
+	r.expect(true, despatch)
 }
 
 func TestInvoiceAcceptedAfterTheSweepIsKept(t *testing.T) {
