@@ -21,16 +21,26 @@ type Link struct {
 	Expires time.Time
 }
 
-// SetupLink creates the link with which the first administrator signs up. Because the link is written to a log that
-// many people can read, it is created only once per database. It is created only if no user has a password and there is
-// no administrator other than the user named by the machine parameter. If no link is created, the result's Secret field
-// is empty.
+// administered is a condition that is true once a user has a password, or an administrator other than $1 exists.
+const administered = `exists (select from account where role = 'admin' and person <> $1 or password is not null)`
+
+// NeedsSetup reports whether no user has a password, and there is no administrator other than the user named by the
+// machine parameter.
+func (s *Store) NeedsSetup(ctx context.Context, machine string) (needs bool, err error) {
+	if err := s.Pool.QueryRow(ctx, `select not `+administered, machine).Scan(&needs); err != nil {
+		return false, fmt.Errorf("look for an administrator: %w", err)
+	}
+	return needs, nil
+}
+
+// SetupLink creates the link with which the first administrator signs up. It is created only once per database, and only
+// while NeedsSetup is true. If no link is created, the result's Secret field is empty.
 func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife)}
 	tag, err := s.Pool.Exec(ctx, `
 		insert into account_link (person, sha256, expires_at)
-		select '', $1, $2 where not exists (select from account where role = 'admin' and person <> $3 or password is not null)
-		on conflict do nothing`, digest(l.Secret), l.Expires, machine)
+		select '', $2, $3 where not `+administered+`
+		on conflict do nothing`, machine, digest(l.Secret), l.Expires)
 	if err != nil {
 		return Link{}, fmt.Errorf("create the setup link: %w", err)
 	}

@@ -36,9 +36,7 @@ func (c *serveCommand) Run(a *app) (err error) {
 	if a.hangup != nil {
 		hangup = a.hangup()
 	}
-	if link := s.SetupLink(a.ctx); link != "" {
-		log.Warn("open this link to become the first administrator of the console", "link", link, "expires_in", accounts.LinkLife.String())
-	}
+	a.offerSetup(s, log)
 	log.Info("ready", "ingress", s.Access.Ingress, "operations", s.Access.URL, "version", a.programVersion())
 	stopping := s.NotifySystemd(a.ctx)
 	for running := true; running; {
@@ -59,6 +57,22 @@ func (c *serveCommand) Run(a *app) (err error) {
 		err = s.Drain(c.DrainDelay)
 	}
 	return errors.Join(err, s.Stop(c.StopTimeout))
+}
+
+// offerSetup says how to create the first administrator, unless there is one. The setup link is a credential, so it is
+// shown only on a terminal, and never logged.
+func (a *app) offerSetup(s *server.Server, log *slog.Logger) {
+	if !s.NeedsSetup(a.ctx) {
+		return
+	}
+	if terminal(a.stderr) {
+		if link := s.SetupLink(a.ctx); link != "" {
+			a.progress("To become the first administrator of the console, open this link within %.0f hours:\n  %s", accounts.LinkLife.Hours(), link)
+			return
+		}
+	}
+	log.Warn("the console has no administrator yet",
+		"do", "run `edigw access users add NAME --role admin` and `edigw access users link NAME` on this machine")
 }
 
 // startServer completes c from the global flags and the environment, and starts a gateway.

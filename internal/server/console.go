@@ -28,6 +28,15 @@ func parseConsoleURL(text string) (string, error) {
 // ConsoleURL returns the external URL of the console.
 func (s *Server) ConsoleURL() string { return cmp.Or(s.console, reachable(s.operations.url())) }
 
+// NeedsSetup reports whether the console has no administrator yet.
+func (s *Server) NeedsSetup(ctx context.Context) bool {
+	needs, err := s.Admin.accounts.NeedsSetup(ctx, localUser)
+	if err != nil {
+		s.log.Warn("failed to look for an administrator", "err", err)
+	}
+	return needs
+}
+
 // SetupLink returns a link for creating the first administrator, or "" if that has been done.
 func (s *Server) SetupLink(ctx context.Context) string {
 	l, err := s.Admin.accounts.SetupLink(ctx, localUser)

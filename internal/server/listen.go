@@ -43,7 +43,7 @@ type ListenConfig struct {
 	OpsListen        string   `setting:"" default:"127.0.0.1:8081" placeholder:"ADDRESS" help:"Listen address for the console, API, metrics and health checks."`
 	OpsTLSCert       string   `setting:"" name:"ops-tls-cert" placeholder:"FILE" help:"PEM certificate chain for --ops-listen."`
 	OpsTLSKey        string   `setting:"" name:"ops-tls-key" placeholder:"FILE" help:"PEM private key for --ops-tls-cert."`
-	PrivateAmounts   bool     `setting:"" help:"Serve the metric edigw_payment_amount only to API tokens with access to amounts. The other metrics need no token."`
+	PrivateAmounts   bool     `setting:"" hidden:"" help:"Has no effect: amounts in metrics always need a token."`
 	Pprof            bool     `setting:"" help:"Serve /debug/pprof/profile, heap, allocs and goroutine on --ops-listen, for administrator tokens with access to amounts."`
 }
 

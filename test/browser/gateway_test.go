@@ -25,7 +25,7 @@ import (
 func gatewayTour(t *testing.T) {
 	s := newSite(t, "EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
 	b := s.browser()
-	b.open(s.setup)
+	b.open(s.setupLink())
 	b.submit("main form", "person", "ada", "password", password, "again", password)
 	b.look("gateway-setup")
 	b.loaded = func() {

@@ -7,11 +7,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	testsite "github.com/edigw/edigw/internal/testkit/site"
 )
 
-func TestAmountsInMetricsCanRequireAToken(t *testing.T) {
+func TestAmountsInMetricsRequireAToken(t *testing.T) {
 	t.Parallel()
 	s := newSite(t).withPartners()
 	const amount = "\nedigw_payment_amount{"
@@ -23,23 +21,12 @@ func TestAmountsInMetricsCanRequireAToken(t *testing.T) {
 		check(t, err)
 		return string(body)
 	}
-	doctorWarns := func(settings ...string) bool {
-		edigw := testsite.Program{Binary: s.binary, DataDir: s.dir}.With("EDIGW_DATABASE_URL=" + s.database).With(settings...)
-		output, _ := edigw.Command("doctor").CombinedOutput() // other checks may fail
-		return strings.Contains(string(output), "--private-amounts")
-	}
 	var viewer struct{ Token string }
 	s.api("POST", "/users", `{"person": "vera", "role": "viewer"}`, nil)
 	s.api("POST", "/tokens", `{"person": "vera", "role": "viewer", "label": "scraper"}`, &viewer)
 	s.api("POST", "/users/vera/amounts", `{"amounts": "withheld"}`, nil)
-	if !strings.Contains(scrape(), amount) || !doctorWarns() {
-		t.Error("by default, a scraper without a token must get the amounts, and doctor must warn of it")
-	}
-
-	const private = "EDIGW_PRIVATE_AMOUNTS=true"
-	s.start(private)
-	if public := scrape(); strings.Contains(public, amount) || !strings.Contains(public, "\nedigw_payment_invoices{") || doctorWarns(private) {
-		t.Error("a scraper without a token must get every metric but the amounts, and doctor must not warn")
+	if public := scrape(); strings.Contains(public, amount) || !strings.Contains(public, "\nedigw_payment_invoices{") {
+		t.Error("a scraper without a token must get every metric but the amounts")
 	}
 	for token, want := range map[string]int{s.admin: http.StatusOK, viewer.Token: http.StatusForbidden, "wrong": http.StatusUnauthorized} {
 		if status, body := s.request("GET", s.console+"/metrics", token, ""); status != want || strings.Contains(body, amount) != (want == http.StatusOK) {

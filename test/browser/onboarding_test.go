@@ -28,7 +28,7 @@ func onboardingTour(t *testing.T) {
 	partner, invoice := startAS2Partner(s), read(t, "../../docs/examples/invoice.x12")
 	b := s.browser()
 
-	b.open(s.setup)
+	b.open(s.setupLink())
 	b.submit("main form", "person", "ada", "password", password, "again", password)
 	b.sees("kept for ten years", "Is there a second approver?")
 	b.look("setup")

@@ -12,7 +12,7 @@ import (
 // peopleTour goes from the first start to an administrator who lets others in.
 func peopleTour(t *testing.T) {
 	s := newSite(t)
-	b, setup := s.browser(), s.setup
+	b, setup := s.browser(), s.setupLink()
 	b.open("/")
 	b.submit("main form", "person", "admin", "password", "admin")
 	b.sees("The name or password is incorrect")
@@ -27,7 +27,7 @@ func peopleTour(t *testing.T) {
 	b.sees("you are signed in")
 	b.open(setup)
 	b.sees("has been used")
-	if s.start(); s.setup != "" {
+	if s.start(); s.setupLink() != "" {
 		t.Error("the second start prints a set-up link")
 	}
 

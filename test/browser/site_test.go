@@ -21,6 +21,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/advice"
@@ -48,7 +50,6 @@ type site struct {
 	database, dir    string
 	binary           string            // default: the build with fault injection
 	ingress, console string            // URLs
-	setup            string            // the link that the last start printed
 	admin            string            // the token of its command line
 	tokens           map[string]string // of partners
 	gateway          *testsite.Gateway // nil while it is stopped
@@ -88,16 +89,27 @@ func (s *site) start(env ...string) {
 	s.gateway = edigw.With(env...).Serve(s.t)
 	s.t.Cleanup(s.stop)
 	s.ingress, s.console = s.gateway.Ingress, s.gateway.Operations
-	s.setup = ""
-	for line := range strings.Lines(s.gateway.Log()) {
-		var record struct{ Link string }
-		if json.Unmarshal([]byte(line), &record) == nil && record.Link != "" {
-			s.setup = record.Link
-		}
-	}
 	var access struct{ Token string }
 	check(s.t, json.Unmarshal([]byte(read(s.t, filepath.Join(s.dir, "api.json"))), &access))
 	s.admin = access.Token
+}
+
+// setupLink returns the link that a gateway shows when it first starts in a terminal, or "" if it would show none.
+func (s *site) setupLink() string {
+	s.t.Helper()
+	pool := s.pool
+	if pool == nil {
+		database, err := embeddedpg.URL(filepath.Join(s.dir, "postgres"))
+		check(s.t, err)
+		pool, err = pgxpool.New(s.t.Context(), database)
+		check(s.t, err)
+		defer pool.Close()
+	}
+	link, err := (&accounts.Store{Pool: pool}).SetupLink(s.t.Context(), "local")
+	if check(s.t, err); link.Secret == "" {
+		return ""
+	}
+	return s.console + "/welcome?link=" + link.Secret
 }
 
 // stop ends it in order. No page may have failed on its side.

@@ -120,7 +120,7 @@ func stageTour(t *testing.T) {
 func newCompany(t *testing.T, name, identifier, approver string) *browser {
 	s := newSite(t, "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
 	b := s.browser()
-	b.open(s.setup)
+	b.open(s.setupLink())
 	b.submit("main form", "person", "ada", "password", password, "again", password)
 	b.submit("#setup", "our.name", name, "our.identifiers", identifier, "archive", "3660", "approver", approver)
 	return b

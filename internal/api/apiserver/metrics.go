@@ -2,11 +2,12 @@ package apiserver
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/edigw/edigw/accounts"
 )
 
-// metricsRoute serves all metrics to a token, if some are private. It is not part of the versioned API.
+// metricsRoute serves all metrics to a token, including the amounts. It is not part of the versioned API.
 var metricsRoute = Route{
 	Method: http.MethodGet, Path: "/metrics", Role: accounts.Viewer, amounts: revealsAmounts,
 	do: func(c *call) error {
@@ -15,13 +16,11 @@ var metricsRoute = Route{
 	},
 }
 
+// metrics ignores credentials other than a bearer token, which are meant for a proxy.
 func (a *Server) metrics(w http.ResponseWriter, r *http.Request) {
-	switch {
-	case a.PublicMetrics == nil:
-		a.Metrics.ServeHTTP(w, r)
-	case r.Header.Get("Authorization") == "":
-		a.PublicMetrics.ServeHTTP(w, r)
-	default:
+	if scheme, _, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
 		a.handle(&metricsRoute)(w, r)
+		return
 	}
+	a.PublicMetrics.ServeHTTP(w, r)
 }

@@ -172,7 +172,7 @@ type Services struct {
 	Stopping <-chan struct{}
 	// Profiling enables /debug/pprof/ for administrators.
 	Profiling bool
-	// PublicMetrics, if not nil, serves /metrics to requests without a token. Metrics then needs one that sees amounts.
+	// PublicMetrics serves /metrics to requests without a token. Metrics needs one that sees amounts.
 	PublicMetrics http.Handler
 
 	Checks  []Check      // for /readyz

@@ -22,6 +22,5 @@ func (d *doctor) payables(ctx context.Context, pool *pgxpool.Pool) {
 	if len(checking) > 0 {
 		d.erpDestinations(ctx, pool)
 		d.unguardedRoutes(ctx, pool, checking)
-		d.publicAmounts(ctx, pool)
 	}
 }

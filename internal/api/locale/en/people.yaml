@@ -5,7 +5,7 @@ signin.too_many: Too many attempts. Wait a minute, then try again.
 signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
 signin.out: You are signed out.
 signin.lost: Forgot your password, or never set one?
-signin.lost_how: "An administrator can create a link that lets you set a password. The link for the first administrator is printed when the gateway starts for the first time. If you no longer have that link, run these commands on the gateway's machine:"
+signin.lost_how: "An administrator can create a link that lets you set a password. The link for the first administrator is shown when the gateway first starts in a terminal. If you do not have that link, run these commands on the gateway's machine:"
 signin.lost_commands: "edigw access users add NAME --role admin\nedigw access users link NAME"
 
 welcome.title: Choose your password
@@ -101,7 +101,7 @@ token_days.90: In 90 days
 token_days.365: In a year
 token_days.never: Never
 
-audit.lead: All user actions, newest first. Entries cannot be changed or removed.
+audit.lead: All user actions, newest first. Entries cannot be changed. They are deleted only if a partner's retention has a period for lasting records, or an upper limit.
 audit.action: Action
 audit.subject: Subject
 audit.from: From (UTC)
