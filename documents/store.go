@@ -50,6 +50,9 @@ type Stored struct {
 
 	AS4 *header.Correlation `json:"as4,omitempty"` // nil unless it arrived over AS4
 
+	// InvoiceStatus is set only in an export, if the invoice is "blocked" or "rejected".
+	InvoiceStatus string `json:"invoice_status,omitempty"`
+
 	Document
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
@@ -133,6 +134,7 @@ type documentCreated struct {
 	Live          bool      `json:"live"`
 	Function      string    `json:"function"`
 	Effect        string    `json:"effect,omitempty"`
+	NeedsRelease  bool      `json:"needs_release,omitempty"` // it must not be paid before payment.released
 	SelfBilled    bool      `json:"self_billed,omitempty"`
 	Findings      []string  `json:"findings,omitempty"`
 	Reverses      uuid.UUID `json:"reverses,omitzero"` // the booked invoice that it replaces or cancels
@@ -148,11 +150,14 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 	if d.Supersedes != nil && d.pl.toReverse[*d.Supersedes] {
 		reverses = *d.Supersedes
 	}
+	stable := stableDocumentEvent(d.version, p.owner, d.Document.Class)
+	effect := d.Document.Effect()
+	needsRelease := stable.CheckedInvoice && d.live && effect != string(msgtype.NotPayable)
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
 		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, d.Document.Class, hexOf(d.MessageSHA256),
-		d.Document.Number, d.Document.TypeCode, d.Key, d.live, d.Document.Revision().String(), d.Document.Effect(),
+		d.Document.Number, d.Document.TypeCode, d.Key, d.live, d.Document.Revision().String(), effect, needsRelease,
 		model.IsSelfBilled(d.Document), warningCodes(d.Document), reverses})
-	e.Stable = stableDocumentEvent(d.version, p.owner, d.Document.Class)
+	e.Stable = stable
 	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}

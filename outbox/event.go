@@ -58,7 +58,7 @@ const (
 	OutboundUnknown   = "outbound.unknown"
 )
 
-// Events that report the payment status of an invoice. A bare asterisk does not select them either.
+// Events that report the payment status of an invoice. The default selections include them; see Spec.Wants.
 const (
 	PaymentPrefix   = "payment."
 	PaymentBlocked  = "payment.blocked"
@@ -66,7 +66,7 @@ const (
 	PaymentReleased = "payment.released"
 )
 
-// Events about the hand-over of an invoice to an ERP destination. A bare asterisk does not select them either.
+// Events about the hand-over of an invoice to an ERP destination. A bare asterisk does not select them.
 const (
 	ERPPrefix    = "erp."
 	ERPAttention = "erp.attention" // it has entered the work queue

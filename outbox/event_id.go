@@ -32,13 +32,12 @@ func (r *Record) PublishedID() uuid.UUID {
 	return stableid.OfSet(members)
 }
 
-// publishTo prepares events for a consumer of the given types. A payment status names a document ID, which changes when an
-// invoice is resent after a restore. A consumer of statuses must not skip that invoice, or it would miss every later
-// release and block.
-func publishTo(types []string, events ...*Record) {
-	readsStatuses := hasStatuses(types)
+// publishTo prepares events for a consumer. A payment status names a document ID, which changes when an invoice is resent
+// after a restore. A consumer that asks for statuses by name must not skip that invoice, or it would miss every later
+// release and block. Any other consumer may rely on the IDs alone to take each document once, so it keeps them.
+func publishTo(namesStatuses bool, events ...*Record) {
 	for _, r := range events {
-		if readsStatuses && r.Stable.CheckedInvoice {
+		if namesStatuses && r.Stable.CheckedInvoice {
 			r.Stable = Stable{}
 		}
 	}

@@ -28,6 +28,7 @@ type FeedFilter struct {
 	Types   []string // exact types, not patterns
 	After   Place    // cursor: return later events
 	Limit   int      // number of events to examine
+	KeepIDs bool     // the reader has not named the payment statuses in Types; see publishTo
 }
 
 // FeedPage is one page of the feed.
@@ -64,7 +65,7 @@ func (f Feed) read(ctx context.Context, a FeedFilter) (FeedPage, Place, error) {
 			return FeedPage{}, a.After, err
 		}
 		if current == a.After {
-			publishTo(a.Types, all...)
+			publishTo(NamesStatuses(a.Types) && !a.KeepIDs, all...)
 			return pageOf(all, a.After, a.Limit), a.After, nil
 		}
 		a.After = current

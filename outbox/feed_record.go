@@ -85,7 +85,6 @@ func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Pl
 	if err != nil {
 		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
-	publishTo(types, list...)
 	return list, nil
 }
 

@@ -178,18 +178,22 @@ func redact(s string) string {
 	return s
 }
 
-// Wants returns the event types that match the spec's patterns.
+// Wants returns the event types that match the spec's patterns. The default patterns, which are * and for a folder
+// document.*, include the payment statuses, because a blocked invoice would otherwise look payable.
 func (s *Spec) Wants() []string {
 	var list []string
 	for _, pattern := range s.Types {
 		list = append(list, matchingTypes(pattern)...)
+	}
+	if s.Folder != nil && slices.Contains(s.Types, "document.*") {
+		list = append(list, matchingTypes(PaymentPrefix+"*")...)
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
 // matchingTypes returns the types that match a pattern. A bare asterisk matches the events about received
-// messages and the gateway, but no notices and no events about submitted documents.
+// messages, their payment statuses and the gateway, but no notices and no events about submitted documents.
 func matchingTypes(pattern string) (list []string) {
 	prefix, all := strings.CutSuffix(pattern, "*")
 	for _, typ := range Types {

@@ -11,12 +11,15 @@ import (
 // A program may read payment statuses and documents in separate requests or subscriptions. publishTo cannot recognise its
 // reader of documents, so an operator must be warned after a restore.
 
-func hasStatuses(types []string) bool {
-	return slices.ContainsFunc(types, func(typ string) bool { return strings.HasPrefix(typ, PaymentPrefix) })
+// NamesStatuses reports whether any of the types or patterns names payment statuses.
+func NamesStatuses(patterns []string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		return strings.HasPrefix(strings.TrimPrefix(pattern, TypePrefix), PaymentPrefix)
+	})
 }
 
 func hasStatusesApart(types []string) bool {
-	return hasStatuses(types) && !slices.Contains(types, DocumentCreated)
+	return NamesStatuses(types) && !slices.Contains(types, DocumentCreated)
 }
 
 // noteStatusReader ignores a failure, which must not stop the feed. The reader's next request tries again.

@@ -102,7 +102,7 @@ func (l *leasedStream) sendProblemsAhead(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("read the problem events of %s: %w", l, err)
 	}
-	publishTo(s.Spec.Wants(), l.ahead...)
+	publishTo(NamesStatuses(s.Spec.Types), l.ahead...)
 	sent, err := l.sendBatches(ctx, l.ahead, time.Now())
 	switch {
 	case err != nil || l.lease == uuid.Nil:

@@ -38,7 +38,7 @@ func (l *leasedStream) resendRequested(ctx context.Context) error {
 		case err == nil && s.Spec.Originals:
 			log, err = l.resendOriginal(ctx, r)
 		case err == nil:
-			publishTo(s.Spec.Wants(), r)
+			publishTo(NamesStatuses(s.Spec.Types), r)
 			_, log, err = s.send(ctx, []*Record{r})
 		case !errors.Is(err, ErrNoSuchEvent):
 			return err

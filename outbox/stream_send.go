@@ -137,6 +137,7 @@ func (l *leasedStream) readBatch(ctx context.Context, types []string) (list []*R
 		if err != nil {
 			return nil, false, err
 		}
+		publishTo(NamesStatuses(s.Spec.Types), part...)
 		if err := l.omitUnwanted(ctx, part); err != nil {
 			return nil, false, err
 		}

@@ -18,7 +18,8 @@ var ErrBackfill = errors.New("nothing was queued")
 
 // Backfill returns a Change that queues the document events recorded between since and the start of a subscription,
 // and stores their number in *n. It moves the start back accordingly, so no event is queued twice, and none that the
-// subscription's streams deliver. For a subscription to originals, it queues one event for each file.
+// subscription's streams deliver. For a subscription to originals, it queues one event for each file. It also queues the
+// blocks and rejections that are in force, but no release, which could arrive after a later block.
 func Backfill(name string, since time.Time, n *int64) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {
 		if *n, err = backfill(ctx, tx, name, since); err != nil && !errors.Is(err, ErrBackfill) {
@@ -47,7 +48,15 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 		return 0, fmt.Errorf("%w: backfill requires a subscription to document events that is not sent by email", ErrBackfill)
 	}
 	const earlier = `(coalesce(cardinality($2::text[]), 0) = 0 or partner_id = any($2)) and xid < $3`
-	wanted := `type = any($1) and coalesce(body ->> 'type', '') <> all($6::text[]) and ` + earlier
+	stops := slices.DeleteFunc(spec.Wants(), func(typ string) bool { return typ != PaymentBlocked && typ != PaymentRejected })
+	// The array makes the planner hash the IDs, however many it expects.
+	const inForce = `event_id in (select unnest(array(
+		select event_id from (
+			select distinct on (subject) event_id, type from outbox where starts_with(type, '` + PaymentPrefix + `')
+			order by subject, xid desc, event_id desc) as latest
+		where type = any($7))))`
+	wanted := `(type = any($1) or type = any($7) and ` + inForce + `)
+		and coalesce(body ->> 'type', '') <> all($6::text[]) and ` + earlier
 	var distinct, order string
 	if spec.Originals { // one event stands for its posting
 		const posting = `partner_id, xid, ` + postingOfBody
@@ -63,7 +72,7 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 	if err := tx.QueryRow(ctx, `
 		select count(*), coalesce(min(xid), '0')
 		from (select `+distinct+` xid from outbox where `+wanted+` and created_at >= $4 `+order+` limit $5) as o`,
-		types, spec.Partners, start, since, MaxBackfill+1, spec.skippedTypes()).Scan(&count, &first); err != nil || count == 0 {
+		types, spec.Partners, start, since, MaxBackfill+1, spec.skippedTypes(), stops).Scan(&count, &first); err != nil || count == 0 {
 		return 0, err
 	}
 	if count > MaxBackfill {
@@ -85,11 +94,11 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 				select `+distinct+` partner_id, event_id, purge_month from outbox where `+wanted+` and xid >= $4 `+order+`) as o
 			on conflict do nothing
 			returning 1)
-		select count(*) from queued`, types, spec.Partners, start, first, name, spec.skippedTypes()).Scan(&count)
+		select count(*) from queued`, types, spec.Partners, start, first, name, spec.skippedTypes(), stops).Scan(&count)
 	return count, err
 }
 
-// BackfillTypes returns the event types that Backfill queues. There are none for email, which would get one message
+// BackfillTypes returns the types of document events that Backfill queues. There are none for email, which would get one message
 // per document.
 func (s *Spec) BackfillTypes() []string {
 	return slices.DeleteFunc(s.Wants(), func(typ string) bool { return s.Mail != nil || !slices.Contains(DocumentTypes, typ) })

@@ -103,3 +103,18 @@ func TestBackfillBacksOffWhileTheTargetIsDown(t *testing.T) {
 		t.Errorf("%d arrived: %+v", len(p.receiver.list()), s)
 	}
 }
+
+func TestBackfillSendsTheBlocksAndRejectionsThatAreInForce(t *testing.T) {
+	p := newStreamRig(t, webhookSpec())
+	write(t, p.pool, "acme", outbox.PaymentBlocked, "released later")
+	write(t, p.pool, "acme", outbox.PaymentReleased, "blocked later")
+	write(t, p.pool, "acme", outbox.PaymentBlocked, "rejected later")
+	write(t, p.pool, "acme", outbox.PaymentReleased, "released later")
+	write(t, p.pool, "acme", outbox.PaymentBlocked, "blocked later")
+	write(t, p.pool, "acme", outbox.PaymentRejected, "rejected later")
+	p.startNow()
+
+	p.backfill(time.Time{}, 2)
+	p.run()
+	p.wantArrived("acme blocked later", "acme rejected later")
+}

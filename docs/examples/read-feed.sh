@@ -22,7 +22,8 @@ keep_lost() {
 
 # store saves the live invoices and despatch advices on its input. A replacement overwrites the file of its key.
 store() {
-  jq -r 'select(.class | IN("invoice", "despatch")) | "\(.document_key) \(.document_id) \(.live) \(tojson)"' |
+  jq -r 'select(.class | IN("invoice", "despatch")) | del(.invoice_status)
+    | "\(.document_key) \(.document_id) \(.live) \(tojson)"' |
     while read -r key id live document; do
       keep_lost "$key" "$id" "$document"
       [[ $live != true ]] || save "$key.json" <<< "$document"

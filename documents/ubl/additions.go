@@ -13,6 +13,9 @@ type Additions struct {
 	// without a scheme.
 	VendorNumber string
 
+	// Warning is a note that precedes those of the invoice.
+	Warning string
+
 	// Attachments precede the supporting documents of the invoice.
 	Attachments []Attachment
 }

@@ -124,6 +124,7 @@ func (o *out) notes() {
 	if o.d.Test {
 		o.x.leaf("Note", "TEST: this document was sent as a test and must not be paid.")
 	}
+	o.x.leaf("Note", o.added.Warning)
 	for i := range o.d.Detail.Texts {
 		t := &o.d.Detail.Texts[i]
 		switch {

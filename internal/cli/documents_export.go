@@ -25,6 +25,7 @@ type documentsExport struct {
 	After  string `placeholder:"ID" help:"Continue a truncated export, starting after the document with this ID."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
+	IncludeVoid  bool `help:"With --format ubl, also export replaced, cancelled, rejected and provisional invoices, which are labelled as void."`
 	connection
 }
 
@@ -35,6 +36,9 @@ func (c *documentsExport) Run(a *app) (err error) {
 	}
 	if c.IncludeTests {
 		asked = append(asked, "include_tests", "true")
+	}
+	if c.IncludeVoid {
+		asked = append(asked, "include_void", "true")
 	}
 	to, stream, err := a.openOutput(c.File)
 	if err != nil {

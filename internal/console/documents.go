@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/docread"
 )
 
@@ -55,7 +54,14 @@ func (v *visit) documentDownload() error {
 		return v.api.SendDocument(v.w, v.r, write, "Content-Type", contentType,
 			"Content-Disposition", fmt.Sprintf(`attachment; filename="%s.%s"`, name, extension))
 	}
-	switch format := cmp.Or(v.field("format"), "json"); format {
+	format := cmp.Or(v.field("format"), "json")
+	var invoice api.Invoice
+	if (format == "csv" || format == "ubl") && d.Class == documents.ClassInvoice && v.checksPayments() {
+		if invoice, err = get[api.Invoice](v, at("invoices", id)); err != nil {
+			return err
+		}
+	}
+	switch format {
 	case "original":
 		return v.download(original)
 	case "erp":
@@ -65,12 +71,6 @@ func (v *visit) documentDownload() error {
 			return reader.JSON(v.ctx(), out, partner, id, docread.All, docread.Style{Indent: "  "})
 		})
 	case "csv":
-		var invoice api.Invoice
-		if d.Class == documents.ClassInvoice && v.checksPayments() {
-			if invoice, err = get[api.Invoice](v, at("invoices", id)); err != nil {
-				return err
-			}
-		}
 		return send("text/csv; charset=utf-8", "csv", func(out *docread.Output) error {
 			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
 				return apiserver.WriteCSV(out, d, invoice.Status)
@@ -79,7 +79,7 @@ func (v *visit) documentDownload() error {
 	case "ubl":
 		err := send(ubl.ContentType, "xml", func(out *docread.Output) error {
 			return reader.Whole(v.ctx(), out, partner, id, func(d *documents.Stored) error {
-				_, err := ubl.Write(out, convention.Localised(&d.Document))
+				_, err := apiserver.WriteUBL(out, d, invoice.Status)
 				return err
 			})
 		})

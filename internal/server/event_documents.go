@@ -61,6 +61,7 @@ func (e eventDocuments) readAhead(ctx context.Context, next []*outbox.Record) {
 		if err != nil || d == nil {
 			return docread.ErrFull
 		}
+		d.State = d.PublishedState()
 		document, err := json.Marshal(d) // in docread.EventStyle
 		if err == nil {
 			events[i].Data = slices.Concat(start, document, []byte("}"))
@@ -90,7 +91,6 @@ func (e eventDocuments) embed(ctx context.Context, partner string, data []byte, 
 	if err != nil {
 		return nil, err
 	}
-	style.InEvent = true
 	b := bytes.NewBufferString(start)
 	if err := e.reader.JSON(ctx, &docread.Output{To: b, Dir: e.spoolDir}, partner, id, docread.All, style); err != nil {
 		return nil, err

@@ -368,7 +368,7 @@ func TestReplacedDocumentIsNotLive(t *testing.T) {
 	requireText(t, r.get("/schemas/document.json", nil), `"void"`)
 	event, err := r.eventDocuments().data(t.Context(), "mill", fmt.Appendf(nil, `{"document_id":%q}`, all.Items[1].ID))
 	r.check(err)
-	requireText(t, string(event), `"state":"live"`, `"live":false`)
+	requireText(t, string(event), `"state":"void"`, `"live":false`)
 	for _, format := range []string{"csv", "jsonl"} {
 		export := "/documents/export?number=SH-1&format=" + format
 		requireText(t, r.get(export, nil), "void")

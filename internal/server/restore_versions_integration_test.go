@@ -123,7 +123,8 @@ func TestRestoreDeliversADocumentThatReusesALostNumberAndKeepsTheLossQueued(t *t
 
 func TestRestoreWritesNoJSONFileAgainWithoutAsking(t *testing.T) {
 	s := newSite(t, 1)
-	s.call("PUT", "/subscriptions/json", "application/json", `{"folder": {"name": "json"}}`)
+	s.call("PUT", "/subscriptions/json", "application/json",
+		`{"types": ["document.created", "document.superseded"], "folder": {"name": "json"}}`)
 	history := []trade{{reference: 5, number: "J", pieces: 5}, {reference: 6, number: "J", pieces: 6, function: "5"}}
 	first, second := s.backup(), s.backup()
 	s.send(history...)

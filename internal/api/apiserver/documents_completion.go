@@ -23,8 +23,9 @@ var completionRoutes = []Route{{
 	amounts: revealsAmounts, exposes: wholeDocuments,
 	id: "downloadCompletedUBL", do: (*call).downloadCompletedUBL,
 	summary: "Download an invoice as completed UBL, with its original embedded",
-	description: "The file is made with the current organisation, supplier register and mappings, whatever the invoice's " +
-		"payment status. If a value is missing, the status is 422 and the faults name it. The download is recorded in the audit log.",
+	description: "The file is made with the current organisation, supplier register and mappings, also if the invoice is " +
+		"blocked. The status is 422 if the invoice is void or rejected, or if a value is missing, which the faults then name. " +
+		"The download is recorded in the audit log.",
 	response: file("The UBL file", ubl.ContentType),
 }}
 
@@ -64,6 +65,18 @@ func (c *call) downloadCompletedUBL() error {
 	d, r, err := c.completeDocument()
 	if err != nil {
 		return err
+	}
+	found, err := c.status().Invoices().Of(c.ctx(), d.ID)
+	if err != nil {
+		return err
+	}
+	var status string
+	if invoice, ok := found[d.ID]; ok {
+		status = invoice.Status
+	}
+	if reason := VoidReason(d, status); reason != "" {
+		return &api.Problem{Status: http.StatusUnprocessableEntity, Type: "invalid-document",
+			Detail: "the invoice is not for the ERP, because " + reason + "; for a marked file, export it with include_void"}
 	}
 	if !r.Complete() {
 		p := &api.Problem{Status: http.StatusUnprocessableEntity, Type: "invalid-document", Detail: "the invoice cannot be completed: " + r.Missing[0].String()}

@@ -31,7 +31,7 @@ var feedFilters = []Parameter{
 	{"after", Cursor, nil, `The value of "next" from the previous response. Omit it to start at the oldest event`},
 	partnerFilter,
 	{"type", Text, nil, "A comma-separated list of event types, such as document.created or document.*. The default, *, " +
-		"omits payment.*, erp.*, outbound.*, notice.* and alert.*, which you must list explicitly"},
+		"omits erp.*, outbound.*, notice.*, alert.* and problem.*, which you must list explicitly"},
 	{"include_document", Text, []string{"true", "false"}, `With "true", document.created and document.superseded have the ` +
 		"current document in data.document, unless it has been purged. The page is then streamed, and ends early after " +
 		"the event with which it reaches 8 MiB. If the transfer fails, the connection is closed before the response ends"},
@@ -51,6 +51,7 @@ func (c *call) listEvents() error {
 		return unknownType(unknown)
 	}
 	f.Types = types
+	f.KeepIDs = !outbox.NamesStatuses(patterns)
 	read, next, err := c.api.Feed.Follow(c.ctx(), f, c.cursor)
 	switch {
 	case errors.Is(err, outbox.ErrCursor):

@@ -84,6 +84,7 @@ func (w *feedWriter) writeEvents() error {
 			if d == nil { // its event is written with the next one
 				return nil
 			}
+			d.State = d.PublishedState()
 			return w.writeWithDocument(positions[i], func() error { return encoder.Encode(d) })
 		},
 		Stream: func(i int, r docread.Reader) error {

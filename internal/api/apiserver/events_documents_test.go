@@ -51,7 +51,6 @@ func expectDocuments(r *rig, query string, included int) (pages []int) {
 		if err := json.Unmarshal([]byte(a.Body), &d); err != nil {
 			r.T.Fatal(err)
 		}
-		d["state"] = "live" // as in webhooks, also if it was replaced
 		data["document"] = d
 		included--
 	}

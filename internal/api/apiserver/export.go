@@ -37,6 +37,8 @@ var exportFilters = slices.Concat(documentConditions, []Parameter{
 	{"include_tests", Text, []string{"true"}, "Also export test documents, which are omitted by default. In JSON, " +
 		`their test field is true. In CSV, their state is "test". In UBL, they contain a note and are placed in ` +
 		"the test/ folder."},
+	{"include_void", Text, []string{"true"}, "With format=ubl, also export replaced, cancelled, rejected and provisional " +
+		"invoices, which are omitted by default. They contain a note and are placed in the void/ folder."},
 })
 
 // exportFormat is a form in which documents leave together.
@@ -61,6 +63,9 @@ func (c *call) exportFormat() (f exportFormat, err error) {
 		if c.text[p] != "" && name != "csv" {
 			return f, unfitParameter("parameter %q requires format=csv", p)
 		}
+	}
+	if c.text["include_void"] != "" && name != "ubl" {
+		return f, unfitParameter(`parameter "include_void" requires format=ubl`)
 	}
 	switch name {
 	case "csv":
@@ -255,17 +260,17 @@ func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, 
 				return err
 			}
 			e.count++
-			return r.JSON(e.ctx(), e.output, partner, ids[i], docread.All, docread.Style{})
+			style := docread.Style{InvoiceStatus: stoppedStatus(e.statuses[ids[i]])}
+			return r.JSON(e.ctx(), e.output, partner, ids[i], docread.All, style)
 		}
-	} else {
-		found, err := e.status().Invoices().Of(e.ctx(), ids...)
-		if err != nil {
-			return err
-		}
-		e.statuses = map[uuid.UUID]string{}
-		for id, i := range found {
-			e.statuses[id] = i.Status
-		}
+	}
+	found, err := e.status().Invoices().Of(e.ctx(), ids...)
+	if err != nil {
+		return err
+	}
+	e.statuses = map[uuid.UUID]string{}
+	for id, i := range found {
+		e.statuses[id] = i.Status
 	}
 	refs := make(documents.Refs, len(ids))
 	for i, id := range ids {
@@ -311,6 +316,7 @@ func newJSONLines(e *export) *jsonLines {
 func (w *jsonLines) write(d *documents.Stored) error {
 	w.e.count++
 	d.State = d.PublishedState()
+	d.InvoiceStatus = stoppedStatus(w.e.statuses[d.ID])
 	return w.json.Encode(d)
 }
 

@@ -530,7 +530,7 @@ func TestFileNamesOfUBL(t *testing.T) {
 		"RE-1": "acme/RE-1." + id.String() + ".xml", "../../etc/passwd": "acme/______etc_passwd." + id.String() + ".xml", "Ä\x01": "acme/__." + id.String() + ".xml",
 		strings.Repeat("9", 60): "acme/" + strings.Repeat("9", 40) + "." + id.String() + ".xml", "": "acme/." + id.String() + ".xml",
 	} {
-		if got := ublName(&documents.Stored{Partner: "acme", Document: documents.Document{ID: id, Number: number}}); got != want {
+		if got := ublName(&documents.Stored{Partner: "acme", Document: documents.Document{ID: id, Number: number}}, false); got != want {
 			t.Errorf("%q: %s, want %s", number, got, want)
 		}
 	}

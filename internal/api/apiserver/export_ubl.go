@@ -12,9 +12,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/documents/ubl"
-	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/docread"
-	"github.com/edigw/edigw/internal/payables/invoices"
 )
 
 // What a zip takes, since the names of its files and its manifest are held until its end:
@@ -82,11 +80,13 @@ func (w *ublExport) write(d *documents.Stored) error {
 	}
 	w.before = line.Document
 	line.Status = w.e.statuses[d.ID]
-	if line.Status == invoices.Rejected && w.e.text["live"] != "" { // not counted, because the export is still complete
-		line.LeftOut = "the invoice is rejected; to include it, export without the live filter"
+	void := VoidReason(d, line.Status)
+	if void != "" && w.e.text["include_void"] == "" { // not counted, because the export is still complete
+		line.LeftOut = void + "; to include void invoices, export with include_void"
 		return w.lines.Encode(line)
 	}
-	remarks, err := ubl.Write(&ublFile{export: w, name: ublName(d)}, convention.Localised(&d.Document))
+	name := ublName(d, void != "")
+	remarks, err := WriteUBL(&ublFile{export: w, name: name}, d, line.Status)
 	var unfit *ubl.Unfit
 	switch {
 	case errors.As(err, &unfit):
@@ -96,7 +96,7 @@ func (w *ublExport) write(d *documents.Stored) error {
 	case err != nil:
 		return err
 	}
-	line.File, line.Remarks = ublName(d), remarks
+	line.File, line.Remarks = name, remarks
 	w.e.count++
 	return w.lines.Encode(line)
 }
@@ -113,10 +113,12 @@ func FileSafeNumber(d *documents.Stored) string {
 }
 
 // ublName returns the path of an invoice in the archive.
-func ublName(d *documents.Stored) string {
+func ublName(d *documents.Stored, void bool) string {
 	folder := d.Partner + "/"
 	if d.Test {
 		folder += "test/"
+	} else if void {
+		folder += "void/"
 	}
 	return folder + FileSafeNumber(d) + "." + d.ID.String() + ".xml"
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // EventStyle is the style of the field "document" in the data of an event.
-var EventStyle = Style{EscapeHTML: true, InEvent: true}
+var EventStyle = Style{EscapeHTML: true}
 
 // OfEvent returns the ID of the document that the data of an event refers to.
 func OfEvent(data []byte) (uuid.UUID, error) {

@@ -11,13 +11,12 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// Style sets the options of json.Encoder, and the meaning of "state".
+// Style sets the options of json.Encoder.
 type Style struct {
 	Prefix, Indent string
 	EscapeHTML     bool
 
-	// InEvent gives every posted document the state "live", as version 1 of the events defines it.
-	InEvent bool
+	InvoiceStatus string // see documents.Stored
 }
 
 // JSON writes a document as a json.Encoder would, including the final newline, but holds only
@@ -33,9 +32,8 @@ func (r Reader) JSON(ctx context.Context, out *Output, partner string, id uuid.U
 		if err != nil {
 			return err
 		}
-		if !style.InEvent {
-			d.State = d.PublishedState()
-		}
+		d.State = d.PublishedState()
+		d.InvoiceStatus = style.InvoiceStatus
 		segments := d.Segments
 		d.Segments = nil
 		w := &jsonWriter{out: bufio.NewWriterSize(out, 32<<10), Style: style}

@@ -25,11 +25,12 @@ func Covers(partner string) string {
 }
 
 // ExplicitGroups lists the groups of event types that a bare asterisk does not select. A type's group precedes its dot.
-var ExplicitGroups = []string{"alert", "erp", "notice", "outbound", "payment", "problem"}
+var ExplicitGroups = []string{"alert", "erp", "notice", "outbound", "problem"}
 
 // wanted is the condition that subscription s delivers event o; see outbox.Spec.Wants.
 var wanted = `case when ` + WantsOriginals + ` then o.type = 'document.created' else
 	s.spec->'types' ?| array[o.type, split_part(o.type, '.', 1) || '.*']
+		or (s.spec ? 'folder' and s.spec->'types' ? 'document.*' and starts_with(o.type, 'payment.'))
 		or (s.spec->'types' ? '*' and split_part(o.type, '.', 1) not in ('` + strings.Join(ExplicitGroups, "', '") + `')) end`
 
 // waiting selects the undelivered events, once for each task or subscription. The body is null if the subscription will

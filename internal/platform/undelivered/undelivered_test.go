@@ -24,15 +24,18 @@ func TestOnlyTheEventsThatASubscriptionWantsKeepTheirDocuments(t *testing.T) {
 		group, _, _ := strings.Cut(typ, ".")
 		patterns = append(patterns, typ, group+".*")
 	}
+	specs := []outbox.Spec{{Types: []string{"document.*"}, Folder: &outbox.FolderSpec{}}}
 	for _, pattern := range patterns {
-		spec := outbox.Spec{Types: []string{pattern}}
+		specs = append(specs, outbox.Spec{Types: []string{pattern}})
+	}
+	for _, spec := range specs {
 		if _, err := pool.Exec(ctx, `update subscription set spec = $1`, spec); err != nil {
 			t.Fatal(err)
 		}
 		var kept []string
 		err := pool.QueryRow(ctx, `select array_agg(id order by id) from (`+undelivered.Documents("array['acme']")+`) as u`).Scan(&kept)
 		if err != nil || !slices.Equal(kept, spec.Wants()) {
-			t.Errorf("%s keeps the documents of %v, want %v: %v", pattern, kept, spec.Wants(), err)
+			t.Errorf("%s keeps the documents of %v, want %v: %v", spec.Types, kept, spec.Wants(), err)
 		}
 	}
 }
