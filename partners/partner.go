@@ -51,8 +51,8 @@ type Partner struct {
 	Routing *RouteSpec // nil if it has no route section; see Route
 	Via     *Partner   // the hub in route.via, or nil
 
-	// BehindSendingHub is set if a hub that is sent documents speaks for the partner. Only a Directory sets it.
-	BehindSendingHub bool
+	// SendingHubs has the sorted IDs of the hubs that are sent documents and speak for the partner. Only a Directory sets it.
+	SendingHubs []string
 }
 
 // The credentials that a partner must present on plain HTTP.

@@ -170,15 +170,16 @@ func (p *Partner) linkHub(hub *Partner) {
 // ReceivesDocuments reports whether documents can be sent to the partner's address: on its own route, or by submitting them
 // for a hub that speaks for it.
 func (p *Partner) ReceivesDocuments() bool {
-	return p.BehindSendingHub || p.Route(ForDocuments, nil).Sends()
+	return len(p.SendingHubs) > 0 || p.Route(ForDocuments, nil).Sends()
 }
 
-// markSuppliersOfSendingHubs sets BehindSendingHub. The partners must be linked to their hubs.
+// markSuppliersOfSendingHubs sets SendingHubs. The partners must be linked to their hubs.
 func markSuppliersOfSendingHubs(all map[string]*Partner) {
 	for _, hub := range all {
 		for _, id := range hub.SpeaksFor {
 			if p := all[id]; p != nil && hub.Route(ForDocuments, nil).Sends() {
-				p.BehindSendingHub = true
+				p.SendingHubs = append(p.SendingHubs, hub.ID)
+				slices.Sort(p.SendingHubs)
 			}
 		}
 	}

@@ -103,6 +103,7 @@ func (s *Store) inQueueTransaction(ctx context.Context, partner string, do func(
 	}
 	defer tx.End()
 	tx.Batch.Queue(lockQueue, partner)
+	s.queueLockHubs(tx.Batch, partner)
 	if err := tx.Flush(ctx); err != nil {
 		return fmt.Errorf("lock the queue of partner %s: %w", partner, err)
 	}

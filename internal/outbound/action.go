@@ -174,7 +174,7 @@ func (s *Store) act(ctx context.Context, tx pgx.Tx, b *pgx.Batch, m *Message, r 
 		return nil, &Refusal{Code: CodeNotConfigured, Detail: fmt.Sprintf("Partner %s has no channel for documents. Set its send.by or route.via.", m.Partner)}
 	}
 	if r.Action != Release && !m.Sending {
-		if why, err := submittedAgain(ctx, tx, m); why != "" || err != nil {
+		if why, err := s.submittedAgain(ctx, tx, m); why != "" || err != nil {
 			return nil, cmp.Or(err, refuse(why))
 		}
 	}

@@ -23,5 +23,5 @@
 //	purge.go     retention
 //
 // Every change of a stored message goes through Store.change, which derives the status and writes the event. Locks are
-// taken in this order: the partner's queue (lockQueue), the message, its task.
+// taken in this order: the partner's queue (lockQueue), those of its hubs, the message, its task.
 package outbound

@@ -57,6 +57,7 @@ const maxCandidates = 100
 // correction collects the documents of an earlier message that a submission repeats, and that seem not to have been
 // processed.
 type correction struct {
+	partner string
 	indexes []int
 	hold    Hold // applies if one of them may have been processed after all
 }
@@ -71,14 +72,17 @@ func (s *Store) storeDocuments(ctx context.Context, tx querier, m *Message, all 
 			return err
 		}
 		if m.Hold == nil {
-			queueCandidates(b, m, list, func(d *Document, c *candidate) {
+			queueCandidates(b, m, s.sharingRecipients(m.Partner), list, func(d *Document, c *candidate) {
+				if s.addressesAnother(c.Partner, c.Recipient, m.Partner) || s.addressesAnother(m.Partner, m.Recipient, c.Partner) {
+					return
+				}
 				hold := Hold{Earlier: c.Message, Number: d.Header.Number, Reasons: c.repeatedBy(d)}
 				switch {
 				case hold.Reasons == nil:
 				case !c.rejected():
 					m.Hold = &hold
 				case corrected[c.Message] == nil:
-					corrected[c.Message] = &correction{[]int{c.Index}, hold}
+					corrected[c.Message] = &correction{c.Partner, []int{c.Index}, hold}
 				default:
 					corrected[c.Message].indexes = append(corrected[c.Message].indexes, c.Index)
 				}
@@ -98,7 +102,7 @@ func (s *Store) storeDocuments(ctx context.Context, tx querier, m *Message, all 
 			return err
 		}
 	}
-	hold, err := forgottenHold(ctx, tx, m)
+	hold, err := s.forgottenHold(ctx, tx, m)
 	if hold != nil {
 		m.hold(*hold)
 	}
@@ -108,7 +112,7 @@ func (s *Store) storeDocuments(ctx context.Context, tx querier, m *Message, all 
 // correct marks an earlier message as replaced by m. It locks that message and applies its latest evidence first, and
 // holds m instead if the documents no longer count as rejected.
 func (s *Store) correct(ctx context.Context, tx querier, m *Message, id uuid.UUID, c *correction) error {
-	old, err := s.change(ctx, tx, m.Partner, id, func(old *Message, b *pgx.Batch) error { return s.applyAnswers(ctx, tx, old, b) })
+	old, err := s.change(ctx, tx, c.partner, id, func(old *Message, b *pgx.Batch) error { return s.applyAnswers(ctx, tx, old, b) })
 	if err != nil {
 		return err
 	}
@@ -116,14 +120,14 @@ func (s *Store) correct(ctx context.Context, tx querier, m *Message, id uuid.UUI
 	if !rejected {
 		if err := tx.QueryRow(ctx, `
 			select bool_and(acceptance = 'rejected') from outbound_document where partner_id = $1 and outbound_id = $2 and seq = any($3)`,
-			m.Partner, id, c.indexes).Scan(&rejected); err != nil {
+			c.partner, id, c.indexes).Scan(&rejected); err != nil {
 			return fmt.Errorf("read the documents of outbound message %s: %w", id, err)
 		}
 	}
 	if !rejected {
 		m.Hold = cmp.Or(m.Hold, &c.hold)
 	} else if old.Status == Rejected && old.ReplacedBy == nil {
-		_, err = s.change(ctx, tx, m.Partner, id, func(old *Message, _ *pgx.Batch) error {
+		_, err = s.change(ctx, tx, c.partner, id, func(old *Message, _ *pgx.Batch) error {
 			old.ReplacedBy, old.task.PartlyReplaced = &m.ID, old.Submissions > 1
 			return nil
 		})
@@ -156,6 +160,8 @@ func queueDocuments(b *pgx.Batch, m *Message, list []Document) error {
 
 // candidate is an earlier document with a similar number.
 type candidate struct {
+	Partner    string
+	Recipient  edi.Party // in the envelope of its message
 	Message    uuid.UUID
 	Index      int
 	Transport  Status // of its message; empty if that is the message being submitted
@@ -200,9 +206,9 @@ func (c *candidate) repeatedBy(d *Document) []string {
 	return reasons
 }
 
-// queueCandidates queues the search for the partner's earlier documents, including those before each in m.
+// queueCandidates queues the search for the earlier documents of the given partners, including those before each in m.
 // The form of the condition on the partner keeps the planner from reading all its documents by the primary key.
-func queueCandidates(b *pgx.Batch, m *Message, list []Document, found func(*Document, *candidate)) {
+func queueCandidates(b *pgx.Batch, m *Message, partners []string, list []Document, found func(*Document, *candidate)) {
 	var index, seq []int
 	var forms []string
 	for i := range list {
@@ -212,23 +218,25 @@ func queueCandidates(b *pgx.Batch, m *Message, list []Document, found func(*Docu
 			index, seq, forms = append(index, i), append(seq, list[i].Index), append(forms, *second)
 		}
 	}
-	const earlier = `select outbound_id, seq, acceptance, content_sha256, header from outbound_document
-		where partner_id || '' = $1 and (outbound_id <> $2 or seq < n.seq) and (header->'test')::bool = $7 and `
+	const earlier = `select partner_id, outbound_id, seq, acceptance, content_sha256, header from outbound_document
+		where partner_id || '' = any($1) and (outbound_id <> $2 or seq < n.seq) and (header->'test')::bool = $7 and `
 	b.Queue(`
-		select n.index, e.outbound_id, e.seq, coalesce(m.transport, ''), e.acceptance, e.content_sha256, e.header, e.rank
+		select n.index, e.partner_id, coalesce(m.recipient, '{}'), e.outbound_id, e.seq, coalesce(m.transport, ''),
+			e.acceptance, e.content_sha256, e.header, e.rank
 		from unnest($3::int4[], $4::int4[], $5::text[]) as n (index, seq, form)
 			cross join lateral (
 				select *, row_number() over () as rank
 				from (`+earlier+`number_form = n.form union all `+earlier+`other_form = n.form limit $6) as found) as e
 			left join lateral (
-				select progress->>'transport_status' as transport from outbound_message
-				where partner_id = $1 and outbound_id = e.outbound_id limit 1) as m on true`,
-		m.Partner, m.ID, index, seq, forms, maxCandidates, list[0].Header.Test,
+				select progress->>'transport_status' as transport, description->'recipient' as recipient from outbound_message
+				where partner_id = e.partner_id and outbound_id = e.outbound_id limit 1) as m on true`,
+		partners, m.ID, index, seq, forms, maxCandidates, list[0].Header.Test,
 	).Query(func(rows pgx.Rows) error {
 		for m.Hold == nil && rows.Next() {
 			var i int
 			var c candidate
-			if err := rows.Scan(&i, &c.Message, &c.Index, &c.Transport, &c.Acceptance, &c.Content, &c.Header, &c.Rank); err != nil {
+			if err := rows.Scan(&i, &c.Partner, &c.Recipient, &c.Message, &c.Index, &c.Transport, &c.Acceptance,
+				&c.Content, &c.Header, &c.Rank); err != nil {
 				return err
 			}
 			found(&list[i], &c)

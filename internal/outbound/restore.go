@@ -283,19 +283,19 @@ const maxForgottenReasons = 20
 
 // forgottenHold returns the hold for a message that has a key or a document number of a forgotten submission. It
 // returns nil if there is none, or if an operator has been shown them all. It updates m.task.Warned.
-func forgottenHold(ctx context.Context, q querier, m *Message) (*Hold, error) {
+func (s *Store) forgottenHold(ctx context.Context, q querier, m *Message) (*Hold, error) {
 	const hasKey = `idempotency_key = any(array(
 		select rtrim(idempotency_key, E'\t') from outbound_submission where outbound_id = $2) || $3::text)`
 	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Forgotten], `
 		select `+forgottenColumns+` from outbound_forgotten
-		where partner_id = $1 and outbound_id <> $2 and test = $4 and outbound_id = any(array(
+		where partner_id = any($5) and outbound_id <> $2 and test = $4 and outbound_id = any(array(
 			select outbound_id from outbound_forgotten where partner_id = $1 and `+hasKey+`
 			union
 			select outbound_id from outbound_forgotten_number
-			where partner_id = $1 and form = any(array(`+formsOfMessage+`))))
+			where partner_id = any($5) and form = any(array(`+formsOfMessage+`))))
 		order by `+hasKey+` desc,
 			number in (select coalesce(header->>'number', '') from outbound_document where partner_id = $1 and outbound_id = $2) desc,
-			sent_at nulls last`, m.Partner, m.ID, m.Key, m.Test)
+			sent_at nulls last`, m.Partner, m.ID, m.Key, m.Test, s.sharingRecipients(m.Partner))
 	if err != nil {
 		return nil, fmt.Errorf("look up forgotten submissions: %w", err)
 	}
@@ -320,7 +320,7 @@ func forgottenHold(ctx context.Context, q querier, m *Message) (*Hold, error) {
 // stopIfForgotten keeps a queued message from leaving if it matches a forgotten submission. It may be older than the
 // restore, a reissue, or a submission that arrived before another gateway had read its receipt log.
 func (s *Store) stopIfForgotten(ctx context.Context, queued *Message) (stopped bool, err error) {
-	hold, err := forgottenHold(ctx, s.Pool, queued)
+	hold, err := s.forgottenHold(ctx, s.Pool, queued)
 	if hold == nil {
 		return false, err
 	}

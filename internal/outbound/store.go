@@ -161,6 +161,9 @@ func (s *Store) takeTurn(ctx context.Context, partner string) (done func(), err 
 // and tasks have the same order. Its parameter is the partner.
 const lockQueue = `select pg_advisory_xact_lock(40, hashtext($1))`
 
+// shareQueue takes the lock of lockQueue in shared mode.
+const shareQueue = `select pg_advisory_xact_lock_shared(40, hashtext($1))`
+
 func (s *Store) now() time.Time { return s.Now().UTC().Truncate(time.Microsecond) }
 
 func (s *Store) wake() {
