@@ -129,7 +129,8 @@ var packageRules = []importRule{
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
 		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
-		"internal/inbound/keyreuse", "internal/inbound/recheck", "internal/inbound/recorded", "internal/inbound/refusals",
+		"internal/inbound/keyreuse", "internal/inbound/later",
+		"internal/inbound/recheck", "internal/inbound/recorded", "internal/inbound/refusals",
 	})},
 	{"accounts", sqlOnly, slices.Concat(stores, content)},
 	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},

@@ -43,6 +43,7 @@ var readers = map[string][]string{
 	"internal/api/queue":             {"delivery", "document", "habit", "job", "node", "partner", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem
 	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},                                             // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document", "document_decision", "drift_copy", "drift_alert"},                                                     // for the evidence about a message
+	"internal/inbound/later":         {"document", "document_decision", "inbox", "variant"},                                                              // for the messages that followed a drift
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                                                               // for the drifts that a posting concerns
 	"internal/inbound/refusals":      {"delivery", "inbox"},                                                                                              // for the resends of refused requests
 	"internal/inbound/held":          {"payload", "inbox"},                                                                                               // a description is deleted with them

@@ -100,6 +100,9 @@ type MessageResult struct {
 	Note            string   `json:"note,omitempty"`
 	Changes         []Change `json:"changes,omitempty"`
 
+	// Index is the position of a held message in its interchange, counted from 0. Only the review of a drift sets it.
+	Index *int `json:"message_index,omitempty"`
+
 	// Rows holds all aligned segments, including equal ones, for a side-by-side view.
 	Rows []Row `json:"-"`
 

@@ -69,7 +69,11 @@ func (m *MessageResult) title() string {
 	if m.Number != "" {
 		t += " " + Clean(m.Number)
 	}
-	t += ", message " + Clean(m.Reference)
+	if m.Index != nil {
+		t += fmt.Sprintf(", message index %d", *m.Index)
+	} else {
+		t += ", reference " + Clean(m.Reference)
+	}
 	if m.Headline != "" {
 		t += ": " + m.Headline
 	}

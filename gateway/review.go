@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
+	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -77,6 +78,7 @@ type decisionTask struct {
 	row      *DecisionRow
 	approver Person // zero unless this is an approval
 	alert    *dedup.Alert
+	subject  *driftSubject
 	settling bool // this is no decision, but a settleTask
 
 	releasing bool // the partner's settings allow the decision, so it needs no approval
@@ -91,6 +93,7 @@ type decisionTask struct {
 type decisionAttempt struct {
 	documents     []*documents.Brought // posted under the key, in any epoch
 	facts         *decisionFacts
+	laterMessages []later.Message
 	result        Ruling
 	rejected      []*dedup.Variant
 	closedAlerts  []*dedup.Alert // document alerts whose held messages a replacement closes
@@ -135,6 +138,7 @@ func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision,
 	case x.needsApproval:
 		x.result.State, x.result.Needs = awaitingApproval, errNeedsApproval.Error()
 	}
+	x.result.Names = x.names()
 	if x.result.DryRun = d.DryRun; d.DryRun {
 		x.result.Documents = nil // the real run assigns other IDs
 		if err := x.countOnlyCopies(ctx); err != nil {
@@ -194,6 +198,9 @@ func (x *decisionTask) toReject() []*dedup.Variant {
 }
 
 func (x *decisionTask) prepare(ctx context.Context) error {
+	if err := x.prepareSubject(ctx); err != nil {
+		return err
+	}
 	if x.row.Kind == dedup.KindInterchange && !x.row.Posts {
 		if err := x.readEnvelopes(ctx, x.interchangeEnvelope); err != nil {
 			return err
@@ -254,7 +261,7 @@ func (x *decisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 		err = x.checkDocuments(ctx, tx)
 	}
 	if err == nil {
-		err = x.checkApproval()
+		err = x.checkApproval(ctx, tx)
 	}
 	if err != nil {
 		return err
@@ -334,9 +341,12 @@ func (x *decisionTask) updateResponse(tx *pgtx.Tx) {
 
 // checkApproval returns errNeedsApproval if the decision must be proposed first. It refuses an approval, or the
 // confirmation of a preview, if the facts have changed since.
-func (x *decisionTask) checkApproval() error {
+func (x *decisionTask) checkApproval(ctx context.Context, tx *pgtx.Tx) error {
+	if err := x.noteLaterMessages(ctx, tx); err != nil {
+		return err
+	}
 	if x.approver.Name != "" {
-		return x.facts.checkUnchanged(x.alert.Proposed)
+		return x.facts.checkUnchanged(x.alert.Proposed, x.laterMessages)
 	}
 	x.needsApproval = !x.releasing && x.hasDualApproval() && x.affectsInvoice()
 	if err := x.checkBasis(); err != nil || !x.needsApproval || x.dryRun {

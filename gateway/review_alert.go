@@ -38,7 +38,15 @@ func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by
 // WithdrawSeen is like Withdraw, but fails unless the proposal was made at the given time. If proposed is nil, the
 // time is not checked.
 func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
-	return g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
+	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", alert)
+	if err != nil {
+		return nil, err
+	}
+	names, err := g.ProposalNames(ctx, a)
+	if err != nil {
+		return nil, err
+	}
+	result, err := g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		switch {
 		case a.Proposed == nil:
 			return nil, nothingProposed()
@@ -49,6 +57,10 @@ func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *t
 		dedup.QueueWithdrawal(tx.Batch, a.Partner, a.ID, a.State)
 		return map[string]any{"decision": a.Proposed.Decision, "proposed_by": a.Proposed.By, "note": note}, nil
 	})
+	if err == nil {
+		result.Names = names
+	}
+	return result, err
 }
 
 // propose stores a decision for a second person to approve. The transaction that found this necessary was rolled back;

@@ -223,6 +223,10 @@ type Ruling struct {
 
 	// Ended names the first five of the documents that Replaced counts.
 	Ended []EndedDocument `json:"superseded_documents,omitempty"`
+	// Omitted has the numbers of the first 20 documents that Cancelled counts.
+	Omitted []string `json:"cancelled_documents,omitempty"`
+
+	Names
 }
 
 // EndedDocument is a document that a decision replaces or cancels.

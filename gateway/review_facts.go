@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/inbound/later"
 )
 
 // decisionFacts is the state that a decision is based on. It is stored with a proposal and compared at approval, so its
@@ -21,6 +22,8 @@ type decisionFacts struct {
 	Digests  []string          `json:"digests"`  // of the alert
 	Brought  string            `json:"brought"`  // digest of the documents posted under the key
 	Touched  []string          `json:"touched"`  // document keys that already existed
+
+	Later []string `json:"later,omitempty"` // IDs of the messages about the documents that followed the held payload
 }
 
 // factsOf captures the state of a key before the decision changes it.
@@ -63,7 +66,7 @@ func (f *decisionFacts) touch(guards []string) {
 }
 
 // checkUnchanged refuses an approval if the facts differ from those of the proposal, and lists the differences.
-func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
+func (f *decisionFacts) checkUnchanged(p *dedup.Proposed, since []later.Message) error {
 	var then decisionFacts
 	if err := json.Unmarshal(p.Facts, &then); err != nil {
 		return fmt.Errorf("decode the state recorded with the proposal: %w", err)
@@ -74,6 +77,11 @@ func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 			refused.Why = append(refused.Why, what)
 		}
 	}
+	unseen, err := unseenBy(p, since)
+	if err != nil {
+		return err
+	}
+	report(unseen != "", unseen)
 	report(then.Epoch != f.Epoch || then.Current != f.Current, "the key's current payload has changed")
 	for _, d := range slices.Sorted(maps.Keys(f.Variants)) {
 		before, known := then.Variants[d]

@@ -37,7 +37,7 @@ func (x *decisionTask) resolveHeld(ctx context.Context, tx *pgtx.Tx) error {
 	for _, i := range x.held {
 		x.v.Messages[i].Fate = dedup.Posted
 		if p.results[i].status != dedup.Posted {
-			refused.quoting(errorTexts(p.ic.MessageErrors[i], p.errs[i]), "message %d is no longer valid", i+1)
+			refused.quoting(errorTexts(p.ic.MessageErrors[i], p.errs[i]), "the message with index %d is no longer valid", i)
 		}
 	}
 	if err := refused.orNil(); err != nil {

@@ -41,7 +41,7 @@ func (x *decisionTask) checkBasis() error {
 	}
 	basis := hexOf(sha256.Sum256(b))
 	if x.d.Basis != "" && x.d.Basis != basis {
-		return refusal(FactsChanged, "the payloads, the documents or the need for approval have changed since the preview; preview the decision again")
+		return refusal(FactsChanged, "the payloads, the documents, the later messages or the need for approval have changed since the preview; preview the decision again")
 	}
 	if x.dryRun {
 		x.result.Basis = basis
@@ -99,6 +99,7 @@ func (g *Gateway) nextControlNumber(ctx context.Context, p *part) (string, error
 type Carried struct {
 	Interchange, Index int // zero-based positions of the interchange and the message
 	Type               string
+	Reference          string              // see edi.Interchange.MessageReference
 	Document           *documents.Document // nil if the message could not be mapped
 }
 
@@ -145,7 +146,7 @@ func (g *Gateway) carries(ctx context.Context, partner string, payload *edi.Payl
 			}
 			// After a failure only the type is reported.
 			d, _, _ := g.mapMessage(p, i, b)
-			return each(Carried{n - 1, i, ic.Messages[i].Type.Type, d})
+			return each(Carried{n - 1, i, ic.Messages[i].Type.Type, ic.MessageReference(i), d})
 		})
 	})
 }

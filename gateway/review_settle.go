@@ -25,6 +25,7 @@ var errNotSettled = errors.New("the drift is not settled")
 // SettleDrifts examines the next open drift whose documents have changed. Held messages whose content or later version has
 // been posted become duplicates, and a drift that has no others is closed without an application advice. Call it after
 // deliveries and decisions, until it reports no more work. A drift for which it fails is tried again a minute later.
+// A proposal lapses here if the partner has since sent any message about its documents.
 func (g *Gateway) SettleDrifts(ctx context.Context) (more bool, err error) {
 	due, err := recheck.Next(ctx, g.Pool)
 	if due == nil {
@@ -47,8 +48,11 @@ func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) error {
 	if errors.Is(err, dedup.ErrNoAlert) {
 		return nil
 	}
-	if err != nil || !a.Undecided() || a.Kind == dedup.KindTransport || g.Partner(a.Partner) == nil {
+	if err != nil || !a.Undecided() || g.Partner(a.Partner) == nil {
 		return err
+	}
+	if a.Kind == dedup.KindTransport {
+		return g.lapseProposal(ctx, a)
 	}
 	for _, digest := range a.Digests {
 		// The dry run comes first because it leases no control numbers, and most drifts are not settled.
@@ -59,7 +63,7 @@ func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) error {
 			return err
 		}
 	}
-	return nil
+	return g.lapseProposal(ctx, a)
 }
 
 func (g *Gateway) settlePayload(ctx context.Context, a *dedup.Alert, digest []byte, dryRun bool) error {
@@ -150,12 +154,15 @@ func (x *decisionTask) recordSettlement(ctx context.Context, tx *pgtx.Tx) {
 }
 
 // queueRechecks notes the drifts that the document check cannot find: those that the plan itself opens or joins, and those
-// of which it posts a copy as a new document.
+// of which it posts a copy as a new document. It also notes the proposals that its absorbed and held messages may concern.
 func (pl *plan) queueRechecks(b *pgx.Batch) {
 	for _, r := range pl.results {
 		quarantined := r.drift != nil && !r.drift.joined && r.p != nil && r.row.Effect == Quarantine
 		if quarantined && r.drift.alert.Class == string(compare.Business) && r.p.ic.Length <= compareLimit {
 			recheck.QueueAlert(b, r.drift.alert.Partner, r.drift.alert.ID) // the partner's correction may have overtaken it
+		}
+		if pl.ruling == nil && len(r.checked.Absorbed)+len(r.checked.Held) > 0 {
+			recheck.QueueProposals(b, r.key.Partner, r.key.ID, r.variant.SHA256)
 		}
 	}
 	if len(pl.check.Ended) > 0 {

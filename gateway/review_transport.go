@@ -15,6 +15,9 @@ import (
 type transportDecisionTask struct{ *decisionTask }
 
 func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
+	if err := x.prepareSubject(ctx); err != nil {
+		return err
+	}
 	if x.row.Choice == RejectPayload {
 		x.in = x.newDeliveryState(x.v.SHA256)
 		x.in.key = x.ref
@@ -88,7 +91,7 @@ func (x transportDecisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err erro
 	} else if rows, err = x.process(ctx, tx); err != nil {
 		return err
 	}
-	if err := x.checkApproval(); err != nil {
+	if err := x.checkApproval(ctx, tx); err != nil {
 		return err
 	}
 	x.g.write(ctx, tx, rows)

@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -9,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
@@ -24,6 +22,9 @@ const maxNamedDocuments = 5
 func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 	var ids []uuid.UUID
 	for _, d := range x.omitted() {
+		if len(ids) < MaxNames {
+			x.result.Omitted = append(x.result.Omitted, d.Number)
+		}
 		if ids = append(ids, d.ID); !x.alert.Test {
 			e := x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
 				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key,
@@ -128,13 +129,9 @@ func (x *decisionTask) nameEnded(ctx context.Context, tx *pgtx.Tx) error {
 		if len(stored) == 0 { // it has been purged, or this decision posts it
 			continue
 		}
-		d := &stored[0]
-		name := d.Supplier.Name
-		if msgtype.ClassOf(d.Class).FromBuyer() {
-			name = d.Buyer.Name
-		}
+		d := &stored[0].Document
 		x.result.Ended = append(x.result.Ended,
-			EndedDocument{ID: e.Old, Partner: e.Partner, Number: d.Number, Issuer: cmp.Or(name, d.Issuer.Value)})
+			EndedDocument{ID: e.Old, Partner: e.Partner, Number: d.Number, Issuer: issuerName(d)})
 	}
 	return nil
 }

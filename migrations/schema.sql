@@ -2911,6 +2911,8 @@ CREATE INDEX document_decision_held_number ON public.document_decision USING btr
 
 CREATE INDEX document_decision_held_order ON public.document_decision USING btree (partner_id) WHERE ((class = 'order'::text) AND (action = 'hold'::text));
 
+CREATE INDEX document_decision_original ON public.document_decision USING btree (original_id) WHERE (original_id IS NOT NULL);
+
 CREATE INDEX document_fingerprint ON public.document USING btree (fingerprint) WHERE (fingerprint IS NOT NULL);
 
 CREATE INDEX document_folded_number ON public.document USING btree (partner_id, upper(("left"(number, 140) COLLATE "default")) COLLATE "C");

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/inbound/later"
 )
 
 // Assignment assigns a drift alert to a user.
@@ -105,6 +106,10 @@ type DriftDetail struct {
 	Originals []PossibleOriginal `json:"possible_originals,omitempty"`
 	Named     uuid.UUID          `json:"original,omitzero"` // The original that the request or the proposal names
 
+	// While the drift is undecided, the latest 50 messages about its documents that arrived after the compared payload,
+	// newest first. Each new one makes a proposal lapse
+	Later []later.Message `json:"later_messages,omitempty"`
+
 	// The rules that held the documents, and their originals
 	Decisions []DocumentDecision `json:"document_decisions,omitempty"`
 	// A summary of the interchanges in the two payloads. Present only if the alert is for a transport ID and a payload
@@ -142,6 +147,8 @@ type HeldMessage struct {
 	Index    int    `json:"message_index"` // Position in the interchange, counted from 0
 	Number   string `json:"number"`
 	Supplier string `json:"supplier_name,omitempty"` // For an order, the buyer
+
+	Reference string `json:"-"` // as in the comparison
 }
 
 // PossibleOriginal is a live document that a held message may replace, or a cancellation after which it may be reissued.

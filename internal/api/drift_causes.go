@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
 )
 
@@ -77,10 +78,13 @@ type Resolution struct {
 	DryRun   bool   `json:"dry_run,omitempty"`
 	// The cursor with which to repeat the request. Absent when all drifts have been examined, and in a dry run
 	Next string `json:"next,omitempty"`
+
+	gateway.Names
 }
 
 // Add adds the counts of a further step.
 func (r *Resolution) Add(step Resolution) {
+	r.Include(step.Names)
 	r.Examined += step.Examined
 	r.Accepted += step.Accepted
 	r.Posted += step.Posted
@@ -99,5 +103,5 @@ func (r Resolution) Effects() []string {
 	if stay := r.Examined - r.Accepted; stay > 0 {
 		effects = append(effects, locale.Count("cause.stay", stay))
 	}
-	return effects
+	return append(effects, DescribeNames(r.Names)...)
 }

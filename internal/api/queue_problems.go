@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
 )
 
@@ -108,6 +109,8 @@ type QueueResolution struct {
 	Untold    int `json:"untold"`    // The number of refusals for which the partner gets no APERAK or 824
 	Advices   int `json:"advices"`   // The number of APERAK and 824 messages
 
+	gateway.Names
+
 	Declined         int `json:"declined,omitempty"`         // The number of proposals that were removed. Their drifts need a new decision
 	Retried          int `json:"retried,omitempty"`          // The number of items that a background job will try again
 	Acknowledgements int `json:"acknowledgements,omitempty"` // The number of stored acknowledgements that are sent
@@ -130,6 +133,7 @@ func (r *QueueResolution) Add(more QueueResolution) {
 	r.Difference = cmp.Or(r.Difference, more.Difference)
 	r.PaymentDetails = cmp.Or(r.PaymentDetails, more.PaymentDetails)
 	r.Setting = cmp.Or(r.Setting, more.Setting)
+	r.Include(more.Names)
 	r.Examined += more.Examined
 	r.Resolved += more.Resolved
 	r.Proposed += more.Proposed
@@ -183,5 +187,5 @@ func (r QueueResolution) Effects() (effects []string) {
 			effects = append(effects, locale.Count(count.key, count.n))
 		}
 	}
-	return append(effects, r.Obstacles...)
+	return slices.Concat(effects, DescribeNames(r.Names), r.Obstacles)
 }

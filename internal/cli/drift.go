@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/platform/display"
 )
 
@@ -186,7 +187,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 			return err
 		}
 	}
-	if _, err := fmt.Fprintln(a.stdout, suspicionsText(d.Explained())); err != nil {
+	if _, err := fmt.Fprintln(a.stdout, laterText(d.Later)+suspicionsText(d.Explained())); err != nil {
 		return err
 	}
 	if err := printComparison(a, d, color); err != nil {
@@ -247,6 +248,19 @@ func printSelectors(a *app, d *api.DriftDetail) error {
 		return nil
 	}
 	return a.section("Documents with this number (select with --original)", []string{"DOCUMENT", "PARTNER", "DATE", "STATE", "ISSUER"}, originals)
+}
+
+// laterText returns the messages that followed the held payload, one per line.
+func laterText(messages []later.Message) string {
+	if len(messages) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n%s\n", locale.Say("drift.later"))
+	for _, m := range messages {
+		fmt.Fprintf(&b, "  * %s  %s  %s\n", display.Time(m.Received), display.Printable(api.DescribeLater(m)), display.Printable(m.MessageID))
+	}
+	return b.String()
 }
 
 // suspicionsText returns the reasons why documents are held, one per line.

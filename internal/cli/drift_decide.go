@@ -93,6 +93,8 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 	}
 	if isDecision := verb == "decide" || verb == "approve"; isDecision {
 		lines = append(lines, ruling.Describe(&did, func() ([]api.Subscription, error) { return c.noticeForwarders(a, alert) })...)
+	} else {
+		lines = append(lines, api.DescribeNames(did.Names)...)
 	}
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)

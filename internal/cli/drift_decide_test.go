@@ -37,9 +37,23 @@ func TestHeldMessageIsSelectedByItsIndex(t *testing.T) {
 	alert := o.drift("open")
 	o.expect("anna", exitOK, "Held messages (select with --message-index)", "drift", "show", alert)
 	keep := []string{"drift", "decide", alert, "--decision", "keep_original", "--reason", "sent_by_mistake"}
-	o.expect("anna", exitOK, "The drift stays open", append(keep, "--message-index", "0")...)
+	o.expect("anna", exitOK, "INVOIC RG-1, message index 0:", "drift", "show", alert)
+	o.expect("anna", exitOK, "INVOIC RG-2, message index 1:", "drift", "show", alert)
+	o.expect("anna", exitOK, "Documents: RG-1, RG-2 from ", append(keep, "--dry-run")...)
+	o.expect("anna", exitOK, "Document: RG-2 from ", append(keep, "--message-index", "1", "--dry-run")...)
+	o.expect("anna", exitOK, "Document: RG-1 from ", append(keep, "--message-index", "0")...)
 	o.expect("anna", exitOK, "Held: invoice RG-2", "drift", "show", alert, "--message-index", "1")
 	o.expect("anna", exitOK, "The drift is closed", append(keep, "--message-index", "1")...)
+}
+
+func TestDriftShowNamesTheMessageThatFollowed(t *testing.T) {
+	t.Parallel()
+	o := newOperatedWith(t, "payment_checks: off\n")
+	o.send("201", "REF1", "RG-1", "119.01")
+	o.send("201", "REF2", "RG-1", "129.01")
+	alert := o.drift("open")
+	o.send("201", "REF3", "RG-1", "119.01")
+	requireLineWith(t, o.as("anna", "drift", "show", alert).out, "RG-1: an original, which repeats", ":REF3")
 }
 
 func TestHeldBatchIsShownBriefly(t *testing.T) {

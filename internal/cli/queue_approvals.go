@@ -144,6 +144,9 @@ func printBatch(a *app, items []api.QueueItem, result api.BatchResult, success s
 			}
 		}
 		item := items[i]
+		if r.Result != nil && len(r.Result.Covered) > 0 { // a proposal may cover several documents, or only some of its drift's
+			item.Number = api.ListNumbers(r.Result.Names)
+		}
 		rows = append(rows, []string{item.Supplier, item.Number, item.Proposed.Decision, item.Proposed.By, difference, outcome,
 			strings.TrimSpace(item.Amount.String() + " " + item.Currency), item.Summary})
 	}

@@ -149,7 +149,7 @@ func (v *visit) driftDecide() error {
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a)))
+	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a, r)))
 }
 
 // checkConfirmation refuses to accept new bank details without a record of how they were confirmed.
@@ -164,13 +164,10 @@ func (v *visit) checkConfirmation(a driftItem) error {
 	return err
 }
 
-// driftTaken names the document that was decided. The subject of an alert with several payloads may be that of another
-// payload, so the payload is named too.
-func (v *visit) driftTaken(a driftItem) string {
-	name := say("drift.subject", cmp.Or(a.Subject.Number, a.Key()), a.Subject.Supplier)
+// driftTaken names the documents that were decided and, if the alert has several payloads, the payload.
+func (v *visit) driftTaken(a driftItem, r *gateway.Ruling) string {
+	name := cmp.Or(api.ListNames(r.Names), say("drift.subject", a.Key(), a.Subject.Supplier))
 	switch {
-	case v.field("message_index") != "":
-		return say("drift.one_message", a.Key())
 	case a.Seen == 1:
 		return name
 	case v.field("payloads") != "":
@@ -225,7 +222,7 @@ func (v *visit) driftApprove() error {
 	if err != nil {
 		return err
 	}
-	return v.driftOnward(r, a.Partner, say("drift.done.approved", v.driftTaken(a)))
+	return v.driftOnward(r, a.Partner, say("drift.done.approved", v.driftTaken(a, r)))
 }
 
 func (v *visit) driftWithdraw() error {
@@ -237,10 +234,11 @@ func (v *visit) driftWithdraw() error {
 		return err
 	}
 	withdraw := link(at("drift", a.ID, "withdraw"), "proposed_at", v.field("proposed_at"))
-	if _, err := v.driftPost(withdraw, map[string]any{"note": v.field("why")}); err != nil {
+	r, err := v.driftPost(withdraw, map[string]any{"note": v.field("why")})
+	if err != nil {
 		return err
 	}
-	notice := say("drift.done.withdrawn", v.driftTaken(a))
+	notice := say("drift.done.withdrawn", v.driftTaken(a, r))
 	if trail, ok := v.trail(); ok && trail.Filters.Get("kind") == api.QueueApproval { // the drift is no longer in that list
 		return v.openNext(trail, notice)
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"encoding/base64"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -61,6 +62,38 @@ func TestApproverSeesOnlyTheProposedDocument(t *testing.T) {
 	r.Get(accounts.Admin, "/queue?kind=approval", &queue)
 	if len(queue.Items) != 1 || queue.Items[0].Number != "RE-1" || queue.Items[0].More != 0 {
 		t.Errorf("the queue shows %+v", queue.Items)
+	}
+}
+
+func TestPreviewAndResultNameTheDecidedDocument(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	path := r.drift("", billedTogether("A", "119.00", "119.00"), billedTogether("B", "121.11", "122.22"))
+	r.shows(r.open(path), "Documents: RE-0, RE-1 from ")
+	page := r.open(path + "?message_index=1")
+	r.shows(page, "Document: RE-1 from ", "!Documents: ")
+	result := r.send(page, path+"/decide?message_index=1", "decision", "keep_original")
+	cookie, err := http.ParseSetCookie(result.Header.Get("Set-Cookie"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	notice, err := base64.RawURLEncoding.DecodeString(cookie.Value)
+	if err != nil || !strings.Contains(string(notice), "RE-1") || strings.Contains(string(notice), "RE-0") {
+		t.Errorf("the notice is %q: %v", notice, err)
+	}
+}
+
+func TestReviewNamesTheMessageThatFollowed(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	path := r.drift("", billed("A", "RE-1", "40.00"), billed("B", "RE-1", "42.00"))
+	r.shows(r.open(path), `!id="later"`)
+	r.Receive("acme", "", billed("C", "RE-1", "40.00"))
+	r.shows(r.open(path), `id="later"`, "RE-1: an original, which repeats")
+	var drift api.DriftDetail
+	r.Get(accounts.Viewer, path, &drift)
+	if len(drift.Later) != 1 || !strings.HasSuffix(drift.Later[0].MessageID, "C") || drift.Later[0].Action != "absorb" {
+		t.Errorf("the later messages are %+v", drift.Later)
 	}
 }
 

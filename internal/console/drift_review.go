@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/inbound/later"
 )
 
 // driftEarlier is how many of a partner's earlier drifts stand beside one.
@@ -109,6 +110,9 @@ func (d *driftView) Verdict() string {
 func (d *driftView) Suspected() bool {
 	return slices.ContainsFunc(d.Drift.Suspicions, func(s dedup.Suspicion) bool { return s.Code != string(identity.Changed) })
 }
+
+// DescribeLater says what a later message was, and what became of it.
+func (d *driftView) DescribeLater(m later.Message) string { return api.DescribeLater(m) }
 
 // Told describes the response that the partner received for the held payload.
 func (d *driftView) Told() string {

@@ -33,10 +33,6 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		t.Fatalf("%d alerts, want one of each kind", len(drift.Items))
 	}
 	document1, transport, interchange := drift.Items[0].ID, drift.Items[1].ID, drift.Items[2].ID
-	proposal := r.Ask(r.Tokens[accounts.Operator], "POST", "/drift/"+interchange+"/decide", `{"decision":"replace","reason":"corrected"}`, "Content-Type", "application/json")
-	if proposal.Status != 202 {
-		t.Fatalf("a decision that posts an invoice is not kept for a second person: %d %s", proposal.Status, proposal.Body)
-	}
 	var docs struct {
 		Items []struct {
 			ID string `json:"document_id"`
@@ -61,6 +57,10 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 
 	inPDF, _ := r.receivePDF("")
 	r.Receive("acme", "", webtest.Invoice{Reference: "88", Number: "RE-1", Total: "119.00"}.Text())
+	proposal := r.Ask(r.Tokens[accounts.Operator], "POST", "/drift/"+interchange+"/decide", `{"decision":"replace","reason":"corrected"}`, "Content-Type", "application/json")
+	if proposal.Status != 202 {
+		t.Fatalf("a decision that posts an invoice is not kept for a second person: %d %s", proposal.Status, proposal.Body)
+	}
 	r.Aggregate()
 	overbilled := r.Overbill(10).String()
 	r.Assess()

@@ -243,9 +243,15 @@ func (c *call) showDrift() error {
 	if out.Decisions, err = c.heldDecisions(a, k, [32]byte(digest), out.Selected); err != nil {
 		return err
 	}
+	if v := k.Find([32]byte(digest)); v != nil && a.Undecided() {
+		if out.Later, err = c.api.Gateway.LaterMessages(c.ctx(), a, k, v, out.Selected, out.Named); err != nil {
+			return err
+		}
+	}
 	if err := c.compareDrift(a, k, [32]byte(digest), &out); err != nil {
 		return err
 	}
+	indexComparison(&out)
 	narrowComparison(&out)
 	if err := c.checkInterchange(&out); err != nil {
 		return err

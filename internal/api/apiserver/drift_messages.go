@@ -109,7 +109,8 @@ func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (cov
 			covered = append(covered, identity.Summarise(m.Document))
 		}
 		if out.HeldOmitted = len(out.Held) == maxMessages; !out.HeldOmitted {
-			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: issuerOf(m.Document)})
+			out.Held = append(out.Held, api.HeldMessage{Index: m.Index, Number: m.Document.Number, Supplier: issuerOf(m.Document),
+				Reference: m.Reference})
 		}
 		return nil
 	})
@@ -141,10 +142,31 @@ func holdOnly(a *dedup.Alert, k *dedup.Key, messages []int) {
 	}
 }
 
+// indexComparison gives each held message in the comparison the index by which a decision selects it.
+func indexComparison(out *api.DriftDetail) {
+	if out.Comparison == nil {
+		return
+	}
+	unmatched := slices.Clone(out.Held)
+	for i := range out.Comparison.Messages {
+		m := &out.Comparison.Messages[i]
+		at := slices.IndexFunc(unmatched, func(h api.HeldMessage) bool { return h.Number == m.Number && h.Reference == m.Reference })
+		if at >= 0 && m.Kind != compare.Removed {
+			m.Index = new(unmatched[at].Index)
+			unmatched = slices.Delete(unmatched, at, at+1)
+		}
+	}
+}
+
 // narrowComparison removes the documents that the decision does not cover from the comparison of the two payloads.
 func narrowComparison(out *api.DriftDetail) {
 	if c := out.Comparison; c != nil && out.Narrowed {
-		c.Messages = slices.DeleteFunc(c.Messages, func(m compare.MessageResult) bool { return !slices.Contains(out.Documents, m.Number) })
+		c.Messages = slices.DeleteFunc(c.Messages, func(m compare.MessageResult) bool {
+			if m.Index != nil && len(out.Selected) > 0 { // several suppliers may share the number
+				return !slices.Contains(out.Selected, *m.Index)
+			}
+			return !slices.Contains(out.Documents, m.Number)
+		})
 		if c.Headline = out.Headline; len(c.Messages) == 1 {
 			c.Headline = c.Messages[0].Headline
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -110,7 +109,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 				return nil, of, "", err
 			}
 			pairs = append(pairs, identity.Pair{Before: identity.Of(before), After: identity.Of(m.Document),
-				Reference: strconv.Itoa(m.Index + 1)})
+				Reference: m.Reference})
 		}
 		if d != nil && v == nil && (byFacts || pairs == nil) {
 			of = dedup.Ref{Partner: d.Partner, ID: d.MessageID}

@@ -76,6 +76,9 @@ func (c *call) previewRemedy(remedies []remedy, letters []gateway.Letter) (api.R
 				return c.previewRemedy(wider, letters)
 			}
 		}
+		if effect.Accepted > 0 {
+			effect.Names = c.namesIn(l, out.Names)
+		}
 		out.Add(effect)
 		if c.ctx().Err() != nil || time.Now().After(deadline) {
 			break
@@ -100,6 +103,20 @@ func (c *call) remediesFrom(remedies []remedy, l gateway.Letter) ([]remedy, erro
 		}
 	}
 	return nil, nil
+}
+
+// namesIn names the documents of a payload, unless the list so far is full. A failure is only logged, because the
+// action on the payload has succeeded.
+func (c *call) namesIn(l gateway.Letter, soFar gateway.Names) gateway.Names {
+	if soFar.CoveredOmitted {
+		return gateway.Names{}
+	}
+	names, err := c.api.Gateway.NamesIn(c.ctx(), l)
+	if err != nil {
+		c.api.Log.ErrorContext(c.ctx(), "failed to name the documents of a payload", "partner", l.Partner, "message_id", l.MessageID, "err", err)
+		names.CoveredOmitted = true
+	}
+	return names
 }
 
 // effectOfReplay counts the result of re-evaluating one payload. After a refusal, or if its key is in use, it stays held.

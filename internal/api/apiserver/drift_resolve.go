@@ -40,7 +40,7 @@ func (c *call) resolveCauseOf(item queue.Item, asked api.NewQueueResolution) err
 		return err
 	}
 	return c.reply(http.StatusOK, api.QueueResolution{Examined: r.Examined, Resolved: r.Accepted, Posted: r.Posted, Held: r.Held,
-		Setting: r.Setting, Next: r.Next, DryRun: asked.DryRun, Until: asked.Until})
+		Names: r.Names, Setting: r.Setting, Next: r.Next, DryRun: asked.DryRun, Until: asked.Until})
 }
 
 func (c *call) resolveCause(asked api.NewResolution) (out api.Resolution, _ error) {
@@ -125,6 +125,9 @@ func (c *call) reevaluateCause(asked api.NewResolution, after uuid.UUID) (api.Re
 		if err != nil { // it stays in the queue, and must not keep the others there
 			c.api.Log.ErrorContext(c.ctx(), "failed to re-evaluate a drift", "partner", l.Partner, "message_id", l.MessageID, "err", err)
 			effect.Examined = 1
+		}
+		if effect.Accepted > 0 {
+			effect.Names = c.namesIn(l, out.Names)
 		}
 		out.Add(effect)
 	}

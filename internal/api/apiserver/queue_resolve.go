@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
@@ -18,6 +20,7 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/display"
 )
@@ -160,8 +163,14 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 	if same, err := c.hasStoredDifference(item.Alert); !same {
 		return leave("queue.effect.other_change", err)
 	}
+	posts := d.Choice != gateway.KeepOriginal && d.Choice != gateway.RejectAndNotify
+	if posts {
+		if withdrawn, err := c.mayBeWithdrawn(item.Alert); withdrawn || err != nil {
+			return leave("queue.effect.later_message", err)
+		}
+	}
 	var details string
-	if posts := d.Choice != gateway.KeepOriginal && d.Choice != gateway.RejectAndNotify; posts && item.PaymentChange {
+	if posts && item.PaymentChange {
 		var err error
 		details, err = c.paymentDetails(item.Alert, d.Digest, nil)
 		shown, confirmation := display.Printable(details), strings.TrimSpace(asked.Confirmation)
@@ -188,6 +197,21 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 	return effect, err
 }
 
+// mayBeWithdrawn reports whether the partner has since sent a message about an alert's documents that has no drift of
+// its own. The preview of a row does not show such messages.
+func (c *call) mayBeWithdrawn(a *dedup.Alert) (bool, error) {
+	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
+	if err != nil || k == nil {
+		return false, err
+	}
+	v := k.Find([32]byte(a.Digests[0]))
+	if v == nil {
+		return false, nil
+	}
+	messages, err := c.api.Gateway.LaterMessages(c.ctx(), a, k, v, nil, uuid.Nil)
+	return slices.ContainsFunc(messages, func(m later.Message) bool { return m.Action != "hold" }), err
+}
+
 // approveMember approves one proposal. checkResolution has checked the caller's role.
 func (c *call) approveMember(item queue.Item, dryRun bool) (api.QueueResolution, error) {
 	outcome, err := c.approve(approval.Drift, item.Alert.ID, &item.Proposed.At, dryRun)
@@ -195,8 +219,12 @@ func (c *call) approveMember(item queue.Item, dryRun bool) (api.QueueResolution,
 }
 
 func (c *call) declineMember(item queue.Item, asked api.NewQueueResolution) (effect api.QueueResolution, err error) {
-	if !asked.DryRun {
-		_, err = c.decline(approval.Drift, item.Alert.ID, &item.Proposed.At, asked.Note)
+	if asked.DryRun {
+		effect.Names, err = c.api.Gateway.ProposalNames(c.ctx(), item.Alert)
+	} else {
+		var outcome proposalOutcome
+		outcome, err = c.decline(approval.Drift, item.Alert.ID, &item.Proposed.At, asked.Note)
+		effect.Names = orZero(outcome.ruling).Names
 	}
 	if effect.Examined = 1; err == nil {
 		effect.Declined = 1
@@ -220,7 +248,7 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 		return api.QueueResolution{Examined: 1}
 	}
 	effect := api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
-		Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeDifference(difference.In(item.Alert.Detail))}
+		Names: r.Names, Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeDifference(difference.In(item.Alert.Detail))}
 	if r.Notices > 0 && r.Advices == 0 {
 		effect.Untold = 1
 	}

@@ -33,8 +33,12 @@ func Describe(r *gateway.Ruling, forwarders Forwarders) (sentences []string) {
 			sentences = append(sentences, locale.Count("drift.effect."+count.what, count.n))
 		}
 	}
+	sentences = append(sentences, api.DescribeNames(r.Names)...)
 	for _, d := range r.Ended {
 		sentences = append(sentences, locale.Say("drift.effect.ended", d.Number, cmp.Or(d.Issuer, d.Partner), d.Partner))
+	}
+	if len(r.Omitted) > 0 {
+		sentences = append(sentences, locale.Say("drift.effect.omitted", strings.Join(r.Omitted, ", ")))
 	}
 	for _, m := range r.Differences {
 		if m.Amount.Sign() != 0 {

@@ -332,14 +332,17 @@ func (p *pair) repeats(changes []compare.Change) bool {
 		redated := (l.Revision == documents.RevisionCopy || p.regenerated()) && p.near() && e.Undated == l.Undated
 		return p.sameValues() && (p.redeclares() || redated)
 	}
-	if len(changes) > 0 || p.completes() || msgtype.ClassOf(l.Class).Series {
+	if len(changes) > 0 || p.gainsLines() || msgtype.ClassOf(l.Class).Series {
 		return false
 	}
 	return p.supplier.relation == sameParty // many suppliers may share an account, an order number and a fee
 }
 
-// completes reports whether the earlier document has no lines and the later one has.
-func (p *pair) completes() bool { return p.e.LineCount == 0 && p.l.LineCount > 0 }
+// gainsLines reports whether the earlier document has no lines and the later one has.
+func (p *pair) gainsLines() bool { return p.e.LineCount == 0 && p.l.LineCount > 0 }
+
+// completes reports whether the earlier document may be a summary of the later one. A cancellation needs no lines.
+func (p *pair) completes() bool { return p.gainsLines() && p.e.Revision != documents.RevisionCancel }
 
 // otherGoods reports whether there is evidence that the documents are about different goods or amounts.
 func (p *pair) otherGoods() bool {

@@ -1,5 +1,6 @@
-// Package recheck lists the open drifts that may have been settled. A transaction that posts a related document adds
-// them, and gateway.Gateway.SettleDrifts examines them afterwards, under the locks of their own keys.
+// Package recheck lists the open drifts that may have been settled, or whose proposal may have lapsed. A transaction that
+// receives a related document adds them, and gateway.Gateway.SettleDrifts examines them afterwards, under the locks of
+// their own keys.
 package recheck
 
 import (
@@ -55,6 +56,24 @@ func (d *Documents) Queue(b *pgx.Batch) {
 			where a.partner_id = k.partner and a.message_id = k.key
 				and a.state in ('open', 'in_review', 'awaiting_approval') offset 0) as undecided`,
 		d.partners, d.ids, d.numbers, d.keys)
+}
+
+// QueueProposals adds the drifts with a proposal that the messages of a payload may concern. The decisions about those
+// messages must have been queued.
+func QueueProposals(b *pgx.Batch, partner, key string, variant [32]byte) {
+	b.Queue(`
+		insert into drift_recheck (partner_id, alert_id)
+		select a.partner_id, a.alert_id from drift_alert a
+		where a.state || '' = 'awaiting_approval'
+			and a.partner_id || '' = any(array(
+				select distinct unnest(array[partner_id, original_partner]) from document_decision
+				where partner_id = $1 and message_id = $2 and payload_sha256 = $3))
+			and exists (
+				select from document_decision d
+				where d.partner_id = $1 and d.message_id = $2 and d.payload_sha256 = $3
+					and (a.kind <> 'document' or a.documents && array[d.number, d.original_number]
+						or jsonb_path_query_array(a.detail, '$.suspicions[*].earlier.document_id') @> jsonb_build_array(d.original_id)))`,
+		partner, key, variant[:])
 }
 
 // QueueAlert adds one drift.

@@ -67,7 +67,21 @@ drift.outdated: Another payload has replaced the original since this drift was o
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
 drift.held_messages: Held documents
 drift.all_messages: All
-drift.one_message: one document of {0}
+drift.later: "The partner has sent these messages about the same documents since, so the held version may be outdated:"
+drift.later.message: "{0}: {1}, {2}"
+drift.later.purpose.original: an original
+drift.later.purpose.replace: a replacement
+drift.later.purpose.cancel: a cancellation
+drift.later.purpose.copy: a copy
+drift.later.purpose.partial: a change
+drift.later.action.absorb: which repeats a version that was already received
+drift.later.action.hold: which was also held
+drift.later.action.post: which was posted
+drift.later.action.supersede: which ended the version that was live
+drift.later.action.reissue: which was posted as the next revision
+drift.later.action.post-outdated: which was outdated on arrival
+drift.names.more: "{0}, and others"
+drift.names.unnumbered: (no number)
 drift.several_messages: Several documents of this interchange are held. Decide them together, or select one to decide it alone.
 drift.more_messages: More are listed once these are decided.
 drift.original_cancels: cancellation
@@ -228,6 +242,9 @@ drift.needs_operator: Making a decision requires the Operator role.
 drift.payload_decided: A decision has been made on this payload.
 drift.payload_open: Go to a held payload
 
+drift.effect.names.one: "Document: {1}."
+drift.effect.names.other: "Documents: {1}."
+drift.effect.omitted: "Cancelled: {0}."
 drift.effect.nothing: No document is posted or changed.
 drift.effect.only_copies.one: 1 document exists in no other version, and will never be posted.
 drift.effect.only_copies.other: "{0} documents exist in no other version, and will never be posted."

@@ -159,6 +159,7 @@ queue.running: Applying the action
 queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
 queue.effect.difference: "The only difference is: {0}."
 queue.effect.details: "These payment details count as confirmed: {0}."
+queue.effect.later_message: Documents about which the partner has sent a later message need a review of their own.
 queue.effect.other_change: Documents whose originals have changed or cannot be compared need a review of their own.
 queue.effect.shared_number: A document can replace one of another supplier only on its own page.
 queue.effect.unconfirmed: New bank details can be accepted only with a record of how they were confirmed.

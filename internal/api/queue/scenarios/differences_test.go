@@ -7,9 +7,27 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
+
+func TestDecisionOnARowNamesItsDocumentsAndLeavesOutAWithdrawnOne(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\nfour_eyes: \"off\"", 1))
+	for n := range 3 {
+		r.Receive("acme", "", invoice("acme", n))
+		r.Receive("acme", "", strings.NewReplacer("NAD+BY", "RFF+CT:K-7'NAD+BY", "UNT+14", "UNT+15").Replace(renumbered(n, n+100)))
+	}
+	r.Receive("acme", "", renumbered(1, 200))
+	got := r.resolve(accounts.Operator, r.rows("drift")[0].ID, "replace", "corrected")
+	kept := r.One(`select number from document where superseded_by is null and supersedes is null`)
+	names := api.ListNumbers(got.Names)
+	if got.Resolved != 2 || got.Left() != 1 || len(got.Covered) != 2 || !strings.HasSuffix(kept, "1") || strings.Contains(names, kept) {
+		t.Errorf("%s is kept, and the result is %+v", kept, got)
+	}
+}
 
 func TestEqualChangesAreOneRowAlsoInXMLAndInCorrections(t *testing.T) {
 	t.Parallel()
