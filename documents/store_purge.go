@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/months"
 )
 
@@ -56,6 +57,22 @@ func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each fu
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `
 		select `+dueColumns+` from document d where d.partner_id = $1`, []any{partner}, page, scanDue, each)
+}
+
+// StillStored returns those of the given documents that have not been purged, whether or not they are due.
+func StillStored(ctx context.Context, q months.Querier, refs Refs) ([]Due, error) {
+	partners, ids := make([]string, len(refs)), make([]uuid.UUID, len(refs))
+	for i, r := range refs {
+		partners[i], ids[i] = r.Partner, r.ID
+	}
+	list, err := pgrows.All(ctx, q, scanDue, `
+		select `+dueColumns+` from unnest($1::text[], $2::uuid[]) as k (partner_id, document_id) cross join lateral (
+			select * from document where partner_id = k.partner_id collate "C" and document_id = k.document_id offset 0) as d`,
+		partners, ids)
+	if err != nil {
+		return nil, fmt.Errorf("find the documents of stored keys: %w", err)
+	}
+	return list, nil
 }
 
 // parts are the tables of a document in the order of deletion. count is SQL for the number of items in row t.

@@ -243,16 +243,12 @@ func TestShipmentOutlastsAShortDedupWindow(t *testing.T) {
 	send("LS1")
 	a.invoice("")
 	a.days(100)
-	if n := went(a.purge(), "guards", ""); n != 1 {
-		t.Errorf("%d stored keys were purged, want only the invoice's", n)
+	if n := went(a.purge(), "guards", ""); n != 0 {
+		t.Errorf("%d stored keys were purged before their documents", n)
 	}
 	send("LS2")
 	a.decide(gateway.KeepOriginal)
 	a.wantLiveAdvices("LS1 NR00001=100.00")
-	a.days(270)
-	if n := went(a.purge(), "guards", ""); n != 1 {
-		t.Errorf("%d stored keys were purged after a year, want the advice's", n)
-	}
 }
 
 func TestTrackingNumbersOfAnEarlierReleaseAreIndexed(t *testing.T) {

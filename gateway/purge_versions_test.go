@@ -72,10 +72,11 @@ func TestPurgeRemembersADocumentFromItsLastVersion(t *testing.T) {
 	}
 	// A preview cannot count the records of purged invoices, which the run creates before it deletes them.
 	newRecords := cmpopts.IgnoreSliceElements(func(s purge.Step) bool { return s.Kind == "records" })
-	// In both, a stored key has a period of 90 days.
+	// In both, documents and stored keys have a period of 90 days.
+	const periods = "dedup_window: 45d, documents: {invoice: 90d, despatch: 90d, other: 90d}"
 	for name, retention := range map[string][2]string{
 		"under a limit":            {"at_most: 90d", "at_most: 90d"},
-		"after a change of period": {"dedup_window: 45d", "dedup_window: 45d, deliveries: 500d"},
+		"after a change of period": {periods, periods + ", deliveries: 500d"},
 	} {
 		for _, messageType := range versionedTypes {
 			t.Run(name+"/"+messageType, func(t *testing.T) {
@@ -112,11 +113,9 @@ func TestPurgeRemembersADocumentFromItsLastVersion(t *testing.T) {
 					}
 				}
 
-				// The period still ends. A live advice without a limit keeps its key for a year.
+				// The period still ends.
 				a.rejectOpenDrifts()
-				if a.days(94); messageType == "DESADV" && name != "under a limit" {
-					a.days(276)
-				}
+				a.days(94)
 				a.purge(newRecords)
 				if n := a.count(`select count(*) from document_key`); n != 0 {
 					t.Errorf("%d stored keys outlast their period", n)

@@ -6,8 +6,8 @@
 //  0. Archive the originals that are about to lose their keys or journal rows.
 //  1. Reschedule the data of partners whose retention periods have changed.
 //  2. Delete expired deduplication keys, with their variants, alerts and acknowledgement records.
-//  3. Delete expired stored keys ("guards" in reports).
-//  4. Delete expired documents, drift copies, outbound messages, and hubs' copies beyond retention.at_most.
+//  3. Delete expired documents, drift copies, outbound messages, and hubs' copies beyond retention.at_most.
+//  4. Delete expired stored keys ("guards" in reports) whose documents are gone.
 //  5. Drop the expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events.
 //  6. Release rows from the held partition whose hold has ended, and delete the rows that are overdue or beyond
 //     retention.at_most.

@@ -45,14 +45,14 @@ func (r *run) withOldAcknowledgements(ctx context.Context, q pgrows.Querier) ([]
 		select from functional_acknowledgement where partner_id = due.partner and created_at < due.before`)
 }
 
-// withLateStoredKeys returns the partners with a limit that have a stored key whose purge date is beyond its period.
+// withLateStoredKeys returns the partners with a limit that have a stored key whose purge date is beyond that limit.
 func (r *run) withLateStoredKeys(ctx context.Context, q pgrows.Querier) ([]string, error) {
 	now := r.rules.Now
 	return r.rules.cutoffs(func(partner string) time.Time {
 		if !r.rules.isLimited(partner) {
 			return time.Time{}
 		}
-		return now.Add(-storedKeyPeriod(r.rules.Partners[partner]))
+		return now.Add(-r.rules.Partners[partner].InForce.AtMost)
 	}).Due(ctx, q, `
 		select from document_key k where partner_id = due.partner and not imported
 			and purge_on > ((`+expiry.LastVersionOf("k")+` at time zone 'UTC') + ($4 - due.before))::date`, now)

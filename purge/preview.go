@@ -158,7 +158,7 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		if err != nil {
 			return err
 		}
-		shipments, err := r.shipmentExpiries(ctx, tx, list)
+		byDocuments, err := r.keptByDocuments(ctx, tx, list)
 		if err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		}
 		for i := range list {
 			g := &list[i]
-			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], shipments, func(d *dedup.Due) bool {
+			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], byDocuments[g.GuardRef], func(d *dedup.Due) bool {
 				if !r.rules.keyExpired(d.PurgeOn) && !slices.Contains(changed, d.Partner) {
 					return false // not due yet
 				}

@@ -94,6 +94,7 @@ func (r rules) keepKey(d *dedup.Due) (reason string, recheck time.Time) {
 // at most one duplicate a day, so its last delivery may be a day later than recorded.
 func (r rules) keyExpired(on time.Time) bool { return on.AddDate(0, 0, 1).Before(r.today()) }
 
+// storedKeyPeriod returns the period for which a stored key is kept even without its documents.
 func storedKeyPeriod(p *partners.Retained) time.Duration {
 	if limit := p.InForce.AtMost; limit > 0 {
 		return min(2*p.InForce.DedupWindow, limit)
@@ -112,11 +113,17 @@ func lastVersion(g *dedup.DueGuard) time.Time {
 	return last
 }
 
-// keepStoredKey applies the rules to a stored key, which is kept for twice the deduplication window after its last version,
-// and at least as long as its deduplication key. The reviewed parameter says that an open drift concerns one of its
-// documents. If the deduplication key still exists, keyDeleted reports whether this run deletes it. shipments is the result
-// of shipmentExpiries.
-func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[dedup.GuardRef]time.Time,
+// keeping is the result of a keep method. The zero value means that the row may be deleted.
+type keeping struct {
+	reason  string
+	recheck time.Time
+}
+
+// keepStoredKey applies the rules to a stored key, which is kept as long as any of its documents or its deduplication key,
+// and for twice the deduplication window after its last version. The reviewed parameter says that an open drift concerns
+// one of its documents, and byDocuments comes from keptByDocuments. If the deduplication key still exists, keyDeleted
+// reports whether this run deletes it.
+func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, byDocuments keeping,
 	keyDeleted func(*dedup.Due) bool) (reason string, recheck time.Time) {
 	today := r.today()
 	if r.legalHold(g.Partner) || g.Legal {
@@ -130,8 +137,8 @@ func (r rules) keepStoredKey(g *dedup.DueGuard, reviewed bool, shipments map[ded
 			return InForce, on
 		}
 	}
-	if on := shipments[g.GuardRef]; !on.Before(today) {
-		return InForce, on
+	if byDocuments.reason != "" {
+		return byDocuments.reason, byDocuments.recheck
 	}
 	if g.Key != nil && !keyDeleted(g.Key) {
 		recheck = r.recheck(g.Partner)

@@ -41,8 +41,8 @@ type run struct {
 	tally   tally // the counts of a preview
 }
 
-// runSteps runs the steps that the package documentation lists. Keys come first, so that a row is deleted only after
-// the key that refers to it.
+// runSteps runs the steps that the package documentation lists. Deduplication keys come first, so that a row is
+// deleted only after the key that refers to it. Stored keys follow their documents.
 func (r *run) runSteps(ctx context.Context) error {
 	if err := r.refreshRules(ctx); err != nil {
 		return err
@@ -53,20 +53,20 @@ func (r *run) runSteps(ctx context.Context) error {
 	}
 	for _, step := range []func(context.Context) error{
 		r.archiveOriginals,            // step 0
-		r.noteHubCopies,               // for step 4
+		r.noteHubCopies,               // for step 3
 		r.reschedule,                  // step 1
 		r.purgeKeys,                   // step 2
 		r.purgeOrphanAcknowledgements, // step 2
-		r.limitStoredKeys,             // step 3
-		r.purgeStoredKeys,             // step 3
-		r.purgeDocuments,              // step 4
-		r.purgeDecisions,              // step 4
-		r.purgeDriftCopies,            // step 4
-		r.purgeOutbound,               // step 4
-		r.purgeOrphanExhibits,         // step 4
-		r.purgeGaps,                   // step 4
-		r.purgeHubCopies,              // step 4
-		r.purgeFigures,                // step 4
+		r.purgeDocuments,              // step 3
+		r.purgeDecisions,              // step 3
+		r.purgeDriftCopies,            // step 3
+		r.purgeOutbound,               // step 3
+		r.purgeOrphanExhibits,         // step 3
+		r.purgeGaps,                   // step 3
+		r.purgeHubCopies,              // step 3
+		r.purgeFigures,                // step 3
+		r.limitStoredKeys,             // step 4
+		r.purgeStoredKeys,             // step 4
 		r.purgePartitions,             // step 5
 		r.releaseHeld,                 // step 6
 		r.purgeRows,                   // step 6

@@ -193,7 +193,7 @@ func (r *run) rescheduleKeys(ctx context.Context, tx pgx.Tx, _ tally, partner, a
 	return list[len(list)-1].ID, true, dedup.PurgeOn(ctx, tx, refs, days)
 }
 
-// rescheduleStoredKeys only shortens, because step 3 postpones a stored key that is due too early.
+// rescheduleStoredKeys only shortens, because step 4 postpones a stored key that is due too early.
 func (r *run) rescheduleStoredKeys(ctx context.Context, tx pgx.Tx, _ tally, partner, after string) (string, bool, error) {
 	from, err := hex.DecodeString(after)
 	if err != nil {

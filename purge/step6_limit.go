@@ -28,7 +28,7 @@ func (r *run) limitedPartners() []string {
 	return slices.DeleteFunc(r.partnerIDs(), func(id string) bool { return !r.rules.isLimited(id) })
 }
 
-// limitStoredKeys makes stored keys due at their partner's limit. They are written with twice the deduplication window.
+// limitStoredKeys makes stored keys due at their partner's limit. Their stored dates ignore the limit.
 func (r *run) limitStoredKeys(ctx context.Context) error {
 	due, err := r.findDue(ctx, r.withLateStoredKeys)
 	if err != nil {

@@ -122,10 +122,12 @@ func (l *Lineage) PostStale(content [32]byte, document uuid.UUID) {
 	l.dirty = true
 }
 
-// KeepUntil postpones the purge date to the given day. It never makes the purge date earlier.
+// KeepUntil postpones the purge date to the given day. It never makes the purge date earlier. A row with a later date is
+// written too, which records the time of the last message in case its period is shortened.
 func (l *Lineage) KeepUntil(day time.Time) {
+	l.dirty = l.dirty || !day.Equal(l.PurgeOn)
 	if day.After(l.PurgeOn) {
-		l.PurgeOn, l.dirty = day, true
+		l.PurgeOn = day
 	}
 }
 

@@ -37,7 +37,7 @@ type candidate struct {
 	posted post      // its message, if this transaction posts it
 
 	// If an earlier transaction posted it:
-	keys          [3][32]byte         // the stored keys that may list it
+	keys          [4][32]byte         // the stored keys that may list it
 	rows          int                 // its lines and packages
 	sharedKeys    int                 // the shipment keys by which it was found
 	blocking      []documents.Finding // those of the accounts-payable checks; known only with the whole facts
@@ -141,7 +141,8 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		c.foreign = !own[groupPartner{d.Partner, group}]
 		if !c.foreign || m.Ruling.replacesHeld() && m.inOrganisation(d.Partner) {
 			profile := d.Profile()
-			c.keys = [...][32]byte{profile.Key(), profile.UndatedKey(), d.Lineage} // see documents.Profile.FormerKey
+			// See documents.Profile.FormerKey for the undated key.
+			c.keys = [...][32]byte{rebuiltKey(d), profile.Key(), profile.UndatedKey(), d.Lineage}
 			for _, key := range c.keys {
 				keys[dedup.GuardRef{Partner: d.Partner, Key: key}] = true
 			}
@@ -172,6 +173,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("lock document keys: %w", err)
 	}
+	if err := m.rebuildKeys(); err != nil {
+		return err
+	}
 	m.linkCandidates()
 	if err := m.lockBooked(s.Batch); err != nil {
 		return err
@@ -188,8 +192,7 @@ func (m *matcher) inOrganisation(partner string) bool {
 	return p != nil && p.Organisation == m.Interchanges[0].Owner.Organisation
 }
 
-// linkCandidates gives the partner's own candidates their keys, and sorts all candidates from oldest to newest. It
-// drops those whose key has been purged: they are outside the deduplication window.
+// linkCandidates gives the partner's own candidates their keys, and sorts all candidates from oldest to newest.
 func (m *matcher) linkCandidates() {
 	type entry struct {
 		guard   *dedup.Guard
@@ -202,13 +205,11 @@ func (m *matcher) linkCandidates() {
 		}
 	}
 	for group, list := range m.candidates {
-		list = slices.DeleteFunc(list, func(c *candidate) bool {
-			if c.keys == [3][32]byte{} {
-				return false
+		for _, c := range list {
+			if c.keys != [4][32]byte{} {
+				c.Lineage, c.Facts.Content = listed[c.ID].guard, listed[c.ID].content
 			}
-			c.Lineage, c.Facts.Content = listed[c.ID].guard, listed[c.ID].content
-			return c.Lineage == nil && !c.foreign
-		})
+		}
 		// A document that both lookups found keeps its shipment keys.
 		slices.SortStableFunc(list, func(a, b *candidate) int {
 			return cmp.Or(bytes.Compare(a.ID[:], b.ID[:]), b.sharedKeys-a.sharedKeys)

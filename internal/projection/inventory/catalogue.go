@@ -67,10 +67,10 @@ var received = slices.Concat(
 	ownedBy("dedup", []Rule{
 		{Table: "inbox", Kind: Keys, Period: setting("dedup_window"), Key: "message_id", Created: "t.first_at",
 			Dated: "t.last_at", Scheduled: "t.purge_on + 2", Delays: keyDelays("t.message_id"), Suspects: keptByPurge("keys")},
-		{Table: "document_key", Where: "not t.imported", Kind: DocumentKeys, Key: "document_key",
-			Created: "t.first_at", Dated: expiry.LastVersionOf("t"),
-			Period: Period{Settings: []string{"dedup_window"}, Twice: true}, Scheduled: "t.purge_on + 1",
-			Delays: keyDelays("t.message_id"), Suspects: keptByPurge("guards")},
+		storedKeysOf("= 'invoice'", "documents.invoice"),
+		storedKeysOf("= 'despatch'", "documents.despatch"),
+		storedKeysOf("not in ('invoice', 'despatch')", "documents.other"),
+		storedKeysOf("is null"), // their documents have been purged
 		{Table: "document_key", Where: "t.imported", Kind: DocumentKeys, Period: setting("records", "dedup_window"),
 			Key: "document_key", Created: "t.first_at", Dated: expiry.LastVersionOf("t")},
 		{Table: "drift_copy", Kind: DriftCopies, Period: Period{Days: 90}, Dated: "t.opened_at", IgnoresHold: true},
@@ -286,6 +286,18 @@ func documentsOf(period, where string) Rule {
 	return Rule{Table: "document", Where: where, Kind: Documents, Period: setting(period), Key: "document_id",
 		Dated: "t.received_at", Scheduled: "t.purge_on + 1", Delays: documentDelays, OpenWork: true,
 		Suspects: keptByPurge("documents")}
+}
+
+// storedKeysOf returns a rule for the stored keys whose documents have a class that meets the condition. A key lasts as
+// long as its documents.
+func storedKeysOf(class string, documentPeriods ...string) Rule {
+	const ofDocuments = ` from unnest(t.document_ids) as v (id) cross join lateral (
+		select class, purge_on from document where partner_id = $1 and document_id = v.id offset 0) as d)`
+	return Rule{Table: "document_key", Where: "not t.imported and (select min(d.class)" + ofDocuments + " " + class,
+		Kind: DocumentKeys, Key: "document_key", Created: "t.first_at", Dated: expiry.LastVersionOf("t"),
+		Period:    Period{Settings: append([]string{"dedup_window"}, documentPeriods...), Twice: true},
+		Scheduled: "(select case when count(*) = count(d.purge_on) then greatest(t.purge_on, max(d.purge_on)) + 1 end" + ofDocuments,
+		Delays:    keyDelays("t.message_id"), Suspects: keptByPurge("guards")}
 }
 
 // outboundOf returns a rule for sent messages. The period of a message starts when it is finished.

@@ -32,6 +32,9 @@ func (p Period) unlimited(r partners.Retention) (length time.Duration, setting s
 		return r.Records, "records"
 	}
 	values := settings(r)
+	if p.Twice {
+		values["dedup_window"] *= 2
+	}
 	for _, key := range p.Settings {
 		if values[key] == 0 {
 			return 0, key
@@ -39,9 +42,6 @@ func (p Period) unlimited(r partners.Retention) (length time.Duration, setting s
 		if values[key] > length {
 			length, setting = values[key], key
 		}
-	}
-	if p.Twice {
-		length *= 2
 	}
 	return length, setting
 }

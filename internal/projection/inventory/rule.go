@@ -39,7 +39,7 @@ type Rule struct {
 // Period names the retention period of a rule. The zero value means that the rows are kept until a user removes them.
 type Period struct {
 	Settings []string // keys below the partner's retention setting; the longest applies
-	Twice    bool     // the period is twice that long
+	Twice    bool     // dedup_window counts twice
 	Days     int      // a fixed period, instead of Settings
 	// OrRecords applies the period for lasting records instead of Days if it is shorter, except under a legal hold.
 	OrRecords bool

@@ -109,7 +109,7 @@ func TestAFinalInvoiceMustDeductEveryDepositThatItCites(t *testing.T) {
 	r.expectDuplicates("acme", "D1 D2 F1!")
 }
 
-func TestAResendIsBlockedAfterItsKeyHasExpired(t *testing.T) {
+func TestAResendIsNotPayableAfterAnEarlierReleasePurgedItsKey(t *testing.T) {
 	r := newRig(t)
 	all := []invoice{{number: "PAID", total: 10}, {number: "REFUSED", total: 11, account: secondAccount}, {number: "VOID", total: 12}}
 	r.receive(all...)
@@ -118,7 +118,7 @@ func TestAResendIsBlockedAfterItsKeyHasExpired(t *testing.T) {
 	r.MustExec(`delete from document_key`)
 	r.MustExec(`update document set received_at = received_at - interval '1100 days'`)
 	r.receive(all...)
-	r.expectDuplicates("acme", "PAID REFUSED:rejected VOID:rejected PAID! REFUSED! VOID!")
+	r.expectDuplicates("acme", "PAID REFUSED:rejected VOID:rejected")
 }
 
 func TestInvoicesOfEarlierReleasesCount(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// purgeDocuments is step 4. It deletes the expired documents, with their lines and packages.
+// purgeDocuments is step 3. It deletes the expired documents, with their lines and packages.
 func (r *run) purgeDocuments(ctx context.Context) error { return r.purgeDocumentsExcept(ctx, nil) }
 
 // purgeDocumentsExcept deletes the expired documents of all partners except the given ones.
@@ -65,34 +65,63 @@ type postponed struct {
 
 // classifyDocuments divides due documents into those to delete and those to keep, and counts the latter in t.
 func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []documents.Due, t tally) (expired []documents.Due, keep map[string]*postponed, err error) {
+	results, err := r.keepDocuments(ctx, q, list, !r.preview)
+	if err != nil {
+		return nil, nil, err
+	}
+	keep = map[string]*postponed{}
+	for i, d := range list {
+		k := results[i]
+		if k.reason == "" {
+			expired = append(expired, d)
+			continue
+		}
+		t.add(d.Partner, "documents", k.reason, months.Has{Rows: 1})
+		s := keep[d.Partner]
+		if s == nil {
+			s = &postponed{}
+			keep[d.Partner] = s
+		}
+		day := &k.recheck
+		if k.recheck.IsZero() {
+			day = nil
+		}
+		s.ids, s.days = append(s.ids, d.ID), append(s.days, day)
+	}
+	return expired, keep, nil
+}
+
+// keepDocuments applies keepDocument to each document, and also keeps those that unfinished work needs. If lock is set,
+// it locks the records of that work.
+func (r *run) keepDocuments(ctx context.Context, q months.Querier, list []documents.Due, lock bool) ([]keeping, error) {
 	refs := make([]dedup.Ref, len(list))
 	ids := make([]uuid.UUID, len(list))
 	for i, d := range list {
 		refs[i], ids[i] = dedup.Ref{Partner: d.Partner, ID: d.MessageID}, d.ID
 	}
-	open, err := payables.Purge().OpenWork(ctx, q, refsOf(list), !r.preview)
+	open, err := payables.Purge().OpenWork(ctx, q, refsOf(list), lock)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	kept, err := dedup.KeptOf(ctx, q, refs)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	originals, err := dedup.OriginalsInReview(ctx, q, ids)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	awaited, err := r.undeliveredDocuments(ctx, q, list)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	reviewed := map[string]dedup.Reviewed{}
-	keep = map[string]*postponed{}
+	results := make([]keeping, len(list))
 	for i, d := range list {
 		in, loaded := reviewed[d.Partner]
 		if !loaded {
 			if in, err = dedup.InReview(ctx, q, d.Partner); err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			reviewed[d.Partner] = in
 		}
@@ -104,23 +133,9 @@ func (r *run) classifyDocuments(ctx context.Context, q months.Querier, list []do
 		if why := awaited[documentItem(d)]; reason == "" && why != "" {
 			reason, recheck = why, r.rules.recheck(d.Partner)
 		}
-		if reason == "" {
-			expired = append(expired, d)
-			continue
-		}
-		t.add(d.Partner, "documents", reason, months.Has{Rows: 1})
-		s := keep[d.Partner]
-		if s == nil {
-			s = &postponed{}
-			keep[d.Partner] = s
-		}
-		day := &recheck
-		if recheck.IsZero() {
-			day = nil
-		}
-		s.ids, s.days = append(s.ids, d.ID), append(s.days, day)
+		results[i] = keeping{reason, recheck}
 	}
-	return expired, keep, nil
+	return results, nil
 }
 
 // purgeDecisions deletes the recorded decisions that are older than their documents may be, because they name suppliers

@@ -12,14 +12,14 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// purgeStoredKeys is step 3. It deletes the expired stored keys, which package dedup and the reports call guards.
+// purgeStoredKeys is step 4. It deletes the expired stored keys, which package dedup and the reports call guards.
 func (r *run) purgeStoredKeys(ctx context.Context) error {
 	return r.inBatches(ctx, func(tx pgx.Tx, t tally) (bool, error) {
 		list, err := dedup.TakeGuards(ctx, tx, r.rules.today(), r.batchSize())
 		if err != nil || len(list) == 0 {
 			return false, err
 		}
-		shipments, err := r.shipmentExpiries(ctx, tx, list)
+		byDocuments, err := r.keptByDocuments(ctx, tx, list)
 		if err != nil {
 			return false, err
 		}
@@ -32,7 +32,8 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 		for i := range list {
 			g := &list[i]
 			// Step 2 has run, so a deduplication key that still exists is being kept.
-			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.GuardRef], shipments, func(*dedup.Due) bool { return false })
+			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.GuardRef], byDocuments[g.GuardRef],
+				func(*dedup.Due) bool { return false })
 			if reason == "" {
 				expired = append(expired, g.GuardRef)
 				t.add(g.Partner, "guards", "", months.Has{Rows: 1, Bytes: g.Bytes})
@@ -48,43 +49,55 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 	})
 }
 
-// shipmentPeriod covers the year in which documents.QueueShipmentCandidates finds a despatch advice.
-const shipmentPeriod = 366 * 24 * time.Hour
+// never is the purge date of a stored key whose document is kept indefinitely. Step 1 brings it forward when the partner's
+// periods change.
+var never = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// shipmentExpiries returns the last day on which each stored key of a live despatch advice is needed to recognise its
-// shipment. An advice without its key is not compared with the partner's later ones.
-func (r *run) shipmentExpiries(ctx context.Context, tx pgx.Tx, list []dedup.DueGuard) (map[dedup.GuardRef]time.Time, error) {
+// keptByDocuments returns, for each stored key with a document that outlasts this run, why and until when the last of its
+// documents is kept.
+func (r *run) keptByDocuments(ctx context.Context, q months.Querier, list []dedup.DueGuard) (map[dedup.GuardRef]keeping, error) {
 	keyOf := map[uuid.UUID]dedup.GuardRef{}
-	ids := map[string][]uuid.UUID{}
+	var refs documents.Refs
 	for i := range list {
-		g := &list[i]
-		if p := r.rules.Partners[g.Partner]; p == nil || storedKeyPeriod(p) >= shipmentPeriod {
-			continue
-		}
-		ids[g.Partner] = append(ids[g.Partner], g.IDs...)
-		for _, id := range g.IDs {
-			keyOf[id] = g.GuardRef
+		for _, id := range list[i].IDs {
+			keyOf[id] = list[i].GuardRef
+			refs = append(refs, documents.Ref{Partner: list[i].Partner, ID: id})
 		}
 	}
-	expiries := map[dedup.GuardRef]time.Time{}
-	for partner, ids := range ids {
-		period := shipmentPeriod
-		if stored := r.rules.Partners[partner].InForce.Document(documents.ClassDespatch); stored > 0 {
-			period = min(period, stored)
+	stored, err := documents.StillStored(ctx, q, refs)
+	if err != nil {
+		return nil, err
+	}
+	kept := map[dedup.GuardRef]keeping{}
+	keep := func(d documents.Due, k keeping) {
+		if k.recheck.IsZero() {
+			k.recheck = never
 		}
-		headers, err := documents.LoadHeaders(ctx, tx, partner, ids)
-		if err != nil {
-			return nil, err
-		}
-		for i := range headers {
-			d := &headers[i]
-			on := day(d.PostedAt().Add(period))
-			if d.Class == documents.ClassDespatch && d.Live && on.After(expiries[keyOf[d.ID]]) {
-				expiries[keyOf[d.ID]] = on
-			}
+		if key := keyOf[d.ID]; k.recheck.After(kept[key].recheck) {
+			kept[key] = k
 		}
 	}
-	return expiries, nil
+	var expired []documents.Due
+	for _, d := range stored {
+		if reason, recheck := r.rules.keepDocument(d.Partner, d.Class, d.Received, dedup.Kept{}, false); reason != "" {
+			keep(d, keeping{reason, recheck})
+		} else {
+			expired = append(expired, d)
+		}
+	}
+	if len(expired) == 0 {
+		return kept, nil
+	}
+	results, err := r.keepDocuments(ctx, q, expired, false)
+	for i, k := range results {
+		switch {
+		case k.reason != "":
+			keep(expired[i], k)
+		case !r.preview: // step 3 has skipped the document, because it was locked or not yet due
+			keep(expired[i], keeping{InForce, r.rules.today()})
+		}
+	}
+	return kept, err
 }
 
 // storedKeysInReview returns the stored keys that have a document with an open drift.
