@@ -347,14 +347,14 @@ func TestImportedNumbers(t *testing.T) {
 		sent         bill
 		want         string
 	}{
-		{"any issuer", "", bill{}, "absorbed"},
-		{"any issuer, day first", "", bill{date: "301225:2"}, "absorbed"},
+		{"its issuer", "S1", bill{}, "absorbed"},
+		{"its issuer, day first", "S1", bill{date: "301225:2"}, "absorbed"},
+		{"any issuer", "", bill{}, "held document-held"},
 		{"any issuer, cancelled", "", bill{function: "1"}, "held document-held"},
 		{"its issuer, replaced", "S1", bill{function: "5"}, "held document-held"},
 		{"any issuer, replaced in January", "", bill{function: "5", date: "20260102:102", sent: later}, "held document-held"},
 		{"any issuer, a year later", "", bill{date: "20261230:102"}, "posted"},
 		{"any issuer, credit note", "", bill{kind: "381"}, "posted"},
-		{"its issuer", "S1", bill{}, "absorbed"},
 		{"its issuer, corrected invoice", "S1", bill{kind: "384"}, "held document-held"},
 		{"another supplier", "S1", bill{supplier: "S2::92"}, "posted"},
 		{"its issuer without scheme", "S1", bill{supplier: "S1"}, "held document-held"},

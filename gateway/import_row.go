@@ -353,5 +353,10 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	for _, f.Issuer = range issuers {
 		k.guards = append(k.guards, f.GuardKey())
 	}
+	for _, issued := range readings(row.Date) { // 03/04/2026 has two, and a year none
+		f.IssueDate = issued.Format(time.DateOnly)
+		f.Issuer = documents.Identifier{Value: row.Issuer, Scheme: row.IssuerScheme}
+		k.guards = append(k.guards, doccheck.DatedKey(f))
+	}
 	return nil
 }

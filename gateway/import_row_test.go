@@ -194,17 +194,16 @@ func TestImportRowFaults(t *testing.T) {
 
 func TestImportAndDeliveries(t *testing.T) {
 	t.Parallel()
-	t.Run("an absorbed copy moves the purge date of an imported number", func(t *testing.T) {
+	t.Run("an imported number absorbs a copy with any amount", func(t *testing.T) {
 		r := newRig(t)
-		im, faults := r.importing()(gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "R-1", Date: "2026", ReceivedAt: "2026-01-01"})
+		im, faults := r.importing()(gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "R-1", Date: "2026-11-27", ReceivedAt: "2026-01-01"})
 		if im.Counts.Added != 1 {
 			t.Fatalf("%+v", faults)
 		}
-		before := r.count(`select count(distinct purge_on) from document_key where imported`)
 		r.must("", interchange("REF9", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("REF10", message{number: "R-1", amount: "9.00"}), gateway.First, gateway.ToldAccepted, "I1b")
-		if after := r.count(`select count(distinct purge_on) from document_key where imported and contents = '' and document_ids = '{}'`); before != 1 || after != 2 || r.posted() != 0 {
-			t.Errorf("%d dates, then %d; posted %d", before, after, r.posted())
+		if held := r.count(`select count(*) from drift_alert`); held != 0 || r.posted() != 0 {
+			t.Errorf("%d held and %d posted, want none", held, r.posted())
 		}
 	})
 	t.Run("an imported transport id with the digest of its payload is a repeat", func(t *testing.T) {

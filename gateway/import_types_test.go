@@ -67,7 +67,6 @@ func TestImportedNumberHoldsADocumentOfAnotherType(t *testing.T) {
 		{"despatch", "351", despatch(advice.EANCOM, "345"), "held"},
 		{"despatch", "350", despatch(advice.VDA, "270"), "held"},
 		{"despatch", "351", despatch(advice.EANCOM, ""), "held"},
-		{"despatch", "351", despatch(advice.X12, ""), "absorbed"},
 		{"despatch", "ASN", invoic("380"), "posted"},
 		{"order", "ORD", file("mapping/41-order.x12", "PO-2001"), "held"},
 		{"order", "220", file("mapping/41-order.x12", "PO-2001", "*SA*", "*RO*"), "held"},

@@ -88,6 +88,8 @@ func (m *machine) resendFormer(t *rapid.T, id string, s *sending) {
 	}
 	row := invoiceRow(formerInvoice.number)
 	row.Partner = m.partner
+	row.Date = "2026-11-17"
+	row.Issuer, row.IssuerScheme = acmeGLN, "GLN"
 	m.importRows(row)
 	s.messages = []draft{formerInvoice}
 	m.receive(t, id, []*sending{s})

@@ -279,7 +279,7 @@ func TestWorkContinuesAfterAnUpgrade(t *testing.T) {
 	if n := s.count(`select count(*) from document where number = 'HELD' and superseded_by is null and tax_inclusive = 30`); n != 1 {
 		t.Errorf("%d live replacements after deciding a stored alert", n)
 	}
-	expect(current, "an imported number, with a vendor number as issuer", invoic("IMPORTED"), "absorbed")
+	expect(current, "an imported number, with a vendor number as issuer", invoic("IMPORTED"), "held")
 	expect(current, "the next number with the same prefix", invoic("CUT:2"), "posted")
 	expect(current, "a cancellation of the number that was cut", invoic("CUT:1", "+9'", "+1'", ":0900", ":1000"), "posted")
 	if n := s.count(`select count(*) from document where number = 'CUT' and cancelled_by is not null`); n != 1 {

@@ -47,7 +47,7 @@ func TestRejectedLinesPaddedCodesAndImportsOfAnEarlierRelease(t *testing.T) {
 	}
 	expect(current, notice("SH-2", "7701"), "held")
 	expect(current, read("line-currency.edi", "R-71", "R-80"), "held")
-	expect(current, notice("SH-80", "7702"), "absorbed")
+	expect(current, notice("SH-80", "7702"), "held") // only its year is known
 	expect(current, "UNB+UNOC:3+W01:ZZ+HOME:ZZ+261127:0900+1'\nUNH+1+DESADV:D:96A:UN'\n"+
 		"BGM+345+ls80+9'\nDTM+137:20261127:102'\nUNT+4+1'\nUNZ+1+1'\n", "held")
 }

@@ -185,8 +185,8 @@ func TestImport(t *testing.T) {
 			t.Errorf("%d of %d rows are done, %d added", done, f.rows, added)
 		}
 		rows := f.p.rows(t, site.pool)
-		// A document row adds its key and four markers, by which other spellings of its issuer and number are found.
-		if documents := f.rows / 3; rows["inbox"] != f.rows-documents || rows["document_key"] != 5*documents {
+		// A document row adds its key, its dated key and four markers, by which other spellings of its issuer and number are found.
+		if documents := f.rows / 3; rows["inbox"] != f.rows-documents || rows["document_key"] != 6*documents {
 			t.Errorf("%d keys and %d guards of %d rows", rows["inbox"], rows["document_key"], f.rows)
 		}
 		f.repeated(t, gateway)

@@ -41,6 +41,12 @@ func ResemblanceProbes(p *documents.Profile, issuers ...string) [][32]byte {
 	return keysLike(p.Class, kinds, p.Number, p.IssueDate, p.Test, issuers)
 }
 
+// IsFromOnly reports whether the document names no issuer other than the party with the given name and identifier.
+func (f *Facts) IsFromOnly(name, id string) bool {
+	same, _ := f.IssuedBy(name, id)
+	return same || f.supplier.empty()
+}
+
 // storedKinds returns the values that take the place of a type in the keys of an imported number.
 func storedKinds(class, typeCode string) []string {
 	if msgtype.ClassOf(class).Payable {

@@ -107,6 +107,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		if !x.facts.Numbered() {
 			return nil
 		}
+		keys[x.besideImport()] = true
 		if former, differs := x.profile.FormerKey(); differs {
 			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
 		}
@@ -172,6 +173,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	dedup.QueueGuardRead(s.Batch, refs, m.guards)
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("lock document keys: %w", err)
+	}
+	if err := m.setImportsAside(); err != nil {
+		return err
 	}
 	if err := m.rebuildKeys(); err != nil {
 		return err

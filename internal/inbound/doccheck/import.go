@@ -1,6 +1,8 @@
 package doccheck
 
 import (
+	"crypto/sha256"
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,8 +14,73 @@ import (
 )
 
 // An imported document is only a set of digests, so it cannot be compared. A message that has its exact key is
-// absorbed, and one that resembles it is held. The exact key of a number from a list is its stored key; for a message from
-// a file, it covers the content too (import_file.go).
+// absorbed, and one that resembles it is held. The exact key of a number from a list covers its date and issuer; for a
+// message from a file, it covers the content (import_file.go).
+
+// DatedKey returns the exact key of a number from a list. f.IssueDate must be a whole date, and f.Issuer is zero if the
+// list names none.
+func DatedKey(f documents.Former) [32]byte {
+	f.TypeCode = "dated " + f.IssueDate + " " + f.TypeCode
+	return f.GuardKey()
+}
+
+// datedProbes returns the exact keys of which one exists if a list has the message's document.
+func (x *message) datedProbes() (keys [][32]byte) {
+	profiles := []documents.Profile{x.profile}
+	if generic, ok := x.genericProfile(); ok {
+		profiles = append(profiles, generic)
+	}
+	fromPartner := x.isIssuedByPartner()
+	for i := range profiles {
+		f := formerOf(&profiles[i])
+		keys = append(keys, DatedKey(f))
+		if fromPartner {
+			f.Issuer = documents.Identifier{}
+			keys = append(keys, DatedKey(f))
+		}
+	}
+	return keys
+}
+
+// isIssuedByPartner reports whether the partner is the message's issuer, rather than a hub that may send the same number
+// for several suppliers. Two identifiers of one kind may belong to two suppliers.
+func (x *message) isIssuedByPartner() (found bool) {
+	if x.hasUnreadIssuer() {
+		return false
+	}
+	qualifiers := map[string]bool{}
+	for _, id := range x.Owner.Identifiers {
+		if qualifiers[id.Qualifier] {
+			return false
+		}
+		qualifiers[id.Qualifier] = true
+		found = found || x.facts.IsFromOnly(x.Owner.Name, id.ID)
+	}
+	return found
+}
+
+// hasUnreadIssuer reports whether the message may name an issuer that its document lacks.
+func (x *message) hasUnreadIssuer() bool { return x.class().Name == msgtype.Generic }
+
+// besideImport returns the stored key that lists the documents whose own key is that of an imported number.
+func (x *message) besideImport() dedup.GuardRef {
+	return dedup.GuardRef{Partner: x.Owner.ID, Key: sha256.Sum256(append([]byte("beside import"), x.key[:]...))}
+}
+
+// setImportsAside replaces each message's own key by besideImport if it is an imported number's. As a lineage, that key
+// would absorb every document of its issuer, number and year.
+func (m *matcher) setImportsAside() error {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(m.guards)), func(gd *dedup.Guard) bool { return gd.Imported }) {
+		return nil
+	}
+	return m.eachMessage(func(x *message) error {
+		if own := m.guards[x.ownRef()]; own != nil && own.Imported && x.facts.Numbered() {
+			m.imported[x.ownRef()] = true
+			m.guards[x.ownRef()] = m.guardAt(x, x.besideImport())
+		}
+		return nil
+	})
+}
 
 // ImportMarkers returns the keys to store with an imported number, so that messages that resemble it are found.
 func ImportMarkers(f documents.Former, issuer string) [][32]byte {
@@ -65,6 +132,9 @@ func (x *message) importedAs() documents.ImportedKeys {
 	}
 	as := p.ImportedAs(sender.Qualifier, sender.ID, aliases...)
 	issuers := []string{"", p.Issuer.Value, p.TaxID}
+	if x.hasUnreadIssuer() {
+		issuers = append(issuers, identity.AnyIssuer)
+	}
 	if p.Issuer.Value == sender.ID { // the sender is the supplier, not a hub
 		issuers = append(issuers, aliases...)
 	}
@@ -76,8 +146,14 @@ func (x *message) importedAs() documents.ImportedKeys {
 		former := generic.ImportedAs(sender.Qualifier, sender.ID, aliases...)
 		as.Probable = append(as.Probable, former.Probable...)
 	}
-	as.Probable = append(as.Probable, x.redatedProbes()...)
+	as.Probable = slices.Concat(as.Probable, x.redatedProbes(), x.datedProbes())
 	return as
+}
+
+// hasListedNumber reports whether a list has the message's type, number and year, for its issuer or without one.
+func (x *message) hasListedNumber(as documents.ImportedKeys, has func(key [32]byte) bool) bool {
+	lacks := func(key [32]byte) bool { return !has(key) }
+	return has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks)
 }
 
 // wasImported says whether the message's number was imported.
@@ -85,15 +161,15 @@ func (m *matcher) wasImported(x *message) (found posting.Import) {
 	if len(m.imported) == 0 || !x.facts.Numbered() {
 		return posting.NotImported
 	}
-	as := x.importedAs()
+	as, dated := x.importedAs(), x.datedProbes()
+	// Rule correction-of-imported holds the correction of an invoice. That of any other class would be absorbed.
+	mayBeAbsorbed := !x.revises() || x.class().Payable
 	for partner := range x.partners {
 		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
-		lacks := func(key [32]byte) bool { return !has(key) }
-		listed := has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks)
-		if listed || x.repeatsImportedFile(has) {
+		if mayBeAbsorbed && slices.ContainsFunc(dated, has) || x.repeatsImportedFile(has) {
 			return posting.CertainlyImported
 		}
-		if slices.ContainsFunc(as.Probable, has) {
+		if x.hasListedNumber(as, has) || slices.ContainsFunc(as.Probable, has) {
 			found = posting.ProbablyImported
 		}
 	}

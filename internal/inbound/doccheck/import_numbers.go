@@ -7,14 +7,14 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 // importsPerBatch bounds the messages whose imported keys are read at once.
 const importsPerBatch = 1000
 
-// AllImported reports whether each of the given mapped messages certainly has an imported number. A number that only
-// resembles one does not count, and neither does a correction, which has the number of another message. It takes no locks.
+// AllImported reports whether each of the given mapped messages has an imported number. A number that only resembles one
+// does not count, and neither does a correction, which has the number of another message. The year suffices as the date,
+// and the issuer may be missing, because the caller has also found the interchange's key. It takes no locks.
 func AllImported(ctx context.Context, db Batcher, r *Interchange, indexes []int) (bool, error) {
 	for chunk := range slices.Chunk(indexes, importsPerBatch) {
 		var messages []*message
@@ -32,15 +32,27 @@ func AllImported(ctx context.Context, db Batcher, r *Interchange, indexes []int)
 				}
 			}
 		}
-		m := matcher{imported: map[dedup.GuardRef]bool{}}
+		imported := map[dedup.GuardRef]bool{}
 		var b pgx.Batch
-		dedup.QueueImported(&b, probes, func(i int) { m.imported[probes[i]] = true })
+		dedup.QueueImported(&b, probes, func(i int) { imported[probes[i]] = true })
 		if err := db.SendBatch(ctx, &b).Close(); err != nil {
 			return false, wrap("look up imported document numbers", err)
 		}
-		if slices.ContainsFunc(messages, func(x *message) bool { return m.wasImported(x) != posting.CertainlyImported }) {
+		if slices.ContainsFunc(messages, func(x *message) bool { return !x.isAmong(imported) }) {
 			return false, nil
 		}
 	}
 	return true, nil
+}
+
+// isAmong reports whether the imported keys include the message's number or content.
+func (x *message) isAmong(imported map[dedup.GuardRef]bool) bool {
+	as := x.importedAs()
+	for partner := range x.partners {
+		has := func(key [32]byte) bool { return imported[dedup.GuardRef{Partner: partner, Key: key}] }
+		if x.hasListedNumber(as, has) || x.repeatsImportedFile(has) {
+			return true
+		}
+	}
+	return false
 }
