@@ -17,7 +17,10 @@ func lin(l *model.Line, s *segment) {
 		model.EnsureLineDetail(l).Action = action
 	}
 	itemID(l, s, 3)
-	if parent := s.get(4, 2); parent != "" {
+	isZero := func(text string) bool { return strings.Trim(text, "0") == "" }
+	// QUIRK: some senders fill the parent and the level of every main line with 0.
+	isFiller := isZero(s.peek(4, 2)) && isZero(s.peek(5, 1)) && s.peek(4, 1) != "1"
+	if parent := s.get(4, 2); parent != "" && !isFiller {
 		l.SubOf = parent
 		s.code(4, 1, "1") // 5495: sub-line
 	}

@@ -22,6 +22,8 @@ const (
 
 // invoic maps INVOIC.
 type invoic struct {
+	netBySettings bool // the partner's settings have chosen the net amount of a line
+
 	edifactMapping
 	invoice *model.Invoice
 	section section
@@ -441,6 +443,7 @@ func (m *invoic) finish() {
 	m.exempt()
 	m.mergeConvertedTax()
 	m.setTotals()
+	m.findNetAmounts()
 	m.settleAdjustments(m.summarized)
 	m.setAsideConvertedCharges()
 	m.adoptSummaryCharges()

@@ -70,6 +70,7 @@ func (m *invoic) lineAmount(a model.Amount, rank uint8) {
 		}
 		m.notNet(m.net.Amount, m.net.rank)
 	}
+	m.netBySettings = m.netBySettings || rank == roles.RankOfSettings
 	m.Line.NetAmount, m.net = a.Amount, total{Amount: a, rank: rank}
 }
 

@@ -52,7 +52,13 @@ func (m *ublDespatch) contents(e edi.Element, at mapping.Enclosure) {
 // it carries, so a known identifier denotes the same unit. Values that contradict its first description stay unmapped.
 func (m *ublDespatch) unit(e edi.Element, parent int) int {
 	id := e.Child("ID")
-	at := m.packageFor(e, m.Take(id), parent)
+	at := 0
+	if id.Text() == "" {
+		at = m.knownUnit(e)
+	}
+	if at == 0 {
+		at = m.packageFor(e, m.Take(id), parent)
+	}
 	if at == 0 {
 		return 0
 	}
@@ -77,6 +83,32 @@ func (m *ublDespatch) unit(e edi.Element, parent int) int {
 		}
 	}
 	return at
+}
+
+// knownUnit returns the position of the package that an SSCC shows a unit to be, or 0. That is its own SSCC or, if the unit has
+// no identifier at all, the SSCC of something inside it.
+func (m *ublDespatch) knownUnit(e edi.Element) int {
+	bySSCC := func(label edi.Element) (at int, isSSCC bool) {
+		sscc := model.TrimSSCC(label.Token())
+		return m.packages[packageKey{-1, sscc}], sscc != "" && (model.ValidSSCC(sscc) || xmlmap.MarksSSCC(label))
+	}
+	for _, label := range [...]edi.Element{e.Child("ID"), e.Child("TraceID"), e.Child("ShippingMarks")} {
+		if at, isSSCC := bySSCC(label); isSSCC {
+			return at
+		}
+	}
+	if e.Child("ID").Text() != "" {
+		return 0
+	}
+	for c := range e.Children() {
+		if !xmlmap.IsUnit(c.Name()) {
+			continue
+		}
+		if inner := m.knownUnit(c); inner > 0 {
+			return m.Doc.Packages[inner-1].Parent
+		}
+	}
+	return 0
 }
 
 // packageFor returns the position of the package with the identifier, which it adds if necessary. Numbers such as 1
