@@ -66,7 +66,7 @@ func (m *State) CheckTotals() {
 		consistent = m.CheckTax(i) && consistent
 	}
 	if m.CheckTaxBases() && consistent && hasTotal(m.Doc) {
-		if _, ok := c.VAT(); !ok {
+		if _, ok := c.VAT(); !ok && !c.ShareBase(c.Taxes) {
 			m.warnAt("tax-amount", m.head, "the VAT rates of the lines, allowances and charges do not yield the tax of %s", c.Totals.Tax)
 		}
 	}

@@ -60,6 +60,11 @@ func (c *completion) completeTaxes() {
 		return
 	}
 	groups := p.solve()
+	if groups == nil && c.calc.ShareBase(stated) {
+		c.miss(Gap{Code: GapTax, Term: "BG-23", Text: "the invoice levies two taxes on the same goods, but EN 16931 allows one VAT rate for each line",
+			Remedy: `if one of them is not deducted like VAT and has a type of its own, map that type to "charge"; otherwise ` + enterByHand})
+		return
+	}
 	if groups == nil {
 		if summary := c.summarise(stated); summary != nil {
 			p = summary
@@ -110,7 +115,7 @@ func (c *completion) separateCosts() (stated []documents.Tax) {
 				Mapping: c.mappingFor(Tax, UnspecifiedTax)})
 		default:
 			c.miss(Gap{Code: GapTax, Term: "BG-23", Text: fmt.Sprintf("it is unknown whether the tax of type %.40q is VAT", t.Type),
-				Remedy: `add a tax mapping from it to "S" if it is, and otherwise to "charge"`, Mapping: c.mappingFor(Tax, t.Type)})
+				Remedy: remedyForType(c.calc.ShareBase(list)), Mapping: c.mappingFor(Tax, t.Type)})
 		}
 	}
 	// Without VAT, the rates of the lines are those of the other taxes.
@@ -129,6 +134,14 @@ func (c *completion) separateCosts() (stated []documents.Tax) {
 		v.DefaultTaxes = nil
 	}
 	return stated
+}
+
+// remedyForType says what to do about a tax of an unknown type, which may be levied on goods that also bear another.
+func remedyForType(sharesBase bool) string {
+	if sharesBase {
+		return `the same goods bear another tax, so add a tax mapping from it to "charge" if it is not VAT; otherwise ` + enterByHand
+	}
+	return `add a tax mapping from it to "S" if it is, and otherwise to "charge"`
 }
 
 // harmonizedSalesTax is the code of Canada's HST in X12 element 963.
