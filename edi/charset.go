@@ -1,27 +1,30 @@
 package edi
 
 import (
-	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/ianaindex"
 )
 
-// Charset describes a character encoding. All supported encodings are identical to ASCII below 0x80, so delimiters can
-// be found before the encoding is known.
+// Charset describes a character encoding. In all supported encodings, a character that starts with a byte below 0x80 is
+// ASCII, so the envelope can be read before the encoding is known.
 type Charset struct {
 	Name  string
 	ASCII bool       // bytes ≥ 0x80 are invalid; High gives their most likely interpretation
 	UTF8  bool       // values are UTF-8; if High is also set, High is used to decode values that are not valid UTF-8
 	High  *[128]rune // the characters for 0x80 to 0xFF; utf8.RuneError where undefined
+
+	other encoding.Encoding // replaces High for the sets that namedCharsets lacks, such as the multibyte ones
 }
 
 // Detect is the character set name that selects automatic detection: a value is read as UTF-8 if it is valid UTF-8, and
 // as Windows-1252 otherwise.
 const Detect = "DETECT"
 
-// namedCharsets are those that a setting may name, by IANA's names.
+// namedCharsets are the sets that a syntax identifier or a transport can declare, by IANA's names.
 // QUIRK: ISO 8859-1 text with bytes 0x80…0x9F is Windows-1252, not C1 controls.
 var namedCharsets = func() map[string]Charset {
 	m := make(map[string]Charset)
@@ -49,22 +52,38 @@ var namedCharsets = func() map[string]Charset {
 	return m
 }()
 
-// NamedCharset returns the character set with the given name, which is an IANA name or Detect. The name is not
-// case-sensitive.
+// NamedCharset returns the character set with the given name, which is Detect, or an IANA name or alias of an
+// extension of ASCII that golang.org/x/text implements. The name is not case-sensitive.
 func NamedCharset(name string) (Charset, bool) {
-	c, ok := namedCharsets[strings.ToUpper(name)]
-	return c, ok
+	if c, ok := namedCharsets[strings.ToUpper(name)]; ok || name == "" {
+		return c, ok
+	}
+	e, err := ianaindex.MIME.Encoding(name)
+	if err != nil || e == nil || !extendsASCII(e) {
+		return Charset{}, false
+	}
+	if name, err = ianaindex.MIME.Name(e); err != nil {
+		return Charset{}, false
+	}
+	if c, ok := namedCharsets[strings.ToUpper(name)]; ok {
+		return c, true
+	}
+	return Charset{Name: strings.ToUpper(name), other: e}, true
 }
 
-// CharsetNames returns the sorted names that NamedCharset accepts.
-func CharsetNames() []string {
-	names := make([]string, 0, len(namedCharsets))
-	for n := range namedCharsets {
-		names = append(names, n)
-	}
-	slices.Sort(names)
-	return names
+// extendsASCII is false for EBCDIC, UTF-16 and the encodings with shift sequences.
+func extendsASCII(e encoding.Encoding) bool {
+	const probe = "UNB+ISA*~{\x1B$B09az"
+	decoded, err := e.NewDecoder().String(probe)
+	return err == nil && decoded == probe
 }
+
+// Bytewise reports whether High describes the character set, or it is UTF-8. Text in any other set can only be checked
+// with Valid.
+func (c Charset) Bytewise() bool { return c.other == nil }
+
+// Valid reports whether every byte of b is part of a character of c.
+func (c Charset) Valid(b []byte) bool { return !strings.ContainsRune(c.Decode(b), utf8.RuneError) }
 
 // windows is Windows-1252, with the C1 controls where it defines nothing.
 var windows = func() *[128]rune {
@@ -98,6 +117,9 @@ func (c Charset) Decode(b []byte) string {
 	switch {
 	case i == len(b):
 		return string(b)
+	case c.other != nil:
+		decoded, _ := c.other.NewDecoder().Bytes(b) // invalid bytes become U+FFFD, and are no error
+		return string(decoded)
 	case c.UTF8 && (c.High == nil || utf8.Valid(b)):
 		return strings.ToValidUTF8(string(b), "\uFFFD")
 	}
@@ -122,6 +144,11 @@ func (c Charset) Append(b []byte, r rune) []byte {
 	case c.UTF8:
 		return utf8.AppendRune(b, r)
 	case c.ASCII || r == utf8.RuneError:
+		return append(b, '?')
+	case c.other != nil:
+		if encoded, err := c.other.NewEncoder().String(string(r)); err == nil {
+			return append(b, encoded...)
+		}
 		return append(b, '?')
 	}
 	for i, known := range c.High {

@@ -1,5 +1,7 @@
 package edi
 
+import "slices"
+
 // Class is a set of flags for the kinds of bytes that the lexer has seen. The flags indicate whether the characters
 // need to be validated.
 type Class uint8
@@ -44,6 +46,8 @@ type Lexer struct {
 	released bool
 	escaped  uint32 // window offset + 1 of a byte released from the block before, 0 none
 	gap      gap    // blanks before from
+
+	mayHideMarks bool // a delimiter may occur as the second byte of a character
 }
 
 // NewLexer returns a lexer for text with delimiters d. The decode function converts values to UTF-8; it may be nil if
@@ -65,6 +69,7 @@ func (l *Lexer) Reset(d Delimiters, decode func([]byte) string) {
 	mark := func(b byte, kind uint8) {
 		if b != 0 {
 			l.class[b], l.blank[b] = classMark|kind, false
+			l.mayHideMarks = l.mayHideMarks || decode != nil && mayBeSecondByte(b)
 		}
 	}
 	mark(d.Component, kindComponent)
@@ -163,6 +168,7 @@ func (l *Lexer) Lex(n int) bool {
 func (l *Lexer) index(block []byte) {
 	t := l.text
 	n := len(t.marks)
+	fresh := n
 	if need := n + len(block) + 8; cap(t.marks) < need {
 		grown := make([]uint32, n, grown(need, cap(t.marks), maxMarks+blockSize+8))
 		copy(grown, t.marks)
@@ -208,8 +214,29 @@ func (l *Lexer) index(block []byte) {
 	}
 	l.Seen |= Class(seen & classFlags)
 	t.marks = marks[:n]
+	afterHigh := Class(seen)&ClassHigh != 0 || l.done > 0 && t.raw[l.done-1] >= 0x80
+	if l.mayHideMarks && afterHigh {
+		kept := slices.DeleteFunc(t.marks[fresh:], func(m uint32) bool { return t.endsCharacter(t.raw, int(m>>markShift)) })
+		t.marks = t.marks[:fresh+len(kept)]
+	}
 	l.done += len(block)
 	l.Indexed += int64(len(block))
+}
+
+// mayBeSecondByte reports whether an ASCII byte can end a character of Shift JIS, GBK, Big5 or Korean code page 949.
+func mayBeSecondByte(b byte) bool { return b >= 0x40 && b < 0x7F }
+
+// endsCharacter reports whether the ASCII byte b[i] is only the end of a multibyte character, and so no delimiter.
+func (t *text) endsCharacter(b []byte, i int) bool {
+	from := i
+	for from > 0 && b[from-1] >= 0x80 {
+		from--
+	}
+	if from == i || t.decode == nil || !mayBeSecondByte(b[i]) {
+		return false
+	}
+	decoded := t.decode(b[from : i+1])
+	return decoded[len(decoded)-1] != b[i]
 }
 
 // cut goes through the new marks and ends segments. Only terminators and

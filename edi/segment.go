@@ -311,7 +311,7 @@ func (s Segment) value(from, to uint32) string {
 // unrelease appends b without its release characters to dst.
 func (t *text) unrelease(dst, b []byte) []byte {
 	for i := 0; i < len(b); i++ {
-		if b[i] == t.release && i+1 < len(b) {
+		if b[i] == t.release && i+1 < len(b) && !t.endsCharacter(b, i) {
 			i++
 		}
 		dst = append(dst, b[i])

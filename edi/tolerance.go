@@ -3,7 +3,7 @@ package edi
 // Tolerance selects which common deviations from the standards are accepted. The zero value is the default. A
 // tolerated deviation is reported as a finding, and ambiguous text is always rejected.
 type Tolerance struct {
-	// Charset, one of CharsetNames, overrides the character set that the envelope declares. Use it for senders that
+	// Charset, a name for NamedCharset, overrides the character set that the envelope declares. Use it for senders that
 	// declare the wrong character set, and for X12, whose envelope does not declare one.
 	Charset string
 

@@ -21,7 +21,7 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 	if s.Seen&edi.ClassLower != 0 && s.charset.Name == "UNOA" && !s.Said("outside-level-a") {
 		s.lower(segments)
 	}
-	if s.Released && !s.Said("release-unneeded") {
+	if s.Released && s.charset.Bytewise() && !s.Said("release-unneeded") { // a second byte may resemble the release character
 		s.releases(segments)
 	}
 	s.Released = false
@@ -93,6 +93,10 @@ func (s *scan) high(i int, segments []edi.Segment) {
 	}
 	for _, seg := range segments {
 		raw := seg.Raw()
+		if !s.charset.Bytewise() && !s.charset.Valid(raw) {
+			s.invalid(i, seg, nextHigh(raw, 0), "the segment has bytes that are undefined in %s; set reading.charset to the sender's encoding", s.charset.Name)
+			return
+		}
 		for k := nextHigh(raw, 0); k < len(raw); k = nextHigh(raw, k+1) {
 			at := func() edi.Location { return seg.LocationIn(k) }
 			switch c := s.charset; {
@@ -107,12 +111,12 @@ func (s *scan) high(i int, segments []edi.Segment) {
 			case c.ASCII:
 				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, but %s (0001) allows only ASCII; declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
 				return
-			case c.High[raw[k]-0x80] == utf8.RuneError:
+			case c.Bytewise() && c.High[raw[k]-0x80] == utf8.RuneError:
 				s.invalid(i, seg, k, "byte 0x%02X is undefined in %s", raw[k], c.Name)
 				return
 			case c.assumed && s.Once("charset-assumed"):
 				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "character set %s (0001) does not include byte 0x%02X; the byte is read as %s, the partner's default character set", s.IC.SyntaxID, raw[k], c.Name)
-			case multibyte && s.Once("looks-like-utf-8"):
+			case multibyte && c.Bytewise() && s.Once("looks-like-utf-8"):
 				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; if it is UTF-8, set reading.charset", c.Name)
 			case c.IsWindows() && c.Name != "WINDOWS-1252" && raw[k] < 0xA0 && s.Once("windows-1252"):
 				s.Report(-1, edi.SeverityWarning, "windows-1252", "21", at(), "byte 0x%02X is a control character in ISO 8859-1; it is read as Windows-1252", raw[k])
@@ -142,6 +146,10 @@ func (s *scan) misdeclared(segments []edi.Segment) bool {
 func (r Reader) firstMisdeclared(c charset, segments []edi.Segment) int {
 	text := (&edi.Body{Segments: segments}).Raw()
 	if r.Charset != "" || c.ASCII || c.UTF8 || nextHigh(text, 0) == len(text) || !utf8.Valid(text) || !plausibleUTF8(text, c.IsWindows()) {
+		return -1
+	}
+	// Two bytes of Korean text are often valid UTF-8 by accident, but Hangul has three bytes in UTF-8.
+	if !c.Bytewise() && bytes.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf && utf8.RuneLen(r) == 2 }) {
 		return -1
 	}
 	first := -1

@@ -18,7 +18,11 @@ var levels = map[string]string{
 	"UNOA": "US-ASCII", "UNOB": "US-ASCII", "UNOC": "ISO-8859-1", "UNOD": "ISO-8859-2", "UNOE": "ISO-8859-5", "UNOF": "ISO-8859-7",
 	"UNOG": "ISO-8859-3", "UNOH": "ISO-8859-4", "UNOI": "ISO-8859-6", "UNOJ": "ISO-8859-8", "UNOK": "ISO-8859-9", "UNOL": "ISO-8859-15",
 	"UNOW": "UTF-8", "UNOX": "US-ASCII", "UNOY": "UTF-8",
+	korean: "EUC-KR",
 }
+
+// korean is the syntax identifier of KEDIFACT, whose text is KS X 1001.
+const korean = "KECA"
 
 // encodings maps the codes of 0133 to character sets. UCS-2 (5) and UTF-16 (8) have been converted
 // to UTF-8 by the time the header can be read. EBCDIC (4) and UCS-4 (6) are not supported, and 2
@@ -32,7 +36,7 @@ func (r Reader) TextCharset(ic *edi.Interchange) edi.Charset {
 }
 
 // KnownCharset reports whether name is valid for Tolerance.Charset and DefaultCharset: a syntax identifier (0001) or
-// one of edi.CharsetNames.
+// a name for edi.NamedCharset.
 func KnownCharset(name string) bool {
 	_, ok := namedCharset(strings.ToUpper(name))
 	return ok
@@ -61,7 +65,8 @@ func (r Reader) charset(id, encoding string) (c charset, known bool) {
 		c, _ = namedCharset("US-ASCII")
 		return c, false
 	}
-	if _, ok := levels[id]; ok {
+	hasKoreanDefault := id == korean && r.DefaultCharset != "" // stored digests depend on that setting
+	if _, ok := levels[id]; ok && !hasKoreanDefault {
 		if c, known = namedCharset(id); !c.ASCII {
 			return c, true
 		}

@@ -62,7 +62,7 @@ func contrlEnvelope(ic *edi.Interchange, a edi.Acknowledgement) Envelope {
 	e := replyEnvelope(ic, version, a.Reference, a.Prepared)
 	e.SenderRouting, e.RecipientRouting = copyRouting(e.SenderRouting, version), copyRouting(e.RecipientRouting, version)
 	e.Sender.Qualifier, e.Recipient.Qualifier = copyOf(e.Sender.Qualifier, 4), copyOf(e.Recipient.Qualifier, 4)
-	if levels[e.SyntaxID] == "" {
+	if levels[e.SyntaxID] == "" || e.SyntaxID == korean { // not in the code list of 0001
 		e.SyntaxID = "UNOC"
 	}
 	if version < "4" || encodings[e.Encoding] == "" {
@@ -74,6 +74,9 @@ func contrlEnvelope(ic *edi.Interchange, a edi.Acknowledgement) Envelope {
 // writeCONTRL writes everything but UNZ.
 func writeCONTRL(e Envelope, ic *edi.Interchange, a edi.Acknowledgement) *Writer {
 	version, t := contrlType(e.SyntaxVersion)
+	if version >= "3" { // EANCOM has no CONTRL for the earlier versions
+		t.AssociationCode = contrlAssociation(ic)
+	}
 	if e.SyntaxID == "UNOB" && version < "4" { // without UNA, level B has other separators
 		e.Delimiters = levelA
 		e.Delimiters.Explicit = true
@@ -195,6 +198,20 @@ func contrlType(version string) (string, edi.MessageType) {
 		return version, edi.MessageType{Type: "CONTRL", Version: "4", Release: "1", Agency: "UN"}
 	}
 	return "3", edi.MessageType{Type: "CONTRL", Version: "D", Release: "3", Agency: "UN"}
+}
+
+// contrlAssociation returns the association code (0057) of the CONTRL for an interchange of EANCOM messages, or "".
+func contrlAssociation(ic *edi.Interchange) string {
+	if len(ic.Messages) == 0 || ic.Messages[0].Type == nil {
+		return ""
+	}
+	switch s := subsetOf(ic, edi.Advice{}); {
+	case s.association == "":
+		return ""
+	case s.release == "96A" && ic.SyntaxVersion != "4": // EANCOM 97 has only syntax version 3
+		return "EAN002"
+	}
+	return "EAN004"
 }
 
 // uci writes the interchange response. It can locate errors only in UNA, UNB and UNZ; others get just a code.

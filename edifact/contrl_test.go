@@ -83,7 +83,7 @@ UCM+1+INVOIC:D:96A:UN+4+29+UNT+2
 UNT+4+1
 UNZ+1+77`},
 		"an unsupported version and character set are answered in UNOC:3": {
-			text: strings.Replace(message("", 2), "UNOC:3", "KECA:9", 1),
+			text: strings.Replace(message("", 2), "UNOC:3", "IATA:9", 1),
 			want: `UNB+UNOC:3+R:14+S:14+261129:1015+77
 UNH+1+CONTRL:D:3:UN
 UCI+REF+S:14+R:14+4+2+UNB+2:2

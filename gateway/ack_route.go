@@ -32,7 +32,7 @@ func (d *Delivery) carriageOf(owner *partners.Partner) carriage {
 func (d *Delivery) declaredCharset() (name string) {
 	for _, declared := range d.Charsets {
 		c, known := edi.NamedCharset(declared)
-		if !known || c.UTF8 || c.ASCII || name != "" && name != c.Name {
+		if !known || c.UTF8 || c.ASCII || !c.Bytewise() || name != "" && name != c.Name {
 			return ""
 		}
 		name = c.Name

@@ -3,7 +3,6 @@ package partners
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 
@@ -101,10 +100,11 @@ func (s storedSpec) spec() PartnerSpec {
 func (d *document) charset(into *string, unset string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
-		if name := strings.ToUpper(s); slices.Contains(edi.CharsetNames(), name) {
-			s = name
+		if c, known := edi.NamedCharset(s); known {
+			s = c.Name
 		} else if ok && s != unset {
-			d.fault(n.GetToken(), path, "must be %s, %s, not %q", unset, or(edi.CharsetNames()), s)
+			d.fault(n.GetToken(), path, "must be %s, %s or the IANA name of an encoding that extends ASCII, such as "+
+				"UTF-8, ISO-8859-1, EUC-KR, Shift_JIS or GBK, not %q", unset, edi.Detect, s)
 		}
 		*into = s
 	}

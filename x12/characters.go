@@ -1,6 +1,7 @@
 package x12
 
 import (
+	"slices"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
@@ -56,6 +57,13 @@ func (s *scan) high(i int, raw []byte, at func(int) edi.Location) (refused bool)
 	c := s.charset
 	if c.UTF8 && utf8.Valid(raw) {
 		return false
+	}
+	if !c.Bytewise() {
+		if refused = !c.Valid(raw); refused {
+			first := slices.IndexFunc(raw, func(b byte) bool { return b >= utf8.RuneSelf })
+			s.Report(i, edi.SeverityError, "character-invalid", "6", at(first), "the segment has bytes that are undefined in %s, the partner's configured character set", c.Name)
+		}
+		return refused
 	}
 	for k := 0; k < len(raw); {
 		r, n := utf8.DecodeRune(raw[k:])

@@ -50,7 +50,7 @@ func (r Reader) transportCharset(segments []edi.Segment) *edi.Charset {
 	}
 	declared, known := edi.NamedCharset(r.TransportCharset)
 	_, assumed := r.charset()
-	if !assumed || !known || declared.UTF8 || declared.ASCII {
+	if !assumed || !known || declared.UTF8 || declared.ASCII || !declared.Bytewise() {
 		return nil
 	}
 	isUndefined := func(b byte) bool { return b >= utf8.RuneSelf && declared.High[b-utf8.RuneSelf] == utf8.RuneError }

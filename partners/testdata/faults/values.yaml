@@ -47,4 +47,4 @@ http:
     - {label: d, env: VARIED_TOKEN, expires: tomorrow}
 share: 101
 rate: 10/day
-reading: {charset: latin1, default_charset: declared, byte_order_mark: skip, structure: warn, guide: "own guide", line_wraps: remove}
+reading: {charset: IBM037, default_charset: declared, byte_order_mark: skip, structure: warn, guide: "own guide", line_wraps: remove}
