@@ -28,6 +28,13 @@ func (h checkHost) Partner(id string) *partners.Partner {
 	return h.g.Partner(id)
 }
 
+func (h checkHost) Partners() []*partners.Partner {
+	if h.g.Partners == nil {
+		return nil
+	}
+	return h.g.Partners()
+}
+
 func (h checkHost) JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document,
 ) (known, decided bool, err error) {
 	if h.g.JudgeAccounts == nil {

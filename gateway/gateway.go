@@ -70,6 +70,8 @@ type Gateway struct {
 	// until it has accepted them, and may only read through q. If it does not decide, an account is known once it is used.
 	JudgeAccounts func(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error)
 
+	// Partners, if not nil, returns all partners, so that none can introduce a bank account in the name of another.
+	Partners func() []*partners.Partner
 	// Sender returns the partner that owns an interchange address, or nil.
 	Sender func(edi.Party) *partners.Partner
 	// MaySpeakFor reports whether the partner that made a delivery (transport) may send interchanges on behalf of

@@ -30,6 +30,8 @@ var ErrConflict = errors.New("a document key was inserted concurrently")
 type Host interface {
 	// Partner returns a partner's settings, or nil if it is not configured.
 	Partner(id string) *partners.Partner
+	// Partners returns all partners.
+	Partners() []*partners.Partner
 	// JudgeAccounts is gateway.Gateway.JudgeAccounts.
 	JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error)
 	// NumberFormer completes a document that an earlier release stored without its number, and returns the stored key

@@ -33,7 +33,7 @@ type payableFlag uint8
 
 const (
 	flagTwin       payableFlag = 1 << iota // a live invoice with another number has its fingerprint, and may be the same debt
-	flagNewAccount                         // its supplier is known, and one of its accounts is not
+	flagNewAccount                         // one of its accounts is not known for its supplier, and is not the supplier's own first
 	flagUnrecorded                         // one of its identity.AccountUse digests has no row
 )
 
@@ -222,7 +222,18 @@ func (s *screening) screen(ctx context.Context, tx *pgtx.Tx, host Host, p post, 
 		}
 	}
 	if !j.decided {
-		_, isNew := identity.NewAccount(uses, s.knows)
+		d, err := p.document()
+		if err != nil {
+			return err
+		}
+		seen, isNew := identity.NewAccount(uses, s.knows)
+		supplier := identity.ClaimOf(d, "supplier", "issuer", "payee")
+		if p.Owner.Impersonates(supplier, slices.Values(host.Partners())) { // nothing is learned from its invoice
+			if checked && len(f.Accounts()) > 0 && (!seen || isNew) {
+				p.flag(flagNewAccount)
+			}
+			return nil
+		}
 		j.known = !isNew
 	}
 	if j.known {

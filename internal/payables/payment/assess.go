@@ -3,7 +3,9 @@ package payment
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -83,7 +85,11 @@ func (s *Store) assess(ctx context.Context, tx pgx.Tx, comparisons *matching.Com
 	for i := range stored {
 		d := &stored[i]
 		a.invoices[d.ID], a.facts[d.ID] = d, factsOf(&d.Document)
-		a.claims[d.ID] = claimsOf(a.register[d.ID], &d.Document, a.facts[d.ID])
+		c := claimsOf(a.register[d.ID], &d.Document, a.facts[d.ID])
+		if a.register[d.ID].Outcome != suppliers.Found { // the register says who may send a supplier's invoices
+			c.unauthorised = sync.OnceValue(func() bool { return byID[d.Partner].Impersonates(a.register[d.ID].Party, maps.Values(byID)) })
+		}
+		a.claims[d.ID] = c
 		digests = append(digests, a.claims[d.ID].all()...)
 		if a.register[d.ID].Outcome == suppliers.NoRegister {
 			unregistered = append(unregistered, destinations(a.claims[d.ID].accounts)...)

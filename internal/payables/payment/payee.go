@@ -137,7 +137,7 @@ func (k *knowledge) addPayeeEvidence(p *partners.Partner, c claims, e *Evidence,
 	k.judgeBanks(p, c, e)
 	if checks.Of(p.Policy.Checks, checks.NewBankAccount) != checks.Off {
 		// Earlier releases recorded no addresses.
-		e.NewRemitTo = !k.trustFirst(p, c.remitTo, e) && !released
+		e.NewRemitTo = !k.trustFirst(p, c, c.remitTo, e) && !released
 		e.Bypassed = k.bypassedAssignment(c, e.date())
 		if released && e.Bypassed != nil && e.Bypassed.inherited { // an upgrade takes no release back
 			e.Bypassed = nil

@@ -29,6 +29,9 @@ type claims struct {
 	assignments              []int64
 	buyer, buyerName         int64
 	domestic                 []domesticAccount
+
+	// unauthorised is Partner.Impersonates for the invoice. It is nil if that need not be asked.
+	unauthorised func() bool
 }
 
 // digest returns a value for table payment_trust. Changing it orphans the stored values.
@@ -81,6 +84,11 @@ func claimsOf(supplier suppliers.Resolved, d *documents.Document, f *identity.Fa
 		c.domestic = append(c.domestic, domesticAccount{a, f.BankUses(owner, a)})
 	}
 	return c
+}
+
+// cannotVouchFor reports whether some of the digests are unknown, and the invoice's sender cannot make them known.
+func (c claims) cannotVouchFor(k *knowledge, digests ...[]int64) bool {
+	return k.lacks(slices.Concat(digests...)) && c.unauthorised != nil && c.unauthorised()
 }
 
 func (c claims) banks() (uses []identity.AccountUse) {
@@ -153,6 +161,10 @@ func readKnowledge(ctx context.Context, tx pgrows.Querier, digests, accounts []i
 
 func (k *knowledge) has(digest int64) bool { return k.known[digest] }
 
+func (k *knowledge) lacks(digests []int64) bool {
+	return slices.ContainsFunc(digests, func(digest int64) bool { return !k.has(digest) })
+}
+
 // useStep is the resolution of payment_trust.used_at, which saves a write for most invoices.
 const useStep = 24 * time.Hour
 
@@ -176,10 +188,10 @@ func (a *assessment) recordUse(k *knowledge) {
 }
 
 // isNew reports whether uses have an account, payee or address that needs a confirmation, and whether its holder is known.
-func (k *knowledge) isNew(uses []identity.AccountUse, e *Evidence) (seen, isNew bool) {
+func (k *knowledge) isNew(c claims, uses []identity.AccountUse, e *Evidence) (seen, isNew bool) {
 	seen, isNew = identity.NewAccount(uses, k.has)
-	if !seen && e.AccountsExpired {
-		isNew = slices.ContainsFunc(destinations(uses), func(digest int64) bool { return !k.has(digest) })
+	if !seen && (e.AccountsExpired || c.cannotVouchFor(k, destinations(uses))) {
+		isNew = k.lacks(destinations(uses))
 	}
 	return seen, isNew
 }
@@ -204,20 +216,24 @@ func (k *knowledge) queueLearned(b *pgx.Batch) {
 	}
 }
 
-// judgePayee sets Evidence.Account and Evidence.Payee. A supplier's first invoice is trusted, and each later account or
-// payee needs a confirmation. The gateway's finding covers the suppliers that it knew before payment statuses existed.
+// judgePayee sets Evidence.Account and Evidence.Payee. A supplier's first invoice is trusted, unless another partner has
+// sent it, and each later account or payee needs a confirmation. The gateway's finding covers the suppliers that it
+// knew before payment statuses existed.
 func (k *knowledge) judgePayee(p *partners.Partner, c claims, e *Evidence) {
 	if checks.Of(p.Policy.Checks, checks.NewBankAccount) == checks.Off {
 		e.Account, e.Payee = Trusted, Trusted
 		return
 	}
-	seen, newAccount := k.isNew(c.accounts, e)
-	_, newPayee := k.isNew(c.payee, e)
+	seen, newAccount := k.isNew(c, c.accounts, e)
+	_, newPayee := k.isNew(c, c.payee, e)
 	wasFlagged := slices.ContainsFunc(destinations(c.accounts), func(digest int64) bool { return slices.Contains(k.flagged, digest) })
 	if !seen && (wasFlagged || e.finding(checks.NewBankAccount) != nil) {
 		newAccount, newPayee = true, true
 	}
 	e.Account, e.Payee = Trust(!newAccount), Trust(!newPayee)
+	if c.cannotVouchFor(k, holders(c.accounts), destinations(c.accounts), destinations(c.payee)) {
+		return
+	}
 	// A supplier's other identifiers are learned only from a trusted invoice, so that a stranger cannot attach one.
 	if trusted := !newAccount && !newPayee; trusted || !seen {
 		k.learn(p.ID, uuid.Nil, holders(c.accounts))
@@ -236,7 +252,7 @@ func (k *knowledge) judgeBanks(p *partners.Partner, c claims, e *Evidence) {
 	}
 	for _, a := range c.domestic {
 		listed := registered && e.Register.Supplier.HasAccountAt(a.DomesticAccount)
-		if !listed && !k.trustFirst(p, a.uses, e) {
+		if !listed && !k.trustFirst(p, c, a.uses, e) {
 			e.MovedAccounts = append(e.MovedAccounts, a.DomesticAccount)
 		}
 	}
@@ -244,9 +260,12 @@ func (k *knowledge) judgeBanks(p *partners.Partner, c claims, e *Evidence) {
 
 // trustFirst reports whether a bank or address is known or is its holder's first, and then records it. A rejection
 // withdraws the trust in it, but the holder remains known.
-func (k *knowledge) trustFirst(p *partners.Partner, uses []identity.AccountUse, e *Evidence) bool {
-	if _, isNew := k.isNew(uses, e); isNew {
+func (k *knowledge) trustFirst(p *partners.Partner, c claims, uses []identity.AccountUse, e *Evidence) bool {
+	if _, isNew := k.isNew(c, uses, e); isNew {
 		return false
+	}
+	if c.cannotVouchFor(k, holders(uses), destinations(uses)) {
+		return true
 	}
 	k.learn(p.ID, uuid.Nil, holders(uses))
 	if e.Decision == nil || e.Decision.Action != Reject {
@@ -258,14 +277,17 @@ func (k *knowledge) trustFirst(p *partners.Partner, uses []identity.AccountUse, 
 // confirm records what an operator has accepted for later invoices too. With a register, accounts belong there instead.
 func (k *knowledge) confirm(c claims, p *Payment, hasRegister bool) {
 	if !hasRegister && p.Has(UnconfirmedAccount, UnconfirmedPayee) {
+		k.learn(p.Partner, uuid.Nil, holders(c.accounts))
 		k.learn(p.Partner, p.Document, slices.Concat(destinations(c.accounts), destinations(c.payee)))
 	} else if p.Has(UnconfirmedPayee) {
 		k.learn(p.Partner, p.Document, destinations(c.payee))
 	}
 	if p.Has(UnconfirmedAccount) {
+		k.learn(p.Partner, uuid.Nil, holders(c.banks()))
 		k.learn(p.Partner, p.Document, destinations(c.banks()))
 	}
 	if p.Has(UnconfirmedPayee) {
+		k.learn(p.Partner, uuid.Nil, holders(c.remitTo))
 		k.learn(p.Partner, p.Document, destinations(c.remitTo))
 	}
 	if p.Has(UnexpectedBuyer) && c.buyer != 0 {

@@ -245,7 +245,7 @@ func New(t *testing.T) *Rig {
 		Sender: r.Directory.BySender, MaySpeakFor: r.Directory.MaySpeakFor, IsOurs: r.Directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.Directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.Pool}, Later: &journal.Batch{Pool: r.Pool, Log: log, Also: gateway.LastDeliveries},
-		Partner: r.Directory.Partner, JudgeAccounts: payables.JudgeAccounts,
+		Partner: r.Directory.Partner, Partners: r.Directory.Partners, JudgeAccounts: payables.JudgeAccounts,
 		Audit: func(ctx context.Context, tx gateway.Execer, a gateway.Act) error {
 			detail, err := json.Marshal(a.Detail)
 			if err != nil {
