@@ -2,6 +2,7 @@ package as2
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -92,7 +94,7 @@ func clientFor(base *http.Client, p *partners.Partner, address string) (*http.Cl
 func did(c *http.Client, r *http.Request) error {
 	resp, err := c.Do(r)
 	if err != nil {
-		return err
+		return secrecy.Error(err)
 	}
 	defer func() {
 		_ = resp.Body.Close() // nothing more is needed from it
@@ -101,5 +103,6 @@ func did(c *http.Client, r *http.Request) error {
 	if resp.StatusCode >= 200 && resp.StatusCode <= 299 {
 		return nil
 	}
-	return fmt.Errorf("%s returned HTTP %d: %.200q", r.URL.Host, resp.StatusCode, text)
+	secrets := secrecy.Of(r.URL.String(), cmp.Or(resp.Request, r).Header)
+	return fmt.Errorf("%s returned HTTP %d: %.200q", r.URL.Host, resp.StatusCode, secrets.Remove(string(text)))
 }

@@ -90,7 +90,7 @@ func TestClasses(t *testing.T) {
 		{"other references", []string{"UNH+1+", "UNH+7+", "UNT+42+1", "UNT+42+7", "+REF000900'\nUNH", "+REF000901'\nUNH", "UNZ+1+REF000900", "UNZ+1+REF000901"},
 			told{compare.Envelope, compare.Low, "envelope only: control reference REF000900 → REF000901; message reference 1 → 7"}},
 		{"a test indicator and a password", []string{"+REF000900'\nUNH", "+REF000900+SECRET+++++1'\nUNH"},
-			told{compare.Envelope, compare.Low, "envelope only: recipient password none → SECRET; test indicator none → 1"}},
+			told{compare.Envelope, compare.Low, "envelope only: recipient password changed; test indicator none → 1"}},
 		{"line breaks", []string{"'\nBGM", "'\r\nBGM"},
 			told{compare.Formatting, compare.Info, "same segments: line breaks, padding or empty elements"}},
 		{"padding and trailing separators", []string{"Kiel+", "Kiel   +", "LIN+1++9520000001018:EN'", "LIN+1++9520000001018:EN:::+'", "9520001000010:14", "9520001000010   :14"},

@@ -40,6 +40,12 @@ func (r *Result) words(a, b *Interchange, respelled bool) string {
 	return line
 }
 
+// isPassword reports whether a change is to UNB S005, ISA02 or ISA04. A headline omits their values, because it is sent in
+// events and emails.
+func isPassword(c *Change) bool {
+	return c.Tag == "UNB" && c.Element == 6 || c.Tag == "ISA" && (c.Element == 2 || c.Element == 4)
+}
+
 // envelopeWords: preparation time 1015 → 1345.
 func (r *Result) envelopeWords() string {
 	var parts []string
@@ -55,7 +61,7 @@ func (r *Result) envelopeWords() string {
 		}
 		part := what + " " + string(c.Kind)
 		switch {
-		case c.Kind == Changed:
+		case c.Kind == Changed && !isPassword(c):
 			part = fmt.Sprintf("%s %s → %s", what, quoteNone(short(c.Before)), quoteNone(short(c.After)))
 		case c.Kind == Moved:
 			part = "order of messages"

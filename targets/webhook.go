@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/internal/platform/tracing"
 	"github.com/edigw/edigw/outbox"
 )
@@ -212,10 +213,12 @@ func (p *posting) send(ctx context.Context, client *http.Client) (response, erro
 	}
 	defer func() { _ = resp.Body.Close() }()                     // read-only
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, answerRead)) // the status decides, even if the body is cut off
-	if len(p.secret) > 0 {
-		text = []byte(redact(string(text), p.secret))
-		resp.Header.Set("Location", redact(resp.Header.Get("Location"), p.secret))
+	secrets := secrecy.Of(p.url, p.header)
+	for _, values := range p.secret {
+		secrets = secrets.With(values...)
 	}
+	text = []byte(secrets.Remove(string(text)))
+	resp.Header.Set("Location", secrecy.URL(secrets.Remove(resp.Header.Get("Location"))))
 	return response{resp.StatusCode, resp.Header, text}, judged(resp)
 }
 

@@ -21,21 +21,6 @@ func (w *Webhook) headers() (http.Header, error) {
 	return h, nil
 }
 
-// redact removes the values of secret headers from a response that repeats them. It also removes the credentials that
-// follow an authentication scheme such as Bearer (RFC 9110 §11.4).
-func redact(text string, secret http.Header) string {
-	for _, values := range secret {
-		for _, value := range values {
-			for _, part := range []string{value, value[strings.LastIndexByte(value, ' ')+1:]} {
-				if part != "" {
-					text = strings.NewReplacer(part, "[redacted]", strings.ReplaceAll(part, "/", `\/`), "[redacted]").Replace(text)
-				}
-			}
-		}
-	}
-	return text
-}
-
 // CheckSecret returns an error if value cannot serve as the given secret. The error does not contain the value.
 func CheckSecret(use outbox.SecretUse, value string) error {
 	header, isHeader := strings.CutPrefix(use.Name, outbox.HeaderPrefix)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 )
 
 // Fields are classified by their JSON name, so that typed values and stored JSON are treated alike. Amounts also occur
@@ -59,12 +60,20 @@ func withoutAccounts(response any) (any, error) {
 	return response, err
 }
 
+// withoutRequestURLs returns a copy of a response without the credentials in the URLs of failed requests, which earlier
+// releases stored whole.
+func withoutRequestURLs(response any) (any, error) {
+	err := ofRequestURLs.redact(reflect.ValueOf(&response).Elem(), "")
+	return response, err
+}
+
 // redaction says what is removed from a response.
 type redaction int
 
 const (
 	ofAmounts redaction = iota // which includes accounts, because they consist of numbers
 	ofAccounts
+	ofRequestURLs
 )
 
 // redact modifies v, which is or belongs to the named field, after copying whatever v refers to.
@@ -80,12 +89,15 @@ func (r redaction) redact(v reflect.Value, name string) error {
 	case r == ofAccounts && v.Kind() == reflect.String:
 		v.SetString(maskAccounts(v.String()))
 		return nil
+	case r == ofRequestURLs && v.Kind() == reflect.String:
+		v.SetString(secrecy.Failure(v.String()))
+		return nil
 	case t == reflect.TypeFor[documents.Number](), t == reflect.TypeFor[decimal.Decimal]():
 		if r == ofAmounts {
 			v.SetZero()
 		}
 		return nil
-	case r == ofAccounts: // stored JSON quotes no payment reason
+	case r != ofAmounts: // stored JSON quotes no payment reason or request
 	case t == reflect.TypeFor[json.RawMessage]():
 		return r.redactJSON(v, name)
 	case t == reflect.TypeFor[json.Number](): // a count or code; redactEntries omits amounts by name

@@ -45,7 +45,7 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 		}
 		return nil, &api.Problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: "the body is truncated"}
 	}
-	return text, nil
+	return text, c.refuseMasked(text)
 }
 
 func (c *call) requireUncompressed() error {

@@ -188,7 +188,8 @@ func (c *call) revisions(kind string, history func(context.Context, string, int3
 		return err
 	}
 	for i := range list {
-		list[i].Fields = withoutDigests(list[i].Fields)
+		list[i].Fields = c.shownChanges(withoutDigests(list[i].Fields))
+		list[i].Effective = c.shownChanges(list[i].Effective)
 	}
 	return c.reply(http.StatusOK, pageOf(&c.query, list, func(r partners.Revision) string { return strconv.Itoa(int(r.Number)) }))
 }
@@ -216,11 +217,12 @@ func (c *call) showPartnerRevision() error {
 	if err != nil {
 		return err
 	}
-	configuration, err := withoutTokens(*spec)
+	configuration, err := c.shownSettings(*spec)
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, api.ConfigurationRevision{Partner: id, Revision: number, Configuration: configuration, Effective: effective})
+	return c.reply(http.StatusOK, api.ConfigurationRevision{Partner: id, Revision: number, Configuration: configuration,
+		Effective: c.shownChanges(effective)})
 }
 
 func (c *call) revision() (int32, error) {

@@ -138,6 +138,9 @@ func (c *call) describeERPDestinations(list ...*erp.Destination) ([]api.ERPDesti
 	for i, d := range list {
 		item := api.ERPDestination{Name: d.Name, CreatedAt: d.CreatedAt, Suppliers: (*api.ERPSupplierLoad)(d.Suppliers),
 			ERPSettings: api.ERPSettings{Kind: d.Kind, Organisation: d.Organisation, Partners: d.Partners, Settings: d.Settings, KeepRegister: d.KeepRegister}}
+		if !c.seesSecrets() {
+			item.Settings = maskedSettings("", d.Settings)
+		}
 		item.ThreeWay = &d.Books.ThreeWay
 		item.Books = describeBooks(&d.Books, c.api.ERP.Now())
 		for _, n := range counts {

@@ -95,6 +95,11 @@ func (c *call) showEvent() error {
 	if log == nil {
 		log = []outbox.LoggedAttempt{}
 	}
+	if r.Type == outbox.ReceiptDue {
+		if r.Body, err = withoutReceiptSecrets(r.Body); err != nil {
+			return err
+		}
+	}
 	return c.reply(http.StatusOK, api.EventDetail{Event: r.AppendCloudEvent(nil), Attempts: log})
 }
 

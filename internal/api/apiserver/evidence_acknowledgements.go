@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -71,7 +72,7 @@ func withoutQuery(address string) string {
 		return ""
 	}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
-	return u.String()
+	return secrecy.URL(u.String())
 }
 
 // addConfiguredURL adds the carrier's current address to an acknowledgement that is sent by webhook.

@@ -196,12 +196,12 @@ func (c *call) configuration(id string) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return withoutTokens(*spec)
+	return c.shownSettings(*spec)
 }
 
-// withoutTokens gives a partner's settings as JSON without the digests of its
-// tokens.
-func withoutTokens(spec partners.PartnerSpec) (json.RawMessage, error) {
+// shownSettings returns a partner's settings as JSON, without the digests of its tokens. Other credentials are masked
+// unless the user sees secrets.
+func (c *call) shownSettings(spec partners.PartnerSpec) (json.RawMessage, error) {
 	spec.HTTP.Tokens = nil
 	b, err := json.Marshal(spec)
 	if err != nil {
@@ -213,6 +213,9 @@ func withoutTokens(spec partners.PartnerSpec) (json.RawMessage, error) {
 	}
 	delete(keys["http"].(map[string]any), "tokens")   // they are listed beside it
 	delete(keys["retention"].(map[string]any), "own") // no key; GET …/retention says where each is from
+	if !c.seesSecrets() {
+		maskSettings("", keys)
+	}
 	return json.Marshal(keys)
 }
 

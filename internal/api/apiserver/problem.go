@@ -132,6 +132,11 @@ func (a *Server) write(w http.ResponseWriter, r *http.Request, status int, v any
 // reply sends a successful response, redacted if amounts or payloads are withheld from the user.
 func (c *call) reply(status int, v any) (err error) {
 	c.comparing.free() // a slow client must not hold it
+	if c.route.amounts == redactsAmounts && c.route.exposes == 0 && !c.seesSecrets() {
+		if v, err = withoutRequestURLs(v); err != nil {
+			return err
+		}
+	}
 	w := c.w
 	if redacting, ok := w.(*redactingWriter); ok {
 		if v, err = withoutAmounts(v); err != nil {

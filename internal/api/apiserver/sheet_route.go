@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -16,7 +17,7 @@ func sheetRoute(p *partners.Partner) *api.SheetRoute {
 	}
 	h := p.Route(partners.ForDocuments, nil).Header
 	s := &api.SheetRoute{Key: p.Route(partners.ForConnection, nil).Key, FileName: h.FileName, ContentType: h.ContentType,
-		Subject: h.Subject, Headers: h.Fields}
+		Subject: h.Subject, Headers: maskedSettings("route.headers.", h.Fields)}
 	if p.Via != nil {
 		s.Via = p.Via.Name
 	}
@@ -30,7 +31,7 @@ func sheetAS4Send(p *partners.Partner) *api.SheetAS4Send {
 		return nil
 	}
 	s := &api.SheetAS4Send{
-		URL: p.AS4.URL, Compression: p.AS4.Compression != "",
+		URL: secrecy.URL(p.AS4.URL), Compression: p.AS4.Compression != "",
 		Reply:    partners.AS4Service{Service: h.AS4.Service, Type: h.AS4.ServiceType, Action: h.AS4.Action},
 		FromRole: h.AS4.FromRole, ToRole: h.AS4.ToRole, ConversationID: h.ConversationID, RefToMessageID: h.RefToMessageID,
 		Agreement: h.AS4.Agreement, ContentID: h.AS4.ContentID, MimeType: cmp.Or(h.AS4.MimeType, h.ContentType),

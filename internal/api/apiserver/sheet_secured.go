@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,7 +31,7 @@ func overAS2(p *partners.Partner, ours []string, url string) *api.SheetAS2 {
 		if v.From == "" { // the one name there is
 			v.From = ours[0]
 		}
-		s.Sends = &api.SheetAS2Send{URL: v.URL, From: v.From, To: v.To, Signature: v.Signature,
+		s.Sends = &api.SheetAS2Send{URL: secrecy.URL(v.URL), From: v.From, To: v.To, Signature: v.Signature,
 			Encryption: v.Encryption, KeyEncryption: v.KeyEncryption, Compression: v.Compression, MDN: v.MDN,
 			MDNTo: v.MDNTo}
 	}

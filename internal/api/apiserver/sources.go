@@ -114,6 +114,9 @@ func (c *call) listSources() error {
 	if err != nil {
 		return err
 	}
+	for i, s := range list {
+		list[i] = c.shownSource(s)
+	}
 	return c.reply(http.StatusOK, pageByName(&c.query, list, func(s *source.Source) string { return s.Name }))
 }
 
@@ -126,7 +129,7 @@ func (c *call) showSource() error {
 	if err != nil {
 		return SourceProblem(err)
 	}
-	return c.reply(http.StatusOK, s)
+	return c.reply(http.StatusOK, c.shownSource(s))
 }
 
 // readSource reads and validates the source in the request.

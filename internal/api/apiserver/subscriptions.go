@@ -139,7 +139,7 @@ func (c *call) listSubscriptions() error {
 	}
 	var items []api.Subscription
 	for _, s := range list {
-		item := subscriptionOf(s, streams, hold.Held)
+		item := subscriptionOf(c.shownSubscription(s), streams, hold.Held)
 		partner, state := c.text["partner"], c.text["state"]
 		told := func(kind string) bool { return slices.Contains(s.Wants(), kind) }
 		if (state == "" || state == item.State) && (kinds == nil || slices.ContainsFunc(kinds, told)) &&
@@ -191,7 +191,7 @@ func (c *call) tellSubscription(name string, status int) error {
 		}
 	}
 	c.w.Header().Set("ETag", ETag(int64(s.Revision)))
-	return c.reply(status, subscriptionOf(s, streams, hold.Held))
+	return c.reply(status, subscriptionOf(c.shownSubscription(s), streams, hold.Held))
 }
 
 // readSubscription reads and validates the subscription in the request.

@@ -1,6 +1,7 @@
 package channel
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"html"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/wire"
 )
 
@@ -28,6 +30,8 @@ type Response struct {
 	Status int
 	Header http.Header
 	Body   []byte
+
+	secrets secrecy.Secrets // of the request
 }
 
 // Exchange sends an AS2 or AS4 request and reads the response. The request must have ContentLength, because some servers
@@ -48,6 +52,7 @@ func Exchange(client *http.Client, r *http.Request) (_ *Response, err error) {
 		return nil, fmt.Errorf("compose message: %w", err)
 	}
 	resp, err := direct.Do(r)
+	err = secrecy.Error(err)
 	if err != nil && left() {
 		return nil, fmt.Errorf("%w: %w", ErrLost, err)
 	}
@@ -56,8 +61,12 @@ func Exchange(client *http.Client, r *http.Request) (_ *Response, err error) {
 	}
 	defer func() { _ = resp.Body.Close() }() // read-only
 	response := &Response{Status: resp.StatusCode, Header: resp.Header}
+	response.secrets = secrecy.Of(r.URL.String(), cmp.Or(resp.Request, r).Header) // the transport adds Basic credentials
 	if response.Body, err = io.ReadAll(io.LimitReader(resp.Body, MaxResponse)); err != nil && response.OK() {
 		return response, fmt.Errorf("%w: read the body: %w", ErrLost, err)
+	}
+	if !response.OK() {
+		response.Body = []byte(response.secrets.Remove(string(response.Body)))
 	}
 	return response, nil
 }
@@ -71,7 +80,9 @@ func (r *Response) Evidence() []byte {
 	return append([]byte("Status: "+strconv.Itoa(r.Status)+"\r\n"), Entity(r.Header, r.excerpt())...)
 }
 
-func (r *Response) excerpt() []byte { return r.Body[:min(len(r.Body), maxExcerpt)] }
+func (r *Response) excerpt() []byte {
+	return []byte(r.secrets.Remove(string(r.Body[:min(len(r.Body), maxExcerpt)])))
+}
 
 var markup = regexp.MustCompile(`(?is)<style\b.*?</style>|<script\b.*?</script>|<[^>]*>`)
 

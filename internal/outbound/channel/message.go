@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -112,7 +113,7 @@ func Address(address string) string {
 		return ""
 	}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
-	return u.String()
+	return secrecy.URL(u.String())
 }
 
 // Entity returns a MIME entity with the body and the content fields of an HTTP message, and any further named fields.

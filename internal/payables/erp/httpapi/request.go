@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/secrecy"
 )
 
 // maxResponse bounds the body of a response, in bytes.
@@ -88,9 +89,15 @@ func (e *endpoint) do(req *http.Request, authorization string) (*response, error
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
 	r := &response{status: resp.StatusCode, header: resp.Header, body: body, cut: err != nil || len(body) == maxResponse}
 	r.loginRefused = r.status == http.StatusUnauthorized && e.settings["auth"] != "oauth2"
-	if _, credentials, _ := strings.Cut(authorization, " "); credentials != "" {
-		r.body = []byte(strings.NewReplacer(credentials, "[redacted]", strings.ReplaceAll(credentials, "/", `\/`), "[redacted]").Replace(string(body)))
+	secrets := secrecy.Secrets{}.With(authorization)
+	if r.status/100 != 2 { // an error page may quote the URL
+		for name, value := range e.settings {
+			if strings.HasSuffix(name, "url") {
+				secrets = append(secrets, secrecy.Of(value, nil)...)
+			}
+		}
 	}
+	r.body = []byte(secrets.Remove(string(body)))
 	return r, nil
 }
 

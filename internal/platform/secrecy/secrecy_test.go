@@ -1,0 +1,41 @@
+package secrecy
+
+import "testing"
+
+func TestURLKeepsOnlyTheLocation(t *testing.T) {
+	for address, want := range map[string]string{
+		"none":                                  "none",
+		"https://acme.example:8443/as2/v1":      "https://acme.example:8443/as2/v1",
+		"https://acme.example/in?sig=abc&v=2":   "https://acme.example/in?[redacted]",
+		"https://acme.example?abc":              "https://acme.example?[redacted]",
+		"https://user:p@ss@acme.example/in":     "https://acme.example/in",
+		"https://acme.example/Xk29fj2Lq0aaB7cD": "https://acme.example/[redacted]",
+		"https://acme.example/invoices/{id}":    "https://acme.example/invoices/{id}",
+	} {
+		if got := URL(address); got != want || URL(got) != got {
+			t.Errorf("URL(%q) = %q, want %q", address, got, want)
+		}
+	}
+}
+
+func TestFailureMasksOnlyTheURLOfARequest(t *testing.T) {
+	for text, want := range map[string]string{
+		`send: Post "https://acme.example/as2?key=1": EOF`: `send: Post "https://acme.example/as2?[redacted]": EOF`,
+		`see "https://acme.example/terms?page=1"`:          `see "https://acme.example/terms?page=1"`,
+	} {
+		if got := Failure(text); got != want {
+			t.Errorf("Failure(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestRemoveMasksRepeatedCredentialsButNoOtherValue(t *testing.T) {
+	s := Of("https://acme.example/in?sig=a%2Fbcdef&v=2", map[string][]string{
+		"Authorization": {"Basic dXNlcjpodW50ZXIy"}, "X-Api-Key": {"opensesame"}, "X-Route": {"invoices"},
+		"Idempotency-Key": {"01980c3e-1b2c-7d3e"}, "Message-ID": {"<01980c3e-1b2c-7d3e@edigw>"},
+	})
+	got := s.Remove(`a/bcdef a\/bcdef dXNlcjpodW50ZXIy hunter2 opensesame invoices 2 01980c3e-1b2c-7d3e`)
+	if want := "[redacted] [redacted] [redacted] [redacted] [redacted] invoices 2 01980c3e-1b2c-7d3e"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
