@@ -47,7 +47,7 @@ var (
 	content  = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles", "internal/doc/..."}
 	core     = slices.Concat(stores, content, []string{
 		"gateway", "accounts", "purge", "receiptlog", "internal/inbound/admission", "internal/inbound/held", "internal/inbound/recorded",
-		"internal/inbound/refusals", "internal/format/unwrap/...", "internal/outbound/...",
+		"internal/inbound/refusals", "internal/inbound/missing", "internal/format/unwrap/...", "internal/outbound/...",
 	})
 	transport = slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})
 	services  = slices.Concat(transport, syntaxes, []string{
@@ -131,6 +131,7 @@ var packageRules = []importRule{
 		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
 		"internal/inbound/keyreuse", "internal/inbound/later",
 		"internal/inbound/recheck", "internal/inbound/recorded", "internal/inbound/refusals",
+		"internal/inbound/missing",
 	})},
 	{"accounts", sqlOnly, slices.Concat(stores, content)},
 	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},

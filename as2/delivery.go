@@ -92,7 +92,7 @@ func (o *opened) payload(d *gateway.Delivery, leads func([]byte) bool) error {
 	var ranges []unwrap.MessagePart
 	for _, p := range parts {
 		sums = append(sums, sha256.Sum256(p.Body))
-		ranges = append(ranges, unwrap.MessagePart{Payload: edi.Bytes(p.Body), To: int64(len(p.Body))})
+		ranges = append(ranges, unwrap.MessagePart{Payload: edi.Bytes(p.Body), To: int64(len(p.Body)), Name: p.Filename})
 	}
 	d.SHA256 = dedup.PartsDigest(sums)
 	attached, err := unwrap.FindAttachments(ranges, leads)
@@ -101,6 +101,9 @@ func (o *opened) payload(d *gateway.Delivery, leads func([]byte) bool) error {
 	}
 	o.selectParts(d, attached)
 	if attached != nil {
+		if d.UnreadAttachments, err = unwrap.UnreadAttachments(ranges, attached); err != nil {
+			return err
+		}
 		// Only the gateway can tell whether a part such as a ZIP archive holds a document.
 		d.AddAttachments = func() {
 			o.selectParts(d, nil)

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/wire"
@@ -24,6 +25,7 @@ type content struct {
 	charsets []string // the CharacterSet of each part
 	sha256   [32]byte
 	evidence []gateway.Exhibit
+	unread   []unwrap.File      // the omitted parts that could be documents
 	owned    []*gateway.Spooled // spooled copies other than the attachments as received
 }
 
@@ -41,6 +43,7 @@ func (c *content) fill(d *gateway.Delivery) {
 	d.Filename, d.PartNames = c.filename(), c.names
 	d.Charsets = c.charsets
 	d.Evidence = c.evidence
+	d.UnreadAttachments = c.unread
 }
 
 func (c *content) close() {

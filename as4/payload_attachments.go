@@ -29,6 +29,7 @@ func (h *Handler) withoutAttachments(p *partners.Partner, c *content, received [
 	ranges := make([]unwrap.MessagePart, len(parts))
 	for i := range ranges {
 		ranges[i] = c.part(i)
+		ranges[i].Name = c.names[i]
 	}
 	attached, err := unwrap.FindAttachments(ranges, h.Leads)
 	if attached == nil {
@@ -44,6 +45,9 @@ func (h *Handler) withoutAttachments(p *partners.Partner, c *content, received [
 		return taken.Payload, nil
 	}
 	documents := &content{evidence: slices.Clone(c.evidence)}
+	if documents.unread, err = unwrap.UnreadAttachments(ranges, attached); err != nil {
+		return nil, err
+	}
 	exhibits := documents.evidence[len(documents.evidence)-len(parts):]
 	var readers []io.Reader
 	var end int64

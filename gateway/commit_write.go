@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
@@ -30,8 +31,10 @@ func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 	all.queueDuplicateEffects(tx.Batch)
 	events := g.writeDocuments(ctx, tx, plans)
 	writePayloads(ctx, tx, plans)
+	var notLive []missing.Record
 	for _, s := range sets {
 		s.writeAlerts(ctx, tx)
+		notLive = append(notLive, s.missingRecords()...)
 		events = append(events, g.events(s.plan)...) // after the documents, so that event IDs follow causal order
 		if s.receipt != nil && !s.answered {
 			tx.Check(g.queueAsyncReceipt(ctx, tx, s.plan, s.receipt))
@@ -49,6 +52,7 @@ func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 	tx.Check(queueAnswers(tx.Batch, results))
 	queueDocumentAnswers(tx.Batch, results)
 	journal.QueueDeliveries(tx.Batch, all.deliveries)
+	missing.QueueAdd(tx.Batch, notLive)
 }
 
 // changedKeys returns the existing keys that the plan changed, sorted.

@@ -39,8 +39,10 @@ type Delivery struct {
 	SHA256   [32]byte // digest of the payload; see dedup.PartsDigest
 	MaxBody  int64    // payload size limit, also applied after undeclared gzip data is decompressed; 0 means the default
 	Received time.Time
-	// Queued is when the message reached the broker or mailbox from which it was read, or zero if that is unknown.
-	Queued   time.Time
+	// Queued is when the message reached the broker, mailbox or folder from which it was read, or zero if that is unknown.
+	Queued time.Time
+	// Modified is when its file was last written, if that may precede Queued.
+	Modified time.Time
 	Remote   string // client address, for the journal
 	Filename string // informational; never used as a path
 	Signer   string // label of the partner certificate that signed the message, if any
@@ -52,6 +54,8 @@ type Delivery struct {
 	// AddAttachments is set if Payload omits parts of the message because they cannot hold a document. It changes the
 	// Delivery to include them. Receive calls it if the other parts have no document either.
 	AddAttachments func()
+	// UnreadAttachments lists those omitted parts that a person could read as a document; see unwrap.UnreadAttachments.
+	UnreadAttachments []unwrap.File
 	// AS4 holds the identifiers of an AS4 message. They are stored with its documents, and an acknowledgement can repeat them.
 	AS4 *header.Correlation
 	// Charsets has the character set that the transport declares for each part of the payload, or "". If they agree, that

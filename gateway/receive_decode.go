@@ -197,11 +197,12 @@ func (g *Gateway) findParts(in *deliveryState) (stray []*edi.Error, err error) {
 
 // collectParts empties in.parts, and returns a function for Walk that fills it and stray.
 func (in *deliveryState) collectParts(stray *[]*edi.Error) func(*Format, *edi.Interchange, *edi.Error) error {
-	in.parts = nil
+	in.parts, in.unread = nil, nil
 	read := readingOf(in.Partner)
 	return func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil && fault.Severity < edi.SeverityError {
 			*stray = append(*stray, fault)
+			in.noteUnread(ic, fault)
 			return nil
 		}
 		in.parts = append(in.parts, &part{payload: in.Payload, format: f, read: read, owner: in.Partner, ic: ic, fault: fault})

@@ -60,9 +60,9 @@ func (in *deliveryState) hasPDF() bool {
 func (in *deliveryState) hasFiles() bool { return len(in.decoded.Files()) > 0 }
 
 // bringsOriginal reports whether the delivery must be stored even if its invoices are duplicates: the pages of its PDF may
-// differ from those of the original, or the original may have been bare XML. A retry under a transport ID brings nothing.
+// differ from those of the original, the original may have been bare XML, or it has an unread file. A retry under a transport ID brings nothing.
 func (in *deliveryState) bringsOriginal() bool {
-	if !in.hasPDF() && !in.hasFiles() {
+	if !in.hasPDF() && !in.hasFiles() && len(in.unread) == 0 {
 		return false
 	}
 	v := in.variant(in.key, in.SHA256)

@@ -75,7 +75,7 @@ func (in *deliveryState) hasContentID() bool {
 	return strings.Contains(strings.ToLower(in.TransportID), hexOf(in.SHA256))
 }
 
-// sentInTesting returns the rejection of a delivery that has been in a broker or mailbox since a testing stage that has
+// sentInTesting returns the rejection of a delivery that has been in a broker, mailbox or folder since a testing stage that has
 // ended, or nil. It is probably a test that is read late or again, but a clock may be wrong or going live may have been
 // repeated after a restore, so it is neither posted nor acknowledged as test data.
 func (in *deliveryState) sentInTesting() *Rejection {
@@ -84,10 +84,10 @@ func (in *deliveryState) sentInTesting() *Rejection {
 			continue
 		}
 		for _, partner := range []*partners.Partner{p.owner, in.Partner} {
-			if partner.WasTestingAt(in.Queued) {
+			if times := []time.Time{in.Queued, in.Modified}; slices.ContainsFunc(times, partner.WasTestingAt) {
 				return &Rejection{ToldUnreadable, stagekey.SentInTesting, fmt.Sprintf("The message dates from %s, before partner %s "+
 					"went live, so it is probably a test. If it is real, have it sent again, or submit it with `edigw ingest`.",
-					display.Time(in.Queued), partner.ID)}
+					display.Time(times[slices.IndexFunc(times, partner.WasTestingAt)]), partner.ID)}
 			}
 		}
 	}

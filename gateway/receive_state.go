@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/journal"
@@ -39,6 +40,7 @@ type deliveryState struct {
 	identityFile       *doccheck.Spool    // nil while documents are kept in memory
 	textStart          int64              // offset of the decoded text in Payload
 	skippedContent     bool               // the payload has unread bytes beside its interchanges
+	unread             []unwrap.File      // the files among those bytes that could be further documents
 	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
 	unkeyed            dedup.Revision     // the revision recorded for parts without a key
 	overRejectionQuota bool               // the partner's daily quota of stored rejections is used up
@@ -199,7 +201,11 @@ func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err e
 	if len(in.parts)+len(stray) == 0 {
 		stray = append(stray, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "The payload is empty."})
 	}
+	if len(stray) == 0 { // they have become unparsed files
+		in.unread = nil
+	}
 	if d.AddAttachments != nil {
+		in.unread = append(in.unread, d.UnreadAttachments...)
 		stray = append(stray, &edi.Error{Code: edi.CodeFormat, Severity: edi.SeverityWarning,
 			Text: "the message has attachments that are not structured documents; they were stored but not processed"})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/filetimes"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 )
@@ -98,6 +99,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	if o.spooled.Blank {
 		return o, &refusal{problem: "empty"}
 	}
+	times := filetimes.Of(r.Header)
 	o.delivery = &gateway.Delivery{
 		Transport:           Transport,
 		Partner:             p,
@@ -106,6 +108,8 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		Payload:             o.spooled.Payload,
 		SHA256:              o.spooled.SHA256,
 		Received:            h.now(),
+		Queued:              times.Queued,
+		Modified:            times.Modified,
 		Remote:              client.Address,
 		Filename:            entity.Filename(r.Header.Get("Content-Disposition"), r.Header.Get("Content-Type")),
 		Charsets:            []string{entity.ParseValue(r.Header.Get("Content-Type")).Parameters["charset"]},

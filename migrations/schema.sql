@@ -1373,6 +1373,21 @@ CREATE TABLE public.message_state (
 );
 ALTER TABLE ONLY public.message_state ALTER COLUMN records SET STORAGE EXTERNAL;
 
+CREATE TABLE public.missing (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    kind text NOT NULL COLLATE pg_catalog."C",
+    missing_id text NOT NULL COLLATE pg_catalog."C",
+    first_at timestamp with time zone NOT NULL,
+    entry json NOT NULL
+);
+
+CREATE TABLE public.missing_cursor (
+    only_row boolean DEFAULT true NOT NULL,
+    started_at timestamp with time zone NOT NULL,
+    updated_at timestamp with time zone NOT NULL,
+    CONSTRAINT missing_cursor_only_row_check CHECK (only_row)
+);
+
 CREATE TABLE public.node (
     node_id uuid NOT NULL,
     number bigint NOT NULL,
@@ -2141,7 +2156,8 @@ CREATE TABLE public.subscription (
     failure text DEFAULT ''::text NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     changed_at timestamp with time zone DEFAULT now() NOT NULL,
-    stable_names boolean DEFAULT false NOT NULL
+    stable_names boolean DEFAULT false NOT NULL,
+    skipped integer DEFAULT 0 NOT NULL
 );
 
 CREATE TABLE public.subscription_attempt (
@@ -2523,6 +2539,12 @@ ALTER TABLE ONLY public.match_reference
 
 ALTER TABLE ONLY public.message_state
     ADD CONSTRAINT message_state_pkey PRIMARY KEY (partner_id, message_id, payload_sha256, seq);
+
+ALTER TABLE ONLY public.missing_cursor
+    ADD CONSTRAINT missing_cursor_pkey PRIMARY KEY (only_row);
+
+ALTER TABLE ONLY public.missing
+    ADD CONSTRAINT missing_pkey PRIMARY KEY (partner_id, kind, missing_id);
 
 ALTER TABLE ONLY public.node
     ADD CONSTRAINT node_pkey PRIMARY KEY (node_id);
@@ -3146,6 +3168,8 @@ CREATE INDEX match_reference_any_order ON public.match_reference USING btree (re
 CREATE INDEX match_reference_document ON public.match_reference USING btree (partner_id, document_id);
 
 CREATE INDEX match_reference_order_key ON public.match_reference USING btree (partner_id, regexp_replace(upper(number), '[^A-Z1-9]+'::text, ''::text, 'g'::text)) WHERE (class = 'order'::text);
+
+CREATE INDEX missing_kind ON public.missing USING btree (kind, partner_id, first_at);
 
 CREATE INDEX outbound_document_number ON public.outbound_document USING btree (number_form, partner_id);
 

@@ -94,8 +94,8 @@ func ExampleSpec_Complete() {
 		fmt.Println("invalid setting:", fault.Key)
 	}
 	spec.Webhook.Secrets = []string{"erp-2026"}
-	fmt.Println(spec.Complete(), spec.Wants(), spec.From, spec.Webhook.Timeout)
+	fmt.Println(spec.Complete(), spec.Wants(), spec.Webhook.Timeout)
 	// Output:
 	// invalid setting: webhook.secrets
-	// <nil> [document.created document.superseded] now 15s
+	// <nil> [document.created document.superseded] 15s
 }

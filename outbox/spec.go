@@ -20,7 +20,7 @@ type Spec struct {
 	Name     string   `json:"name" yaml:"name"`
 	Types    []string `json:"types" yaml:"types"`                           // such as document.created or document.*; empty means all events
 	Partners []string `json:"partners,omitempty" yaml:"partners,omitempty"` // empty means all partners
-	From     string   `json:"from" yaml:"from"`                             // where a new subscription starts: "now" or "beginning"
+	From     string   `json:"from,omitempty" yaml:"from"`                   // where a new subscription starts: "now" or "beginning"; see PutTx
 	// Refusals is how many times the destination may reject an event before the event is parked for an operator
 	// and the next event is sent.
 	Refusals int `json:"refusals" yaml:"refusals"`
@@ -102,10 +102,7 @@ func (s *Spec) Complete() error {
 			return fault("partners", "invalid partner ID %q", p)
 		}
 	}
-	if s.From == "" {
-		s.From = FromNow
-	}
-	if s.From != FromNow && s.From != FromBeginning {
+	if s.From != "" && s.From != FromNow && s.From != FromBeginning {
 		return fault("from", "must be \"now\" or \"beginning\", not %q", s.From)
 	}
 	if s.Refusals == 0 {

@@ -23,6 +23,8 @@ type Subscription struct {
 	Failure  string     `json:"failure,omitempty"` // why the subscription's destination cannot be opened
 	Created  time.Time  `json:"created_at"`
 	Changed  time.Time  `json:"changed_at"`
+	// Skipped counts the documents that precede its start, if its first spec stated none, and that no backfill has sent.
+	Skipped int `json:"-"`
 }
 
 // Subscriptions reads subscriptions and their delivery progress.
@@ -37,12 +39,12 @@ var (
 	ErrNotSetAside    = errors.New("no such parked event")
 )
 
-const subscriptionColumns = `s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.failure, s.created_at, s.changed_at`
+const subscriptionColumns = `s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.failure, s.created_at, s.changed_at, s.skipped`
 
 func scanSubscription(row pgx.CollectableRow) (*Subscription, error) {
 	var s Subscription
 	var spec []byte
-	if err := row.Scan(&spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Failure, &s.Created, &s.Changed); err != nil {
+	if err := row.Scan(&spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Failure, &s.Created, &s.Changed, &s.Skipped); err != nil {
 		return nil, err
 	}
 	var err error
@@ -74,11 +76,16 @@ func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, err
 }
 
 // PutTx creates or updates a subscription and reports whether anything changed. A new subscription starts at the
-// position given by spec.From; an existing subscription keeps its position. If the spec is invalid, the error is a
+// position given by spec.From. Without one, it starts now and counts the earlier documents as Skipped. An existing
+// subscription keeps its position. If the spec is invalid, the error is a
 // *SpecFault.
 func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) {
 	if err := spec.Complete(); err != nil {
 		return false, err
+	}
+	startsByDefault := spec.From == ""
+	if startsByDefault {
+		spec.From = FromNow
 	}
 	if err := checkSameContent(ctx, tx, &spec); err != nil {
 		return false, err
@@ -90,15 +97,23 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 	if err != nil {
 		return false, fmt.Errorf("subscription %s: %w", spec.Name, err)
 	}
-	tag, err := tx.Exec(ctx, `
+	var revision int
+	err = tx.QueryRow(ctx, `
 		insert into subscription as s (name, spec, from_xid, stable_names)
 		values ($1, $2, case when $3 then '0'::xid8 else `+horizon+` end, true)
 		on conflict (name) do update set spec = $2, revision = s.revision + 1, failure = '', changed_at = now()
-		where s.spec <> $2`, spec.Name, text, spec.From == FromBeginning)
+		where s.spec <> $2
+		returning revision`, spec.Name, text, spec.From == FromBeginning).Scan(&revision)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return false, nil
+	}
+	if isNew := revision == 1; isNew && startsByDefault {
+		err = noteSkipped(ctx, tx, spec.Name)
+	}
 	if err != nil {
 		return false, fmt.Errorf("subscription %s: %w", spec.Name, err)
 	}
-	return tag.RowsAffected() > 0, nil
+	return true, nil
 }
 
 // DeleteTx deletes a subscription and its state, or returns ErrNoSubscription. The delivery log, which may have

@@ -18,6 +18,24 @@ type Checklist struct {
 	Samples []string `json:"sample_types"`
 	// The message types that the partner gets under the current settings
 	Gets []OutboundType `json:"outbound_types"`
+	// The documents that going live leaves behind. Absent if there are none
+	Unmarked *UnmarkedDocuments `json:"unmarked,omitempty"`
+}
+
+// UnmarkedDocuments are documents without the test indicator that were stored as test data because of a testing stage, and that
+// have been neither resent nor given up.
+type UnmarkedDocuments struct {
+	Count     int                `json:"count"`
+	Problem   string             `json:"problem_id"` // Their row in the work queue
+	Documents []UnmarkedDocument `json:"documents"`  // The first 100
+}
+
+// UnmarkedDocument is one of UnmarkedDocuments.
+type UnmarkedDocument struct {
+	Type     string    `json:"type"`
+	Number   string    `json:"number,omitempty"`
+	Received time.Time `json:"received_at"`
+	Page     string    `json:"console_path"`
 }
 
 // OutboundType is a message type that the gateway sends to a partner.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/partners"
@@ -71,8 +72,26 @@ func (a *app) printOutboundTypes(list []api.OutboundType) error {
 	return a.table([]string{"THE PARTNER GETS", "WHEN"}, rows)
 }
 
-// printStage prints a partner's stage with the next step.
+// printUnmarked prints the documents that going live leaves behind. u may be nil.
+func (a *app) printUnmarked(u *api.UnmarkedDocuments) error {
+	if u == nil {
+		return nil
+	}
+	var rows [][]string
+	for _, d := range u.Documents {
+		rows = append(rows, []string{d.Type, display.Printable(d.Number), display.Time(d.Received)})
+	}
+	if err := a.table([]string{"LEFT BEHIND", "NUMBER", "RECEIVED"}, rows); err != nil {
+		return err
+	}
+	return a.printLine("%s If nothing real is among them, run: edigw queue dismiss %s", locale.Count("queue.testing_stage", u.Count), u.Problem)
+}
+
+// printStage prints the documents that a partner's testing stage has kept from taking effect, its stage and the next step.
 func (a *app) printStage(list *api.Checklist) error {
+	if err := a.printUnmarked(list.Unmarked); err != nil {
+		return err
+	}
 	switch id := list.Partner; {
 	case list.Stage == partners.StageLive:
 		return a.printLine("Partner %s is live.", id)

@@ -54,7 +54,10 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		case api.ActionRetry:
 			l.add("queue resolve %s", item.ID)
 		}
-		if len(item.Diagnoses) > 0 {
+		if item.Cause == "skipped_documents" {
+			l.add("subscriptions backfill %s", item.Supplier)
+		}
+		if len(item.Diagnoses) > 0 && item.Cause != "unread_file" {
 			l.add("messages failures")
 		}
 		if item.Dismissible {
@@ -188,6 +191,10 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case "source":
 		l.add("sources show %s", record)
 		l.add("sources test %s", record)
+	case "skipped_documents":
+		l.add("subscriptions backfill %s", record)
+	case "unread_file":
+		l.add("messages list --partner %s", partner)
 	case "archive":
 		l.add("archive status")
 	case api.CauseJobFailed:
@@ -217,6 +224,8 @@ func (l *commandList) addForWarning(item api.QueueItem, record string) {
 		l.add("messages gaps dismiss %s %s --reason TEXT", item.Partner, item.ID)
 	case item.Cause == "test_flagged":
 		l.add("documents list --partner %s", item.Partner)
+	case item.Cause == "testing_stage":
+		l.add("partners checklist %s", item.Partner)
 	case item.Cause == "response":
 		l.add("documents show %s", record)
 	case item.Cause == "certificate" && item.Partner == "":

@@ -129,9 +129,10 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	t.Parallel()
 	const id, key = "01980c3e-1b2c-7d3e-8f40-5162738495a6", "unb:A B:14:$(x)'; y"
 	causes := map[string][]string{
-		api.QueueSend:    {"paused", "held", "rejected", "set_aside", "overdue", "unknown", "failed"},
-		api.QueueFailure: {"dead_letter", "stuck_task", "parked_events", "subscription", "source", "rejection", "unchecked_duplicates", "job_failed"},
-		api.QueueWarning: {"gap", "response", "certificate", "silent_partner", "test_flagged"},
+		api.QueueSend: {"paused", "held", "rejected", "set_aside", "overdue", "unknown", "failed"},
+		api.QueueFailure: {"dead_letter", "stuck_task", "parked_events", "subscription", "source", "rejection", "unchecked_duplicates", "job_failed",
+			"unread_file", "skipped_documents"},
+		api.QueueWarning: {"gap", "response", "certificate", "silent_partner", "test_flagged", "testing_stage"},
 	}
 	for _, kind := range api.QueueKinds {
 		for _, cause := range append(causes[kind], "other") {

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml"
 	"github.com/google/uuid"
@@ -30,6 +31,7 @@ type subscriptionsCommand struct {
 	Resume   subscriptionsResume   `cmd:"" help:"Resume a subscription."`
 	Parked   subscriptionsParked   `cmd:"" help:"List parked events, which the receiver rejected."`
 	Resend   subscriptionsResend   `cmd:"" help:"Resend one event, or all parked events."`
+	Backfill subscriptionsBackfill `cmd:"" help:"Send the documents that arrived before a subscription was added."`
 	Dismiss  subscriptionsDismiss  `cmd:"" help:"Discard a parked event."`
 	Delete   subscriptionsDelete   `cmd:"" help:"Delete a subscription."`
 	Secret   subscriptionsSecret   `cmd:"" help:"Generate a webhook secret."`
@@ -257,6 +259,25 @@ type subscriptionsResume struct {
 
 func (c *subscriptionsResume) Run(a *app) error {
 	return c.do(a, "/resume", map[string]any{"partner": c.Partner})
+}
+
+type subscriptionsBackfill struct {
+	subscriptionNamed
+	Since string `placeholder:"DATE" help:"The first day of arrival, such as 2026-12-01 (UTC). Default: all documents whose events are still stored."`
+}
+
+func (c *subscriptionsBackfill) Run(a *app) (err error) {
+	var request api.BackfillRequest
+	if c.Since != "" {
+		if request.Since, err = time.Parse(time.DateOnly, c.Since); err != nil {
+			return usage.Errorf("--since must be a date such as 2026-12-01, not %q", c.Since)
+		}
+	}
+	var result api.BackfillResult
+	if _, err := a.call(c.connection, http.MethodPost, api.Path("subscriptions", c.Name, "backfill"), nil, request, &result); err != nil {
+		return err
+	}
+	return a.printLine("Queued %s.", display.Plural(int(result.Queued), "event"))
 }
 
 type subscriptionsResend struct {

@@ -118,6 +118,8 @@ func (v *visit) goLive() error {
 	switch {
 	case err != nil:
 		return err
+	case list.Stage == partners.StageLive && list.Unmarked != nil:
+		return v.done(here, say("go_live.done")+caution+say("go_live.tell")+" "+sayCount("queue.testing_stage", list.Unmarked.Count))
 	case list.Stage == partners.StageLive:
 		return v.done(here, say("go_live.done")+caution+say("go_live.tell"))
 	}

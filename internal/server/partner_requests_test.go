@@ -232,15 +232,16 @@ func TestAcknowledgementAnsweredWith2xxIsSentOnce(t *testing.T) {
 	r.wantQueued("mill", "acknowledgement", 1)
 }
 
-func TestTestIndicatorOfALivePartnerIsReportedOnce(t *testing.T) {
+func TestTestIndicatorOfALivePartnerIsReported(t *testing.T) {
 	r := newOperatorRig(t, as2Partner("mill", "acknowledge_by: none", withoutMDN), as2Partner("forge", "stage: testing", withoutMDN))
 	r.relay("MILL", x12Invoice("MILL", "BUYER", 9, "M-9"))
 	r.wantQueued("mill", "test_flagged", 0)
 	for n, from := range []string{"MILL", "MILL", "FORGE"} {
 		r.relay(from, strings.Replace(x12Invoice(from, "BUYER", n+1, fmt.Sprint("T-", n)), "*0*P*", "*0*T*", 1))
 	}
-	requireText(t, r.wantQueued("mill", "test_flagged", 1), "2 ")
+	r.wantQueued("mill", "test_flagged", 2)
 	r.wantQueued("forge", "test_flagged", 0)
+	r.wantQueued("forge", "testing_stage", 0)
 
 	r.dismiss("mill", "test_flagged")
 	r.relay("MILL", strings.Replace(x12Invoice("MILL", "BUYER", 4, "T-4"), "*0*P*", "*0*T*", 1))

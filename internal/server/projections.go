@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/edigw/edigw/documents"
@@ -56,20 +57,38 @@ func (s *Server) startProjections() {
 // idleSearchInterval bounds the delay of a problem that only the passing of time causes, such as an expiry.
 const idleSearchInterval = 15 * time.Minute
 
-// problemsPass reports the rows of the work queue. While nothing is written, it leaves out most kinds.
+// keepInterval is the time between the calls of queue.Queue.Keep. It is far shorter than any retention period.
+const keepInterval = 10 * time.Minute
+
+// problemsPass stores the open items about missing documents, and reports the rows of the work queue.
 func (s *Server) problemsPass() func(context.Context) (bool, error) {
-	var changed, searched time.Time // of the last full search
+	notify := s.notifyPass()
+	var kept time.Time
 	return func(ctx context.Context) (bool, error) {
+		var err error
+		if time.Since(kept) >= keepInterval {
+			if err = s.problems.Keep(ctx); err == nil {
+				kept = time.Now()
+			}
+		}
+		return false, errors.Join(err, notify(ctx))
+	}
+}
+
+// notifyPass reports the rows of the work queue. While nothing is written, it leaves out most kinds.
+func (s *Server) notifyPass() func(context.Context) error {
+	var changed, searched time.Time // of the last full search
+	return func(ctx context.Context) error {
 		latest := s.changes.Epoch().Changed
 		if !latest.IsZero() && latest.Equal(changed) && time.Since(searched) < idleSearchInterval {
-			return false, s.problems.NotifyIdle(ctx)
+			return s.problems.NotifyIdle(ctx)
 		}
 		if err := s.problems.Notify(ctx); err != nil {
-			return false, err
+			return err
 		}
 		changed = latest
 		searched = time.Now()
-		return false, nil
+		return nil
 	}
 }
 

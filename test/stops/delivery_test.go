@@ -221,6 +221,7 @@ var statesWithoutScenario = map[string]string{
 		outgoing.id outgoing.held_by outgoing.reason outgoing.confirmed_at outgoing.confirmed_by outgoing.renumbered_at`,
 	"each of its values is a state":                     "subscription_event.state",
 	"they detect a restore, as database_oid does":       "outgoing.system_identifier outgoing.table_oid outgoing.row_xid",
+	"it has the scenario new subscription":              "subscription.skipped",
 	"a lease expires by itself":                         "subscription_stream.lease_id",
 	"they need a translator, which test/drill provides": "ErrUncertain subscription_event.uncertain",
 }

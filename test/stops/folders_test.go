@@ -26,7 +26,11 @@ func strayFolders() []scenario {
 			send: func(r *rig, n int) {
 				testkit.WriteFile(r.t, filepath.Join(*root, folder, number(n)+".edi"), []byte(invoice(n)))
 			},
-			repair: func(r *rig) { must(r.t, os.Rename(filepath.Join(*root, folder), filepath.Join(*root, "acme"))) },
+			repair: func(r *rig) {
+				must(r.t, os.Rename(filepath.Join(*root, folder), filepath.Join(*root, "acme")))
+				r.folders = *root
+				r.watchFolder()
+			},
 		}
 	}
 	var deletedRoot string

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -56,21 +57,29 @@ type rig struct {
 
 	// send sends document n correctly, with the same bytes and transport ID each time. It ignores the response, as a partner
 	// does that never retries. The default uses HTTP.
-	send   func(n int)
-	token  string
-	signer identity // the partner's certificate, if it has one
-	origin origin   // the server of its source, if it has one
+	send func(n int)
+	// transmit sends any content in the same way, under the transport ID of document id.
+	transmit func(id int, content string)
+	folders  string // the directory of its drop folder, if it has one
+	token    string
+	signer   identity // the partner's certificate, if it has one
+	origin   origin   // the server of its source, if it has one
 
-	sent      []string // the document numbers
-	uncounted bool     // see scenario
+	sent      []string      // the document numbers
+	ahead     time.Duration // of the database's clock
+	uncounted bool          // see scenario
 }
 
 var partitioned = pgtest.Prepared(partitions.Ensure)
 
-func newRig(t *testing.T) *rig {
+func newRig(t *testing.T) *rig { return newRigAt(t, "live") }
+
+// newRigAt returns a rig whose partner has the given stage.
+func newRigAt(t *testing.T, stage string) *rig {
 	database, dir := partitioned(t), t.TempDir()
 	r := &rig{t: t, db: pgtest.Pool(t, database), consumer: newConsumer(t), mail: newMailCatcher(t), token: token}
 	r.send = func(n int) { r.do(r.request(n)) }
+	r.transmit = func(id int, content string) { r.do(r.requestWith(id, content)) }
 	testkit.WriteFile(t, filepath.Join(dir, "erp"), []byte("whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE="))
 	ingress, err := testkit.ReserveAddress()
 	must(t, err)
@@ -82,9 +91,14 @@ func newRig(t *testing.T) *rig {
 		"EDIGW_MASTER_KEY=" + strings.Repeat("0123456789abcdef", 4),
 	}}
 	r.start()
-	r.apply("partners", configuration)
-	r.apply("subscriptions", fmt.Sprintf("{name: erp, types: [document.created], webhook: {url: %q, secrets: [erp]}}", r.consumer.url))
+	r.apply("partners", configuration+"stage: "+stage+"\n")
+	r.subscribeConsumer("")
 	return r
+}
+
+// subscribeConsumer applies the subscription erp, with further settings that end in a comma.
+func (r *rig) subscribeConsumer(settings string) {
+	r.apply("subscriptions", fmt.Sprintf("{name: erp, types: [document.created], %swebhook: {url: %q, secrets: [erp]}}", settings, r.consumer.url))
 }
 
 // subscribeOperators starts the emails about problems.
@@ -155,18 +169,28 @@ func (r *rig) do(request *http.Request) string {
 	return string(body)
 }
 
-// rows returns the rows of the queue, without the warnings.
+// rows returns the rows of the queue, without the warnings that count no documents.
 func (r *rig) rows() (rows []api.QueueItem) {
 	r.t.Helper()
 	var q api.Queue
 	_, err := r.api.Call(r.t.Context(), http.MethodGet, "/queue", url.Values{"causes": {"grouped"}}, nil, &q)
 	must(r.t, err)
 	for _, row := range q.Items {
-		if row.Kind != api.QueueWarning {
+		if row.Kind != api.QueueWarning || slices.Contains(queue.MissingKinds, row.Cause) {
 			rows = append(rows, row)
 		}
 	}
 	return rows
+}
+
+// summaries returns the summaries of the rows, in order.
+func (r *rig) summaries() string {
+	var list []string
+	for _, row := range r.rows() {
+		list = append(list, row.ID+" "+strings.TrimPrefix(row.Summary, "The connection works again, but a refused message is not known to have been resent. "))
+	}
+	slices.Sort(list)
+	return strings.Join(list, "\n")
 }
 
 func (r *rig) dismissRows() {

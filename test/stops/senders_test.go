@@ -86,6 +86,7 @@ func (r *rig) post(path string, body []byte, header http.Header) *http.Request {
 type as2Message struct {
 	as2.Wrapping
 	text   string
+	media  string
 	header http.Header
 	tamper func(body []byte) []byte
 }
@@ -96,6 +97,7 @@ func useAS2(r *rig) {
 	r.createKey()
 	r.apply("partners", configuration+"as2: {names: [ACME]}\n"+r.signer.register("as2_sign"))
 	r.send = func(n int) { r.do(r.as2Request(n, func(*as2Message) {})) }
+	r.transmit = func(id int, content string) { r.do(r.as2Request(id, func(m *as2Message) { m.text = content })) }
 }
 
 func (r *rig) createKey() {
@@ -107,11 +109,11 @@ func (id identity) signature() *cms.Signature {
 }
 
 func (r *rig) as2Request(n int, edit func(*as2Message)) *http.Request {
-	m := as2Message{Wrapping: as2.Wrapping{Signature: r.signer.signature()}, text: invoice(n), tamper: bytes.Clone,
+	m := as2Message{Wrapping: as2.Wrapping{Signature: r.signer.signature()}, text: invoice(n), media: "application/EDIFACT", tamper: bytes.Clone,
 		header: http.Header{"As2-Version": {"1.2"}, "As2-From": {"ACME"}, "As2-To": {"NORTH"},
 			"Message-Id": {"<" + number(n) + "@acme.example>"}, "Disposition-Notification-To": {"edi@acme.example"}}}
 	edit(&m)
-	composed, _, err := m.Wrap(as2.Composed{ContentType: "application/EDIFACT", Encoding: "binary", Body: []byte(m.text)}, crypto.SHA256)
+	composed, _, err := m.Wrap(as2.Composed{ContentType: m.media, Encoding: "binary", Body: []byte(m.text)}, crypto.SHA256)
 	must(r.t, err)
 	if m.header.Get("Content-Type") == "" {
 		m.header.Set("Content-Type", composed.ContentType)
@@ -122,10 +124,11 @@ func (r *rig) as2Request(n int, edit func(*as2Message)) *http.Request {
 // as4Message is like as2Message.
 type as4Message struct {
 	as4.UserMessage
-	payload    as4.Payload
-	signing    *wssec.Signing
-	encrypting *wssec.Encrypting
-	replace    []string // pairs of old and new text in the body
+	payload     as4.Payload
+	attachments []as4.Payload
+	signing     *wssec.Signing
+	encrypting  *wssec.Encrypting
+	replace     []string // pairs of old and new text in the body
 }
 
 const partyType = "urn:oasis:names:tc:ebcore:partyid-type:unregistered"
@@ -136,6 +139,9 @@ func useAS4(r *rig) {
 	r.createKey()
 	r.apply("partners", r.as4Configuration("north"))
 	r.send = func(n int) { r.do(r.as4Request(n, func(*as4Message) {})) }
+	r.transmit = func(id int, content string) {
+		r.do(r.as4Request(id, func(m *as4Message) { m.payload = as4.Bytes([]byte(content), "application/octet-stream") }))
+	}
 }
 
 func (r *rig) as4Configuration(to string) string {
@@ -147,13 +153,13 @@ func (r *rig) as4Request(n int, edit func(*as4Message)) *http.Request {
 	m := as4Message{payload: as4.Bytes([]byte(invoice(n)), "application/edifact"),
 		signing: &wssec.Signing{Key: r.signer.key, Certificate: r.signer.x509},
 		UserMessage: as4.UserMessage{
-			MessageInfo:   as4.MessageInfo{Timestamp: time.Now(), MessageID: number(n) + "@acme.example"},
+			MessageInfo:   as4.MessageInfo{Timestamp: r.now(), MessageID: number(n) + "@acme.example"},
 			From:          as4.Party{ID: "acme", Type: partyType, Role: as4.InitiatorRole},
 			To:            as4.Party{ID: "north", Type: partyType, Role: as4.ResponderRole},
 			Collaboration: as4.CollaborationInfo{Service: "urn:edi", Action: "Deliver", ConversationID: "1"},
 		}}
 	edit(&m)
-	composed, err := as4.Compose(&m.UserMessage, []as4.Payload{m.payload}, m.signing, m.encrypting)
+	composed, err := as4.Compose(&m.UserMessage, append([]as4.Payload{m.payload}, m.attachments...), m.signing, m.encrypting)
 	must(r.t, err)
 	body, err := io.ReadAll(composed.Body())
 	must(r.t, err)

@@ -21,7 +21,6 @@ import (
 	"github.com/edigw/edigw/internal/testkit/dovecot"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/sshd"
-	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
 // origin is the server from which the source "in" reads.
@@ -40,6 +39,7 @@ func useSource(kind string) func(*rig) {
 		r.origin = sourceTypes[kind](r)
 		r.origin.spec = "{name: in, partner: acme, " + kind + ": {" + r.origin.spec + "}}"
 		r.send = func(n int) { r.origin.put(n, invoice(n)) }
+		r.transmit = func(id int, content string) { r.origin.put(id, content) }
 		changeSource()(r)
 	}
 }
@@ -65,7 +65,7 @@ func kafkaTopic(r *rig) origin {
 	r.t.Cleanup(client.Close)
 	return origin{spec: fmt.Sprintf("brokers: [%q], topic: %s, group: %[2]s", server.Address, topic),
 		put: func(n int, content string, headers ...string) {
-			record := &kgo.Record{Partition: int32(n), Value: []byte(content)}
+			record := &kgo.Record{Partition: int32(n % firstAttempt), Value: []byte(content)}
 			for pair := range slices.Chunk(headers, 2) {
 				record.Headers = append(record.Headers, kgo.RecordHeader{Key: pair[0], Value: []byte(pair[1])})
 			}
@@ -202,12 +202,8 @@ func sourceStops() (list []scenario) {
 			send: afterLast(func(r *rig) {
 				r.awaitSQL("the source has given up", fmt.Sprint(`(select count(*) from source_record) = `, stopped))
 			})},
-		{name: "rabbitmq/partly-rejected", recover: resendAndDismiss, dismissed: true, send: func(r *rig, n int) {
-			other := webtest.Invoice{Reference: fmt.Sprint(3000 + n), Number: fmt.Sprint("OTHER-", n), Total: "119.00"}.Text()
-			message, trailer := invoice(n)[strings.Index(invoice(n), "UNH"):strings.Index(invoice(n), "UNZ")], "UNZ+1+"
-			message = strings.NewReplacer("UNH+1+", "UNH+2+", "UNT+14+1", "UNT+99+2").Replace(message)
-			r.origin.put(n, strings.Replace(other, trailer, message+"UNZ+2+", 1))
-		}},
+		{name: "rabbitmq/partly-rejected", recover: resendAndDismiss, dismissed: true,
+			send: func(r *rig, n int) { r.origin.put(n, besideAnother(n)) }},
 
 		{name: "imap/unknown-partner", stop: changeSource("acme.example", "other.example"), repair: changeSource(), recover: resend},
 		{name: "imap/unauthenticated", repair: changeSource(), recover: resend, stop: func(r *rig) {

@@ -1,7 +1,7 @@
 //go:build integration
 
 // Package stops_test checks that nothing stops or goes missing silently: whatever a partner has sent is at the consumer, or
-// an open row of the work queue counts it, and an email has said so.
+// an open row of the work queue counts it, and an email has said so. Neither time nor a purge changes that.
 package stops_test
 
 import (
@@ -21,6 +21,9 @@ type scenario struct {
 	name  string
 	inCI  bool // otherwise it needs the tag long
 	alone bool // it disturbs the other databases of the server, as an open transaction does
+
+	// testing is set if the partner starts in its testing stage. No document then precedes the stop.
+	testing bool
 
 	setUp  func(*rig) // changes the installation, which still works afterwards
 	stop   func(*rig)
@@ -42,7 +45,7 @@ func resend(r *rig) {
 }
 
 func scenarios() []scenario {
-	return slices.Concat(deliveryStops(), sourceStops(), strayFolders(), refusals())
+	return slices.Concat(deliveryStops(), sourceStops(), strayFolders(), refusals(), acceptedStops())
 }
 
 func TestEveryMissingDocumentIsReported(t *testing.T) {
@@ -67,7 +70,7 @@ func TestEveryMissingDocumentIsReported(t *testing.T) {
 }
 
 func (s scenario) run(t *testing.T) {
-	r := newRig(t)
+	r := newRigAt(t, map[bool]string{false: "live", true: "testing"}[s.testing])
 	r.uncounted = s.uncounted
 	do := func(step func(*rig)) {
 		if step != nil {
@@ -76,8 +79,10 @@ func (s scenario) run(t *testing.T) {
 	}
 	do(s.setUp)
 	r.subscribeOperators()
-	r.deliver(0, nil)
-	r.awaitArrival("before the stop")
+	if !s.testing {
+		r.deliver(0, nil)
+		r.awaitArrival("before the stop")
+	}
 
 	do(s.stop)
 	for n := 1; n <= stopped; n++ {
@@ -89,11 +94,19 @@ func (s scenario) run(t *testing.T) {
 	}
 	r.restart()
 	r.check("after a restart")
+	later := func() {
+		r.age(40 * day)
+		r.check("after 40 days and a purge")
+	}
+	if s.recover == nil { // otherwise the rows must also outlast the cause
+		later()
+	}
 
 	do(s.repair)
 	r.deliver(stopped+1, nil)
 	if s.recover != nil {
 		r.check("after the repair")
+		later()
 		s.recover(r)
 	}
 	r.awaitArrival("at the end")

@@ -73,7 +73,8 @@ func (c *call) backfillSubscription() error {
 	}
 	var result api.BackfillResult
 	detail := map[string]any{"since": request.Since, "queued": &result.Queued}
-	if err := c.change("subscription.backfilled", name, "", outbox.Backfill(name, request.Since, &result.Queued), detail); err != nil {
+	do := outbox.ReducingSkipped(name, outbox.Backfill(name, request.Since, &result.Queued))
+	if err := c.change("subscription.backfilled", name, "", do, detail); err != nil {
 		return err
 	}
 	return c.reply(http.StatusOK, result)

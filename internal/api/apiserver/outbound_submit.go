@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/platform/filetimes"
 	"github.com/edigw/edigw/wire"
 )
 
@@ -30,6 +31,7 @@ func (c *call) submitOutbound() error {
 	}
 	r := submit.Request{Partner: c.text["partner"], Key: key, Body: c.r.Body, Size: c.r.ContentLength, Origin: "api", By: c.who.Person}
 	r.ConversationID, r.RefToMessageID = c.text["conversation_id"], c.text["ref_to_message_id"]
+	r.Queued = filetimes.Of(c.r.Header).Queued
 	if c.recorder() != nil {
 		r.Origin = "console"
 	}

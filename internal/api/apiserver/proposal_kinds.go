@@ -127,7 +127,7 @@ func (c *call) goLiveProposal(id uuid.UUID) (*proposal, error) {
 		Proposal: approval.Proposal{Kind: approval.GoLive, By: request.By, Since: request.At},
 		at:       request.At,
 		apply: func(_ approval.Person, dryRun bool) (out proposalOutcome, err error) {
-			list, err := c.status().Checklist(c.ctx(), p)
+			list, err := c.checklistOf(p)
 			if err == nil && !list.Complete && request.Reason == "" { // an item has failed since the request
 				err = stageConflict("stage.refused.incomplete", strings.Join(openItems(list), "; "))
 			}
@@ -135,6 +135,9 @@ func (c *call) goLiveProposal(id uuid.UUID) (*proposal, error) {
 				return out, err
 			}
 			out.text = locale.Say("go_live.done") + " " + locale.Say("go_live.tell")
+			if list.Unmarked != nil {
+				out.text += " " + locale.Count("queue.testing_stage", list.Unmarked.Count)
+			}
 			return out, c.takeLive(p, list, &request, &request)
 		},
 		discard: func(note string) (out proposalOutcome, err error) {

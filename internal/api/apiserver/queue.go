@@ -66,7 +66,7 @@ var queueRoutes = []Route{{
 	id: "reportStrayFolders", do: (*call).reportStrayFolders,
 	summary: "Report files that wait in drop folders of no partner",
 	description: "`edigw sources watch` calls this. Each folder is a row of the work queue, until a report omits it and its files have been " +
-		"received, or a week passes without a report.",
+		"received, or the row is dismissed.",
 	request:  jsonBody[api.FolderReport](`{"watched": "sftp1:/srv/sftp", "folders": [{"name": "acem", "files": 20}]}`),
 	response: ok[api.FolderReport]("The report has been stored"),
 }, {

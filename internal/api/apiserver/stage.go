@@ -65,8 +65,16 @@ func (c *call) checklist() (*partners.Partner, *api.Checklist, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	list, err := c.status().Checklist(c.ctx(), p)
+	list, err := c.checklistOf(p)
 	return p, list, err
+}
+
+func (c *call) checklistOf(p *partners.Partner) (*api.Checklist, error) {
+	list, err := c.status().Checklist(c.ctx(), p)
+	if err == nil {
+		list.Unmarked, err = c.api.queue.Unmarked(c.ctx(), p.ID)
+	}
+	return list, err
 }
 
 func (c *call) showChecklist() error {
@@ -184,6 +192,9 @@ func (c *call) goLive() error {
 // takeLive carries out a request. approved is the same request if it was stored for approval, and otherwise nil.
 func (c *call) takeLive(p *partners.Partner, list *api.Checklist, request, approved *partners.GoLiveRequest) error {
 	detail := map[string]any{"requested_by": request.By.Name, "reason": request.Reason, "open_items": openItems(list)}
+	if list.Unmarked != nil {
+		detail["unmarked_documents"] = list.Unmarked.Count
+	}
 	if approved != nil {
 		detail["approved_by"] = c.who.Person
 	}

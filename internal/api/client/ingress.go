@@ -10,12 +10,14 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/filetimes"
 )
 
 // Result is the outcome of submitting one file.
@@ -26,6 +28,8 @@ type Result struct {
 	Outcome string          `json:"outcome,omitempty"`
 	Error   string          `json:"error,omitempty"`
 	Answer  json.RawMessage `json:"answer,omitempty"` // the receipt or problem details
+
+	Times filetimes.Times `json:"-"` // set by the caller, like File
 }
 
 // Accepted reports whether the response had a 2xx status.
@@ -112,6 +116,9 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 	}
 	if messageID != "" {
 		r.Header.Set("Idempotency-Key", messageID)
+	}
+	for pair := range slices.Chunk(s.Times.Headers(), 2) {
+		r.Header.Set(pair[0], pair[1])
 	}
 	resp, err := in.http.Do(r)
 	if err != nil {

@@ -39,7 +39,7 @@ func (u *Submitter) Close() error {
 // gateway accepted the file or refused the file itself, as opposed to the credentials or the partner's settings.
 func (u *Submitter) Post(ctx context.Context, p *edi.Payload, key string, s *Result) (wait time.Duration, err error) {
 	resp, err := u.api.Do(ctx, http.MethodPost, "/outbound/messages", url.Values{"partner": {u.partner}},
-		"application/octet-stream", p.Reader(0, p.Size()), "Idempotency-Key", key)
+		"application/octet-stream", p.Reader(0, p.Size()), append(s.Times.Headers(), "Idempotency-Key", key)...)
 	if problem, ok := errors.AsType[*Problem](err); ok {
 		if s.Status = problem.Status; problem.aboutContent() {
 			s.Answer = problem.Body

@@ -14,10 +14,9 @@ import (
 )
 
 // ReportFolders replaces the stray folders of one watched directory, and remembers the digests of the files that have left
-// them. It also deletes the folders that no watcher has reported for a week.
+// them.
 func (q *Queue) ReportFolders(ctx context.Context, report api.FolderReport) error {
 	var batch pgx.Batch
-	batch.Queue(`delete from stray_folder where reported_at < now() - $1::interval`, Window)
 	names := []string{}
 	for _, f := range report.Folders {
 		names = append(names, f.Name)
@@ -40,6 +39,9 @@ func (q *Queue) ReportFolders(ctx context.Context, report api.FolderReport) erro
 	}
 	return nil
 }
+
+// watcherSilence is the time without a report after which a folder's files are no longer known to wait.
+const watcherSilence = 24 * time.Hour
 
 type strayFolder struct {
 	Watched, Name          string
@@ -68,13 +70,13 @@ func findStrayFolders(ctx context.Context, s *Search) error {
 					where right(d.transport_id, length(value)) = value and d.verdict <> 'refused'))
 				except select value from jsonb_each_text(digests)) as missing),
 			since, reported_at, grown_at
-		from stray_folder where reported_at > $1`, s.Now.Add(-Window))
+		from stray_folder`)
 	if err != nil {
 		return fmt.Errorf("list the stray folders: %w", err)
 	}
 	for _, f := range folders {
 		id := api.ItemID("stray_folder", f.Watched, f.Name)
-		item := Item{Count: f.Files + f.Missing, Last: f.Grown, Expires: f.Reported.Add(Window), words: f.Watched + "/" + f.Name,
+		item := Item{Count: f.Files + f.Missing, Last: f.Grown, words: f.Watched + "/" + f.Name,
 			QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "stray_folder", Risk: "high", Since: f.Since}}
 		item.Reason = item.words
 		item.Stops = f.Files > 0
@@ -83,8 +85,13 @@ func findStrayFolders(ctx context.Context, s *Search) error {
 			item.title = "queue.row.left_folder"
 		}
 		item.Summary = locale.Count(item.title, item.Count, item.words)
-		if ended := f.Files == 0 && (f.Missing == 0 || !f.Grown.After(s.dismissals[id])); !ended {
+		unwatched := s.Now.Sub(f.Reported) > watcherSilence
+		givenUp := !f.Grown.After(s.dismissals[id]) && (f.Files == 0 || unwatched)
+		if ended := item.Count == 0 || givenUp || s.leftBeforeUpgrade(f.Reported.Add(Window)); !ended {
 			s.Add(item)
+			continue
+		}
+		if s.scope.readOnly {
 			continue
 		}
 		if _, err := s.Journal.Pool.Exec(ctx, `delete from stray_folder where (watched, name, reported_at) = ($1, $2, $3)`,

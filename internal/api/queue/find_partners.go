@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/approval"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
@@ -102,31 +101,4 @@ func findGaps(ctx context.Context, s *Search) (err error) {
 		}
 	}
 	return err
-}
-
-// findTestFlagged warns of the live partners whose recent documents have the test indicator. Those are acknowledged, but reach
-// no ERP or translator. Answers are left out, because they repeat the indicator of a test that the gateway sent.
-func findTestFlagged(ctx context.Context, s *Search) error {
-	items := map[string]Item{}
-	note := func(partner string, count int, first time.Time) {
-		items[partner] = Item{Last: first, Expires: first.Add(Window), QueueItem: api.QueueItem{ID: api.ItemID("test_flagged", partner), Kind: api.QueueWarning,
-			Cause: "test_flagged", Risk: "medium", Partner: partner, Since: first, Summary: locale.Count("queue.test_flagged", count),
-			Page: api.WithQuery("/messages", "partner", partner)}}
-	}
-	if err := s.Documents.CountTestFlagged(ctx, s.Now.Add(-Window), status.AnswerTypes, note); err != nil {
-		return err
-	}
-	for partner, item := range items {
-		if at, dismissed := s.dismissals[item.ID]; dismissed { // count only the documents that have followed
-			if err := s.Documents.CountTestFlagged(ctx, at, status.AnswerTypes, func(sender string, count int, first time.Time) {
-				if sender == partner {
-					note(partner, count, first)
-				}
-			}); err != nil {
-				return err
-			}
-		}
-		s.Add(items[partner])
-	}
-	return nil
 }

@@ -8,7 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
@@ -24,7 +27,7 @@ const refusalsPerRound = 8*1000 + 1
 // findRefusals finds the requests in a partner's name that failed verification or authentication. Their reason is the one
 // that the sender was given, because the recorded cause is not for every user.
 func findRefusals(ctx context.Context, s *Search) error {
-	rows, err := s.recentRows(ctx, journal.Filter{Verdict: refused, Limit: refusalsPerRound})
+	rows, err := s.refusedRows(ctx)
 	if err != nil {
 		return err
 	}
@@ -55,9 +58,6 @@ func findRefusals(ctx context.Context, s *Search) error {
 				return err
 			}
 		}
-		if open, err = s.withoutForged(ctx, open); err != nil {
-			return err
-		}
 		for _, d := range open {
 			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
 			byItem[id] = append(byItem[id], d)
@@ -68,6 +68,26 @@ func findRefusals(ctx context.Context, s *Search) error {
 		s.addRefusals(id, byItem[id], stopping)
 	}
 	return s.findTurnedAway(ctx)
+}
+
+// refusedRows returns the refusals in the window and the older ones that were still open, newest first.
+func (s *Search) refusedRows(ctx context.Context) ([]*journal.Delivery, error) {
+	rows, err := s.recentRows(ctx, journal.Filter{Verdict: refused, Limit: refusalsPerRound})
+	if err != nil {
+		return nil, err
+	}
+	recent := map[uuid.UUID]bool{}
+	for _, d := range rows {
+		recent[d.ID] = true
+	}
+	stored, err := readKept[keptRow](ctx, s, s.scope.Partner)
+	for _, k := range stored {
+		if d := k.entry.delivery(); !recent[d.ID] {
+			rows = append(rows, d)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b *journal.Delivery) int { return b.Received.Compare(a.Received) })
+	return rows, err
 }
 
 // notResent returns the latest attempt of each refused message that is not among the later verified deliveries. All three
@@ -140,9 +160,9 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 	latest := list[0]
 	item := Item{Count: len(list), Last: latest.Received, QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "rejection",
 		Risk: "medium", Partner: latest.Partner, Since: list[len(list)-1].Received, Page: api.DeliveryPage(status.EntryOf(latest))}}
-	item.Expires = item.Since.Add(Window)
 	for _, d := range list {
 		item.occurrences = append(item.occurrences, occurrence{d.Received, 1})
+		s.keepRow(&item, d.ID.String(), d.Received, d, gateway.InterchangeReceipt{})
 	}
 	describeRefusal(&item, latest.Outcome)
 	item.Stops = stopping[latest] && orZero(s.partners[latest.Partner]).Active

@@ -33,7 +33,8 @@ const (
 	titleOfRecipient = "queue.row.recipient"
 )
 
-// recentRows returns the rows of the last week that a filter selects, newest first. One partner cannot hide the others.
+// recentRows returns the rows of the window that a filter selects, newest first. One partner cannot hide the others, and Keep
+// gets every row that its last call has not seen.
 func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*journal.Delivery, err error) {
 	known, err := s.allPartners(ctx)
 	if err != nil {
@@ -43,14 +44,20 @@ func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*jour
 	if s.scope.Partner != "" {
 		f.Partners = []string{s.scope.Partner}
 	}
-	f.After = s.Now.Add(-Window)
+	f.After = s.windowStart()
 	f.Limit = cmp.Or(f.Limit, rowsPerRound)
-	for range maxRounds {
+	for round := 0; round < maxRounds; {
 		page, err := s.Journal.List(ctx, f)
 		rows = append(rows, page...)
 		if err != nil || len(page) < f.Limit {
 			return rows, err
 		}
+		last := page[len(page)-1]
+		f.From = &journal.Position{ID: last.ID, Seq: last.Seq}
+		if s.scope.keeping && last.Received.After(s.cursor.Updated.Add(-keepOverlap)) {
+			continue
+		}
+		round++
 		counts, busiest := map[string]int{}, ""
 		for _, d := range page {
 			if counts[d.Partner]++; counts[d.Partner] > counts[busiest] {
@@ -58,8 +65,6 @@ func (s *Search) recentRows(ctx context.Context, f journal.Filter) (rows []*jour
 			}
 		}
 		s.incomplete[part{s.kind.Name, busiest}] = true
-		last := page[len(page)-1]
-		f.From = &journal.Position{ID: last.ID, Seq: last.Seq}
 		f.Partners = slices.DeleteFunc(f.Partners, func(id string) bool { return id == busiest })
 	}
 	s.incomplete[part{kind: s.kind.Name}] = true
@@ -83,7 +88,7 @@ func isClosingRow(d *journal.Delivery) bool {
 	return d.Seq > 0 && d.MessageID == "" && d.Rule == "" && namesNoFault
 }
 
-// findRejections finds the recent rejections whose content has not arrived since.
+// findRejections finds the rejections whose content has not arrived since.
 func findRejections(ctx context.Context, s *Search) error {
 	var rows []*journal.Delivery
 	for _, outcome := range []string{"rejected", "partly"} {
@@ -93,18 +98,31 @@ func findRejections(ctx context.Context, s *Search) error {
 		}
 		rows = append(rows, some...)
 	}
+	stored, err := readKept[keptRow](ctx, s, s.scope.Partner)
+	if err != nil {
+		return err
+	}
+	first, receipts := map[string]time.Time{}, map[string]gateway.InterchangeReceipt{}
+	for _, k := range stored {
+		rows = append(rows, k.entry.delivery())
+		first[k.ID] = k.First
+		receipts[k.ID] = k.entry.Receipt
+	}
 	slices.SortStableFunc(rows, func(a, b *journal.Delivery) int { return b.Received.Compare(a.Received) })
 	var lines []api.JournalEntry
-	first := map[string]time.Time{}
+	listed := map[string]bool{}
 	for _, d := range rows {
 		if d.Verdict == refused || status.IsProbe(d) || isClosingRow(d) {
 			continue
 		}
 		id := rejectionID(d)
-		if _, retried := first[id]; !retried {
-			lines = append(lines, status.EntryOf(d))
+		if !listed[id] {
+			line := status.EntryOf(d)
+			line.Receipt = receipts[id]
+			lines = append(lines, line)
 		}
-		first[id] = d.Received
+		listed[id] = true
+		first[id] = earlier(first[id], d.Received)
 	}
 	var items, probablyResent []Item
 	for page := range slices.Chunk(lines, PageSize) {
@@ -123,9 +141,9 @@ func findRejections(ctx context.Context, s *Search) error {
 		}
 		for _, r := range open {
 			if r.numbersPosted { // so it does not stop traffic
-				probablyResent = append(probablyResent, itemOfRejection(r))
+				probablyResent = append(probablyResent, s.itemOfRejection(r))
 			} else {
-				items = append(items, itemOfRejection(r))
+				items = append(items, s.itemOfRejection(r))
 			}
 		}
 	}
@@ -138,12 +156,19 @@ func findRejections(ctx context.Context, s *Search) error {
 	return nil
 }
 
-func itemOfRejection(r rejection) Item {
+// markedTest matches the key of an interchange that has the test indicator, and arrived in the testing stage.
+var markedTest = regexp.MustCompile(`^` + stagekey.Prefix + `[a-z]+:test:`)
+
+func (s *Search) itemOfRejection(r rejection) Item {
 	f := failureOfDelivery("rejection", r.JournalEntry)
 	content := r.Content()
 	item := Item{Failures: []api.Failure{f}, QueueItem: api.QueueItem{ID: rejectionID(r.Delivery), Kind: api.QueueFailure,
 		Cause: "rejection", Risk: "medium", Partner: r.Partner, Since: r.first, Page: f.Page, Test: stagekey.Is(content.ID)}}
-	item.Expires = r.Received.Add(Window)
+	if markedTest.MatchString(content.ID) { // no document is missing
+		item.Expires = r.Received.Add(Window)
+	} else {
+		s.keepRow(&item, item.ID, r.first, r.Delivery, essentialsOf(r.Receipt))
+	}
 	item.Letter = gateway.Letter{Partner: r.Partner, MessageID: content.ID, Digest: r.Delivery.SHA256}
 	if len(r.DocumentNumbers) > 0 {
 		item.Number, item.More = r.DocumentNumbers[0], len(r.DocumentNumbers)-1
@@ -171,6 +196,15 @@ func itemOfRejection(r rejection) Item {
 	item.Reason = item.title + " " + item.words
 	item.Summary = locale.Count(item.title, 1, item.words)
 	return item
+}
+
+// essentialsOf returns the parts of a receipt that the item of a rejection uses.
+func essentialsOf(r gateway.InterchangeReceipt) gateway.InterchangeReceipt {
+	short := gateway.InterchangeReceipt{Problem: r.Problem, Documents: r.Documents, DocumentsOmitted: r.DocumentsOmitted}
+	if i := slices.IndexFunc(r.Findings, gateway.Finding.Refuses); i >= 0 {
+		short.Findings = r.Findings[i : i+1]
+	}
+	return short
 }
 
 // quotedAddress finds the address in the gateway's errors about a sender or recipient. Nothing else records it for every format.

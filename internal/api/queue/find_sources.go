@@ -42,7 +42,7 @@ func healingTime(src *source.Source) time.Duration {
 	return briefFailure + min(poll, 10*time.Minute)
 }
 
-// findStalledSources finds the sources that are not consuming, or that have recently missed messages. Each source is one
+// findStalledSources finds the sources that are not consuming, or that have missed messages. Each source is one
 // problem, whatever its state. Once that is reported, it stays open until the backlog is gone.
 func findStalledSources(ctx context.Context, s *Search) error {
 	list, err := s.allSources(ctx)
@@ -63,6 +63,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 				return err
 			}
 		}
+		gap := s.openGap(src, past)
 		mayHeal := reported.IsZero() && s.Now.Sub(orZero(src.FailingSince)) < healingTime(src)
 		var item Item
 		switch {
@@ -74,9 +75,8 @@ func findStalledSources(ctx context.Context, s *Search) error {
 			item = stalled(time.Time{}, "source-not-running", src.LastError)
 		case src.Stalled:
 			item = stalled(time.Time{}, "source-stalled", locale.Say("failures.backlog", locale.Number(orZero(src.Lag))))
-		case len(src.RecentGaps(s.Now)) > 0:
-			item = past(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
-			item.Expires = src.Gaps[0].Found.Add(source.GapAttention)
+		case gap.ID != "":
+			item = gap
 		case !reported.IsZero():
 			item.QueueItem = api.QueueItem{ID: api.ItemID("source", src.Name, "catching up"), Kind: api.QueueFailure, Cause: "source",
 				Since: reported, Summary: locale.Say("queue.source_catching_up"), Page: api.Path("connections", "sources", src.Name)}
@@ -84,7 +84,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		default:
 			continue
 		}
-		if item.Expires.IsZero() { // a gap is not in the backlog
+		if item.ID != gap.ID { // a gap is not in the backlog
 			item.Count = int(orZero(src.Lag))
 		}
 		item.Reason = src.Name
@@ -95,6 +95,19 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		s.Add(item)
 	}
 	return err
+}
+
+// openGap returns the item for a source's latest gap, or the zero item if there is none or it has been dismissed. Nothing
+// identifies the lost messages, so their arrival cannot end it.
+func (s *Search) openGap(src *source.Source, describe func(at time.Time, cause, detail string) Item) Item {
+	if len(src.Gaps) == 0 || s.leftBeforeUpgrade(src.Gaps[0].Found.Add(Window)) {
+		return Item{}
+	}
+	item := describe(src.Gaps[0].Found, "source-gap", src.Gaps[0].String())
+	if _, recently := s.dismissals[item.ID]; !recently && s.dismissedForGood(item.ID) {
+		return Item{}
+	}
+	return item
 }
 
 // findMail finds the emails that wait for an operator. It omits their subjects, which often state an amount.

@@ -64,7 +64,7 @@ func (s *Search) findTurnedAway(ctx context.Context) error {
 	}
 	// One that shares its transport ID with an open refusal shows that the ID identifies neither.
 	settled = slices.DeleteFunc(settled, func(r *refusals.Stored) bool { return openIDs[[2]string{r.Partner, r.TransportID}] })
-	if len(settled) > 0 {
+	if len(settled) > 0 && !s.scope.readOnly {
 		_ = store.Delete(ctx, settled) // it only frees their quota, and the next search tries again
 	}
 	return nil
@@ -74,8 +74,8 @@ func (s *Search) findTurnedAway(ctx context.Context) error {
 func (s *Search) isSettled(ctx context.Context, r *refusals.Stored) (bool, error) {
 	switch {
 	case r.HasContent && !r.Arrived:
-		return false, nil
-	case slices.Contains(overloads, r.Reason):
+		return s.leftBeforeUpgrade(r.Expires()), nil
+	case !r.Expires().After(s.Now), slices.Contains(overloads, r.Reason):
 		return true, nil
 	case r.Resent && r.First.Equal(r.Last):
 		return true, nil
@@ -86,34 +86,19 @@ func (s *Search) isSettled(ctx context.Context, r *refusals.Stored) (bool, error
 // addTurnedAway adds the item for the refusals of one partner and reason, which are ordered oldest first.
 func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.Stored) error {
 	item := Item{QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "partner", Risk: "medium", Partner: list[0].Partner}}
-	paused, err := s.pausedSince(ctx, item.Partner)
-	if err != nil {
-		return err
-	}
 	var latest *refusals.Stored
-	var forged series
 	for _, r := range list {
-		expires := r.Expires()
-		if !r.Authenticated && forged.isChronic(r.First) {
-			if delivered, err := s.deliveredSince(ctx, r.Partner, r.Last); err != nil {
-				return err
-			} else if delivered || r.First.After(paused) {
-				continue
-			}
-			item.Expires = r.First // so that its end is never reported as resolved
-		}
-		if !expires.After(s.Now) {
-			continue
-		}
 		item.occurrences = append(item.occurrences, occurrence{r.Last, r.Messages})
 		item.Count += r.Messages
 		item.Since = earlier(item.Since, r.First)
-		item.Expires = earlier(item.Expires, expires)
+		if !r.HasContent || r.Arrived {
+			item.Expires = earlier(item.Expires, r.Expires())
+		}
 		if latest == nil || r.Last.After(latest.Last) {
 			latest = r
 		}
 	}
-	if latest == nil || slices.Contains(overloads, latest.Reason) && s.Now.Sub(item.Since) < retryGrace {
+	if slices.Contains(overloads, latest.Reason) && s.Now.Sub(item.Since) < retryGrace {
 		return nil
 	}
 	item.Last = latest.Last
@@ -123,20 +108,6 @@ func (s *Search) addTurnedAway(ctx context.Context, id string, list []*refusals.
 	}
 	s.Add(item)
 	return nil
-}
-
-// series follows the unauthenticated requests of one partner and reason, without a gap of a week between them.
-type series struct{ first, last time.Time }
-
-// isChronic takes the time of the next request, and reports whether the series has by then lasted for a week. Such a request
-// is listed only until the partner delivers, and not if it came during a pause.
-// Otherwise anyone could keep a row open with one request a week.
-func (s *series) isChronic(at time.Time) bool {
-	if at.Sub(s.last) > Window {
-		s.first = at
-	}
-	s.last = at
-	return at.Sub(s.first) > Window
 }
 
 // describeTurnedAway completes an item from its latest refusal.

@@ -71,9 +71,10 @@ var surrenders = map[string][]surrender{
 		}
 		return item
 	}}},
-	"gap":           {{"gap.dismissed", nil}},
-	lostMessages:    {{"recovery.closed", nil}},
-	"parked_events": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
+	"gap":            {{"gap.dismissed", nil}},
+	lostMessages:     {{"recovery.closed", nil}},
+	skippedDocuments: {{"subscription.deleted", itemOfSubject}},
+	"parked_events":  {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
 	"subscription": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject},
 		{"subscription.applied", itemOfNarrowing}},
 	pausedDelivery: droppingEvents(pausedDelivery),

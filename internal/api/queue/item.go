@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/journal"
@@ -30,7 +31,7 @@ type Item struct {
 
 	// The record from which its supplier, number and amount can be read, and to which an action applies.
 	Alert    *dedup.Alert
-	Rejected *dedup.Asked // a payload with rejected or dead messages
+	Rejected *dedup.Asked // a payload with rejected, dead or test messages
 	Letter   gateway.Letter
 	Refused  []*journal.Delivery // the AS2 and AS4 requests that failed verification
 	Outbound *outbound.Message
@@ -46,7 +47,9 @@ type Item struct {
 	remote string // the origin of the latest refused request or record
 	local  bool   // only this process knows it
 
-	occurrences []occurrence // the parts of Count, if a dismissal can cover some of them
+	occurrences []occurrence       // the parts of Count, if a dismissal can cover some of them
+	tests       []missing.Document // the test documents that it counts
+	records     []missing.Record   // which Keep stores while the item is open
 
 	suggested    gateway.Choice             // the decision for its row, if one usually fits
 	formerReason string                     // its Reason before a decision was proposed

@@ -2,13 +2,15 @@
 //
 // A [Kind] finds its open occurrences, the items, in the stores. Items with the same fingerprint are one problem, which is
 // one row of the queue. Dismissal, recurrence and assignment (search.go), grouping (rows.go), ranking (select.go) and
-// notification (notify.go) are the same for every kind. No item is stored, so a problem ends when it is no longer found.
+// notification (notify.go) are the same for every kind. A problem ends when it is no longer found. So that the purge does
+// not end the items about missing documents, they have records of their own (keep.go).
 package queue
 
 import (
 	"context"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/missing"
 )
 
 // Kind is one kind of problem.
@@ -53,7 +55,7 @@ type Dismissal int
 // The periods of a dismissal.
 const (
 	NotDismissible Dismissal = iota
-	ForAWeek                 // as long as a past event is listed, so only a lasting condition returns
+	ForAWeek                 // until a past event has left the window, so only a lasting condition returns
 	ForGood                  // nothing else shows that the work is done
 )
 
@@ -63,6 +65,9 @@ const (
 	FeedStall              = "feed_stall"
 	Archive                = "archive"
 	unsentAcknowledgements = "unsent_acknowledgement"
+	stalledSources         = "source"
+	strayFolders           = "stray_folder"
+	skippedDocuments       = "skipped_documents"
 	unknownSenders         = "unknown_sender"
 	uncheckedDuplicates    = "unchecked_duplicates"
 	pausedDelivery         = "paused_delivery"
@@ -80,21 +85,25 @@ var RestoreKinds = []string{lostMessages, changedIDs, uncertainOriginals}
 var Kinds = []Kind{
 	// Receiving.
 	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
-	{Name: "rejection", Find: findRejections, By: byPartner | byReason, Stops: sometimes, Ends: "arrived",
+	{Name: missing.Rejection, Find: findRejections, By: byPartner | byReason, Stops: sometimes, Ends: "arrived",
 		Action: api.ActionReevaluate, Dismissal: ForAWeek},
-	{Name: "refusal", Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek,
+	{Name: missing.Refusal, Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek,
 		Unannounced: true},
+	{Name: missing.TestFlagged, Find: findTests, By: byPartner, Ends: "resent_live", Dismissal: ForGood},
+	{Name: missing.TestingStage, Find: findTests, By: byPartner, Ends: "resent_live", Dismissal: ForGood},
+	{Name: missing.UnreadFile, Find: findUnreadFiles, By: byPartner, Ends: "read", Dismissal: ForGood},
 	{Name: unknownSenders, Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
 	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
 	{Name: uncheckedDuplicates, Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
-	{Name: "source", Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
-	{Name: "stray_folder", Find: findStrayFolders, By: byReason, Stops: sometimes, Ends: "moved", Dismissal: ForAWeek},
+	{Name: stalledSources, Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
+	{Name: strayFolders, Find: findStrayFolders, By: byReason, Stops: sometimes, Ends: "moved", Dismissal: ForAWeek},
 	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
 
 	// Acknowledgements, events and outbound messages.
 	{Name: unsentAcknowledgements, Find: findUnsentAcknowledgements, Ends: "sent", Dismissal: ForAWeek},
 	{Name: "acknowledgement", Find: findFailingAcknowledgements, By: byPartner | byReason, Ends: "sent", Dismissal: ForAWeek},
 	{Name: "subscription", Find: findStoppedSubscriptions, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
+	{Name: skippedDocuments, Find: findSkippedDocuments, By: byReason, Ends: "backfilled", Dismissal: ForGood},
 	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled"},
 	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
 	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
@@ -117,5 +126,4 @@ var Kinds = []Kind{
 	{Name: "certificate", Find: findCertificates, By: byPartner | byReason, Ends: "renewed", Dismissal: ForAWeek},
 	{Name: "silent_partner", Find: findSilentPartners, Ends: "heard", Dismissal: ForAWeek},
 	{Name: "gap", Find: findGaps, By: byPartner, Ends: "filled"},
-	{Name: "test_flagged", Find: findTestFlagged, Ends: "aged", Dismissal: ForAWeek},
 }

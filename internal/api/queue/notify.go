@@ -238,7 +238,7 @@ func (s *Search) reportEnd(ctx context.Context, n notice, open rowSet) (change n
 	}
 	n.Dismissed = data.Dismissed
 	unresolvable := s.queue.kindNamed(n.Kind).Ends == "dismissed" || n.Kind == unknownSenders && s.senderIsForgotten(n)
-	n.Expired = n.Expired || s.expired[n.ID] || unresolvable && !n.Dismissed
+	n.Expired = n.Expired || unresolvable && !n.Dismissed
 	data.End = n.end(s.Now)
 	data.PeakCount = n.PeakCount
 	n.Closed = &s.Now

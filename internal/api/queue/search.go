@@ -13,13 +13,14 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/platform/problemevent"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 
-// Window is how long a past event, such as a rejection, stays in the queue.
+// Window is how far back a search reads the journal and the dismissals. Older items stay open only through [Queue.Keep].
 const Window = status.FailureWindow
 
 // Queue searches the stores for problems. It is safe for concurrent use.
@@ -48,6 +49,9 @@ type Scope struct {
 	// AllApprovals gives every item with a proposal the kind approval. Otherwise only alerts have it, because clients use
 	// the ID of such an item as an alert ID, and look for every blocked invoice under the kind payment.
 	AllApprovals bool
+
+	keeping  bool // the search is that of Keep
+	readOnly bool // it leaves the refusals and folders that have ended in the database
 }
 
 func (s Scope) covers(k Kind) bool { return s.Kinds == nil || slices.Contains(s.Kinds, k.Name) }
@@ -55,7 +59,10 @@ func (s Scope) covers(k Kind) bool { return s.Kinds == nil || slices.Contains(s.
 // Search is one reading of the stores.
 type Search struct {
 	status.Reader
-	Now time.Time
+	Now time.Time // by the database's clock
+
+	cursor missing.Cursor
+	read   map[missing.Ref][]byte // the entries of the stored records
 
 	queue *Queue
 	scope Scope
@@ -64,12 +71,11 @@ type Search struct {
 	// dismissedForGood looks up one item. Its first error fails the search.
 	dismissedForGood func(id string) bool
 
-	dismissals map[string]time.Time // of the last week, by item
+	dismissals map[string]time.Time // within the window, by item
 	assignees  map[string]string
 	added      map[string]bool
 
 	dismissed  map[string]bool   // the problems with a dismissed item
-	expired    map[string]bool   // the problems with an item that is omitted as probably forged
 	proposed   map[string]bool   // the problems that an item has left only to await approval
 	incomplete map[part]bool     // where the search has reached a limit
 	closed     map[string]string // the assignments whose items were not found
@@ -85,9 +91,13 @@ type part struct{ kind, partner string }
 
 // search passes each open item to visit.
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
-	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, Now: time.Now(), queue: q, scope: scope, visit: visit,
-		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{}, expired: map[string]bool{},
+	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, queue: q, scope: scope, visit: visit,
+		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{}, read: map[missing.Ref][]byte{},
 		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
+	if s.cursor, err = q.records().Cursor(ctx); err != nil {
+		return nil, err
+	}
+	s.Now = s.cursor.Now
 	if s.dismissals, err = s.readDismissals(ctx); err != nil {
 		return nil, err
 	}
@@ -173,12 +183,16 @@ func (s *Search) isDismissed(item Item) bool {
 	if at, recently := s.dismissals[item.ID]; recently {
 		return !item.Last.After(at)
 	}
-	return s.kind.Dismissal == ForGood && s.dismissedForGood(item.ID)
+	examinedByKeep := item.records != nil && item.Since.Before(s.cursor.Updated.Add(-keepOverlap))
+	return s.kind.Dismissal == ForGood && !examinedByKeep && s.dismissedForGood(item.ID)
 }
+
+// windowStart precedes the last call of Keep by Window, so that whatever has happened since that call is still read.
+func (s *Search) windowStart() time.Time { return s.cursor.Updated.Add(-Window) }
 
 func (s *Search) readDismissals(ctx context.Context) (map[string]time.Time, error) {
 	dismissals := map[string]time.Time{}
-	filter := accounts.AuditFilter{Action: api.DismissalAction, Since: s.Now.Add(-Window), Limit: 1000}
+	filter := accounts.AuditFilter{Action: api.DismissalAction, Since: s.windowStart(), Limit: 1000}
 	for {
 		entries, err := s.Accounts.ListAudit(ctx, filter)
 		for _, e := range entries {

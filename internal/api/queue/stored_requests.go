@@ -30,7 +30,7 @@ func (s *Search) canReauthenticate(d *journal.Delivery) bool {
 }
 
 // StoredEvidence returns an item for each stored request and receipt that can be re-evaluated. That includes the requests that
-// have left the queue by age. An empty partner selects all.
+// an earlier release dropped from the queue by age. An empty partner selects all.
 func (q *Queue) StoredEvidence(ctx context.Context, partner string) (items []Item, err error) {
 	s, err := q.search(ctx, Scope{Partner: partner, Kinds: []string{"send"}}, func(item Item) {
 		if item.HasStoredEvidence() {

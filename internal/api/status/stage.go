@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/guide"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -151,9 +152,6 @@ func explained(d *api.Diagnosis) string {
 	return text + ". " + d.Remedy
 }
 
-// AnswerTypes are the message types that answer a document.
-var AnswerTypes = []string{"824", "997", "999", "APERAK", "CONTRL", msgtype.UBLApplicationResponse}
-
 // documentIn passes once a document of the type has been stored. Otherwise it reports the latest delivery if that was
 // rejected, whose type is not recorded.
 func (r Reader) documentIn(ctx context.Context, p *partners.Partner, name string, rows []*journal.Delivery) (api.ChecklistItem, error) {
@@ -167,7 +165,7 @@ func (r Reader) documentIn(ctx context.Context, p *partners.Partner, name string
 	}
 	for _, d := range page.Documents {
 		typ, _, _ := strings.Cut(d.MessageType, " ")
-		if d.State == documents.StateLive && (typ == name || name == "" && !slices.Contains(AnswerTypes, typ)) {
+		if d.State == documents.StateLive && (typ == name || name == "" && !slices.Contains(missing.AnswerTypes, typ)) {
 			c.set(api.CheckPassed, d.PostedAt(), api.Path("documents", d.ID), locale.Say("stage.passed.document_in", typ, d.Number))
 			if p.Policy.Guides.Has(typ) {
 				err = r.checkGuide(ctx, c, p, typ, &d)

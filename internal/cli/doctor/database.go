@@ -111,6 +111,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 	d.setAsideDocuments(ctx, db.Pool)
 	d.sources(ctx, db.Pool)
 	d.pausedPartners(ctx, db.Pool)
+	d.missingDocuments(ctx, db.Pool)
 	d.payables(ctx, db.Pool)
 	d.archive(ctx, db.Pool)
 	d.overdue(ctx, db.Pool)

@@ -14,13 +14,13 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Retention is how long a refusal is stored after its first request.
+// Retention is how long a refusal is stored after its first request, unless its content is missing.
 const Retention = 30 * 24 * time.Hour
 
-// unauthenticatedLifetime is how long a refusal counts that anyone could have caused.
+// unauthenticatedLifetime replaces Retention in the work queue for a refusal that anyone could have caused.
 const unauthenticatedLifetime = 7 * 24 * time.Hour
 
-// The number of unexpired refusals that are stored individually for each partner.
+// The number of open refusals that are stored individually for each partner.
 const (
 	maxAuthenticated   = 10000
 	maxUnauthenticated = 1000
@@ -61,9 +61,12 @@ type Refusal struct {
 
 func (r *Refusal) identified() bool { return r.TransportID != "" || r.Digests != nil }
 
-// Expires returns the time from which r is no longer reported.
+// Expires returns the time from which r is no longer reported, unless its content is missing.
 func (r *Refusal) Expires() time.Time {
-	return r.First.Add(quota{r.Partner, r.Authenticated}.lifetime())
+	if r.Authenticated {
+		return r.First.Add(Retention)
+	}
+	return r.First.Add(unauthenticatedLifetime)
 }
 
 // identify sets the ID, which the attempts of one message share. Other requests share it within a period.
@@ -99,11 +102,4 @@ func (q quota) limit() int {
 		return maxAuthenticated
 	}
 	return maxUnauthenticated
-}
-
-func (q quota) lifetime() time.Duration {
-	if q.authenticated {
-		return Retention
-	}
-	return unauthenticatedLifetime
 }

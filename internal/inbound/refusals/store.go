@@ -27,8 +27,8 @@ func (s Store) add(ctx context.Context, q quota, list []*Refusal) error {
 	var used int
 	var storedIDs [][]byte
 	if err := s.Pool.QueryRow(ctx, `
-		select count(*) filter (where first_at > now() - $4::interval), array_agg(refusal_id) filter (where refusal_id = any($3))
-		from refusal where partner_id = $1 and authenticated = $2`, q.partner, q.authenticated, ids, q.lifetime(),
+		select count(*), array_agg(refusal_id) filter (where refusal_id = any($3))
+		from refusal where partner_id = $1 and authenticated = $2`, q.partner, q.authenticated, ids,
 	).Scan(&used, &storedIDs); err != nil {
 		return fmt.Errorf("count the refusals of partner %s: %w", q.partner, err)
 	}
@@ -141,9 +141,9 @@ func (s Store) Delete(ctx context.Context, list []*Stored) error {
 	return nil
 }
 
-// Prune removes the refusals that are older than Retention.
+// Prune removes the refusals without content that are older than Retention. The work queue deletes the others when they end.
 func (s Store) Prune(ctx context.Context) error {
-	if _, err := s.Pool.Exec(ctx, `delete from refusal where first_at < now() - $1::interval`, Retention); err != nil {
+	if _, err := s.Pool.Exec(ctx, `delete from refusal where not has_content and first_at < now() - $1::interval`, Retention); err != nil {
 		return fmt.Errorf("delete old refusals: %w", err)
 	}
 	return nil

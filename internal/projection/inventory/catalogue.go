@@ -82,8 +82,16 @@ var received = slices.Concat(
 	),
 	// Refused requests that have no journal row.
 	ownedBy("internal/inbound/refusals", []Rule{
-		{Table: "refusal", Kind: Deliveries, Period: Period{Days: 30}, Dated: "t.first_at", IgnoresHold: true},
+		{Table: "refusal", Kind: Deliveries, Period: Period{Days: 30}, Dated: "t.first_at", IgnoresHold: true,
+			Delays: []Delay{{MissingDocument, "t.has_content"}}, Suspects: "select partner_id, first_at from refusal where has_content"},
 	}),
+	// What partners have sent and has not taken effect, until it arrives or is given up.
+	ownedBy("internal/inbound/missing", []Rule{
+		{Table: "missing", Kind: Deliveries, Period: setting("deliveries"), Dated: "t.first_at", IgnoresHold: true,
+			Delays: []Delay{{MissingDocument, "true"}}, Suspects: "select partner_id, first_at from missing"},
+	},
+		exemptAs(gatewayState, "missing_cursor"),
+	),
 	// Descriptions of messages without a document.
 	ownedBy("internal/inbound/held", deletedWith("payload", "held_message")),
 	// Sources, their status in each process, rejected records and missing messages.

@@ -16,6 +16,7 @@ const (
 	UnfinishedMessage          = "unfinished_message"
 	UnresolvedRecord           = "unresolved_record"
 	OpenGap                    = "open_gap"
+	MissingDocument            = "missing_document"
 	OpenRecovery               = "open_recovery"
 	SharedRecord               = "shared_record"
 	ObjectLock                 = "object_lock"
@@ -62,6 +63,7 @@ var openReasons = map[string]Remedy{
 	UnfinishedMessage:          {"Resend, cancel or close the message.", "edigw outbound messages list"},
 	UnresolvedRecord:           {"Assign or dismiss the rejected record.", "edigw sources list"},
 	OpenGap:                    {"Have the partner send the missing interchanges, or dismiss the gap.", "edigw messages gaps list"},
+	MissingDocument:            {"Have the partner resend the documents, or dismiss their row.", "edigw queue list"},
 	OpenRecovery:               {"Complete the open steps of the recovery after the restore.", "edigw database recovery show"},
 	SharedRecord:               {Text: "Set retention.records for the other partners and organisations that the entry names."},
 	ObjectLock:                 {"Wait until the object lock in the archive ends.", "edigw archive status"},

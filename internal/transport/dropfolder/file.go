@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/platform/filetimes"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -21,6 +22,7 @@ type claimedFile struct {
 	name   string    // original name
 	path   string    // current path, relative to the folder
 	mtime  time.Time // modification time when it was claimed
+	queued time.Time // when it was put in the folder; zero if another run claimed it
 	sent   Content   // in the last attempt
 	due    time.Time // time of the next attempt
 	tries  int
@@ -92,6 +94,10 @@ func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err 
 	messageID := dedup.DroppedFileID(d.sent.SHA256)
 	if w.options.Send { // the key that `edigw send` uses
 		messageID = "sha256:" + hex.EncodeToString(d.sent.SHA256)
+	}
+	s.Times = filetimes.Times{Queued: d.queued, Modified: before.ModTime()}
+	if d.queued.IsZero() {
+		s.Times.Queued = before.ModTime()
 	}
 	p := edi.File(f, d.sent.Size)
 	wait, err := d.folder.currentIngress().Post(w.sendCtx, p, messageID, &s)

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // folder is one partner's directory. A file is claimed by moving it into this run's directory below .edigw. A rename
@@ -127,6 +129,11 @@ func (f *folder) claim(u Upload) (*claimedFile, error) {
 		return nil, err
 	}
 	d := &claimedFile{folder: f, name: UploadedName(name), path: filepath.Join(dir, name), mtime: u.ModTime}
+	// A file that is moved or copied into the folder may keep an earlier modification time, but its status changes.
+	var status unix.Stat_t
+	if unix.Lstat(filepath.Join(f.path, name), &status) == nil { // otherwise the move fails too
+		d.queued = time.Unix(status.Ctim.Unix())
+	}
 	mark := name + ReadySuffix
 	marked, err := f.move(mark, filepath.Join(dir, mark))
 	if errors.Is(err, syscall.ENAMETOOLONG) { // a name this long cannot have a marker

@@ -214,7 +214,7 @@ func (e *Env) examine(m *mail) (documents bool, problems []string, err error) {
 	err = text.Walk(func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		ofEmail := fault != nil && fault.Value == unwrap.FormatEmail
 		documents = documents || !ofEmail
-		if ofEmail || isUnreadFile(fault) {
+		if ofEmail || unwrap.IsUnreadFile(fault) {
 			problems, m.causes = append(problems, fault.Text), append(m.causes, ic.PayloadSHA256[:]...)
 			m.unknown = m.unknown || ic.PayloadSHA256 == sha256.Sum256(nil) || ic.PayloadSHA256 == [32]byte{}
 		}
@@ -224,12 +224,6 @@ func (e *Env) examine(m *mail) (documents bool, problems []string, err error) {
 		return true, nil, nil
 	}
 	return documents, problems, err
-}
-
-// isUnreadFile reports whether fault is a warning that a file, such as the attachment of a PDF, was skipped.
-func isUnreadFile(fault *edi.Error) bool {
-	return fault != nil && fault.Severity == edi.SeverityWarning &&
-		(fault.Code == unwrap.CodePDFAttachmentUnread || fault.Code == edi.CodeFormat)
 }
 
 // listedParts returns the outcomes of the parts. A document that the gateway did not receive is unread.

@@ -125,11 +125,11 @@ queue.partners.one: 1 partner
 queue.partners.other: "{0} partners"
 queue.ends: Leaves the queue
 queue.ends.decided: When it is decided.
-queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers, or after seven days.
-queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. Otherwise it expires after seven days, or 30 if the requests were authenticated and only counted. If they have arrived in another form, dismiss it.
+queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers. If it has arrived in another form or is not needed, dismiss it.
+queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
-queue.ends.moved: When its files have been received. Rename the folder to a partner's ID, or move the files to that partner's folder. If you delete them, dismiss the row. It expires a week after the watcher last saw the files.
+queue.ends.moved: When its files have been received. Rename the folder to a partner's ID, or move the files to that partner's folder. If you delete them, dismiss the row.
 queue.ends.working: When it works again.
 queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
 queue.ends.worked_off: When a gateway has workers again, and they have cleared the backlog.
@@ -141,7 +141,6 @@ queue.ends.dismissed: When you dismiss it.
 queue.ends.renewed: When there is a replacement.
 queue.ends.heard: When the partner delivers again.
 queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
-queue.ends.aged: After seven days without such documents.
 queue.unstored: Too large to keep
 queue.selection: Selection
 queue.change_title: What changed

@@ -18,61 +18,44 @@ import (
 	"github.com/edigw/edigw/internal/transport/source"
 )
 
-// forgeForWeeks leaves AS2 requests with bad signatures, one every two days, of which four are in the queue's window.
+// forgeForWeeks leaves AS2 requests with bad signatures, one every two days.
 func (r *rig) forgeForWeeks(weeks int) {
-	r.MustExec(`update partner_revision set applied_at = applied_at - interval '30 days'`)
+	r.keep()
+	r.MustExec(`update missing_cursor set started_at = started_at - interval '30 days', updated_at = updated_at - interval '30 days'`)
 	for age := weeks * 7 / 2 * 2; age >= 0; age -= 2 {
 		r.deliver("acme", fmt.Sprint("forged ", age), "sealed", "authentication-failed")
 		at := time.Now().Add(-time.Duration(age) * day)
 		r.exec(`update delivery set received_at = '%s', delivery_id = ('%012x' || substr(delivery_id::text, 14))::uuid
 			where transport_id = 'as2:NORTH:forged %d'`, at.Format(time.RFC3339Nano), at.UnixMilli(), age)
 	}
+	r.keep()
 }
 
-func TestForgedSignaturesCannotKeepARowOpenForGood(t *testing.T) {
+func TestRefusalsThatRecurForWeeksHideNoOthers(t *testing.T) {
 	t.Parallel()
 	for name, deliver := range map[string]func(*rig){
-		"the partner uses AS2":  func(r *rig) { r.deliver("acme", "2", invoice("acme", 2), "") },
+		"the partner uses AS2":  func(r *rig) { r.deliver("acme", "new", invoice("acme", 2), "") },
 		"the partner uses HTTP": func(r *rig) { r.receive("", invoice("acme", 1)) },
+		"the partner is paused": func(r *rig) { r.MustApply(withSettings("state: paused", "")) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
 			r.forgeForWeeks(3)
-			r.wantRows("refusal", "high 4")
+			r.wantRows("refusal", "high 11")
 			r.wantEnds("")
-			deliver(r)
-			r.wantRows("refusal")
-			r.wantEnds("expired 4")
-			for n := range 25 { // they do not hide the delivery
-				r.deliver("acme", fmt.Sprint("flood ", n), "sealed", "authentication-failed")
+			for n := range 20 {
+				r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed")
 			}
-			r.wantRows("refusal", "high 25")
+			deliver(r)
+			rows := r.rows("refusal")
+			if r.wantEnds(""); len(rows) != 1 || rows[0].Count != 31 {
+				t.Fatalf("%+v", rows)
+			}
+			r.dismiss(rows[0])
+			r.wantEnds("dismissed 31 true")
 		})
 	}
-}
-
-func TestRefusalsThatMayBeGenuineOutlastADelivery(t *testing.T) {
-	t.Parallel()
-	t.Run("they began less than two weeks ago", func(t *testing.T) {
-		t.Parallel()
-		r := newRig(t)
-		r.forgeForWeeks(1)
-		r.deliver("acme", "new", invoice("acme", 1), "")
-		r.wantRows("refusal", "medium 4")
-	})
-	t.Run("a certificate is renewed among forged requests", func(t *testing.T) {
-		t.Parallel()
-		r := newRig(t)
-		r.forgeForWeeks(3)
-		for n := range 20 {
-			r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed")
-		}
-		r.MustApply(withSettings("as2: {names: [ACME]}", "")) // a new revision, as when a certificate is registered
-		r.deliver("acme", "new", invoice("acme", 1), "")
-		r.wantRows("refusal", "medium 24")
-		r.wantEnds("")
-	})
 }
 
 func TestAConstantIdempotencyKeyNeitherMergesNorEndsRefusals(t *testing.T) {
@@ -171,34 +154,6 @@ func TestGivingUpOutsideTheQueueEndsARowAsDismissed(t *testing.T) {
 	}
 }
 
-func TestPausingAPartnerThatNeverDeliversEndsItsForgedRequests(t *testing.T) {
-	t.Parallel()
-	for name, forge := range map[string]func(*rig){
-		"signatures": func(r *rig) { r.forgeForWeeks(3) },
-		"tokens": func(r *rig) {
-			for age := 16; age >= 0; age -= 2 {
-				r.turnAway("", fmt.Sprint("forged ", age), nil, time.Duration(age)*day)
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			r := newRig(t)
-			forge(r)
-			r.wantRows("refusal", "high 4")
-			r.wantEnds("")
-			r.MustApply(withSettings("state: paused", ""))
-			r.wantRows("refusal", "medium 4") // the requests before the pause stay until they expire
-			r.MustExec(`update partner_revision set applied_at = applied_at - interval '8 days'`)
-			r.wantRows("refusal")
-			r.wantEnds("expired 4")
-
-			r.turnAway("genuine", invoice("acme", 1), &gateway.Paused{Partner: "acme"}, 0)
-			r.wantRows("refusal", "high 1")
-		})
-	}
-}
-
 func TestARepeatedTaskKeepsItsRowUntilItHasSucceeded(t *testing.T) {
 	t.Parallel()
 	r, s := newRig(t), scenarios()["stuck_task"]
@@ -229,10 +184,6 @@ func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
 	for end, finish := range map[string]func(*rig){
 		"resolved":    func(r *rig) { r.receive("", two); r.receive("", three) },
 		"dismissed 2": func(r *rig) { r.dismiss(r.rows("stray_folder")[0]) },
-		"expired": func(r *rig) {
-			r.MustExec(`update stray_folder set reported_at = reported_at - interval '7 days';
-				update queue_notice set expires_at = expires_at - interval '7 days'`)
-		},
 	} {
 		t.Run(end, func(t *testing.T) {
 			t.Parallel()
@@ -245,6 +196,10 @@ func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
 			r.wantRows("stray_folder", "high 3")
 			r.receive("", one)
 			report(r)
+			r.wantRows("stray_folder", "high 2")
+			r.keep()
+			r.MustExec(`update missing_cursor set started_at = started_at - interval '41 days';
+				update stray_folder set reported_at = reported_at - interval '40 days'`)
 			r.wantRows("stray_folder", "high 2")
 			r.wantEndOf(id, "")
 			finish(r)

@@ -178,6 +178,15 @@ func scenarios() map[string]scenario {
 					where partner_id = '%s'`, r.stream(name, n))
 			},
 			fix: sql(`update subscription_stream set attempts = 0 where subscription = 'acme'`)},
+		"skipped_documents": {lasting: true, alone: true,
+			occur: func(r *rig, name string, n int) {
+				if n > 4 { // a recurrence needs a new subscription
+					r.MustExec(`delete from subscription where name = 'acme' and skipped = 0`)
+				}
+				r.Receive("acme", "", invoice("acme", n))
+				r.addSubscription(name, "")
+			},
+			fix: func(r *rig) { r.ask("POST", "/subscriptions/acme/backfill", `{}`) }},
 		"parked_events": {
 			occur: func(r *rig, name string, n int) { r.park(name, n, false) },
 			fix:   sql(`delete from subscription_event where subscription = 'acme'`)},
@@ -312,10 +321,35 @@ func scenarios() map[string]scenario {
 			},
 			fix: sql(`update sequence_gap set closed_at = now() where partner_id = 'acme'`)},
 		"test_flagged": {
-			occur: func(r *rig, partner string, n int) {
-				r.Receive(partner, "", strings.Replace(invoice(partner, n), "'UNH", "++++++1'UNH", 1))
+			occur: func(r *rig, partner string, n int) { r.Receive(partner, "", flagged(invoice(partner, n))) },
+			fix: func(r *rig) {
+				for n := 1; n <= 3; n++ {
+					r.Receive("acme", "", invoice("acme", n))
+				}
+			}},
+		"testing_stage": {
+			setUp: func(r *rig) {
+				r.addInTesting("cove", ", speaks_for: [acme]")
+				r.addInTesting("dune", ", speaks_for: [bolt]")
 			},
-			fix: sql(`update document set received_at = received_at - interval '8 days' where partner_id = 'acme'`)},
+			occur: func(r *rig, partner string, n int) {
+				r.Receive(map[string]string{"acme": "cove", "bolt": "dune"}[partner], "", invoice(partner, n))
+			},
+			fix: func(r *rig) {
+				for n := 1; n <= 3; n++ {
+					r.Receive("acme", "", invoice("acme", n))
+				}
+			}},
+		"unread_file": {
+			setUp: func(r *rig) { r.MustApply(withSettings("types: [INVOIC, FILE]", "")) },
+			occur: func(r *rig, partner string, n int) {
+				r.Receive(partner, "", r.zipped("a.edi", invoice(partner, n), "b.pdf", plainPDF(fmt.Sprint(n))))
+			},
+			fix: func(r *rig) {
+				for n := 1; n <= 3; n++ {
+					r.Receive("acme", "", plainPDF(fmt.Sprint(n)))
+				}
+			}},
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/journal"
 )
@@ -161,29 +160,21 @@ func TestTheUnreadCopyOfAMessageInProgressIsNotMissing(t *testing.T) {
 	r.wantRows("refusal")
 }
 
-func TestDismissedAndExpiredRefusalsFreeTheirQuota(t *testing.T) {
+func TestDismissedRefusalsFreeTheirQuota(t *testing.T) {
 	t.Parallel()
-	for name, end := range map[string]func(*rig, queue.Item){
-		"dismissed": (*rig).dismiss,
-		"expired":   func(r *rig, _ queue.Item) { r.MustExec(`update refusal set first_at = first_at - interval '8 days'`) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			r := newRig(t)
-			for n := range 1000 {
-				r.turnAway("", fmt.Sprint("forged ", n), nil, time.Second)
-			}
-			end(r, r.wantRows("refusal", "high 1000")[0])
-			r.wantRows("refusal")
-			r.turnAway("1", invoice("acme", 1), nil, 0)
-			r.wantRows("refusal", "high 1")
-			r.receive("1", invoice("acme", 1))
-			r.wantRows("refusal")
-		})
+	r := newRig(t)
+	for n := range 1000 {
+		r.turnAway("", fmt.Sprint("forged ", n), nil, time.Second)
 	}
+	r.dismiss(r.wantRows("refusal", "high 1000")[0])
+	r.wantRows("refusal")
+	r.turnAway("1", invoice("acme", 1), nil, 0)
+	r.wantRows("refusal", "high 1")
+	r.receive("1", invoice("acme", 1))
+	r.wantRows("refusal")
 }
 
-func TestStoredRequestsCanBeReevaluatedAfterTheirRowHasExpired(t *testing.T) {
+func TestStoredRequestsCanBeReevaluatedAfterAnEarlierReleaseHasDroppedTheirRow(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.Services.Reauthenticate = func(context.Context, gateway.Person, *journal.Delivery, bool) (*gateway.Replayed, error) {
@@ -247,27 +238,32 @@ func TestUnauthenticatedRequestsFillOnlyTheirOwnQuotaAndAreStillCounted(t *testi
 	}
 	r.receive("1", invoice("acme", 1))
 	r.wantRows("refusal", "medium 2600")
-	r.MustExec(`update refusal set first_at = first_at - interval '31 days' where transport_id <> ''`)
+	r.refuseRequest("bolt", "")
+	r.MustExec(`update refusal set first_at = first_at - interval '31 days'`)
 	r.must(refusals.Store{Pool: r.Pool}.Prune(t.Context()))
-	if r.One(`select (max(transport_id) = '' and sum(messages) >= 1600)::text from refusal`) != "true" {
-		t.Error("old refusals were kept, or recent ones deleted")
+	if got := r.One(`select sum(messages)::text from refusal`); got != "2600" {
+		t.Errorf("%s refusals are left, want those with content", got)
 	}
 }
 
-func TestUnauthenticatedRequestsCannotKeepARowOpenForGood(t *testing.T) {
+func TestAProbeWithAnOldTokenHidesNoRefusedInvoices(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.keep()
+	r.MustExec(`update missing_cursor set started_at = started_at - interval '30 days'`)
 	for age := 16; age >= 0; age -= 2 {
-		r.turnAway("", fmt.Sprint("forged ", age), nil, time.Duration(age)*day)
+		r.turnAway("", fmt.Sprint("probe ", age), nil, time.Duration(age)*day)
 	}
-	r.wantRows("refusal", "high 4")
+	for n := range 20 {
+		r.turnAway("", invoice("acme", n), nil, 0)
+	}
+	r.wantRows("refusal", "high 29")
+	r.receive("", invoice("acme", 99))
+	r.wantRows("refusal", "medium 29")
 	r.wantEnds("")
-	r.receive("", invoice("acme", 1))
-	r.wantRows("refusal")
-	r.wantEnds("expired 4")
 }
 
-func TestTheEndSaysWhetherAProblemWasResolvedDismissedOrExpired(t *testing.T) {
+func TestTheEndSaysWhetherAProblemWasResolvedOrDismissed(t *testing.T) {
 	t.Parallel()
 	for kind, occur := range map[string]func(r *rig, n int){
 		"rejection":          func(r *rig, n int) { r.receive("", invoice("acme", n, wrongCount...)) },
@@ -293,13 +289,16 @@ func TestTheEndSaysWhetherAProblemWasResolvedDismissedOrExpired(t *testing.T) {
 
 			occur(r, 4)
 			r.wantEnds("dismissed 2 true, resolved 1")
+			r.keep()
 			r.MustExec(`update delivery set received_at = received_at - interval '7 days';
 				update refusal set first_at = first_at - interval '7 days';
-				update queue_notice set expires_at = expires_at - interval '7 days'`)
+				update missing_cursor set started_at = started_at - interval '7 days'`)
 			occur(r, 5) // that it arrives does not resolve the other
 			r.wantEnds("dismissed 2 true, resolved 1")
 			resend(5)
-			r.wantEnds("dismissed 2 true, resolved 1, expired 1")
+			r.wantEnds("dismissed 2 true, resolved 1")
+			resend(4)
+			r.wantEnds("dismissed 2 true, resolved 1, resolved 2")
 		})
 	}
 }

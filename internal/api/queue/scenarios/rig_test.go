@@ -18,6 +18,7 @@ import (
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -34,6 +35,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	r := &rig{Rig: webtest.New(t)}
+	r.Gateway.Formats = formats.All(nil)
 	r.Services.Expiries = func(context.Context, time.Time) ([]outbox.Expiry, error) { return r.expiries, nil }
 	r.Services.Restores = &r.restores
 	r.Services.Archive = &archive.Archive{Pool: r.Pool}
@@ -120,7 +122,7 @@ func (r *rig) dismiss(row queue.Item) {
 	r.must(r.first.Dismiss(r.T.Context(), accounts.Identity{Person: "olga", Role: accounts.Operator}, row.Members, ""))
 }
 
-var senders = map[string]string{"acme": "9520001000010", "bolt": "9520001000027"}
+var senders = map[string]string{"acme": "9520001000010", "bolt": "9520001000027", "cove": "9520001000065", "dune": "9520001000072"}
 
 // invoice returns a partner's invoice RE-n under the reference n, with replacements in its text.
 func invoice(partner string, n int, edits ...string) string {

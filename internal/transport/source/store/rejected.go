@@ -123,7 +123,9 @@ func (s Store) Prune(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("prune rejected records: %w", err)
 	}
-	if _, err := s.Pool.Exec(ctx, `delete from source_gap where found_at < now() - $1::interval`, rejectedRetention); err != nil {
+	if _, err := s.Pool.Exec(ctx, `
+		delete from source_gap g where found_at < now() - $1::interval
+			and found_at < (select max(found_at) from source_gap where source = g.source)`, rejectedRetention); err != nil {
 		return fmt.Errorf("prune source gaps: %w", err)
 	}
 	if _, err := s.Pool.Exec(ctx, `delete from source_status where reported_at < now() - $1::interval`, statusRetention); err != nil {

@@ -1,0 +1,132 @@
+package queue
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/inbound/missing"
+	"github.com/edigw/edigw/journal"
+)
+
+// keepOverlap exceeds the time between the arrival of a delivery and its commit, so an earlier call of Keep has seen older ones.
+const keepOverlap = time.Hour
+
+// MissingKinds are the kinds whose items count documents that a partner has sent, and that only an arrival or a person ends.
+var MissingKinds = []string{missing.Rejection, missing.Refusal, missing.TestFlagged, missing.TestingStage, missing.UnreadFile,
+	strayFolders, stalledSources, skippedDocuments}
+
+// Keep stores the open rejections and refusals, so that they outlast the window and the journal, and deletes the records whose
+// items have arrived or been dismissed. A search reads the journal from a week before the last call, so nothing is lost if the
+// call is late. Any number of processes may call it.
+func (q *Queue) Keep(ctx context.Context) error {
+	open := map[missing.Ref]missing.Record{}
+	s, err := q.search(ctx, Scope{Kinds: MissingKinds, keeping: true}, func(item Item) {
+		for _, r := range item.records {
+			open[r.Ref] = r
+		}
+	})
+	if err != nil {
+		return err
+	}
+	var changed []missing.Record
+	if s.cursor.New {
+		if changed, err = s.earlierTests(ctx); err != nil {
+			return err
+		}
+	}
+	for ref, r := range open {
+		if !bytes.Equal(r.Entry, s.read[ref]) {
+			changed = append(changed, r)
+		}
+	}
+	var ended []missing.Ref
+	for ref := range s.read {
+		if _, stays := open[ref]; !stays {
+			ended = append(ended, ref)
+		}
+	}
+	return q.records().Update(ctx, s.Now, changed, ended)
+}
+
+// Overdue returns the rows of MissingKinds that have been open for more than a week, oldest first. It omits those of a partner in
+// testing, which cannot resend yet. It changes nothing.
+func (q *Queue) Overdue(ctx context.Context) (overdue []Item, err error) {
+	rows := rowSet{}
+	s, err := q.search(ctx, Scope{Kinds: MissingKinds, readOnly: true}, rows.add)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range rows {
+		if row := r.item(); !row.Since.IsZero() && s.Now.Sub(row.Since) > Window && !orZero(s.partners[row.Partner]).Testing {
+			overdue = append(overdue, row)
+		}
+	}
+	slices.SortFunc(overdue, func(a, b Item) int { return a.Since.Compare(b.Since) })
+	return overdue, nil
+}
+
+func (q *Queue) records() missing.Store { return missing.Store{Pool: q.services.Accounts.Pool} }
+
+// kept is a stored record with its decoded entry.
+type kept[T any] struct {
+	missing.Record
+	entry T
+}
+
+// readKept returns the records of the running kind. An empty partner selects all. Keep deletes each that no item lists.
+func readKept[T any](ctx context.Context, s *Search, partner string) ([]kept[T], error) {
+	records, err := s.queue.records().List(ctx, s.kind.Name, partner)
+	if err != nil {
+		return nil, err
+	}
+	list, counts := make([]kept[T], len(records)), map[string]int{}
+	for i, r := range records {
+		list[i].Record = r
+		if err := json.Unmarshal(r.Entry, &list[i].entry); err != nil {
+			return nil, fmt.Errorf("read record %s of partner %s: %w", r.ID, r.Partner, err)
+		}
+		s.read[r.Ref] = r.Entry
+		if counts[r.Partner]++; counts[r.Partner] == missing.MaxListed {
+			s.incomplete[part{s.kind.Name, r.Partner}] = true
+		}
+	}
+	return list, nil
+}
+
+// keptRow is the entry for a journal row. It has the fields that the row's own JSON omits, if an item needs them.
+type keptRow struct {
+	Row       *journal.Delivery          `json:"row"`
+	SHA256    []byte                     `json:"sha256"`
+	PayloadIn *time.Time                 `json:"payload_month"`
+	AckIn     *time.Time                 `json:"ack_month"`
+	Diagnosis *journal.Diagnosis         `json:"diagnosis"`
+	Numbers   []string                   `json:"numbers"`
+	Receipt   gateway.InterchangeReceipt `json:"receipt,omitzero"`
+}
+
+func (k keptRow) delivery() *journal.Delivery {
+	d := k.Row
+	d.SHA256 = k.SHA256
+	d.PayloadIn = k.PayloadIn
+	d.AckIn = k.AckIn
+	d.Diagnosis = k.Diagnosis
+	d.DocumentNumbers = k.Numbers
+	return d
+}
+
+// keepRow makes Keep store a journal row for as long as the item is open.
+func (s *Search) keepRow(item *Item, id string, first time.Time, d *journal.Delivery, receipt gateway.InterchangeReceipt) {
+	if s.scope.keeping {
+		item.records = append(item.records, missing.New(missing.Ref{Partner: d.Partner, Kind: s.kind.Name, ID: id}, first,
+			keptRow{d, d.SHA256, d.PayloadIn, d.AckIn, d.Diagnosis, d.DocumentNumbers, receipt}))
+	}
+}
+
+// leftBeforeUpgrade reports whether an earlier release, which ended items by age, had already dropped one that expired at t.
+// Such items do not return.
+func (s *Search) leftBeforeUpgrade(t time.Time) bool { return !t.After(s.cursor.Started) }

@@ -1,0 +1,314 @@
+package scenarios_test
+
+import (
+	"archive/zip"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pdftest"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
+
+func (r *rig) keep() {
+	r.T.Helper()
+	r.rows("rejection") // it indexes their numbers
+	r.must(r.first.Keep(r.T.Context()))
+}
+
+// purge stores the open items, and deletes all else about the deliveries.
+func (r *rig) purge() {
+	r.keep()
+	r.MustExec(`delete from delivery; delete from acknowledgement; delete from payload; delete from variant; delete from inbox;
+		update document set received_at = received_at - interval '2 years'`)
+	r.keep()
+}
+
+func flagged(text string) string { return strings.Replace(text, "'UNH", "++++++1'UNH", 1) }
+
+func (r *rig) zipped(files ...string) string {
+	folder := fstest.MapFS{}
+	for i := 0; i < len(files); i += 2 {
+		folder[files[i]] = &fstest.MapFile{Data: []byte(files[i+1])}
+	}
+	var file strings.Builder
+	archive := zip.NewWriter(&file)
+	r.must(archive.AddFS(folder))
+	r.must(archive.Close())
+	return file.String()
+}
+
+func plainPDF(text string) string { return string(pdftest.PDF{Text: text}.Bytes()) }
+
+// addInTesting adds a partner in its testing stage. Its sender address is that of the invoices of senders[id].
+func (r *rig) addInTesting(id, settings string) {
+	r.MustApply(fmt.Sprintf(`{kind: Partner, id: %s, organisation: north, stage: testing, four_eyes: "off",
+  identifiers: [{qualifier: "14", id: %q}]%s}`, id, senders[id], settings))
+}
+
+func (r *rig) goLive(id string) {
+	r.ask("POST", "/partners/"+id+"/go-live", `{"reason": "Agreed"}`)
+	r.MustApply(webtest.Configuration) // it reloads the directory
+}
+
+func (r *rig) unmarked(partner string) (names string) {
+	var list api.Checklist
+	r.Get(accounts.Viewer, "/partners/"+partner+"/checklist", &list)
+	if list.Unmarked == nil {
+		return ""
+	}
+	for _, d := range list.Unmarked.Documents {
+		names += " " + d.Type + " " + d.Number
+	}
+	return fmt.Sprint(list.Unmarked.Count, names)
+}
+
+// examples has a document of each class and syntax, and the replacement that gives it the test indicator.
+var examples = map[string]struct{ name, old, marked string }{
+	"invoice.edi":  {"INVOIC RE-1001", `(UNB[^']*?\+\d{6}:\d{4}\+\d+)[^']*'`, "${1}++++++1'"},
+	"despatch.edi": {"DESADV LS-2001", `(UNB[^']*?\+\d{6}:\d{4}\+\d+)[^']*'`, "${1}++++++1'"},
+	"order.edi":    {"ORDERS PO-2001", `(UNB[^']*?\+\d{6}:\d{4}\+\d+)[^']*'`, "${1}++++++1'"},
+	"invoice.x12":  {"810 INV-41", `\*P\*>`, "*T*>"},
+	"despatch.x12": {"856 SH-41", `\*P\*>`, "*T*>"},
+	"invoice.xml":  {name: "UBL-INVOICE RE-1005"},
+}
+
+func TestTestDataThatMayBeRealIsCountedUntilItIsResent(t *testing.T) {
+	t.Parallel()
+	for file, e := range examples {
+		t.Run(file, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			content, err := os.ReadFile(testkit.Root(t, "docs/examples/"+file))
+			r.must(err)
+			text := strings.NewReplacer("9520001000010", senders["cove"], "9520001000027", senders["cove"],
+				"ZZ*CEDARMILL      *ZZ*NORDHANDEL     ", "14*"+senders["cove"]+"  *14*9520002000019  ").Replace(string(content))
+			marked := regexp.MustCompile(e.old).ReplaceAllString(text, e.marked)
+			r.addInTesting("cove", `, types: [INVOIC, DESADV, ORDERS, "810", "856", UBL-INVOICE]`)
+			if e.old != "" {
+				r.Receive("cove", "marked", marked)
+				r.wantRows("testing_stage")
+			}
+			r.Receive("cove", "unmarked", text) // a duplicate of the marked document
+			r.Receive("cove", "retried", text)
+			r.wantRows("testing_stage", "medium 1")
+			r.goLive("cove")
+			if got := r.unmarked("cove"); got != "1 "+e.name {
+				t.Errorf("going live leaves %q behind", got)
+			}
+			if e.old != "" {
+				r.Receive("cove", "still marked", marked)
+				r.wantRows("test_flagged", "medium 1")
+			}
+			r.purge()
+			r.wantRows("testing_stage", "medium 1")
+			r.wantEnds("")
+			r.Receive("cove", "real", text)
+			r.wantRows("testing_stage")
+			r.wantRows("test_flagged")
+			if r.keep(); r.One(`select count(*)::text from missing`) != "0" {
+				t.Error("the records outlast their items")
+			}
+		})
+	}
+}
+
+func TestOnlyTheSameDocumentEndsTestData(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("acme", "", invoice("acme", 1))
+	r.Receive("acme", "", flagged(renumbered(1, 2, "119.00", "120.00"))) // it may be a correction
+	r.Receive("acme", "", flagged(invoice("acme", 3)))
+	r.Receive("bolt", "", invoice("bolt", 3))
+	r.Receive("acme", "", renumbered(3, 4, "NAD+SU+9520001000010", "NAD+SU+9520001000058"))
+	r.wantRows("test_flagged", "medium 2")
+}
+
+func TestAHubInTestingIsOneRowForAllItsSuppliers(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.addInTesting("cove", ", speaks_for: [acme, bolt]")
+	r.Receive("cove", "", invoice("acme", 1)+invoice("bolt", 2)+flagged(invoice("bolt", 3)))
+	if row := r.wantRows("testing_stage", "medium 2")[0]; row.Partner != "cove" {
+		t.Errorf("the row belongs to %q", row.Partner)
+	}
+	r.Receive("acme", "", invoice("acme", 1))
+	if got := r.unmarked("cove"); got != "1 INVOIC RE-2" {
+		t.Errorf("going live leaves %q behind", got)
+	}
+}
+
+func TestAFileBesideADocumentIsCountedUnlessItCannotBeAnother(t *testing.T) {
+	t.Parallel()
+	const debitNote = `<DebitNote xmlns="urn:oasis:names:specification:ubl:schema:xsd:DebitNote-2"/>`
+	one := invoice("acme", 1)
+	for name, c := range map[string]struct {
+		payload func(*rig) string
+		rows    []string
+	}{
+		"a PDF and a debit note": {func(r *rig) string { return r.zipped("a.edi", one, "b.pdf", plainPDF("2"), "c.xml", debitNote) },
+			[]string{"medium 2"}},
+		"an appended PDF": {func(*rig) string { return one + plainPDF("2") }, []string{"medium 1"}},
+		"its own copy":    {func(r *rig) string { return r.zipped("a.edi", one, "RE-1.pdf", plainPDF("1")) }, nil},
+		"a disclaimer":    {func(r *rig) string { return r.zipped("a.edi", one, "note.txt", "Please do not reply.") }, nil},
+		"only a PDF":      {func(r *rig) string { return r.zipped("b.pdf", plainPDF("2")) }, nil}, // it is rejected
+	} {
+		for _, known := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/known document ", known), func(t *testing.T) {
+				t.Parallel()
+				r := newRig(t)
+				if known {
+					r.Receive("acme", "", one)
+				}
+				r.Receive("acme", "", c.payload(r))
+				r.Receive("acme", "", c.payload(r))
+				r.wantRows("unread_file", c.rows...)
+				r.purge()
+				r.wantRows("unread_file", c.rows...)
+			})
+		}
+	}
+}
+
+func TestADismissedFileDoesNotReturnWithLaterDeliveries(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n := range 3 {
+		r.Receive("acme", "", r.zipped("a.edi", invoice("acme", n), "terms.pdf", plainPDF("Terms")))
+	}
+	r.dismiss(r.wantRows("unread_file", "medium 1")[0])
+	r.keep()
+	r.MustExec(`alter table audit_entry disable trigger user; update audit_entry set at = at - interval '40 days';
+		alter table audit_entry enable trigger user`)
+	r.Receive("acme", "", r.zipped("a.edi", invoice("acme", 4), "terms.pdf", plainPDF("Terms")))
+	r.wantRows("unread_file")
+}
+
+func TestRejectionsAndRefusalsOutlastTheJournalUntilTheyArriveOrAreDismissed(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for n := range 2 {
+		r.Receive("acme", "", invoice("acme", n, wrongCount...))
+		r.deliver("bolt", fmt.Sprint(n), "sealed", "authentication-failed")
+	}
+	r.Receive("acme", "", invoice("acme", 9))
+	before := r.wantRows("rejection", "medium 2")[0]
+	r.wantEnds("")
+	r.purge()
+	if after := r.wantRows("rejection", "medium 2")[0]; after.ID != before.ID || after.Summary != before.Summary || !after.Since.Equal(before.Since) {
+		t.Errorf("the row has changed from %+v to %+v", before.QueueItem, after.QueueItem)
+	}
+	r.wantRows("refusal", "high 2")
+	r.Get(accounts.Admin, "/queue?causes=grouped", &api.Queue{})
+	r.Receive("acme", "", invoice("acme", 0))
+	r.deliver("bolt", "0", invoice("bolt", 0), "")
+	r.wantEnds("")
+	r.dismiss(r.wantRows("rejection", "medium 1")[0])
+	r.dismiss(r.wantRows("refusal", "medium 1")[0])
+	if r.keep(); r.One(`select count(*)::text from missing`) != "0" {
+		t.Error("the records outlast their items")
+	}
+}
+
+func TestABurstOfRejectionsIsKeptInFull(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("acme", "", invoice("acme", 1, wrongCount...))
+	r.keep()
+	r.MustExec(`insert into delivery select (jsonb_populate_record(d, jsonb_build_object('payload_sha256', sha256(n::text::bytea),
+			'delivery_id', left(d.delivery_id::text, 28) || lpad(n::text, 8, '0')))).*
+		from delivery d, generate_series(1, 2100) as n`)
+	r.purge()
+	if rows := r.rows("rejection"); len(rows) != 1 || rows[0].Count != 2101 {
+		t.Errorf("%d rows", len(rows))
+	}
+}
+
+func TestARejectedTestOfTheTestingStageIsNotKept(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.addInTesting("cove", "")
+	r.Receive("cove", "", flagged(invoice("cove", 1, wrongCount...)))
+	r.Receive("cove", "", invoice("cove", 2, wrongCount...))
+	r.wantRows("rejection", "medium 2")
+	r.purge()
+	r.wantRows("rejection", "medium 1")
+}
+
+// Release 0.9 has neither the records nor their cursor.
+func TestAnUpgradeKeepsTheOpenRowsAndBringsNoOldOnesBack(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.addInTesting("cove", "")
+	fail := func(n int) {
+		r.Receive("acme", "", invoice("acme", n, wrongCount...))
+		r.Receive("acme", "", flagged(invoice("acme", 10+n)))
+		r.Receive("cove", "", invoice("cove", n))
+		r.Receive("cove", "", flagged(invoice("cove", 10+n)))
+		r.deliver("acme", fmt.Sprint(n), "sealed", "authentication-failed")
+		r.turnAway("", invoice("acme", 20+n), nil, 0)
+		r.must(r.Services.Receiving.Refusals.Flush(t.Context()))
+		r.must(r.first.ReportFolders(t.Context(), api.FolderReport{Watched: fmt.Sprint(n), Folders: []api.WaitingFolder{{Name: "acem", Files: 1}}}))
+	}
+	fail(1)
+	fail(2)
+	r.MustExec(`update delivery set received_at = received_at - interval '8 days';
+		update document set received_at = received_at - interval '8 days';
+		update refusal set first_at = first_at - interval '8 days';
+		update stray_folder set reported_at = reported_at - interval '8 days'`)
+	fail(3)
+	r.MustExec(`delete from missing`)
+
+	r.purge()
+	counts := map[string]int{}
+	for _, kind := range queue.MissingKinds {
+		for _, row := range r.rows(kind) {
+			counts[kind] += row.Count
+		}
+	}
+	// The partner that is still in testing has yet to be told what going live leaves behind.
+	if got := fmt.Sprint(counts); got != "map[refusal:2 rejection:1 stray_folder:1 test_flagged:1 testing_stage:3]" {
+		t.Errorf("after the upgrade, the rows count %s", got)
+	}
+}
+
+func (r *rig) addSubscription(name, settings string) {
+	r.AwaitFeed()
+	r.ask("PUT", "/subscriptions/"+name, `{`+settings+`"folder": {"name": "`+name+`"}}`)
+}
+
+func TestANewSubscriptionCountsEarlierDocumentsUnlessItsStartIsStated(t *testing.T) {
+	for settings, want := range map[string][]string{
+		``: {"medium 3"}, `"originals": true,`: {"medium 3"}, `"partners": ["bolt"],`: {"medium 1"},
+		`"from": "now",`: nil, `"from": "beginning",`: nil, `"types": ["payment.*"],`: nil,
+	} {
+		t.Run(settings, func(t *testing.T) {
+			r := newRig(t)
+			r.addSubscription("first", "")
+			r.Receive("acme", "", invoice("acme", 1)+invoice("acme", 2))
+			r.Receive("bolt", "", invoice("bolt", 3))
+			r.addSubscription("first", `"refusals": 5,`)
+			r.addSubscription("erp", settings)
+			if r.wantRows("skipped_documents", want...); want == nil {
+				return
+			}
+			r.MustExec(`update outbox set created_at = created_at - interval '1 day' where partner_id = 'acme'`)
+			r.ask("POST", "/subscriptions/erp/backfill", fmt.Sprintf(`{"since": %q}`, time.Now().Add(-time.Hour).Format(time.RFC3339)))
+			if want[0] == "medium 1" {
+				r.wantRows("skipped_documents")
+				return
+			}
+			r.MustExec(`delete from outbox where partner_id = 'acme'`) // as the purge does
+			r.ask("POST", "/subscriptions/erp/backfill", `{}`)
+			r.wantRows("skipped_documents", "medium 2")
+		})
+	}
+}

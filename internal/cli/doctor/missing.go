@@ -1,0 +1,37 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/transport/source/store"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+// missingDocuments fails for each row of the work queue that has counted missing documents for more than a week.
+func (d *doctor) missingDocuments(ctx context.Context, pool *pgxpool.Pool) {
+	const check = "missing documents"
+	rows, err := queue.New(&backend.Services{
+		Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Journal: journal.Reader{Pool: pool},
+		Inbox: dedup.Inbox{Pool: pool}, Documents: documents.Store{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool},
+		Sources: store.Store{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
+	}).Overdue(ctx)
+	if err != nil {
+		d.Fail(check, "try again", "%v", err)
+	}
+	for _, row := range rows {
+		d.Fail(check, "have them resent or give them up; see `edigw queue --problem "+row.ID+"`", "%s, since %s: %s",
+			cmp.Or(row.Partner, row.Cause), row.Since.Format(time.DateOnly), display.Printable(row.Summary))
+	}
+}

@@ -1,0 +1,111 @@
+// Package missing stores what partners have sent and has not taken effect, so that the work queue lists it until it arrives or
+// an operator gives it up. A record has everything that its item needs, because the purge may delete the delivery meanwhile.
+//
+// The gateway adds test data and unread files in the transaction that accepts them. The queue copies rejections and refusals
+// from the journal, and deletes the records of all kinds that have ended.
+package missing
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/platform/pgrows"
+)
+
+// The kinds of record. Each is listed by the queue's kind of the same name.
+const (
+	Rejection    = "rejection"
+	Refusal      = "refusal"
+	TestFlagged  = "test_flagged"  // Tests with the test indicator, from a live partner
+	TestingStage = "testing_stage" // Tests without the test indicator
+	UnreadFile   = "unread_file"
+)
+
+// Ref identifies a record.
+type Ref struct{ Partner, Kind, ID string }
+
+// Record is one missing interchange, request or file.
+type Record struct {
+	Ref
+	First time.Time // when it first arrived
+	Entry json.RawMessage
+}
+
+// New returns a record whose entry is a struct of plain values.
+func New(ref Ref, first time.Time, entry any) Record {
+	text, _ := json.Marshal(entry) // such a struct cannot fail
+	return Record{ref, first, text}
+}
+
+// QueueAdd inserts the records that are not stored yet.
+func QueueAdd(b *pgx.Batch, records []Record) { queueInsert(b, records, `do nothing`) }
+
+func queueInsert(b *pgx.Batch, records []Record, onConflict string) {
+	slices.SortFunc(records, func(a, b Record) int { // the lock order
+		return cmp.Or(cmp.Compare(a.Partner, b.Partner), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.ID, b.ID))
+	})
+	for _, r := range records {
+		b.Queue(`
+			insert into missing (partner_id, kind, missing_id, first_at, entry) values ($1, $2, $3, $4, $5::text::json)
+			on conflict (partner_id, kind, missing_id) `+onConflict, r.Partner, r.Kind, r.ID, r.First, string(r.Entry))
+	}
+}
+
+// Store holds the records of all gateways.
+type Store struct{ Pool *pgxpool.Pool }
+
+// MaxListed limits the records of one partner that List returns.
+const MaxListed = 10_000
+
+// List returns each partner's oldest records of a kind. An empty partner selects all.
+func (s Store) List(ctx context.Context, kind, partner string) ([]Record, error) {
+	list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[Record], `
+		select partner_id, kind, missing_id, first_at, convert_to(entry::text, 'UTF8') from (
+			select *, row_number() over (partition by partner_id order by first_at) as n
+			from missing where kind = $1 and $2 in ('', partner_id)) as m
+		where n <= $3 order by first_at, missing_id`, kind, partner, MaxListed)
+	if err != nil {
+		return nil, fmt.Errorf("list the missing records of kind %s: %w", kind, err)
+	}
+	return list, nil
+}
+
+// Cursor says how far the records follow the journal. Before the first update, all its times are the present.
+type Cursor struct {
+	Now              time.Time // by the database's clock
+	Started, Updated time.Time // of the first and the latest update
+	New              bool      // there has been no update
+}
+
+// Cursor returns the current cursor.
+func (s Store) Cursor(ctx context.Context) (Cursor, error) {
+	c, err := pgrows.One(ctx, s.Pool, pgx.RowToStructByPos[Cursor], `
+		select now(), least(now(), min(started_at)), least(now(), min(updated_at)), count(*) = 0 from missing_cursor`)
+	if err != nil {
+		return c, fmt.Errorf("read the cursor of the missing records: %w", err)
+	}
+	return c, nil
+}
+
+// Update stores and deletes records in one transaction, which moves the cursor to the time at which the caller began to read.
+func (s Store) Update(ctx context.Context, began time.Time, store []Record, ended []Ref) error {
+	var b pgx.Batch
+	b.Queue(`
+		insert into missing_cursor (started_at, updated_at) values ($1, $1)
+		on conflict (only_row) do update set updated_at = $1`, began) // first, so that updates take turns
+	queueInsert(&b, store, `do update set first_at = $4, entry = excluded.entry`)
+	for _, r := range ended {
+		b.Queue(`delete from missing where (partner_id, kind, missing_id) = ($1, $2, $3)`, r.Partner, r.Kind, r.ID)
+	}
+	if err := s.Pool.SendBatch(ctx, &b).Close(); err != nil { // a batch is one transaction
+		return fmt.Errorf("update the missing records: %w", err)
+	}
+	return nil
+}
