@@ -2182,7 +2182,8 @@ CREATE TABLE public.subscription_event (
     failure text DEFAULT ''::text NOT NULL,
     due_at timestamp with time zone DEFAULT now() NOT NULL,
     since timestamp with time zone DEFAULT now() NOT NULL,
-    uncertain boolean DEFAULT false NOT NULL
+    uncertain boolean DEFAULT false NOT NULL,
+    to_reverse boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.subscription_stream (

@@ -137,6 +137,9 @@ func (l *leasedStream) omitUnwanted(ctx context.Context, list []*Record) error {
 		if err := l.findPostings(ctx, list); err != nil {
 			return err
 		}
+		if err := l.omitAnnouncedEndings(ctx, list); err != nil {
+			return err
+		}
 		omits = l.omitsOriginal
 	}
 	for _, r := range list {
@@ -160,6 +163,9 @@ var errStillAhead = errors.New("the original has not been delivered yet")
 
 // resendOriginal sends the posting that any of its events belongs to.
 func (l *leasedStream) resendOriginal(ctx context.Context, r *Record) ([]Attempt, error) {
+	if err := reversalFor(r); err != nil {
+		return nil, err
+	}
 	d, err := createdDataOf(r)
 	if err != nil {
 		return nil, err

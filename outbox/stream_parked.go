@@ -19,7 +19,7 @@ type AsideState int16
 // The states of a parked event. SQL statements use the numeric values. The row is deleted when the event has been sent.
 const (
 	ToBeSent AsideState = 1 // queued by a resend or a backfill
-	SetAside AsideState = 2 // rejected by the destination, or uncertain; an operator must resend or dismiss it
+	SetAside AsideState = 2 // rejected by the destination, uncertain or to be reversed; an operator must resend or dismiss it
 )
 
 // String returns the name of the state.
@@ -88,7 +88,7 @@ func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, err
 	return list, nil
 }
 
-// park moves the cursor past a rejected or uncertain event and leaves the event to an operator.
+// park moves the cursor past an event that cannot be sent, and leaves the event to an operator.
 func (l *leasedStream) park(ctx context.Context, r *Record, log []Attempt, cause error) error {
 	var b pgx.Batch
 	to := l.queuePassed(&b, r.Place)
@@ -97,10 +97,10 @@ func (l *leasedStream) park(ctx context.Context, r *Record, log []Attempt, cause
 			update subscription_stream set xid = $4, event_id = $5, attempts = 0, refusals = 0, failure = '', failing_since = null
 			where partner_id = $1 and subscription = $2 and lease_id = $3
 			returning partner_id, subscription)
-		insert into subscription_event as e (partner_id, subscription, event_id, event_month, state, attempts, failure, uncertain)
-		select partner_id, subscription, $10, $6, 2, $7, left($8, 1000), $9 from moved
+		insert into subscription_event as e (partner_id, subscription, event_id, event_month, state, attempts, failure, uncertain, to_reverse)
+		select partner_id, subscription, $10, $6, 2, $7, left($8, 1000), $9, $11 from moved
 		on conflict (partner_id, subscription, event_id) do update set state = 2, attempts = e.attempts + excluded.attempts, failure = excluded.failure`,
-		to.XID, to.ID, r.Month, l.attempts+1, firstLine(cause), errors.Is(cause, ErrUncertain), r.ID)
+		to.XID, to.ID, r.Month, l.attempts+1, firstLine(cause), errors.Is(cause, ErrUncertain), r.ID, errors.Is(cause, errToReverse))
 	l.queueForgetNotes(&b, log)
 	l.queueLog(&b, log)
 	if err := l.commit(ctx, &b, lost); err != nil {
@@ -120,7 +120,7 @@ func (l *leasedStream) pauseIfAllRejected(ctx context.Context) (bool, error) {
 	var n int
 	if err := s.Pool.QueryRow(ctx, `
 		select count(*) from subscription_event e
-		where e.subscription = $1 and e.state = 2 and not e.uncertain
+		where e.subscription = $1 and e.state = 2 and not e.uncertain and not e.to_reverse
 			and e.since > coalesce((select max(t.sent_at) from subscription_stream t where t.subscription = $1), '-infinity')`, s.Spec.Name).Scan(&n); err != nil {
 		return false, fmt.Errorf("count the parked events of subscription %s: %w", s.Spec.Name, err)
 	}

@@ -59,7 +59,8 @@ func (l *leasedStream) resendRequested(ctx context.Context) error {
 
 // needsOperator reports whether a failed resend is left to an operator instead of being retried.
 func needsOperator(cause error) bool {
-	return errors.Is(cause, ErrRefused) || errors.Is(cause, ErrGone) || errors.Is(cause, ErrNoSuchEvent)
+	return errors.Is(cause, ErrRefused) || errors.Is(cause, ErrGone) || errors.Is(cause, ErrNoSuchEvent) ||
+		errors.Is(cause, errToReverse)
 }
 
 // endsResend reports whether a resend with the given result is not retried.
@@ -128,11 +129,11 @@ func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.U
 }
 
 // ResendAllTx schedules a resend of a subscription's parked events and returns the number of events scheduled. If
-// partner is not empty, only that partner's events are resent.
+// partner is not empty, only that partner's events are resent. An event that requires a reversal has nothing to send.
 func ResendAllTx(ctx context.Context, tx pgx.Tx, name, partner string) (int64, error) {
 	tag, err := tx.Exec(ctx, `
 		update subscription_event set state = 1, attempts = 0, due_at = now()
-		where subscription = $1 and state = 2 and ($2 = '' or partner_id = $2)`, name, partner)
+		where subscription = $1 and state = 2 and not to_reverse and ($2 = '' or partner_id = $2)`, name, partner)
 	if err != nil {
 		return 0, fmt.Errorf("resend the parked events of subscription %s: %w", name, err)
 	}

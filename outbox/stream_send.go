@@ -99,6 +99,9 @@ func (l *leasedStream) deliver(ctx context.Context) (err error) {
 		return err
 	}
 	slice, types := cmp.Or(s.Hold, 5*time.Second), s.Spec.Wants()
+	if s.Spec.Originals {
+		types = append(types, endingTypes...)
+	}
 	for since := time.Now(); ; {
 		list, full, err := l.readBatch(ctx, types)
 		if err != nil {
@@ -224,6 +227,9 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 func (l *leasedStream) prepareBatch(ctx context.Context, batch []*Record) (shortened bool, err error) {
 	if l.streams.Spec.Originals {
 		for _, r := range batch {
+			if err := reversalFor(r); err != nil {
+				return false, err
+			}
 			if r.Posting, err = l.readPosting(ctx, r); err != nil {
 				return false, err
 			}
@@ -245,11 +251,11 @@ func (l *leasedStream) prepareBatch(ctx context.Context, batch []*Record) (short
 	return shortened, nil
 }
 
-// handleFailure parks an event that is uncertain or has been rejected too often, or else backs off.
+// handleFailure parks an event that is uncertain, requires a reversal or has been rejected too often, or else backs off.
 func (l *leasedStream) handleFailure(ctx context.Context, r *Record, log []Attempt, cause error) (parked bool, err error) {
 	s := l.streams
 	switch {
-	case errors.Is(cause, ErrUncertain):
+	case errors.Is(cause, ErrUncertain), errors.Is(cause, errToReverse):
 		return true, l.park(ctx, r, log, cause)
 	case errors.Is(cause, ErrGone):
 		s.Log.Error("subscription paused: the destination no longer accepts events", "subscription", s.Spec.Name, "err", cause)

@@ -185,6 +185,9 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case "parked_events":
 		l.add("subscriptions parked %s --partner %s", record, partner)
 		l.add("subscriptions resend %s %s", record, partner)
+	case "to_reverse":
+		l.add("subscriptions parked %s --partner %s", record, partner)
+		l.add("subscriptions dismiss %s %s EVENT --reason TEXT", record, partner)
 	case "subscription":
 		l.add("subscriptions show %s", record)
 		l.add("subscriptions test %s", record)

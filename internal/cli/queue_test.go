@@ -131,7 +131,7 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	causes := map[string][]string{
 		api.QueueSend: {"paused", "held", "rejected", "set_aside", "overdue", "unknown", "failed"},
 		api.QueueFailure: {"dead_letter", "stuck_task", "parked_events", "subscription", "source", "rejection", "unchecked_duplicates", "job_failed",
-			"unread_file", "skipped_documents"},
+			"unread_file", "skipped_documents", "to_reverse"},
 		api.QueueWarning: {"gap", "response", "certificate", "silent_partner", "test_flagged", "testing_stage"},
 	}
 	for _, kind := range api.QueueKinds {

@@ -29,7 +29,7 @@ type subscriptionsCommand struct {
 	Export   subscriptionsExport   `cmd:"" help:"Export all subscriptions as YAML."`
 	Pause    subscriptionsPause    `cmd:"" help:"Pause a subscription."`
 	Resume   subscriptionsResume   `cmd:"" help:"Resume a subscription."`
-	Parked   subscriptionsParked   `cmd:"" help:"List parked events, which the receiver rejected."`
+	Parked   subscriptionsParked   `cmd:"" help:"List parked events, which the receiver rejected or which require a reversal."`
 	Resend   subscriptionsResend   `cmd:"" help:"Resend one event, or all parked events."`
 	Backfill subscriptionsBackfill `cmd:"" help:"Send the documents that arrived before a subscription was added."`
 	Dismiss  subscriptionsDismiss  `cmd:"" help:"Discard a parked event."`

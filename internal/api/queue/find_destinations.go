@@ -156,11 +156,11 @@ type parkedStream struct {
 // maxNamedStreams limits the items whose parked document is looked up.
 const maxNamedStreams = 50
 
-// findParkedEvents omits the events that a restore has withheld, which have a kind of their own.
+// findParkedEvents omits the events that a restore has withheld or that require a reversal, which have their own kinds.
 func findParkedEvents(ctx context.Context, s *Search) error {
 	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[parkedStream], `
 		select subscription, partner_id, count(*), min(since) from subscription_event
-		where state = 2 and not uncertain group by 1, 2 order by 4`)
+		where state = 2 and not uncertain and not to_reverse group by 1, 2 order by 4`)
 	if err != nil {
 		return fmt.Errorf("count the parked events: %w", err)
 	}
@@ -184,7 +184,7 @@ func (q *Queue) ParkedAmounts(ctx context.Context, p *api.QueueProblem, item Ite
 	refs, err := pgrows.All(ctx, q.services.Feed.Pool, pgx.RowToStructByNameLax[documents.Ref], `
 		select distinct e.partner_id as partner, (o.body->>'document_id')::uuid as id from subscription_event e cross join lateral (
 			select body from outbox where partner_id = e.partner_id and event_id = e.event_id and purge_month = e.event_month limit 1) as o
-		where e.partner_id = $1 and e.subscription = $2 and e.state = 2 and not e.uncertain
+		where e.partner_id = $1 and e.subscription = $2 and e.state = 2 and not e.uncertain and not e.to_reverse
 			and o.body->>'document_id' is not null
 		limit $3`, item.Partner, item.Parked, MaxMembers)
 	if err != nil {

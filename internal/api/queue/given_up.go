@@ -73,6 +73,7 @@ var surrenders = map[string][]surrender{
 	}}},
 	"gap":            {{"gap.dismissed", nil}},
 	lostMessages:     {{"recovery.closed", nil}},
+	reversals:        {{"subscription.deleted", itemOfSubject}},
 	skippedDocuments: {{"subscription.deleted", itemOfSubject}},
 	"parked_events":  {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
 	"subscription": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject},

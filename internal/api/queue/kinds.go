@@ -68,6 +68,7 @@ const (
 	stalledSources         = "source"
 	strayFolders           = "stray_folder"
 	skippedDocuments       = "skipped_documents"
+	reversals              = "to_reverse"
 	unknownSenders         = "unknown_sender"
 	uncheckedDuplicates    = "unchecked_duplicates"
 	pausedDelivery         = "paused_delivery"
@@ -105,6 +106,7 @@ var Kinds = []Kind{
 	{Name: "subscription", Find: findStoppedSubscriptions, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
 	{Name: skippedDocuments, Find: findSkippedDocuments, By: byReason, Ends: "backfilled", Dismissal: ForGood},
 	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled"},
+	{Name: reversals, Find: findReversals, By: byReason, Ends: "reversed"},
 	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
 	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
 	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},

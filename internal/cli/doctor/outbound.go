@@ -52,7 +52,7 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 			"subscriptions with an unusable receiver: %d", h.Shut)
 	case h.SetAside > 0:
 		d.Fail("subscriptions", "list the events with `edigw subscriptions parked NAME`, then resend or dismiss them",
-			"parked events, which their receiver rejected or may already have: %d", h.SetAside)
+			"parked events, which their receiver rejected, may already have or must reverse: %d", h.SetAside)
 	case h.Failing > 0:
 		d.Fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
 			"delivery is failing for %d of %d pairs of subscription and partner; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/testkit/pickup"
@@ -31,6 +32,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	r := &rig{Rig: webtest.New(t)}
+	r.Handler = apiserver.New(r.Services).Router(nil)
 	r.Gateway.Formats = formats.All(nil)
 	r.configure("")
 	r.folder = &targets.OriginalsFolder{Root: t.TempDir(), Name: "translator", Subscription: "translator",

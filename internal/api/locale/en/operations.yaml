@@ -152,7 +152,7 @@ subscription.all: All
 subscription.aside: Parked
 subscription.parked.one: 1 parked event
 subscription.parked.other: "{0} parked events"
-subscription.aside_lead: Events that the destination repeatedly rejected, or may have taken before a restore. They are parked so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
+subscription.aside_lead: Events that the destination repeatedly rejected, may have taken before a restore, or must reverse. They are parked so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
 subscription.dismiss.why: Why are you dismissing this event?

@@ -190,6 +190,12 @@ func scenarios() map[string]scenario {
 		"parked_events": {
 			occur: func(r *rig, name string, n int) { r.park(name, n, false) },
 			fix:   sql(`delete from subscription_event where subscription = 'acme'`)},
+		"to_reverse": {
+			occur: func(r *rig, name string, n int) {
+				r.park(name, n, false)
+				r.MustExec(`update subscription_event set to_reverse = true`)
+			},
+			fix: sql(`delete from subscription_event where subscription = 'acme'`)},
 		"stuck_task": {
 			occur: func(r *rig, target string, _ int) {
 				r.exec(`update effect set state = %d, started_at = now() where event_id = '%s'`, outbox.Unknown, r.event("acme", target))
