@@ -117,6 +117,10 @@ func (in *installation) statuses() map[string]string {
 	all := map[string]string{}
 	for _, path := range []string{"/invoices", "/payments", "/erp/handovers", "/documents", "/drift", "/outbound/messages", "/queue"} {
 		for _, x := range in.list(path) {
+			// Release 0.9 ends a rejection or refusal after a week by the machine's clock, which is ahead of the recording's.
+			if path == "/queue" && (x.Cause == "rejection" || x.Cause == "partner") && time.Since(x.Since) > 7*day {
+				continue
+			}
 			id := strings.Join([]string{path, x.Partner, x.Number, x.ID, x.Invoice, x.Document, x.Alert, x.Outbound}, " ")
 			all[id] = strings.Join([]string{x.Status, x.State, x.Situation, x.Kind, x.Cause, fmt.Sprint(x.Attention)}, " ")
 		}

@@ -65,13 +65,15 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		}
 		gap := s.openGap(src, past)
 		mayHeal := reported.IsZero() && s.Now.Sub(orZero(src.FailingSince)) < healingTime(src)
+		// A gateway that has just started has yet to run its sources, and must not report that.
+		mayStart := reported.IsZero() && s.scope.notifying && time.Since(s.queue.created) < sourceStartup
 		var item Item
 		switch {
 		case src.State == source.StateFailing && !mayHeal:
 			item = stalled(orZero(src.LastErrorAt), "source-failing", src.LastError)
 		case src.State == source.StatePaused:
 			item = past(*src.Paused, "source-paused", strings.TrimSuffix(src.PausedBy+": "+src.Reason, ": "))
-		case src.State == source.StateWaiting && s.Now.Sub(src.Changed) > sourceStartup:
+		case src.State == source.StateWaiting && s.Now.Sub(src.Changed) > sourceStartup && !mayStart:
 			item = stalled(time.Time{}, "source-not-running", src.LastError)
 		case src.Stalled:
 			item = stalled(time.Time{}, "source-stalled", locale.Say("failures.backlog", locale.Number(orZero(src.Lag))))

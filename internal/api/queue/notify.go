@@ -67,6 +67,7 @@ func (q *Queue) notify(ctx context.Context, scope Scope) error {
 		}
 	}
 	rows := rowSet{}
+	scope.notifying = true
 	s, err := q.search(ctx, scope, func(item Item) {
 		if !item.Test {
 			rows.add(item)

@@ -27,13 +27,14 @@ const Window = status.FailureWindow
 type Queue struct {
 	services *backend.Services
 	kinds    []Kind
+	created  time.Time
 	unsent   unsentWatch
 	drained  atomic.Value // the latest database snapshot in which no event waited; see findUnattendedEvents
 }
 
 // New returns a queue of the gateway's kinds and the registered ones.
 func New(services *backend.Services, registered ...Kind) *Queue {
-	q := &Queue{services: services, kinds: slices.Clone(Kinds)}
+	q := &Queue{services: services, kinds: slices.Clone(Kinds), created: time.Now()}
 	for _, k := range registered {
 		k.registered = true
 		q.kinds = append(q.kinds, k)
@@ -50,8 +51,9 @@ type Scope struct {
 	// the ID of such an item as an alert ID, and look for every blocked invoice under the kind payment.
 	AllApprovals bool
 
-	keeping  bool // the search is that of Keep
-	readOnly bool // it leaves the refusals and folders that have ended in the database
+	keeping   bool // the search is that of Keep
+	notifying bool // the search is that of Notify
+	readOnly  bool // it leaves the refusals and folders that have ended in the database
 }
 
 func (s Scope) covers(k Kind) bool { return s.Kinds == nil || slices.Contains(s.Kinds, k.Name) }

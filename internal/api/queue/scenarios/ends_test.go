@@ -252,3 +252,13 @@ func TestABriefFailureOfASourceIsNoRow(t *testing.T) {
 	report(false)
 	r.wantEndOf(id, "resolved")
 }
+
+func TestAGatewayThatHasJustStartedDoesNotReportItsSourcesAsNotRunning(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.MustExec(`insert into source (name, spec, changed_at) values ('in', '{"name": "in", "kafka": {"topic": "edi"}}', now() - interval '1 day')`)
+	id := r.wantRows("source", "high 1")[0].ID
+	if r.notify(); r.events(id) != "" {
+		t.Errorf("events: %q", r.events(id))
+	}
+}
