@@ -48,7 +48,7 @@ func TestPurgeKeepsExpiredDataOnHold(t *testing.T) {
 	t.Run("a legal hold on a partner keeps earlier and later data until released", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		_, key := a.invoice("t1")
-		a.configure("acme", "9520001000010", short[:len(short)-1]+", legal_hold: true}")
+		a.configure("acme", "9520001000010", short[:len(short)-1]+", legal_hold: true}\nlegal_hold_reason: audit")
 		_, later := a.invoice("t2")
 		kept(t, a, key, "legal_hold", true)
 		for _, table := range []string{"payload", "acknowledgement", "delivery", "outbox", "document"} {
@@ -56,7 +56,7 @@ func TestPurgeKeepsExpiredDataOnHold(t *testing.T) {
 				t.Errorf("%d rows of %s are there of two invoices", n, table)
 			}
 		}
-		a.configure("acme", "9520001000010", short)
+		a.configure("acme", "9520001000010", short[:len(short)-1]+", legal_hold: false}")
 		if _, err := a.Release(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -114,7 +114,7 @@ func TestInventoryFollowsChangedSettings(t *testing.T) {
 	a.wantInventory("documents 1 01-05 off 01-22 grace_period=1", "earlier_settings 1 01-05 off -")
 
 	a.days(8)
-	a.configure("acme", "9520001000010", `retention: {documents: {invoice: 5d}, legal_hold: true}`)
+	a.configure("acme", "9520001000010", "retention: {documents: {invoice: 5d}, legal_hold: true}\nlegal_hold_reason: audit")
 	a.purge()
 	a.wantInventory("documents 1 01-05 5d - legal_hold=1", "keys 1 01-05 400d -")
 	a.wantOverdue("legal_hold documents 1 01-05")

@@ -108,10 +108,10 @@ func (y *year) live() {
 		y.configure("acme", yearPartners["acme"], y.retention("acme"))
 		y.events["windows made shorter"]++
 	case y.part(1, 8):
-		y.configure("bolt", yearPartners["bolt"], y.retention("bolt")[:len(y.retention("bolt"))-1]+", legal_hold: true}")
+		y.configure("bolt", yearPartners["bolt"], y.retention("bolt")[:len(y.retention("bolt"))-1]+", legal_hold: true}\nlegal_hold_reason: audit")
 		y.events["partner held"]++
 	case y.part(2, 8) + 3:
-		y.configure("bolt", yearPartners["bolt"], y.retention("bolt"))
+		y.configure("bolt", yearPartners["bolt"], y.retention("bolt")[:len(y.retention("bolt"))-1]+", legal_hold: false}")
 		y.events["partner released"]++
 	}
 }

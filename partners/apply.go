@@ -269,6 +269,8 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 	}
 	after.inheritFourEyes(specs)
 	faults = append(faults, after.keepStages(c, specs)...)
+	faults = append(faults, after.keepSafeguards(c, specs)...)
+	faults = append(faults, after.checkAS2Names(c, specs)...)
 	faults = append(faults, after.inherit(specs)...)
 	return after, append(faults, after.conflicts(specs)...)
 }

@@ -72,7 +72,7 @@ func TestRetentionClasses(t *testing.T) {
 			return err
 		})
 	}
-	member := partner("acme", "retention: {class: invoices-10y, quarantine: 300d, legal_hold: true}")
+	member := partner("acme", "retention: {class: invoices-10y, quarantine: 300d, legal_hold: true}", "legal_hold_reason: audit")
 	apply(t, s, classes+member+partner("other"))
 
 	t.Run("a partner has what it says, else what its class says, else the default", func(t *testing.T) {

@@ -167,6 +167,8 @@ func defaultsByKey(s partners.PartnerSpec) map[string]string {
 				rows[key] = "`[" + strings.Join(f.Interface().([]string), ", ") + "]`"
 			case key == "id" || key == "organisation":
 				rows[key] = "required"
+			case key == "legal_hold_reason":
+				rows[key] = "none"
 			case key == "guides":
 				rows[key] = "`{}`"
 			case key == "retention.class":

@@ -11,7 +11,7 @@ import (
 
 // Write returns specs as YAML, with one document for each spec. It writes every key, so that a later version with
 // different defaults reads the same specs. The deprecated hand_over is written only if it is in use. So is
-// contrl, which release 0.6 would reject.
+// contrl, which release 0.6 would reject. A key whose absence has a meaning stays absent.
 func Write(specs []Spec) ([]byte, error) {
 	var out bytes.Buffer
 	for i, s := range specs {
@@ -49,6 +49,12 @@ func Write(specs []Spec) ([]byte, error) {
 		text, err := yaml.MarshalWithOptions(document, yaml.IndentSequence(true), yaml.CustomMarshaler(quoted))
 		if err != nil {
 			return nil, fmt.Errorf("write spec %d: %w", i, err)
+		}
+		if s.Partner != nil && s.keepsState() {
+			text = bytes.Replace(text, []byte("\nstate: active\n"), []byte("\n"), 1)
+		}
+		if s.Partner != nil && s.keepsLegalHold() {
+			text = bytes.Replace(text, []byte("\n  legal_hold: false\n"), []byte("\n"), 1)
 		}
 		out.Write(text)
 		out.Write(guides)

@@ -107,6 +107,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 		field{"silence", d.silence(&s.Silence)},
 		field{"reading", d.reading(&s.Reading)},
 		field{"retention", d.retention(&s.Retention, windows)},
+		field{"legal_hold_reason", d.text(&s.LegalHoldReason, 500)},
 		field{"certificates", d.certificates(&s.Certificates, purposes)},
 		field{"http", d.http(&s.HTTP)},
 		field{"as2", d.as2(&s.AS2, overAS2)},

@@ -67,7 +67,8 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 	p := &partners.PartnerSpec{}
 	set := map[string]any{
 		".ID": "p1", ".Name": anyText(t, 200), ".State": oneOf("active", "paused"), ".Preset": oneOf("standard", "strict", "lenient", "edelivery", "van"), ".Organisation": oneOf("north", "0", "1.5"),
-		".Stage": oneOf("", "testing", "live"), ".AgreedTypes.Receive": some("810"), ".AgreedTypes.Send": some("ORDERS", "850"),
+		".LegalHoldReason": anyText(t, 200),
+		".Stage":           oneOf("", "testing", "live"), ".AgreedTypes.Receive": some("810"), ".AgreedTypes.Send": some("ORDERS", "850"),
 		".Identifiers": anyIdentifiers(t), ".SpeaksFor": some("other", "true", "007", "1e5"),
 		".Types": append(some("INVOIC", "DESADV", "856", "NULL"), "810"),
 		".Share": rapid.IntRange(1, 100).Draw(t, "share"), ".Rate": oneOf("off", "1/s", "600/min", "1000000/h"), ".Acceptance": oneOf("interchange", "message"), ".OnDrift": oneOf("reject", "hold"), ".OnDead": oneOf("hold", "refuse"),

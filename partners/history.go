@@ -172,8 +172,8 @@ type Left struct {
 	Certificates []string `json:"certificates_left_out,omitempty"`
 }
 
-// RestoreTx restores a partner's configuration from an earlier revision, as a new revision. It keeps the current
-// tokens and certificates, since a credential that was removed may have been compromised. If withCredentials is set,
+// RestoreTx restores a partner's configuration from an earlier revision, as a new revision. It keeps the current legal
+// hold, and the tokens and certificates, since a credential that was removed may have been compromised. If withCredentials is set,
 // tokens and certificates are restored too, except for tokens that have been revoked or now belong to another partner.
 func (s *Store) RestoreTx(ctx context.Context, tx pgx.Tx, partner string, number int32, withCredentials bool) (changes Changes, left Left, err error) {
 	spec, err := revisionOf(ctx, tx, partner, number)
@@ -202,6 +202,7 @@ func (s *Store) RestoreTx(ctx context.Context, tx pgx.Tx, partner string, number
 		}
 	}
 	spec.HTTP.Tokens, spec.Stage = tokens, present.Stage
+	spec.Retention.LegalHold, spec.LegalHoldReason = present.Retention.LegalHold, present.LegalHoldReason
 	if !withCredentials {
 		for _, c := range spec.Certificates {
 			if !slices.ContainsFunc(present.Certificates, func(o CertificateSpec) bool { return o.Certificate == c.Certificate }) {

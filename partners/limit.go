@@ -61,8 +61,9 @@ func (r RetentionSpec) LimitWarning() string {
 	}
 	text := fmt.Sprintf("with retention.at_most, a document that is sent again after %d days is not recognised as a duplicate "+
 		"and may get its former event ID, so consumers must forget IDs by then", r.AtMost)
+	text += "; audit entries are deleted then, except those of going live and of a legal hold on the partner"
 	if r.AtMost < defaultOriginals {
-		text += ", and original invoices are deleted then, even if the law requires you to keep them"
+		text += "; original invoices are deleted then, even if the law requires you to keep them"
 	}
 	return text
 }

@@ -187,7 +187,8 @@ func (d *document) spec(body ast.Node) *Spec {
 		if len(d.guideOrigins) > 0 {
 			spec.GuideOrigins = new(d.guideOrigins)
 		}
-		spec.InheritsFourEyes = !slices.ContainsFunc(entriesOf(body), func(e *ast.MappingValueNode) bool { return keyOf(e) == "four_eyes" })
+		spec.InheritsFourEyes = !hasKey(body, "four_eyes")
+		spec.OmitsState, spec.OmitsLegalHold = !hasKey(body, "state"), !hasKey(body, "retention", "legal_hold")
 	case strings.EqualFold(kind, "Guide"):
 		d.fault(tok, "kind", "a guide belongs to a partner: list the file under the partner's guides, or run `edigw partners guide set`")
 	case kind == "" && len(d.faults) == 0:

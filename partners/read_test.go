@@ -82,7 +82,7 @@ func TestRead(t *testing.T) {
 		got := specs(t, "small.yaml", "kind: Partner\nid: acme\norganisation: north\n")
 		want := partners.Defaults()
 		want.ID, want.Name, want.Organisation, want.Retention.Own = "acme", "acme", "north", []string{}
-		if diff := cmp.Diff([]partners.Spec{{Partner: &want, File: "small.yaml", Line: 1, InheritsFourEyes: true}}, got); diff != "" {
+		if diff := cmp.Diff([]partners.Spec{{Partner: &want, File: "small.yaml", Line: 1, InheritsFourEyes: true, OmitsState: true, OmitsLegalHold: true}}, got); diff != "" {
 			t.Error(diff)
 		}
 	})
@@ -138,7 +138,7 @@ func TestRead(t *testing.T) {
 				Errors: "fault", Token: "ski", Compression: "none", URL: "https://varied.example/as4", Reply: partners.AS4Service{"urn:varied:answers", "urn:varied:process", "Acknowledge"},
 				Properties: []partners.AS4Property{{"originalSender", "iso6523-actorid-upis", "0088:4012345000009"}, {"finalRecipient", "none", "Müller & Söhne"}},
 				Connection: &partners.Connection{User: "ap", PasswordSecret: "varied-as4"}},
-			Send: variedSend(), Route: variedRoute(),
+			Send: variedSend(), Route: variedRoute(), LegalHoldReason: "Tax audit",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
@@ -182,7 +182,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:199 partner small",
+			"testdata/varied.yaml:200 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

@@ -29,6 +29,9 @@ type Spec struct {
 	// InheritsFourEyes reports that the partner's document omits four_eyes, so the organisation's default applies.
 	InheritsFourEyes bool
 
+	// OmitsState and OmitsLegalHold report that the partner's document lacks these keys, so the current values are kept.
+	OmitsState, OmitsLegalHold bool
+
 	// GuideOrigins locates the partner's guides in error messages. It is a pointer so that a Spec is comparable.
 	GuideOrigins *guideset.Origins
 }
@@ -123,6 +126,9 @@ type PartnerSpec struct {
 	Send         *SendSpec         `yaml:"send,omitempty" json:"send,omitempty"` // nil if the partner has no send section
 
 	Route *RouteSpec `yaml:"route,omitempty" json:"route,omitempty"` // nil if the partner has no route section
+
+	// LegalHoldReason is stored outside Retention, because release 0.9 does not purge if that section has an unknown key.
+	LegalHoldReason string `yaml:"legal_hold_reason,omitempty" json:"legal_hold_reason,omitempty"`
 }
 
 // KnownDocument sets, for each document class, what happens when a known document number arrives with different

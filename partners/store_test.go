@@ -195,6 +195,9 @@ func TestApply(t *testing.T) {
 			if path == ".Stage" { // only going live changes it
 				continue
 			}
+			if path == ".LegalHoldReason" { // it ends with the hold
+				continue
+			}
 			if path == ".ID" || path == ".Organisation" || path == ".AS4.Profile" || // without a profile nothing else of AS4 is written
 				path == ".Retention.Class" || path == ".Retention.Own" { // and without a class nothing is its or the partner's own
 				continue
@@ -209,7 +212,7 @@ func TestApply(t *testing.T) {
 			}
 			revision++
 			fields := 1
-			if strings.HasSuffix(path, ".Connection") {
+			if strings.HasSuffix(path, ".Connection") || path == ".Retention.LegalHold" {
 				fields = 2
 			}
 			if path == ".Send" { // the whole section is removed

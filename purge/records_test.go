@@ -144,10 +144,10 @@ func TestAuditEntriesExpireByTheirOwnersPeriod(t *testing.T) {
 	r.configure("bolt", "retention: {records: 30d}")
 	r.purgeAfter(6 * day)
 	r.expect(left, "bolt both held user young")
-	r.configure("acme", "retention: {records: 30d, legal_hold: true}")
+	r.configure("acme", "retention: {records: 30d, legal_hold: true}, legal_hold_reason: audit")
 	r.purgeAfter(30 * day)
 	r.expect(left, "both held user young")
-	r.configure("acme", short)
+	r.configure("acme", "retention: {records: 30d, legal_hold: false}")
 	r.purgeAfter(8 * day)
 	r.expect(left, "held")
 }
@@ -161,6 +161,22 @@ func TestAuditEntriesExpireAtTheLimit(t *testing.T) {
 	r.audit("young", "acme", "{}")
 	r.purgeAfter(2 * day)
 	r.expect(`select subject from audit_entry`, "young")
+}
+
+func TestOnlyThePeriodForRecordsEndsTheEntriesOfGoingLiveAndOfAHold(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.configure("acme", "retention: {at_most: 30d, records: 100d}")
+	r.configure("bolt", "retention: {at_most: 30d}")
+	r.exec(`insert into audit_entry (entry_id, who, role, action, subject, partner_id, detail)
+		select gen_random_uuid(), 'anna', 'admin', action, partner, partner, '{}' from unnest(array['acme', 'bolt']) as partner, unnest(array[
+			'partner.go_live_requested', 'partner.went_live', 'legal_hold.partner_added', 'legal_hold.partner_ended', 'payload.read']) as action`)
+	const left = `select subject || ':' || count(*) from audit_entry group by subject`
+	r.purgeAfter(40 * day)
+	r.expect(left, "acme:4 bolt:4")
+	r.expect(overdue, "")
+	r.purgeAfter(61 * day)
+	r.expect(left, "bolt:4")
 }
 
 func TestEarlierSettingsExpireButStillLeadToAPredecessor(t *testing.T) {
@@ -236,7 +252,7 @@ func TestTheGatewaysOtherRecordsExpire(t *testing.T) {
 func TestExhibitsOfPurgedMessagesAreDeletedUnlessHeld(t *testing.T) {
 	r := newRig(t)
 	r.configure("acme", short)
-	r.configure("bolt", "retention: {legal_hold: true}")
+	r.configure("bolt", "retention: {legal_hold: true}, legal_hold_reason: audit")
 	r.exec(`insert into outbound_exhibit
 		select partner, gen_random_uuid(), 'content.header', sha256(''), '' from unnest('{acme,acme,bolt}'::text[]) as partner`)
 	r.purgeAfter(day)

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/projection/inventory"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/partners"
@@ -146,5 +147,5 @@ func expireAudit(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count
 	for _, id := range deliveries {
 		ids = append(ids, "delivery:"+id.String())
 	}
-	return accounts.ExpireAudit(ctx, tx, s, slices.Concat(messages, alerts, ids))
+	return accounts.ExpireAudit(ctx, tx, s, slices.Concat(messages, alerts, ids), inventory.OutlastsLimit)
 }

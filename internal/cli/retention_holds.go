@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -56,7 +57,7 @@ func changeHold(a *app, at connection, path, partner, messageID, reason string) 
 func printHolds(a *app, holds []dedup.LegalHold) error {
 	var rows [][]string
 	for _, h := range holds {
-		rows = append(rows, []string{h.Partner, display.Printable(h.MessageID), display.Time(h.At), display.Printable(h.By),
+		rows = append(rows, []string{h.Partner, cmp.Or(display.Printable(h.MessageID), "(all data)"), display.Time(h.At), display.Printable(h.By),
 			display.Printable(h.Reason)})
 	}
 	return a.table([]string{"PARTNER", "MESSAGE", "SINCE", "BY", "REASON"}, rows)

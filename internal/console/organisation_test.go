@@ -22,7 +22,7 @@ import (
 func TestOrganisationPageEditsIdentifiers(t *testing.T) {
 	t.Parallel()
 	d := deskAt(newRig(t))
-	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"3660"}, "approver": {"no"}})
+	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"4026"}, "approver": {"no"}})
 	const field = "organisation.identifiers"
 	typed := func(identifiers string) url.Values {
 		form := inputsOf(d.shown("/organisation", nil), "organisation")
@@ -58,7 +58,7 @@ func TestOrganisationPageEditsIdentifiers(t *testing.T) {
 	d.taken("/organisation", form)
 	d.taken("/organisation", typed("NORTH")) // a stored identifier needs no second confirmation
 	stored("[NORTH]")
-	if o := d.storedOrganisation("north").Configuration; o.FourEyes != "off" || o.Retention.Windows["originals"] != 3660 || o.Name != "North" {
+	if o := d.storedOrganisation("north").Configuration; o.FourEyes != "off" || o.Retention.Windows["originals"] != 4026 || o.Name != "North" {
 		t.Errorf("other settings changed: %+v", o)
 	}
 

@@ -160,6 +160,10 @@ func (d *partnersDraft) organisation() (string, error) {
 	if d.ourAS2Name = d.field(ourName); d.ourAS2Name == "" && i >= 0 && len(all[i].Configuration.AS2.Names) > 0 {
 		d.ourAS2Name = all[i].Configuration.AS2.Names[0]
 	}
+	needsApproval := i < 0 || all[i].Configuration.FourEyes != "off"
+	if d.field("stage") == partners.StageLive && needsApproval {
+		d.wrong("stage", say("partners.stage.needs_approval"))
+	}
 	if d.field("organisation") == "" {
 		d.checkIdentifiers("our.identifiers", nil)
 		if d.needs("our.id"); i >= 0 {

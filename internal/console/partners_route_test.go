@@ -39,7 +39,7 @@ func TestSettingsFormAndSheetCoverTheRoute(t *testing.T) {
 	save("fjord", route, "route.file_name", route.FileName, "route.headers", "X-A: 1: {type}\r\nX-B: 2", "route.as4.from_role", "Sender",
 		"route.as4.service", "urn:edi", "route.as4.action", "Deliver", "route.as4.encryption", "aes256-gcm", "send.by", "as4",
 		"route.as4.acknowledgements.service", "urn:acks", "route.as4.acknowledgements.action", "Ack")
-	d.shown("/partners/fjord/sheet", nil, "{type}-{id}.edi", "X-B: 2", "aes256-gcm", "urn:edi")
+	d.shown("/partners/fjord/sheet", nil, "{type}-{id}.edi", "X-B: [redacted]", "aes256-gcm", "urn:edi")
 
 	route.Headers, route.AS4.Acknowledgements = map[string]string{"X-B": "3"}, nil
 	save("fjord", route, "route.headers", "X-B: 3", "route.as4.acknowledgements.service", "")

@@ -95,7 +95,7 @@ func TestSetupAsksAboutPaymentChecksOnce(t *testing.T) {
 			t.Errorf("the answer %s is stored as %q", answer, o.PaymentChecks)
 		}
 	}
-	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"3660"}, "approver": {"yes"}, "our.payment_checks": {"off"}})
+	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"4026"}, "approver": {"yes"}, "our.payment_checks": {"off"}})
 	if o := d.storedOrganisation("north").Configuration; !o.ChecksPayments() {
 		t.Error("the setup switched an existing organisation, without a preview or approval")
 	}

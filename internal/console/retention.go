@@ -189,6 +189,9 @@ func (v *visit) retentionPatch(r retentionView) (patch map[string]any, named map
 		}
 	}
 	if hold, err := strconv.ParseBool(v.field("legal_hold")); err == nil && hold != r.Set.LegalHold {
+		if hold && v.field("legal_hold_reason") == "" {
+			return nil, nil, objection(http.StatusUnprocessableEntity, "retention.hold_needs_reason").About("legal_hold_reason")
+		}
 		patch["legal_hold"] = hold
 	}
 	if len(patch) == 0 {
@@ -271,6 +274,8 @@ func (v *visit) previewRetention() error {
 		p.Changes = append(p.Changes, retentionDifference{"legal_hold", wordOf("yes", r.Set.LegalHold), wordOf("yes", hold)})
 		if r.Set.LegalHold {
 			p.Delay = grace
+		} else {
+			p.Fields = append(p.Fields, "legal_hold_reason")
 		}
 	}
 	for _, change := range p.Changes {
@@ -297,7 +302,11 @@ func (v *visit) changeRetention() error {
 		return err
 	}
 	route := at("partners", r.Partner)
-	if _, err := ask[any](v, http.MethodPatch, route, map[string]any{"retention": patch}, "If-Match", apiserver.ETag(r.Revision)); err != nil {
+	settings := map[string]any{"retention": patch}
+	if patch["legal_hold"] == true {
+		settings["legal_hold_reason"] = v.field("legal_hold_reason")
+	}
+	if _, err := ask[any](v, http.MethodPatch, route, settings, "If-Match", apiserver.ETag(r.Revision)); err != nil {
 		return err
 	}
 	return v.done(route+"/retention", say("retention.saved"))

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -44,8 +43,14 @@ func (s setupView) Archive() int {
 func (s setupView) ChecksPayments() bool { return s.Configuration.ChecksPayments() }
 
 // ArchiveText describes the period for which originals are kept.
-func (s setupView) ArchiveText() string {
-	return archiveInWords(cmp.Or(s.Archive(), defaultArchiveYears*archiveYear))
+func (s setupView) ArchiveText() string { return archiveInWords(s.archiveInForce()) }
+
+// archiveInForce is like Archive, but applies the default.
+func (s setupView) archiveInForce() int {
+	if r := s.Configuration.Retention; r != nil && r.Windows["originals"] > 0 {
+		return s.Archive()
+	}
+	return max(s.Archive(), defaultArchiveYears*archiveYear)
 }
 
 // Approver returns the stored answer, "yes" or "no", or "" if the question has not been answered.
@@ -135,7 +140,7 @@ func (v *visit) setupSave() error {
 	switch {
 	case err != nil || !slices.ContainsFunc(s.Periods(), func(p archivePeriod) bool { return p.Days == v.field("archive") }):
 		d.wrong("archive", say("partners.needed"))
-	case days < s.Archive() && len(s.Partners) > 0: // this page has no preview of the purge
+	case days < s.archiveInForce() && len(s.Partners) > 0: // this page has no preview of the purge
 		d.wrong("archive", say("setup.archive.shorter"))
 	}
 	fourEyes, answered := map[string]string{"yes": "invoices", "no": "off"}[v.field("approver")]

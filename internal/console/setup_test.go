@@ -38,24 +38,27 @@ func TestSetupAppliesItsAnswersToExistingPartners(t *testing.T) {
 	if got := d.refusedFields("/setup", answer("7", "", "")); got != "archive approver approver" {
 		t.Errorf("invalid answers mark %q", got)
 	}
-	d.taken("/setup", answer("3660", "no", ""))
+	if got := d.refusedFields("/setup", answer("732", "no", "")); got != "archive" {
+		t.Errorf("a period that is shorter than the default marks %q", got)
+	}
+	d.taken("/setup", answer("4392", "no", ""))
 	var kept api.PartnerRetention
 	d.Get(accounts.Admin, "/partners/bolt/retention", &kept)
-	if r := kept.Set; r.Originals != 3660 || r.Payloads != 90 || kept.Deletion != nil {
-		t.Errorf("retention is %+v, want 3660 days for originals and the default for payloads", kept)
+	if r := kept.Set; r.Originals != 4392 || r.Payloads != 90 || kept.Deletion != nil {
+		t.Errorf("retention is %+v, want 4392 days for originals and the default for payloads", kept)
 	}
 	if got := d.storedPartner("bolt").Policy.FourEyes; got != "invoices" {
 		t.Errorf("four_eyes of an existing partner became %q without being asked for", got)
 	}
-	d.taken("/setup", answer("3660", "no", "true"))
+	d.taken("/setup", answer("4392", "no", "true"))
 	if got := d.storedPartner("bolt").Policy.FourEyes; got != "off" {
 		t.Errorf("four_eyes is %q, want off", got)
 	}
-	d.shown("/setup", nil, `value="3660" selected`, `value="no" required checked`)
+	d.shown("/setup", nil, `value="4392" selected`, `value="no" required checked`)
 	if got := d.refusedFields("/setup", answer("90", "no", "")); got != "archive" {
 		t.Errorf("a shorter period marks %q", got)
 	}
-	if d.Get(accounts.Admin, "/partners/bolt/retention", &kept); kept.Set.Originals != 3660 {
+	if d.Get(accounts.Admin, "/partners/bolt/retention", &kept); kept.Set.Originals != 4392 {
 		t.Errorf("originals are kept for %s", kept.Set.Originals)
 	}
 
@@ -83,7 +86,7 @@ func TestEarlyDeletionOfOriginalsIsShown(t *testing.T) {
 			t.Errorf("%s warns of the default", path)
 		}
 	}
-	d.taken("/setup", url.Values{"organisation": {"north"}, "archive": {"366"}, "approver": {"no"}})
+	d.MustApply("{kind: Organisation, id: north, retention: {originals: 366d}}")
 	d.shown("/retention", nil, `id="early-deletions"`, "366 days")
 	d.shown("/partners/bolt/retention", nil, `id="early-deletion"`, "366 days")
 	d.shown("/retention/partners", nil, "\"Archived originals\">11 years<", `data-label="Payloads">90 days<`) // in the grace period

@@ -90,6 +90,9 @@ func (s *Admin) Apply(ctx context.Context, by accounts.Identity, text []byte, on
 		if err != nil {
 			return nil, err
 		}
+		if err := s.auditLegalHolds(ctx, tx, by, changes); err != nil {
+			return nil, err
+		}
 		detail := map[string]any{"changes": changes}
 		marked, err := s.partners.ManageTx(ctx, tx, specs, managedBy)
 		if len(marked) > 0 {
@@ -105,9 +108,34 @@ func (s *Admin) patchPartner(ctx context.Context, by accounts.Identity, partner 
 	err = s.audited(ctx, by, accounts.Entry{Action: "partner.changed", Subject: "configuration", Partner: partner},
 		func(tx pgx.Tx) (any, error) {
 			changes, err = s.partners.As(by.Person).PatchTx(ctx, tx, partner, revision, patch)
-			return map[string]any{"changes": changes}, err
+			if err != nil {
+				return nil, err
+			}
+			return map[string]any{"changes": changes}, s.auditLegalHolds(ctx, tx, by, changes)
 		})
 	return changes, err
+}
+
+// auditLegalHolds writes an entry of its own for each hold on a whole partner that the changes place or release.
+func (s *Admin) auditLegalHolds(ctx context.Context, tx pgx.Tx, by accounts.Identity, changes partners.Changes) error {
+	for _, change := range changes {
+		placed, released, reason := change.LegalHold()
+		if !placed && !released {
+			continue
+		}
+		detail, err := json.Marshal(map[string]string{"reason": reason})
+		if err != nil {
+			return err
+		}
+		e := accounts.Entry{Who: by.Person, Role: by.Role, Action: "legal_hold.partner_added", Subject: change.ID, Partner: change.ID, Detail: detail}
+		if released {
+			e.Action = "legal_hold.partner_ended"
+		}
+		if err := s.accounts.Audit(ctx, tx, e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Admin) restorePartner(ctx context.Context, by accounts.Identity, partner string, revision int32,

@@ -46,7 +46,7 @@ func TestRestoreKeepsRetentionAndIgnoresAnUndoneRestriction(t *testing.T) {
 	s := newSite(t, 2)
 	s.patch(`{"retention": {"documents": {"invoice": "800d"}}}`)
 	backup := s.backup()
-	s.patch(`{"price_tolerance": "1%", "retention": {"legal_hold": true, "payloads": "200d", "documents": {"invoice": "off"}}}`)
+	s.patch(`{"price_tolerance": "1%", "legal_hold_reason": "audit", "retention": {"legal_hold": true, "payloads": "200d", "documents": {"invoice": "off"}}}`)
 	s.patch(`{"price_tolerance": "3%"}`)
 	s.post("/retention/pause", `{"reason": "audit"}`)
 	s.restore(backup)

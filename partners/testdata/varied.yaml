@@ -16,6 +16,7 @@ kind: Partner
 id: varied
 name: Varied & Söhne
 state: paused
+legal_hold_reason: Tax audit
 preset: van
 stage: testing
 agreed_types: {receive: [INVOIC], send: [ORDERS, 850]}

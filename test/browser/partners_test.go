@@ -45,8 +45,11 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
 	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
+	b.sees("going live needs a second approver")
+	b.submit("#partner", "stage", "testing")
 	b.sees("Token for Muster Kaffee & Söhne")
 	b.look("partner-token")
+	s.goLiveAlone("muster-kaffee")
 	token, invoice := b.text("#secret code"), sample(t, "invoice.edi", "4711", "RE-20931")
 	s.tokens["muster-kaffee"] = token
 
@@ -87,6 +90,13 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.submit("#issue", "label", "second", "days", "365")
 	s.tokens["muster-kaffee"] = b.text("#secret code")
 	s.send("muster-kaffee", invoice, http.StatusOK)
+}
+
+// goLiveAlone switches off dual approval for the organisation and one partner, and takes that partner live.
+func (s *site) goLiveAlone(partner string) {
+	s.command("partners", "set", "--organisation", "nordhandel", "four_eyes=off")
+	s.command("partners", "set", partner, "four_eyes=off")
+	s.api("POST", "/partners/"+partner+"/go-live", `{"reason": "Tested elsewhere"}`, nil)
 }
 
 // partnersSecured makes partners for AS2 and AS4, and changes a certificate.
@@ -183,7 +193,7 @@ func partnersChanged(t *testing.T, s *site, b *browser) {
 	b.sees("Report silence after: must be")
 	b.look("partner-settings")
 	b.submit("#settings", "silence", "72h")
-	s.api("PATCH", "/partners/muster-kaffee", `{"share": 40}`, nil, "If-Match", `"4"`)
+	s.api("PATCH", "/partners/muster-kaffee", `{"share": 40}`, nil, "If-Match", `"6"`)
 	b.submit("#settings", "name", "Too late")
 	b.sees("Someone changed this partner")
 

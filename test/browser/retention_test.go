@@ -108,9 +108,9 @@ func retentionTour(t *testing.T) {
 
 	b.open("/retention/holds")
 	b.errand("tbody", "The audit is over")
-	b.sees("No individual message is under a legal hold")
+	b.sees("No message or partner is under a legal hold")
 	b.open("/partners/muster-kaffee/retention")
-	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
+	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true", "legal_hold_reason", "Tax audit")
 	b.submit("#confirm")
 	b.sees("last delivery of a message. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
 

@@ -79,8 +79,8 @@ func TestPausedPartnerIsAskedToRetry(t *testing.T) {
 				if n := r.count(`select (select count(*) from inbox) + (select count(*) from acknowledgement)`); n != 0 {
 					t.Errorf("%d keys or responses are stored", n)
 				}
-				r.settings(hub)
-				r.apply(supplier)
+				r.settings(hub + "state: active\n")
+				r.apply(supplier + "state: active\n")
 				if _, _, body := over.send(r, c.payload); !strings.Contains(body, over.positive) || r.count(`select count(*) from document`) != c.documents {
 					t.Errorf("after resuming: %s", body)
 				}

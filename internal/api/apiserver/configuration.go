@@ -132,6 +132,7 @@ func (c *call) asOfRevision(export []byte) ([]byte, error) {
 	}
 	now := specs[len(specs)-1].Partner // behind its organisation
 	then.HTTP.Tokens, then.Certificates = now.HTTP.Tokens, now.Certificates
+	then.Retention.LegalHold, then.LegalHoldReason = now.Retention.LegalHold, now.LegalHoldReason
 	return partners.Write([]partners.Spec{{Partner: then}})
 }
 

@@ -1,9 +1,11 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/accounts"
@@ -18,8 +20,9 @@ import (
 var retentionRoutes = []Route{{
 	Method: http.MethodGet, Path: "/retention/holds", Role: accounts.Viewer, amounts: noAmounts,
 	id: "listLegalHolds", do: (*call).listLegalHolds, Query: holdFilters,
-	summary:  "List messages under a legal hold",
-	response: ok[api.Page[dedup.LegalHold]]("A page of holds"),
+	summary:     "List the legal holds on messages and on whole partners",
+	description: "A hold on a whole partner has an empty message_id. It is the partner's setting retention.legal_hold.",
+	response:    ok[api.Page[dedup.LegalHold]]("A page of holds"),
 }, {
 	Method: http.MethodPost, Path: "/retention/holds", Role: accounts.Admin, amounts: noAmounts,
 	id: "addLegalHold", do: (*call).addLegalHold,
@@ -56,14 +59,32 @@ var retentionRoutes = []Route{{
 
 var holdFilters = append([]Parameter{partnerFilter}, paging...)
 
-// listLegalHolds lists messages that a person keeps from being purged.
+// listLegalHolds lists the messages and partners that are exempt from the purge.
 func (c *call) listLegalHolds() error {
 	var after dedup.Ref
 	after.Partner, after.ID, _ = strings.Cut(c.cursor, "\t")
-	list, err := c.api.Inbox.LegalHolds(c.ctx(), c.text["partner"], after, c.limit+1)
+	return c.replyHolds(c.text["partner"], after)
+}
+
+// replyHolds sends the page of holds after a key. A hold on a whole partner has no message ID, and so comes first.
+func (c *call) replyHolds(partner string, after dedup.Ref) error {
+	list, err := c.api.Inbox.LegalHolds(c.ctx(), partner, after, c.limit+1)
 	if err != nil {
 		return err
 	}
+	whole, err := c.api.Partners.LegalHolds(c.ctx())
+	if err != nil {
+		return err
+	}
+	for _, h := range whole {
+		if h.Partner > after.Partner && (partner == "" || h.Partner == partner) {
+			list = append(list, dedup.LegalHold{Partner: h.Partner, Reason: h.Reason, By: h.By, At: h.At})
+		}
+	}
+	slices.SortFunc(list, func(a, b dedup.LegalHold) int {
+		return cmp.Or(cmp.Compare(a.Partner, b.Partner), cmp.Compare(a.MessageID, b.MessageID))
+	})
+	list = list[:min(len(list), c.limit+1)]
 	return c.reply(http.StatusOK, pageOf(&c.query, list, func(h dedup.LegalHold) string { return h.Partner + "\t" + h.MessageID }))
 }
 
@@ -113,11 +134,7 @@ func (c *call) holdsOr(err error, partner string) error {
 	case err != nil:
 		return err
 	}
-	list, err := c.api.Inbox.LegalHolds(c.ctx(), partner, dedup.Ref{}, c.limit+1)
-	if err != nil {
-		return err
-	}
-	return c.reply(http.StatusOK, pageOf(&c.query, list, func(h dedup.LegalHold) string { return h.Partner + "\t" + h.MessageID }))
+	return c.replyHolds(partner, dedup.Ref{})
 }
 
 // showRetention gives a partner's windows, with their origin and what is in force.

@@ -18,23 +18,30 @@ import (
 
 // LostUpdates compares the changes that applying specs would make with the revisions made since the specs were
 // exported. It describes the changes that would revert another user's change, and those to a value that both changed.
+// A file that is not known to be based on the paused or held partner also reverts a change if it ends that state.
 func LostUpdates(ctx context.Context, c *client.Client, specs []partners.Spec, changes partners.Changes) (undone, conflicts []string, err error) {
 	for _, ch := range changes {
 		i := slices.IndexFunc(specs, func(s partners.Spec) bool {
-			return s.Revision > 0 && s.Revision < ch.Revision-1 &&
-				(ch.Kind == "Partner" && s.Partner != nil && s.Partner.ID == ch.ID || ch.Kind == "Organisation" &&
-					s.Organisation != nil && s.Organisation.ID == ch.ID)
+			return ch.Kind == "Partner" && s.Partner != nil && s.Partner.ID == ch.ID ||
+				ch.Kind == "Organisation" && s.Organisation != nil && s.Organisation.ID == ch.ID
 		})
 		if i < 0 {
 			continue
 		}
-		since, err := revisionsSince(ctx, c, ch.Kind, ch.ID, specs[i])
+		isOutdated := specs[i].Revision < ch.Revision-1
+		if !isOutdated && !slices.ContainsFunc(ch.Fields, partners.FieldChange.EndsSafeguard) {
+			continue
+		}
+		since, based, err := revisionsSince(ctx, c, ch.Kind, ch.ID, specs[i])
 		if err != nil {
 			return nil, nil, err
 		}
 		for _, f := range ch.Fields {
 			first, last := changesTo(since, f.Key)
 			if last == nil {
+				if !based && f.EndsSafeguard() {
+					undone = append(undone, fmt.Sprintf("partner %s: %s (to keep the current value, remove this key from the file)", ch.ID, f))
+				}
 				continue
 			}
 			line := fmt.Sprintf("%s %s: %s (changed in revision %d by %s at %s; the file is based on revision %d)",
@@ -49,31 +56,34 @@ func LostUpdates(ctx context.Context, c *client.Client, specs []partners.Spec, c
 	return undone, conflicts, nil
 }
 
-// revisionsSince returns the revisions after the one that a spec was exported from, newest first. It returns none if
-// that revision is from another gateway or has been purged.
-func revisionsSince(ctx context.Context, c *client.Client, kind, id string, of partners.Spec) ([]partners.Revision, error) {
+// revisionsSince returns the revisions after the one that a spec was exported from, newest first. based is false if the
+// spec names no revision, or one that is from another gateway or has been purged.
+func revisionsSince(ctx context.Context, c *client.Client, kind, id string, of partners.Spec,
+) (since []partners.Revision, based bool, err error) {
+	if of.Revision == 0 {
+		return nil, false, nil
+	}
 	path := "/partners/"
 	if kind == "Organisation" {
 		path = "/organisations/"
 	}
-	var since []partners.Revision
 	for query := (url.Values{}); ; {
 		var page api.Page[partners.Revision]
 		if _, err := c.Call(ctx, http.MethodGet, path+url.PathEscape(id)+"/revisions", query, nil,
 			&page); err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		for _, r := range page.Items {
 			switch {
 			case r.Number == of.Revision && r.Applied.Equal(of.Applied):
-				return since, nil
+				return since, true, nil
 			case r.Number <= of.Revision:
-				return nil, nil
+				return nil, false, nil
 			}
 			since = append(since, r)
 		}
 		if page.Next == "" {
-			return nil, nil
+			return nil, false, nil
 		}
 		query.Set("cursor", page.Next)
 	}

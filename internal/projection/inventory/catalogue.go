@@ -185,7 +185,8 @@ var operations = slices.Concat(
 	ownedBy("internal/projection/conversion", exemptAs(gatewayState, "conversion")),
 	ownedBy("accounts", []Rule{
 		{Table: "audit_entry", Kind: AuditEntries, Period: setting("records"), Dated: "t.at", Delays: auditDelays,
-			Suspects: withLegalHold},
+			Where: "not " + OutlastsLimit, Suspects: withLegalHold},
+		{Table: "audit_entry", Kind: AuditEntries, Where: OutlastsLimit, Dated: "t.at"},
 		{Table: "audit_entry", Partner: changesPartner, Kind: AuditEntries, Period: setting("records"), Dated: "t.at",
 			Delays: []Delay{{SharedRecord, changesOthers}}, Suspects: withSharedChange},
 	},

@@ -101,6 +101,12 @@ var payloadDelays = func() []Delay {
 	return delays
 }()
 
+// OutlastsLimit is a condition on the audit entry t. It selects the entries that prove who took a partner live or placed it
+// under legal hold. These belong with the partner's settings, so retention.records ends them, but retention.at_most does not.
+const OutlastsLimit = `(t.action in ('partner.go_live_requested', 'partner.went_live', 'legal_hold.partner_added', 'legal_hold.partner_ended')
+	and exists (select from partner p where p.partner_id = t.partner_id and p.spec #>> '{retention,at_most}' is not null
+		and (t.at < now() - rtrim(p.spec #>> '{retention,records}', 'd')::integer * interval '24 hours') is not true))`
+
 // auditDelays covers the entries about a message under legal hold, its deliveries, drifts and documents.
 var auditDelays = []Delay{{LegalHold, `t.subject in (
 	select h.message_id from legal_hold h where h.partner_id = $1

@@ -147,6 +147,8 @@ var rules = map[string]rule{
 	"queue.assigned":               undecided,
 	"source.mail_proposed":         undecided,
 	"import.started":               partOfAnother,
+	"legal_hold.partner_added":     partOfAnother,
+	"legal_hold.partner_ended":     partOfAnother,
 	"payment.confirmed":            partOfAnother,
 	"supplier.accounts_changed":    partOfAnother,
 	"drift.settled":                askedAgain,

@@ -25,7 +25,7 @@ func TestPausedSupplierDoesNotBlockThePartitionOfItsHub(t *testing.T) {
 	equal(t, "dead letters", []string{"0 partner-paused"}, r.consume(env, invoiceOfCalm(0), invoice(1)).dead)
 	equal(t, "kept", []string{source.ReasonPartnerPaused}, r.column(`select reason from source_record`))
 
-	r.applyPartners(strings.Replace(hubOfCalm, "state: paused\n", "", 1))
+	r.applyPartners(strings.Replace(hubOfCalm, "state: paused\n", "state: active\n", 1))
 	r.consume(env, invoiceOfCalm(0))
 	equal(t, "posted", []string{number(1), number(0)}, r.posted())
 }
@@ -50,7 +50,7 @@ func TestFilesAndEmailsOfAPausedPartnerStayInTheSource(t *testing.T) {
 	}
 	equal(t, "kept", []string{"0"}, r.column(`select count(*)::text from source_record`))
 
-	r.applyPartners(strings.Replace(hubOfCalm, "state: paused\n", "", 1))
+	r.applyPartners(strings.Replace(hubOfCalm, "state: paused\n", "state: active\n", 1))
 	r.check(errors.Join(attempts()...))
 	equal(t, "posted", []string{number(0), number(1), number(2)}, r.posted())
 }

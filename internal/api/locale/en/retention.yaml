@@ -22,15 +22,17 @@ retention.grace.one: "The purge continues to use the old values for a grace peri
 retention.grace.other: "The purge continues to use the old values for a grace period of at least {0} days. During that time, you can undo the change without losing data."
 retention.held: "A legal hold is in force: this partner's messages, documents and records are not purged."
 retention.hint: Enter days, such as 400, or years, such as 11y. Leave a field empty to use the inherited value. Type “off” to keep documents or lasting records forever.
+retention.hold_needs_reason: Enter the reason for the legal hold.
+retention.hold_reason: Reason for the legal hold
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on
 retention.more: Other periods, retention class and legal hold
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
-retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate and may get its former event ID, so consumers must forget IDs by then."
+retention.limit_warning: "A document that is sent again after {0} is not recognised as a duplicate and may get its former event ID, so consumers must forget IDs by then. Audit entries are deleted at that age too, except those of going live and of a legal hold on the partner."
 retention.means.acknowledgements: The stored responses that are sent again when a retry arrives.
-retention.means.at_most: Everything about this partner is deleted at this age, even if another period is longer.
+retention.means.at_most: Everything about this partner is deleted at this age, even if another period is longer. Only the audit entries of going live and of a legal hold on the partner remain.
 retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.
 retention.means.dedup_window: How long retries are recognised after the last delivery of a message.
 retention.means.deliveries: The journal entry recorded for each delivery.
@@ -82,7 +84,7 @@ retention.window.legal_hold: Legal hold
 retention.window.originals: Archived originals
 retention.window.payloads: Payloads
 retention.window.quarantine: Quarantine
-retention.window.records: Lasting records
+retention.window.records: Audit entries and other records
 retention.window.retry_window: Retry window
 retention.window.reuse_after: Reference reuse
 retention.would: Data due to be purged under the new periods
@@ -163,7 +165,7 @@ purge.kind.originals: Archived originals
 purge.kind.payloads: Payloads
 purge.kind.outbound_content: Content of sent messages
 purge.kind.outbound_messages: Sent messages
-purge.kind.records: Lasting records
+purge.kind.records: Audit entries and other records
 purge.kind.sent_acknowledgements: Sent acknowledgements
 purge.kind.variants: Variants
 purge.no_runs: The purge has not run yet.
@@ -229,7 +231,8 @@ purge.would: Would be removed
 
 holds.add: Place a legal hold on a message
 holds.add.done: The message is under a legal hold.
-holds.empty: No individual message is under a legal hold. A hold on all of a partner's data is shown with that partner's retention periods.
+holds.empty: No message or partner is under a legal hold.
+holds.whole_partner: All of the partner's data
 holds.end: Release
 holds.end.done: The hold has been released. The message will be purged when its retention period ends.
 holds.end.why: Reason for releasing the hold (the next purge may then remove the message)

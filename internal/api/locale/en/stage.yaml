@@ -75,7 +75,8 @@ partners.stage.marked: "{0} (testing)"
 partners.stage.choice.testing: Test first
 partners.stage.choice.live: Live at once
 partners.stage.means.testing: Everything exchanged is test data until you choose Go live. No document reaches your own systems.
-partners.stage.means.live: Its first invoice is a real one. A live partner cannot return to testing.
+partners.stage.means.live: Its first invoice is a real one. A live partner cannot return to testing. Available only if your organisation has no second approver.
+partners.stage.needs_approval: going live needs a second approver. Choose “Test first” and then “Go live”, or answer in Setup that there is no second approver
 partners.group.stage: Testing and agreed documents
 partners.field.stage: Stage
 partners.field.agreed_types.receive: The partner sends us

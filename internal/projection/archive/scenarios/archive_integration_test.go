@@ -156,7 +156,7 @@ func TestLegalHoldsKeepOnlyTheirOriginals(t *testing.T) {
 	r.days(100)
 	r.purge()
 	r.expect(true, held, other)
-	r.configure(periods)
+	r.configure(periods + ", legal_hold: false")
 	r.days(8)
 	r.purge()
 	r.expect(true, held)

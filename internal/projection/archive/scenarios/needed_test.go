@@ -68,7 +68,7 @@ var reasonsToKeep = []struct {
 		func(s *subject) { s.expect(true, s.original); s.change(dedup.Release(s.Ref)) }},
 	{"partner-hold", "", inventory.LegalHold, everyTable,
 		func(s *subject) { s.receive(); s.apply(", legal_hold: true") },
-		func(s *subject) { s.expect(true, s.original); s.apply("") }},
+		func(s *subject) { s.expect(true, s.original); s.apply(", legal_hold: false") }},
 	{"open-drift", "four_eyes: off", inventory.OpenDrift, "payload document inbox",
 		func(s *subject) { s.receive(); s.drift() }, (*subject).replace},
 	{"dead-letter", "", inventory.DeadMessage, "payload inbox", (*subject).receiveDead, (*subject).replay},
@@ -307,6 +307,7 @@ id: %s
 organisation: north
 identifiers: [{qualifier: ZZ, id: %[1]s}]
 retention: {%s%s}
+legal_hold_reason: audit
 %s`, s.Partner, s.retention, moreRetention, s.settings))
 	s.must(err)
 	s.change(func(ctx context.Context, tx pgx.Tx) error {

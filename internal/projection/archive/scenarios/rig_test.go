@@ -94,6 +94,7 @@ kind: Partner
 id: acme
 organisation: north
 identifiers: [{qualifier: "14", id: "9520001000010"}]
+legal_hold_reason: audit
 `+retention))
 	r.must(err)
 	r.change(func(ctx context.Context, tx pgx.Tx) error {
