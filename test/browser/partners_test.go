@@ -268,7 +268,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.look("partner-read-only")
 	b.open("/partners/fjord/yaml")
 	b.lacks("kind: Organisation")
-	b.submit("#yaml", "yaml", "kind: Organisation\nid: nordhandel\n")
+	b.submit("#yaml", "yaml", "kind: Organisation\nid: nordhandel\nas2: {names: [NORDHANDEL]}\n")
 	b.sees("nordhandel is managed in a file")
 
 	b.open("/partners/papierwerk")
