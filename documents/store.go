@@ -72,10 +72,13 @@ const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.numb
   d.line_count, d.package_count, d.message_id, d.epoch, encode(d.message_sha256, 'hex'), d.message_reference, d.message_index,
   ` + timeColumns + `, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note,
   coalesce(d.report_number, ''), d.as4,
-  coalesce(d.erp_key, d.document_id), case when d.type_code in (` + selfBilledTypes + `) then d.detail -> 'findings' end`
+  coalesce(d.erp_key, d.document_id), case when d.type_code in (` + selfBilledTypes + `, ` + reversalTypes + `) then d.detail -> 'findings' end`
 
-// selfBilledTypes are the types whose effect depends on their findings. The detail of other types is not read for it.
-const selfBilledTypes = `'261', '389', '471', '473', '500', '501', '502', '527'`
+// The types whose effect depends on their findings. The detail of other types is not read for it.
+const (
+	selfBilledTypes = `'261', '389', '471', '473', '500', '501', '502', '527'`
+	reversalTypes   = `'457', 'Z25'`
+)
 
 // listedColumns are read by scanListed.
 const listedColumns = storedColumns + `, jsonb_path_query_array(d.detail, '$.findings[*].severity')`

@@ -37,6 +37,9 @@ type RolesSpec struct {
 	Quantities Roles `yaml:"quantities" json:"quantities"`
 	Prices     Roles `yaml:"prices" json:"prices"`
 	Texts      Roles `yaml:"texts" json:"texts"`
+
+	Types     Roles `yaml:"types,omitempty" json:"types,omitempty"`
+	Functions Roles `yaml:"functions,omitempty" json:"functions,omitempty"`
 }
 
 // Roles maps a qualifier to a role name from package roles.
@@ -47,6 +50,7 @@ func (s *RolesSpec) of(k roles.Kind) *Roles {
 	return [...]*Roles{
 		roles.Parties: &s.Parties, roles.References: &s.References, roles.Dates: &s.Dates, roles.Amounts: &s.Amounts,
 		roles.Totals: &s.Totals, roles.Quantities: &s.Quantities, roles.Prices: &s.Prices, roles.Texts: &s.Texts,
+		roles.Types: &s.Types, roles.Functions: &s.Functions,
 	}[k]
 }
 

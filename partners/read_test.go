@@ -111,7 +111,7 @@ func TestRead(t *testing.T) {
 			Documents: partners.DocumentsSpec{Profile: "retail-x12", OptIn: []string{"order"}, RequireOrder: true, Roles: partners.RolesSpec{
 				Parties: partners.Roles{"CN": "none"}, References: partners.Roles{"ON": "customer_reference"}, Dates: partners.Roles{"10E": "best_before"},
 				Amounts: partners.Roles{"66": "line_net"}, Totals: partners.Roles{"128": "tax_inclusive"}, Quantities: partners.Roles{"1": "ordered"},
-				Prices: partners.Roles{"AAE": "net"}, Texts: partners.Roles{"ZZZ": "note"}}},
+				Prices: partners.Roles{"AAE": "net"}, Texts: partners.Roles{"ZZZ": "note"}, Types: partners.Roles{"ME": "invoice"}, Functions: partners.Roles{"55": "original"}}},
 			Guides:     map[string]string{"810": "kind: Guide\nmessage: 810\n"},
 			Processing: partners.Processing{"INVOIC": "deferred"}, HandOver: "folder", Silence: 72, PriceTolerance: 50, QuantityTolerance: 500, AmountTolerance: 20,
 			Reading: partners.ReadingSpec{Charset: "UTF-8", DefaultCharset: "ISO-8859-15", ByteOrderMark: "refuse", BlankLines: "refuse",
@@ -182,7 +182,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:200 partner small",
+			"testdata/varied.yaml:202 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

@@ -25,6 +25,8 @@ const (
 	Quantities             // QTY 6063; QTY01
 	Prices                 // PRI 5125; CTP02
 	Texts                  // FTX 4451; NTE01
+	Types                  // BGM 1001 of an invoice; BIG07. Only settings and guides have entries.
+	Functions              // BGM 1225; X12 element 353. Likewise.
 	kinds
 )
 

@@ -169,6 +169,21 @@ var Lists = [kinds]List{
 		{"attribute", "item attribute, BT-160, BT-161"},
 		{"specification", "BT-23, BT-24"},
 	}},
+	{Types, "types", "BGM 1001 of an invoice", "BIG07", []Word{
+		{"invoice", "read as type 380"},
+		{"credit_note", "read as type 381"},
+		{"debit_note", "read as type 383"},
+		{"corrected_invoice", "read as type 384"},
+		{"self_billed", "read as type 389"},
+		{"pro_forma", "read as type 325"},
+	}},
+	{Functions, "functions", "BGM 1225", "BIG08, BSN01, BEG01", []Word{
+		{"original", "read as function 9"},
+		{"replacement", "read as function 5"},
+		{"cancellation", "read as function 1"},
+		{"copy", "read as function 7"},
+		{"provisional", "read as function 46"},
+	}},
 }
 
 // None is the setting that removes a qualifier's role.

@@ -63,6 +63,8 @@ documents:
     quantities: {1: ordered}
     prices: {AAE: net}
     texts: {ZZZ: note}
+    types: {ME: invoice}
+    functions: {55: original}
 functional_acknowledgement: 999
 ta1: always
 contrl: requested

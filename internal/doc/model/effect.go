@@ -1,6 +1,7 @@
 package model
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -45,7 +46,36 @@ func doubtsSelfBilling(f Finding) bool { return f.Code == CodeSelfBilled && f.Se
 
 // IsSelfBilled reports whether d is an invoice that the buyer issued to the seller.
 func IsSelfBilled(d *Document) bool {
-	return msgtype.MeaningOf(d.TypeCode).Is(msgtype.SelfBilled) && msgtype.ClassOf(d.Class).Payable
+	return MeaningOf(d).Is(msgtype.SelfBilled) && msgtype.ClassOf(d.Class).Payable
+}
+
+// bookedTotal returns the total to which the effect applies.
+func bookedTotal(d *Document) Number {
+	if d.Totals.Payable.Valid() {
+		return d.Totals.Payable
+	}
+	return d.Totals.TaxInclusive
+}
+
+// bdewInvoice matches the MessageType of the German energy market's INVOIC, such as "INVOIC D.06A 2.8e".
+var bdewInvoice = regexp.MustCompile(`^INVOIC D\.06A \d\.\d`)
+
+// MeaningOf returns the meaning of an invoice's type. BDEW reverses an invoice by negating all its amounts, so such a
+// reversal has the meaning of its original. A reversal that was stored with the finding type-unknown keeps its effect.
+func MeaningOf(d *Document) msgtype.Meaning {
+	m := msgtype.MeaningOf(d.TypeCode)
+	if m.Effect != msgtype.Unknown || FormatOf(d.MessageType) != FormatEDIFACT {
+		return m
+	}
+	reported := slices.ContainsFunc(d.Detail.Findings, func(f Finding) bool { return f.Code == "type-unknown" })
+	negatesRefund := d.Totals.TaxInclusive.Sign() < 0 && !reported // more had been prepaid than was billed
+	switch {
+	case d.TypeCode == "457" && (bookedTotal(d).Sign() < 0 || negatesRefund):
+		m.Effect = msgtype.Debit
+	case d.TypeCode == "Z25" && !reported && bdewInvoice.MatchString(d.MessageType):
+		m = msgtype.Meaning{Name: "reversal of a self-billed invoice", Effect: msgtype.Debit, Traits: msgtype.SelfBilled}
+	}
+	return m
 }
 
 // EffectOfType returns the effect on the buyer that the type and the total of an invoice imply, whoever receives it and
@@ -54,17 +84,10 @@ func EffectOfType(d *Document) msgtype.Effect {
 	if !msgtype.ClassOf(d.Class).Payable {
 		return ""
 	}
-	total := d.Totals.Payable
-	if !total.Valid() {
-		total = d.Totals.TaxInclusive
-	}
-	effect := msgtype.EffectOf(d.TypeCode)
+	effect := MeaningOf(d).Effect
 	switch format := FormatOf(d.MessageType); {
-	case total.Sign() >= 0:
+	case bookedTotal(d).Sign() >= 0:
 	case effect == msgtype.Debit:
-		effect = msgtype.Credit
-	case d.TypeCode == "457" && format == FormatEDIFACT:
-		// BDEW reverses an invoice by negating its amounts, so the type's name and the sign agree.
 		effect = msgtype.Credit
 	case effect == msgtype.Credit && format.IsXML():
 		// In EN 16931 this is a debit, but many senders mean a credit, as they do in EDIFACT and X12.

@@ -56,6 +56,7 @@ func (m *reader) ciiHead() {
 		context.Child("BusinessProcessSpecifiedDocumentContextParameter", "ID"))
 	code := m.One(e, "TypeCode")
 	d.TypeCode = m.Take(code)
+	m.ApplyTypeRole(d.TypeCode)
 	m.CheckType(cmp.Or(code, e, m.Root))
 	d.IssueDate = m.AddDate(&d.Detail.Dates, m.One(e, "IssueDateTime"), "issue")
 	m.ciiNotes(&d.Detail.Texts, e)

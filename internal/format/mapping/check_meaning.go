@@ -10,9 +10,9 @@ import (
 
 // CheckTypeCode warns if the invoice has a type code that does not say whether it is a debit or a credit.
 func (m *State) CheckTypeCode(at edi.Location) {
-	if meaning := msgtype.MeaningOf(m.Doc.TypeCode); meaning.Effect == msgtype.Unknown && m.Doc.TypeCode != "" {
+	if meaning := model.MeaningOf(m.Doc); meaning.Effect == msgtype.Unknown && m.Doc.TypeCode != "" {
 		m.Warn("type-unknown", at, "the type %s does not say whether the document is a debit or a credit, so it needs "+
-			"review before payment", codeAndName(m.Doc.TypeCode, meaning.Name))
+			"review before payment; documents.roles.types can give it a meaning", codeAndName(m.Doc.TypeCode, meaning.Name))
 	}
 }
 
@@ -23,7 +23,7 @@ func (m *State) CheckFunction(at edi.Location) {
 	switch f, payable := msgtype.FunctionOf(code), msgtype.ClassOf(m.Doc.Class).Payable; {
 	case f.Stage == msgtype.Unclear && payable:
 		m.Warn("function-unknown", at, "the function %s does not say whether the invoice is to be paid, so it needs "+
-			"review before payment", codeAndName(code, f.Name))
+			"review before payment; documents.roles.functions can give it a meaning", codeAndName(code, f.Name))
 	case msgtype.MayBeVoid(code) && !payable:
 		m.Warn("function-unknown", at, "with the function %s the document may not be in force, but it is treated as an "+
 			"original; ask the partner whether it applies", codeAndName(code, f.Name))
@@ -36,7 +36,7 @@ func (m *State) CheckFunction(at edi.Location) {
 // checkPayable reports why an invoice requests no payment from its recipient.
 func (m *State) checkPayable() {
 	d := m.Doc
-	meaning, function := msgtype.MeaningOf(d.TypeCode), msgtype.FunctionOf(d.Function)
+	meaning, function := model.MeaningOf(d), msgtype.FunctionOf(d.Function)
 	switch {
 	case meaning.Effect == msgtype.NotPayable:
 		m.warnAt("not-payable", m.head, "a document of type %s requests no payment", codeAndName(d.TypeCode, meaning.Name))

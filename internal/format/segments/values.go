@@ -105,6 +105,7 @@ func (m *reader) date(s *segment) (model.Date, bool) {
 func (m *reader) bgm(s *segment) {
 	d := m.Doc
 	d.TypeCode = s.get(1, 1)
+	m.ApplyTypeRole(d.TypeCode)
 	if d.TypeCode == "" {
 		m.Warn("type-missing", s.Location(1, 1), "BGM has no document type")
 	}
@@ -116,6 +117,7 @@ func (m *reader) bgm(s *segment) {
 		m.Report(edi.SeverityError, "document-number-too-long", "39", s.Location(2, 1), fmt.Sprintf("the document number has %d characters; the limit is 35", n))
 	}
 	d.Function = s.get(3, 1)
+	m.ApplyFunctionRole(d.Function)
 	if d.Revision() == model.RevisionPartial {
 		m.Warn("partial-function", s.Location(3, 1), "function %s indicates a partial document, which is stored as a separate document", d.Function)
 	}

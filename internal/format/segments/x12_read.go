@@ -31,9 +31,10 @@ func (m *reader) headAt(tag string) edi.Location {
 func (m *reader) functionX12(s *segment, e int) {
 	d := m.Doc
 	d.Function = msgtype.FunctionOfX12(s.get(e, 1))
+	hasRole := m.ApplyFunctionRole(s.get(e, 1))
 	// A confirmation is an original, and so is an advance notification of anything but an invoice. The content digest
 	// still tells them from purpose 00, as it did when earlier releases stored it.
-	if purpose := s.peek(e, 1); purpose == "06" || purpose == "14" && d.Class != model.ClassInvoice {
+	if purpose := s.peek(e, 1); !hasRole && (purpose == "06" || purpose == "14" && d.Class != model.ClassInvoice) {
 		d.Function = msgtype.FunctionOfX12("00")
 		s.unread(e, 1)
 	}

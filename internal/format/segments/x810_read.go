@@ -159,6 +159,7 @@ func (m *x810) big(s *segment) {
 	m.headReference(s, 6, "order_change")
 	raw := s.get(7, 1)
 	d.TypeCode = msgtype.TypeOfX12(raw)
+	m.ApplyTypeRole(raw)
 	m.CheckTypeCode(s.Location(7, 1))
 	m.invoice.RawType = raw
 	m.functionX12(s, 8)

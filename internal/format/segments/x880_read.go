@@ -46,6 +46,7 @@ func (m *x880) segment(s *segment, at int) {
 	case s.tag == "G01" && !m.begun:
 		m.begun, m.invoice.RawType = true, s.get(8, 1)
 		m.Doc.TypeCode = msgtype.TypeOfX12(m.invoice.RawType)
+		m.ApplyTypeRole(m.invoice.RawType)
 		m.CheckTypeCode(s.Location(8, 1))
 		m.issueDate(s, 1)
 		m.numberX12(s, 2)

@@ -95,13 +95,16 @@ func (m *reader) ublType() {
 	if credit {
 		usual = "381"
 	}
-	switch d.TypeCode = cmp.Or(m.Take(e), usual); {
+	d.TypeCode = cmp.Or(m.Take(e), usual)
+	m.ApplyTypeRole(d.TypeCode)
+	switch {
 	case credit && !model.IsCreditType(d.TypeCode):
 		if !slices.Contains(m.Profile.CreditTypes, d.TypeCode) {
 			m.Warn("type-unknown", e.Location(), "%s is not a credit note type, so the CreditNote is stored with type 381",
 				mapping.Shorten(d.TypeCode))
 		}
-		m.Invoice.RawType, d.TypeCode = d.TypeCode, usual
+		m.Invoice.RawType = cmp.Or(m.Invoice.RawType, d.TypeCode)
+		d.TypeCode = usual
 	case !credit && model.IsCreditType(d.TypeCode) && !m.Profile.CreditAsInvoice:
 		m.Warn("type-unknown", e.Location(), "the Invoice has the credit note type %s, and is stored as a credit note",
 			d.TypeCode)
