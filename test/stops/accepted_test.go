@@ -134,11 +134,8 @@ func acceptedStops() (list []scenario) {
 		scenario{name: "partly rejected as invalid", setUp: set("acceptance=message"), recover: resend,
 			send: transmitting(func(_ *rig, n int) string { return besideAnother(n) })},
 		scenario{name: "dead letter", repair: execute(`drop trigger fails on document`), recover: reevaluate,
-			stop: func(r *rig) {
-				set("on_dead=accept")(r)
-				r.execSQL(`create function fails() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
-					create trigger fails before insert on document for each row execute function fails()`)
-			}})
+			stop: execute(`create function fails() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
+				create trigger fails before insert on document for each row execute function fails()`)})
 	for i, s := range list {
 		list[i].inCI = slices.Contains(acceptedInCI, s.name)
 	}
